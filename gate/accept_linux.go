@@ -12,45 +12,45 @@ import (
 	"time"
 )
 
-// A burst begins when Accept waits less than rushGap for a connection. During a
-// burst, a connection may be accepted up to rushPause late. The burst ends when
-// a pause yields fewer than rushLeast connections. The next one cannot begin
-// for rushRest, so that sequential logins are rarely delayed.
+// A burst begins when Accept waits less than burstGap for a connection. During
+// a burst, a connection may be accepted up to burstPause late. The burst ends
+// when a pause yields fewer than burstMinConns connections. The next one cannot
+// begin for burstCooldown, so that sequential logins are rarely delayed.
 const (
-	rushGap   = time.Millisecond
-	rushPause = 3 * time.Millisecond
-	rushLeast = 2
-	rushRest  = 20 * time.Millisecond
+	burstGap      = time.Millisecond
+	burstPause    = 3 * time.Millisecond
+	burstMinConns = 2
+	burstCooldown = 20 * time.Millisecond
 )
 
-// A rushListener accepts the connections of a burst of logins directly from the
-// kernel, several per wake-up. Registering a connection with package net and
-// removing it again would cost ten system calls. These connections have no TCP
-// keep-alive, because Timeouts.Idle detects dead peers.
+// A burstListener accepts the connections of a burst of logins directly from
+// the kernel, several per wake-up. Registering a connection with package net
+// and removing it again would cost ten system calls. These connections have no
+// TCP keep-alive, because Timeouts.Idle detects dead peers.
 //
 // One goroutine calls Accept.
-type rushListener struct {
+type burstListener struct {
 	*net.TCPListener
-	pool  *readerPool
-	rush  bool
-	taken int       // connections accepted since the last pause
-	ended time.Time // end of the last burst
+	pool    *readerPool
+	inBurst bool
+	taken   int       // connections accepted since the last pause
+	ended   time.Time // end of the last burst
 }
 
 // listener wraps l for batched accepts, if that is possible.
 func (p *readerPool) listener(l net.Listener) net.Listener {
 	if tcp, ok := l.(*net.TCPListener); ok && p.g.cfg.TLS == nil && p.g.cfg.Timeouts.Idle > 0 {
-		return &rushListener{TCPListener: tcp, pool: p}
+		return &burstListener{TCPListener: tcp, pool: p}
 	}
 	return l
 }
 
 // Accept falls back to package net for blocking waits and for errors.
-func (l *rushListener) Accept() (net.Conn, error) {
-	if l.rush {
+func (l *burstListener) Accept() (net.Conn, error) {
+	if l.inBurst {
 		c := l.take()
-		if c == nil && l.taken >= rushLeast {
-			time.Sleep(rushPause)
+		if c == nil && l.taken >= burstMinConns {
+			time.Sleep(burstPause)
 			c, l.taken = l.take(), 0
 		}
 		if c != nil {
@@ -61,13 +61,13 @@ func (l *rushListener) Accept() (net.Conn, error) {
 	}
 	begun := time.Now()
 	c, err := l.TCPListener.Accept()
-	l.rush, l.taken = err == nil && time.Since(begun) < rushGap && begun.Sub(l.ended) > rushRest, rushLeast
+	l.inBurst, l.taken = err == nil && time.Since(begun) < burstGap && begun.Sub(l.ended) > burstCooldown, burstMinConns
 	return c, err
 }
 
 // take accepts a waiting connection without blocking. It returns nil if there
 // is none.
-func (l *rushListener) take() *polledConn {
+func (l *burstListener) take() *polledConn {
 	var fd int
 	var from syscall.Sockaddr
 	if control(l.TCPListener, func(listener int) (err error) {

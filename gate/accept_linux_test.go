@@ -18,7 +18,7 @@ import (
 func inRush(t *testing.T, g *Gate) (*rawConn, *polledConn) {
 	tcp, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
-	l := g.readers.listener(tcp).(*rushListener)
+	l := g.readers.listener(tcp).(*burstListener)
 	require.Nil(t, l.take())
 	client := dialRaw(t, tcp.Addr().String())
 	var c *polledConn
@@ -26,7 +26,7 @@ func inRush(t *testing.T, g *Gate) (*rawConn, *polledConn) {
 	t.Cleanup(func() { _ = c.Close() })
 
 	require.NoError(t, tcp.Close())
-	l.rush = true
+	l.inBurst = true
 	_, err = l.Accept()
 	require.ErrorIs(t, err, net.ErrClosed, "the listener's owner can end a rush")
 	return client, c
@@ -87,8 +87,8 @@ func TestOneAfterTheOtherIsNoRush(t *testing.T) {
 	tcp, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer tcp.Close()
-	l := newTestGate(t, newFakeBackend(), nil).readers.listener(tcp).(*rushListener)
-	l.rush, l.taken = true, 1
+	l := newTestGate(t, newFakeBackend(), nil).readers.listener(tcp).(*burstListener)
+	l.inBurst, l.taken = true, 1
 	require.NoError(t, l.SetDeadline(time.Now()))
 	_, err = l.Accept()
 	require.ErrorIs(t, err, os.ErrDeadlineExceeded)
@@ -100,5 +100,5 @@ func TestOneAfterTheOtherIsNoRush(t *testing.T) {
 	c, err := l.Accept()
 	require.NoError(t, err)
 	require.NoError(t, c.Close())
-	require.False(t, l.rush, "though the connection was there already")
+	require.False(t, l.inBurst, "though the connection was there already")
 }

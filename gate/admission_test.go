@@ -14,23 +14,23 @@ import (
 
 // TestAppointments: those who are sent away come back one after the other, however many they are.
 func TestAppointments(t *testing.T) {
-	var a appointments
+	var a retrySchedule
 	second := make(map[time.Duration]int) // how many come in each
 	now := time.Minute
 	for range 5000 {
 		after := a.next(now, 2*time.Second)
 		require.GreaterOrEqual(t, after, 2*time.Second)
-		require.LessOrEqual(t, after, maxAway)
+		require.LessOrEqual(t, after, maxRetryAfter)
 		second[(now+after).Truncate(time.Second)]++
 	}
 	for at, n := range second {
-		if at < now+maxAway/2 {
+		if at < now+maxRetryAfter/2 {
 			require.LessOrEqual(t, n, 100, "at %v", at)
 		} else {
 			require.Less(t, n, 400, "at %v: beyond maxAway they share what there is", at)
 		}
 	}
-	require.Equal(t, time.Second, a.next(now+maxAway, time.Second), "nobody else waits")
+	require.Equal(t, time.Second, a.next(now+maxRetryAfter, time.Second), "nobody else waits")
 }
 
 func TestCeiling(t *testing.T) {
@@ -49,7 +49,7 @@ func TestCeiling(t *testing.T) {
 		{"full again on the way up", 1000, "FF........F", 1005},
 		{"it is over", 1000, "FF................", none},
 	} {
-		var c ceiling
+		var c sessionCap
 		var now time.Duration
 		for _, second := range s.seconds {
 			now += time.Second
@@ -68,13 +68,13 @@ func TestLoginAtTheCeiling(t *testing.T) {
 	g := newTestGate(t, newFakeBackend(), nil)
 	addr := listenTCP(t, g)
 	var welcome frame.Welcome
-	for id := range int64(ceilingFrom + 1) {
+	for id := range int64(capMinSessions + 1) {
 		c := dialRaw(t, addr)
 		welcome = c.login(troupe.ID("player", 100+id))
 		_ = c.Close()
 	}
 	for range 2 {
-		g.ceiling.note(time.Hour, true, ceilingFrom) // however long this test takes, it has not risen
+		g.sessionCap.note(time.Hour, true, capMinSessions) // however long this test takes, it has not risen
 	}
 	c := dialRaw(t, addr)
 	c.send((&frame.Hello{MinVersion: 1, MaxVersion: 1, Token: loginToken(player7)}).Append(nil))

@@ -14,9 +14,9 @@ import (
 	"github.com/troupe-go/troupe/internal/wire"
 )
 
-// kindHear is the kind of the actor, one per node, that receives the messages
-// for the node's gate.
-const kindHear = "gate"
+// kindReceiver is the kind of the actor, one per node, that receives the
+// messages for the node's gate.
+const kindReceiver = "gate"
 
 // Gates announce their load on topicInfo. Players' actors look for their
 // sessions on topicFind.
@@ -42,12 +42,13 @@ type Cluster struct {
 	// begunAt is begun as Unix milliseconds.
 	begunAt int64
 
-	trails   trails
+	tracker  deliveryTracker
 	arrivals allArrivals
 
-	// stays maps each member's name to its Member.Session, which changes when
-	// the node joins again. It is nil before the first membership change.
-	stays atomic.Pointer[map[string]uint64]
+	// memberSessions maps each member's name to its Member.Session, which
+	// changes when the node joins again. It is nil before the first membership
+	// change.
+	memberSessions atomic.Pointer[map[string]uint64]
 
 	mu    sync.Mutex
 	gate  *Gate
@@ -83,8 +84,8 @@ func Join(node *troupe.Node) (*Cluster, error) {
 		node: node, codec: codec, begun: time.Now(), begunAt: time.Now().UnixMilli(),
 		heard: make(map[string]heardInfo), calls: make(map[uint64]chan releaseReply),
 	}
-	c.trails.init()
-	hear := troupe.Pool[hearActor](kindHear, troupe.Size(1), troupe.MailboxLimit(1<<16), troupe.MailboxBytes(64<<20))
+	c.tracker.init()
+	hear := troupe.Pool[receiverActor](kindReceiver, troupe.Size(1), troupe.MailboxLimit(1<<16), troupe.MailboxBytes(64<<20))
 	if err := node.Register(hear); err != nil {
 		return nil, fmt.Errorf("gate: join: %w", err)
 	}
@@ -110,10 +111,10 @@ func (c *Cluster) NewGate(cfg Config) (*Gate, error) {
 	cfg.Backend = NewNodeBackend(c.node)
 	cfg.Peers = &nodePeers{c}
 	cfg.announce, cfg.alone = c.announce, c.alone
-	cfg.line = func() time.Duration {
+	cfg.queueWait = func() time.Duration {
 		h := c.node.Health()
 		if h.Full {
-			return max(h.Line, longLine+1)
+			return max(h.Line, maxQueueWait+1)
 		}
 		return h.Line
 	}
@@ -169,7 +170,7 @@ func avoidUnable(gates []Info) []Info {
 // Listen subscribes this node to gate announcements. A node with a gate subscribes
 // automatically. Other nodes that run a login endpoint call Listen once, after Start.
 func (c *Cluster) Listen() error {
-	return troupe.Post(troupe.HandleOf(c.node, troupe.Ref{Kind: kindHear, Node: c.node.Name()}), wakeMethod, wakeArgs{})
+	return troupe.Post(troupe.HandleOf(c.node, troupe.Ref{Kind: kindReceiver, Node: c.node.Name()}), wakeMethod, wakeArgs{})
 }
 
 // announce publishes the local gate's Info to all nodes. Before the node is a
@@ -183,23 +184,23 @@ func (c *Cluster) announce(i Info) {
 	}
 }
 
-// noteMembers updates c.stays, which every message to a gate reads. It is
-// called for each membership change, never concurrently.
+// noteMembers updates c.memberSessions, which every message to a gate reads. It
+// is called for each membership change, never concurrently.
 func (c *Cluster) noteMembers() {
-	stays := make(map[string]uint64)
+	memberSessions := make(map[string]uint64)
 	for _, m := range c.node.Members() {
-		stays[m.Name] = m.Session
+		memberSessions[m.Name] = m.Session
 	}
-	was := c.stays.Swap(&stays)
-	if _, in := stays[c.node.Name()]; in && (was == nil || (*was)[c.node.Name()] == 0) && c.local() != nil {
+	was := c.memberSessions.Swap(&memberSessions)
+	if _, in := memberSessions[c.node.Name()]; in && (was == nil || (*was)[c.node.Name()] == 0) && c.local() != nil {
 		_ = c.Listen() // clients may connect before the next announcement, which retries
 	}
 }
 
-// stayOf returns the Member.Session of a member.
-func (c *Cluster) stayOf(name string) (session uint64, ok bool) {
-	if stays := c.stays.Load(); stays != nil {
-		session, ok = (*stays)[name]
+// memberSession returns the Member.Session of a member.
+func (c *Cluster) memberSession(name string) (session uint64, ok bool) {
+	if memberSessions := c.memberSessions.Load(); memberSessions != nil {
+		session, ok = (*memberSessions)[name]
 		return session, ok
 	}
 	for _, m := range c.node.Members() {
@@ -212,7 +213,7 @@ func (c *Cluster) stayOf(name string) (session uint64, ok bool) {
 
 // member reports whether a node of that name is in the cluster.
 func (c *Cluster) member(name string) bool {
-	_, ok := c.stayOf(name)
+	_, ok := c.memberSession(name)
 	return ok
 }
 
@@ -268,10 +269,10 @@ func (c *Cluster) hear(i Info) {
 	c.heard[i.Name] = heardInfo{i, time.Now()}
 }
 
-// speaker returns the sender of the gate's messages to other nodes. Any
+// sender returns the Caller for the gate's messages to other nodes. Any
 // goroutine may use it. It also works while the node drains, so that sessions
 // in transit and their forwarded pushes are not lost.
-func (c *Cluster) speaker() troupe.Caller { return c.node.WhileDraining() }
+func (c *Cluster) sender() troupe.Caller { return c.node.WhileDraining() }
 
 // local returns the node's gate, or nil.
 func (c *Cluster) local() *Gate {

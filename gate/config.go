@@ -100,9 +100,9 @@ type Config struct {
 	// alone reports whether the node is isolated from the cluster. It is called
 	// every infoInterval.
 	alone func() bool
-	// line returns how long requests wait in the node's admission queue. It is
-	// called every infoInterval and at each login.
-	line func() time.Duration
+	// queueWait returns how long requests wait in the node's admission queue. It
+	// is called every infoInterval and at each login.
+	queueWait func() time.Duration
 	// hasSuccessors is set by Part; see the function of that name.
 	hasSuccessors bool
 }

@@ -19,54 +19,55 @@ import (
 // gate, remembers their recipients, and periodically asks the gate which
 // numbers are missing. A lost command to end a session is sent again. A lost
 // push is not: its client is told that it has missed a push. Tracking stops if
-// the gate does not respond for trailTimeout, and skips messages beyond
-// maxTrail.
+// the gate does not respond for deliveryQueryTimeout, and skips messages beyond
+// maxTracked.
 
-// trailEvery is the interval between queries while messages to a gate are
-// unconfirmed. A query covers only messages that are at least that old.
-const trailEvery = time.Second
+// deliveryQueryEvery is the interval between queries while messages to a gate
+// are unconfirmed. A query covers only messages that are at least that old.
+const deliveryQueryEvery = time.Second
 
-// trailTimeout is how long the sender keeps querying a gate that does not
-// respond.
-const trailTimeout = time.Minute
+// deliveryQueryTimeout is how long the sender keeps querying a gate that does
+// not respond.
+const deliveryQueryTimeout = time.Minute
 
-// maxTrail limits the unconfirmed messages that are tracked per gate.
-const maxTrail = 1 << 16
+// maxTracked limits the unconfirmed messages that are tracked per gate.
+const maxTracked = 1 << 16
 
-// trails tracks the messages from this node to the gates of other nodes. Call
-// init before use.
-type trails struct {
+// deliveryTracker tracks the messages from this node to the gates of other
+// nodes. Call init before use.
+type deliveryTracker struct {
 	sender uint64 // random ID of this process
 
 	mu sync.Mutex
-	to map[string]*trail
+	to map[string]*sentLog
 }
 
-// A trail has the unconfirmed messages to one gate.
-type trail struct {
-	next    uint64          // number of the next message, from 1 on
-	pending []underWay      // the messages that precede next
-	old     uint64          // messages below this number were sent before the last query
-	asking  bool            // a query is scheduled or in progress
-	silent  time.Time       // since when the gate has not responded
-	without map[uint64]bool // by Member.Session: the gate's release does not support queries
+// A sentLog has the unconfirmed messages to one gate.
+type sentLog struct {
+	next    uint64           // number of the next message, from 1 on
+	pending []trackedMessage // the messages that precede next
+	old     uint64           // messages below this number were sent before the last query
+	asking  bool             // a query is scheduled or in progress
+	silent  time.Time        // since when the gate has not responded
+	without map[uint64]bool  // by Member.Session: the gate's release does not support queries
 }
 
-// underWay describes an unconfirmed message by what must be done if it is lost.
-type underWay struct {
+// trackedMessage describes an unconfirmed message by what must be done if it is
+// lost.
+type trackedMessage struct {
 	sessions []uint64   // whose clients miss a push
 	batch    [][]uint64 // the same, for each push of a batch
 	again    *endArgs   // to be sent again
 }
 
-func (t *trails) init() {
-	t.sender, t.to = rand.Uint64()|1, make(map[string]*trail)
+func (t *deliveryTracker) init() {
+	t.sender, t.to = rand.Uint64()|1, make(map[string]*sentLog)
 }
 
 // remember returns what must be done if m is lost. It reports false for a
 // message that needs no tracking, because it is repeated anyway, has a reply,
 // or is volatile.
-func remember(m *gateMessage) (u underWay, ok bool) {
+func remember(m *gateMessage) (u trackedMessage, ok bool) {
 	switch {
 	case m.Deliver != nil && !m.Deliver.Push.Volatile:
 		u.sessions = m.Deliver.Sessions
@@ -86,7 +87,7 @@ func remember(m *gateMessage) (u underWay, ok bool) {
 
 // number assigns a number to m and tracks it, if m needs tracking. It reports
 // whether the caller must start the periodic queries.
-func (t *trails) number(gate string, stay uint64, m *gateMessage) (ask bool) {
+func (t *deliveryTracker) number(gate string, nodeSession uint64, m *gateMessage) (ask bool) {
 	m.Sender, m.Number = 0, 0
 	u, ok := remember(m)
 	if !ok {
@@ -96,10 +97,10 @@ func (t *trails) number(gate string, stay uint64, m *gateMessage) (ask bool) {
 	defer t.mu.Unlock()
 	tr := t.to[gate]
 	if tr == nil {
-		tr = &trail{next: 1}
+		tr = &sentLog{next: 1}
 		t.to[gate] = tr
 	}
-	if len(tr.pending) >= maxTrail || tr.without[stay] {
+	if len(tr.pending) >= maxTracked || tr.without[nodeSession] {
 		return false
 	}
 	m.Sender, m.Number = t.sender, tr.next
@@ -112,22 +113,22 @@ func (t *trails) number(gate string, stay uint64, m *gateMessage) (ask bool) {
 
 // refused stops tracking a message whose send has failed, because its sender
 // gets the error.
-func (t *trails) refused(gate string, number uint64) {
+func (t *deliveryTracker) refused(gate string, number uint64) {
 	if number == 0 {
 		return
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if tr := t.to[gate]; tr != nil && number >= tr.first() {
-		tr.pending[number-tr.first()] = underWay{}
+		tr.pending[number-tr.first()] = trackedMessage{}
 	}
 }
 
 // first is the number of the oldest message.
-func (tr *trail) first() uint64 { return tr.next - uint64(len(tr.pending)) }
+func (tr *sentLog) first() uint64 { return tr.next - uint64(len(tr.pending)) }
 
 // question returns the range [first, upTo) of numbers for the next query.
-func (t *trails) question(gate string) (first, upTo uint64) {
+func (t *deliveryTracker) question(gate string) (first, upTo uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	tr := t.to[gate]
@@ -138,7 +139,7 @@ func (t *trails) question(gate string) (first, upTo uint64) {
 
 // answered processes the response to a query, and returns the lost messages.
 // more reports whether unconfirmed messages remain.
-func (t *trails) answered(gate string, upTo uint64, missing []uint64) (lost []underWay, more bool) {
+func (t *deliveryTracker) answered(gate string, upTo uint64, missing []uint64) (lost []trackedMessage, more bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	tr := t.to[gate]
@@ -160,7 +161,7 @@ func (t *trails) answered(gate string, upTo uint64, missing []uint64) (lost []un
 }
 
 // unanswered processes a failed query, and reports whether to query again.
-func (t *trails) unanswered(gate string, stay uint64, err error) (more bool) {
+func (t *deliveryTracker) unanswered(gate string, nodeSession uint64, err error) (more bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	tr := t.to[gate]
@@ -169,8 +170,8 @@ func (t *trails) unanswered(gate string, stay uint64, err error) (more bool) {
 	}
 	switch {
 	case errors.Is(err, troupe.ErrUnknownMethod): // the gate runs an older release
-		tr.without = map[uint64]bool{stay: true}
-	case errors.Is(err, troupe.ErrStopped) || time.Since(tr.silent) > trailTimeout:
+		tr.without = map[uint64]bool{nodeSession: true}
+	case errors.Is(err, troupe.ErrStopped) || time.Since(tr.silent) > deliveryQueryTimeout:
 	default:
 		return true
 	}
@@ -178,9 +179,10 @@ func (t *trails) unanswered(gate string, stay uint64, err error) (more bool) {
 	return false
 }
 
-// askLater queries a gate every trailEvery until no message is unconfirmed.
+// askLater queries a gate every deliveryQueryEvery until no message is
+// unconfirmed.
 func (c *Cluster) askLater(gate string) {
-	time.AfterFunc(trailEvery, func() {
+	time.AfterFunc(deliveryQueryEvery, func() {
 		if c.askGate(gate) {
 			c.askLater(gate)
 		}
@@ -188,30 +190,30 @@ func (c *Cluster) askLater(gate string) {
 }
 
 func (c *Cluster) askGate(gate string) (more bool) {
-	first, upTo := c.trails.question(gate)
+	first, upTo := c.tracker.question(gate)
 	if upTo <= first {
 		return true // all messages were sent after the last query
 	}
-	stay, _ := c.stayOf(gate)
-	ctx, cancel := context.WithTimeout(context.Background(), trailEvery)
+	nodeSession, _ := c.memberSession(gate)
+	ctx, cancel := context.WithTimeout(context.Background(), deliveryQueryEvery)
 	defer cancel()
-	to := troupe.HandleOf(c.speaker(), troupe.Ref{Kind: kindHear, Node: gate})
-	reply, err := troupe.Invoke(ctx, to, missingMethod, missingArgs{Sender: c.trails.sender, First: first, UpTo: upTo})
+	to := troupe.HandleOf(c.sender(), troupe.Ref{Kind: kindReceiver, Node: gate})
+	reply, err := troupe.Invoke(ctx, to, missingMethod, missingArgs{Sender: c.tracker.sender, First: first, UpTo: upTo})
 	if err != nil {
-		return c.trails.unanswered(gate, stay, err)
+		return c.tracker.unanswered(gate, nodeSession, err)
 	}
-	lost, more := c.trails.answered(gate, reply.UpTo, reply.Missing)
-	c.makeGood(gate, lost)
+	lost, more := c.tracker.answered(gate, reply.UpTo, reply.Missing)
+	c.handleLost(gate, lost)
 	return more
 }
 
-// makeGood repeats the lost commands, and reports the lost pushes to their
+// handleLost repeats the lost commands, and reports the lost pushes to their
 // sessions.
-func (c *Cluster) makeGood(gate string, lost []underWay) {
+func (c *Cluster) handleLost(gate string, lost []trackedMessage) {
 	missed := make(map[uint64]uint64)
 	for _, u := range lost {
 		if u.again != nil {
-			_ = c.tell(c.speaker(), gate, &gateMessage{End: u.again}) // its error means that the session is gone
+			_ = c.tell(c.sender(), gate, &gateMessage{End: u.again}) // its error means that the session is gone
 		}
 		for _, ids := range append(u.batch, u.sessions) {
 			for _, id := range ids {
@@ -220,7 +222,7 @@ func (c *Cluster) makeGood(gate string, lost []underWay) {
 		}
 	}
 	for id, n := range missed {
-		_ = c.tell(c.speaker(), gate, &gateMessage{Missed: &missedArgs{Session: id, Count: n}}) // the same
+		_ = c.tell(c.sender(), gate, &gateMessage{Missed: &missedArgs{Session: id, Count: n}}) // the same
 	}
 }
 
@@ -241,7 +243,7 @@ const forgetArrivals = 10 * time.Minute
 // arrived records a message number.
 func (a *arrivals) arrived(number uint64) {
 	switch {
-	case a.next == 0 || number > a.next+maxTrail: // the earlier numbers went to a previous process
+	case a.next == 0 || number > a.next+maxTracked: // the earlier numbers went to a previous process
 		a.first, a.next, a.gaps = number, number+1, nil
 	case number < a.first: // several actors push at the same moment
 		a.gapsFrom(number+1, a.first)
@@ -283,8 +285,8 @@ func (a *arrivals) missing(first, upTo uint64) (missing []uint64, until uint64) 
 }
 
 // allArrivals has the arrivals of a gate by sender. The zero value is ready to
-// use. It needs a lock because two instances of hearActor can overlap briefly
-// when the node stops or rejoins.
+// use. It needs a lock because two instances of receiverActor can overlap
+// briefly when the node stops or rejoins.
 type allArrivals struct {
 	mu sync.Mutex
 	of map[uint64]*arrivals
@@ -323,7 +325,7 @@ func (all *allArrivals) missing(args *missingArgs) (reply missingReply) {
 	if a == nil {
 		a = new(arrivals)
 	}
-	reply.Missing, reply.UpTo = a.missing(args.First, min(args.UpTo, args.First+maxTrail))
+	reply.Missing, reply.UpTo = a.missing(args.First, min(args.UpTo, args.First+maxTracked))
 	return reply
 }
 
@@ -345,7 +347,7 @@ func (missingArgs) GateCall() {}
 var missingMethod = &troupe.Method[missingArgs, missingReply]{
 	MethodInfo: troupe.MethodInfo{Name: "Missing", Number: 3},
 	Invoke: func(_ context.Context, self any, args *missingArgs, reply *missingReply) error {
-		c, ok := troupe.Service[*Cluster](self.(*hearActor))
+		c, ok := troupe.Service[*Cluster](self.(*receiverActor))
 		if !ok {
 			return errNotJoined
 		}

@@ -98,5 +98,5 @@ func (s *session) sendAway() bool {
 	if bye.Reason != frame.ReasonMove {
 		return false
 	}
-	return s.part(bye)
+	return s.disconnect(bye)
 }

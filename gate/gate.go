@@ -31,30 +31,30 @@ type Gate struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup // every goroutine the gate started
 
-	draining atomic.Bool
-	stopped  atomic.Bool
-	alone    atomic.Bool  // cut off from the cluster
-	line     atomic.Int64 // wait in the node's admission queue, in nanoseconds
-	open     atomic.Int64 // accepted connections
-	pending  atomic.Int64 // connections that have not logged in
-	inflight atomic.Int64 // requests in the backend
-	expected atomic.Int64 // len(arriving), readable without the lock
-	behind   atomic.Int64 // bytes of all sessions' backlogs
-	writers  writerPool
-	readers  readerPool
-	patrol   patrol
-	buffers  sync.Pool // *[]byte, for readers that write
-	spare    sync.Pool // of frame.Reader, for connections that are silent
+	draining  atomic.Bool
+	stopped   atomic.Bool
+	alone     atomic.Bool  // cut off from the cluster
+	queueWait atomic.Int64 // wait in the node's admission queue, in nanoseconds
+	open      atomic.Int64 // accepted connections
+	pending   atomic.Int64 // connections that have not logged in
+	inflight  atomic.Int64 // requests in the backend
+	expected  atomic.Int64 // len(arriving), readable without the lock
+	behind    atomic.Int64 // bytes of all sessions' backlogs
+	writers   writerPool
+	readers   readerPool
+	watchdog  watchdog
+	buffers   sync.Pool // *[]byte, for readers that write
+	spare     sync.Pool // of frame.Reader, for connections that are silent
 
-	clients   forwarded.Resolver
-	ips       ipTable // the gate's connections
-	logins    ipTable // requests to the login of Part
-	httpConns ipTable // connections to the HTTP listener of Part's server
-	refusals  refusalLog
-	failures  loglimit.Limiter // in an outage, every request fails
-	later     appointments
-	ceiling   ceiling
-	fences    fenceTable
+	clients    forwarded.Resolver
+	ips        ipTable // the gate's connections
+	logins     ipTable // requests to the login of Part
+	httpConns  ipTable // connections to the HTTP listener of Part's server
+	refusals   refusalLog
+	failures   loglimit.Limiter // in an outage, every request fails
+	retries    retrySchedule
+	sessionCap sessionCap
+	fences     fenceTable
 
 	// mu guards the tables below. It is never held during a call to the backend
 	// or a hook. roomLocked takes a session's lock while it holds mu, so never
@@ -90,7 +90,7 @@ func New(cfg Config) (*Gate, error) {
 	g.ips.quota, g.logins.quota, g.httpConns.quota = cfg.Limits.gateQuota(), cfg.Limits.loginQuota(), cfg.Limits.httpQuota()
 	g.writers.init(g)
 	g.readers.init(g)
-	g.patrol.readers = &g.readers
+	g.watchdog.readers = &g.readers
 	if g.cfg.Authenticate == nil {
 		g.cfg.Authenticate = g.verifyLogin
 	}
@@ -225,10 +225,10 @@ func (g *Gate) runUpkeep() {
 			lanes = g.reportLanes(lanes)
 			g.forgetMoved(now)
 			g.checkAlone()
-			if g.cfg.line != nil {
-				line := g.cfg.line()
-				g.line.Store(int64(line))
-				g.ceiling.note(time.Since(g.begun), line > longLine, g.Sessions())
+			if g.cfg.queueWait != nil {
+				queueWait := g.cfg.queueWait()
+				g.queueWait.Store(int64(queueWait))
+				g.sessionCap.note(time.Since(g.begun), queueWait > maxQueueWait, g.Sessions())
 			}
 			g.announce()
 			g.ips.forget(now)

@@ -83,23 +83,23 @@ func (c *Cluster) tell(from troupe.Caller, gate string, m *gateMessage) error {
 	if gate == c.node.Name() {
 		return c.handle(m)
 	}
-	stay, ok := c.stayOf(gate)
+	nodeSession, ok := c.memberSession(gate)
 	if !ok {
 		return ErrNoSession
 	}
-	if c.trails.number(gate, stay, m) {
+	if c.tracker.number(gate, nodeSession, m) {
 		c.askLater(gate)
 	}
 	body := c.encode(m)
 	reached, err := troupe.PublishCounted(from, topicOf(gate), packet{body})
 	if err == nil && reached == 0 { // this node may not know a new gate's subscription yet
-		to := troupe.HandleOf(from, troupe.Ref{Kind: kindHear, Node: gate})
+		to := troupe.HandleOf(from, troupe.Ref{Kind: kindReceiver, Node: gate})
 		if troupe.Post(to, packetMethod, packet{body}) != nil {
-			err = errDeaf
+			err = errNotAnnounced
 		}
 	}
 	if err != nil {
-		c.trails.refused(gate, m.Number)
+		c.tracker.refused(gate, m.Number)
 	}
 	return err
 }
@@ -119,8 +119,8 @@ func (c *Cluster) encode(m *gateMessage) []byte {
 	return bytes.Clone(b)
 }
 
-// hearPacket handles a message from another node.
-func (c *Cluster) hearPacket(p packet) {
+// receivePacket handles a message from another node.
+func (c *Cluster) receivePacket(p packet) {
 	var m gateMessage
 	err := c.codec.Parse(p.Body, reflect.ValueOf(&m).Elem())
 	if err == nil {
@@ -141,7 +141,7 @@ func (c *Cluster) handle(m *gateMessage) error {
 	g := c.local()
 	switch {
 	case g == nil && m.Release != nil: // the node has restarted, and the other gate waits for a reply
-		return c.tell(c.speaker(), m.Release.From, &gateMessage{Reply: &releaseReply{Call: m.Release.Call}})
+		return c.tell(c.sender(), m.Release.From, &gateMessage{Reply: &releaseReply{Call: m.Release.Call}})
 	case g == nil:
 		return ErrNoSession
 	case m.Deliver != nil:
@@ -199,7 +199,7 @@ func (c *Cluster) passOn(g *Gate, session uint64, m *gateMessage) error {
 	if !ok || to == c.node.Name() {
 		return ErrNoSession
 	}
-	return c.tell(c.speaker(), to, m)
+	return c.tell(c.sender(), to, m)
 }
 
 // release handles another gate's request for a session. It uses a goroutine,
@@ -210,21 +210,21 @@ func (c *Cluster) release(g *Gate, call releaseCall) {
 		defer cancel()
 		state, err := g.Release(ctx, call.Request)
 		reply := &releaseReply{Call: call.Call, OK: err == nil, State: state, Busy: errors.Is(err, errBusy)}
-		if err := c.tell(c.speaker(), call.From, &gateMessage{Reply: reply}); err != nil && reply.OK {
+		if err := c.tell(c.sender(), call.From, &gateMessage{Reply: reply}); err != nil && reply.OK {
 			g.lose(SessionRef{Gate: state.Gate, ID: state.ID}, state.Identity)
 			c.node.Logger().Warn("gate: session lost during transfer to another gate", "player", state.Identity.Player, "to", call.From, "error", err)
 		}
 	})
 }
 
-// hearActor subscribes to the gate topics, and passes their messages to the
+// receiverActor subscribes to the gate topics, and passes their messages to the
 // Cluster.
-type hearActor struct {
+type receiverActor struct {
 	troupe.Actor
 }
 
 // OnActivate subscribes.
-func (a *hearActor) OnActivate(context.Context) error {
+func (a *receiverActor) OnActivate(context.Context) error {
 	c, ok := troupe.Service[*Cluster](a)
 	if !ok {
 		return errNotJoined
@@ -234,7 +234,7 @@ func (a *hearActor) OnActivate(context.Context) error {
 		_, err = troupe.Subscribe(a, topicFind, func(_ context.Context, f find) { c.found(f.Player) })
 	}
 	if err == nil {
-		_, err = troupe.Subscribe(a, topicOf(c.node.Name()), func(_ context.Context, p packet) { c.hearPacket(p) })
+		_, err = troupe.Subscribe(a, topicOf(c.node.Name()), func(_ context.Context, p packet) { c.receivePacket(p) })
 	}
 	return err
 }
@@ -277,7 +277,7 @@ func (hasArgs) GateCall() {}
 var hasMethod = &troupe.Method[hasArgs, hasReply]{
 	MethodInfo: troupe.MethodInfo{Name: "Has", Number: 2},
 	Invoke: func(_ context.Context, self any, args *hasArgs, reply *hasReply) error {
-		if c, ok := troupe.Service[*Cluster](self.(*hearActor)); ok {
+		if c, ok := troupe.Service[*Cluster](self.(*receiverActor)); ok {
 			*reply = c.has(*args)
 		}
 		return nil
@@ -287,15 +287,15 @@ var hasMethod = &troupe.Method[hasArgs, hasReply]{
 // GateCall implements troupe.GateCall.
 func (packet) GateCall() {}
 
-func (a *hearActor) take(p packet) {
+func (a *receiverActor) take(p packet) {
 	if c, ok := troupe.Service[*Cluster](a); ok {
-		c.hearPacket(p)
+		c.receivePacket(p)
 	}
 }
 
 // packetMethod delivers a packet directly while the sender does not know the
-// subscription to topicOf. It asserts an interface, because naming hearActor
-// would create an initialization cycle.
+// subscription to topicOf. It asserts an interface, because naming
+// receiverActor would create an initialization cycle.
 var packetMethod = &troupe.Method[packet, struct{}]{
 	MethodInfo: troupe.MethodInfo{Name: "Packet", Number: 4},
 	Invoke: func(_ context.Context, self any, p *packet, _ *struct{}) error {
@@ -304,7 +304,7 @@ var packetMethod = &troupe.Method[packet, struct{}]{
 	},
 }
 
-var hearMethods = []troupe.AnyMethod{wakeMethod, hasMethod, missingMethod, packetMethod}
+var receiverMethods = []troupe.AnyMethod{wakeMethod, hasMethod, missingMethod, packetMethod}
 
 // TroupeMethods implements troupe.Dispatcher.
-func (*hearActor) TroupeMethods() []troupe.AnyMethod { return hearMethods }
+func (*receiverActor) TroupeMethods() []troupe.AnyMethod { return receiverMethods }

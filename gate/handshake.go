@@ -101,12 +101,12 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 		// client chooses its own delay.
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy}}
 	}
-	wait := time.Duration(g.line.Load())
-	if g.cfg.line != nil {
-		wait = max(wait, g.cfg.line()) // the current value, because hundreds of logins can arrive between two samples
+	wait := time.Duration(g.queueWait.Load())
+	if g.cfg.queueWait != nil {
+		wait = max(wait, g.cfg.queueWait()) // the current value, because hundreds of logins can arrive between two samples
 	}
-	if now := time.Since(g.begun); wait > longLine || !g.ceiling.allows(now, g.Sessions()) { // connected players have priority
-		back := g.later.next(now, max(wait, longLine))
+	if now := time.Since(g.begun); wait > maxQueueWait || !g.sessionCap.allows(now, g.Sessions()) { // connected players have priority
+		back := g.retries.next(now, max(wait, maxQueueWait))
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy, Text: "the server is full, please wait", RetryMillis: uint64(back.Milliseconds())}}
 	}
 	who, err := g.authenticate(ctx, AuthRequest{Token: hello.Token, Device: hello.Device, Client: hello.Client, Remote: l.conn.RemoteAddr()})
@@ -136,17 +136,17 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 		}
 		return loginError(err)
 	}
-	g.succeed(s)
+	g.makeCurrent(s)
 	g.endIfRevoked(ctx, s) // a revocation since the first check may have missed this session
 	if err := s.attach(l, 0, 0); err != nil {
-		return s.farewell() // a later login, or Stop, was faster
+		return s.goodbye() // a later login, or Stop, was faster
 	}
 	return nil
 }
 
-// longLine is the wait in the admission queue above which the gate rejects
+// maxQueueWait is the wait in the admission queue above which the gate rejects
 // logins.
-const longLine = time.Second
+const maxQueueWait = time.Second
 
 // authenticate runs the hook and survives its panic.
 func (g *Gate) authenticate(ctx context.Context, r AuthRequest) (who Identity, err error) {
@@ -211,7 +211,7 @@ func loginError(err error) error {
 }
 
 // admit adds s to the table of sessions. The session can then receive pushes,
-// but is not yet its player's current one; see succeed. An expected session
+// but is not yet its player's current one; see makeCurrent. An expected session
 // already has its capacity reserved.
 func (g *Gate) admit(s *session) error {
 	g.mu.Lock()
@@ -253,10 +253,11 @@ func (g *Gate) roomLocked(player troupe.Ref, device string) error {
 	return nil
 }
 
-// succeed makes s the player's current session, and ends the previous one. It
-// does nothing if s has ended or is the older session. The player's actor ends
-// s in that case: if each session ended the other, the player would have none.
-func (g *Gate) succeed(s *session) {
+// makeCurrent makes s the player's current session, and ends the previous one.
+// It does nothing if s has ended or is the older session. The player's actor
+// ends s in that case: if each session ended the other, the player would have
+// none.
+func (g *Gate) makeCurrent(s *session) {
 	g.mu.Lock()
 	old := g.players[s.who.Player]
 	if g.sessions[s.id] != s || old != nil && g.olderLocked(s, old) {
@@ -284,10 +285,10 @@ func (g *Gate) olderLocked(s, current *session) bool {
 	return s.entered < current.entered
 }
 
-// fillPlace makes s the current session if its player has none. That happens
-// when succeed has treated s as the older session, and the other one has ended
-// since.
-func (g *Gate) fillPlace(s *session) {
+// makeCurrentIfNone makes s the current session if its player has none. That
+// happens when makeCurrent has treated s as the older session, and the other
+// one has ended since.
+func (g *Gate) makeCurrentIfNone(s *session) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.sessions[s.id] == s && g.players[s.who.Player] == nil {

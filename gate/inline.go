@@ -19,8 +19,8 @@ import (
 // the reply, because waking another goroutine would cost more than all of this
 // work. Meanwhile it does not read the client's acknowledgments and pings. If a
 // handler is slow or the client does not read, a watchdog starts another reader
-// after reliefAfter. The first goroutine then finishes its work and stops
-// reading this link.
+// after replaceReaderAfter. The first goroutine then finishes its work and
+// stops reading this link.
 //
 // Invariants:
 //   - GL1: one goroutine reads at a time, and only it accesses the reader's
@@ -29,57 +29,57 @@ import (
 //   - GL3: a request gets one reply, either from the goroutine that executes it
 //     or, after its timeout, from giveUp.
 
-// reliefAfter is the period of the watchdog. A blocked reader is replaced after
-// one to two periods.
-const reliefAfter = 5 * time.Millisecond
+// replaceReaderAfter is the period of the watchdog. A blocked reader is
+// replaced after one to two periods.
+const replaceReaderAfter = 5 * time.Millisecond
 
-// errRelieved means that another goroutine now reads the connection.
-var errRelieved = errors.New("gate: relieved")
+// errReaderReplaced means that another goroutine now reads the connection.
+var errReaderReplaced = errors.New("gate: relieved")
 
-// A patrol is the watchdog that replaces blocked readers. It uses one timer for
-// all links, which runs only while some reader is busy. A timer per request
+// A watchdog replaces readers that are blocked in other work. It uses one timer
+// for all links, which runs only while some reader is busy. A timer per request
 // would cost a thread wake-up each time.
-type patrol struct {
+type watchdog struct {
 	readers *readerPool
 
 	mu         sync.Mutex
-	fresh, old []absence // begun since the last tick, and in the period before
-	spare      []absence // an empty slice for reuse
+	fresh, old []busyPeriod // begun since the last tick, and in the period before
+	spare      []busyPeriod // an empty slice for reuse
 	on         bool
 }
 
-// An absence is one period in which a link's reader does other work.
-type absence struct {
+// A busyPeriod is one period in which a link's reader does other work.
+type busyPeriod struct {
 	l      *link
 	number uint32
 }
 
-func (a absence) ended() bool { return a.l.absences.Load() != a.number }
+func (a busyPeriod) ended() bool { return a.l.busySeq.Load() != a.number }
 
-func (p *patrol) add(a absence) {
+func (p *watchdog) add(a busyPeriod) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.fresh = append(p.fresh, a)
 	if !p.on {
 		p.on = true
-		time.AfterFunc(reliefAfter, p.walk)
+		time.AfterFunc(replaceReaderAfter, p.tick)
 	}
 }
 
-// walk runs at each tick, and replaces the readers that have been busy since
+// tick runs once per period. It replaces the readers that have been busy since
 // before the previous tick.
-func (p *patrol) walk() {
+func (p *watchdog) tick() {
 	p.readers.check()
 	p.mu.Lock()
 	late := p.old
-	p.old, p.fresh, p.spare = slices.DeleteFunc(p.fresh, absence.ended), p.spare, nil
+	p.old, p.fresh, p.spare = slices.DeleteFunc(p.fresh, busyPeriod.ended), p.spare, nil
 	if p.on = len(p.old) > 0; p.on {
-		time.AfterFunc(reliefAfter, p.walk)
+		time.AfterFunc(replaceReaderAfter, p.tick)
 	}
 	p.mu.Unlock()
 	for _, a := range late {
 		if !a.ended() {
-			go a.l.relieve(a.number)
+			go a.l.replaceReader(a.number)
 		}
 	}
 	clear(late)
@@ -91,42 +91,42 @@ func (p *patrol) walk() {
 // leaveLocked records that the reader begins other work. Pass the result to
 // backLocked. The caller holds the session's lock.
 func (l *link) leaveLocked() (number uint32) {
-	number = l.absences.Add(1)
-	l.g.patrol.add(absence{l, number})
+	number = l.busySeq.Add(1)
+	l.g.watchdog.add(busyPeriod{l, number})
 	return number
 }
 
 // backLocked records that the reader has finished its other work. It returns
-// errRelieved if the reader has been replaced.
+// errReaderReplaced if the reader has been replaced.
 func (l *link) backLocked(number uint32) error {
-	if l.absences.Load() != number {
-		return errRelieved
+	if l.busySeq.Load() != number {
+		return errReaderReplaced
 	}
-	l.absences.Add(1)
+	l.busySeq.Add(1)
 	return nil
 }
 
-// relieve takes over reading from a blocked reader, and starts the timeout of
-// that reader's request.
-func (l *link) relieve(number uint32) {
+// replaceReader takes over reading from a blocked reader, and starts the
+// timeout of that reader's request.
+func (l *link) replaceReader(number uint32) {
 	s := l.s
 	s.mu.Lock()
-	if l.absences.Load() != number { // the reader has just returned
+	if l.busySeq.Load() != number { // the reader has just returned
 		s.mu.Unlock()
 		return
 	}
-	l.absences.Add(1)
-	if t := s.g.cfg.Timeouts.Call; s.doing.of == l && s.doing.overdue == nil && t > 0 {
-		turn := s.doing.turn
-		s.doing.overdue = time.AfterFunc(t, func() { s.giveUp(turn) })
+	l.busySeq.Add(1)
+	if t := s.g.cfg.Timeouts.Call; s.inline.of == l && s.inline.overdue == nil && t > 0 {
+		turn := s.inline.turn
+		s.inline.overdue = time.AfterFunc(t, func() { s.giveUp(turn) })
 	}
 	s.mu.Unlock()
 	l.run()
 }
 
-// doing is the request that a reader executes inline. The session's lock guards
-// it.
-type doing struct {
+// inlineRequest is the request that a reader executes inline. The session's
+// lock guards it.
+type inlineRequest struct {
 	turn    uint64 // counts the inline requests
 	of      *link  // the link whose reader executes the request, or nil
 	request uint64 // sequence number of the request; 0 if it is one-way
@@ -134,24 +134,24 @@ type doing struct {
 }
 
 // is reports whether the inline request with that count is still unfinished.
-func (d *doing) is(turn uint64) bool { return d.turn == turn && d.of != nil }
+func (d *inlineRequest) is(turn uint64) bool { return d.turn == turn && d.of != nil }
 
 // endLocked marks the request as finished, and reports whether it was
 // unfinished.
-func (d *doing) endLocked(turn uint64) bool {
+func (d *inlineRequest) endLocked(turn uint64) bool {
 	if !d.is(turn) {
 		return false
 	}
 	if d.overdue != nil {
 		d.overdue.Stop()
 	}
-	*d = doing{turn: turn}
+	*d = inlineRequest{turn: turn}
 	return true
 }
 
-// An errand is the executing reader's own state of an inline request.
-type errand struct {
-	number      uint64        // doing.turn
+// An inlineCall is the executing reader's own state of an inline request.
+type inlineCall struct {
+	number      uint64        // inlineRequest.turn
 	spare       bool          // the reader may also run the handler of a one-way request
 	turn        func()        // runs that handler; may be nil
 	begun, took time.Duration // begun is measured from the gate's start
@@ -162,20 +162,20 @@ type errand struct {
 func (l *link) executeHereLocked(r frame.Request) error {
 	s := l.s
 	s.running = true
-	s.doing = doing{turn: s.doing.turn + 1, of: l}
+	s.inline = inlineRequest{turn: s.inline.turn + 1, of: l}
 	oneWay := r.Flags&frame.FlagOneWay != 0
 	if !oneWay {
-		s.doing.request = r.Seq
+		s.inline.request = r.Seq
 	}
-	turn, number, pooled := s.doing.turn, l.leaveLocked(), l.watched != nil
+	turn, number, pooled := s.inline.turn, l.leaveLocked(), l.watched != nil
 	s.mu.Unlock()
 	// Only a pool worker runs one-way handlers. A session's own goroutine would
 	// keep the large stack that the handler needs.
-	here := errand{number: turn, spare: pooled && !l.g.readers.coverTurn(oneWay)}
+	here := inlineCall{number: turn, spare: pooled && !l.g.readers.coverTurn(oneWay)}
 	returned := false
 	defer func() {
 		if !returned { // runtime.Goexit in a handler: this goroutine ends
-			go l.relieve(number)
+			go l.replaceReader(number)
 			s.giveUp(turn)
 			s.mu.Lock()
 		}
@@ -189,7 +189,7 @@ func (l *link) executeHereLocked(r frame.Request) error {
 	l.g.readers.took(oneWay, here.took)
 	returned = true
 	s.mu.Lock()
-	if s.doing.endLocked(turn) {
+	if s.inline.endLocked(turn) {
 		if s.finishLocked(body) {
 			l.writeHereLocked(number)
 		} else {
@@ -205,8 +205,8 @@ func (l *link) executeHereLocked(r frame.Request) error {
 // has not returned. If the request wants a reply, it gets errInDoubt.
 func (s *session) giveUp(turn uint64) {
 	s.mu.Lock()
-	number, ok := s.doing.request, true
-	if s.doing.endLocked(turn) {
+	number, ok := s.inline.request, true
+	if s.inline.endLocked(turn) {
 		var body []byte
 		if number != 0 {
 			body = (&frame.Reply{Request: number, Code: errInDoubt.Code, Text: errInDoubt.Text}).AppendBody(nil)
@@ -225,7 +225,7 @@ func (s *session) giveUp(turn uint64) {
 func (s *session) finishLocked(body []byte) bool {
 	s.running = false
 	ok := body == nil || s.replyLocked(body)
-	s.moved.Broadcast()
+	s.changed.Broadcast()
 	s.workLocked()
 	return ok
 }
@@ -235,7 +235,7 @@ func (s *session) finishLocked(body []byte) bool {
 // lock during the write.
 func (l *link) writeHereLocked(number uint32) {
 	s := l.s
-	if s.link != l || l.writing || l.absences.Load() != number || len(s.out.queue) == 0 {
+	if s.link != l || l.writing || l.busySeq.Load() != number || len(s.out.queue) == 0 {
 		s.wakeLocked()
 		return
 	}
@@ -314,7 +314,7 @@ func (l *link) pong(pong []byte) error {
 // goroutine.
 func (b *nodeBackend) callHere(ctx context.Context, limit time.Duration, target troupe.Ref, method int32, args []byte) ([]byte, error) {
 	if limit > 0 {
-		u := &until{Context: ctx, at: time.Now().Add(limit)}
+		u := &lazyDeadline{Context: ctx, at: time.Now().Add(limit)}
 		defer u.end()
 		ctx = u
 	}
@@ -328,9 +328,10 @@ func (b *nodeBackend) sendHere(target troupe.Ref, method int32, args []byte) (tu
 	return turn, clientError(err)
 }
 
-// until is a context with a deadline that starts its timer only when Done or
-// Err is called. The turn of an idle actor usually ends without either call.
-type until struct {
+// lazyDeadline is a context with a deadline that starts its timer only when
+// Done or Err is called. The turn of an idle actor usually ends without either
+// call.
+type lazyDeadline struct {
 	context.Context
 	at time.Time
 
@@ -339,13 +340,13 @@ type until struct {
 	cancel context.CancelFunc
 }
 
-func (u *until) Deadline() (time.Time, bool) { return u.at, true }
+func (u *lazyDeadline) Deadline() (time.Time, bool) { return u.at, true }
 
-func (u *until) Done() <-chan struct{} { return u.start().Done() }
+func (u *lazyDeadline) Done() <-chan struct{} { return u.start().Done() }
 
-func (u *until) Err() error { return u.start().Err() }
+func (u *lazyDeadline) Err() error { return u.start().Err() }
 
-func (u *until) start() context.Context {
+func (u *lazyDeadline) start() context.Context {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.timed == nil {
@@ -354,7 +355,7 @@ func (u *until) start() context.Context {
 	return u.timed
 }
 
-func (u *until) end() {
+func (u *lazyDeadline) end() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.cancel != nil {

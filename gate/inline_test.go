@@ -49,7 +49,7 @@ func TestReaderIsRelieved(t *testing.T) {
 			require.LessOrEqual(t, took(func() {
 				c.send((&frame.Ping{Stamp: 5}).Append(nil))
 				c.expect(frame.KindPong)
-			}), 2*reliefAfter)
+			}), 2*replaceReaderAfter)
 		}
 		c.request(2, methodEcho, "quick")
 		require.InDelta(t, 2.7, took(func() { require.Equal(t, "slow", string(c.expectReply(1).Data)) }).Seconds(), 0.01)

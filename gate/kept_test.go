@@ -276,15 +276,15 @@ func TestLoginsWhileTheNodeIsLate(t *testing.T) {
 	addr := listenTCP(t, g)
 	w := dialRaw(t, addr)
 	welcome := w.login(player7)
-	g.line.Store(int64(3 * time.Second))
+	g.queueWait.Store(int64(3 * time.Second))
 	c := dialRaw(t, addr)
 	c.send((&frame.Hello{MinVersion: 1, MaxVersion: 1, Token: loginToken(troupe.ID("player", 8))}).Append(nil))
 	bye := c.expectGoodbye(frame.ReasonBusy)
 	require.GreaterOrEqual(t, bye.RetryMillis, uint64(3000))
 	_ = w.Close()
 	dialRaw(t, addr).resume(welcome, 0)
-	g.line.Store(0)
-	g.cfg.line = func() time.Duration { return 2 * time.Second } // asked at each login
+	g.queueWait.Store(0)
+	g.cfg.queueWait = func() time.Duration { return 2 * time.Second } // asked at each login
 	c = dialRaw(t, addr)
 	c.send((&frame.Hello{MinVersion: 1, MaxVersion: 1, Token: loginToken(troupe.ID("player", 8))}).Append(nil))
 	c.expectGoodbye(frame.ReasonBusy)

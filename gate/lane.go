@@ -56,9 +56,9 @@ func (l *link) offerLane() error {
 	}
 	// The reader now waits for two sources, so it leaves the pool for a goroutine of its own.
 	watched.wait()
-	l.g.readers.part()
+	l.g.readers.linkEnded()
 	go l.run()
-	return errRelieved
+	return errReaderReplaced
 }
 
 // reportLanes passes the changes since last to the metrics, and returns the present counters.

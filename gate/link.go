@@ -99,9 +99,9 @@ type link struct {
 	// in pieces.
 	delayed atomic.Bool
 
-	// absences is odd while the reader does other work; see inline.go. It
+	// busySeq is odd while the reader does other work; see inline.go. It
 	// changes under s.mu.
-	absences atomic.Uint32
+	busySeq atomic.Uint32
 
 	// Guarded by s.mu.
 	lane    *lane.Conn   // may be nil; only the reader sets it
@@ -170,15 +170,15 @@ func (l *link) run() {
 
 // stop ends the connection for that reason, unless another goroutine reads on.
 func (l *link) stop(err error) {
-	if errors.Is(err, errRelieved) {
+	if errors.Is(err, errReaderReplaced) {
 		return
 	}
 	defer l.g.wg.Done()
 	if l.watched != nil {
 		l.g.readers.cover()
-		defer l.g.readers.part()
+		defer l.g.readers.linkEnded()
 	}
-	reason := l.farewell(err)
+	reason := l.disconnectAfter(err)
 	l.s.detach(l, reason)
 	_ = l.conn.Close()
 	if l.lane != nil {
@@ -189,20 +189,20 @@ func (l *link) stop(err error) {
 	l.g.metrics.Disconnected(l.conn.Name(), reason)
 }
 
-// farewell sends a goodbye if the connection still allows it, and returns the
-// reason for the disconnect.
-func (l *link) farewell(err error) string {
+// disconnectAfter sends a goodbye if the connection still allows it, and
+// returns the reason for the disconnect.
+func (l *link) disconnectAfter(err error) string {
 	var bye *goodbyeError
 	switch {
 	case errors.Is(err, errDetached):
 		l.linger()
 		return "session ended"
 	case errors.As(err, &bye):
-		return l.part(bye.Goodbye)
+		return l.disconnect(bye.Goodbye)
 	case errors.Is(err, frame.ErrTooLarge), errors.Is(err, frame.ErrEmpty), errors.Is(err, frame.ErrMalformed):
-		return l.part(frame.Goodbye{Reason: frame.ReasonProtocol, Text: err.Error()})
+		return l.disconnect(frame.Goodbye{Reason: frame.ReasonProtocol, Text: err.Error()})
 	case errors.Is(err, os.ErrDeadlineExceeded) && !l.leaving():
-		return l.part(frame.Goodbye{Reason: frame.ReasonTimeout})
+		return l.disconnect(frame.Goodbye{Reason: frame.ReasonTimeout})
 	}
 	return "connection lost"
 }
@@ -245,9 +245,9 @@ func (l *link) leaving() bool {
 	return l.closing
 }
 
-// part ends the connection with a goodbye and waits, at most Linger, until the
-// client has closed its side. The session stays and can be resumed.
-func (l *link) part(bye frame.Goodbye) string {
+// disconnect ends the connection with a goodbye and waits, at most Linger,
+// until the client has closed its side. The session stays and can be resumed.
+func (l *link) disconnect(bye frame.Goodbye) string {
 	s := l.s
 	s.mu.Lock()
 	s.detachQuietlyLocked(l, bye)
@@ -265,7 +265,7 @@ func (s *session) detachQuietlyLocked(l *link, bye frame.Goodbye) {
 	if s.link == l {
 		s.link = nil
 		s.expires = time.Now().Add(s.g.cfg.Timeouts.Resume)
-		s.moved.Broadcast()
+		s.changed.Broadcast()
 		l.sayGoodbyeLocked(&s.out, bye)
 		s.out.disconnect()
 	}

@@ -36,8 +36,8 @@ func (g *Gate) accept(l net.Listener, serve func(net.Conn)) error {
 		return err
 	}
 	defer limited.Close()
-	greeters := greeterPool{g: g, serve: serve, next: make(chan net.Conn)}
-	defer close(greeters.next)
+	handshakes := handshakePool{g: g, serve: serve, next: make(chan net.Conn)}
+	defer close(handshakes.next)
 	for {
 		conn, err := limited.Accept()
 		if err != nil {
@@ -46,25 +46,26 @@ func (g *Gate) accept(l net.Listener, serve func(net.Conn)) error {
 			}
 			return err
 		}
-		greeters.give(conn)
+		handshakes.give(conn)
 	}
 }
 
-// A greeterPool runs the handshakes of a listener's new connections, one
-// goroutine each. It keeps up to spareGreeters idle goroutines, because a login
-// needs a deep stack, which a new goroutine would have to grow three times.
-type greeterPool struct {
+// A handshakePool runs the handshakes of a listener's new connections, one
+// goroutine each. It keeps up to idleHandshakeWorkers idle goroutines, because
+// a login needs a deep stack, which a new goroutine would have to grow three
+// times.
+type handshakePool struct {
 	g     *Gate
 	serve func(net.Conn)
 	next  chan net.Conn // closing it ends the idle goroutines
 	spare atomic.Int32
 }
 
-const spareGreeters = 16
+const idleHandshakeWorkers = 16
 
 // give starts the handshake of conn, and takes ownership of it. It does not
 // block.
-func (p *greeterPool) give(conn net.Conn) {
+func (p *handshakePool) give(conn net.Conn) {
 	select {
 	case p.next <- conn:
 	default:
@@ -76,14 +77,14 @@ func (p *greeterPool) give(conn net.Conn) {
 	}
 }
 
-func (p *greeterPool) run(conn net.Conn) {
+func (p *handshakePool) run(conn net.Conn) {
 	defer p.g.wg.Done()
 	for conn != nil {
 		if m, ok := conn.(*meteredConn); !ok || m.admitLate() {
 			p.serve(conn)
 		}
 		conn = nil
-		if p.spare.Add(1) <= spareGreeters {
+		if p.spare.Add(1) <= idleHandshakeWorkers {
 			conn = <-p.next
 		}
 		p.spare.Add(-1)

@@ -129,7 +129,7 @@ func (h *loginHandler) login(r *http.Request) (reply LoginReply, err error) {
 	}
 	now := time.Now()
 	claims := Claims{
-		Purpose: PurposeLogin, Expires: timeAt(best, now).Add(h.cfg.TTL), Issued: timeAt(referee(gates), now).UnixMilli(),
+		Purpose: PurposeLogin, Expires: timeAt(best, now).Add(h.cfg.TTL), Issued: timeAt(referenceGate(gates), now).UnixMilli(),
 		Player: who.Player, Device: who.Device, Level: who.Level, Gate: best.Name, Grant: who.Grant,
 	}
 	if h.cfg.AnyGate {
@@ -153,10 +153,10 @@ func timeAt(g Info, now time.Time) time.Time {
 	return time.UnixMilli(g.Clock)
 }
 
-// referee returns the gate whose clock all login servers use to order logins:
-// the first by name that reports a clock. The servers' own clocks may differ or
-// jump.
-func referee(gates []Info) (first Info) {
+// referenceGate returns the gate whose clock all login servers use to order
+// logins: the first by name that reports a clock. The servers' own clocks may
+// differ or jump.
+func referenceGate(gates []Info) (first Info) {
 	for _, g := range gates {
 		if g.Clock != 0 && (first.Clock == 0 || g.Name < first.Name) {
 			first = g

@@ -133,7 +133,7 @@ func (c *Cluster) queryGate(gate string, args hasArgs) (reply hasReply, answers 
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
 	defer cancel()
-	to := troupe.HandleOf(c.speaker(), troupe.Ref{Kind: kindHear, Node: gate})
+	to := troupe.HandleOf(c.sender(), troupe.Ref{Kind: kindReceiver, Node: gate})
 	reply, err := troupe.Invoke(ctx, to, hasMethod, args)
 	return reply, err == nil
 }

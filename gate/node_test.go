@@ -205,7 +205,7 @@ func TestEveryUnmarkedMethodIsRefused(t *testing.T) {
 	node, g, addr := startNode(t, "n1", func(c *Config) {
 		c.Limits.RoutedPerSecond = -1
 		c.Routes = map[string]Route{}
-		for _, kind := range []string{"player", "server", kindHear} {
+		for _, kind := range []string{"player", "server", kindReceiver} {
 			c.Routes[kind] = Route{Kind: kind, Authorize: open}
 		}
 	})

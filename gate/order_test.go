@@ -79,7 +79,7 @@ func (s *orderStory) send(number int) {
 // move sends the client to the gate n3.
 func (s *orderStory) move() {
 	s.gate.Store("n3")
-	require.True(s.t, s.gates["n2"].snapshot()[0].part(frame.Goodbye{Reason: frame.ReasonMove, Addr: "n3"}))
+	require.True(s.t, s.gates["n2"].snapshot()[0].disconnect(frame.Goodbye{Reason: frame.ReasonMove, Addr: "n3"}))
 	synctest.Wait()
 }
 

@@ -70,15 +70,15 @@ func (g *Gate) checkAlone() {
 	all := g.snapshot()
 	budget := max(drainStep, len(all)/5)
 	for _, s := range all {
-		if budget > 0 && s.part(frame.Goodbye{Reason: frame.ReasonBusy}) {
+		if budget > 0 && s.disconnect(frame.Goodbye{Reason: frame.ReasonBusy}) {
 			budget--
 		}
 	}
 }
 
-// part disconnects the session's client with a goodbye, and reports whether it
-// was connected. The session can be resumed.
-func (s *session) part(bye frame.Goodbye) bool {
+// disconnect disconnects the session's client with a goodbye, and reports
+// whether it was connected. The session can be resumed.
+func (s *session) disconnect(bye frame.Goodbye) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	l := s.link

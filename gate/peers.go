@@ -27,7 +27,7 @@ type nodePeers struct{ c *Cluster }
 // then either gone, or will be replaced by the player's next login.
 func (p *nodePeers) Release(ctx context.Context, gate string, r ReleaseRequest) (SessionState, error) {
 	c := p.c
-	stay, ok := c.stayOf(gate)
+	nodeSession, ok := c.memberSession(gate)
 	if !ok {
 		return SessionState{}, ErrReload
 	}
@@ -35,7 +35,7 @@ func (p *nodePeers) Release(ctx context.Context, gate string, r ReleaseRequest) 
 	defer c.forgetCall(call)
 	ctx, cancel := context.WithTimeout(ctx, releaseTimeout)
 	request := &releaseCall{Call: call, From: c.node.Name(), Request: r}
-	if err := c.tell(c.speaker(), gate, &gateMessage{Release: request}); err != nil {
+	if err := c.tell(c.sender(), gate, &gateMessage{Release: request}); err != nil {
 		cancel()
 		return SessionState{}, ErrReload
 	}
@@ -66,7 +66,7 @@ func (p *nodePeers) Release(ctx context.Context, gate string, r ReleaseRequest) 
 				return SessionState{}, ErrReload
 			}
 		case <-tick.C:
-			if now, ok := c.stayOf(gate); !ok || now != stay {
+			if now, ok := c.memberSession(gate); !ok || now != nodeSession {
 				return SessionState{}, ErrReload
 			}
 		}
@@ -79,7 +79,7 @@ func (p *nodePeers) Release(ctx context.Context, gate string, r ReleaseRequest) 
 func (c *Cluster) probe(ctx context.Context, gate string) chan bool {
 	result := make(chan bool, 1)
 	go func() {
-		to := troupe.HandleOf(c.speaker(), troupe.Ref{Kind: kindHear, Node: gate})
+		to := troupe.HandleOf(c.sender(), troupe.Ref{Kind: kindReceiver, Node: gate})
 		_, err := troupe.Invoke(ctx, to, wakeMethod, wakeArgs{})
 		result <- errors.Is(err, troupe.ErrUnreachable)
 	}()
@@ -118,13 +118,13 @@ func (c *Cluster) replied(r releaseReply) {
 
 // Forward implements Peers.
 func (p *nodePeers) Forward(gate string, ids []uint64, push Push) error {
-	return p.c.tell(p.c.speaker(), gate, &gateMessage{Deliver: &deliverArgs{Sessions: ids, Push: push}})
+	return p.c.tell(p.c.sender(), gate, &gateMessage{Deliver: &deliverArgs{Sessions: ids, Push: push}})
 }
 
 // end passes on an order to end a session.
 func (p *nodePeers) end(gate string, id uint64, bye frame.Goodbye) {
 	order := &endArgs{Session: id, Replaced: bye.Reason == frame.ReasonReplaced, Text: bye.Text}
-	if err := p.c.tell(p.c.speaker(), gate, &gateMessage{End: order}); err != nil {
+	if err := p.c.tell(p.c.sender(), gate, &gateMessage{End: order}); err != nil {
 		p.c.node.Logger().Warn("gate: failed to send request to end a session", "gate", gate, "error", err)
 	}
 }

@@ -316,7 +316,7 @@ func (p *Presence) push(from troupe.Caller, w Push) error {
 			p.settle(from)
 		}
 		err := push(from, p.session.Gate, []uint64{p.session.ID}, w)
-		if errors.Is(err, errDeaf) {
+		if errors.Is(err, errNotAnnounced) {
 			p.holdBack(from, settleTimeout)
 			p.waiting, err = append(p.waiting, w), nil
 		}

@@ -59,7 +59,7 @@ type readerPool struct {
 	taken   uint64 // connections that were run
 	checked uint64 // taken, at the last check
 	ended   bool   // there will be no more links
-	bell    int    // an eventfd that wakes the polling worker at shutdown
+	wakeFD  int    // an eventfd that wakes the polling worker at shutdown
 }
 
 const (
@@ -120,15 +120,15 @@ func (p *readerPool) openLocked() bool {
 	if err != nil {
 		return false
 	}
-	bell, _, errno := syscall.RawSyscall(syscall.SYS_EVENTFD2, 0, syscall.O_CLOEXEC|syscall.O_NONBLOCK, 0)
-	if errno != 0 || syscall.EpollCtl(epoll, syscall.EPOLL_CTL_ADD, int(bell), &syscall.EpollEvent{Events: syscall.EPOLLIN, Fd: int32(bell)}) != nil {
+	wakeFD, _, errno := syscall.RawSyscall(syscall.SYS_EVENTFD2, 0, syscall.O_CLOEXEC|syscall.O_NONBLOCK, 0)
+	if errno != 0 || syscall.EpollCtl(epoll, syscall.EPOLL_CTL_ADD, int(wakeFD), &syscall.EpollEvent{Events: syscall.EPOLLIN, Fd: int32(wakeFD)}) != nil {
 		if errno == 0 {
-			_ = syscall.Close(int(bell))
+			_ = syscall.Close(int(wakeFD))
 		}
 		_ = syscall.Close(epoll)
 		return false
 	}
-	p.epoll, p.bell = epoll, int(bell)
+	p.epoll, p.wakeFD = epoll, int(wakeFD)
 	p.g.wg.Add(1) // GR3
 	return true
 }
@@ -164,7 +164,7 @@ func (p *readerPool) run() {
 		case p.ended && p.links == 0:
 			whole = true
 			p.workers--
-			p.ringLocked()
+			p.shutDownLocked()
 			return
 		case p.waiting == 0:
 			p.waitLocked(events)
@@ -211,7 +211,7 @@ func (p *readerPool) waitLocked(events []syscall.EpollEvent) {
 	}
 	for _, e := range events[:max(n, 0)] {
 		if int(e.Fd) >= len(p.conns) {
-			continue // the bell
+			continue // wakeFD
 		}
 		if c := p.conns[e.Fd]; c != nil && c.arrived(e.Events&^syscall.EPOLLIN != 0) {
 			p.queue = append(p.queue, c)
@@ -338,8 +338,8 @@ func (p *readerPool) check() {
 	defer p.mu.Unlock()
 	if p.uncoveredLocked() {
 		if p.taken == p.checked {
-			p.took(false, 2*reliefAfter)
-			p.took(true, 2*reliefAfter)
+			p.took(false, 2*replaceReaderAfter)
+			p.took(true, 2*replaceReaderAfter)
 			p.helpLocked()
 		} else if p.next < len(p.queue) {
 			p.shareLocked()
@@ -348,12 +348,12 @@ func (p *readerPool) check() {
 	p.checked = p.taken
 }
 
-// part is called when a link that was watched has ended.
-func (p *readerPool) part() {
+// linkEnded is called when a link that was watched has ended.
+func (p *readerPool) linkEnded() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.links--
-	p.ringLocked()
+	p.shutDownLocked()
 }
 
 // end makes the workers exit after the last link has ended.
@@ -361,24 +361,24 @@ func (p *readerPool) end() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.ended = true
-	p.ringLocked()
+	p.shutDownLocked()
 }
 
-// ringLocked shuts the pool down if it has ended and has no links. It wakes all
-// workers. It closes the epoll unless a worker is polling, which then calls it
-// again.
-func (p *readerPool) ringLocked() {
+// shutDownLocked shuts the pool down if it has ended and has no links. It wakes
+// all workers. It closes the epoll unless a worker is polling, which then calls
+// it again.
+func (p *readerPool) shutDownLocked() {
 	if !p.ended || p.links > 0 || p.epoll == 0 {
 		return
 	}
 	p.idle, p.coming = 0, p.coming+p.idle
 	p.wake.Broadcast()
 	if p.waiting > 0 {
-		_, _ = syscall.Write(p.bell, []byte{1, 0, 0, 0, 0, 0, 0, 0}) // fails only if the eventfd is already signaled
+		_, _ = syscall.Write(p.wakeFD, []byte{1, 0, 0, 0, 0, 0, 0, 0}) // fails only if the eventfd is already signaled
 		return
 	}
 	_ = syscall.Close(p.epoll)
-	_ = syscall.Close(p.bell)
+	_ = syscall.Close(p.wakeFD)
 	p.epoll = 0
 	p.g.wg.Done()
 }

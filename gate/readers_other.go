@@ -19,5 +19,5 @@ func (*readerPool) cover()                               {}
 func (*readerPool) coverTurn(bool) bool                  { return false }
 func (*readerPool) took(bool, time.Duration)             {}
 func (*readerPool) check()                               {}
-func (*readerPool) part()                                {}
+func (*readerPool) linkEnded()                           {}
 func (*readerPool) end()                                 {}

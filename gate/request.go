@@ -131,7 +131,7 @@ func (l *link) request(r frame.Request) error {
 	for s.link == l && (over(len(s.inbox)+1, lim.InboxRequests) || len(s.inbox) > 0 && over(s.inboxBytes+len(r.Args), lim.InboxBytes)) {
 		s.g.readers.cover()
 		l.full = true
-		s.moved.Wait()
+		s.changed.Wait()
 		l.full = false
 	}
 	if s.link != l || s.state != sessionOpen {
@@ -164,7 +164,7 @@ func (s *session) runRequests() {
 		s.mu.Lock()
 		if len(s.inbox) == 0 || s.state != sessionOpen {
 			s.running = false
-			s.moved.Broadcast()
+			s.changed.Broadcast()
 			s.mu.Unlock()
 			return
 		}
@@ -174,7 +174,7 @@ func (s *session) runRequests() {
 			s.inbox = nil
 		}
 		s.inboxBytes -= len(r.Args)
-		s.moved.Broadcast()
+		s.changed.Broadcast()
 		s.mu.Unlock()
 		if body := s.execute(r, nil); body != nil {
 			s.reply(body)
@@ -184,7 +184,7 @@ func (s *session) runRequests() {
 
 // execute runs one request and returns the body of its reply, nil if it wants none. here is
 // nil unless this goroutine is the session's reader.
-func (s *session) execute(r frame.Request, here *errand) []byte {
+func (s *session) execute(r frame.Request, here *inlineCall) []byte {
 	start, bytesIn := time.Since(s.g.begun), len(r.Args)
 	target, info, data, err := s.perform(r, here)
 	if len(data) > MaxPushBytes { // the client would reject it after every resume
@@ -251,7 +251,7 @@ func (s *session) count(status *StatusError, target troupe.Ref) {
 
 // perform authorizes and executes a request. A panic in a hook or the backend
 // fails only this request.
-func (s *session) perform(r frame.Request, here *errand) (target troupe.Ref, info troupe.MethodInfo, data []byte, err error) {
+func (s *session) perform(r frame.Request, here *inlineCall) (target troupe.Ref, info troupe.MethodInfo, data []byte, err error) {
 	g := s.g
 	ctx := g.ctx
 	node, _ := g.cfg.Backend.(*nodeBackend)

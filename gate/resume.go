@@ -143,7 +143,7 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 			g.tell(s, Moved, "") // the actor must know the session's new name before it ends
 		}
 		s.end(frame.Goodbye{Reason: frame.ReasonReload})
-		return s.farewell()
+		return s.goodbye()
 	}
 	g.tell(s, change, "")
 	s.endIfOrdered()
@@ -186,7 +186,7 @@ func (s *session) redeem(ctx context.Context, serial uint64, device string) erro
 	if s.state == sessionFrozen {
 		defer s.wakeAfter(ctx)()
 		for s.state == sessionFrozen && ctx.Err() == nil {
-			s.moved.Wait()
+			s.changed.Wait()
 		}
 	}
 	switch {
@@ -199,9 +199,9 @@ func (s *session) redeem(ctx context.Context, serial uint64, device string) erro
 	return nil
 }
 
-// wakeAfter broadcasts s.moved when ctx ends.
+// wakeAfter broadcasts s.changed when ctx ends.
 func (s *session) wakeAfter(ctx context.Context) (stop func() bool) {
-	return context.AfterFunc(ctx, func() { s.mu.Lock(); s.moved.Broadcast(); s.mu.Unlock() })
+	return context.AfterFunc(ctx, func() { s.mu.Lock(); s.changed.Broadcast(); s.mu.Unlock() })
 }
 
 func (s *session) online() bool {
@@ -240,7 +240,7 @@ func (g *Gate) fetch(ctx context.Context, c Claims, holder string) (*session, er
 		return nil, fmt.Errorf("%w: %w", ErrReload, err)
 	}
 	if state.Ended == 0 { // otherwise it ends once the client has been told
-		g.succeed(restored)
+		g.makeCurrent(restored)
 	}
 	s = restored
 	s.mu.Lock()
@@ -285,7 +285,7 @@ func (s *session) release(ctx context.Context, to string) (SessionState, error) 
 	s.state = sessionFrozen
 	stop := s.wakeAfter(ctx)
 	for s.running && s.state == sessionFrozen && ctx.Err() == nil {
-		s.moved.Wait() // the running request is bounded by Timeouts.Call
+		s.changed.Wait() // the running request is bounded by Timeouts.Call
 	}
 	stop()
 	confirmed := s.state == sessionFrozen && !s.running && s.confirmAllLocked(ctx)
@@ -296,7 +296,7 @@ func (s *session) release(ctx context.Context, to string) (SessionState, error) 
 	if !confirmed { // the release has failed; continue here
 		s.state = sessionOpen
 		s.workLocked()
-		s.moved.Broadcast()
+		s.changed.Broadcast()
 		s.mu.Unlock()
 		s.endIfOrdered()
 		return SessionState{}, errBusy

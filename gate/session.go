@@ -54,14 +54,14 @@ type session struct {
 	pulse    pulse
 	sources  sources
 	out      outbox
-	moved    sync.Cond // signals: inbox has room, worker stopped, link or state changed
+	changed  sync.Cond // signals: inbox has room, worker stopped, link or state changed
 	who      Identity
 
 	inbox       []frame.Request // accepted, not yet begun
 	inboxBytes  int
-	running     bool   // a worker, or a reader itself, executes a request
-	doing       doing  // what a reader executes
-	lastRequest uint64 // highest accepted request number: the deduplication point
+	running     bool          // a worker, or a reader itself, executes a request
+	inline      inlineRequest // what a reader executes
+	lastRequest uint64        // highest accepted request number: the deduplication point
 	unconfirmed unconfirmed
 
 	// serial is the number of the oldest valid resume token, and issued that of
@@ -91,7 +91,7 @@ func newSession(g *Gate, id uint64, who Identity) *session {
 	who.Player.Kind = unique.Make(who.Player.Kind).Value() // interned, so that the lookup of each request reads cached memory
 	s := &session{g: g, id: id, who: who, out: newOutbox(), announce: time.Now().Add(g.cfg.Timeouts.Announce)}
 	s.expires = time.Now().Add(g.cfg.Timeouts.Resume)
-	s.moved.L = &s.mu
+	s.changed.L = &s.mu
 	return s
 }
 
@@ -134,7 +134,7 @@ func (s *session) attachLocked(l *link, resumed bool) {
 	s.link, l.s, s.pulse = l, s, pulse{}
 	s.stats.transport, s.stats.remote = l.conn.Name(), l.conn.RemoteAddr()
 	s.stats.connections++
-	s.moved.Broadcast()
+	s.changed.Broadcast()
 	s.issued++
 	welcome := frame.Welcome{
 		Version: s.who.version(l.mobile), Resumed: resumed, Session: s.id,
@@ -173,7 +173,7 @@ func (s *session) detach(l *link, reason string) {
 	s.link = nil
 	s.out.disconnect()
 	s.expires = time.Now().Add(s.g.cfg.Timeouts.Resume)
-	s.moved.Broadcast()
+	s.changed.Broadcast()
 	s.mu.Unlock()
 	s.g.tell(s, Offline, reason)
 }
@@ -226,9 +226,9 @@ func (s *session) endIfOrdered() {
 	}
 }
 
-// farewell returns the goodbye for a client whose session has closed before
+// goodbye returns the goodbye for a client whose session has closed before
 // attach.
-func (s *session) farewell() error {
+func (s *session) goodbye() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.bye.Reason == 0 { // the session has moved
@@ -243,7 +243,7 @@ func (s *session) finish(l *link) {
 	s.mu.Lock()
 	for s.link == l && (s.running || len(s.inbox) > 0) {
 		s.g.readers.cover()
-		s.moved.Wait()
+		s.changed.Wait()
 	}
 	current := s.link == l
 	s.mu.Unlock()
@@ -258,7 +258,7 @@ func (s *session) closeLocked() *link {
 	l := s.link
 	s.state, s.link = sessionClosed, nil
 	s.inbox, s.inboxBytes = nil, 0
-	s.moved.Broadcast()
+	s.changed.Broadcast()
 	return l
 }
 
@@ -302,7 +302,7 @@ func (s *session) upkeep(now time.Time) {
 		s.end(frame.Goodbye{Reason: frame.ReasonTimeout})
 	case due:
 		if !s.placed.Load() {
-			s.g.fillPlace(s)
+			s.g.makeCurrentIfNone(s)
 		}
 		s.g.tell(s, Alive, "")
 	}

@@ -54,11 +54,11 @@ func (u *unconfirmed) prune(now time.Time) {
 
 // beginSend records that a request is about to go to the backend. It refuses a request that has
 // timed out in a hook, because later requests may have run. here is as for execute.
-func (s *session) beginSend(number uint64, target troupe.Ref, here *errand) error {
+func (s *session) beginSend(number uint64, target troupe.Ref, here *inlineCall) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
-	case here != nil && !s.doing.is(here.number):
+	case here != nil && !s.inline.is(here.number):
 		return errInDoubt
 	case target == s.who.Player:
 		s.unconfirmed.own = number

@@ -120,7 +120,7 @@ func (g *Gate) upgrade(w http.ResponseWriter, r *http.Request) (*wsConn, error) 
 	}
 	early, _ := buffered.Reader.Peek(buffered.Reader.Buffered())
 	return &wsConn{
-		Conn: raw, patience: g.cfg.Timeouts.Write, linger: g.cfg.Timeouts.Linger, buffers: &g.buffers, early: append([]byte(nil), early...),
+		Conn: raw, controlTimeout: g.cfg.Timeouts.Write, linger: g.cfg.Timeouts.Linger, buffers: &g.buffers, early: append([]byte(nil), early...),
 		// One frame may use up a message; several small ones may share it.
 		frames: wsFrames{limits: &g.cfg.Limits, now: time.Now, most: max(g.cfg.Limits.FrameBytes, maxHelloBytes) + frame.HeaderBytes},
 	}, nil

@@ -17,15 +17,15 @@ import (
 // are one stream of bytes. Message boundaries carry no meaning.
 type wsConn struct {
 	net.Conn
-	slot     *ipSlot       // nil if the connection below has the slot
-	client   net.Addr      // from X-Forwarded-For, or nil
-	patience time.Duration // timeout for writing control frames
-	frames   wsFrames
-	linger   time.Duration // time for the client to read the closing frame
-	early    []byte        // bytes that arrived with the handshake
-	buffers  *sync.Pool    // *[]byte
-	failed   error         // why nothing more can be decoded
-	told     bool          // Read has returned failed
+	slot           *ipSlot       // nil if the connection below has the slot
+	client         net.Addr      // from X-Forwarded-For, or nil
+	controlTimeout time.Duration // timeout for writing control frames
+	frames         wsFrames
+	linger         time.Duration // time for the client to read the closing frame
+	early          []byte        // bytes that arrived with the handshake
+	buffers        *sync.Pool    // *[]byte
+	failed         error         // why nothing more can be decoded
+	told           bool          // Read has returned failed
 
 	writing sync.Mutex // held during each write
 	ended   bool       // the closing frame is out: nothing may follow it. Guarded by writing
@@ -83,8 +83,8 @@ func (c *wsConn) finish() {
 	b := append(c.answers, c.frames.answers...)
 	c.answers, c.frames.answers = nil, nil
 	c.mu.Unlock()
-	if c.patience > 0 {
-		_ = c.SetWriteDeadline(time.Now().Add(c.patience))
+	if c.controlTimeout > 0 {
+		_ = c.SetWriteDeadline(time.Now().Add(c.controlTimeout))
 	}
 	var err error
 	if !c.ended { // else this is the client's answer to End
@@ -166,8 +166,8 @@ func (c *wsConn) sendAnswers() {
 		b := c.answers
 		c.answers = nil
 		c.mu.Unlock()
-		if c.patience > 0 {
-			_ = c.SetWriteDeadline(time.Now().Add(c.patience))
+		if c.controlTimeout > 0 {
+			_ = c.SetWriteDeadline(time.Now().Add(c.controlTimeout))
 		}
 		if !c.ended {
 			_, _ = c.Conn.Write(b) // if it fails, so does reading

@@ -99,7 +99,7 @@ func (f *wsFrames) decode(p []byte) (n int, err error) {
 			}
 		}
 		if f.left == 0 && f.isControl() {
-			if err := f.obey(); err != nil {
+			if err := f.handleControl(); err != nil {
 				return n, err
 			}
 		}
@@ -181,8 +181,8 @@ func (f *wsFrames) close(code uint16) {
 	f.answers = binary.BigEndian.AppendUint16(wsHeader(f.answers, wsClose, 2), code)
 }
 
-// obey handles a complete control frame.
-func (f *wsFrames) obey() error {
+// handleControl handles a complete control frame.
+func (f *wsFrames) handleControl() error {
 	defer func() { f.header[0] = 0 }() // so that it is handled only once
 	switch f.header[0] & 0xf {
 	case wsPing:
