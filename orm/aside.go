@@ -168,8 +168,8 @@ func (db *DB) tryAside(jobs []*job) error {
 	case permanent(err):
 		db.isolate(current, err)
 		return nil
-	case len(current) == 1 && db.isClosed() && (!locked(err) || time.Since(current[0].retried) >= timeout) && db.acceptsOtherWrites():
-		db.lost.add(current[0].unit, err) // the DB is closing, and the job has used up its retries
+	case len(current) == 1 && db.mustAbandon(current[0], err, timeout):
+		db.lost.add(current[0].unit, err)
 		abandon(current, err)
 		return nil
 	}
@@ -179,6 +179,13 @@ func (db *DB) tryAside(jobs []*job) error {
 	}
 	db.queue.putBack(current)
 	return err
+}
+
+// mustAbandon reports whether Close should stop waiting for a job that has
+// failed with err. A job with a locked row is retried for timeout first.
+func (db *DB) mustAbandon(j *job, err error, timeout time.Duration) bool {
+	waitsForLock := locked(err) && time.Since(j.retried) < timeout
+	return db.isClosed() && !waitsForLock && db.acceptsOtherWrites()
 }
 
 // abandonAside fails the jobs that remain after runAside has ended.

@@ -103,7 +103,8 @@ func (db *DB) commit(jobs []*job) {
 		}
 		db.stats.add(CountRetries, 1)
 		db.repeats.Error(db.log, "orm: save failed, retrying", "groups", len(jobs), "pause", pause, "err", err)
-		if (tries > 1 || errors.Is(err, context.DeadlineExceeded)) && db.acceptsOtherWrites() {
+		keepsFailing := tries > 1 || errors.Is(err, context.DeadlineExceeded)
+		if keepsFailing && db.acceptsOtherWrites() {
 			db.trouble.answered()
 			if db.queue.setAside(jobs, maxAside) {
 				return

@@ -338,7 +338,9 @@ func (db *DB) install(batch []*install, timeout time.Duration) {
 			db.installLocked(batch, timeout, err)
 			return
 		}
-		if permanent(err) || (tries > 1 || errors.Is(err, context.DeadlineExceeded)) && db.acceptsOtherWrites() {
+		keepsFailing := tries > 1 || errors.Is(err, context.DeadlineExceeded)
+		batchAtFault := permanent(err) || (keepsFailing && db.acceptsOtherWrites())
+		if batchAtFault {
 			if len(batch) == 1 {
 				db.fences.finish(batch[0], fmt.Errorf("%w: %w", errNotInstalled, err))
 				return

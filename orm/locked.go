@@ -72,7 +72,10 @@ func (db *DB) commitLocked(jobs []*job) bool {
 	for _, j := range suspects {
 		j.metLock.Store(true)
 	}
-	aside := db.queue.setAside(suspects, maxAside) || db.acceptsOtherWrites() && db.queue.setAside(suspects, 0)
+	aside := db.queue.setAside(suspects, maxAside)
+	if !aside && db.acceptsOtherWrites() {
+		aside = db.queue.setAside(suspects, 0)
+	}
 	if aside && len(others) > 0 {
 		db.commit(others)
 	}

@@ -120,7 +120,8 @@ func (c *outboxRelay) run() {
 func (c *outboxRelay) next() ([]troupe.Letter, troupe.Mark) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.letters) == 0 || c.ended && c.failing {
+	leftToSuccessor := c.ended && c.failing
+	if len(c.letters) == 0 || leftToSuccessor {
 		close(c.idle)
 		c.idle = nil
 		return nil, c.at

@@ -246,7 +246,8 @@ func isActorKey(id string) bool {
 func (db *DB) checkShared(owner Owner, key string) error {
 	ref := owner.Ref()
 	hosted, ok := owner.(interface{ Node() *troupe.Node })
-	if !ok || ref.Node == "" && !strings.Contains(ref.Name, "/") {
+	mayCollide := ref.Node != "" || strings.Contains(ref.Name, "/")
+	if !ok || !mayCollide {
 		return nil
 	}
 	for kind := range liveKinds(hosted.Node()) {

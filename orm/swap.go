@@ -51,7 +51,9 @@ func (s installSwapper) SwapToken(ctx context.Context, t *Table, key string, was
 			return next, nil
 		}
 		row, err := s.Read(ctx, t, key)
-		if err != nil || row.Token == (Token{}) || row.Token != was && row.Token != next {
+		missing := row.Token == Token{}
+		hasOtherToken := row.Token != was && row.Token != next
+		if err != nil || missing || hasOtherToken {
 			return row.Token, err
 		}
 		if err := ctx.Err(); err != nil { // the row has changed between the two requests

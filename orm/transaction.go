@@ -180,7 +180,8 @@ func (p *participant) Prepare(ctx context.Context) ([]byte, error) {
 	var encoded []byte
 	for i, b := range u.docs {
 		// The first document is always written: a step that only reads must be fenced too.
-		if i > 0 && !b.changed() && (b.proven || !u.db.volatile) {
+		fenceIsDurable := b.proven || !u.db.volatile
+		if i > 0 && !b.changed() && fenceIsDurable {
 			continue
 		}
 		w, err := u.db.prepare(b)

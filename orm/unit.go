@@ -129,7 +129,10 @@ func (b *binding) absent() bool { return !b.exists && !b.changed() }
 func (u *unit) TurnEnd() {
 	flushed := u.flushed
 	u.flushed = false
-	if u.listed.Load() || u.ended.Load() || flushed && !u.changed() {
+	if u.listed.Load() || u.ended.Load() {
+		return
+	}
+	if flushed && !u.changed() {
 		return
 	}
 	u.list(time.Now())
@@ -233,7 +236,8 @@ func (u *unit) collect(since time.Time, over *job) (*job, error) {
 	u.history.beforeWrite()
 	var dirty []*binding
 	for _, b := range u.docs {
-		if b.changed() || over != nil && over.has(b) {
+		inReplacedJob := over != nil && over.has(b)
+		if b.changed() || inReplacedJob {
 			dirty = append(dirty, b)
 		}
 	}
@@ -313,7 +317,8 @@ const writeOverheadBytes = 128
 func (db *DB) prepare(b *binding) (Write, error) {
 	w := Write{Table: b.typ.table, Key: b.key, Schema: b.typ.version}
 	content := b.content()
-	if b.absent() || b.remove && b.typ.isZero(content) { // a proof must not create the document
+	deleted := b.remove && b.typ.isZero(content)
+	if b.absent() || deleted { // a proof must not create the document
 		w.Index = w.Table.ZeroIndex()
 		return w, nil
 	}
@@ -469,8 +474,11 @@ func (u *unit) Deactivate(ctx context.Context) error {
 
 // InstanceEnded releases the documents, and records unsaved changes as lost.
 func (u *unit) InstanceEnded() {
-	if u.failed != nil && !u.ended.Load() && (u.settled() && u.settle() != nil || u.changed()) {
-		u.db.lost.add(u, u.failed)
+	if u.failed != nil && !u.ended.Load() {
+		lastWriteFailed := u.settled() && u.settle() != nil
+		if lastWriteFailed || u.changed() {
+			u.db.lost.add(u, u.failed)
+		}
 	}
 	if u.mail != nil {
 		u.mail.close()
@@ -498,7 +506,8 @@ func (u *unit) written(j *job) {
 		u.lettersInFlight.CompareAndSwap(p, nil)
 	}
 	if u.gone.Load() {
-		if last && j.err != nil && !errors.Is(j.err, ErrFenced) && !errors.Is(j.err, ErrClosed) {
+		refused := j.err != nil && !errors.Is(j.err, ErrFenced) && !errors.Is(j.err, ErrClosed)
+		if last && refused {
 			u.db.lost.add(u, j.err)
 		}
 		u.end()

@@ -61,7 +61,9 @@ func (s *Store) SwapToken(ctx context.Context, t *orm.Table, key string, was, ne
 			return next, nil
 		}
 		now, err := tokensOf(ctx, s.loads, st, []string{key})
-		if token, ok := now[key]; err != nil || !ok || token != was && token != next {
+		token, exists := now[key]
+		hasOtherToken := token != was && token != next
+		if err != nil || !exists || hasOtherToken {
 			return token, fail(st, err)
 		}
 	}
