@@ -173,8 +173,12 @@ func (q *Queue) isCurrent(ctx context.Context, head backupHead) (bool, error) {
 	}
 	for _, p := range raises.partitions() {
 		data, err := readerInDatabase(ctx, q.node, p)
-		if err != nil || data.Read > 0 && head.Ends[p].Less(data.place()) {
+		if err != nil {
 			return false, err
+		}
+		readerIsAhead := data.Read > 0 && head.Ends[p].Less(data.place())
+		if readerIsAhead {
+			return false, nil
 		}
 	}
 	return true, nil
@@ -200,7 +204,8 @@ func (q *Queue) hasMessagesOf(ctx context.Context, server ownServer, head backup
 			return false, err
 		}
 		info := found.CachedInfo()
-		if info.State.LastSeq < end.Seq || p != deadStream && eraOf(info) != end.Era {
+		otherEra := p != deadStream && eraOf(info) != end.Era
+		if info.State.LastSeq < end.Seq || otherEra {
 			return false, nil
 		}
 	}

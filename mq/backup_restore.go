@@ -235,7 +235,8 @@ func (r *restore) addDead(ctx context.Context, m *backupMessage) error {
 // isPending reports whether a message has neither been processed nor dead-lettered.
 func (r *restore) isPending(ctx context.Context, id rowID, l *postman.Letter) (bool, error) {
 	saved := r.offsets[id.stream]
-	if saved != nil && !saved.isPending(l) || r.dead[id.stream.idPrefix()+deadLetterOf(l, "", 0).id] {
+	doneByReader := saved != nil && !saved.isPending(l)
+	if doneByReader || r.dead[id.stream.idPrefix()+deadLetterOf(l, "", 0).id] {
 		return false, nil
 	}
 	if l.Invalid != "" {

@@ -73,7 +73,8 @@ func (w *backupWrite) flush(ctx context.Context) error {
 		return err
 	}
 	head, err := json.Marshal(w.head)
-	if err != nil || len(w.writes) == 0 && string(head) == string(before) {
+	unchanged := len(w.writes) == 0 && string(head) == string(before)
+	if err != nil || unchanged {
 		return err
 	}
 	if err := b.commit(ctx, head, w.writes); err != nil {

@@ -67,7 +67,8 @@ func lower(m map[troupe.Ref]uint64, to troupe.Ref, seq uint64) {
 
 func (o *offsets) isPending(l *postman.Letter) bool {
 	next, late := o.late[l.To]
-	return l.At.Seq > o.floor || late && l.At.Seq >= next
+	delayed := late && l.At.Seq >= next
+	return l.At.Seq > o.floor || delayed
 }
 
 // newDelivery resumes at a reader's saved state. The caller closes the worker.

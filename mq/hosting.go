@@ -205,8 +205,10 @@ func (q *Queue) follow(full bool) (bool, error) {
 		return true, q.maintain(l)
 	}
 	// A server with files knows its group, and starts without the address of a voter that was removed.
-	enough := len(hosts) == len(l.Servers) || len(hosts) > 1 && hasFiles(q.cfg.folderOf(l.Cluster))
-	if !enough && self >= 0 || len(hosts) == 0 {
+	knowsAll := len(hosts) == len(l.Servers)
+	enough := knowsAll || (len(hosts) > 1 && hasFiles(q.cfg.folderOf(l.Cluster)))
+	lacksPeers := self >= 0 && !enough
+	if lacksPeers || len(hosts) == 0 {
 		return false, nil // the addresses of the other servers are not known yet
 	}
 	q.leave()

@@ -75,6 +75,13 @@ func (c *recentReports) complete() bool {
 	return len(c.running) > 0 && !slices.ContainsFunc(c.running, func(name string) bool { return len(c.reports[name].Voters) == 0 })
 }
 
+// canGrowFrom reports whether a single server can be copied to maxServers.
+func (c *recentReports) canGrowFrom(single string) bool {
+	enoughVoters := len(c.running) >= maxServers
+	runsWithFiles := slices.Contains(c.running, single) && c.reports[single].Alone
+	return enoughVoters && runsWithFiles
+}
+
 // next returns the layout that follows l, which is usually l itself. letters is
 // true if the queue has been in use, so that a node should have its files.
 func (l Layout) next(c *recentReports, letters bool) Layout {
@@ -93,7 +100,7 @@ func (l Layout) next(c *recentReports, letters bool) Layout {
 		}
 	case len(l.Servers) == 1 && gone(l.Servers[0]):
 		return Layout{Cluster: l.Cluster + 1, Servers: firstOf(voters)}
-	case len(l.Servers) == 1 && len(c.running) >= maxServers && slices.Contains(c.running, l.Servers[0]) && c.reports[l.Servers[0]].Alone:
+	case len(l.Servers) == 1 && c.canGrowFrom(l.Servers[0]):
 		return Layout{Cluster: l.Cluster + 1, Servers: fill(l.Servers, c.running), From: l.Servers[0]}
 	case len(l.Servers) == maxServers && slices.ContainsFunc(l.Servers, gone):
 		return l.without(c, slices.DeleteFunc(slices.Clone(l.Servers), gone))

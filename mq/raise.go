@@ -192,7 +192,9 @@ func (r *reader) interruptRaise(ctx context.Context, cause error) (raiseRefusal,
 func olderVersion(held bool, members []troupe.Member, reports map[string]heard) string {
 	for _, m := range members {
 		h, told := reports[m.Name]
-		if told && !h.KnowsPartitions || slices.Contains(m.Kinds, kindName) && !slices.Contains(m.Kinds, partitionKind) {
+		reportsOlder := told && !h.KnowsPartitions
+		lacksKind := slices.Contains(m.Kinds, kindName) && !slices.Contains(m.Kinds, partitionKind)
+		if reportsOlder || lacksKind {
 			return fmt.Sprintf("node %s runs a version without partitions; upgrade it first", m.Name)
 		}
 	}

@@ -94,7 +94,8 @@ func (q *Queue) deleteUnused(ctx context.Context, current, keep int, end time.Ti
 	for p := partition(2 * current); p < 2*maxPartitions; p++ {
 		for _, suffix := range p.suffixes() {
 			name := p.name(q.cfg.Name) + suffix
-			if !exists[name] || p.among() == keep && suffix == "" {
+			reusable := p.among() == keep && suffix == ""
+			if !exists[name] || reusable {
 				continue
 			}
 			if err := q.deleteStream(ctx, main, current, name); err != nil {

@@ -156,7 +156,8 @@ func (r *reading) wake(ctx context.Context, ref troupe.Ref) error {
 	for d := r.current(); d != nil && d.s.waiting.Load() > int64(maxSenders/r.part.among()) && sleep(ctx, nil, 20*time.Millisecond); {
 	}
 	var letters []troupe.Arrival
-	if !r.isSettled() || r.part != mainStream && !r.earlier.Load().isSettled() {
+	earlierSettled := r.part == mainStream || r.earlier.Load().isSettled()
+	if !r.isSettled() || !earlierSettled {
 		// Old messages may still be redelivered. An empty delivery makes a deleted document keep its offset.
 		letters = []troupe.Arrival{{Skip: true}}
 	}

@@ -176,7 +176,8 @@ func (q *Queue) lookUp(ctx context.Context, s *stream, who sender, raise *raiseR
 func (s *stream) hasSendersUpTo(ctx context.Context, end uint64) (bool, error) {
 	for _, subject := range []string{s.name + ".*.*.to.>", s.name + ".*.*" + sentSuffix} {
 		first, err := s.nextIn(ctx, s.letters, subject, 1)
-		if err != nil || first != nil && first.Sequence <= end {
+		found := first != nil && first.Sequence <= end
+		if err != nil || found {
 			return err == nil, err
 		}
 	}

@@ -147,7 +147,10 @@ func (s *stream) update(ctx context.Context, suffix string) error {
 	// The server enforces a lower limit by deleting the oldest messages, also with DiscardNew. Only
 	// the history may lose messages that way.
 	var postponed error
-	if want.MaxBytes >= old.MaxBytes && old.MaxBytes > 0 || int64(info.State.Bytes) <= want.MaxBytes/4*3 || want.Name == s.name+historySuffix {
+	notLowered := old.MaxBytes > 0 && want.MaxBytes >= old.MaxBytes
+	fits := int64(info.State.Bytes) <= want.MaxBytes/4*3
+	isHistory := want.Name == s.name+historySuffix
+	if notLowered || fits || isHistory {
 		next.MaxBytes = want.MaxBytes
 	} else {
 		postponed = fmt.Errorf("%w: Config.MaxBytes: the stream has %d bytes, and keeps its limit of %d until they are under 3/4 of %d",
