@@ -147,7 +147,8 @@ func (s *session) addLostLocked() {
 func (s *session) checkBacklog() {
 	s.mu.Lock()
 	s.measureLocked()
-	slow := s.link != nil && (s.behind.stuck || s.behind.slow && s.g.cfg.OnSlow == SlowClose)
+	closeByPolicy := s.behind.slow && s.g.cfg.OnSlow == SlowClose
+	slow := s.link != nil && (s.behind.stuck || closeByPolicy)
 	s.mu.Unlock()
 	if slow {
 		s.g.tooSlow(s)

@@ -260,7 +260,9 @@ func (g *Gate) roomLocked(player troupe.Ref, device string) error {
 func (g *Gate) makeCurrent(s *session) {
 	g.mu.Lock()
 	old := g.players[s.who.Player]
-	if g.sessions[s.id] != s || old != nil && g.olderLocked(s, old) {
+	ended := g.sessions[s.id] != s
+	isOlder := old != nil && g.olderLocked(s, old)
+	if ended || isOlder {
 		g.mu.Unlock()
 		return
 	}

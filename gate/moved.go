@@ -159,7 +159,9 @@ func (g *Gate) arrived(id uint64, s *session, holder string) {
 		a := g.arriving[id]
 		waiting, lost := a.pushes, a.lost
 		a.pushes, a.lost = nil, 0
-		if len(waiting) == 0 && lost == 0 || s == nil && (holder == "" || round == returnRounds) {
+		drained := len(waiting) == 0 && lost == 0
+		undeliverable := s == nil && (holder == "" || round == returnRounds)
+		if drained || undeliverable {
 			delete(g.arriving, id)
 			g.expected.Add(-1)
 			g.mu.Unlock()

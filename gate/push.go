@@ -23,7 +23,10 @@ type Fence struct {
 
 // Before reports whether f belongs to an older activation than g.
 func (f Fence) Before(g Fence) bool {
-	return f.Generation < g.Generation || f.Generation == g.Generation && f.Epoch < g.Epoch
+	if f.Generation != g.Generation {
+		return f.Generation < g.Generation
+	}
+	return f.Epoch < g.Epoch
 }
 
 // Push is an event for clients.

@@ -99,7 +99,8 @@ func (g *Gate) reloadOrReplaced(hello frame.Hello, err error) error {
 	if g.hasSession(c.Player, func(id uint64, other *Identity) bool {
 		// This client may be the one in use. Only its login shows that; see yieldsTo.
 		justWokeUp := other.LastContact != 0 && other.LastContact < c.Issued && now-other.Opened <= interruption
-		return id != c.Session && (other.Opened == 0 || other.Opened >= c.Issued) && !justWokeUp
+		mayBeNewer := other.Opened == 0 || other.Opened >= c.Issued
+		return id != c.Session && mayBeNewer && !justWokeUp
 	}) {
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonReplaced}}
 	}

@@ -89,6 +89,7 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 	change := Online
 	var came *arrival
 	s, holder, err := g.claim(ctx, ReleaseRequest{Session: c.Session, Serial: c.Serial, Device: hello.Device})
+	lastHeldHere := holder == "" && c.Gate == g.cfg.Name
 	switch {
 	case err != nil:
 		return loginError(err)
@@ -99,7 +100,7 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 				return &goodbyeError{bye}
 			}
 		}
-	case holder == "" && c.Gate == g.cfg.Name || g.cfg.Peers == nil:
+	case lastHeldHere || g.cfg.Peers == nil:
 		return reload
 	case g.draining.Load():
 		return &goodbyeError{g.elsewhere(l.conn.Name(), frame.ReasonBusy)}
@@ -189,10 +190,11 @@ func (s *session) redeem(ctx context.Context, serial uint64, device string) erro
 			s.changed.Wait()
 		}
 	}
+	validSerial := serial != 0 && serial >= s.serial && serial <= s.issued
 	switch {
 	case s.state != sessionOpen:
 		return errMoving
-	case s.who.Device != device || serial == 0 || serial < s.serial || serial > s.issued:
+	case s.who.Device != device || !validSerial:
 		return ErrToken
 	}
 	s.serial = serial

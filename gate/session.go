@@ -183,7 +183,8 @@ func (s *session) detach(l *link, reason string) {
 // closed, but takes a kick or a replacement along to its new gate.
 func (s *session) end(bye frame.Goodbye) bool {
 	s.mu.Lock()
-	if s.state == sessionFrozen && (bye.Reason == frame.ReasonKicked || bye.Reason == frame.ReasonReplaced) {
+	followsMove := bye.Reason == frame.ReasonKicked || bye.Reason == frame.ReasonReplaced
+	if s.state == sessionFrozen && followsMove {
 		s.bye = bye
 		s.mu.Unlock()
 		return true
