@@ -31,37 +31,38 @@ type Gate struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup // every goroutine the gate started
 
-	draining atomic.Bool
-	stopped  atomic.Bool
-	alone    atomic.Bool  // cut off from the cluster
-	line     atomic.Int64 // how long requests wait, in nanoseconds
-	open     atomic.Int64 // accepted connections
-	pending  atomic.Int64 // connections that have not logged in
-	inflight atomic.Int64 // requests in the backend
-	expected atomic.Int64 // len(arriving), to look without the lock
-	behind   atomic.Int64 // bytes of all sessions' backlogs
-	writers  writerPool
-	readers  readerPool
-	patrol   patrol
-	buffers  sync.Pool // *[]byte, for readers that write
-	spare    sync.Pool // of frame.Reader, for connections that are silent
+	draining  atomic.Bool
+	stopped   atomic.Bool
+	alone     atomic.Bool  // cut off from the cluster
+	queueWait atomic.Int64 // wait in the node's admission queue, in nanoseconds
+	open      atomic.Int64 // accepted connections
+	pending   atomic.Int64 // connections that have not logged in
+	inflight  atomic.Int64 // requests in the backend
+	expected  atomic.Int64 // len(arriving), readable without the lock
+	behind    atomic.Int64 // bytes of all sessions' backlogs
+	writers   writerPool
+	readers   readerPool
+	watchdog  watchdog
+	buffers   sync.Pool // *[]byte, for readers that write
+	spare     sync.Pool // of frame.Reader, for connections that are silent
 
-	clients   forwarded.Resolver
-	ips       ipTable // the gate's connections
-	logins    ipTable // requests to the login of Part
-	httpConns ipTable // connections to the HTTP listener of Part's server
-	refusals  refusalLog
-	failures  loglimit.Limiter // in an outage, every request fails
-	later     appointments
-	ceiling   ceiling
-	fences    fenceTable
+	clients    forwarded.Resolver
+	ips        ipTable // the gate's connections
+	logins     ipTable // requests to the login of Part
+	httpConns  ipTable // connections to the HTTP listener of Part's server
+	refusals   refusalLog
+	failures   loglimit.Limiter // in an outage, every request fails
+	retries    retrySchedule
+	sessionCap sessionCap
+	fences     fenceTable
 
-	// mu guards the tables below. It is never held together with a session's
-	// lock, nor while calling out.
+	// mu guards the tables below. It is never held during a call to the backend
+	// or a hook. roomLocked takes a session's lock while it holds mu, so never
+	// take mu while holding a session's lock.
 	mu        sync.RWMutex
 	sessions  map[uint64]*session
 	players   map[troupe.Ref]*session // the current session of each player
-	entered   uint64                  // sessions that came so far, or were expected
+	entered   uint64                  // counts the sessions that were admitted or expected; orders logins
 	moved     map[uint64]movedTo      // where released sessions went
 	arriving  map[uint64]*arrival     // sessions being fetched
 	listeners map[*limitedListener]struct{}
@@ -89,7 +90,7 @@ func New(cfg Config) (*Gate, error) {
 	g.ips.quota, g.logins.quota, g.httpConns.quota = cfg.Limits.gateQuota(), cfg.Limits.loginQuota(), cfg.Limits.httpQuota()
 	g.writers.init(g)
 	g.readers.init(g)
-	g.patrol.readers = &g.readers
+	g.watchdog.readers = &g.readers
 	if g.cfg.Authenticate == nil {
 		g.cfg.Authenticate = g.verifyLogin
 	}
@@ -109,8 +110,8 @@ func (g *Gate) Info() Info {
 	}
 }
 
-// clock is the time of day as it was when the gate began, and what has passed since: when the
-// machine's clock is set, it does not jump.
+// clock returns the wall time of the gate's start plus the monotonic time
+// since. It does not jump when the machine's clock is set.
 func (g *Gate) clock() time.Time { return g.begun.Add(time.Since(g.begun)) }
 
 // closed reports whether the gate takes no new clients.
@@ -206,8 +207,8 @@ func (g *Gate) find(id uint64) *session {
 	return g.sessions[id]
 }
 
-// runUpkeep does what is due now and then, for all sessions together, so that
-// a session costs no timer.
+// runUpkeep does the periodic work of all sessions, so that a session needs no
+// timer of its own.
 func (g *Gate) runUpkeep() {
 	g.announce()
 	tick := time.NewTicker(infoInterval)
@@ -224,10 +225,10 @@ func (g *Gate) runUpkeep() {
 			lanes = g.reportLanes(lanes)
 			g.forgetMoved(now)
 			g.checkAlone()
-			if g.cfg.line != nil {
-				line := g.cfg.line()
-				g.line.Store(int64(line))
-				g.ceiling.note(time.Since(g.begun), line > longLine, g.Sessions())
+			if g.cfg.queueWait != nil {
+				queueWait := g.cfg.queueWait()
+				g.queueWait.Store(int64(queueWait))
+				g.sessionCap.note(time.Since(g.begun), queueWait > maxQueueWait, g.Sessions())
 			}
 			g.announce()
 			g.ips.forget(now)

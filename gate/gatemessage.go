@@ -12,8 +12,8 @@ import (
 	"github.com/troupe-go/troupe/internal/wire"
 )
 
-// gateMessage is what a gate is told by other nodes; one field is set, besides Sender and
-// Number, which trails are made of.
+// gateMessage is a message to a gate. Exactly one of its pointers is set.
+// Sender and Number are for delivery tracking; see delivery.go.
 type gateMessage struct {
 	Deliver *deliverArgs  `troupe:"1"`
 	End     *endArgs      `troupe:"2"`
@@ -38,9 +38,9 @@ type endArgs struct {
 	Text     string `troupe:"3"`
 }
 
-// followArgs goes the way of the pushes before it to the gate that has the
-// session now, which then tells the player's actor: Settled, or with State whether the
-// client is connected.
+// followArgs is a marker that takes the same route as the pushes before it, to
+// the gate that now has the session. That gate sends Settled to the player's
+// actor or, if State is true, Alive or Offline.
 type followArgs struct {
 	Session uint64 `troupe:"1"`
 	State   bool   `troupe:"2"`
@@ -83,23 +83,23 @@ func (c *Cluster) tell(from troupe.Caller, gate string, m *gateMessage) error {
 	if gate == c.node.Name() {
 		return c.handle(m)
 	}
-	stay, ok := c.stayOf(gate)
+	nodeSession, ok := c.memberSession(gate)
 	if !ok {
 		return ErrNoSession
 	}
-	if c.trails.number(gate, stay, m) {
+	if c.tracker.number(gate, nodeSession, m) {
 		c.askLater(gate)
 	}
 	body := c.encode(m)
 	reached, err := troupe.PublishCounted(from, topicOf(gate), packet{body})
-	if err == nil && reached == 0 { // as before this node has heard what a new one listens to
-		to := troupe.HandleOf(from, troupe.Ref{Kind: kindHear, Node: gate})
+	if err == nil && reached == 0 { // this node may not know a new gate's subscription yet
+		to := troupe.HandleOf(from, troupe.Ref{Kind: kindReceiver, Node: gate})
 		if troupe.Post(to, packetMethod, packet{body}) != nil {
-			err = errDeaf
+			err = errNotAnnounced
 		}
 	}
 	if err != nil {
-		c.trails.refused(gate, m.Number)
+		c.tracker.refused(gate, m.Number)
 	}
 	return err
 }
@@ -119,8 +119,8 @@ func (c *Cluster) encode(m *gateMessage) []byte {
 	return bytes.Clone(b)
 }
 
-// hearPacket handles a message from another node.
-func (c *Cluster) hearPacket(p packet) {
+// receivePacket handles a message from another node.
+func (c *Cluster) receivePacket(p packet) {
 	var m gateMessage
 	err := c.codec.Parse(p.Body, reflect.ValueOf(&m).Elem())
 	if err == nil {
@@ -141,7 +141,7 @@ func (c *Cluster) handle(m *gateMessage) error {
 	g := c.local()
 	switch {
 	case g == nil && m.Release != nil: // the node has restarted, and the other gate waits for a reply
-		return c.tell(c.speaker(), m.Release.From, &gateMessage{Reply: &releaseReply{Call: m.Release.Call}})
+		return c.tell(c.sender(), m.Release.From, &gateMessage{Reply: &releaseReply{Call: m.Release.Call}})
 	case g == nil:
 		return ErrNoSession
 	case m.Deliver != nil:
@@ -179,8 +179,8 @@ func (c *Cluster) end(g *Gate, m *gateMessage) error {
 	return c.passOn(g, m.End.Session, m)
 }
 
-// follow passes a note on to where its session went, or, when it is here, tells
-// the player's actor.
+// follow handles a followArgs: it notifies the player's actor if the session is
+// here, and otherwise forwards the marker.
 func (c *Cluster) follow(g *Gate, m *gateMessage) error {
 	if s := g.find(m.Follow.Session); s != nil {
 		change := Settled
@@ -193,37 +193,38 @@ func (c *Cluster) follow(g *Gate, m *gateMessage) error {
 	return c.passOn(g, m.Follow.Session, m)
 }
 
-// passOn sends a message behind a session that left this gate.
+// passOn forwards a message to the gate that a session has moved to.
 func (c *Cluster) passOn(g *Gate, session uint64, m *gateMessage) error {
 	to, ok := g.movedTo(session)
 	if !ok || to == c.node.Name() {
 		return ErrNoSession
 	}
-	return c.tell(c.speaker(), to, m)
+	return c.tell(c.sender(), to, m)
 }
 
-// release answers another gate. It waits for a running request, so it does not
-// hold up the pushes behind it.
+// release handles another gate's request for a session. It uses a goroutine,
+// because Release waits for running requests and must not delay later pushes.
 func (c *Cluster) release(g *Gate, call releaseCall) {
 	g.goUnlessStopped(func() {
 		ctx, cancel := context.WithTimeout(g.ctx, releaseTimeout*3/4) // the other gate waits for the answer
 		defer cancel()
 		state, err := g.Release(ctx, call.Request)
 		reply := &releaseReply{Call: call.Call, OK: err == nil, State: state, Busy: errors.Is(err, errBusy)}
-		if err := c.tell(c.speaker(), call.From, &gateMessage{Reply: reply}); err != nil && reply.OK {
+		if err := c.tell(c.sender(), call.From, &gateMessage{Reply: reply}); err != nil && reply.OK {
 			g.lose(SessionRef{Gate: state.Gate, ID: state.ID}, state.Identity)
 			c.node.Logger().Warn("gate: session lost during transfer to another gate", "player", state.Identity.Player, "to", call.From, "error", err)
 		}
 	})
 }
 
-// hearActor passes on what the node's topics bring.
-type hearActor struct {
+// receiverActor subscribes to the gate topics, and passes their messages to the
+// Cluster.
+type receiverActor struct {
 	troupe.Actor
 }
 
 // OnActivate subscribes.
-func (a *hearActor) OnActivate(context.Context) error {
+func (a *receiverActor) OnActivate(context.Context) error {
 	c, ok := troupe.Service[*Cluster](a)
 	if !ok {
 		return errNotJoined
@@ -233,7 +234,7 @@ func (a *hearActor) OnActivate(context.Context) error {
 		_, err = troupe.Subscribe(a, topicFind, func(_ context.Context, f find) { c.found(f.Player) })
 	}
 	if err == nil {
-		_, err = troupe.Subscribe(a, topicOf(c.node.Name()), func(_ context.Context, p packet) { c.hearPacket(p) })
+		_, err = troupe.Subscribe(a, topicOf(c.node.Name()), func(_ context.Context, p packet) { c.receivePacket(p) })
 	}
 	return err
 }
@@ -276,7 +277,7 @@ func (hasArgs) GateCall() {}
 var hasMethod = &troupe.Method[hasArgs, hasReply]{
 	MethodInfo: troupe.MethodInfo{Name: "Has", Number: 2},
 	Invoke: func(_ context.Context, self any, args *hasArgs, reply *hasReply) error {
-		if c, ok := troupe.Service[*Cluster](self.(*hearActor)); ok {
+		if c, ok := troupe.Service[*Cluster](self.(*receiverActor)); ok {
 			*reply = c.has(*args)
 		}
 		return nil
@@ -286,14 +287,15 @@ var hasMethod = &troupe.Method[hasArgs, hasReply]{
 // GateCall implements troupe.GateCall.
 func (packet) GateCall() {}
 
-func (a *hearActor) take(p packet) {
+func (a *receiverActor) take(p packet) {
 	if c, ok := troupe.Service[*Cluster](a); ok {
-		c.hearPacket(p)
+		c.receivePacket(p)
 	}
 }
 
-// packetMethod is for what topicOf does not bring yet. It names no hearActor, since what that
-// does in the end may send one.
+// packetMethod delivers a packet directly while the sender does not know the
+// subscription to topicOf. It asserts an interface, because naming
+// receiverActor would create an initialization cycle.
 var packetMethod = &troupe.Method[packet, struct{}]{
 	MethodInfo: troupe.MethodInfo{Name: "Packet", Number: 4},
 	Invoke: func(_ context.Context, self any, p *packet, _ *struct{}) error {
@@ -302,7 +304,7 @@ var packetMethod = &troupe.Method[packet, struct{}]{
 	},
 }
 
-var hearMethods = []troupe.AnyMethod{wakeMethod, hasMethod, missingMethod, packetMethod}
+var receiverMethods = []troupe.AnyMethod{wakeMethod, hasMethod, missingMethod, packetMethod}
 
 // TroupeMethods implements troupe.Dispatcher.
-func (*hearActor) TroupeMethods() []troupe.AnyMethod { return hearMethods }
+func (*receiverActor) TroupeMethods() []troupe.AnyMethod { return receiverMethods }

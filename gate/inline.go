@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Inline execution: a request runs on the goroutine that read it, and a watchdog replaces
-// readers that are blocked in a handler.
+// Inline execution: a request runs on the goroutine that read it.
 
 package gate
 
@@ -16,64 +15,71 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// The goroutine that reads a request also executes it, runs the turn of the idle actor that
-// it is for, and writes the reply: no other goroutine has to wake, which costs more than all
-// of these. Meanwhile nobody reads the client's acknowledgements and pings. So when that takes
-// longer than reliefAfter, because a handler is slow or the client does not read, another
-// goroutine reads on, and the first one leaves when it is done.
+// The reading goroutine also runs the turn of an idle target actor and writes
+// the reply, because waking another goroutine would cost more than all of this
+// work. Meanwhile it does not read the client's acknowledgments and pings. If a
+// handler is slow or the client does not read, a watchdog starts another reader
+// after replaceReaderAfter. The first goroutine then finishes its work and
+// stops reading this link.
 //
-// Invariants: GL1 one goroutine reads at a time, and only it touches what the reader owns. GL2
-// the one that reads counts among those that Stop waits for. GL3 a request is answered once:
-// by who executes it, or, when its time is over, by giveUp.
+// Invariants:
+//   - GL1: one goroutine reads at a time, and only it accesses the reader's
+//     fields.
+//   - GL2: Stop waits for the goroutine that reads.
+//   - GL3: a request gets one reply, either from the goroutine that executes it
+//     or, after its timeout, from giveUp.
 
-// reliefAfter is how long a reader may be away, and at most as long again.
-const reliefAfter = 5 * time.Millisecond
+// replaceReaderAfter is the period of the watchdog. A blocked reader is
+// replaced after one to two periods.
+const replaceReaderAfter = 5 * time.Millisecond
 
-// errRelieved: another goroutine reads the connection now.
-var errRelieved = errors.New("gate: relieved")
+// errReaderReplaced means that another goroutine now reads the connection.
+var errReaderReplaced = errors.New("gate: relieved")
 
-// A patrol looks after the readers that are away. One timer for all, which runs while there
-// are any, is cheaper than one for each, which would wake a thread to wait for it.
-type patrol struct {
+// A watchdog replaces readers that are blocked in other work. It uses one timer
+// for all links, which runs only while some reader is busy. A timer per request
+// would cost a thread wake-up each time.
+type watchdog struct {
 	readers *readerPool
 
 	mu         sync.Mutex
-	fresh, old []absence // since the last walk, and since the one before it
-	spare      []absence // empty
+	fresh, old []busyPeriod // begun since the last tick, and in the period before
+	spare      []busyPeriod // an empty slice for reuse
 	on         bool
 }
 
-// absence is one of a link's reader.
-type absence struct {
+// A busyPeriod is one period in which a link's reader does other work.
+type busyPeriod struct {
 	l      *link
 	number uint32
 }
 
-func (a absence) ended() bool { return a.l.absences.Load() != a.number }
+func (a busyPeriod) ended() bool { return a.l.busySeq.Load() != a.number }
 
-func (p *patrol) add(a absence) {
+func (p *watchdog) add(a busyPeriod) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.fresh = append(p.fresh, a)
 	if !p.on {
 		p.on = true
-		time.AfterFunc(reliefAfter, p.walk)
+		time.AfterFunc(replaceReaderAfter, p.tick)
 	}
 }
 
-// walk relieves the readers that were away at the last walk, too.
-func (p *patrol) walk() {
+// tick runs once per period. It replaces the readers that have been busy since
+// before the previous tick.
+func (p *watchdog) tick() {
 	p.readers.check()
 	p.mu.Lock()
 	late := p.old
-	p.old, p.fresh, p.spare = slices.DeleteFunc(p.fresh, absence.ended), p.spare, nil
+	p.old, p.fresh, p.spare = slices.DeleteFunc(p.fresh, busyPeriod.ended), p.spare, nil
 	if p.on = len(p.old) > 0; p.on {
-		time.AfterFunc(reliefAfter, p.walk)
+		time.AfterFunc(replaceReaderAfter, p.tick)
 	}
 	p.mu.Unlock()
 	for _, a := range late {
 		if !a.ended() {
-			go a.l.relieve(a.number)
+			go a.l.replaceReader(a.number)
 		}
 	}
 	clear(late)
@@ -82,102 +88,108 @@ func (p *patrol) walk() {
 	p.spare = late[:0]
 }
 
-// leaveLocked notes that the reader does something else. The session's lock is held.
+// leaveLocked records that the reader begins other work. Pass the result to
+// backLocked. The caller holds the session's lock.
 func (l *link) leaveLocked() (number uint32) {
-	number = l.absences.Add(1)
-	l.g.patrol.add(absence{l, number})
+	number = l.busySeq.Add(1)
+	l.g.watchdog.add(busyPeriod{l, number})
 	return number
 }
 
-// backLocked returns errRelieved when another goroutine reads.
+// backLocked records that the reader has finished its other work. It returns
+// errReaderReplaced if the reader has been replaced.
 func (l *link) backLocked(number uint32) error {
-	if l.absences.Load() != number {
-		return errRelieved
+	if l.busySeq.Load() != number {
+		return errReaderReplaced
 	}
-	l.absences.Add(1)
+	l.busySeq.Add(1)
 	return nil
 }
 
-// relieve reads on in the place of a reader that is away.
-func (l *link) relieve(number uint32) {
+// replaceReader takes over reading from a blocked reader, and starts the
+// timeout of that reader's request.
+func (l *link) replaceReader(number uint32) {
 	s := l.s
 	s.mu.Lock()
-	if l.absences.Load() != number { // it has just come back
+	if l.busySeq.Load() != number { // the reader has just returned
 		s.mu.Unlock()
 		return
 	}
-	l.absences.Add(1)
-	if t := s.g.cfg.Timeouts.Call; s.doing.of == l && s.doing.overdue == nil && t > 0 {
-		turn := s.doing.turn
-		s.doing.overdue = time.AfterFunc(t, func() { s.giveUp(turn) })
+	l.busySeq.Add(1)
+	if t := s.g.cfg.Timeouts.Call; s.inline.of == l && s.inline.overdue == nil && t > 0 {
+		turn := s.inline.turn
+		s.inline.overdue = time.AfterFunc(t, func() { s.giveUp(turn) })
 	}
 	s.mu.Unlock()
 	l.run()
 }
 
-// doing is the request that a reader executes. It is guarded by the session's lock.
-type doing struct {
-	turn    uint64 // counts them
-	of      *link  // whose reader; nil: none does
-	request uint64 // its number, 0 if it wants no reply
+// inlineRequest is the request that a reader executes inline. The session's
+// lock guards it.
+type inlineRequest struct {
+	turn    uint64 // counts the inline requests
+	of      *link  // the link whose reader executes the request, or nil
+	request uint64 // sequence number of the request; 0 if it is one-way
 	overdue *time.Timer
 }
 
-// is reports whether the request of that turn is still to be answered.
-func (d *doing) is(turn uint64) bool { return d.turn == turn && d.of != nil }
+// is reports whether the inline request with that count is still unfinished.
+func (d *inlineRequest) is(turn uint64) bool { return d.turn == turn && d.of != nil }
 
-// endLocked reports whether the request was still to be answered.
-func (d *doing) endLocked(turn uint64) bool {
+// endLocked marks the request as finished, and reports whether it was
+// unfinished.
+func (d *inlineRequest) endLocked(turn uint64) bool {
 	if !d.is(turn) {
 		return false
 	}
 	if d.overdue != nil {
 		d.overdue.Stop()
 	}
-	*d = doing{turn: turn}
+	*d = inlineRequest{turn: turn}
 	return true
 }
 
-// An errand is a request as its reader executes it.
-type errand struct {
-	number      uint64        // doing.turn
-	spare       bool          // the reader may run the handler of a one-way request, too
-	turn        func()        // which this does, if it is not nil
-	begun, took time.Duration // since the gate's begin
+// An inlineCall is the executing reader's own state of an inline request.
+type inlineCall struct {
+	number      uint64        // inlineRequest.turn
+	spare       bool          // the reader may also run the handler of a one-way request
+	turn        func()        // runs that handler; may be nil
+	begun, took time.Duration // begun is measured from the gate's start
 }
 
-// executeHereLocked executes a request on the reader's goroutine. The session's lock is held
-// before and after, not meanwhile.
+// executeHereLocked executes a request on the reader's goroutine. It releases
+// the session's lock during the execution.
 func (l *link) executeHereLocked(r frame.Request) error {
 	s := l.s
 	s.running = true
-	s.doing = doing{turn: s.doing.turn + 1, of: l}
+	s.inline = inlineRequest{turn: s.inline.turn + 1, of: l}
 	oneWay := r.Flags&frame.FlagOneWay != 0
 	if !oneWay {
-		s.doing.request = r.Seq
+		s.inline.request = r.Seq
 	}
-	turn, number, pooled := s.doing.turn, l.leaveLocked(), l.watched != nil
+	turn, number, pooled := s.inline.turn, l.leaveLocked(), l.watched != nil
 	s.mu.Unlock()
-	// Not on a session's own goroutine, whose stack would keep the size that the handler needs.
-	here := errand{number: turn, spare: pooled && !l.g.readers.coverTurn(oneWay)}
+	// Only a pool worker runs one-way handlers. A session's own goroutine would
+	// keep the large stack that the handler needs.
+	here := inlineCall{number: turn, spare: pooled && !l.g.readers.coverTurn(oneWay)}
 	returned := false
 	defer func() {
 		if !returned { // runtime.Goexit in a handler: this goroutine ends
-			go l.relieve(number)
+			go l.replaceReader(number)
 			s.giveUp(turn)
 			s.mu.Lock()
 		}
 	}()
 	body := s.execute(r, &here)
 	if here.turn != nil {
-		s.giveUp(turn) // nothing waits for the handler of a one-way request
+		s.giveUp(turn) // later requests need not wait for a one-way handler
 		here.turn()
 		here.took = time.Since(l.g.begun) - here.begun
 	}
 	l.g.readers.took(oneWay, here.took)
 	returned = true
 	s.mu.Lock()
-	if s.doing.endLocked(turn) {
+	if s.inline.endLocked(turn) {
 		if s.finishLocked(body) {
 			l.writeHereLocked(number)
 		} else {
@@ -189,12 +201,12 @@ func (l *link) executeHereLocked(r frame.Request) error {
 	return l.backLocked(number)
 }
 
-// giveUp lets other requests begin before the handler of this one has returned. If it wants a
-// reply, that says so.
+// giveUp lets later requests begin although the handler of this inline request
+// has not returned. If the request wants a reply, it gets errInDoubt.
 func (s *session) giveUp(turn uint64) {
 	s.mu.Lock()
-	number, ok := s.doing.request, true
-	if s.doing.endLocked(turn) {
+	number, ok := s.inline.request, true
+	if s.inline.endLocked(turn) {
 		var body []byte
 		if number != 0 {
 			body = (&frame.Reply{Request: number, Code: errInDoubt.Code, Text: errInDoubt.Text}).AppendBody(nil)
@@ -213,16 +225,17 @@ func (s *session) giveUp(turn uint64) {
 func (s *session) finishLocked(body []byte) bool {
 	s.running = false
 	ok := body == nil || s.replyLocked(body)
-	s.moved.Broadcast()
+	s.changed.Broadcast()
 	s.workLocked()
 	return ok
 }
 
-// writeHereLocked writes what is queued, unless a writer does or the reader was relieved. The
-// session's lock is given up meanwhile.
+// writeHereLocked writes the queued frames on the reader's goroutine, unless a
+// writer is running or the reader has been replaced. It releases the session's
+// lock during the write.
 func (l *link) writeHereLocked(number uint32) {
 	s := l.s
-	if s.link != l || l.writing || l.absences.Load() != number || len(s.out.queue) == 0 {
+	if s.link != l || l.writing || l.busySeq.Load() != number || len(s.out.queue) == 0 {
 		s.wakeLocked()
 		return
 	}
@@ -232,7 +245,8 @@ func (l *link) writeHereLocked(number uint32) {
 	s.mu.Lock()
 }
 
-// writeHere is for who has set the writing flag and needs no worker.
+// writeHere writes the queued frames on the calling goroutine. The caller must
+// have set l.writing.
 func (l *link) writeHere() {
 	buf, _ := l.g.buffers.Get().(*[]byte)
 	if buf == nil {
@@ -271,7 +285,7 @@ func (l *link) ping(body []byte) error {
 	if sent {
 		l.written += uint32(len(pong))
 	}
-	if l.final != nil || s.link == l && len(s.out.queue) > 0 { // it came meanwhile
+	if l.final != nil || s.link == l && len(s.out.queue) > 0 { // queued during the write
 		l.writing = true
 		l.g.writers.add(l)
 	}
@@ -282,7 +296,7 @@ func (l *link) ping(body []byte) error {
 	return l.pong(pong)
 }
 
-// pong writes the answer to a ping behind what waits.
+// pong queues the answer to a ping after the waiting frames, and writes them.
 func (l *link) pong(pong []byte) error {
 	s := l.s
 	s.mu.Lock()
@@ -296,10 +310,11 @@ func (l *link) pong(pong []byte) error {
 	return l.backLocked(number)
 }
 
-// callHere is Call for a reader, whom another goroutine relieves.
+// callHere is Call for a reader. It may run the actor's turn on the calling
+// goroutine.
 func (b *nodeBackend) callHere(ctx context.Context, limit time.Duration, target troupe.Ref, method int32, args []byte) ([]byte, error) {
 	if limit > 0 {
-		u := &until{Context: ctx, at: time.Now().Add(limit)}
+		u := &lazyDeadline{Context: ctx, at: time.Now().Add(limit)}
 		defer u.end()
 		ctx = u
 	}
@@ -307,15 +322,16 @@ func (b *nodeBackend) callHere(ctx context.Context, limit time.Duration, target 
 	return reply, clientError(err)
 }
 
-// sendHere is Send for a reader, who calls turn unless it is nil.
+// sendHere is Send for a reader. The caller must call turn unless it is nil.
 func (b *nodeBackend) sendHere(target troupe.Ref, method int32, args []byte) (turn func(), err error) {
 	turn, err = b.node.SendEncodedHere(target, method, args, troupe.AccessClient)
 	return turn, clientError(err)
 }
 
-// until is a context with a deadline, whose timer begins when somebody waits for it: the turn
-// of an idle actor is over before that.
-type until struct {
+// lazyDeadline is a context with a deadline that starts its timer only when
+// Done or Err is called. The turn of an idle actor usually ends without either
+// call.
+type lazyDeadline struct {
 	context.Context
 	at time.Time
 
@@ -324,13 +340,13 @@ type until struct {
 	cancel context.CancelFunc
 }
 
-func (u *until) Deadline() (time.Time, bool) { return u.at, true }
+func (u *lazyDeadline) Deadline() (time.Time, bool) { return u.at, true }
 
-func (u *until) Done() <-chan struct{} { return u.start().Done() }
+func (u *lazyDeadline) Done() <-chan struct{} { return u.start().Done() }
 
-func (u *until) Err() error { return u.start().Err() }
+func (u *lazyDeadline) Err() error { return u.start().Err() }
 
-func (u *until) start() context.Context {
+func (u *lazyDeadline) start() context.Context {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.timed == nil {
@@ -339,7 +355,7 @@ func (u *until) start() context.Context {
 	return u.timed
 }
 
-func (u *until) end() {
+func (u *lazyDeadline) end() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.cancel != nil {

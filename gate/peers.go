@@ -11,23 +11,23 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// releaseTimeout bounds the wait for another gate to give a session up: a
-// running request, and the way there and back.
+// releaseTimeout limits the wait for another gate to release a session. It
+// covers a running request and the round trip.
 const releaseTimeout = 8 * time.Second
 
-// peerCheck is how often a waiting gate looks whether the other is still there.
+// peerCheck is how often a waiting gate checks that the other gate's node is
+// still a member.
 const peerCheck = 250 * time.Millisecond
 
 // nodePeers reaches other gates through the node.
 type nodePeers struct{ c *Cluster }
 
-// Release implements Peers. It gives up at once when the other gate's node
-// cannot be reached, is not a member any more, or is one that has been started
-// again since: the session is gone in all three cases, or its player logs in
-// anew and replaces it.
+// Release implements Peers. It returns ErrReload at once if the other gate's
+// node is unreachable, has left the cluster, or has restarted. The session is
+// then either gone, or will be replaced by the player's next login.
 func (p *nodePeers) Release(ctx context.Context, gate string, r ReleaseRequest) (SessionState, error) {
 	c := p.c
-	stay, ok := c.stayOf(gate)
+	nodeSession, ok := c.memberSession(gate)
 	if !ok {
 		return SessionState{}, ErrReload
 	}
@@ -35,7 +35,7 @@ func (p *nodePeers) Release(ctx context.Context, gate string, r ReleaseRequest) 
 	defer c.forgetCall(call)
 	ctx, cancel := context.WithTimeout(ctx, releaseTimeout)
 	request := &releaseCall{Call: call, From: c.node.Name(), Request: r}
-	if err := c.tell(c.speaker(), gate, &gateMessage{Release: request}); err != nil {
+	if err := c.tell(c.sender(), gate, &gateMessage{Release: request}); err != nil {
 		cancel()
 		return SessionState{}, ErrReload
 	}
@@ -66,20 +66,20 @@ func (p *nodePeers) Release(ctx context.Context, gate string, r ReleaseRequest) 
 				return SessionState{}, ErrReload
 			}
 		case <-tick.C:
-			if now, ok := c.stayOf(gate); !ok || now != stay {
+			if now, ok := c.memberSession(gate); !ok || now != nodeSession {
 				return SessionState{}, ErrReload
 			}
 		}
 	}
 }
 
-// probe calls the node of another gate and tells whether the network says that
-// nobody is there. A node that answers, or takes its time, is none of these.
-// The channel gets one value at the end of ctx at the latest.
+// probe calls the node of another gate, and sends true if the call fails with
+// ErrUnreachable. A slow node does not count as unreachable. The channel gets
+// one value, at the latest when ctx ends.
 func (c *Cluster) probe(ctx context.Context, gate string) chan bool {
 	result := make(chan bool, 1)
 	go func() {
-		to := troupe.HandleOf(c.speaker(), troupe.Ref{Kind: kindHear, Node: gate})
+		to := troupe.HandleOf(c.sender(), troupe.Ref{Kind: kindReceiver, Node: gate})
 		_, err := troupe.Invoke(ctx, to, wakeMethod, wakeArgs{})
 		result <- errors.Is(err, troupe.ErrUnreachable)
 	}()
@@ -112,19 +112,19 @@ func (c *Cluster) replied(r releaseReply) {
 		default: // answered already
 		}
 	case r.OK && g != nil:
-		g.lose(SessionRef{Gate: r.State.Gate, ID: r.State.ID}, r.State.Identity) // it came too late
+		g.lose(SessionRef{Gate: r.State.Gate, ID: r.State.ID}, r.State.Identity) // the reply came after Release had given up
 	}
 }
 
 // Forward implements Peers.
 func (p *nodePeers) Forward(gate string, ids []uint64, push Push) error {
-	return p.c.tell(p.c.speaker(), gate, &gateMessage{Deliver: &deliverArgs{Sessions: ids, Push: push}})
+	return p.c.tell(p.c.sender(), gate, &gateMessage{Deliver: &deliverArgs{Sessions: ids, Push: push}})
 }
 
 // end passes on an order to end a session.
 func (p *nodePeers) end(gate string, id uint64, bye frame.Goodbye) {
 	order := &endArgs{Session: id, Replaced: bye.Reason == frame.ReasonReplaced, Text: bye.Text}
-	if err := p.c.tell(p.c.speaker(), gate, &gateMessage{End: order}); err != nil {
+	if err := p.c.tell(p.c.sender(), gate, &gateMessage{End: order}); err != nil {
 		p.c.node.Logger().Warn("gate: failed to send request to end a session", "gate", gate, "error", err)
 	}
 }

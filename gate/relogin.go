@@ -45,7 +45,8 @@ func (i *Identity) yieldsTo(other *Identity) bool {
 	case other.Opened < i.LastContact, other.Opened == i.LastContact && !otherDevice: // its own session, or an older one
 		return false
 	}
-	// The device in use takes its place back from one that woke up while it was reconnecting.
+	// A client in active use may replace a device that woke up while this client
+	// was reconnecting.
 	wokeUp := other.LastContact != 0 && other.LastContact < i.LastContact
 	return !wokeUp || i.Opened-i.LastContact > interruption
 }
@@ -98,7 +99,8 @@ func (g *Gate) reloadOrReplaced(hello frame.Hello, err error) error {
 	if g.hasSession(c.Player, func(id uint64, other *Identity) bool {
 		// This client may be the one in use. Only its login shows that; see yieldsTo.
 		justWokeUp := other.LastContact != 0 && other.LastContact < c.Issued && now-other.Opened <= interruption
-		return id != c.Session && (other.Opened == 0 || other.Opened >= c.Issued) && !justWokeUp
+		mayBeNewer := other.Opened == 0 || other.Opened >= c.Issued
+		return id != c.Session && mayBeNewer && !justWokeUp
 	}) {
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonReplaced}}
 	}

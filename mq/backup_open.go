@@ -105,7 +105,7 @@ func (q *Queue) awaitStart(ctx context.Context) {
 }
 
 func (q *Queue) startWithoutBackup() error {
-	server, err := startOnly(&q.cfg, q.log)
+	server, err := startSingle(&q.cfg, q.log)
 	if err != nil {
 		return err
 	}
@@ -138,8 +138,8 @@ func (q *Queue) startFromBackup(ctx context.Context, db *orm.DB, table backupSto
 	if err != nil {
 		return nil, false, err
 	}
-	if !current || q.cfg.hasOnly() {
-		server, err = startOnly(&q.cfg, q.log)
+	if !current || q.cfg.hasSingleFiles() {
+		server, err = startSingle(&q.cfg, q.log)
 		if err != nil || !current {
 			return server, false, err
 		}
@@ -155,7 +155,7 @@ func (q *Queue) startFromBackup(ctx context.Context, db *orm.DB, table backupSto
 	if err := q.restoreFiles(ctx, db, table, head); err != nil {
 		return nil, false, err
 	}
-	server, err = startOnly(&q.cfg, q.log)
+	server, err = startSingle(&q.cfg, q.log)
 	return server, false, err
 }
 
@@ -173,8 +173,12 @@ func (q *Queue) isCurrent(ctx context.Context, head backupHead) (bool, error) {
 	}
 	for _, p := range raises.partitions() {
 		data, err := readerInDatabase(ctx, q.node, p)
-		if err != nil || data.Read > 0 && head.Ends[p].Less(data.place()) {
+		if err != nil {
 			return false, err
+		}
+		readerIsAhead := data.Read > 0 && head.Ends[p].Less(data.place())
+		if readerIsAhead {
+			return false, nil
 		}
 	}
 	return true, nil
@@ -200,7 +204,8 @@ func (q *Queue) hasMessagesOf(ctx context.Context, server ownServer, head backup
 			return false, err
 		}
 		info := found.CachedInfo()
-		if info.State.LastSeq < end.Seq || p != deadStream && eraOf(info) != end.Era {
+		otherEra := p != deadStream && eraOf(info) != end.Era
+		if info.State.LastSeq < end.Seq || otherEra {
 			return false, nil
 		}
 	}

@@ -60,7 +60,7 @@ func (q *Queue) restoreFiles(ctx context.Context, db *orm.DB, from backupStore, 
 	if err := os.RemoveAll(cfg.DataDir); err != nil {
 		return err
 	}
-	server, err := startOnly(&cfg, q.log)
+	server, err := startSingle(&cfg, q.log)
 	if err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ func (q *Queue) restoreFiles(ctx context.Context, db *orm.DB, from backupStore, 
 	err = r.run(ctx, server, from)
 	stopServer(server)
 	if err == nil {
-		err = replaceFolder(q.cfg.onlyFolder(), cfg.onlyFolder())
+		err = replaceFolder(q.cfg.singleFolder(), cfg.singleFolder())
 	}
 	if err := errors.Join(err, os.RemoveAll(cfg.DataDir)); err != nil {
 		return fmt.Errorf("restore the queue from the database: %w", err)
@@ -235,7 +235,8 @@ func (r *restore) addDead(ctx context.Context, m *backupMessage) error {
 // isPending reports whether a message has neither been processed nor dead-lettered.
 func (r *restore) isPending(ctx context.Context, id rowID, l *postman.Letter) (bool, error) {
 	saved := r.offsets[id.stream]
-	if saved != nil && !saved.isPending(l) || r.dead[id.stream.idPrefix()+deadLetterOf(l, "", 0).id] {
+	doneByReader := saved != nil && !saved.isPending(l)
+	if doneByReader || r.dead[id.stream.idPrefix()+deadLetterOf(l, "", 0).id] {
 		return false, nil
 	}
 	if l.Invalid != "" {

@@ -163,7 +163,8 @@ func (r *reader) raise(ctx context.Context, count int) (raiseRefusal, error) {
 		return r.interruptRaise(ctx, err)
 	}
 	r.preparing = preparation{}
-	// A failed save may have reached the database, where nodes read it. So it is never taken back.
+	// A failed save may have reached the database, where nodes read it, so the
+	// raise is never undone.
 	r.doc.Data.Raises = append(r.doc.Data.Raises, raiseRecord{To: count, Ends: ends})
 	r.reading.hasRaises.Store(true)
 	return raiseRefusal{}, r.doc.Save(ctx)
@@ -191,7 +192,9 @@ func (r *reader) interruptRaise(ctx context.Context, cause error) (raiseRefusal,
 func olderVersion(held bool, members []troupe.Member, reports map[string]heard) string {
 	for _, m := range members {
 		h, told := reports[m.Name]
-		if told && !h.KnowsPartitions || slices.Contains(m.Kinds, kindName) && !slices.Contains(m.Kinds, partitionKind) {
+		reportsOlder := told && !h.KnowsPartitions
+		lacksKind := slices.Contains(m.Kinds, kindName) && !slices.Contains(m.Kinds, partitionKind)
+		if reportsOlder || lacksKind {
 			return fmt.Sprintf("node %s runs a version without partitions; upgrade it first", m.Name)
 		}
 	}
@@ -201,7 +204,8 @@ func olderVersion(held bool, members []troupe.Member, reports map[string]heard) 
 	return ""
 }
 
-// takeEnds returns offsets behind all messages that the partitions of count have.
+// takeEnds appends a barrier to each partition of count, and returns the
+// offsets of the barriers.
 func (q *Queue) takeEnds(ctx context.Context, count int) ([]troupe.Mark, error) {
 	var ends []troupe.Mark
 	for _, p := range partitionsOf(count) {
@@ -227,8 +231,8 @@ func (q *Queue) takeEnds(ctx context.Context, count int) ([]troupe.Mark, error) 
 	return ends, nil
 }
 
-// tendPartitions completes a raise, and activates the partitions' readers, until the main reading ends.
-func (r *reading) tendPartitions() {
+// maintainPartitions completes a raise, and activates the partitions' readers, until the main reading ends.
+func (r *reading) maintainPartitions() {
 	q := r.q
 	for pause := beginEvery; sleep(r.ctx, nil, pause); {
 		pause = noteEvery

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: MIT
 
-// The outbox of an active actor: sends durable messages, processes received ones, and fires reminders.
+// The outbox of an active actor: it sends durable messages, processes received
+// ones, and fires reminders.
+//
+// A message is added to the document's Outbox, and is saved atomically with the
+// actor's state. After the save has committed, the outbox relay forwards it to
+// the message broker (M1 in package mq). A later save removes it. If the node
+// crashes in between, DB.Due finds the sender, whose next activation forwards
+// the message again. A reminder waits in the outbox without a sequence number
+// until it is due.
 
 package orm
 
@@ -15,19 +23,20 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// mailer sends and takes in an actor's durable messages. Its methods run on the owner's turn,
-// as its fields do, where nothing else is said.
+// mailer sends and processes the durable messages of an actor. Only the owner's
+// turn may use it.
 type mailer struct {
 	unit *unit
 	doc  *binding
-	// box is what the document's field has to be. A game may assign a whole new state, and
-	// must not lose letters by that.
-	box     Outbox
-	field   *Outbox // in the document
-	courier courier
-	timer   *time.Timer // for letters that wait for their time; nil: none do
-	saves   int         // calls of unit.save
-	packed  uint64      // number of the last letter that was in a write
+	// box is the authoritative outbox, which copyToDocument copies to field. The
+	// game may assign a whole new value to the document, and that must not lose
+	// messages.
+	box    Outbox
+	field  *Outbox // in the document
+	relay  outboxRelay
+	timer  *time.Timer // fires at the next reminder; nil if none is scheduled
+	saves  int         // calls of unit.save
+	packed uint64      // sequence number of the last message that was included in a write
 	// keepUntil is when the row of a deleted document is due for removal, in microseconds since 1970.
 	// Until then the queue may redeliver a message or deliver a reminder. The queue confirms the removal
 	// by waking the actor without messages. 0: nothing is expected.
@@ -39,23 +48,24 @@ const keepDeleted = time.Minute
 
 // expectDelivery extends keepUntil.
 func (m *mailer) expectDelivery() {
-	if m.courier.carrier != nil {
+	if m.relay.carrier != nil {
 		m.keepUntil = m.unit.clock().Now().Add(keepDeleted).UnixMicro()
 	}
 }
 
-// parcel is the letters in a write that is on its way.
-type parcel struct {
+// inFlightLetters is the messages in a write that is in flight. They are
+// forwarded when the write commits.
+type inFlightLetters struct {
 	job     *job
-	courier *courier
+	relay   *outboxRelay
 	letters []troupe.Letter
 }
 
-// openOutbox lets u send and take in letters, if b has an outbox.
+// openOutbox creates the mailer of u, if b has an outbox.
 func (u *unit) openOutbox(b *binding) error {
 	offset, _, ok := b.typ.outbox()
 	if !ok || b.key != u.key {
-		return nil // a document with a key of its own is found by nobody
+		return nil // DB.Due could not map a custom key to an actor
 	}
 	if u.mail != nil {
 		return fmt.Errorf("%w: an actor can have only one Outbox, but %s and %s of %s have one each", ErrConfig, u.mail.doc.typ.name, b.typ.name, u.key)
@@ -63,7 +73,7 @@ func (u *unit) openOutbox(b *binding) error {
 	m := &mailer{unit: u, doc: b, field: (*Outbox)(unsafe.Add(b.live, offset))}
 	m.box = *m.field
 	m.packed = m.box.Sent
-	m.courier.init(u, m.settle, m.box.Last)
+	m.relay.init(u, m.settle, m.box.Last)
 	u.mail = m
 	if m.box.Deleted && len(m.box.Out) == 0 {
 		m.keepUntil = int64(m.box.Due)
@@ -71,8 +81,8 @@ func (u *unit) openOutbox(b *binding) error {
 		m.expectDelivery()
 	}
 	if len(m.box.Out) > 0 || m.box.Deleted {
-		m.courier.add(m.numbered()) // they are saved, since they were loaded
-		m.ring()
+		m.relay.add(m.numbered()) // loaded messages are already saved
+		m.fireReminders()
 	}
 	return nil
 }
@@ -87,7 +97,7 @@ func (u *unit) Postbox() troupe.Postbox {
 
 // Post implements troupe.Postbox.
 func (m *mailer) Post(l troupe.Letter) error {
-	if m.courier.carrier == nil {
+	if m.relay.carrier == nil {
 		return fmt.Errorf("%w: the node has no troupe.Carrier: use mq.Join, or troupetest.Queue in tests, before Start", ErrConfig)
 	}
 	if !l.To.IsZero() {
@@ -147,7 +157,7 @@ func usageOf(letters []troupe.Letter) (immediate, reminders usage) {
 
 // Withdraw implements troupe.Postbox. match sees the current name of a renamed kind.
 func (m *mailer) Withdraw(match func(*troupe.Letter) bool) int {
-	var rest []troupe.Letter // a new one: see handle
+	var rest []troupe.Letter // a new slice, because handle may restore the old one
 	for _, l := range m.box.Out {
 		renamed := l
 		renamed.To.Kind, _ = m.unit.db.KindNames(l.To.Kind)
@@ -162,9 +172,9 @@ func (m *mailer) Withdraw(match func(*troupe.Letter) bool) int {
 
 // Take implements troupe.Postbox.
 func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func(*troupe.Arrival) error) (troupe.Taken, error) {
-	m.ring()
+	m.fireReminders()
 	var taken troupe.Taken
-	if len(letters) == 0 { // the queue has woken the actor for what is due
+	if len(letters) == 0 { // the queue has woken the actor for its overdue messages
 		if m.box.Deleted && m.keepUntil <= m.unit.clock().Due().UnixMicro() {
 			m.keepUntil = 0
 		}
@@ -173,7 +183,7 @@ func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func
 	m.expectDelivery()
 	for i := range letters {
 		l := &letters[i]
-		if l.Self && m.box.Deleted && m.isEmpty() { // a reminder that had left before Delete
+		if l.Self && m.box.Deleted && m.isEmpty() { // a reminder that was forwarded before Delete
 			l = &troupe.Arrival{At: l.At, Partitions: l.Partitions, Skip: true}
 		}
 		if m.box.isNew(l) {
@@ -190,22 +200,24 @@ func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func
 	return taken, nil
 }
 
-// handle takes one letter in. The mark moves first, so that it is there if the handler saves;
-// it moves back if that fails, with what the handler has sent.
+// handle processes one message. It advances the offset first, so that a save
+// inside the handler includes the offset. If the handler fails without saving,
+// handle restores the offset, and discards the handler's messages unless a
+// write already contains them.
 func (m *mailer) handle(l *troupe.Arrival, handle func(*troupe.Arrival) error) error {
 	if !l.Skip {
 		m.unit.visit.keep()
 	}
 	before, saves := m.box, m.saves
 	m.box.advance(l)
-	m.show()
+	m.copyToDocument()
 	err := handle(l)
 	if err == nil {
 		return nil
 	}
 	if m.saves != saves {
-		// It has changed something, or it would not have saved: this letter has had its
-		// effect, in the database or on the way there. A second one would be one too many.
+		// The handler's changes are in the database or in flight. A redelivery
+		// would apply them twice.
 		m.unit.db.log.Error("orm: durable handler failed after saving, message counts as processed",
 			"actor", m.unit.key, "method", l.Method, "from", l.From, "err", err)
 		return nil
@@ -215,11 +227,12 @@ func (m *mailer) handle(l *troupe.Arrival, handle func(*troupe.Arrival) error) e
 		m.box.Sent, m.box.SentAt = before.Sent, before.SentAt
 		m.put(before.Out)
 	}
-	m.show()
+	m.copyToDocument()
 	return err
 }
 
-// numbered returns a copy of the letters whose time has come.
+// numbered returns a copy of the messages that have a sequence number, which
+// excludes waiting reminders.
 func (m *mailer) numbered() []troupe.Letter {
 	var letters []troupe.Letter
 	for _, l := range m.box.Out {
@@ -230,9 +243,10 @@ func (m *mailer) numbered() []troupe.Letter {
 	return letters
 }
 
-// ring turns due reminders into immediate messages, in the order of their times. They take at most
-// half of the room for immediate messages; the others follow when those are stored.
-func (m *mailer) ring() {
+// fireReminders turns due reminders into immediate messages, in the order of
+// their times. They may use half of the capacity for immediate messages. The
+// remaining reminders fire after the broker has stored those.
+func (m *mailer) fireReminders() {
 	now := m.unit.clock().Due().UnixMicro()
 	var due, rest []troupe.Letter
 	for _, l := range m.box.Out {
@@ -255,7 +269,7 @@ func (m *mailer) ring() {
 	}
 }
 
-// number makes l the sender's next letter.
+// number assigns the next sequence number and send time to l.
 func (m *mailer) number(l *troupe.Letter) {
 	m.box.Sent++
 	m.box.SentAt = max(m.box.SentAt+1, time.Now().UnixMicro())
@@ -272,16 +286,18 @@ func (m *mailer) isSelf(l *troupe.Letter) bool {
 	return to == m.unit.owner.Ref()
 }
 
-// put replaces the letters, and sets what follows from them: the column, the alarm.
+// put replaces the messages of the outbox, and updates Outbox.Due and the
+// reminder timer.
 func (m *mailer) put(letters []troupe.Letter) {
 	due, next := int64(0), int64(0)
 	now := time.Now().UnixMicro()
-	// While immediate messages wait, overdue reminders need no alarm: tidy fires them.
+	// While immediate messages wait, overdue reminders need no timer, because
+	// tidy fires them.
 	waiting := slices.ContainsFunc(letters, func(l troupe.Letter) bool { return l.Number != 0 })
 	for i := range letters {
 		l := &letters[i]
 		at := l.At
-		if l.Number != 0 { // after a clock that was ahead, At is, too: see SentAt
+		if l.Number != 0 { // At can be in the future if the clock has gone back; see SentAt
 			at = min(at, now) + dueAfter.Microseconds()
 		}
 		if due == 0 || at < due {
@@ -295,18 +311,19 @@ func (m *mailer) put(letters []troupe.Letter) {
 		due = m.keepUntil
 	}
 	m.box.Out, m.box.Due = letters, dueTime(due)
-	m.show()
+	m.copyToDocument()
 	if next != 0 || m.timer != nil {
-		m.alarm(next)
+		m.setReminderTimer(next)
 	}
 }
 
-// show writes the box into the document.
-func (m *mailer) show() { *m.field = m.box }
+// copyToDocument copies m.box into the document.
+func (m *mailer) copyToDocument() { *m.field = m.box }
 
-// alarm calls ring at next, 0 for never. It runs no turn before that, because each turn delays
+// setReminderTimer sets the timer that calls fireReminders at next, or stops it
+// if next is 0. It runs no turn before that time, because each turn delays
 // passivation. If the clock jumps forward, DB.Due finds the actor.
-func (m *mailer) alarm(next int64) {
+func (m *mailer) setReminderTimer(next int64) {
 	if m.timer != nil {
 		m.timer.Stop()
 		m.timer = nil
@@ -315,19 +332,20 @@ func (m *mailer) alarm(next int64) {
 		return
 	}
 	m.timer = time.AfterFunc(max(time.UnixMicro(next).Sub(m.unit.clock().Due()), time.Millisecond), func() {
-		_ = m.unit.owner.Do(func(context.Context) { // if it is gone, DB.Due finds the letter
-			m.ring()
+		_ = m.unit.owner.Do(func(context.Context) { // if the owner has ended, DB.Due finds the reminder
+			m.fireReminders()
 			m.unit.flushNow()
 		})
 	})
 }
 
-// tidy takes out what is stored. That leaves with the next save.
+// tidy removes the messages that the broker has stored. The next save persists
+// the removal.
 func (m *mailer) tidy() {
 	if m.unit.tx != nil {
 		return // a rollback could not undo it
 	}
-	number, at := m.courier.progress()
+	number, at := m.relay.progress()
 	stored := func(l troupe.Letter) bool { return l.Number != 0 && l.Number <= number }
 	if slices.ContainsFunc(m.box.Out, stored) {
 		m.box.Last = at
@@ -337,16 +355,17 @@ func (m *mailer) tidy() {
 		}
 		m.put(rest)
 		if due := int64(m.box.Due); due != 0 && due <= time.Now().UnixMicro() {
-			m.ring() // reminders have waited for room
+			m.fireReminders() // reminders were waiting for capacity
 		}
 	}
 	if m.box.Deleted && len(m.box.Out) == 0 {
 		m.remove()
 	}
-	m.show()
+	m.copyToDocument()
 }
 
-// settle is tidy as the courier asks for it.
+// settle runs tidy after the broker has confirmed messages. If that fires
+// reminders, it starts a save.
 func (m *mailer) settle(context.Context) {
 	if m.unit.ended.Load() {
 		return
@@ -357,8 +376,8 @@ func (m *mailer) settle(context.Context) {
 	}
 }
 
-// delete is called when the document was emptied. It stays as long as there are letters in it
-// (Q5).
+// delete is called after Doc.Delete has cleared the document. The row stays as
+// a tombstone while it has messages (Q5).
 func (m *mailer) delete() {
 	m.box.Deleted = true
 	m.Withdraw(m.isSelf)
@@ -367,12 +386,13 @@ func (m *mailer) delete() {
 
 // isEmpty reports whether the document has nothing but its outbox.
 func (m *mailer) isEmpty() bool {
-	defer m.show()
+	defer m.copyToDocument()
 	*m.field = Outbox{}
 	return m.doc.typ.isZero(m.doc.live) || m.doc.visit.Provisional()
 }
 
-// remove deletes a document that has waited for its letters, unless it is used again.
+// remove handles a tombstone without messages. It marks the row for deletion,
+// unless the document has been filled again or a delivery is still expected.
 func (m *mailer) remove() {
 	if !m.isEmpty() {
 		m.box.Deleted = false
@@ -387,33 +407,35 @@ func (m *mailer) remove() {
 	}
 	m.doc.remove, m.doc.stale = true, true
 	m.box, m.packed = Outbox{}, 0
-	m.courier.forget()
+	m.relay.forget()
 }
 
-// pack notes which letters j has. They leave when it is written (M1).
+// pack records the messages that j contains. They are forwarded when j has
+// committed (M1).
 func (m *mailer) pack(j *job) {
-	if m.box.Sent == m.courier.queued() {
+	if m.box.Sent == m.relay.queued() {
 		return
 	}
 	if letters := m.numbered(); len(letters) > 0 {
 		m.packed = m.box.Sent
-		m.unit.parcel.Store(&parcel{j, &m.courier, letters})
+		m.unit.lettersInFlight.Store(&inFlightLetters{j, &m.relay, letters})
 	}
 }
 
-// leave is called after the last save. It waits a moment for letters on their way, so that
-// nobody has to wake the actor for them.
+// leave is called after the last save of a deactivation. It waits up to
+// leaveWait for the broker to store the remaining messages, so that the queue
+// does not have to activate the actor again for them.
 func (m *mailer) leave(ctx context.Context) error {
-	if p := m.unit.parcel.Swap(nil); p != nil {
-		m.courier.add(p.letters)
+	if p := m.unit.lettersInFlight.Swap(nil); p != nil {
+		m.relay.add(p.letters)
 	}
-	m.courier.await(ctx)
+	m.relay.await(ctx)
 	m.tidy()
 	return m.unit.save(ctx)
 }
 
 // close ends the mailer with its owner, or when its document is released.
 func (m *mailer) close() {
-	m.alarm(0)
-	m.courier.end()
+	m.setReminderTimer(0)
+	m.relay.end()
 }

@@ -22,9 +22,11 @@ type participant struct {
 	before []beforeImage
 	outbox Outbox
 	notes  turnNotes
-	// writes are the prepared writes. The first is the anchor: its token tells the outcome.
+	// writes are the prepared writes. The first is the anchor: the token of its
+	// row shows whether the transaction has committed.
 	writes []preparedWrite
-	// These back before and writes, because most actors have one document.
+	// These are the initial storage of before and writes, because most actors
+	// have one document.
 	firstImage [1]beforeImage
 	firstWrite [1]preparedWrite
 }
@@ -60,9 +62,10 @@ func (p *participant) Begin(ctx context.Context) error {
 		return err
 	}
 	if !u.settled() {
-		u.db.queue.hurry(u.sent)
+		u.db.queue.prioritize(u.sent)
 	}
-	// O5. If the database has refused that write, its documents are stale and go with the commit.
+	// Wait for the write in flight (O5). If the database has refused it, its
+	// documents are stale, and the commit writes them.
 	if err := u.await(ctx); err != nil && u.sent != nil {
 		return err
 	}
@@ -171,13 +174,14 @@ func (p *participant) Prepare(ctx context.Context) ([]byte, error) {
 		return nil, err
 	}
 	if u.mail != nil {
-		u.mail.show()
+		u.mail.copyToDocument()
 	}
 	u.history.capture()
 	var encoded []byte
 	for i, b := range u.docs {
 		// The first document is always written: a step that only reads must be fenced too.
-		if i > 0 && !b.changed() && (b.proven || !u.db.volatile) {
+		fenceIsDurable := b.proven || !u.db.volatile
+		if i > 0 && !b.changed() && fenceIsDurable {
 			continue
 		}
 		w, err := u.db.prepare(b)
@@ -252,7 +256,7 @@ func (p *participant) swap(ctx context.Context, b *binding, was, next Token) (To
 			db.log.Info("orm: waiting for the outcome of a slow commit", "owner", p.unit.key)
 		case first:
 			db.log.Error("orm: cannot resolve a transaction, retrying", "owner", p.unit.key, "err", err)
-		case locked(err) || db.takesOthers(): // one locked row is not an outage
+		case locked(err) || db.acceptsOtherWrites(): // one locked row is not an outage
 			endOutage()
 			down = false
 		case !down:
@@ -297,7 +301,7 @@ func (p *participant) End(committed bool) {
 	if m := u.mail; m != nil {
 		m.saves++ // a durable message that is being handled has had its effect
 		m.packed = m.box.Sent
-		m.courier.add(m.numbered())
+		m.relay.add(m.numbered())
 	}
 	for _, w := range p.writes {
 		w.doc.stale, w.doc.proven = true, true // stale until markSent, in case a watcher panics (O4)

@@ -61,7 +61,9 @@ func (s *Store) SwapToken(ctx context.Context, t *orm.Table, key string, was, ne
 			return next, nil
 		}
 		now, err := tokensOf(ctx, s.loads, st, []string{key})
-		if token, ok := now[key]; err != nil || !ok || token != was && token != next {
+		token, exists := now[key]
+		hasOtherToken := token != was && token != next
+		if err != nil || !exists || hasOtherToken {
 			return token, fail(st, err)
 		}
 	}
@@ -86,7 +88,7 @@ func (s *Store) installTable(ctx context.Context, st *statements, part []*orm.In
 // setTokens runs the conditional update, and reports whether it has matched all rows.
 func (s *Store) setTokens(ctx context.Context, st *statements, part []*orm.Install, durable bool) (all bool, err error) {
 	keys := make([]string, len(part))
-	var tokens [6][]int64 // generation, epoch, seq; those of before
+	var tokens [6][]int64 // generation, epoch and seq of Token, then of Was
 	for i, f := range part {
 		keys[i] = f.Key
 		for j, n := range [6]uint64{
