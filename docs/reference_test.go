@@ -172,10 +172,13 @@ func TestMessages(t *testing.T) {
 			texts = append(texts, quoted(row[0])...)
 		}
 	}
-	const fromRaft = "heartbeat timeout reached, starting election"
+	foreign := []string{ // from raft and from the go command
+		"heartbeat timeout reached, starting election",
+		"no required module provides package github.com/hashicorp/go-metrics/compat",
+	}
 	code := strings.Join(slices.Collect(maps.Values(library(t))), "\n")
 	for _, text := range texts {
-		if text != fromRaft && !strings.Contains(code, text) {
+		if !slices.Contains(foreign, text) && !strings.Contains(code, text) {
 			t.Errorf("the code has no message %q", text)
 		}
 	}
