@@ -72,6 +72,8 @@ func funcName(fn func(context.Context)) string {
 }
 
 // OlderMembers implements cause.Source.
+//
+// Mixed clusters: for nodes of 595afab and earlier, which have no history. From release 1.1 on it may return false.
 func (c *causes) OlderMembers() bool {
 	cl := c.kind.node.cluster
 	return cl != nil && slices.ContainsFunc(cl.view.Load().members, func(m Member) bool { return !m.features.history })

@@ -56,6 +56,8 @@ func kindHash(name string) uint32 {
 }
 
 // versionLater is the first protocol version with frame.ReplyLater.
+//
+// Mixed clusters: for nodes of 4f85915. Release 1.1 may delete the check of this version.
 const versionLater = 2
 
 // An announcement is a member's description of itself, in core.Info.Meta. It is encoded as the load
@@ -117,6 +119,7 @@ type jobsFeature struct {
 func (a announcement) encode() []byte {
 	b := binary.AppendVarint(nil, a.load)
 	b = binary.AppendUvarint(b, a.incarnation)
+	// Mixed clusters: the position is for nodes before 1.0. Release 1.1 may append this flag like the others.
 	if a.features.history { // a released version recognizes this flag only as the first term
 		b = appendFeature(b, featureHistory, 0)
 	}

@@ -301,6 +301,7 @@ func newView(sessions []*core.Session) *view {
 				v.stepsLast = append(v.stepsLast, hash)
 			}
 		}
+		// Mixed clusters: for nodes of b20e2b3 and earlier. Release 1.1 may delete noActorTopics.
 		if !m.features.actorTopics {
 			v.noActorTopics = append(v.noActorTopics, m)
 		}

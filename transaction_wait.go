@@ -55,6 +55,8 @@ type txWait struct {
 }
 
 // errOlderNodeStuck is the only reason for which a wait for the outcome ends early. Other waits resolve.
+//
+// Mixed clusters: for nodes of 595afab and earlier, which have no deadlock probes. Release 1.1 may delete it.
 var errOlderNodeStuck = fmt.Errorf("%w: possible deadlock, an actor on a node of an older version was blocked for Config.DeadlockTimeout", ErrTimeout)
 
 // run calls wait, which returns as forwardSteps does, with a context that ends at the limit or when

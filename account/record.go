@@ -117,6 +117,8 @@ type record struct {
 }
 
 // keepNewFields copies the fields that release 47e34258 does not know into a record from such a node.
+//
+// Mixed clusters: for nodes of 47e34258. Release 1.1 may delete it.
 func (r *record) keepNewFields(stored *record) {
 	copy(r.Characters, stored.Characters) // they are only ever appended
 	if r.Erased != 0 {

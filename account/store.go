@@ -77,6 +77,8 @@ var replaceMethod = &troupe.Method[replaceArgs, struct{}]{
 }
 
 // importMethod is replaceMethod under a number that release 47e34258 refuses, because it would drop Character.Key.
+//
+// Mixed clusters: for nodes of 47e34258. Release 1.1 may stop sending it, and 1.2 may delete it.
 var importMethod = &troupe.Method[replaceArgs, struct{}]{
 	MethodInfo: troupe.MethodInfo{Name: "Import", Number: 2, Step: true, ArgNames: replaceMethod.ArgNames, Secret: replaceMethod.Secret},
 	Invoke:     replaceMethod.Invoke,

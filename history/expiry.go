@@ -37,6 +37,8 @@ type status struct {
 	Horizon time.Time
 	// Began has the time at which each document type was first seen with history. Only older versions
 	// read it.
+	//
+	// Mixed clusters: for nodes of 47e34258. Release 1.1 may stop writing it.
 	Began map[string]time.Time
 	// Days counts the entries before Counted.
 	Days    []day

@@ -43,7 +43,6 @@
 //	//troupe:system            only gm and system nodes may call it
 //	//troupe:durable           it also accepts durable messages
 //	//troupe:step              it can be a step of a transaction or a job
-//	//troupe:step              it can be a step of a transaction or a job
 //	//troupe:job               with step: operators can start jobs only with such steps
 //	//troupe:support           the support role may call it in the console
 //	//troupe:nohistory         it changes no field that is tagged `orm:"history"`
@@ -78,9 +77,10 @@
 //	troupe drain n3                  shut a node down gracefully
 //	troupe profile n3 > n3.pb.gz     write a cpu, heap or goroutine profile for go tool pprof
 //
-// See docs/console.md. The commands "troupe voters", "upgrade", "backup", "reindex", "stub",
-// "charts" and "queue" need package server instead of the console. The game's own program has them too,
-// and the commands for stopped nodes and certificates. See docs/server.md.
+// See docs/console.md. The commands "troupe voters", "upgrade", "check-restart", "errors", "backup",
+// "clock", "reindex", "stub", "charts", "leaderboard" and "queue" need package server instead of the
+// console. The game's own program has them too, and the commands for stopped nodes and certificates.
+// See docs/server.md.
 //
 // # Hot fixes
 //

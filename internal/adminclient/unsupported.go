@@ -9,6 +9,8 @@ import (
 
 // IsUnknownQuery reports whether a node has refused an admin query because its version lacks that
 // query. Errors cross nodes as text.
+//
+// Mixed clusters: the second text is that of b20e2b3. Release 1.1 may delete that text.
 func IsUnknownQuery(err error) bool {
 	return err != nil && (strings.Contains(err.Error(), "unknown admin query") || strings.Contains(err.Error(), "does not know the question"))
 }
