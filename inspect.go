@@ -71,9 +71,8 @@ func (i Inspector) Where(ref Ref) (node string, ok bool) {
 	return n.name, true
 }
 
-// onTurn runs f on the turn of an actor of this node, before queued messages. When ctx ends
-// first, f is not called any more, and the error is ErrTimeout: the actor is busy. This does
-// not count as use of the actor, see IdleAfter.
+// onTurn runs f on the turn of an actor of this node, before queued messages. If ctx ends first, the actor is
+// busy: f is never called, and the error is ErrTimeout. An inspection does not reset IdleAfter.
 func (i Inspector) onTurn(ctx context.Context, ref Ref, f func(c *cell)) error {
 	k := i.node.kindOf(ref.Kind)
 	if k == nil {
@@ -83,7 +82,7 @@ func (i Inspector) onTurn(ctx context.Context, ref Ref, f func(c *cell)) error {
 	if c == nil || c.where.Load() == whereRemote || ref.Node != "" && ref.Node != i.node.name {
 		return fmt.Errorf("%w: %v is not active on %s", ErrNoActor, ref, i.node.name)
 	}
-	var claimed atomic.Bool // by f, or by whoever does not wait for it any more
+	var claimed atomic.Bool // set by the turn that runs f, or by the caller when it stops waiting
 	var failed error
 	done := make(chan struct{})
 	if x := c.ext.Load(); x != nil {
@@ -97,7 +96,7 @@ func (i Inspector) onTurn(ctx context.Context, ref Ref, f func(c *cell)) error {
 			return
 		}
 		defer func() {
-			if v := recover(); v != nil { // the actor must not fail because somebody looks
+			if v := recover(); v != nil { // an inspection must not make the actor fail
 				failed = fmt.Errorf("%w: %v", ErrPanic, v)
 			}
 		}()
@@ -162,7 +161,7 @@ type Document struct {
 	Data  json.RawMessage `json:"data"`
 }
 
-// Documents are cut to these many bytes of JSON.
+// The maximum size of documents, in bytes of JSON.
 const (
 	documentRoom  = 16 << 10 // each
 	documentsRoom = 36 << 10 // all of one actor
@@ -319,7 +318,7 @@ func (i Inspector) Panic(ctx context.Context, ref Ref) error {
 	return cmp.Or(err, failed)
 }
 
-// movePatience is how long Move waits for the message that is being handled, and for the log.
+// movePatience is how long Move waits for the running handler and for the Raft log.
 const movePatience = 5 * time.Second
 
 // Move hands a virtual actor on this node over to another node, as a graceful shutdown does:
@@ -356,7 +355,7 @@ func (i Inspector) Move(ctx context.Context, ref Ref, node string) error {
 	cl.spawn(func() { h.run(run) })
 	if h.add(c, v.session[node]) {
 		h.wait(ctx, movePatience)
-		told := make(chan struct{}) // behind the entry that tells the cell how it ended
+		told := make(chan struct{}) // closed after the system entry that gives the cell the hand-over's result
 		if c.pushSystem(func(*cell) { close(told) }) {
 			select {
 			case <-told:
@@ -403,16 +402,16 @@ type Argument struct {
 	Value json.RawMessage `json:"value"`
 }
 
-// Bounds of listening.
+// The limits of taps.
 const (
-	mostTaps       = 20               // actors of a node
-	tapPatience    = 5 * time.Second  // after the last question
-	tapKeeps       = 100              // messages
-	tapPerSecond   = 100              // messages that are kept
-	tapBatch       = 64               // messages between two looks at the system lane
-	tapPause       = time.Millisecond // after a message, and twice as long each time until tapLongest
+	mostTaps       = 20               // tapped actors on one node
+	tapPatience    = 5 * time.Second  // a tap ends this long after the last call of Messages
+	tapKeeps       = 100              // recorded messages that a tap keeps
+	tapPerSecond   = 100              // messages that a tap records per second
+	tapBatch       = 64               // messages between two checks of the system lane
+	tapPause       = time.Millisecond // the first pause on an empty mailbox; it doubles up to tapLongest
 	tapLongest     = 8 * time.Millisecond
-	tapWaits       = 2       // cell.held while the actor is listened to and has nothing to do
+	tapWaits       = 2       // the value of cell.held while a tapped actor is idle
 	argumentRoom   = 2 << 10 // bytes of all arguments of a message
 	resultRoom     = 1 << 10
 	maxMessageText = 500 // bytes of an error
@@ -442,23 +441,24 @@ func (i Inspector) Messages(ctx context.Context, ref Ref, after uint64) ([]Messa
 	return t.since(after), nil
 }
 
-// tap listens to one actor. It is an entry of the system lane that comes again and again: it takes
-// the messages out of the mailbox itself, and hands them to the actor with a method that notes
-// them. So nothing else has to know of it.
+// tap records the messages of one actor. It is an entry of the system lane that enqueues itself again after
+// each run. It pops the messages from the mailbox, and delivers them with a wrapper method that records them.
+// The normal path of a message therefore has no code for taps.
 type tap struct {
 	book  *diagnostics
-	pause time.Duration // turn; the next one
+	pause time.Duration // the next pause; used only on the actor's turn
 
 	mu      sync.Mutex
 	asked   time.Time
 	last    uint64 // the number of the last message
 	kept    []Message
-	second  time.Time // when the present one began
-	noted   int       // in it
-	skipped int       // since the last that was kept
+	second  time.Time // start of the current second
+	noted   int       // messages recorded in that second
+	skipped int       // messages skipped since the last recorded one
 }
 
-// listen returns the tap of a cell, on its turn; nil if there are too many.
+// listen returns the tap of a cell, and starts it if necessary. It returns nil if the node has mostTaps. It
+// runs on the cell's turn.
 func (b *diagnostics) listen(c *cell) *tap {
 	b.mu.Lock()
 	t := b.taps[c]
@@ -480,7 +480,7 @@ func (b *diagnostics) listen(c *cell) *tap {
 	return t
 }
 
-// wanted reports whether the tap goes on. Whatever ends or moves the actor goes first.
+// wanted reports whether the tap continues. A stop or a move of the actor ends the tap.
 func (t *tap) wanted(c *cell) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -521,7 +521,7 @@ func (t *tap) run(c *cell) {
 				e.m = &tapped{e.m, t}
 				c.kind.count(CountTurns, 1)
 			}
-			c.extra().systemRuns++ // a message is use
+			c.extra().systemRuns++ // a message resets the idle time
 			c.redeliver(e)
 		}
 	}
@@ -542,20 +542,20 @@ func (t *tap) run(c *cell) {
 	c.pushSystemOwned(t.run)
 }
 
-// since returns what was kept after a message.
+// since returns the recorded messages whose number is greater than after.
 func (t *tap) since(after uint64) []Message {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	list := []Message{}
 	for _, m := range t.kept {
-		if m.Number > after || after > t.last { // which another node has given it
+		if m.Number > after || after > t.last { // a number above t.last is from a tap on another node
 			list = append(list, m)
 		}
 	}
 	return list
 }
 
-// wants reports whether one more message is written down.
+// wants reports whether the rate limit allows recording another message.
 func (t *tap) wants(now time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -582,7 +582,7 @@ func (t *tap) keep(m *Message) {
 	t.kept = append(t.kept, *m)
 }
 
-// tapped is the method of a message that is written down.
+// tapped wraps the method of a message, and records the call.
 type tapped struct {
 	erased
 	tap *tap
@@ -657,7 +657,7 @@ func (m *tapped) invokeDurable(ctx context.Context, self any, e *envelope, room 
 	return reply, err
 }
 
-// argumentsOf writes the arguments of a message down. A handler may change them.
+// argumentsOf returns the arguments of a message as JSON. Call it before the handler, which may change them.
 func argumentsOf(m erased, e *envelope, room int) []Argument {
 	args := []Argument{}
 	holder, ok := m.(interface {
@@ -698,7 +698,7 @@ func argumentsOfArrival(k *kind, a *Arrival) []Argument {
 	return []Argument{{Name: "1", Value: json.RawMessage(`"(unreadable)"`)}}
 }
 
-// argsIn returns the arguments that lie in e, for a look.
+// argsIn returns the arguments of e, for reading only.
 func (m *typeless) argsIn(e *envelope) reflect.Value {
 	if a := m.inside(e); a != nil {
 		return reflect.NewAt(m.argsType, a).Elem()

@@ -208,7 +208,7 @@ func (f *docField) check(value reflect.Value) error {
 	return err
 }
 
-// save assigns the field and saves the document. If that fails, the field is before again.
+// save assigns the field and saves the document. If the save fails, it restores the value before.
 func (f *docField) save(c *cell, before, value reflect.Value) error {
 	f.path.Set(f.doc.data(), value)
 	doc, ok := f.doc.value.Addr().Interface().(interface {

@@ -14,8 +14,8 @@ import (
 	"github.com/troupe-go/troupe/internal/syncmap"
 )
 
-// initFunc is a func(*T), the kind's actor type being T. It is a word, where a
-// function that converts its argument would be an allocation for each actor.
+// initFunc is a func(*T), where T is the kind's actor type. It is stored as an untyped pointer, because a
+// closure that converts the argument would cost an allocation for each actor.
 type initFunc unsafe.Pointer
 
 // ActorPtr is the constraint of the kind constructors: a pointer to a struct
@@ -103,7 +103,7 @@ type Option struct {
 	apply func(*kindConfig) error
 }
 
-// kindConfig is what the options of a kind add up to.
+// kindConfig is the result of applying a kind's options.
 type kindConfig struct {
 	limit       int
 	limitBytes  int64
@@ -255,12 +255,12 @@ type kind struct {
 	noOutboxLogged atomic.Bool
 	// emptyNameLogged limits the warning of HandleNamed to one per kind.
 	emptyNameLogged atomic.Bool
-	// direct kinds need no check before a push: no ring, no byte bound that
-	// the message could exceed.
+	// direct is true unless the overflow policy is DropOldest. A send can then push straight into the
+	// mailbox.
 	direct   bool
 	near     bool // direct, and its actors are on this node
-	plain    bool // messages need nothing but their handler, see cell.serveSome
-	inRow    bool // in a cluster: nothing but that and their node's claim, see cell.serveOwned
+	plain    bool // direct, not clustered, and without Reentrant, Retries or StepsLast; see cell.serveSome
+	inRow    bool // like plain, but clustered, so a message also needs the node's claim; see cell.serveOwned
 	measured bool // StateBytes is implemented and needed
 	hasSteps bool // some of its handlers are steps of transactions
 
@@ -270,9 +270,9 @@ type kind struct {
 	nextPick     atomic.Uint64
 	foreignCount atomic.Int64
 	foreign      syncmap.Map // Ref of an actor on another node -> *cell
-	clustered    bool        // ids live on one node of a cluster
-	hash         uint32      // the kind on the wire
-	hosted       atomic.Bool // this node takes its actors, see Enable
+	clustered    bool        // each id is active on one node of the cluster
+	hash         uint32      // identifies the kind on the wire
+	hosted       atomic.Bool // this node hosts the kind's actors; see Enable
 	unsaved      atomic.Bool // some of its actors are held because they cannot be saved
 }
 
@@ -281,7 +281,7 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 	if err := kd.configure(); err != nil {
 		return nil, err
 	}
-	if strings.ContainsAny(k.name, `/@"`) { // it is not refused: what is stored has the name in its keys
+	if strings.ContainsAny(k.name, `/@"`) { // only a warning, because stored keys may already contain the name
 		n.log.Warn("troupe: kind name contains '/', '@' or quotes, so its Refs are ambiguous as text",
 			"kind", k.name)
 	}
@@ -326,8 +326,8 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 	return kd, nil
 }
 
-// numberByName lets nodes whose build has no generated code for the kind call the
-// handlers of one that has it: they know no numbers but those derived from the names.
+// numberByName also registers each handler under the number that is derived from its name. A node without
+// generated code for the kind knows only those numbers.
 func (k *kind) numberByName() {
 	for _, m := range k.methods {
 		number := methodNumber(m.Info().Name)
@@ -392,7 +392,7 @@ func (k *kind) configure() error {
 	return nil
 }
 
-// optionClass names the options that make sense for one class of kinds only.
+// optionClass lists the options that apply to only one class of kinds.
 var optionClass = map[string]kindClass{
 	"IdleAfter": classVirtual, "MaxActive": classVirtual, "MaxActiveBytes": classVirtual, "PlaceBy": classVirtual,
 	"BalanceLoad": classVirtual,
@@ -458,8 +458,7 @@ type KindInfo struct {
 	Methods []AnyMethod
 }
 
-// hooks are the methods of a user type that troupe calls by itself, and the
-// interface behind each.
+// hooks lists the methods of an actor type that troupe calls itself, each with its interface.
 var hooks = map[string]reflect.Type{
 	"OnActivate":    reflect.TypeFor[Activator](),
 	"OnDeactivate":  reflect.TypeFor[Deactivator](),
@@ -474,8 +473,7 @@ func ofActor(name string) bool {
 	return ok
 }
 
-// checkType refuses actor types that compile and would not work: t is a pointer to
-// the struct.
+// checkType refuses actor types that compile but would not work. t is a pointer to the struct.
 func checkType(t reflect.Type, create func() ActorHolder) error {
 	if !embedsByValue(create) {
 		return fmt.Errorf("%w: %v: embed troupe.Actor by value, not by pointer", ErrBadHandler, t.Elem())
@@ -494,18 +492,17 @@ func checkType(t reflect.Type, create func() ActorHolder) error {
 	return nil
 }
 
-// embedsByValue reports whether a new actor has an Actor of its own.
+// embedsByValue reports whether the actor's struct embeds Actor, and not a pointer to it.
 func embedsByValue(create func() ActorHolder) (ok bool) {
 	defer func() {
-		if recover() != nil { // through a nil pointer
+		if recover() != nil { // the embedded pointer is nil
 			ok = false
 		}
 	}()
 	return create().actorBase() != nil
 }
 
-// onCopy reports whether the struct type t itself declares the method with a value
-// as receiver.
+// onCopy reports whether the struct type t itself declares the method with a value receiver.
 func onCopy(t reflect.Type, name string) bool {
 	if _, ok := t.MethodByName(name); !ok {
 		return false

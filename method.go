@@ -93,20 +93,19 @@ type Method[A, R any] struct {
 	core typeless
 }
 
-// typeless is what a Method does without knowing its types, through pointers to A and R.
-// Each function with type parameters is compiled for every handler of a game, so there are
-// as few of them as possible.
+// typeless is the part of a Method that needs no type parameters. It handles A and R through untyped
+// pointers. A generic function is compiled once for every handler of a game, so there are as few as possible.
 type typeless struct {
 	once sync.Once
-	// inlineAt is where A begins in an envelope, 0 if it does not fit, or once is not over. See
-	// envelope.ptr and words.
+	// inlineAt is the offset of A in an envelope; see envelope.ptr and words. It is 0 if A does not fit, and
+	// until know has finished.
 	inlineAt  atomic.Uintptr
 	argsType  reflect.Type
 	replyType reflect.Type
 	argsSize  uintptr
 	replySize uintptr
 	argsPtrs  bool // A holds pointers
-	replyPtrs bool // R does
+	replyPtrs bool // R holds pointers
 	small     bool // R fits into a scratch and holds no pointers
 	sizing    []sizedField
 	codecs    codecPair
@@ -116,8 +115,8 @@ type typeless struct {
 	out       sync.Pool // of *outgoing
 }
 
-// methodLayout is how every Method[A, R] lies in memory. Functions that take a *A are called as
-// functions that take an unsafe.Pointer.
+// methodLayout is the memory layout of every Method[A, R]. A function that takes a *A is called as a function
+// that takes an unsafe.Pointer.
 type methodLayout struct {
 	MethodInfo
 	Invoke      func(ctx context.Context, self any, args, reply unsafe.Pointer) error
@@ -128,12 +127,12 @@ type methodLayout struct {
 	core        typeless
 }
 
-// whole returns the Method around m.
+// whole returns the Method that contains m.
 func (m *typeless) whole() *methodLayout {
 	return (*methodLayout)(unsafe.Add(unsafe.Pointer(m), -int(unsafe.Offsetof(methodLayout{}.core))))
 }
 
-// scratch is room for pointer-free results.
+// scratch is a buffer for results without pointers.
 type scratch [8]uint64
 
 // Dispatcher is implemented (by generated code) by actor types whose handlers
@@ -159,31 +158,30 @@ type AnyMethod interface {
 	untyped() erased
 }
 
-// erased is what a node knows of a handler.
+// erased is a handler without its static types, as a node uses it.
 type erased interface {
 	AnyMethod
 	// resultTypes lists the types of the fields of R.
 	resultTypes() []reflect.Type
 
-	// unencodable says why the method cannot be called from other nodes, or nil.
+	// unencodable returns an error if the method cannot be called from other nodes.
 	unencodable() error
 	// prepare refuses a method that cannot be invoked.
 	prepare() error
-	// invoke runs the handler with e's arguments and releases them. The
-	// reply is a *R, to be given to the caller or to putReply; it is nil if
-	// the results fit into room, and are there.
+	// invoke runs the handler with e's arguments, and releases them. reply is a *R, which must be passed to
+	// the caller or to putReply. It is nil if the results were stored in room.
 	invoke(ctx context.Context, self any, e *envelope, room *scratch) (reply unsafe.Pointer, err error)
 	// drop releases the arguments of an envelope that will not be invoked.
 	drop(e envelope)
 	putReply(reply unsafe.Pointer)
-	// payloadBytes is the size of the strings and slices directly in the
-	// arguments, which a mailbox bounded by bytes charges. It is given ptr and
-	// words[0] of their envelope, which itself would move to the heap.
+	// payloadBytes is the size of the strings and slices directly in the arguments, which counts toward a
+	// mailbox's byte limit. It takes ptr and words[0] of the envelope, because passing the envelope would
+	// move it to the heap.
 	payloadBytes(ptr unsafe.Pointer, word uint64) int64
 
 	encodeArgs(b []byte, e envelope) ([]byte, error)
 	decodeArgs(b []byte) (envelope, error)
-	// decodeNext is decodeArgs into *e, which is zero, with arguments from s.
+	// decodeNext is decodeArgs into the zero envelope *e. It allocates the arguments from s.
 	decodeNext(b []byte, e *envelope, s *argSlab) error
 	encodeReply(b []byte, reply unsafe.Pointer) ([]byte, error)
 	decodeReply(b []byte) (unsafe.Pointer, error)
@@ -219,8 +217,9 @@ func (m *Method[A, R]) ReplyType() reflect.Type { return m.untyped().ReplyType()
 
 func (m *Method[A, R]) untyped() erased { return m.core.know((*A)(nil), (*R)(nil)) }
 
-// argsOutside returns where to store the arguments of e, a new envelope of m, if inside does not
-// say it: in a pooled struct, unless m was only unknown so far, since no node here has its kind.
+// argsOutside returns where to store the arguments of e, a new envelope of m, after inside has returned nil.
+// That is normally a pooled struct. But inside also returns nil if m is not initialized yet, because no node
+// in this process has registered its kind. The arguments may then fit into e after all.
 func argsOutside[A, R any](m *Method[A, R], e *envelope) unsafe.Pointer {
 	m.untyped()
 	if at := m.core.inside(e); at != nil {
@@ -237,7 +236,8 @@ func (m *typeless) ReplyType() reflect.Type { return m.replyType }
 
 func (m *typeless) resultTypes() []reflect.Type { return m.result }
 
-// know fills what is derived from the types, to which it is given pointers, and returns m.
+// know initializes the fields that derive from A and R, and returns m. Its arguments are a nil *A and a nil
+// *R.
 func (m *typeless) know(toArgs, toReply any) erased {
 	m.once.Do(func() {
 		args, reply := reflect.TypeOf(toArgs).Elem(), reflect.TypeOf(toReply).Elem()
@@ -269,7 +269,7 @@ func (m *typeless) prepare() error {
 	return nil
 }
 
-// unencodable says nothing of codecs that were written for the method.
+// unencodable assumes that a method with its own codecs can be encoded.
 func (m *typeless) unencodable() error {
 	if m.whole().AppendArgs != nil {
 		return nil
@@ -335,8 +335,8 @@ func (m *typeless) release(a unsafe.Pointer, pooled bool) {
 	}
 }
 
-// wipe makes the value at p zero. That all its words are cleared as pointers does no harm to
-// others: the collector knows which are.
+// wipe zeroes the value at p. If the value holds any pointer, all of its words are cleared as pointers. That
+// is harmless for the other words, because the garbage collector knows which words are pointers.
 func wipe(p unsafe.Pointer, size uintptr, pointers bool) {
 	if pointers {
 		clear(unsafe.Slice((*unsafe.Pointer)(p), size/unsafe.Sizeof(p)))
@@ -366,7 +366,7 @@ func (m *typeless) payloadBytes(ptr unsafe.Pointer, word uint64) int64 {
 	if len(m.sizing) == 0 {
 		return 0
 	}
-	return int64(word) * m.sizing[0].elem // the length is behind the pointer
+	return int64(word) * m.sizing[0].elem // the length follows the pointer
 }
 
 func (m *typeless) clone(e envelope) envelope {
@@ -379,7 +379,7 @@ func (m *typeless) clone(e envelope) envelope {
 	return e
 }
 
-// unload copies the inline arguments in e to a, load those at a into e.
+// unload copies the inline arguments from e to a. load copies them from a to e.
 func (m *typeless) unload(e *envelope, a unsafe.Pointer) {
 	size := m.argsSize
 	if m.led() {
@@ -537,9 +537,9 @@ func payloadBytes(fields []sizedField, p unsafe.Pointer) int64 {
 	return n
 }
 
-// pointerFirst reports whether values of type t, a struct, lie in an envelope from
-// its ptr on: they begin with a string, a slice or another pointer, and hold no more
-// of them. Only if a length is as long as a word there.
+// pointerFirst reports whether the struct type t can be stored in an envelope, starting at its field ptr. The
+// struct must fit, begin with a string, slice, map or pointer, and hold no other pointer. This needs a 64-bit
+// platform, where a length has the size of an element of envelope.words.
 func pointerFirst(t reflect.Type) bool {
 	if unsafe.Sizeof(uintptr(0)) != 8 || t.Kind() != reflect.Struct || t.NumField() == 0 || t.Size() > 8+inlineBytes {
 		return false

@@ -41,8 +41,8 @@ func findMethods(t reflect.Type) ([]erased, error) {
 	return methods, nil
 }
 
-// fromActor reports whether m is a method of Actor. A handler may have the name of
-// one: none of Actor's takes a context first.
+// fromActor reports whether m is promoted from Actor. A handler may have the name of such a method. The
+// signature tells them apart, because no method of Actor takes a context first.
 func fromActor(m reflect.Method) bool {
 	return ofActor(m.Name) && (m.Type.NumIn() < 2 || m.Type.In(1) != contextType)
 }
@@ -66,7 +66,8 @@ func dispatched(d Dispatcher, t reflect.Type) (methods []erased, err error) {
 	return methods, nil
 }
 
-// upToDate reports whether t has the handler that m, if it is generated, was made for.
+// upToDate reports whether t still has the handler for which m was generated. It is true if m is not
+// generated.
 func upToDate(t reflect.Type, m AnyMethod) bool {
 	args, reply := m.ArgsType(), m.ReplyType()
 	if !generated(args, t, m.Info().Name+"Args") || !generated(reply, t, m.Info().Name+"Reply") {
@@ -98,9 +99,8 @@ func generated(s, actor reflect.Type, suffix string) bool {
 	return true
 }
 
-// handlerTypes is what is known of a handler that was found by reflection. Its
-// argument and result structs have the layout that generated code declares, so
-// both speak the same bytes.
+// handlerTypes describes a handler that was found by reflection. Its argument and result structs have the
+// layout that generated code declares, so both have the same encoding.
 type handlerTypes struct {
 	info    MethodInfo
 	args    reflect.Type
@@ -160,8 +160,8 @@ type codecPair struct {
 	args, reply codec
 }
 
-// codec is a compiled wire codec, or why there is none: handlers whose types
-// cannot be encoded work on one node and fail with ErrEncoding across nodes.
+// codec is a compiled wire codec, or the error of its compilation. A handler whose types cannot be encoded
+// works within one node, and fails with ErrEncoding across nodes.
 type codec struct {
 	wire *wire.Codec
 	err  error
@@ -173,7 +173,7 @@ func (p *codecPair) compile(args, reply reflect.Type) {
 	p.reply.wire, p.reply.err = cache.For(reply)
 }
 
-// unencodable says what has no encoding, or nil.
+// unencodable returns an error if the arguments or results cannot be encoded.
 func (p *codecPair) unencodable() error {
 	if p.args.err != nil {
 		return p.args.err
@@ -337,9 +337,9 @@ func (m *reflectMethod) getReply(reply unsafe.Pointer, results any) error {
 	return assignResults(m.info.Name, (*reflectStruct)(reply).v, results)
 }
 
-// directMethod is the handler of a type without generated code whose signature
-// has a directCall. Its argument and result structs are memory with the layout
-// of the types in handlerTypes: small ones travel as those of a Method do.
+// directMethod is the handler of a type without generated code whose signature has a directCall. Its argument
+// and result structs are raw memory with the layout of the types in handlerTypes. Small arguments are stored
+// in the envelope, like those of a Method.
 type directMethod struct {
 	handlerTypes
 	call   direct.Call
@@ -355,7 +355,7 @@ type directMethod struct {
 
 // directField is one argument or result in its struct.
 type directField struct {
-	kind   reflect.Kind // Invalid for named types, for which there are no short cuts
+	kind   reflect.Kind // Invalid for named types, which have no fast path
 	shape  direct.Shape
 	offset uintptr
 }
@@ -448,7 +448,7 @@ func (m *directMethod) replyAt(p unsafe.Pointer) reflect.Value {
 	return reflect.NewAt(m.reply, p).Elem()
 }
 
-// packed returns an envelope with the arguments at p, which it takes over.
+// packed returns an envelope with the arguments at p, and takes ownership of p.
 func (m *directMethod) packed(p unsafe.Pointer) envelope {
 	e := envelope{m: m, ptr: p}
 	if m.inline {
@@ -459,8 +459,8 @@ func (m *directMethod) packed(p unsafe.Pointer) envelope {
 	return e
 }
 
-// unpacked returns the arguments of e in memory that is to be given back; inline
-// ones are copied, because a pointer into e would move e to the heap.
+// unpacked returns the arguments of e in memory that the caller must release. It copies inline arguments,
+// because a pointer into e would move e to the heap.
 func (m *directMethod) unpacked(e envelope) unsafe.Pointer {
 	p := m.newArgs()
 	if m.inline {
@@ -526,8 +526,8 @@ func (m *directMethod) setArgs(args []any) (envelope, error) {
 	return m.packed(p), nil
 }
 
-// setInline stores arguments that are of the parameters' types. It reports false
-// if that needs a closer look.
+// setInline is the fast path for arguments that have exactly the parameters' types. It stores them in e, or
+// reports false if the general conversion is needed.
 func (m *directMethod) setInline(e *envelope, args []any) bool {
 	for i, f := range m.params {
 		at := unsafe.Add(unsafe.Pointer(&e.words), f.offset)
@@ -576,8 +576,8 @@ func (m *directMethod) getReply(reply unsafe.Pointer, results any) error {
 	return assignResults(m.info.Name, m.replyAt(reply), results)
 }
 
-// copyResult stores the result of a handler behind a pointer to its type. It
-// reports false if that needs a closer look.
+// copyResult is the fast path for a pointer to exactly the result's type. It stores the result there, or
+// reports false if the general conversion is needed.
 func copyResult(pointer any, k reflect.Kind, result unsafe.Pointer) (ok bool) {
 	switch p := pointer.(type) {
 	case *bool:

@@ -178,8 +178,8 @@ func LeastLoaded(gates []Info, not string) (best Info, ok bool) {
 	return best, ok
 }
 
-// spread is LeastLoaded for many who ask before the gates can say how many have come, as after
-// one has died: they are spread over the gates, most to those with the fewest sessions.
+// spread chooses a gate at random, and prefers gates with fewer sessions. It replaces LeastLoaded where many
+// clients arrive before the session counts are updated, as after a gate's crash: they would all get one gate.
 func spread(gates []Info, not string) (chosen Info, ok bool) {
 	var open []Info
 	sum := 0
@@ -197,7 +197,7 @@ func spread(gates []Info, not string) (chosen Info, ok bool) {
 	for _, g := range open {
 		total += max(0, full-int(g.Sessions))
 	}
-	at := rand.N(total) // somebody is at or below the average
+	at := rand.N(total) // total is positive, because some gate is at or below the average
 	for _, g := range open {
 		if at -= max(0, full-int(g.Sessions)); at < 0 {
 			return g, true

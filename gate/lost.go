@@ -11,23 +11,22 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// A gate whose node dies tells nobody that its sessions are gone, and what a gate says
-// about the end of one may get lost. What follows is how a Presence finds out.
+// This file detects lost sessions for a Presence. A gate whose node crashes cannot report that its sessions
+// have ended, and the Closed event of a running gate can be lost. The player's actor therefore checks
+// periodically that events of its session still arrive, and queries the gate if they do not.
 //
-// That the node of the gate is away, or has come back with another stay in the cluster,
-// proves nothing: a node that cannot reach the others for longer than its lease goes on
-// with the same clients afterwards.
+// The cluster's membership cannot replace this check. A node that was cut off for longer than its lease
+// leaves the cluster and joins it again, but keeps its clients.
 
-// lookEvery is how often a player's actor looks whether its session was heard of. It
-// costs a turn and, like Alive events, keeps the actor from being passivated while it has
-// a session.
+// lookEvery is the interval at which a player's actor checks that it has received an event of its session. A
+// check costs a turn. Like an Alive event, it prevents passivation while the actor has a session.
 const lookEvery = 10 * time.Second
 
-// maxSilence is how many looks in a row may find that nothing was heard. The gate is asked
-// at each, so that one question may get lost.
+// maxSilence is the number of consecutive checks without an event at which the session counts as lost. Each
+// earlier check queries the gate, so one lost query does no harm.
 const maxSilence = 3
 
-// answerTimeout bounds the question whether a gate has a session.
+// answerTimeout bounds a query to a gate.
 const answerTimeout = 500 * time.Millisecond
 
 // away reports whether the node of the session's gate is not in the cluster.
@@ -36,7 +35,7 @@ func (p *Presence) away(from troupe.Caller) bool {
 	return ok && p.session.Gate != c.node.Name() && !c.member(p.session.Gate)
 }
 
-// timed is what actors have and nodes do not.
+// timed is a Caller with timers: an actor, not a node.
 type timed interface {
 	troupe.Caller
 	Ref() troupe.Ref
@@ -44,7 +43,7 @@ type timed interface {
 	After(d time.Duration, fn func(ctx context.Context)) troupe.Timer
 }
 
-// lookAfter makes the actor look after its session from now on.
+// lookAfter starts the periodic check, unless it is running or the caller is not an actor.
 func (p *Presence) lookAfter(from troupe.Caller) {
 	if a, ok := from.(timed); ok && !p.looking {
 		if _, joined := troupe.Service[*Cluster](from); joined {
@@ -53,8 +52,8 @@ func (p *Presence) lookAfter(from troupe.Caller) {
 	}
 }
 
-// lookLater tells the actor of the end of a lost session with the event that the gate
-// would have sent.
+// lookLater schedules the next check. If the session is lost, the actor receives the Closed event that the
+// gate would have sent.
 func (p *Presence) lookLater(a timed) {
 	p.looking = true
 	a.After(lookEvery, func(context.Context) {
@@ -63,14 +62,14 @@ func (p *Presence) lookLater(a timed) {
 		}
 		if p.lost(a) {
 			e := SessionEvent{Change: Closed, Session: p.session, Identity: Identity{Player: a.Ref(), Issued: p.issued}, Reason: "gate lost"}
-			_ = a.Node().Send(a.Ref(), SessionMethod, e) // or at the next look
+			_ = a.Node().Send(a.Ref(), SessionMethod, e) // the next check repeats a failed send
 		}
 		p.lookLater(a)
 	})
 }
 
-// lost looks whether the session was heard of, and asks its gate if not. It reports true
-// when there was no answer for too long.
+// lost performs one check, and queries the gate if no event has arrived since the previous check. It reports
+// true after maxSilence such checks.
 func (p *Presence) lost(from troupe.Caller) bool {
 	if p.heard {
 		p.heard, p.silence = false, 0
@@ -80,12 +79,12 @@ func (p *Presence) lost(from troupe.Caller) bool {
 	if p.silence >= maxSilence {
 		return true
 	}
-	_ = tellGate(from, p.session.Gate, &gateMessage{Follow: &followArgs{Session: p.session.ID, State: true}}) // or at the next look
+	_ = tellGate(from, p.session.Gate, &gateMessage{Follow: &followArgs{Session: p.session.ID, State: true}}) // the next check repeats a failed query
 	return false
 }
 
-// gateHas asks a gate whether it has a session, or knows where it went, and with probe whether
-// its client is still there. answers is false when the gate says nothing.
+// gateHas asks a gate whether it has a session or knows the session's new gate. With probe, it also asks
+// whether the client responds. answers is false if the gate does not respond.
 func gateHas(from troupe.Caller, s SessionRef, probe bool) (reply hasReply, answers bool) {
 	c, ok := troupe.Service[*Cluster](from)
 	if !ok {

@@ -39,30 +39,29 @@ type Presence struct {
 
 	session  SessionRef
 	closed   uint64    // ID of the last session that was known until its Closed event
-	looking  bool      // a timer will look whether the session was heard of
-	heard    bool      // since the last look
-	silence  int       // looks in a row that found that it was not
-	issued   int64     // of the session's login
-	opened   time.Time // of the Opened event of the session; zero: before this activation
+	looking  bool      // the timer of the periodic check is running; see lost.go
+	heard    bool      // an event of the session has arrived since the last check
+	silence  int       // consecutive checks without such an event
+	issued   int64     // Identity.Issued of the session's login
+	opened   time.Time // when the Opened event arrived; zero if that was before this activation
 	device   string
 	began    int64 // Identity.Opened of the session
 	contact  int64 // its Identity.LastContact
 	online   bool
 	asked    time.Time // when the gates were asked for the session
 	waiting  []Push
-	missed   uint64    // pushes that waited in vain, of which the client has to be told
-	settles  time.Time // until when pushes wait after a move; zero: they do not
-	settling bool      // a timer will look whether they still do
+	missed   uint64    // lost pushes that the client has not been notified of yet
+	settles  time.Time // until when pushes are held back; zero if they are not
+	settling bool      // the timer of holdBack is running
 	misses   int       // Missed events
 	viewer   uint64    // the number of the last Viewer
 	edits    bool      // Identity.ListEdits of the session
 	owned    string    // see Viewer.Owned
 }
 
-// While the gates are asked, pushes wait for findTimeout, and while those
-// before them are under way by a former gate for settleTimeout: that gate may
-// die. So do those to a gate that this node has not heard of yet. At most
-// maxWaitingPushes wait.
+// Pushes are held back for up to findTimeout while the gates are queried for the session. They are held back
+// for up to settleTimeout while earlier pushes pass through the session's previous gate, which may crash, and
+// while this node does not know the session's gate yet. At most maxWaitingPushes are held back.
 const (
 	findTimeout      = 2 * time.Second
 	settleTimeout    = time.Second
@@ -93,21 +92,21 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 			}
 		}
 		if !p.session.IsZero() && !same {
-			_ = p.session.replace(from) // its gate may be gone: that ends it, too
+			_ = p.session.replace(from) // if this fails because the gate is gone, the session has ended too
 		}
 		if !same {
-			p.missed, p.opened = 0, time.Now() // the client begins anew
+			p.missed, p.opened = 0, time.Now() // a new session has missed nothing
 		}
 		p.set(from, e)
 	case Moved, Online, Alive:
 		switch {
 		case p.session.IsZero() || same:
 		case compareLogins(&e.Identity, p.login()) > 0:
-			// Activated again, the actor has first heard of a session that
-			// missed its successor, and here is the successor.
+			// After a new activation, the actor first learned of an older session, which had not been ended
+			// when the player logged in again. This event is from the newer session.
 			_ = p.session.replace(from)
 		default:
-			return e.Session.replace(from) // a session that missed its successor
+			return e.Session.replace(from) // e is from an older session, which was not ended at the newer login
 		}
 		p.set(from, e)
 	case Offline:
@@ -157,7 +156,8 @@ func (p *Presence) login() *Identity {
 	return &Identity{Device: p.device, Issued: p.issued, Opened: p.began, LastContact: p.contact}
 }
 
-// refuseAutomatic returns why a client that has logged in by itself may not take the place of the session.
+// refuseAutomatic returns an error if an automatic login (see Identity.LastContact) must not replace the
+// session.
 func (p *Presence) refuseAutomatic(from troupe.Caller, who *Identity) error {
 	if who.LastContact == 0 || p.began == 0 {
 		return nil
@@ -168,14 +168,15 @@ func (p *Presence) refuseAutomatic(from troupe.Caller, who *Identity) error {
 	}
 	switch reply, answers := gateHas(from, p.session, false); {
 	case !answers:
-		return errSilent // until the session is heard of again, or lost
+		return errSilent // until the gate responds again, or the session counts as lost
 	case reply.Has:
 		return errReplaced
 	}
 	return nil
 }
 
-// refuse returns why a second session may not take the place of the first.
+// refuse returns an error if a second login must not replace the session: because the login was delayed and
+// is the older one, or because of RefuseSecond.
 func (p *Presence) refuse(from troupe.Caller, e SessionEvent) error {
 	// An automatic login overtakes only earlier attempts of its own client.
 	late := p.overtook(e.Identity.Issued) && (p.contact == 0 || p.contact == e.Identity.LastContact)
@@ -184,7 +185,7 @@ func (p *Presence) refuse(from troupe.Caller, e SessionEvent) error {
 	}
 	switch reply, answers := gateHas(from, p.session, !late); {
 	case answers && !reply.Has:
-		return nil // the gate has begun anew, or word of the end got lost
+		return nil // the gate has restarted, or the Closed event was lost
 	case answers && reply.Client == clientMissing:
 		return nil
 	case answers && reply.Client == clientAlive || late:
@@ -204,26 +205,25 @@ func refuseForUnknown(from troupe.Caller, e SessionEvent) error {
 	if err := first.refuse(from, e); err != nil {
 		return err
 	}
-	_ = session.replace(from) // its gate may be gone: that ends it, too
+	_ = session.replace(from) // if this fails because the gate is gone, the session has ended too
 	return nil
 }
 
-// overtaken is how long ago a login may have been issued and still be one that
-// was held up on its way; with an older one the clocks of the login servers
-// disagree.
+// overtaken bounds how much older than the session's token the token of a delayed login can be. A larger
+// difference means that the clocks of the login servers disagree.
 const overtaken = time.Minute
 
-// racing is how long after its start a session wins against a login with an older token. After
-// that it is established, and the next login is the later one, whatever the clocks say.
+// racing is how long a new session takes precedence over a login with an older token. After that time, every
+// login counts as newer than the session, regardless of the tokens' times.
 const racing = 2 * time.Second
 
-// overtook reports whether the session is of a later login that raced with one issued then.
+// overtook reports whether the session has overtaken a concurrent login whose token has the time issued.
 func (p *Presence) overtook(issued int64) bool {
 	late := p.issued - issued
 	return issued != 0 && late > 0 && late < overtaken.Milliseconds() && time.Since(p.opened) < racing
 }
 
-// set notes the session and sends what waited for it.
+// set records the session, and sends the held pushes unless they must wait for the previous gate.
 func (p *Presence) set(from troupe.Caller, e SessionEvent) {
 	s, former := e.Session, p.session
 	p.session, p.online, p.edits = s, true, e.Identity.ListEdits
@@ -233,7 +233,8 @@ func (p *Presence) set(from troupe.Caller, e SessionEvent) {
 	p.issued = max(p.issued, e.Identity.Issued)
 	switch {
 	case former.ID == s.ID && former.Gate != s.Gate:
-		// The former gate passes on what it gets, and this behind it.
+		// The previous gate forwards this marker after the earlier pushes. Its arrival causes the Settled
+		// event.
 		if tellGate(from, former.Gate, &gateMessage{Follow: &followArgs{Session: s.ID}}) == nil {
 			p.holdBack(from, settleTimeout)
 			return
@@ -244,7 +245,7 @@ func (p *Presence) set(from troupe.Caller, e SessionEvent) {
 	p.settle(from)
 }
 
-// holdBack makes pushes wait for d at most, whether there is another one by then or not.
+// holdBack delays pushes for at most d. A timer then sends them, even if no further push occurs.
 func (p *Presence) holdBack(from troupe.Caller, d time.Duration) {
 	p.settles = time.Now().Add(d)
 	a, ok := from.(timed)
@@ -255,7 +256,7 @@ func (p *Presence) holdBack(from troupe.Caller, d time.Duration) {
 	a.After(d, func(context.Context) {
 		p.settling = false
 		switch left := time.Until(p.settles); {
-		case p.settles.IsZero(): // they do not wait any more
+		case p.settles.IsZero(): // they have been sent
 		case left > 0:
 			p.holdBack(a, left)
 		default:
@@ -264,23 +265,23 @@ func (p *Presence) holdBack(from troupe.Caller, d time.Duration) {
 	})
 }
 
-// settle sends what waited. Whoever pushed it was told that it is under way: so the client
-// is told of what does not even get as far as its gate.
+// settle sends the held pushes. Push has already returned nil for them, so the client is notified of those
+// that cannot be sent to its gate.
 func (p *Presence) settle(from troupe.Caller) {
 	waiting := p.waiting
 	p.waiting, p.settles = nil, time.Time{}
 	p.tellMissed(from)
 	for _, w := range waiting {
 		err := push(from, p.session.Gate, []uint64{p.session.ID}, w)
-		if err != nil && !w.Volatile && !p.local(from) { // a gate here has noted it
+		if err != nil && !w.Volatile && !p.local(from) { // a local gate counts the loss itself
 			p.missed++
 		}
 	}
 	p.tellMissed(from)
 }
 
-// tellMissed has the gate tell the client of pushes that are missing, now or with the next
-// event of the session.
+// tellMissed makes the gate notify the client of lost pushes. After a failure, the session's next event tries
+// again.
 func (p *Presence) tellMissed(from troupe.Caller) {
 	if p.missed > 0 && tellGate(from, p.session.Gate, &gateMessage{Missed: &missedArgs{Session: p.session.ID, Count: p.missed}}) == nil {
 		p.missed = 0
@@ -348,7 +349,7 @@ func (p *Presence) push(from troupe.Caller, w Push) error {
 	}
 	p.Find(from)
 	if time.Since(p.asked) > findTimeout {
-		for _, lost := range p.waiting { // should a gate answer all the same
+		for _, lost := range p.waiting { // the client is notified of them if a gate responds later
 			if !lost.Volatile {
 				p.missed++
 			}
@@ -387,7 +388,7 @@ func (s SessionRef) replace(from troupe.Caller) error {
 	return tellGate(from, s.Gate, &gateMessage{End: &endArgs{Session: s.ID, Replaced: true}})
 }
 
-// fenced is what actors have and nodes do not.
+// fenced is a Caller with a fence: an actor, not a node.
 type fenced interface {
 	Ref() troupe.Ref
 	Fence() troupe.Fence

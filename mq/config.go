@@ -77,7 +77,7 @@ type Config struct {
 	// Metrics receives measurements. Defaults to none.
 	Metrics Metrics
 
-	lookEvery      time.Duration // for tests; 0: see there
+	lookEvery      time.Duration // for tests; 0 means the constant lookEvery
 	requestTimeout time.Duration // for tests; 0: apiTime
 	virtualTime    bool          // omits the warning, for tests that have prepared the NATS packages for it
 	// clock is set by Join.

@@ -35,7 +35,7 @@ const (
 	headerRetryFrom = "Troupe-Retry-From"
 )
 
-// deadLetter is a letter that is about to be buried.
+// deadLetter is a message or event that is about to be stored as a dead letter.
 type deadLetter struct {
 	to     troupe.Ref
 	method string
@@ -44,15 +44,15 @@ type deadLetter struct {
 	from   string
 	why    string
 	tries  int
-	id     string // the same letter has the same
-	// consumer is set for an event. method is its name then.
+	id     string // identifies the message, so that the stream stores it once
+	// consumer is set for an event. method is then the event's name.
 	consumer string
 }
 
-// maxReason bounds the text of an error that is kept with a letter.
+// maxReason bounds the error text of a dead letter, in bytes.
 const maxReason = 1 << 10
 
-// bury keeps a letter that was given up (M7).
+// bury stores a dead letter (M7).
 func (s *stream) bury(ctx context.Context, d deadLetter) error {
 	publish, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
@@ -69,7 +69,7 @@ func (s *stream) bury(ctx context.Context, d deadLetter) error {
 		m.Header.Set(headerConsumer, d.consumer)
 	}
 	ack, err := s.js.PublishMsg(publish, m, jetstream.WithMsgID(s.part.idPrefix()+part(d.id)))
-	if errors.Is(err, nats.ErrMaxPayload) { // programs may send letters beside which nothing else fits
+	if errors.Is(err, nats.ErrMaxPayload) { // an external program's message may leave no space for the headers
 		m.Header = nats.Header{}
 		if d.json {
 			m.Header.Set(headerType, typeJSON)
@@ -82,7 +82,7 @@ func (s *stream) bury(ctx context.Context, d deadLetter) error {
 	return s.backup.await(ctx, deadStream, troupe.Mark{Seq: ack.Sequence})
 }
 
-// headerText makes text fit for a header: one line, and not too long.
+// headerText reduces text to one line of limited length, for a header.
 func headerText(text string) string {
 	line := []rune(text)
 	for i, r := range line {
@@ -105,7 +105,7 @@ const (
 
 var errDeadShare = errors.New("their share of the dead letter stream is full")
 
-// deadSize is the size and the limit of the dead letter stream, as of a time and with what was reserved since.
+// deadSize caches the size and the limit of the dead letter stream. The size includes later reservations.
 type deadSize struct {
 	mu           sync.Mutex
 	bytes, limit int64
@@ -210,7 +210,7 @@ func (s *stream) deadSince(ctx context.Context, data *ReaderData) (map[uint64]bo
 		return nil, err
 	}
 	c := jetstream.ConsumerConfig{HeadersOnly: true}
-	if data.ReadAt != 0 && len(data.Late) < postman.MaxAside { // else the floor may be far behind
+	if data.ReadAt != 0 && len(data.Late) < postman.MaxAside { // otherwise the reader's offset may be much older than ReadAt
 		since := time.Unix(0, data.ReadAt).Add(-time.Minute)
 		c.OptStartTime = &since
 	}
@@ -273,7 +273,8 @@ func (q *Queue) DeadLetters(ctx context.Context, from uint64, limit int) ([]Dead
 	return list, nil
 }
 
-// deadFrom returns the dead letter of a number, or with later the next one, and its deadLetter.id.
+// deadFrom returns the dead letter with a number, and its deadLetter.id. With later, it returns the first one
+// from that number on.
 func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadLetter, string, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
@@ -298,7 +299,7 @@ func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadL
 	if d.Reason == reasonRolledBack || d.Reason == formerReasonRolledBack {
 		d.Reason, d.RolledBack = reasonRolledBack, true
 	}
-	d.Tries, _ = strconv.Atoi(m.Header.Get(headerTries)) // for people
+	d.Tries, _ = strconv.Atoi(m.Header.Get(headerTries)) // only for display
 	d.To, d.Method, err = parseDead(m.Subject)
 	if err != nil {
 		d.Reason += "; " + err.Error()

@@ -39,16 +39,16 @@ type Queue struct {
 	done   sync.WaitGroup // of host, readers and workers
 
 	opening [2 * maxPartitions]attempts // by partition; to open or compare its stream
-	disk    disk                        // host's
-	copied  uint64                      // host's: the cluster to which it has copied what an only server had
-	wake    chan struct{}               // holds a token when host should look now
+	disk    disk                        // used only by host
+	copied  uint64                      // used only by host: the NATS cluster to which it has copied the streams of a single server
+	wake    chan struct{}               // has an element when host should run its checks now
 	joined  time.Time
 	reach   *serving.Check
-	// unavailable is host's: the last check of the queue has failed.
+	// unavailable is true if the last check of the queue has failed. Only host uses it.
 	unavailable bool
 	// triedStart: the first start of a standalone node's server has succeeded or failed.
 	triedStart atomic.Bool
-	// inherited and hasOldBackup are host's; see inheritBackup.
+	// Only host uses inherited and hasOldBackup; see inheritBackup.
 	inherited, hasOldBackup bool
 
 	// process is nil in a cluster. release lets the successor of a standalone node begin.
@@ -57,9 +57,9 @@ type Queue struct {
 
 	view      view
 	positions positions
-	// agreed: this node has found the database as new as all partitions (M15).
+	// agreed is true when this node has verified that the database is not older than any partition (M15).
 	agreed    atomic.Bool
-	comparing attempts // to find that out
+	comparing attempts // runs that comparison
 
 	versions  versions // of Config.Servers
 	problems  problems
@@ -192,8 +192,8 @@ func (q *Queue) open(ctx context.Context) (*stream, error) {
 	return q.openPartition(ctx, mainStream)
 }
 
-// openPartition returns a stream, which it makes if there is none. It fails while the servers have no
-// majority.
+// openPartition returns the stream of a partition, and creates it if it is missing. It fails while the
+// servers have no majority.
 func (q *Queue) openPartition(ctx context.Context, p partition) (*stream, error) {
 	q.mu.Lock()
 	s := q.streams[p]
@@ -240,14 +240,14 @@ func (q *Queue) tryOpen(ctx context.Context, p partition) (*stream, error) {
 	s.backup = at.backup
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.site.nc == at.nc { // else the servers are elsewhere by now
+	if q.site.nc == at.nc { // otherwise the connection has been replaced meanwhile
 		q.streams[p] = s
 	}
 	return s, nil
 }
 
-// openForSenders is open for those who append letters. It fails while the database may be older
-// than the stream: what the stream has of its senders has to be examined first, see restored.go.
+// openForSenders is openPartition for appending messages. It fails while the database may be older than the
+// stream, because the senders' stored messages must be examined first; see restored.go.
 func (q *Queue) openForSenders(ctx context.Context, p partition) (*stream, error) {
 	if err := q.compareAll(ctx); err != nil {
 		return nil, err
@@ -257,7 +257,7 @@ func (q *Queue) openForSenders(ctx context.Context, p partition) (*stream, error
 		return s, err
 	}
 	err = q.opening[p].run(ctx, func() error {
-		if s.agrees.Load() { // another sender has asked meanwhile
+		if s.agrees.Load() { // another sender has compared them meanwhile
 			return nil
 		}
 		if err := q.compare(ctx, s); err != nil {
@@ -272,7 +272,7 @@ func (q *Queue) openForSenders(ctx context.Context, p partition) (*stream, error
 	return s, nil
 }
 
-// lost makes the next open look again: s does not answer, or not as it should.
+// lost drops s from the cache after a timeout or an unexpected response, so that the stream is opened again.
 func (q *Queue) lost(s *stream) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -281,7 +281,7 @@ func (q *Queue) lost(s *stream) {
 	}
 }
 
-// sleep reports false when ctx or other, which may be nil, has ended first.
+// sleep waits for d. It reports false if ctx or other, which may be nil, ends first.
 func sleep(ctx, other context.Context, d time.Duration) bool {
 	var ended <-chan struct{}
 	if other != nil {

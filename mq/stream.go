@@ -20,7 +20,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// stream is the letters in the queue's servers, as a node has found them.
+// stream is a node's handle of the JetStream streams of one partition.
 type stream struct {
 	cfg     *Config
 	part    partition
@@ -29,19 +29,21 @@ type stream struct {
 	letters jetstream.Stream
 	dead    jetstream.Stream
 	events  jetstream.Stream // nil for a partition
-	// era is when it began, in microseconds since 1970, behind letter number begin (M9).
+	// era is the time at which the stream's current era began, in microseconds since 1970. begin is the last
+	// sequence number of the previous era (M9).
 	era, begin uint64
 	// restored: the stream was created from the backup, so its era has lost no message.
 	restored bool
 	// backup is nil if the queue has none.
 	backup *backup
-	// agrees: the database is not older than the stream.
+	// agrees is true when the database is known not to be older than the stream.
 	agrees atomic.Bool
-	// together: letters can be stored together, see appendAll.
+	// together is true if several messages can be appended in one batch; see appendAll.
 	together bool
 	// timeout bounds one request to the servers.
 	timeout time.Duration
-	// senders has a token for each call of Carry that talks to the server, and waiting counts the others.
+	// senders is a semaphore for the calls of Carry that use the server. waiting counts the calls that wait
+	// for it.
 	senders chan struct{}
 	waiting atomic.Int64
 	// deadSize is the dead letter stream's size, see reserveDead.
@@ -59,9 +61,9 @@ type stream struct {
 // The keys of the stream's metadata.
 const (
 	metaEra = "troupe.era"
-	// metaBegin: letters up to that number belong to the era before.
+	// metaBegin is the last sequence number of the previous era.
 	metaBegin = "troupe.begin"
-	// metaForgotten: letters that were sent before that may have been there (M8).
+	// metaForgotten is a time. Messages that were sent before it may have been removed from the stream (M8).
 	metaForgotten = "troupe.forgotten"
 	// metaDoubt: actors' messages that were sent until then may have been delivered in an earlier era (M16).
 	metaDoubt = "troupe.doubt"
@@ -69,9 +71,9 @@ const (
 	metaRestored = "troupe.restored"
 )
 
-// The headers of letters.
+// The headers of durable messages.
 const (
-	headerNumber = "Troupe-Number" // of their sender
+	headerNumber = "Troupe-Number" // the message's number at its sender
 	headerAt     = "Troupe-At"
 	headerType   = "Content-Type"
 	typeJSON     = "application/json"
@@ -149,7 +151,7 @@ func createPartition(ctx context.Context, js jetstream.JetStream, cfg *Config, p
 	return openOrCreate(ctx, js, cfg.streamConfig(p, ""), max(main.CachedInfo().Config.Replicas, 1))
 }
 
-// eraOf returns when a stream was made, or began anew.
+// eraOf returns the time at which the stream's current era began, which by default is its creation.
 func eraOf(info *jetstream.StreamInfo) uint64 {
 	if era, err := strconv.ParseUint(info.Config.Metadata[metaEra], 10, 64); err == nil {
 		return era
@@ -157,8 +159,7 @@ func eraOf(info *jetstream.StreamInfo) uint64 {
 	return uint64(info.Created.UnixMicro())
 }
 
-// state returns what the servers say about the stream now, and until when it has forgotten
-// letters.
+// state returns the current state of the stream, and the time in metaForgotten.
 func (s *stream) state(ctx context.Context) (jetstream.StreamState, int64, error) {
 	info, err := s.letters.Info(ctx)
 	if err != nil {
@@ -175,10 +176,10 @@ func forgottenOf(info *jetstream.StreamInfo) int64 {
 	return forgotten
 }
 
-// errEra: a new one has begun.
+// errEra means that a new era has begun since the stream was opened.
 var errEra = errors.New("the stream was recreated")
 
-// note changes the metadata of the stream.
+// note writes values into the stream's metadata. It never lowers metaForgotten.
 func (s *stream) note(ctx context.Context, values map[string]uint64) error {
 	info, err := s.letters.Info(ctx)
 	if err != nil {
@@ -198,10 +199,11 @@ func (s *stream) note(ctx context.Context, values map[string]uint64) error {
 	return err
 }
 
-// errBehind: the sender's last letter is another one than it knows.
+// errBehind means that the sender's last message in the stream is not the one that the sender expected.
 var errBehind = errors.New("the stream has a different last message of this sender")
 
-// append stores a letter behind the sender's last one, which is at last; 0: there is none (M2).
+// append stores a message if the sender's last message has the sequence number last, which is 0 if there is
+// none (M2).
 func (s *stream) append(ctx context.Context, sender string, l *troupe.Letter, last uint64) (uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
@@ -210,7 +212,7 @@ func (s *stream) append(ctx context.Context, sender string, l *troupe.Letter, la
 	return s.publish(ctx, m)
 }
 
-// message is a letter as the stream has it.
+// message returns the NATS message that stores l.
 func (s *stream) message(sender string, l *troupe.Letter) *nats.Msg {
 	m := &nats.Msg{Data: l.Args, Header: nats.Header{
 		headerNumber: {strconv.FormatUint(l.Number, 10)},
@@ -226,14 +228,14 @@ func (s *stream) message(sender string, l *troupe.Letter) *nats.Msg {
 	return m
 }
 
-// expect makes the stream refuse a letter if the sender's last one is not at last.
+// expect makes the stream refuse m unless the sender's last message has the sequence number last.
 func (s *stream) expect(m *nats.Msg, sender string, last uint64) {
 	m.Header[headerExpected] = []string{strconv.FormatUint(last, 10)}
 	m.Header[headerExpectedSubject] = []string{s.name + "." + sender + ".>"}
 }
 
-// publish returns where a message is stored. The error is errBehind if the sender has another last letter
-// than it expected.
+// publish stores m and returns its sequence number. It fails with errBehind if the condition of expect is
+// false.
 func (s *stream) publish(ctx context.Context, m *nats.Msg) (uint64, error) {
 	ack, err := s.js.PublishMsg(ctx, m, jetstream.WithRetryAttempts(0))
 	if err == nil {
@@ -245,13 +247,14 @@ func (s *stream) publish(ctx context.Context, m *nats.Msg) (uint64, error) {
 	return 0, err
 }
 
-// isBehind reports whether the stream has refused a letter because of the sender's last one.
+// isBehind reports whether the stream has refused a message because of the condition of expect.
 func isBehind(err error) bool {
 	return isRefused(err, jetstream.JSErrCodeStreamWrongLastSequence, jetstream.JSErrCodeStreamWrongLastSequenceConstant)
 }
 
-// last returns the number and time of a sender's last message, and seq, the sequence number of the
-// last message under its address, which is 0 if there is none. known is that of one of its messages.
+// last returns the number and time of a sender's last message. seq is the sequence number of the last message
+// under the sender's address, or 0 if there is none. known is the sequence number of any of the sender's
+// messages.
 func (s *stream) last(ctx context.Context, sender string, known uint64) (last troupe.Letter, seq uint64, err error) {
 	get, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
@@ -296,7 +299,7 @@ func (s *stream) purge(ctx context.Context, in jetstream.Stream, options ...jets
 	return in.Purge(ctx, options...)
 }
 
-// errLags: the server that answers does not have all messages yet: it has just become the leader.
+// errLags means that the responding server has just become the leader, and does not have all messages yet.
 var errLags = errors.New("the server that answers lags behind")
 
 // confirmMissing returns nil if a message is missing at a leader that has applied its log beyond it.
@@ -316,7 +319,7 @@ func (s *stream) confirmMissing(ctx context.Context, in jetstream.Stream, seq ui
 	return err
 }
 
-// leaderOf returns the name of the server that answers. It fails if that lacks messages up to last.
+// leaderOf returns the name of the responding server. It fails if that server lacks messages up to last.
 func leaderOf(ctx context.Context, in jetstream.Stream, last uint64) (string, error) {
 	info, err := in.Info(ctx)
 	switch {

@@ -35,12 +35,12 @@ type DB struct {
 	repeats loglimit.Limiter // for the log lines of an outage
 	// separateSaves: the store lacks AtomicGroups, and no error has reported that yet.
 	separateSaves atomic.Bool
-	// volatile: the store may forget loads (Capabilities.VolatileLoads).
+	// volatile is true if a database crash can lose the fence of a load (Capabilities.VolatileLoads).
 	volatile bool
 	begun    time.Time
 	types    map[reflect.Type]*Type // read-only after Open
 	loads    loadNumbers
-	later    FenceLater // the store, if it is one and Config allows it
+	later    FenceLater // the store; nil unless it implements FenceLater and Config allows that
 	fences   fencer
 	swapper  TokenSwapper // nil: the store does not support transactions
 	txQueue  txQueue
@@ -207,7 +207,8 @@ func (db *DB) Close(ctx context.Context) error {
 	return errors.Join(err, db.lost.err(), db.store.Close())
 }
 
-// goUnlessClosed runs fn on a goroutine that Close waits for, after it has ended db.ctx.
+// goUnlessClosed runs fn on a goroutine, and reports false instead if the DB is closed. Close cancels db.ctx
+// and then waits for the goroutine.
 func (db *DB) goUnlessClosed(fn func()) bool {
 	db.mu.Lock()
 	defer db.mu.Unlock()
@@ -237,10 +238,9 @@ func (db *DB) typeOf(t reflect.Type) (*Type, error) {
 	return nil, fmt.Errorf("%w: %v: add orm.Document[%v](...) to Config.Types", ErrUnknownType, t, t)
 }
 
-// unitOf returns the unit of owner, whose key is key: the one that exists, or
-// a new one. A unit of an earlier activation under the same key is cut off: the
-// load that leads here has fenced it. An owner that has lost its unit does not
-// get another one: it would save a part of its documents without the others.
+// unitOf returns the unit of owner, whose key is key, and creates it if necessary. It ends the unit of an
+// earlier activation with that key, which the caller's load has fenced. An owner whose unit has ended gets no
+// new one, because it would then save only some of its documents.
 func (db *DB) unitOf(owner Owner, key string) (*unit, error) {
 	db.mu.Lock()
 	defer db.mu.Unlock()
@@ -272,9 +272,8 @@ func (db *DB) forget(u *unit) {
 	}
 }
 
-// runFlusher asks units that ran to look for changes. A change is looked for
-// when it is half a FlushEvery old, which leaves the other half for finding and
-// writing it.
+// runFlusher schedules change detection for the units whose actors have run. A unit is compared half a
+// FlushEvery after the turn, which leaves the other half for the comparison and the write.
 func (db *DB) runFlusher() {
 	defer db.done.Done()
 	tick := time.NewTicker(max(db.cfg.FlushEvery/4, time.Millisecond))
@@ -306,15 +305,15 @@ func (db *DB) flushOldest(due time.Time) bool {
 		return false
 	}
 	if !u.ended.Load() && u.turns.Do(u.flush) != nil {
-		u.end() // its owner is gone
+		u.end() // the owner has stopped
 	}
 	return true
 }
 
-// full is the back-pressure: changes wait in their actors.
+// full reports whether the commit queue is full. Changes then stay in their actors, which is backpressure.
 func (db *DB) full() bool { return db.queue.waitingBytes() >= db.cfg.MaxPendingBytes }
 
-// watchBacklog turns loading off and on with the age of the oldest change.
+// watchBacklog refuses loads while the oldest unsaved change is older than MaxUnsavedAge.
 func (db *DB) watchBacklog(now time.Time) {
 	if db.cfg.MaxUnsavedAge < 0 {
 		return
@@ -330,8 +329,8 @@ func (db *DB) watchBacklog(now time.Time) {
 	}
 }
 
-// oldest returns the age of the oldest change that may be unsaved. aside says whether
-// those count that the database does not take although it takes others.
+// oldest returns the age of the oldest change that may be unsaved. With aside, it includes the isolated
+// groups, which fail while the database accepts other writes.
 func (db *DB) oldest(now time.Time, aside bool) time.Duration {
 	since := db.queue.oldest(aside)
 	if t := db.touched.oldest(); !t.IsZero() && (since.IsZero() || t.Before(since)) {

@@ -131,7 +131,7 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 	d.unit, d.doc = u, b
 	if b.install != nil {
 		b.install.unit.Store(u)
-		if b.install.lost() { // before it could tell u
+		if b.install.lost() { // the fence was refused before the store above, so u was not notified
 			u.fenced()
 		}
 	}
@@ -144,8 +144,8 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 	return u.interruptCleanup(ctx, b)
 }
 
-// awaitEarlier waits for what must be in the database before owner may load: the last
-// write of the activation before, or the fences of the documents that it has already.
+// awaitEarlier waits for the writes that must precede a load by owner: the last write of the previous
+// activation, or the fences of the documents that owner has already loaded.
 func (db *DB) awaitEarlier(ctx context.Context, owner Owner, ownerKey string, typ *Type, key string) error {
 	db.mu.Lock()
 	u := db.units[ownerKey]
@@ -155,7 +155,7 @@ func (db *DB) awaitEarlier(ctx context.Context, owner Owner, ownerKey string, ty
 		return nil
 	case u.owner != owner:
 		return u.awaitLast(ctx)
-	case u.ended.Load(): // the rest must not look whole, nor be saved by itself
+	case u.ended.Load(): // an owner that has lost its unit must not load or save only some of its documents
 		return errReplaced
 	case u.has(typ, key):
 		return ErrLoaded
@@ -163,9 +163,8 @@ func (db *DB) awaitEarlier(ctx context.Context, owner Owner, ownerKey string, ty
 	return u.awaitOwnFences(ctx)
 }
 
-// awaitLast waits until the write that an earlier activation left behind is in the
-// database: it was stopped, or panicked, while that was on its way. Loading now
-// would fence it and lose it. Any goroutine may call it.
+// awaitLast waits for the pending write of an earlier activation, which stopped or panicked during that
+// write. An earlier load would fence the write and lose it. Any goroutine may call awaitLast.
 func (u *unit) awaitLast(ctx context.Context) error {
 	for {
 		j := u.pending.Load()
@@ -249,10 +248,9 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 	return b, nil
 }
 
-// fenceOf returns the fence that loads of owner install. On a single node there
-// is no log to number activations, so every load takes over from the one
-// before: generation 0 has one epoch, and the load number inside the token
-// decides (O2).
+// fenceOf returns the fence that the loads of owner install. A standalone node has no log that numbers
+// activations, so each load supersedes the previous one: generation 0 has a single epoch, and the load number
+// in the token identifies the owner (O2).
 func fenceOf(owner Owner) (Fence, error) {
 	fence := owner.Fence()
 	if fence.Generation == 0 {
@@ -339,8 +337,8 @@ func (d *Doc[T]) Release(ctx context.Context) error {
 	return nil
 }
 
-// release saves and lets go of b. What the owner has read from it may go into its
-// other documents, so it must have been the newest state: the fence says so.
+// release saves the unit and unloads b. It first waits for the fence of b, which proves that the owner has
+// read the newest state, because values from b may end up in the owner's other documents.
 func (u *unit) release(ctx context.Context, b *binding) error {
 	u.visit.keepIfStored()
 	if err := u.save(ctx); err != nil {

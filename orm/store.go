@@ -280,7 +280,7 @@ func (t *Table) Column(name string) (Column, int, bool) {
 	return Column{}, 0, false
 }
 
-// ZeroIndex returns the zero value of every column, as deletes carry them.
+// ZeroIndex returns the zero value of every column, which is the Write.Index of a deletion.
 func (t *Table) ZeroIndex() []any {
 	values := make([]any, len(t.Columns))
 	for i, c := range t.Columns {

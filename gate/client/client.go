@@ -195,22 +195,22 @@ type Client struct {
 
 	mu    sync.Mutex
 	conn  stream // nil while disconnected
-	ready bool   // conn has had its welcome
+	ready bool   // conn has received its Welcome
 	// writeUntil is conn's write deadline.
 	writeUntil time.Time
 	next       uint64 // number of the next request
 	pending    []*request
 	lastSeq    uint64 // last sequence number received
-	acked      uint64 // last one told to the gate
+	acked      uint64 // last sequence number acknowledged to the gate
 	unacked    int    // bytes of the frames after it
 	// maxFrame is the gate's cap on our frames.
 	maxFrame int
 	stats    Stats
 	ended    error
-	trouble  error // why the last connection ended, or did not come about
+	trouble  error // why the last connection ended or could not be opened
 
 	lane      *lane.Conn // of conn; may be nil
-	written   uint32     // bytes, to conn
+	written   uint32     // bytes written to conn
 	watch     *watch     // of conn while ready; only the client's goroutine changes it
 	abort     func()     // ends the present attempt to connect
 	silences  int        // recent connections that were given up as dead
@@ -221,18 +221,18 @@ type Client struct {
 
 	// Owned by the client's goroutine.
 	ticket    Ticket
-	silent    stream // was given up, and stays open until the next attempt has a result
+	silent    stream // a connection that timed out; it stays open until the next attempt has a result
 	mirrors   mirrors
 	token     string // resume token
 	heartbeat time.Duration
 	welcomed  chan struct{} // closed at the first welcome
-	attempts  int           // since the last connection that lasted
+	attempts  int           // since the last connection that lasted; see lasting
 	contact   uint64        // the gate's time in the last pong; 0 before the first session
-	denied    bool          // the last login token was
+	denied    bool          // the gate has denied the last login token
 	since     time.Time     // when this connection was welcomed
 }
 
-// A request waits for its reply, or, when it is one-way, to be accepted.
+// A request is kept until its reply arrives or, if it is one-way, until the gate has accepted it.
 type request struct {
 	seq  uint64
 	raw  []byte
@@ -272,7 +272,7 @@ func Dial(ctx context.Context, cfg Config) (*Client, error) {
 	}
 }
 
-// noteTrouble keeps err for Dial.
+// noteTrouble records err for the error of Dial.
 func (c *Client) noteTrouble(err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -394,16 +394,16 @@ func (c *Client) submit(r frame.Request, done chan result) error {
 		c.writeLocked(p.raw)
 		c.watch.expectLocked()
 		if len(c.pending)%128 == 0 {
-			c.pingLocked() // the pong says what the gate has accepted
+			c.pingLocked() // the pong reports which requests the gate has accepted
 		}
 	}
 	return nil
 }
 
-// writeTimeout bounds a write, or a second less: a recent deadline stays.
+// writeTimeout bounds a write. The deadline is renewed at most once a second, so a write may get 1 s less.
 const writeTimeout = 10 * time.Second
 
-// writeLocked writes whole frames. An error is seen by the reader, too.
+// writeLocked writes whole frames. It returns no error, because the reader also notices a failed connection.
 func (c *Client) writeLocked(raw []byte) {
 	if c.conn == nil {
 		return

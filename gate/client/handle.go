@@ -8,8 +8,8 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// ackEvery and ackBytes are how many sequenced frames, and how much of them, may
-// wait for an acknowledgement when no request or ping carries it.
+// The client sends a separate acknowledgment after ackEvery sequenced frames or ackBytes bytes, unless a
+// request or ping has carried one.
 const (
 	ackEvery = 32
 	ackBytes = 32 << 10
@@ -106,8 +106,8 @@ func (c *Client) sequence(seq uint64, size int) (fresh bool, err error) {
 // ackingLocked notes that the frame about to be written acknowledges everything.
 func (c *Client) ackingLocked() { c.acked, c.unacked = c.lastSeq, 0 }
 
-// reply completes the request it answers, and with it every one-way request
-// before: the gate accepts in order.
+// reply completes the request that r answers. It also completes all earlier one-way requests, because the
+// gate accepts requests in order.
 func (c *Client) reply(r frame.Reply) {
 	c.mu.Lock()
 	var answered *request

@@ -9,7 +9,7 @@ import (
 	"github.com/troupe-go/troupe/gate/lane"
 )
 
-// joinLane takes the gate's offer. From then on r reads through the lane.
+// joinLane accepts the gate's offer of a lane. From then on, r reads through the lane.
 func (c *Client) joinLane(body []byte, r *frame.Reader) error {
 	offer, err := frame.ParseLane(body)
 	if err != nil {

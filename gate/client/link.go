@@ -67,7 +67,7 @@ func (c *Client) pong(p frame.Pong) {
 	c.contact = cmp.Or(p.Millis, c.contact)
 	now := c.now()
 	if p.Stamp == 0 || p.Stamp-1 > uint64(now.Milliseconds()) {
-		return // the gate only shows that it is alive
+		return // an unsolicited pong only shows that the gate is alive
 	}
 	c.roundTrip = now - time.Duration(p.Stamp-1)*time.Millisecond
 	c.recent = keep(c.recent, c.roundTrip)
@@ -121,16 +121,16 @@ type watch struct {
 	welcomed  time.Duration
 
 	// Written by the reader, without the lock.
-	waiting   atomic.Int64 // since when it waits for bytes
+	waiting   atomic.Int64 // when the reader began to wait for bytes
 	streaming atomic.Bool  // volatile pushes have arrived since the last probe
-	fast      atomic.Bool  // the timer follows the silence, not only the heartbeat
+	fast      atomic.Bool  // the timer is set for SilenceTimeout, not only for the heartbeat
 	stopped   atomic.Bool
 
 	// Guarded by c.mu.
 	timer         *time.Timer
 	since, probed time.Duration // when the client began to expect data; the last probe
 	due           time.Duration // of the timer
-	graced        bool          // the last check was late; in a throttled process every check is
+	graced        bool          // the last check was late and was repeated; this is allowed once, because a throttled process is always late
 	cause         error
 }
 
@@ -234,7 +234,7 @@ func (w *watch) giveUpLocked(cause error) {
 	}
 }
 
-// stop returns why the watch has given the connection up, or nil.
+// stop ends the watch. It returns the cause if the watch has abandoned the connection.
 func (w *watch) stop() error {
 	w.c.mu.Lock()
 	defer w.c.mu.Unlock()

@@ -16,7 +16,7 @@ func CheckLogin(answer *http.Response) error {
 	if answer.StatusCode == http.StatusOK {
 		return nil
 	}
-	text, _ := io.ReadAll(io.LimitReader(answer.Body, 1<<10)) // what there is of it
+	text, _ := io.ReadAll(io.LimitReader(answer.Body, 1<<10)) // after an error, a partial text is enough
 	why := strings.TrimSpace(string(text))
 	if why == "" {
 		why = answer.Status

@@ -13,12 +13,12 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// lasting is how long a connection must hold after its welcome to count as a
-// success, so that a client whose requests break the connection does not come back
-// at full speed, and one whose gate hangs asks for another.
+// lasting is how long a connection must last after its Welcome to reset the backoff. A client whose requests
+// break the connection therefore does not reconnect at full speed, and a client whose gate hangs asks for
+// another gate.
 const lasting = 5 * time.Second
 
-// run connects again and again until the client is closed or thrown out.
+// run reconnects until the client is closed or the server ends it.
 func (c *Client) run() {
 	defer close(c.done)
 	defer c.closeSilent()
@@ -78,7 +78,7 @@ func (c *Client) judge(err error) (pause time.Duration, final bool) {
 	case frame.ReasonReload:
 		c.forget()
 		return 0, false
-	case frame.ReasonProtocol: // sending the same again would end the same way
+	case frame.ReasonProtocol: // resending the same requests would fail again
 		c.forget()
 		return backoff, false
 	case frame.ReasonDenied:
@@ -86,7 +86,8 @@ func (c *Client) judge(err error) (pause time.Duration, final bool) {
 			c.forget()
 			return backoff, false
 		}
-		// The token may have grown old on its way. A text is the server's last word.
+		// The login token may have expired in transit, so the client tries one new token. A denial with a
+		// text is final.
 		if bye.Text != "" || c.denied {
 			return 0, true
 		}
@@ -101,7 +102,7 @@ func (c *Client) judge(err error) (pause time.Duration, final bool) {
 	return max(backoff, retry), false
 }
 
-// forget gives the session up: what is unanswered is in doubt.
+// forget abandons the session. Unanswered requests fail with ErrInDoubt.
 func (c *Client) forget() {
 	c.token, c.ticket = "", Ticket{}
 	c.mu.Lock()
@@ -121,12 +122,12 @@ func fail(pending []*request, err error) {
 	}
 }
 
-// lose forgets the connection.
+// lose detaches the connection that has ended.
 func (c *Client) lose(err error) {
 	c.mu.Lock()
 	was := c.ready
 	if errors.Is(err, errSilence) || errors.Is(err, errNetworkChanged) {
-		c.silent = c.conn // if it is alive after all, the player does not appear offline
+		c.silent = c.conn // if the connection still works, the player does not appear offline
 	} else if c.conn != nil {
 		_ = c.conn.Close()
 	}
@@ -137,7 +138,7 @@ func (c *Client) lose(err error) {
 	}
 }
 
-// end is the last thing a client does.
+// end puts the client into its final state.
 func (c *Client) end(err error) {
 	c.mu.Lock()
 	c.ended = err
@@ -155,8 +156,8 @@ func (c *Client) report(e Event) {
 	}
 }
 
-// backoff doubles with every attempt since the last welcome, with jitter so
-// that the clients of a dead gate do not come back all at once.
+// backoff returns the pause before the next attempt. It doubles with each attempt, and has jitter so that the
+// clients of a crashed gate do not all reconnect at once.
 func (c *Client) backoff() time.Duration {
 	d := c.cfg.BackoffMin << min(c.attempts, 16)
 	if d > c.cfg.BackoffMax || d <= 0 {
@@ -221,7 +222,7 @@ func (c *Client) session() error {
 // read handles the frames after the welcome.
 func (c *Client) read(conn stream, r *frame.Reader) error {
 	w, until := c.watch, time.Duration(0)
-	r.BeforeRead = func(bool) { // three heartbeats, or an eighth less
+	r.BeforeRead = func(bool) { // keeps the read deadline between 7/8 and all of three heartbeats ahead
 		now := c.now()
 		w.waiting.Store(int64(now))
 		if until-now < 3*c.heartbeat-3*c.heartbeat/8 {
@@ -252,7 +253,7 @@ func (c *Client) closeSilent() {
 	}
 }
 
-// connect opens a connection and says hello.
+// connect opens a connection and sends the Hello.
 func (c *Client) connect(attempt context.Context) (stream, error) {
 	if c.ticket.Token == "" {
 		ticket, err := c.login(attempt)
@@ -355,7 +356,7 @@ func (c *Client) resendLocked(last, version uint64) {
 
 const resendBytes = 16 << 10
 
-// acceptedLocked forgets one-way requests that the gate has.
+// acceptedLocked drops the one-way requests that the gate has accepted.
 func (c *Client) acceptedLocked(last uint64) {
 	kept := c.pending[:0]
 	for _, p := range c.pending {

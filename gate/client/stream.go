@@ -60,7 +60,7 @@ func (c *Client) openWebSocket(ctx context.Context, addr string) (stream, error)
 		return nil, err
 	}
 	var below net.Conn
-	// net/http goes on dialing and shaking hands after its request has ended. So the dial gets the
+	// net/http continues a dial and a TLS handshake after its request has ended. The dial therefore gets the
 	// request's context, and release closes each connection.
 	owned, release := context.WithCancel(context.Background())
 	transport := &http.Transport{

@@ -44,20 +44,20 @@ func (v *View) Audit(fn func(Change)) {
 }
 
 const (
-	tracedText    = 512              // bytes of a value
-	tracedChanges = 64               // that are kept for those who look
-	traceFor      = 15 * time.Second // after somebody has looked
+	tracedText    = 512              // maximum bytes of a value
+	tracedChanges = 64               // changes that are kept for the admin page
+	traceFor      = 15 * time.Second // how long changes are recorded after the page's last request
 )
 
-// trace notes what changes in a view while somebody audits it, or looks.
+// trace records the changes of a view while it has an audit function or its admin page is open.
 type trace struct {
 	audit  func(Change)
-	tagged bool      // only some fields are for the audit
-	until  time.Time // somebody looks
+	tagged bool      // some fields are tagged audit, so only those are reported
+	until  time.Time // until when changes are recorded for the admin page
 	kept   []Change  // the newest last
 }
 
-// trace returns the trace of the view, which begins with the present values.
+// trace returns the view's trace. A new trace starts from the current values.
 func (v *View) trace(now time.Time) *trace {
 	if v.traced == nil {
 		v.run(now)
@@ -67,8 +67,8 @@ func (v *View) trace(now time.Time) *trace {
 	return v.traced
 }
 
-// differences returns what has changed since the last look, for those who trace it. That has to
-// be before the next one, which takes the shadow along.
+// differences records the changes since the last diff, and returns those for the audit function. It must run
+// before the next diff, which updates the shadow.
 func (v *View) differences(now time.Time) []Change {
 	t := v.traced
 	if t == nil {
@@ -96,7 +96,7 @@ func (v *View) differences(now time.Time) []Change {
 	return found
 }
 
-// report gives changes to the audit, which may call the view.
+// report passes changes to the audit function, which may call the view's methods.
 func (v *View) report(found []Change) {
 	for _, c := range found {
 		if v.traced == nil || v.traced.audit == nil {
@@ -141,10 +141,10 @@ type Picture struct {
 	Stats Stats          `json:"stats"`
 }
 
-// pictureRoom is how many bytes the changes of a Picture may have.
+// pictureRoom bounds the changes of a Picture, in bytes.
 const pictureRoom = 40 << 10
 
-// picture describes the view on the actor's turn, and makes it note changes for a while.
+// picture describes the view, and makes it record changes for traceFor. It runs on the actor's turn.
 func (v *View) picture() Picture {
 	p := Picture{Owner: v.owner() != nil, Guests: []string{}, Watching: v.Len(), Changes: []Change{}}
 	if v.subject.Live == nil {

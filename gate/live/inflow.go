@@ -11,7 +11,7 @@ import (
 // An inflow is the part of Mirror and SpaceMirror that selects their pushes.
 type inflow[T any] struct {
 	typ   *shown
-	now   head // of the last push that counted; fence and number: of the last snapshot
+	now   head // of the last applied push; fence and number are those of the last snapshot
 	shown bool
 	stale bool // the state is from an earlier session
 	parts whole

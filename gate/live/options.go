@@ -24,11 +24,11 @@ type options struct {
 
 // A hook is called after a field has changed.
 type hook struct {
-	field   any // pointer to it
+	field   any // pointer to the field
 	fn      func(ctx context.Context)
 	spots   []int
-	pending bool // it will be called
-	rounds  int  // in a row in which it has changed its own field
+	pending bool // a call is scheduled
+	rounds  int  // consecutive calls in which it has changed its own field
 	warned  bool
 }
 

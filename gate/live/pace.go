@@ -4,29 +4,28 @@ package live
 
 import "time"
 
-// A pace says when to look next. It is pure: its View has the clock and the timer.
+// A pace decides when a View runs its next diff. It has no clock or timer; the View passes the time.
 //
-// A timer's turn ends like any other, after which a database looks for changes, which is a
-// turn, too. So a look that a timer asked for and that found nothing must not lead to the
-// next timer, or an idle actor would never rest.
+// A timer's turn causes the database's check for changes, which is another turn. If a diff that a timer
+// caused finds nothing, the next turn must therefore not start a timer, or an idle actor would run forever.
 type pace struct {
 	next  time.Time
-	armed bool // a timer will fire
-	due   bool // it has
-	quiet bool // and nothing had changed: the next turn is looked at without a timer
+	armed bool // a timer is running
+	due   bool // the timer has fired
+	quiet bool // the timer's diff found nothing, so the next turn gets a diff without a timer
 	idle  bool // nothing has changed since a timer fired
 	took  time.Duration
 
-	rest      time.Time // start of the rest period of the last look
-	restLooks int       // in that period
+	rest      time.Time // start of the rest period of the last diff
+	restLooks int       // diffs in that period
 }
 
-// maxPause bounds the pause after looks that took long.
+// maxPause bounds the pause after slow diffs.
 const maxPause = time.Second
 
-// Several views of one actor would still start each other's timers for ever. So at the start of
-// each restPeriod, by the clock that they share, idle views look at up to restLooks turns without
-// a timer. All running timers fire within restTime.
+// Several views of one actor could still start each other's timers forever. For restTime at the start of each
+// restPeriod, idle views therefore run up to restLooks diffs without starting a timer. All views use the same
+// clock, and all running timers fire within restTime.
 const (
 	restPeriod = 16 * time.Second
 	restTime   = 3 * maxPause
@@ -43,7 +42,7 @@ func (p *pace) resting(now time.Time) bool {
 	return now.Sub(p.rest) < restTime && p.restLooks < restLooks
 }
 
-// wait returns how long to wait before the next look, 0: not at all.
+// wait returns the time until the next diff, or 0 if it is due.
 func (p *pace) wait(now time.Time) time.Duration {
 	wait := p.next.Sub(now)
 	if p.due || p.quiet || wait <= 0 || p.resting(now) {
@@ -52,7 +51,7 @@ func (p *pace) wait(now time.Time) time.Duration {
 	return wait
 }
 
-// arm reports whether a timer has to be started.
+// arm notes that a timer runs, and reports whether the caller must start it.
 func (p *pace) arm() bool {
 	was := p.armed
 	p.armed = true
@@ -61,9 +60,9 @@ func (p *pace) arm() bool {
 
 func (p *pace) fire() { p.armed, p.due = false, true }
 
-// looked notes a look that began at start.
+// looked records a diff that began at start, and schedules the next one.
 func (p *pace) looked(start time.Time, took time.Duration, changed bool, every time.Duration) {
-	// The smaller of two, because this goroutine may have had to wait for a processor.
+	// Use the shorter of the last two diffs, because one of them may have waited for a CPU.
 	pause := min(100*min(took, p.took), maxPause)
 	p.took = took
 	if changed || pause > every {

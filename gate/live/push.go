@@ -12,26 +12,26 @@ import (
 // Event is the event number of this package's pushes. Games must use other numbers.
 const Event = 127
 
-// What a push says about a view. Each begins with
+// The types of pushes. Each push begins with
 //
 //	uvarint  (number of the view + slot << 20) << 2 | what
 //	uvarint  source: a random number of the View that sends
 //	uvarint  seq: grows with the changes of the source
 //
-// and everything goes on with generation, epoch and number of the gate.Viewer. The rest
-// are fields, see internal/shadow, or a space's frame, see internal/shadow/space. Several
-// frames of a space may have the same seq.
+// A snapshot continues with the generation, epoch and number of the gate.Viewer. The rest is a view's fields
+// (see internal/shadow) or a space's frame (see internal/shadow/space). Several frames of a space may have
+// the same seq.
 //
-// A large push goes in parts, so that others need not wait for it and a gate has room:
+// A large push is sent in parts, so that it neither delays other pushes nor fills a gate's buffer:
 //
 //	uvarint  size of the whole push
 //	uvarint  where in it this part begins
 //	bytes
 const (
-	sayChanges    = 0 // since seq-1
-	sayEverything = 1 // from the zero value on
-	sayGone       = 2 // no more is shown
-	sayPart       = 3 // some bytes of a push
+	sayChanges    = 0 // the changes since seq-1
+	sayEverything = 1 // a full snapshot: the differences from the zero value
+	sayGone       = 2 // the view is removed
+	sayPart       = 3 // a part of a large push
 )
 
 // allViews is the view number of the pushes that a client makes itself after a new session; see
@@ -42,7 +42,7 @@ const allViews = 0
 // Older servers count ticks, and their sources are smaller.
 const timedSource = 1 << 21
 
-// maxPart is the most that one part has of a push, and a push that is not in parts.
+// maxPart is the maximum size of a part. A larger push is split.
 const maxPart = 16 << 10
 
 // inSlot returns the number by which clients know a view in a slot. Older clients ignore the
@@ -71,14 +71,14 @@ func (h head) inParts(slot uint8, push []byte, send func([]byte) error) error {
 	return nil
 }
 
-// A whole puts the parts of large pushes together.
+// A whole reassembles the parts of large pushes.
 type whole struct {
 	source, seq uint64
 	b           []byte
 }
 
-// open reads the front of a push for a view and returns what is behind it. It is false for
-// the pushes of others, and for a part behind which more have to come.
+// open parses the header of a push into h, and returns the rest. ok is false for a push of another view, and
+// for a part that does not complete its push.
 func (w *whole) open(h *head, view uint64, push []byte) (rest []byte, ok bool, err error) {
 	rest, err = h.parse(push)
 	if err != nil || h.view != view || h.what != sayPart {
@@ -90,7 +90,7 @@ func (w *whole) open(h *head, view uint64, push []byte) (rest []byte, ok bool, e
 		w.source, w.seq, w.b = h.source, h.seq, w.b[:0]
 	}
 	if f.bad || h.source != w.source || h.seq != w.seq || from != uint64(len(w.b)) {
-		return nil, false, f.err() // the part before was lost
+		return nil, false, f.err() // the previous part was lost
 	}
 	if w.b = append(w.b, f.b...); uint64(len(w.b)) < size {
 		return nil, false, nil
@@ -102,7 +102,7 @@ func (w *whole) open(h *head, view uint64, push []byte) (rest []byte, ok bool, e
 	return rest, err == nil, err
 }
 
-// head is the front of a push.
+// head is the header of a push.
 type head struct {
 	view, what  uint64
 	source, seq uint64
@@ -110,10 +110,10 @@ type head struct {
 	number      uint64
 }
 
-// maxHeadBytes is room for the longest head.
+// maxHeadBytes is the maximum size of an encoded head.
 const maxHeadBytes = 6 * binary.MaxVarintLen64
 
-// with returns a new push of the head and fields.
+// with returns a new push that consists of the head and fields.
 func (h *head) with(fields ...[]byte) []byte {
 	size := maxHeadBytes
 	for _, f := range fields {
@@ -138,10 +138,10 @@ func (h *head) append(b []byte) []byte {
 	return b
 }
 
-// errHead is a push of Event that is not as View and Space write them.
+// errHead means that a push of Event does not have the format that View and Space write.
 var errHead = errors.New("live: malformed push header")
 
-// parse reads the front of a push and returns the fields behind it.
+// parse reads the header of a push, and returns the fields that follow it.
 func (h *head) parse(b []byte) (fields []byte, err error) {
 	f := numbers{b: b}
 	first := f.next()
@@ -153,8 +153,7 @@ func (h *head) parse(b []byte) (fields []byte, err error) {
 	return f.b, f.err()
 }
 
-// numbers reads what consists of uvarints. When there are no more, all that it returns is
-// zero.
+// numbers reads a sequence of uvarints. After the end or an error, it returns zeros.
 type numbers struct {
 	b   []byte
 	bad bool

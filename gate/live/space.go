@@ -69,11 +69,11 @@ func (s *Space[T]) Open(actor Actor, grid Grid, at func(*T) (x, y float32)) erro
 	}
 	if s.hook == nil {
 		s.hook = new(spaceHook)
-		if actor != nil { // tests of a zone's rules need none
+		if actor != nil { // a test of a zone's rules may pass no actor
 			actor.Attach(s.hook)
 		}
 	}
-	s.cast.end() // of an earlier Open
+	s.cast.end() // ends the viewers of an earlier Open
 	s.cast = cast{roster: newRoster(actor, typ), typ: typ, from: make(map[troupe.Ref]int32)}
 	s.cast.source |= timedSource
 	s.cast.head = head{view: typ.number, source: s.cast.source}
@@ -198,11 +198,11 @@ func (h *spaceHook) InstanceEnded() {
 type cast struct {
 	roster
 	typ    *shown
-	head   head // of changes
+	head   head // the header of pushes with changes
 	front  []byte
 	from   map[troupe.Ref]int32 // the handle from which each viewer watches
-	groups []audience           // by the area's numbers
-	news   gate.Batch           // of this tick: one message for each gate
+	groups []audience           // indexed by the area's group numbers
+	news   gate.Batch           // the pushes of this tick, in one message for each gate
 }
 
 // Group implements space.Out.
@@ -232,7 +232,7 @@ func (c *cast) Everything(who troupe.Ref, frame []byte) {
 func (c *cast) Changes(who troupe.Ref, frame []byte) { c.changes(c.viewers[who], frame) }
 
 func (c *cast) changes(who gate.Viewer, frame []byte) {
-	_ = c.head.inParts(who.Slot, frame, func(part []byte) error { // Tick has the batch's error
+	_ = c.head.inParts(who.Slot, frame, func(part []byte) error { // Tick gets the error from the batch
 		c.news.Session(c.actor, who.Session, Event, part, true)
 		return nil
 	})

@@ -25,7 +25,7 @@ type Seen[T any] struct {
 	news news
 }
 
-// news is what a push says of a Seen.
+// news is the effect of a push on a Seen.
 type news uint8
 
 const (
@@ -53,7 +53,7 @@ type SpaceMirror[T any] struct {
 	own    int32
 	seen   []*Seen[T] // by handle
 	marks  uint64
-	spare  T // where changes of unknown values go
+	spare  T // receives the changes of unknown values
 
 	touched []*Seen[T]
 	events  []occurrence[T]
@@ -66,7 +66,7 @@ type occurrence[T any] struct {
 	data  []byte
 }
 
-// parting is a value that left a cell; it may have come into another one.
+// parting is a value that has left a cell. It may have entered another one.
 type parting struct {
 	handle int32
 	cell   uint64
@@ -107,7 +107,7 @@ func (m *SpaceMirror[T]) Take(event int32, data []byte) (counted bool, err error
 	}
 	switch {
 	case h.what == sayEverything:
-		if h.source != m.now.source { // handles mean others now
+		if h.source != m.now.source { // another source has other handles
 			m.clear()
 			m.tell()
 		}
@@ -162,7 +162,7 @@ func (m *SpaceMirror[T]) changes(f *numbers) error {
 			m.drop(e)
 		}
 	}
-	if m.centre != before { // now, because some may have come along
+	if m.centre != before { // after the frame, because some values may have moved with the client
 		for _, e := range m.seen {
 			if e != nil && !m.sees(uint64(e.cell)) {
 				m.drop(e)
@@ -172,7 +172,7 @@ func (m *SpaceMirror[T]) changes(f *numbers) error {
 	return f.err()
 }
 
-// sees reports whether the client sees a cell.
+// sees reports whether a cell is in the client's area of interest.
 func (m *SpaceMirror[T]) sees(cell uint64) bool {
 	apart := func(a, b uint64) uint64 { return max(a, b) - min(a, b) }
 	return apart(cell%m.side, m.centre%m.side) <= m.reach && apart(cell/m.side, m.centre/m.side) <= m.reach
@@ -211,14 +211,14 @@ func (m *SpaceMirror[T]) section(cell uint64, f *numbers) error {
 		if f.b, err = m.typ.sight.ApplyRecord(unsafe.Pointer(into), f.b, v&3 == space.One); err != nil {
 			return err
 		}
-		if last != nil && (v&3 == space.Entered || before-len(f.b) > 1) { // more than the end
+		if last != nil && (v&3 == space.Entered || before-len(f.b) > 1) { // the record has more than its terminator
 			m.note(last, newsChanged)
 		}
 	}
 	return f.err()
 }
 
-// enter makes room for a value that is shown in full.
+// enter returns the Seen that receives the full state of a value.
 func (m *SpaceMirror[T]) enter(handle int32, known *Seen[T]) *Seen[T] {
 	if known != nil {
 		var zero T
@@ -254,7 +254,7 @@ func (m *SpaceMirror[T]) clear() {
 	}
 }
 
-// tell calls the functions for what a push has changed.
+// tell runs the callbacks for the changes of a push.
 func (m *SpaceMirror[T]) tell() {
 	for _, e := range m.touched {
 		switch here := m.seen[e.Handle] == e; {

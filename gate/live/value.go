@@ -54,7 +54,7 @@ func (v *Value[T]) Watch(shadow.Watcher) (shadow.Subject, error) {
 	return shadow.Subject{Type: reflect.TypeFor[T](), Live: unsafe.Pointer(&v.Data), Shadow: unsafe.Pointer(v.shadow)}, nil
 }
 
-// A shown is a type that is shown, compiled.
+// A shown is the compiled description of a synchronized type.
 type shown struct {
 	sight  *shadow.Sight
 	number uint64
@@ -62,10 +62,10 @@ type shown struct {
 	blanks sync.Pool // of *blank
 }
 
-// A blank is what everything is compared with for a client that comes: a zero value.
+// A blank is a zero value. A full snapshot is the diff against it.
 type blank struct {
 	look shadow.Look
-	zero reflect.Value // pointer to it
+	zero reflect.Value // pointer to the zero value
 }
 
 // encoder returns the sight that writes changes, with list edits if all receivers apply them.
@@ -78,7 +78,7 @@ func (s *shown) encoder(listEdits bool) *shadow.Sight {
 
 func (s *shown) blank() *blank { return s.blanks.Get().(*blank) }
 
-// types keeps what was compiled, as encoding/json does: it depends on the type alone.
+// types caches the compiled types, as encoding/json does. An entry depends only on its type.
 var types sync.Map // reflect.Type -> *shown
 
 func typeOf(t reflect.Type) (*shown, error) {

@@ -42,20 +42,20 @@ type View struct {
 	look    shadow.Look
 
 	player  string    // the actor's own key in `each` maps
-	session uint64    // of the owner's client that has everything; 0: none
-	misses  int       // Presence.Missed then
-	refused bool      // the owner's client was told that there is too much to show
-	failed  time.Time // when the owner's gate could not be told
+	session uint64    // the owner's session that has received a snapshot; 0 if there is none
+	misses  int       // Presence.Missed at that snapshot
+	refused bool      // the owner's snapshot exceeded MaxBytes
+	failed  time.Time // when a push to the owner last failed
 
 	guests roster
-	fresh  []troupe.Ref // those among guests who have to get everything
+	fresh  []troupe.Ref // the guests that need a snapshot
 	group  audience     // the other guests
 
 	pace   pace
 	turns  *turnLog // nil until the first call of Unchanged
-	traced *trace   // nil: nobody looks, and there is no audit
+	traced *trace   // nil without an audit function or an open admin page
 	stats  Stats
-	warned bool // there was too much to show
+	warned bool // a snapshot above MaxBytes has been logged
 	taken  bool // Add has logged ErrSlotTaken
 }
 
@@ -179,7 +179,7 @@ func (v *View) owner() *gate.Presence {
 	return nil
 }
 
-// isNew reports whether the owner's client has to get everything.
+// isNew reports whether the owner's client needs a snapshot.
 func (v *View) isNew() bool {
 	p := v.owner()
 	return p != nil && (p.Session().ID != v.session || p.Missed() != v.misses) && time.Since(v.failed) > time.Second
@@ -251,8 +251,7 @@ func (v *View) Gone() {
 	v.subject = shadow.Subject{}
 }
 
-// run looks at the data, tells those who have seen it before what changed, and shows
-// everything to the others.
+// run diffs the data, pushes the changes to existing viewers, and pushes a snapshot to new viewers.
 func (v *View) run(now time.Time) {
 	found := v.differences(now)
 	changed := v.changes()
@@ -270,7 +269,7 @@ func (v *View) run(now time.Time) {
 	for _, player := range v.fresh {
 		who, still := v.guests.viewers[player]
 		if !still || !v.group.add(who) {
-			continue // added twice
+			continue // removed again, or added twice
 		}
 		data, ok := v.everything(who, shadow.All, keyOf(player))
 		v.tell(who, data)
@@ -287,7 +286,7 @@ func (v *View) run(now time.Time) {
 	v.report(found)
 }
 
-// changes takes the shadow along and pushes what differed. It reports whether anything did.
+// changes diffs the data, updates the shadow and pushes the differences. It reports whether there were any.
 func (v *View) changes() bool {
 	var want shadow.Audience
 	owner := v.owner()
@@ -330,8 +329,8 @@ func (v *View) changes() bool {
 	return true
 }
 
-// tellGuests pushes what all see, once for all, except for those who see something of their
-// own besides: they get both at once.
+// tellGuests pushes the changes in all to the guests as a group. A guest that also has changes in own gets
+// one separate push with both.
 func (v *View) tellGuests(h *head, all []byte, own map[string][]byte) {
 	rest := v.group
 	if len(own) > 0 {
@@ -366,8 +365,8 @@ func (v *View) tell(who gate.Viewer, data []byte) {
 	v.guests.check(v.head(sayPart).inParts(who.Slot, data, func(b []byte) error { return who.Session.Push(v.actor, Event, b) }))
 }
 
-// everything returns the push that shows the whole to one client. If that is too large, it
-// is empty and ok false: it takes the place of what was shown before, and gone has to follow.
+// everything returns the full snapshot for one client. Above MaxBytes, ok is false and the snapshot is empty.
+// It still replaces the client's previous view, and the caller must push gone after it.
 func (v *View) everything(who gate.Viewer, audience shadow.Audience, player string) (data []byte, ok bool) {
 	b := v.typ.blank()
 	defer v.typ.blanks.Put(b)
@@ -383,7 +382,7 @@ func (v *View) everything(who gate.Viewer, audience shadow.Audience, player stri
 		v.warned = false
 		return h.with(fields), true
 	}
-	if !v.warned { // once, however many come
+	if !v.warned { // once for all viewers
 		v.warned = true
 		v.log().Error("live: snapshot exceeds MaxBytes, not sent", "actor", v.actor.Ref(), "type", v.subject.Type.String(),
 			"bytes", len(fields), "limit", v.options.maxBytes, "largest", v.largest(audience, player))
@@ -391,7 +390,7 @@ func (v *View) everything(who gate.Viewer, audience shadow.Audience, player stri
 	return h.with(), false
 }
 
-// largest returns the field that takes the most bytes for a client that comes.
+// largest returns the field with the most bytes in a snapshot.
 func (v *View) largest(audience shadow.Audience, player string) (path string) {
 	most := 0
 	for field, size := range v.typ.sight.Sizes(v.subject.Live, reflect.New(v.subject.Type).UnsafePointer(), audience, player) {
@@ -406,13 +405,13 @@ func (v *View) head(what uint64) *head {
 	return &head{view: v.typ.number, what: what, source: v.guests.source, seq: v.seq}
 }
 
-// gone returns the push after which a client sees nothing of this view.
+// gone returns the push that removes this view from a client.
 func (v *View) gone() []byte {
 	v.seq++
 	return v.head(sayGone).with()
 }
 
-// tellOwner pushes to the owner's client. If that fails, it gets everything again.
+// tellOwner pushes to the owner's client. After a failure, the client gets a new snapshot.
 func (v *View) tellOwner(p *gate.Presence, data []byte) {
 	v.stats.Bytes += uint64(len(data))
 	err := v.head(sayPart).inParts(0, data, func(b []byte) error { return p.Push(v.actor, Event, b) })
@@ -424,10 +423,10 @@ func (v *View) tellOwner(p *gate.Presence, data []byte) {
 
 func (v *View) log() *slog.Logger { return v.actor.Node().Logger() }
 
-// maxRounds is how often a hook is called for what it has changed itself.
+// maxRounds bounds the consecutive calls of a hook that changes its own field.
 const maxRounds = 8
 
-// changed calls a hook, unless it would never come to rest.
+// changed calls a hook, unless it has reached maxRounds.
 func (v *View) changed(h *hook) {
 	if h.rounds < maxRounds {
 		v.call(h)
@@ -447,7 +446,7 @@ func (v *View) call(h *hook) {
 		return
 	}
 	h.pending = true
-	// An actor that is gone has nobody to tell.
+	// Do fails only if the actor has stopped, and the hook is then not needed.
 	_ = v.actor.Do(func(ctx context.Context) {
 		h.pending = false
 		before := v.differs(h)
@@ -460,7 +459,7 @@ func (v *View) call(h *hook) {
 	})
 }
 
-// differs reports whether the field of a hook has changed since the last look.
+// differs reports whether the field of a hook has changed since the last diff.
 func (v *View) differs(h *hook) bool {
 	return v.subject.Live != nil && v.typ.sight.Differs(h.spots, v.subject.Live, v.subject.Shadow)
 }

@@ -72,8 +72,8 @@ func (r *roster) track(who gate.Viewer, change gate.SourceChange) {
 	}
 }
 
-// check notes that a gate could not be told. Its clients go on with another session, for
-// which there will be another viewer.
+// check handles the error of a push to a gate. The clients of an unreachable gate continue with another
+// session, for which they get a new viewer.
 func (r *roster) check(err error) {
 	if err != nil {
 		r.actor.Node().Logger().Debug("live: push failed", "actor", r.actor.Ref(), "error", err)

@@ -19,16 +19,15 @@ import (
 	"github.com/troupe-go/troupe/internal/storefile"
 )
 
-// logStore is the seam between raft and the disk: one file for the log, the
-// term and vote, and the identity of the node. Whatever implements it must not
-// return from a write before it is durable.
+// logStore is Raft's storage: one file for the log, the term, the vote and the node's identity. A write must
+// be durable when it returns.
 type logStore interface {
 	raft.LogStore
 	raft.StableStore
 	Close() error
 }
 
-// stores is everything a node keeps. The identity keys live in logStore too.
+// stores is the persistent state of a voter. The identity keys are in log.
 type stores struct {
 	log   logStore
 	snaps raft.SnapshotStore
@@ -48,8 +47,8 @@ const (
 	logCacheEntries = 512
 )
 
-// Memory stands in for a data directory in tests: what a node keeps survives
-// Close, and a node opened on it again is a restart.
+// Memory replaces a data directory in tests. Its content survives Close, so opening a node on it again
+// simulates a restart.
 type Memory struct {
 	log   *raft.InmemStore
 	snaps *raft.InmemSnapshotStore
@@ -98,7 +97,7 @@ func openStores(dir string, mem *Memory, logger hclog.Logger) (stores, error) {
 	return s, nil
 }
 
-// openLog opens the file of the log, or makes one.
+// openLog opens the log's file, and creates it if it is missing.
 func openLog(path string) (bolt *raftboltdb.BoltStore, err error) {
 	if err := checkLog(path); err != nil {
 		return nil, err
@@ -107,7 +106,7 @@ func openLog(path string) (bolt *raftboltdb.BoltStore, err error) {
 		return nil, err
 	}
 	defer func() {
-		if v := recover(); v != nil { // bbolt's answer to pages that contradict each other
+		if v := recover(); v != nil { // bbolt panics on inconsistent pages
 			bolt, err = nil, damaged(path, fmt.Errorf("%v", v))
 		}
 	}()
@@ -132,7 +131,7 @@ func (s memStore) Close() error {
 	return nil
 }
 
-// get reads an identity key; empty when absent.
+// get reads an identity key. It returns nil if the key is missing.
 func (s stores) get(key []byte) ([]byte, error) {
 	v, err := s.log.Get(key)
 	if err != nil && err.Error() == "not found" { // both stores have this text and no shared sentinel
@@ -141,9 +140,9 @@ func (s stores) get(key []byte) ([]byte, error) {
 	return v, err
 }
 
-// watchedStore reports the first failed write and makes no other. After one, what is
-// on disk is unknown and raft's own picture may be wrong, so the node must stop; a
-// failed fsync must never be repeated.
+// watchedStore reports the first failed write, and refuses all later writes. After a failure, the content of
+// the disk is unknown and may differ from Raft's state in memory, so the node must stop. A failed fsync must
+// never be repeated.
 type watchedStore struct {
 	logStore
 	failed *atomic.Pointer[error]
@@ -189,10 +188,9 @@ func (w watchedStore) Set(key, val []byte) error {
 // raftTerm is raft's key for its term.
 const raftTerm = "CurrentTerm"
 
-// SetUint64 implements raft.StableStore. Raft panics if it cannot write its term, which
-// would end the user's process. It is told that it could, and goes on until it sees that
-// it is shut down; nothing that it does in that term counts. Its votes, for itself too,
-// and entries need writes, which fail, and its connections are closed.
+// SetUint64 implements raft.StableStore. It hides a failed write of the term, because Raft would panic and
+// end the user's process. Raft then runs until it notices its shutdown, but has no effect in that term: every
+// vote, also for itself, and every entry needs a write, which fails, and its connections are closed.
 func (w watchedStore) SetUint64(key []byte, val uint64) error {
 	err := w.write("set", func() error { return w.logStore.SetUint64(key, val) })
 	if string(key) == raftTerm {

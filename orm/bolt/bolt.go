@@ -49,8 +49,8 @@ type Store struct {
 	mu     sync.Mutex
 	tables map[*orm.Table]*table
 	names  map[string]*table
-	fences map[rowID]orm.Token     // loaded, newer than the file
-	busy   map[rowID]chan struct{} // in a Save; closed when it is over
+	fences map[rowID]orm.Token     // fences of loads that are not in the file yet
+	busy   map[rowID]chan struct{} // rows that a Save is writing; the channel is closed when it ends
 }
 
 // rowID names a document.
@@ -69,7 +69,7 @@ func Open(path string, opts Options) (*Store, error) {
 	if err == nil {
 		db, err = openFile(path, opts, addressSpace())
 	}
-	if errors.Is(err, syscall.ENOMEM) || errors.Is(err, syscall.EINVAL) { // a limit of the process, of an emulator
+	if errors.Is(err, syscall.ENOMEM) || errors.Is(err, syscall.EINVAL) { // the process or an emulator limits the address space
 		db, err = openFile(path, opts, 0)
 	}
 	if errors.Is(err, bolterrors.ErrTimeout) {
@@ -85,7 +85,7 @@ func Open(path string, opts Options) (*Store, error) {
 	}, nil
 }
 
-// growBytes is how much longer the file gets when it has to.
+// growBytes is the amount by which the file grows.
 const growBytes = 4 << 20
 
 func openFile(path string, opts Options, mapped int) (*bbolt.DB, error) {
@@ -140,10 +140,9 @@ func checkLength(db *bbolt.DB) error {
 	})
 }
 
-// addressSpace returns how much of it the file gets from the beginning. When a file has
-// outgrown that, it is mapped anew, and the save that needs it waits for all reads under
-// way, a backup for instance, and all others wait for the save. Address space costs no
-// memory; on Windows, the file would have that length.
+// addressSpace returns the size of the file's initial memory map. A file that outgrows its map is mapped
+// again. The save that causes this waits for all running reads, such as a backup, and blocks all other
+// operations meanwhile. A large map costs no memory, but on Windows it would enlarge the file.
 func addressSpace() int {
 	switch runtime.GOOS {
 	case "linux", "darwin", "freebsd":
@@ -200,7 +199,7 @@ func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first o
 	return orm.Row{Key: key, Token: token, Schema: rec.schema, Data: rec.data}, nil
 }
 
-// lockIdle locks s.mu at a moment when no Save has the row.
+// lockIdle waits until no Save is writing the row, and returns with s.mu locked unless it fails.
 func (s *Store) lockIdle(ctx context.Context, id rowID) error {
 	for {
 		s.mu.Lock()

@@ -93,11 +93,11 @@ func (c condition) holds(value []byte) bool {
 	return false
 }
 
-// walk is a path through one bucket. Positions are bucket keys: the document's
-// key, or for an index value+key.
+// walk is a range scan of one bucket. Its positions are bucket keys: a document's key, or in an index the
+// value followed by the key.
 type walk struct {
 	bucket []byte
-	column *column // nil: the rows themselves
+	column *column // nil for a scan of the rows
 	// The walk covers the positions in [low, high). nil is unbounded.
 	low, high []byte
 	desc      bool
@@ -256,7 +256,7 @@ func (w *walk) next(cur *bbolt.Cursor) []byte {
 	return at
 }
 
-// split returns the document's key of a position, and its value in an index.
+// split returns the document's key at a position, and the indexed value if the walk scans an index.
 func (w *walk) split(at []byte) (key string, value any) {
 	if w.column == nil {
 		return userKey(at), nil

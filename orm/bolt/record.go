@@ -110,7 +110,7 @@ func sortable(v any) []byte {
 	return nil
 }
 
-// unsortable returns the value whose sortable form b begins with, and its length.
+// unsortable decodes the sortable value at the start of b, and returns the number of its bytes.
 func unsortable(kind orm.ColumnKind, b []byte) (v any, n int) {
 	if kind == orm.ColumnText {
 		n = bytes.IndexByte(b, 0)

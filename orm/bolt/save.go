@@ -99,7 +99,7 @@ func (s *Store) saveGroup(tx *bbolt.Tx, g orm.Group) (orm.Outcome, error) {
 	}
 	for i := range g {
 		if !apply[i] {
-			continue // an earlier attempt got through (O3)
+			continue // an earlier attempt has succeeded (O3)
 		}
 		w := &g[i]
 		if w.Mode == orm.Remove {

@@ -103,7 +103,7 @@ func (tab *table) create(tx *bbolt.Tx, t *orm.Table) (filled bool, err error) {
 			if n+1 == len(is) {
 				continue
 			}
-			missing = true // documents were saved without it
+			missing = true // documents were saved without updating this index
 		}
 		// The column is new, is used again, or was stored before the file
 		// recorded kinds.
@@ -211,7 +211,7 @@ func (tab *table) values(index []any) []columnValue {
 	return out
 }
 
-// keep returns the values that rec has, and zero ones for new columns.
+// keep returns the index values of rec, with zero values for new columns.
 func (tab *table) keep(rec *record, zero []any) []columnValue {
 	out := tab.values(zero)
 	for i := range out {
