@@ -16,7 +16,7 @@ type Counter struct {
 	n int64
 }
 
-// Add adds and returns the sum and the node that the counter lives on.
+// Add adds d, and returns the sum and the name of the counter's node.
 func (c *Counter) Add(_ context.Context, d int64) (sum int64, home string, err error) {
 	c.n += d
 	return c.n, c.Node().Name(), nil

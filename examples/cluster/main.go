@@ -38,7 +38,7 @@ func main() {
 	}
 }
 
-// cluster is the nodes by name.
+// cluster holds the nodes by name.
 type cluster struct {
 	servers []troupe.Server
 	nodes   map[string]*troupe.Node
@@ -72,8 +72,8 @@ func run(ctx context.Context, ttl time.Duration, out, log io.Writer) (err error)
 	return c.takeAway(ctx, home, out)
 }
 
-// takeAway stops the counter's home, brings it back, and then crashes the new
-// one: two of three nodes must be there for others to take over.
+// takeAway stops the counter's node, restarts it, and then crashes the counter's new node. The restart is
+// necessary because a failover needs two of the three nodes.
 func (c *cluster) takeAway(ctx context.Context, home string, out io.Writer) error {
 	for _, end := range []struct {
 		how string
@@ -104,7 +104,7 @@ func (c *cluster) takeAway(ctx context.Context, home string, out io.Writer) erro
 	return nil
 }
 
-// find asks until the counter answers. Adding nothing may be repeated.
+// find calls the counter until it responds, and returns its node. Adding 0 is safe to repeat.
 func (c *cluster) find(ctx context.Context) (string, error) {
 	for try := 0; ; try++ {
 		for _, n := range c.nodes {
@@ -122,8 +122,7 @@ func (c *cluster) find(ctx context.Context) (string, error) {
 	}
 }
 
-// start starts the first nodes of the cluster, all at the same time: two of
-// them are needed to begin.
+// start starts the first nodes of the cluster concurrently, because each start waits for a majority.
 func (c *cluster) start(ctx context.Context, names ...string) error {
 	for _, name := range names {
 		addr, err := freeAddr()
@@ -146,7 +145,7 @@ func (c *cluster) start(ctx context.Context, names ...string) error {
 	return errors.Join(errs...)
 }
 
-// restart brings a node back under its name and with its directory.
+// restart starts a node again with its former name and directory.
 func (c *cluster) restart(ctx context.Context, name string) error {
 	for _, s := range c.servers {
 		if s.Name != name {
@@ -177,8 +176,8 @@ func (c *cluster) node(s troupe.Server) (*troupe.Node, error) {
 	return node, node.Register(troupe.Virtual[Counter]("counter"))
 }
 
-// stop stops all nodes at the same time. The last ones find nobody to hand over
-// to and no majority to tell, which is no failure here.
+// stop stops all nodes concurrently. The last nodes have no peer for a hand-over and no quorum, which is
+// expected here.
 func (c *cluster) stop(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
@@ -190,7 +189,7 @@ func (c *cluster) stop(ctx context.Context) error {
 	return nil
 }
 
-// freeAddr returns an address on loopback that nobody listens on.
+// freeAddr returns an unused address on loopback.
 func freeAddr() (string, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -36,7 +36,7 @@ func (r CounterRef) With(ctx context.Context) CounterRef {
 
 // Add calls the handler Counter.Add and waits for its reply.
 //
-// Add adds and returns the sum and the node that the counter lives on.
+// Add adds d, and returns the sum and the name of the counter's node.
 func (r CounterRef) Add(ctx context.Context, d int64) (int64, string, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &counterAdd, counterAddArgs{D: d})
 	return reply.Sum, reply.Home, err

@@ -12,14 +12,14 @@ import (
 
 //go:generate go run github.com/troupe-go/troupe/cmd/troupe gen
 
-// Greeter is a virtual actor: it exists for every name, comes to life with the
-// first message and handles one message at a time, so it needs no lock.
+// Greeter is a virtual actor: it exists for every name, and its first message activates it. It handles one
+// message at a time, so it needs no lock.
 type Greeter struct {
 	troupe.Actor
 	greetings int
 }
 
-// Greet returns a greeting and how many there were.
+// Greet returns a greeting and the number of greetings so far.
 func (g *Greeter) Greet(_ context.Context) (string, int, error) {
 	g.greetings++
 	return "hello, " + g.Key(), g.greetings, nil
@@ -38,13 +38,12 @@ func (g *Greeter) RemindAfter(_ context.Context, delay time.Duration) error {
 	return nil
 }
 
-// Stumble panics. The panic costs this message and the actor's memory, and
-// nothing else.
+// Stumble panics. Only this message and the actor's in-memory state are lost.
 func (g *Greeter) Stumble(context.Context) error {
 	panic("stumbled")
 }
 
-// Bell is something outside of the actors, which they find with Service.
+// Bell is a dependency outside the actors, which they get with troupe.Service.
 type Bell struct {
 	rung chan string
 }
@@ -53,6 +52,6 @@ type Bell struct {
 func (b *Bell) Ring(text string) {
 	select {
 	case b.rung <- text:
-	default: // it still rings
+	default: // an earlier ring is still pending
 	}
 }

@@ -41,8 +41,7 @@ func run(ctx context.Context, out, log io.Writer) (err error) {
 	}
 	defer func() { err = errors.Join(err, node.Stop(ctx)) }()
 
-	// A typed call. GreeterNamed was generated from greeter.go; there is
-	// nothing to create first, the greeter of every name exists.
+	// A typed call. GreeterNamed was generated from greeter.go. A virtual actor needs no creation.
 	ada := GreeterNamed(node, "Ada")
 	text, n, err := ada.Greet(ctx)
 	if err != nil {
@@ -50,8 +49,8 @@ func run(ctx context.Context, out, log io.Writer) (err error) {
 	}
 	fmt.Fprintf(out, "typed call:   %s (%d)\n", text, n)
 
-	// The same by name, as consoles and tools do it. Names, numbers of
-	// arguments and types are checked.
+	// The same call by name, as consoles and tools make it. The node checks the method's name, and the number
+	// and types of the arguments.
 	if err := node.Call(ctx, troupe.Name("greeter", "Ada"), "Greet", troupe.Results(&text, &n)); err != nil {
 		return err
 	}
@@ -59,7 +58,7 @@ func run(ctx context.Context, out, log io.Writer) (err error) {
 	err = node.Call(ctx, troupe.Name("greeter", "Ada"), "Greet", troupe.Results(&text, &n), "too", "many")
 	fmt.Fprintf(out, "wrong call:   %v\n", err)
 
-	// A timer of the actor, which fires on its turn.
+	// A timer of the actor. Its function runs on the actor's turn.
 	if err := ada.RemindAfter(ctx, 50*time.Millisecond); err != nil {
 		return err
 	}
@@ -70,8 +69,8 @@ func run(ctx context.Context, out, log io.Writer) (err error) {
 		return ctx.Err()
 	}
 
-	// A panic costs its message: the caller gets an error, the supervisor makes
-	// a new instance, which has forgotten the old greetings.
+	// After a panic, the caller gets an error. The supervisor creates a new instance, whose count starts at
+	// 0.
 	err = ada.Stumble(ctx)
 	fmt.Fprintf(out, "panic:        %v (is ErrPanic: %t)\n", err, errors.Is(err, troupe.ErrPanic))
 	text, n, err = ada.Greet(ctx)

@@ -37,7 +37,7 @@ func (r GreeterRef) With(ctx context.Context) GreeterRef {
 
 // Greet calls the handler Greeter.Greet and waits for its reply.
 //
-// Greet returns a greeting and how many there were.
+// Greet returns a greeting and the number of greetings so far.
 func (r GreeterRef) Greet(ctx context.Context) (string, int, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &greeterGreet, greeterGreetArgs{})
 	return reply.R0, reply.R1, err
@@ -64,8 +64,7 @@ func (r GreeterRef) SendRemindAfter(delay time.Duration) error {
 
 // Stumble calls the handler Greeter.Stumble and waits for its reply.
 //
-// Stumble panics. The panic costs this message and the actor's memory, and
-// nothing else.
+// Stumble panics. Only this message and the actor's in-memory state are lost.
 func (r GreeterRef) Stumble(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &greeterStumble, greeterStumbleArgs{})
 	return err

@@ -24,17 +24,16 @@ type Player struct {
 	doc orm.Doc[Inventory]
 }
 
-// OnActivate loads the inventory, through the upgrade if it is old.
+// OnActivate loads the inventory. A document of the first release is upgraded.
 func (p *Player) OnActivate(ctx context.Context) error { return p.doc.Load(ctx, p) }
 
-// Find picks something up. It changes memory; the flusher saves it within a
-// second.
+// Find adds an item. It changes only memory; the change is saved in the background within a second.
 func (p *Player) Find(_ context.Context, item string) error {
 	p.put(item, 1)
 	return nil
 }
 
-// Buy is durable before the buyer hears of it.
+// Buy saves the purchase before it replies.
 func (p *Player) Buy(ctx context.Context, item string, price int64) (int64, error) {
 	if p.doc.Data.Gold < price {
 		return p.doc.Data.Gold, fmt.Errorf("%w: %s costs %d", errPoor, item, price)
@@ -56,8 +55,8 @@ func (p *Player) Enchant(ctx context.Context, item, name string, power float64) 
 	return p.doc.Save(ctx)
 }
 
-// Show returns a copy of the inventory: on one node, results are shared, and the player
-// goes on changing this one.
+// Show returns a copy of the inventory. Within a node, results are not copied, and the player will change the
+// original later.
 func (p *Player) Show(context.Context) (Inventory, error) { return p.doc.Data.clone(), nil }
 
 func (p *Player) put(item string, n int32) {
@@ -93,7 +92,7 @@ type server struct {
 	db   *orm.DB
 }
 
-// start opens the file and starts a node whose players are of kind.
+// start opens the database file, and starts a node with kind as its player.
 func start(ctx context.Context, path string, kind troupe.Kind, typ *orm.Type) (*server, error) {
 	store, err := bolt.Open(path, bolt.Options{})
 	if err != nil {
@@ -114,8 +113,8 @@ func start(ctx context.Context, path string, kind troupe.Kind, typ *orm.Type) (*
 	return &server{node, db}, nil
 }
 
-// stop saves everything. The database has time of its own to close: the node may have used
-// up that of ctx.
+// stop saves all actors and closes the database. Closing has its own timeout, because stopping the node may
+// have used up that of ctx.
 func (s *server) stop(ctx context.Context) error {
 	err := s.node.Stop(ctx)
 	closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
@@ -123,8 +122,8 @@ func (s *server) stop(ctx context.Context) error {
 	return errors.Join(err, s.db.Close(closing))
 }
 
-// player returns the way to the one player of this example.
+// player returns a reference to the only player of this example.
 func (s *server) player() PlayerRef { return PlayerOf(s.node, 1) }
 
-// veteran is player in the first release, whose kind had the same name.
+// veteran returns the same reference with the type of the first release, whose kind had the same name.
 func (s *server) veteran() VeteranRef { return VeteranAt(s.node, troupe.ID("player", 1)) }

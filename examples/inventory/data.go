@@ -9,14 +9,14 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// inventoryV1 is the document as the first release of the game stored it. It is
-// frozen: documents of that time must load for ever.
+// inventoryV1 is the document as the first release of the game stored it. Never change it: documents of that
+// release must always load.
 type inventoryV1 struct {
 	Gold  int
 	Items []string
 }
 
-// Inventory is the document today: nested, with counts and enchantments.
+// Inventory is the current version of the document: nested, with counts and enchantments.
 type Inventory struct {
 	Gold  int64 `orm:"index"`
 	Bag   map[string]Stack

@@ -60,7 +60,7 @@ func firstRelease(ctx context.Context, path string, out io.Writer) error {
 	return errors.Join(err, s.stop(ctx))
 }
 
-// victim is the second release. It says what is durable and waits to be killed.
+// victim runs the second release in a child process. It prints the saved state, and waits to be killed.
 func victim(ctx context.Context, path string, out io.Writer) error {
 	s, err := start(ctx, path, troupe.Virtual[Player]("player"), inventoryType())
 	if err != nil {
@@ -107,7 +107,7 @@ func crash(path string, out io.Writer) error {
 	return nil
 }
 
-// afterwards starts again and shows what is there.
+// afterwards starts the second release again, and prints the stored state.
 func afterwards(ctx context.Context, path string, out io.Writer) error {
 	s, err := start(ctx, path, troupe.Virtual[Player]("player"), inventoryType())
 	if err != nil {

@@ -38,8 +38,7 @@ func (r PlayerRef) With(ctx context.Context) PlayerRef {
 
 // Find calls the handler Player.Find and waits for its reply.
 //
-// Find picks something up. It changes memory; the flusher saves it within a
-// second.
+// Find adds an item. It changes only memory; the change is saved in the background within a second.
 func (r PlayerRef) Find(ctx context.Context, item string) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerFind, playerFindArgs{Item: item})
 	return err
@@ -52,7 +51,7 @@ func (r PlayerRef) SendFind(item string) error {
 
 // Buy calls the handler Player.Buy and waits for its reply.
 //
-// Buy is durable before the buyer hears of it.
+// Buy saves the purchase before it replies.
 func (r PlayerRef) Buy(ctx context.Context, item string, price int64) (int64, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerBuy, playerBuyArgs{Item: item, Price: price})
 	return reply.R0, err
@@ -78,8 +77,8 @@ func (r PlayerRef) SendEnchant(item string, name string, power float64) error {
 
 // Show calls the handler Player.Show and waits for its reply.
 //
-// Show returns a copy of the inventory: on one node, results are shared, and the player
-// goes on changing this one.
+// Show returns a copy of the inventory. Within a node, results are not copied, and the player will change the
+// original later.
 func (r PlayerRef) Show(ctx context.Context) (Inventory, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerShow, playerShowArgs{})
 	return reply.R0, err

@@ -95,9 +95,8 @@ func main() {
 	}
 }
 
-// tuneMemory trades memory for time: a game server has more of the first, and
-// every collection costs those who are served meanwhile. The variables of the
-// runtime have the last word.
+// tuneMemory makes garbage collections rarer at the cost of memory, because each collection delays players.
+// The runtime's environment variables take precedence.
 func tuneMemory() {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(1000)
@@ -107,11 +106,10 @@ func tuneMemory() {
 	}
 }
 
-// tuneProcessors gives the runtime two threads for each processor: those that
-// wait for the disk, for the log of every node and the database, would otherwise
-// keep a processor from the players for up to 10 ms, until the runtime notices.
-// The reader of a gateway does the same while it waits, so each further gateway
-// gets a thread too. GOMAXPROCS has the last word.
+// tuneProcessors raises GOMAXPROCS to twice the number of CPUs. A thread that waits for the disk, for a Raft
+// log or the database, keeps its scheduler slot for up to 10 ms, which would delay players. The reader of a
+// gateway also keeps one while it waits, so each further gateway adds a slot. The environment variable
+// GOMAXPROCS takes precedence.
 func tuneProcessors(o options) {
 	threads := 2 * runtime.GOMAXPROCS(0)
 	if o.node == 0 {
@@ -172,10 +170,10 @@ func run(ctx context.Context, o options, out, errOut io.Writer) error {
 	return finish(s, fleet, begin, o, out)
 }
 
-// errKillEvery: the only node of a process, or one of two, is never killed.
+// errKillEvery refuses to kill a node in a process with fewer than three.
 var errKillEvery = errors.New("-kill-every needs three nodes in this process; to kill one of a cluster of processes, use kill -9")
 
-// serverConfig turns the flags into what the server wants.
+// serverConfig converts the flags to the server's configuration.
 func serverConfig(o options) (server.Config, error) {
 	if o.killEvery > 0 && (o.node > 0 || o.nodes < 3) {
 		return server.Config{}, errKillEvery
@@ -183,7 +181,7 @@ func serverConfig(o options) (server.Config, error) {
 	if o.http == "" {
 		o.http = fmt.Sprintf("127.0.0.1:%d", 8079+max(o.node, 1))
 	}
-	if o.fullAt == 0 && o.bots > 2000 { // two cores carry that many: then it is other programs that take the processors
+	if o.fullAt == 0 && o.bots > 2000 { // two cores can serve 2,000 bots, so latency below that number is caused by other programs
 		o.fullAt = 2 * time.Millisecond
 	}
 	cfg := server.Config{Nodes: o.nodes, Database: o.db, ContentDir: o.content, HTTP: o.http, DataDir: o.dataDir, FixKey: o.fixKey, FullAt: o.fullAt, Page: web.Page()}
@@ -216,7 +214,7 @@ func startBots(s *server.Server, o options, log *slog.Logger) *bots.Fleet {
 	})
 }
 
-// watch prints the status line and kills nodes until the time is over.
+// watch prints the status line, and kills nodes until the run ends.
 func watch(ctx context.Context, s *server.Server, fleet *bots.Fleet, o options, out io.Writer) {
 	var over, warm, kill <-chan time.Time
 	if o.duration > 0 {

@@ -18,8 +18,8 @@ import (
 	"github.com/troupe-go/troupe/gate/live"
 )
 
-// bot is one player. Its own goroutine logs in, its herd's walks it, and the
-// client's delivers pushes.
+// bot is one player. Three goroutines use it: its own logs in, that of its herd moves it, and that of its
+// client delivers pushes.
 type bot struct {
 	fleet   *Fleet
 	index   int
@@ -29,22 +29,22 @@ type bot struct {
 	client  *client.Client
 	player  gameclient.PlayerClient
 
-	trail      trail // of our moves: those who see one look when it was
+	trail      trail // recent moves, from which other bots compute the latency
 	ackedCount atomic.Int64
-	lastSign   atomic.Int64  // time of the last sign of life from the zone
+	lastSign   atomic.Int64  // time of the last message from the zone
 	lastUpdate atomic.Int64  // time of the last state update, or of the first join
-	rejoin     chan struct{} // the session is a new one: join again
+	rejoin     chan struct{} // signals a new session, in which the bot must join again
 	sessions   atomic.Int64
 
 	turn    sync.Mutex // guards the next two, and is held during a step
 	walks   bool
 	steps   int
-	busy    sync.Mutex // held by the errand under way
+	busy    sync.Mutex // held by the running errand
 	errands sync.WaitGroup
 
 	mu   sync.Mutex // guards what pushes change
 	near live.SpaceMirror[game.Creature]
-	now  time.Time // of the push that near takes
+	now  time.Time // arrival time of the push that near is applying
 	id   int64
 	zone game.ZoneEvent
 	x, y float32
@@ -55,7 +55,7 @@ type bot struct {
 	tradeBegan int   // the step at which the bot first saw that trade
 
 	goalX, goalY float32
-	reach        float32 // from the middle of a town
+	reach        float32 // maximum distance from the center of a town
 	seq          int32
 	acked        map[int64]gameclient.Receipt
 	doubt        map[int64]bool // purchases whose outcome never became known
@@ -65,9 +65,9 @@ type bot struct {
 const (
 	moveEvery = 100 * time.Millisecond
 	walkSpeed = 42 // units per second
-	// readBytes is most of what a bot in a crowd is sent in one tick.
+	// readBytes is the size of the read buffer. It holds most of what a bot in a crowd receives in one tick.
 	readBytes = 8 << 10
-	// longOutage is worth a line in the log.
+	// longOutage is the length from which an outage is logged.
 	longOutage = 6 * time.Second
 )
 
@@ -127,7 +127,7 @@ func (b *bot) connect(ctx context.Context) (err error) {
 	return err
 }
 
-// sleep reports false when the bot is to end instead.
+// sleep waits for d. It reports false if the bot must stop.
 func (b *bot) sleep(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
@@ -145,7 +145,7 @@ func (b *bot) sleep(ctx context.Context, d time.Duration) bool {
 	return false
 }
 
-// join enters the world, as often as it takes.
+// join enters the world, and retries after errors.
 func (b *bot) join(ctx context.Context) bool {
 	for !b.fleet.isEnding() && ctx.Err() == nil {
 		var self gameclient.Self
@@ -164,8 +164,7 @@ func (b *bot) join(ctx context.Context) bool {
 	return false
 }
 
-// settle takes the sheet over and, the first time, has the bot put where it is
-// to live.
+// settle applies the character's state. After the first join, it also teleports the bot to its home area.
 func (b *bot) settle(ctx context.Context, self gameclient.Self) {
 	b.mu.Lock()
 	first := b.id == 0
@@ -192,13 +191,12 @@ func (b *bot) settle(ctx context.Context, self gameclient.Self) {
 	}
 }
 
-// Where bots live. Unless it is a crowd, the first townsfolk stay in the first
-// town, where new players appear, and the others keep to a square about the town
-// of their zone: the more they are the wider, up to the whole of it.
+// The home areas of bots. Without Config.Crowd, townsfolk bots stay in the first town, where new players
+// appear. The others stay in a square around the town of their zone, which grows with their number.
 const (
 	townsfolk  = 30
 	townRange  = 180 // from the town's middle, in units
-	rangeOfOne = 35  // the square has room for each
+	rangeOfOne = 35  // the side of the area for each bot
 )
 
 // townie reports whether the bot stays in the first town.
@@ -214,7 +212,7 @@ func (c *Config) reach(zones int) float32 {
 	return max(townRange, rangeOfOne*float32(math.Sqrt(float64(c.Count)/float64(zones))))
 }
 
-// about returns a place in the bot's part of a zone.
+// about returns a random position in the bot's home area.
 func (b *bot) about(townX, townY float32) (x, y float32) {
 	within := func(town float32) float32 {
 		from, to := inside(town-b.reach), inside(town+b.reach)
@@ -234,14 +232,14 @@ func (b *bot) onState(e client.Event) {
 	if e.State == client.Reload || e.State == client.Connected && again {
 		select {
 		case b.rejoin <- struct{}{}:
-		default: // it is going to, anyway
+		default: // a rejoin is already pending
 		}
 	}
 }
 
 func (b *bot) onPush(p client.Push) {
 	b.fleet.bytes.Add(int64(len(p.Data)))
-	if p.Event != live.Event || !p.Volatile { // the zone's are
+	if p.Event != live.Event || !p.Volatile { // only the zone's updates are volatile
 		b.fleet.events.Add(1)
 		b.onEvent(p)
 		return
@@ -272,7 +270,7 @@ func (b *bot) updated(now time.Time) {
 	}
 }
 
-// sighting is what a bot knows of another player whom it sees.
+// sighting is a bot's record of another player in its area of interest.
 type sighting struct {
 	of   *bot // nil: not a bot
 	spot uint32
@@ -282,7 +280,7 @@ func spotOf(s *live.Seen[game.Creature]) uint32 {
 	return spot(int32(s.State.X()*game.Scale), int32(s.State.Y()*game.Scale))
 }
 
-// met notes who came into sight. It runs under mu, as saw does.
+// met records a player that has entered the area of interest. Like saw, it runs with mu held.
 func (b *bot) met(s *live.Seen[game.Creature]) {
 	if s.State.Kind != game.KindHero {
 		return
@@ -294,7 +292,7 @@ func (b *bot) met(s *live.Seen[game.Creature]) {
 	s.Tag = other
 }
 
-// saw measures how old the move is that another bot made.
+// saw records the latency of another bot's move.
 func (b *bot) saw(s *live.Seen[game.Creature]) {
 	other, ok := s.Tag.(*sighting)
 	if !ok {
@@ -314,9 +312,9 @@ func (b *bot) saw(s *live.Seen[game.Creature]) {
 	}
 }
 
-// alive notes a sign of life, and how long there was none. When nodes were
-// killed meanwhile it counts from the last of them, too: the one before may have
-// been all but made good.
+// alive records a message from the zone, and an outage if the previous one is more than 1 s old. If nodes
+// were killed in that time, it also records the time since the last kill, because the cluster may have almost
+// recovered from an earlier one.
 func (b *bot) alive(now time.Time) {
 	last := b.lastSign.Swap(now.UnixNano())
 	if gap := time.Duration(now.UnixNano() - last); last > 0 && gap > time.Second {
@@ -386,7 +384,7 @@ func (b *bot) step(now time.Time) {
 func (b *bot) chooseGoal() {
 	z := b.zone
 	switch r := b.rand.IntN(100); {
-	case r < 3 && b.fleet.cfg.Count > 20 && !b.townie(): // off to another zone
+	case r < 3 && b.fleet.cfg.Count > 20 && !b.townie(): // travel to another zone
 		to := b.rand.IntN(4)
 		if z.Neighbours[to] == 0 {
 			return
@@ -409,7 +407,7 @@ func (b *bot) chooseGoal() {
 	}
 }
 
-// fight strikes a monster that is near, or walks to one.
+// fight attacks a nearby monster, or walks to one.
 func (b *bot) fight() {
 	b.mu.Lock()
 	var best *live.Seen[game.Creature]
@@ -431,6 +429,6 @@ func (b *bot) fight() {
 	}
 	b.mu.Unlock()
 	if best != nil && reach < 40 {
-		_ = b.player.SendAttack(handle) // a session that is gone ends the loop
+		_ = b.player.SendAttack(handle) // without a session, the bot's loop ends anyway
 	}
 }

@@ -18,7 +18,7 @@ var lines = []string{
 	"found a ring today", "how do I get to the coast?", "east, then east again",
 }
 
-// errand returns what the bot does beside walking in this step, or nil.
+// errand returns the bot's further action in step n, or nil.
 func (b *bot) errand(n int) func(context.Context) {
 	switch {
 	case n%b.fleet.cfg.every(30, maxBuys) == 0:
@@ -39,8 +39,7 @@ func (b *bot) errand(n int) func(context.Context) {
 	return nil
 }
 
-// buy buys something cheap. A purchase in doubt is repeated under its number
-// until there is an answer.
+// buy buys a cheap item. After an unknown outcome, it repeats the purchase with the same number.
 func (b *bot) buy(ctx context.Context) {
 	number := time.Now().UnixNano()
 	item := int32(1 + b.index%2)
@@ -69,7 +68,7 @@ func (b *bot) buy(ctx context.Context) {
 	b.doubt[number] = true
 }
 
-// sellAll turns the bag into gold, so that trade goes on.
+// sellAll sells the bag's content, so that the bot can keep buying.
 func (b *bot) sellAll(ctx context.Context) {
 	_ = b.fleet.call(ctx, "sell", func(ctx context.Context) error {
 		self, err := b.player.Sheet(ctx)
@@ -102,7 +101,7 @@ func (b *bot) post(ctx context.Context) {
 	})
 }
 
-// collect claims what has come by mail.
+// collect claims the attachments of the bot's mail.
 func (b *bot) collect(ctx context.Context) {
 	var letters []gameclient.Letter
 	if b.fleet.call(ctx, "inbox", func(ctx context.Context) (err error) {

@@ -29,21 +29,20 @@ type Config struct {
 	Login func(ctx context.Context, name, secret string) (client.Ticket, error)
 	// TLS is used for tickets with a tls:// or wss:// address; see client.Config.
 	TLS *tls.Config
-	// Place is a GM's command that puts a character somewhere, so that bots
-	// need not walk there at the start. May be nil.
+	// Place teleports a character, so that bots need not walk to their areas at the start. May be nil.
 	Place func(ctx context.Context, player, zone int64, x, y float32) error
-	// Tables are the game's. Required.
+	// Tables returns the game's tables. Required.
 	Tables func() *content.Tables
-	// Crowd keeps three quarters of the bots in the first town. Otherwise they
-	// live all over the world, but for a few who show newcomers that it does.
+	// Crowd keeps 3/4 of the bots in the first town. Otherwise the bots are spread over all zones, and a few
+	// stay in the first town, where new players see them.
 	Crowd bool
 	// PerSecond is how many bots log in each second. Defaults to 400.
 	PerSecond int
-	// Logger hears of long outages and failed calls. Defaults to discarding.
+	// Logger receives long outages and failed calls. Defaults to discarding.
 	Logger *slog.Logger
 }
 
-// Fleet is a number of bots.
+// Fleet is a group of running bots.
 type Fleet struct {
 	cfg    Config
 	bots   []*bot
@@ -62,33 +61,31 @@ type Fleet struct {
 
 	killed    atomic.Int64 // when a node was last killed
 	updateGap atomic.Int64 // the longest time that a bot went without a state update
-	seen      histogram    // move to seen by another
-	outages   histogram    // time without sign of life, over a second
-	afterKill histogram    // from the last kill to the next sign of life
+	seen      histogram    // from a move until another bot sees it
+	outages   histogram    // times of more than 1 s without a message from the zone
+	afterKill histogram    // from the last kill to the next message from the zone
 	latencies map[string]*histogram
 	mu        sync.Mutex
 	errors    map[string]int64
 }
 
-// maxDecoders bounds the bots that look at what they are sent; the others count
-// it only, so that the bots do not use up the machine that they measure.
-// In a fleet of up to smallFleet, all bots decode.
+// maxDecoders bounds the number of bots that decode state updates. The others only count them, so that the
+// bots leave CPU time for the server. In a fleet of up to smallFleet, all bots decode.
 const (
 	maxDecoders = 100
 	smallFleet  = 200
 )
 
-// A bot buys every 3 s, opens a trade every 15 s and says something every minute. In a large fleet each
-// does it more seldom, so that all together do not exceed these, per second:
-// nobody reads more lines, and every line goes to a whole zone.
+// A bot buys every 3 s, opens a trade every 15 s and chats every minute. In a large fleet, the intervals grow
+// so that the totals per second stay within these limits. Each chat line goes to a whole zone.
 const (
 	maxBuys   = 200
 	maxLines  = 4
 	maxTrades = 10
 )
 
-// every returns after how many steps a bot does what it would do after steps,
-// if all together must not do it more often than most times a second.
+// every returns the interval of an action, in steps. It is at least steps, and long enough that the whole
+// fleet performs the action at most most times a second.
 func (c *Config) every(steps, most int) int {
 	return max(steps, c.Count*int(time.Second/moveEvery)/most)
 }
@@ -129,12 +126,11 @@ func Run(cfg Config) *Fleet {
 	return f
 }
 
-// Stop ends the bots and waits for them. Purchases that are on their way get
-// until ctx ends to be answered.
+// Stop ends the bots and waits for them. Pending purchases can complete until ctx ends.
 func (f *Fleet) Stop(ctx context.Context) {
 	for _, b := range f.bots {
 		if b.lastSign.Load() > 0 {
-			b.alive(time.Now()) // whoever is out now counts, too
+			b.alive(time.Now()) // records an outage that has not ended
 		}
 		if b.lastUpdate.Load() > 0 {
 			b.updated(time.Now())
@@ -161,7 +157,7 @@ func (f *Fleet) isEnding() bool {
 	}
 }
 
-// NoteKill says that a node was killed just now.
+// NoteKill records that a node has just been killed.
 func (f *Fleet) NoteKill() { f.killed.Store(time.Now().UnixNano()) }
 
 func (f *Fleet) noteUpdateGap(gap time.Duration) {
@@ -173,7 +169,7 @@ func (f *Fleet) noteUpdateGap(gap time.Duration) {
 	}
 }
 
-// ResetLatencies forgets what was measured so far, after a warm-up.
+// ResetLatencies discards the measured latencies, after a warm-up.
 func (f *Fleet) ResetLatencies() {
 	f.updateGap.Store(0)
 	f.seen.reset()
@@ -204,7 +200,7 @@ func (f *Fleet) failed(name string, err error) {
 	var status *client.StatusError
 	switch {
 	case errors.As(err, &status) && status.User != 0:
-		return // the game's own no
+		return // the game has refused the call, which is no failure
 	case errors.As(err, &status):
 		kind = "status " + status.Text
 	case errors.Is(err, client.ErrInDoubt):
@@ -237,7 +233,7 @@ func (f *Fleet) Totals() Totals {
 	return t
 }
 
-// Seen returns the latency from a move to its sight by another player.
+// Seen returns the latency from a move until another player sees it.
 func (f *Fleet) Seen() Latency { return f.seen.summary() }
 
 var (

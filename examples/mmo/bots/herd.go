@@ -7,23 +7,21 @@ import (
 	"time"
 )
 
-// A herd walks its bots in turn, each every moveEvery, on one goroutine: two
-// thousand tickers would be part of the machine that the bots measure.
+// A herd moves each of its bots once per moveEvery, on one goroutine. A ticker for each of 2,000 bots would
+// take CPU time from the server that they measure.
 //
-// Bots that wait for anything, to log in or for a purchase, do so on goroutines
-// of their own.
+// Actions that wait, such as a login or a purchase, run on other goroutines.
 type herd []*bot
 
 const (
-	// herdSize is small enough that a bot whose write waits holds up few others.
+	// herdSize is small, so that a blocked write delays few other bots.
 	herdSize = 100
 	// herdTurns is how often a herd wakes up in moveEvery.
 	herdTurns = 10
 )
 
-// run walks the bots until the fleet ends. It begins after the given time, which
-// is not zero: herds do not all move at the same moment. One that is late makes up
-// for what it missed, but moves no bot twice for that.
+// run moves the bots until the fleet ends. It starts after the given delay, which must be positive and
+// staggers the herds. A late herd catches up by at most one round, so it moves no bot twice.
 func (h herd) run(ctx context.Context, ending <-chan struct{}, after time.Duration) {
 	const pause = moveEvery / herdTurns
 	ticker := time.NewTicker(after)
@@ -50,7 +48,7 @@ func (h herd) run(ctx context.Context, ending <-chan struct{}, after time.Durati
 	}
 }
 
-// walk is one step of the bot and whatever else is due, unless it stands.
+// walk makes one step and starts the errand that is due, unless the bot is not walking.
 func (b *bot) walk(ctx context.Context) {
 	b.turn.Lock()
 	defer b.turn.Unlock()
@@ -61,7 +59,7 @@ func (b *bot) walk(ctx context.Context) {
 	if b.steps%5 == 0 && b.decodes {
 		b.fight()
 	}
-	if errand := b.errand(b.steps); errand != nil && b.busy.TryLock() { // else the last one is not done yet
+	if errand := b.errand(b.steps); errand != nil && b.busy.TryLock() { // skipped while the last errand is running
 		b.errands.Go(func() {
 			defer b.busy.Unlock()
 			errand(ctx)
@@ -70,7 +68,7 @@ func (b *bot) walk(ctx context.Context) {
 	b.steps++
 }
 
-// setWalking lets the herd walk the bot, or not any more when it returns.
+// setWalking starts or stops the bot's steps. It waits for a running step.
 func (b *bot) setWalking(walks bool) {
 	b.turn.Lock()
 	defer b.turn.Unlock()

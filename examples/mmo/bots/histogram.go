@@ -23,8 +23,8 @@ const (
 	numBuckets = 1 + 32*perPower
 )
 
-// bucketOf takes the exponent and the first bits of the mantissa: no logarithm,
-// hundreds of thousands of durations are noted each second.
+// bucketOf uses the exponent and the first bits of the mantissa. A logarithm would be too slow for hundreds
+// of thousands of durations per second.
 func bucketOf(d time.Duration) int {
 	if d <= smallest {
 		return 0
@@ -73,7 +73,7 @@ func (h *histogram) reset() {
 	h.max.Store(0)
 }
 
-// Latency is what a histogram says, in milliseconds.
+// Latency summarizes a histogram, in milliseconds.
 type Latency struct {
 	Count int64   `json:"count"`
 	P50   float64 `json:"p50"`

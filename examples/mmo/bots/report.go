@@ -11,26 +11,26 @@ import (
 	"github.com/troupe-go/troupe/examples/mmo/game"
 )
 
-// Report is the account of a fleet.
+// Report has the results of a fleet.
 type Report struct {
 	Balance
 	Players         int64              `json:"players"`
 	MovesPerSecond  float64            `json:"moves_per_second"`
 	PushesPerSecond float64            `json:"pushes_per_second"`
-	FramesPerSecond float64            `json:"frames_per_second"` // of these, what is near
+	FramesPerSecond float64            `json:"frames_per_second"` // the pushes that are state updates
 	CallsPerSecond  float64            `json:"calls_per_second"`
 	BytesPerSecond  float64            `json:"bytes_per_second"`
 	MoveToSeen      Latency            `json:"move_to_seen_ms"`
 	Latency         map[string]Latency `json:"latency_ms"`
-	Outages         Latency            `json:"outages_ms"`        // over one second without a sign from the world
-	AfterKill       Latency            `json:"after_kill_ms"`     // of these, from the last kill to the end
+	Outages         Latency            `json:"outages_ms"`        // times of more than 1 s without a message from the zone
+	AfterKill       Latency            `json:"after_kill_ms"`     // from the last kill to the end of such an outage
 	MaxUpdateGap    float64            `json:"max_update_gap_ms"` // the longest time that any bot went without a state update
 	Acked           int64              `json:"purchases_acked"`
 	Lost            int64              `json:"purchases_lost"`
 	Doubled         int64              `json:"purchases_doubled"`
 	InDoubt         int64              `json:"purchases_in_doubt"`
-	Unaudited       int64              `json:"purchases_not_audited"` // older than what a character keeps
-	Missing         []string           `json:"missing,omitempty"`     // what was lost, for a person to look into
+	Unaudited       int64              `json:"purchases_not_audited"` // older than the receipts that a character keeps
+	Missing         []string           `json:"missing,omitempty"`     // describes each loss
 	TwoCharacters   int64              `json:"names_with_two_characters"`
 	DuplicateIDs    int64              `json:"duplicate_ids"`
 	Reconnects      int                `json:"reconnects"`
@@ -39,8 +39,7 @@ type Report struct {
 	Errors          map[string]int64   `json:"errors"`
 }
 
-// Report returns the account of the time since the start, seconds long, after
-// Stop. Players, the rates and the purchases need no audit.
+// Report returns the results of a run that took seconds. Call it after Stop. Audit completes the result.
 func (f *Fleet) Report(seconds float64, players int64) Report {
 	t := f.Totals()
 	r := Report{
@@ -72,14 +71,14 @@ func (f *Fleet) Report(seconds float64, players int64) Report {
 
 func round(v float64) float64 { return float64(int64(v*10)) / 10 }
 
-// Audit compares the acknowledged purchases with the characters in the
-// database, which each calls for every character. It also fills in the Balance.
+// Audit compares the acknowledged purchases with the characters in the database, and fills in the Balance.
+// each must call its argument for every character.
 func (f *Fleet) Audit(r *Report, each func(func(name string, d *game.PlayerData)) error) error {
 	found := map[string]*game.PlayerData{}
 	err := each(func(key string, d *game.PlayerData) {
 		r.add(d)
 		copied := *d
-		if other := found[d.Name]; other != nil && d.Name != "" { // a name without a character is one whose birth was interrupted
+		if other := found[d.Name]; other != nil && d.Name != "" { // an empty name means that the character's creation was interrupted
 			r.TwoCharacters++
 			r.Missing = append(r.Missing, fmt.Sprintf("%s: a second character, %s, born %v and %v, with %d and %d purchases", d.Name, key,
 				d.Created.Format(time.TimeOnly), other.Created.Format(time.TimeOnly), d.Bought, other.Bought))
@@ -118,7 +117,7 @@ func (b *bot) audit(r *Report, d *game.PlayerData) {
 	for number, receipt := range b.acked {
 		switch n := times[number]; {
 		case n == 0 && d.Bought > int64(len(d.Purchases)) && receipt.At.Before(d.Purchases[0].At):
-			r.Unaudited++ // forgotten by the character, as it should be
+			r.Unaudited++ // the character keeps only its latest receipts
 		case n == 0:
 			r.Lost++
 			r.Missing = append(r.Missing, fmt.Sprintf("%s: %d at %v, has %d of %d ever, %d acknowledged",

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// A trail is where a bot has been last, and when it said so. The bot writes it while others
-// read.
+// A trail holds a bot's recent positions, and the times at which it sent them. The bot writes it while other
+// bots read it.
 type trail struct {
 	steps [64]struct {
 		spot atomic.Uint32
@@ -17,10 +17,10 @@ type trail struct {
 	n atomic.Uint32 // of all steps
 }
 
-// spot packs a place in a zone.
+// spot packs a position in a zone into one number.
 func spot(x, y int32) uint32 { return uint32(x)<<16 | uint32(y) }
 
-// note adds a step, unless the bot stands.
+// note adds a step, unless the position is unchanged.
 func (t *trail) note(spot uint32, now time.Time) {
 	n := t.n.Load()
 	if n > 0 && t.steps[(n-1)%uint32(len(t.steps))].spot.Load() == spot {
@@ -33,7 +33,7 @@ func (t *trail) note(spot uint32, now time.Time) {
 	t.n.Store(n + 1)
 }
 
-// when returns when the bot went to a spot, the last time.
+// when returns the last time at which the bot moved to a spot.
 func (t *trail) when(spot uint32) (at time.Time, ok bool) {
 	n := t.n.Load()
 	for i := range min(n, uint32(len(t.steps))) {

@@ -11,17 +11,16 @@ import (
 //go:embed charts
 var charts embed.FS
 
-// Charts returns the charts of this build: what monsters do, and quests.
+// Charts returns the embedded charts: the behavior of monsters, and quests.
 func Charts() fs.FS {
 	sub, err := fs.Sub(charts, "charts")
 	if err != nil {
-		return charts // cannot be: the name is valid
+		return charts // unreachable: the name is valid
 	}
 	return sub
 }
 
-// ChartDir returns the folder whose charts take the place of those of this build; "" if
-// the content was opened without one.
+// ChartDir returns the folder whose charts replace the embedded ones, or "" if there is none.
 func (c *Content) ChartDir() string {
 	if c.dir == "" {
 		return ""

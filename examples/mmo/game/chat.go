@@ -10,9 +10,8 @@ import (
 	"github.com/troupe-go/troupe/gate"
 )
 
-// Chat carries channels; each belongs to one shard. A listener says every few
-// seconds that it is there, so that a shard that comes back empty on another
-// node fills again.
+// Chat is a shard of the chat channels. Listeners repeat Join every few seconds, which restores the channels
+// after the shard has moved to another node.
 type Chat struct {
 	troupe.Actor
 	channels map[string]*channel
@@ -21,8 +20,8 @@ type Chat struct {
 type channel struct {
 	listeners map[int64]*listener
 	group     gate.Group
-	last      []ChatEvent // the last lines, for those who come
-	left      time.Time   // when the last listener went
+	last      []ChatEvent // recent lines, for new listeners
+	left      time.Time   // when the last listener left
 }
 
 type listener struct {
@@ -33,18 +32,18 @@ type listener struct {
 const (
 	listenerTTL = 15 * time.Second
 	chatHistory = 12
-	// historyTTL is how long the last lines wait for somebody to come back.
+	// historyTTL is how long a channel without listeners keeps its recent lines.
 	historyTTL = 10 * time.Minute
 )
 
-// OnActivate begins to sweep listeners that are silent.
+// OnActivate starts the timer that removes expired listeners.
 func (c *Chat) OnActivate(context.Context) error {
 	c.channels = make(map[string]*channel)
 	_, err := c.Every(listenerTTL/3, func(context.Context) { c.sweep(time.Now()) })
 	return err
 }
 
-// Join makes a session hear a channel for the next 15 seconds.
+// Join subscribes a session to a channel for the next 15 s.
 func (c *Chat) Join(_ context.Context, name string, player int64, session gate.SessionRef) error {
 	ch := c.channels[name]
 	if ch == nil {
@@ -71,7 +70,7 @@ func (c *Chat) Join(_ context.Context, name string, player int64, session gate.S
 	return nil
 }
 
-// Leave ends it.
+// Leave unsubscribes a player from a channel.
 func (c *Chat) Leave(_ context.Context, name string, player int64) error {
 	if ch := c.channels[name]; ch != nil {
 		ch.drop(player, time.Now())
@@ -87,14 +86,13 @@ func (ch *channel) drop(player int64, now time.Time) {
 	}
 }
 
-// Forget ends a channel, so that those who use its name next do not read what was
-// said before them.
+// Forget deletes a channel, so that later users of its name cannot read its lines.
 func (c *Chat) Forget(_ context.Context, name string) error {
 	delete(c.channels, name)
 	return nil
 }
 
-// Say sends a line to all who listen: one message per gate.
+// Say sends a line to all listeners, in one message per gate.
 func (c *Chat) Say(_ context.Context, name string, line ChatEvent) error {
 	ch := c.channels[name]
 	if ch == nil {

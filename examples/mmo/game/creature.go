@@ -2,7 +2,7 @@
 
 package game
 
-// Creature is what players see of each other, of monsters and of things that lie about.
+// Creature is the state of a player, monster or dropped item that nearby clients see.
 //
 //troupe:live 2 space
 type Creature struct {
@@ -16,7 +16,7 @@ type Creature struct {
 	ID    int64      `live:"all"` // of the player, monster or item
 }
 
-// What a creature is.
+// The types of creatures.
 const (
 	KindHero uint8 = iota + 1
 	KindFoe
@@ -27,7 +27,7 @@ const (
 const (
 	ZoneSize = 1280 // width and height
 	cellSize = 160
-	// Scale is how many steps a unit has where clients say how they move.
+	// Scale is the number of steps per unit in a client's Move.
 	Scale = 32
 )
 
@@ -39,5 +39,5 @@ func (c *Creature) Y() float32 { return c.Pos[1] }
 
 func (c *Creature) place() (x, y float32) { return c.Pos[0], c.Pos[1] }
 
-// far returns the distance between two.
+// far returns the distance between two creatures.
 func (c *Creature) far(from *Creature) float32 { return distance(c.X(), c.Y(), from.X(), from.Y()) }

@@ -4,22 +4,22 @@ package game
 
 import "encoding/json"
 
-// The events that are pushed to clients, as JSON: they are rare. What players see of
-// themselves and of each other is shown by package live.
+// The events that are pushed to clients. They are rare, so they use JSON. Package live synchronizes the state
+// of players and creatures.
 const (
-	EventZone   int32 = 3 // ZoneEvent: you are in this zone now
+	EventZone   int32 = 3 // ZoneEvent: the player has entered a zone
 	EventChat   int32 = 4 // ChatEvent
 	EventMail   int32 = 5 // MailEvent
-	EventPlace  int32 = 6 // PlaceEvent: you are put here, whatever you thought
+	EventPlace  int32 = 6 // PlaceEvent: the server has corrected the player's position
 	EventNotice int32 = 7 // NoticeEvent
 )
 
-// EventHit is what a Creature is shown to suffer: the handle of who struck it, and how many
-// hit points it cost, each in 4 bytes, big endian.
+// EventHit is emitted for a Creature that was hit. Its data is the attacker's handle and the damage, each in
+// 4 bytes, big-endian.
 const EventHit int32 = 1
 
-// ZoneEvent tells a player where it is. Ids are text: they exceed what
-// JavaScript's numbers hold.
+// ZoneEvent describes the zone that a player has entered. IDs are strings, because they exceed the precision
+// of JavaScript's numbers.
 type ZoneEvent struct {
 	Zone       int64    `json:"zone"`
 	Name       string   `json:"name"`
@@ -42,13 +42,13 @@ type ChatEvent struct {
 	At      int64  `json:"at"` // milliseconds since 1970
 }
 
-// MailEvent says that there is a new letter.
+// MailEvent announces a new letter.
 type MailEvent struct {
 	From    string `json:"from"`
 	Subject string `json:"subject"`
 }
 
-// PlaceEvent puts a player somewhere.
+// PlaceEvent sets a player's position.
 type PlaceEvent struct {
 	X   float32 `json:"x"`
 	Y   float32 `json:"y"`
@@ -60,8 +60,7 @@ type NoticeEvent struct {
 	Text string `json:"text"`
 }
 
-// encodeEvent returns the JSON of one of the events above, which are made of
-// types that always encode.
+// encodeEvent returns the JSON of one of the events above. Their encoding cannot fail.
 func encodeEvent(e any) []byte {
 	data, err := json.Marshal(e)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"github.com/troupe-go/troupe/flow"
 )
 
-// What monsters can do: charts say when.
+// The conditions and actions of monsters. Their charts decide when each one runs.
 
 // ledAway: it is farther from its home than its radius and that.
 //
@@ -77,7 +77,7 @@ func (f *foe) toHome(t *flow.Turn, pace float32) flow.Status {
 	return flow.Running
 }
 
-// walk makes a step, and reports whether it is there.
+// walk makes one step toward a position, and reports whether the monster has arrived.
 func (f *foe) walk(toX, toY, pace float32) bool {
 	x, y := f.c.place()
 	d := distance(x, y, toX, toY)
@@ -95,8 +95,7 @@ func (z *Zone) huntable(f *foe) bool {
 	return z.visitors[v.ID] == v && !z.inTown(v) && v.c.far(&f.c) < f.kind.Aggro*2
 }
 
-// nearest returns a player within the monster's reach, in its own cell or the
-// ones around.
+// nearest returns a player within the monster's reach, from its own cell or the adjacent ones.
 func (z *Zone) nearest(f *foe) *visitor {
 	var best *visitor
 	reach := f.kind.Aggro
@@ -111,7 +110,7 @@ func (z *Zone) nearest(f *foe) *visitor {
 	return best
 }
 
-// strike is a bite, as often as biteEvery allows.
+// strike bites the prey, at most once per biteEvery.
 func (z *Zone) strike(f *foe) {
 	if z.now.Before(f.bitten) {
 		return

@@ -55,7 +55,7 @@ func (r ChatRef) With(ctx context.Context) ChatRef {
 
 // Join calls the handler Chat.Join and waits for its reply.
 //
-// Join makes a session hear a channel for the next 15 seconds.
+// Join subscribes a session to a channel for the next 15 s.
 func (r ChatRef) Join(ctx context.Context, name string, player int64, session gate.SessionRef) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &chatJoin, chatJoinArgs{Name: name, Player: player, Session: session})
 	return err
@@ -74,7 +74,7 @@ func (r ChatBroadcast) SendJoin(name string, player int64, session gate.SessionR
 
 // Leave calls the handler Chat.Leave and waits for its reply.
 //
-// Leave ends it.
+// Leave unsubscribes a player from a channel.
 func (r ChatRef) Leave(ctx context.Context, name string, player int64) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &chatLeave, chatLeaveArgs{Name: name, Player: player})
 	return err
@@ -93,8 +93,7 @@ func (r ChatBroadcast) SendLeave(name string, player int64) error {
 
 // Forget calls the handler Chat.Forget and waits for its reply.
 //
-// Forget ends a channel, so that those who use its name next do not read what was
-// said before them.
+// Forget deletes a channel, so that later users of its name cannot read its lines.
 func (r ChatRef) Forget(ctx context.Context, name string) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &chatForget, chatForgetArgs{Name: name})
 	return err
@@ -113,7 +112,7 @@ func (r ChatBroadcast) SendForget(name string) error {
 
 // Say calls the handler Chat.Say and waits for its reply.
 //
-// Say sends a line to all who listen: one message per gate.
+// Say sends a line to all listeners, in one message per gate.
 func (r ChatRef) Say(ctx context.Context, name string, line ChatEvent) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &chatSay, chatSayArgs{Name: name, Line: line})
 	return err
@@ -283,7 +282,7 @@ func (r GuildRef) With(ctx context.Context) GuildRef {
 
 // Join calls the handler Guild.Join and waits for its reply.
 //
-// Join adds a member, durably. found makes the guild, which must not exist.
+// Join adds a member and saves the guild. With found, it creates the guild, which must not exist.
 func (r GuildRef) Join(ctx context.Context, name string, id int64, member string, found bool) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &guildJoin, guildJoinArgs{Name: name, Id: id, Member: member, Found: found})
 	return err
@@ -296,7 +295,7 @@ func (r GuildRef) SendJoin(name string, id int64, member string, found bool) err
 
 // Leave calls the handler Guild.Leave and waits for its reply.
 //
-// Leave removes a member. A guild without members is free to be founded.
+// Leave removes a member. A guild without members can be founded again.
 func (r GuildRef) Leave(ctx context.Context, id int64) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &guildLeave, guildLeaveArgs{Id: id})
 	return err
@@ -444,7 +443,7 @@ func (r MailboxRef) With(ctx context.Context) MailboxRef {
 
 // Receive calls the handler Mailbox.Receive and waits for its reply.
 //
-// Receive takes a letter in, once (G3). A full box sends it back.
+// Receive stores a letter exactly once (G3). A full mailbox returns it to the sender.
 func (r MailboxRef) Receive(ctx context.Context, sender int64, l Letter) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &mailboxReceive, mailboxReceiveArgs{Sender: sender, L: l})
 	return err
@@ -501,7 +500,7 @@ func (r MailboxRef) SendRead(letter int64) error {
 
 // Remove calls the handler Mailbox.Remove and waits for its reply.
 //
-// Remove throws a letter away, durably. One that is not there is no error.
+// Remove deletes a letter and saves the mailbox. A missing letter is not an error.
 func (r MailboxRef) Remove(ctx context.Context, letter int64) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &mailboxRemove, mailboxRemoveArgs{Letter: letter})
 	return err
@@ -691,8 +690,8 @@ func (r NamesRef) With(ctx context.Context) NamesRef {
 
 // Reserve calls the handler Names.Reserve and waits for its reply.
 //
-// Reserve returns the character of a name. A free name gets a new one, durably
-// (G5). The secret must be that of the first time.
+// Reserve returns the character of a name. For a free name, it allocates an ID and saves it (G5). The secret
+// must match that of the first call.
 func (r NamesRef) Reserve(ctx context.Context, name string, secret string) (int64, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &namesReserve, namesReserveArgs{Name: name, Secret: secret})
 	return reply.R0, err
@@ -827,7 +826,7 @@ func (r PlayerRef) With(ctx context.Context) PlayerRef {
 
 // Born calls the handler Player.Born and waits for its reply.
 //
-// Born makes the character if it does not exist. It is durable.
+// Born creates and saves the character if it does not exist.
 func (r PlayerRef) Born(ctx context.Context, name string) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerBorn, playerBornArgs{Name: name})
 	return err
@@ -840,7 +839,7 @@ func (r PlayerRef) SendBorn(name string) error {
 
 // Session calls the handler Player.Session and waits for its reply.
 //
-// Session hears of the client's connection.
+// Session handles the gate's events about the client's session.
 func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerSession, playerSessionArgs{E: e})
 	return err
@@ -853,7 +852,7 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 
 // Join calls the handler Player.Join and waits for its reply.
 //
-// Join puts the player into the world and returns its sheet.
+// Join puts the player into the world and returns its state.
 func (r PlayerRef) Join(ctx context.Context) (Self, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerJoin, playerJoinArgs{})
 	return reply.R0, err
@@ -866,7 +865,7 @@ func (r PlayerRef) SendJoin() error {
 
 // Sheet calls the handler Player.Sheet and waits for its reply.
 //
-// Sheet returns the player's own sheet.
+// Sheet returns the player's own state.
 func (r PlayerRef) Sheet(ctx context.Context) (Self, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerSheet, playerSheetArgs{})
 	return reply.R0, err
@@ -898,7 +897,7 @@ func (r PlayerRef) StepCompensate(gold int64) troupe.Step {
 
 // Slew calls the handler Player.Slew and waits for its reply.
 //
-// Slew hears that the player has helped to kill a monster.
+// Slew reports to the player's quests that the player has helped to kill a monster.
 func (r PlayerRef) Slew(ctx context.Context, monster int32) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerSlew, playerSlewArgs{Monster: monster})
 	return err
@@ -911,7 +910,7 @@ func (r PlayerRef) SendSlew(monster int32) error {
 
 // SkipTasks calls the handler Player.SkipTasks and waits for its reply.
 //
-// SkipTasks ends the first steps: the player has closed the list.
+// SkipTasks ends the quest firstSteps, because the player has closed its list.
 func (r PlayerRef) SkipTasks(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerSkipTasks, playerSkipTasksArgs{})
 	return err
@@ -924,9 +923,8 @@ func (r PlayerRef) SendSkipTasks() error {
 
 // Buy calls the handler Player.Buy and waits for its reply.
 //
-// Buy buys from the shop. It is durable before the reply (G1). number is the
-// client's own for this purchase: the same number again returns the receipt of
-// the first time (G2), so a client may repeat a purchase that is in doubt.
+// Buy buys from the shop, and saves before it replies (G1). The client chooses number. A repeated number
+// returns the first receipt (G2), so a client can safely retry after an unknown outcome.
 func (r PlayerRef) Buy(ctx context.Context, item int32, count int32, number int64) (Receipt, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerBuy, playerBuyArgs{Item: item, Count: count, Number: number})
 	return reply.R0, err
@@ -939,7 +937,7 @@ func (r PlayerRef) SendBuy(item int32, count int32, number int64) error {
 
 // Sell calls the handler Player.Sell and waits for its reply.
 //
-// Sell sells things at half their price and returns the gold.
+// Sell sells items at half their price and returns the gold.
 func (r PlayerRef) Sell(ctx context.Context, item int32, count int32) (int64, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerSell, playerSellArgs{Item: item, Count: count})
 	return reply.R0, err
@@ -952,7 +950,7 @@ func (r PlayerRef) SendSell(item int32, count int32) error {
 
 // Use calls the handler Player.Use and waits for its reply.
 //
-// Use eats or drinks one.
+// Use consumes one item.
 func (r PlayerRef) Use(ctx context.Context, item int32) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerUse, playerUseArgs{Item: item})
 	return err
@@ -978,7 +976,7 @@ func (r PlayerRef) SendWares() error {
 
 // Grant calls the handler Player.Grant and waits for its reply.
 //
-// Grant is a GM's gift, or fine. It is durable.
+// Grant lets a game master add or remove gold and items. It saves before it replies.
 func (r PlayerRef) Grant(ctx context.Context, gold int64, item int32, count int32) (int64, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerGrant, playerGrantArgs{Gold: gold, Item: item, Count: count})
 	return reply.R0, err
@@ -991,7 +989,7 @@ func (r PlayerRef) SendGrant(gold int64, item int32, count int32) error {
 
 // Teleport calls the handler Player.Teleport and waits for its reply.
 //
-// Teleport is a GM's way to move somebody.
+// Teleport lets a game master move a player.
 func (r PlayerRef) Teleport(ctx context.Context, zone int64, x float32, y float32) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerTeleport, playerTeleportArgs{Zone: zone, X: x, Y: y})
 	return err
@@ -1017,7 +1015,7 @@ func (r PlayerRef) SendSay(channel string, to string, text string) error {
 
 // Hear calls the handler Player.Hear and waits for its reply.
 //
-// Hear is a whisper from another player, who is told if nobody hears it.
+// Hear delivers a whisper from another player. If this player is offline, the sender gets Unheard.
 func (r PlayerRef) Hear(ctx context.Context, line ChatEvent, from int64) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerHear, playerHearArgs{Line: line, From: from})
 	return err
@@ -1030,7 +1028,7 @@ func (r PlayerRef) SendHear(line ChatEvent, from int64) error {
 
 // Unheard calls the handler Player.Unheard and waits for its reply.
 //
-// Unheard says that the one to whom the player has whispered is offline.
+// Unheard reports that the recipient of the player's whisper is offline.
 func (r PlayerRef) Unheard(ctx context.Context, name string) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerUnheard, playerUnheardArgs{Name: name})
 	return err
@@ -1108,8 +1106,8 @@ func (r PlayerRef) SendRanking() error {
 
 // Write calls the handler Player.Write and waits for its reply.
 //
-// Write sends a letter, which may carry gold and things. It is durable before
-// the reply; the letter arrives also when the other is offline or a node dies.
+// Write sends a letter, which may carry gold and items. It saves before it replies. The letter arrives even
+// if the recipient is offline or a node crashes.
 func (r PlayerRef) Write(ctx context.Context, to string, subject string, text string, gold int64, item int32, count int32) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerWrite, playerWriteArgs{To: to, Subject: subject, Text: text, Gold: gold, Item: item, Count: count})
 	return err
@@ -1122,7 +1120,7 @@ func (r PlayerRef) SendWrite(to string, subject string, text string, gold int64,
 
 // Returned calls the handler Player.Returned and waits for its reply.
 //
-// Returned gives back what was in a letter that found no room.
+// Returned gives back the attachments of a letter that a full mailbox has refused.
 func (r PlayerRef) Returned(ctx context.Context, l Letter) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerReturned, playerReturnedArgs{L: l})
 	return err
@@ -1153,7 +1151,7 @@ func (r PlayerRef) WithdrawReturned(l Letter) int {
 
 // Notified calls the handler Player.Notified and waits for its reply.
 //
-// Notified says that a letter has come.
+// Notified tells the client of a new letter.
 func (r PlayerRef) Notified(ctx context.Context, from string, subject string) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerNotified, playerNotifiedArgs{From: from, Subject: subject})
 	return err
@@ -1179,8 +1177,8 @@ func (r PlayerRef) SendInbox() error {
 
 // Claim calls the handler Player.Claim and waits for its reply.
 //
-// Claim takes what a letter carries and throws the letter away. It is durable
-// before the reply and happens once (G4), however often it is called.
+// Claim moves a letter's attachments into the bag and deletes the letter. It saves before it replies, and
+// takes effect once, however often it is called (G4).
 func (r PlayerRef) Claim(ctx context.Context, letter int64) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerClaim, playerClaimArgs{Letter: letter})
 	return err
@@ -1317,7 +1315,7 @@ func (r PlayerRef) StepAgree(trade int64, by int64, revision int32) troupe.Step 
 
 // Move calls the handler Player.Move and waits for its reply.
 //
-// Move says where the client is now, in 1/32 units, and numbers the move.
+// Move reports the client's position, in 1/32 units. seq numbers the move.
 func (r PlayerRef) Move(ctx context.Context, x int32, y int32, seq int32) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerMove, playerMoveArgs{X: x, Y: y, Seq: seq})
 	return err
@@ -1330,8 +1328,8 @@ func (r PlayerRef) SendMove(x int32, y int32, seq int32) error {
 
 // Cross calls the handler Player.Cross and waits for its reply.
 //
-// Cross is a zone's word that the player stands at its border. Clients go on with
-// their old place until they hear of the new zone, so there may be several.
+// Cross is sent by a zone when the player has reached its border. It can arrive several times, because the
+// client keeps sending its old position until it learns of the new zone.
 func (r PlayerRef) Cross(ctx context.Context, from int64, to int64, x float32, y float32) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerCross, playerCrossArgs{From: from, To: to, X: x, Y: y})
 	return err
@@ -1344,7 +1342,7 @@ func (r PlayerRef) SendCross(from int64, to int64, x float32, y float32) error {
 
 // Unknown calls the handler Player.Unknown and waits for its reply.
 //
-// Unknown is a zone's answer to a player that it does not know.
+// Unknown is a zone's response to a player that it does not know.
 func (r PlayerRef) Unknown(ctx context.Context, zone int64) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerUnknown, playerUnknownArgs{Zone: zone})
 	return err
@@ -1357,7 +1355,7 @@ func (r PlayerRef) SendUnknown(zone int64) error {
 
 // Entered calls the handler Player.Entered and waits for its reply.
 //
-// Entered is a zone's answer to Enter.
+// Entered is a zone's response to Enter.
 func (r PlayerRef) Entered(ctx context.Context, e ZoneEvent) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerEntered, playerEnteredArgs{E: e})
 	return err
@@ -1370,7 +1368,7 @@ func (r PlayerRef) SendEntered(e ZoneEvent) error {
 
 // Where calls the handler Player.Where and waits for its reply.
 //
-// Where says which nodes the player and its zone live on.
+// Where returns the nodes of the player and of its zone.
 func (r PlayerRef) Where(ctx context.Context) (Place, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerWhere, playerWhereArgs{})
 	return reply.R0, err
@@ -1396,8 +1394,8 @@ func (r PlayerRef) SendAttack(handle int32) error {
 
 // Reward calls the handler Player.Reward and waits for its reply.
 //
-// Reward is what a zone gives: for a kill, for loot that was walked over. It is
-// not durable at once; a crash may cost the last second's loot.
+// Reward adds a zone's reward for a kill or for collected loot. It does not wait for a save, so a crash can
+// lose the rewards of the last second.
 func (r PlayerRef) Reward(ctx context.Context, gold int64, xp int64, item int32, count int32) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerReward, playerRewardArgs{Gold: gold, Xp: xp, Item: item, Count: count})
 	return err
@@ -1410,7 +1408,7 @@ func (r PlayerRef) SendReward(gold int64, xp int64, item int32, count int32) err
 
 // Health calls the handler Player.Health and waits for its reply.
 //
-// Health is a zone's news of the hit points.
+// Health receives the player's hit points from the zone.
 func (r PlayerRef) Health(ctx context.Context, hp int32, died bool) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerHealth, playerHealthArgs{Hp: hp, Died: died})
 	return err
@@ -1423,7 +1421,7 @@ func (r PlayerRef) SendHealth(hp int32, died bool) error {
 
 // Placed calls the handler Player.Placed and waits for its reply.
 //
-// Placed is a zone's word on where the player is.
+// Placed receives a corrected position from the zone.
 func (r PlayerRef) Placed(ctx context.Context, x float32, y float32) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerPlaced, playerPlacedArgs{X: x, Y: y})
 	return err
@@ -2686,7 +2684,7 @@ func (r RankRef) With(ctx context.Context) RankRef {
 
 // Score calls the handler Rank.Score and waits for its reply.
 //
-// Score notes how far a player has come.
+// Score updates a player's entry in the list.
 func (r RankRef) Score(ctx context.Context, s Standing) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &rankScore, rankScoreArgs{S: s})
 	return err
@@ -2801,7 +2799,7 @@ func (r VaultRef) With(ctx context.Context) VaultRef {
 
 // Secret calls the handler Vault.Secret and waits for its reply.
 //
-// Secret returns the secret, which is made at the first call, durably.
+// Secret returns the secret. The first call creates and saves it.
 func (r VaultRef) Secret(ctx context.Context) ([]byte, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &vaultSecret, vaultSecretArgs{})
 	return reply.R0, err
@@ -2879,7 +2877,7 @@ func (r ZoneRef) With(ctx context.Context) ZoneRef {
 
 // Enter calls the handler Zone.Enter and waits for its reply.
 //
-// Enter puts a player into the zone, or takes over its new sheet.
+// Enter adds a player to the zone, or updates its attributes.
 func (r ZoneRef) Enter(ctx context.Context, v Visitor) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &zoneEnter, zoneEnterArgs{V: v})
 	return err
@@ -2892,7 +2890,7 @@ func (r ZoneRef) SendEnter(v Visitor) error {
 
 // Leave calls the handler Zone.Leave and waits for its reply.
 //
-// Leave takes a player out.
+// Leave removes a player from the zone.
 func (r ZoneRef) Leave(ctx context.Context, player int64) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &zoneLeave, zoneLeaveArgs{Player: player})
 	return err
@@ -2905,7 +2903,7 @@ func (r ZoneRef) SendLeave(player int64) error {
 
 // Touch calls the handler Zone.Touch and waits for its reply.
 //
-// Touch says that a player is still here, and by which session.
+// Touch renews a player's entry, and names its current session.
 func (r ZoneRef) Touch(ctx context.Context, player int64, session gate.SessionRef) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &zoneTouch, zoneTouchArgs{Player: player, Session: session})
 	return err
@@ -2944,7 +2942,7 @@ func (r ZoneRef) SendStatus() error {
 
 // Spawn calls the handler Zone.Spawn and waits for its reply.
 //
-// Spawn is a GM's way to make monsters.
+// Spawn lets a game master create monsters.
 func (r ZoneRef) Spawn(ctx context.Context, monster int32, count int32, x float32, y float32) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &zoneSpawn, zoneSpawnArgs{Monster: monster, Count: count, X: x, Y: y})
 	return err
@@ -2970,8 +2968,8 @@ func (r ZoneRef) SendAttack(player int64, handle int32) error {
 
 // Move calls the handler Zone.Move and waits for its reply.
 //
-// Move takes a player's new place, in 1/32 units. Who comes to a border with a
-// neighbour is told to cross.
+// Move applies a player's new position, in 1/32 units. A player who reaches the border to another zone gets
+// Cross.
 func (r ZoneRef) Move(ctx context.Context, player int64, x int32, y int32, a3 int32) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &zoneMove, zoneMoveArgs{Player: player, X: x, Y: y, A3: a3})
 	return err

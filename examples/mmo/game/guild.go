@@ -16,7 +16,7 @@ type GuildData struct {
 	Members map[int64]string
 }
 
-// Guild is found by its name in lower case.
+// Guild is the actor of a guild. Its key is the guild's name in lower case.
 type Guild struct {
 	troupe.Actor
 	doc orm.Doc[GuildData]
@@ -33,12 +33,12 @@ func (g *Guild) OnActivate(ctx context.Context) error {
 	return nil
 }
 
-// Join adds a member, durably. found makes the guild, which must not exist.
+// Join adds a member and saves the guild. With found, it creates the guild, which must not exist.
 func (g *Guild) Join(ctx context.Context, name string, id int64, member string, found bool) error {
 	d := &g.doc.Data
 	_, in := d.Members[id]
 	switch {
-	case in: // again, after an answer that was lost
+	case in: // a retry after a lost reply
 	case found != (len(d.Members) == 0):
 		return ErrGuild
 	case len(d.Members) >= maxGuild:
@@ -55,7 +55,7 @@ func (g *Guild) Join(ctx context.Context, name string, id int64, member string, 
 	return g.doc.Save(ctx)
 }
 
-// Leave removes a member. A guild without members is free to be founded.
+// Leave removes a member. A guild without members can be founded again.
 func (g *Guild) Leave(ctx context.Context, id int64) error {
 	delete(g.doc.Data.Members, id)
 	return g.doc.Save(ctx)

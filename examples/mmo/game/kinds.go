@@ -18,10 +18,10 @@ const (
 	KindZone   = "zone"
 )
 
-// ErrServices: the node lacks what Provide should have given it.
+// ErrServices means that the node lacks a service that troupe.Provide should have added.
 var ErrServices = errors.New("game: the node needs Provide of *content.Content, *flow.Charts, *troupe.IDSource and *orm.DB")
 
-// Kinds returns everything to register, at every node.
+// Kinds returns the kinds that every node registers.
 func Kinds() []troupe.Kind {
 	return []troupe.Kind{
 		troupe.Virtual[Player](KindPlayer, troupe.IdleAfter(2*time.Minute), troupe.PlaceBy(troupe.PlaceLocal)), // near its gate,
@@ -47,7 +47,7 @@ func Documents() []*orm.Type {
 	}
 }
 
-// services fetches what the node provides. Nil pointers are not asked for.
+// services fetches the node's services into c and ids. It skips an argument that is nil.
 func services(a actor, c *actorTables, ids **troupe.IDSource) error {
 	ok := true
 	if c != nil {

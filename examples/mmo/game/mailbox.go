@@ -13,8 +13,8 @@ import (
 // MailboxData is a player's letters.
 type MailboxData struct {
 	Letters []Letter
-	// Known are letters that an older release has delivered, and whose senders may have kept
-	// them: they send those once more, see Player.sendKept. Nothing is added to it.
+	// Known has the IDs of letters that an older release has delivered. Their senders may send them once
+	// more; see Player.sendKept. The current release adds nothing to it.
 	Known []int64 `orm:"name=Seen"`
 	Mail  orm.Outbox
 }
@@ -28,7 +28,7 @@ type Mailbox struct {
 // OnActivate loads the letters.
 func (m *Mailbox) OnActivate(ctx context.Context) error { return m.doc.Load(ctx, m) }
 
-// Receive takes a letter in, once (G3). A full box sends it back.
+// Receive stores a letter exactly once (G3). A full mailbox returns it to the sender.
 //
 //troupe:durable
 func (m *Mailbox) Receive(_ context.Context, sender int64, l Letter) error {
@@ -41,7 +41,7 @@ func (m *Mailbox) Receive(_ context.Context, sender int64, l Letter) error {
 		return PlayerOf(m, sender).DurableReturned(l)
 	}
 	d.Letters = append(d.Letters, l)
-	_ = PlayerOf(m, m.ID()).SendNotified(l.From, l.Subject) // whoever looks into the box sees it anyway
+	_ = PlayerOf(m, m.ID()).SendNotified(l.From, l.Subject) // if this is lost, the letter is still in the mailbox
 	return nil
 }
 
@@ -60,7 +60,7 @@ func (m *Mailbox) Read(_ context.Context, letter int64) (Letter, error) {
 	return Letter{}, ErrLetter
 }
 
-// Remove throws a letter away, durably. One that is not there is no error.
+// Remove deletes a letter and saves the mailbox. A missing letter is not an error.
 func (m *Mailbox) Remove(ctx context.Context, letter int64) error {
 	d := &m.doc.Data
 	d.Letters = slices.DeleteFunc(d.Letters, func(l Letter) bool { return l.ID == letter })

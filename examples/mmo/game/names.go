@@ -19,15 +19,15 @@ type NamesData struct {
 	Owners map[string]NameOwner
 }
 
-// NameOwner is who has a name. Secret is a hash: clients make their secrets at
-// random, so it needs no salt and no stretching.
+// NameOwner is the character that owns a name. Secret is a hash. Clients generate random secrets, so the hash
+// needs no salt and no key stretching.
 type NameOwner struct {
 	ID     int64
 	Name   string
 	Secret string `troupe:",secret"`
 }
 
-// Names keeps names unique: each belongs to one shard, which asks nobody.
+// Names keeps names unique. Each name belongs to one shard, which decides without calling other actors.
 type Names struct {
 	troupe.Actor
 	doc orm.Doc[NamesData]
@@ -48,8 +48,8 @@ func (n *Names) OnActivate(ctx context.Context) error {
 	return nil
 }
 
-// Reserve returns the character of a name. A free name gets a new one, durably
-// (G5). The secret must be that of the first time.
+// Reserve returns the character of a name. For a free name, it allocates an ID and saves it (G5). The secret
+// must match that of the first call.
 //
 //troupe:secret secret
 func (n *Names) Reserve(ctx context.Context, name, secret string) (int64, error) {
@@ -65,7 +65,7 @@ func (n *Names) Reserve(ctx context.Context, name, secret string) (int64, error)
 		if subtle.ConstantTimeCompare([]byte(owner.Secret), []byte(hash)) != 1 {
 			return 0, ErrSecret
 		}
-		return owner.ID, n.doc.Save(ctx) // the first time may have failed after its change
+		return owner.ID, n.doc.Save(ctx) // the first call may have failed to save
 	}
 	id, err := n.ids.Next()
 	if err != nil {
@@ -74,7 +74,7 @@ func (n *Names) Reserve(ctx context.Context, name, secret string) (int64, error)
 	n.doc.Data.Owners[key] = NameOwner{ID: id, Name: name, Secret: hash}
 	err = n.doc.Save(ctx)
 	if errors.Is(err, orm.ErrTooLarge) {
-		delete(n.doc.Data.Owners, key) // or nobody of this shard could log in any more
+		delete(n.doc.Data.Owners, key) // otherwise every later save, and so every login at this shard, would fail
 		return 0, ErrFull
 	}
 	return id, err
@@ -89,7 +89,7 @@ func (n *Names) Find(_ context.Context, name string) (int64, error) {
 	return owner.ID, nil
 }
 
-// fold makes names that differ in case only the same.
+// fold returns the key of a name, which ignores case.
 func fold(name string) string { return strings.ToLower(name) }
 
 // cleanName checks a name.
@@ -107,8 +107,7 @@ func cleanName(name string) (string, error) {
 	return name, nil
 }
 
-// ReserveName is what a login needs: the character of a name, see
-// Names.Reserve.
+// ReserveName calls Names.Reserve at the shard of the name. The login uses it.
 func ReserveName(ctx context.Context, from troupe.Caller, name, secret string) (int64, error) {
 	return NamesForName(from, fold(strings.TrimSpace(name))).Reserve(ctx, name, secret)
 }

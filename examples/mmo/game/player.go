@@ -13,7 +13,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// PlayerData is a character in the database, and what its own client sees of it.
+// PlayerData is the persistent state of a character. Its live tags select what the player's client sees.
 //
 //troupe:live 1
 type PlayerData struct {
@@ -31,16 +31,16 @@ type PlayerData struct {
 	Outbox    []Letter        // of an older release, see sendKept
 	Guild     string          `live:"owner"`
 	Created   time.Time
-	Quests    []flow.State // where the character is in its quests
-	// Session is the client's while it plays, so that an activation on another
-	// node goes on at once. The gate repeats it; see restored.
+	Quests    []flow.State // the progress of its quests
+	// Session is the client's current session. An activation on another node can push to it at once, before
+	// the gate confirms it; see restored.
 	Session gate.SessionRef
 	// Level, NextXP and MaxHP follow from XP.
 	Level  int32      `live:"owner" orm:"-"`
 	NextXP int64      `live:"owner" orm:"-"`
 	MaxHP  int32      `live:"owner" orm:"-"`
-	Mail   orm.Outbox // letters on their way (G3)
-	Tasks  []Task     `live:"owner"` // what its quests have put on the screen
+	Mail   orm.Outbox // outgoing letters (G3)
+	Tasks  []Task     `live:"owner"` // the quest tasks on the screen
 
 	Trade     Trade `live:"owner"`
 	Trades    int64 `live:"owner"` // the number of completed trades
@@ -50,7 +50,7 @@ type PlayerData struct {
 	Compensated int64 // the gold from all compensations
 }
 
-// Player is a character. Clients talk to their own only.
+// Player is a character. A client can call only its own Player.
 type Player struct {
 	troupe.Actor
 	doc      orm.Doc[PlayerData]
@@ -59,31 +59,31 @@ type Player struct {
 	view     live.View
 	content  actorTables
 	ids      *troupe.IDSource
-	x, y     float32     // where the client says it is; the document follows
+	x, y     float32     // the position that the client has reported; keepPlace copies it to the document
 	joined   bool        // the client has asked to be in the world
-	viewer   gate.Viewer // what the zone is shown to
-	zone     ZoneRef     // that the player has entered; keeping it saves a lookup for each move
+	viewer   gate.Viewer // the client, as a viewer of the zone
+	zone     ZoneRef     // the current zone; keeping the reference saves a lookup for each move
 	zoneNode string
-	told     int64 // experience that the rank list knows
-	strides  uint8 // since it came to life, until it is known to walk
-	attack   int32 // and defense: what the zone knows
+	told     int64 // the experience last sent to the rank list
+	strides  uint8 // moves since the activation, up to aWalk
+	attack   int32 // attack and defense as last sent to the zone
 	defense  int32
 	// restored is when the session was taken from the document; zero once the
 	// gate has confirmed it.
 	restored time.Time
-	// alone is since when there has been no session, if there is none.
+	// alone is the time since which the player has had no session.
 	alone time.Time
 }
 
 // Periods of a player's housekeeping.
 const (
-	touchEvery = 4 * time.Second  // tell the zone and the channels that we are here
-	placeEvery = 10 * time.Second // copy the place to the document
-	// confirmTime is how long a session from the document is believed: gates
-	// repeat theirs every second.
+	touchEvery = 4 * time.Second  // renew the player in its zone and its channels
+	placeEvery = 10 * time.Second // copy the position to the document
+	// confirmTime is how long a session from the document is used without a confirmation. Gates confirm their
+	// sessions every second.
 	confirmTime = 5 * time.Second
-	// restAfter is how long a character without a session stays in memory. IdleAfter
-	// does not end it: the timers above count as messages.
+	// restAfter is how long a character without a session stays in memory. IdleAfter would never passivate
+	// it, because the timers above count as messages.
 	restAfter = 30 * time.Second
 )
 
@@ -117,27 +117,27 @@ func (p *Player) OnActivate(ctx context.Context) error {
 	return p.view.Show(p, &p.doc, live.Owner(&p.client), live.On(&d.XP, p.advanced), live.On(&d.Bag, p.packed))
 }
 
-// advanced derives what follows from the experience.
+// advanced computes the fields that derive from the experience.
 func (p *Player) advanced(context.Context) {
 	d := &p.doc.Data
 	d.Level, d.NextXP = levelOf(d.XP)
 	d.MaxHP = p.maxHP()
 }
 
-// packed tells the zone of gear that came into the bag or left it, in whatever way.
+// packed updates the zone after any change of the bag that affects attack or defense.
 func (p *Player) packed(context.Context) {
 	if attack, defense := p.gear(); p.joined && (attack != p.attack || defense != p.defense) {
 		p.present()
 	}
 }
 
-// OnDeactivate keeps the place; the document is flushed afterwards.
+// OnDeactivate copies the position to the document, which is saved afterward.
 func (p *Player) OnDeactivate(context.Context) error {
 	p.keepPlace()
 	return nil
 }
 
-// restore goes on with the session that the last activation had.
+// restore continues with the session of the previous activation.
 func (p *Player) restore() {
 	session := p.doc.Data.Session
 	if session.IsZero() || p.doc.Data.Name == "" {
@@ -149,18 +149,18 @@ func (p *Player) restore() {
 	p.quests.Tell(Did{Survive})
 }
 
-// spread gives players different phases, so that not all of them act in one tick.
+// spread gives each player another offset in a period, so that their timers do not all fire at once.
 func (p *Player) spread(period time.Duration) time.Duration {
 	return period/8 + time.Duration(mixed(p.ID())%1024)*period/1024
 }
 
-// mixed spreads ids, whose low bits are mostly zero.
+// mixed hashes an ID, whose low bits are mostly zero.
 func mixed(id int64) uint64 { return uint64(id) * 0x9e3779b97f4a7c15 >> 32 }
 
-// looks is how many there are: 12 tunics with 6 colours of hair.
+// looks is the number of appearances: 12 tunics with 6 hair colors.
 const looks = 72
 
-// Born makes the character if it does not exist. It is durable.
+// Born creates and saves the character if it does not exist.
 func (p *Player) Born(ctx context.Context, name string) error {
 	d := &p.doc.Data
 	if d.Name != "" {
@@ -180,7 +180,7 @@ func (p *Player) Born(ctx context.Context, name string) error {
 	return p.doc.Save(ctx)
 }
 
-// Session hears of the client's connection.
+// Session handles the gate's events about the client's session.
 func (p *Player) Session(_ context.Context, e gate.SessionEvent) error {
 	before := p.client.Session()
 	if err := p.client.Handle(p, e); err != nil {
@@ -194,7 +194,7 @@ func (p *Player) Session(_ context.Context, e gate.SessionEvent) error {
 	case !before.IsZero() && p.client.Ended(p, e): // without a restored session, the character is not in the world
 		p.leaveWorld()
 	case e.Change != gate.Opened && e.Change != gate.Offline && !now.IsZero() && !p.joined && p.doc.Data.Name != "":
-		p.joined = true // activated again, under a client that is playing
+		p.joined = true // the actor was activated again while the client is playing
 		p.doc.Data.Session = now
 		p.enter()
 	case p.joined && (now != before || e.Change.Renews() && e.Session == now):
@@ -209,19 +209,19 @@ func (p *Player) leaveWorld() {
 	p.closeTrade()
 	p.doc.Data.Session = gate.SessionRef{}
 	p.keepPlace()
-	_ = ZoneOf(p, p.doc.Data.Zone).SendLeave(p.ID()) // a zone that is gone has forgotten us
+	_ = ZoneOf(p, p.doc.Data.Zone).SendLeave(p.ID()) // if this is lost, the zone's entry expires
 	p.leaveChannels()
 	p.alone = time.Now()
 }
 
-// rest leaves memory when nobody has played for a while.
+// rest passivates the player after restAfter without a session.
 func (p *Player) rest() {
 	if p.client.Session().IsZero() && time.Since(p.alone) > restAfter {
 		p.Passivate()
 	}
 }
 
-// Join puts the player into the world and returns its sheet.
+// Join puts the player into the world and returns its state.
 //
 //troupe:client
 func (p *Player) Join(context.Context) (Self, error) {
@@ -235,7 +235,7 @@ func (p *Player) Join(context.Context) (Self, error) {
 	return p.self(), nil
 }
 
-// Sheet returns the player's own sheet.
+// Sheet returns the player's own state.
 //
 //troupe:client
 func (p *Player) Sheet(context.Context) (Self, error) { return p.self(), nil }
@@ -254,7 +254,7 @@ func (p *Player) maxHP() int32 {
 	return startHP + 10*(level-1)
 }
 
-// push sends an event if there is a client; without one nobody misses it.
+// push sends an event to the client. Without a client, the event is dropped.
 func (p *Player) push(event int32, data any) {
 	if !p.client.Session().IsZero() {
 		_ = p.client.Push(p, event, encodeEvent(data))

@@ -4,16 +4,16 @@ package game
 
 import "context"
 
-// Quests are charts in content/charts/quest. Where a character is in them lies in its
-// document, so gold and progress are saved together.
+// Quests are charts in content/charts/quest. Their progress is in the character's document, so rewards and
+// progress are saved together.
 
-// firstSteps is for characters that are new.
+// firstSteps is the quest for new characters.
 const firstSteps = "quest/first-steps"
 
-// aWalk is how many moves make one.
+// aWalk is the number of moves that count as the deed Walk.
 const aWalk = 5
 
-// Deed is what the first steps ask for, besides slaying.
+// Deed is a task of the quest firstSteps.
 type Deed string
 
 // Deeds.
@@ -36,7 +36,7 @@ type Task struct {
 	Done bool
 }
 
-// offer begins the quest that everybody has.
+// offer starts the quest that every character gets, unless it is running.
 func (p *Player) offer() {
 	const wolves = "quest/wolves"
 	if p.quests.Running(wolves) {
@@ -47,7 +47,7 @@ func (p *Player) offer() {
 	}
 }
 
-// Slew hears that the player has helped to kill a monster.
+// Slew reports to the player's quests that the player has helped to kill a monster.
 func (p *Player) Slew(_ context.Context, monster int32) error {
 	p.quests.Tell(Slain{Monster: MonsterID(monster)})
 	return nil
@@ -98,7 +98,7 @@ func (p *Player) clearTasks() { p.doc.Data.Tasks = nil }
 //troupe:chart 有其他节点
 func (p *Player) otherNodes() bool { return len(p.Node().Members()) > 1 }
 
-// SkipTasks ends the first steps: the player has closed the list.
+// SkipTasks ends the quest firstSteps, because the player has closed its list.
 //
 //troupe:client
 func (p *Player) SkipTasks(context.Context) error {

@@ -9,9 +9,8 @@ import (
 	"time"
 )
 
-// Buy buys from the shop. It is durable before the reply (G1). number is the
-// client's own for this purchase: the same number again returns the receipt of
-// the first time (G2), so a client may repeat a purchase that is in doubt.
+// Buy buys from the shop, and saves before it replies (G1). The client chooses number. A repeated number
+// returns the first receipt (G2), so a client can safely retry after an unknown outcome.
 //
 //troupe:client
 //troupe:max 64
@@ -19,7 +18,7 @@ func (p *Player) Buy(ctx context.Context, item, count int32, number int64) (Rece
 	d := &p.doc.Data
 	for _, r := range d.Purchases {
 		if r.Number == number {
-			return r, p.doc.Save(ctx) // the first time may have failed after its change
+			return r, p.doc.Save(ctx) // the first call may have failed to save
 		}
 	}
 	receipt, err := p.buy(item, count, number)
@@ -63,7 +62,7 @@ func (p *Player) buy(item, count int32, number int64) (Receipt, error) {
 	return Receipt{}, ErrNoItem
 }
 
-// Sell sells things at half their price and returns the gold.
+// Sell sells items at half their price and returns the gold.
 //
 //troupe:client
 func (p *Player) Sell(ctx context.Context, item, count int32) (int64, error) {
@@ -84,7 +83,7 @@ func (p *Player) Sell(ctx context.Context, item, count int32) (int64, error) {
 	return d.Gold, nil
 }
 
-// Use eats or drinks one.
+// Use consumes one item.
 //
 //troupe:client
 func (p *Player) Use(_ context.Context, item int32) error {
@@ -127,7 +126,7 @@ func (p *Player) bag() []Stack {
 	return stacks
 }
 
-// Grant is a GM's gift, or fine. It is durable.
+// Grant lets a game master add or remove gold and items. It saves before it replies.
 //
 //troupe:system
 func (p *Player) Grant(ctx context.Context, gold int64, item, count int32) (int64, error) {
@@ -146,7 +145,7 @@ func (p *Player) Grant(ctx context.Context, gold int64, item, count int32) (int6
 	return d.Gold, nil
 }
 
-// Teleport is a GM's way to move somebody.
+// Teleport lets a game master move a player.
 //
 //troupe:system
 func (p *Player) Teleport(_ context.Context, zone int64, x, y float32) error {

@@ -51,8 +51,7 @@ func (p *Player) Say(ctx context.Context, channel, to, text string) error {
 		if err != nil {
 			return err
 		}
-		// One-way: two players who call each other at the same moment would wait for
-		// each other.
+		// The message is one-way, because two players who call each other at the same time would deadlock.
 		if err := PlayerOf(p, id).SendHear(line, p.ID()); err != nil {
 			return err
 		}
@@ -67,7 +66,7 @@ func (p *Player) say(channel string, line ChatEvent) error {
 	return ChatForName(p, channel).SendSay(channel, line)
 }
 
-// Hear is a whisper from another player, who is told if nobody hears it.
+// Hear delivers a whisper from another player. If this player is offline, the sender gets Unheard.
 func (p *Player) Hear(_ context.Context, line ChatEvent, from int64) error {
 	if p.client.Session().IsZero() {
 		return PlayerOf(p, from).SendUnheard(p.doc.Data.Name)
@@ -76,7 +75,7 @@ func (p *Player) Hear(_ context.Context, line ChatEvent, from int64) error {
 	return nil
 }
 
-// Unheard says that the one to whom the player has whispered is offline.
+// Unheard reports that the recipient of the player's whisper is offline.
 func (p *Player) Unheard(_ context.Context, name string) error {
 	p.push(EventNotice, NoticeEvent{Text: name + " is not online; write a letter."})
 	return nil
@@ -90,7 +89,7 @@ func (p *Player) lookUp(ctx context.Context, name string) (int64, error) {
 	return NamesForName(p, fold(name)).Find(ctx, name)
 }
 
-// channels are those the player listens to.
+// channels returns the chat channels that the player listens to.
 func (p *Player) channels() []string {
 	list := []string{ChannelWorld, zoneChannel(p.doc.Data.Zone)}
 	if g := p.doc.Data.Guild; g != "" {
@@ -177,8 +176,8 @@ func (p *Player) GuildMembers(ctx context.Context) ([]string, error) {
 //troupe:client
 func (p *Player) Ranking(ctx context.Context) ([]Standing, error) { return RankOf(p).Top(ctx, 20) }
 
-// Write sends a letter, which may carry gold and things. It is durable before
-// the reply; the letter arrives also when the other is offline or a node dies.
+// Write sends a letter, which may carry gold and items. It saves before it replies. The letter arrives even
+// if the recipient is offline or a node crashes.
 //
 //troupe:client
 //troupe:max 2048
@@ -216,11 +215,11 @@ func (p *Player) Write(ctx context.Context, to, subject, text string, gold int64
 		return err
 	}
 	d.book(-gold, item, -count)
-	return p.doc.Save(ctx) // what the letter carries has left with it, or neither
+	return p.doc.Save(ctx) // saves the letter and the removal of its attachments together
 }
 
-// sendKept sends the letters that an older release has kept until their mailboxes confirmed
-// them. A mailbox that has one of them knows its number.
+// sendKept sends the unconfirmed letters that an older release has stored. A mailbox that already has such a
+// letter recognizes its ID.
 func (p *Player) sendKept() error {
 	for _, l := range p.doc.Data.Outbox {
 		if err := MailboxOf(p, l.To).DurableReceive(p.ID(), l); err != nil {
@@ -231,7 +230,7 @@ func (p *Player) sendKept() error {
 	return nil
 }
 
-// Returned gives back what was in a letter that found no room.
+// Returned gives back the attachments of a letter that a full mailbox has refused.
 //
 //troupe:durable
 func (p *Player) Returned(_ context.Context, l Letter) error {
@@ -240,7 +239,7 @@ func (p *Player) Returned(_ context.Context, l Letter) error {
 	return nil
 }
 
-// Notified says that a letter has come.
+// Notified tells the client of a new letter.
 func (p *Player) Notified(_ context.Context, from, subject string) error {
 	p.push(EventMail, MailEvent{From: from, Subject: subject})
 	return nil
@@ -251,8 +250,8 @@ func (p *Player) Notified(_ context.Context, from, subject string) error {
 //troupe:client
 func (p *Player) Inbox(ctx context.Context) ([]Letter, error) { return MailboxOf(p, p.ID()).List(ctx) }
 
-// Claim takes what a letter carries and throws the letter away. It is durable
-// before the reply and happens once (G4), however often it is called.
+// Claim moves a letter's attachments into the bag and deletes the letter. It saves before it replies, and
+// takes effect once, however often it is called (G4).
 //
 //troupe:client
 func (p *Player) Claim(ctx context.Context, letter int64) error {
@@ -270,7 +269,7 @@ func (p *Player) Claim(ctx context.Context, letter int64) error {
 		return err
 	}
 	if err := box.Remove(ctx, letter); err != nil {
-		return err // stays claimed; calling again goes on here
+		return err // the letter stays in Claimed, so a retry only repeats the removal
 	}
 	d.Claimed = slices.DeleteFunc(d.Claimed, func(id int64) bool { return id == letter })
 	return nil

@@ -9,7 +9,7 @@ import (
 	"github.com/troupe-go/troupe/gate"
 )
 
-// Move says where the client is now, in 1/32 units, and numbers the move.
+// Move reports the client's position, in 1/32 units. seq numbers the move.
 //
 //troupe:client
 //troupe:max 64
@@ -19,9 +19,10 @@ func (p *Player) Move(_ context.Context, x, y int32, seq int32) error {
 		return ErrNotThere
 	}
 	if x < 0 || y < 0 || x >= ZoneSize*Scale || y >= ZoneSize*Scale {
-		return nil // the zone's answer to nonsense is silence
+		return nil // an invalid position is ignored
 	}
-	// What no zone would take is not where we come back to if the zone dies now.
+	// Do not keep a position that the zone would refuse, because the player re-enters there after a crash of
+	// the zone.
 	if nx, ny := float32(x)/Scale, float32(y)/Scale; distance(nx, ny, p.x, p.y) <= maxStride {
 		p.x, p.y = nx, ny
 	}
@@ -30,13 +31,13 @@ func (p *Player) Move(_ context.Context, x, y int32, seq int32) error {
 			p.quests.Tell(Did{Walk})
 		}
 	} else {
-		p.view.Unchanged() // the place reaches the document in keepPlace
+		p.view.Unchanged() // keepPlace copies the position to the document later
 	}
 	return p.zone.SendMove(p.ID(), x, y, seq)
 }
 
-// Cross is a zone's word that the player stands at its border. Clients go on with
-// their old place until they hear of the new zone, so there may be several.
+// Cross is sent by a zone when the player has reached its border. It can arrive several times, because the
+// client keeps sending its old position until it learns of the new zone.
 func (p *Player) Cross(_ context.Context, from, to int64, x, y float32) error {
 	if p.joined && from == p.doc.Data.Zone {
 		p.travel(to, x, y)
@@ -44,9 +45,8 @@ func (p *Player) Cross(_ context.Context, from, to int64, x, y float32) error {
 	return nil
 }
 
-// travel moves the player to another zone, on whatever node that lives. Both
-// messages are one-way: the old zone forgets us by itself, and the new one is
-// told again by touch until it knows us.
+// travel moves the player to another zone, which may be on another node. Both messages are one-way and may be
+// lost: the entry in the old zone expires, and touch makes the player enter the new zone again.
 func (p *Player) travel(to int64, x, y float32) {
 	d := &p.doc.Data
 	_ = ZoneOf(p, d.Zone).SendLeave(p.ID())
@@ -56,15 +56,14 @@ func (p *Player) travel(to int64, x, y float32) {
 	p.enter()
 }
 
-// enter puts the player into its zone, also when it is there already, and has it shown
-// everything.
+// enter puts the player into its zone, even if it is already there. The client gets a full snapshot.
 func (p *Player) enter() {
 	p.viewer = p.client.Viewer(p)
 	p.present()
 	p.joinChannels()
 }
 
-// present tells the zone what the player is like.
+// present sends the player's current attributes to the zone.
 func (p *Player) present() {
 	d := &p.doc.Data
 	if _, ok := p.content.Tables().Zones[d.Zone]; !ok {
@@ -87,11 +86,10 @@ func (p *Player) goHome() {
 	p.keepPlace()
 }
 
-// keepPlace copies the place to the document.
+// keepPlace copies the position to the document.
 func (p *Player) keepPlace() { p.doc.Data.X, p.doc.Data.Y = p.x, p.y }
 
-// touch repeats to the zone and the channels that the player is there: after a
-// node's death they come back empty.
+// touch renews the player in its zone and its channels, which lose their state if their node crashes.
 func (p *Player) touch(context.Context) {
 	if !p.joined {
 		p.rest()
@@ -112,7 +110,7 @@ func (p *Player) touch(context.Context) {
 	}
 }
 
-// Unknown is a zone's answer to a player that it does not know.
+// Unknown is a zone's response to a player that it does not know.
 func (p *Player) Unknown(_ context.Context, zone int64) error {
 	if p.joined && zone == p.doc.Data.Zone {
 		p.enter()
@@ -120,11 +118,11 @@ func (p *Player) Unknown(_ context.Context, zone int64) error {
 	return nil
 }
 
-// Entered is a zone's answer to Enter.
+// Entered is a zone's response to Enter.
 func (p *Player) Entered(_ context.Context, e ZoneEvent) error {
 	if e.Zone != p.doc.Data.Zone {
-		// Left again meanwhile. The client may have heard of that zone after the one
-		// where the player is now, which is to say so again.
+		// The player has left that zone again. The client may have received its ZoneEvent after that of the
+		// current zone, so the current zone must send a new one.
 		if p.joined {
 			p.enter()
 		}
@@ -135,7 +133,7 @@ func (p *Player) Entered(_ context.Context, e ZoneEvent) error {
 	return nil
 }
 
-// Where says which nodes the player and its zone live on.
+// Where returns the nodes of the player and of its zone.
 //
 //troupe:client
 func (p *Player) Where(context.Context) (Place, error) {
@@ -157,8 +155,8 @@ func (p *Player) Attack(_ context.Context, handle int32) error {
 	return ZoneOf(p, p.doc.Data.Zone).SendAttack(p.ID(), handle)
 }
 
-// Reward is what a zone gives: for a kill, for loot that was walked over. It is
-// not durable at once; a crash may cost the last second's loot.
+// Reward adds a zone's reward for a kill or for collected loot. It does not wait for a save, so a crash can
+// lose the rewards of the last second.
 func (p *Player) Reward(_ context.Context, gold, xp int64, item, count int32) error {
 	d := &p.doc.Data
 	before, _ := levelOf(d.XP)
@@ -176,7 +174,7 @@ func (p *Player) Reward(_ context.Context, gold, xp int64, item, count int32) er
 	return nil
 }
 
-// Health is a zone's news of the hit points.
+// Health receives the player's hit points from the zone.
 func (p *Player) Health(_ context.Context, hp int32, died bool) error {
 	p.doc.Data.HP = max(hp, 1)
 	if died {
@@ -185,16 +183,16 @@ func (p *Player) Health(_ context.Context, hp int32, died bool) error {
 	return nil
 }
 
-// Placed is a zone's word on where the player is.
+// Placed receives a corrected position from the zone.
 func (p *Player) Placed(_ context.Context, x, y float32) error {
 	p.x, p.y = x, y
 	return nil
 }
 
-// got says what came into the bag.
+// got tells the client of an item that was added to the bag.
 func (p *Player) got(what string) { p.push(EventNotice, NoticeEvent{Text: "You got: " + what}) }
 
-// gear adds up what the bag's best weapon and shield give.
+// gear returns the attack and defense from the best weapon and shield in the bag.
 func (p *Player) gear() (attack, defense int32) {
 	attack = 8
 	for id, n := range p.doc.Data.Bag {

@@ -27,7 +27,7 @@ type Rank struct {
 // OnActivate loads the list.
 func (r *Rank) OnActivate(ctx context.Context) error { return r.doc.Load(ctx, r) }
 
-// Score notes how far a player has come.
+// Score updates a player's entry in the list.
 func (r *Rank) Score(_ context.Context, s Standing) error {
 	top := r.doc.Data.Top
 	if len(top) == rankPlaces && s.XP <= top[len(top)-1].XP {

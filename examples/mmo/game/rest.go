@@ -2,14 +2,14 @@
 
 package game
 
-// Who is hurt heals every second, and faster where no monster comes.
+// The hit points that a player heals per second. Healing is faster in a town.
 const (
 	restAbroad = 2
 	restInTown = 20
 )
 
-// rest returns how much a player heals in a second. It has a small bug, which docs/hotfix.md mends
-// while the game runs: nobody ever has more health than the most that he can have.
+// rest returns how much a player heals in a second. It has a deliberate bug, which docs/hotfix.md fixes while
+// the game runs: HP never exceeds MaxHP, so the town's rate never applies.
 func (z *Zone) rest(v *visitor) int32 {
 	if z.inTown(v) && v.c.HP > v.MaxHP {
 		return restInTown

@@ -49,7 +49,7 @@ type Stack struct {
 	Count int32
 }
 
-// Self is a player's own sheet.
+// Self is the state of a player that its own client receives.
 type Self struct {
 	ID     int64
 	Name   string
@@ -67,13 +67,13 @@ type Self struct {
 	Node   string
 }
 
-// Receipt proves a purchase. The client's number is in it.
+// Receipt records a purchase, with the number that the client has chosen.
 type Receipt struct {
 	Number int64
 	Item   int32
 	Count  int32
 	Price  int64
-	Gold   int64 // what is left
+	Gold   int64 // the balance after the purchase
 	At     time.Time
 }
 
@@ -89,7 +89,7 @@ type Ware struct {
 	Sold    bool // in the shop; other items are only found
 }
 
-// Letter is mail. What it carries can be claimed once.
+// Letter is mail. Its attachments can be claimed once.
 type Letter struct {
 	ID      int64
 	From    string
@@ -111,7 +111,7 @@ type Standing struct {
 	Guild string
 }
 
-// Place says where a player's actor and zone live.
+// Place has the nodes of a player's actor and of its zone.
 type Place struct {
 	PlayerNode string
 	Zone       int64
@@ -120,7 +120,7 @@ type Place struct {
 	Neighbours []int64 // north, east, south, west; 0 for none
 }
 
-// Visitor is a player as a zone needs it.
+// Visitor has the attributes of a player that a zone needs.
 type Visitor struct {
 	ID      int64
 	Name    string
@@ -147,7 +147,7 @@ type ZoneStatus struct {
 	TickMax  time.Duration // of the last 100 ticks
 }
 
-// levelOf returns the level that experience gives, and what the next one needs.
+// levelOf returns the level for xp, and the experience that the next level needs.
 func levelOf(xp int64) (level int32, next int64) {
 	level, next = 1, 50
 	for xp >= next && level < 99 {

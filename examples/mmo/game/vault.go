@@ -15,8 +15,7 @@ type VaultData struct {
 	Secret []byte `troupe:",secret"`
 }
 
-// Vault keeps one secret for the processes of a cluster, so that a token of one
-// is good at the gates of all.
+// Vault keeps one secret for all processes of a cluster, so that every gate accepts the tokens of the others.
 type Vault struct {
 	troupe.Actor
 	doc orm.Doc[VaultData]
@@ -25,7 +24,7 @@ type Vault struct {
 // OnActivate loads the secret.
 func (v *Vault) OnActivate(ctx context.Context) error { return v.doc.Load(ctx, v) }
 
-// Secret returns the secret, which is made at the first call, durably.
+// Secret returns the secret. The first call creates and saves it.
 func (v *Vault) Secret(ctx context.Context) ([]byte, error) {
 	if len(v.doc.Data.Secret) == 0 {
 		secret := make([]byte, 32)

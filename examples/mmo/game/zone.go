@@ -15,11 +15,11 @@ import (
 	"github.com/troupe-go/troupe/gate/live"
 )
 
-// Zone is a square of the world. It knows who is where and lets monsters live. What
-// players see of it is what its handlers assign: live.Space compares it in each tick.
+// Zone is a square of the world. It tracks the positions of players and runs the monsters. Its handlers
+// assign plain fields, and live.Space sends the changes to clients in each tick.
 //
-// Nothing here is durable. A zone that comes back on another node answers
-// players that it does not know with Unknown, and they enter again.
+// A zone has no persistent state. After a move to another node, it responds to players with Unknown, and they
+// enter again.
 type Zone struct {
 	troupe.Actor
 	content actorTables
@@ -29,7 +29,7 @@ type Zone struct {
 	space   live.Space[Creature]
 
 	visitors map[int64]*visitor
-	foes     map[int32]*foe // monsters that live, by handle
+	foes     map[int32]*foe // living monsters, by handle
 	waiting  []respawn
 	loot     []*loot
 	now      time.Time // of this tick or message
@@ -47,21 +47,20 @@ type visitor struct {
 	c      Creature
 	handle int32
 	stride stride
-	told   time.Time // when the client was last told where it is
+	told   time.Time // when the client was last sent its position
 	struck time.Time
-	until  time.Time // forgotten unless touched before
+	until  time.Time // expiry of this entry, unless Touch renews it
 }
 
 // Rules of the zone.
 const (
-	// tickEvery is the period of frames, and tickCrowded that of a zone with at
-	// least crowd players: clients move no more often than that, and each frame
-	// costs a write for every player. A move waits half of it on average before it
-	// is shown.
+	// tickEvery is the interval of state updates. tickCrowded replaces it in a zone with at least crowd
+	// players, because each update costs a write for every player and clients move no more often anyway. On
+	// average, a move waits half an interval before others see it.
 	tickEvery   = 50 * time.Millisecond
 	tickCrowded = 100 * time.Millisecond
 	crowd       = 75
-	// visitorTTL is how long a player that is not heard of stays.
+	// visitorTTL is how long a player stays without a Touch.
 	visitorTTL  = 10 * time.Second
 	attackRange = 44
 	attackEvery = 450 * time.Millisecond
@@ -93,8 +92,8 @@ func (z *Zone) OnActivate(context.Context) error {
 	return z.pace()
 }
 
-// pace sets the period of ticks to what the number of players asks for. Zones
-// take turns within it, so that their frames do not leave a node all at once.
+// pace sets the tick interval for the number of players. Each zone has its own offset in the interval, so
+// that a node does not send the updates of all zones at once.
 func (z *Zone) pace() (err error) {
 	period := tickEvery
 	if len(z.visitors) >= crowd {
@@ -109,15 +108,14 @@ func (z *Zone) pace() (err error) {
 	return err
 }
 
-// untilTurn returns the time until the part of a period begins that belongs to
-// one of the zones, by the clock that the nodes of a machine share. It is
-// positive and below two periods.
+// untilTurn returns the time until the zone's offset in the period, by the wall clock, which the nodes of a
+// machine share. The result is positive and less than two periods.
 func untilTurn(zones []int64, zone int64, period time.Duration, now time.Time) time.Duration {
 	turn := period * time.Duration(slices.Index(zones, zone)) / time.Duration(len(zones))
 	return period + (turn-time.Duration(now.UnixNano())%period)%period
 }
 
-// Enter puts a player into the zone, or takes over its new sheet.
+// Enter adds a player to the zone, or updates its attributes.
 func (z *Zone) Enter(_ context.Context, v Visitor) error {
 	z.now = time.Now()
 	known := z.visitors[v.ID]
@@ -130,11 +128,11 @@ func (z *Zone) Enter(_ context.Context, v Visitor) error {
 	known.Visitor, known.until = v, z.now.Add(visitorTTL)
 	c := &known.c
 	c.Name, c.Look, c.Level, c.HP, c.MaxHP = v.Name, v.Look, v.Level, max(v.HP, 1), v.MaxHP
-	z.welcome(known) // each time: another zone's word of welcome may have come late
+	z.welcome(known) // each time, because another zone's ZoneEvent may have arrived late
 	return nil
 }
 
-// welcome tells the client and the player's actor where they are.
+// welcome sends the zone and the position to the client and to the player's actor.
 func (z *Zone) welcome(v *visitor) {
 	e := ZoneEvent{
 		Zone: z.ID(), Name: z.table.Name, Look: z.table.Look, Node: z.Node().Name(), Player: v.ID,
@@ -145,11 +143,11 @@ func (z *Zone) welcome(v *visitor) {
 	if !v.Viewer.IsZero() {
 		_ = v.Viewer.Session.Push(z, EventZone, encodeEvent(e))
 	}
-	_ = PlayerOf(z, v.ID).SendEntered(e) // after the push, see there
+	_ = PlayerOf(z, v.ID).SendEntered(e) // must follow the push; see Player.Entered
 	z.space.Watch(v.handle, v.Viewer)
 }
 
-// Leave takes a player out.
+// Leave removes a player from the zone.
 func (z *Zone) Leave(_ context.Context, player int64) error {
 	if v := z.visitors[player]; v != nil {
 		z.drop(v)
@@ -162,7 +160,7 @@ func (z *Zone) drop(v *visitor) {
 	delete(z.visitors, v.ID)
 }
 
-// Touch says that a player is still here, and by which session.
+// Touch renews a player's entry, and names its current session.
 func (z *Zone) Touch(_ context.Context, player int64, session gate.SessionRef) error {
 	z.now = time.Now()
 	v := z.visitors[player]
@@ -190,7 +188,7 @@ func (z *Zone) Status(context.Context) (ZoneStatus, error) {
 	}, nil
 }
 
-// Spawn is a GM's way to make monsters.
+// Spawn lets a game master create monsters.
 //
 //troupe:system
 func (z *Zone) Spawn(_ context.Context, monster, count int32, x, y float32) error {

@@ -13,7 +13,7 @@ import (
 	"github.com/troupe-go/troupe/flow"
 )
 
-// foe is a monster. Its chart says what it does, see foe.go for how.
+// foe is a monster. Its chart decides what it does, and foe.go has the actions.
 type foe struct {
 	z      *Zone
 	mind   *flow.Run[foe]
@@ -21,7 +21,7 @@ type foe struct {
 	handle int32
 	kind   content.Monster
 	home   content.Spawn
-	comes  bool // back after death
+	comes  bool // it respawns after its death
 	goalX  float32
 	goalY  float32
 	prey   *visitor
@@ -43,7 +43,7 @@ type loot struct {
 	until  time.Time
 }
 
-// Monsters act every foeTicks-th tick: their steps are smoothed by clients.
+// Monsters act in every foeTicks-th tick. Clients interpolate their steps.
 const (
 	foeTicks   = 4
 	biteRange  = 22
@@ -105,7 +105,7 @@ func (z *Zone) runFoes() {
 	z.waiting = waiting
 }
 
-// townRadius is where monsters do not go.
+// townRadius is the distance from a town's center that monsters keep.
 const townRadius = 120
 
 func (z *Zone) inTown(v *visitor) bool {
@@ -135,12 +135,12 @@ func (z *Zone) Attack(_ context.Context, player int64, handle int32) error {
 	return nil
 }
 
-// hit shows that one has struck another.
+// hit sends an EventHit to the clients that see the target.
 func (z *Zone) hit(from, to, damage int32) {
 	z.space.Emit(to, EventHit, binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, uint32(from)), uint32(damage)))
 }
 
-// slay rewards all who took part, and leaves loot to who comes first.
+// slay rewards all attackers, and drops loot that any player can take.
 func (z *Zone) slay(f *foe) {
 	n := int64(len(f.hurtBy))
 	for player := range f.hurtBy {
@@ -163,7 +163,7 @@ func (z *Zone) slay(f *foe) {
 	z.space.Remove(f.handle)
 }
 
-// runLoot gives loot to who stands on it and drops what is old.
+// runLoot gives loot to a player who stands on it, and removes expired loot.
 func (z *Zone) runLoot() {
 	if len(z.loot) == 0 || z.ticks%foeTicks != 1 {
 		return

@@ -12,22 +12,22 @@ import (
 const (
 	// topSpeed is in units per second; a client that is faster is put back.
 	topSpeed = 80
-	// speedSlack is how far a player may go at once that has just come, and maxStride
-	// one that has stood for two seconds: moves may be held up on their way.
+	// speedSlack is the distance that a player may move at once after entering. maxStride is that distance
+	// after standing for 2 s. The allowance is for moves that the network has delayed.
 	speedSlack = 48
 	maxStride  = speedSlack + 2*topSpeed
-	// hearTime is how long a client may go on from an old place after it was put
-	// somewhere else, before it is told again.
+	// hearTime is how long a client may keep sending its old position after a correction, before the zone
+	// repeats the correction.
 	hearTime = 500 * time.Millisecond
 )
 
-// stride is how far a player may go: what it has not used grows with time.
+// stride is a token bucket for the distance that a player may move.
 type stride struct {
 	left float32
 	at   time.Time
 }
 
-// take uses d units, if they are there.
+// take consumes d units, or reports false if the bucket has fewer.
 func (s *stride) take(d float32, now time.Time) bool {
 	s.left = min(s.left+topSpeed*float32(now.Sub(s.at).Seconds()), maxStride)
 	s.at = now
@@ -38,8 +38,8 @@ func (s *stride) take(d float32, now time.Time) bool {
 	return true
 }
 
-// Move takes a player's new place, in 1/32 units. Who comes to a border with a
-// neighbour is told to cross.
+// Move applies a player's new position, in 1/32 units. A player who reaches the border to another zone gets
+// Cross.
 func (z *Zone) Move(_ context.Context, player int64, x, y, _ int32) error {
 	v := z.visitors[player]
 	if v == nil {
@@ -63,7 +63,7 @@ func (z *Zone) Move(_ context.Context, player int64, x, y, _ int32) error {
 	return nil
 }
 
-// putBack tells a player where the zone has it.
+// putBack sends a player the position that the zone has for it.
 func (z *Zone) putBack(v *visitor) {
 	v.told = z.now
 	_ = PlayerOf(z, v.ID).SendPlaced(v.c.X(), v.c.Y())
@@ -72,8 +72,8 @@ func (z *Zone) putBack(v *visitor) {
 	}
 }
 
-// Borders: within edge units of a border with a neighbour a player crosses, and
-// appears arrival units inside.
+// A player within edge units of the border to another zone crosses it, and appears arrival units inside that
+// zone.
 const (
 	edge    = 8
 	arrival = 24

@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// tick ends a round of the zone: monsters act, what is old is dropped, and the
-// players are told.
+// tick runs the monsters, removes expired entries, and sends the changes to the clients.
 func (z *Zone) tick(context.Context) {
 	begin := time.Now()
 	z.now = begin
@@ -24,7 +23,7 @@ func (z *Zone) tick(context.Context) {
 	z.meter.note(time.Since(begin))
 }
 
-// everySecond heals players and drops those that are gone.
+// everySecond heals players, and removes those whose entry has expired.
 func (z *Zone) everySecond() {
 	if err := z.pace(); err != nil {
 		z.Logger().Error("zone stands still", "error", err)
@@ -36,7 +35,7 @@ func (z *Zone) everySecond() {
 		}
 		if v.c.HP < v.MaxHP {
 			v.c.HP = min(v.c.HP+z.rest(v), v.MaxHP)
-			// Everybody near sees it with this tick; the sheet may lag a little.
+			// Nearby clients see the new HP in this tick. The player's actor is updated less often.
 			if v.c.HP == v.MaxHP || v.c.HP%10 < 2 {
 				_ = PlayerOf(z, v.ID).SendHealth(v.c.HP, false)
 			}
@@ -48,7 +47,7 @@ func distance(ax, ay, bx, by float32) float32 {
 	return float32(math.Hypot(float64(ax-bx), float64(ay-by)))
 }
 
-// meter keeps how long ticks take.
+// meter records the durations of ticks.
 type meter struct {
 	last [100]time.Duration
 	n    int

@@ -29,7 +29,7 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 
 // Join calls the handler Player.Join and waits for its reply.
 //
-// Join puts the player into the world and returns its sheet.
+// Join puts the player into the world and returns its state.
 func (r PlayerClient) Join(ctx context.Context) (Self, error) {
 	reply, err := client.Invoke(ctx, r.session, r.route, 3, playerJoinAppendArgs, playerJoinParseReply, playerJoinArgs{})
 	return reply.R0, err
@@ -42,7 +42,7 @@ func (r PlayerClient) SendJoin() error {
 
 // Sheet calls the handler Player.Sheet and waits for its reply.
 //
-// Sheet returns the player's own sheet.
+// Sheet returns the player's own state.
 func (r PlayerClient) Sheet(ctx context.Context) (Self, error) {
 	reply, err := client.Invoke(ctx, r.session, r.route, 4, playerSheetAppendArgs, playerSheetParseReply, playerSheetArgs{})
 	return reply.R0, err
@@ -55,7 +55,7 @@ func (r PlayerClient) SendSheet() error {
 
 // SkipTasks calls the handler Player.SkipTasks and waits for its reply.
 //
-// SkipTasks ends the first steps: the player has closed the list.
+// SkipTasks ends the quest firstSteps, because the player has closed its list.
 func (r PlayerClient) SkipTasks(ctx context.Context) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 35, playerSkipTasksAppendArgs, playerSkipTasksParseReply, playerSkipTasksArgs{})
 	return err
@@ -68,9 +68,8 @@ func (r PlayerClient) SendSkipTasks() error {
 
 // Buy calls the handler Player.Buy and waits for its reply.
 //
-// Buy buys from the shop. It is durable before the reply (G1). number is the
-// client's own for this purchase: the same number again returns the receipt of
-// the first time (G2), so a client may repeat a purchase that is in doubt.
+// Buy buys from the shop, and saves before it replies (G1). The client chooses number. A repeated number
+// returns the first receipt (G2), so a client can safely retry after an unknown outcome.
 func (r PlayerClient) Buy(ctx context.Context, item int32, count int32, number int64) (Receipt, error) {
 	reply, err := client.Invoke(ctx, r.session, r.route, 17, playerBuyAppendArgs, playerBuyParseReply, playerBuyArgs{Item: item, Count: count, Number: number})
 	return reply.R0, err
@@ -83,7 +82,7 @@ func (r PlayerClient) SendBuy(item int32, count int32, number int64) error {
 
 // Sell calls the handler Player.Sell and waits for its reply.
 //
-// Sell sells things at half their price and returns the gold.
+// Sell sells items at half their price and returns the gold.
 func (r PlayerClient) Sell(ctx context.Context, item int32, count int32) (int64, error) {
 	reply, err := client.Invoke(ctx, r.session, r.route, 18, playerSellAppendArgs, playerSellParseReply, playerSellArgs{Item: item, Count: count})
 	return reply.R0, err
@@ -96,7 +95,7 @@ func (r PlayerClient) SendSell(item int32, count int32) error {
 
 // Use calls the handler Player.Use and waits for its reply.
 //
-// Use eats or drinks one.
+// Use consumes one item.
 func (r PlayerClient) Use(ctx context.Context, item int32) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 19, playerUseAppendArgs, playerUseParseReply, playerUseArgs{Item: item})
 	return err
@@ -200,8 +199,8 @@ func (r PlayerClient) SendRanking() error {
 
 // Write calls the handler Player.Write and waits for its reply.
 //
-// Write sends a letter, which may carry gold and things. It is durable before
-// the reply; the letter arrives also when the other is offline or a node dies.
+// Write sends a letter, which may carry gold and items. It saves before it replies. The letter arrives even
+// if the recipient is offline or a node crashes.
 func (r PlayerClient) Write(ctx context.Context, to string, subject string, text string, gold int64, item int32, count int32) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 12, playerWriteAppendArgs, playerWriteParseReply, playerWriteArgs{To: to, Subject: subject, Text: text, Gold: gold, Item: item, Count: count})
 	return err
@@ -227,8 +226,8 @@ func (r PlayerClient) SendInbox() error {
 
 // Claim calls the handler Player.Claim and waits for its reply.
 //
-// Claim takes what a letter carries and throws the letter away. It is durable
-// before the reply and happens once (G4), however often it is called.
+// Claim moves a letter's attachments into the bag and deletes the letter. It saves before it replies, and
+// takes effect once, however often it is called (G4).
 func (r PlayerClient) Claim(ctx context.Context, letter int64) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 16, playerClaimAppendArgs, playerClaimParseReply, playerClaimArgs{Letter: letter})
 	return err
@@ -294,7 +293,7 @@ func (r PlayerClient) SendCancelTrade(trade int64) error {
 
 // Move calls the handler Player.Move and waits for its reply.
 //
-// Move says where the client is now, in 1/32 units, and numbers the move.
+// Move reports the client's position, in 1/32 units. seq numbers the move.
 func (r PlayerClient) Move(ctx context.Context, x int32, y int32, seq int32) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 23, playerMoveAppendArgs, playerMoveParseReply, playerMoveArgs{X: x, Y: y, Seq: seq})
 	return err
@@ -307,7 +306,7 @@ func (r PlayerClient) SendMove(x int32, y int32, seq int32) error {
 
 // Where calls the handler Player.Where and waits for its reply.
 //
-// Where says which nodes the player and its zone live on.
+// Where returns the nodes of the player and of its zone.
 func (r PlayerClient) Where(ctx context.Context) (Place, error) {
 	reply, err := client.Invoke(ctx, r.session, r.route, 26, playerWhereAppendArgs, playerWhereParseReply, playerWhereArgs{})
 	return reply.R0, err

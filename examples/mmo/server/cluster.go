@@ -27,15 +27,15 @@ const maxVoters = 3
 // every 50 ms, or 100 ms in a crowd, so players do not notice it.
 const batchDelay = 5 * time.Millisecond
 
-// roles are those of every node: each has players and a gate, and the console
-// calls from whichever it finds.
+// roles are the roles of every node. Each node hosts players and a gate, and can serve the console.
 var roles = []string{"game", "gate", "gm"}
 
-// ErrNodes: the voters of a cluster are in its log.
+// ErrNodes means that the number of nodes differs from that of the stored cluster, whose log lists the
+// voters.
 var ErrNodes = errors.New("this world was created with a different number of nodes")
 
-// chooseAddresses gives each node of this process an address for the others: that
-// of the last time, which the cluster's log has, or a new one.
+// chooseAddresses gives each node of this process its cluster address. It reuses the addresses of the
+// previous run, which are in the Raft log.
 func (s *Server) chooseAddresses() error {
 	if s.cfg.Node > 0 {
 		s.addresses = []string{s.cfg.Listen}
@@ -65,9 +65,8 @@ func (s *Server) chooseAddresses() error {
 	return os.WriteFile(file, []byte(strings.Join(s.addresses, "\n")+"\n"), 0o600)
 }
 
-// freeAddresses returns addresses that stay free for the moment until the nodes
-// listen on them. Their ports are below those that systems give to connections, so
-// that they are most likely free the next time, too.
+// freeAddresses returns unused addresses. Their ports are below the range of ephemeral ports, so they are
+// likely to be free when the nodes listen, and again in the next run.
 func freeAddresses(count int) (free []string, err error) {
 	const first, ports, tries = 20_000, 10_000, 100
 	for range tries {
@@ -86,7 +85,7 @@ func freeAddresses(count int) (free []string, err error) {
 // NodeName returns the name of node number, counted from 1.
 func NodeName(number int) string { return fmt.Sprintf("node-%d", number) }
 
-// clusterConfig returns how a node joins the others, nil for a node by itself.
+// clusterConfig returns the cluster configuration of a node, or nil for a standalone node.
 func (s *Server) clusterConfig(index int, p *plug) *troupe.ClusterConfig {
 	if len(s.addresses) == 0 {
 		return nil

@@ -42,7 +42,7 @@ func (s *Server) consoleParts(index int) []server.Part {
 	}
 }
 
-// serveDesk passes a request on to the desk of a node that is up: each shows the whole cluster.
+// serveDesk forwards a request to the admin server of a running node. Each node shows the whole cluster.
 func (s *Server) serveDesk(w http.ResponseWriter, r *http.Request) {
 	up := s.Instances()
 	if len(up) == 0 {

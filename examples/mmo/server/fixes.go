@@ -12,8 +12,8 @@ import (
 	"github.com/troupe-go/troupe/server"
 )
 
-// fixParts lets a node take hot fixes that were signed with the key whose public half is given.
-// Programs for that are larger and take longer to build, so this one has a tag.
+// fixParts lets a node accept hot fixes whose signature matches the public key. Hot fixes make the program
+// larger and its build slower, so they need a build tag.
 func fixParts(key string) ([]server.Part, error) {
 	if key == "" {
 		return nil, nil

@@ -37,8 +37,8 @@ const (
 	readInterval = 20 * time.Millisecond
 	// drainTime bounds how long a node waits for clients to move away.
 	drainTime = 2 * time.Second
-	// farewellTime is for clients that have just closed: a gate that has not read that
-	// would send them away, and wait for them to come to another gate.
+	// farewellTime lets a gate notice the clients that have just closed. It would otherwise redirect them,
+	// and wait for them to arrive at another gate.
 	farewellTime = 100 * time.Millisecond
 )
 
@@ -73,11 +73,11 @@ func (s *Server) assembly(i *Instance, index int) (server.Config, error) {
 	cfg.DB.CommitInterval = commitInterval
 	cfg.HTTP, cfg.AdminHTTP = server.Off, server.Off
 	cfg.Node = troupe.Config{Name: i.Name, Logger: s.log, FullAt: s.cfg.FullAt, Cluster: s.clusterConfig(index, i.plug)}
-	// Dev gives local users every permission. A game that others can reach has an Allow instead.
+	// Dev gives local users every permission. Use Allow instead if other machines can reach the game.
 	cfg.Admin = admin.Config{Label: "example", Dev: true}
 	cfg.Parts = slices.Concat(cfg.Parts, fixes, s.consoleParts(index), []server.Part{
-		// SyncLater: all copies are on this machine's disk, whose syncs hold up the cluster's own log.
-		// What was written survives the death of a process without them.
+		// SyncLater is set because all replicas share this machine's disk, where their syncs would delay the
+		// Raft log. Written data survives a crash of the process without a sync.
 		mq.Part(mq.Config{DataDir: filepath.Join(s.dataDir, "queue", i.Name), SyncLater: true}),
 		{Name: "keys", Before: []string{"gate"}, Start: shareKeys},
 		gate.Part(gate.PartConfig{

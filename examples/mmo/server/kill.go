@@ -12,17 +12,17 @@ import (
 	"github.com/troupe-go/troupe/examples/mmo/game"
 )
 
-// restartAfter is how long a killed node stays away.
+// restartAfter is how long a killed node stays down.
 const restartAfter = 3 * time.Second
 
-// ErrKill: this node cannot be killed.
+// ErrKill means that the node cannot be killed.
 var ErrKill = errors.New("no such node, or too few other nodes are running to continue without it")
 
-// Kill ends a node as a crash would: its connections break, what it had in
-// memory is lost, nobody is told. It is started again after a while.
+// Kill simulates the crash of a node: its connections break, its in-memory state is lost, and its peers get
+// no notice. The node starts again after the time away.
 func (s *Server) Kill(name string, away time.Duration) error {
 	s.mu.Lock()
-	index, voters := -1, 0 // voters that stay
+	index, voters := -1, 0 // voters counts those that keep running
 	for n, i := range s.instances {
 		switch {
 		case i == nil:
@@ -32,7 +32,7 @@ func (s *Server) Kill(name string, away time.Duration) error {
 			voters++
 		}
 	}
-	// A majority of the voters must stay, or nobody is left to take over.
+	// A failover needs a majority of the voters.
 	if index < 0 || voters*2 <= min(len(s.instances), maxVoters) || s.closing {
 		s.mu.Unlock()
 		return ErrKill
@@ -58,7 +58,7 @@ func (s *Server) Kill(name string, away time.Duration) error {
 	return nil
 }
 
-// watchTakeover waits until every zone answers again and notes how long it took.
+// watchTakeover records the time until every zone responds again.
 func (s *Server) watchTakeover(killed time.Time) {
 	for time.Since(killed) < time.Minute && !s.isClosing() {
 		if s.allZonesAnswer() {
@@ -87,7 +87,7 @@ func (s *Server) allZonesAnswer() bool {
 	return true
 }
 
-// restart brings the node back, however often it takes.
+// restart starts the node again, and retries after errors.
 func (s *Server) restart(index int) {
 	for !s.isClosing() {
 		ctx, cancel := context.WithTimeout(s.ctx, 20*time.Second)
@@ -120,9 +120,9 @@ func (s *Server) pause(d time.Duration) {
 
 func (s *Server) isClosing() bool { return s.ctx.Err() != nil }
 
-// Roll restarts all nodes one after the other, in order: clients move to
-// another gate, actors are handed over, and nobody should notice. A node that did
-// not stop in order is restarted as well, and its error returned at the end.
+// Roll restarts all nodes gracefully, one at a time. Clients move to another gate and actors are handed over,
+// so players should not notice. A node whose shutdown fails is restarted too, and Roll returns its error at
+// the end.
 func (s *Server) Roll() (failed error) {
 	for index := range s.cfg.Nodes {
 		if i := s.takeOut(index); i != nil {
@@ -133,7 +133,7 @@ func (s *Server) Roll() (failed error) {
 	return failed
 }
 
-// takeOut returns a node that is to be stopped, which nobody finds any more; nil if it is down.
+// takeOut removes a node from the running instances and returns it, or nil if it is down.
 func (s *Server) takeOut(index int) *Instance {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -145,7 +145,7 @@ func (s *Server) takeOut(index int) *Instance {
 	return i
 }
 
-// renew stops a node in order, and starts it again.
+// renew stops a node gracefully, and starts it again.
 func (s *Server) renew(i *Instance, index int) error {
 	s.log.Warn("rolling", "node", i.Name)
 	ctx, cancel := context.WithTimeout(s.ctx, 30*time.Second)
@@ -174,8 +174,7 @@ func (s *Server) restartInBackground(index int) error {
 	return nil
 }
 
-// RollInBackground is Roll while the game goes on; a second one at the same
-// time does nothing.
+// RollInBackground starts Roll without waiting for it. It does nothing while an earlier Roll is running.
 func (s *Server) RollInBackground() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -204,8 +203,7 @@ func (s *Server) KillRandom() error {
 	return s.Kill(up[rand.IntN(len(up))].Name, restartAfter)
 }
 
-// Takeovers returns how long after each kill all zones answered again, in
-// milliseconds.
+// Takeovers returns the time from each kill until all zones responded again, in milliseconds.
 func (s *Server) Takeovers() []float64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -45,8 +45,7 @@ func cached(page fs.FS) http.Handler {
 	})
 }
 
-// sameSite sets the headers of every answer, and refuses what other sites make
-// a browser send.
+// sameSite sets the security headers of every response, and refuses cross-site requests.
 func sameSite(next http.Handler) http.Handler {
 	guard := http.NewCrossOriginProtection()
 	guarded := guard.Handler(next)

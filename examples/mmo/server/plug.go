@@ -10,7 +10,7 @@ import (
 	"sync"
 )
 
-// errUnplugged is what everything says after a kill.
+// errUnplugged is the error of all network operations after a kill.
 var errUnplugged = errors.New("this node was killed")
 
 // plug holds a node's connections to the other nodes. To them, pulling it looks like a crash: the
@@ -24,7 +24,7 @@ type plug struct {
 	conns     []*net.TCPConn
 }
 
-// pull ends everything at once, and for good.
+// pull closes all connections and listeners, and refuses new ones.
 func (p *plug) pull() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

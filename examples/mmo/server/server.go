@@ -29,18 +29,16 @@ import (
 type Config struct {
 	// Nodes is how many nodes run in this process. Defaults to 1.
 	Nodes int
-	// Node, when not 0, makes this process node number Node of a cluster of
-	// processes: it listens for the others on Listen, is one of Bootstrap or
-	// asks the addresses of Join.
+	// Node, if not 0, makes this process the node with that number in a cluster of processes. The node
+	// listens on Listen. It is one of Bootstrap, or joins through the addresses of Join.
 	Node      int
 	Listen    string
 	Join      []string
 	Bootstrap []troupe.Server
-	// DataDir is where nodes keep the cluster's log and their addresses. A database
-	// goes with it: without the log, its documents belong to another cluster.
-	// Defaults to a directory beside a database file, and to one that is removed at
-	// the end for memory: and for a node by itself. A cluster on a database server
-	// needs it.
+	// DataDir holds the nodes' Raft logs and addresses. Keep it as long as the database: without the log, the
+	// documents belong to another cluster. It defaults to a directory next to a database file, and to a
+	// temporary directory for "memory:" and for a standalone node. A cluster on a database server must set
+	// it.
 	DataDir string
 	// TTL is the lease of a node. Defaults to 3 s.
 	TTL time.Duration
@@ -55,7 +53,7 @@ type Config struct {
 	HTTP string
 	// GateTLS enables TLS on the gateways. Defaults to plain text.
 	GateTLS *tls.Config
-	// FixKey is the public key whose hot fixes the nodes take. Defaults to none.
+	// FixKey is the public key that verifies hot fixes. Defaults to none.
 	FixKey string
 	// FullAt is that of troupe.Config.
 	FullAt time.Duration
@@ -94,10 +92,10 @@ type Server struct {
 	tempDir    string // empty: none
 }
 
-// ErrDown: no node of this process is up.
+// ErrDown means that no node of this process is running.
 var ErrDown = errors.New("no node is up; try again")
 
-// Start starts everything, or nothing and says why.
+// Start starts the game. After an error, nothing is left running.
 func Start(ctx context.Context, cfg Config) (*Server, error) {
 	s := &Server{cfg: cfg, log: cfg.Logger, begun: time.Now(), gmToken: rand.Text()}
 	if s.log == nil {
@@ -180,7 +178,7 @@ func (s *Server) startPage() error {
 // URL is the page's address.
 func (s *Server) URL() string { return s.url }
 
-// ConsoleURL is where operators and game masters look and act.
+// ConsoleURL is the address of the console, for operators and game masters.
 func (s *Server) ConsoleURL() string { return s.url + "/admin/" }
 
 // Instances returns the nodes that are up.
@@ -205,9 +203,8 @@ func (s *Server) node() (*Instance, error) {
 	return up[int(time.Now().UnixNano()/1000)%len(up)], nil
 }
 
-// Stop ends everything in order: the page, then the nodes. What was
-// acknowledged is in the database afterwards. Clients of a process that has others
-// beside it move to their gates first.
+// Stop closes the HTTP server, and then stops the nodes gracefully. All acknowledged changes are in the
+// database afterward. If the cluster has other processes, the clients first move to their gates.
 func (s *Server) Stop(ctx context.Context) error {
 	var err error
 	if s.page != nil {
@@ -226,8 +223,8 @@ func (s *Server) Stop(ctx context.Context) error {
 		go func() { errs <- i.stop(ctx, s.cfg.Node > 0) }()
 	}
 	for range up {
-		// When all leave at once the last ones have nobody to tell that they
-		// left. Their documents are saved all the same.
+		// When all nodes stop at once, the last ones have no quorum to record that they have left. Their
+		// documents are saved nevertheless.
 		if e := <-errs; !errors.Is(e, troupe.ErrNoQuorum) {
 			err = errors.Join(err, e)
 		}
@@ -238,8 +235,7 @@ func (s *Server) Stop(ctx context.Context) error {
 	return err
 }
 
-// Close removes what is temporary: the database, the cluster's log. Audit works
-// until then.
+// Close removes the temporary database and Raft logs. Audit works until then.
 func (s *Server) Close() error {
 	return os.RemoveAll(s.tempDir)
 }
@@ -247,7 +243,7 @@ func (s *Server) Close() error {
 // Tables are the game's tables.
 func (s *Server) Tables() *content.Tables { return s.content.Tables() }
 
-// Teleport is the GM's command of that name, called by name as a console does.
+// Teleport calls the handler Player.Teleport by name, as a console does.
 func (s *Server) Teleport(ctx context.Context, player, zone int64, x, y float32) error {
 	i, err := s.node()
 	if err != nil {

@@ -44,7 +44,7 @@ type ZoneState struct {
 	moves   int64
 }
 
-// State asks all nodes and zones; those that do not answer soon are left out.
+// State queries all nodes and zones, and omits those that do not respond in time.
 func (s *Server) State(ctx context.Context) State {
 	st := State{Uptime: time.Since(s.begun).Seconds(), Kills: s.kills.Load(), Routine: runtime.NumGoroutine()}
 	var m runtime.MemStats

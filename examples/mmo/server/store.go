@@ -38,7 +38,8 @@ func (s *Server) useDatabase(cfg *server.Config) (err error) {
 	return err
 }
 
-// ErrDataDir: a cluster's log must stay as long as its database.
+// ErrDataDir means that a cluster lacks a directory for its Raft log, which must last as long as its
+// database.
 var ErrDataDir = errors.New("a cluster on a database server needs -data, a persistent directory")
 
 // chooseFiles sets the data directory, and the database file unless the database is a URL.

@@ -42,7 +42,7 @@ func (s *Server) reload(ctx context.Context, tables *table.Set[content.Sheets], 
 // which the troupe tables commands expect their API, so it serves that too.
 func (s *Server) folderPage(desk *admin.Desk, tables *table.Set[content.Sheets]) http.Handler {
 	mux := http.NewServeMux()
-	files, _ := fs.Sub(screen, "screen") // the folder is there, or this does not compile
+	files, _ := fs.Sub(screen, "screen") // go:embed guarantees that the folder exists
 	mux.Handle("GET /", http.FileServerFS(files))
 	api := tables.Handler()
 	mux.Handle("POST /", api)

@@ -70,7 +70,7 @@ export class PlayerClient {
     this.route = route;
   }
 
-  /** Join puts the player into the world and returns its sheet. */
+  /** Join puts the player into the world and returns its state. */
   async join(): Promise<Self> {
     const reply = await this.caller.call(3, encodePlayerJoinArgs({}), this.route);
     return decodePlayerJoinReply(reply).r0;
@@ -81,7 +81,7 @@ export class PlayerClient {
     this.caller.send(3, encodePlayerJoinArgs({}), this.route);
   }
 
-  /** Sheet returns the player's own sheet. */
+  /** Sheet returns the player's own state. */
   async sheet(): Promise<Self> {
     const reply = await this.caller.call(4, encodePlayerSheetArgs({}), this.route);
     return decodePlayerSheetReply(reply).r0;
@@ -92,7 +92,7 @@ export class PlayerClient {
     this.caller.send(4, encodePlayerSheetArgs({}), this.route);
   }
 
-  /** SkipTasks ends the first steps: the player has closed the list. */
+  /** SkipTasks ends the quest firstSteps, because the player has closed its list. */
   async skipTasks(): Promise<void> {
     const reply = await this.caller.call(35, encodePlayerSkipTasksArgs({}), this.route);
     decodePlayerSkipTasksReply(reply);
@@ -103,9 +103,8 @@ export class PlayerClient {
     this.caller.send(35, encodePlayerSkipTasksArgs({}), this.route);
   }
 
-  /** Buy buys from the shop. It is durable before the reply (G1). number is the
-   * client's own for this purchase: the same number again returns the receipt of
-   * the first time (G2), so a client may repeat a purchase that is in doubt. */
+  /** Buy buys from the shop, and saves before it replies (G1). The client chooses number. A repeated number
+   * returns the first receipt (G2), so a client can safely retry after an unknown outcome. */
   async buy(item: number, count: number, number: bigint): Promise<Receipt> {
     const reply = await this.caller.call(17, encodePlayerBuyArgs({ item, count, number }), this.route);
     return decodePlayerBuyReply(reply).r0;
@@ -116,7 +115,7 @@ export class PlayerClient {
     this.caller.send(17, encodePlayerBuyArgs({ item, count, number }), this.route);
   }
 
-  /** Sell sells things at half their price and returns the gold. */
+  /** Sell sells items at half their price and returns the gold. */
   async sell(item: number, count: number): Promise<bigint> {
     const reply = await this.caller.call(18, encodePlayerSellArgs({ item, count }), this.route);
     return decodePlayerSellReply(reply).r0;
@@ -127,7 +126,7 @@ export class PlayerClient {
     this.caller.send(18, encodePlayerSellArgs({ item, count }), this.route);
   }
 
-  /** Use eats or drinks one. */
+  /** Use consumes one item. */
   async use(item: number): Promise<void> {
     const reply = await this.caller.call(19, encodePlayerUseArgs({ item }), this.route);
     decodePlayerUseReply(reply);
@@ -215,8 +214,8 @@ export class PlayerClient {
     this.caller.send(11, encodePlayerRankingArgs({}), this.route);
   }
 
-  /** Write sends a letter, which may carry gold and things. It is durable before
-   * the reply; the letter arrives also when the other is offline or a node dies. */
+  /** Write sends a letter, which may carry gold and items. It saves before it replies. The letter arrives even
+   * if the recipient is offline or a node crashes. */
   async write(to: string, subject: string, text: string, gold: bigint, item: number, count: number): Promise<void> {
     const reply = await this.caller.call(12, encodePlayerWriteArgs({ to, subject, text, gold, item, count }), this.route);
     decodePlayerWriteReply(reply);
@@ -238,8 +237,8 @@ export class PlayerClient {
     this.caller.send(15, encodePlayerInboxArgs({}), this.route);
   }
 
-  /** Claim takes what a letter carries and throws the letter away. It is durable
-   * before the reply and happens once (G4), however often it is called. */
+  /** Claim moves a letter's attachments into the bag and deletes the letter. It saves before it replies, and
+   * takes effect once, however often it is called (G4). */
   async claim(letter: bigint): Promise<void> {
     const reply = await this.caller.call(16, encodePlayerClaimArgs({ letter }), this.route);
     decodePlayerClaimReply(reply);
@@ -295,7 +294,7 @@ export class PlayerClient {
     this.caller.send(39, encodePlayerCancelTradeArgs({ trade }), this.route);
   }
 
-  /** Move says where the client is now, in 1/32 units, and numbers the move. */
+  /** Move reports the client's position, in 1/32 units. seq numbers the move. */
   async move(x: number, y: number, seq: number): Promise<void> {
     const reply = await this.caller.call(23, encodePlayerMoveArgs({ x, y, seq }), this.route);
     decodePlayerMoveReply(reply);
@@ -306,7 +305,7 @@ export class PlayerClient {
     this.caller.send(23, encodePlayerMoveArgs({ x, y, seq }), this.route);
   }
 
-  /** Where says which nodes the player and its zone live on. */
+  /** Where returns the nodes of the player and of its zone. */
   async where(): Promise<Place> {
     const reply = await this.caller.call(26, encodePlayerWhereArgs({}), this.route);
     return decodePlayerWhereReply(reply).r0;
@@ -2327,7 +2326,7 @@ export function decodePlayerAttackReply(bytes: Uint8Array): PlayerAttackReply {
   return readPlayerAttackReply(new BinaryReader(bytes), bytes.length, {});
 }
 
-/** Creature is what players see of each other, of monsters and of things that lie about. */
+/** Creature is the state of a player, monster or dropped item that nearby clients see. */
 export interface CreatureState {
   readonly pos: readonly [number, number];
   readonly hp: number;
@@ -2349,7 +2348,7 @@ export class CreatureSpace extends Space<CreatureState> {
   }
 }
 
-/** PlayerData is a character in the database, and what its own client sees of it. */
+/** PlayerData is the persistent state of a character. Its live tags select what the player's client sees. */
 export interface PlayerDataState {
   readonly gold: bigint;
   readonly xp: bigint;
