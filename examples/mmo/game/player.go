@@ -64,15 +64,15 @@ type Player struct {
 	viewer   gate.Viewer // the client, as a viewer of the zone
 	zone     ZoneRef     // the current zone; keeping the reference saves a lookup for each move
 	zoneNode string
-	told     int64 // the experience last sent to the rank list
-	strides  uint8 // moves since the activation, up to aWalk
+	rankedXP int64 // the experience last sent to the rank list
+	moves    uint8 // moves since the activation, up to movesPerWalk
 	attack   int32 // attack and defense as last sent to the zone
 	defense  int32
 	// restored is when the session was taken from the document; zero once the
 	// gate has confirmed it.
 	restored time.Time
-	// alone is the time since which the player has had no session.
-	alone time.Time
+	// offlineSince is the time since which the player has had no session.
+	offlineSince time.Time
 }
 
 // Periods of a player's housekeeping.
@@ -82,9 +82,9 @@ const (
 	// confirmTime is how long a session from the document is used without a confirmation. Gates confirm their
 	// sessions every second.
 	confirmTime = 5 * time.Second
-	// restAfter is how long a character without a session stays in memory. IdleAfter would never passivate
+	// passivateAfter is how long a character without a session stays in memory. IdleAfter would never passivate
 	// it, because the timers above count as messages.
-	restAfter = 30 * time.Second
+	passivateAfter = 30 * time.Second
 )
 
 // OnActivate loads the character.
@@ -96,7 +96,7 @@ func (p *Player) OnActivate(ctx context.Context) error {
 		return err
 	}
 	d := &p.doc.Data
-	p.x, p.y, p.alone = d.X, d.Y, time.Now()
+	p.x, p.y, p.offlineSince = d.X, d.Y, time.Now()
 	if d.Bag == nil {
 		d.Bag = make(map[int32]int32)
 	}
@@ -114,18 +114,18 @@ func (p *Player) OnActivate(ctx context.Context) error {
 	if err := p.sendKept(); err != nil {
 		return err
 	}
-	return p.view.Show(p, &p.doc, live.Owner(&p.client), live.On(&d.XP, p.advanced), live.On(&d.Bag, p.packed))
+	return p.view.Show(p, &p.doc, live.Owner(&p.client), live.On(&d.XP, p.deriveLevel), live.On(&d.Bag, p.updateGear))
 }
 
-// advanced computes the fields that derive from the experience.
-func (p *Player) advanced(context.Context) {
+// deriveLevel computes the fields that derive from the experience.
+func (p *Player) deriveLevel(context.Context) {
 	d := &p.doc.Data
 	d.Level, d.NextXP = levelOf(d.XP)
 	d.MaxHP = p.maxHP()
 }
 
-// packed updates the zone after any change of the bag that affects attack or defense.
-func (p *Player) packed(context.Context) {
+// updateGear updates the zone after any change of the bag that affects attack or defense.
+func (p *Player) updateGear(context.Context) {
 	if attack, defense := p.gear(); p.joined && (attack != p.attack || defense != p.defense) {
 		p.present()
 	}
@@ -151,11 +151,11 @@ func (p *Player) restore() {
 
 // spread gives each player another offset in a period, so that their timers do not all fire at once.
 func (p *Player) spread(period time.Duration) time.Duration {
-	return period/8 + time.Duration(mixed(p.ID())%1024)*period/1024
+	return period/8 + time.Duration(hashID(p.ID())%1024)*period/1024
 }
 
-// mixed hashes an ID, whose low bits are mostly zero.
-func mixed(id int64) uint64 { return uint64(id) * 0x9e3779b97f4a7c15 >> 32 }
+// hashID hashes an ID, whose low bits are mostly zero.
+func hashID(id int64) uint64 { return uint64(id) * 0x9e3779b97f4a7c15 >> 32 }
 
 // looks is the number of appearances: 12 tunics with 6 hair colors.
 const looks = 72
@@ -169,7 +169,7 @@ func (p *Player) Born(ctx context.Context, name string) error {
 	t := p.content.Tables()
 	home := t.Zones[t.ZoneIDs[0]]
 	d.Name, d.HP, d.Created = name, startHP, time.Now().UTC()
-	d.Look = int32(mixed(p.ID()) % looks)
+	d.Look = int32(hashID(p.ID()) % looks)
 	x, y := home.Square()
 	d.Zone, d.X, d.Y = home.ID, x+float32(p.ID()%97)-48, y+float32(p.ID()%29)-14
 	d.book(startGold, 2, 3)
@@ -211,12 +211,12 @@ func (p *Player) leaveWorld() {
 	p.keepPlace()
 	_ = ZoneOf(p, p.doc.Data.Zone).SendLeave(p.ID()) // if this is lost, the zone's entry expires
 	p.leaveChannels()
-	p.alone = time.Now()
+	p.offlineSince = time.Now()
 }
 
-// rest passivates the player after restAfter without a session.
-func (p *Player) rest() {
-	if p.client.Session().IsZero() && time.Since(p.alone) > restAfter {
+// passivateIfIdle passivates the player after passivateAfter without a session.
+func (p *Player) passivateIfIdle() {
+	if p.client.Session().IsZero() && time.Since(p.offlineSince) > passivateAfter {
 		p.Passivate()
 	}
 }

@@ -10,8 +10,8 @@ import "context"
 // firstSteps is the quest for new characters.
 const firstSteps = "quest/first-steps"
 
-// aWalk is the number of moves that count as the deed Walk.
-const aWalk = 5
+// movesPerWalk is the number of moves that count as the deed Walk.
+const movesPerWalk = 5
 
 // Deed is a task of the quest firstSteps.
 type Deed string

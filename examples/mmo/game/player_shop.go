@@ -141,7 +141,7 @@ func (p *Player) Grant(ctx context.Context, gold int64, item, count int32) (int6
 	if err := p.doc.Save(ctx); err != nil {
 		return 0, err
 	}
-	p.got("a gift")
+	p.announceItem("a gift")
 	return d.Gold, nil
 }
 

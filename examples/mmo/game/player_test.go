@@ -14,8 +14,8 @@ func TestMixed(t *testing.T) {
 	phases, seen := map[uint64]bool{}, map[uint64]bool{}
 	for i := range int64(1000) {
 		id := (1<<40 + i*37) << 22
-		phases[mixed(id)%1024] = true
-		seen[mixed(id)%looks] = true
+		phases[hashID(id)%1024] = true
+		seen[hashID(id)%looks] = true
 	}
 	require.Greater(t, len(phases), 500)
 	require.Len(t, seen, looks)

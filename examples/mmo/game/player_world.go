@@ -26,8 +26,8 @@ func (p *Player) Move(_ context.Context, x, y int32, seq int32) error {
 	if nx, ny := float32(x)/Scale, float32(y)/Scale; distance(nx, ny, p.x, p.y) <= maxStride {
 		p.x, p.y = nx, ny
 	}
-	if p.strides < aWalk {
-		if p.strides++; p.strides == aWalk {
+	if p.moves < movesPerWalk {
+		if p.moves++; p.moves == movesPerWalk {
 			p.quests.Tell(Did{Walk})
 		}
 	} else {
@@ -92,7 +92,7 @@ func (p *Player) keepPlace() { p.doc.Data.X, p.doc.Data.Y = p.x, p.y }
 // touch renews the player in its zone and its channels, which lose their state if their node crashes.
 func (p *Player) touch(context.Context) {
 	if !p.joined {
-		p.rest()
+		p.passivateIfIdle()
 		return
 	}
 	if !p.restored.IsZero() && time.Since(p.restored) > confirmTime {
@@ -103,8 +103,8 @@ func (p *Player) touch(context.Context) {
 	d := &p.doc.Data
 	_ = ZoneOf(p, d.Zone).SendTouch(p.ID(), p.client.Session())
 	p.joinChannels()
-	if d.XP != p.told {
-		p.told = d.XP
+	if d.XP != p.rankedXP {
+		p.rankedXP = d.XP
 		level, _ := levelOf(d.XP)
 		_ = RankOf(p).SendScore(Standing{ID: p.ID(), Name: d.Name, Level: level, XP: d.XP, Guild: d.Guild})
 	}
@@ -164,7 +164,7 @@ func (p *Player) Reward(_ context.Context, gold, xp int64, item, count int32) er
 	d.XP += max(xp, 0)
 	if it, ok := p.content.Tables().Items[item]; ok && count > 0 {
 		d.book(0, item, d.fitting(item, count))
-		p.got(it.Name)
+		p.announceItem(it.Name)
 	}
 	if after, _ := levelOf(d.XP); after != before {
 		d.HP = p.maxHP()
@@ -189,8 +189,10 @@ func (p *Player) Placed(_ context.Context, x, y float32) error {
 	return nil
 }
 
-// got tells the client of an item that was added to the bag.
-func (p *Player) got(what string) { p.push(EventNotice, NoticeEvent{Text: "You got: " + what}) }
+// announceItem tells the client of an item that was added to the bag.
+func (p *Player) announceItem(what string) {
+	p.push(EventNotice, NoticeEvent{Text: "You got: " + what})
+}
 
 // gear returns the attack and defense from the best weapon and shield in the bag.
 func (p *Player) gear() (attack, defense int32) {

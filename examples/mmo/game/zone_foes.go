@@ -15,18 +15,18 @@ import (
 
 // foe is a monster. Its chart decides what it does, and foe.go has the actions.
 type foe struct {
-	z      *Zone
-	mind   *flow.Run[foe]
-	c      Creature
-	handle int32
-	kind   content.Monster
-	home   content.Spawn
-	comes  bool // it respawns after its death
-	goalX  float32
-	goalY  float32
-	prey   *visitor
-	bitten time.Time
-	hurtBy map[int64]bool
+	z        *Zone
+	mind     *flow.Run[foe]
+	c        Creature
+	handle   int32
+	kind     content.Monster
+	home     content.Spawn
+	respawns bool // it respawns after its death
+	goalX    float32
+	goalY    float32
+	prey     *visitor
+	bitten   time.Time
+	hurtBy   map[int64]bool
 }
 
 // String names the monster for those who watch it think.
@@ -61,7 +61,7 @@ func (z *Zone) populate() {
 	}
 }
 
-func (z *Zone) spawn(s content.Spawn, comes bool) {
+func (z *Zone) spawn(s content.Spawn, respawns bool) {
 	kind, ok := z.content.Tables().Monsters[s.Monster]
 	if !ok {
 		return
@@ -71,7 +71,7 @@ func (z *Zone) spawn(s content.Spawn, comes bool) {
 		z.Logger().Error("a monster without a mind", "monster", kind.ID, "error", err)
 		return
 	}
-	f := &foe{z: z, mind: mind, kind: kind, home: s, comes: comes}
+	f := &foe{z: z, mind: mind, kind: kind, home: s, respawns: respawns}
 	x, y := z.somewhere(s)
 	hp := int32(kind.HP)
 	f.c = Creature{Pos: [2]float32{x, y}, Kind: KindFoe, ID: int64(kind.ID), Name: kind.Name, Look: int32(kind.Look), HP: hp, MaxHP: hp}
@@ -156,7 +156,7 @@ func (z *Zone) slay(f *foe) {
 			z.loot = append(z.loot, l)
 		}
 	}
-	if f.comes {
+	if f.respawns {
 		z.waiting = append(z.waiting, respawn{f.home, z.now.Add(time.Duration(f.kind.Respawn * float32(time.Second)))})
 	}
 	delete(z.foes, f.handle)

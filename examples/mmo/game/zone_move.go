@@ -16,9 +16,9 @@ const (
 	// after standing for 2 s. The allowance is for moves that the network has delayed.
 	speedSlack = 48
 	maxStride  = speedSlack + 2*topSpeed
-	// hearTime is how long a client may keep sending its old position after a correction, before the zone
+	// correctionInterval is how long a client may keep sending its old position after a correction, before the zone
 	// repeats the correction.
-	hearTime = 500 * time.Millisecond
+	correctionInterval = 500 * time.Millisecond
 )
 
 // stride is a token bucket for the distance that a player may move.
@@ -50,7 +50,7 @@ func (z *Zone) Move(_ context.Context, player int64, x, y, _ int32) error {
 	v.until = z.now.Add(visitorTTL)
 	nx, ny := float32(x)/Scale, float32(y)/Scale
 	if !v.stride.take(distance(nx, ny, v.c.X(), v.c.Y()), z.now) {
-		if z.now.Sub(v.told) < hearTime {
+		if z.now.Sub(v.told) < correctionInterval {
 			return PlayerOf(z, player).SendPlaced(v.c.X(), v.c.Y())
 		}
 		z.putBack(v)
