@@ -119,7 +119,7 @@ type jobsFeature struct {
 func (a announcement) encode() []byte {
 	b := binary.AppendVarint(nil, a.load)
 	b = binary.AppendUvarint(b, a.incarnation)
-	// Mixed clusters: the position is for nodes before 1.0. Release 1.1 may append this flag like the others.
+	// Mixed clusters: the position is for nodes of 47e34258. Release 1.1 may append this flag like the others.
 	if a.features.history { // a released version recognizes this flag only as the first term
 		b = appendFeature(b, featureHistory, 0)
 	}
