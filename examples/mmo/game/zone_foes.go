@@ -21,7 +21,7 @@ type foe struct {
 	handle   int32
 	kind     content.Monster
 	home     content.Spawn
-	respawns bool // it respawns after its death
+	respawns bool
 	goalX    float32
 	goalY    float32
 	prey     *visitor
