@@ -3,6 +3,7 @@
 package mq
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -48,6 +49,7 @@ func TestPowerCut(t *testing.T) {
 	defer p.stop() // before the disk goes
 	p.waiting.Store(true)
 	p.ready()
+	previous := file
 	for round := range int64(3) {
 		p.write(1, 10+round, "wait")
 		require.True(t, assertSoon(func() bool { // the database has it no longer
@@ -57,7 +59,12 @@ func TestPowerCut(t *testing.T) {
 		cutPower(t, disk)
 		p.crash()
 		require.NoError(t, syscall.Unmount(disk, 0))
-		require.NoError(t, run("mount", "-o", "loop", file, disk))
+		// A mount namespace that another program has created meanwhile keeps the failed file system alive, and
+		// mount would reuse its loop device for the same file.
+		image := fmt.Sprint(file, round)
+		require.NoError(t, run("cp", "--sparse=always", previous, image))
+		require.NoError(t, run("mount", "-o", "loop", image, disk))
+		previous = image
 		p.start()
 	}
 	p.waiting.Store(false)
