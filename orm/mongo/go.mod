@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261229133250-64efef007dde
+	github.com/troupe-go/troupe v0.0.0-20261229160559-e3fcb7d336e8
 	go.mongodb.org/mongo-driver/v2 v2.9.3
 )
 

@@ -4,10 +4,10 @@ go 1.26.0
 
 require (
 	github.com/coreos/go-oidc/v3 v3.22.0
-	github.com/troupe-go/troupe v0.0.0-20261229133250-64efef007dde
-	github.com/troupe-go/troupe/account v0.0.0-20261229133250-64efef007dde
-	github.com/troupe-go/troupe/bench v0.0.0-20261229133250-64efef007dde
-	github.com/troupe-go/troupe/gate v0.0.0-20261229133250-64efef007dde
+	github.com/troupe-go/troupe v0.0.0-20261229160559-e3fcb7d336e8
+	github.com/troupe-go/troupe/account v0.0.0-20261229160559-e3fcb7d336e8
+	github.com/troupe-go/troupe/bench v0.0.0-20261229160559-e3fcb7d336e8
+	github.com/troupe-go/troupe/gate v0.0.0-20261229160559-e3fcb7d336e8
 )
 
 require (
