@@ -172,12 +172,32 @@ func TestMessages(t *testing.T) {
 			texts = append(texts, quoted(row[0])...)
 		}
 	}
-	const fromRaft = "heartbeat timeout reached, starting election"
+	foreign := []string{ // from raft and from the go command
+		"heartbeat timeout reached, starting election",
+		"no required module provides package github.com/hashicorp/go-metrics/compat",
+	}
 	code := strings.Join(slices.Collect(maps.Values(library(t))), "\n")
 	for _, text := range texts {
-		if text != fromRaft && !strings.Contains(code, text) {
+		if !slices.Contains(foreign, text) && !strings.Contains(code, text) {
 			t.Errorf("the code has no message %q", text)
 		}
+	}
+}
+
+// TestRulesForHandlers checks that the guide and the package comment state each rule in the same words.
+func TestRulesForHandlers(t *testing.T) {
+	plain := func(text string) string {
+		text = strings.NewReplacer("//", "", "`", "", "[", "", "]", "").Replace(text)
+		return strings.Join(strings.Fields(text), " ")
+	}
+	comment := plain(readPage(t, "../doc.go"))
+	_, guide, ok := strings.Cut(readPage(t, "actors.md"), "\n## Rules for handlers\n")
+	require.True(t, ok)
+	rules := tablesOf(guide)[0].rows
+	require.Len(t, rules, len(regexp.MustCompile(`- U\d+:`).FindAllString(comment, -1)))
+	for _, row := range rules {
+		rule := row[0] + ": " + strings.TrimSuffix(plain(row[1]), ".")
+		assert.True(t, strings.Contains(comment, rule), "doc.go lacks %q", rule)
 	}
 }
 

@@ -60,42 +60,42 @@ type Config struct {
 // Charts holds the charts of a program. It is safe for concurrent use, except for the result of
 // [Charts.In].
 type Charts struct {
-	*book
-	of *member // nil: everybody
+	*chartStore
+	of *actorView // the actor of a view returned by In; otherwise nil
 }
 
-// book is what all readers of the charts share.
-type book struct {
+// chartStore is the state that a Charts shares with the views that In returns.
+type chartStore struct {
 	cfg    Config
 	number uint64 // see Census
 	events map[reflect.Type]*Event
 
-	saving  sync.Mutex             // for Save
-	mu      sync.Mutex             // for Reload
-	source  atomic.Pointer[source] // nil before Join
-	built   map[string]*program    // that run while no version is applied
-	news    map[string][]string    // charts that a version has changed, by its id
-	entries atomic.Pointer[map[string]*entry]
-	changes atomic.Uint64 // of entries and of what they have
-	gone    posts         // saved runs whose chart there is not
+	saving        sync.Mutex             // for Save
+	mu            sync.Mutex             // for Reload
+	source        atomic.Pointer[source] // nil before Join
+	built         map[string]*program    // the charts that run while no version is applied
+	changedCharts map[string][]string    // by version ID: the charts that the version changed
+	entries       atomic.Pointer[map[string]*entry]
+	changes       atomic.Uint64 // incremented whenever charts are activated
+	gone          runStatusSet  // saved runs whose chart is missing
 
 	suspended suspensions
 }
 
-// entry is a chart by its name. Runs look here for its active version.
+// entry is the handle of one chart name. Runs get the chart's active version from it.
 type entry struct {
 	name   string
 	charts *Charts
 	active atomic.Pointer[program] // nil: the node's version does not have the chart
 	*shared
-	mine *reading // of the charts of one actor
+	view *actorChart // set in a view returned by In; otherwise nil
 }
 
-// shared is what all entries of a chart share.
+// shared is the state that a chart's entries share across views.
 type shared struct {
-	look  atomic.Pointer[lookout] // nil while nobody looks
-	posts posts
-	told  sync.Map // versions and boxes whose first error was logged
+	monitor      atomic.Pointer[chartMonitor] // nil unless the editor is observing the chart
+	statuses     runStatusSet
+	loggedErrors sync.Map // versions and boxes whose first error was logged
 }
 
 // Open reads and checks all charts. If any chart is invalid, the error is an [Errors]. With
@@ -104,7 +104,7 @@ type shared struct {
 func Open(cfg Config) (*Charts, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.Default())
 	cfg.Zone = cmp.Or(cfg.Zone, time.Local)
-	c := &Charts{book: &book{cfg: cfg, number: rand.Uint64() >> 11, events: map[reflect.Type]*Event{}, news: map[string][]string{}}}
+	c := &Charts{chartStore: &chartStore{cfg: cfg, number: rand.Uint64() >> 11, events: map[reflect.Type]*Event{}, changedCharts: map[string][]string{}}}
 	for _, p := range cfg.Palettes {
 		for i := range p.Events {
 			c.events[p.Events[i].Type] = &p.Events[i]
@@ -150,13 +150,13 @@ func (c *Charts) reload() error {
 	return nil
 }
 
-// activate makes runs go on with programs, and removes all other charts. The caller holds mu.
+// activate makes programs the active charts, and deactivates all others. The caller holds mu.
 func (c *Charts) activate(programs map[string]*program) {
 	c.register(programs)
 	for name, e := range *c.entries.Load() {
 		if old, p := e.active.Load(), programs[name]; old == nil || p == nil || old.version != p.version {
 			e.active.Store(p)
-			e.told.Clear()
+			e.loggedErrors.Clear()
 		}
 	}
 	c.changes.Add(1)
@@ -173,17 +173,17 @@ func (c *Charts) register(programs map[string]*program) {
 	c.entries.Store(&next)
 }
 
-// build makes programs of charts, in which problems were found already.
+// build compiles sources, and appends their problems to those already found.
 func (c *Charts) build(sources map[string]*Source, problems []Problem) (map[string]*program, []Problem) {
 	b := c.buildWith(c.cfg.Lists, sources)
 	return b.programs, append(problems, b.problems...)
 }
 
-// parse returns the charts of files, and adds what is wrong with them as text.
+// parse parses files, and appends their syntax errors to problems.
 func (c *Charts) parse(files map[string][]byte, problems []Problem) (map[string]*Source, []Problem) {
 	sources := make(map[string]*Source, len(files))
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if files[name] == nil && len(problems) > 0 { // they say why it was not read
+		if files[name] == nil && len(problems) > 0 { // unreadable, which problems already reports
 			continue
 		}
 		s, err := Parse(files[name])
@@ -234,14 +234,14 @@ func (c *Charts) entry(chart string) (e *entry, p *program) {
 	return e, e.program()
 }
 
-// panicked hears that a chart function panicked in a box, which only the chart knows.
+// panicked logs in which box a chart function panicked. The stack trace does not show that.
 func (e *entry) panicked(p *program, box string) {
 	e.logger().Error(textPanicked, "chart", p.chart, "version", p.version, "box", box)
 }
 
-// failed hears of an error of an action.
+// failed logs an action's error, once per version and box.
 func (e *entry) failed(p *program, box string, err error) {
-	if _, before := e.told.LoadOrStore([2]string{p.version, box}, true); !before {
+	if _, before := e.loggedErrors.LoadOrStore([2]string{p.version, box}, true); !before {
 		e.logger().Warn("flow: action failed", "chart", p.chart, "version", p.version, "box", box, "error", err)
 	}
 }

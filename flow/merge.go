@@ -17,7 +17,7 @@ import (
 // If the changes cannot form one tree, merged is ours, and twice has every box that theirs has
 // changed.
 func Merge(base, ours, theirs *Source) (merged *Source, twice []string) {
-	m := merger{base: plant(base), ours: plant(ours), theirs: plant(theirs), alive: map[string]*sapling{}, twice: map[string]bool{}}
+	m := merger{base: flatten(base), ours: flatten(ours), theirs: flatten(theirs), alive: map[string]*flatBox{}, twice: map[string]bool{}}
 	if m.base.same(m.theirs) && bytes.Equal(head(base), head(theirs)) {
 		return ours, nil
 	}
@@ -29,12 +29,12 @@ func Merge(base, ours, theirs *Source) (merged *Source, twice []string) {
 		m.decide(id)
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.alive)) {
-		m.revive(m.alive[id].parent)
+		m.restoreAncestors(m.alive[id].parent)
 	}
-	root, ok := m.grow()
+	root, ok := m.buildTree()
 	if !ok || !unique {
 		for id, t := range m.theirs {
-			if b := m.base[id]; b == nil || b.shell != t.shell || b.parent != t.parent {
+			if b := m.base[id]; b == nil || b.text != t.text || b.parent != t.parent {
 				m.twice[id] = true
 			}
 		}
@@ -92,28 +92,28 @@ func mergeNamed(base, ours, theirs []Named) (merged []Named, twice bool) {
 	return merged, twice
 }
 
-// sapling is a box without those in it, which it names.
-type sapling struct {
-	box    *Box
-	shell  string // its text without those in it
-	parent string
-	kids   []string
+// flatBox is one box of a flattened chart. It refers to its parent and children by ID.
+type flatBox struct {
+	box      *Box
+	text     string // the box's text without its children
+	parent   string
+	children []string
 }
 
-type trees map[string]*sapling
+type flatChart map[string]*flatBox
 
-func plant(s *Source) trees {
-	t := trees{}
+func flatten(s *Source) flatChart {
+	t := flatChart{}
 	var add func(b *Box, parent string)
 	add = func(b *Box, parent string) {
 		bare := *b
 		bare.setChildren(nil)
 		w := &writer{}
 		w.box(&bare, 0)
-		p := &sapling{box: b, shell: b.what() + w.String(), parent: parent}
+		p := &flatBox{box: b, text: b.what() + w.String(), parent: parent}
 		t[b.ID] = p
 		for _, child := range b.children() {
-			p.kids = append(p.kids, child.ID)
+			p.children = append(p.children, child.ID)
 			add(child, b.ID)
 		}
 	}
@@ -121,11 +121,11 @@ func plant(s *Source) trees {
 	return t
 }
 
-func (t trees) same(other trees) bool {
-	return maps.EqualFunc(t, other, func(a, b *sapling) bool { return a.shell == b.shell && slices.Equal(a.kids, b.kids) })
+func (t flatChart) same(other flatChart) bool {
+	return maps.EqualFunc(t, other, func(a, b *flatBox) bool { return a.text == b.text && slices.Equal(a.children, b.children) })
 }
 
-// count returns the number of boxes, with those that are off.
+// count returns the number of boxes in the subtree of b, including disabled ones.
 func (b *Box) count() int {
 	n := 1
 	for _, child := range b.children() {
@@ -134,7 +134,7 @@ func (b *Box) count() int {
 	return n
 }
 
-// setChildren puts other boxes into b. It reports whether they fit.
+// setChildren replaces the children of b. It reports whether b's type allows that many.
 func (b *Box) setChildren(kids []*Box) bool {
 	if b.Repeat != nil {
 		b.Repeat = nil
@@ -153,17 +153,17 @@ func (b *Box) setChildren(kids []*Box) bool {
 }
 
 type merger struct {
-	base, ours, theirs trees
-	alive              trees
+	base, ours, theirs flatChart
+	alive              flatChart
 	twice              map[string]bool
 }
 
-// decide says what becomes of a box.
+// decide merges the box id, and adds it to m.alive unless it is deleted.
 func (m *merger) decide(id string) {
 	b, o, t := m.base[id], m.ours[id], m.theirs[id]
 	switch {
 	case m.alive[id] != nil:
-	case o == nil && b != nil: // ours has taken it away
+	case o == nil && b != nil: // ours has deleted it
 		if changed(b, t) {
 			m.alive[id], m.twice[id] = t, true
 		}
@@ -176,14 +176,14 @@ func (m *merger) decide(id string) {
 	case t == nil:
 		m.alive[id] = o
 	default:
-		was := sapling{}
+		was := flatBox{}
 		if b != nil {
 			was = *b
 		}
 		next := *o
-		if o.shell == was.shell {
+		if o.text == was.text {
 			next.box = t.box
-		} else if t.shell != was.shell && t.shell != o.shell {
+		} else if t.text != was.text && t.text != o.text {
 			m.twice[id] = true
 		}
 		if next.parent = choose(was.parent, o.parent, t.parent); differ(was.parent, o.parent, t.parent) {
@@ -194,8 +194,8 @@ func (m *merger) decide(id string) {
 }
 
 // changed reports whether one side has edited a box, moved it, or reordered the boxes in it.
-func changed(was, now *sapling) bool {
-	return now.shell != was.shell || now.parent != was.parent || reordered(was.kids, now.kids)
+func changed(was, now *flatBox) bool {
+	return now.text != was.text || now.parent != was.parent || reordered(was.children, now.children)
 }
 
 // reordered reports whether the ids that both lists have are in a different order.
@@ -206,21 +206,22 @@ func reordered(a, b []string) bool {
 	return !slices.Equal(within(a, b), within(b, a))
 }
 
-// revive keeps a box that one side has taken away, because the other has put something into it.
-func (m *merger) revive(id string) {
+// restoreAncestors restores the deleted ancestors of a surviving box, starting at id, and marks them as
+// conflicts.
+func (m *merger) restoreAncestors(id string) {
 	for id != "" && m.alive[id] == nil {
 		if m.alive[id] = m.ours[id]; m.alive[id] == nil {
 			m.alive[id] = m.theirs[id]
 		}
 		if m.twice[id] = true; m.alive[id] == nil {
-			return // grow finds out
+			return // grow reports the failure
 		}
 		id = m.alive[id].parent
 	}
 }
 
-// grow makes a tree of what is alive.
-func (m *merger) grow() (*Box, bool) {
+// buildTree builds the merged tree from m.alive. It returns false if the boxes do not form one tree.
+func (m *merger) buildTree() (*Box, bool) {
 	kids := map[string][]string{}
 	for id, s := range m.alive {
 		kids[s.parent] = append(kids[s.parent], id)
@@ -247,12 +248,12 @@ func (m *merger) grow() (*Box, bool) {
 	return root, ok && placed == len(m.alive)
 }
 
-// order puts the boxes in a box in order: as the side has them that has moved some, with those of
-// the other side behind their neighbours there.
+// order sorts the merged children of parent. It uses the order of the side that has reordered them,
+// and inserts each remaining child after its predecessor on the other side.
 func (m *merger) order(parent string, kids []string) []string {
-	of := func(t trees) (list []string) {
+	of := func(t flatChart) (list []string) {
 		if t[parent] != nil {
-			for _, id := range t[parent].kids {
+			for _, id := range t[parent].children {
 				if slices.Contains(kids, id) {
 					list = append(list, id)
 				}
@@ -270,7 +271,7 @@ func (m *merger) order(parent string, kids []string) []string {
 		first, second = second, first
 	}
 	list := slices.Clone(first)
-	slices.Sort(kids) // those that neither side has there
+	slices.Sort(kids) // for children that neither side has under this parent
 	for i, id := range slices.Concat(second, kids) {
 		if slices.Contains(list, id) {
 			continue

@@ -58,9 +58,9 @@ func sum(a, b Value) (Value, error) {
 	return FloatOf(s), nil
 }
 
-// convert returns the value of a function or a variable as the parameter takes it. The error says
-// why the parameter cannot have that value.
-func (l *look) convert(v Value) (Value, error) {
+// convert converts the value of a function or variable to the parameter's type. It returns an error
+// if the value is invalid for the parameter.
+func (l *dynamicArg) convert(v Value) (Value, error) {
 	p := l.param
 	if l.from == Int && p.Type == Float {
 		v = numberOf(int64(v.bits))

@@ -1,5 +1,23 @@
 // SPDX-License-Identifier: MIT
 
+// The interpreter. A program is immutable and shared, and the state of a run is a slice of int64
+// cells. Each box has one cell, which is nonzero exactly while the box is running:
+//
+//	steps, pick, chart  the index of the running child
+//	first               the same, and the children that may not interrupt; see run.first
+//	all                 the children that are done; see run.all
+//	repeat, on          1 + the number of completed rounds or received events
+//	wait                the end time, in Unix milliseconds
+//	do                  the actionID of the function
+//	race, until         1
+//
+// Timeouts and variables have further cells. A step follows the cells down to the running boxes
+// (resume), and passes their results up to the parents (after), which may start other boxes
+// (visit).
+//
+// Cell indexes are valid only for one program. A run moves to another version of its chart through
+// State, which names boxes by ID; see state.go.
+
 package flow
 
 import (
@@ -12,10 +30,10 @@ import (
 	"github.com/troupe-go/troupe/internal/wallclock"
 )
 
-// never is a time that does not come.
+// never is a time that is later than all others.
 const never = math.MaxInt64
 
-// run is a chart at work. It has no clock and no goroutine.
+// run is one instance of a chart. It has no clock and no goroutine.
 type run struct {
 	p        *program
 	from     *entry // where newer versions come from, or nil
@@ -23,15 +41,15 @@ type run struct {
 	wake     int64 // when the next step is due, in ms; never while it waits for events only
 	seed     uint64
 	serial   uint32   // actions that have ended
-	counted  uint32   // in which round of a census
-	keep     bool     // its state is saved: it never begins anew by itself (FC6)
+	counted  uint32   // the last census round that counted the run
+	keep     bool     // the run is saved, and never restarts by itself (FC6)
 	progress progress // of the last step
 	passive  bool     // see Turn.passive; for the next step only
 	last     int64    // when it was stepped, in ms
 }
 
-// eye sees what a run does.
-type eye interface {
+// stepObserver observes the steps of a run, for the editor and for chart tests.
+type stepObserver interface {
 	visited(o *op, s Status)
 	asked(o *op, c *cond, v Value)
 	acts(o *op, args []Value)
@@ -57,20 +75,20 @@ func (r *run) current(self any, now int64) bool {
 		r.wake = never
 		return false
 	}
-	next, _, _ := p.load(r.save(), now) // what is lost begins anew, and save writes what load reads
-	r.become(self, now, &next)
+	next, _, _ := p.load(r.save(), now) // lost boxes restart; the result of save always parses
+	r.switchTo(self, now, &next)
 	return true
 }
 
-// become goes on as next, which is the same run in another version.
-func (r *run) become(self any, now int64, next *run) {
+// switchTo replaces r with next, which is the same run in another version of the chart.
+func (r *run) switchTo(self any, now int64, next *run) {
 	r.stopActions(self, now, next)
 	next.from, next.keep, next.counted = r.from, r.keep, r.counted
 	next.last, next.wake, next.progress = r.last, r.last, r.progress
 	*r = *next
 }
 
-// stopActions stops the running actions that do not go on in next, the last one first. next may be nil.
+// stopActions stops the running actions that do not continue in next, last first. next may be nil.
 func (r *run) stopActions(self any, now int64, next *run) {
 	for i := range slices.Backward(r.p.ops) {
 		o := &r.p.ops[i]
@@ -88,22 +106,22 @@ func (r *run) stopActions(self any, now int64, next *run) {
 	}
 }
 
-// step runs the chart once. event is nil or what has happened.
+// step runs the chart once. event is nil, or describes the type of the event value what.
 func (r *run) step(self any, now int64, event *Event, what any) Status {
-	return r.stepBefore(nil, self, now, event, what)
+	return r.stepObserved(nil, self, now, event, what)
 }
 
-// stepBefore is step before somebody's eye; nil for nobody's.
-func (r *run) stepBefore(e eye, self any, now int64, event *Event, what any) (s Status) {
+// stepObserved is like step, and reports to the observer e, which may be nil.
+func (r *run) stepObserved(e stepObserver, self any, now int64, event *Event, what any) (s Status) {
 	t := r.takeTurn()
-	t.now, t.run, t.eye = now, r, e
+	t.now, t.run, t.observer = now, r, e
 	t.passive, t.frozen = r.passive, r.passive && r.progress == 0
 	r.passive, r.progress = false, 0
 	if event != nil {
 		t.event, t.what = event, what
 	}
 	defer func() {
-		if s == 0 && r.from != nil { // a panic, which goes on to the supervisor
+		if s == 0 && r.from != nil { // a panic, which propagates to the supervisor
 			r.from.panicked(r.p, r.p.ops[t.op].id)
 		}
 	}()
@@ -128,11 +146,11 @@ func (r *run) stepBefore(e eye, self any, now int64, event *Event, what any) (s 
 	return end
 }
 
-// takeTurn returns a Turn that nobody uses: that of the actor, if the charts are for one only.
+// takeTurn returns an unused Turn: the actor's own in a view returned by In, or one from the pool.
 func (r *run) takeTurn() *Turn {
-	if e := r.from; e != nil && e.mine != nil {
-		if t := e.mine.turn; t != nil {
-			e.mine.turn = nil
+	if e := r.from; e != nil && e.view != nil {
+		if t := e.view.turn; t != nil {
+			e.view.turn = nil
 			return t
 		}
 	}
@@ -143,22 +161,22 @@ func (r *run) takeTurn() *Turn {
 }
 
 func (r *run) giveTurn(t *Turn) {
-	if e := r.from; e != nil && e.mine != nil {
-		e.mine.turn = t
+	if e := r.from; e != nil && e.view != nil {
+		e.view.turn = t
 		return
 	}
 	r.p.turns.Put(t)
 }
 
-// seen is step, for somebody who may look.
-func (r *run) seen(self any, now int64, event *Event, what any) Status {
-	if l := r.from.look.Load(); l != nil {
+// stepMonitored is like step, but lets the editor observe the step if it is watching the chart.
+func (r *run) stepMonitored(self any, now int64, event *Event, what any) Status {
+	if l := r.from.monitor.Load(); l != nil {
 		return l.step(r, self, now, event, what)
 	}
 	return r.step(self, now, event, what)
 }
 
-// visit runs box i, from where it is or from its beginning.
+// visit resumes box i if it is running, and otherwise checks its conditions and starts it.
 func (r *run) visit(self any, t *Turn, i int32) Status {
 	o := &r.p.ops[i]
 	if r.cells[o.cell] != 0 {
@@ -170,7 +188,7 @@ func (r *run) visit(self any, t *Turn, i int32) Status {
 	return r.enter(self, t, i, o)
 }
 
-// enter begins a box whose questions have said yes.
+// enter starts a box whose conditions are true.
 func (r *run) enter(self any, t *Turn, i int32, o *op) Status {
 	if o.limit != 0 {
 		r.cells[o.due] = t.now + o.limit
@@ -178,7 +196,8 @@ func (r *run) enter(self any, t *Turn, i int32, o *op) Status {
 	return r.end(t, o, r.do(self, t, i, o))
 }
 
-// end is the end of a visit.
+// end finishes a visit with the status s: it schedules or clears the timeout, and notifies the
+// observer.
 func (r *run) end(t *Turn, o *op, s Status) Status {
 	if o.limit != 0 {
 		if s == Running {
@@ -187,14 +206,14 @@ func (r *run) end(t *Turn, o *op, s Status) Status {
 			r.cells[o.due] = 0
 		}
 	}
-	if t.eye != nil {
-		t.eye.visited(o, s)
+	if t.observer != nil {
+		t.observer.visited(o, s)
 	}
 	return s
 }
 
-// resume goes on with box top, which runs. Most boxes have one child that runs: it goes down to
-// the last one without a call, and back up as far as something has ended.
+// resume continues the running box top. Most boxes have one running child, so it descends in a loop
+// instead of recursing. It then passes the result up, for as long as the parents need it.
 func (r *run) resume(self any, t *Turn, top int32) Status {
 	ops, cells := r.p.ops, r.cells
 	i, s := top, Running
@@ -202,7 +221,7 @@ down:
 	for {
 		o := &ops[i]
 		if len(o.whiles) > 0 && !r.allowed(self, t, i, o.whiles) ||
-			o.limit != 0 && t.now >= cells[o.due] { // the end came first, whatever has happened since
+			o.limit != 0 && t.now >= cells[o.due] { // a timeout takes precedence over anything that happened since
 			if r.progress |= polled; o.limit != 0 && t.now >= cells[o.due] {
 				r.progress |= timed
 			}
@@ -220,14 +239,14 @@ down:
 		case kindRepeat:
 			child = i + 1
 		case kindFirst:
-			if child, s = r.urgent(self, t, o); child == 0 {
+			if child, s = r.checkInterrupts(self, t, o); child == 0 {
 				break down
 			}
 		default:
 			s = r.do(self, t, i, o)
 			break down
 		}
-		if i = child; cells[ops[i].cell] == 0 { // it begins: after a way back, or again
+		if i = child; cells[ops[i].cell] == 0 { // the child must start: after a backward jump, or for a new round
 			if i = ops[child].parent; t.frozen {
 				r.wake, s = t.now, Running
 				break
@@ -237,7 +256,7 @@ down:
 		}
 	}
 	for {
-		if s == Running && !r.p.limits && t.eye == nil {
+		if s == Running && !r.p.limits && t.observer == nil {
 			return s
 		}
 		if r.end(t, &ops[i], s); i == top {
@@ -249,7 +268,8 @@ down:
 	}
 }
 
-// after is what becomes of box i when the child that ran has come to s. all and race do without.
+// after returns the status of box i after its running child returned s. It is not used for all and
+// race.
 func (r *run) after(self any, t *Turn, i, child int32, s Status) Status {
 	o := &r.p.ops[i]
 	cell := &r.cells[o.cell]
@@ -274,8 +294,8 @@ func (r *run) after(self any, t *Turn, i, child int32, s Status) Status {
 	return s
 }
 
-// do begins a box, or goes on with one that has no child, or several that run. Its cell is not 0
-// if, and only if, it returns Running.
+// do starts a box, or continues a leaf, an all or a race. Afterward the box's cell is nonzero
+// exactly if the result is Running.
 func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 	cell := &r.cells[o.cell]
 	switch o.kind {
@@ -332,7 +352,7 @@ func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 		*cell = 0
 		return Done
 	case kindOn:
-		if *cell == 0 { // what happens now, happened before (FC4)
+		if *cell == 0 { // a box that starts in this step does not receive its event (FC4)
 			*cell = 1
 			return Running
 		}
@@ -352,7 +372,7 @@ func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 }
 
 func (r *run) assign(self any, t *Turn, i int32, o *op) Status {
-	if t.op = i; !r.look(self, t, &o.call) {
+	if t.op = i; !r.evalArgs(self, t, &o.call) {
 		return Failed
 	}
 	v := t.args[0]
@@ -391,11 +411,11 @@ func after(cron *troupe.CronSchedule, now int64) int64 {
 	return next.UnixMilli()
 }
 
-// slack is in ms.
+// slack is the tolerated backward step of the wall clock, in ms.
 const slack = int64(wallclock.Slack / time.Millisecond)
 
-// rewind is for a run that was stepped, or saved, while the clock was ahead. Nobody can wait
-// until it is there again: what would last longer than it can begins anew.
+// rewind corrects a run that was stepped or saved while the clock was ahead. It restarts the waits
+// and timeouts whose end is further away than their maximum duration.
 func (r *run) rewind(now int64) {
 	for i := range r.p.ops {
 		o := &r.p.ops[i]
@@ -421,12 +441,12 @@ func (r *run) act(self any, t *Turn, i int32, o *op) Status {
 	if !t.first && t.passive {
 		return Running
 	}
-	if len(o.call.args) > 0 && !r.look(self, t, &o.call) {
+	if len(o.call.args) > 0 && !r.evalArgs(self, t, &o.call) {
 		r.stop(self, t, i)
 		return Failed
 	}
-	if t.eye != nil {
-		t.eye.acts(o, t.args[:len(o.call.args)])
+	if t.observer != nil {
+		t.observer.acts(o, t.args[:len(o.call.args)])
 	}
 	s := o.act(self, t)
 	if s == Running {
@@ -441,7 +461,7 @@ func (r *run) act(self any, t *Turn, i int32, o *op) Status {
 	return s
 }
 
-// steps goes on when a step has come to s.
+// steps continues the sequence o after child returned s.
 func (r *run) steps(self any, t *Turn, o *op, child int32, s Status) Status {
 	cell := &r.cells[o.cell]
 	for {
@@ -462,7 +482,7 @@ func (r *run) steps(self any, t *Turn, o *op, child int32, s Status) Status {
 			to = c.end
 		case to < 0:
 			to = o.end
-		case to <= child: // back: at the next step (FC1)
+		case to <= child: // a backward jump continues at the next step (FC1)
 			*cell, r.wake = int64(to), t.now
 			return Running
 		}
@@ -475,8 +495,9 @@ func (r *run) steps(self any, t *Turn, o *op, child int32, s Status) Status {
 	}
 }
 
-// first begins the first one that does not fail, from child on. The cell has the child that runs in
-// its lower half, and in its upper half, barred, those that have taken over and failed (FC3).
+// first starts the children of a selector, from child on, until one does not fail. The lower 32
+// bits of the selector's cell hold the running child. The upper 32 bits hold barred, the children
+// that have started and failed, and so may not interrupt (FC3).
 func (r *run) first(self any, t *Turn, o *op, child int32, barred uint32) Status {
 	cell := &r.cells[o.cell]
 	for ; child < o.end; child = r.p.ops[child].end {
@@ -501,19 +522,19 @@ func (r *run) first(self any, t *Turn, o *op, child int32, barred uint32) Status
 	return Failed
 }
 
-// urgent asks the children of a first that are more urgent than the one that runs. It returns that
-// one if none takes over, and otherwise 0 and what the box has come to.
-func (r *run) urgent(self any, t *Turn, o *op) (child int32, s Status) {
+// checkInterrupts checks whether an earlier child of the selector o interrupts the running one. If none
+// does, it returns the running child. Otherwise it returns 0 and the selector's new status.
+func (r *run) checkInterrupts(self any, t *Turn, o *op) (child int32, s Status) {
 	cell := &r.cells[o.cell]
 	running, barred := int32(uint32(*cell)), uint32(*cell>>32)
-	for n := range o.urgent {
-		u := &o.urgent[n]
+	for n := range o.interrupters {
+		u := &o.interrupters[n]
 		if u.child >= running {
 			break
 		}
 		if !r.allowed(self, t, u.child, u.conds) {
-			if barred &^= u.bit; t.eye != nil {
-				t.eye.visited(&r.p.ops[u.child], Failed)
+			if barred &^= u.bit; t.observer != nil {
+				t.observer.visited(&r.p.ops[u.child], Failed)
 			}
 			continue
 		}
@@ -532,13 +553,14 @@ func (r *run) urgent(self any, t *Turn, o *op) (child int32, s Status) {
 		}
 		return 0, s
 	}
-	if o.urgent != nil {
+	if o.interrupters != nil {
 		*cell = int64(barred)<<32 | int64(running)
 	}
 	return running, Running
 }
 
-// all keeps in its cell which children are done; bit 0 says that it runs.
+// all runs the children of a parallel box. Bit 0 of its cell means running, and each further bit
+// marks a child that is done.
 func (r *run) all(self any, t *Turn, i int32, o *op, cell *int64) Status {
 	*cell |= 1
 	left := false
@@ -564,7 +586,7 @@ func (r *run) all(self any, t *Turn, i int32, o *op, cell *int64) Status {
 	return Done
 }
 
-// stop ends a box and what runs in it, the last one first (FC2).
+// stop stops box i and its running descendants, last first (FC2).
 func (r *run) stop(self any, t *Turn, i int32) {
 	o := &r.p.ops[i]
 	if o.tidies {
@@ -577,48 +599,48 @@ func (r *run) stop(self any, t *Turn, i int32) {
 	clear(r.cells[o.cell:o.cellsEnd])
 }
 
-// tidy calls a running action for the last time.
+// tidy calls a running action a last time, so that it can clean up.
 func (r *run) tidy(self any, t *Turn, i int32) {
 	o := &r.p.ops[i]
 	t.first, t.stopping, t.op = false, true, i
-	r.look(self, t, &o.call) // the action has to stop even if an argument is no longer valid
+	r.evalArgs(self, t, &o.call) // the action has to stop even if an argument is no longer valid
 	o.act(self, t)
 	t.stopping = false
 }
 
-// allowed asks questions of box i until one of them says no.
+// allowed reports whether all conds of box i are true. It stops at the first false one.
 func (r *run) allowed(self any, t *Turn, i int32, conds []cond) bool {
 	t.op = i
 	for n := range conds {
 		c := &conds[n]
-		if c.ask == nil || t.eye != nil {
-			if !r.answer(self, t, i, c) {
+		if c.ask == nil || t.observer != nil {
+			if !r.evalCond(self, t, i, c) {
 				return false
 			}
 			continue
 		}
-		if len(c.call.args) > 0 && !r.look(self, t, &c.call) || c.ask(self, t) == c.not {
+		if len(c.call.args) > 0 && !r.evalArgs(self, t, &c.call) || c.ask(self, t) == c.not {
 			return false
 		}
 	}
 	return true
 }
 
-// answer asks a question of any kind.
-func (r *run) answer(self any, t *Turn, i int32, c *cond) bool {
+// evalCond evaluates a condition of any kind. It is the slow path of allowed.
+func (r *run) evalCond(self any, t *Turn, i int32, c *cond) bool {
 	var v Value
 	switch fn := c.call.fn; {
 	case fn == nil:
 		v = r.variable(c.variable)
-	case !r.look(self, t, &c.call):
+	case !r.evalArgs(self, t, &c.call):
 		return false
 	case fn.Ask != nil:
 		v = BoolOf(fn.Ask(self, t))
 	default:
 		v = fn.Get(self, t)
 	}
-	if t.eye != nil {
-		t.eye.asked(&r.p.ops[i], c, v)
+	if t.observer != nil {
+		t.observer.asked(&r.p.ops[i], c, v)
 	}
 	yes := v.bits != 0
 	if c.compare != 0 {
@@ -628,21 +650,21 @@ func (r *run) answer(self any, t *Turn, i int32, c *cond) bool {
 	return yes != c.not
 }
 
-// look puts the arguments of a call into t. It reports whether the parameters can have these
-// values; if not, the cause is logged and the parameter has its default.
-func (r *run) look(self any, t *Turn, c *call) bool {
-	if len(c.looks) == 0 {
+// evalArgs evaluates the arguments of a call into t.args, and reports whether they are valid. An
+// invalid argument is logged, and replaced by the parameter's default.
+func (r *run) evalArgs(self any, t *Turn, c *call) bool {
+	if len(c.dynamic) == 0 {
 		t.args = c.args
 		return true
 	}
-	return r.lookUp(self, t, c)
+	return r.evalDynamicArgs(self, t, c)
 }
 
-func (r *run) lookUp(self any, t *Turn, c *call) bool {
-	var given [maxParams]Value // a value may not see half of the arguments
+func (r *run) evalDynamicArgs(self any, t *Turn, c *call) bool {
+	var given [maxParams]Value // not t.own yet, because the Get functions use t too
 	n, valid := copy(given[:], c.args), true
-	for i := range c.looks {
-		l := &c.looks[i]
+	for i := range c.dynamic {
+		l := &c.dynamic[i]
 		var v Value
 		if l.fn != nil {
 			t.args = nil
@@ -660,10 +682,10 @@ func (r *run) lookUp(self any, t *Turn, c *call) bool {
 	return valid
 }
 
-// set gives variables their first values, and reports whether it could.
+// set initializes variables. It returns false if an initial value is invalid.
 func (r *run) set(slots []slot, self any, t *Turn) bool {
 	for i := range slots {
-		if !r.look(self, t, &slots[i].call) {
+		if !r.evalArgs(self, t, &slots[i].call) {
 			return false
 		}
 		r.store(slots[i].cell, t.args[0])
@@ -687,7 +709,7 @@ func (r *run) pick(t *Turn, i int32, o *op) int32 {
 	return child
 }
 
-// random depends on the run, the time and the box only, so that a try can be repeated.
+// random depends only on the run, the time and the box, so that a chart test is repeatable.
 func (r *run) random(now int64, i int32) uint64 {
 	return mix(r.seed ^ mix(uint64(now)) ^ uint64(i)<<32 ^ uint64(r.serial))
 }

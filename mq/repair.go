@@ -39,7 +39,8 @@ type repair struct {
 
 	outboxes map[troupe.Ref]*orm.Outbox
 	dead     map[uint64]bool // by sequence number
-	// unconfirmed has, by address, the last purged message that its sender's outbox still has.
+	// unconfirmed has, by sender address, the last purged message that is still
+	// in the sender's outbox.
 	unconfirmed map[string]troupe.Letter
 	// examined has the messages whose effect the repair restores or dead-letters. Their retries are duplicates.
 	examined  map[uint64]bool
@@ -72,7 +73,7 @@ func (r *reading) examine(s *stream) error {
 	if err := s.catchUp(r.ctx); err != nil {
 		return err
 	}
-	was, err := s.witnessed(r.ctx)
+	was, err := s.loadWitness(r.ctx)
 	if err != nil || !data.place().Less(was) {
 		return err
 	}
@@ -94,7 +95,7 @@ func (r *reading) examine(s *stream) error {
 	r.q.log.Error("mq: database was restored from a backup, queue repaired", "stream", s.name, "known", p.pending, "letters", p.external+p.rolledBack,
 		"from_programs", p.external, "rolled_back", p.rolledBack,
 		"remedy", `review the dead letters of programs and send them again; if the game has accounts, use "Erase again" on the page Accounts`)
-	return s.testify(r.ctx, data.place())
+	return s.storeWitness(r.ctx, data.place())
 }
 
 func (p *repair) run(ctx context.Context) error {
@@ -304,8 +305,9 @@ func (p *repair) isDuplicate(ctx context.Context, m *record, l postman.Letter) (
 	return saved.isPending(&l), nil
 }
 
-// removeRolledBack deletes an event or a stand-in that its sender does not know. As the sender's last
-// message, it would hide those that the sender is about to repeat.
+// removeRolledBack deletes an event or a placeholder (sentSuffix) that its
+// restored sender has no record of. As the sender's last message, it would hide
+// the messages that the sender is about to repeat.
 func (p *repair) removeRolledBack(ctx context.Context, m *record) error {
 	box, err := p.outboxOf(ctx, m)
 	if err != nil || m.Number == 0 || m.isKnownTo(box) {

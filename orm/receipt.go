@@ -57,11 +57,12 @@ func (p *participant) Sign(ctx context.Context, v *txn.Visit, documents []reflec
 		m.box.Deleted = false
 		m.put(m.box.Out)
 	}
-	m.show()
+	m.copyToDocument()
 	return 0, nil
 }
 
-// describeRoom is the size at which Describe begins to cut the lists and maps of a document.
+// describeRoom is the size at which Describe begins to truncate the lists and
+// maps of a document.
 const describeRoom = 4 << 20
 
 // Describe implements txn.Visitable.

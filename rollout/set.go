@@ -49,31 +49,31 @@ type Set struct {
 	db    *orm.DB // nil: none
 
 	plan atomic.Pointer[plan]
-	poke chan struct{} // somebody has said that something changed
-	// deadly has a version that the keeper wants to roll back, once Check allows it.
-	deadly chan harm
-	busy   chan struct{} // held by who updates: guards the fields below
+	poke chan struct{} // wakes run after a change notification
+	// delegated has a version that the keeper wants to roll back, once Check allows it.
+	delegated chan harm
+	busy      chan struct{} // a cancelable lock; guards the fields below, up to switched
 
-	versions map[string]*Version // those at hand
-	refused  map[issue]string    // that did harm here, or could not be switched to
-	failed   bool                // the last switch did
-	missing  string              // why the version that should be active is not
-	harms    []harm              // that the keeper does not know yet
-	switched time.Time           // when the node's version changed last
+	versions     map[string]*Version // prepared versions
+	refused      map[issue]string    // why an issue was rolled back here, or its Switch failed
+	failed       bool                // a Switch failed during the last adopt
+	missing      string              // why the node does not run the version that it should
+	pendingHalts []harm              // local rollbacks that the keeper does not know yet
+	switched     time.Time           // when the node's version changed last
 
-	born        string      // no other life of the node has this one
+	startID     string      // identifies this start of the node
 	tookVersion atomic.Bool // Switch was called, so the keeper may take the node's end for a crash
 
-	watch watch // of the goroutine run
+	watch watch // owned by run
 }
 
-// plan is what a node goes by. It does not change.
+// plan is an order, resolved to the versions that this node uses. It is immutable.
 type plan struct {
 	order order
-	// base is for everybody, next for those whom the order gives it; nil: none, or not here.
+	// base is the active version and next the canary. Each is nil if there is none for this node.
 	base, next   *Version
 	baseAs, asOf issue // the issues of base and next
-	here         bool  // next is that of the whole node
+	here         bool  // next applies to the whole node
 	salt         uint64
 	only         map[troupe.Ref]struct{}
 }
@@ -126,7 +126,7 @@ func WholeNodes() Hook { return func(h *hooks) { h.whole = true } }
 // nodes of one process.
 func Group(name string) Hook { return func(h *hooks) { h.group = name } }
 
-// sets are those of a node.
+// sets holds the sets that a node has joined.
 type sets struct {
 	mu   sync.Mutex
 	list map[string]*Set
@@ -171,8 +171,8 @@ func Join(node *troupe.Node, name string, hook ...Hook) (*Set, error) {
 		troupe.Provide(node, all)
 	}
 	s := &Set{
-		node: node, name: name, poke: make(chan struct{}, 1), deadly: make(chan harm, 1), busy: make(chan struct{}, 1),
-		versions: make(map[string]*Version), refused: make(map[issue]string), born: rand.Text(),
+		node: node, name: name, poke: make(chan struct{}, 1), delegated: make(chan harm, 1), busy: make(chan struct{}, 1),
+		versions: make(map[string]*Version), refused: make(map[issue]string), startID: rand.Text(),
 	}
 	s.privateHolder = private.Hold[private.Set](privateSet{s})
 	for _, h := range hook {
@@ -195,7 +195,8 @@ func Join(node *troupe.Node, name string, hook ...Hook) (*Set, error) {
 	return s, nil
 }
 
-// begin reads from the database what is active.
+// begin loads the record directly from the database, and activates its version. Join calls it,
+// before the keeper can be reached.
 func (s *Set) begin() error {
 	const limit = 15 * time.Second
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
@@ -208,11 +209,11 @@ func (s *Set) begin() error {
 		return err
 	}
 	r := &page.Items[0].Data
-	r.end(s.node.Name(), false) // what is still noted there was not outlived
-	if err := r.excuse(ctx, s.db, func(t taken) bool { return t.Node == s.node.Name() }); err != nil {
+	r.end(s.node.Name(), false) // an entry left from an earlier start indicates a crash
+	if err := r.removeCleanShutdowns(ctx, s.db, func(t taken) bool { return t.Node == s.node.Name() }); err != nil {
 		return err
 	}
-	return s.adopt(ctx, order{r.Seq, r.Base, r.Next, r.Reach, r.Before, r.killed(s.node.Name())})
+	return s.adopt(ctx, order{r.Seq, r.Base, r.Next, r.Reach, r.Before, r.crashedVersions(s.node.Name())})
 }
 
 // For returns the version that an actor must use, or nil if none is applied. It costs one atomic
@@ -252,8 +253,8 @@ func (s *Set) Files(ctx context.Context, id string) (map[string][]byte, error) {
 	return unpack(id, packed)
 }
 
-// look makes run ask the keeper soon.
-func (s *Set) look() {
+// wake makes run ask the keeper soon.
+func (s *Set) wake() {
 	select {
 	case s.poke <- struct{}{}:
 	default:
@@ -261,14 +262,14 @@ func (s *Set) look() {
 }
 
 const (
-	lookEvery  = 10 * time.Second
-	againAfter = time.Second            // something went wrong
+	pollEvery  = 10 * time.Second
+	againAfter = time.Second            // the pause after an error, and between checks for faults
 	startEvery = 100 * time.Millisecond // until the node has started
 )
 
 // run asks the keeper what is active, until the node ends.
 func (s *Set) run(ctx context.Context) {
-	var last time.Time // of the last update that went well
+	var last time.Time // time of the last successful update
 	listens, pause := false, time.Duration(0)
 	for {
 		// An expired timer can crash -race in virtual time: go.dev/issue/78156.
@@ -290,15 +291,15 @@ func (s *Set) run(ctx context.Context) {
 			}
 			listens = true
 		}
-		s.judge(ctx)
-		s.haltDeadly(ctx)
+		s.checkFaults(ctx)
+		s.haltDelegated(ctx)
 		pause = againAfter
-		if time.Since(last) >= lookEvery-againAfter/2 {
+		if time.Since(last) >= pollEvery-againAfter/2 {
 			if s.update(ctx) == nil {
 				last = time.Now()
 			}
 		} else if s.hooks.blame == nil || s.Active() == nil && s.plan.Load().next == nil {
-			pause = lookEvery - time.Since(last)
+			pause = pollEvery - time.Since(last)
 		}
 	}
 }
@@ -321,18 +322,19 @@ func (s *Set) lock(ctx context.Context) error {
 
 func (s *Set) unlock() { <-s.busy }
 
-// update makes the node go by what the keeper knows.
+// update sends the node's report to the keeper and applies the returned order, until the node is up
+// to date.
 func (s *Set) update(ctx context.Context) error {
 	if err := s.lock(ctx); err != nil {
 		return err
 	}
 	defer s.unlock()
 	for {
-		for len(s.harms) > 0 {
-			if err := s.ask(ctx, "Halt", nil, s.harms[0]); err != nil && !errors.Is(err, troupe.ErrAccess) {
+		for len(s.pendingHalts) > 0 {
+			if err := s.ask(ctx, "Halt", nil, s.pendingHalts[0]); err != nil && !errors.Is(err, troupe.ErrAccess) {
 				return err
 			}
-			s.harms = s.harms[1:]
+			s.pendingHalts = s.pendingHalts[1:]
 		}
 		var a answer
 		err := s.ask(ctx, "Look", &a, s.reportLocked())
@@ -341,7 +343,7 @@ func (s *Set) update(ctx context.Context) error {
 			return err
 		case a.Forgotten:
 			if err = s.remind(ctx); errors.Is(err, troupe.ErrAccess) {
-				return nil // a gate is not believed; other nodes will tell
+				return nil // a gateway-only node may not restore the record; another node will
 			}
 		default:
 			err = s.adopt(ctx, a.Order)
@@ -367,12 +369,12 @@ func (s *Set) reportLocked() report {
 			r.As, r.Young = as, time.Since(s.switched) < probation
 		}
 	}
-	r.Born = s.born
+	r.Born = s.startID
 	return r
 }
 
-// adopt makes an order that of the node. Its errors are those of getting files: it is to be
-// called again then.
+// adopt switches the node to the versions of o. If Switch fails, it tries the next older version.
+// It returns an error only if files could not be obtained, and the caller should then retry.
 func (s *Set) adopt(ctx context.Context, o order) error {
 	s.failed = false
 	for _, v := range o.Killed {
@@ -385,7 +387,8 @@ func (s *Set) adopt(ctx context.Context, o order) error {
 		}
 		was, _ := s.plan.Load().own()
 		v, as := p.own()
-		if v == was || v != nil && was != nil && v.ID == was.ID || s.hooks.change == nil {
+		sameVersion := v == was || (v != nil && was != nil && v.ID == was.ID)
+		if sameVersion || s.hooks.change == nil {
 			s.plan.Store(p)
 			break
 		}
@@ -393,7 +396,7 @@ func (s *Set) adopt(ctx context.Context, o order) error {
 			s.tookVersion.Store(true)
 			r := s.reportLocked()
 			r.As = as
-			_ = s.ask(ctx, "Take", nil, r) // or nobody can be told, as before Start
+			_ = s.ask(ctx, "Take", nil, r) // best effort: fails before Start, for example
 		}
 		err = s.guard("Switch", func() error { return s.hooks.change(ctx, v) })
 		if err == nil {
@@ -410,11 +413,12 @@ func (s *Set) adopt(ctx context.Context, o order) error {
 		}
 		s.refused[as] = err.Error()
 	}
-	s.tidy()
+	s.dropUnused()
 	return nil
 }
 
-// planFor finds the versions of an order, the newest that this node can take.
+// planFor resolves an order. If this node refuses the active version, the plan uses the newest
+// earlier one that the node accepts.
 func (s *Set) planFor(ctx context.Context, o order) (*plan, error) {
 	p := &plan{order: o}
 	s.missing = ""
@@ -467,8 +471,9 @@ func backwards(list []issue) []issue {
 	return list
 }
 
-// tidy forgets versions that nobody needs soon. The one before stays, for a keeper that forgets.
-func (s *Set) tidy() {
+// dropUnused drops the prepared versions that are no longer needed. It keeps the previous one, for
+// remind.
+func (s *Set) dropUnused() {
 	o := &s.plan.Load().order
 	needed := []issue{o.Base, o.Next}
 	if last := len(o.Before) - 1; last >= 0 {
@@ -486,7 +491,7 @@ func (s *Set) tidy() {
 	}
 }
 
-// refusal is why Prepare does not take a version.
+// refusal wraps an error of the Prepare or Check hook.
 type refusal struct{ error }
 
 func (r *refusal) Unwrap() error { return r.error }
@@ -499,7 +504,7 @@ func (s *Set) obtain(ctx context.Context, id string) (*Version, error) {
 	return s.obtainLocked(ctx, id)
 }
 
-// obtainLocked returns a version, prepared. A *refusal says that this node cannot take it.
+// obtainLocked returns a prepared version. It returns a *refusal if Prepare refuses the version.
 func (s *Set) obtainLocked(ctx context.Context, id string) (*Version, error) {
 	if v := s.versions[id]; v != nil {
 		return v, nil
@@ -541,7 +546,7 @@ func (s *Set) fetch(ctx context.Context, id string) ([]byte, error) {
 		var p piece
 		err := s.ask(ctx, "Part", &p, piece{ID: id, N: n})
 		if err != nil && s.db != nil {
-			return readParts(ctx, s.db, s.name, id) // the node has not started, or the keeper is away
+			return readParts(ctx, s.db, s.name, id) // the node has not started, or the keeper is unreachable
 		}
 		if err != nil {
 			return nil, fmt.Errorf("fetch the files of version %s: %w", id, err)
@@ -554,7 +559,7 @@ func (s *Set) fetch(ctx context.Context, id string) ([]byte, error) {
 	return packed, nil
 }
 
-// remind tells a keeper without a database what it has forgotten.
+// remind restores the record and the files of a keeper that has no database.
 func (s *Set) remind(ctx context.Context) error {
 	o := s.plan.Load().order
 	for _, v := range append([]issue{o.Base, o.Next}, o.Before...) {
@@ -567,7 +572,7 @@ func (s *Set) remind(ctx context.Context) error {
 	return s.ask(ctx, "Remind", nil, o)
 }
 
-// put brings the files of a version to the keeper, unless it has them.
+// put uploads the files of a version to the keeper, unless the keeper has them.
 func (s *Set) put(ctx context.Context, id string, packed []byte) error {
 	var known bool
 	if err := s.ask(ctx, "Knows", &known, id); err != nil || known {
@@ -582,7 +587,7 @@ func (s *Set) put(ctx context.Context, id string, packed []byte) error {
 	return nil
 }
 
-// guard makes an error of a panic in a hook.
+// guard calls a hook, and converts a panic to an error.
 func (s *Set) guard(hook string, fn func() error) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -607,8 +612,8 @@ type watch struct {
 	tried  time.Time // when that was
 }
 
-// judge looks at what has gone wrong since the last time, and takes a version back that does harm.
-func (s *Set) judge(ctx context.Context) {
+// checkFaults passes new faults to the Blame hook, and rolls back a version that has caused too many.
+func (s *Set) checkFaults(ctx context.Context) {
 	if s.hooks.blame == nil {
 		return
 	}
@@ -635,7 +640,7 @@ func (s *Set) judge(ctx context.Context) {
 	}
 }
 
-// describe returns a fault as one reads it.
+// describe formats a fault for the history, in at most 4 KiB.
 func describe(f troupe.Fault) string {
 	const most = 4 << 10
 	var b strings.Builder
@@ -669,7 +674,7 @@ func (w *watch) fresh(faults []troupe.Fault) (fresh []troupe.Fault) {
 	return fresh
 }
 
-// count reports whether a version has done harm too often.
+// count records a fault of v, and reports whether v has had haltAfter faults within haltWithin.
 func (w *watch) count(v issue, at time.Time) bool {
 	if w.blamed == nil {
 		w.blamed = make(map[issue][]time.Time)
@@ -683,18 +688,18 @@ func (w *watch) count(v issue, at time.Time) bool {
 	return true
 }
 
-// halt takes a version back here, at once, and has the keeper take it back everywhere.
+// halt rolls a version back on this node immediately, and asks the keeper to do so on all nodes.
 func (s *Set) halt(ctx context.Context, v issue, why string) {
 	if !s.mayHalt(ctx, v, why) || s.lock(ctx) != nil {
 		return
 	}
 	s.node.Logger().Error("rollout: version rolled back automatically", "set", s.name, "version", v.ID, "why", why)
 	s.refused[v] = why
-	s.harms = append(s.harms, harm{v, s.node.Name(), why})
+	s.pendingHalts = append(s.pendingHalts, harm{v, s.node.Name(), why})
 	if err := s.adopt(ctx, s.plan.Load().order); err != nil {
 		s.node.Logger().Error("rollout: failed to load the previous version", "set", s.name, "err", err)
 	}
 	s.unlock()
-	_ = s.update(ctx) // or within a second: run tries again
-	s.look()
+	_ = s.update(ctx) // on failure, run retries
+	s.wake()
 }

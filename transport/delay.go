@@ -21,13 +21,13 @@ func (l *lane) delayLocked(c *conn) bool {
 	return true
 }
 
-// endDelay gives the writer the right to write what has waited.
+// endDelay ends the batch delay. If frames are queued, it gives the writer the right to write.
 func (c *conn) endDelay() {
 	l := c.lane
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c.delayed = false
 	if l.conn == c && !l.writing && !l.q.empty() {
-		l.writing, c.mine = true, true
+		l.writing, c.holdsWrite = true, true
 	}
 }

@@ -1,5 +1,14 @@
 // SPDX-License-Identifier: MIT
 
+// Route selection: the dialing side of relaying. The protocol is in relay.go.
+//
+// A dial tries the direct route first. If that fails or is slow, it also tries relays, and uses the
+// first connection that succeeds. A relay that worked is remembered as a detour, and later dials to
+// the address try it first. One goroutine per detour probes the direct route. When that works
+// again, the relayed connections are closed and their users dial again.
+//
+// A relayed connection also breaks when the relaying node stops, so the direct route is preferred.
+
 package transport
 
 import (
@@ -12,40 +21,40 @@ import (
 )
 
 const (
-	// relayAfter is how long a dial waits for the direct way before it tries others, too.
+	// relayAfter is how long a dial waits for one route before it also tries the next.
 	relayAfter = 500 * time.Millisecond
 
-	// relayTries is how many other nodes a dial asks.
+	// relayTries is how many relays a dial tries, in addition to that of an existing detour.
 	relayTries = 3
 
-	// relayRest is how long nobody is asked for an address that no other node reached either.
-	relayRest = 2 * time.Second
+	// relayBackoff is how long relays are not tried for an address after all routes to it failed.
+	relayBackoff = 2 * time.Second
 
-	// relayUnknown is how long a node is not asked that does not know the service.
+	// relayUnknown is how long a node without the relay service is not used as a relay.
 	relayUnknown = 10 * time.Minute
 
-	// directEvery is how often the direct way is tried while connections are relayed.
+	// directEvery is the interval at which a detour probes the direct route.
 	directEvery = 5 * time.Second
 
-	// detourIdle is for how many times of directEvery a detour without connections is kept.
+	// detourIdle is how many of these intervals a detour without connections is kept.
 	detourIdle = 12
 )
 
-// direct is the way to an address that leads through no other node.
+// direct stands for the direct route in a list of relay addresses.
 const direct = ""
 
-// detours are the ways through other nodes to those that this one does not reach.
+// detours records which addresses this node reaches through relays.
 type detours struct {
 	mu      sync.Mutex
-	by      map[string]*detour   // by the address they lead to
-	rest    map[string]time.Time // addresses that nobody reaches: until then nobody is asked
-	unknown map[string]time.Time // nodes that know no relays: until then they are not asked
+	by      map[string]*detour   // by destination address
+	backoff map[string]time.Time // destinations for which no relay is tried until that time
+	unknown map[string]time.Time // nodes without the relay service, skipped until that time
 }
 
 // errDirect ends a relayed connection of a lane.
 var errDirect = fmt.Errorf("%w: the direct route works again", ErrClosed)
 
-// detour is a way to an address through another node, and the connections that use it.
+// detour is a route to one address through the relay at via, with the connections that use it.
 type detour struct {
 	via string
 
@@ -74,17 +83,17 @@ func (e *Endpoint) reach(ctx context.Context, addr string, h *hello) (net.Conn, 
 	if e.cfg.Relay == nil || h.service == serviceRelay {
 		return e.dial(ctx, addr)
 	}
-	ways := e.waysTo(addr)
-	if len(ways) == 1 {
+	routes := e.routesTo(addr)
+	if len(routes) == 1 {
 		return e.dial(ctx, addr)
 	}
-	patience := relayAfter
+	stagger := relayAfter
 	if end, ok := ctx.Deadline(); ok {
-		patience = max(min(patience, time.Until(end)/3), time.Millisecond)
+		stagger = max(min(stagger, time.Until(end)/3), time.Millisecond)
 	}
-	var why error // of the direct way: it says more than that of others
+	var why error // the direct route's error, which is more useful than a relay's
 	refused := false
-	conn, err := dialFirst(ctx, patience, func(ctx context.Context, via string) (net.Conn, error) {
+	conn, err := dialFirst(ctx, stagger, func(ctx context.Context, via string) (net.Conn, error) {
 		if via == direct {
 			conn, err := e.dial(ctx, addr)
 			why, refused = err, err != nil && ctx.Err() == nil
@@ -92,16 +101,16 @@ func (e *Endpoint) reach(ctx context.Context, addr string, h *hello) (net.Conn, 
 		}
 		c, err := e.dialRelay(ctx, via, "", addr)
 		if err != nil {
-			// Only text: what a node in between refuses says nothing about the other end.
+			// Do not wrap: a relay's refusal must not be mistaken for one of the destination.
 			return nil, fmt.Errorf("through %s: %s", via, err.Error())
 		}
 		return c, nil
-	}, ways)
+	}, routes)
 	c, relayed := conn.(*relayedConn)
-	if relayed && refused && ways[0] == direct {
+	if relayed && refused && routes[0] == direct {
 		// The node may have begun to listen between the two dials, as in a rolling restart. The
 		// relaying node could be the next to stop, and the frames in transit would be lost.
-		again, cancel := context.WithTimeout(ctx, patience)
+		again, cancel := context.WithTimeout(ctx, stagger)
 		defer cancel()
 		if conn, err := e.dial(again, addr); err == nil {
 			_ = c.Close()
@@ -111,7 +120,7 @@ func (e *Endpoint) reach(ctx context.Context, addr string, h *hello) (net.Conn, 
 	switch {
 	case relayed:
 		c.lane = h.service == serviceRPC
-		e.follow(addr, c)
+		e.recordDetour(addr, c)
 	case err != nil:
 		e.detours.failed(addr, ctx.Err() == nil)
 		if why != nil {
@@ -121,32 +130,33 @@ func (e *Endpoint) reach(ctx context.Context, addr string, h *hello) (net.Conn, 
 	return conn, err
 }
 
-// waysTo returns the ways to addr, in the order in which to try them.
-func (e *Endpoint) waysTo(addr string) []string {
+// routesTo returns the routes to addr in the order in which to try them. Each is direct or the
+// address of a relay.
+func (e *Endpoint) routesTo(addr string) []string {
 	d, now := &e.detours, time.Now()
 	d.mu.Lock()
-	known, resting := d.by[addr], now.Before(d.rest[addr])
+	known, resting := d.by[addr], now.Before(d.backoff[addr])
 	d.mu.Unlock()
-	ways, tries := []string{direct}, 1+relayTries
+	routes, tries := []string{direct}, 1+relayTries
 	if known != nil {
-		ways, tries = []string{known.via, direct}, 2+relayTries
+		routes, tries = []string{known.via, direct}, 2+relayTries
 	} else if resting {
-		return ways
+		return routes
 	}
 	through := e.cfg.Relay.Through(addr)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, via := range through {
-		if len(ways) < tries && via != ways[0] && !now.Before(d.unknown[via]) {
-			ways = append(ways, via)
+		if len(routes) < tries && via != routes[0] && !now.Before(d.unknown[via]) {
+			routes = append(routes, via)
 		}
 	}
-	return ways
+	return routes
 }
 
-// dialRelays opens a stream of the service to addr, unless that node knows no relays:
-// each attempt is a warning in its log.
-func (e *Endpoint) dialRelays(ctx context.Context, addr string) (*streamConn, error) {
+// openRelayStream opens a stream of the relay service to addr. It fails without dialing if that node
+// recently lacked the service, because each attempt causes a warning in the node's log.
+func (e *Endpoint) openRelayStream(ctx context.Context, addr string) (*streamConn, error) {
 	d := &e.detours
 	d.mu.Lock()
 	unknown := time.Now().Before(d.unknown[addr])
@@ -163,20 +173,20 @@ func (e *Endpoint) dialRelays(ctx context.Context, addr string) (*streamConn, er
 	return stream, err
 }
 
-// failed notes that a dial found no way to addr. asked says whether all had the time to
-// answer; a dial that had less does not speak against a way that others use.
+// failed records that no route to addr worked. asked is false if the dial's context ended first.
+// Such a dial proves little, so it does not remove a detour that has connections.
 func (d *detours) failed(addr string, asked bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if way := d.by[addr]; way != nil && (asked || len(way.all()) == 0) {
+	if route := d.by[addr]; route != nil && (asked || len(route.all()) == 0) {
 		delete(d.by, addr)
 	}
 	if asked {
-		d.rest = putUntil(d.rest, addr, relayRest)
+		d.backoff = putUntil(d.backoff, addr, relayBackoff)
 	}
 }
 
-// putUntil adds key for some time, and forgets those whose time is over.
+// putUntil adds key to m with an expiry time of d from now, and deletes the expired keys.
 func putUntil(m map[string]time.Time, key string, d time.Duration) map[string]time.Time {
 	now := time.Now()
 	for k, until := range m {
@@ -191,32 +201,34 @@ func putUntil(m map[string]time.Time, key string, d time.Duration) map[string]ti
 	return m
 }
 
-// follow makes later dials to addr begin with the way of c, until the direct one works.
-func (e *Endpoint) follow(addr string, c *relayedConn) {
+// recordDetour records c's relay as the detour to addr. Later dials try it first, until the direct route
+// works again.
+func (e *Endpoint) recordDetour(addr string, c *relayedConn) {
 	d := &e.detours
 	d.mu.Lock()
-	way := d.by[addr]
-	fresh := way == nil || way.via != c.via
+	route := d.by[addr]
+	fresh := route == nil || route.via != c.via
 	if fresh {
-		way = &detour{via: c.via, conns: make(map[*relayedConn]struct{})}
+		route = &detour{via: c.via, conns: make(map[*relayedConn]struct{})}
 		if d.by == nil {
 			d.by = make(map[string]*detour)
 		}
-		d.by[addr] = way
+		d.by[addr] = route
 	}
-	c.detour = way
-	way.mu.Lock()
-	way.conns[c] = struct{}{}
-	way.mu.Unlock()
+	c.detour = route
+	route.mu.Lock()
+	route.conns[c] = struct{}{}
+	route.mu.Unlock()
 	d.mu.Unlock()
 	if fresh && e.spawn() {
 		e.logs.Warn(e.cfg.Logger, "transport: direct route broken, using a relay", "addr", addr, "through", c.via)
-		go e.runDetour(addr, way)
+		go e.runDetour(addr, route)
 	}
 }
 
-// runDetour tries the direct way to addr until it works or nobody uses the detour.
-func (e *Endpoint) runDetour(addr string, way *detour) {
+// runDetour probes the direct route to addr until it works or the detour has long been unused, and
+// then ends the detour.
+func (e *Endpoint) runDetour(addr string, route *detour) {
 	defer e.wg.Done()
 	t := time.NewTicker(directEvery)
 	defer t.Stop()
@@ -226,7 +238,7 @@ func (e *Endpoint) runDetour(addr string, way *detour) {
 		case <-e.ctx.Done():
 			return
 		}
-		if len(way.all()) > 0 {
+		if len(route.all()) > 0 {
 			idle = 0
 		}
 		ctx, cancel := context.WithTimeout(e.ctx, relayAfter)
@@ -238,18 +250,19 @@ func (e *Endpoint) runDetour(addr string, way *detour) {
 			break
 		}
 	}
-	e.endDetour(addr, way)
+	e.endDetour(addr, route)
 }
 
-// endDetour makes dials begin with the direct way again, and replaces the connections.
-func (e *Endpoint) endDetour(addr string, way *detour) {
+// endDetour makes dials try the direct route first again, and closes the detour's connections.
+// Lanes close theirs gracefully at the next tick.
+func (e *Endpoint) endDetour(addr string, route *detour) {
 	d := &e.detours
 	d.mu.Lock()
-	if d.by[addr] == way {
+	if d.by[addr] == route {
 		delete(d.by, addr)
 	}
 	d.mu.Unlock()
-	for _, c := range way.all() {
+	for _, c := range route.all() {
 		if c.lane {
 			c.over.Store(true) // see conn.tick
 		} else {
@@ -258,7 +271,7 @@ func (e *Endpoint) endDetour(addr string, way *detour) {
 	}
 }
 
-// detoured reports whether another node relays c, although the direct way works again.
+// detoured reports whether c uses a detour that has ended.
 func (c *conn) detoured() bool {
 	r, ok := c.sock.(*relayedConn)
 	return ok && r.over.Load()

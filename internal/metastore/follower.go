@@ -21,7 +21,7 @@ const (
 	// feedPoll is how long a follower lets a voter hold a request while there is no entry.
 	feedPoll = 500 * time.Millisecond
 	// A request times out after twice the duration of the previous one, within these bounds.
-	// The lower bound leaves time to change voters before the node loses its quorum (recently).
+	// The lower bound leaves time to change voters before Status.Quorum turns false.
 	minFeedTimeout = 2 * feedPoll
 	maxFeedTimeout = 30 * time.Second
 	// A follower sends feedBurst requests without delay, and then one per feedPace, unless it
@@ -29,7 +29,7 @@ const (
 	feedPace  = 10 * time.Millisecond
 	feedBurst = 32
 	// staleVoter is the time without a leader after which a follower looks for another voter.
-	staleVoter = recently / 2
+	staleVoter = quorumWindow / 2
 	// followFor is how long a follower stays with one voter. Choosing again spreads the load
 	// over voters that have restarted or were unknown.
 	followFor = 30 * time.Second
@@ -87,9 +87,9 @@ type probeResult struct {
 	err   error
 }
 
-// choose returns a random voter that responds and has a leader; failed is asked last. The
-// probes overlap, so a silent voter costs only probeStagger. After probeTimeout the result is
-// any voter that responded, whose state may name other voters, or "".
+// choose returns a random voter that responds and has a leader. It probes failed last. The probes
+// overlap, so a silent voter costs only probeStagger. After probeTimeout, choose returns any voter
+// that responded, because its state may name other voters, or "" if none did.
 func (f *follower) choose(ctx context.Context, failed string) (addr string) {
 	choosing, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
@@ -176,7 +176,7 @@ func (n *Node) learnCluster(ctx context.Context, addr string) error {
 	return n.adopt(st.cluster)
 }
 
-// probe asks for the entries after the end of the log: the answer is the staleness alone.
+// probe measures a voter's staleness with a feed request that returns no entries.
 func (f *follower) probe(ctx context.Context, addr string) probeResult {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
@@ -198,7 +198,7 @@ func readStaleness(w *fields.Reader) time.Duration {
 // follow pulls entries from one voter for followFor, or until an error.
 func (f *follower) follow(ctx context.Context, addr string) error {
 	n, begun := f.n, time.Now()
-	advanced, wait := begun, time.Duration(0) // the first answer is urgent: it renews the quorum
+	advanced, wait := begun, time.Duration(0) // do not wait for the first response, which renews Status.Quorum
 	for ctx.Err() == nil {
 		from := n.Applied()
 		body, err := f.call(ctx, addr, opFeed, feedRequest(from, wait), 0)
@@ -216,7 +216,7 @@ func (f *follower) follow(ctx context.Context, addr string) error {
 		if err := f.apply(w); err != nil {
 			return err
 		}
-		if stale < recently {
+		if stale < quorumWindow {
 			n.contactAt(n.cfg.Clock() - int64(stale))
 		}
 		if n.Applied() > from {
@@ -225,7 +225,7 @@ func (f *follower) follow(ctx context.Context, addr string) error {
 		switch {
 		case stale >= staleVoter:
 			return errStaleVoter
-		case time.Since(advanced) > recently:
+		case time.Since(advanced) > quorumWindow:
 			// The leader commits every second. A voter that is catching up, or whose disk
 			// hangs, still receives heartbeats.
 			return errStuckVoter
@@ -299,7 +299,9 @@ func (f *follower) download(ctx context.Context, addr string) error {
 		}
 		w := &fields.Reader{Rest: body}
 		gotID, gotSize := w.Uvarint(), w.Uvarint()
-		if w.Bad || gotID == 0 || id != 0 && (gotID != id || gotSize != size) || len(w.Rest) == 0 {
+		malformed := w.Bad || gotID == 0 || len(w.Rest) == 0
+		otherSnapshot := id != 0 && (gotID != id || gotSize != size)
+		if malformed || otherSnapshot {
 			return errors.New("metastore: malformed snapshot chunk")
 		}
 		id, size, offset = gotID, gotSize, offset+uint64(len(w.Rest))

@@ -75,13 +75,15 @@ func readVoters(w *fields.Reader) (list []Voter) {
 	return list
 }
 
-// learn keeps the configuration of a status, unless a more advanced voter has sent one. A node
-// without a log also hears from a superseded generation, whose log may be longer.
+// learn stores the Raft configuration of st, unless a more advanced voter has sent one. Generations
+// are compared before indexes, because a node without a log also receives responses from a
+// superseded generation, whose log may be longer.
 func (r *roster) learn(st peerStatus) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	generationsAhead := r.generationsAheadLocked(st.cluster)
-	if len(st.voters) > 0 && (generationsAhead > 0 || generationsAhead == 0 && st.applied >= r.applied) {
+	upToDate := generationsAhead > 0 || (generationsAhead == 0 && st.applied >= r.applied)
+	if len(st.voters) > 0 && upToDate {
 		r.config, r.applied, r.cluster = st.voters, st.applied, st.cluster
 	}
 }
@@ -128,7 +130,7 @@ func (n *Node) Roster() []VoterStatus {
 		}
 	}
 	leader, _ := n.leader()
-	quorum := n.staleness() < recently
+	quorum := n.staleness() < quorumWindow
 
 	r := &n.roster
 	r.mu.Lock()

@@ -97,7 +97,7 @@ func sortable(v any) []byte {
 	case int64:
 		return binary.BigEndian.AppendUint64(nil, uint64(v)^1<<63)
 	case float64:
-		bits := math.Float64bits(v + 0) // one zero
+		bits := math.Float64bits(v + 0) // adding 0 turns -0 into +0
 		if bits>>63 == 1 {
 			bits = ^bits
 		} else {
@@ -110,7 +110,7 @@ func sortable(v any) []byte {
 	return nil
 }
 
-// unsortable returns the value whose sortable form b begins with, and its length.
+// unsortable decodes the sortable value at the start of b, and returns the number of its bytes.
 func unsortable(kind orm.ColumnKind, b []byte) (v any, n int) {
 	if kind == orm.ColumnText {
 		n = bytes.IndexByte(b, 0)

@@ -13,20 +13,20 @@ import (
 	"github.com/troupe-go/troupe/flow"
 )
 
-// foe is a monster. Its chart says what it does, see foe.go for how.
+// foe is a monster. Its chart decides what it does, and foe.go has the actions.
 type foe struct {
-	z      *Zone
-	mind   *flow.Run[foe]
-	c      Creature
-	handle int32
-	kind   content.Monster
-	home   content.Spawn
-	comes  bool // back after death
-	goalX  float32
-	goalY  float32
-	prey   *visitor
-	bitten time.Time
-	hurtBy map[int64]bool
+	z        *Zone
+	mind     *flow.Run[foe]
+	c        Creature
+	handle   int32
+	kind     content.Monster
+	home     content.Spawn
+	respawns bool
+	goalX    float32
+	goalY    float32
+	prey     *visitor
+	bitten   time.Time
+	hurtBy   map[int64]bool
 }
 
 // String names the monster for those who watch it think.
@@ -43,7 +43,7 @@ type loot struct {
 	until  time.Time
 }
 
-// Monsters act every foeTicks-th tick: their steps are smoothed by clients.
+// Monsters act in every foeTicks-th tick. Clients interpolate their steps.
 const (
 	foeTicks   = 4
 	biteRange  = 22
@@ -61,7 +61,7 @@ func (z *Zone) populate() {
 	}
 }
 
-func (z *Zone) spawn(s content.Spawn, comes bool) {
+func (z *Zone) spawn(s content.Spawn, respawns bool) {
 	kind, ok := z.content.Tables().Monsters[s.Monster]
 	if !ok {
 		return
@@ -71,7 +71,7 @@ func (z *Zone) spawn(s content.Spawn, comes bool) {
 		z.Logger().Error("a monster without a mind", "monster", kind.ID, "error", err)
 		return
 	}
-	f := &foe{z: z, mind: mind, kind: kind, home: s, comes: comes}
+	f := &foe{z: z, mind: mind, kind: kind, home: s, respawns: respawns}
 	x, y := z.somewhere(s)
 	hp := int32(kind.HP)
 	f.c = Creature{Pos: [2]float32{x, y}, Kind: KindFoe, ID: int64(kind.ID), Name: kind.Name, Look: int32(kind.Look), HP: hp, MaxHP: hp}
@@ -105,7 +105,7 @@ func (z *Zone) runFoes() {
 	z.waiting = waiting
 }
 
-// townRadius is where monsters do not go.
+// townRadius is the distance from a town's center that monsters keep.
 const townRadius = 120
 
 func (z *Zone) inTown(v *visitor) bool {
@@ -135,12 +135,12 @@ func (z *Zone) Attack(_ context.Context, player int64, handle int32) error {
 	return nil
 }
 
-// hit shows that one has struck another.
+// hit sends an EventHit to the clients that see the target.
 func (z *Zone) hit(from, to, damage int32) {
 	z.space.Emit(to, EventHit, binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, uint32(from)), uint32(damage)))
 }
 
-// slay rewards all who took part, and leaves loot to who comes first.
+// slay rewards all attackers, and drops loot that any player can take.
 func (z *Zone) slay(f *foe) {
 	n := int64(len(f.hurtBy))
 	for player := range f.hurtBy {
@@ -156,14 +156,14 @@ func (z *Zone) slay(f *foe) {
 			z.loot = append(z.loot, l)
 		}
 	}
-	if f.comes {
+	if f.respawns {
 		z.waiting = append(z.waiting, respawn{f.home, z.now.Add(time.Duration(f.kind.Respawn * float32(time.Second)))})
 	}
 	delete(z.foes, f.handle)
 	z.space.Remove(f.handle)
 }
 
-// runLoot gives loot to who stands on it and drops what is old.
+// runLoot gives loot to a player who stands on it, and removes expired loot.
 func (z *Zone) runLoot() {
 	if len(z.loot) == 0 || z.ticks%foeTicks != 1 {
 		return

@@ -8,7 +8,9 @@ import (
 )
 
 func (s *State) openSession(c OpenSession) Result {
-	if c.Node == "" || len(c.Node) > maxNameBytes || c.TTL < minTTL || c.TTL > maxTTL || c.Incarnation == (Incarnation{}) {
+	validName := c.Node != "" && len(c.Node) <= maxNameBytes
+	validTTL := c.TTL >= minTTL && c.TTL <= maxTTL
+	if !validName || !validTTL || c.Incarnation == (Incarnation{}) {
 		return no(CodeInvalid)
 	}
 	var same, rival *Session
@@ -16,7 +18,7 @@ func (s *State) openSession(c OpenSession) Result {
 		if v.Incarnation == c.Incarnation {
 			same = v
 		} else if v.Node == c.Node && v.Alive() {
-			rival = v // at most one: this very check keeps it so
+			rival = v // this check ensures that there is at most one
 		}
 	}
 	switch {
