@@ -36,9 +36,9 @@ type Options struct {
 	// AcceptLoss names the document types, handlers, events and types with constants whose changes are
 	// accepted although they may lose stored data.
 	AcceptLoss []string
-	// Renamed names the parameters and fields of stored arguments whose new names have the same meaning.
+	// Renamed names the constants, and the parameters and fields of stored arguments, whose new names have the same meaning.
 	Renamed []string
-	// Renumber names the methods that give up a number which another method has too.
+	// Renumber names the methods and constants that give up a number which another one has too.
 	Renumber []string
 	// List prints the handlers instead of writing Go files.
 	List bool
@@ -55,8 +55,8 @@ func ParseFlags(args []string, w io.Writer) (Options, error) {
 	set.BoolVar(&o.Check, "check", false, "write nothing; fail if a file is not up to date or the schema changed incompatibly")
 	set.BoolVar(&o.Accept, "accept", false, "accept incompatible changes of the wire format, but not of stored data; use it only when no node or client runs the old code")
 	set.Func("accept-loss", "accept changes that may lose or misread the stored data with these comma-separated `names`, as a refusal prints them", appendNames(&o.AcceptLoss))
-	set.Func("renamed", "confirm that these comma-separated `fields` of stored arguments, such as Prize.Coins, have only changed their names", appendNames(&o.Renamed))
-	set.Func("renumber", "after a merge, give new numbers to these comma-separated unreleased `methods`, such as player.Burn", appendNames(&o.Renumber))
+	set.Func("renamed", "confirm that these comma-separated `fields` of stored arguments or constants, such as Prize.Coins, have only changed their names", appendNames(&o.Renamed))
+	set.Func("renumber", "after a merge, give new numbers to these comma-separated unreleased `methods` or constants, such as player.Burn", appendNames(&o.Renumber))
 	set.BoolVar(&o.List, "list", false, "print kind, method, number, access and size limit of every handler; write nothing")
 	set.StringVar(&o.Proto, "proto", "", "write the .proto `file` of the client-callable handlers")
 	set.StringVar(&o.TS, "ts", "", "write a TypeScript client to this `file`")

@@ -40,7 +40,8 @@ func nextLock(p *model.Package, o Options) (*lock.File, error) {
 	refusals = append(refusals, old.Events.Refusals(now.Events)...)
 	refusals = append(refusals, old.RefuseArguments(now, o.Renamed, o.AcceptLoss)...)
 	incompatible := lock.Incompatible(old, now)
-	for _, change := range now.RecordConstants(p.Enums, old, o.AcceptLoss) {
+	confirmed := lock.Confirmations{AcceptLoss: o.AcceptLoss, Renamed: o.Renamed, Renumber: o.Renumber}
+	for _, change := range now.RecordConstants(p.Enums, old, confirmed) {
 		if change.Stored {
 			refusals = append(refusals, change.Refusal())
 		} else {

@@ -64,6 +64,32 @@ func TestReleasedSideOfTheLockIsDropped(t *testing.T) {
 	}
 }
 
+// TestMergedConstants: two branches have given one value away, and git has merged their locks without a conflict.
+func TestMergedConstants(t *testing.T) {
+	long(t)
+	t.Parallel()
+	w := newWorkspace(t, nil)
+	w.write("game.go", questHeader+quest(0, "; Hand#", "; Hand#; Neck#"))
+	w.mustGen()
+	w.replace("troupe.lock.json", `"Hand0": "1",`, `"Foot0": "2", "Hand0": "1",`)
+	refused := func(want string, flags ...string) {
+		t.Helper()
+		if _, err := w.gen(flags...); err == nil || !strings.Contains(err.Error(), want) {
+			t.Fatalf("got %v, want %q", err, want)
+		}
+	}
+	const advice = "If Neck0 is released, give Foot0 a new value, and generate again with: -renumber Slot0.Foot0"
+	w.replace("game.go", "; Neck0", "; Neck0; Foot0 Slot0 = 2")
+	refused(advice, "-accept")
+	refused(advice, "-renumber", "Slot0.Foot0")
+	w.replace("game.go", "; Neck0; Foot0 Slot0 = 2", "; Foot0; Neck0")
+	refused(advice, "-renumber", "Slot0.Foot0")
+	w.replace("game.go", "; Foot0; Neck0", "; Neck0; Foot0")
+	refused(advice)
+	w.mustGen("-renumber", "Slot0.Foot0")
+	w.mustGen("-check")
+}
+
 // TestWindowsCheckout: git writes other line ends there, which are no change.
 func TestWindowsCheckout(t *testing.T) {
 	long(t)

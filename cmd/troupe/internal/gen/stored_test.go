@@ -15,6 +15,7 @@ type Hero# struct { troupe.Actor; doc orm.Doc[Sheet#] }
 type Sheet# struct { Rank Rank#; Bag map[Slot#][]Gem# }
 type Gem# struct { Color Color# }
 type Prize# struct { Coins int32; XP int32; Extra []Bonus# }
+type Grid# struct { A1 int32 }
 type Bonus# struct { Days uint8; Tier Tier# }
 type Base# struct { Buyer int64 }
 type Sale# struct { Base#; Item int32; Price int64 'json:"price"'; Shop Shop# }
@@ -46,7 +47,7 @@ func (h *Hero#) Award(_ context.Context, prize Prize#, level int32) error {
 }
 
 //troupe:step
-func (h *Hero#) Grant(_ context.Context, gold, wood int64) error { return nil }
+func (h *Hero#) Grant(_ context.Context, gold, wood int64, at Grid#) error { return nil }
 
 //troupe:client
 func (h *Hero#) Feel(_ context.Context, mood Mood#, best Rank#) error { return nil }
@@ -96,6 +97,7 @@ func TestLockedValues(t *testing.T) {
 		{"struct renamed", []string{"Bonus#", "Perk#"}, ""},
 		{"struct renamed and reordered", []string{"Prize#", "Reward#", "Coins int32; XP", "XP int32; Coins"}, "Coins moved"},
 		{"parameter replaced", []string{"level", "floor"}, "-renamed hero#.Award.Level"},
+		{"field with the name of an unnamed parameter replaced", []string{"A1", "Gems"}, "-renamed Grid#.A1"},
 		{"parameter unnamed", []string{"level", "_"}, ""},
 		{"handler renamed", []string{"Award", "Reward"}, "would become dead letters"},
 		{"no longer durable", []string{"//troupe:durable", ""}, "no longer //troupe:durable"},
@@ -116,6 +118,15 @@ func TestLockedValues(t *testing.T) {
 		{"constant inserted", []string{"\tMember#", "\tRecruit#\n\tMember#"}, "Member# changed from 1 to 2, and 1 would mean Recruit#"},
 		{"constant appended before a count and an alias", []string{"\tnumRank", "\tKing#\n\tnumRank", "= Leader#", "= King#"}, ""},
 		{"constant renamed", []string{"Member#", "Fellow#"}, ""},
+		{"constant renamed and another appended", []string{"Head#", "Skull#", "; Hand#", "; Hand#; Foot#"}, ""},
+		{"last constant renamed", []string{"Hand#", "Arm#"}, ""},
+		{"prefix added and a constant appended", []string{"Head#", "SlotHead#", "Hand#", "SlotHand#; SlotFoot#"}, ""},
+		{"prefix added and a constant inserted", []string{"Head#", "SlotHead#", "Hand#", "SlotNeck#; SlotHand#"}, "1 meant Hand#, and would mean SlotNeck#"},
+		{"prefix added and constants swapped", []string{"Head#", "SlotHand#", "Hand#", "SlotHead#"}, "0 meant Head#"},
+		{"constant inserted before a renamed one", []string{"Hand#", "Neck#; Arm#"}, "-renamed Slot#.Hand#"},
+		{"constant removed before a renamed one", []string{"Head# Slot# = iota; Hand#", "Arm# Slot# = iota"}, "0 meant Head#"},
+		{"block loses its type", []string{"Head# Slot# = iota", "Neck# = iota; Head#"}, "Head# has lost its type"},
+		{"constants moved out of sight", []string{"const ( Head# Slot# = iota; Hand# )", ""}, "All constants were removed"},
 		{"constant blanked", []string{"Member#", "_"}, ""},
 		{"constant removed", []string{"\tMember#\n", ""}, "Leader# changed from 2 to 1"},
 		{"setting changed", []string{"= 50", "= 60"}, "//troupe:ignore"},
@@ -179,6 +190,8 @@ func TestRemediesOfRefusals(t *testing.T) {
 	w.acceptLoss(err)
 	_ = refused("Coins", "Gold", "-renamed Prize0.Coins")
 	w.mustGen("-renamed", "Prize0.Coins")
+	_ = refused("Hand0", "Arm0; Foot0", "-renamed Slot0.Hand0")
+	w.mustGen("-renamed", "Slot0.Hand0")
 	_ = refused("; Angry0", "; Sad0; Angry0", `"troupe gen -accept"`)
 	w.mustGen("-accept")
 	w.mustGen("-check")

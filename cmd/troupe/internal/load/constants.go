@@ -174,12 +174,16 @@ func addConstants(e *model.Enum, pkg *packages.Package, ignoreAll bool) {
 	for decl, spec := range specsOf[*ast.ValueSpec](pkg, token.CONST) {
 		for _, name := range spec.Names {
 			c, ok := pkg.TypesInfo.Defs[name].(*types.Const)
-			if !ok || name.Name == "_" || c.Val().Kind() == constant.Unknown || !isEnum(c.Type(), e) {
+			if !ok || name.Name == "_" || c.Val().Kind() == constant.Unknown {
 				continue
 			}
-			if ignoreAll || hasIgnore(decl.Doc, spec.Doc, spec.Comment) || count.MatchString(name.Name) {
+			switch {
+			case !isEnum(c.Type(), e) && !isUntyped(c.Type()):
+			case ignoreAll || hasIgnore(decl.Doc, spec.Doc, spec.Comment) || count.MatchString(name.Name):
 				e.Ignored = append(e.Ignored, name.Name)
-			} else if !slices.ContainsFunc(e.Constants, func(other model.Constant) bool { return other.Name == name.Name }) {
+			case isUntyped(c.Type()):
+				e.Untyped = append(e.Untyped, name.Name)
+			case !slices.ContainsFunc(e.Constants, func(other model.Constant) bool { return other.Name == name.Name }):
 				e.Constants = append(e.Constants, model.Constant{Name: name.Name, Value: c.Val()})
 			}
 		}
@@ -188,6 +192,11 @@ func addConstants(e *model.Enum, pkg *packages.Package, ignoreAll bool) {
 
 func isEnum(t types.Type, e *model.Enum) bool {
 	return isNamed(t, e.Type.Obj().Pkg().Path(), e.Type.Obj().Name())
+}
+
+func isUntyped(t types.Type) bool {
+	basic, ok := t.(*types.Basic)
+	return ok && basic.Info()&types.IsUntyped != 0
 }
 
 // countPattern matches the usual names of the constant that counts the others: numRarities, RarityCount.

@@ -92,7 +92,7 @@ func (c *argumentComparer) message(what, owner string, old, now *Message) {
 			c.add("%s %s (number %s) was removed, so its stored value would be dropped.", what, name, num)
 		case !c.reads(was.Type, is.Type):
 			c.add("%s %s was retyped from %s to %s.", what, name, was.Type, is.Type)
-		case !isSameField(was, is) && !slices.Contains(c.renamed, name):
+		case !isSameField(what, was, is) && !slices.Contains(c.renamed, name):
 			c.problems = append(c.problems, fmt.Sprintf("%s %s is now %s, which would get the stored values of %s. "+
 				"If only the name has changed, generate again with: -renamed %[2]s\nOtherwise keep %[4]s, and append %[3]s.", what, name, is.Name, was.Name))
 		}
@@ -107,10 +107,10 @@ func (c *argumentComparer) message(what, owner string, old, now *Message) {
 // unnamedParameter matches the name that a parameter without one has in the lock.
 var unnamedParameter = regexp.MustCompile(`^A\d+$`)
 
-func isSameField(was, is Field) bool {
+func isSameField(what string, was, is Field) bool {
 	declared := is.Was != "" && (is.Was == was.Name || is.Was == was.Was)
 	unnamed := unnamedParameter.MatchString(was.Name) || unnamedParameter.MatchString(is.Name)
-	return strings.EqualFold(was.Name, is.Name) || declared || unnamed
+	return strings.EqualFold(was.Name, is.Name) || declared || (unnamed && what == "Parameter")
 }
 
 // reads reports whether a field of the type is reads every value of the type was. For two structs, whose

@@ -25,8 +25,15 @@ type Enum struct {
 	// are not given away again.
 	Values  map[string]string `json:"values"`
 	Retired map[string]string `json:"retired,omitempty"`
+	// Aliases names the constants that repeat the value of an earlier one. Other equal values come from a merge.
+	Aliases []string `json:"aliases,omitempty"`
 
-	ignored []string // model.Enum.Ignored
+	ignored, untyped []string // as in model.Enum
+}
+
+// Confirmations has the arguments of the generator's flags. A constant is named like "Rank.Leader".
+type Confirmations struct {
+	AcceptLoss, Renamed, Renumber []string
 }
 
 // A ConstantChange lists the changes of one type after which a value has another meaning.
@@ -44,15 +51,15 @@ func (c ConstantChange) Refusal() stored.Refusal {
 }
 
 // RecordConstants adds enums to f, and returns their changes since old. It discards the earlier records of
-// the types in acceptLoss.
-func (f *File) RecordConstants(enums []*model.Enum, old *File, acceptLoss []string) (changes []ConstantChange) {
+// the types in confirmed.AcceptLoss.
+func (f *File) RecordConstants(enums []*model.Enum, old *File, confirmed Confirmations) (changes []ConstantChange) {
 	f.Constants = make(map[string]*Enum)
 	for _, e := range enums {
 		f.Constants[e.Key] = enumOf(e)
 	}
 	for _, key := range slices.Sorted(maps.Keys(old.Constants)) {
-		if !slices.Contains(acceptLoss, key) {
-			changes = append(changes, f.constantChanges(key, old)...)
+		if !slices.Contains(confirmed.AcceptLoss, key) {
+			changes = append(changes, f.constantChanges(key, old, confirmed)...)
 		}
 	}
 	maps.DeleteFunc(f.Constants, func(_ string, e *Enum) bool { return len(e.Values)+len(e.Retired) == 0 })
@@ -60,7 +67,7 @@ func (f *File) RecordConstants(enums []*model.Enum, old *File, acceptLoss []stri
 }
 
 // constantChanges compares a type of old with its successor in f, and with each type that has taken one of its places.
-func (f *File) constantChanges(key string, old *File) (changes []ConstantChange) {
+func (f *File) constantChanges(key string, old *File, confirmed Confirmations) (changes []ConstantChange) {
 	was := old.Constants[key]
 	for _, other := range slices.Sorted(maps.Keys(f.Constants)) {
 		is := f.Constants[other]
@@ -69,7 +76,14 @@ func (f *File) constantChanges(key string, old *File) (changes []ConstantChange)
 		isRelated := place != "" || was.sharesName(is)
 		switch {
 		case other == key, mayBeRenamed && isRelated:
-			if problems := is.follow(was); len(problems) > 0 {
+			problems := is.resolveMerge(key, was, confirmed.Renumber)
+			if len(problems) == 0 {
+				problems = is.follow(was)
+			}
+			if len(problems) == 0 {
+				problems = is.doubtfulRenames(key, was, confirmed.Renamed)
+			}
+			if len(problems) > 0 {
 				changes = append(changes, ConstantChange{key, len(was.Stored) > 0, problems})
 			}
 		case place != "" && len(is.Values) > 0 && !is.includes(was):
@@ -81,13 +95,18 @@ func (f *File) constantChanges(key string, old *File) (changes []ConstantChange)
 }
 
 func enumOf(e *model.Enum) *Enum {
-	out := &Enum{Stored: e.Stored, Sent: e.Sent, Values: make(map[string]string), Retired: make(map[string]string), ignored: e.Ignored}
+	out := &Enum{Stored: e.Stored, Sent: e.Sent, Values: make(map[string]string), Retired: make(map[string]string), ignored: e.Ignored, untyped: e.Untyped}
+	used := make(map[string]bool)
 	for _, c := range e.Constants {
 		out.Values[c.Name] = c.Value.ExactString()
 		if c.Value.Kind() == constant.String { // escaped, because JSON would replace invalid UTF-8
 			quoted := strconv.Quote(constant.StringVal(c.Value))
 			out.Values[c.Name] = quoted[1 : len(quoted)-1]
 		}
+		if used[out.Values[c.Name]] {
+			out.Aliases = append(out.Aliases, c.Name)
+		}
+		used[out.Values[c.Name]] = true
 	}
 	return out
 }
@@ -126,6 +145,35 @@ func (e *Enum) namesOf(value string) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(e.Values)), func(name string) bool { return e.Values[name] != value })
 }
 
+// resolveMerge returns a problem for each value that two branches have given to different constants of old. It
+// first removes the constants in renumber from old, if they have given up that value in e.
+func (e *Enum) resolveMerge(key string, old *Enum, renumber []string) (problems []string) {
+	owners := func(value string) []string {
+		return slices.DeleteFunc(old.namesOf(value), func(name string) bool {
+			return slices.Contains(old.Aliases, name) || slices.Contains(e.ignored, name)
+		})
+	}
+	for _, value := range slices.Compact(slices.Sorted(maps.Values(old.Values))) {
+		for _, name := range owners(value) {
+			hasMoved := !slices.Contains(e.namesOf(value), name)
+			if hasMoved && len(owners(value)) > 1 && slices.Contains(renumber, key+"."+name) {
+				delete(old.Values, name)
+			}
+		}
+		contested := owners(value)
+		if len(contested) < 2 {
+			continue
+		}
+		problems = append(problems, fmt.Sprintf("%s have the same value %s, as happens in a merge. The released constant must keep it.", strings.Join(contested, " and "), value))
+		for i, released := range contested {
+			others := slices.Delete(slices.Clone(contested), i, i+1)
+			problems = append(problems, fmt.Sprintf("If %s is released, give %s a new value, and generate again with: -renumber %s.%s",
+				released, strings.Join(others, " and "), key, strings.Join(others, ","+key+".")))
+		}
+	}
+	return problems
+}
+
 // follow returns the problems of e as the successor of old, and retires the values that have lost their names.
 func (e *Enum) follow(old *Enum) (problems []string) {
 	var removed []string
@@ -133,6 +181,8 @@ func (e *Enum) follow(old *Enum) (problems []string) {
 		was := old.Values[name]
 		switch {
 		case slices.Contains(e.ignored, name):
+		case !e.has(name) && slices.Contains(e.untyped, name):
+			problems = append(problems, name+" has lost its type, so the generator cannot check its value. Declare it with the type again.")
 		case !e.has(name) && len(e.namesOf(was)) == 0:
 			removed = append(removed, name)
 			e.Retired[name] = was
@@ -152,6 +202,9 @@ func (e *Enum) follow(old *Enum) (problems []string) {
 			e.Retired[name] = was
 		}
 	}
+	if len(e.Values) == 0 && len(removed) > 1 {
+		problems = append(problems, "All constants were removed, or moved to a package in which the generator cannot check them. Declare them in the package of their type.")
+	}
 	if added := e.addedSince(old); len(problems) == 0 && len(removed) > 0 && len(added) > 0 {
 		problems = append(problems, fmt.Sprintf("%s was removed, and %s was added with another value. For a rename, keep the value. Otherwise generate once between the two edits.",
 			strings.Join(removed, ", "), strings.Join(added, ", ")))
@@ -162,9 +215,7 @@ func (e *Enum) follow(old *Enum) (problems []string) {
 // isMovedAlias reports whether a constant is a second name for another constant before and after its change,
 // as in MaxRank = Leader.
 func (e *Enum) isMovedAlias(name string, old *Enum) bool {
-	was := old.Values[name]
-	keepsMeaning := slices.ContainsFunc(e.namesOf(was), func(other string) bool { return old.has(other) && old.Values[other] == was })
-	return keepsMeaning && len(e.namesOf(e.Values[name])) > 1
+	return e.keeps(old.Values[name], old) && len(e.namesOf(e.Values[name])) > 1
 }
 
 func (e *Enum) meaningOf(value string) string {

@@ -15,6 +15,8 @@ type Enum struct {
 	Constants []Constant // in order of the source
 	// Ignored names the constants that are not values of the game's data, such as a count.
 	Ignored []string
+	// Untyped names the constants without any type in the packages that were searched.
+	Untyped []string
 	// Stored and Sent name the fields and parameters that have the type, in sorted order. The values of
 	// those in Stored can outlive the program that wrote them.
 	Stored, Sent []string
