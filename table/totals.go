@@ -31,22 +31,37 @@ type sum struct {
 	packed float64
 }
 
-// isTotal reports whether n is a sum of several numbers. It is false for the 3 of 1, 2, 3.
-func (s sum) isTotal(n float64) bool {
+func (s sum) equals(n float64) bool {
 	const tolerance = 1e-9
-	counts := s.terms == 2 && n == 3*s.first
-	equals := func(total float64) bool { return n != 0 && math.Abs(n-total) <= tolerance*math.Abs(n) }
-	return s.terms > 1 && !counts && (equals(s.total) || equals(s.total-s.packed))
+	near := func(total float64) bool { return math.Abs(n-total) <= tolerance*math.Abs(n) }
+	return near(s.total) || (n != 0 && near(s.total-s.packed))
 }
 
-// areTotals reports whether each number is the sum of its column.
-func (s sums) areTotals(numbers map[int][]float64) bool {
+// equal reports whether each number is the sum of its column.
+func (s sums) equal(numbers map[int][]float64) bool {
 	for column, values := range numbers {
-		if len(values) != 1 || !s[column].isTotal(values[0]) {
+		if len(values) != 1 || !s[column].equals(values[0]) {
 			return false
 		}
 	}
 	return true
+}
+
+// totalsIn returns how many of the numbers are sums of several terms. It returns 0 unless each number is the sum
+// of its column, and also for the 3 of 1, 2, 3.
+func (s sums) totalsIn(numbers map[int][]float64) (count int) {
+	if !s.equal(numbers) {
+		return 0
+	}
+	for column, values := range numbers {
+		switch c := s[column]; {
+		case c.terms == 2 && values[0] == 3*c.first:
+			return 0
+		case c.terms > 1 && values[0] != 0:
+			count++
+		}
+	}
+	return count
 }
 
 func (s sums) add(numbers map[int][]float64) {
@@ -68,7 +83,17 @@ func (s sums) add(numbers map[int][]float64) {
 	}
 }
 
-var totalLabel = regexp.MustCompile(`(?i)^((grand |sub-?)?totals?|sum|summe|average|合计|总计|小计|总和|平均|合計|總計|小計|합계)[:：]?$`)
+const (
+	latinLabels = `(grand |sub-?)?totals?|sum|summe|gesamt|totale|totaal|somme|average`
+	otherLabels = `合计|总计|小计|共计|总和|平均|合計|總計|小計|합계|итого|всего`
+)
+
+var (
+	// totalLabel matches a cell that marks a total by itself.
+	totalLabel = regexp.MustCompile(`(?i)^(` + latinLabels + `|` + otherLabels + `|∑|Σ)[:：]?$`)
+	// totalWord matches a cell that marks a total if the numbers are sums, such as "Total weight".
+	totalWord = regexp.MustCompile(`(?i)\b(` + latinLabels + `)\b|` + otherLabels)
+)
 
 // listValues returns the numbers in the list columns of a row, by column, and the other cells of those columns.
 func (s *sheet) listValues(r *tablefile.Reader) (numbers map[int][]float64, others []string) {
@@ -135,6 +160,16 @@ func (s *sheet) endsList(parent *binding, r, next *tablefile.Reader) bool {
 	})
 }
 
+// mentionsTotal reports whether any cell of a row, including a note, has a word such as "total".
+func mentionsTotal(r *tablefile.Reader) bool {
+	for column := range r.Cells {
+		if totalWord.MatchString(r.Cell(column)) {
+			return true
+		}
+	}
+	return false
+}
+
 // checkTotals doubts the first further row of an entry that seems to be a total.
 func (s *sheet) checkTotals(e entry) {
 	t := &s.totals
@@ -153,14 +188,18 @@ func (s *sheet) checkTotals(e entry) {
 		var isTotal bool
 		switch {
 		case len(numbers) == 0, r.Row <= s.lastMerged:
+		case mentionsTotal(r) && (own.equal(numbers) || s.sumsAbove(r.Row).equal(numbers)):
+			isTotal = true
 		case len(others) > 0:
 			isTotal = slices.ContainsFunc(others, totalLabel.MatchString)
 		case ragged && isFooter && !t.ragged && !s.table.continued: // also an average, or a sum that omits some cells
 			isTotal = true
-		case ragged && own.areTotals(numbers):
+		case ragged && own.totalsIn(numbers) > 0:
+			isTotal = true
+		case i == len(e)-1 && own.totalsIn(numbers) > 1: // one column alone can be a sum by accident, as in 20, 30, 50
 			isTotal = true
 		case ragged, isFooter:
-			isTotal = s.sumsAbove(r.Row).areTotals(numbers)
+			isTotal = s.sumsAbove(r.Row).totalsIn(numbers) > 0
 		}
 		if isTotal {
 			s.doubt(problemf("the row has no key and seems to be a total; start it with #; if it continues the lists of %.60q, merge the key cells, or move its values into the cells above",
