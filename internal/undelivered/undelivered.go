@@ -156,7 +156,7 @@ func (t *Tally) handler(name string) *Handler {
 }
 
 var (
-	errNoKind     = errors.New("this build has no such kind in Config.Kinds or Part.Kinds; if you renamed the kind, set orm.Config.FormerKinds")
+	errNoKind     = errors.New("this build has no such kind in Config.Kinds or Part.Kinds; move it there if a Setup registers it, or set orm.Config.FormerKinds if you renamed it")
 	errNoHandler  = errors.New("this build has no such handler; keep the handler until its messages are processed")
 	errNotDurable = errors.New("the handler is not //troupe:durable in this build; keep the directive until its messages are processed")
 	errUnknown    = errors.New("the arguments have a value for which the handler has no parameter or field")
