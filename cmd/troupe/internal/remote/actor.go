@@ -69,6 +69,7 @@ func actor(ctx context.Context, c *client, o options, out io.Writer) error {
 	default:
 		fmt.Fprintf(out, "%s is not in memory; a call activates it\n", clean(a.Ref))
 	}
+	constants := c.documentConstants(ctx, ref)
 	for _, d := range a.Documents {
 		var fields map[string]json.RawMessage
 		if json.Unmarshal(d.Data, &fields) != nil {
@@ -81,7 +82,7 @@ func actor(ctx context.Context, c *client, o options, out io.Writer) error {
 		slices.Sort(names)
 		rows := [][]string{}
 		for _, name := range names {
-			rows = append(rows, fieldRows("  "+name, fields[name])...)
+			rows = append(rows, fieldRows("  "+name, fields[name], constants[d.Field].at(name))...)
 		}
 		fmt.Fprintln(out, d.Field)
 		if err := table(out, rows); err != nil {
@@ -104,11 +105,11 @@ func actor(ctx context.Context, c *client, o options, out io.Writer) error {
 const lineBytes = 160
 
 // fieldRows returns the rows of a field. Their names are the paths that "troupe edit" accepts.
-func fieldRows(name string, value json.RawMessage) (rows [][]string) {
+func fieldRows(name string, value json.RawMessage, constants *constantTree) (rows [][]string) {
 	if pending := outboxRows(name, value); pending != nil {
 		return pending
 	}
-	whole := [][]string{{name, string(value)}}
+	whole := [][]string{{name, string(value) + constants.label(value)}}
 	d := json.NewDecoder(bytes.NewReader(value))
 	open, _ := d.Token() // the response has been decoded, so its JSON is valid
 	if _, nested := open.(json.Delim); !nested || len(value) <= lineBytes {
@@ -127,7 +128,10 @@ func fieldRows(name string, value json.RawMessage) (rows [][]string) {
 		if !plainKey.MatchString(text) {
 			text = strconv.Quote(text)
 		}
-		rows = append(rows, fieldRows(name+"["+text+"]", entry)...)
+		for _, row := range fieldRows(name+"["+text+"]", entry, constants.at(text)) {
+			row[1] = strings.TrimSpace(constants.keyName(text) + " " + row[1])
+			rows = append(rows, row)
+		}
 	}
 	return rows
 }

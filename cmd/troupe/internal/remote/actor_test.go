@@ -28,6 +28,24 @@ func TestInactiveActor(t *testing.T) {
 	}
 }
 
+func TestConstantsOfAnActor(t *testing.T) {
+	long := strings.Repeat("x", lineBytes)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		const rank = `{"values":{"1":"Member"}}`
+		if r.URL.Path == "/api/constants/player" {
+			fmt.Fprint(w, `{"documents":{"doc":{"fields":{"Rank":`+rank+`,"Past":{"elem":`+rank+`},"Worn":{"keys":{"2":"Hand"},"elem":{"fields":{"For":`+rank+`}}}}}}}`)
+			return
+		}
+		fmt.Fprint(w, `{"ref":"player/1","stored":"found","documents":[{"field":"doc","data":{"Gold":1,"Past":[7,1],"Rank":1,"Worn":{"2":{"For":1},"3":{"Name":"`+long+`"}}}}]}`)
+	}))
+	defer server.Close()
+	_, out, errs := run(t, "actor", "player/1", "-to", server.URL)
+	const want = `Gold 1 Past [7,1] (Member) Rank 1 (Member) Worn[2] (Hand) {"For":1} (Member) Worn[3]`
+	if got := strings.Join(strings.Fields(out+errs), " "); !strings.Contains(got, want) {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func TestMessageNamesAClient(t *testing.T) {
 	if got := (&message{Method: "Buy", Via: "client"}).String(); !strings.HasSuffix(got, "from a client") {
 		t.Errorf("got %s", got)
@@ -41,7 +59,7 @@ func TestOutboxAsMessages(t *testing.T) {
 		`{"Number":3,"To":{"Kind":"barn","ID":2},"Method":"Add"}`:                  "message Add to barn/2",
 		`{"Number":4,"Method":"Sold"}`:                                             "event Sold",
 	} {
-		rows := fieldRows("Outbox", []byte(`{"Due":0,"SentAt":0,"Out":[`+out+`]}`))
+		rows := fieldRows("Outbox", []byte(`{"Due":0,"SentAt":0,"Out":[`+out+`]}`), nil)
 		if len(rows) != 1 || rows[0][1] != want {
 			t.Errorf("got %q, want %s", rows, want)
 		}
