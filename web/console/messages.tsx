@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { nameIn, useConstants } from "../kit/constants";
+import { listed, namesIn, useConstants } from "../kit/constants";
 import { watch } from "../kit/desk";
 import { clock, span } from "../kit/format";
 import { Panel, Ref, Trouble, type Place } from "../kit/screen";
@@ -31,7 +31,7 @@ export function Messages({ of, place }: { of: string; place: Pick<Place, "actor"
   }, [of]);
   const constants = useConstants(of, "");
   const argumentsOf = (m: Message): string => m.args.map((a, i) => {
-    const label = /^\d+$/.test(a.name) ? "" : `${a.name} `, constant = nameIn(constants?.arguments[m.method]?.[i]?.values, a.value);
+    const label = /^\d+$/.test(a.name) ? "" : `${a.name} `, constant = listed(namesIn(a.value, constants?.arguments[m.method]?.[i] ?? undefined));
     return label + plain(a.value) + (constant && ` (${constant})`);
   }).join(", ");
   return (

@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { Constant, constantsAt, nameIn, useConstants, type Constants } from "../kit/constants";
+import { Constant, constantsAt, keyNames, listed, nameIn, namesIn, useConstants, type Constants } from "../kit/constants";
 import { moment } from "../kit/format";
 import { Ref, Trouble, useWatched, type Place } from "../kit/screen";
 import { plain } from "./messages";
@@ -53,15 +53,6 @@ const inside = (source: Source, ...keys: string[]): Source => ({ ...source, path
 const fieldOf = (path: string[]): string =>
   path.map((key, i) => (/^[\p{L}_][\p{L}\d_]*$/u.test(key) ? (i ? "." : "") + key : `[${/^-?\d+$/.test(key) ? key : JSON.stringify(key)}]`)).join("");
 
-/** The name of the constant that is the last key of a path, or "". */
-const keyName = ({ constants, path }: Source): string => nameIn(constantsAt(constants, path.slice(0, -1))?.keys, path.at(-1));
-
-/** The names of the constants in a value, for a search. */
-function namesIn(of: unknown, constants: Constants | undefined): string {
-  if (!constants || typeof of !== "object" || of === null) return nameIn(constants?.values, of);
-  return Object.entries(of).map(([key, value]) => `${nameIn(constants.keys, key)} ${namesIn(value, constantsAt(constants, [key]))}`).join(" ");
-}
-
 /** troupe.Letter. */
 interface Letter { Number: number; To: { Kind: string; ID: number | string; Name: string }; Method: string; At: number | string }
 
@@ -105,7 +96,7 @@ export function Fields({ of, source }: Props<unknown>): JSX.Element {
   return (
     <table class="fields"><tbody>{rowsOf(of, { ...source, constants }).map((row) => {
       const field = fieldOf(row.source.path);
-      return <tr key={field}><th>{field}<Constant name={keyName(row.source)} /></th><td><Value {...row} /></td></tr>;
+      return <tr key={field}><th>{field}<Constant name={listed(keyNames(constants, row.source.path))} /></th><td><Value {...row} /></td></tr>;
     })}</tbody></table>
   );
 }
@@ -148,7 +139,7 @@ function Entries({ of, source }: Props<object>): JSX.Element {
   const [entries, missing] = entriesOf(of), words = search.normalize("NFKC").toLowerCase().split(/\s+/);
   const constants = constantsAt(source.constants, source.path);
   const found = entries.filter(([key, value]) => {
-    const text = `${key} ${plain(value)} ${namesIn({ [key]: value }, constants)}`.normalize("NFKC").toLowerCase();
+    const text = `${key} ${plain(value)} ${namesIn({ [key]: value }, constants).join(" ")}`.normalize("NFKC").toLowerCase();
     return words.every((word) => text.includes(word));
   });
   const columns = columnsOf(entries);

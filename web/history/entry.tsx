@@ -2,7 +2,7 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { Constant, constantsAt, nameIn, useConstants, type Constants } from "../kit/constants";
+import { Constant, constantsAt, keyNames, listed, nameIn, namesIn, useConstants, type Constants } from "../kit/constants";
 import { get } from "../kit/desk";
 import { moment } from "../kit/format";
 import { Ref, Sign, type Place } from "../kit/screen";
@@ -75,11 +75,12 @@ function delta({ before = "", after = "" }: Change): string {
 const STEP = /\[(?:"(?:[^"\\]|\\.)*"|[^\]]*)\]|[^.[]+/g;
 
 function Line({ of, items = [], constants, place }: { of: Change; items?: string[]; constants?: Constants; place: Place }): JSX.Element {
-  const { before, after } = of, path = of.path.match(STEP) ?? [], names = constantsAt(constants, path)?.values;
-  const keyName = nameIn(constantsAt(constants, path.slice(0, -1))?.keys, path.at(-1)?.slice(1, -1));
-  const value = (json: string): JSX.Element => <><Value of={json} /><Constant name={nameIn(names, json)} /></>;
+  const { before, after } = of, path = (of.path.match(STEP) ?? []).map((step) => step.replace(/^\[|\]$/g, ""));
+  const here = constantsAt(constants, path), names = here?.values;
+  const namesOf = (json: string): string => (here && /^[[{]/.test(json) ? listed(namesIn(JSON.parse(json), here)) : nameIn(names, json));
+  const value = (json: string): JSX.Element => <><Value of={json} /><Constant name={namesOf(json)} /></>;
   return (
-    <li><code class="path">{of.path}</code><Constant name={keyName} />{" "}
+    <li><code class="path">{of.path}</code><Constant name={listed(keyNames(constants, path))} />{" "}
       {before !== undefined && after !== undefined
         ? <>{value(before)} → {value(after)} {!names && <b>{delta(of)}</b>}</>
         : <><b>{t(before === undefined ? "added" : "removed")}</b> {value(before ?? after ?? "")}</>}

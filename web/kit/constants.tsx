@@ -36,5 +36,20 @@ export const constantsAt = (root: Constants | undefined, path: string[]): Consta
 export const nameIn = (names: Record<string, string> | undefined, value: unknown): string =>
   (names && Object.hasOwn(names, String(value)) ? names[String(value)] ?? "" : "");
 
+/** The names of the constants in a value, at any depth, including those of its keys. */
+export function namesIn(value: unknown, constants: Constants | undefined): string[] {
+  if (!constants || typeof value !== "object" || value === null) return [nameIn(constants?.values, value)].filter(Boolean);
+  return Object.entries(value).flatMap(([key, inner]) => [nameIn(constants.keys, key), ...namesIn(inner, constantsAt(constants, [key]))]).filter(Boolean);
+}
+
+/** The names of the constants among the map keys of a path. */
+export const keyNames = (root: Constants | undefined, path: string[]): string[] =>
+  path.map((key, i) => nameIn(constantsAt(root, path.slice(0, i))?.keys, key)).filter(Boolean);
+
+const MAX_NAMES = 8;
+
+/** Joins the first names, to follow the JSON of their value. */
+export const listed = (names: string[]): string => names.slice(0, MAX_NAMES).join(", ") + (names.length > MAX_NAMES ? ", …" : "");
+
 /** The name of a constant, to follow its number. */
 export const Constant = ({ name }: { name: string }): JSX.Element | null => (name ? <span class="dim"> ({name})</span> : null);

@@ -102,6 +102,8 @@ async function run(url, browser) {
     await page.waitForSelector(".fields tr:has(th:text-is('Soil')):has-text('1 (Loam)')");
     await page.waitForSelector(".fields th:has-text('Plots[0] (Sand)')");
     await page.waitForSelector(".entry li:has-text('Soil 0 (Sand) → 1 (Loam)')");
+    await page.waitForSelector(".fields th:has-text('Beds[0].Soil (Sand)')");
+    await page.waitForSelector(`.entry li:has-text('Beds[0] (Sand) added {"Soil":1} (Loam)')`);
   });
   await step("a button takes the fields of a struct", async () => {
     await page.click("text=Reclaim…");

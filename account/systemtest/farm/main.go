@@ -65,6 +65,9 @@ const (
 	Loam
 )
 
+// Bed is a raised bed, which can have another soil than the ground.
+type Bed struct{ Soil Soil }
+
 // Store has the goods of a player.
 type Store struct {
 	Coins int64
@@ -80,6 +83,7 @@ type Farm struct {
 	Outbox orm.Outbox
 	Soil   Soil `orm:"history"`
 	Plots  map[Soil]int32
+	Beds   map[Soil]Bed `orm:"history"`
 }
 
 // Player owns a farm.
@@ -102,6 +106,7 @@ func (p *Player) Begin(ctx context.Context, uid int64) error {
 	d := &p.doc.Data
 	d.Store = Store{120, map[string]int32{"wheat": 12, "sweet corn": 3}, []Tool{{uid, "Golden Hoe"}, {uid + 1, "<i>Sickle</i>"}}}
 	d.Soil, d.Plots = Loam, map[Soil]int32{Sand: 2, Loam: 6}
+	d.Beds = map[Soil]Bed{Sand: {Loam}}
 	d.Sown, d.PIN = time.Now(), "the secret PIN"
 	return errors.Join(PlayerOf(p, p.ID()).At(d.Sown.Add(48*time.Hour)).DurableHarvest(), p.doc.Save(ctx))
 }
