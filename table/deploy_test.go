@@ -185,7 +185,7 @@ func TestVersionsOfEarlierReleasesStayInUse(t *testing.T) {
 		Pair        [2]string `table:"optional,sep=,"`
 	}
 	type tables struct {
-		T table.Of[int, row] `table:"ignore=*"`
+		T table.Of[int, row] `table:"ignore=*,continued"`
 	}
 	for text, want := range map[string]row{
 		"ID,Item1,Count1,Item2,Count2\n1,7,,8,5": {ID: 1, Item: []int{7, 8}, Count: []int{5}},
@@ -193,6 +193,9 @@ func TestVersionsOfEarlierReleasesStayInUse(t *testing.T) {
 		"ID,Pair\n1,a，b":                         {ID: 1, Pair: [2]string{"a", "b"}},
 		"ID,Item(1)\n1,sword":                    {ID: 1},
 		"ID,Count1,Cont2\n1,5,6":                 {ID: 1, Count: []int{5}},
+		"ID,Item,Count\n1,7,3\n,8,4\n,15,7":      {ID: 1, Item: []int{7, 8, 15}, Count: []int{3, 4, 7}},
+		"ID,Item,Count\n1,7|9,3\n,8,4":           {ID: 1, Item: []int{7, 9, 8}, Count: []int{3, 4}},
+		"ID,Tags\n1,[a|b]":                       {ID: 1, Tags: []string{"[a", "b]"}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			store, files := ormtest.NewMemory(), map[string][]byte{"T.csv": []byte(text)}
