@@ -136,6 +136,7 @@ func (m *match[T]) begin() error {
 		defer cancel()
 		err := m.cfg.Begin(ctx, m.Node(), public)
 		if errors.Is(err, ErrAbort) {
+			m.Logger().Warn("matchmaking: Begin aborted a match", "queue", public.Queue, "error", err)
 			return eventAborted, nil
 		}
 		return eventSeated, err

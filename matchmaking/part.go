@@ -23,10 +23,12 @@ const (
 	maxPlayers     = 256
 	maxTicketBytes = 1024
 	maxQueueBytes  = 128
+	// maxMemberBytes bounds a reference in State.Party, which is in the player's document.
+	maxMemberBytes = 512
 )
 
 // ErrAbort is returned by Config.Begin if the match has not begun and never will. The players
-// return to the queue.
+// return to the queue, and the error is logged as a warning.
 var ErrAbort = errors.New("matchmaking: match aborted")
 
 // Config configures matchmaking. T is the game's ticket type, which encoding/json must be able to

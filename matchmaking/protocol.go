@@ -25,6 +25,8 @@ const (
 	proposalLimit = callTimeout + 2*heartbeat
 	beginTimeout  = 10 * time.Second
 	minExpiry     = 5 * time.Second
+	// abortsWithoutPause is how often a search returns to its queue at once.
+	abortsWithoutPause = 3
 )
 
 // playerHandler is the method of the game's player that receives an Event.

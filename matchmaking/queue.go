@@ -50,6 +50,9 @@ func (q *queue[T]) OnActivate(context.Context) (err error) {
 func (q *queue[T]) Add(_ context.Context, t ticket) error {
 	now := time.Now()
 	if e := q.entries[t.Player]; e != nil && e.ID == t.ID {
+		if now.Sub(e.seen) > silenceLimit {
+			e.complete = now // the node was paused, so the party's other members have had no time to return
+		}
 		e.seen = now
 		return nil
 	}

@@ -308,6 +308,8 @@ func TestBadSearch(t *testing.T) {
 		require.ErrorContains(t, w.search(1, ticket{Note: strings.Repeat("n", 1024)}), "the limit is 1024")
 		require.ErrorContains(t, w.search(1, ticket{}, 2, 3, 4), "MaxParty")
 		require.ErrorContains(t, w.call(1, "Search", nil, "duel", ticket{}, []troupe.Ref{{}}), "zero reference")
+		huge := []troupe.Ref{troupe.Name("hero", strings.Repeat("n", 1<<20))}
+		require.ErrorContains(t, w.call(1, "Search", nil, "duel", ticket{}, huge), "the limit is 512")
 		require.Zero(t, w.state(1))
 	})
 }

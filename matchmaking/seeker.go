@@ -59,6 +59,8 @@ type Seeker[T any] struct {
 	timer troupe.Timer
 	// The queue listedIn may have the ticket listedID. State can change without the Seeker, by Doc.Delete.
 	listedIn, listedID string
+	aborts             int       // the aborted offers of this search
+	pausedUntil        time.Time // after repeated aborts
 }
 
 // Start continues the stored search, or ends it if it has expired. Call it in OnActivate, after
@@ -73,6 +75,10 @@ func (s *Seeker[T]) Start(player Actor, opts Options) error {
 		return err
 	}
 	s.actor, s.opts, s.cfg, s.state = player, opts, cfg, opts.State
+	if s.overdue(time.Now()) { // the player was inactive, so its presence now does not count
+		s.set(State{Expired: true})
+		return nil
+	}
 	s.beat()
 	return nil
 }
@@ -146,7 +152,11 @@ func (s *Seeker[T]) members(party []troupe.Ref) ([]string, error) {
 		if ref.IsZero() {
 			return nil, fmt.Errorf("%w: the party has a zero reference", troupe.ErrBadArguments)
 		}
-		if name := ref.String(); !slices.Contains(members, name) {
+		name := ref.String()
+		if len(name) > maxMemberBytes {
+			return nil, fmt.Errorf("%w: a reference of the party has %d bytes, the limit is %d", troupe.ErrTooLarge, len(name), maxMemberBytes)
+		}
+		if !slices.Contains(members, name) {
 			members = append(members, name)
 		}
 		if len(members) > s.cfg.MaxParty {
@@ -243,19 +253,24 @@ func (s *Seeker[T]) Handle(ctx context.Context, e Event) error {
 	return s.opts.Save(ctx)
 }
 
-// requeue continues the search after an aborted offer.
+// requeue continues the search after an aborted offer. The rule may propose the same group at once,
+// and each attempt writes to the database, so repeated aborts cause a growing pause.
 func (s *Seeker[T]) requeue() {
 	if s.state.Canceled {
 		s.set(State{})
 		return
 	}
 	s.state.Offer, s.state.TicketID = "", rand.Text()
+	s.aborts++
+	pause := time.Duration(s.aborts-abortsWithoutPause) * heartbeat
+	s.pausedUntil = time.Now().Add(min(pause, s.cfg.Expiry/4)) // a longer pause could expire the party
 	s.beat()
 }
 
 // set begins or ends a search or a seat.
 func (s *Seeker[T]) set(next State) {
 	*s.state = next
+	s.aborts, s.pausedUntil = 0, time.Time{}
 	s.beat()
 	if s.opts.Changed != nil {
 		s.opts.Changed()
@@ -270,7 +285,8 @@ func (s *Seeker[T]) beat() {
 		return
 	}
 	now, present := time.Now(), s.opts.Present()
-	if s.state.Offer == "" && now.After(s.state.Expires) {
+	// A present player is overdue after a long offer, or after its node has paused for a database outage.
+	if !present && s.overdue(now) {
 		s.set(State{Expired: true})
 		return
 	}
@@ -281,12 +297,17 @@ func (s *Seeker[T]) beat() {
 	switch {
 	case s.state.Offer != "":
 		_ = troupe.SendFrom(s.actor, troupe.Name(matchKind, s.state.Offer), "Remind", s.actor.Ref())
-	case present:
+	case present && !now.Before(s.pausedUntil):
 		s.list()
 	default:
 		s.unlist()
 	}
 	s.timer = s.actor.After(heartbeat, func(context.Context) { s.beat() })
+}
+
+// overdue reports whether a search without an offer has passed State.Expires.
+func (s *Seeker[T]) overdue(now time.Time) bool {
+	return s.state.Waiting() && s.state.Offer == "" && now.After(s.state.Expires)
 }
 
 func (s *Seeker[T]) list() {
