@@ -34,7 +34,7 @@ type Score struct {
 	// Player is the owner of the entry. Any virtual actor can be one, also a guild.
 	Player troupe.Ref
 	// ID names the event that earned the score, such as a match, in 1 to 255 bytes. A board counts each
-	// ID of a player once. It remembers an ID for 24 hours or for a million submissions, whichever ends first.
+	// ID of a player once. It remembers an ID for at least 24 hours, unless a million submissions follow sooner.
 	ID    string
 	Value int64
 	// Label is shown with the entry, such as the player's name, and has at most 64 bytes. An empty Label

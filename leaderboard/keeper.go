@@ -29,9 +29,17 @@ type keeper struct {
 	changed  []uint32 // the slots of the records in head.Changes
 	receipts receipts
 	past     map[int64]*pastTable // by season
+	// removed has the recent removals from past seasons, which gain no entries, with the time of their last request.
+	// An erasure that is repeated after a timeout therefore skips the loads that it has finished.
+	removed map[removal]time.Time
 
 	paying   bool      // Rules.SeasonEnded is running
 	payAgain time.Time // after a failure
+}
+
+type removal struct {
+	season int64
+	player playerKey
 }
 
 // OnActivate implements troupe.Activator.
@@ -41,7 +49,8 @@ func (k *keeper) OnActivate(ctx context.Context) error {
 		return err
 	}
 	board := Board(k.Key())
-	k.db, k.rules, k.past = v.db, v.boards[board], make(map[int64]*pastTable)
+	k.db, k.rules = v.db, v.boards[board]
+	k.past, k.removed = make(map[int64]*pastTable), make(map[removal]time.Time)
 	if err := k.head.Load(ctx, k); err != nil {
 		return err
 	}
@@ -190,13 +199,23 @@ func (k *keeper) readRanks(_ context.Context, args ranksArgs) (Ranking, error) {
 }
 
 func (k *keeper) deleteEntry(ctx context.Context, args deleteArgs) (removeReply, error) {
+	key := removal{args.Season, keyOf(args.Player)}
+	if _, done := k.removed[key]; done {
+		k.removed[key] = time.Now()
+		return removeReply{}, nil
+	}
 	t, err := k.tableOf(args.Season)
 	if err != nil {
 		return removeReply{}, err
 	}
-	slot, found := t.find(keyOf(args.Player))
-	if !found {
-		return removeReply{}, k.head.Save(ctx) // the last save of an earlier attempt may have failed
+	slot, found := t.find(key.player)
+	if found {
+		err = k.scrub(ctx, t, slot)
+	} else {
+		err = k.head.Save(ctx) // the last save of an earlier attempt may have failed
 	}
-	return removeReply{Removed: true}, k.scrub(ctx, t, slot)
+	if err == nil && t != k.current {
+		k.removed[key] = time.Now()
+	}
+	return removeReply{Removed: found}, err
 }

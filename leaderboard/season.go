@@ -18,8 +18,10 @@ import (
 const (
 	loadTimeout = time.Minute      // of a past season
 	unloadAfter = 30 * time.Second // without a request for a past season
-	payTimeout  = time.Minute
-	payRetry    = time.Minute
+	// keepRemovals exceeds the time between two attempts of an erasure.
+	keepRemovals = 5 * time.Minute
+	payTimeout   = time.Minute
+	payRetry     = time.Minute
 	// deletesPerWake bounds the time for which the expiry of a season delays requests.
 	deletesPerWake = 16
 )
@@ -28,9 +30,10 @@ const (
 type archive struct{ Seasons []pastSeason }
 
 type pastSeason struct {
-	Season Season
-	Pages  int // the pages below this number may be stored
-	Paid   bool
+	Season    Season
+	LowerWins bool // as at the end of the season
+	Pages     int  // the pages below this number may be stored
+	Paid      bool
 	// Expired means that the pages are being deleted.
 	Expired bool
 }
@@ -52,11 +55,15 @@ type pastTable struct {
 }
 
 // applyRules begins the first season, and applies rules that have changed since the last activation.
+// A season that is over keeps its rules.
 func (h *head) applyRules(board Board, rules *definition, now time.Time) {
 	if h.Season.Number == 0 {
 		h.Season = Season{Board: board, Number: 1, Start: now}
 	}
-	if h.Reset != rules.Reset && !h.Season.isOver(now) {
+	if h.Season.isOver(now) {
+		return
+	}
+	if h.Reset != rules.Reset {
 		h.Season.End, h.Reset = rules.endAfter(now), rules.Reset
 	}
 	h.LowerWins = rules.LowerWins
@@ -73,14 +80,14 @@ func (k *keeper) resetIfDue(ctx context.Context) error {
 	if err := k.flushChanges(ctx); err != nil {
 		return err
 	}
-	ended := h.Season
+	ended, lowerWon := h.Season, h.LowerWins
 	h.Season = Season{Board: ended.Board, Number: ended.Number + 1, Start: ended.End, End: k.rules.endAfter(ended.End)}
 	if h.Season.isOver(now) {
 		h.Season.End = k.rules.endAfter(now)
 	}
-	h.Reset, h.Cursor = k.rules.Reset, 0
+	h.Reset, h.LowerWins, h.Cursor = k.rules.Reset, k.rules.LowerWins, 0
 	seasons := &k.archive.Data.Seasons
-	*seasons = append(*seasons, pastSeason{Season: ended, Pages: len(k.current.pages), Paid: k.rules.SeasonEnded == nil})
+	*seasons = append(*seasons, pastSeason{Season: ended, LowerWins: lowerWon, Pages: len(k.current.pages), Paid: k.rules.SeasonEnded == nil})
 	k.past[ended.Number] = &pastTable{table: k.current, used: now}
 	k.current = newTable(h.Season, h.LowerWins)
 	return k.head.Save(ctx)
@@ -109,7 +116,7 @@ func (k *keeper) tableOf(number int64) (*table, error) {
 	p := k.past[number]
 	if p == nil {
 		p = &pastTable{err: errLoading}
-		if err := k.startLoad(s.Season, p); err != nil {
+		if err := k.startLoad(*s, p); err != nil {
 			return nil, err
 		}
 		k.past[number] = p
@@ -121,12 +128,12 @@ func (k *keeper) tableOf(number int64) (*table, error) {
 	return p.table, p.err
 }
 
-func (k *keeper) startLoad(season Season, into *pastTable) error {
-	db, lowerWins := k.db, k.head.Data.LowerWins
+func (k *keeper) startLoad(s pastSeason, into *pastTable) error {
+	db := k.db
 	return troupe.Go(k, func(ctx context.Context) (*table, error) {
 		ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 		defer cancel()
-		t, _, err := loadTable(ctx, db, season, lowerWins, nil)
+		t, _, err := loadTable(ctx, db, s.Season, s.LowerWins, nil)
 		return t, err
 	}, func(t *table, err error) {
 		into.table, into.err = t, err
@@ -140,6 +147,7 @@ func (k *keeper) wake(ctx context.Context, _ struct{}) (none struct{}, err error
 		return none, err
 	}
 	maps.DeleteFunc(k.past, func(_ int64, p *pastTable) bool { return time.Since(p.used) > unloadAfter })
+	maps.DeleteFunc(k.removed, func(_ removal, used time.Time) bool { return time.Since(used) > keepRemovals })
 	if k.rules == nil {
 		return none, nil
 	}

@@ -105,3 +105,54 @@ func TestReceiptsAreForgottenAfterADay(t *testing.T) {
 		require.EqualValues(t, 1501, submit(0, 1))
 	})
 }
+
+// TestPastSeasonKeepsItsOrder: season 1 ends before the change of LowerWins, and season 2 while the server is stopped for it.
+func TestPastSeasonKeepsItsOrder(t *testing.T) {
+	rules := leaderboard.Rules{Reset: "@minutely", Keep: time.Hour}
+	run(t, 1, rules, func(t *testing.T, w *world) {
+		submit := func(id string) {
+			w.submit(leaderboard.Score{Player: player(1), ID: id, Value: 9})
+			w.submit(leaderboard.Score{Player: player(2), ID: id, Value: 5})
+		}
+		submit("a")
+		sleepUntil(61 * time.Second)
+		submit("b")
+		rules.LowerWins = true
+		w.boards = map[leaderboard.Board]leaderboard.Rules{board: rules}
+		w.crash(time.Minute)
+		submit("c")
+		for range 2 {
+			for season, winner := range map[int64]int{1: 1, 2: 1, 3: 2} {
+				require.Equal(t, player(winner), w.all(season)[0].Player, "season %d", season)
+			}
+			w.RestartAll()
+		}
+	})
+}
+
+// TestErasureContinuesAfterTimeout: the kept seasons take longer to load than package account allows for one attempt.
+func TestErasureContinuesAfterTimeout(t *testing.T) {
+	run(t, 1, leaderboard.Rules{Reset: "*/10 * * * * *", Keep: time.Hour}, func(t *testing.T, w *world) {
+		for season := range 8 {
+			w.submit(leaderboard.Score{Player: player(1), ID: fmt.Sprint(season), Label: "annabel"})
+			time.Sleep(10 * time.Second)
+		}
+		w.boards = map[leaderboard.Board]leaderboard.Rules{board: {}} // no further season ends
+		w.RestartAll()
+		w.seasons()
+		w.store.findTime.Store(int64(11 * time.Second))
+		erase := func() error {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			return leaderboard.Erase(ctx, w.node(), player(1))
+		}
+		err := erase()
+		require.Error(t, err)
+		for attempt := 0; attempt < 5 && err != nil; attempt++ {
+			time.Sleep(40 * time.Second) // the seasons leave memory
+			err = erase()
+		}
+		require.NoError(t, err)
+		require.False(t, w.store.has(t, "annabel"))
+	})
+}

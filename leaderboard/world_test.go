@@ -76,7 +76,7 @@ type store struct {
 	// The next saves fail before they apply, or lose their response.
 	refuse, loseResponse atomic.Int64
 	findsFail            atomic.Bool
-	commitTime           atomic.Int64
+	commitTime, findTime atomic.Int64
 }
 
 func newStore() *store {
@@ -105,6 +105,7 @@ func newStore() *store {
 func (s *store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
 	if strings.HasPrefix(t.Name, "troupe_leaderboard") {
 		s.requests.Add(1)
+		time.Sleep(time.Duration(s.findTime.Load()))
 		if s.findsFail.Load() {
 			return nil, errDown
 		}
