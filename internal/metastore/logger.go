@@ -26,6 +26,8 @@ type logBridge struct {
 	dropped atomic.Uint64
 	to      *slog.Logger
 	limiter loglimit.Limiter // without a quorum, raft logs every failed election
+	// hadLeader is set when this voter has led, or has lost a leader.
+	hadLeader atomic.Bool
 }
 
 type logLine struct {
@@ -56,9 +58,9 @@ var aboutPeers = map[string]bool{
 	"failed to decode incoming command": true, "failed to flush response": true,
 }
 
-// isRoutine reports whether a warning of raft is a normal step of a leader change or of a voter
-// that catches up. Both are part of a graceful restart, and of the replacement of a voter.
-func isRoutine(msg string, args []any) bool {
+// isRoutine reports whether a warning of raft is a normal step of a start, of a leader change or of a voter
+// that catches up. These are part of a graceful restart, and of the replacement of a voter.
+func (b *logBridge) isRoutine(msg string, args []any) bool {
 	switch msg {
 	case "peer has newer term, stopping replication", "new leader elected, stepping down", "duplicate requestVote from",
 		"appendEntries rejected, sending older logs", "failed to get previous log", "previous log term mis-match", "clearing log suffix",
@@ -66,18 +68,30 @@ func isRoutine(msg string, args []any) bool {
 		return true
 	case "failed to get log": // the entry is compacted, so the leader sends a snapshot
 		return slices.Contains(args, any(raft.ErrLogNotFound))
-	case "heartbeat timeout reached, starting election": // a voter that has just started knows no leader
-		return len(args) > 1 && fmt.Sprint(args[1]) == ""
+	case heartbeatTimeout:
+		return !losesLeader(msg, args)
+	case "Election timeout reached, restarting election": // the first voter waits for the others to start
+		return !b.hadLeader.Load()
 	}
 	return strings.HasPrefix(msg, "rejecting ") && !strings.Contains(msg, "since node is not")
 }
 
+const heartbeatTimeout = "heartbeat timeout reached, starting election"
+
+// losesLeader reports whether a line announces the loss of a leader. A voter that has just started knows none.
+func losesLeader(msg string, args []any) bool {
+	return msg == heartbeatTimeout && (len(args) < 2 || fmt.Sprint(args[1]) != "")
+}
+
 // Accept implements hclog.SinkAdapter.
 func (b *logBridge) Accept(_ string, level hclog.Level, msg string, args ...any) {
+	if msg == "entering leader state" || losesLeader(msg, args) {
+		b.hadLeader.Store(true)
+	}
 	l := slogLevel(level)
 	if aboutPeers[msg] {
 		l = slog.LevelDebug
-	} else if l > slog.LevelInfo && isRoutine(msg, args) {
+	} else if l > slog.LevelInfo && b.isRoutine(msg, args) {
 		l = slog.LevelInfo
 	}
 	if !b.to.Enabled(context.Background(), l) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+	"github.com/stretchr/testify/require"
 )
 
 // TestLogBridge: what raft logs comes out as text that can be read.
@@ -40,4 +41,19 @@ func TestCatchingUpFromASnapshotIsNoError(t *testing.T) {
 			t.Errorf("%v: got %v, want %v", err, got, want)
 		}
 	}
+}
+
+func TestFailedElectionIsAWarningOnlyAfterALeader(t *testing.T) {
+	b := newLogBridge(slog.New(slog.NewTextHandler(io.Discard, nil)))
+	levelOfFailure := func() (level slog.Level) {
+		b.hclogger().Warn("Election timeout reached, restarting election")
+		for len(b.lines) > 0 {
+			level = (<-b.lines).level
+		}
+		return level
+	}
+	b.hclogger().Warn(heartbeatTimeout, "last-leader-addr", "")
+	require.Equal(t, slog.LevelInfo, levelOfFailure())
+	b.hclogger().Warn(heartbeatTimeout, "last-leader-addr", "n1:7000")
+	require.Equal(t, slog.LevelWarn, levelOfFailure())
 }
