@@ -5,7 +5,7 @@ go 1.26.0
 require (
 	github.com/jackc/pgx/v5 v5.12.0
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261229160559-e3fcb7d336e8
+	github.com/troupe-go/troupe v0.0.0-20261229162003-5fa225840110
 	go.uber.org/goleak v1.3.0
 )
 
