@@ -95,7 +95,7 @@ async function run(url, browser) {
   await step("a large entry is rendered on demand", async () => {
     const uids = Array.from({ length: 2000 }, (_, i) => i + 1);
     const changes = uids.map((uid) => ({ path: `Cards[#${uid}]`, after: `{"UID":${uid}}` })), items = uids.map((uid) => ({ item: `${uid}`, path: `Cards[#${uid}]` }));
-    await page.route("**/entries?*player%2F9*", (route) => route.fulfill({ json: { entries: [{ time: "2026-01-01T00:00:00Z", cause: "handler", changes, items }] } }));
+    await page.route("**/entries?*player%2F9*", (route) => route.fulfill({ json: { entries: [{ actor: "player/9", document: "player", time: "2026-01-01T00:00:00Z", cause: "handler", changes, items }] } }));
     await page.goto(`${url}#/actor/player%2F9`);
     await entries(page, 1);
     assert.equal(await page.locator(".entry .link").count(), 8);

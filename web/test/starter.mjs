@@ -101,6 +101,7 @@ try {
       await shoot(page, `starter-member-${device}`);
 
       await submit(other, "forgot", { name: `Ann ${device}` });
+      await shows(other, "notice", "If that account has a confirmed address, a link is on its way."); // leaving the page would cancel the request
       await other.goto("about:blank");
       await other.goto(await link(`new-${email}`, "reset"));
       await other.waitForSelector("#guest");
