@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -35,12 +36,12 @@ type knight struct {
 type greeting struct {
 	// panics makes OnActivate panic after a failed load.
 	panics                 bool
-	activated, deactivated int
+	activated, deactivated atomic.Int32
 }
 
 func (h *knight) OnDeactivate(context.Context) error {
 	if g, ok := troupe.Service[*greeting](h); ok {
-		g.deactivated++
+		g.deactivated.Add(1)
 	}
 	return nil
 }
@@ -63,7 +64,7 @@ func (h *knight) OnActivate(ctx context.Context) error {
 	if !greets {
 		return nil
 	}
-	g.activated++
+	g.activated.Add(1)
 	return troupe.Post(troupe.HandleOf(h, h.Ref()), knightRun, knightScript{func(context.Context, *knight) error { return nil }})
 }
 
@@ -173,11 +174,11 @@ func TestCleanupDoesNotRunTheRestOfOnActivate(t *testing.T) {
 			time.Sleep(2 * time.Minute)
 			require.Empty(t, g.store.Documents("knight"))
 			require.Zero(t, g.node.Active("knight"))
-			require.Equal(t, &greeting{panics: panics}, hello)
+			require.Equal(t, []int32{0, 0}, []int32{hello.activated.Load(), hello.deactivated.Load()})
 
 			g.run(func(context.Context, *knight) error { return nil })
 			time.Sleep(time.Minute)
-			require.Equal(t, &greeting{panics, 1, 1}, hello)
+			require.Equal(t, []int32{1, 1}, []int32{hello.activated.Load(), hello.deactivated.Load()})
 			g.requireFound(100)
 		})
 	}
