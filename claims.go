@@ -209,7 +209,8 @@ func (c *cell) awaitRelease() (l outgoingClaim, ok bool) {
 		c.pushSystemOwned((*cell).releaseIdle)
 	case c.state == stateFresh && c.owned() && !c.hasSubscribers():
 		l, ok = outgoingClaim{c, x.session, c.epoch.Load()}, true
-		if c.state = waitsClaimEnd; c.hold() {
+		c.state = waitsClaimEnd
+		if c.hold() {
 			return l, true
 		}
 	}

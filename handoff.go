@@ -115,7 +115,8 @@ func (h *handOff) uncountLocked(p *handOffState) {
 	if p.slow {
 		return
 	}
-	if p.slow = true; h.counted[p.target] > 1 {
+	p.slow = true
+	if h.counted[p.target] > 1 {
 		h.counted[p.target]--
 	} else {
 		delete(h.counted, p.target)

@@ -372,7 +372,8 @@ func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 }
 
 func (r *run) assign(self any, t *Turn, i int32, o *op) Status {
-	if t.op = i; !r.evalArgs(self, t, &o.call) {
+	t.op = i
+	if !r.evalArgs(self, t, &o.call) {
 		return Failed
 	}
 	v := t.args[0]

@@ -9,7 +9,8 @@ import (
 
 // loadAll brings the runs to the versions of their charts that are active for the actor.
 func (r *Runs[T]) loadAll(now int64) {
-	if !r.chartsChanged() && r.loaded && (r.retry == 0 || now < r.retry) {
+	retryDue := r.retry != 0 && now >= r.retry
+	if !r.chartsChanged() && r.loaded && !retryDue {
 		return
 	}
 	r.loaded, r.at, r.retry = true, now, 0

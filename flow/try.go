@@ -447,7 +447,8 @@ func (t *testRun) checkLimits(ctx context.Context) error {
 func (t *testRun) settle(e *Event, fields []Value) {
 	for n := 0; t.ended == Running && n < maxSettle; n++ {
 		t.wake = never
-		if t.ended = t.run.stepObserved(t, t, t.now, e, fields); min(t.run.wake, t.wake) > t.now {
+		t.ended = t.run.stepObserved(t, t, t.now, e, fields)
+		if min(t.run.wake, t.wake) > t.now {
 			break
 		}
 		e = nil

@@ -285,7 +285,9 @@ func (f *runTrace) recordStep(r *run, self any) {
 		if s == 0 && was == Running && r.cells[o.cell] == 0 {
 			s = Stopped
 		}
-		if s == 0 || s == was || s == Failed && was == 0 { // skip unchanged boxes, and those that failed without running
+		unchanged := s == 0 || s == was
+		failedWithoutRunning := s == Failed && was == 0
+		if unchanged || failedWithoutRunning {
 			continue
 		}
 		add(o.id, s)

@@ -192,7 +192,9 @@ func (c *Cluster) noteMembers() {
 		memberSessions[m.Name] = m.Session
 	}
 	was := c.memberSessions.Swap(&memberSessions)
-	if _, in := memberSessions[c.node.Name()]; in && (was == nil || (*was)[c.node.Name()] == 0) && c.local() != nil {
+	_, isMember := memberSessions[c.node.Name()]
+	wasMember := was != nil && (*was)[c.node.Name()] != 0
+	if isMember && !wasMember && c.local() != nil {
 		_ = c.Listen() // clients may connect before the next announcement, which retries
 	}
 }

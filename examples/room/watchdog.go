@@ -22,7 +22,8 @@ type Watchdog struct {
 // OnActivate starts the timer.
 func (w *Watchdog) OnActivate(context.Context) error {
 	var ok bool
-	if w.db, ok = troupe.Service[*orm.DB](w); !ok {
+	w.db, ok = troupe.Service[*orm.DB](w)
+	if !ok {
 		return errors.New("the node needs Provide of an *orm.DB")
 	}
 	_, err := w.Every(time.Second, func(ctx context.Context) {

@@ -37,7 +37,11 @@ type Visit struct {
 // Provisional reports whether the instance must end before the actor's next message, because its changes are
 // not saved or its OnActivate is incomplete. v may be nil.
 func (v *Visit) Provisional() bool {
-	return v != nil && (v.Incomplete || v.State != nil && v.State.Provisional())
+	if v == nil {
+		return false
+	}
+	discardsChanges := v.State != nil && v.State.Provisional()
+	return v.Incomplete || discardsChanges
 }
 
 type key struct{}

@@ -27,7 +27,8 @@ func (p *Player) Move(_ context.Context, x, y int32, seq int32) error {
 		p.x, p.y = nx, ny
 	}
 	if p.moves < movesPerWalk {
-		if p.moves++; p.moves == movesPerWalk {
+		p.moves++
+		if p.moves == movesPerWalk {
 			p.quests.Tell(Did{Walk})
 		}
 	} else {

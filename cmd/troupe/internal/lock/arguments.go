@@ -110,7 +110,8 @@ var unnamedParameter = regexp.MustCompile(`^A\d+$`)
 func isSameField(what string, was, is Field) bool {
 	declared := is.Was != "" && (is.Was == was.Name || is.Was == was.Was)
 	unnamed := unnamedParameter.MatchString(was.Name) || unnamedParameter.MatchString(is.Name)
-	return strings.EqualFold(was.Name, is.Name) || declared || (unnamed && what == "Parameter")
+	isUnnamedParameter := unnamed && what == "Parameter"
+	return strings.EqualFold(was.Name, is.Name) || declared || isUnnamedParameter
 }
 
 // reads reports whether a field of the type is reads every value of the type was. For two structs, whose
