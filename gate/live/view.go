@@ -41,11 +41,12 @@ type View struct {
 	seq     uint64
 	look    shadow.Look
 
-	player  string    // the actor's own key in `each` maps
-	session uint64    // the owner's session that has received a snapshot; 0 if there is none
-	misses  int       // Presence.Missed at that snapshot
-	refused bool      // the owner's snapshot exceeded MaxBytes
-	failed  time.Time // when a push to the owner last failed
+	player   string          // the actor's own key in `each` maps
+	session  uint64          // the owner's session that has received a snapshot; 0 if there is none
+	misses   int             // Presence.Missed at that snapshot
+	refused  bool            // the owner's snapshot exceeded MaxBytes
+	failed   gate.SessionRef // the owner's session to which a push last failed
+	failedAt time.Time
 
 	guests roster
 	fresh  []troupe.Ref // the guests that need a snapshot
@@ -179,10 +180,17 @@ func (v *View) owner() *gate.Presence {
 	return nil
 }
 
-// isNew reports whether the owner's client needs a snapshot.
+// isNew reports whether the owner's client needs a snapshot now. After a failed push, the view waits
+// for 1 s before it tries the same session and gate again.
 func (v *View) isNew() bool {
 	p := v.owner()
-	return p != nil && (p.Session().ID != v.session || p.Missed() != v.misses) && time.Since(v.failed) > time.Second
+	if p == nil {
+		return false
+	}
+	if p.Session().ID == v.session && p.Missed() == v.misses {
+		return false
+	}
+	return p.Session() != v.failed || time.Since(v.failedAt) > time.Second
 }
 
 func (v *View) watched() bool {
@@ -416,7 +424,7 @@ func (v *View) tellOwner(p *gate.Presence, data []byte) {
 	v.stats.Bytes += uint64(len(data))
 	err := v.head(sayPart).inParts(0, data, func(b []byte) error { return p.Push(v.actor, Event, b) })
 	if err != nil {
-		v.session, v.failed = 0, time.Now()
+		v.session, v.failed, v.failedAt = 0, p.Session(), time.Now()
 		v.guests.check(err)
 	}
 }

@@ -203,6 +203,7 @@ async function run(url, browser) {
       await ann.waitForFunction((n) => window.world.link === "online" && window.world.playerNode !== n, owner);
       const { frames } = await state(ann);
       await ann.waitForFunction((f) => window.world.frames > f + 20, frames);
+      await ann.waitForFunction(() => window.world.sheet.shown); // the zone and the player send separately
       const after = await state(ann);
       assert.equal(after.gold, gold);
       assert.notEqual(after.node, owner);
