@@ -40,6 +40,9 @@ test static compat web race-core ci-static: export GOGC ?= 400
 
 # packages turns modules into package patterns.
 packages = $(patsubst %,%/...,$(1))
+# TESTED prints the packages of `make test`.
+TESTED = go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $(call packages,$(LIBRARY)) $(STARTER) | \
+	grep -Ev '/internal/(coresim|model|sim)$$'
 # each runs a command in every directory of a list, and stops at the first failure.
 each = for m in $(1); do echo "== $$m"; (cd $$m && $(2)) || exit 1; done
 # skipped reports tests that did not run because the variable with a server's address is empty.
@@ -53,8 +56,7 @@ help: ## list the targets
 
 .PHONY: test
 test: ## short tests of the library's modules
-	@tested=$$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $(call packages,$(LIBRARY)) $(STARTER) | \
-		grep -Ev '/internal/(coresim|model|sim)$$'); \
+	@tested=$$($(TESTED)); \
 	result=PASSED; $(SHORT) $(TESTFLAGS) $$tested || result=FAILED; \
 	$(call skipped,TROUPE_TEST_POSTGRES,the PostgreSQL store tests in orm/postgres); \
 	$(call skipped,TROUPE_TEST_MYSQL,the MySQL store tests in orm/mysql); \
@@ -167,7 +169,7 @@ proxies: web/node_modules ## two games in a browser behind nginx, HAProxy and Tr
 	@node web/test/proxies.mjs
 
 .PHONY: fuzz
-fuzz: ## every fuzz target for FUZZTIME (5s)
+fuzz: ## every fuzz target for FUZZTIME (5s), and for at least 1,000 inputs
 	@go -C tools run ./cmd/fuzz -root .. -time $(FUZZTIME) -jobs $(FUZZJOBS)
 
 .PHONY: vet
@@ -205,6 +207,17 @@ hosts: ## a cluster on hosts in network namespaces: database failovers, firewall
 	@$(TEST) $(TESTFLAGS) ./chaos/hosts -hosts
 
 # Longer checks and measurements, run by hand.
+
+# FLAKES passes flags, such as "-count 200 -virtual" or "-run TestName -race".
+.PHONY: flakes
+flakes: ## repeat the short tests of PACKAGES (those of make test) 20 times on busy cores, and print failure rates
+	@go -C tools run ./cmd/flakes -root .. $(FLAKES) $(or $(PACKAGES),$$($(TESTED)))
+
+# The browser tests are the scripts in web/package.json, and one for each example with a page.
+.PHONY: flakes-web
+flakes-web: node-modules ## the same for the browser tests
+	@go -C tools run ./cmd/flakes -root .. -jobs 3 $(FLAKES) \
+		$$(grep -o 'test/[a-z]*\.mjs' web/package.json | sed 's|^|web/|') examples/*/web/test/browser.mjs
 
 .PHONY: mutants
 mutants: ## break one rule at a time and expect a check to fail (MUTANTS=-fast: three rules)

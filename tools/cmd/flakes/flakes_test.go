@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: MIT
+
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+// sample fails in another way for each of the seeds 2 to 5.
+const sample = `package sample
+
+import (
+	"flag"
+	"os"
+	"testing"
+	"testing/synctest"
+)
+
+func seed() string { return flag.Lookup("test.shuffle").Value.String() }
+
+func TestMain(m *testing.M) {
+	code := m.Run()
+	if seed() == "5" {
+		code = 1
+	}
+	os.Exit(code)
+}
+
+func inBubble(t *testing.T, test func(*testing.T)) { synctest.Test(t, test) }
+
+func TestStable(t *testing.T) { t.Parallel() }
+
+func TestUnstable(t *testing.T) {
+	t.Run("part", func(t *testing.T) {
+		inBubble(t, func(t *testing.T) {
+			if seed() == "2" || seed() == "3" {
+				t.Error("unlucky order")
+			}
+		})
+	})
+}
+
+func TestCrash(t *testing.T) {
+	if seed() == "4" {
+		go panic("crash in another goroutine")
+		select {}
+	}
+}
+`
+
+func sampleOptions(t *testing.T) options {
+	t.Setenv("GOWORK", "off")
+	root := t.TempDir()
+	for name, content := range map[string]string{"go.mod": "module sample\ngo 1.26\n", "sample_test.go": sample} {
+		if err := os.WriteFile(filepath.Join(root, name), []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return options{root: root, logs: t.TempDir(), count: 5, seed: 1, jobs: 2, timeout: time.Minute, run: regexp.MustCompile("")}
+}
+
+func reportOf(t *testing.T, o options) string {
+	suites, err := prepare(t.Context(), o, []string{"./..."}, t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	results := newTally()
+	if err := repeat(t.Context(), o, suites, results); err != nil {
+		t.Fatal(err)
+	}
+	return results.report()
+}
+
+func TestReportHasRatesAndSeeds(t *testing.T) {
+	o := sampleOptions(t)
+	const want = `. (suite): failed in 1 of 5 runs (20.0 %), seeds [5]
+. TestCrash: failed in 1 of 5 runs (20.0 %), seeds [4]
+. TestUnstable: failed in 2 of 5 runs (40.0 %), seeds [2 3]
+4 of 5 runs failed
+`
+	if got := reportOf(t, o); got != want {
+		t.Errorf("report:\n%s\nwant:\n%s", got, want)
+	}
+	log, err := os.ReadFile(filepath.Join(o.logs, "3.log"))
+	if err != nil || !strings.Contains(string(log), "unlucky order") {
+		t.Errorf("log: %s, %v", log, err)
+	}
+}
+
+func TestOnlyVirtualTime(t *testing.T) {
+	o := sampleOptions(t)
+	o.virtual, o.count = true, 4
+	const want = ". TestUnstable: failed in 2 of 4 runs (50.0 %), seeds [2 3]\n2 of 4 runs failed\n"
+	if got := reportOf(t, o); got != want {
+		t.Errorf("report:\n%s\nwant:\n%s", got, want)
+	}
+}
+
+func TestEmptySelectionIsAnError(t *testing.T) {
+	o := sampleOptions(t)
+	o.run = regexp.MustCompile("TestMissing")
+	if _, err := prepare(t.Context(), o, []string{"./..."}, t.TempDir()); err == nil {
+		t.Error("a selection without tests was accepted")
+	}
+}
