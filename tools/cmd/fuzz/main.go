@@ -165,15 +165,39 @@ func fuzzAll(root string, targets []target, tmp string, each time.Duration, jobs
 	return nil
 }
 
-// fuzzOne fuzzes one target; line is the fuzzer's last progress line. New
-// failing inputs are written to the package's testdata, as by the go command.
+// minInputs is the least number of inputs for a target, however slow the target or the machine is.
+const minInputs = 1000
+
+var inputCount = regexp.MustCompile(`execs: (\d+)`)
+
+// fuzzOne fuzzes one target for the time each. If the target has run fewer than minInputs in that
+// time, it then runs minInputs more. line is the fuzzer's last progress line.
 func fuzzOne(t target, tmp string, each time.Duration) (line string, out []byte, err error) {
+	line, out, err = fuzzFor(t, tmp, each.String(), each)
+	if err != nil {
+		return line, out, err
+	}
+	inputs := 0 // the line has no count while the fuzzer runs the seeds
+	if match := inputCount.FindStringSubmatch(line); match != nil {
+		inputs, err = strconv.Atoi(match[1])
+	}
+	if err != nil || inputs >= minInputs {
+		return line, out, err
+	}
+	return fuzzFor(t, tmp, fmt.Sprint(minInputs, "x"), 10*time.Minute)
+}
+
+// fuzzFor runs the fuzzer with the flag -fuzztime=limit, which ends it within the time each. New
+// failing inputs are written to the package's testdata, as by the go command.
+func fuzzFor(t target, tmp, limit string, each time.Duration) (line string, out []byte, err error) {
 	// Minimizing and the baseline run take time beyond the fuzzing itself.
 	ctx, cancel := context.WithTimeout(context.Background(), each+2*time.Minute)
 	defer cancel()
+	// The fuzzer minimizes each input that adds coverage. With a time as the limit, the first long
+	// input would take the whole run.
 	cmd := exec.CommandContext(ctx, t.bin,
-		"-test.run=^$", "-test.fuzz=^"+t.name+"$", "-test.fuzztime="+each.String(),
-		"-test.fuzzminimizetime=5s", "-test.fuzzcachedir="+filepath.Join(tmp, "cache", t.name),
+		"-test.run=^$", "-test.fuzz=^"+t.name+"$", "-test.fuzztime="+limit,
+		"-test.fuzzminimizetime=10x", "-test.fuzzcachedir="+filepath.Join(tmp, "cache", filepath.Base(t.bin), t.name),
 		"-test.parallel=1", "-test.timeout=0")
 	cmd.Dir = t.dir
 	start := time.Now()
