@@ -19,7 +19,7 @@ async function run(url, browser) {
   await step("the voters are shown, and old values are not shown as current", async () => {
     for (const [size, locale, margin, stale] of [[desktop, "en", /can lose 1 voter/, "No current data."], [phoneSize, "zh-CN", /还可以失去 1 个/, "没有最新数据。"]]) {
       const page = await open(browser, url, ".voters", { ...size, locale });
-      assert.match(await page.textContent(".voters"), margin);
+      await page.locator(".voters", { hasText: margin }).waitFor();
       await page.route("**/api/cluster*", (route) => route.abort());
       await page.waitForSelector(`.findings h1:text-is('${stale}')`);
       assert.equal(await page.locator(".voters, .findings li").count(), 0);
@@ -45,13 +45,13 @@ async function run(url, browser) {
   await step("/ jumps to an actor, with keys only", async () => {
     await desk.keyboard.press("/");
     await desk.keyboard.type("player/42");
-    await desk.waitForSelector(".search li");
+    await desk.waitForSelector(".search li:has-text('player/42')");
     await shoot(desk, "console-search");
     await desk.keyboard.press("Enter");
     await desk.waitForSelector(".fields");
     assert.match(await desk.textContent(".fields"), /<script>/, "text of players is text");
     assert.doesNotMatch(await desk.content(), /marked text/);
-    assert.match(await desk.textContent(".actor"), /Active on.*mailbox latency/);
+    await desk.locator(".actor", { hasText: /Active on.*mailbox latency/ }).waitFor();
     await desk.click(".technical > summary");
     await shoot(desk, "console-actor");
   });
@@ -101,7 +101,7 @@ async function run(url, browser) {
     const stuck = await open(browser, url + "#/actor/zone%2F7", ".who .trouble", desktop);
     await stuck.click(".buttons button:text-is('Stack trace')");
     await stuck.waitForSelector("pre.stack");
-    assert.match(await stuck.textContent(".who"), /does not respond/);
+    await stuck.waitForSelector(".who:has-text('does not respond')");
     await shoot(stuck, "console-stuck");
     // Requests for the messages of a stuck actor time out.
     assert.deepEqual(stuck.problems.filter((p) => !/status of 504/.test(p)), []);
@@ -112,12 +112,11 @@ async function run(url, browser) {
     await desk.waitForFunction(() => document.querySelector(".faults")?.textContent?.includes("index out of range"));
     await desk.click(".faults summary");
     await shoot(desk, "console-faults");
-    for (const screen of ["kinds", "calls"]) {
+    for (const [screen, text] of [["kinds", "time/msg"], ["calls", "player/77 Buy"]]) {
       await desk.goto(url + "#/" + screen);
-      await desk.waitForSelector("table");
+      await desk.waitForSelector(`table:has-text('${text}')`);
       await shoot(desk, `console-${screen}`);
     }
-    assert.match(await desk.textContent("table"), /player\/77 Buy/);
   });
   const phone = await open(browser, url, ".findings h1", { ...phoneSize, colorScheme: "light", locale: "zh-CN" });
   await step("on a phone, in Chinese", async () => {

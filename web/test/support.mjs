@@ -59,7 +59,7 @@ async function run(url, browser) {
     });
     await page.click(".search input");
     await page.keyboard.type(partOfName);
-    await page.click(".search [role=option]");
+    await page.locator(".search [role=option]", { hasText: partOfName }).click(); // not a result for the first letters
     await page.waitForSelector(".accounts dl");
     await solve();
     const clicks = await page.evaluate(() => window.clicks);
@@ -214,6 +214,7 @@ async function run(url, browser) {
     await shoot(admin, "support-moved-element");
     await admin.click("dialog button:text-is('Cancel')");
     await admin.click("nav a:text-is('Jobs')");
+    await admin.waitForSelector("main option:text-is('player.Compensate')", { state: "attached" });
     assert.equal(await admin.getByLabel("Step").inputValue(), "-1");
     assert.deepEqual(await admin.locator("main option").allTextContents(), ["Choose…", "player.Compensate"]);
     await admin.context().close();

@@ -60,6 +60,17 @@ async function step(name, fn) {
 
 const shot = async (page, name) => { if (shots) { await page.waitForTimeout(900); await page.screenshot({ path: join(shots, `room-${name}.png`) }); } };
 const fields = (page) => page.$$eval("#seats b", (all) => all.map((b) => Number(b.textContent)));
+
+/** agreedFields waits until both pages show the same number of fields for each seat, and returns those numbers. */
+async function agreedFields(one, other) {
+  const deadline = Date.now() + 60_000;
+  for (;;) {
+    const [here, there] = await Promise.all([fields(one), fields(other)]);
+    if (String(here) === String(there)) return here;
+    assert.ok(Date.now() < deadline, `the pages show ${here} and ${there}`);
+  }
+}
+
 const card = "#card:not([hidden]) h2";
 const mine = "#colours button:not([disabled])";
 
@@ -90,10 +101,8 @@ async function run(browser) {
 
   await step("both see each move", async () => {
     for (let i = 0; i < 5; i++) await Promise.all([move(ann), move(bob)]);
-    await ann.waitForTimeout(500);
-    const here = await fields(ann), there = await fields(bob);
+    const here = await agreedFields(ann, bob);
     assert.ok(here[0] > 1 && here[1] > 1, String(here));
-    assert.ok(Math.abs(here[0] - there[0]) < 40);
     const shapes = await ann.$$eval("#colours button", (all) => all.map((b) => getComputedStyle(b, "::before").clipPath));
     assert.equal(new Set(shapes).size, shapes.length, "each colour has its own shape");
     await shot(ann, "game");
