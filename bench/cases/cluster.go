@@ -86,8 +86,8 @@ func trio(b *compare.B) []*troupe.Node {
 }
 
 func voterList(names []string) (list []troupe.Server) {
-	for _, name := range names {
-		list = append(list, troupe.Server{Name: name, Addr: freeAddr()})
+	for i, addr := range freeAddresses(len(names)) {
+		list = append(list, troupe.Server{Name: names[i], Addr: addr})
 	}
 	return list
 }

@@ -7,13 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/bench/cases/far"
 	"github.com/troupe-go/troupe/bench/compare"
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 // farKinds are the kinds of the cases with several processes. Their actors live
@@ -45,13 +45,15 @@ func startClusterNode(name, addr string, cfg troupe.ClusterConfig) (*troupe.Node
 	return node, nil
 }
 
-// freeAddr returns an address on loopback that nobody listens on.
-func freeAddr() string {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+// freeAddresses returns addresses on loopback that stay free until a node listens on them.
+func freeAddresses(count int) []string {
+	first, err := proctest.FreePorts(count)
 	compare.Must(err)
-	addr := l.Addr().String()
-	compare.Must(l.Close())
-	return addr
+	addresses := make([]string, count)
+	for i := range addresses {
+		addresses[i] = proctest.Addr(first + i)
+	}
+	return addresses
 }
 
 // stopNode stops a node whose cluster may be gone.
@@ -63,7 +65,7 @@ func stopNode(node *troupe.Node, within time.Duration) {
 
 // troupeFar is the other process: the one voter of a cluster of two nodes.
 func troupeFar(ctx context.Context, _ []string, ready func(string)) error {
-	addr := freeAddr()
+	addr := freeAddresses(1)[0]
 	node, err := startClusterNode("far", addr, troupe.ClusterConfig{
 		Bootstrap: []troupe.Server{{Name: "far", Addr: addr}}, Roles: []string{"far"},
 	})

@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"math/rand/v2"
 	"net"
 	"os"
 	"path/filepath"
@@ -124,12 +125,12 @@ func (c *cluster) find(ctx context.Context) (string, error) {
 
 // start starts the first nodes of the cluster concurrently, because each start waits for a majority.
 func (c *cluster) start(ctx context.Context, names ...string) error {
-	for _, name := range names {
-		addr, err := freeAddr()
-		if err != nil {
-			return err
-		}
-		c.servers = append(c.servers, troupe.Server{Name: name, Addr: addr})
+	addresses, err := freeAddresses(len(names))
+	if err != nil {
+		return err
+	}
+	for i, name := range names {
+		c.servers = append(c.servers, troupe.Server{Name: name, Addr: addresses[i]})
 	}
 	errs := make([]error, len(names))
 	var starting sync.WaitGroup
@@ -189,11 +190,20 @@ func (c *cluster) stop(ctx context.Context) error {
 	return nil
 }
 
-// freeAddr returns an unused address on loopback.
-func freeAddr() (string, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return "", err
+// freeAddresses returns unused addresses on loopback. Their ports are below the range that the system
+// assigns to outgoing connections, so no connection takes one before its node listens.
+func freeAddresses(count int) ([]string, error) {
+	var free []string
+	for port := 20_000 + rand.IntN(9_000); port < 30_000; port++ {
+		l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port))
+		if err != nil {
+			continue
+		}
+		free = append(free, l.Addr().String())
+		err = l.Close()
+		if err != nil || len(free) == count {
+			return free, err
+		}
 	}
-	return l.Addr().String(), l.Close()
+	return nil, errors.New("no free port on 127.0.0.1")
 }

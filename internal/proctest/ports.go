@@ -53,7 +53,7 @@ func (locks portLocks) release() (err error) {
 }
 
 func findPorts(count int) (first int, locks portLocks, err error) {
-	const lowest, highest = 12_000, 32_000
+	const lowest, highest = 10_000, 20_000 // the examples and benchmarks choose ports from 20,000 to 30,000
 	for range 1000 {
 		first = lowest + rand.N(highest-lowest-count)
 		locks, err = lockPorts(first, count)

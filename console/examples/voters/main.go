@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"log"
-	"net"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/console"
+	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -62,13 +62,12 @@ func run() error {
 }
 
 func freePeers(names ...string) (peers []troupe.Server, err error) {
-	for _, name := range names {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return nil, err
-		}
-		defer l.Close()
-		peers = append(peers, troupe.Server{Name: name, Addr: l.Addr().String()})
+	first, err := proctest.FreePorts(len(names))
+	if err != nil {
+		return nil, err
+	}
+	for i, name := range names {
+		peers = append(peers, troupe.Server{Name: name, Addr: proctest.Addr(first + i)})
 	}
 	return peers, nil
 }

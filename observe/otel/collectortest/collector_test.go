@@ -4,7 +4,6 @@ package collectortest
 
 import (
 	"context"
-	"net"
 	"testing"
 	"time"
 
@@ -19,17 +18,14 @@ import (
 	"go.opentelemetry.io/otel/exporters/otlp/otlptrace/otlptracehttp"
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 
+	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/observe/otel"
 	"github.com/troupe-go/troupe/observe/otel/internal/story"
 )
 
 // startReceiver returns the loopback address of an OTLP/HTTP receiver that writes to sink.
 func startReceiver(t *testing.T, sink *consumertest.TracesSink) string {
-	free, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	addr := free.Addr().String()
-	require.NoError(t, free.Close())
-
+	addr := proctest.Addr(proctest.ReservePorts(t, 1))
 	factory := otlpreceiver.NewFactory()
 	cfg := factory.CreateDefaultConfig()
 	require.NoError(t, confmap.NewFromStringMap(map[string]any{"protocols::http::endpoint": addr}).Unmarshal(cfg))
