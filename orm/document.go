@@ -53,7 +53,7 @@ func (d *Doc[T]) Use(db *DB) { d.db = db }
 // shortly afterward (FenceLater). It blocks on the database; call it in OnActivate. The load of an
 // owner's second document waits for the fence of the first, so that both are consistent with each
 // other. If the document does not exist, Data stays zero and the first change creates it. Stored
-// members that T has no field for are preserved; see "Unknown members" in docs/documents.md.
+// members that T has no field for are preserved; see "Unknown members" in docs/migration.md.
 //
 // Load fails with ErrFenced if a newer owner has loaded the document, with ErrBacklog while the
 // database is behind, with ErrNewer, ErrUpgrade or ErrData if the stored document does not match T,
