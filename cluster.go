@@ -29,6 +29,7 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/internal/metastore/core"
 	"github.com/troupe-go/troupe/internal/shutdown"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -565,16 +566,7 @@ func (cl *cluster) spawn(f func()) {
 const leaseCheckPeriod = 50 * time.Millisecond
 
 // sleep reports false if the cluster stops first.
-func (cl *cluster) sleep(d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-cl.ctx.Done():
-		return false
-	}
-}
+func (cl *cluster) sleep(d time.Duration) bool { return sleep.Unless(cl.ctx.Done(), d) }
 
 // fenceAll ends the activations of session s. Their unhandled messages go to the next owners.
 func (cl *cluster) fenceAll(s *metastore.Session) {

@@ -10,6 +10,8 @@ import (
 	"runtime"
 	"slices"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // runCommitter writes batches until Close.
@@ -212,16 +214,4 @@ func (db *DB) account(jobs []*job, outcomes []Outcome, start time.Time) {
 }
 
 // sleep pauses for d. It reports false if the DB's context ends first.
-func (db *DB) sleep(d time.Duration) bool { return sleepUntil(db.ctx.Done(), d) }
-
-// sleepUntil pauses for d. It reports false when end was closed first.
-func sleepUntil(end <-chan struct{}, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-end:
-		return false
-	}
-}
+func (db *DB) sleep(d time.Duration) bool { return sleep.Unless(db.ctx.Done(), d) }

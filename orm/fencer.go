@@ -19,6 +19,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // FenceLater is a Store whose loads do not have to wait for their fence. DB reads the row, and
@@ -352,7 +354,7 @@ func (db *DB) install(batch []*install, timeout time.Duration) {
 		}
 		db.stats.add(CountRetries, 1)
 		db.repeats.Error(db.log, "orm: writing fences failed, retrying", "loads", len(batch), "pause", pause, "err", err)
-		if !sleepUntil(db.quit, pause/2+rand.N(pause/2+1)) {
+		if !sleep.Unless(db.quit, pause/2+rand.N(pause/2+1)) {
 			for _, in := range batch {
 				db.fences.finish(in, errors.Join(ErrClosed, err))
 			}

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/internal/txn"
 )
 
@@ -48,7 +49,7 @@ func locked(err error) bool { return errors.Is(err, ErrLocked) }
 func whileLocked(end <-chan struct{}, err error, try func() error) error {
 	start := time.Now()
 	for pause := minLockPause; locked(err) && time.Since(start) < lockRetryLimit; pause = min(2*pause, maxLockPause) {
-		if !sleepUntil(end, pause) {
+		if !sleep.Unless(end, pause) {
 			break
 		}
 		err = try()

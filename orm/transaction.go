@@ -13,6 +13,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/shadow"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/internal/txn"
 )
 
@@ -262,7 +263,7 @@ func (p *participant) swap(ctx context.Context, b *binding, was, next Token) (To
 		case !down:
 			endOutage, down = db.trouble.begin(), true
 		}
-		sleepUntil(ctx.Done(), pause)
+		sleep.Unless(ctx.Done(), pause)
 	}
 	return Token{}, ctx.Err()
 }

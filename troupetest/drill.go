@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // A Drill performs the operations of a production cluster in a seeded order while a workload
@@ -211,7 +213,8 @@ func (r *drillRun) perform(ctx context.Context) error {
 		switch {
 		case err != nil:
 		case burst && i < len(r.steps)-1:
-			err = sleep(ctx, pause)
+			sleep.For(ctx, pause)
+			err = ctx.Err()
 		default:
 			err = r.converge(ctx)
 		}
@@ -229,7 +232,7 @@ func (r *drillRun) converge(ctx context.Context) error {
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	last := context.DeadlineExceeded
-	for pause := min(checkAfter, within/2); sleep(ctx, pause) == nil; pause = checkEvery {
+	for pause := min(checkAfter, within/2); sleep.For(ctx, pause); pause = checkEvery {
 		if last = r.Check(ctx); last == nil {
 			return nil
 		}
@@ -250,14 +253,4 @@ func (r *drillRun) report() string {
 		fmt.Fprintf(&b, "\n%3d. %s", i+1, line)
 	}
 	return b.String()
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-	}
-	return ctx.Err()
 }

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // maxRestartPause bounds the pause between two nodes of a rolling restart.
@@ -28,8 +30,8 @@ func rollingRestart(ctx context.Context, c Target, r *rand.Rand) (string, error)
 	var names []string
 	for _, i := range running(c, r) {
 		if len(names) > 0 {
-			if err := sleep(ctx, time.Duration(r.Int64N(int64(maxRestartPause)))); err != nil {
-				return strings.Join(names, ", "), err
+			if !sleep.For(ctx, time.Duration(r.Int64N(int64(maxRestartPause)))) {
+				return strings.Join(names, ", "), ctx.Err()
 			}
 		}
 		names = append(names, c.Name(i))
@@ -80,8 +82,8 @@ func (d Drill) onActor(do actorAction) action {
 					return fmt.Sprintf("%v on %s%s", refs[i], c.Name(nodes[at]), detail), err
 				}
 			}
-			if err := sleep(ctx, checkEvery); err != nil {
-				return "", fmt.Errorf("Drill.Actors returns no active actor that supports this operation: %v: %w", refs, err)
+			if !sleep.For(ctx, checkEvery) {
+				return "", fmt.Errorf("Drill.Actors returns no active actor that supports this operation: %v: %w", refs, ctx.Err())
 			}
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 const (
@@ -65,7 +66,7 @@ func (g *Guard) Claim(ctx context.Context, log Log) error {
 		if cause == nil || ctx.Err() == nil {
 			cause = err
 		}
-		if err := sleep(ctx, pause/2+rand.N(pause)); err != nil {
+		if err := sleep.For(ctx, pause/2+rand.N(pause)); err != nil {
 			if errors.Is(err, context.Canceled) {
 				cause = err
 			}
@@ -141,8 +142,8 @@ func (g *Guard) verifyUnmarked(ctx context.Context, log Log, earlier []proposal)
 	rolledBack := upgraded && newest.Generation == g.own.Generation && newest.Epoch > lastHeartbeat(log)
 	foreign := Fence{g.own.Generation, log.Applied()}.less(newest) || !rolledBack && !backup
 	if !foreign && g.DB.Shared() && !hostsActors(log) {
-		if err := sleep(ctx, Quiet); err != nil {
-			return err
+		if !sleep.For(ctx, Quiet) {
+			return ctx.Err()
 		}
 		later, err := g.DB.Scan(ctx)
 		if err != nil {
@@ -271,13 +272,4 @@ func logGoneBack(log *slog.Logger, to, from int64) {
 	log.Error("troupe: database has gone back in time, later changes are lost", "to", format(to),
 		"why", fmt.Sprintf("it has the state of %s, but has had that of %s", format(to), format(from)),
 		"remedy", "check which players have lost progress since that state; use synchronous replication, and stop all nodes before a restore")
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }

@@ -11,6 +11,8 @@ import (
 	"log/slog"
 	"slices"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // OneReplica is the advice for a process that waits for a database, or has handed it over.
@@ -47,8 +49,8 @@ func (p *Process) Check(ctx context.Context, db Database, r Record) error {
 			p.suspended.Store(r.Lease.isHeld() && !p.hasEnded(r.Lease))
 			return err
 		}
-		if err := sleep(ctx, pollEvery); err != nil {
-			return err
+		if !sleep.For(ctx, pollEvery) {
+			return ctx.Err()
 		}
 		r, err = Read(ctx, db)
 		if err != nil {
@@ -101,8 +103,8 @@ func (p *Process) Acquire(ctx context.Context, db Database, log *slog.Logger) er
 		default: // the holder may be unable to write too
 			s.watcher.since = time.Time{}
 		}
-		if err := sleep(ctx, pollEvery); err != nil {
-			return s.interrupted(err)
+		if !sleep.For(ctx, pollEvery) {
+			return s.interrupted(ctx.Err())
 		}
 	}
 }
@@ -331,8 +333,8 @@ func (p *Process) Ask(host string) error {
 // holder's lease then records that, so that the restart of a replica does not take the database back.
 func (p *Process) AwaitVacancy(ctx context.Context, db Database, hasPlayers func() bool) error {
 	for w := new(watcher); ; {
-		if err := sleep(ctx, checkEvery); err != nil {
-			return err
+		if !sleep.For(ctx, checkEvery) {
+			return ctx.Err()
 		}
 		request, cancel := context.WithTimeout(ctx, requestTimeout)
 		vacant, err := p.isVacant(request, db, w, hasPlayers())

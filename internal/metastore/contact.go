@@ -5,6 +5,8 @@ package metastore
 import (
 	"context"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // contactEvery is the pause between two rounds of runContact.
@@ -20,6 +22,6 @@ func (n *Node) runContact(ctx context.Context) {
 				n.log.Debug("metastore: voter does not respond", "addr", addr, "err", err)
 			}
 		}
-		sleep(ctx, contactEvery)
+		sleep.For(ctx, contactEvery)
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 const (
@@ -76,7 +77,7 @@ func (n *Node) runFeed(ctx context.Context) {
 		failed = addr
 		n.log.Debug("metastore: feed failed", "voter", addr, "err", err)
 		if time.Since(begun) < tickEvery {
-			sleep(ctx, 2*tickEvery)
+			sleep.For(ctx, 2*tickEvery)
 		}
 	}
 }

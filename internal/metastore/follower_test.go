@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // link is the Peers of a non-voter. It records the feed's requests and can delay the answers.
@@ -31,13 +32,13 @@ func (l *link) Call(ctx context.Context, addr string, req []byte) ([]byte, error
 		l.requests.Add(1)
 		l.followed.Store(addr)
 		if l.stuck.Load() == addr {
-			sleep(ctx, feedPoll/20)
+			sleep.For(ctx, feedPoll/20)
 			return []byte{statusOK, 0}, nil
 		}
 	}
 	ans, err := l.memPeers.Call(ctx, addr, req)
 	if l.delay != nil && (req[0] == opFeed || req[0] == opSnapshot) {
-		sleep(ctx, time.Microsecond+l.delay(req[0], len(ans)))
+		sleep.For(ctx, time.Microsecond+l.delay(req[0], len(ans)))
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
@@ -63,7 +64,7 @@ func (c *cluster) busy(s *Session) (stop func()) {
 	wg.Go(func() {
 		for k := int64(1 << 32); ctx.Err() == nil; k++ {
 			_, _ = s.Claim(ctx, id(k))
-			sleep(ctx, time.Millisecond)
+			sleep.For(ctx, time.Millisecond)
 		}
 	})
 	return func() { cancel(); wg.Wait() }

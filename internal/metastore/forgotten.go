@@ -7,6 +7,8 @@ import (
 	"context"
 	"crypto/sha256"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // Detection of a voter that has lost its data directory. Such a voter has forgotten its votes.
@@ -34,6 +36,6 @@ func (s *Session) keepMark(ctx context.Context) {
 		if _, err := s.Put(ctx, key, n.mark(), false); err == nil {
 			return
 		}
-		sleep(ctx, time.Second)
+		sleep.For(ctx, time.Second)
 	}
 }

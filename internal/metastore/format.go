@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // raiseFormatEvery is the interval at which a leader checks whether all members support a newer log
@@ -103,7 +104,7 @@ func (n *Node) ConfirmFormat(ctx context.Context) error {
 		if err := n.member(ctx, memberFormat, strconv.FormatUint(uint64(want), 10), ""); err != nil {
 			return err
 		}
-		sleep(ctx, tickEvery) // a follower applies the entry later
+		sleep.For(ctx, tickEvery) // a follower applies the entry later
 		if err := ctx.Err(); err != nil && n.Format() < want {
 			return fmt.Errorf("%w: %w", ErrInDoubt, err)
 		}

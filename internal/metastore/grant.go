@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // tickEvery drives the grantor and the holders. It must be well below a
@@ -114,7 +115,7 @@ func (s *granting) barrier(ctx context.Context, term uint64) {
 			return
 		}
 		s.mu.Unlock()
-		sleep(ctx, 2*tickEvery)
+		sleep.For(ctx, 2*tickEvery)
 	}
 }
 
@@ -230,12 +231,3 @@ func (s *granting) committedRecently() bool {
 
 // quorumWindow is how long a node is considered to have a quorum after its last contact with one.
 const quorumWindow = 2 * time.Second
-
-func sleep(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
-	}
-}

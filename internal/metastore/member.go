@@ -13,6 +13,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // Actions of opMember.
@@ -64,7 +65,7 @@ func (n *Node) member(ctx context.Context, action byte, id, addr string) error {
 			return err
 		}
 		n.findSeeds()
-		sleep(ctx, 2*tickEvery)
+		sleep.For(ctx, 2*tickEvery)
 		if ctx.Err() != nil || n.ctx.Err() != nil {
 			return errors.Join(err, ctx.Err())
 		}
@@ -271,7 +272,7 @@ const catchUpFor = 30 * time.Second
 func (n *Node) waitCaughtUp(ctx context.Context, id, addr string) error {
 	ctx, cancel := context.WithTimeout(ctx, catchUpFor)
 	defer cancel()
-	for close := 0; ; sleep(ctx, 2*tickEvery) {
+	for close := 0; ; sleep.For(ctx, 2*tickEvery) {
 		if err := errors.Join(ctx.Err(), n.ctx.Err()); err != nil {
 			return fmt.Errorf("%w: the new voter did not catch up: %w", ErrInDoubt, err)
 		}

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // movable starts three voters that keep what they know. come starts one at an address, and
@@ -22,7 +24,7 @@ func movable(t *testing.T, searching time.Duration) (c *cluster, come func(name,
 		n := c.open(Config{
 			ID: name, Addr: addr, Voter: true, Bootstrap: b, Memory: kept[name],
 			FindSeeds: func(ctx context.Context) []string {
-				if sleep(ctx, searching); ctx.Err() != nil {
+				if sleep.For(ctx, searching); ctx.Err() != nil {
 					return nil
 				}
 				return []string{"a1", "a2", "a3", "n1", "n2", "n3"}

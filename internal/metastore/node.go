@@ -19,6 +19,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/ballast"
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // Node is one node's metastore: a Raft voter, or a follower of a voter's feed.
@@ -374,7 +375,7 @@ func (n *Node) handOver() {
 		// The result may never come, so poll for the new leader. Raft abandons a transfer after one
 		// election timeout, and refuses a second one until then.
 		n.raft.LeadershipTransfer()
-		sleep(ctx, 10*time.Millisecond)
+		sleep.For(ctx, 10*time.Millisecond)
 		if addr, self := n.leader(); !self && addr != "" {
 			return
 		}

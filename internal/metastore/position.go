@@ -17,6 +17,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/troupe-go/troupe/internal/fields"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // Detection of a voter whose data directory was restored from a copy. Such a voter has forgotten
@@ -101,7 +102,7 @@ func (s *Session) keepPosition(ctx context.Context) {
 				pause = time.Second
 			}
 		}
-		sleep(ctx, pause)
+		sleep.For(ctx, pause)
 	}
 }
 

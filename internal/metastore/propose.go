@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe/internal/ballast"
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // attemptTimeout limits one attempt, so that a request has time to try the next leader if the
@@ -54,7 +55,7 @@ func (n *Node) sendToLeader(ctx context.Context, cmds []byte, count int) ([]core
 		if errors.Is(err, errRemote) {
 			return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 		}
-		sleep(ctx, pause)
+		sleep.For(ctx, pause)
 		if ctx.Err() == nil {
 			continue
 		}
@@ -123,7 +124,7 @@ func (n *Node) askLeader(ctx context.Context, addr string, op byte, req []byte) 
 // half an election timeout. A crashed machine sends no error, so without this check a request would
 // keep waiting although a new leader is available.
 func (n *Node) untilReplaced(ctx context.Context, addr string) {
-	for sleep(ctx, n.cfg.ElectionTimeout/2); ctx.Err() == nil; sleep(ctx, replacedEvery) {
+	for sleep.For(ctx, n.cfg.ElectionTimeout/2); ctx.Err() == nil; sleep.For(ctx, replacedEvery) {
 		if n.seeking.TryLock() { // one of several requests asks for all
 			n.findLeader(ctx, addr)
 			n.seeking.Unlock()
@@ -179,7 +180,7 @@ func (n *Node) findLeader(ctx context.Context, silent string) {
 			}
 			n.hint.Store(&st.leader)
 			if !leads {
-				sleep(asking, leaderReplyWait)
+				sleep.For(asking, leaderReplyWait)
 			}
 			enough()
 		})

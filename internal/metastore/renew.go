@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // errNotAdmitted means that the Grantor refuses further renewals, because the holder does not
@@ -65,7 +66,7 @@ func (s *renewals) runRenewals(ctx context.Context) {
 			s.queue = nil
 			return
 		}
-		sleep(ctx, s.every)
+		sleep.For(ctx, s.every)
 		s.mu.Lock()
 		batch := s.queue
 		s.queue = nil

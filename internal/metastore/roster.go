@@ -12,6 +12,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // Presence is what runs under a voter's name.
@@ -173,7 +174,7 @@ func presence(voter bool) Presence {
 
 // runRoster keeps the roster current. It sends no request while all voters vote.
 func (n *Node) runRoster(ctx context.Context) {
-	for sleep(ctx, rosterEvery); ctx.Err() == nil; sleep(ctx, rosterEvery) {
+	for sleep.For(ctx, rosterEvery); ctx.Err() == nil; sleep.For(ctx, rosterEvery) {
 		list := n.Roster()
 		if n.staleness() >= staleVoter {
 			n.poll(ctx, list)

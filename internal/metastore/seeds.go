@@ -6,6 +6,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 const (
@@ -37,6 +39,6 @@ func (n *Node) runSeeds(ctx context.Context) {
 		if slices.ContainsFunc(found, func(addr string) bool { return !slices.Contains(n.cfg.Seeds, addr) }) {
 			n.found.Store(&found)
 		}
-		sleep(ctx, findSeedsEvery)
+		sleep.For(ctx, findSeedsEvery)
 	}
 }

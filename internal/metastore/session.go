@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // Session is this node's lease, and the owner of the node's claims. A session that has ended stays
@@ -88,7 +89,7 @@ func (n *Node) OpenSession(ctx context.Context, info core.Info) (*Session, error
 		case res.Code == core.CodeBusy && cmd.Replaces != res.Session:
 			cmd.Replaces = res.Session // succeeds if that session has this data directory's secret
 		case res.Code == core.CodeBusy:
-			sleep(ctx, n.cfg.TTL/20)
+			sleep.For(ctx, n.cfg.TTL/20)
 			if ctx.Err() != nil {
 				return nil, refusal("open session", res.Outcome)
 			}

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 var (
@@ -111,14 +112,14 @@ func simWorker(ctx context.Context, c *checker, node func() *Node, rng *rand.Ran
 		if s == nil || s.Gate() == core.GateFenced {
 			clear(owned)
 			if n = node(); n == nil { // stopped
-				sleep(ctx, 50*time.Millisecond)
+				sleep.For(ctx, 50*time.Millisecond)
 				continue
 			}
 			open, cancel := context.WithTimeout(ctx, 8*time.Second)
 			next, err := n.OpenSession(open, core.Info{})
 			cancel()
 			if err != nil {
-				sleep(ctx, 100*time.Millisecond)
+				sleep.For(ctx, 100*time.Millisecond)
 				continue
 			}
 			s = next
@@ -144,7 +145,7 @@ func simWorker(ctx context.Context, c *checker, node func() *Node, rng *rand.Ran
 			c.grant(id, g[0].Epoch, s)
 			owned[id] = g[0].Epoch
 		}
-		sleep(ctx, time.Duration(rng.Int64N(int64(60*time.Millisecond))))
+		sleep.For(ctx, time.Duration(rng.Int64N(int64(60*time.Millisecond))))
 	}
 }
 
@@ -264,7 +265,7 @@ func (c *cluster) everythingAnswers(check *checker) {
 				s, err = c.nodes["n1"].OpenSession(ctx, core.Info{})
 				require.NoError(c.t, err, "I13")
 			}
-			sleep(ctx, 100*time.Millisecond)
+			sleep.For(ctx, 100*time.Millisecond)
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // raftStream is a raft.StreamLayer on a Stream. Each connection starts with a preamble that names
@@ -107,7 +108,7 @@ func (s *raftStream) Dial(addr raft.ServerAddress, timeout time.Duration) (net.C
 	defer cancel()
 	conn, err := s.reach(ctx, addr)
 	for err != nil && ctx.Err() == nil {
-		sleep(ctx, dialPause)
+		sleep.For(ctx, dialPause)
 		conn, err = s.reach(ctx, addr)
 	}
 	if err != nil {
@@ -214,7 +215,7 @@ func (s *raftStream) belongsTo(cluster core.ClusterID) bool {
 		if own := *s.cluster.Load(); own != (core.ClusterID{}) {
 			return own == cluster
 		}
-		sleep(ctx, dialPause)
+		sleep.For(ctx, dialPause)
 	}
 	return false
 }

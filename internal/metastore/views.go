@@ -8,6 +8,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/ballast"
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // The lookups below read this node's in-memory copy. Their results may be stale, and never prove
@@ -156,7 +157,7 @@ func (n *Node) WaitReady(ctx context.Context) error {
 		} else if st.Quorum && st.Applied > 0 && st.Cluster != (core.ClusterID{}) {
 			return nil
 		}
-		sleep(ctx, 10*time.Millisecond)
+		sleep.For(ctx, 10*time.Millisecond)
 		if err := ctx.Err(); err != nil {
 			return err
 		}

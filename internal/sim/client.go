@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // operation is one operation of a client, with all its tries.
@@ -34,7 +36,7 @@ func (c *cluster) client(ctx context.Context, number int) {
 			op.kind = "read"
 		}
 		c.run(ctx, rng, op)
-		sleep(ctx, time.Duration(10+rng.IntN(80))*time.Millisecond)
+		sleep.For(ctx, time.Duration(10+rng.IntN(80))*time.Millisecond)
 	}
 }
 
@@ -47,7 +49,7 @@ func (c *cluster) visit(ctx context.Context, number int, pause time.Duration) {
 			_ = n.Call(try, troupe.ID("desk", int64(number)), "Serve", new(string))
 			cancel()
 		}
-		sleep(ctx, pause/4+time.Duration(rng.Int64N(int64(3*pause/2))))
+		sleep.For(ctx, pause/4+time.Duration(rng.Int64N(int64(3*pause/2))))
 	}
 }
 
@@ -62,7 +64,7 @@ func (c *cluster) run(ctx context.Context, rng *rand.Rand, op *operation) {
 	for ctx.Err() == nil {
 		n := c.node(rng.IntN(nodes))
 		if n == nil {
-			sleep(ctx, 20*time.Millisecond)
+			sleep.For(ctx, 20*time.Millisecond)
 			continue
 		}
 		if c.try(ctx, n, op) {
@@ -71,7 +73,7 @@ func (c *cluster) run(ctx context.Context, rng *rand.Rand, op *operation) {
 		if op.kind == "note" {
 			return
 		}
-		sleep(ctx, time.Duration(20+rng.IntN(200))*time.Millisecond)
+		sleep.For(ctx, time.Duration(20+rng.IntN(200))*time.Millisecond)
 	}
 }
 

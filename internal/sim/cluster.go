@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
@@ -232,7 +233,7 @@ func (c *cluster) restart(i int) {
 			_ = m.db.Close(ended)
 		}
 		c.hist.note("restart of n%d: %v", i, err)
-		sleep(c.ctx, 500*time.Millisecond)
+		sleep.For(c.ctx, 500*time.Millisecond)
 	}
 }
 

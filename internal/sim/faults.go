@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/transport/memory"
 )
 
@@ -130,12 +131,12 @@ func (c *cluster) inject(ctx context.Context, f Fault) {
 	switch f.Kind {
 	case "crash":
 		if c.crash(f.Node) {
-			sleep(ctx, f.For)
+			sleep.For(ctx, f.For)
 			c.restart(f.Node)
 		}
 	case "stop":
 		if c.stop(f.Node) {
-			sleep(ctx, f.For)
+			sleep.For(ctx, f.For)
 			c.restart(f.Node)
 		}
 	case "pause":
@@ -144,29 +145,29 @@ func (c *cluster) inject(ctx context.Context, f Fault) {
 	case "isolate", "mute", "deaf", "cut", "quorum":
 		routes := c.routes(f)
 		c.cut(routes, 1)
-		sleep(ctx, f.For)
+		sleep.For(ctx, f.For)
 		c.cut(routes, -1)
 	case "slow":
 		net.SetAll(memory.Faults{Delay: time.Duration(f.P * float64(80*time.Millisecond)), Jitter: 20 * time.Millisecond})
-		sleep(ctx, f.For)
+		sleep.For(ctx, f.For)
 		net.SetAll(c.usual)
 	case "late":
 		c.late(f, memory.Faults{Delay: time.Duration(f.P * float64(ttl/5)), Jitter: 20 * time.Millisecond})
-		sleep(ctx, f.For)
+		sleep.For(ctx, f.For)
 		c.late(f, c.usual)
 	case "lossy":
 		net.SetAll(memory.Faults{Drop: 0.3 * f.P})
-		sleep(ctx, f.For)
+		sleep.For(ctx, f.For)
 		net.SetAll(c.usual)
 	case "duplicate":
 		net.SetAll(memory.Faults{Duplicate: 0.3 * f.P})
-		sleep(ctx, f.For)
+		sleep.For(ctx, f.For)
 		net.SetAll(c.usual)
 	case "reset":
 		net.Reset(name, nodeName(f.Other))
 	case "nodb":
 		c.reachDB(f.Node, false)
-		sleep(ctx, f.For)
+		sleep.For(ctx, f.For)
 		c.reachDB(f.Node, true)
 	}
 	c.hist.note("over  %v", f)
@@ -205,14 +206,5 @@ func (c *cluster) late(f Fault, to memory.Faults) {
 		if i != f.Node {
 			c.net.Set(nodeName(i), nodeName(f.Node), to)
 		}
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
 	}
 }

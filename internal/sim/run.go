@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/transport/memory"
 )
@@ -74,15 +75,15 @@ func (c *cluster) play(ctx context.Context, p Plan) {
 	begin := time.Now()
 	for _, f := range p.Faults {
 		faults.Go(func() {
-			sleep(ctx, f.At-time.Since(begin))
+			sleep.For(ctx, f.At-time.Since(begin))
 			c.inject(work, f)
 		})
 	}
-	sleep(ctx, faultTime)
+	sleep.For(ctx, faultTime)
 	faults.Wait()
 	c.heal()
 	c.hist.note("healed")
-	sleep(ctx, 3*time.Second) // the clients go on, on a healthy cluster
+	sleep.For(ctx, 3*time.Second) // the clients go on, on a healthy cluster
 	stop()
 	users.Wait()
 }
@@ -126,7 +127,7 @@ func (c *cluster) ask(ctx context.Context, limit time.Time, to troupe.Ref, metho
 				return true
 			}
 		}
-		sleep(ctx, 50*time.Millisecond)
+		sleep.For(ctx, 50*time.Millisecond)
 	}
 	c.hist.violated("I13: %v does not answer %v after the last fault: %v", to, liveBound, err)
 	return false

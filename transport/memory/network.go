@@ -22,6 +22,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -274,8 +275,8 @@ var errRefused = errors.New("memory: connection refused")
 func (h *host) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	n := h.net
 	there, back := route{h.name, addr}, route{addr, h.name}
-	if err := sleep(ctx, n.delay(there)+n.delay(back)); err != nil {
-		return nil, err
+	if !sleep.For(ctx, n.delay(there)+n.delay(back)) {
+		return nil, ctx.Err()
 	}
 	for {
 		n.mu.Lock()
@@ -303,20 +304,6 @@ func (h *host) Dial(ctx context.Context, addr string) (net.Conn, error) {
 		delete(n.conns, a)
 		delete(n.conns, b)
 		return nil, errRefused
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	if d <= 0 {
-		return ctx.Err()
-	}
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
 	}
 }
 

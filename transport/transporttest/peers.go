@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -98,20 +99,10 @@ func testDuplicateNode(t *testing.T, f Fixture) {
 	_ = b.Close() // now the id is free
 	l := connect(t, c, a.Self())
 	for ctx.Err() == nil && l.Send(transport.Meta{}, []byte("third")) != nil {
-		sleep(ctx, 10*time.Millisecond)
+		sleep.For(ctx, 10*time.Millisecond)
 	}
 	if got := ra.WaitFrames(t, 2)[1]; string(got.Data) != "third" {
 		t.Errorf("got %q, want third", got.Data)
-	}
-}
-
-// sleep sleeps for d, or until ctx ends.
-func sleep(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
 	}
 }
 

@@ -20,6 +20,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // ErrSilent is the cause of failed requests on the connections that a Watch has closed.
@@ -95,7 +97,7 @@ func (x wait) over() bool { return x.conn.since.Load() != x.since || x.conn.clos
 func (w *Watch) run(ctx context.Context) {
 	defer close(w.done)
 	suspect := w.cfg.Limit / 4
-	for sleep(ctx, lookEvery) {
+	for sleep.For(ctx, lookEvery) {
 		waits := w.waiting(w.now() - int64(suspect))
 		if len(waits) == 0 {
 			continue
@@ -130,14 +132,14 @@ func (w *Watch) judge(ctx context.Context, waits []wait, limit time.Duration) (s
 			slow = 0
 		}
 		if waits = slices.DeleteFunc(waits, wait.over); len(waits) <= slow {
-			sleep(ctx, askEvery)
+			sleep.For(ctx, askEvery)
 			return false, true
 		}
 		if reachable && err == nil {
 			return true, true
 		}
 		reachable = reachable || err == nil
-		if !sleep(ctx, askEvery) {
+		if !sleep.For(ctx, askEvery) {
 			return len(slices.DeleteFunc(waits, wait.over)) > slow, reachable
 		}
 	}
@@ -155,18 +157,6 @@ func (w *Watch) drop(reachable bool) {
 	w.cfg.Dropped(reachable)
 	for c := range conns {
 		_ = c.Conn.Close() // its user gets the error
-	}
-}
-
-// sleep reports false if ctx ends before d has passed.
-func sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 
