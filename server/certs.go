@@ -18,6 +18,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/atomicfile"
 	"github.com/troupe-go/troupe/internal/commands"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/certs"
@@ -183,7 +184,7 @@ func (j *certsJob) trust(root *x509.Certificate) error {
 	file := filepath.Join(j.dir, "ca.pem")
 	text, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
-		return writeFile(file, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: root.Raw}), 0o644)
+		return atomicfile.WriteMode(file, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: root.Raw}), 0o644)
 	} else if err != nil {
 		return err
 	}
@@ -216,10 +217,10 @@ func (j *certsJob) writePair(dir, name string, cert, key []byte) error {
 	path := filepath.Join(dir, name)
 	leaf, err := parseCert(cert)
 	if err == nil {
-		err = writeFile(path+".key", key, 0o600)
+		err = atomicfile.WriteMode(path+".key", key, 0o600)
 	}
 	if err == nil {
-		err = writeFile(path+".pem", cert, 0o644)
+		err = atomicfile.WriteMode(path+".pem", cert, 0o644)
 	}
 	if err != nil {
 		return err
@@ -230,21 +231,4 @@ func (j *certsJob) writePair(dir, name string, cert, key []byte) error {
 	}
 	_, err = fmt.Fprintf(j.out, "Wrote %[1]s.pem and %[1]s.key, valid until %s%s.\n", path, leaf.NotAfter.Format(time.DateOnly), roles)
 	return err
-}
-
-// writeFile replaces a file in one step, because a running node may read it.
-func writeFile(path string, data []byte, mode fs.FileMode) error {
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return err
-	}
-	f, err := os.CreateTemp(filepath.Dir(path), ".new-*")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name())
-	_, err = f.Write(data)
-	if err = errors.Join(err, f.Chmod(mode), f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), path)
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/troupe-go/troupe/cmd/troupe/internal/load"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/lock"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
+	"github.com/troupe-go/troupe/internal/atomicfile"
 )
 
 // Options are the flags of the command.
@@ -195,27 +196,10 @@ func finish(files []output, check bool) error {
 		case check:
 			stale = append(stale, fmt.Errorf("%s is not up to date: run \"troupe gen\"", f.name))
 		default:
-			if err := writeFile(f.name, f.content); err != nil {
+			if err := atomicfile.WriteMode(f.name, f.content, 0o644); err != nil {
 				return err
 			}
 		}
 	}
 	return errors.Join(stale...)
-}
-
-// writeFile replaces the file at once, so that no reader sees half of it.
-func writeFile(name string, content []byte) error {
-	tmp, err := os.CreateTemp(filepath.Dir(name), ".troupe-*")
-	if err != nil {
-		return err
-	}
-	_, err = tmp.Write(content)
-	err = errors.Join(err, tmp.Chmod(0o644), tmp.Close())
-	if err == nil {
-		err = os.Rename(tmp.Name(), name)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(tmp.Name()))
-	}
-	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/troupe-go/troupe/internal/atomicfile"
 	"github.com/troupe-go/troupe/internal/tablefile"
 )
 
@@ -88,11 +89,4 @@ func writeFiles(dir string, files map[string][]byte) error {
 }
 
 // writeFile replaces a file as a whole, because half a CSV file may be a valid table.
-func writeFile(path string, data []byte) error {
-	dir, tmp := filepath.Dir(path), "."+filepath.Base(path)+".tmp"
-	defer os.Remove(filepath.Join(dir, tmp))
-	if err := writeFiles(dir, map[string][]byte{tmp: data}); err != nil {
-		return err
-	}
-	return os.Rename(filepath.Join(dir, tmp), path)
-}
+func writeFile(path string, data []byte) error { return atomicfile.WriteMode(path, data, 0o644) }
