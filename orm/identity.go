@@ -10,6 +10,7 @@ import (
 	"fmt"
 
 	"github.com/troupe-go/troupe/internal/identity"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 // identityHolder lets the node and package server reach the identityStore of a DB.
@@ -63,35 +64,17 @@ func decodeRecord(data []byte, r *identity.Record) error {
 	return nil
 }
 
-// loadFence loads a row with generation 0. That is durable, and makes the saves of all earlier loads fail.
-func (s *identityStore) loadFence(ctx context.Context, key string) (Row, error) {
-	row, err := s.db.store.LoadFence(ctx, s.table, key, FirstToken(Fence{}, 1))
-	if !errors.Is(err, ErrSchema) {
-		return row, err
-	}
-	if err := s.Create(ctx); err != nil { // a store may need Migrate in each process before it writes
-		return Row{}, err
-	}
-	return s.db.store.LoadFence(ctx, s.table, key, FirstToken(Fence{}, 1))
-}
-
 func (s *identityStore) Swap(ctx context.Context, was, next identity.Record) (bool, error) {
-	row, err := s.loadFence(ctx, identity.Key)
+	data, err := identity.Encode(next)
 	if err != nil {
 		return false, err
 	}
-	var stored identity.Record
-	if err := decodeRecord(row.Data, &stored); err != nil || !stored.Identical(was) {
-		return false, err
+	isUnchanged := func(data []byte) (bool, error) {
+		var stored identity.Record
+		err := decodeRecord(data, &stored)
+		return stored.Identical(was), err
 	}
-	row.Token.Seq++
-	write := Write{Table: s.table, Key: identity.Key, Token: row.Token, Schema: 1}
-	write.Data, err = identity.Encode(next)
-	if err != nil {
-		return false, err
-	}
-	outcomes, err := s.db.store.Save(WithLockLimit(ctx, transactionLockLimit), []Group{{write}})
-	return len(outcomes) == 1 && outcomes[0] == Saved, err
+	return privateDB{s.db}.SwapRow(ctx, s.table, private.UnownedRow{Key: identity.Key, Data: data, MayReplace: isUnchanged})
 }
 
 func (s *identityStore) Scan(ctx context.Context) (map[string]identity.Page, error) {

@@ -102,7 +102,7 @@ func (s *identityStore) probe(ctx context.Context, node string) error {
 		return s.CheckWritable(ctx)
 	}
 	key := probeKey(node)
-	row, err := s.loadFence(ctx, key)
+	row, err := s.db.loadUnowned(ctx, s.table, key)
 	if err != nil {
 		return err
 	}

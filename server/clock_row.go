@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -30,7 +31,7 @@ func (r clockReference) supersedes(old clockReference, margin time.Duration) boo
 // clockRow is the only row of the table troupe_clock. It has no owner: every node writes it, with
 // the zero fence.
 type clockRow struct {
-	store orm.Store // nil without a database
+	db    *orm.DB // nil without a database
 	table orm.Table
 }
 
@@ -41,15 +42,18 @@ var errClockRace = errors.New("another node has stored the reference time meanwh
 // open creates the table, and reads the row.
 func (c *clockRow) open(ctx context.Context) (clockReference, error) {
 	c.table.Name = "troupe_clock"
-	if err := c.store.Migrate(ctx, []*orm.Table{&c.table}); err != nil {
+	if err := private.Of(c.db).Store().Migrate(ctx, []*orm.Table{&c.table}); err != nil {
 		return clockReference{}, fmt.Errorf("create %s: %w", c.table.Name, err)
 	}
 	return c.read(ctx)
 }
 
-// read returns the zero reference if there is no row.
+// read returns the zero reference if there is no row, or if a restore has removed the table.
 func (c *clockRow) read(ctx context.Context) (r clockReference, err error) {
-	rows, err := c.store.Find(ctx, &c.table, orm.Query{Limit: 1})
+	rows, err := private.Of(c.db).Store().Find(ctx, &c.table, orm.Query{Limit: 1})
+	if errors.Is(err, orm.ErrSchema) {
+		return r, nil
+	}
 	if err == nil && len(rows) > 0 {
 		err = json.Unmarshal(rows[0].Data, &r)
 	}
@@ -65,20 +69,16 @@ func (c *clockRow) write(ctx context.Context, r clockReference) error {
 	if err != nil {
 		return err
 	}
-	row, err := c.store.LoadFence(ctx, &c.table, clockKey, orm.Token{})
-	if err != nil {
-		return fmt.Errorf("load %s: %w", c.table.Name, err)
+	isNotNewer := func(data []byte) (bool, error) {
+		var stored clockReference
+		isReadable := json.Unmarshal(data, &stored) == nil
+		return !isReadable || !stored.supersedes(r, 0), nil
 	}
-	var stored clockReference
-	if json.Unmarshal(row.Data, &stored) == nil && stored.supersedes(r, 0) {
-		return errClockRace
-	}
-	row.Token.Seq++
-	outcomes, err := c.store.Save(ctx, []orm.Group{{{Table: &c.table, Key: clockKey, Token: row.Token, Schema: 1, Data: data}}})
+	saved, err := private.Of(c.db).SwapRow(ctx, &c.table, private.UnownedRow{Key: clockKey, Data: data, MayReplace: isNotNewer})
 	if err != nil {
 		return fmt.Errorf("write %s: %w", c.table.Name, err)
 	}
-	if outcomes[0] != orm.Saved {
+	if !saved {
 		return errClockRace
 	}
 	return nil

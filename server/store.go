@@ -188,7 +188,7 @@ func (s *Server) openDB(ctx context.Context) error {
 		return errors.Join(databaseError(name, err), store.Close())
 	}
 	s.database = name
-	s.clock.row.store = store
+	s.clock.row.db = s.db
 	if b, ok := store.(backuper); ok {
 		s.Share(embeddedStore{b})
 	}

@@ -72,21 +72,15 @@ func createTable(ctx context.Context, db *orm.DB) error {
 	return nil
 }
 
-// save creates or replaces the row of an entry. No actor owns the row, so its fence is zero.
+// save creates or replaces the row of an entry.
 func save(ctx context.Context, db *orm.DB, e Entry) error {
 	data, err := json.Marshal(e)
 	if err != nil {
 		return err
 	}
-	store := private.Of(db).Store()
-	row, err := store.LoadFence(ctx, table, e.ID, orm.FirstToken(orm.Fence{}, 1))
-	if err != nil {
-		return fmt.Errorf("write %s: %w", table.Name, err)
-	}
-	row.Token.Seq++
-	write := orm.Write{Table: table, Key: e.ID, Token: row.Token, Schema: 1, Data: data, Index: []any{hashUser(e.User), hash(e.Actor)}}
-	outcomes, err := store.Save(ctx, []orm.Group{{write}})
-	if err == nil && outcomes[0] != orm.Saved {
+	row := private.UnownedRow{Key: e.ID, Data: data, Index: []any{hashUser(e.User), hash(e.Actor)}}
+	saved, err := private.Of(db).SwapRow(ctx, table, row)
+	if err == nil && !saved {
 		err = orm.ErrFenced
 	}
 	if err != nil {

@@ -49,8 +49,20 @@ type DB[Store, Table, Row, Condition, FindOption any] interface {
 	Count(ctx context.Context, table *Table, where []Condition) (int64, error)
 	// DueAmong is Due for the actors that match. It also reads the due rows of the others.
 	DueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error)
+	// SwapRow writes a row, and creates a missing table. It reports false if MayReplace has refused, or if
+	// another writer has interfered. It limits its wait for a row lock as a transaction does.
+	SwapRow(ctx context.Context, table *Table, next UnownedRow) (bool, error)
 	Journal() Journal[Table, Row]
 	Selector() txn.Selector[troupe.KindInfo, FindOption]
+}
+
+// UnownedRow is the new content of a row that no actor owns.
+type UnownedRow struct {
+	Key   string
+	Data  []byte
+	Index []any
+	// MayReplace is optional. It gets the stored data, which is nil for a new row.
+	MayReplace func(stored []byte) (bool, error)
 }
 
 // Journal describes the stored history of a DB.
