@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/history"
 	"github.com/troupe-go/troupe/internal/clustertime"
+	"github.com/troupe-go/troupe/internal/errorlog"
 	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
@@ -209,7 +210,7 @@ func (a *Accounts) sweep(stop context.Context, id int64) {
 		r.Failed = r.Due != 0
 		return nil
 	})
-	a.log.Error("account: deletion or sign-out failed, will retry", "account", id, "err", errors.Join(err, unsaved))
+	a.log.Error("account: deletion or sign-out failed, will retry", "account", id, "err", errors.Join(err, unsaved), errorlog.HasOwnFinding)
 }
 
 // erase removes the credentials last, so that a name stays taken while its data exists.

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/atomicfile"
+	"github.com/troupe-go/troupe/internal/errorlog"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -97,7 +98,7 @@ func (c *erasureCount) compare(ctx context.Context, timeout time.Duration) error
 		return nil
 	}
 	if count < c.count {
-		c.a.log.Error("account: database was restored from a backup, erased accounts may exist again",
+		c.a.log.Error("account: database was restored from a backup, erased accounts may exist again", errorlog.DataLoss,
 			"why", fmt.Sprintf("the number of erased accounts has fallen from %d to %d", c.count, count),
 			"remedy", `give the log lines of the erasures to "Erase again" on the page Accounts, or to "troupe account erase-again"; repeat later bans and sign-outs`)
 	}

@@ -161,9 +161,9 @@ func (q *Queue) noteDead(d deadLetter) {
 	switch {
 	case d.why == reasonRolledBack:
 	case strings.HasPrefix(d.why, "in doubt"):
-		kept.Add("mq: messages are in doubt", slog.String("remedy", "check the receiver of each such dead letter on the queue page, and retry the message only if its effect is missing"))
+		kept.Add("mq: messages are in doubt", errorlog.DataLoss, slog.String("remedy", "check the receiver of each such dead letter on the queue page, and retry the message only if its effect is missing"))
 	default:
-		kept.Add("mq: messages became dead letters", slog.String("remedy", "correct the causes that the queue page shows, and retry or discard the messages there"))
+		kept.Add("mq: messages became dead letters", errorlog.DataLoss, slog.String("remedy", "correct the causes that the queue page shows, and retry or discard the messages there"))
 	}
 }
 

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/troupe-go/troupe/internal/errorlog"
 )
 
 // begin validates the reader's offset against the stream. A stream that is new,
@@ -21,7 +23,7 @@ func (r *reading) begin(s *stream) error {
 			if err := r.noteLoss(s); err != nil {
 				return err
 			}
-			r.q.log.Error("mq: stream was recreated, messages between sender and receiver may be lost", "stream", s.name, "read", data.Read,
+			r.q.log.Error("mq: stream was recreated, messages between sender and receiver may be lost", errorlog.DataLoss, "stream", s.name, "read", data.Read,
 				"remedy", "review the dead letters that are in doubt")
 		}
 		data = ReaderData{Era: s.era, Floor: s.begin, Read: s.begin}
@@ -42,7 +44,7 @@ func (r *reading) begin(s *stream) error {
 	if err != nil {
 		return err
 	}
-	r.q.log.Error("mq: servers have an old copy of the stream, pending messages become dead letters", "stream", s.name, "read", data.Read, "last", state.LastSeq, "old letters", floor,
+	r.q.log.Error("mq: servers have an old copy of the stream, pending messages become dead letters", errorlog.DataLoss, "stream", s.name, "read", data.Read, "last", state.LastSeq, "old letters", floor,
 		"remedy", "review the dead letters that are in doubt")
 	if s.era < data.Era {
 		data.Floor, data.Late = 0, nil // these offsets belong to another era

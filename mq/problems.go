@@ -6,6 +6,7 @@ package mq
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"log/slog"
 	"slices"
@@ -31,6 +32,9 @@ type fault struct {
 	// after is how long the fault must last to be a problem. The problem ends when the fault was
 	// not reported for lasts; 0 is faultLasts.
 	after, lasts time.Duration
+	// needsAck makes the fault a finding until an operator acknowledges it, instead of while it lasts.
+	// isLoss marks such a fault as one about lost data.
+	needsAck, isLoss bool
 	// part keeps the faults of the readers on one node apart.
 	part partition
 }
@@ -38,6 +42,18 @@ type fault struct {
 func (f fault) in(p partition) fault {
 	f.part = p
 	return f
+}
+
+// attrs returns the attributes of the fault's log line.
+func (f fault) attrs(err error, remedy string) []slog.Attr {
+	attrs := []slog.Attr{slog.Any("err", err), slog.String("remedy", remedy)}
+	if !f.needsAck {
+		attrs = append(attrs, errorlog.HasOwnFinding)
+	}
+	if f.isLoss {
+		attrs = append(attrs, errorlog.DataLoss)
+	}
+	return attrs
 }
 
 const (
@@ -66,15 +82,15 @@ var (
 	faultHistory     = fault{what: "message history is not kept", remedy: "a database restore will lose messages until this is corrected"}
 	faultLimits      = fault{what: "stream settings differ from the configuration", remedy: "check the server's limits", after: 10 * time.Second, lasts: time.Minute}
 	faultConsumer    = fault{what: "consumer unavailable", remedy: checkServer, after: 20 * time.Second}
-	faultProgram     = fault{what: "program has no consumer", remedy: "correct the cause and restart the node", lasts: 24 * time.Hour}
+	faultProgram     = fault{what: "program has no consumer", remedy: "correct the cause and restart the node", lasts: 24 * time.Hour, needsAck: true}
 	faultBehind      = fault{what: "consumer is too far behind", remedy: "start or speed up its workers, or remove it with the command \"queue remove-group\"", lasts: time.Hour}
-	faultDropped     = fault{what: "messages dropped", remedy: "discard dead letters, or " + raiseLimit, lasts: time.Hour}
+	faultDropped     = fault{what: "messages dropped", remedy: "discard dead letters, or " + raiseLimit, lasts: time.Hour, needsAck: true, isLoss: true}
 	faultBackup      = fault{what: "messages cannot be copied to the database", remedy: "check the database; messages wait in their senders' outboxes", after: 20 * time.Second}
 	faultRaise       = fault{what: "partitions cannot be raised", remedy: checkServer + "; messages wait in their senders' outboxes", after: 20 * time.Second}
 	faultPartition   = fault{what: "reader of a partition cannot start", remedy: "correct the cause; all nodes need a version with partitions", after: 30 * time.Second}
 	faultOldNode     = fault{what: "a node is too old for partitions", remedy: "upgrade that node; its log blames the configuration, which is correct"}
 	faultRestore     = fault{
-		what: "messages lost by a database restore", lasts: 24 * time.Hour,
+		what: "messages lost by a database restore", lasts: 24 * time.Hour, needsAck: true, isLoss: true,
 		remedy: "ask external programs to send that period again; raise mq.Config.KeepHistory and MaxBytes to cover the age of your backups",
 	}
 )
@@ -147,8 +163,9 @@ type problemKey struct {
 
 type problem struct {
 	Problem
-	until  time.Time
-	logged bool
+	until    time.Time
+	logged   bool
+	needsAck bool
 }
 
 // report records that a fault has occurred, or still lasts.
@@ -157,7 +174,7 @@ func (p *problems) report(f fault, err error) {
 	p.mu.Lock()
 	known := p.open[key]
 	if known == nil || now.After(known.until) {
-		known = &problem{Problem: Problem{What: f.what, Remedy: key.remedy, Since: now}}
+		known = &problem{Problem: Problem{What: f.what, Remedy: key.remedy, Since: now}, needsAck: f.needsAck}
 		p.open[key] = known
 	}
 	known.Cause, known.until = headerText(err.Error()), now.Add(cmp.Or(f.lasts, faultLasts))
@@ -165,9 +182,9 @@ func (p *problems) report(f fault, err error) {
 	known.logged = known.logged || log
 	p.mu.Unlock()
 	if log {
-		p.log.Error("mq: "+f.what, "err", err, "remedy", key.remedy)
-	} else if kept := errorlog.Of(p.log); kept != nil && needsAcknowledgment(f.what) {
-		kept.Add("mq: "+f.what, slog.Any("err", err), slog.String("remedy", key.remedy)) // an operator may have acknowledged the first
+		p.log.LogAttrs(context.Background(), slog.LevelError, "mq: "+f.what, f.attrs(err, key.remedy)...)
+	} else if kept := errorlog.Of(p.log); kept != nil && f.needsAck {
+		kept.Add("mq: "+f.what, f.attrs(err, key.remedy)...) // an operator may have acknowledged the first
 	}
 }
 
@@ -189,11 +206,15 @@ func (p *problems) set(f fault, err error) {
 // Problems returns the lasting faults that this node sees, the oldest first. Each was logged once as
 // an error, and the console shows each as a finding. It does not block.
 func (q *Queue) Problems() []Problem {
+	return q.listProblems(func(*problem) bool { return true })
+}
+
+func (q *Queue) listProblems(include func(*problem) bool) []Problem {
 	q.problems.mu.Lock()
 	defer q.problems.mu.Unlock()
 	var list []Problem
 	for _, p := range q.problems.open {
-		if p.logged && time.Now().Before(p.until) {
+		if p.logged && time.Now().Before(p.until) && include(p) {
 			list = append(list, p.Problem)
 		}
 	}
@@ -201,18 +222,12 @@ func (q *Queue) Problems() []Problem {
 	return list
 }
 
-// needsAcknowledgment reports whether a fault is a finding as a logged error, instead of while it lasts.
-func needsAcknowledgment(what string) bool {
-	_, excepted := errorlog.Exceptions["mq: "+what]
-	return !excepted
-}
-
 // consoleProblems is the postman.Reporter of a queue.
 type consoleProblems struct{ q *Queue }
 
 // Problems omits those that the console shows as logged errors.
 func (c consoleProblems) Problems() []Problem {
-	return slices.DeleteFunc(c.q.Problems(), func(p Problem) bool { return needsAcknowledgment(p.What) })
+	return c.q.listProblems(func(p *problem) bool { return !p.needsAck })
 }
 
 // isRefused reports whether an error is the server's response: with one of the codes, if any are given.

@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/errorlog"
 	"github.com/troupe-go/troupe/internal/postman"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -92,7 +93,7 @@ func (r *reading) examine(s *stream) error {
 	if err := s.backup.copyAgain(r.ctx); err != nil {
 		return err
 	}
-	r.q.log.Error("mq: database was restored from a backup, queue repaired", "stream", s.name, "known", p.pending, "letters", p.external+p.rolledBack,
+	r.q.log.Error("mq: database was restored from a backup, queue repaired", errorlog.DataLoss, "stream", s.name, "known", p.pending, "letters", p.external+p.rolledBack,
 		"from_programs", p.external, "rolled_back", p.rolledBack,
 		"remedy", `review the dead letters of programs and send them again; if the game has accounts, use "Erase again" on the page Accounts`)
 	return s.storeWitness(r.ctx, data.place())

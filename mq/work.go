@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/errorlog"
 	"github.com/troupe-go/troupe/internal/show"
 )
 
@@ -195,7 +196,7 @@ func (w *worker) handle(s *stream, consumer string, m jetstream.Msg) {
 		tries = int(meta.NumDelivered)
 	}
 	if tries >= q.cfg.Tries && q.ctx.Err() == nil && q.hasRoomForEvents(q.ctx, s) == nil && q.buryEvent(q.ctx, s, consumer, m, err.Error()) == nil {
-		q.log.Error("mq: event dead-lettered", "event", w.event, "group", w.group, "from", m.Subject(), "tries", tries, "err", err)
+		q.log.Error("mq: event dead-lettered", "event", w.event, "group", w.group, "from", m.Subject(), "tries", tries, "err", err, errorlog.HasOwnFinding)
 		return
 	}
 	if tries >= reportTries && q.ctx.Err() == nil {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 
 // Package errorlog keeps the errors that a node has logged until an operator acknowledges them. Package
-// admin shows them as findings. Every line at level Error counts, except for those in Exceptions. The
+// admin shows them as findings. Every line at level Error counts, except for those in Exceptions or with the mark HasOwnFinding.
+// The
 // attribute "remedy" becomes the advice of the finding.
 package errorlog
 
@@ -45,6 +46,8 @@ type Entry struct {
 	Remedy  string    `json:"remedy,omitempty"`
 	Count   int       `json:"count"`
 	Last    time.Time `json:"last"`
+	// Loss is set by the mark DataLoss. Use IsLoss.
+	Loss bool `json:"loss,omitempty"`
 
 	hiddenUntil time.Time // see Exception.For
 }
@@ -88,11 +91,12 @@ func isMissing(err error) bool {
 // because the process may be about to end.
 func (l *Log) Add(message string, attrs ...slog.Attr) {
 	exception, excepted := Exceptions[message]
-	if excepted && exception.For == 0 {
+	neverShown := excepted && exception.For == 0
+	if neverShown || slices.ContainsFunc(attrs, HasOwnFinding.Equal) {
 		return
 	}
 	now := time.Now()
-	e := Entry{Message: shorten(message), Remedy: Losses[message], Count: 1, Last: now}
+	e := Entry{Message: shorten(message), Remedy: Losses[message], Count: 1, Last: now, Loss: slices.ContainsFunc(attrs, DataLoss.Equal)}
 	if excepted {
 		e.hiddenUntil = now.Add(exception.For)
 	}

@@ -3,10 +3,15 @@
 package errorlog
 
 import (
+	"crypto/sha256"
 	"fmt"
+	"iter"
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -33,6 +38,29 @@ func TestErrorsSurviveACrash(t *testing.T) {
 	_, err := restarted.Acknowledge(entries[0].ID)
 	require.NoError(t, err)
 	require.Empty(t, Open(path).Entries())
+}
+
+func TestMarksClassifyAnyText(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "errors.json")
+	log := Open(path).Watch(slog.New(slog.DiscardHandler))
+	log.Error("shop: closed")
+	log.Error("shop: slow", HasOwnFinding)
+	log.Error("shop: orders vanished", DataLoss)
+	entries := Open(path).Entries()
+	require.Len(t, entries, 2)
+	require.Equal(t, "shop: orders vanished", entries[0].Message)
+	require.True(t, entries[0].IsLoss())
+	require.False(t, entries[1].IsLoss())
+}
+
+// The modules of 977a3622 log no marks.
+func TestTextsOfReleasedModulesStayClassified(t *testing.T) {
+	isReleased := func(text string) bool { return strings.HasPrefix(text, "mq: ") || strings.HasPrefix(text, "account: ") }
+	sum := sha256.New()
+	for _, texts := range []iter.Seq[string]{maps.Keys(Exceptions), maps.Keys(Losses)} {
+		fmt.Fprintln(sum, slices.DeleteFunc(slices.Sorted(texts), func(text string) bool { return !isReleased(text) }))
+	}
+	require.Equal(t, "6553bc421b43f09c", fmt.Sprintf("%.8x", sum.Sum(nil)), "the entries of 977a3622 have changed")
 }
 
 func TestAFloodDoesNotHideALoss(t *testing.T) {

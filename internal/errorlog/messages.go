@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: MIT
 
 // The messages with special treatment. TestLoggedErrorsAreFindings in docs compares them with the code.
+//
+// The tables list the messages of the root module by their text. Another module can be older than the root,
+// so it marks its log calls with HasOwnFinding or DataLoss instead. The entries for mq and account are the
+// texts of 977a3622, which has no marks and whose mq reads Exceptions. Never change those entries.
 
 package errorlog
 
@@ -13,6 +17,12 @@ import (
 // attempt to reach a peer or to win an election, and then repeats it. The rules quorum, gone, disk and
 // store report the conditions that last.
 var FromRaft = slog.String("component", "raft")
+
+// HasOwnFinding marks an error that needs no acknowledgment, like an entry of Exceptions.
+var HasOwnFinding = slog.Bool("has_own_finding", true)
+
+// DataLoss marks an error that reports lost or doubtful data, like an entry of Losses.
+var DataLoss = slog.Bool("data_loss", true)
 
 // An Exception is a logged error that needs no acknowledgment, because another finding reports it.
 type Exception struct {
@@ -68,7 +78,6 @@ var Exceptions = map[string]Exception{
 	"mq: processed messages cannot be purged":           queueProblem,
 	"mq: message history is not kept":                   queueProblem,
 	"mq: stream settings differ from the configuration": queueProblem,
-	"mq: messages cannot be copied to the database":     queueProblem,
 	"mq: consumer unavailable":                          queueProblem,
 	"mq: consumer is too far behind":                    queueProblem,
 	"mq: partitions cannot be raised":                   queueProblem,
@@ -101,8 +110,8 @@ var Losses = map[string]string{
 	"mq: messages became dead letters": "",
 }
 
-// IsLoss reports whether the message is in Losses.
+// IsLoss reports whether the message has the mark DataLoss, or is in Losses.
 func (e *Entry) IsLoss() bool {
 	_, ok := Losses[e.Message]
-	return ok
+	return ok || e.Loss
 }
