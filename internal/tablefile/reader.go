@@ -45,9 +45,6 @@ func NewReader(text string, separator byte) Reader {
 	return Reader{rest: strings.TrimRight(text, "\x1a"), separator: separator}
 }
 
-// Separator returns the separator between cells.
-func (r *Reader) Separator() byte { return r.separator }
-
 // Next moves to the next row that is not blank. It returns false at the end and after a Problem.
 func (r *Reader) Next() bool {
 	for r.rest != "" && r.readRow() {
