@@ -9,10 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
 func TestClockRowCreatesAMissingTable(t *testing.T) {
-	db, err := orm.Open(t.Context(), orm.NewMemory(), orm.Config{})
+	db, err := orm.Open(t.Context(), ormtest.NewMemory(), orm.Config{})
 	require.NoError(t, err)
 	defer db.Close(t.Context())
 	row := clockRow{db: db, table: orm.Table{Name: "troupe_clock"}}

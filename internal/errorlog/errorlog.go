@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
 
 // Package errorlog keeps the errors that a node has logged until an operator acknowledges them. Package
-// admin shows them as findings. Every line at level Error counts, except for those in Exceptions or with the mark HasOwnFinding.
-// The
-// attribute "remedy" becomes the advice of the finding.
+// admin shows them as findings. Every line at level Error counts, except for those in Exceptions or with
+// the mark HasOwnFinding. The attribute "remedy" becomes the advice of the finding.
 package errorlog
 
 import (

@@ -66,9 +66,9 @@ func (g *Guard) Claim(ctx context.Context, log Log) error {
 		if cause == nil || ctx.Err() == nil {
 			cause = err
 		}
-		if err := sleep.For(ctx, pause/2+rand.N(pause)); err != nil {
-			if errors.Is(err, context.Canceled) {
-				cause = err
+		if !sleep.For(ctx, pause/2+rand.N(pause)) {
+			if errors.Is(ctx.Err(), context.Canceled) {
+				cause = ctx.Err()
 			}
 			return fmt.Errorf("check the database: %w", cause)
 		}
