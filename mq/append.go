@@ -52,7 +52,7 @@ func (s *stream) awaitSender(ctx context.Context) error {
 }
 
 // Carry implements troupe.Carrier.
-func (q *Queue) Carry(ctx context.Context, from troupe.Ref, last troupe.Mark, letters []troupe.Letter) (number uint64, at troupe.Mark, err error) {
+func (q *Queue) Carry(ctx context.Context, from troupe.Ref, last troupe.Mark, messages []troupe.Letter) (number uint64, at troupe.Mark, err error) {
 	raises, err := q.likelyRaises(ctx)
 	if err == nil && raises.isUnderWay() {
 		err = errRaiseUnderWay
@@ -63,11 +63,11 @@ func (q *Queue) Carry(ctx context.Context, from troupe.Ref, last troupe.Mark, le
 	stored := 0
 	at = last
 	if len(raises) == 0 {
-		a := appending{q: q, part: mainStream, at: last, letters: letters}
+		a := appending{q: q, part: mainStream, at: last, messages: messages}
 		err = a.carry(ctx, from)
-		stored, number, at = len(letters)-len(a.letters), a.last.Number, a.at
-	} else if stored, err = q.carryToPartitions(ctx, raises, from, letters); stored > 0 {
-		number = letters[stored-1].Number
+		stored, number, at = len(messages)-len(a.messages), a.last.Number, a.at
+	} else if stored, err = q.carryToPartitions(ctx, raises, from, messages); stored > 0 {
+		number = messages[stored-1].Number
 	}
 	if stored == 0 {
 		return 0, last, err
@@ -75,7 +75,7 @@ func (q *Queue) Carry(ctx context.Context, from troupe.Ref, last troupe.Mark, le
 	if stale := checkRaises(ctx, q.currentRaises, len(raises)); stale != nil { // the messages may lie beyond an end (M12)
 		return 0, last, stale
 	}
-	q.cfg.Metrics.Sent(stored, time.Since(time.UnixMicro(letters[0].At)))
+	q.cfg.Metrics.Sent(stored, time.Since(time.UnixMicro(messages[0].At)))
 	return number, at, err
 }
 
@@ -113,7 +113,7 @@ type appending struct {
 	part       partition
 	s          *stream
 	raiseCount int // how many raises there were when the stream was chosen
-	letters    []troupe.Letter
+	messages   []troupe.Letter
 	last       stamp       // the last message that is known to be stored
 	at         troupe.Mark // its offset
 	// forgotten is the time up to which the stream has purged messages. absent
@@ -124,13 +124,13 @@ type appending struct {
 
 // carry stores the messages in a stream, and waits for their backup.
 func (a *appending) carry(ctx context.Context, from troupe.Ref) error {
-	all := a.letters
+	all := a.messages
 	err := a.store(ctx, from)
-	if len(a.letters) == len(all) {
+	if len(a.messages) == len(all) {
 		return err
 	}
 	if unsaved := a.s.awaitBackup(ctx, a.at.Seq); unsaved != nil { // the next call finds the messages in the stream
-		a.letters = all
+		a.messages = all
 		return unsaved
 	}
 	return err
@@ -152,7 +152,7 @@ func (a *appending) store(ctx context.Context, from troupe.Ref) (err error) {
 		a.resume()
 		defer a.remember()
 	}
-	if len(a.letters) == 0 {
+	if len(a.messages) == 0 {
 		return nil
 	}
 	err = a.run(ctx, time.Now().Add(-a.q.cfg.Keep/2).UnixMicro())
@@ -165,25 +165,25 @@ func (a *appending) store(ctx context.Context, from troupe.Ref) (err error) {
 // run stores the messages. Those sent before the time old may already have been
 // stored and purged (M8).
 func (a *appending) run(ctx context.Context, old int64) (err error) {
-	if a.letters[0].At < old {
+	if a.messages[0].At < old {
 		_, forgotten, err := a.s.state(ctx)
 		if err != nil {
 			return err
 		}
-		a.forgotten, a.absent = max(a.forgotten, forgotten), a.q.refused.absent(chain{a.address, a.s.part}, &a.letters[0])
+		a.forgotten, a.absent = max(a.forgotten, forgotten), a.q.refused.absent(chain{a.address, a.s.part}, &a.messages[0])
 	}
 	if a.former != "" && a.at.Seq == 0 { // no conflict would reveal a message under the former name
 		if err := a.skipStored(ctx); err != nil {
 			return err
 		}
 	}
-	for conflicts := 0; len(a.letters) > 0 && err == nil; {
+	for conflicts := 0; len(a.messages) > 0 && err == nil; {
 		if err := checkRaises(ctx, a.q.likelyRaises, a.raiseCount); err != nil {
 			return err
 		}
-		l := &a.letters[0]
+		l := &a.messages[0]
 		if invalid := a.s.checkMessage(l.To, l.Method, len(l.Args)); invalid != nil { // an older version has accepted it
-			err = a.bury(ctx, deadLetter{why: fmt.Sprintf("%v; for %.60q", invalid, l.Method)})
+			err = a.addDeadLetter(ctx, deadLetter{why: fmt.Sprintf("%v; for %.60q", invalid, l.Method)})
 			continue
 		}
 		if a.mayBeForgotten(l) {
@@ -215,27 +215,27 @@ func (a *appending) mayBeForgotten(l *troupe.Letter) bool {
 // stream stays full.
 func (a *appending) noteAbsent(ctx context.Context) {
 	now := time.Now()
-	if a.skipStored(ctx) == nil && len(a.letters) > 0 && !a.mayBeForgotten(&a.letters[0]) {
-		a.q.refused.add(chain{a.address, a.s.part}, &a.letters[0], now)
+	if a.skipStored(ctx) == nil && len(a.messages) > 0 && !a.mayBeForgotten(&a.messages[0]) {
+		a.q.refused.add(chain{a.address, a.s.part}, &a.messages[0], now)
 	}
 }
 
 // next stores as many of the first messages as one request allows. It returns
 // their number, and the sequence number of the last.
 func (a *appending) next(ctx context.Context) (n int, seq uint64, err error) {
-	for n < len(a.letters) && !a.mayBeForgotten(&a.letters[n]) {
-		if l := &a.letters[n]; n > 0 && a.s.checkMessage(l.To, l.Method, len(l.Args)) != nil {
+	for n < len(a.messages) && !a.mayBeForgotten(&a.messages[n]) {
+		if l := &a.messages[n]; n > 0 && a.s.checkMessage(l.To, l.Method, len(l.Args)) != nil {
 			break
 		}
 		n++
 	}
 	if n > 1 && a.s.together {
-		seq, err = a.s.appendAll(ctx, a.address, a.letters[:n], a.at.Seq)
+		seq, err = a.s.appendAll(ctx, a.address, a.messages[:n], a.at.Seq)
 		if err == nil || !isNoBatch(err) {
 			return n, seq, err
 		}
 	}
-	seq, err = a.s.append(ctx, a.address, &a.letters[0], a.at.Seq)
+	seq, err = a.s.append(ctx, a.address, &a.messages[0], a.at.Seq)
 	return 1, seq, err
 }
 
@@ -243,8 +243,8 @@ func (a *appending) next(ctx context.Context) (n int, seq uint64, err error) {
 // last message is at seq.
 func (a *appending) stored(n int, seq uint64) {
 	if n > 0 {
-		a.last = stamp{a.letters[n-1].Number, a.letters[n-1].At}
-		a.letters = a.letters[n:]
+		a.last = stamp{a.messages[n-1].Number, a.messages[n-1].At}
+		a.messages = a.messages[n:]
 	}
 	a.at = troupe.Mark{Era: a.s.era, Seq: seq}
 }
@@ -261,7 +261,7 @@ func (a *appending) skipStored(ctx context.Context) error {
 	}
 	n := 0
 	if last.Number != 0 {
-		n = postman.Arrived(a.letters, last)
+		n = postman.Arrived(a.messages, last)
 	}
 	a.stored(n, seq)
 	if n > 0 {
@@ -276,20 +276,20 @@ func (a *appending) skipStored(ctx context.Context) error {
 // does not show that it was stored, its fate is unknown, and it is
 // dead-lettered (M8).
 func (a *appending) examine(ctx context.Context, l *troupe.Letter) error {
-	left := len(a.letters)
-	if err := a.skipStored(ctx); err != nil || len(a.letters) < left {
+	left := len(a.messages)
+	if err := a.skipStored(ctx); err != nil || len(a.messages) < left {
 		return err
 	}
-	return a.bury(ctx, deadLetter{
+	return a.addDeadLetter(ctx, deadLetter{
 		to: l.To, method: l.Method, why: "in doubt: it has waited for its sender longer than the queue remembers, and may have arrived",
 	})
 }
 
 // bury dead-letters the first message instead of storing it.
-func (a *appending) bury(ctx context.Context, d deadLetter) error {
-	l := &a.letters[0]
+func (a *appending) addDeadLetter(ctx context.Context, d deadLetter) error {
+	l := &a.messages[0]
 	d.args, d.from, d.id = l.Args, a.address, fmt.Sprint(a.address, " ", l.Number, " ", l.At)
-	if err := a.q.bury(ctx, a.s, d); err != nil {
+	if err := a.q.addDeadLetter(ctx, a.s, d); err != nil {
 		return err
 	}
 	a.q.log.Warn("troupe: durable message dead-lettered", "to", d.to, "method", d.method, "from", d.from, "why", d.why)

@@ -60,7 +60,7 @@ func (o *outside) Post(l troupe.Letter) error {
 	ctx, cancel := context.WithTimeout(o.ctx, 2*o.q.cfg.requestTimeout)
 	defer cancel()
 	id := digest(fmt.Sprintf("%q %q %v %s %x", o.role, o.id, l.To, l.Method, l.Args))
-	m := &nats.Msg{Subject: letterSubject(s.name, label(o.role)+".@"+label(o.id), l.To, l.Method), Data: l.Args, Header: nats.Header{}}
+	m := &nats.Msg{Subject: messageSubject(s.name, label(o.role)+".@"+label(o.id), l.To, l.Method), Data: l.Args, Header: nats.Header{}}
 	setTrace(m.Header, l.Trace)
 	ack, err := s.js.PublishMsg(ctx, m, jetstream.WithMsgID(id))
 	if err != nil {

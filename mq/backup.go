@@ -298,7 +298,7 @@ func (b *backup) source(ctx context.Context, p partition) (s *stream, from jetst
 	if p == deadStream {
 		return s, s.dead, nil
 	}
-	return s, s.letters, nil
+	return s, s.messages, nil
 }
 
 // openOwnStream opens or creates a stream of a single server.

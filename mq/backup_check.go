@@ -32,10 +32,10 @@ func (backupReader) ReadQueued(ctx context.Context, store orm.Store, tally *unde
 		return false, err
 	}
 	return true, table.each(ctx, head.Generation, func(id rowID, m *backupMessage) error {
-		if id.stream == deadStream || classOf(m.Subject) != classLetter {
+		if id.stream == deadStream || classOf(m.Subject) != classMessage {
 			return nil
 		}
-		_, to, method, err := parseLetter(m.Subject)
+		_, to, method, err := parseMessageSubject(m.Subject)
 		if err != nil {
 			return nil //nolint:nilerr // an invalid message becomes a dead letter in every build
 		}

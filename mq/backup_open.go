@@ -251,7 +251,7 @@ func (b *backup) catchUp(ctx context.Context, continues bool) (err error) {
 	if err != nil || continues {
 		return err
 	}
-	if err := b.buryOutdated(ctx); err != nil {
+	if err := b.deadLetterOutdated(ctx); err != nil {
 		return err
 	}
 	if err := b.copyAll(ctx); err != nil {
@@ -281,7 +281,7 @@ const reasonOutdated = "in doubt: it was in the queue's backup when a version wi
 
 // buryOutdated keeps the messages of a backup that was not restored, because a reader has gone beyond it with
 // other files. That happens after a rollback to 977a3622 with an empty disk.
-func (b *backup) buryOutdated(ctx context.Context) error {
+func (b *backup) deadLetterOutdated(ctx context.Context) error {
 	current, err := b.q.isCurrent(ctx, b.head)
 	if err != nil || current || b.head.Generation == 0 {
 		return err
@@ -295,11 +295,11 @@ func (b *backup) buryOutdated(ctx context.Context) error {
 			_, err := main.publish(ctx, &nats.Msg{Subject: m.Subject, Header: m.Header, Data: m.Data})
 			return err
 		}
-		from, to, method, err := parseLetter(m.Subject)
+		from, to, method, err := parseMessageSubject(m.Subject)
 		if err != nil {
 			return nil //nolint:nilerr // an event, or an internal message
 		}
-		return b.q.bury(ctx, main, deadLetter{
+		return b.q.addDeadLetter(ctx, main, deadLetter{
 			to: to, method: method, args: m.Data, json: isJSON(m.Header), from: from, why: reasonOutdated, id: id.key(b.head.Generation),
 		})
 	})

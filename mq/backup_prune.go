@@ -34,8 +34,8 @@ type backupRow struct {
 	// sender is zero unless an actor has sent the message.
 	sender troupe.Ref
 	// to is set for a message to an actor. It is zero for an invalid one.
-	to       troupe.Ref
-	isLetter bool
+	to        troupe.Ref
+	isMessage bool
 	// event is the name of an event, and consumer its headerConsumer.
 	event, consumer string
 	// hasID: the stream drops a repetition of the message; see Queue.As.
@@ -56,8 +56,8 @@ func (s *stream) backupRowOf(p partition, m *jetstream.RawStreamMsg) (row backup
 		row.sender = sender
 	}
 	switch classOf(m.Subject) {
-	case classLetter:
-		row.to, row.isLetter = s.letterOf(r).To, true
+	case classMessage:
+		row.to, row.isMessage = s.messageOf(r).To, true
 	case classEvent:
 		row.event, row.consumer = eventOf(m.Subject), m.Header.Get(headerConsumer)
 	case classInternal:
@@ -95,7 +95,7 @@ func (n *needs) has(id rowID, row *backupRow) bool {
 	if callerMayRepeat || senderMayRepeat || row.stored.After(n.since) {
 		return true
 	}
-	if row.isLetter {
+	if row.isMessage {
 		saved := n.offsets[id.stream]
 		return saved == nil || saved.isPending(&postman.Letter{To: row.to, Arrival: troupe.Arrival{At: troupe.Mark{Seq: id.seq}}})
 	}

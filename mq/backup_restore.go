@@ -196,16 +196,16 @@ func (r *restore) add(ctx context.Context, id rowID, m *backupMessage) error {
 	rec := recordOf(m.raw(id.seq))
 	rec.Subject = subject
 	old := stream{cfg: s.cfg, part: s.part, name: s.name, era: r.head.Ends[id.stream].Era, maxData: s.maxData, kindNames: s.kindNames, knownRaises: s.knownRaises}
-	l := old.letterOf(rec)
-	switch isLetter := classOf(subject) == classLetter; {
-	case isLetter && l.Invalid == errAfterEnd.Error(): // its sender sends it again
+	l := old.messageOf(rec)
+	switch isMessage := classOf(subject) == classMessage; {
+	case isMessage && l.Invalid == errAfterEnd.Error(): // its sender sends it again
 		return nil
-	case isLetter && l.Invalid == "" && rec.Number != 0: // the new era lies beyond the ends of earlier streams (M12)
+	case isMessage && l.Invalid == "" && rec.Number != 0: // the new era lies beyond the ends of earlier streams (M12)
 		s = r.streams[partitionOf(l.To, r.raises.count())]
 	}
 	subject = s.name + strings.TrimPrefix(subject, old.name)
 	pending := false
-	if classOf(m.Subject) == classLetter {
+	if classOf(m.Subject) == classMessage {
 		var err error
 		pending, err = r.isPending(ctx, id, &l)
 		if err != nil {
@@ -251,7 +251,7 @@ func (r *restore) isPending(ctx context.Context, id rowID, l *postman.Letter) (b
 	case saved != nil && saved.late[l.To] != 0: // the receiver was failing already
 		return true, nil
 	}
-	return false, r.q.bury(ctx, r.streams[id.stream], deadLetterOf(l, reasonUnreadable, 0))
+	return false, r.q.addDeadLetter(ctx, r.streams[id.stream], deadLetterOf(l, reasonUnreadable, 0))
 }
 
 // outboxOf returns the saved outbox of a receiver, or nil if this version cannot read its document.

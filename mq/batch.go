@@ -27,17 +27,17 @@ const maxBatches = 1000
 
 // appendAll is append for several messages. It returns the sequence number of
 // the last.
-func (s *stream) appendAll(ctx context.Context, sender string, letters []troupe.Letter, last uint64) (uint64, error) {
+func (s *stream) appendAll(ctx context.Context, sender string, messages []troupe.Letter, last uint64) (uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	id := rand.Text()
-	for i := range letters {
-		m := s.message(sender, &letters[i])
+	for i := range messages {
+		m := s.message(sender, &messages[i])
 		m.Header[headerBatch], m.Header[headerSequence] = []string{id}, []string{strconv.Itoa(i + 1)}
 		if i == 0 {
 			s.expect(m, sender, last)
 		}
-		if i < len(letters)-1 {
+		if i < len(messages)-1 {
 			if err := s.js.Conn().PublishMsg(m); err != nil {
 				return 0, err
 			}

@@ -138,13 +138,13 @@ func threeServers(t *testing.T, first, then int) {
 	raise(first)
 
 	// Each writer has a receiver of its own, so that order can be seen.
-	const writers, letters = 4, 60
+	const writers, messages = 4, 60
 	var writing sync.WaitGroup
 	var raised atomic.Bool
 	caller := members[3].node
 	for w := range int64(writers) {
 		writing.Go(func() {
-			for n := range letters {
+			for n := range messages {
 				text := fmt.Sprint(n)
 				for try := 0; ; try++ {
 					ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
@@ -185,7 +185,7 @@ func threeServers(t *testing.T, first, then int) {
 	for w := range int64(writers) {
 		var got []string
 		for begin := time.Now(); time.Since(begin) < time.Minute; time.Sleep(100 * time.Millisecond) {
-			if got = textsOf(t, members[3].db, 100+w); len(got) > 0 && slices.Contains([]string{fmt.Sprint(letters - 1), fmt.Sprint(letters-1, " again")}, got[len(got)-1]) {
+			if got = textsOf(t, members[3].db, 100+w); len(got) > 0 && slices.Contains([]string{fmt.Sprint(messages - 1), fmt.Sprint(messages-1, " again")}, got[len(got)-1]) {
 				break
 			}
 		}
@@ -200,7 +200,7 @@ func threeServers(t *testing.T, first, then int) {
 			require.Equal(t, next, n, "writer %d: %q", w, got)
 			next++
 		}
-		require.Equal(t, letters, next, "writer %d: %q", w, got)
+		require.Equal(t, messages, next, "writer %d: %q", w, got)
 	}
 }
 

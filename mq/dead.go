@@ -53,7 +53,7 @@ type deadLetter struct {
 const maxReason = 1 << 10
 
 // bury stores a dead letter (M7).
-func (s *stream) bury(ctx context.Context, d deadLetter) error {
+func (s *stream) addDeadLetter(ctx context.Context, d deadLetter) error {
 	publish, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	why := headerText(d.why)
@@ -141,8 +141,8 @@ func (s *stream) reserveDead(ctx context.Context, size int, share float64) error
 var errNoDeadLetter = errors.New("store a dead letter")
 
 // bury stores a dead letter, counts it, and reports a refusal.
-func (q *Queue) bury(ctx context.Context, s *stream, d deadLetter) error {
-	err := s.bury(ctx, d)
+func (q *Queue) addDeadLetter(ctx context.Context, s *stream, d deadLetter) error {
+	err := s.addDeadLetter(ctx, d)
 	if err == nil {
 		q.noteDead(d)
 		return nil
@@ -329,7 +329,7 @@ func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 	}
 	sender := fmt.Sprintf("dead.%d-%d", s.era, number)
 	m := &nats.Msg{
-		Subject: letterSubject(s.name, sender, d.To, d.Method), Data: d.Args,
+		Subject: messageSubject(s.name, sender, d.To, d.Method), Data: d.Args,
 		Header: nats.Header{headerExpected: {"0"}, headerExpectedSubject: {s.name + "." + sender + ".>"}},
 	}
 	if d.JSON {

@@ -24,13 +24,13 @@ func (q *Queue) hasRoomForEvents(ctx context.Context, s *stream) error {
 }
 
 // buryEvent dead-letters an event for one consumer, which then does not get it again.
-func (q *Queue) buryEvent(ctx context.Context, s *stream, consumer string, m jetstream.Msg, why string) error {
+func (q *Queue) deadLetterEvent(ctx context.Context, s *stream, consumer string, m jetstream.Msg, why string) error {
 	meta, err := m.Metadata()
 	if err != nil {
 		return err
 	}
 	if parts := strings.Split(m.Subject(), "."); isFor(m, consumer) && len(parts) == 5 {
-		err := q.bury(ctx, s, deadLetter{
+		err := q.addDeadLetter(ctx, s, deadLetter{
 			consumer: consumer, method: parts[4], args: m.Data(), json: true, from: parts[1] + "/" + parts[2], why: why,
 			tries: int(meta.NumDelivered), id: fmt.Sprint("event ", consumer, " ", meta.Sequence.Stream, meta.Timestamp.UnixNano()),
 		})
@@ -190,7 +190,7 @@ func (g *eventGuard) deadLetterExpiring(ctx context.Context, c *jetstream.Consum
 			if meta, err := m.Metadata(); err != nil || !expires(meta.Sequence.Stream) {
 				return errors.Join(err, m.Nak()) // a worker was faster
 			}
-			return q.buryEvent(ctx, s, c.Name, m, "the consumer did not handle the event before its retention ended")
+			return q.deadLetterEvent(ctx, s, c.Name, m, "the consumer did not handle the event before its retention ended")
 		})
 		if err != nil || limit < writesAtOnce {
 			return err

@@ -87,7 +87,7 @@ func (r *reading) newDelivery(s *stream, data *ReaderData, saved offsets) (*deli
 	late := maps.Clone(saved.late)
 	if saved.first < state.FirstSeq {
 		err := s.scanParked(r.ctx, true, func(m *record) error {
-			if l := s.letterOf(m); m.Seq < state.FirstSeq && saved.isPending(&l) {
+			if l := s.messageOf(m); m.Seq < state.FirstSeq && saved.isPending(&l) {
 				d.pending.add(l.To, location{m.Seq, m.parked})
 				lower(late, l.To, m.Seq)
 			}
@@ -105,13 +105,13 @@ func (r *reading) newDelivery(s *stream, data *ReaderData, saved offsets) (*deli
 	d.seen.Store(d.head.Load())
 	q := r.q
 	d.worker = postman.New(postman.Config{
-		HandOver: func(ctx context.Context, to troupe.Ref, letters []troupe.Arrival) (troupe.Taken, error) {
+		HandOver: func(ctx context.Context, to troupe.Ref, messages []troupe.Arrival) (troupe.Taken, error) {
 			if r.earlier.Load().holds(to) {
 				return troupe.Taken{}, errHeld
 			}
-			return troupe.DeliverLetters(ctx, q.node, to, letters)
+			return troupe.DeliverLetters(ctx, q.node, to, messages)
 		},
-		Fetch: d.fetch, Bury: d.bury, Taken: d.taken, Logger: q.log,
+		Fetch: d.fetch, Bury: d.addDeadLetter, Taken: d.taken, Logger: q.log,
 		Rejected: func(seq uint64) { d.pending.done(troupe.Ref{}, seq) },
 		Tries:    q.cfg.Tries, RetryMin: 100 * time.Millisecond, RetryMax: 5 * time.Minute, GiveUp: q.cfg.GiveUp,
 	}, s.era, d.head.Load(), places)
@@ -122,11 +122,11 @@ func (r *reading) newDelivery(s *stream, data *ReaderData, saved offsets) (*deli
 // receivers do not wait for it. It reports false if ctx has ended first.
 func (d *delivery) index(ctx context.Context, saved offsets) bool {
 	for {
-		err := d.s.scan(ctx, d.s.letters, jetstream.ConsumerConfig{OptStartSeq: saved.first, HeadersOnly: true}, saved.floor, func(m *jetstream.RawStreamMsg) error {
-			if classOf(m.Subject) != classLetter {
+		err := d.s.scan(ctx, d.s.messages, jetstream.ConsumerConfig{OptStartSeq: saved.first, HeadersOnly: true}, saved.floor, func(m *jetstream.RawStreamMsg) error {
+			if classOf(m.Subject) != classMessage {
 				return nil
 			}
-			if l := d.s.letterOf(recordOf(m)); saved.isPending(&l) {
+			if l := d.s.messageOf(recordOf(m)); saved.isPending(&l) {
 				d.pending.add(l.To, location{seq: m.Sequence})
 			}
 			return nil
@@ -156,7 +156,7 @@ var errStalled = errors.New("the server does not deliver stored messages")
 // does not arrive within *wait, read doubles *wait for the next call, because
 // the server may only be slow.
 func (d *delivery) read(ctx context.Context, next *uint64, wait *time.Duration) error {
-	cur, err := d.s.openCursor(ctx, d.s.letters, jetstream.ConsumerConfig{OptStartSeq: *next})
+	cur, err := d.s.openCursor(ctx, d.s.messages, jetstream.ConsumerConfig{OptStartSeq: *next})
 	if err != nil {
 		return err
 	}
@@ -165,7 +165,7 @@ func (d *delivery) read(ctx context.Context, next *uint64, wait *time.Duration) 
 	for {
 		m, err := cur.next(*wait)
 		if errors.Is(err, nats.ErrTimeout) {
-			if m, err = d.s.nextIn(ctx, d.s.letters, ">", *next); m != nil {
+			if m, err = d.s.nextIn(ctx, d.s.messages, ">", *next); m != nil {
 				// It may have been stored just now.
 				if m, err = cur.next(*wait / 2); errors.Is(err, nats.ErrTimeout) {
 					*wait = min(2**wait, idleMax)
@@ -199,7 +199,7 @@ func (d *delivery) accept(ctx context.Context, m *jetstream.RawStreamMsg) error 
 	switch class {
 	case classInternal, classEvent:
 		d.worker.Skip(m.Sequence)
-	case classLetter:
+	case classMessage:
 		r := recordOf(m)
 		if err := d.awaitEnd(ctx, r); err != nil {
 			return err
@@ -209,7 +209,7 @@ func (d *delivery) accept(ctx context.Context, m *jetstream.RawStreamMsg) error 
 				return err
 			}
 		}
-		l := d.letterOf(r)
+		l := d.messageOf(r)
 		if l.Skip && l.Invalid != "" {
 			d.worker.Skip(m.Sequence)
 			break
@@ -272,7 +272,7 @@ func (d *delivery) fetch(ctx context.Context, to troupe.Ref, from, last uint64, 
 		if r == nil {
 			return nil, d.missing(ctx, to, at)
 		}
-		l := d.letterOf(r)
+		l := d.messageOf(r)
 		l.To, size = to, size+len(r.Data)
 		found = append(found, l)
 	}
@@ -282,7 +282,7 @@ func (d *delivery) fetch(ctx context.Context, to troupe.Ref, from, last uint64, 
 // streamOf returns the stream that has a pending message, and its sequence number there.
 func (d *delivery) streamOf(ctx context.Context, at location) (jetstream.Stream, uint64, error) {
 	if at.parked == 0 {
-		return d.s.letters, at.seq, nil
+		return d.s.messages, at.seq, nil
 	}
 	if parked := d.parked.Load(); parked != nil {
 		return *parked, at.parked, nil
@@ -331,21 +331,21 @@ func (d *delivery) missing(ctx context.Context, to troupe.Ref, at location) erro
 }
 
 // taken implements postman.Config.
-func (d *delivery) taken(letters []postman.Letter) {
-	last := &letters[len(letters)-1]
+func (d *delivery) taken(messages []postman.Letter) {
+	last := &messages[len(messages)-1]
 	d.pending.done(last.To, last.At.Seq)
-	d.r.q.cfg.Metrics.Taken(len(letters), time.Since(letters[0].Stored))
+	d.r.q.cfg.Metrics.Taken(len(messages), time.Since(messages[0].Stored))
 }
 
 // bury implements postman.Config.
-func (d *delivery) bury(ctx context.Context, l postman.Letter, why string, tries int) error {
+func (d *delivery) addDeadLetter(ctx context.Context, l postman.Letter, why string, tries int) error {
 	if l.Invalid != "" {
 		return d.reject(ctx, &l)
 	}
 	if why == errHeld.Error() { // Config.GiveUp is for receivers that were tried
 		return errHeld
 	}
-	err := d.r.q.bury(ctx, d.s, deadLetterOf(&l, why, tries))
+	err := d.r.q.addDeadLetter(ctx, d.s, deadLetterOf(&l, why, tries))
 	if err == nil {
 		d.pending.done(l.To, l.At.Seq)
 	}
@@ -357,7 +357,7 @@ func (d *delivery) bury(ctx context.Context, l postman.Letter, why string, tries
 func (d *delivery) reject(ctx context.Context, l *postman.Letter) error {
 	err := d.s.reserveDead(ctx, len(l.Args), invalidShare)
 	if err == nil {
-		err = d.r.q.bury(ctx, d.s, deadLetterOf(l, l.Invalid, 0))
+		err = d.r.q.addDeadLetter(ctx, d.s, deadLetterOf(l, l.Invalid, 0))
 	}
 	if errors.Is(err, errDeadShare) || noRoom(err) {
 		d.drop(l)

@@ -112,7 +112,7 @@ func (r *reading) noteLoss(s *stream) error {
 
 // doubtUntil returns the current value of metaDoubt, or 0.
 func (s *stream) doubtUntil(ctx context.Context) (int64, error) {
-	info, err := s.letters.Info(ctx)
+	info, err := s.messages.Info(ctx)
 	if err != nil {
 		return 0, err
 	}
@@ -128,8 +128,8 @@ func doubtOf(info *jetstream.StreamInfo) int64 {
 }
 
 // letterOf returns a record as a message for the delivery worker.
-func (d *delivery) letterOf(r *record) postman.Letter {
-	l := d.s.letterOf(r)
+func (d *delivery) messageOf(r *record) postman.Letter {
+	l := d.s.messageOf(r)
 	l.Skip = d.dead[r.Seq]
 	if r.Number != 0 && d.doubtUntil != 0 && r.At <= d.doubtUntil {
 		l.Doubt = reasonLostFiles

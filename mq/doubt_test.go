@@ -46,7 +46,7 @@ func (o *outboxOfOld) requireInDoubt(want ...string) DeadLetter {
 	dead := o.w.dead()
 	require.Len(t, dead, 1)
 	require.Contains(t, dead[0].Reason, "in doubt")
-	require.Equal(t, o.letters[0].Args, dead[0].Args)
+	require.Equal(t, o.messages[0].Args, dead[0].Args)
 	require.Contains(t, fmt.Sprint(errorlog.Of(o.w.node.Logger()).Entries()), "mq: messages are in doubt")
 	return dead[0]
 }

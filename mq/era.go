@@ -49,7 +49,7 @@ func (r *reading) begin(s *stream) error {
 	if s.era < data.Era {
 		data.Floor, data.Late = 0, nil // these offsets belong to another era
 	}
-	if err := r.buryOld(s, data, floor); err != nil {
+	if err := r.deadLetterOld(s, data, floor); err != nil {
 		return err
 	}
 	era := max(uint64(time.Now().UnixMicro()), data.Era+1, s.era+1)
@@ -65,7 +65,7 @@ func (r *reading) begin(s *stream) error {
 // One of several servers may be behind, or cut off. So the stream counts as old only after lagLooks, and
 // after a barrier, which needs a leader with a majority and with its whole log.
 func (r *reading) hasLostEnd(s *stream, state jetstream.StreamState, data *ReaderData) (bool, jetstream.StreamState, error) {
-	replicated := s.letters.CachedInfo().Config.Replicas > 1
+	replicated := s.messages.CachedInfo().Config.Replicas > 1
 	for looks := 0; ; looks++ {
 		old, err := s.isOld(r.ctx, state, data.Read, data.ReadAt)
 		certain := !replicated || looks > lagLooks
@@ -88,19 +88,19 @@ func (r *reading) hasLostEnd(s *stream, state jetstream.StreamState, data *Reade
 
 // buryOld dead-letters the messages up to end that were pending when the stream lost its end. Offsets
 // of the new era are greater than those of their receivers, which would process them twice.
-func (r *reading) buryOld(s *stream, data ReaderData, end uint64) error {
+func (r *reading) deadLetterOld(s *stream, data ReaderData, end uint64) error {
 	const why = "in doubt: it was on its way when the queue's servers came back with an old copy of their files, and may have arrived"
 	saved := s.offsetsOf(&data)
-	bury := func(m *record) error {
-		if l := s.letterOf(m); classOf(m.Subject) == classLetter && saved.isPending(&l) {
-			return r.q.bury(r.ctx, s, deadLetterOf(&l, why, 0))
+	addDeadLetter := func(m *record) error {
+		if l := s.messageOf(m); classOf(m.Subject) == classMessage && saved.isPending(&l) {
+			return r.q.addDeadLetter(r.ctx, s, deadLetterOf(&l, why, 0))
 		}
 		return nil
 	}
-	if err := s.scanParked(r.ctx, false, bury); err != nil {
+	if err := s.scanParked(r.ctx, false, addDeadLetter); err != nil {
 		return err
 	}
-	return s.scan(r.ctx, s.letters, jetstream.ConsumerConfig{OptStartSeq: saved.first}, end, func(m *jetstream.RawStreamMsg) error { return bury(recordOf(m)) })
+	return s.scan(r.ctx, s.messages, jetstream.ConsumerConfig{OptStartSeq: saved.first}, end, func(m *jetstream.RawStreamMsg) error { return addDeadLetter(recordOf(m)) })
 }
 
 // isOld reports whether the stream is an old copy. The reader has read message
@@ -112,7 +112,7 @@ func (s *stream) isOld(ctx context.Context, state jetstream.StreamState, seq uin
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
-	m, err := s.letters.GetMsg(ctx, seq)
+	m, err := s.messages.GetMsg(ctx, seq)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
 		return false, nil // it was purged
 	}
@@ -126,7 +126,7 @@ func (s *stream) before(ctx context.Context, state jetstream.StreamState, at int
 	for low < high {
 		middle := low + (high-low)/2
 		get, cancel := context.WithTimeout(ctx, s.timeout)
-		m, err := s.letters.GetMsg(get, middle, jetstream.WithGetMsgSubject(s.name+".>"))
+		m, err := s.messages.GetMsg(get, middle, jetstream.WithGetMsgSubject(s.name+".>"))
 		cancel()
 		switch {
 		case errors.Is(err, jetstream.ErrMsgNotFound):

@@ -43,7 +43,7 @@ func TestPageRefusesToRetryARolledBackMessage(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{}).start()
 		for _, why := range []string{reasonRolledBack, formerReasonRolledBack} {
-			require.NoError(t, w.stream().bury(t.Context(), deadLetter{to: troupe.ID(w.kind, 1), method: "Note", why: why, id: why}))
+			require.NoError(t, w.stream().addDeadLetter(t.Context(), deadLetter{to: troupe.ID(w.kind, 1), method: "Note", why: why, id: why}))
 		}
 		require.Len(t, w.dead(), 2)
 		for _, d := range w.dead() {

@@ -84,13 +84,13 @@ func (c *recentReports) canGrowFrom(single string) bool {
 
 // next returns the layout that follows l, which is usually l itself. letters is
 // true if the queue has been in use, so that a node should have its files.
-func (l Layout) next(c *recentReports, letters bool) Layout {
+func (l Layout) next(c *recentReports, hasMessages bool) Layout {
 	voters := c.voters()
 	gone := func(name string) bool { return !slices.Contains(voters, name) }
 	switch {
 	case len(voters) == 0:
 	case len(l.Servers) == 0:
-		return l.first(c, voters, letters)
+		return l.first(c, voters, hasMessages)
 	case l.From != "" && c.reports[l.From].Copied == l.Cluster:
 		l.From = ""
 	case !c.complete():
@@ -130,9 +130,9 @@ func (l Layout) without(c *recentReports, stay []string) Layout {
 // first returns the first layout of a cluster. If the queue was in use before,
 // a former standalone node has its files. That can be any of the future
 // servers, so all of them must report first.
-func (l Layout) first(c *recentReports, voters []string, letters bool) Layout {
+func (l Layout) first(c *recentReports, voters []string, hasMessages bool) Layout {
 	first := Layout{Cluster: l.Cluster + 1, Servers: firstOf(voters)}
-	if !letters {
+	if !hasMessages {
 		return first
 	}
 	for _, name := range first.Servers {

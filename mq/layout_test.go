@@ -15,12 +15,12 @@ import (
 // run, or has not told yet.
 func TestLayout(t *testing.T) {
 	for _, c := range []struct {
-		name    string
-		now     Layout
-		nodes   string
-		voters  string // as those that run know them
-		letters bool
-		want    Layout
+		name        string
+		now         Layout
+		nodes       string
+		voters      string // as those that run know them
+		hasMessages bool
+		want        Layout
 	}{
 		{"nobody knows", Layout{}, "n1", "", false, Layout{}},
 		{"new, by itself", Layout{}, "n1", "n1", false, Layout{Cluster: 1, Servers: []string{"n1"}}},
@@ -57,9 +57,9 @@ func TestLayout(t *testing.T) {
 				}
 				list.reports[r.Node], list.running = r, append(list.running, r.Node)
 			}
-			got := c.now.next(list, c.letters)
+			got := c.now.next(list, c.hasMessages)
 			require.Equal(t, c.want, got)
-			require.Equal(t, got, got.next(list, c.letters), "it is settled")
+			require.Equal(t, got, got.next(list, c.hasMessages), "it is settled")
 		})
 	}
 	// A voter that lags does not know a new one yet: nobody is replaced because of that.

@@ -220,9 +220,9 @@ func (m *model) post(from, to string, isHealthy bool) {
 func (m *model) storeInvalid(to string) {
 	m.stored++
 	carrier, _ := troupe.Service[troupe.Carrier](m.node)
-	letters := []troupe.Letter{{Number: 1, At: time.Now().UnixMicro(), To: troupe.Name(m.kind, to), Method: "Record"}}
+	messages := []troupe.Letter{{Number: 1, At: time.Now().UnixMicro(), To: troupe.Name(m.kind, to), Method: "Record"}}
 	for begin := time.Now(); ; time.Sleep(100 * time.Millisecond) {
-		_, _, err := carrier.Carry(m.t.Context(), troupe.ID("old", int64(m.stored)), troupe.Mark{}, letters)
+		_, _, err := carrier.Carry(m.t.Context(), troupe.ID("old", int64(m.stored)), troupe.Mark{}, messages)
 		if err == nil {
 			return
 		}

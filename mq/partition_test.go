@@ -43,18 +43,18 @@ func (w *world) rows(table *orm.Type) (all string) {
 
 // outboxOfOld stands for the outbox of a sender that never learns what was stored.
 type outboxOfOld struct {
-	w       *world
-	letters []troupe.Letter
+	w        *world
+	messages []troupe.Letter
 }
 
 // add appends a message, or an event if to is empty.
 func (o *outboxOfOld) add(to, text string) *outboxOfOld {
 	time.Sleep(time.Millisecond)
-	l := troupe.Letter{Number: uint64(len(o.letters) + 1), At: time.Now().UnixMicro(), Method: "tick"}
+	l := troupe.Letter{Number: uint64(len(o.messages) + 1), At: time.Now().UnixMicro(), Method: "tick"}
 	if to != "" {
 		l.To, l.Method, l.Args = troupe.Name("ledger", to), "Record", append([]byte{2<<3 | 2, byte(len(text))}, text...)
 	}
-	o.letters = append(o.letters, l)
+	o.messages = append(o.messages, l)
 	return o
 }
 
@@ -62,7 +62,7 @@ func (o *outboxOfOld) add(to, text string) *outboxOfOld {
 func (o *outboxOfOld) carry() (uint64, error) {
 	o.w.queue.positions.expire(0)
 	o.w.queue.positions.expire(0)
-	number, _, err := o.w.queue.Carry(o.w.t.Context(), troupe.ID("old", 1), troupe.Mark{}, o.letters)
+	number, _, err := o.w.queue.Carry(o.w.t.Context(), troupe.ID("old", 1), troupe.Mark{}, o.messages)
 	return number, err
 }
 
@@ -70,7 +70,7 @@ func (o *outboxOfOld) carryAll() {
 	o.w.t.Helper()
 	number, err := o.carry()
 	require.NoError(o.w.t, err)
-	require.EqualValues(o.w.t, len(o.letters), number)
+	require.EqualValues(o.w.t, len(o.messages), number)
 }
 
 func TestPartitionsNest(t *testing.T) {
@@ -99,7 +99,7 @@ func TestFormatsOfOnePartition(t *testing.T) {
 		stored := func() (documents string, subjects []string) {
 			w.send("a", "b", "")
 			time.Sleep(5 * time.Second)
-			info, err := w.stream().letters.Info(t.Context())
+			info, err := w.stream().messages.Info(t.Context())
 			require.NoError(t, err)
 			return w.rows(Documents()[0]) + w.rows(orm.Document[ledgerData]("ledger")), info.Config.Subjects
 		}
@@ -226,7 +226,7 @@ func TestAppendAfterEnd(t *testing.T) {
 			<-s.senders
 		}
 		require.ErrorIs(t, <-failed, errRaiseUnderWay)
-		_, err := s.append(t.Context(), "old.1", &old.letters[0], 0)
+		_, err := s.append(t.Context(), "old.1", &old.messages[0], 0)
 		require.NoError(t, err)
 		old.carryAll()
 		time.Sleep(5 * time.Second)

@@ -221,7 +221,7 @@ func assertSoon(ok func() bool) bool {
 }
 
 // TestLettersArrive: before the queue is there, across crashes, once and in order.
-func TestLettersArrive(t *testing.T) {
+func TestMessagesArrive(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t, Config{})
 	p.write(1, 2, "a") // the server may not run yet
@@ -255,17 +255,17 @@ func appendedOnce(t *testing.T, cfg Config) {
 	require.Equal(t, len(cfg.Servers) == 3, s.together)
 	ctx, from, now := t.Context(), troupe.ID("sender", 1), time.Now().UnixMicro()
 	var stored uint64 // as the sender knows
-	letter := func(n int64) troupe.Letter {
+	message := func(n int64) troupe.Letter {
 		return troupe.Letter{Number: uint64(n), At: now + n, To: troupe.ID("box", 7), Method: "Take"}
 	}
 	carry := func(last troupe.Mark, numbers ...int64) troupe.Mark {
-		var letters []troupe.Letter
+		var messages []troupe.Letter
 		for _, n := range numbers {
-			letters = append(letters, letter(n))
+			messages = append(messages, message(n))
 		}
-		number, at, err := p.queue.Carry(ctx, from, last, letters)
+		number, at, err := p.queue.Carry(ctx, from, last, messages)
 		require.NoError(t, err)
-		require.GreaterOrEqual(t, number, letters[len(letters)-1].Number)
+		require.GreaterOrEqual(t, number, messages[len(messages)-1].Number)
 		stored = number
 		return at
 	}
@@ -290,7 +290,7 @@ func appendedOnce(t *testing.T, cfg Config) {
 }
 
 // count returns how many letters have a subject.
-func (s *stream) count(t *testing.T, subject string) int { return s.countIn(t, s.letters, subject) }
+func (s *stream) count(t *testing.T, subject string) int { return s.countIn(t, s.messages, subject) }
 
 func (*stream) countIn(t *testing.T, in jetstream.Stream, subject string) (n int) {
 	info, err := in.Info(t.Context(), jetstream.WithSubjectFilter(subject))
@@ -346,7 +346,7 @@ func TestDeadLetters(t *testing.T) {
 
 // TestStrangersLetters: what other programs publish is taken in, or a dead letter with the
 // reason; nobody waits for it.
-func TestStrangersLetters(t *testing.T) {
+func TestExternalMessages(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t, Config{Tries: 1})
 	s := p.ready()
@@ -377,7 +377,7 @@ func TestStrangersLetters(t *testing.T) {
 
 // TestNonsenseHoldsNobodyUp: not when it is as large as a letter can be, nor when there is no room
 // for more dead ones.
-func TestNonsenseHoldsNobodyUp(t *testing.T) {
+func TestInvalidMessagesDelayNoOthers(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t, Config{MaxBytes: 8 << 20})
 	s := p.ready()
@@ -410,10 +410,10 @@ func TestInDoubt(t *testing.T) {
 	ctx := t.Context()
 	now := time.Now()
 	require.NoError(t, s.note(ctx, map[string]uint64{metaForgotten: uint64(now.Add(-time.Hour).UnixMicro())}))
-	letter := func(number uint64, age time.Duration) troupe.Letter {
+	message := func(number uint64, age time.Duration) troupe.Letter {
 		return troupe.Letter{Number: number, At: now.Add(-age).UnixMicro(), To: troupe.ID("box", 7), Method: "Take"}
 	}
-	number, _, err := p.queue.Carry(ctx, troupe.ID("sender", 1), troupe.Mark{}, []troupe.Letter{letter(1, 2*time.Hour), letter(2, 30*time.Minute)})
+	number, _, err := p.queue.Carry(ctx, troupe.ID("sender", 1), troupe.Mark{}, []troupe.Letter{message(1, 2*time.Hour), message(2, 30*time.Minute)})
 	require.NoError(t, err)
 	require.Equal(t, uint64(2), number)
 	require.Equal(t, 1, s.count(t, "game.sender.>"), "the younger one was stored")
@@ -442,7 +442,7 @@ func TestForgets(t *testing.T) {
 	p.write(1, 2, "a")
 	p.want(2, "a")
 	s := p.ready()
-	require.NoError(t, s.letters.Purge(t.Context()))
+	require.NoError(t, s.messages.Purge(t.Context()))
 	p.write(1, 2, "b") // its last letter is no longer there
 	p.want(2, "a", "b")
 }

@@ -62,7 +62,7 @@ func (q *Queue) prepareStream(ctx context.Context, current int, p partition) err
 		if err != nil {
 			return err
 		}
-		switch info := s.letters.CachedInfo(); {
+		switch info := s.messages.CachedInfo(); {
 		case info.Config.Replicas > 1 && (info.Cluster == nil || info.Cluster.Leader == ""):
 			return fmt.Errorf("stream %s has no leader", s.name) // a replica may lag
 		case info.State.LastSeq == 0:

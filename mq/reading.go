@@ -155,13 +155,13 @@ func (r *reading) resume() {
 func (r *reading) wake(ctx context.Context, ref troupe.Ref) error {
 	for d := r.current(); d != nil && d.s.waiting.Load() > int64(maxSenders/r.part.among()) && sleep(ctx, nil, 20*time.Millisecond); {
 	}
-	var letters []troupe.Arrival
+	var messages []troupe.Arrival
 	earlierSettled := r.part == mainStream || r.earlier.Load().isSettled()
 	if !r.isSettled() || !earlierSettled {
 		// Old messages may still be redelivered. An empty delivery makes a deleted document keep its offset.
-		letters = []troupe.Arrival{{Skip: true}}
+		messages = []troupe.Arrival{{Skip: true}}
 	}
-	_, err := troupe.DeliverLetters(ctx, r.q.node, ref, letters)
+	_, err := troupe.DeliverLetters(ctx, r.q.node, ref, messages)
 	return err
 }
 

@@ -106,8 +106,8 @@ func (s *stream) checkPlace(r *record, to troupe.Ref) error {
 }
 
 // letterOf returns a record as a message to deliver, under the current name of the receiver's kind.
-func (s *stream) letterOf(r *record) postman.Letter {
-	from, to, method, err := parseLetter(r.Subject)
+func (s *stream) messageOf(r *record) postman.Letter {
+	from, to, method, err := parseMessageSubject(r.Subject)
 	if err == nil && to.Kind == "" {
 		err = fmt.Errorf("%.200q names no kind", r.Subject)
 	}

@@ -119,8 +119,8 @@ func (p *repair) run(ctx context.Context) error {
 	if err := p.replay(ctx, state); err != nil {
 		return err
 	}
-	err = s.scan(ctx, s.letters, jetstream.ConsumerConfig{OptStartSeq: p.data.Read + 1}, state.LastSeq, func(m *jetstream.RawStreamMsg) error {
-		if classOf(m.Subject) == classLetter {
+	err = s.scan(ctx, s.messages, jetstream.ConsumerConfig{OptStartSeq: p.data.Read + 1}, state.LastSeq, func(m *jetstream.RawStreamMsg) error {
+		if classOf(m.Subject) == classMessage {
 			return p.examine(ctx, recordOf(m), "")
 		}
 		return p.removeRolledBack(ctx, recordOf(m))
@@ -192,7 +192,7 @@ func (p *repair) replay(ctx context.Context, state jetstream.StreamState) error 
 	lost := fmt.Errorf("the history does not reach back to the backup. Lost are the messages that were pending at the backup, and those "+
 		"that programs sent later, among %s. %s", strings.Join(gaps, "; "), p.lateReceivers())
 	p.r.q.problems.report(faultRestore, lost)
-	err = p.r.q.bury(ctx, p.s, deadLetter{from: kindName, why: lost.Error(), id: fmt.Sprint("lost ", p.s.era, p.saved.first, p.first)})
+	err = p.r.q.addDeadLetter(ctx, p.s, deadLetter{from: kindName, why: lost.Error(), id: fmt.Sprint("lost ", p.s.era, p.saved.first, p.first)})
 	if noRoom(err) {
 		return nil // the log has it
 	}
@@ -210,7 +210,7 @@ func (p *repair) lateReceivers() string {
 
 // examine decides about one message, which is in the stream with that suffix.
 func (p *repair) examine(ctx context.Context, m *record, suffix string) error {
-	s, l := p.s, p.s.letterOf(m)
+	s, l := p.s, p.s.messageOf(m)
 	if !p.saved.isPending(&l) {
 		return nil
 	}
@@ -262,7 +262,7 @@ func (p *repair) isKnown(ctx context.Context, m *record, l *postman.Letter) (boo
 
 // remove takes a message that was sent after the backup out of the queue.
 func (p *repair) remove(ctx context.Context, m *record, suffix string) error {
-	l := p.s.letterOf(m)
+	l := p.s.messageOf(m)
 	why := "in doubt: a program sent it after the backup from which the database was restored"
 	duplicate, err := p.isDuplicate(ctx, m, l)
 	if err != nil {
@@ -281,7 +281,7 @@ func (p *repair) remove(ctx context.Context, m *record, suffix string) error {
 	return p.write(func() error {
 		if keep {
 			dead := deadLetterOf(&l, why, 0)
-			if err := p.s.bury(ctx, dead); err != nil {
+			if err := p.s.addDeadLetter(ctx, dead); err != nil {
 				return fmt.Errorf("%w: %w", errNoDeadLetter, err)
 			}
 			p.r.q.noteDead(dead)
@@ -332,7 +332,7 @@ func (p *repair) growDead(ctx context.Context) error {
 
 // delete removes a message from the main or the parked stream.
 func (p *repair) delete(ctx context.Context, m *record, suffix string) (err error) {
-	in, seq := p.s.letters, m.Seq
+	in, seq := p.s.messages, m.Seq
 	switch suffix {
 	case historySuffix:
 		return nil

@@ -46,7 +46,7 @@ var errRestored = errors.New("the database is older than the queue: senders wait
 func (s *stream) loadWitness(ctx context.Context) (at troupe.Mark, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
-	m, err := s.letters.GetLastMsgForSubject(ctx, s.name+witnessSubject)
+	m, err := s.messages.GetLastMsgForSubject(ctx, s.name+witnessSubject)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
 		return at, nil
 	}

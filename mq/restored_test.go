@@ -38,7 +38,7 @@ func TestRestoredDatabase(t *testing.T) {
 	s := p.ready()
 	known := func(subject string) func() bool { // the database knows that the reader has had the last such letter
 		return func() bool {
-			m, err := s.letters.GetLastMsgForSubject(t.Context(), subject)
+			m, err := s.messages.GetLastMsgForSubject(t.Context(), subject)
 			require.NoError(t, err)
 			at, err := s.loadWitness(t.Context())
 			return err == nil && at.Seq >= m.Sequence

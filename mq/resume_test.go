@@ -107,7 +107,7 @@ func TestCursorsOnOtherServers(t *testing.T) {
 	s := p.ready()
 	for range 50 {
 		require.NoError(t, eachAtOnce(make([]int, 8), func(int) error {
-			return s.scan(t.Context(), s.letters, jetstream.ConsumerConfig{}, 1, func(*jetstream.RawStreamMsg) error { return nil })
+			return s.scan(t.Context(), s.messages, jetstream.ConsumerConfig{}, 1, func(*jetstream.RawStreamMsg) error { return nil })
 		}))
 	}
 }

@@ -119,9 +119,9 @@ type purge struct {
 	records []*record
 	bytes   int
 
-	ready     uint64 // all messages up to here may be removed
-	letters   bool   // some of them are messages to actors
-	noHistory error  // why the server has refused the history
+	ready       uint64 // all messages up to here may be removed
+	hasMessages bool   // some of them are messages to actors
+	noHistory   error  // why the server has refused the history
 }
 
 // errNotCopied: the main stream keeps events until they are in the events stream.
@@ -140,7 +140,7 @@ func (p *purge) run(ctx context.Context) error {
 	}
 	chunkBytes, mayPark := int(min(int64(s.maxData/2), s.cfg.MaxBytes/16)), d.r.mayPark.Load()
 	var stopped error
-	err = s.scan(ctx, s.letters, jetstream.ConsumerConfig{OptStartSeq: p.span.first}, p.until, func(m *jetstream.RawStreamMsg) error {
+	err = s.scan(ctx, s.messages, jetstream.ConsumerConfig{OptStartSeq: p.span.first}, p.until, func(m *jetstream.RawStreamMsg) error {
 		if size := len(m.Subject) + len(m.Data) + recordBytes; p.bytes+size > chunkBytes {
 			if err := p.flush(ctx); err != nil {
 				return err
@@ -153,9 +153,9 @@ func (p *purge) run(ctx context.Context) error {
 				stopped = errNotCopied
 				return errStop
 			}
-		case classLetter:
+		case classMessage:
 			r := recordOf(m)
-			l := s.letterOf(r)
+			l := s.messageOf(r)
 			switch _, open := d.pending.find(l.To, r.Seq); {
 			case open && l.Invalid != "":
 				d.pending.done(l.To, r.Seq)
@@ -191,7 +191,7 @@ func (p *purge) flush(ctx context.Context) error {
 		return nil
 	}
 	open := slices.DeleteFunc(slices.Clone(p.records), func(r *record) bool {
-		at, ok := d.pending.find(s.letterOf(r).To, r.Seq)
+		at, ok := d.pending.find(s.messageOf(r).To, r.Seq)
 		return !ok || at.parked != 0
 	})
 	if len(open) > 0 {
@@ -200,7 +200,7 @@ func (p *purge) flush(ctx context.Context) error {
 		}
 	}
 	err := eachAtOnce(open, func(r *record) error {
-		to := s.letterOf(r).To
+		to := s.messageOf(r).To
 		seq, err := s.park(ctx, to, r)
 		if err == nil {
 			d.pending.moved(to, location{r.Seq, seq})
@@ -215,7 +215,7 @@ func (p *purge) flush(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.ready, p.letters = p.span.last, p.letters || len(p.records) > 0
+	p.ready, p.hasMessages = p.span.last, p.hasMessages || len(p.records) > 0
 	p.span, p.records, p.bytes = span{era: s.era, first: p.ready + 1}, nil, 0
 	return nil
 }
@@ -227,12 +227,12 @@ func (p *purge) remove(ctx context.Context) error {
 	if p.ready == 0 {
 		return nil
 	}
-	if p.letters {
+	if p.hasMessages {
 		if err := s.note(ctx, map[string]uint64{metaForgotten: uint64(p.forgotten.UnixMicro())}); err != nil {
 			return err
 		}
 	}
-	return s.purge(ctx, s.letters, jetstream.WithPurgeSequence(p.ready+1))
+	return s.purge(ctx, s.messages, jetstream.WithPurgeSequence(p.ready+1))
 }
 
 // copiedEvents returns a function that reports whether the events stream has copied an event.

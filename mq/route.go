@@ -18,8 +18,8 @@ import (
 
 // carryToPartitions appends to all streams at once, and returns how many of the first letters are
 // stored. Later ones may be stored too; the next call finds them.
-func (q *Queue) carryToPartitions(ctx context.Context, raises raiseList, from troupe.Ref, letters []troupe.Letter) (int, error) {
-	left, forgotten, err := q.withoutStored(ctx, raises, from, letters)
+func (q *Queue) carryToPartitions(ctx context.Context, raises raiseList, from troupe.Ref, messages []troupe.Letter) (int, error) {
+	left, forgotten, err := q.withoutStored(ctx, raises, from, messages)
 	if err != nil {
 		return 0, err
 	}
@@ -34,7 +34,7 @@ func (q *Queue) carryToPartitions(ctx context.Context, raises raiseList, from tr
 			}
 			byPartition[p], parts = a, append(parts, a)
 		}
-		byPartition[p].letters = append(byPartition[p].letters, l)
+		byPartition[p].messages = append(byPartition[p].messages, l)
 	}
 	errs := make([]error, len(parts))
 	var others sync.WaitGroup
@@ -45,10 +45,10 @@ func (q *Queue) carryToPartitions(ctx context.Context, raises raiseList, from tr
 		errs[0] = parts[0].carry(ctx, from)
 	}
 	others.Wait()
-	stored := len(letters)
+	stored := len(messages)
 	for _, a := range parts {
-		if len(a.letters) > 0 {
-			stored = min(stored, slices.IndexFunc(letters, func(l troupe.Letter) bool { return l.Number == a.letters[0].Number }))
+		if len(a.messages) > 0 {
+			stored = min(stored, slices.IndexFunc(messages, func(l troupe.Letter) bool { return l.Number == a.messages[0].Number }))
 		}
 	}
 	return stored, cmp.Or(errs...)
@@ -65,8 +65,8 @@ func streamFor(l *troupe.Letter, count int) partition {
 // withoutStored returns the messages that no earlier stream has. forgotten has
 // the purge time of each earlier stream that may have stored and purged some of
 // them (M8).
-func (q *Queue) withoutStored(ctx context.Context, raises raiseList, from troupe.Ref, letters []troupe.Letter) (left []troupe.Letter, forgotten map[partition]int64, err error) {
-	left = letters
+func (q *Queue) withoutStored(ctx context.Context, raises raiseList, from troupe.Ref, messages []troupe.Letter) (left []troupe.Letter, forgotten map[partition]int64, err error) {
+	left = messages
 	for i := range raises {
 		count := len(raises[i].Ends)
 		for _, p := range partitionsOf(count) {
@@ -84,8 +84,8 @@ func (q *Queue) withoutStored(ctx context.Context, raises raiseList, from troupe
 				return nil, nil, q.sendFailed(ctx, s, err)
 			}
 			if found.last.Number != 0 {
-				its := slices.DeleteFunc(slices.Clone(letters), func(l troupe.Letter) bool { return !belongs(l) })
-				if n := postman.Arrived(its, found.last.letter()); n > 0 {
+				its := slices.DeleteFunc(slices.Clone(messages), func(l troupe.Letter) bool { return !belongs(l) })
+				if n := postman.Arrived(its, found.last.asMessage()); n > 0 {
 					left = slices.DeleteFunc(slices.Clone(left), func(l troupe.Letter) bool { return belongs(l) && l.Number <= its[n-1].Number })
 				}
 			}
@@ -135,7 +135,7 @@ func (q *Queue) lookUp(ctx context.Context, s *stream, who sender, raise *raiseR
 	}
 	// A stale response would go undetected, because no conditional append
 	// follows. The leader must therefore have applied the end.
-	leader, err := leaderOf(ctx, s.letters, end.Seq)
+	leader, err := leaderOf(ctx, s.messages, end.Seq)
 	if errors.Is(err, errLags) {
 		err = cmp.Or(s.catchUp(ctx), err) // an old copy may lack only internal messages, and never get further
 	}
@@ -153,7 +153,7 @@ func (q *Queue) lookUp(ctx context.Context, s *stream, who sender, raise *raiseR
 	if err != nil {
 		return position{}, err
 	}
-	info, err := s.letters.Info(ctx)
+	info, err := s.messages.Info(ctx)
 	switch {
 	case err != nil:
 		return position{}, err
@@ -175,7 +175,7 @@ func (q *Queue) lookUp(ctx context.Context, s *stream, who sender, raise *raiseR
 // message that stands for one.
 func (s *stream) hasSendersUpTo(ctx context.Context, end uint64) (bool, error) {
 	for _, subject := range []string{s.name + ".*.*.to.>", s.name + ".*.*" + sentSuffix} {
-		first, err := s.nextIn(ctx, s.letters, subject, 1)
+		first, err := s.nextIn(ctx, s.messages, subject, 1)
 		found := first != nil && first.Sequence <= end
 		if err != nil || found {
 			return err == nil, err
@@ -194,7 +194,7 @@ func (s *stream) lastUpTo(ctx context.Context, sender string, end uint64) (last 
 	for end > 0 {
 		var newest *record
 		for from, low, high := uint64(1), uint64(1), end; low <= high; from = low + (high-low)/2 { // the server searches only forward
-			m, err := s.nextIn(ctx, s.letters, subject, from)
+			m, err := s.nextIn(ctx, s.messages, subject, from)
 			switch {
 			case err != nil:
 				return last, err
@@ -219,7 +219,7 @@ func (s *stream) lastUpTo(ctx context.Context, sender string, end uint64) (last 
 // detects a stale position (M2).
 func (a *appending) resume() {
 	if known, ok := a.q.positions.get(positionKey{chain: chain{a.address, a.part}}); ok && known.at.Era == a.s.era {
-		a.stored(postman.Arrived(a.letters, known.last.letter()), known.at.Seq)
+		a.stored(postman.Arrived(a.messages, known.last.asMessage()), known.at.Seq)
 		a.last = known.last
 	}
 }
@@ -237,7 +237,7 @@ type stamp struct {
 	At     int64
 }
 
-func (s stamp) letter() troupe.Letter { return troupe.Letter{Number: s.Number, At: s.At} }
+func (s stamp) asMessage() troupe.Letter { return troupe.Letter{Number: s.Number, At: s.At} }
 
 // chain identifies the messages of a sender in a stream.
 type chain struct {

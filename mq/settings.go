@@ -104,7 +104,7 @@ func (s *stream) auxiliary(ctx context.Context, suffix string, create bool) (jet
 	defer cancel()
 	replicas := replicasNone
 	if create {
-		replicas = max(s.letters.CachedInfo().Config.Replicas, 1)
+		replicas = max(s.messages.CachedInfo().Config.Replicas, 1)
 	}
 	found, err := openOrCreate(ctx, s.js, s.cfg.streamConfig(s.part, suffix), replicas)
 	if !create && errors.Is(err, jetstream.ErrStreamNotFound) {

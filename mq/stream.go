@@ -22,13 +22,13 @@ import (
 
 // stream is a node's handle of the JetStream streams of one partition.
 type stream struct {
-	cfg     *Config
-	part    partition
-	name    string
-	js      jetstream.JetStream
-	letters jetstream.Stream
-	dead    jetstream.Stream
-	events  jetstream.Stream // nil for a partition
+	cfg      *Config
+	part     partition
+	name     string
+	js       jetstream.JetStream
+	messages jetstream.Stream
+	dead     jetstream.Stream
+	events   jetstream.Stream // nil for a partition
 	// era is the time at which the stream's current era began, in microseconds since 1970. begin is the last
 	// sequence number of the previous era (M9).
 	era, begin uint64
@@ -100,14 +100,14 @@ func (q *Queue) openStream(ctx context.Context, js jetstream.JetStream, p partit
 		return nil, fmt.Errorf("%w: the server's limit is %d bytes", nats.ErrMaxPayload, js.Conn().MaxPayload())
 	}
 	var err error
-	s.letters, err = openOrCreate(ctx, js, cfg.streamConfig(p, ""), replicas)
+	s.messages, err = openOrCreate(ctx, js, cfg.streamConfig(p, ""), replicas)
 	if p != mainStream && errors.Is(err, jetstream.ErrStreamNotFound) {
-		s.letters, err = createPartition(ctx, js, cfg, p)
+		s.messages, err = createPartition(ctx, js, cfg, p)
 	}
 	if err != nil {
 		return nil, err
 	}
-	info := s.letters.CachedInfo()
+	info := s.messages.CachedInfo()
 	if len(cfg.Servers) > 0 {
 		if err := checkLeader(info); err != nil {
 			return nil, err
@@ -161,7 +161,7 @@ func eraOf(info *jetstream.StreamInfo) uint64 {
 
 // state returns the current state of the stream, and the time in metaForgotten.
 func (s *stream) state(ctx context.Context) (jetstream.StreamState, int64, error) {
-	info, err := s.letters.Info(ctx)
+	info, err := s.messages.Info(ctx)
 	if err != nil {
 		return jetstream.StreamState{}, 0, err
 	}
@@ -181,7 +181,7 @@ var errEra = errors.New("the stream was recreated")
 
 // note writes values into the stream's metadata. It never lowers metaForgotten.
 func (s *stream) note(ctx context.Context, values map[string]uint64) error {
-	info, err := s.letters.Info(ctx)
+	info, err := s.messages.Info(ctx)
 	if err != nil {
 		return err
 	}
@@ -223,7 +223,7 @@ func (s *stream) message(sender string, l *troupe.Letter) *nats.Msg {
 		m.Subject = eventSubject(s.name, sender, l.Method)
 		m.Header[headerType] = []string{typeJSON}
 	} else {
-		m.Subject = letterSubject(s.name, sender, l.To, l.Method)
+		m.Subject = messageSubject(s.name, sender, l.To, l.Method)
 	}
 	return m
 }
@@ -259,7 +259,7 @@ func (s *stream) last(ctx context.Context, sender string, known uint64) (last tr
 	get, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	subject := s.name + "." + sender + ".>"
-	m, err := s.letters.GetLastMsgForSubject(get, subject)
+	m, err := s.messages.GetLastMsgForSubject(get, subject)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
 		return last, 0, nil
 	}
@@ -272,7 +272,7 @@ func (s *stream) last(ctx context.Context, sender string, known uint64) (last tr
 	}
 	// A program, or a role of Queue.As, has the same name as the actor.
 	for from := min(known, seq); from < seq; from = m.Sequence + 1 {
-		if m, err = s.nextIn(ctx, s.letters, subject, from); m == nil {
+		if m, err = s.nextIn(ctx, s.messages, subject, from); m == nil {
 			break
 		}
 		if r := recordOf(m); r.Number != 0 {

@@ -108,7 +108,7 @@ func digest(text string) string {
 type class int
 
 const (
-	classLetter   class = iota // a message to an actor, or an invalid one
+	classMessage  class = iota // a message to an actor, or an invalid one
 	classEvent                 // NAME.kind.key.event.name
 	classInternal              // see restored.go
 )
@@ -124,7 +124,7 @@ func classOf(subject string) class {
 			return classEvent
 		}
 	}
-	return classLetter
+	return classMessage
 }
 
 // isToSender reports whether a valid subject of a message to an actor has the same sender and receiver.
@@ -154,7 +154,7 @@ func parseAddress(kind, key string) (troupe.Ref, error) {
 
 // letterSubject returns the subject of a message to an actor. sender is an
 // address of two tokens.
-func letterSubject(name, sender string, to troupe.Ref, method string) string {
+func messageSubject(name, sender string, to troupe.Ref, method string) string {
 	return name + "." + sender + ".to." + address(to) + "." + part(method)
 }
 
@@ -193,7 +193,7 @@ func senderOf(subject string) (troupe.Ref, error) {
 
 // parseLetter returns the sender, receiver and handler in the subject of a
 // message to an actor.
-func parseLetter(subject string) (from string, to troupe.Ref, method string, err error) {
+func parseMessageSubject(subject string) (from string, to troupe.Ref, method string, err error) {
 	parts := strings.Split(subject, ".") // game.player.1.to.mailbox.7.Deliver
 	if len(parts) != 7 || parts[3] != "to" {
 		return subject, to, "", fmt.Errorf("%.200q is no message's subject: want NAME.kind.key.to.kind.key.Handler or NAME.kind.key.event.name", subject)

@@ -19,10 +19,10 @@ func TestSubjects(t *testing.T) {
 		if name == "" {
 			ref.ID = id
 		}
-		subject := letterSubject("game", address(troupe.ID("sender", 1)), ref, method)
+		subject := messageSubject("game", address(troupe.ID("sender", 1)), ref, method)
 		require.False(t, strings.ContainsAny(subject, " *>\t\r\n") || strings.Count(subject, ".") != 6 || strings.Contains(subject+".", ".."),
 			"%q is no subject", subject)
-		from, to, got, err := parseLetter(subject)
+		from, to, got, err := parseMessageSubject(subject)
 		require.NoError(t, err)
 		require.Equal(t, []any{"sender/1", ref, method}, []any{from, to, got}, subject)
 	}
@@ -46,7 +46,7 @@ func TestStrangeSubjects(t *testing.T) {
 		"game.shop.eu1.to.player.@a=2.Grant":  "ends within",
 		"game.shop.eu1.to.player.@a=XY.Grant": "hexadecimal",
 	} {
-		if _, _, _, err := parseLetter(subject); err == nil || !strings.Contains(err.Error(), want) {
+		if _, _, _, err := parseMessageSubject(subject); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", subject, err, want)
 		}
 	}

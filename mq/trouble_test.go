@@ -110,7 +110,7 @@ func TestLastServer(t *testing.T) {
 	open(2)
 	p.want(2, "a")
 	s := p.ready()
-	for _, stream := range []jetstream.Stream{s.letters, s.dead, s.events} {
+	for _, stream := range []jetstream.Stream{s.messages, s.dead, s.events} {
 		require.Equal(t, 3, stream.CachedInfo().Config.Replicas)
 	}
 }
@@ -170,7 +170,7 @@ func TestFullStream(t *testing.T) {
 	})
 	require.ErrorIs(t, err, ErrNotReady)
 	p.write(1, 2, long)
-	require.NoError(t, s.letters.Purge(ctx, jetstream.WithPurgeSubject("game.filler.>")))
+	require.NoError(t, s.messages.Purge(ctx, jetstream.WithPurgeSubject("game.filler.>")))
 	p.want(2, long)
 }
 
@@ -225,7 +225,7 @@ func TestLaggingLeader(t *testing.T) {
 	s := p.ready()
 	m, err := s.js.Publish(t.Context(), "game.shop.eu1.to.box.2.Take", []byte("{}"))
 	require.NoError(t, err)
-	lags := &lagging{Stream: s.letters, behind: 1}
+	lags := &lagging{Stream: s.messages, behind: 1}
 	require.ErrorIs(t, s.confirmMissing(t.Context(), lags, m.Sequence+1000), errLags)
 	require.NoError(t, s.confirmMissing(t.Context(), lags, m.Sequence))
 	require.ErrorIs(t, s.confirmMissing(t.Context(), lags, m.Sequence), errLags, "it is there by now")

@@ -195,7 +195,7 @@ func (w *worker) handle(s *stream, consumer string, m jetstream.Msg) {
 	if meta, metaErr := m.Metadata(); metaErr == nil {
 		tries = int(meta.NumDelivered)
 	}
-	if tries >= q.cfg.Tries && q.ctx.Err() == nil && q.hasRoomForEvents(q.ctx, s) == nil && q.buryEvent(q.ctx, s, consumer, m, err.Error()) == nil {
+	if tries >= q.cfg.Tries && q.ctx.Err() == nil && q.hasRoomForEvents(q.ctx, s) == nil && q.deadLetterEvent(q.ctx, s, consumer, m, err.Error()) == nil {
 		q.log.Error("mq: event dead-lettered", "event", w.event, "group", w.group, "from", m.Subject(), "tries", tries, "err", err, errorlog.HasOwnFinding)
 		return
 	}

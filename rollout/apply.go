@@ -260,7 +260,7 @@ func (s *Set) change(ctx context.Context, q *request) error {
 	if len(failed) == 0 {
 		return nil
 	}
-	h := harm{issue{q.ID, done.Seq}, s.node.Name(), strings.Join(failed, "; ")}
+	h := haltRequest{deployment{q.ID, done.Seq}, s.node.Name(), strings.Join(failed, "; ")}
 	if o := s.plan.Load().order; h.Issue == o.Base || h.Issue == o.Next { // otherwise the keeper has already rolled it back
 		if err := s.checkHalt(ctx, h.Issue); err != nil {
 			s.node.Logger().Error(haltRefused, "set", s.name, "version", q.ID, "why", h.Why, "err", err)

@@ -53,7 +53,7 @@ func (s *Set) Baselines(ctx context.Context) ([]string, error) {
 }
 
 // AddBaseline serves privateSet.AddBaseline.
-func (k *keeper) AddBaseline(ctx context.Context, id string) error {
+func (k *coordinator) AddBaseline(ctx context.Context, id string) error {
 	if slices.Contains(k.doc.Data.baselines(), id) {
 		return nil
 	}
@@ -65,7 +65,9 @@ func (k *keeper) AddBaseline(ctx context.Context, id string) error {
 }
 
 // Baselines serves Set.Baselines.
-func (k *keeper) Baselines(context.Context) ([]string, error) { return k.doc.Data.baselines(), nil }
+func (k *coordinator) Baselines(context.Context) ([]string, error) {
+	return k.doc.Data.baselines(), nil
+}
 
 func (r *record) baselines() (ids []string) {
 	for _, a := range r.Acts {

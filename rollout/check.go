@@ -78,10 +78,10 @@ func (s *Set) checkReturn(ctx context.Context, id string) error {
 const haltRefused = "rollout: automatic rollback refused, apply a corrected version"
 
 // checkHalt is checkReturn for the version that a rollback of v makes active.
-func (s *Set) checkHalt(ctx context.Context, v issue) error {
+func (s *Set) checkHalt(ctx context.Context, v deployment) error {
 	o := s.plan.Load().order
 	if v == o.Base {
-		o.Next = issue{} // a rollback of Base also ends the canary
+		o.Next = deployment{} // a rollback of Base also ends the canary
 	}
 	id, _ := o.undoTarget()
 	return s.checkReturn(ctx, id)
@@ -89,7 +89,7 @@ func (s *Set) checkHalt(ctx context.Context, v issue) error {
 
 // mayHalt reports whether v can be rolled back automatically. After a refusal, it asks the nodes at
 // most every pollEvery, and logs once. Only run calls it.
-func (s *Set) mayHalt(ctx context.Context, v issue, why string) bool {
+func (s *Set) mayHalt(ctx context.Context, v deployment, why string) bool {
 	if s.watch.stuck == v && time.Since(s.watch.tried) < pollEvery {
 		return false
 	}
@@ -106,7 +106,7 @@ func (s *Set) mayHalt(ctx context.Context, v issue, why string) bool {
 
 // haltChecked rolls a version back. If the set has a Check hook, the node's Set does that, because the
 // nodes call the keeper during their checks.
-func (k *keeper) haltChecked(ctx context.Context, h harm) {
+func (k *coordinator) haltChecked(ctx context.Context, h haltRequest) {
 	all, _ := troupe.Service[*sets](k)
 	if s := all.of(k.Key()); s != nil && s.hooks.check != nil {
 		select {

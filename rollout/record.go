@@ -51,7 +51,7 @@ type Act struct {
 
 // issue identifies one application of a version: its ID, and the Seq of the change that applied it.
 // A version that is applied again is a new issue, so earlier failures do not count against it.
-type issue struct {
+type deployment struct {
 	ID  string
 	Act uint64
 }
@@ -74,10 +74,10 @@ type record struct {
 	// So a keeper that has lost its record continues above the values that nodes remember.
 	Seq uint64
 	// Base is the active version. Next is the canary, for the nodes or actors that Reach selects.
-	Base, Next issue
+	Base, Next deployment
 	Reach      reach
 	// Before are the previously active versions, oldest first.
-	Before []issue
+	Before []deployment
 	Kept   []kept
 	Acts   []Act
 	// Taken lists the nodes on which a version is on probation, and those that crashed during it.
@@ -89,7 +89,7 @@ type record struct {
 // means that the node has since ended without a clean shutdown.
 type taken struct {
 	Node, Born string // Born identifies one start of the node
-	Issue      issue
+	Issue      deployment
 	At         int64 // in milliseconds since 1970
 	Died       bool
 }
@@ -135,7 +135,7 @@ func (r *record) isBase(q *request) bool {
 }
 
 // inUse reports whether v is the active or the canary version.
-func (r *record) inUse(v issue) bool { return v == r.Base || v == r.Next }
+func (r *record) inUse(v deployment) bool { return v == r.Base || v == r.Next }
 
 // begin starts a change: it returns a copy of the record with a new Seq.
 func (r record) begin(now time.Time) record {
@@ -159,11 +159,11 @@ func (r record) apply(q *request, bytes int64, now time.Time) (record, error) {
 	}
 	r = r.begin(now)
 	act := Act{At: now, By: q.By, Do: "apply", Version: q.ID, Why: q.Why}
-	next := issue{q.ID, r.Seq}
+	next := deployment{q.ID, r.Seq}
 	to := reach{Share: q.Share, Only: q.Only}
 	switch {
 	case q.ID == r.Base.ID: // ends the canary
-		r.Next, r.Reach = issue{}, reach{}
+		r.Next, r.Reach = deployment{}, reach{}
 	case q.Once || q.ID == "" || q.Share >= 1:
 		r.settle(next)
 	case q.Share > 0 || len(q.Only) > 0:
@@ -188,14 +188,14 @@ func (r record) apply(q *request, bytes int64, now time.Time) (record, error) {
 }
 
 // settle makes v the active version of all nodes, and ends the canary.
-func (r *record) settle(v issue) {
+func (r *record) settle(v deployment) {
 	if r.Base.ID != v.ID {
 		r.Before = append(r.Before, r.Base)
 		if over := len(r.Before) - keptBefore; over > 0 {
 			r.Before = slices.Delete(r.Before, 0, over)
 		}
 	}
-	r.Base, r.Next, r.Reach = v, issue{}, reach{}
+	r.Base, r.Next, r.Reach = v, deployment{}, reach{}
 }
 
 // undo returns the record without the version that was applied last.
@@ -214,12 +214,12 @@ func (r record) undo(by, why string, now time.Time) (record, error) {
 // back removes the canary or, if there is none, the active version. It returns the removed ID.
 func (r *record) back() (gone string) {
 	if gone = r.Next.ID; gone != "" {
-		r.Next, r.Reach = issue{}, reach{}
+		r.Next, r.Reach = deployment{}, reach{}
 		return gone
 	}
-	gone, r.Base = r.Base.ID, issue{}
+	gone, r.Base = r.Base.ID, deployment{}
 	if last := len(r.Before) - 1; last >= 0 {
-		r.Base = issue{r.Before[last].ID, r.Seq}
+		r.Base = deployment{r.Before[last].ID, r.Seq}
 		r.Before = r.Before[:last]
 	}
 	return gone
@@ -227,13 +227,13 @@ func (r *record) back() (gone string) {
 
 // halt returns the record after an automatic rollback of v. If v is no longer the active or the
 // canary version, the record is unchanged.
-func (r record) halt(v issue, node, why string, now time.Time) record {
+func (r record) halt(v deployment, node, why string, now time.Time) record {
 	if v.ID == "" || !r.inUse(v) {
 		return r
 	}
 	r = r.begin(now)
 	if v == r.Base {
-		r.Next, r.Reach = issue{}, reach{} // the canary ends too, and must be applied again
+		r.Next, r.Reach = deployment{}, reach{} // the canary ends too, and must be applied again
 	}
 	r.note(Act{At: now, By: node, Do: "halt", Version: r.back(), Why: why})
 	return r
@@ -290,13 +290,13 @@ const probation = time.Minute
 // proof is the entry of Taken which says that Base has run on all nodes for a minute, so that
 // crashes no longer count against it. It is not a field, because older nodes refuse a record with
 // a field that they do not know. They ignore this entry, which names no node and no version.
-func (r *record) proof() taken { return taken{Issue: issue{Act: r.Base.Act}, Died: true} }
+func (r *record) proof() taken { return taken{Issue: deployment{Act: r.Base.Act}, Died: true} }
 
 func (r *record) proven() bool { return slices.Contains(r.Taken, r.proof()) }
 
 // noteReport updates Taken from a node's report that it runs v. young means that v is on probation there.
 // An entry from an earlier start of the node becomes a crash.
-func (r *record) noteReport(node, born string, v issue, young bool, now time.Time) {
+func (r *record) noteReport(node, born string, v deployment, young bool, now time.Time) {
 	proven := v == r.Base && r.proven()
 	known := !young || v.ID == "" || proven
 	r.Taken = slices.DeleteFunc(slices.Clone(r.Taken), func(t taken) bool {
@@ -330,7 +330,7 @@ func (r *record) end(node string, inOrder bool) {
 }
 
 // crashedVersions returns the versions that were on probation when node crashed.
-func (r *record) crashedVersions(node string) (list []issue) {
+func (r *record) crashedVersions(node string) (list []deployment) {
 	for _, t := range r.Taken {
 		if t.Node == node && t.Died {
 			list = append(list, t.Issue)
@@ -341,7 +341,7 @@ func (r *record) crashedVersions(node string) (list []issue) {
 
 // crashingVersion returns the active or canary version if two nodes crashed during its probation, and their
 // names.
-func (r *record) crashingVersion() (v issue, nodes string) {
+func (r *record) crashingVersion() (v deployment, nodes string) {
 	for i, a := range r.Taken {
 		for _, b := range r.Taken[i+1:] {
 			twoNodesCrashed := a.Died && b.Died && a.Node != b.Node
@@ -350,7 +350,7 @@ func (r *record) crashingVersion() (v issue, nodes string) {
 			}
 		}
 	}
-	return issue{}, ""
+	return deployment{}, ""
 }
 
 // trim removes the versions beyond keptVersions and keptBytes, and returns their IDs.
@@ -365,7 +365,7 @@ func (r *record) trim() (gone []string) {
 	}
 	surplus := min(len(r.Kept)-keptVersions, trimAtOnce)
 	r.Kept = slices.DeleteFunc(slices.Clone(r.Kept), func(k kept) bool {
-		tooMany := len(gone) < surplus && !slices.ContainsFunc(r.Before, func(v issue) bool { return v.ID == k.ID })
+		tooMany := len(gone) < surplus && !slices.ContainsFunc(r.Before, func(v deployment) bool { return v.ID == k.ID })
 		withinLimits := bytes <= keptBytes && !tooMany
 		if withinLimits || needed(k.ID) {
 			return false

@@ -51,15 +51,15 @@ type Set struct {
 	plan atomic.Pointer[plan]
 	poke chan struct{} // wakes run after a change notification
 	// delegated has a version that the keeper wants to roll back, once Check allows it.
-	delegated chan harm
+	delegated chan haltRequest
 	busy      chan struct{} // a cancelable lock; guards the fields below, up to switched
 
-	versions     map[string]*Version // prepared versions
-	refused      map[issue]string    // why an issue was rolled back here, or its Switch failed
-	failed       bool                // a Switch failed during the last adopt
-	missing      string              // why the node does not run the version that it should
-	pendingHalts []harm              // local rollbacks that the keeper does not know yet
-	switched     time.Time           // when the node's version changed last
+	versions     map[string]*Version   // prepared versions
+	refused      map[deployment]string // why an issue was rolled back here, or its Switch failed
+	failed       bool                  // a Switch failed during the last adopt
+	missing      string                // why the node does not run the version that it should
+	pendingHalts []haltRequest         // local rollbacks that the keeper does not know yet
+	switched     time.Time             // when the node's version changed last
 
 	startID     string      // identifies this start of the node
 	tookVersion atomic.Bool // Switch was called, so the keeper may take the node's end for a crash
@@ -72,14 +72,14 @@ type plan struct {
 	order order
 	// base is the active version and next the canary. Each is nil if there is none for this node.
 	base, next   *Version
-	baseAs, asOf issue // the issues of base and next
-	here         bool  // next applies to the whole node
+	baseAs, asOf deployment // the issues of base and next
+	here         bool       // next applies to the whole node
 	salt         uint64
 	only         map[troupe.Ref]struct{}
 }
 
 // own returns the version of the node itself.
-func (p *plan) own() (*Version, issue) {
+func (p *plan) own() (*Version, deployment) {
 	if p.here {
 		return p.next, p.asOf
 	}
@@ -162,7 +162,7 @@ func Join(node *troupe.Node, name string, hook ...Hook) (*Set, error) {
 	all, ok := troupe.Service[*sets](node)
 	if !ok {
 		if err := node.Register(
-			troupe.Virtual[keeper](kindKeeper, troupe.IdleAfter(-1), troupe.PlaceBy(troupe.PlaceLocal)), // it moves with its node's end only
+			troupe.Virtual[coordinator](kindCoordinator, troupe.IdleAfter(-1), troupe.PlaceBy(troupe.PlaceLocal)), // it moves with its node's end only
 			troupe.Pool[herald](kindHerald, troupe.Size(heralds)),
 		); err != nil {
 			return nil, fmt.Errorf("rollout: join: %w", err)
@@ -171,8 +171,8 @@ func Join(node *troupe.Node, name string, hook ...Hook) (*Set, error) {
 		troupe.Provide(node, all)
 	}
 	s := &Set{
-		node: node, name: name, poke: make(chan struct{}, 1), delegated: make(chan harm, 1), busy: make(chan struct{}, 1),
-		versions: make(map[string]*Version), refused: make(map[issue]string), startID: rand.Text(),
+		node: node, name: name, poke: make(chan struct{}, 1), delegated: make(chan haltRequest, 1), busy: make(chan struct{}, 1),
+		versions: make(map[string]*Version), refused: make(map[deployment]string), startID: rand.Text(),
 	}
 	s.privateHolder = private.Hold[private.Set](privateSet{s})
 	for _, h := range hook {
@@ -304,11 +304,11 @@ func (s *Set) run(ctx context.Context) {
 	}
 }
 
-func (s *Set) keeper() troupe.Ref { return troupe.Name(kindKeeper, s.name) }
+func (s *Set) coordinator() troupe.Ref { return troupe.Name(kindCoordinator, s.name) }
 
 // ask calls the keeper.
 func (s *Set) ask(ctx context.Context, method string, result any, args ...any) error {
-	return troupe.CallFrom(ctx, s.node.WhileDraining(), s.keeper(), method, result, args...)
+	return troupe.CallFrom(ctx, s.node.WhileDraining(), s.coordinator(), method, result, args...)
 }
 
 func (s *Set) lock(ctx context.Context) error {
@@ -422,7 +422,7 @@ func (s *Set) adopt(ctx context.Context, o order) error {
 func (s *Set) planFor(ctx context.Context, o order) (*plan, error) {
 	p := &plan{order: o}
 	s.missing = ""
-	get := func(v issue) (*Version, error) {
+	get := func(v deployment) (*Version, error) {
 		why, bad := s.refused[v]
 		if !bad {
 			found, err := s.obtainLocked(ctx, v.ID)
@@ -450,7 +450,7 @@ func (s *Set) planFor(ctx context.Context, o order) (*plan, error) {
 			p.only[ref] = struct{}{}
 		}
 	}
-	for _, v := range append([]issue{o.Base}, backwards(o.Before)...) {
+	for _, v := range append([]deployment{o.Base}, backwards(o.Before)...) {
 		if v.ID == "" {
 			break
 		}
@@ -465,7 +465,7 @@ func (s *Set) planFor(ctx context.Context, o order) (*plan, error) {
 	return p, nil
 }
 
-func backwards(list []issue) []issue {
+func backwards(list []deployment) []deployment {
 	list = slices.Clone(list)
 	slices.Reverse(list)
 	return list
@@ -475,12 +475,12 @@ func backwards(list []issue) []issue {
 // remind.
 func (s *Set) dropUnused() {
 	o := &s.plan.Load().order
-	needed := []issue{o.Base, o.Next}
+	needed := []deployment{o.Base, o.Next}
 	if last := len(o.Before) - 1; last >= 0 {
 		needed = append(needed, o.Before[last])
 	}
 	for id := range s.versions {
-		if !slices.ContainsFunc(needed, func(v issue) bool { return v.ID == id }) {
+		if !slices.ContainsFunc(needed, func(v deployment) bool { return v.ID == id }) {
 			delete(s.versions, id)
 		}
 	}
@@ -562,7 +562,7 @@ func (s *Set) fetch(ctx context.Context, id string) ([]byte, error) {
 // remind restores the record and the files of a keeper that has no database.
 func (s *Set) remind(ctx context.Context) error {
 	o := s.plan.Load().order
-	for _, v := range append([]issue{o.Base, o.Next}, o.Before...) {
+	for _, v := range append([]deployment{o.Base, o.Next}, o.Before...) {
 		if known := s.versions[v.ID]; known != nil {
 			if err := s.put(ctx, v.ID, pack(known.Files)); err != nil {
 				return err
@@ -607,9 +607,9 @@ const (
 type watch struct {
 	last   time.Time // of the newest fault that was judged
 	same   int       // how many had that time
-	blamed map[issue][]time.Time
-	stuck  issue     // the last version whose automatic rollback Check has refused
-	tried  time.Time // when that was
+	blamed map[deployment][]time.Time
+	stuck  deployment // the last version whose automatic rollback Check has refused
+	tried  time.Time  // when that was
 }
 
 // checkFaults passes new faults to the Blame hook, and rolls back a version that has caused too many.
@@ -620,7 +620,7 @@ func (s *Set) checkFaults(ctx context.Context) {
 	p := s.plan.Load()
 	suspects := []struct {
 		v  *Version
-		as issue
+		as deployment
 	}{{p.next, p.asOf}, {p.base, p.baseAs}}
 	for _, f := range s.watch.fresh(s.node.Inspect().Faults()) {
 		for _, suspect := range suspects {
@@ -675,9 +675,9 @@ func (w *watch) fresh(faults []troupe.Fault) (fresh []troupe.Fault) {
 }
 
 // count records a fault of v, and reports whether v has had haltAfter faults within haltWithin.
-func (w *watch) count(v issue, at time.Time) bool {
+func (w *watch) count(v deployment, at time.Time) bool {
 	if w.blamed == nil {
-		w.blamed = make(map[issue][]time.Time)
+		w.blamed = make(map[deployment][]time.Time)
 	}
 	times := slices.DeleteFunc(append(w.blamed[v], at), func(t time.Time) bool { return at.Sub(t) > haltWithin })
 	w.blamed[v] = times
@@ -689,13 +689,13 @@ func (w *watch) count(v issue, at time.Time) bool {
 }
 
 // halt rolls a version back on this node immediately, and asks the keeper to do so on all nodes.
-func (s *Set) halt(ctx context.Context, v issue, why string) {
+func (s *Set) halt(ctx context.Context, v deployment, why string) {
 	if !s.mayHalt(ctx, v, why) || s.lock(ctx) != nil {
 		return
 	}
 	s.node.Logger().Error("rollout: version rolled back automatically", "set", s.name, "version", v.ID, "why", why)
 	s.refused[v] = why
-	s.pendingHalts = append(s.pendingHalts, harm{v, s.node.Name(), why})
+	s.pendingHalts = append(s.pendingHalts, haltRequest{v, s.node.Name(), why})
 	if err := s.adopt(ctx, s.plan.Load().order); err != nil {
 		s.node.Logger().Error("rollout: failed to load the previous version", "set", s.name, "err", err)
 	}

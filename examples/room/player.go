@@ -45,7 +45,7 @@ func (p *Player) Session(ctx context.Context, e gate.SessionEvent) error {
 		return err
 	}
 	if e.Change.Renews() {
-		p.look()
+		p.sendViewer()
 	}
 	if p.doc.Data.Waiting && p.client.Ended(p, e) {
 		if err := p.seeker.Cancel(ctx); !errors.Is(err, matchmaking.ErrMatched) {
@@ -56,7 +56,7 @@ func (p *Player) Session(ctx context.Context, e gate.SessionEvent) error {
 }
 
 // look has the room show itself to the player's page, if there is one.
-func (p *Player) look() {
+func (p *Player) sendViewer() {
 	if room := p.doc.Data.Room; room != "" {
 		_ = RoomNamed(p, room).SendLook(p.Key(), p.client.Viewer(p)) // a room that misses it invites again
 	}
@@ -65,7 +65,7 @@ func (p *Player) look() {
 // Invite is sent by a room until it is shown to the player's page.
 func (p *Player) Invite(_ context.Context, room string) error {
 	if room == p.doc.Data.Room {
-		p.look()
+		p.sendViewer()
 	}
 	return nil
 }
@@ -74,7 +74,7 @@ func (p *Player) Invite(_ context.Context, room string) error {
 //
 //troupe:client
 func (p *Player) Back(context.Context) error {
-	p.look()
+	p.sendViewer()
 	return nil
 }
 

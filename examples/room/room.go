@@ -63,17 +63,17 @@ func (r *Room) next(ctx context.Context, turn int) error {
 	}
 	d.Turn = int32(turn % len(d.Seats))
 	d.Over = d.Board.fields(-1) == 0 || int(d.Idle) >= 2*len(d.Seats)
-	now, patience := time.Now(), turnTime
+	now, timeout := time.Now(), turnTime
 	if d.Guests[d.Turn].Player == "" || d.Seats[d.Turn].Missed >= 2 {
-		patience = awayTime
+		timeout = awayTime
 	}
 	if d.Over {
-		patience = keepTime
+		timeout = keepTime
 		for i := range d.Seats {
 			d.Seats[i].Points = d.beaten(i)
 		}
 	}
-	d.Due, d.Left = now.Add(patience), int32(patience/time.Second)
+	d.Due, d.Left = now.Add(timeout), int32(timeout/time.Second)
 	return r.doc.Save(ctx)
 }
 
@@ -92,7 +92,7 @@ func (r *Room) tick(ctx context.Context) {
 	d := &r.doc.Data
 	left := time.Until(d.Due)
 	d.Left = int32(math.Ceil(max(left, 0).Seconds()))
-	open := false
+	unpaid := false
 	for i := range d.Guests {
 		g := &d.Guests[i]
 		if g.Player == "" {
@@ -102,7 +102,7 @@ func (r *Room) tick(ctx context.Context) {
 			_ = PlayerNamed(r, g.Player).SendInvite(r.Key())
 		}
 		if d.Over && !g.Paid {
-			open = true
+			unpaid = true
 			_ = PlayerNamed(r, g.Player).SendPay(r.Key(), d.Seats[i].Points)
 		}
 	}
@@ -111,13 +111,13 @@ func (r *Room) tick(ctx context.Context) {
 	case len(d.Seats) == 0: // nobody has opened it, or it was closed
 		r.Passivate()
 	case left > 0:
-		if d.Over && !open {
+		if d.Over && !unpaid {
 			r.Passivate() // until a player looks, or the watchdog has it deleted
 		}
 	case !d.Over:
 		d.Seats[d.Turn].Missed++
 		err = r.move(ctx, d.Board.best(int(d.Turn), len(d.Seats)))
-	case !open:
+	case !unpaid:
 		err = r.doc.Delete(ctx)
 	}
 	if err != nil {

@@ -82,6 +82,6 @@ func (p *Player) searchChanged() {
 	d.Waiting = d.Search.Waiting()
 	if d.Search.Match != "" {
 		d.Room, d.Seat = d.Search.Match, d.Search.Seat
-		p.look()
+		p.sendViewer()
 	}
 }

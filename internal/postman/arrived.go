@@ -9,9 +9,9 @@ import "github.com/troupe-go/troupe"
 //
 // Letters of one sender are told apart by both, because numbers can come again: the sender's
 // documents were deleted, or restored from a backup that is older than the stream.
-func Arrived(letters []troupe.Letter, last troupe.Letter) int {
-	for i := range letters {
-		l := &letters[i]
+func Arrived(messages []troupe.Letter, last troupe.Letter) int {
+	for i := range messages {
+		l := &messages[i]
 		if l.Number == last.Number {
 			if l.At == last.At {
 				return i + 1
@@ -19,7 +19,7 @@ func Arrived(letters []troupe.Letter, last troupe.Letter) int {
 			return 0
 		}
 	}
-	if n := len(letters); n > 0 && letters[n-1].Number < last.Number && letters[n-1].At <= last.At {
+	if n := len(messages); n > 0 && messages[n-1].Number < last.Number && messages[n-1].At <= last.At {
 		return n // a successor has sent them, and more
 	}
 	return 0

@@ -15,23 +15,23 @@ import (
 )
 
 // serve delivers messages to one actor until none is left or an attempt fails.
-func (p *Postman) serve(l *line) {
+func (p *Postman) serve(l *receiver) {
 	for p.ctx.Err() == nil {
-		letters, pause := p.batch(l)
-		if letters != nil {
-			pause = p.deliver(l, letters)
+		messages, pause := p.batch(l)
+		if messages != nil {
+			pause = p.deliver(l, messages)
 		}
 		if pause > 0 {
 			p.retry(l, pause)
 		}
-		if pause > 0 || letters == nil {
+		if pause > 0 || messages == nil {
 			return
 		}
 	}
 }
 
 // retry serves a line again after a pause.
-func (p *Postman) retry(l *line, pause time.Duration) {
+func (p *Postman) retry(l *receiver, pause time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.ended {
@@ -54,18 +54,18 @@ func (p *Postman) backoff(failures int, limit time.Duration) time.Duration {
 
 // batch returns the next messages for an actor, or how long to wait for them. Neither means that
 // there are none, and the line has ended.
-func (p *Postman) batch(l *line) ([]Letter, time.Duration) {
+func (p *Postman) batch(l *receiver) ([]Letter, time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	limit := MaxBatch
 	if l.single {
 		limit = 1
 	}
-	letters := l.cached
+	messages := l.cached
 	for _, e := range l.waiting[:min(limit, len(l.waiting))] {
-		letters = append(letters, e.Letter)
+		messages = append(messages, e.Letter)
 	}
-	for l.aside && len(letters) == 0 {
+	for l.aside && len(messages) == 0 {
 		from, last := l.next, l.last
 		p.mu.Unlock()
 		found, err := p.cfg.Fetch(p.ctx, l.to, from, last, limit)
@@ -74,37 +74,37 @@ func (p *Postman) batch(l *line) ([]Letter, time.Duration) {
 			l.reason = err.Error()
 			return nil, p.backoff(l.pauses, 2*LateAfter)
 		}
-		if letters = found; last == l.last { // else a message was added meanwhile
+		if messages = found; last == l.last { // else a message was added meanwhile
 			break
 		}
 	}
-	if len(letters) == 0 {
-		delete(p.lines, l.to)
+	if len(messages) == 0 {
+		delete(p.receivers, l.to)
 		p.changed()
 		return nil, 0
 	}
 	size := 0
-	for i := range letters {
-		if size += len(letters[i].Args); size > MaxBytes && i > 0 {
-			return letters[:i], 0
+	for i := range messages {
+		if size += len(messages[i].Args); size > MaxBytes && i > 0 {
+			return messages[:i], 0
 		}
 	}
-	return letters, 0
+	return messages, 0
 }
 
 // deliver hands messages over and returns how long to wait before the next ones.
-func (p *Postman) deliver(l *line, letters []Letter) time.Duration {
-	if letters[0].Invalid != "" {
-		return p.reject(l, letters)
+func (p *Postman) deliver(l *receiver, messages []Letter) time.Duration {
+	if messages[0].Invalid != "" {
+		return p.reject(l, messages)
 	}
-	if i := slices.IndexFunc(letters, func(l Letter) bool { return l.Doubt != "" }); i == 0 {
-		return p.bury(l, letters[0], letters[0].Doubt, 0, p.backoff(l.pauses, awayMax))
+	if i := slices.IndexFunc(messages, func(l Letter) bool { return l.Doubt != "" }); i == 0 {
+		return p.addDeadLetter(l, messages[0], messages[0].Doubt, 0, p.backoff(l.pauses, awayMax))
 	} else if i > 0 {
-		letters = letters[:i]
+		messages = messages[:i]
 	}
-	arrivals := make([]troupe.Arrival, len(letters))
-	for i := range letters {
-		arrivals[i] = letters[i].Arrival
+	arrivals := make([]troupe.Arrival, len(messages))
+	for i := range messages {
+		arrivals[i] = messages[i].Arrival
 	}
 	late := time.AfterFunc(LateAfter, func() {
 		p.mu.Lock()
@@ -120,53 +120,53 @@ func (p *Postman) deliver(l *line, letters []Letter) time.Duration {
 	}
 	done := 0
 	if err == nil {
-		for done < len(letters) && !taken.Done.Less(letters[done].At) {
+		for done < len(messages) && !taken.Done.Less(messages[done].At) {
 			done++
 		}
 	}
 	if done > 0 && p.cfg.Taken != nil {
-		p.cfg.Taken(letters[:done])
+		p.cfg.Taken(messages[:done])
 	}
-	p.finish(l, letters[:done], true)
-	if done == len(letters) {
+	p.finish(l, messages[:done], true)
+	if done == len(messages) {
 		return 0
 	}
-	why, tries, pause := p.failed(l, letters[done], len(letters), taken, err)
+	why, tries, pause := p.failed(l, messages[done], len(messages), taken, err)
 	if tries == 0 {
 		return pause
 	}
-	return p.bury(l, letters[done], why, tries, pause)
+	return p.addDeadLetter(l, messages[done], why, tries, pause)
 }
 
 // reject dead-letters invalid messages. Their order does not matter, so it does that concurrently.
-func (p *Postman) reject(l *line, letters []Letter) time.Duration {
-	errs := make([]error, len(letters))
+func (p *Postman) reject(l *receiver, messages []Letter) time.Duration {
+	errs := make([]error, len(messages))
 	var all sync.WaitGroup
-	for i := range letters {
-		if !letters[i].Skip {
-			all.Go(func() { errs[i] = p.cfg.Bury(p.ctx, letters[i], letters[i].Invalid, 0) })
+	for i := range messages {
+		if !messages[i].Skip {
+			all.Go(func() { errs[i] = p.cfg.Bury(p.ctx, messages[i], messages[i].Invalid, 0) })
 		}
 	}
 	all.Wait()
 	if errors.Join(errs...) != nil {
 		return p.backoff(l.pauses, awayMax)
 	}
-	p.cfg.Logger.Warn("troupe: invalid durable messages rejected", "count", len(letters), "from", letters[0].From, "why", letters[0].Invalid)
+	p.cfg.Logger.Warn("troupe: invalid durable messages rejected", "count", len(messages), "from", messages[0].From, "why", messages[0].Invalid)
 	if p.cfg.Rejected != nil {
-		p.cfg.Rejected(letters[len(letters)-1].At.Seq)
+		p.cfg.Rejected(messages[len(messages)-1].At.Seq)
 	}
-	p.finish(l, letters, false)
+	p.finish(l, messages, false)
 	return 0
 }
 
 // finish records messages that are done. reached says that the actor has processed them.
-func (p *Postman) finish(l *line, letters []Letter, reached bool) {
-	if len(letters) == 0 {
+func (p *Postman) finish(l *receiver, messages []Letter, reached bool) {
+	if len(messages) == 0 {
 		return
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	last := letters[len(letters)-1].At.Seq
+	last := messages[len(messages)-1].At.Seq
 	l.failing, l.tries, l.away, l.pauses, l.reason, l.single, l.cached = 0, 0, 0, 0, "", false, nil
 	if reached {
 		l.awaySince = time.Time{}
@@ -185,7 +185,7 @@ func (p *Postman) finish(l *line, letters []Letter, reached bool) {
 }
 
 // failed records why a message was not processed. tries is above 0 if it is to be dead-lettered.
-func (p *Postman) failed(l *line, head Letter, batch int, taken troupe.Taken, err error) (why string, tries int, pause time.Duration) {
+func (p *Postman) failed(l *receiver, head Letter, batch int, taken troupe.Taken, err error) (why string, tries int, pause time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if l.failing != head.At.Seq {
@@ -229,7 +229,7 @@ func (p *Postman) failed(l *line, head Letter, batch int, taken troupe.Taken, er
 // bury dead-letters a message. It stores the dead letter first. Then it moves the receiver's offset
 // past the message, so that the message has no effect if it is read again. It returns pause if the
 // dead letter cannot be stored.
-func (p *Postman) bury(l *line, head Letter, why string, tries int, pause time.Duration) time.Duration {
+func (p *Postman) addDeadLetter(l *receiver, head Letter, why string, tries int, pause time.Duration) time.Duration {
 	if !head.Skip { // else it is a dead letter already
 		if err := p.cfg.Bury(p.ctx, head, why, tries); err != nil {
 			return pause // Bury reports its own errors

@@ -38,7 +38,7 @@ type Letter struct {
 // Config says where letters go. The functions may be called on any goroutine, and block.
 type Config struct {
 	// HandOver is troupe.DeliverLetters.
-	HandOver func(ctx context.Context, to troupe.Ref, letters []troupe.Arrival) (troupe.Taken, error)
+	HandOver func(ctx context.Context, to troupe.Ref, messages []troupe.Arrival) (troupe.Taken, error)
 	// Fetch reads the first letters for an actor again, at most limit, from the place from on. None
 	// means that there are none up to last: it fails while it cannot know that.
 	Fetch func(ctx context.Context, to troupe.Ref, from, last uint64, limit int) ([]Letter, error)
@@ -46,7 +46,7 @@ type Config struct {
 	// the same letter, and is retried after an error, which it must log itself.
 	Bury func(ctx context.Context, l Letter, why string, tries int) error
 	// Taken, if set, is told of letters that an actor has taken in, one at least. It must not block.
-	Taken func(letters []Letter)
+	Taken func(messages []Letter)
 	// Rejected, if set, is called when all invalid messages up to seq are done. It must not block.
 	Rejected func(seq uint64)
 	// Changed, if set, is called when State has changed. It must not block.
@@ -104,11 +104,11 @@ type Postman struct {
 	// retries runs the next attempt of lines that have failed.
 	retries limiter
 
-	mu    sync.Mutex
-	lines map[troupe.Ref]*line
-	open  []*entry // the first is neither done nor aside
-	head  uint64   // the last letter that was added
-	ended bool
+	mu        sync.Mutex
+	receivers map[troupe.Ref]*receiver
+	open      []*entry // the first is neither done nor aside
+	head      uint64   // the last letter that was added
+	ended     bool
 }
 
 // entry is an open letter.
@@ -118,7 +118,7 @@ type entry struct {
 }
 
 // line is what waits for one actor. It has a goroutine, except while it waits for a retry.
-type line struct {
+type receiver struct {
 	to      troupe.Ref
 	waiting []*entry // while it is not aside
 	aside   bool
@@ -144,13 +144,13 @@ type line struct {
 // New returns a postman that goes on where another one was: at its floor, with its places. It
 // must be closed.
 func New(cfg Config, era, floor uint64, places []Place) *Postman {
-	p := &Postman{cfg: cfg, era: era, lines: make(map[troupe.Ref]*line), slots: make(chan struct{}, MaxOpen), head: floor}
+	p := &Postman{cfg: cfg, era: era, receivers: make(map[troupe.Ref]*receiver), slots: make(chan struct{}, MaxOpen), head: floor}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, place := range places {
-		l := &line{to: place.To, aside: true, next: place.Next, last: floor, since: time.Now()}
-		p.lines[l.to] = l
+		l := &receiver{to: place.To, aside: true, next: place.Next, last: floor, since: time.Now()}
+		p.receivers[l.to] = l
 		p.retries.run(0, func() { p.serve(l) })
 	}
 	return p
@@ -160,7 +160,7 @@ func New(cfg Config, era, floor uint64, places []Place) *Postman {
 func (p *Postman) Close() {
 	p.mu.Lock()
 	p.ended = true
-	for _, l := range p.lines {
+	for _, l := range p.receivers {
 		if l.timer != nil {
 			l.timer.Stop()
 		}
@@ -187,10 +187,10 @@ func (p *Postman) Add(ctx context.Context, l Letter) error {
 		return context.Canceled
 	}
 	p.head = l.At.Seq
-	to := p.lines[l.To]
+	to := p.receivers[l.To]
 	if to == nil {
-		to = &line{to: l.To}
-		p.lines[l.To] = to
+		to = &receiver{to: l.To}
+		p.receivers[l.To] = to
 		p.done.Go(func() { p.serve(to) })
 	}
 	if !to.aside && len(to.waiting) >= MaxLine {
@@ -223,7 +223,7 @@ func (p *Postman) Skip(seq uint64) {
 func (p *Postman) Resume(selected func(troupe.Ref) bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, l := range p.lines {
+	for _, l := range p.receivers {
 		if l.awaySince.IsZero() || !selected(l.to) {
 			continue
 		}
@@ -244,7 +244,7 @@ func (p *Postman) State() (floor uint64, places []Place) {
 	if floor = p.head; len(p.open) > 0 {
 		floor = p.open[0].At.Seq - 1
 	}
-	for _, l := range p.lines {
+	for _, l := range p.receivers {
 		if l.aside {
 			places = append(places, Place{l.to, l.next})
 		}
@@ -265,7 +265,7 @@ func (p *Postman) Troubles() []Trouble {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var all []Trouble
-	for _, l := range p.lines {
+	for _, l := range p.receivers {
 		if l.aside {
 			all = append(all, Trouble{Place{l.to, l.next}, l.since, l.reason, l.tries})
 		}
@@ -280,7 +280,7 @@ func (p *Postman) changed() {
 }
 
 // setAsideLocked lets the floor pass the letters of an actor.
-func (p *Postman) setAsideLocked(l *line) {
+func (p *Postman) setAsideLocked(l *receiver) {
 	if l.aside || len(l.waiting) == 0 {
 		return
 	}

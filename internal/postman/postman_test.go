@@ -21,7 +21,7 @@ import (
 const era = 7
 
 // office is a stream, and actors that take letters in as those of package orm do.
-type office struct {
+type fakeBroker struct {
 	t      *testing.T
 	stream []postman.Letter
 	sent   []time.Time
@@ -35,79 +35,79 @@ type office struct {
 	dead   []string
 }
 
-func newOffice(t *testing.T) *office {
-	return &office{t: t, in: make(map[troupe.Ref]uint64), took: make(map[troupe.Ref][]uint64), delays: make(map[troupe.Ref][]time.Duration), turns: make(map[troupe.Ref]chan struct{})}
+func newFakeBroker(t *testing.T) *fakeBroker {
+	return &fakeBroker{t: t, in: make(map[troupe.Ref]uint64), took: make(map[troupe.Ref][]uint64), delays: make(map[troupe.Ref][]time.Duration), turns: make(map[troupe.Ref]chan struct{})}
 }
 
-func (o *office) turn(of troupe.Ref) chan struct{} {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.turns[of] == nil {
-		o.turns[of] = make(chan struct{}, 1)
+func (b *fakeBroker) turn(of troupe.Ref) chan struct{} {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.turns[of] == nil {
+		b.turns[of] = make(chan struct{}, 1)
 	}
-	return o.turns[of]
+	return b.turns[of]
 }
 
 // write appends a letter to the stream.
-func (o *office) write(to troupe.Ref) postman.Letter {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	l := postman.Letter{To: to, Stored: time.Now(), Arrival: troupe.Arrival{At: troupe.Mark{Era: era, Seq: uint64(len(o.stream) + 1)}, Method: "M"}}
-	o.stream, o.sent = append(o.stream, l), append(o.sent, time.Now())
+func (b *fakeBroker) write(to troupe.Ref) postman.Letter {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	l := postman.Letter{To: to, Stored: time.Now(), Arrival: troupe.Arrival{At: troupe.Mark{Era: era, Seq: uint64(len(b.stream) + 1)}, Method: "M"}}
+	b.stream, b.sent = append(b.stream, l), append(b.sent, time.Now())
 	return l
 }
 
-func (o *office) handOver(ctx context.Context, to troupe.Ref, letters []troupe.Arrival) (taken troupe.Taken, err error) {
-	turn := o.turn(to)
+func (b *fakeBroker) handOver(ctx context.Context, to troupe.Ref, messages []troupe.Arrival) (taken troupe.Taken, err error) {
+	turn := b.turn(to)
 	turn <- struct{}{}
 	defer func() { <-turn }()
-	for _, l := range letters {
-		o.mu.Lock()
-		old := l.At.Seq <= o.in[to]
-		o.mu.Unlock()
-		if !old && !l.Skip && o.take != nil {
-			if err := o.take(ctx, to, l); errors.Is(err, troupe.ErrPanic) || errors.Is(err, troupe.ErrUnreachable) || ctx.Err() != nil {
+	for _, l := range messages {
+		b.mu.Lock()
+		old := l.At.Seq <= b.in[to]
+		b.mu.Unlock()
+		if !old && !l.Skip && b.take != nil {
+			if err := b.take(ctx, to, l); errors.Is(err, troupe.ErrPanic) || errors.Is(err, troupe.ErrUnreachable) || ctx.Err() != nil {
 				return troupe.Taken{}, err
 			} else if err != nil {
 				taken.Failed = err.Error()
 				return taken, nil
 			}
 		}
-		o.mu.Lock()
+		b.mu.Lock()
 		if !old {
-			o.in[to] = l.At.Seq
+			b.in[to] = l.At.Seq
 			if !l.Skip {
-				o.took[to] = append(o.took[to], l.At.Seq)
-				o.delays[to] = append(o.delays[to], time.Since(o.sent[l.At.Seq-1]))
+				b.took[to] = append(b.took[to], l.At.Seq)
+				b.delays[to] = append(b.delays[to], time.Since(b.sent[l.At.Seq-1]))
 			}
 		}
-		o.mu.Unlock()
+		b.mu.Unlock()
 		taken.Done = l.At
 	}
 	return taken, nil
 }
 
-func (o *office) fetch(_ context.Context, to troupe.Ref, from, _ uint64, limit int) (found []postman.Letter, err error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	for i := int(from) - 1; i < len(o.stream) && len(found) < limit; i++ {
-		if o.stream[i].To == to {
-			found = append(found, o.stream[i])
+func (b *fakeBroker) fetch(_ context.Context, to troupe.Ref, from, _ uint64, limit int) (found []postman.Letter, err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for i := int(from) - 1; i < len(b.stream) && len(found) < limit; i++ {
+		if b.stream[i].To == to {
+			found = append(found, b.stream[i])
 		}
 	}
 	return found, nil
 }
 
-func (o *office) bury(_ context.Context, l postman.Letter, why string, tries int) error {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.dead = append(o.dead, fmt.Sprintf("%v %d: %s after %d", l.To, l.At.Seq, why, tries))
+func (b *fakeBroker) addDeadLetter(_ context.Context, l postman.Letter, why string, tries int) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.dead = append(b.dead, fmt.Sprintf("%v %d: %s after %d", l.To, l.At.Seq, why, tries))
 	return nil
 }
 
-func (o *office) hire(floor uint64, places []postman.Place) *postman.Postman {
+func (b *fakeBroker) startWorker(floor uint64, places []postman.Place) *postman.Postman {
 	return postman.New(postman.Config{
-		HandOver: o.handOver, Fetch: o.fetch, Bury: o.bury, Logger: slog.New(slog.DiscardHandler),
+		HandOver: b.handOver, Fetch: b.fetch, Bury: b.addDeadLetter, Logger: slog.New(slog.DiscardHandler),
 		Tries: 15, RetryMin: 100 * time.Millisecond, RetryMax: 5 * time.Minute, GiveUp: 24 * time.Hour,
 	}, era, floor, places)
 }
@@ -118,9 +118,9 @@ func actor(n int) troupe.Ref { return troupe.ID("actor", int64(n)) }
 // panics, one that cannot be activated and a hub with 10,000 letters delay nobody else (Q4).
 func TestOthersDoNotWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		o := newOffice(t)
+		b := newFakeBroker(t)
 		hub, failing, silent, crashing, dead := actor(-1), actor(-2), actor(-3), actor(-4), actor(-5)
-		o.take = func(ctx context.Context, to troupe.Ref, _ troupe.Arrival) error {
+		b.take = func(ctx context.Context, to troupe.Ref, _ troupe.Arrival) error {
 			switch to {
 			case hub:
 				time.Sleep(time.Millisecond)
@@ -136,29 +136,29 @@ func TestOthersDoNotWait(t *testing.T) {
 			}
 			return nil
 		}
-		p := o.hire(0, nil)
+		p := b.startWorker(0, nil)
 		defer p.Close()
 		const others, rounds = 100, 50
 		for range rounds {
 			for i := range others {
 				for range 50 / (1 + i) { // half of all are for those in trouble
 					for _, to := range []troupe.Ref{hub, failing, silent, crashing, dead} {
-						if err := p.Add(t.Context(), o.write(to)); err != nil {
+						if err := p.Add(t.Context(), b.write(to)); err != nil {
 							t.Fatal(err)
 						}
 					}
 				}
-				if err := p.Add(t.Context(), o.write(actor(i))); err != nil {
+				if err := p.Add(t.Context(), b.write(actor(i))); err != nil {
 					t.Fatal(err)
 				}
 			}
 			time.Sleep(10 * time.Millisecond)
 		}
 		synctest.Wait()
-		o.mu.Lock()
-		defer o.mu.Unlock()
+		b.mu.Lock()
+		defer b.mu.Unlock()
 		for i := range others {
-			if got := o.delays[actor(i)]; len(got) != rounds || slices.Max(got) > 0 {
+			if got := b.delays[actor(i)]; len(got) != rounds || slices.Max(got) > 0 {
 				t.Errorf("actor %d got %d of %d letters, the slowest after %v", i, len(got), rounds, slices.Max(got))
 			}
 		}
@@ -173,33 +173,33 @@ func TestOthersDoNotWait(t *testing.T) {
 func TestAnyNumberInTrouble(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const failing = postman.MaxAside + postman.MaxOpen + 100
-		o, healthy := newOffice(t), actor(-1)
-		o.take = func(_ context.Context, to troupe.Ref, _ troupe.Arrival) error {
+		b, healthy := newFakeBroker(t), actor(-1)
+		b.take = func(_ context.Context, to troupe.Ref, _ troupe.Arrival) error {
 			if to != healthy {
 				return errors.New("no such item")
 			}
 			return nil
 		}
-		p := o.hire(0, nil)
+		p := b.startWorker(0, nil)
 		for i := range failing {
-			_ = p.Add(t.Context(), o.write(actor(i)))
+			_ = p.Add(t.Context(), b.write(actor(i)))
 		}
-		_ = p.Add(t.Context(), o.write(healthy))
+		_ = p.Add(t.Context(), b.write(healthy))
 		synctest.Wait()
 		floor, places := p.State()
 		p.Close()
-		if got := o.delays[healthy]; len(got) != 1 || got[0] != 0 || len(places) != postman.MaxAside {
+		if got := b.delays[healthy]; len(got) != 1 || got[0] != 0 || len(places) != postman.MaxAside {
 			t.Fatalf("the healthy receiver waited %v; %d places", got, len(places))
 		}
-		o.take = nil
-		p = o.hire(floor, places)
+		b.take = nil
+		p = b.startWorker(floor, places)
 		defer p.Close()
-		for _, l := range o.stream[floor:] {
+		for _, l := range b.stream[floor:] {
 			_ = p.Add(t.Context(), l)
 		}
 		synctest.Wait()
-		if len(o.took) != failing+1 || len(o.took[healthy]) != 1 {
-			t.Errorf("%d receivers have their message, the healthy one %v", len(o.took), o.took[healthy])
+		if len(b.took) != failing+1 || len(b.took[healthy]) != 1 {
+			t.Errorf("%d receivers have their message, the healthy one %v", len(b.took), b.took[healthy])
 		}
 	})
 }
@@ -207,16 +207,16 @@ func TestAnyNumberInTrouble(t *testing.T) {
 // TestGiveUpCountsFromStoring: the messages for an unreachable receiver do not wait a day each.
 func TestGiveUpCountsFromStoring(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		o := newOffice(t)
-		o.take = func(context.Context, troupe.Ref, troupe.Arrival) error { return troupe.ErrUnreachable }
-		p := o.hire(0, nil)
+		b := newFakeBroker(t)
+		b.take = func(context.Context, troupe.Ref, troupe.Arrival) error { return troupe.ErrUnreachable }
+		p := b.startWorker(0, nil)
 		for range 5 {
-			_ = p.Add(t.Context(), o.write(actor(1)))
+			_ = p.Add(t.Context(), b.write(actor(1)))
 		}
 		time.Sleep(24*time.Hour + time.Minute)
 		p.Close()
-		if len(o.dead) != 5 {
-			t.Errorf("dead: %q", o.dead)
+		if len(b.dead) != 5 {
+			t.Errorf("dead: %q", b.dead)
 		}
 	})
 }
@@ -256,8 +256,8 @@ func TestSweeperPassesBlockedActors(t *testing.T) {
 // again is skipped by its target.
 func TestGivesUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		o := newOffice(t)
-		o.take = func(_ context.Context, to troupe.Ref, l troupe.Arrival) error {
+		b := newFakeBroker(t)
+		b.take = func(_ context.Context, to troupe.Ref, l troupe.Arrival) error {
 			switch {
 			case l.At.Seq == 2 && to == actor(1):
 				return errors.New("no")
@@ -268,33 +268,33 @@ func TestGivesUp(t *testing.T) {
 			}
 			return nil
 		}
-		p := o.hire(0, nil)
+		p := b.startWorker(0, nil)
 		for _, to := range []int{1, 1, 1, 1, 1, 2} {
-			_ = p.Add(t.Context(), o.write(actor(to)))
+			_ = p.Add(t.Context(), b.write(actor(to)))
 		}
 		time.Sleep(23 * time.Hour)
 		synctest.Wait()
 		want := []string{"actor/1 2: no after 15", "actor/1 4: troupe: handler panicked after 15"}
-		if !slices.Equal(o.dead, want) || !slices.Equal(o.took[actor(1)], []uint64{1, 3, 5}) {
-			t.Errorf("dead: %q, taken in: %v", o.dead, o.took[actor(1)])
+		if !slices.Equal(b.dead, want) || !slices.Equal(b.took[actor(1)], []uint64{1, 3, 5}) {
+			t.Errorf("dead: %q, taken in: %v", b.dead, b.took[actor(1)])
 		}
 		if floor, places := p.State(); floor != 6 || !slices.Equal(places, []postman.Place{{To: actor(2), Next: 6}}) {
 			t.Errorf("floor %d, places %v", floor, places)
 		}
 		time.Sleep(2 * time.Hour)
 		synctest.Wait()
-		if len(o.dead) != 3 {
-			t.Errorf("dead: %q", o.dead)
+		if len(b.dead) != 3 {
+			t.Errorf("dead: %q", b.dead)
 		}
 		p.Close()
-		p = o.hire(0, nil) // which has forgotten everything
-		for _, l := range o.stream[:5] {
+		p = b.startWorker(0, nil) // which has forgotten everything
+		for _, l := range b.stream[:5] {
 			_ = p.Add(t.Context(), l)
 		}
 		time.Sleep(time.Hour)
 		synctest.Wait()
-		if len(o.dead) != 3 || len(o.took[actor(1)]) != 3 {
-			t.Errorf("again: dead %q, taken in %v", o.dead, o.took[actor(1)])
+		if len(b.dead) != 3 || len(b.took[actor(1)]) != 3 {
+			t.Errorf("again: dead %q, taken in %v", b.dead, b.took[actor(1)])
 		}
 		p.Close()
 	})
@@ -307,9 +307,9 @@ func TestSuccessors(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			random, plan := rand.New(rand.NewPCG(seed, 1)), rand.New(rand.NewPCG(seed, 2))
 			var mu sync.Mutex
-			o := newOffice(t)
+			b := newFakeBroker(t)
 			trouble := true
-			o.take = func(context.Context, troupe.Ref, troupe.Arrival) error {
+			b.take = func(context.Context, troupe.Ref, troupe.Arrival) error {
 				mu.Lock()
 				n := random.IntN(40)
 				mu.Unlock()
@@ -323,12 +323,12 @@ func TestSuccessors(t *testing.T) {
 			want := make(map[troupe.Ref][]uint64)
 			var before *postman.Postman
 			for range 10 {
-				p := o.hire(floor, places)
-				for next = int(floor); next < len(o.stream); next++ {
-					_ = p.Add(t.Context(), o.stream[next])
+				p := b.startWorker(floor, places)
+				for next = int(floor); next < len(b.stream); next++ {
+					_ = p.Add(t.Context(), b.stream[next])
 				}
 				for range plan.IntN(400) {
-					l := o.write(actor(plan.IntN(5)))
+					l := b.write(actor(plan.IntN(5)))
 					want[l.To] = append(want[l.To], l.At.Seq)
 					_ = p.Add(t.Context(), l)
 				}
@@ -341,23 +341,23 @@ func TestSuccessors(t *testing.T) {
 			}
 			before.Close()
 			trouble = false
-			p := o.hire(floor, places)
-			for _, l := range o.stream[floor:] {
+			p := b.startWorker(floor, places)
+			for _, l := range b.stream[floor:] {
 				_ = p.Add(t.Context(), l)
 			}
 			time.Sleep(time.Hour)
 			synctest.Wait()
-			if floor, places := p.State(); floor != uint64(len(o.stream)) || len(places) != 0 {
-				t.Errorf("seed %d: floor %d of %d, places %v", seed, floor, len(o.stream), places)
+			if floor, places := p.State(); floor != uint64(len(b.stream)) || len(places) != 0 {
+				t.Errorf("seed %d: floor %d of %d, places %v", seed, floor, len(b.stream), places)
 			}
 			p.Close()
-			for to, letters := range want {
-				if !slices.Equal(o.took[to], letters) {
-					t.Errorf("seed %d: %v took in %v, want %v", seed, to, o.took[to], letters)
+			for to, messages := range want {
+				if !slices.Equal(b.took[to], messages) {
+					t.Errorf("seed %d: %v took in %v, want %v", seed, to, b.took[to], messages)
 				}
 			}
-			if len(o.dead) != 0 {
-				t.Errorf("seed %d: dead %q", seed, o.dead)
+			if len(b.dead) != 0 {
+				t.Errorf("seed %d: dead %q", seed, b.dead)
 			}
 		})
 	}

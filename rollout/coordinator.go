@@ -29,9 +29,9 @@ import (
 )
 
 const (
-	kindKeeper = "rollout"       // one for each set
-	kindHerald = "rollout.node"  // a pool on each node
-	topic      = "rollout.moved" // carries changed, from keepers to heralds
+	kindCoordinator = "rollout"       // one for each set
+	kindHerald      = "rollout.node"  // a pool on each node
+	topic           = "rollout.moved" // carries changed, from keepers to heralds
 
 	// partBytes is the size of the chunks in which a version is transferred and stored.
 	partBytes = 256 << 10
@@ -41,7 +41,7 @@ const (
 type changed struct{ Set string }
 
 // keeper is the actor that stores a set's record and files. Its key is the set's name.
-type keeper struct {
+type coordinator struct {
 	troupe.Actor
 	doc orm.Doc[record]
 	db  *orm.DB // nil: everything is in memory
@@ -69,7 +69,7 @@ type report struct {
 	// Born identifies this start of the node. If the node has a Switch hook, As is the issue of
 	// Active, and Young is true if the node switched to it less than probation ago.
 	Born  string
-	As    issue
+	As    deployment
 	Young bool
 	// Missing is why the node does not run the version that it should. Failed means that Switch
 	// failed.
@@ -83,11 +83,11 @@ func (report) GateCall() {}
 // order is what a node needs of a record.
 type order struct {
 	Seq        uint64
-	Base, Next issue
+	Base, Next deployment
 	Reach      reach
-	Before     []issue
+	Before     []deployment
 	// Killed are the versions that were on probation when the node crashed. The node refuses them.
-	Killed []issue
+	Killed []deployment
 }
 
 // answer is the response to a report. Same means that the node is up to date. Forgotten means that
@@ -126,7 +126,7 @@ func Documents() []*orm.Type {
 }
 
 // OnActivate loads the record, and starts watching the cluster's members.
-func (k *keeper) OnActivate(ctx context.Context) error {
+func (k *coordinator) OnActivate(ctx context.Context) error {
 	k.packed, k.uploads, k.reports = make(map[string][]byte), make(map[string][][]byte), make(map[string]receivedReport)
 	if db, ok := troupe.Service[*orm.DB](k); ok {
 		k.db = db
@@ -163,13 +163,13 @@ func (u unwatch) InstanceEnded()                 { u() }
 func (unwatch) HookIsOptional() {}
 
 // OnDeactivate records that a stop of this node is a clean shutdown.
-func (k *keeper) OnDeactivate(context.Context) error {
+func (k *coordinator) OnDeactivate(context.Context) error {
 	k.doc.Data.end(k.Node().Name(), true)
 	return nil
 }
 
 // leaves records that a node is shutting down cleanly.
-func (k *keeper) leaves(ctx context.Context, node string) {
+func (k *coordinator) leaves(ctx context.Context, node string) {
 	before := len(k.doc.Data.Taken)
 	if k.doc.Data.end(node, true); k.db != nil && len(k.doc.Data.Taken) != before {
 		if err := k.doc.Save(ctx); err != nil {
@@ -179,13 +179,13 @@ func (k *keeper) leaves(ctx context.Context, node string) {
 }
 
 // draining reports whether a node has begun a clean shutdown, so that its end is not a crash.
-func (k *keeper) draining(node string) bool {
+func (k *coordinator) draining(node string) bool {
 	return slices.ContainsFunc(k.Node().Members(), func(m troupe.Member) bool { return m.Name == node && m.Draining })
 }
 
 // Take records the version to which a node is about to switch, so that a crash can be attributed to
 // it. With a database, the entry is saved before Take returns.
-func (k *keeper) Take(ctx context.Context, r report) error {
+func (k *coordinator) Take(ctx context.Context, r report) error {
 	k.doc.Data.noteReport(r.Node, r.Born, r.As, !k.draining(r.Node), time.Now())
 	if k.db == nil {
 		return nil
@@ -194,7 +194,7 @@ func (k *keeper) Take(ctx context.Context, r report) error {
 }
 
 // Look records a node's report. It returns a new order if the node's is outdated.
-func (k *keeper) Look(ctx context.Context, r report) (answer, error) {
+func (k *coordinator) Look(ctx context.Context, r report) (answer, error) {
 	k.reports[r.Node] = receivedReport{r, time.Now()}
 	d := &k.doc.Data
 	d.noteReport(r.Node, r.Born, r.As, r.Young && !k.draining(r.Node), time.Now())
@@ -212,13 +212,13 @@ func (k *keeper) Look(ctx context.Context, r report) (answer, error) {
 }
 
 // Knows reports whether the keeper has the files of a version.
-func (k *keeper) Knows(_ context.Context, id string) (bool, error) {
+func (k *coordinator) Knows(_ context.Context, id string) (bool, error) {
 	return k.packed[id] != nil || k.doc.Data.keeps(id), nil
 }
 
 // Put receives one chunk of a version. The files are only in memory until Change applies the
 // version.
-func (k *keeper) Put(_ context.Context, p upload) error {
+func (k *coordinator) Put(_ context.Context, p upload) error {
 	const most = MaxBytes/partBytes + 2
 	if p.Of < 1 || p.Of > most || p.N < 0 || p.N >= p.Of || len(p.Data) > partBytes {
 		return fmt.Errorf("%w: part %d of %d", troupe.ErrBadArguments, p.N, p.Of)
@@ -246,7 +246,7 @@ func (k *keeper) Put(_ context.Context, p upload) error {
 }
 
 // Part returns a part of a version.
-func (k *keeper) Part(ctx context.Context, p piece) (piece, error) {
+func (k *coordinator) Part(ctx context.Context, p piece) (piece, error) {
 	k.used = time.Now()
 	packed := k.packed[p.ID]
 	if packed == nil && k.db != nil && k.doc.Data.keeps(p.ID) {
@@ -278,7 +278,7 @@ type outcome struct {
 var errMissing = errors.New("the files of the version were lost during the upload")
 
 // Change applies or undoes.
-func (k *keeper) Change(ctx context.Context, q request) (outcome, error) {
+func (k *coordinator) Change(ctx context.Context, q request) (outcome, error) {
 	err := k.commit(ctx, func(r record) (record, error) {
 		changedSince := r.Base.ID != q.Active || r.Next.ID != q.Trying
 		if q.Undo && q.Based && changedSince {
@@ -323,19 +323,19 @@ func (k *keeper) Change(ctx context.Context, q request) (outcome, error) {
 }
 
 // harm is a request to roll a version back, with the reporting node and the reason.
-type harm struct {
-	Issue     issue
+type haltRequest struct {
+	Issue     deployment
 	Node, Why string
 }
 
 // Halt rolls a version back on all nodes.
-func (k *keeper) Halt(ctx context.Context, h harm) error {
+func (k *coordinator) Halt(ctx context.Context, h haltRequest) error {
 	return k.commit(ctx, func(r record) (record, error) { return r.halt(h.Issue, h.Node, h.Why, time.Now()), nil })
 }
 
 // Remind restores the record from a node's order, if that is newer. A keeper without a database
 // loses its record when its node stops. The node must Put the files first.
-func (k *keeper) Remind(_ context.Context, o order) error {
+func (k *coordinator) Remind(_ context.Context, o order) error {
 	d := &k.doc.Data
 	if k.db != nil || o.Seq <= d.Seq {
 		return nil
@@ -356,7 +356,7 @@ func (k *keeper) Remind(_ context.Context, o order) error {
 }
 
 // Tell serves Set.Status.
-func (k *keeper) Tell(context.Context) (Status, error) {
+func (k *coordinator) Tell(context.Context) (Status, error) {
 	d := &k.doc.Data
 	s := Status{Set: d.Set, Active: d.Base.ID, Trying: d.Next.ID, To: d.Reach.String(), Acts: slices.Clone(d.Acts)}
 	if len(d.Reach.Nodes) > 0 {
@@ -375,7 +375,7 @@ func (k *keeper) Tell(context.Context) (Status, error) {
 }
 
 // commit applies change to the record, saves the record and any new files, and notifies all nodes.
-func (k *keeper) commit(ctx context.Context, change func(record) (record, error)) error {
+func (k *coordinator) commit(ctx context.Context, change func(record) (record, error)) error {
 	was := k.doc.Data
 	now, err := change(was)
 	if err != nil || now.Seq == was.Seq {
@@ -411,7 +411,7 @@ func (k *keeper) commit(ctx context.Context, change func(record) (record, error)
 }
 
 // announce notifies the nodes of a change. A node that misses it polls within pollEvery.
-func (k *keeper) announce() {
+func (k *coordinator) announce() {
 	if err := troupe.Publish(k, topic, changed{k.Key()}); err != nil {
 		k.Logger().Warn("rollout: failed to notify all nodes of a change", "err", err)
 	}
@@ -419,7 +419,7 @@ func (k *keeper) announce() {
 
 // tick runs every second. It rolls back a version after crashes or a failed Switch, and otherwise
 // advances a staged rollout.
-func (k *keeper) tick(ctx context.Context) {
+func (k *coordinator) tick(ctx context.Context) {
 	now := time.Now()
 	if k.db != nil && now.Sub(k.used) > probation {
 		clear(k.packed)
@@ -433,7 +433,7 @@ func (k *keeper) tick(ctx context.Context) {
 	}
 	k.prove(nodes)
 	if v, died := k.doc.Data.crashingVersion(); v.ID != "" {
-		k.haltChecked(ctx, harm{v, "rollout", "nodes crashed within 1 minute of switching to the version: " + died})
+		k.haltChecked(ctx, haltRequest{v, "rollout", "nodes crashed within 1 minute of switching to the version: " + died})
 		return
 	}
 	target := k.doc.Data.Next
@@ -441,7 +441,7 @@ func (k *keeper) tick(ctx context.Context) {
 		h := k.reports[n.Node]
 		switchFailed := h.Failed && h.Seq == k.doc.Data.Seq
 		if switchFailed && target.ID != "" && slices.Contains(k.doc.Data.Reach.Nodes, n.Node) {
-			k.haltChecked(ctx, harm{target, n.Node, h.Missing})
+			k.haltChecked(ctx, haltRequest{target, n.Node, h.Missing})
 			return
 		}
 	}
@@ -458,7 +458,7 @@ func (k *keeper) tick(ctx context.Context) {
 
 // prove ends the probation of the active version once every node that can run it has done so
 // for a minute.
-func (k *keeper) prove(nodes []joined) {
+func (k *coordinator) prove(nodes []joined) {
 	d, survived := &k.doc.Data, false
 	for _, n := range nodes {
 		switch h := k.reports[n.Node]; {
@@ -479,7 +479,7 @@ const silentAfter = time.Minute
 
 // liveNodes returns the live nodes that have joined the set, sorted by name. It also records the end of
 // nodes that are gone.
-func (k *keeper) liveNodes() []joined {
+func (k *coordinator) liveNodes() []joined {
 	members := make(map[string]bool)
 	for _, m := range k.Node().Members() {
 		members[m.Name] = true
@@ -507,7 +507,7 @@ func partKey(set, id string, n int) string { return fmt.Sprintf("%s/%s/%04d", se
 
 // write stores the files of a version. It saves a few chunks at a time, because the size of a group
 // of documents is limited.
-func (k *keeper) write(ctx context.Context, id string, packed []byte) error {
+func (k *coordinator) write(ctx context.Context, id string, packed []byte) error {
 	const together = 8
 	n := 0
 	for group := range slices.Chunk(slices.Collect(slices.Chunk(packed, partBytes)), together) {
@@ -529,7 +529,7 @@ func (k *keeper) write(ctx context.Context, id string, packed []byte) error {
 }
 
 // erase removes the files of a version.
-func (k *keeper) erase(ctx context.Context, id string) error {
+func (k *coordinator) erase(ctx context.Context, id string) error {
 	for n := 0; ; n++ {
 		doc := new(orm.Doc[PartData])
 		if err := doc.LoadKey(ctx, k, partKey(k.Key(), id, n)); err != nil {
