@@ -31,7 +31,7 @@ const (
 // ErrNowhere means that the actor is not active on any node, so no node can be queried about it.
 var ErrNowhere = errors.New("admin: the actor is not active anywhere")
 
-// errUnasked and errStill come from the node that was asked, as text.
+// errUnasked and errStill arrive from the queried node as text.
 var (
 	errUnasked = errors.New("unknown admin query; the node may run a different version")
 	errStill   = errors.New("the node is still busy with the previous query of this name")
@@ -73,15 +73,15 @@ func (d *Desk) Answer(name string, fn func(ctx context.Context, q Question) (any
 	d.answers[name] = &answerer{fn: fn, busy: make(chan struct{}, 1)}
 }
 
-// asked is a question on its way.
+// asked is a query between nodes.
 type asked struct {
 	Name string
 	Ref  troupe.Ref
 	Body []byte
-	Act  bool // whoever asks has time, see MaxResult
+	Act  bool // the caller has set its own deadline; see MaxResult
 }
 
-// teller answers the questions of all desks, its own node's included.
+// teller is the actor that responds to the queries of all nodes, including its own.
 type teller struct {
 	troupe.Actor
 }
@@ -110,7 +110,7 @@ func (t *teller) Ask(ctx context.Context, q asked) ([]byte, error) {
 		ctx, cancel := context.WithDeadline(ctx, until)
 		defer cancel()
 		answer, err := d.answer(ctx, a, q)
-		<-a.busy // first: whoever has the answer may ask again at once
+		<-a.busy // before the response, because its receiver may send the next query at once
 		out <- outcome{answer, err}
 		return struct{}{}, nil
 	}, func(struct{}, error) {})
@@ -180,8 +180,8 @@ func Silent(answers []Answer) []string {
 	return silent
 }
 
-// The members of each node's pool. Acts take their time: they do not hold up questions, nor,
-// mostly, each other.
+// The members of each node's pool. Actions can be slow, so they have their own members: they never delay queries,
+// and seldom each other.
 const (
 	forQuestions = 0
 	tellers      = 4
@@ -189,7 +189,7 @@ const (
 
 func forAct(name string) int64 { return 1 + troupe.ShardOfName(name, tellers-1) }
 
-// askNode asks one node, until ctx has its deadline, or for Patience if it has none.
+// askNode queries one node. The timeout is Patience, unless ctx has a deadline.
 func (d *Desk) askNode(ctx context.Context, node string, q asked) Answer {
 	q.Act = true
 	to := troupe.Ref{Kind: kindName, Node: node, ID: forAct(q.Name)}
@@ -204,7 +204,7 @@ func (d *Desk) askNode(ctx context.Context, node string, q asked) Answer {
 	a.Took = time.Since(begun)
 	var call *troupe.CallError
 	if errors.As(a.Err, &call) {
-		a.Err = call.Err // people want to know why, not by which message
+		a.Err = call.Err // the operator needs the cause, not the name of the internal call
 	}
 	return a
 }
@@ -288,17 +288,17 @@ func (d *Desk) askEach(ctx context.Context, q asked) []Answer {
 	return answers
 }
 
-// forget makes the next questions go to the nodes: somebody has changed something.
+// forget clears the cached responses after an action.
 func (d *Desk) forget() { d.sharing.forget() }
 
-// sharing lets all who look at the same time share one round of questions.
+// sharing lets concurrent callers share one round of queries.
 type sharing struct {
 	mu     sync.Mutex
 	rounds map[string]*round
 	fresh  time.Duration
 }
 
-// round is one question to all nodes. answers may be read once done is closed.
+// round is one query to all nodes. answers may be read once done is closed.
 type round struct {
 	begun   time.Time
 	done    chan struct{}
@@ -310,7 +310,7 @@ const (
 	fewNodes            = 16
 )
 
-// join returns the present round for a question. If it is mine, the caller has to fill it.
+// join returns the current round of a query. If the round is new, the caller has to fill it.
 func (s *sharing) join(question string, now time.Time) (r *round, mine bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -36,7 +36,7 @@ type recorder = interface {
 	BeginAction(ctx context.Context, e Entry) (_ context.Context, end func(Entry))
 }
 
-// auditPatience is how long an entry may take when whoever wanted the act has gone.
+// auditPatience is the timeout for writing an entry after the action's request has ended.
 const auditPatience = 10 * time.Second
 
 // logged is the default audit. It writes to the log whatever the log's level is.
@@ -90,7 +90,7 @@ func (d *Desk) Check(r *http.Request, act Act) (user string, err error) {
 		declare(r)
 	}
 	if who, ok := r.Context().Value(socketUser{}).(string); ok {
-		return who, nil // the system has let him open the socket
+		return who, nil // the socket's permissions have authenticated the user
 	}
 	if d.cfg.Allow == nil {
 		return "local", byDefault(r, act.Right, d.cfg.Dev)
@@ -145,7 +145,7 @@ func (d *Desk) Do(r *http.Request, act Act, fn func(ctx context.Context) (outcom
 	return err
 }
 
-// protect turns a panic of fn into an error, so that the audit has an end.
+// protect turns a panic of fn into an error, so that the audit log gets an outcome.
 func (d *Desk) protect(ctx context.Context, fn func(ctx context.Context) (string, error)) (outcome string, err error) {
 	defer func() {
 		if v := recover(); v != nil {

@@ -9,7 +9,7 @@ import (
 	"syscall"
 )
 
-// userOf returns the system's name of who has opened a socket.
+// userOf returns the name of the system user who has connected to a socket.
 func userOf(c net.Conn) string {
 	u, ok := c.(*net.UnixConn)
 	if !ok {

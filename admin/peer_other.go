@@ -9,7 +9,7 @@ import (
 	"os/user"
 )
 
-// userOf returns the user of this process: nobody else may open its socket.
+// userOf returns the user of this process, because no other user can open its socket.
 func userOf(net.Conn) string {
 	if u, err := user.Current(); err == nil {
 		return u.Username

@@ -116,7 +116,7 @@ func (h *Holder) allows(act Act) bool {
 	return act.Right <= h.Most
 }
 
-// leastToken is the shortest token that is taken, so that an empty setting is no password.
+// leastToken is the minimum length of a token, so that an empty setting grants no access.
 const leastToken = 16
 
 // Token returns a Config.Allow that authenticates users by secret tokens. The CLI sends the
@@ -155,10 +155,9 @@ func Token(holders ...Holder) func(*http.Request, Act) (string, error) {
 	}
 }
 
-// byDefault decides without an Allow: whoever sits at the machine may look, and with dev do
-// all the rest. A proxy is on the machine as well, so requests that one has passed on do not
-// count, nor do those that name another host: a page from elsewhere may have had its name
-// point here.
+// byDefault applies without Config.Allow. Local users have the permission Look, or all permissions with dev. A
+// request through a proxy is not local, although the proxy may be. Neither is a request for another host name,
+// because that name may have been rebound to this machine.
 func byDefault(r *http.Request, right Right, dev bool) error {
 	why := ""
 	switch {
@@ -192,7 +191,7 @@ func isLocalHost(host string) bool {
 	return err == nil && addr.Unmap().IsLoopback()
 }
 
-// proxies set these, beside all that begin with X-Forwarded or X-Real.
+// Proxies set these headers, and those that begin with X-Forwarded or X-Real.
 var forwardingHeaders = []string{
 	"Forwarded", "Via", "X-Client-Ip", "X-Cluster-Client-Ip", "X-Original-Host", "True-Client-Ip", "Cf-Connecting-Ip", "Fastly-Client-Ip",
 }

@@ -43,17 +43,17 @@ func (d *Desk) ServeUnix(path string) error {
 		ctx, cancel := context.WithTimeout(context.Background(), closePatience)
 		defer cancel()
 		if s.Shutdown(ctx) != nil {
-			_ = s.Close() // of requests that nobody waits for any more
+			_ = s.Close() // ends the remaining requests
 		}
 	})
 	return nil
 }
 
-// closePatience is how long a request may take when the node has ended.
+// closePatience is how long a request may take after the node has stopped.
 const closePatience = time.Second
 
-// listenUnix makes the socket in a folder that nobody else can enter, and moves it to path
-// when its mode is right: it is open to others at no moment.
+// listenUnix creates the socket in a private folder, sets its mode, and then moves it to path. Other users can
+// therefore never open it.
 func listenUnix(path string) (net.Listener, error) {
 	if info, err := os.Lstat(path); err == nil {
 		if info.Mode()&os.ModeSocket == 0 {
@@ -91,6 +91,6 @@ type removing struct {
 }
 
 func (r *removing) Close() error {
-	_ = os.Remove(r.path) // or somebody has done it
+	_ = os.Remove(r.path) // it may already be removed
 	return r.Listener.Close()
 }

@@ -15,13 +15,13 @@ import (
 	"github.com/troupe-go/troupe/admin"
 )
 
-// How long a profile of the processors takes, in seconds.
+// The duration of a CPU profile, in seconds.
 const (
 	profileUsual = 10
 	profileMost  = 30
 )
 
-// profileWish is what somebody wants to see of a node.
+// profileWish is a request for a profile of a node.
 type profileWish struct {
 	Type    string // "cpu", or a name that runtime/pprof knows
 	Seconds int    // of "cpu"
@@ -66,7 +66,7 @@ func answerProfile(ctx context.Context, q admin.Question) (any, error) {
 		err := p.WriteTo(&b, 0)
 		return b.Bytes(), err
 	}
-	if err := pprof.StartCPUProfile(&b); err != nil { // somebody else takes one
+	if err := pprof.StartCPUProfile(&b); err != nil { // another CPU profile is running
 		return nil, err
 	}
 	pause(ctx, time.Duration(wish.Seconds)*time.Second, nil)

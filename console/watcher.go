@@ -17,27 +17,27 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// What a node keeps, and how often it looks at itself.
+// The retention and the frequency of a node's samples.
 const (
 	sampleEvery = 15 * time.Second
 	historyKept = 240 // points, an hour
 	countsKept  = 20  // samples, 5 minutes
 	latelyKept  = 2   // of them, half a minute
 	lookFor     = time.Second
-	// interest is how long after a question the node goes on looking who runs.
+	// interest is how long the node samples continuously after a query.
 	interest   = 10 * time.Second
 	mostBusy   = 12
-	waitOf     = 5 // of the busiest are asked what a message waits
+	waitOf     = 5 // the number of busiest actors whose mailbox wait is measured
 	mostEvents = 100
 )
 
-// watcher looks at one node: all the time while somebody is interested, else for a second in
-// 15. Its goroutine ends with the node.
+// watcher samples one node: continuously while the console is open, and otherwise for 1 s in every 15. Its
+// goroutine ends with the node.
 type watcher struct {
 	node  *troupe.Node
 	cfg   Config
 	build string
-	wake  chan struct{} // capacity 1: somebody is interested again
+	wake  chan struct{} // capacity 1; signals a query
 
 	mu      sync.Mutex
 	started time.Time
@@ -99,7 +99,7 @@ func (w *watcher) run(ctx context.Context) {
 			return
 		}
 	}
-	w.mu.Lock() // who asks a node that has just begun finds it
+	w.mu.Lock() // queries may already read started
 	w.started = time.Now()
 	w.mu.Unlock()
 	lookout := w.node.Inspect().Lookout()
@@ -153,7 +153,7 @@ func pause(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
 // of the library's own actors is listed.
 const notableShare = 0.2
 
-// inspect finds out what messages to the busiest wait, and who is stuck.
+// inspect measures the mailbox wait of the busiest actors, and finds stuck actors.
 func (w *watcher) inspect(ctx context.Context, found []troupe.Busy) []Busy {
 	internal := make(map[string]bool)
 	for _, k := range w.node.Kinds() {
@@ -175,7 +175,7 @@ func (w *watcher) inspect(ctx context.Context, found []troupe.Busy) []Busy {
 				busy[i].Stuck = err == nil && info.State == "busy"
 			}
 			if !busy[i].Stuck {
-				// Without an answer the time that has passed is the least that one waits.
+				// Without a response, the elapsed time is a lower bound of the wait.
 				busy[i].Wait, _ = w.node.Inspect().Wait(ctx, b.Ref)
 			}
 		})
@@ -306,7 +306,7 @@ func (w *watcher) recent() []Event {
 	return events
 }
 
-// picture answers a question about the node, and keeps it looking.
+// picture responds to a query about the node, and extends the continuous sampling.
 func (w *watcher) picture(history bool) Node {
 	now := time.Now()
 	w.mu.Lock()
@@ -366,7 +366,7 @@ func (w *watcher) kindsLocked(now time.Time) []Kind {
 		oldest, newest = w.counts[0], w.counts[len(w.counts)-1]
 		lately = w.counts[max(0, len(w.counts)-latelyKept)]
 		if now.Sub(newest.at) < 2*time.Second && len(w.counts) > 1 {
-			newest = w.counts[len(w.counts)-2] // a rate over less says little
+			newest = w.counts[len(w.counts)-2] // a shorter interval gives an unreliable rate
 		}
 	}
 	for _, info := range w.node.Kinds() {
@@ -392,7 +392,7 @@ func (w *watcher) kindsLocked(now time.Time) []Kind {
 	return kinds
 }
 
-// turnTime is how long a message takes: as many actors as run at a time, by the messages a second.
+// turnTime is the mean duration of a turn: the number of running actors, divided by the messages per second.
 func turnTime(seen, walks, turns int64, passed time.Duration) time.Duration {
 	if seen == 0 || walks == 0 || turns == 0 {
 		return 0
@@ -400,7 +400,7 @@ func turnTime(seen, walks, turns int64, passed time.Duration) time.Duration {
 	return time.Duration(float64(seen) / float64(walks) * float64(passed) / float64(turns))
 }
 
-// saving returns how documents get into the database, nil if the node has none.
+// saving returns the statistics of saves, or nil if the node has no database.
 func (w *watcher) saving() *Saving {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -169,6 +169,7 @@ func (t *deliveryTracker) unanswered(gate string, nodeSession uint64, err error)
 		tr.silent = time.Now()
 	}
 	switch {
+	// Mixed clusters: for gates of b20e2b3 and earlier. Release 1.1 may delete this case and the field without.
 	case errors.Is(err, troupe.ErrUnknownMethod): // the gate runs an older release
 		tr.without = map[uint64]bool{nodeSession: true}
 	case errors.Is(err, troupe.ErrStopped) || time.Since(tr.silent) > deliveryQueryTimeout:

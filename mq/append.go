@@ -117,7 +117,7 @@ type appending struct {
 	last       stamp       // the last message that is known to be stored
 	at         troupe.Mark // its offset
 	// forgotten is the time up to which the stream has purged messages. absent
-	// is when letters[0] was last known not to be stored. Both are microseconds
+	// is when messages[0] was last known not to be stored. Both are microseconds
 	// since 1970.
 	forgotten, absent int64
 }
@@ -265,7 +265,7 @@ func (a *appending) skipStored(ctx context.Context) error {
 	}
 	a.stored(n, seq)
 	if n > 0 {
-		a.last = stamp{last.Number, last.At} // may be beyond a.letters, if a successor has sent more
+		a.last = stamp{last.Number, last.At} // may be beyond a.messages, if a successor has sent more
 	} else if a.raiseCount > 0 {
 		a.last = stamp{} // a.at is no longer its position, see remember
 	}
@@ -285,7 +285,7 @@ func (a *appending) examine(ctx context.Context, l *troupe.Letter) error {
 	})
 }
 
-// bury dead-letters the first message instead of storing it.
+// addDeadLetter dead-letters the first message instead of storing it.
 func (a *appending) addDeadLetter(ctx context.Context, d deadLetter) error {
 	l := &a.messages[0]
 	d.args, d.from, d.id = l.Args, a.address, fmt.Sprint(a.address, " ", l.Number, " ", l.At)

@@ -279,7 +279,7 @@ func (b *backup) removeIncomplete(ctx context.Context) error {
 
 const reasonOutdated = "in doubt: it was in the queue's backup when a version without that backup started, and may have been processed"
 
-// buryOutdated keeps the messages of a backup that was not restored, because a reader has gone beyond it with
+// deadLetterOutdated keeps the messages of a backup that was not restored, because a reader has gone beyond it with
 // other files. That happens after a rollback to 977a3622 with an empty disk.
 func (b *backup) deadLetterOutdated(ctx context.Context) error {
 	current, err := b.q.isCurrent(ctx, b.head)

@@ -40,8 +40,7 @@ type member struct {
 	queue *Queue
 }
 
-// startMemberNode makes the node i. The first begins a cluster by itself, and those of the first
-// three that follow make it one of three.
+// startMemberNode starts node i. The first node bootstraps the cluster, and the next two become its other voters.
 func startMemberNode(t *testing.T, store orm.Store, dir string, ports []int, i int, cfg Config) *member {
 	name := func(i int) string { return fmt.Sprint("n", i+1) }
 	addr := func(i int) string { return fmt.Sprint("127.0.0.1:", ports[i]) }
@@ -90,7 +89,7 @@ func (m *member) crash() {
 	_ = m.queue.Stop(context.Background())
 }
 
-// TestThreeServers: while letters are written, one server becomes three, and then each node
+// TestThreeServers: while messages are written, one server becomes three, and then each node
 // crashes once and comes back. All arrive, once and in order, also from and to a node without a
 // server. With partitions, there are two before the servers grow, and they are raised again before the crashes.
 func TestThreeServers(t *testing.T) {
@@ -195,7 +194,7 @@ func threeServers(t *testing.T, first, then int) {
 			_, err := fmt.Sscan(text, &n)
 			require.NoError(t, err)
 			if n == next-1 && text == fmt.Sprint(n, " again") {
-				continue // the writer did not know, and wrote another one
+				continue // the writer did not learn the outcome, and wrote another message
 			}
 			require.Equal(t, next, n, "writer %d: %q", w, got)
 			next++

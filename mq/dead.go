@@ -52,7 +52,7 @@ type deadLetter struct {
 // maxReason bounds the error text of a dead letter, in bytes.
 const maxReason = 1 << 10
 
-// bury stores a dead letter (M7).
+// addDeadLetter stores a dead letter (M7).
 func (s *stream) addDeadLetter(ctx context.Context, d deadLetter) error {
 	publish, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
@@ -137,10 +137,10 @@ func (s *stream) reserveDead(ctx context.Context, size int, share float64) error
 	return nil
 }
 
-// errNoDeadLetter wraps the errors of Queue.bury, which has reported them.
+// errNoDeadLetter wraps the errors of Queue.addDeadLetter, which has reported them.
 var errNoDeadLetter = errors.New("store a dead letter")
 
-// bury stores a dead letter, counts it, and reports a refusal.
+// addDeadLetter stores a dead letter, counts it, and reports a refusal.
 func (q *Queue) addDeadLetter(ctx context.Context, s *stream, d deadLetter) error {
 	err := s.addDeadLetter(ctx, d)
 	if err == nil {

@@ -23,7 +23,7 @@ func (q *Queue) hasRoomForEvents(ctx context.Context, s *stream) error {
 	return err
 }
 
-// buryEvent dead-letters an event for one consumer, which then does not get it again.
+// deadLetterEvent dead-letters an event for one consumer, which then does not get it again.
 func (q *Queue) deadLetterEvent(ctx context.Context, s *stream, consumer string, m jetstream.Msg, why string) error {
 	meta, err := m.Metadata()
 	if err != nil {

@@ -337,7 +337,7 @@ func (d *delivery) taken(messages []postman.Letter) {
 	d.r.q.cfg.Metrics.Taken(len(messages), time.Since(messages[0].Stored))
 }
 
-// bury implements postman.Config.
+// addDeadLetter is postman.Config.Bury.
 func (d *delivery) addDeadLetter(ctx context.Context, l postman.Letter, why string, tries int) error {
 	if l.Invalid != "" {
 		return d.reject(ctx, &l)

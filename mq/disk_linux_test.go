@@ -26,8 +26,8 @@ func smallDisk(t *testing.T) string {
 	return dir
 }
 
-// TestPowerCut: the power fails while letters are on their way, and the disk has what was synced. A
-// letter that has left its sender's documents is there.
+// TestPowerCut: the power fails while messages are in flight, and the disk keeps only synced data. Each message
+// that has left its sender's outbox is in the stream.
 func TestPowerCut(t *testing.T) {
 	dir := t.TempDir()
 	disk, file := filepath.Join(dir, "disk"), filepath.Join(dir, "file")
@@ -46,7 +46,7 @@ func TestPowerCut(t *testing.T) {
 	}
 	t.Cleanup(func() { require.NoError(t, syscall.Unmount(disk, syscall.MNT_DETACH)) })
 	p := newPlace(t, Config{DataDir: filepath.Join(disk, "queue"), MaxBytes: 16 << 20})
-	defer p.stop() // before the disk goes
+	defer p.stop() // before the disk is unmounted
 	p.waiting.Store(true)
 	p.ready()
 	previous := file

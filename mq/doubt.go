@@ -127,7 +127,7 @@ func doubtOf(info *jetstream.StreamInfo) int64 {
 	return until
 }
 
-// letterOf returns a record as a message for the delivery worker.
+// messageOf returns a record as a message for the delivery worker.
 func (d *delivery) messageOf(r *record) postman.Letter {
 	l := d.s.messageOf(r)
 	l.Skip = d.dead[r.Seq]

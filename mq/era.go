@@ -86,7 +86,7 @@ func (r *reading) hasLostEnd(s *stream, state jetstream.StreamState, data *Reade
 	}
 }
 
-// buryOld dead-letters the messages up to end that were pending when the stream lost its end. Offsets
+// deadLetterOld dead-letters the messages up to end that were pending when the stream lost its end. Offsets
 // of the new era are greater than those of their receivers, which would process them twice.
 func (r *reading) deadLetterOld(s *stream, data ReaderData, end uint64) error {
 	const why = "in doubt: it was on its way when the queue's servers came back with an old copy of their files, and may have arrived"

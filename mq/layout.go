@@ -47,6 +47,7 @@ type report struct {
 	// Copied is the Layout.Cluster to which the node has copied those files.
 	Copied uint64 `troupe:"4"`
 	// KnowsParked: its version reads the parked stream.
+	// Mixed clusters: nodes up to 1.0 read this flag and the next. Release 1.2 may stop sending them.
 	KnowsParked bool `troupe:"5"`
 	// KnowsPartitions: its version sends to partitions, and receives from them.
 	KnowsPartitions bool `troupe:"6"`
@@ -82,7 +83,7 @@ func (c *recentReports) canGrowFrom(single string) bool {
 	return enoughVoters && runsWithFiles
 }
 
-// next returns the layout that follows l, which is usually l itself. letters is
+// next returns the layout that follows l, which is usually l itself. hasMessages is
 // true if the queue has been in use, so that a node should have its files.
 func (l Layout) next(c *recentReports, hasMessages bool) Layout {
 	voters := c.voters()

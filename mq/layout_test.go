@@ -10,15 +10,15 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestLayout: where the servers are while nodes come and go. A node is written with what it
-// tells: n1+ has the files of an only server, n1/2 has copied them to cluster 2, and (n1) does not
-// run, or has not told yet.
+// TestLayout checks the placement of the servers while nodes join and leave. The notation shows each node's
+// report: n1+ has the files of a single server, n1/2 has copied them to cluster 2, and (n1) is stopped or has not
+// reported yet.
 func TestLayout(t *testing.T) {
 	for _, c := range []struct {
 		name        string
 		now         Layout
 		nodes       string
-		voters      string // as those that run know them
+		voters      string // as the running nodes know them
 		hasMessages bool
 		want        Layout
 	}{
@@ -62,7 +62,7 @@ func TestLayout(t *testing.T) {
 			require.Equal(t, got, got.next(list, c.hasMessages), "it is settled")
 		})
 	}
-	// A voter that lags does not know a new one yet: nobody is replaced because of that.
+	// A lagging voter does not know a new voter yet. That must not cause a replacement.
 	now := Layout{Cluster: 2, Servers: []string{"n1", "n3", "n4"}}
 	lags := &recentReports{running: []string{"n1", "n3", "n4"}, reports: map[string]report{"n3": {Node: "n3", Voters: []string{"n1", "n2", "n3"}}}}
 	require.Equal(t, now, now.next(lags, true))

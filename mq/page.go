@@ -116,6 +116,7 @@ func (q *Queue) overview(ctx context.Context) Overview {
 		var there nodeStatus
 		if a.Read(&there) == nil && there.Reader != "" {
 			o.add(there.Status)
+			// Mixed clusters: nodes of 595afab and earlier omit Readers. Release 1.1 may delete the minimum of 1.
 			missing -= max(there.Readers, 1)
 		}
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/troupe-go/troupe/internal/proctest"
 )
 
-// TestPage: the page and its figures; a dead letter is sent again and thrown away by whoever
-// may, and what is no request is refused with the reason.
+// TestPage: the page shows the queue's state. A user with the permission can retry and discard a dead letter, and
+// an invalid request is refused with the reason.
 func TestPage(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t, Config{Tries: 1})

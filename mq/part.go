@@ -41,7 +41,7 @@ func Part(cfg Config) server.Part {
 	}
 }
 
-// testQueue is a troupetest.Queue.
+// testQueue is implemented by troupetest.Queue, which this package does not import.
 type testQueue interface {
 	troupe.Carrier
 	Join(node *troupe.Node)

@@ -24,8 +24,8 @@ import (
 	"github.com/troupe-go/troupe/transport/certs"
 )
 
-// TestProgram: a program in another language hears of a purchase and sends what was bought, with
-// a certificate that lets it do that and nothing else.
+// TestProgram: an external program receives a purchase event and sends the goods. Its certificate allows nothing
+// else.
 func TestProgram(t *testing.T) {
 	t.Parallel()
 	shop, err := filepath.Abs("testdata/shop")
@@ -79,7 +79,7 @@ func TestProgram(t *testing.T) {
 	require.True(t, assertSoon(func() bool { return len(textsOf(t, m.db, 1)) == 1 }))
 	require.Equal(t, []string{"item 7"}, textsOf(t, m.db, 1))
 
-	// What else it might try.
+	// Operations that the certificate does not allow.
 	pair, err := tls.LoadX509KeyPair(filepath.Join(dir, "shop.crt"), filepath.Join(dir, "shop.key"))
 	require.NoError(t, err)
 	roots := x509.NewCertPool()

@@ -43,7 +43,7 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction(waits), goleak.IgnoreCurrent())
 }
 
-// boxData is the state of an actor that sends and takes in letters.
+// boxData is the state of an actor that sends and receives durable messages.
 type boxData struct {
 	Texts []string
 	Out   orm.Outbox
@@ -66,7 +66,7 @@ type nothing struct{}
 // namedBox, as note.To, selects a box whose name needs quotes.
 const namedBox = -1 << 40
 
-// boxWrite sends a letter and saves it.
+// boxWrite sends a message and saves it.
 var boxWrite = &troupe.Method[note, nothing]{
 	MethodInfo: troupe.MethodInfo{Name: "Write", Number: 1},
 	Invoke: func(ctx context.Context, self any, n *note, _ *nothing) error {
@@ -149,7 +149,7 @@ func (p *place) start() {
 	p.node, p.db, p.queue = node, db, queue
 }
 
-// stop ends the node in order.
+// stop shuts the node down gracefully.
 func (p *place) stop() {
 	if p.node == nil {
 		return
@@ -159,12 +159,12 @@ func (p *place) stop() {
 	p.node = nil
 }
 
-// crash ends the node without a word; the server has everything on disk at any time.
+// crash stops the node abruptly. The server's files are complete at any time.
 func (p *place) crash() {
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()
 	p.node.Abort()
-	_ = p.db.Close(ended) // what waits is given up
+	_ = p.db.Close(ended) // abandons pending work
 	require.NoError(p.t, p.queue.Stop(context.Background()))
 	p.node = nil
 }
@@ -198,7 +198,7 @@ func textsOf(t *testing.T, db *orm.DB, id int64) []string {
 	return nil
 }
 
-// patience bounds failures only.
+// patience is a timeout that only a failing test reaches.
 const (
 	patience = time.Minute
 	poll     = 5 * time.Millisecond
@@ -220,7 +220,8 @@ func assertSoon(ok func() bool) bool {
 	return ok()
 }
 
-// TestLettersArrive: before the queue is there, across crashes, once and in order.
+// TestMessagesArrive: messages arrive once and in order, also if they were sent before the queue started, and
+// across crashes.
 func TestMessagesArrive(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t, Config{})
@@ -235,8 +236,8 @@ func TestMessagesArrive(t *testing.T) {
 	p.want(2, "a", "b", "c", "d")
 }
 
-// TestAppendedOnce: a sender that does not know what became of its letters, or sleeps while its
-// successor sends, makes no second copy (M2).
+// TestAppendedOnce: a sender stores no second copy if it missed the outcome of a send, or was paused while its
+// successor sent (M2).
 func TestAppendedOnce(t *testing.T) {
 	t.Run("one server", func(t *testing.T) { appendedOnce(t, Config{}) })
 	t.Run("three servers", func(t *testing.T) { // letters are stored together
@@ -274,7 +275,7 @@ func appendedOnce(t *testing.T, cfg Config) {
 	second := carry(troupe.Mark{}, 2, 3)
 	require.Equal(t, second, carry(first, 3))
 	third := carry(second, 4)
-	carry(first, 3) // it woke up late, and has another letter that its successor has sent
+	carry(first, 3) // it woke up late, and has another message that its successor has sent
 	require.Equal(t, uint64(4), stored, "it would send that behind the others")
 	require.Equal(t, third, carry(second, 4))
 	require.Equal(t, 4, s.count(t, "game.sender.>"))
@@ -289,7 +290,7 @@ func appendedOnce(t *testing.T, cfg Config) {
 	require.Equal(t, 7+len(many), s.count(t, "game.sender.>"))
 }
 
-// count returns how many letters have a subject.
+// count returns how many messages have a subject.
 func (s *stream) count(t *testing.T, subject string) int { return s.countIn(t, s.messages, subject) }
 
 func (*stream) countIn(t *testing.T, in jetstream.Stream, subject string) (n int) {
@@ -315,8 +316,8 @@ func TestDeadLetterIsSpelledAsInTheConsole(t *testing.T) {
 	require.Equal(t, `box/"@ann"`, dead[0].Actor)
 }
 
-// TestDeadLetters: a letter that fails always is kept with the reason, can be sent again once,
-// however often one clicks, and thrown away; others go on.
+// TestDeadLetters: a message that always fails is kept with the reason, and does not block others. Repeated
+// retries send it only once, and it can be discarded.
 func TestDeadLetters(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t, Config{Tries: 2})
@@ -344,8 +345,8 @@ func TestDeadLetters(t *testing.T) {
 	require.Empty(t, dead)
 }
 
-// TestStrangersLetters: what other programs publish is taken in, or a dead letter with the
-// reason; nobody waits for it.
+// TestExternalMessages: a message from another program is processed, or dead-lettered with the reason. It delays
+// no other message.
 func TestExternalMessages(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t, Config{Tries: 1})
@@ -375,8 +376,7 @@ func TestExternalMessages(t *testing.T) {
 	}
 }
 
-// TestNonsenseHoldsNobodyUp: not when it is as large as a letter can be, nor when there is no room
-// for more dead ones.
+// TestInvalidMessagesDelayNoOthers also covers a message of the maximum size, and a full stream of dead letters.
 func TestInvalidMessagesDelayNoOthers(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t, Config{MaxBytes: 8 << 20})
@@ -401,8 +401,8 @@ func TestInvalidMessagesDelayNoOthers(t *testing.T) {
 	require.NotErrorIs(t, err, ErrNotReady)
 }
 
-// TestInDoubt: a letter that is older than what the stream has forgotten is not stored: nobody
-// knows whether it was there (M8).
+// TestInDoubt: a message that is older than the last purge is not stored, because the stream may have had it
+// already (M8).
 func TestInDoubt(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t, Config{Keep: time.Minute})
@@ -424,7 +424,7 @@ func TestInDoubt(t *testing.T) {
 	require.Contains(t, dead[0].Reason, "in doubt")
 }
 
-// TestForgets: what is done leaves the stream after Keep, never what is not done.
+// TestForgets: processed messages are purged after Keep, and pending messages never are.
 func TestForgets(t *testing.T) {
 	t.Parallel()
 	m := readLog{keep: 10 * time.Minute}
@@ -443,12 +443,12 @@ func TestForgets(t *testing.T) {
 	p.want(2, "a")
 	s := p.ready()
 	require.NoError(t, s.messages.Purge(t.Context()))
-	p.write(1, 2, "b") // its last letter is no longer there
+	p.write(1, 2, "b") // its last message is no longer there
 	p.want(2, "a", "b")
 }
 
-// TestLostStream: the queue's files are gone, or those of a backup are back. Letters go on
-// both ways, and none is taken in twice (M9).
+// TestLostStream: the queue's files are lost, or restored from a backup. Delivery continues in both cases, and no
+// message is processed twice (M9).
 func TestLostStream(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t, Config{})
@@ -478,7 +478,7 @@ func TestLostStream(t *testing.T) {
 
 type purchase struct{ Buyer, Item int64 }
 
-// boxBuy tells of a purchase.
+// boxBuy publishes a purchase event.
 var boxBuy = &troupe.Method[note, nothing]{
 	MethodInfo: troupe.MethodInfo{Name: "Buy", Number: 3},
 	Invoke: func(ctx context.Context, self any, n *note, _ *nothing) error {
@@ -487,8 +487,8 @@ var boxBuy = &troupe.Method[note, nothing]{
 	},
 }
 
-// TestOutside: events are worked on once or more, by one of each group; what is sent from
-// outside of actors arrives once under its id. All of it on servers of the user's own.
+// TestOutside: one worker of each group handles each event at least once, and a message from outside of actors
+// arrives once per ID. The test uses external NATS servers.
 func TestOutside(t *testing.T) {
 	t.Parallel()
 	s, err := startServer(&server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, StoreDir: t.TempDir()}, &Config{MaxBytes: 1 << 30}, slog.Default())
@@ -530,7 +530,7 @@ func TestOutside(t *testing.T) {
 	p.want(2, "sword", "shield")
 }
 
-// TestConfig: mistakes are named.
+// TestConfig: errors name the invalid setting.
 func TestConfig(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "file")
 	require.NoError(t, os.WriteFile(file, nil, 0o600))

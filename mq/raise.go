@@ -189,6 +189,8 @@ func (r *reader) interruptRaise(ctx context.Context, cause error) (raiseRefusal,
 }
 
 // olderVersion returns why the cluster may still run a version without partitions, or "".
+//
+// Mixed clusters: for nodes of 595afab and earlier. Release 1.1 may delete the loop over the members.
 func olderVersion(held bool, members []troupe.Member, reports map[string]heard) string {
 	for _, m := range members {
 		h, told := reports[m.Name]
@@ -243,6 +245,7 @@ func (r *reading) maintainPartitions() {
 		if err != nil {
 			continue // package orm reports the database
 		}
+		// Mixed clusters: for nodes of 595afab and earlier. Release 1.1 may delete this check and faultOldNode.
 		if why := olderVersion(false, q.node.Members(), nil); why != "" && raises.count() > 1 {
 			q.problems.report(faultOldNode, errors.New(why))
 		}

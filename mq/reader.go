@@ -157,6 +157,8 @@ func (r *reader) note() {
 
 // allKnowParked reports whether every node that could become the reader knows the parked stream. An
 // older one would skip the messages in it.
+//
+// Mixed clusters: for nodes of b20e2b3 and earlier. Release 1.1 may delete it.
 func (r *reader) allKnowParked() bool {
 	return !slices.ContainsFunc(r.Node().Members(), func(m troupe.Member) bool {
 		return m.Name != r.Node().Name() && slices.Contains(m.Kinds, kindName) && !r.heard[m.Name].KnowsParked

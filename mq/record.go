@@ -105,7 +105,7 @@ func (s *stream) checkPlace(r *record, to troupe.Ref) error {
 	return nil
 }
 
-// letterOf returns a record as a message to deliver, under the current name of the receiver's kind.
+// messageOf returns a record as a message to deliver, under the current name of the receiver's kind.
 func (s *stream) messageOf(r *record) postman.Letter {
 	from, to, method, err := parseMessageSubject(r.Subject)
 	if err == nil && to.Kind == "" {

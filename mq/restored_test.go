@@ -14,7 +14,7 @@ import (
 	"github.com/troupe-go/troupe/orm/bolt"
 )
 
-// reasons returns for whom there are dead letters, and why.
+// reasons returns the receivers and the reasons of the dead letters.
 func (p *place) reasons() map[string][]string {
 	dead, err := p.queue.DeadLetters(p.t.Context(), 0, 100)
 	require.NoError(p.t, err)
@@ -25,8 +25,9 @@ func (p *place) reasons() map[string][]string {
 	return all
 }
 
-// TestRestoredDatabase: the database goes back to a backup, the queue does not. What was sent since
-// then is in no document, so it is not taken in either; what was on its way at that time is (M10).
+// TestRestoredDatabase: the database is restored from a backup, and the queue is not. Messages that were sent
+// after the backup are not processed, because no document has them. Those in flight at the time of the backup are
+// processed (M10).
 func TestRestoredDatabase(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "world.db")
@@ -36,7 +37,7 @@ func TestRestoredDatabase(t *testing.T) {
 	p.write(5, 4, "wait")
 	p.want(2, "a")
 	s := p.ready()
-	known := func(subject string) func() bool { // the database knows that the reader has had the last such letter
+	known := func(subject string) func() bool { // the database knows that the reader has had the last such message
 		return func() bool {
 			m, err := s.messages.GetLastMsgForSubject(t.Context(), subject)
 			require.NoError(t, err)
@@ -54,7 +55,7 @@ func TestRestoredDatabase(t *testing.T) {
 	p.want(4, "wait")
 	p.write(1, 2, "b")
 	p.want(2, "a", "b") // letters of several senders come in any order
-	p.write(3, 2, "c")  // nobody has heard of 3 before
+	p.write(3, 2, "c")  // actor 3 is new
 	p.want(2, "a", "b", "c")
 	require.True(t, assertSoon(known("game.box.3.to.>")))
 	p.stop()
@@ -72,14 +73,14 @@ func TestRestoredDatabase(t *testing.T) {
 		require.Len(t, dead[who], 1, "%v", dead)
 		require.Contains(t, dead[who][0], "rolled back; do not retry")
 	}
-	p.crash() // nothing of that is done again
+	p.crash() // no message is processed again
 	p.start()
 	p.write(1, 2, "f")
 	require.True(t, assertSoon(func() bool { return len(p.texts(2)) == 4 }), "%q", p.texts(2))
 	require.Len(t, p.reasons(), 2)
 }
 
-// TestKnown: which letters the documents of their sender know.
+// TestKnown checks which messages the sender's documents have a record of.
 func TestKnown(t *testing.T) {
 	// Number 5 is known to be stored, 6 is not, and 7 was sent after the database was restored.
 	box := &orm.Outbox{Sent: 7, SentAt: 99, Out: []troupe.Letter{{At: 500}, {Number: 6, At: 60}, {Number: 7, At: 99}}}
@@ -99,9 +100,9 @@ func TestKnown(t *testing.T) {
 	require.False(t, (&record{Number: 1, At: 10}).isKnownTo(&orm.Outbox{}))
 }
 
-// TestRestoredQueue: the files of the queue go back to a backup, the database does not. What was
-// taken in since then is not taken in twice, and what was on its way when the files were copied, and
-// may still be, is a dead letter (M9).
+// TestRestoredQueue: the queue's files are restored from a backup, and the database is not. No message is
+// processed twice. A message that was in flight during the backup, and may still be pending, is dead-lettered
+// (M9).
 func TestRestoredQueue(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t, Config{})

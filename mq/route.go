@@ -16,7 +16,7 @@ import (
 	"github.com/troupe-go/troupe/internal/postman"
 )
 
-// carryToPartitions appends to all streams at once, and returns how many of the first letters are
+// carryToPartitions appends to all streams at once, and returns how many of the first messages are
 // stored. Later ones may be stored too; the next call finds them.
 func (q *Queue) carryToPartitions(ctx context.Context, raises raiseList, from troupe.Ref, messages []troupe.Letter) (int, error) {
 	left, forgotten, err := q.withoutStored(ctx, raises, from, messages)

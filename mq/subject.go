@@ -152,7 +152,7 @@ func parseAddress(kind, key string) (troupe.Ref, error) {
 	return troupe.ID(kind, id), nil
 }
 
-// letterSubject returns the subject of a message to an actor. sender is an
+// messageSubject returns the subject of a message to an actor. sender is an
 // address of two tokens.
 func messageSubject(name, sender string, to troupe.Ref, method string) string {
 	return name + "." + sender + ".to." + address(to) + "." + part(method)
@@ -191,7 +191,7 @@ func senderOf(subject string) (troupe.Ref, error) {
 	return ref, err
 }
 
-// parseLetter returns the sender, receiver and handler in the subject of a
+// parseMessageSubject returns the sender, receiver and handler in the subject of a
 // message to an actor.
 func parseMessageSubject(subject string) (from string, to troupe.Ref, method string, err error) {
 	parts := strings.Split(subject, ".") // game.player.1.to.mailbox.7.Deliver

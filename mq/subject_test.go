@@ -11,8 +11,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestSubjects: every actor has a subject of its own, which leads back to it. It is no fuzz
-// target, for which the queue's servers would be compiled again.
+// TestSubjects: each actor has a distinct subject, which parses back to the actor. This is no fuzz target, because
+// fuzzing would compile the NATS server again.
 func TestSubjects(t *testing.T) {
 	check := func(t require.TestingT, kind, name string, id int64, method string) {
 		ref := troupe.Ref{Kind: kind, Name: name}
@@ -36,7 +36,7 @@ func TestSubjects(t *testing.T) {
 	})
 }
 
-// TestStrangeSubjects: what other programs may send by mistake is an error with a reason.
+// TestStrangeSubjects: a malformed subject from another program is an error with a reason.
 func TestStrangeSubjects(t *testing.T) {
 	for subject, want := range map[string]string{
 		"game.shop.eu1.to.player.42":          "want NAME.kind.key.to.kind.key.Handler",

@@ -23,8 +23,8 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// TestServersAway: the game goes on without the servers, until an outbox is full, and then all
-// letters arrive once and in order (Q6).
+// TestServersAway: the game continues without the servers until an outbox is full. Afterwards, all messages arrive
+// once and in order (Q6).
 func TestServersAway(t *testing.T) {
 	t.Parallel()
 	dir, port := t.TempDir(), freePorts(t, 1)[0]
@@ -51,7 +51,7 @@ func TestServersAway(t *testing.T) {
 	p.want(2, all...)
 }
 
-// ownServers starts three servers that are no nodes. The function starts one again.
+// ownServers starts three external servers. The returned function restarts one of them.
 func ownServers(t *testing.T) ([]*server.Server, func(i int)) {
 	servers, open := ownCluster(t)
 	for i := range servers {
@@ -90,8 +90,8 @@ func addressesOf(servers []*server.Server) (all []string) {
 	return all
 }
 
-// TestLastServer: the last of three servers comes up after the queue has found the others. It makes no streams
-// with fewer copies meanwhile, which would stay like that.
+// TestLastServer: the last of three servers starts after the queue has found the others. Meanwhile, the queue
+// creates no streams with fewer replicas, because they would keep that number.
 func TestLastServer(t *testing.T) {
 	if testing.Short() {
 		t.Skip("three servers")
@@ -115,8 +115,8 @@ func TestLastServer(t *testing.T) {
 	}
 }
 
-// TestMinority: two of three servers are away. Letters are saved with their senders and wait, and go
-// on by themselves (Q6).
+// TestMinority: two of three servers are down. Messages wait in their senders' outboxes, and delivery resumes
+// automatically (Q6).
 func TestMinority(t *testing.T) {
 	if testing.Short() {
 		t.Skip("three servers")
@@ -150,8 +150,8 @@ func TestMinority(t *testing.T) {
 	p.want(2, "a", "b", "c", "d")
 }
 
-// TestFullStream: a stream that has reached MaxBytes takes nothing and loses nothing, and goes on
-// when there is room.
+// TestFullStream: a stream that has reached MaxBytes refuses messages without losing any, and accepts them again
+// when it has space.
 func TestFullStream(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t, Config{MaxBytes: 1 << 20})
@@ -179,7 +179,7 @@ func TestFullDisk(t *testing.T) {
 	t.Parallel()
 	dir := smallDisk(t)
 	p := newPlace(t, Config{DataDir: filepath.Join(dir, "queue"), lookEvery: 20 * time.Millisecond, requestTimeout: apiTime})
-	defer p.stop() // before the disk goes
+	defer p.stop() // before the disk is unmounted
 	p.write(1, 2, "a")
 	p.want(2, "a")
 	filler, err := os.Create(filepath.Join(dir, "filler"))
@@ -194,10 +194,10 @@ func TestFullDisk(t *testing.T) {
 	p.want(2, "a", "b")
 }
 
-// lagging is a stream whose server has begun to lead, and reads its log while it answers.
+// lagging is a stream whose new leader responds while it still replays its log.
 type lagging struct {
 	jetstream.Stream
-	behind int // so many letters are looked for in vain
+	behind int // the number of lookups that miss
 	leader string
 }
 
@@ -218,7 +218,7 @@ func (l *lagging) Info(ctx context.Context, opts ...jetstream.StreamInfoOpt) (*j
 	return info, err
 }
 
-// TestLaggingLeader: no letter is taken for done because the server that answers does not have it yet.
+// TestLaggingLeader: a message does not count as done only because the responding server lacks it so far.
 func TestLaggingLeader(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t, Config{})

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The check of single documents, and the attribution of their problems to fields.
+// Checking one document, and finding the field that causes each problem.
 
 package orm
 
@@ -140,13 +140,13 @@ func (c *documentChecker) inspect(p *shadow.Plan, data []byte, strict bool) bool
 	if fits, rounded := c.typ.codec.Fits(data, p); fits && !rounded {
 		return true
 	}
-	if codec.Members(data) != nil { // otherwise the fault is that of the whole document
+	if codec.Members(data) != nil { // otherwise the whole document is invalid
 		c.inspectValue(p, bytes.TrimSpace(data), valuePlace{strict: strict})
 	}
 	return false
 }
 
-// valuePlace is where a value lies in its document.
+// valuePlace is the position of a value in its document.
 type valuePlace struct {
 	path           string
 	strict, secret bool
@@ -205,7 +205,7 @@ func (c *documentChecker) inspectStruct(p *shadow.Plan, value []byte, at valuePl
 	}
 }
 
-// describe names a value for a report. It shows no text of players, and no secret.
+// describe returns a description of a value for a report. It omits players' texts and secrets.
 func (at valuePlace) describe(value []byte) string {
 	switch {
 	case value[0] == '"':
@@ -253,8 +253,8 @@ func (c *documentChecker) problems() (all []CheckProblem) {
 	return all
 }
 
-// isZeroJSON reports whether a stored value of an unknown type carries no information. A list or an
-// object with parts does, because even its length or its keys may matter.
+// isZeroJSON reports whether a stored value of an unknown type is empty. A list or an object with elements is not,
+// because even its length or its keys may matter.
 func isZeroJSON(value []byte) bool {
 	switch string(value) {
 	case "0", "false", "null", `""`, "[]", "{}", `"0001-01-01T00:00:00Z"`:

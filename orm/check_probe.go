@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The experiment that tells whether the result of an upgrade function depends on one field.
+// Probing an upgrade function: running it with other values in one field shows whether it uses that field.
 
 package orm
 
@@ -14,16 +14,16 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/codec"
 )
 
-// variationRuns is how often an upgrade is repeated to find the parts of its result that vary by
-// themselves, because of a clock, random numbers or the order of a map.
+// variationRuns is how often an upgrade is repeated to find the parts of its result that are not deterministic,
+// because of a clock, random numbers or the order of a map.
 const variationRuns = 32
 
-// dependsOn reports whether other values in place of spans, which are subslices of data, change the
-// upgrade's result. An error proves nothing, because a function may validate a field and then forget
-// it. If it refuses all other values, the field counts as used.
+// dependsOn reports whether the upgrade's result changes when spans, which are subslices of data, get other
+// values. A run that fails is ignored, because a function may validate a field and then drop it. If all runs fail,
+// the field counts as used.
 func (u upgrade) dependsOn(data, result []byte, spans [][]byte, zero []byte) bool {
 	accepted := false
-	// Zero comes last, because it is the value that a function is least prepared for.
+	// Zero comes last, because a function is most likely to fail on it.
 	for _, change := range []func([]byte) []byte{nextValue, doubledValue, func([]byte) []byte { return zero }} {
 		changed := replaceSpans(data, spans, change)
 		if bytes.Equal(changed, data) {
@@ -69,7 +69,7 @@ func replaceSpans(data []byte, spans [][]byte, change func([]byte) []byte) []byt
 	return append(out, data[next:]...)
 }
 
-// differs reports whether other differs from the result for data, in a part that does not vary by itself.
+// differs reports whether other differs from result in a deterministic part. result is the upgrade of data.
 func (u upgrade) differs(data, result, other []byte) bool {
 	if bytes.Equal(result, other) {
 		return false

@@ -13,9 +13,9 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/codec"
 )
 
-// An upgradeProbe finds the fields that an upgrade function forgets. It calls the function again with
-// other values in one field. If that changes the result of no document, the field's values are left behind.
-// The first document whose result changes ends the probing of that field.
+// An upgradeProbe finds the fields that an upgrade function ignores. It calls the function again with other values
+// in one field. If the result stays the same for all documents, the upgrade drops that field's values. The probing
+// of a field ends at the first document whose result changes.
 type upgradeProbe struct {
 	typ  *Type
 	from int
@@ -46,7 +46,7 @@ func newUpgradeProbe(typ *Type, from int) *upgradeProbe {
 	return p
 }
 
-// addFields adds the fields below parent. It does not enter a struct within itself.
+// addFields adds the fields below parent. It does not descend into a recursive struct.
 func (p *upgradeProbe) addFields(parent *probedField, outer []*shadow.Plan) {
 	plan := codec.Innermost(parent.plan)
 	if plan == nil || slices.Contains(outer, plan) {
@@ -58,7 +58,7 @@ func (p *upgradeProbe) addFields(parent *probedField, outer []*shadow.Plan) {
 		}
 		zero, _ := p.typ.codec.Append(nil, f.Plan, reflect.New(f.Plan.Type).UnsafePointer()) // a zero value has no cycle
 		child := &probedField{path: parent.elemPath() + "." + f.Name, plan: f.Plan, zero: zero, parent: parent, fields: make(map[string]*probedField)}
-		// The library carries an Outbox, so a struct around one is judged by its other fields.
+		// The library copies an Outbox itself, so only the other fields of the enclosing struct are probed.
 		child.used = outboxPathOf(f.Plan) != nil
 		parent.fields[f.Name] = child
 		p.addFields(child, append(outer, plan))
@@ -92,7 +92,7 @@ func (p *upgradeProbe) observe(key string, data, result []byte) {
 	}
 }
 
-// collect notes the values of the fields below parent that are not known to be used.
+// collect records the values of those fields below parent that are not known to be used.
 func (p *upgradeProbe) collect(parent *probedField, plan *shadow.Plan, value []byte) {
 	if parent.fieldsUsed() {
 		return

@@ -97,7 +97,7 @@ func (s *Set) Apply(ctx context.Context, files map[string][]byte, why string, op
 	}
 	ctx, cancel := withLimit(ctx)
 	defer cancel()
-	if err := s.update(ctx); err != nil { // also restores a keeper that has lost its state
+	if err := s.update(ctx); err != nil { // also restores a coordinator that has lost its state
 		return fmt.Errorf("rollout: apply %s: %w", s.name, err)
 	}
 	packed := pack(files)
@@ -181,7 +181,7 @@ func withLimit(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(ctx, limit)
 }
 
-// offer uploads a version to the keeper, and asks all nodes to prepare and check it. It sets
+// offer uploads a version to the coordinator, and asks all nodes to prepare and check it. It sets
 // q.Ready.
 func (s *Set) offer(ctx context.Context, q *request, packed []byte) error {
 	if err := s.put(ctx, q.ID, packed); err != nil {
@@ -225,7 +225,7 @@ func (s *Set) offer(ctx context.Context, q *request, packed []byte) error {
 	return nil
 }
 
-// change sends q to the keeper, and waits until the reachable nodes have applied the result. If a
+// change sends q to the coordinator, and waits until the reachable nodes have applied the result. If a
 // node fails to switch, change rolls the new version back.
 func (s *Set) change(ctx context.Context, q *request) error {
 	var done outcome
@@ -261,7 +261,7 @@ func (s *Set) change(ctx context.Context, q *request) error {
 		return nil
 	}
 	h := haltRequest{deployment{q.ID, done.Seq}, s.node.Name(), strings.Join(failed, "; ")}
-	if o := s.plan.Load().order; h.Issue == o.Base || h.Issue == o.Next { // otherwise the keeper has already rolled it back
+	if o := s.plan.Load().order; h.Issue == o.Base || h.Issue == o.Next { // otherwise the coordinator has already rolled it back
 		if err := s.checkHalt(ctx, h.Issue); err != nil {
 			s.node.Logger().Error(haltRefused, "set", s.name, "version", q.ID, "why", h.Why, "err", err)
 			// The version is applied, so the error must not wrap ErrRefused.

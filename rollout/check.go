@@ -105,7 +105,7 @@ func (s *Set) mayHalt(ctx context.Context, v deployment, why string) bool {
 }
 
 // haltChecked rolls a version back. If the set has a Check hook, the node's Set does that, because the
-// nodes call the keeper during their checks.
+// nodes call the coordinator during their checks.
 func (k *coordinator) haltChecked(ctx context.Context, h haltRequest) {
 	all, _ := troupe.Service[*sets](k)
 	if s := all.of(k.Key()); s != nil && s.hooks.check != nil {
@@ -119,7 +119,7 @@ func (k *coordinator) haltChecked(ctx context.Context, h haltRequest) {
 	}
 }
 
-// haltDelegated performs a rollback that the keeper has delegated to this node. The keeper repeats its
+// haltDelegated performs a rollback that the coordinator has delegated to this node. The coordinator repeats its
 // request every second while the version is active.
 func (s *Set) haltDelegated(ctx context.Context) {
 	select {

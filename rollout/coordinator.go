@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: MIT
 
-// The actors of this package. Each set has one keeper in the cluster, a virtual actor that stores
-// the set's record and files. Each node has a pool of heralds, which receive the keeper's
+// The actors of this package. Each set has one coordinator in the cluster, a virtual actor that stores
+// the set's record and files. Each node has a pool of heralds, which receive the coordinator's
 // notifications and the requests of Apply and Undo.
 //
-//	Apply ── Put (files) ───────────> keeper
+//	Apply ── Put (files) ────────────> coordinator
 //	      ── Ready (prepare, check) ─> herald of each node
-//	      ── Change ────────────────> keeper: saves the record, notifies the heralds
-//	      ── Follow ────────────────> herald of each node ── Look ─> keeper
+//	      ── Change ─────────────────> coordinator: saves the record, notifies the heralds
+//	      ── Follow ─────────────────> herald of each node ── Look ─> coordinator
 //
 // Nodes pull their state: Look sends the node's report and returns an order, the part of the record
 // that the node needs. A node that misses a notification catches up at its next poll. Without a
-// database, a new keeper starts empty, and the nodes restore its record with Remind.
+// database, a new coordinator starts empty, and the nodes restore its record with Remind.
 
 package rollout
 
@@ -31,7 +31,7 @@ import (
 const (
 	kindCoordinator = "rollout"       // one for each set
 	kindHerald      = "rollout.node"  // a pool on each node
-	topic           = "rollout.moved" // carries changed, from keepers to heralds
+	topic           = "rollout.moved" // carries changed, from coordinators to heralds
 
 	// partBytes is the size of the chunks in which a version is transferred and stored.
 	partBytes = 256 << 10
@@ -40,7 +40,7 @@ const (
 // changed notifies the nodes that a set has changed.
 type changed struct{ Set string }
 
-// keeper is the actor that stores a set's record and files. Its key is the set's name.
+// coordinator is the actor that stores a set's record and files. Its key is the set's name.
 type coordinator struct {
 	troupe.Actor
 	doc orm.Doc[record]
@@ -58,7 +58,7 @@ type receivedReport struct {
 	at time.Time
 }
 
-// report is a node's state, as sent to the keeper. Gateway-only nodes may send it too, because they
+// report is a node's state, as sent to the coordinator. Gateway-only nodes may send it too, because they
 // run the same code and need the same files.
 type report struct {
 	Set    string
@@ -66,7 +66,7 @@ type report struct {
 	Group  string
 	Seq    uint64 // Seq of the record that the node has applied
 	Active string // its version
-	// Born identifies this start of the node. If the node has a Switch hook, As is the issue of
+	// Born identifies this start of the node. If the node has a Switch hook, As is the deployment of
 	// Active, and Young is true if the node switched to it less than probation ago.
 	Born  string
 	As    deployment
@@ -91,7 +91,7 @@ type order struct {
 }
 
 // answer is the response to a report. Same means that the node is up to date. Forgotten means that
-// the keeper has lost its record, and the node must call Remind.
+// the coordinator has lost its record, and the node must call Remind.
 type answer struct {
 	Same, Forgotten bool
 	Order           order
@@ -108,7 +108,7 @@ type piece struct {
 // GateCall implements troupe.GateCall.
 func (piece) GateCall() {}
 
-// upload is a piece sent to the keeper. It has no GateCall method, so gateway-only nodes cannot
+// upload is a piece sent to the coordinator. It has no GateCall method, so gateway-only nodes cannot
 // send it.
 type upload piece
 
@@ -140,11 +140,11 @@ func (k *coordinator) OnActivate(ctx context.Context) error {
 	}
 	k.Attach(unwatch(k.Node().WatchMembers(func(e troupe.MemberEvent) {
 		if e.Member.Draining {
-			_ = k.Do(func(ctx context.Context) { k.leaves(ctx, e.Member.Name) }) // fails only if this keeper has stopped
+			_ = k.Do(func(ctx context.Context) { k.leaves(ctx, e.Member.Name) }) // fails only if this coordinator has stopped
 		}
 	})))
 	for _, m := range k.Node().Members() {
-		if m.Draining { // it began to drain before this keeper started
+		if m.Draining { // it began to drain before this coordinator started
 			k.leaves(ctx, m.Name)
 		}
 	}
@@ -152,7 +152,7 @@ func (k *coordinator) OnActivate(ctx context.Context) error {
 	return nil
 }
 
-// unwatch is an attachment that stops WatchMembers when the keeper ends.
+// unwatch is an attachment that stops WatchMembers when the coordinator ends.
 type unwatch func()
 
 func (unwatch) TurnEnd()                         {}
@@ -211,7 +211,7 @@ func (k *coordinator) Look(ctx context.Context, r report) (answer, error) {
 	return answer{Order: order{d.Seq, d.Base, d.Next, d.Reach, slices.Clone(tail(d.Before, most)), d.crashedVersions(r.Node)}}, nil
 }
 
-// Knows reports whether the keeper has the files of a version.
+// Knows reports whether the coordinator has the files of a version.
 func (k *coordinator) Knows(_ context.Context, id string) (bool, error) {
 	return k.packed[id] != nil || k.doc.Data.keeps(id), nil
 }
@@ -271,7 +271,7 @@ type outcome struct {
 	Seq     uint64
 	Error   string // why the request is invalid
 	Nothing bool   // there was nothing to undo
-	Missing bool   // the files of the version were lost during the upload: the keeper has moved since
+	Missing bool   // the files of the version were lost during the upload: the coordinator has moved since
 	Stale   bool   // the request is based on another version
 }
 
@@ -322,7 +322,7 @@ func (k *coordinator) Change(ctx context.Context, q request) (outcome, error) {
 	return outcome{Seq: k.doc.Data.Seq}, err
 }
 
-// harm is a request to roll a version back, with the reporting node and the reason.
+// haltRequest is a request to roll a version back, with the reporting node and the reason.
 type haltRequest struct {
 	Issue     deployment
 	Node, Why string
@@ -333,7 +333,7 @@ func (k *coordinator) Halt(ctx context.Context, h haltRequest) error {
 	return k.commit(ctx, func(r record) (record, error) { return r.halt(h.Issue, h.Node, h.Why, time.Now()), nil })
 }
 
-// Remind restores the record from a node's order, if that is newer. A keeper without a database
+// Remind restores the record from a node's order, if that is newer. A coordinator without a database
 // loses its record when its node stops. The node must Put the files first.
 func (k *coordinator) Remind(_ context.Context, o order) error {
 	d := &k.doc.Data
@@ -484,7 +484,7 @@ func (k *coordinator) liveNodes() []joined {
 	for _, m := range k.Node().Members() {
 		members[m.Name] = true
 	}
-	for _, t := range k.doc.Data.Taken { // includes nodes that crashed together with the previous keeper
+	for _, t := range k.doc.Data.Taken { // includes nodes that crashed together with the previous coordinator
 		if !t.Died && len(members) > 0 && !members[t.Node] {
 			k.doc.Data.end(t.Node, false)
 		}
@@ -568,8 +568,8 @@ func readParts(ctx context.Context, db *orm.DB, set, id string) ([]byte, error) 
 	}
 }
 
-// herald is a node's actor for this package. It receives change notifications, and serves the
-// requests of Apply and Undo.
+// herald is a node's agent for this package. It receives change notifications, and serves the requests of Apply
+// and Undo. Keep its name: released versions of package hotfix look for (*herald).Follow in stack traces.
 type herald struct{ troupe.Actor }
 
 // heralds is the size of the pool. Herald 0 subscribes to notifications, and the others serve
@@ -607,7 +607,7 @@ type ready struct {
 	Other   bool   // the refusal is ErrElsewhere, which does not block the rollout
 }
 
-// Ready prepares a version, whose files the keeper has.
+// Ready prepares a version, whose files the coordinator has.
 func (h *herald) Ready(ctx context.Context, set, id string) (ready, error) {
 	s := h.set(set)
 	if s == nil {
@@ -631,7 +631,7 @@ func (r ready) after(err error) (ready, error) {
 	return r, nil
 }
 
-// Follow updates this node from the keeper, and returns the node's report.
+// Follow updates this node from the coordinator, and returns the node's report.
 func (h *herald) Follow(ctx context.Context, set string) (report, error) {
 	s := h.set(set)
 	if s == nil {

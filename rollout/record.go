@@ -49,8 +49,9 @@ type Act struct {
 	Why string `json:"why,omitempty"`
 }
 
-// issue identifies one application of a version: its ID, and the Seq of the change that applied it.
-// A version that is applied again is a new issue, so earlier failures do not count against it.
+// deployment identifies one application of a version: its ID, and the Seq of the change that applied it. A version
+// that is applied again is a new deployment, so earlier failures do not count against it. Stored records and
+// messages have it in fields named Issue.
 type deployment struct {
 	ID  string
 	Act uint64
@@ -71,7 +72,7 @@ type reach struct {
 type record struct {
 	Set string `orm:"index"`
 	// Seq increases with each change, and is at least the time of the change in Unix milliseconds.
-	// So a keeper that has lost its record continues above the values that nodes remember.
+	// So a coordinator that has lost its record continues above the values that nodes remember.
 	Seq uint64
 	// Base is the active version. Next is the canary, for the nodes or actors that Reach selects.
 	Base, Next deployment
@@ -203,7 +204,7 @@ func (r record) undo(by, why string, now time.Time) (record, error) {
 	if r.Next.ID == "" && r.Base.ID == "" && len(r.Before) == 0 {
 		return r, errNothing
 	}
-	if r.Next.ID == "" && len(r.Before) == 0 { // the first version has an empty issue before it
+	if r.Next.ID == "" && len(r.Before) == 0 { // an empty deployment precedes the first version
 		return r, errOldest
 	}
 	r = r.begin(now)

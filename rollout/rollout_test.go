@@ -75,7 +75,7 @@ func (w *world) set(i int) *rollout.Set {
 	return w.sets[w.Name(i)]
 }
 
-// active returns the text that each node goes by: "a b -".
+// active returns the text of each node's active version, as in "a b -".
 func (w *world) active() string {
 	var all []string
 	for i := range w.Size() {
@@ -199,8 +199,8 @@ func TestSpreads(t *testing.T) {
 	})
 }
 
-// TestRestartsWhileSpreading: whoever restarts in the middle has what his place in the order gives him,
-// and the others get it in time.
+// TestRestartsWhileSpreading: a node that restarts during a rollout gets the version for its position in the
+// order. The other nodes get the new version on schedule.
 func TestRestartsWhileSpreading(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := startDurable(t, false)
@@ -296,7 +296,7 @@ func TestRefuses(t *testing.T) {
 	})
 }
 
-// TestHalts: what panics three times in a minute is taken back.
+// TestHalts: a version that panics three times in a minute is rolled back.
 func TestHalts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := start(t, func(int) []rollout.Hook {
@@ -336,7 +336,7 @@ func TestHalts(t *testing.T) {
 	})
 }
 
-// TestForgets: without a database, the nodes remember for the actor that knows everything.
+// TestForgets: without a database, the nodes restore the record of a new coordinator.
 func TestForgets(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := start(t, nil, nil), t.Context()
@@ -361,7 +361,7 @@ func TestForgets(t *testing.T) {
 	})
 }
 
-// TestDatabase: a node knows what is active before it starts, whatever happened to the others.
+// TestDatabase: a node reads the active version before it starts, regardless of the other nodes.
 func TestDatabase(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store := ormtest.NewMemory()
@@ -399,7 +399,7 @@ func TestDatabase(t *testing.T) {
 	})
 }
 
-// TestKills: a version with which nodes die is left alone by them, and then by all.
+// TestKills: a node that crashed with a version avoids it after the restart. Later, all nodes roll it back.
 func TestKills(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := startDurable(t, false)
@@ -411,7 +411,7 @@ func TestKills(t *testing.T) {
 		require.Equal(t, "a a a a a", w.active(), "a has proved itself")
 
 		require.NoError(t, w.set(0).Apply(ctx, rules("b"), "", rollout.AtOnce()))
-		time.Sleep(11 * time.Second) // who has just come back may not be reached, and follows then
+		time.Sleep(11 * time.Second) // a restarted node may be unreachable, and then follows later
 		w.Stop(second)
 		w.Restart(second)
 		require.Equal(t, "b b b b b", w.active(), "it was stopped in order")

@@ -50,19 +50,19 @@ type Set struct {
 
 	plan atomic.Pointer[plan]
 	poke chan struct{} // wakes run after a change notification
-	// delegated has a version that the keeper wants to roll back, once Check allows it.
+	// delegated has a version that the coordinator wants to roll back, once Check allows it.
 	delegated chan haltRequest
 	busy      chan struct{} // a cancelable lock; guards the fields below, up to switched
 
 	versions     map[string]*Version   // prepared versions
-	refused      map[deployment]string // why an issue was rolled back here, or its Switch failed
+	refused      map[deployment]string // why a deployment was rolled back here, or its Switch failed
 	failed       bool                  // a Switch failed during the last adopt
 	missing      string                // why the node does not run the version that it should
-	pendingHalts []haltRequest         // local rollbacks that the keeper does not know yet
+	pendingHalts []haltRequest         // local rollbacks that the coordinator does not know yet
 	switched     time.Time             // when the node's version changed last
 
 	startID     string      // identifies this start of the node
-	tookVersion atomic.Bool // Switch was called, so the keeper may take the node's end for a crash
+	tookVersion atomic.Bool // Switch was called, so the coordinator may take the node's end for a crash
 
 	watch watch // owned by run
 }
@@ -72,7 +72,7 @@ type plan struct {
 	order order
 	// base is the active version and next the canary. Each is nil if there is none for this node.
 	base, next   *Version
-	baseAs, asOf deployment // the issues of base and next
+	baseAs, asOf deployment // the deployments of base and next
 	here         bool       // next applies to the whole node
 	salt         uint64
 	only         map[troupe.Ref]struct{}
@@ -162,7 +162,7 @@ func Join(node *troupe.Node, name string, hook ...Hook) (*Set, error) {
 	all, ok := troupe.Service[*sets](node)
 	if !ok {
 		if err := node.Register(
-			troupe.Virtual[coordinator](kindCoordinator, troupe.IdleAfter(-1), troupe.PlaceBy(troupe.PlaceLocal)), // it moves with its node's end only
+			troupe.Virtual[coordinator](kindCoordinator, troupe.IdleAfter(-1), troupe.PlaceBy(troupe.PlaceLocal)), // it moves only when its node stops
 			troupe.Pool[herald](kindHerald, troupe.Size(heralds)),
 		); err != nil {
 			return nil, fmt.Errorf("rollout: join: %w", err)
@@ -196,7 +196,7 @@ func Join(node *troupe.Node, name string, hook ...Hook) (*Set, error) {
 }
 
 // begin loads the record directly from the database, and activates its version. Join calls it,
-// before the keeper can be reached.
+// before the coordinator can be reached.
 func (s *Set) begin() error {
 	const limit = 15 * time.Second
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
@@ -253,7 +253,7 @@ func (s *Set) Files(ctx context.Context, id string) (map[string][]byte, error) {
 	return unpack(id, packed)
 }
 
-// wake makes run ask the keeper soon.
+// wake makes run ask the coordinator soon.
 func (s *Set) wake() {
 	select {
 	case s.poke <- struct{}{}:
@@ -267,7 +267,7 @@ const (
 	startEvery = 100 * time.Millisecond // until the node has started
 )
 
-// run asks the keeper what is active, until the node ends.
+// run asks the coordinator for the active versions, until the node stops.
 func (s *Set) run(ctx context.Context) {
 	var last time.Time // time of the last successful update
 	listens, pause := false, time.Duration(0)
@@ -306,7 +306,7 @@ func (s *Set) run(ctx context.Context) {
 
 func (s *Set) coordinator() troupe.Ref { return troupe.Name(kindCoordinator, s.name) }
 
-// ask calls the keeper.
+// ask calls the coordinator.
 func (s *Set) ask(ctx context.Context, method string, result any, args ...any) error {
 	return troupe.CallFrom(ctx, s.node.WhileDraining(), s.coordinator(), method, result, args...)
 }
@@ -322,7 +322,7 @@ func (s *Set) lock(ctx context.Context) error {
 
 func (s *Set) unlock() { <-s.busy }
 
-// update sends the node's report to the keeper and applies the returned order, until the node is up
+// update sends the node's report to the coordinator and applies the returned order, until the node is up
 // to date.
 func (s *Set) update(ctx context.Context) error {
 	if err := s.lock(ctx); err != nil {
@@ -539,14 +539,14 @@ func (s *Set) prepare(ctx context.Context, v *Version) error {
 	return err
 }
 
-// fetch gets the files of a version, from the keeper or the database.
+// fetch gets the files of a version, from the coordinator or the database.
 func (s *Set) fetch(ctx context.Context, id string) ([]byte, error) {
 	var packed []byte
 	for n, of := 0, 1; n < of; n++ {
 		var p piece
 		err := s.ask(ctx, "Part", &p, piece{ID: id, N: n})
 		if err != nil && s.db != nil {
-			return readParts(ctx, s.db, s.name, id) // the node has not started, or the keeper is unreachable
+			return readParts(ctx, s.db, s.name, id) // the node has not started, or the coordinator is unreachable
 		}
 		if err != nil {
 			return nil, fmt.Errorf("fetch the files of version %s: %w", id, err)
@@ -559,7 +559,7 @@ func (s *Set) fetch(ctx context.Context, id string) ([]byte, error) {
 	return packed, nil
 }
 
-// remind restores the record and the files of a keeper that has no database.
+// remind restores the record and the files of a coordinator that has no database.
 func (s *Set) remind(ctx context.Context) error {
 	o := s.plan.Load().order
 	for _, v := range append([]deployment{o.Base, o.Next}, o.Before...) {
@@ -572,7 +572,7 @@ func (s *Set) remind(ctx context.Context) error {
 	return s.ask(ctx, "Remind", nil, o)
 }
 
-// put uploads the files of a version to the keeper, unless the keeper has them.
+// put uploads the files of a version to the coordinator, unless the coordinator has them.
 func (s *Set) put(ctx context.Context, id string, packed []byte) error {
 	var known bool
 	if err := s.ask(ctx, "Knows", &known, id); err != nil || known {
@@ -688,7 +688,7 @@ func (w *watch) count(v deployment, at time.Time) bool {
 	return true
 }
 
-// halt rolls a version back on this node immediately, and asks the keeper to do so on all nodes.
+// halt rolls a version back on this node immediately, and asks the coordinator to do so on all nodes.
 func (s *Set) halt(ctx context.Context, v deployment, why string) {
 	if !s.mayHalt(ctx, v, why) || s.lock(ctx) != nil {
 		return

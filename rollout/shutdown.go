@@ -11,8 +11,8 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// A node that shuts down cleanly cannot rely on the keeper to notice: when the whole cluster stops,
-// the keeper may stop first. So each node records its clean shutdown in a document of its own. The
+// A node that shuts down cleanly cannot rely on the coordinator to notice: when the whole cluster stops,
+// the coordinator may stop first. So each node records its clean shutdown in a document of its own. The
 // document is a PartData, because older versions have a table for that type and never use this key.
 
 // keptShutdowns is how many clean shutdowns of a node are remembered.

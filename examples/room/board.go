@@ -7,23 +7,22 @@ import (
 	"slices"
 )
 
-// The board is a square of side by side fields in some colours.
+// The board has side by side fields. Each field has one of the colours.
 const (
 	side    = 12
 	colours = 7
 )
 
-// corners are where the players begin: two of them opposite each other.
+// corners has the starting field of each seat. The first two are opposite each other.
 var corners = [maxSeats]int{side * (side - 1), side - 1, 0, side*side - 1}
 
-// Board is the fields, row by row.
+// Board has the fields, row by row.
 type Board struct {
 	Colours []byte
-	Owners  []byte // number of the seat + 1; 0: nobody's
+	Owners  []byte // the seat's number + 1, or 0 for a field without an owner
 }
 
-// newBoard returns a board on which each seat has its corner, and what lies beside it in the
-// same colour.
+// newBoard returns a random board. Each seat owns its corner, and the connected fields of the same colour.
 func newBoard(seats int) Board {
 	b := Board{Colours: make([]byte, side*side), Owners: make([]byte, side*side)}
 	for i := range b.Colours {
@@ -38,8 +37,8 @@ func newBoard(seats int) Board {
 	return b
 }
 
-// take paints a seat's fields, and gives it all others of that colour that touch them. It
-// returns how many.
+// take paints a seat's fields in a colour, and gives the seat all connected unowned fields of that colour. It
+// returns the number of fields won.
 func (b *Board) take(seat int, colour byte) (won int) {
 	var reached []int
 	for i, owner := range b.Owners {
@@ -60,7 +59,7 @@ func (b *Board) take(seat int, colour byte) (won int) {
 	return won
 }
 
-// neighbours returns the fields beside field i.
+// neighbours returns the fields that share an edge with field i.
 func neighbours(i int) []int {
 	all := make([]int, 0, 4)
 	if i%side > 0 {
@@ -78,7 +77,7 @@ func neighbours(i int) []int {
 	return all
 }
 
-// fields returns how many a seat has, or, for seat -1, how many are nobody's.
+// fields returns the number of a seat's fields. Seat -1 stands for the unowned fields.
 func (b *Board) fields(seat int) (n int) {
 	for _, owner := range b.Owners {
 		if owner == byte(seat+1) {
@@ -98,7 +97,7 @@ func (b *Board) free(colour byte, seats int) bool {
 	return colour < colours
 }
 
-// best returns the colour that wins a seat the most fields at once.
+// best returns the free colour that wins the most fields for a seat in one move.
 func (b *Board) best(seat, seats int) (best byte) {
 	most := -1
 	for colour := range byte(colours) {

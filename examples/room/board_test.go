@@ -8,8 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestGamesEnd: whoever always takes the best colour gets a game to its end, and nobody loses a
-// field on the way.
+// TestGamesEnd: a game ends if each player takes the best colour, and no player ever loses a field.
 func TestGamesEnd(t *testing.T) {
 	for game := range 300 {
 		seats := 2 + game%(maxSeats-1)
@@ -31,7 +30,7 @@ func TestGamesEnd(t *testing.T) {
 	}
 }
 
-// TestTake: a colour wins what touches, also by way of what it wins, and nothing around corners.
+// TestTake: a colour wins all connected fields, but no diagonal neighbours.
 func TestTake(t *testing.T) {
 	b := Board{Colours: make([]byte, side*side), Owners: make([]byte, side*side)}
 	for i := range b.Colours {

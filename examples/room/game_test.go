@@ -46,7 +46,7 @@ func run5(t *testing.T, fn func(t *testing.T, w *world)) {
 	})
 }
 
-// pupil is a player with a page, who plays well when told to.
+// pupil is a player with a page, who makes the best move on request.
 type pupil struct {
 	bots.PlayerClient
 	session *client.Client
@@ -55,7 +55,7 @@ type pupil struct {
 	mu      sync.Mutex
 	me      live.Mirror[PlayerData]
 	room    live.Mirror[RoomData]
-	rooms   []string      // all in which the page has shown a seat
+	rooms   []string      // the rooms in which the page has shown a seat
 	moved   time.Time     // when the last move was seen
 	longest time.Duration // between two moves
 }
@@ -101,7 +101,7 @@ func (p *pupil) sees() (PlayerData, RoomData) {
 	return p.me.State, room
 }
 
-// await waits until the page shows something.
+// await waits until the page shows the expected state.
 func (p *pupil) await(what string, ok func(PlayerData, RoomData) bool) {
 	p.t.Helper()
 	for begun := time.Now(); !ok(p.sees()); time.Sleep(100 * time.Millisecond) {
@@ -118,15 +118,14 @@ func (p *pupil) moves(n int32) {
 	p.await("moves", func(me PlayerData, room RoomData) bool {
 		if len(room.Seats) > 0 && !room.Over && room.Turn == me.Seat {
 			colour := room.Board.best(int(me.Seat), len(room.Seats))
-			_ = p.Pick(p.t.Context(), room.Moves, int32(colour)) // fails while a node is replaced: it is shown what became of it
+			_ = p.Pick(p.t.Context(), room.Moves, int32(colour)) // fails while a node is replaced; the page shows whether the move was made
 		}
 		return room.Over || room.Moves >= n
 	})
 }
 
-// TestNodesDie: four players, one of whom never comes back. The node of the room dies, then the
-// one of the watchdog. The game goes on, no turn takes longer than it may, and the points are
-// counted once.
+// TestNodesDie: one of four players never returns. The room's node crashes, and then the watchdog's. The game
+// continues, no turn exceeds its limit, and the points are counted once.
 func TestNodesDie(t *testing.T) {
 	run5(t, func(t *testing.T, w *world) {
 		var all []*pupil
@@ -182,7 +181,7 @@ func TestNodesDie(t *testing.T) {
 	})
 }
 
-// kill crashes the node on which an actor is. Two of the five may die.
+// kill crashes the node that hosts an actor. The cluster survives two crashes.
 func (w *world) kill(ref troupe.Ref) {
 	for range 300 {
 		for i := range w.Size() {
@@ -194,13 +193,13 @@ func (w *world) kill(ref troupe.Ref) {
 				return
 			}
 		}
-		time.Sleep(100 * time.Millisecond) // it is being taken over
+		time.Sleep(100 * time.Millisecond) // the actor is moving to another node
 	}
 	w.t.Fatalf("%v is not active", ref)
 }
 
-// TestNobodyComesBack: all players go, and the room's node dies. The game ends all the same, the
-// points are paid, and the room is deleted in the end.
+// TestNobodyComesBack: all players disconnect, and the room's node crashes. The game still ends, the points are
+// paid, and the room is deleted.
 func TestNobodyComesBack(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a quarter of an hour of five nodes")
@@ -229,7 +228,7 @@ func TestNobodyComesBack(t *testing.T) {
 	})
 }
 
-// TestAlone: who waits alone plays against the computer.
+// TestAlone: a player who waits alone plays against the computer.
 func TestAlone(t *testing.T) {
 	run5(t, func(t *testing.T, w *world) {
 		ann := w.dial("ann")
@@ -246,8 +245,8 @@ func TestAlone(t *testing.T) {
 	})
 }
 
-// TestSleepingPhone: the connection is lost in the middle of a turn, and what was chosen
-// meanwhile arrives too late. It is none for the next turn.
+// TestSleepingPhone: the connection is lost during a turn, and the move arrives too late. It does not count for
+// the next turn.
 func TestSleepingPhone(t *testing.T) {
 	run5(t, func(t *testing.T, w *world) {
 		ann := w.dial("ann")
@@ -305,7 +304,7 @@ func TestGameMaster(t *testing.T) {
 	})
 }
 
-// refusal returns the game's own error that a client was told.
+// refusal returns the UserError that a client has received.
 func refusal(err error) error {
 	var status *client.StatusError
 	for _, own := range []*troupe.UserError{ErrName, ErrNoRoom, ErrTurn, ErrColour, matchmaking.ErrMatched} {

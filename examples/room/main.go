@@ -61,8 +61,8 @@ func assembly(master string) server.Config {
 	}
 }
 
-// authenticate returns who logs in. A page makes up a long secret when it is opened first;
-// whoever has the secret is the player. Game masters have the master's as well.
+// authenticate returns the login function. A page generates a long secret on its first visit, and the hash of that
+// secret identifies the player. A game master also sends the master secret.
 func authenticate(master string) func(context.Context, *http.Request) (gate.Identity, error) {
 	return func(_ context.Context, r *http.Request) (gate.Identity, error) {
 		var who struct{ Secret, Master string }

@@ -58,8 +58,8 @@ func connect(t *testing.T, url string) *pupil {
 	return ann
 }
 
-// TestRestart: Ctrl-C ends the program within a second while somebody plays, it starts again at
-// once, and the game goes on; also after kill -9.
+// TestRestart: Ctrl-C ends the program within a second during a game. The game continues after a restart, also
+// after kill -9.
 func TestRestart(t *testing.T) {
 	if testing.Short() {
 		t.Skip("plays for some seconds")
@@ -92,7 +92,7 @@ func TestRestart(t *testing.T) {
 	}
 }
 
-// login does what the page does, as a page of some origin.
+// login sends the page's login request with the given origin.
 func login(ctx context.Context, url, origin string) (client.Ticket, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, url+"/login", strings.NewReader(`{"secret": "ann's very long secret"}`))
 	if err != nil {
@@ -112,8 +112,7 @@ func login(ctx context.Context, url, origin string) (client.Ticket, error) {
 	return client.Ticket{Addr: "ws" + strings.TrimPrefix(url, "http") + "/gate", Token: got.Token}, err
 }
 
-// TestPage: the page is there, also for one on another port of this machine, and who has no
-// secret is told what to send.
+// TestPage: the server has the page, accepts logins from another local port, and explains a missing secret.
 func TestPage(t *testing.T) {
 	_, url := start(t, "127.0.0.1:0", filepath.Join(t.TempDir(), "room.db"))
 	page, err := http.Get(url)

@@ -20,8 +20,8 @@ import (
 type Player struct {
 	troupe.Actor
 	doc    orm.Doc[PlayerData]
-	client gate.Presence // where the player's page is connected now
-	view   live.View     // shows the document there
+	client gate.Presence // the current session of the player's page
+	view   live.View     // synchronizes the document to that page
 	seeker matchmaking.Seeker[Ticket]
 }
 
@@ -39,7 +39,7 @@ func (p *Player) OnActivate(ctx context.Context) error {
 	return p.view.Show(p, &p.doc, live.Owner(&p.client))
 }
 
-// Session is called by the gate when the page comes, goes, or has another connection.
+// Session is called by the gate when the page connects, reconnects or disconnects.
 func (p *Player) Session(ctx context.Context, e gate.SessionEvent) error {
 	if err := p.client.Handle(p, e); err != nil {
 		return err
@@ -55,14 +55,14 @@ func (p *Player) Session(ctx context.Context, e gate.SessionEvent) error {
 	return nil
 }
 
-// look has the room show itself to the player's page, if there is one.
+// sendViewer asks the player's room, if there is one, to synchronize its state to the player's page.
 func (p *Player) sendViewer() {
 	if room := p.doc.Data.Room; room != "" {
-		_ = RoomNamed(p, room).SendLook(p.Key(), p.client.Viewer(p)) // a room that misses it invites again
+		_ = RoomNamed(p, room).SendLook(p.Key(), p.client.Viewer(p)) // if this is lost, the room repeats Invite
 	}
 }
 
-// Invite is sent by a room until it is shown to the player's page.
+// Invite asks for the player's viewer. A room repeats it until the player's page is a viewer.
 func (p *Player) Invite(_ context.Context, room string) error {
 	if room == p.doc.Data.Room {
 		p.sendViewer()
@@ -94,8 +94,8 @@ func (p *Player) Leave(ctx context.Context) error {
 	return p.seeker.Leave(ctx, room)
 }
 
-// Pick chooses a colour for the move with that number. One that comes late, from a phone that
-// has slept for instance, is none for another turn.
+// Pick chooses a colour for the move with that number. The number prevents a delayed request, such as one from a
+// phone that has slept, from counting for a later turn.
 //
 //troupe:client
 func (p *Player) Pick(ctx context.Context, move, colour int32) error {

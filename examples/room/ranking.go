@@ -30,7 +30,7 @@ func (p *Player) Pay(ctx context.Context, room string, points int32) error {
 		}
 		d.Points += int64(points)
 		d.Games++
-		d.Paid = append(d.Paid[max(0, len(d.Paid)-9):], room) // no room asks for longer than ten games
+		d.Paid = append(d.Paid[max(0, len(d.Paid)-9):], room) // a room stops repeating Pay long before ten more games
 	}
 	if err := p.doc.Save(ctx); err != nil {
 		return err

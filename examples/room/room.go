@@ -28,7 +28,7 @@ type Room struct {
 	view live.View
 }
 
-// OnActivate goes on with the game as it was saved.
+// OnActivate continues the saved game.
 func (r *Room) OnActivate(ctx context.Context) error {
 	if err := r.doc.Load(ctx, r); err != nil {
 		return err
@@ -39,7 +39,7 @@ func (r *Room) OnActivate(ctx context.Context) error {
 	return r.view.Show(r, &r.doc)
 }
 
-// Wake activates the room, which starts its clock.
+// Wake activates the room, which starts its timer.
 func (r *Room) Wake(context.Context) error { return nil }
 
 // Open begins the game. A repeated call changes nothing.
@@ -55,7 +55,7 @@ func (r *Room) Open(ctx context.Context, guests []Guest) error {
 	return r.next(ctx, rand.IntN(len(guests)))
 }
 
-// next saves the game with the turn of a seat, or its end.
+// next gives the turn to a seat, or ends the game. It then saves.
 func (r *Room) next(ctx context.Context, turn int) error {
 	d := &r.doc.Data
 	for i := range d.Seats {
@@ -77,7 +77,7 @@ func (r *Room) next(ctx context.Context, turn int) error {
 	return r.doc.Save(ctx)
 }
 
-// beaten returns how many others have fewer fields than a seat.
+// beaten returns the number of seats that have fewer fields than the given one.
 func (d *RoomData) beaten(seat int) (n int32) {
 	for _, s := range d.Seats {
 		if s.Fields < d.Seats[seat].Fields {
@@ -87,7 +87,8 @@ func (d *RoomData) beaten(seat int) (n int32) {
 	return n
 }
 
-// tick is the room's clock.
+// tick runs every second. It repeats invitations and payments, moves for a player whose time is up, and deletes a
+// finished room.
 func (r *Room) tick(ctx context.Context) {
 	d := &r.doc.Data
 	left := time.Until(d.Due)
@@ -98,7 +99,7 @@ func (r *Room) tick(ctx context.Context) {
 		if g.Player == "" {
 			continue
 		}
-		if !g.Here && !d.Over { // until the player's page is there, and again after a crash
+		if !g.Here && !d.Over { // until the page is a viewer, and again after a crash
 			_ = PlayerNamed(r, g.Player).SendInvite(r.Key())
 		}
 		if d.Over && !g.Paid {
@@ -108,11 +109,11 @@ func (r *Room) tick(ctx context.Context) {
 	}
 	var err error
 	switch {
-	case len(d.Seats) == 0: // nobody has opened it, or it was closed
+	case len(d.Seats) == 0: // the room was never opened, or is deleted
 		r.Passivate()
 	case left > 0:
 		if d.Over && !unpaid {
-			r.Passivate() // until a player looks, or the watchdog has it deleted
+			r.Passivate() // until a player returns, or the watchdog wakes the room for its deletion
 		}
 	case !d.Over:
 		d.Seats[d.Turn].Missed++
@@ -121,7 +122,7 @@ func (r *Room) tick(ctx context.Context) {
 		err = r.doc.Delete(ctx)
 	}
 	if err != nil {
-		r.Logger().Warn("room: failed to save", "room", r.Key(), "error", err) // it is tried again
+		r.Logger().Warn("room: failed to save", "room", r.Key(), "error", err) // the save is retried
 	}
 }
 
@@ -140,7 +141,7 @@ func (r *Room) seat(player string) int {
 	return slices.IndexFunc(r.doc.Data.Guests, func(g Guest) bool { return g.Player == player })
 }
 
-// Look shows the room to a player's page. A player without one has a zero client.
+// Look adds a player's page to the viewers of the room. client is zero if the player is offline.
 func (r *Room) Look(_ context.Context, player string, client gate.Viewer) error {
 	if i := r.seat(player); i >= 0 && !client.IsZero() {
 		r.doc.Data.Guests[i].Here, r.doc.Data.Seats[i].Missed = true, 0
@@ -155,7 +156,7 @@ func (r *Room) Plays(ctx context.Context, player string) (bool, error) {
 	return r.seat(player) >= 0 && !r.doc.Data.Over, r.doc.Save(ctx)
 }
 
-// Leave leaves a player's seat to the computer.
+// Leave gives a player's seat to the computer.
 func (r *Room) Leave(ctx context.Context, player string) error {
 	r.view.Remove(troupe.Name("player", player))
 	if i := r.seat(player); i >= 0 && !r.doc.Data.Over {
@@ -164,7 +165,7 @@ func (r *Room) Leave(ctx context.Context, player string) error {
 	return r.doc.Save(ctx)
 }
 
-// Paid says that a player has the points.
+// Paid records that a player has saved the points.
 func (r *Room) Paid(_ context.Context, player string) error {
 	if i := r.seat(player); i >= 0 {
 		r.doc.Data.Guests[i].Paid = true
@@ -172,7 +173,7 @@ func (r *Room) Paid(_ context.Context, player string) error {
 	return nil
 }
 
-// Pick is a player's move.
+// Pick makes a player's move.
 func (r *Room) Pick(ctx context.Context, player string, move, colour int32) error {
 	d := &r.doc.Data
 	switch {

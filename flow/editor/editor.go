@@ -32,7 +32,7 @@ import (
 //go:embed page
 var page embed.FS
 
-// maxBody bounds what is read of a request: some charts and a long try.
+// maxBody bounds a request, which can have several charts and a long simulation.
 const maxBody = 8 * flow.MaxBytes
 
 // editor answers the requests of the page.
@@ -76,7 +76,7 @@ func Handler(node *troupe.Node, charts *flow.Charts) http.Handler {
 	return mux
 }
 
-// looks serves what everybody may see who may look.
+// looks serves a request that needs only the permission Look.
 func (e *editor) looks(answer func(r *http.Request) (any, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		_, err := e.desk.Check(r, admin.Act{Right: admin.Look})
@@ -168,7 +168,7 @@ func problems(list []flow.Problem) []problem {
 	return all
 }
 
-// drafts are charts that somebody works on, as JSON.
+// drafts are unsaved charts, as JSON.
 type drafts map[string]json.RawMessage
 
 func (d drafts) texts() map[string][]byte {
@@ -242,7 +242,7 @@ func list(l []string) []string {
 	return l
 }
 
-// serveSave writes a chart, once the desk has asked who wants it and why.
+// serveSave writes a chart, after the admin server has checked the permission and the reason.
 func (e *editor) serveSave(w http.ResponseWriter, r *http.Request) {
 	var q struct {
 		Chart string          `json:"chart"`

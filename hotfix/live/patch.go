@@ -183,7 +183,7 @@ var stackChecks = [][]byte{
 	{0x4C, 0x8D, 0xA4, 0x24},
 }
 
-// danger returns the end of the bytes in which nobody may stand (HF2).
+// danger returns the end of the bytes at which no goroutine may be stopped (HF2).
 func (p *place) danger(f *runtime.Func) uintptr {
 	for _, check := range stackChecks {
 		if bytes.HasPrefix(p.own[:], check) {
@@ -325,7 +325,7 @@ func restore(ps []*place) error {
 	}
 	var whole []*place
 	for _, p := range ps {
-		if p.state == jumping { // nobody stands inside a jump: it is one instruction
+		if p.state == jumping { // no goroutine can be inside a jump, which is one instruction
 			whole = append(whole, p)
 		}
 	}
@@ -346,7 +346,7 @@ func restore(ps []*place) error {
 	return errors.Join(err, barrier())
 }
 
-// rest writes what is behind the traps (HF2).
+// rest writes the bytes that follow the traps (HF2).
 func rest(ps []*place, text func(*place) []byte) error {
 	if len(ps) == 0 {
 		return nil
@@ -360,7 +360,8 @@ func rest(ps []*place, text func(*place) []byte) error {
 	return errors.Join(err, barrier())
 }
 
-// settle makes jumps of the traps whose functions nobody stands in, and returns how many are left.
+// settle replaces traps with jumps where no goroutine is inside the bytes to change. It returns the number of
+// remaining traps.
 func settle() (left int, err error) {
 	var free []*place
 	for _, p := range places {
@@ -386,7 +387,7 @@ func settle() (left int, err error) {
 	return len(busy), errors.Join(err, barrier())
 }
 
-// inside says in which functions somebody stands where bytes are to change.
+// inside reports the functions in which a goroutine is inside the bytes to change.
 func inside(ps []*place) map[*place]bool {
 	slices.SortFunc(ps, func(a, b *place) int {
 		if a.at < b.at {

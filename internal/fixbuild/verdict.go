@@ -62,7 +62,7 @@ func compare(was, now *tree, changed []string) *plan {
 		case any.kind == isFunc:
 			p.function(was, now, w, n)
 		case n == nil:
-			// what was there stays, and nobody uses it
+			// the old declaration stays in the program, unused
 		case w != nil:
 			p.data(w, n)
 		case n.kind == isVar && !now.plain(n.pkg, n.value) && was.pkgs[n.pkg.path] != nil:
@@ -161,7 +161,7 @@ func (p *plan) function(was, now *tree, w, n *decl) {
 	case n == nil && sameType && ast.IsExported(method):
 		p.say("no", w.symbol, "exported method removed: running values still have it")
 	case n == nil:
-		// whoever has called it was changed
+		// its callers have changed
 	case isGeneric(n.fn) || w != nil && isGeneric(w.fn):
 		p.say("no", n.symbol, "generic: the program has a copy for each type")
 	case n.fn.Body == nil || w != nil && w.fn.Body == nil:

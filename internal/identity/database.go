@@ -47,7 +47,8 @@ type Database interface {
 	Indexes() string
 }
 
-// Holder is embedded in orm.DB, which thereby offers its Database without an exported method.
+// Holder is embedded in orm.DB, which thereby offers its Database without an exported method. It cannot be a
+// private.Holder, because package private imports the root package, which calls Of.
 type Holder struct{ db Database }
 
 // Hold returns the Holder of db.

@@ -16,7 +16,7 @@ import (
 
 // Log is a node's copy of the Raft state, with its lease.
 type Log interface {
-	// Generation counts from 0.
+	// Generation counts from 0, so it is 1 less than Cluster.Generation.
 	Generation() uint64
 	Applied() uint64
 	Members() []*core.Session

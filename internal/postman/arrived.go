@@ -4,11 +4,11 @@ package postman
 
 import "github.com/troupe-go/troupe"
 
-// Arrived returns how many of letters, which are about to be stored, are there already. last is
-// what the stream has as the last letter of their sender: its number and time are enough.
+// Arrived returns how many of the messages the stream already has. last is the sender's last message in the
+// stream; only its number and time are used.
 //
-// Letters of one sender are told apart by both, because numbers can come again: the sender's
-// documents were deleted, or restored from a backup that is older than the stream.
+// Both are compared, because a number can repeat after the sender's documents were deleted, or restored from a
+// backup that is older than the stream.
 func Arrived(messages []troupe.Letter, last troupe.Letter) int {
 	for i := range messages {
 		l := &messages[i]

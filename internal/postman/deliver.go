@@ -30,7 +30,7 @@ func (p *Postman) serve(l *receiver) {
 	}
 }
 
-// retry serves a line again after a pause.
+// retry serves a receiver again after a pause.
 func (p *Postman) retry(l *receiver, pause time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -47,13 +47,13 @@ func (p *Postman) retry(l *receiver, pause time.Duration) {
 	l.timer = time.AfterFunc(pause, func() { p.retries.run(failures, func() { p.serve(l) }) })
 }
 
-// backoff returns the pause after so many earlier failures.
+// backoff returns the pause after the given number of earlier failures.
 func (p *Postman) backoff(failures int, limit time.Duration) time.Duration {
 	return max(min(p.cfg.RetryMin<<min(failures, 16), limit), time.Millisecond)
 }
 
-// batch returns the next messages for an actor, or how long to wait for them. Neither means that
-// there are none, and the line has ended.
+// batch returns the next messages for an actor, or how long to wait for them. If both are zero, the actor has no
+// more messages, and its receiver was removed.
 func (p *Postman) batch(l *receiver) ([]Letter, time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -226,7 +226,7 @@ func (p *Postman) failed(l *receiver, head Letter, batch int, taken troupe.Taken
 	return l.reason, tries, pause
 }
 
-// bury dead-letters a message. It stores the dead letter first. Then it moves the receiver's offset
+// addDeadLetter dead-letters a message. It stores the dead letter first. Then it moves the receiver's offset
 // past the message, so that the message has no effect if it is read again. It returns pause if the
 // dead letter cannot be stored.
 func (p *Postman) addDeadLetter(l *receiver, head Letter, why string, tries int, pause time.Duration) time.Duration {

@@ -21,11 +21,11 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Letter is a letter as it was read.
+// Letter is a durable message that was read from the stream.
 type Letter struct {
 	troupe.Arrival
 	To troupe.Ref
-	// Stored is when the stream got it, for Config.Taken and Config.GiveUp.
+	// Stored is when the stream stored the message, for Config.Taken and Config.GiveUp.
 	Stored time.Time
 	// Invalid is why the message cannot be delivered to any actor. To is zero then, and the message is
 	// dead-lettered without an attempt.
@@ -35,39 +35,40 @@ type Letter struct {
 	Doubt string
 }
 
-// Config says where letters go. The functions may be called on any goroutine, and block.
+// Config connects a Postman to the stream and the receivers. The functions may be called on any goroutine, and may
+// block.
 type Config struct {
 	// HandOver is troupe.DeliverLetters.
 	HandOver func(ctx context.Context, to troupe.Ref, messages []troupe.Arrival) (troupe.Taken, error)
-	// Fetch reads the first letters for an actor again, at most limit, from the place from on. None
-	// means that there are none up to last: it fails while it cannot know that.
+	// Fetch reads up to limit messages for an actor again, beginning at the offset from. An empty result means that
+	// there are none up to last. Fetch must fail while it cannot be sure of that.
 	Fetch func(ctx context.Context, to troupe.Ref, from, last uint64, limit int) ([]Letter, error)
-	// Bury keeps a letter that was given up, and why, for people. It may be called again for
-	// the same letter, and is retried after an error, which it must log itself.
+	// Bury stores a dead letter with its reason. It may be called again for the same message. It is retried after an
+	// error, which it must log itself.
 	Bury func(ctx context.Context, l Letter, why string, tries int) error
-	// Taken, if set, is told of letters that an actor has taken in, one at least. It must not block.
+	// Taken, if set, receives one or more messages that an actor has processed. It must not block.
 	Taken func(messages []Letter)
 	// Rejected, if set, is called when all invalid messages up to seq are done. It must not block.
 	Rejected func(seq uint64)
 	// Changed, if set, is called when State has changed. It must not block.
 	Changed func()
 	Logger  *slog.Logger
-	// Tries is how often a handler may fail before its letter is buried.
+	// Tries is how often a handler may fail before its message is dead-lettered.
 	Tries int
 	// RetryMin and RetryMax bound the pause after a handler has failed. It doubles in between.
 	RetryMin, RetryMax time.Duration
-	// GiveUp is how long a letter waits for an actor that cannot be reached or activated.
+	// GiveUp is how long a message waits for an actor that cannot be reached or activated.
 	GiveUp time.Duration
 }
 
-// The bounds of what is under way.
+// Limits of the deliveries in progress.
 const (
 	MaxOpen   = 4096        // letters in memory
-	MaxLine   = 256         // of them, for one actor
-	MaxBatch  = 64          // that an actor takes in with one save
-	MaxBytes  = 256 << 10   // of arguments in a batch, or one letter
+	MaxLine   = 256         // messages in memory for one actor
+	MaxBatch  = 64          // messages that an actor processes with one save
+	MaxBytes  = 256 << 10   // bytes of arguments in a batch, unless it has only one message
 	MaxAside  = 10_000      // places that State returns
-	LateAfter = time.Second // then an actor is set aside
+	LateAfter = time.Second // an actor that takes longer is set aside
 	// callLimit bounds one call of a target.
 	callLimit = 10 * time.Second
 	// awayMax bounds the pause while an actor cannot be reached.
@@ -79,13 +80,13 @@ const (
 	maxCached = 1 << 10
 )
 
-// Place says that letters for an actor are done up to, not including, Next.
+// Place records that the messages for an actor are done before the offset Next.
 type Place struct {
 	To   troupe.Ref
 	Next uint64
 }
 
-// Trouble is an actor whose letters wait.
+// Trouble describes an actor whose messages are delayed.
 type Trouble struct {
 	Place
 	Since  time.Time
@@ -93,45 +94,45 @@ type Trouble struct {
 	Tries  int
 }
 
-// Postman hands letters over. Make one with New; its methods may be called on any goroutine.
+// Postman is a delivery worker. Create it with New. Any goroutine may call its methods.
 type Postman struct {
 	cfg    Config
 	era    uint64
 	ctx    context.Context
 	cancel context.CancelFunc
 	done   sync.WaitGroup
-	slots  chan struct{} // one for each open letter
-	// retries runs the next attempt of lines that have failed.
+	slots  chan struct{} // one for each open message
+	// retries runs the next attempt of receivers that have failed.
 	retries limiter
 
 	mu        sync.Mutex
 	receivers map[troupe.Ref]*receiver
 	open      []*entry // the first is neither done nor aside
-	head      uint64   // the last letter that was added
+	head      uint64   // the last message that was added
 	ended     bool
 }
 
-// entry is an open letter.
+// entry is an open message.
 type entry struct {
 	Letter
 	over bool // done, or its actor is aside
 }
 
-// line is what waits for one actor. It has a goroutine, except while it waits for a retry.
+// receiver has the pending messages of one actor. It has a goroutine, except while it waits for a retry.
 type receiver struct {
 	to      troupe.Ref
 	waiting []*entry // while it is not aside
 	aside   bool
-	next    uint64 // aside: the first letter that is not done
-	last    uint64 // aside: the last letter that was added
+	next    uint64 // aside: the first message that is not done
+	last    uint64 // aside: the last message that was added
 
-	// Of the letter that fails, if one does.
+	// The following fields describe the failing message, if there is one.
 	failing uint64
 	since   time.Time
 	tries   int
-	away    int // failures that are no handler's
+	away    int // failures to reach or activate the actor
 	reason  string
-	single  bool     // a batch has panicked: find out which letter it was
+	single  bool     // a batch has panicked, so messages are delivered singly to find the cause
 	cached  []Letter // the failing message, so that a retry need not fetch it
 
 	awaySince time.Time   // the first of the consecutive failures to reach the actor
@@ -141,8 +142,8 @@ type receiver struct {
 	timer     *time.Timer // of the next retry
 }
 
-// New returns a postman that goes on where another one was: at its floor, with its places. It
-// must be closed.
+// New returns a worker that continues at the floor and the places of its predecessor; see State. It must be
+// closed.
 func New(cfg Config, era, floor uint64, places []Place) *Postman {
 	p := &Postman{cfg: cfg, era: era, receivers: make(map[troupe.Ref]*receiver), slots: make(chan struct{}, MaxOpen), head: floor}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
@@ -156,7 +157,7 @@ func New(cfg Config, era, floor uint64, places []Place) *Postman {
 	return p
 }
 
-// Close ends all calls under way and waits for them.
+// Close cancels the calls in progress, and waits for them.
 func (p *Postman) Close() {
 	p.mu.Lock()
 	p.ended = true
@@ -171,8 +172,8 @@ func (p *Postman) Close() {
 	p.done.Wait()
 }
 
-// Add takes over the next letter of the stream. It waits when too many are open, and fails
-// when ctx or the postman has ended.
+// Add queues the next message of the stream. It blocks while MaxOpen messages are open, and fails if ctx ends or
+// the worker is closed.
 func (p *Postman) Add(ctx context.Context, l Letter) error {
 	select {
 	case p.slots <- struct{}{}:
@@ -207,7 +208,7 @@ func (p *Postman) Add(ctx context.Context, l Letter) error {
 	return nil
 }
 
-// Skip tells the postman that the stream has no letter up to seq that was not added.
+// Skip records that all messages of the stream up to seq have been added.
 func (p *Postman) Skip(seq uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -257,10 +258,10 @@ func (p *Postman) State() (floor uint64, places []Place) {
 	return floor, places
 }
 
-// Open returns how many letters are in memory.
+// Open returns how many messages are in memory.
 func (p *Postman) Open() int { return len(p.slots) }
 
-// Troubles returns the actors that are aside.
+// Troubles returns the actors that are set aside.
 func (p *Postman) Troubles() []Trouble {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -279,7 +280,7 @@ func (p *Postman) changed() {
 	}
 }
 
-// setAsideLocked lets the floor pass the letters of an actor.
+// setAsideLocked drops an actor's messages from memory, so that the floor can pass them.
 func (p *Postman) setAsideLocked(l *receiver) {
 	if l.aside || len(l.waiting) == 0 {
 		return

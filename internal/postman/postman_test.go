@@ -20,12 +20,12 @@ import (
 
 const era = 7
 
-// office is a stream, and actors that take letters in as those of package orm do.
+// fakeBroker simulates a stream, and receivers that process messages as actors with package orm do.
 type fakeBroker struct {
 	t      *testing.T
 	stream []postman.Letter
 	sent   []time.Time
-	take   func(ctx context.Context, to troupe.Ref, l troupe.Arrival) error // nil: taken in
+	take   func(ctx context.Context, to troupe.Ref, l troupe.Arrival) error // nil: processed
 
 	mu     sync.Mutex
 	in     map[troupe.Ref]uint64
@@ -48,7 +48,7 @@ func (b *fakeBroker) turn(of troupe.Ref) chan struct{} {
 	return b.turns[of]
 }
 
-// write appends a letter to the stream.
+// write appends a message to the stream.
 func (b *fakeBroker) write(to troupe.Ref) postman.Letter {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -114,8 +114,8 @@ func (b *fakeBroker) startWorker(floor uint64, places []postman.Place) *postman.
 
 func actor(n int) troupe.Ref { return troupe.ID("actor", int64(n)) }
 
-// TestOthersDoNotWait: an actor that always fails, one that does not answer, one whose handler
-// panics, one that cannot be activated and a hub with 10,000 letters delay nobody else (Q4).
+// TestOthersDoNotWait: other actors are not delayed by one that always fails, does not respond, panics, cannot be
+// activated or has 10,000 messages (Q4).
 func TestOthersDoNotWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newFakeBroker(t)
@@ -252,8 +252,8 @@ func TestSweeperPassesBlockedActors(t *testing.T) {
 	})
 }
 
-// TestGivesUp: a letter is buried after 15 failures, the next one has its turn, and what comes
-// again is skipped by its target.
+// TestGivesUp: a message is dead-lettered after 15 failures, and the next one is delivered. The receiver skips the
+// dead-lettered message if it is read again.
 func TestGivesUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newFakeBroker(t)
@@ -287,7 +287,7 @@ func TestGivesUp(t *testing.T) {
 			t.Errorf("dead: %q", b.dead)
 		}
 		p.Close()
-		p = b.startWorker(0, nil) // which has forgotten everything
+		p = b.startWorker(0, nil) // without the previous worker's state
 		for _, l := range b.stream[:5] {
 			_ = p.Add(t.Context(), l)
 		}
@@ -300,8 +300,8 @@ func TestGivesUp(t *testing.T) {
 	})
 }
 
-// TestSuccessors: postmen are replaced at any moment, sometimes two at once; all letters are
-// taken in once and in order, although targets fail, panic and cannot be reached for a while.
+// TestSuccessors: workers are replaced at random moments, and two of them overlap. All messages are processed once
+// and in order, although receivers fail, panic and are unreachable for a while.
 func TestSuccessors(t *testing.T) {
 	for seed := range uint64(10) {
 		synctest.Test(t, func(t *testing.T) {
@@ -337,7 +337,7 @@ func TestSuccessors(t *testing.T) {
 				if before != nil {
 					before.Close()
 				}
-				before = p // it goes on beside its successor for a while
+				before = p // it overlaps with its successor
 			}
 			before.Close()
 			trouble = false
@@ -363,7 +363,7 @@ func TestSuccessors(t *testing.T) {
 	}
 }
 
-// TestArrived: letters of one sender are told apart by number and time.
+// TestArrived: the messages of one sender are identified by number and time.
 func TestArrived(t *testing.T) {
 	letter := func(number uint64, at int64) troupe.Letter { return troupe.Letter{Number: number, At: at} }
 	sent := []troupe.Letter{letter(5, 50), letter(6, 60)}

@@ -11,12 +11,11 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Sweeper wakes actors whose letters nobody looks after: their node has died, or a reminder is
-// due that they have sent to themselves.
+// Sweeper activates actors with unsent messages or due reminders, such as the actors of a node that has crashed.
 type Sweeper struct {
 	// Due is DB.Due of package orm.
 	Due func(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, error)
-	// Wake is troupe.DeliverLetters without letters.
+	// Wake is troupe.DeliverLetters without messages.
 	Wake   func(ctx context.Context, ref troupe.Ref) error
 	Logger *slog.Logger
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Package wallclock says what a jump of the clock is, for everything that remembers a time
-// of day or gets one from another machine.
+// Package wallclock defines a jump of the clock, for code that stores a time of day or receives one from another
+// machine.
 //
 // People, NTP and virtual machines set clocks: by a second, by an hour, by a month.
 //

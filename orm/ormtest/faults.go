@@ -254,7 +254,7 @@ func (f *faults) add(id int64) {
 	f.acked[id] = count
 }
 
-// check reads what is there when all is over.
+// check reads the stored documents at the end of a run.
 func (f *faults) check(store orm.Store) {
 	together := store.Capabilities().AtomicGroups
 	if f.bank != nil {

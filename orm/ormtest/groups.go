@@ -30,7 +30,7 @@ func testGroups(t *testing.T, open Open) {
 	f.expect("a/1", doc(1))
 	other.expect("a/1", doc(2))
 
-	// One document of the first group belongs to somebody else now.
+	// One document of the first group has a new owner now.
 	other.load("a/1", fence(1, 2))
 	out = f.save(
 		orm.Group{f.write("a/1", next(a), doc(11)), other.write("a/1", next(b), doc(12))},

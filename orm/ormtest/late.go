@@ -95,7 +95,7 @@ func viaNetwork[T any](ctx context.Context, s *lateStore, none T, request func(c
 		go func() {
 			defer s.late.Done()
 			nap(maxLate)
-			_, _ = request(context.WithoutCancel(ctx)) // nobody hears of it
+			_, _ = request(context.WithoutCancel(ctx)) // the caller never learns the outcome
 		}()
 		return none, errLate
 	case 3, 4:

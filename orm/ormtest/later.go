@@ -58,7 +58,7 @@ func testFenceLater(t *testing.T, open Open) {
 	f.saveOne(f.write("a/1", next(old), doc(2)), orm.Fenced) // the old owner
 	f.saveOne(f.write("a/1", next(in.Token), doc(3)), orm.Saved)
 
-	// Somebody has written or loaded since the row was read.
+	// Another owner has written or loaded the row since it was read.
 	late := orm.Install{Table: f.table, Key: "a/1", Was: in.Token, Token: orm.FirstToken(fence(1, 9), 1)}
 	install(orm.Fenced, late)
 	f.expect("a/1", doc(3))

@@ -220,7 +220,7 @@ func (a *ownersActor) tick(ctx context.Context) error {
 	})
 }
 
-// deactivate saves what there is and ends the activation.
+// deactivate saves the current state, and ends the activation.
 func (a *ownersActor) deactivate(ctx context.Context) error {
 	err := a.run(func() error {
 		var err error

@@ -201,7 +201,7 @@ func wantSchema(t *testing.T, what string, err error) {
 	}
 }
 
-// testMissingColumn: a program that knows a column which nobody has created.
+// testMissingColumn: a program uses a column that was never created.
 func testMissingColumn(t *testing.T, open Open) {
 	f := newFixture(t, open)
 	more := *f.table
@@ -277,7 +277,7 @@ func testSave(t *testing.T, open Open) {
 	if string(got.Data) != doc(4) || got.Schema != 1 {
 		t.Fatalf("load: got %+v", got)
 	}
-	// A row that nobody loaded cannot be written.
+	// A row that was never loaded cannot be written.
 	f.saveOne(f.write("a/2", token, doc(1)), orm.Fenced)
 	f.expect("a/2", "")
 	f.load("a/2", fence(1, 1))
