@@ -9,6 +9,7 @@
 import { build } from "esbuild";
 import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { basename } from "node:path";
 import { gzipSync } from "node:zlib";
 import { starterFiles, starterPage } from "./starter.mjs";
 
@@ -17,12 +18,28 @@ const check = process.argv.includes("--check");
 const pages = JSON.parse(await readFile("pages.json", "utf8"));
 let failed = false;
 
+// The minified sources of these packages have no legal comment of their own.
+const notices = {
+  preact: "Contains parts of preact. Copyright (c) 2015-present Jason Miller. MIT license.",
+  uplot: "Contains parts of uPlot. Copyright (c) 2022 Leon Sorokin. MIT license.",
+};
+
+/** Returns the comments for the packages that an output file of esbuild's metafile contains. */
+function banner(output) {
+  const used = Object.keys(output.inputs).filter((path) => output.inputs[path].bytesInOutput > 0);
+  const packages = new Set(used.map((path) => path.match(/node_modules\/([^/]+)/)?.[1]).filter(Boolean));
+  return [...packages].sort().map((name) => {
+    if (!notices[name]) throw new Error(`add ${name} to the notices of build.mjs, and to NOTICE`);
+    return `/*! ${notices[name]} */\n`;
+  }).join("");
+}
+
 const bundle = async (entry, external = []) => {
-  const { outputFiles } = await build({
+  const { outputFiles, metafile } = await build({
     entryPoints: [entry], bundle: true, write: false, outdir: "out", format: "esm", target: "es2022", minify: true,
-    jsx: "automatic", jsxImportSource: "preact", external, legalComments: "inline", charset: "utf8",
+    jsx: "automatic", jsxImportSource: "preact", external, legalComments: "inline", charset: "utf8", metafile: true,
   });
-  return outputFiles;
+  return outputFiles.map((f) => ({ path: f.path, text: banner(metafile.outputs[`out/${basename(f.path)}`]) + f.text }));
 };
 const text = (files, end) => files.filter((f) => f.path.endsWith(end)).map((f) => f.text).join("\n");
 
