@@ -112,6 +112,13 @@ func (b *fakeBroker) startWorker(floor uint64, places []postman.Place) *postman.
 	}, era, floor, places)
 }
 
+func add(t *testing.T, p *postman.Postman, l postman.Letter) {
+	t.Helper()
+	if err := p.Add(t.Context(), l); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func actor(n int) troupe.Ref { return troupe.ID("actor", int64(n)) }
 
 // TestOthersDoNotWait: other actors are not delayed by one that always fails, does not respond, panics, cannot be
@@ -182,9 +189,9 @@ func TestAnyNumberInTrouble(t *testing.T) {
 		}
 		p := b.startWorker(0, nil)
 		for i := range failing {
-			_ = p.Add(t.Context(), b.write(actor(i)))
+			add(t, p, b.write(actor(i)))
 		}
-		_ = p.Add(t.Context(), b.write(healthy))
+		add(t, p, b.write(healthy))
 		synctest.Wait()
 		floor, places := p.State()
 		p.Close()
@@ -195,7 +202,7 @@ func TestAnyNumberInTrouble(t *testing.T) {
 		p = b.startWorker(floor, places)
 		defer p.Close()
 		for _, l := range b.stream[floor:] {
-			_ = p.Add(t.Context(), l)
+			add(t, p, l)
 		}
 		synctest.Wait()
 		if len(b.took) != failing+1 || len(b.took[healthy]) != 1 {
@@ -211,7 +218,7 @@ func TestGiveUpCountsFromStoring(t *testing.T) {
 		b.take = func(context.Context, troupe.Ref, troupe.Arrival) error { return troupe.ErrUnreachable }
 		p := b.startWorker(0, nil)
 		for range 5 {
-			_ = p.Add(t.Context(), b.write(actor(1)))
+			add(t, p, b.write(actor(1)))
 		}
 		time.Sleep(24*time.Hour + time.Minute)
 		p.Close()
@@ -270,7 +277,7 @@ func TestGivesUp(t *testing.T) {
 		}
 		p := b.startWorker(0, nil)
 		for _, to := range []int{1, 1, 1, 1, 1, 2} {
-			_ = p.Add(t.Context(), b.write(actor(to)))
+			add(t, p, b.write(actor(to)))
 		}
 		time.Sleep(23 * time.Hour)
 		synctest.Wait()
@@ -289,7 +296,7 @@ func TestGivesUp(t *testing.T) {
 		p.Close()
 		p = b.startWorker(0, nil) // without the previous worker's state
 		for _, l := range b.stream[:5] {
-			_ = p.Add(t.Context(), l)
+			add(t, p, l)
 		}
 		time.Sleep(time.Hour)
 		synctest.Wait()
@@ -325,12 +332,12 @@ func TestSuccessors(t *testing.T) {
 			for range 10 {
 				p := b.startWorker(floor, places)
 				for next = int(floor); next < len(b.stream); next++ {
-					_ = p.Add(t.Context(), b.stream[next])
+					add(t, p, b.stream[next])
 				}
 				for range plan.IntN(400) {
 					l := b.write(actor(plan.IntN(5)))
 					want[l.To] = append(want[l.To], l.At.Seq)
-					_ = p.Add(t.Context(), l)
+					add(t, p, l)
 				}
 				time.Sleep(time.Duration(plan.IntN(3000)) * time.Millisecond)
 				floor, places = p.State()
@@ -343,7 +350,7 @@ func TestSuccessors(t *testing.T) {
 			trouble = false
 			p := b.startWorker(floor, places)
 			for _, l := range b.stream[floor:] {
-				_ = p.Add(t.Context(), l)
+				add(t, p, l)
 			}
 			time.Sleep(time.Hour)
 			synctest.Wait()
