@@ -38,7 +38,7 @@ func (r PlayerRef) With(ctx context.Context) PlayerRef {
 
 // Session calls the handler Player.Session and waits for its reply.
 //
-// Session is called by the gate when the page comes, goes, or has another connection.
+// Session is called by the gate when the page connects, reconnects or disconnects.
 func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerSession, playerSessionArgs{E: e})
 	return err
@@ -51,7 +51,7 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 
 // Invite calls the handler Player.Invite and waits for its reply.
 //
-// Invite is sent by a room until it is shown to the player's page.
+// Invite asks for the player's viewer. A room repeats it until the player's page is a viewer.
 func (r PlayerRef) Invite(ctx context.Context, room string) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerInvite, playerInviteArgs{Room: room})
 	return err
@@ -90,8 +90,8 @@ func (r PlayerRef) SendLeave() error {
 
 // Pick calls the handler Player.Pick and waits for its reply.
 //
-// Pick chooses a colour for the move with that number. One that comes late, from a phone that
-// has slept for instance, is none for another turn.
+// Pick chooses a colour for the move with that number. The number prevents a delayed request, such as one from a
+// phone that has slept, from counting for a later turn.
 func (r PlayerRef) Pick(ctx context.Context, move int32, colour int32) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerPick, playerPickArgs{Move: move, Colour: colour})
 	return err
@@ -593,7 +593,7 @@ func (r RoomRef) With(ctx context.Context) RoomRef {
 
 // Wake calls the handler Room.Wake and waits for its reply.
 //
-// Wake activates the room, which starts its clock.
+// Wake activates the room, which starts its timer.
 func (r RoomRef) Wake(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &roomWake, roomWakeArgs{})
 	return err
@@ -619,7 +619,7 @@ func (r RoomRef) SendOpen(guests []Guest) error {
 
 // Look calls the handler Room.Look and waits for its reply.
 //
-// Look shows the room to a player's page. A player without one has a zero client.
+// Look adds a player's page to the viewers of the room. client is zero if the player is offline.
 func (r RoomRef) Look(ctx context.Context, player string, client gate.Viewer) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &roomLook, roomLookArgs{Player: player, Client: client})
 	return err
@@ -646,7 +646,7 @@ func (r RoomRef) SendPlays(player string) error {
 
 // Leave calls the handler Room.Leave and waits for its reply.
 //
-// Leave leaves a player's seat to the computer.
+// Leave gives a player's seat to the computer.
 func (r RoomRef) Leave(ctx context.Context, player string) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &roomLeave, roomLeaveArgs{Player: player})
 	return err
@@ -659,7 +659,7 @@ func (r RoomRef) SendLeave(player string) error {
 
 // Paid calls the handler Room.Paid and waits for its reply.
 //
-// Paid says that a player has the points.
+// Paid records that a player has saved the points.
 func (r RoomRef) Paid(ctx context.Context, player string) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &roomPaid, roomPaidArgs{Player: player})
 	return err
@@ -672,7 +672,7 @@ func (r RoomRef) SendPaid(player string) error {
 
 // Pick calls the handler Room.Pick and waits for its reply.
 //
-// Pick is a player's move.
+// Pick makes a player's move.
 func (r RoomRef) Pick(ctx context.Context, player string, move int32, colour int32) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &roomPick, roomPickArgs{Player: player, Move: move, Colour: colour})
 	return err

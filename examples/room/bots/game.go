@@ -53,8 +53,8 @@ func (r PlayerClient) SendLeave() error {
 
 // Pick calls the handler Player.Pick and waits for its reply.
 //
-// Pick chooses a colour for the move with that number. One that comes late, from a phone that
-// has slept for instance, is none for another turn.
+// Pick chooses a colour for the move with that number. The number prevents a delayed request, such as one from a
+// phone that has slept, from counting for a later turn.
 func (r PlayerClient) Pick(ctx context.Context, move int32, colour int32) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 6, playerPickAppendArgs, playerPickParseReply, playerPickArgs{Move: move, Colour: colour})
 	return err

@@ -63,8 +63,8 @@ export class PlayerClient {
     this.caller.send(4, encodePlayerLeaveArgs({}), this.route);
   }
 
-  /** Pick chooses a colour for the move with that number. One that comes late, from a phone that
-   * has slept for instance, is none for another turn. */
+  /** Pick chooses a colour for the move with that number. The number prevents a delayed request, such as one from a
+   * phone that has slept, from counting for a later turn. */
   async pick(move: number, colour: number): Promise<void> {
     const reply = await this.caller.call(6, encodePlayerPickArgs({ move, colour }), this.route);
     decodePlayerPickReply(reply);
@@ -627,7 +627,7 @@ export function decodePlayerCancelReply(bytes: Uint8Array): PlayerCancelReply {
   return readPlayerCancelReply(new BinaryReader(bytes), bytes.length, {});
 }
 
-/** PlayerData is a player in the database, and what the player's own page shows of it. */
+/** PlayerData is the persistent state of a player. The player's own page receives the fields tagged live. */
 export interface PlayerDataState {
   readonly name: string;
   readonly points: bigint;
@@ -644,7 +644,7 @@ export class PlayerDataView extends View<PlayerDataState> {
   }
 }
 
-/** RoomData is a game in the database, and what the pages of its players show of it. */
+/** RoomData is the persistent state of a game. The pages of its players receive the fields tagged live. */
 export interface RoomDataState {
   readonly board: {
     readonly colours: Uint8Array;
