@@ -39,6 +39,20 @@ func TestDropsReturnAfterAnAcknowledgment(t *testing.T) {
 	})
 }
 
+func TestFaultsAreClassifiedWithoutTheirText(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{}).start()
+		w.queue.problems.report(fault{what: "lasting"}, errors.New("no"))
+		w.queue.problems.report(fault{what: "loss", needsAck: true, isLoss: true}, errors.New("no"))
+		problems, entries := consoleProblems{w.queue}.Problems(), errorlog.Of(w.node.Logger()).Entries()
+		require.Len(t, problems, 1)
+		require.Equal(t, "lasting", problems[0].What)
+		require.Len(t, entries, 1)
+		require.Equal(t, "mq: loss", entries[0].Message)
+		require.True(t, entries[0].IsLoss())
+	})
+}
+
 func TestPageRefusesToRetryARolledBackMessage(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{}).start()
