@@ -39,11 +39,25 @@ func TestDropsReturnAfterAnAcknowledgment(t *testing.T) {
 	})
 }
 
+func TestFaultsAreClassifiedWithoutTheirText(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{}).start()
+		w.queue.problems.report(fault{what: "lasting"}, errors.New("no"))
+		w.queue.problems.report(fault{what: "loss", needsAck: true, isLoss: true}, errors.New("no"))
+		problems, entries := consoleProblems{w.queue}.Problems(), errorlog.Of(w.node.Logger()).Entries()
+		require.Len(t, problems, 1)
+		require.Equal(t, "lasting", problems[0].What)
+		require.Len(t, entries, 1)
+		require.Equal(t, "mq: loss", entries[0].Message)
+		require.True(t, entries[0].IsLoss())
+	})
+}
+
 func TestPageRefusesToRetryARolledBackMessage(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{}).start()
 		for _, why := range []string{reasonRolledBack, formerReasonRolledBack} {
-			require.NoError(t, w.stream().bury(t.Context(), deadLetter{to: troupe.ID(w.kind, 1), method: "Note", why: why, id: why}))
+			require.NoError(t, w.stream().addDeadLetter(t.Context(), deadLetter{to: troupe.ID(w.kind, 1), method: "Note", why: why, id: why}))
 		}
 		require.Len(t, w.dead(), 2)
 		for _, d := range w.dead() {

@@ -47,6 +47,7 @@ type report struct {
 	// Copied is the Layout.Cluster to which the node has copied those files.
 	Copied uint64 `troupe:"4"`
 	// KnowsParked: its version reads the parked stream.
+	// Mixed clusters: nodes up to 1.0 read this flag and the next. Release 1.2 may stop sending them.
 	KnowsParked bool `troupe:"5"`
 	// KnowsPartitions: its version sends to partitions, and receives from them.
 	KnowsPartitions bool `troupe:"6"`
@@ -82,15 +83,15 @@ func (c *recentReports) canGrowFrom(single string) bool {
 	return enoughVoters && runsWithFiles
 }
 
-// next returns the layout that follows l, which is usually l itself. letters is
+// next returns the layout that follows l, which is usually l itself. hasMessages is
 // true if the queue has been in use, so that a node should have its files.
-func (l Layout) next(c *recentReports, letters bool) Layout {
+func (l Layout) next(c *recentReports, hasMessages bool) Layout {
 	voters := c.voters()
 	gone := func(name string) bool { return !slices.Contains(voters, name) }
 	switch {
 	case len(voters) == 0:
 	case len(l.Servers) == 0:
-		return l.first(c, voters, letters)
+		return l.first(c, voters, hasMessages)
 	case l.From != "" && c.reports[l.From].Copied == l.Cluster:
 		l.From = ""
 	case !c.complete():
@@ -130,9 +131,9 @@ func (l Layout) without(c *recentReports, stay []string) Layout {
 // first returns the first layout of a cluster. If the queue was in use before,
 // a former standalone node has its files. That can be any of the future
 // servers, so all of them must report first.
-func (l Layout) first(c *recentReports, voters []string, letters bool) Layout {
+func (l Layout) first(c *recentReports, voters []string, hasMessages bool) Layout {
 	first := Layout{Cluster: l.Cluster + 1, Servers: firstOf(voters)}
-	if !letters {
+	if !hasMessages {
 		return first
 	}
 	for _, name := range first.Servers {

@@ -11,18 +11,18 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestSubjects: every actor has a subject of its own, which leads back to it. It is no fuzz
-// target, for which the queue's servers would be compiled again.
+// TestSubjects: each actor has a distinct subject, which parses back to the actor. This is no fuzz target, because
+// fuzzing would compile the NATS server again.
 func TestSubjects(t *testing.T) {
 	check := func(t require.TestingT, kind, name string, id int64, method string) {
 		ref := troupe.Ref{Kind: kind, Name: name}
 		if name == "" {
 			ref.ID = id
 		}
-		subject := letterSubject("game", address(troupe.ID("sender", 1)), ref, method)
+		subject := messageSubject("game", address(troupe.ID("sender", 1)), ref, method)
 		require.False(t, strings.ContainsAny(subject, " *>\t\r\n") || strings.Count(subject, ".") != 6 || strings.Contains(subject+".", ".."),
 			"%q is no subject", subject)
-		from, to, got, err := parseLetter(subject)
+		from, to, got, err := parseMessageSubject(subject)
 		require.NoError(t, err)
 		require.Equal(t, []any{"sender/1", ref, method}, []any{from, to, got}, subject)
 	}
@@ -36,7 +36,7 @@ func TestSubjects(t *testing.T) {
 	})
 }
 
-// TestStrangeSubjects: what other programs may send by mistake is an error with a reason.
+// TestStrangeSubjects: a malformed subject from another program is an error with a reason.
 func TestStrangeSubjects(t *testing.T) {
 	for subject, want := range map[string]string{
 		"game.shop.eu1.to.player.42":          "want NAME.kind.key.to.kind.key.Handler",
@@ -46,7 +46,7 @@ func TestStrangeSubjects(t *testing.T) {
 		"game.shop.eu1.to.player.@a=2.Grant":  "ends within",
 		"game.shop.eu1.to.player.@a=XY.Grant": "hexadecimal",
 	} {
-		if _, _, _, err := parseLetter(subject); err == nil || !strings.Contains(err.Error(), want) {
+		if _, _, _, err := parseMessageSubject(subject); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", subject, err, want)
 		}
 	}
