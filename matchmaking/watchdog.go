@@ -30,7 +30,7 @@ func (w *watchdog) wakeOverdue(ctx context.Context) error {
 	defer cancel()
 	db, _ := troupe.Service[*orm.DB](w) // a server with documents has one
 	overdue := orm.Where("Decided", orm.Lt, time.Now().Add(-watchEvery))
-	page, err := orm.Find[matchData](ctx, db, overdue)
+	page, err := orm.Find[matchData](ctx, db, overdue, orm.OrderBy("Decided"))
 	for {
 		for _, found := range page.Items {
 			_ = troupe.SendFrom(w, found.Ref, "Wake") // the next query finds it again
@@ -38,6 +38,6 @@ func (w *watchdog) wakeOverdue(ctx context.Context) error {
 		if err != nil || page.Next == nil {
 			return err
 		}
-		page, err = orm.Find[matchData](ctx, db, overdue, orm.After(page.Next))
+		page, err = orm.Find[matchData](ctx, db, overdue, orm.OrderBy("Decided"), orm.After(page.Next))
 	}
 }

@@ -24,6 +24,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/storefile"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
 // Options configure a Store. A zero field has the documented default.
@@ -43,6 +44,8 @@ type Options struct {
 type Store struct {
 	db        *bbolt.DB
 	maxFences int
+	// share keeps scans to half of the CPUs, and all queries to one for each CPU.
+	share *share.Share
 
 	saving sync.Mutex // one Save at a time; taken before mu
 
@@ -79,7 +82,7 @@ func Open(path string, opts Options) (*Store, error) {
 		return nil, fmt.Errorf("orm/bolt: open %s: %w", path, err)
 	}
 	return &Store{
-		db: db, maxFences: opts.MaxFences,
+		db: db, maxFences: opts.MaxFences, share: share.New(2 * max(2, runtime.GOMAXPROCS(0))),
 		tables: make(map[*orm.Table]*table), names: make(map[string]*table),
 		fences: make(map[rowID]orm.Token), busy: make(map[rowID]chan struct{}),
 	}, nil

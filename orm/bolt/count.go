@@ -10,6 +10,7 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
 var _ orm.CountStore = (*Store)(nil)
@@ -35,6 +36,11 @@ func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) 
 			break
 		}
 	}
+	class := share.Scan(t, where)
+	if err := s.share.Enter(ctx, class); err != nil {
+		return 0, err
+	}
+	defer s.share.Leave(class)
 	err = s.db.View(func(tx *bbolt.Tx) error {
 		bucket := tx.Bucket(w.bucket)
 		if bucket == nil {

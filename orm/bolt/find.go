@@ -10,6 +10,7 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
 // Find implements orm.Store. It walks the index of OrderBy if there is one,
@@ -28,6 +29,11 @@ func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row,
 	if err != nil {
 		return nil, err
 	}
+	class := share.Find(t, q)
+	if err := s.share.Enter(ctx, class); err != nil {
+		return nil, err
+	}
+	defer s.share.Leave(class)
 	var found []orm.Row
 	err = s.db.View(func(tx *bbolt.Tx) error {
 		found, err = w.run(ctx, tx, tab, conds, q)

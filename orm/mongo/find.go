@@ -12,6 +12,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
 // Migrate implements orm.Store. It fills every field that has no index yet, and creates the index
@@ -113,6 +114,11 @@ var withData = bson.E{Key: "data", Value: bson.D{{Key: "$exists", Value: true}}}
 
 // Find implements orm.Store.
 func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
+	class := share.Find(t, q)
+	if err := s.share.Enter(ctx, class); err != nil {
+		return nil, err
+	}
+	defer s.share.Leave(class)
 	c, err := s.collectionToRead(ctx, t)
 	if err != nil {
 		return nil, err

@@ -29,6 +29,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
 // Options configure a Store. A zero field has the documented default.
@@ -47,6 +48,7 @@ type Store struct {
 	client *mongo.Client
 	db     *mongo.Database
 	opts   Options
+	share  *share.Share
 	// mayHaveMoved: see checkMoved. direct: the URI has directConnection.
 	mayHaveMoved, direct bool
 
@@ -73,6 +75,7 @@ func Open(uri string, opts Options) (*Store, error) {
 		return nil, fmt.Errorf("orm/mongo: %w", err)
 	}
 	s := &Store{client: client, opts: opts, direct: connection.Direct != nil && *connection.Direct}
+	s.share = share.New(poolSize(connection))
 	name := opts.Database
 	if name == "" {
 		name, s.mayHaveMoved = databaseOf(uri)
@@ -96,6 +99,17 @@ func clientOptions(uri string) *options.ClientOptions {
 	return options.Client().SetHeartbeatInterval(heartbeatInterval).SetConnectTimeout(connectTimeout).
 		ApplyURI(uri).SetDriverInfo(&options.DriverInfo{Name: driverName}).
 		SetWriteConcern(durable).SetReadConcern(readconcern.Local()).SetReadPreference(readpref.Primary())
+}
+
+// defaultPoolSize is the driver's default of maxPoolSize.
+const defaultPoolSize = 100
+
+// poolSize returns the limit of connections to each server, or zero if there is none.
+func poolSize(connection *options.ClientOptions) int {
+	if connection.MaxPoolSize == nil {
+		return defaultPoolSize
+	}
+	return int(*connection.MaxPoolSize)
 }
 
 var _ orm.Store = (*Store)(nil)

@@ -9,12 +9,18 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
 var _ orm.TokenStore = (*Store)(nil)
 
 // Tokens implements orm.TokenStore.
 func (s *Store) Tokens(ctx context.Context, t *orm.Table, after string, limit int) ([]orm.Row, error) {
+	class := share.Tokens(t, limit)
+	if err := s.share.Enter(ctx, class); err != nil {
+		return nil, err
+	}
+	defer s.share.Leave(class)
 	if err := s.beforeRead(ctx); err != nil {
 		return nil, err
 	}

@@ -24,12 +24,16 @@ type Options struct {
 	Prefix string
 	// MaxConns limits the connections that read documents. The same limit applies separately to the
 	// connections that install fences. Defaults to 16, or to half of what the DSN parameter
-	// pool_max_conns leaves after Writers+1 connections for saves and schema changes.
+	// pool_max_conns leaves after Writers+1 connections for saves and schema changes. Reads get at
+	// least 2.
 	MaxConns int
 	// Writers is the number of concurrent save transactions, each on its own connection. Defaults
 	// to 2.
 	Writers int
 }
+
+// minReadConns lets loads pass a slow query.
+const minReadConns = 2
 
 // poolParam is the DSN parameter that limits all connections of a store.
 const poolParam = "pool_max_conns"
@@ -52,8 +56,8 @@ func (o *Options) sizePools(cfg *mysql.Config) error {
 // Open returns a store on the server that dsn names: a URL
 // ("mysql://user:password@host:3306/database") or a DSN of github.com/go-sql-driver/mysql
 // ("user:password@tcp(host:3306)/database"). docs/databases.md lists the parameters. Open does not
-// connect yet. The store opens at most 2*MaxConns+Writers+1 connections, and one more while a
-// statement is slow.
+// connect yet. The store opens at most max(MaxConns, 2)+MaxConns+Writers+1 connections, and one more
+// while a statement is slow.
 func Open(dsn string, opts Options) (sqldoc.LaterStore, error) {
 	cfg, err := configOf(dsn)
 	if err == nil {
@@ -72,7 +76,8 @@ func Open(dsn string, opts Options) (sqldoc.LaterStore, error) {
 	fences := cfg.Clone()
 	fences.Params["innodb_lock_wait_timeout"] = lockTimeout // see loader.load
 	l := newLoader(pool(writers{sessions{b, fences}}, opts.MaxConns), b, opts.MaxConns)
-	return sqldoc.LaterStore{Store: sqldoc.New(pool(connector{usual}, opts.MaxConns), dialect(l), sqldoc.Options{
+	reads := pool(connector{usual}, max(opts.MaxConns, minReadConns))
+	return sqldoc.LaterStore{Store: sqldoc.New(reads, dialect(l), sqldoc.Options{
 		Prefix: opts.Prefix, Writers: opts.Writers,
 		Schema: pool(sessions{b, schema}, 1), Saves: pool(connector{writers{usual}}, opts.Writers),
 		Close: func() error {

@@ -5,7 +5,10 @@ package postgres
 import (
 	"context"
 
+	"github.com/jackc/pgx/v5/pgxpool"
+
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
 // Count implements orm.CountStore.
@@ -15,6 +18,6 @@ func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) 
 	if err != nil {
 		return 0, err
 	}
-	err = s.repeat(s.loads, func() error { return s.loads.QueryRow(ctx, query, args...).Scan(&n) })
+	err = s.query(ctx, share.Scan(t, where), func(p *pgxpool.Pool) error { return p.QueryRow(ctx, query, args...).Scan(&n) })
 	return n, fail(st, err)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/share"
 	"github.com/troupe-go/troupe/orm/internal/silence"
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
@@ -44,6 +45,7 @@ type Store struct {
 	// its first save, so no acknowledged write is lost. Fences of generation 0
 	// are always durable; see durably.
 	saves, loads *pgxpool.Pool
+	share        *share.Share
 	route        route
 	primary      primaryRule
 	watch        *silence.Watch
@@ -66,7 +68,7 @@ func Open(ctx context.Context, dsn string, opts Options) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("orm/postgres: %w", err)
 	}
-	s := &Store{opts: opts, schema: chooseSchema(cfg.ConnConfig.RuntimeParams, opts.PgBouncer)}
+	s := &Store{opts: opts, share: share.New(opts.LoadConns), schema: chooseSchema(cfg.ConnConfig.RuntimeParams, opts.PgBouncer)}
 	s.watch = silence.New(silence.Config{Limit: cfg.ConnConfig.ConnectTimeout, Slow: s.slowStatements, Dropped: s.reconnect})
 	cfg.BeforeConnect = s.beforeConnect
 	cfg.ConnConfig.ValidateConnect = s.primary.validator(cfg.ConnConfig.ValidateConnect)
@@ -150,9 +152,9 @@ func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row,
 		return nil, err
 	}
 	var found []orm.Row
-	err = s.repeat(s.loads, func() error {
+	err = s.query(ctx, share.Find(t, q), func(p *pgxpool.Pool) error {
 		found = nil
-		rows, err := s.loads.Query(ctx, query, args...)
+		rows, err := p.Query(ctx, query, args...)
 		if err != nil {
 			return err
 		}
@@ -162,6 +164,20 @@ func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row,
 		return err
 	})
 	return found, fail(st, err)
+}
+
+// query runs fn within the queries' share of the connections. If loads have a single connection, a
+// query that may be slow borrows a connection of the saves, which have at least two.
+func (s *Store) query(ctx context.Context, class share.Class, fn func(*pgxpool.Pool) error) error {
+	if err := s.share.Enter(ctx, class); err != nil {
+		return err
+	}
+	defer s.share.Leave(class)
+	p := s.loads
+	if s.opts.LoadConns == 1 && !class.IsLookup() {
+		p = s.saves
+	}
+	return s.repeat(s.loads, func() error { return fn(p) }) // on either pool, it is as safe to repeat as a load
 }
 
 // repeat runs fn again when the server did nothing: a deadlock, or a prepared

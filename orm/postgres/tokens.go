@@ -6,8 +6,10 @@ import (
 	"context"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/share"
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
@@ -16,8 +18,8 @@ var _ orm.TokenStore = (*Store)(nil)
 // Tokens implements orm.TokenStore.
 func (s *Store) Tokens(ctx context.Context, t *orm.Table, after string, limit int) (found []orm.Row, err error) {
 	st := s.statements(t)
-	err = s.repeat(s.loads, func() error {
-		rows, err := s.loads.Query(ctx, st.TokenPage(limit), after)
+	err = s.query(ctx, share.Tokens(t, limit), func(p *pgxpool.Pool) error {
+		rows, err := p.Query(ctx, st.TokenPage(limit), after)
 		if err != nil {
 			return err
 		}

@@ -6,6 +6,7 @@ import (
 	"context"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
 var _ orm.CountStore = (*Store)(nil)
@@ -25,6 +26,6 @@ func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) 
 	if err != nil {
 		return 0, err
 	}
-	err = s.query(ctx, func(read func(...any) error) error { return read(&n) }, query, args...)
+	err = s.query(ctx, share.Scan(t, where), func(read func(...any) error) error { return read(&n) }, query, args...)
 	return n, s.fail(st, err)
 }

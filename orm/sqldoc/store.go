@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
 // Options configure a Store.
@@ -44,6 +45,7 @@ type Store struct {
 	opts  Options
 
 	readers, writers fifo
+	share            *share.Share // of reads
 
 	tables sync.Map // *orm.Table -> *Statements
 }
@@ -60,6 +62,7 @@ func New(db *sql.DB, d *Dialect, opts Options) *Store {
 	if opts.Reads != nil {
 		s.reads, s.readers, s.writers = opts.Reads, newFIFO(opts.Reads), newFIFO(db)
 	}
+	s.share = share.New(s.reads.Stats().MaxOpenConnections)
 	return s
 }
 
@@ -258,7 +261,11 @@ func scan(ctx context.Context, q Querier, each func(func(...any) error) error, q
 }
 
 // query is scan on a connection for reads.
-func (s *Store) query(ctx context.Context, each func(func(...any) error) error, query string, args ...any) error {
+func (s *Store) query(ctx context.Context, class share.Class, each func(func(...any) error) error, query string, args ...any) error {
+	if err := s.share.Enter(ctx, class); err != nil {
+		return err
+	}
+	defer s.share.Leave(class)
 	if err := s.readers.enter(ctx); err != nil {
 		return err
 	}
@@ -340,7 +347,7 @@ func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row,
 		return nil, err
 	}
 	var found []orm.Row
-	err = s.query(ctx, func(read func(...any) error) error {
+	err = s.query(ctx, share.Find(t, q), func(read func(...any) error) error {
 		row, err := st.ReadFound(q, read)
 		found = append(found, row)
 		return err

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
 var _ orm.TokenStore = (*Store)(nil)
@@ -27,7 +28,7 @@ func (s *Statements) ClearTokens() string {
 // Tokens implements orm.TokenStore.
 func (s *Store) Tokens(ctx context.Context, t *orm.Table, after string, limit int) (rows []orm.Row, err error) {
 	st := s.statements(t)
-	err = s.query(ctx, func(read func(...any) error) error {
+	err = s.query(ctx, share.Tokens(t, limit), func(read func(...any) error) error {
 		key, token, err := ReadToken(read)
 		rows = append(rows, orm.Row{Key: key, Token: token})
 		return err

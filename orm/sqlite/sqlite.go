@@ -66,8 +66,8 @@ func Open(path string, opts Options) (sqldoc.LaterStore, error) {
 	return sqldoc.LaterStore{Store: sqldoc.New(db, Dialect(), sqldoc.Options{Prefix: opts.Prefix, Reads: reads})}, nil
 }
 
-// readConnections lets loads pass one long query. More readers would delay checkpoints.
-const readConnections = 2
+// readConnections lets loads and short queries pass one long query. More readers would delay checkpoints.
+const readConnections = 3
 
 // openPools returns the connections for writes and for reads. A database in memory has only the first,
 // because each connection would have its own data.
@@ -93,6 +93,7 @@ func openPools(path string, params url.Values) (writes, reads *sql.DB, err error
 		return nil, nil, errors.Join(err, writes.Close())
 	}
 	reads.SetMaxOpenConns(readConnections)
+	reads.SetMaxIdleConns(readConnections)
 	return writes, reads, nil
 }
 
