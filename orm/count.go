@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+
+	"github.com/troupe-go/troupe/orm/internal/background"
 )
 
 // CountStore is a Store that counts rows without reading their data. With any other store, Count
@@ -30,7 +32,8 @@ const countPage = 1000
 //
 // Count uses only the Where options, and ignores order, Limit and After. Like Find, it sees only
 // saved state, may be called from any goroutine, and blocks. Its duration grows with the number of
-// matches. It omits deleted documents: if the type has an Outbox and the conditions hold for zero
+// matches. In the SQL stores, a count with conditions on one field reads only the field's index, and
+// the rows whose field is zero if the conditions hold for zero. It omits deleted documents: if the type has an Outbox and the conditions hold for zero
 // values, it also reads the documents that have pending messages and zero in all indexed fields.
 func Count[T any](ctx context.Context, db *DB, options ...FindOption) (int64, error) {
 	typ, err := db.typeOf(reflect.TypeFor[T]())
@@ -64,7 +67,7 @@ func (db *DB) countDocuments(ctx context.Context, typ *Type, where []Condition) 
 		return 0, err
 	}
 	for recounts := 0; ; recounts++ {
-		rows, err := count(ctx, db.store, typ.table, where)
+		rows, err := db.countRows(ctx, typ.table, where)
 		if err != nil || len(before) == 0 {
 			return rows, err
 		}
@@ -91,6 +94,21 @@ func (c Condition) holds(value any) bool {
 		order = cmp.Compare(v, c.Value.(string))
 	}
 	return [...]bool{Eq: order == 0, Ne: order != 0, Lt: order < 0, Le: order <= 0, Gt: order > 0, Ge: order >= 0}[c.Op]
+}
+
+// countRows counts the rows with data. The store may start its one-time check of the table.
+func (db *DB) countRows(ctx context.Context, table *Table, where []Condition) (int64, error) {
+	return count(background.With(ctx, db.checkForCounts), db.store, table, where)
+}
+
+// checkForCounts is a background.Runner.
+func (db *DB) checkForCounts(check func(context.Context) error) {
+	db.goUnlessClosed(func() {
+		err := check(db.ctx)
+		if err != nil && db.ctx.Err() == nil {
+			db.repeats.Warn(db.log, "orm: failed to prepare a table for faster counts", "err", err)
+		}
+	})
 }
 
 func count(ctx context.Context, store Store, table *Table, where []Condition) (n int64, err error) {

@@ -154,8 +154,8 @@ func (db *DB) addTypes(types []*Type) ([]*Table, error) {
 //
 // Call Reindex once, after the last node of the previous release has stopped, if a rolling upgrade
 // has added an index or if an upgrade function changes the value of an indexed field. Until then,
-// Find uses stale column values for documents that have not been saved since. Reindex reads every
-// document and blocks. Actors continue to run.
+// Find and Count use stale column values for documents that have not been saved since, and Count can
+// include deleted ones. Reindex reads every document and blocks. Actors continue to run.
 func (db *DB) Reindex(ctx context.Context) error {
 	if db.isClosed() {
 		return ErrClosed

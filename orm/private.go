@@ -22,7 +22,7 @@ type privateDB struct{ db *DB }
 func (p privateDB) Store() Store { return p.db.store }
 
 func (p privateDB) Count(ctx context.Context, table *Table, where []Condition) (int64, error) {
-	return count(ctx, p.db.store, table, where)
+	return p.db.countRows(ctx, table, where)
 }
 
 func (p privateDB) DueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error) {

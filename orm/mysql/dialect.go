@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/counts"
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
@@ -23,7 +24,7 @@ func dialect(l *loader) *sqldoc.Dialect {
 		Param: func(int) string { return "?" },
 		Key:   "VARBINARY(255)", Int: "BIGINT", Float: "DOUBLE", Text: "VARBINARY(255)",
 		Data:         "LONGTEXT",
-		TableOptions: " ENGINE=InnoDB DEFAULT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin",
+		TableOptions: " ENGINE=InnoDB DEFAULT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin COMMENT='" + counts.Mark + "'",
 		KeepExisting: " ON DUPLICATE KEY UPDATE seq = seq", // INSERT IGNORE would also hide other errors
 		MaxName:      64,
 		Lock:         lockSchema,
@@ -31,6 +32,8 @@ func dialect(l *loader) *sqldoc.Dialect {
 		Alter:        alter,
 		AddIndex:     addIndex,
 		Busy:         busy,
+		Comment:      "SELECT table_comment FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = ?",
+		SetComment:   func(table, text string) string { return "ALTER TABLE `" + table + "` COMMENT='" + text + "'" },
 		Columns: func(ctx context.Context, q sqldoc.Querier, table string) (map[string]string, error) {
 			return sqldoc.Pairs(ctx, q,
 				"SELECT column_name, data_type FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = ?", table)

@@ -8,16 +8,46 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/counts"
 	"github.com/troupe-go/troupe/orm/internal/share"
+	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
 // Count implements orm.CountStore.
-func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) (n int64, err error) {
+func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) (int64, error) {
 	st := s.statements(t)
 	query, args, err := st.Count(where)
 	if err != nil {
 		return 0, err
 	}
-	err = s.query(ctx, share.Scan(t, where), func(p *pgxpool.Pool) error { return p.QueryRow(ctx, query, args...).Scan(&n) })
+	n, err := s.counter.Count(ctx, counts.Table{Table: t, Name: st.Name}, where, query, args)
 	return n, fail(st, err)
+}
+
+// countsDatabase returns the store's connections for package counts.
+func (s *Store) countsDatabase() counts.Database {
+	d := dialect()
+	return counts.Database{
+		Quote: d.Quote, Param: d.Param, Comment: d.Comment, SetComment: d.SetComment,
+		Scan: func(ctx context.Context, class share.Class, each func(func(...any) error) error, sql string, args ...any) error {
+			return s.query(ctx, class, func(p *pgxpool.Pool) error { return scan(ctx, p, each, sql, args...) })
+		},
+		Exec: func(ctx context.Context, sql string, args ...any) error {
+			return s.repeat(s.saves, func() error {
+				_, err := s.saves.Exec(ctx, sql, args...)
+				return err
+			})
+		},
+		Alter: s.setComment,
+	}
+}
+
+// setComment runs a COMMENT statement. Its lock does not block loads and saves, but waits for a vacuum.
+func (s *Store) setComment(ctx context.Context, sql string) error {
+	conn, err := s.connect(ctx, "")
+	if err != nil {
+		return err
+	}
+	defer conn.Close(context.WithoutCancel(ctx)) // end of the change
+	return sqldoc.Patiently(ctx, busy, func() error { return alter(ctx, conn, sql) })
 }

@@ -26,6 +26,8 @@ func dialect() *sqldoc.Dialect {
 		Param: func(n int) string { return "$" + strconv.Itoa(n) },
 		Key:   `text COLLATE "C"`, Int: "bigint", Float: "double precision", Text: `text COLLATE "C"`, Data: "text",
 		CompareRows: true,
+		Comment:     "SELECT coalesce(obj_description(" + resolved + ", 'pg_class'), '')",
+		SetComment:  func(table, text string) string { return `COMMENT ON TABLE "` + table + `" IS '` + text + `'` },
 	}
 }
 
@@ -140,17 +142,7 @@ func migrator(conn *pgx.Conn) *sqldoc.Migrator {
 			return tag.RowsAffected(), err
 		},
 		Scan: func(ctx context.Context, each func(func(...any) error) error, query string, args ...any) error {
-			rows, err := conn.Query(ctx, query, args...)
-			if err != nil {
-				return err
-			}
-			defer rows.Close()
-			for rows.Next() {
-				if err := each(rows.Scan); err != nil {
-					return err
-				}
-			}
-			return rows.Err()
+			return scan(ctx, conn, each, query, args...)
 		},
 		Columns: func(ctx context.Context, table string) (map[string]string, error) {
 			types := make(map[string]string)
@@ -182,6 +174,21 @@ func migrator(conn *pgx.Conn) *sqldoc.Migrator {
 		Retry: deadlocked,
 		Begin: "BEGIN; SET LOCAL lock_timeout = '" + lockTimeout + "'",
 	}
+}
+
+// scan calls each for every row of a query.
+func scan(ctx context.Context, q querier, each func(func(...any) error) error, query string, args ...any) error {
+	rows, err := q.Query(ctx, query, args...)
+	if err != nil {
+		return err
+	}
+	defer rows.Close()
+	for rows.Next() {
+		if err := each(rows.Scan); err != nil {
+			return err
+		}
+	}
+	return rows.Err()
 }
 
 // busy reports whether a statement has failed because of a lock timeout or a

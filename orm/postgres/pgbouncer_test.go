@@ -39,6 +39,7 @@ func TestPgBouncer(t *testing.T) {
 		s := open(t, pooled)
 		testBesideTraffic(t, s, s)
 	})
+	t.Run("counts after an upgrade", func(t *testing.T) { filled(t, pooled).Upgrade(t, unmark) })
 	t.Run("without the parameter", func(t *testing.T) {
 		s, err := Open(t.Context(), plain, Options{})
 		require.NoError(t, err)

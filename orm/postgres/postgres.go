@@ -17,6 +17,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/counts"
 	"github.com/troupe-go/troupe/orm/internal/share"
 	"github.com/troupe-go/troupe/orm/internal/silence"
 	"github.com/troupe-go/troupe/orm/sqldoc"
@@ -46,6 +47,7 @@ type Store struct {
 	// are always durable; see durably.
 	saves, loads *pgxpool.Pool
 	share        *share.Share
+	counter      counts.Counter
 	route        route
 	primary      primaryRule
 	watch        *silence.Watch
@@ -69,6 +71,7 @@ func Open(ctx context.Context, dsn string, opts Options) (*Store, error) {
 		return nil, fmt.Errorf("orm/postgres: %w", err)
 	}
 	s := &Store{opts: opts, share: share.New(opts.LoadConns), schema: chooseSchema(cfg.ConnConfig.RuntimeParams, opts.PgBouncer)}
+	s.counter.DB = s.countsDatabase()
 	s.watch = silence.New(silence.Config{Limit: cfg.ConnConfig.ConnectTimeout, Slow: s.slowStatements, Dropped: s.reconnect})
 	cfg.BeforeConnect = s.beforeConnect
 	cfg.ConnConfig.ValidateConnect = s.primary.validator(cfg.ConnConfig.ValidateConnect)

@@ -6,12 +6,14 @@ import (
 	"context"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/counts"
 	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
 var _ orm.CountStore = (*Store)(nil)
 
-// Count returns the SELECT statement that counts the matching rows, and its parameters.
+// Count returns the SELECT statement that counts the matching rows, and its parameters. The statement
+// checks the data of each of them.
 func (s *Statements) Count(where []orm.Condition) (string, []any, error) {
 	f := finder{s: s}
 	f.sql.WriteString("SELECT COUNT(*)")
@@ -20,12 +22,61 @@ func (s *Statements) Count(where []orm.Condition) (string, []any, error) {
 }
 
 // Count implements orm.CountStore.
-func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) (n int64, err error) {
+func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) (int64, error) {
 	st := s.statements(t)
 	query, args, err := st.Count(where)
 	if err != nil {
 		return 0, err
 	}
-	err = s.query(ctx, share.Scan(t, where), func(read func(...any) error) error { return read(&n) }, query, args...)
+	n, err := s.counter.Count(ctx, st.counted(), where, query, args)
 	return n, s.fail(st, err)
+}
+
+func (s *Statements) counted() counts.Table { return counts.Table{Table: s.Table, Name: s.Name} }
+
+// countsDatabase returns the store's connections for package counts.
+func (s *Store) countsDatabase() counts.Database {
+	return counts.Database{
+		Quote: s.d.Quote, Param: s.d.Param, Comment: s.d.Comment, SetComment: s.d.SetComment,
+		Scan: s.query, Exec: s.exec, Alter: s.alterOnce,
+	}
+}
+
+// countsDatabase returns the migrator's connection for package counts.
+func (m *Migrator) countsDatabase(d *Dialect) *counts.Database {
+	return &counts.Database{
+		Quote: d.Quote, Param: d.Param, Comment: d.Comment, SetComment: d.SetComment,
+		Scan: func(ctx context.Context, _ share.Class, each func(func(...any) error) error, sql string, args ...any) error {
+			return m.Scan(ctx, each, sql, args...)
+		},
+		Exec: func(ctx context.Context, sql string, args ...any) error {
+			return Patiently(ctx, m.Busy, func() error {
+				_, err := m.Exec(ctx, sql, args...)
+				return err
+			})
+		},
+		Alter: m.alter,
+	}
+}
+
+func (s *Store) exec(ctx context.Context, sql string, args ...any) error {
+	if err := s.writers.enter(ctx); err != nil {
+		return err
+	}
+	defer s.writers.leave()
+	_, err := s.db.ExecContext(ctx, sql, args...)
+	return err
+}
+
+// alterOnce runs a schema change without retries, because saves may queue behind each attempt.
+func (s *Store) alterOnce(ctx context.Context, sql string) error {
+	if s.d.Alter == nil {
+		return s.exec(ctx, sql)
+	}
+	conn, err := s.schemaConn(ctx)
+	if err != nil {
+		return err
+	}
+	defer conn.Close() // it goes back to the pool
+	return s.d.Alter(ctx, conn, sql)
 }

@@ -68,6 +68,11 @@ type Dialect struct {
 	Alter    func(ctx context.Context, q Querier, sql string) error
 	AddIndex func(ctx context.Context, q Querier, s *Statements, c orm.Column) error
 	Busy     func(error) bool
+	// Comment is the query for the comment of the table that its parameter names. It returns no row or
+	// an empty text if there is none. SetComment returns the statement that sets it. The comment records
+	// that counts can rely on the table's indexes. Without them, each process reads a table once.
+	Comment    string
+	SetComment func(table, text string) string
 	// MaxName is the maximum length of a table name, in characters. Zero means no limit.
 	MaxName int
 

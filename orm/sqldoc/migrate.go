@@ -135,6 +135,9 @@ func (m *Migrator) Migrate(ctx context.Context, s *Statements) error {
 		if err := m.alter(ctx, s.CreateTable()); err != nil {
 			return fmt.Errorf("create table %s: %w", s.Name, err)
 		}
+		if err := m.countsDatabase(s.Dialect).Mark(ctx, s.counted()); err != nil {
+			return fmt.Errorf("set the comment of %s: %w", s.Name, err)
+		}
 		if todo, err = m.look(ctx, s); err != nil { // an older node may have been faster
 			return err
 		}
@@ -208,6 +211,11 @@ const fillPage = 200
 func (m *Migrator) fill(ctx context.Context, s *Statements) error {
 	if s.Table.Extract == nil {
 		return nil
+	}
+	if s.Table.Refill { // a new column is zero in the rows without a document
+		if err := m.countsDatabase(s.Dialect).Zero(ctx, s.counted(), new(string)); err != nil {
+			return err
+		}
 	}
 	q := orm.Query{Limit: fillPage}
 	for {

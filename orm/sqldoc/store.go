@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/counts"
 	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
@@ -46,6 +47,7 @@ type Store struct {
 
 	readers, writers fifo
 	share            *share.Share // of reads
+	counter          counts.Counter
 
 	tables sync.Map // *orm.Table -> *Statements
 }
@@ -63,6 +65,7 @@ func New(db *sql.DB, d *Dialect, opts Options) *Store {
 		s.reads, s.readers, s.writers = opts.Reads, newFIFO(opts.Reads), newFIFO(db)
 	}
 	s.share = share.New(s.reads.Stats().MaxOpenConnections)
+	s.counter.DB = s.countsDatabase()
 	return s
 }
 
@@ -126,11 +129,7 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 		}
 		list = append(list, st)
 	}
-	db := s.db
-	if s.opts.Schema != nil {
-		db = s.opts.Schema
-	}
-	conn, err := db.Conn(ctx)
+	conn, err := s.schemaConn(ctx)
 	if err != nil {
 		return err
 	}
@@ -154,12 +153,23 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 	return nil
 }
 
+// schemaConn returns a connection for schema changes.
+func (s *Store) schemaConn(ctx context.Context) (*sql.Conn, error) {
+	if s.opts.Schema != nil {
+		return s.opts.Schema.Conn(ctx)
+	}
+	return s.db.Conn(ctx)
+}
+
 // refill fills the columns of tables in an in-process database. It releases the
 // connection after each page, so that loads and saves can continue.
 func (s *Store) refill(ctx context.Context, list []*Statements) error {
 	for _, st := range list {
 		if st.Table.Extract == nil {
 			continue
+		}
+		if err := s.counter.DB.Zero(ctx, st.counted(), new(string)); err != nil {
+			return fmt.Errorf("fill columns of %s: %w", st.Name, err)
 		}
 		q := orm.Query{Limit: fillPage}
 		for more := true; more; {

@@ -119,6 +119,11 @@ func Dialect() *sqldoc.Dialect {
 			return sqldoc.Set(ctx, q, "SELECT a.name FROM pragma_index_list(?) ix, pragma_index_info(ix.name) a, pragma_index_info(ix.name) b"+
 				" WHERE ix.partial = 0 AND a.seqno = 0 AND b.seqno = 1 AND b.name = 'doc_key'", table)
 		},
+		// SQLite has no comments on tables. A trigger that never fires is dumped and dropped with its table.
+		Comment: "SELECT sql FROM sqlite_master WHERE type = 'trigger' AND name = ? || ':comment'",
+		SetComment: func(table, text string) string {
+			return fmt.Sprintf("CREATE TRIGGER IF NOT EXISTS `%[1]s:comment` AFTER UPDATE OF doc_key ON `%[1]s` WHEN 0 BEGIN SELECT '%[2]s'; END", table, text)
+		},
 		Load:     sqldoc.LoadByUpsert,
 		Install:  sqldoc.InstallRowByRow,
 		Update:   sqldoc.UpdateRowByRow,

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: MIT
+
+package mysql
+
+import (
+	"database/sql"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/querytest"
+	"github.com/troupe-go/troupe/orm/sqldoc"
+)
+
+// emptyDatabase has stores with that many connections.
+func emptyDatabase(t *testing.T, conns int) querytest.SQL {
+	prefix := newPrefix()
+	t.Cleanup(func() { dropTables(t, dsn(t), prefix) })
+	db, err := sql.Open("mysql", dsn(t))
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = db.Close() })
+	return querytest.SQL{DB: db, Dialect: dialect(&loader{}), Prefix: prefix, Open: func() orm.Store {
+		s, err := Open(dsn(t), Options{Prefix: prefix, MaxConns: conns})
+		require.NoError(t, err)
+		return s
+	}}
+}
+
+func TestLoadsPassQueries(t *testing.T) {
+	for _, conns := range []int{1, 3, 16} {
+		db := emptyDatabase(t, conns)
+		s := db.Open()
+		t.Cleanup(func() { _ = s.Close() })
+		querytest.Crowd(t, s, conns >= 3, func(table *orm.Table) {
+			db.Exec(t, "LOCK TABLES "+db.Prefix+table.Name+" WRITE") // until db.DB is closed
+		})
+	}
+}
+
+func TestCountReadsOnlyTheIndex(t *testing.T) {
+	db := emptyDatabase(t, 2)
+	db.Fill(t)
+	db.Exec(t, "ANALYZE TABLE %s")
+	db.Plans(t, func(query string, args []any, _ bool) {
+		plan, err := sqldoc.Strings(t.Context(), db.DB, "EXPLAIN FORMAT=JSON "+query, args...)
+		require.NoError(t, err)
+		text := strings.Join(plan, "")
+		require.Regexp(t, `"using_index": true|"covering": true`, text) // the second is MySQL 9
+		require.NotRegexp(t, `"access_type": "(ALL|table)"`, text)
+	})
+}
+
+func TestCountAfterAnUpgrade(t *testing.T) {
+	db := emptyDatabase(t, 2)
+	db.Fill(t)
+	db.Upgrade(t, "ALTER TABLE %s COMMENT=''")
+}
