@@ -11,6 +11,7 @@ package compare
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"time"
@@ -110,6 +111,13 @@ func Must(err error) {
 		panic(err)
 	}
 }
+
+// skipped begins the Error of a result whose contender has passed Skip to Must.
+const skipped = "skipped: "
+
+// Skip returns the error of a contender that this machine cannot run. Pass it to
+// Must, unwrapped. The reason says what is missing. A smoke run accepts it.
+func Skip(reason string) error { return errors.New(skipped + reason) }
 
 // Check panics unless got equals want. Work uses it to prove that it was done:
 // that no message was lost, and that the compiler did not drop it.

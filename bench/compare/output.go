@@ -45,7 +45,7 @@ func WriteSummary(w io.Writer, results []Result) error {
 	}
 	var failed []string
 	for _, r := range results {
-		if r.Error != "" {
+		if r.Error != "" && !r.Skipped() {
 			failed = append(failed, r.Case+" "+r.Contender)
 		}
 	}
@@ -87,7 +87,11 @@ func WriteText(w io.Writer, results []Result) error {
 			name += " (" + r.Variant + ")"
 		}
 		if r.Error != "" {
-			fmt.Fprintf(tab, "\t%s\tfailed: %s\t\t\t\t\n", name, strings.Join(strings.Fields(r.Error), " "))
+			text := strings.Join(strings.Fields(r.Error), " ")
+			if !r.Skipped() {
+				text = "failed: " + text
+			}
+			fmt.Fprintf(tab, "\t%s\t%s\t\t\t\t\n", name, text)
 			continue
 		}
 		ratio := ""

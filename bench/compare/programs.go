@@ -63,6 +63,9 @@ func build(ctx context.Context, cases []Case, opt Options) (map[string]program, 
 	return programs, nil
 }
 
+// PeerDir returns the folder peers/NAME of this module's source.
+func PeerDir(name string) string { return filepath.Join(moduleDir(), "peers", name) }
+
 // moduleDir returns the folder of this module's source, so that the program can
 // be started from anywhere; empty, the current folder, when it is not known.
 func moduleDir() string {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -41,6 +42,9 @@ type Result struct {
 	Metrics   map[string]float64
 	Error     string // not empty: there are no figures
 }
+
+// Skipped reports whether the Error is from Skip.
+func (r Result) Skipped() bool { return strings.HasPrefix(r.Error, skipped) }
 
 // Run measures the cases. Each result is handed to emit when its case is
 // complete; all of them are returned.

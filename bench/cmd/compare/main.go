@@ -6,6 +6,7 @@
 //	go run ./cmd/compare                        a readable report of all cases
 //	go run ./cmd/compare -json -cases mailbox   one JSON line per result
 //	go run ./cmd/compare -table                 the mailbox against the channel
+//	go run ./cmd/compare -markdown -cases game  one game on troupe, Nakama and Colyseus
 //	go run ./cmd/compare -list                  what there is to measure
 package main
 
@@ -24,10 +25,10 @@ import (
 )
 
 type options struct {
-	json, table, list, quiet bool
-	role                     bool
-	cases, only, child       string
-	n, runs                  int
+	json, table, markdown bool
+	list, quiet, role     bool
+	cases, only, child    string
+	n, runs               int
 	compare.Options
 }
 
@@ -35,6 +36,7 @@ func main() {
 	var o options
 	flag.BoolVar(&o.json, "json", false, "print one JSON line per case and contender, and a summary line")
 	flag.BoolVar(&o.table, "table", false, "draw the mailbox against the channel: 100,000 messages from 1, 2, 4, 8 and 16 producers")
+	flag.BoolVar(&o.markdown, "markdown", false, "print the contenders side by side, as Markdown tables")
 	flag.BoolVar(&o.list, "list", false, "list cases and contenders")
 	flag.BoolVar(&o.quiet, "quiet", false, "no progress on standard error")
 	flag.StringVar(&o.cases, "cases", "", "comma-separated groups, names or globs of cases; default all")
@@ -92,6 +94,8 @@ func run(ctx context.Context, w io.Writer, o options) error {
 	switch {
 	case o.json:
 		err = compare.WriteSummary(w, results)
+	case o.markdown:
+		err = compare.WriteMarkdown(w, results)
 	case o.table:
 		err = compare.WriteTable(w, strings.Split(picked[0].Name, "/")[0], results)
 	default:
@@ -107,7 +111,7 @@ func run(ctx context.Context, w io.Writer, o options) error {
 func ourFailures(results []compare.Result) error {
 	var errs []error
 	for _, r := range results {
-		if r.Error != "" && r.Contender == compare.Ours {
+		if r.Error != "" && !r.Skipped() && r.Contender == compare.Ours {
 			errs = append(errs, fmt.Errorf("%s: %s", r.Case, r.Error))
 		}
 	}

@@ -2,7 +2,7 @@
 
 // Colyseus measures what runs on Node.js for the cases live/*: @colyseus/schema, and the
 // client of this repository. It needs `npm ci` in its folder and, for live/client, in
-// clients/ts.
+// clients/ts. game.mjs in this folder is the server that ../game starts.
 package main
 
 import (
@@ -12,8 +12,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"runtime"
 	"strings"
 	"time"
 
@@ -42,7 +40,7 @@ const frameTicks = 200
 // onNode starts the script for one contender. Each run is a line to it, with the number of
 // operations, and a line back.
 func onNode(b *compare.B, name, who string) func(n int) {
-	dir := folder()
+	dir := compare.PeerDir("colyseus")
 	cmd := exec.CommandContext(b.Context, "node", "work.mjs", name, who)
 	cmd.Dir, cmd.Stderr = dir, os.Stderr
 	in, err := cmd.StdinPipe()
@@ -81,12 +79,4 @@ func encoded(frames [][]byte) string {
 	text, err := json.Marshal(frames) // as base64
 	compare.Must(err)
 	return string(text)
-}
-
-// folder returns where this file is.
-func folder() string {
-	if _, file, _, ok := runtime.Caller(0); ok && filepath.IsAbs(file) {
-		return filepath.Dir(file)
-	}
-	return filepath.Join("peers", "colyseus") // started in bench/
 }

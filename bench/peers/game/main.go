@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: MIT
+
+// Game measures the cases game/*: one game on troupe, Nakama and Colyseus. Each sample starts
+// PostgreSQL and one server, plays as that server's clients, and checks all results.
+// With the argument "serve", this program is troupe's server.
+package main
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/troupe-go/troupe/bench/compare"
+)
+
+// A scenario is the work of a case. The case's N is the number of players.
+type scenario func(ctx context.Context, w *world, players int) error
+
+var scenarios = map[string]scenario{
+	"echo":            echo,
+	"room":            room,
+	"guest/new":       newGuests,
+	"guest/returning": returningGuests,
+	"purchase/steady": purchases(400),
+	"purchase/rush":   purchases(withoutPauses),
+	"trade/steady":    trades(200),
+	"trade/rush":      trades(withoutPauses),
+	"idle":            idle,
+	"board/submit":    onBoard(400, (*board).submit),
+	"board/top":       onBoard(200, (*board).checkTop),
+	"board/rank":      onBoard(200, (*board).checkRank),
+}
+
+var contenders = map[string]func(context.Context) (contender, error){
+	compare.Ours: newTroupeServer,
+	"nakama":     newNakamaServer,
+	"colyseus":   newColyseusServer,
+}
+
+func main() {
+	if len(os.Args) > 1 && os.Args[1] == "serve" {
+		os.Args = slices.Delete(os.Args, 1, 2)
+		serve()
+		return
+	}
+	child := flag.String("child", "", "CASE,CONTENDER")
+	n := flag.Int("n", 0, "players")
+	runs := flag.Int("runs", 1, "runs")
+	flag.Parse()
+	name, who, _ := strings.Cut(*child, ",")
+	play, prepare := scenarios[strings.TrimPrefix(name, "game/")], contenders[who]
+	var known []compare.Case
+	if play != nil && prepare != nil {
+		known = []compare.Case{{Name: name, Contenders: []compare.Contender{{Name: who, New: func(b *compare.B) func(n int) {
+			server, err := prepare(b.Context)
+			compare.Must(err)
+			return func(int) { compare.Must(playInNewWorld(b, server, play)) }
+		}}}}}
+	}
+	if err := compare.RunChild(os.Stdout, known, name, who, *n, *runs); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
