@@ -20,7 +20,7 @@ const (
 	withoutPauses = 0
 	callTimeout   = time.Minute
 	warmUpTime    = time.Second
-	steadyTime    = 4 * time.Second
+	steadyTime    = 3 * time.Second
 	rushTime      = 2 * time.Second
 )
 
