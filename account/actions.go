@@ -58,7 +58,7 @@ func (a *Accounts) guest(ctx context.Context) (any, error) {
 	if err := a.admitSignUp(ctx); err != nil {
 		return nil, err
 	}
-	return respond(a.signUp(ctx, "", func(*record) {}))
+	return respond(a.createGuest(ctx))
 }
 
 // register adds a password to the account of the token, or creates an account.

@@ -32,9 +32,13 @@ func (a *Accounts) Authenticate(ctx context.Context, r *http.Request) (gate.Iden
 }
 
 func (a *Accounts) login(ctx context.Context, q *request) (who gate.Identity, err error) {
-	r, device, err := a.signedIn(ctx, q)
+	r, err := a.readRecent(ctx, accountOf(q.Token))
 	if err != nil {
 		return who, err
+	}
+	device := r.device(q.Token)
+	if device == nil {
+		return who, errToken
 	}
 	if who.Grant = r.grant(device); r.mayPlay(who.Grant) != nil {
 		return gate.Identity{}, r.mayPlay(who.Grant)
@@ -79,7 +83,7 @@ func (a *Accounts) addCharacter(r *record, realm string) error {
 
 // Verify implements gate.Authenticator.
 func (a *Accounts) Verify(ctx context.Context, who gate.Identity) error {
-	r, err := a.read(ctx, accountOf(who.Grant))
+	r, err := a.readRecent(ctx, accountOf(who.Grant))
 	if err == nil {
 		err = r.mayPlay(who.Grant)
 	}
@@ -100,6 +104,7 @@ func statusOf(err error) error {
 
 // endSessions ends the sessions that the record does not allow. It fails if a gateway may have missed that.
 func (a *Accounts) endSessions(r *record) error {
+	a.recent.drop(r.ID) // a commit with an unknown outcome can take effect after change has returned
 	failures := make(chan error, len(r.Characters))
 	for _, c := range r.Characters {
 		go func() { failures <- a.endSessionsOf(r, a.Player(c)) }()

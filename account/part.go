@@ -37,6 +37,7 @@ type Accounts struct {
 	deliveries chan func(context.Context) // of tokens and notices
 	common     string                     // see readCommonPasswords
 	index      searchIndex
+	recent     recentRecords
 	findings   atomic.Pointer[[]admin.Finding]
 	logged     sync.Map // the time of the last log line, by topic; see mayLog
 }
@@ -68,6 +69,7 @@ func (a *Accounts) setup(ctx context.Context, s *server.Server) (err error) {
 	a.clock = clustertime.Require(s.Node())
 	a.gates, _ = server.Shared[*gate.Cluster](s) // see Needs
 	a.hasher.cost, a.hasher.slots = cost{a.cfg.HashKiB, a.cfg.HashPasses}, make(chan struct{}, a.cfg.Hashes)
+	a.recent.open(a.node, a.db)
 	troupe.Provide(a.node, a)
 	s.Share(a)
 	s.Share(directory{a})

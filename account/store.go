@@ -2,7 +2,7 @@
 
 // Reads go to the database, so that a request without valid credentials activates no actor and creates
 // no row. Every change is one transaction, which replaces the account's record if its version is the
-// one that was read, and moves the claims of its credentials.
+// one that was read, and moves the claims of its credentials. A new guest has no claims, and is only inserted.
 //
 //	AC1  A claim names an account if and only if the account's record has that credential.
 //	     Release 47e34258 has other keys for a few addresses; see migrateClaims.
@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -128,6 +129,11 @@ func (a *Accounts) read(ctx context.Context, id int64) (*record, error) {
 	return r, err
 }
 
+// readRecent is read for a sign-in, with the guarantee AC3. The caller must not change the record.
+func (a *Accounts) readRecent(ctx context.Context, id int64) (*record, error) {
+	return a.recent.get(ctx, id, a.read)
+}
+
 // readClaim returns the record of the account that has a claim. It takes as long if there is none.
 func (a *Accounts) readClaim(ctx context.Context, key string) (*record, error) {
 	var c claim
@@ -178,12 +184,37 @@ func (a *Accounts) create(ctx context.Context, init func(r *record) error) (*rec
 		if r.Version != 0 {
 			return errBusy // the ID is taken
 		}
-		r.ID, r.Created = id, time.Now().UTC()
-		if len(a.cfg.Realms) == 0 {
-			r.Characters = []Character{{Player: id}}
-		}
+		a.begin(r, id)
 		return init(r)
 	})
+}
+
+// begin fills the fields that every new account has.
+func (a *Accounts) begin(r *record, id int64) {
+	r.ID, r.Created = id, time.Now().UTC()
+	if len(a.cfg.Realms) == 0 {
+		r.Characters = []Character{{Player: id}}
+	}
+}
+
+// createGuest stores a new guest, and returns the token of its device. It needs no actor and no read before
+// the write, because an insert replaces nothing. The read after it shows whether the ID was free.
+func (a *Accounts) createGuest(ctx context.Context) (r *record, issued string, err error) {
+	db := private.Of(a.db)
+	if !db.Store().Capabilities().Inserts {
+		return a.signUp(ctx, "", func(*record) {})
+	}
+	r = &record{Version: 1, clock: a.clock}
+	a.begin(r, newID(0))
+	issued = r.addDevice("")
+	if err := db.Insert(ctx, troupe.ID(kindAccount, r.ID), r); err != nil {
+		return nil, "", err
+	}
+	stored, err := a.readRecent(ctx, r.ID)
+	if err == nil && stored.device(issued) == nil {
+		err = errBusy // the ID is taken
+	}
+	return r, issued, err
 }
 
 // update changes an account that is not being erased. If edit calls revoke, update also ends sessions.
@@ -213,6 +244,7 @@ func (a *Accounts) update(ctx context.Context, id int64, edit func(r *record) er
 
 // change applies edit to the newest record, and stores the result. It calls edit again after a collision.
 func (a *Accounts) change(ctx context.Context, id int64, edit func(r *record) error) (*record, error) {
+	defer a.recent.drop(id) // AC3; also after an error, because the outcome can be unknown
 	for attempt := range maxAttempts {
 		r, err := a.read(ctx, id)
 		if err != nil {

@@ -89,14 +89,24 @@ func (db *DB) registered(documents []reflect.Type) (types []*Type) {
 }
 
 // rowOf reads a row without fencing its owner. The row has no data if there is none.
-func (db *DB) rowOf(ctx context.Context, typ *Type, key string) (Row, error) {
-	// Keys have no NUL, so none lies between key and this position.
-	rows, err := db.store.Find(ctx, typ.table, Query{Desc: true, Limit: 1, After: &Position{Key: key + "\x01"}})
+func (db *DB) rowOf(ctx context.Context, typ *Type, key string) (row Row, err error) {
+	if db.later != nil {
+		row, err = db.later.Read(ctx, typ.table, key)
+	} else {
+		row, err = findRow(ctx, db.store, typ.table, key)
+	}
 	if err != nil {
 		return Row{}, fmt.Errorf("read %s %s: %w", typ.name, key, err)
 	}
-	if len(rows) == 0 || rows[0].Key != key {
-		return Row{}, nil
+	return row, nil
+}
+
+// findRow reads a row from a store that cannot read by key.
+func findRow(ctx context.Context, store Store, table *Table, key string) (Row, error) {
+	// Keys have no NUL, so none lies between key and this position.
+	rows, err := store.Find(ctx, table, Query{Desc: true, Limit: 1, After: &Position{Key: key + "\x01"}})
+	if err != nil || len(rows) == 0 || rows[0].Key != key {
+		return Row{}, err
 	}
 	return rows[0], nil
 }

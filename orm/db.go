@@ -45,6 +45,8 @@ type DB struct {
 	swapper  TokenSwapper // nil: the store does not support transactions
 	txQueue  txQueue
 	txTables tableCache
+	// installCreates is Capabilities.InstallCreates.
+	installCreates bool
 	// backgroundQueue has the groups of backgroundParticipant.
 	backgroundQueue txQueue
 
@@ -117,7 +119,7 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	go db.runFlusher()
 	go db.runAside()
 	if later, ok := store.(FenceLater); ok && !cfg.FenceFirst {
-		db.later = later
+		db.later, db.installCreates = later, can.InstallCreates
 		db.done.Add(1)
 		go db.runFencer()
 	}

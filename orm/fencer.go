@@ -39,11 +39,14 @@ type FenceLater interface {
 	// and otherwise Fenced. No two fences name the same row. If Install returns an error, all
 	// outcomes are unknown.
 	//
+	// With Capabilities.InstallCreates, a zero Was matches a missing row, which Install creates without
+	// data, and a row that has the zero Token and no data. It matches no other row.
+	//
 	// As with Store.LoadFence, a fence of generation 0 must be durable when Install returns.
 	Install(ctx context.Context, fences []Install) ([]Outcome, error)
 }
 
-// Install is a pending fence for an existing row.
+// Install is a pending fence.
 type Install struct {
 	Table *Table
 	Key   string
@@ -252,7 +255,7 @@ func (db *DB) readFence(ctx context.Context, owner Owner, table *Table, key stri
 	switch {
 	case err != nil:
 		return Row{}, nil, err
-	case row.Token == Token{}: // to be created
+	case row.Token == Token{} && !db.createsLater(row, first):
 		row, err = db.store.LoadFence(ctx, table, key, first)
 		return row, nil, err
 	case !CanLoad(row.Token, first.Fence()):
@@ -269,6 +272,20 @@ func (db *DB) readFence(ctx context.Context, owner Owner, table *Table, key stri
 	}
 	row.Token = in.Token
 	return row, in, nil
+}
+
+// createsLater reports whether the fence of a row that no owner has loaded may follow the load.
+//
+// "Missing" is one more state for the compare-and-set (O1), and a row never returns to it (O6). If the fence
+// creates the row, no other owner has written since the read. The wait for the disk is only moved: the
+// owner writes nothing before Install has returned, so a database crash cannot lose the row of an owner
+// that has a write in flight. LoadFence of an older version either precedes the fence, which then fails, or
+// replaces it.
+//
+// In a cluster, LoadFence does not have to wait for the disk. A late fence could also end the next owner
+// after an orderly hand-over, because an owner without changes does not wait for its fence.
+func (db *DB) createsLater(row Row, first Token) bool {
+	return db.installCreates && row.Data == nil && first.Generation == 0
 }
 
 // laterToken returns the token for a fence that is installed after its read.
@@ -341,6 +358,7 @@ func (db *DB) install(batch []*install, timeout time.Duration) {
 		keepsFailing := tries > 1 || errors.Is(err, context.DeadlineExceeded)
 		batchAtFault := permanent(err) || (keepsFailing && db.acceptsOtherWrites())
 		if batchAtFault {
+			db.trouble.noteForbidden(err)
 			if len(batch) == 1 {
 				db.fences.finish(batch[0], fmt.Errorf("%w: %w", errNotInstalled, err))
 				return

@@ -12,6 +12,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -361,7 +364,66 @@ func TestIdleFenceDatabaseAway(t *testing.T) {
 	})
 }
 
-// TestFenceFirst: new documents and those who ask for it wait for their fence.
+// loadStandalone is an activation on a standalone node.
+func loadStandalone(t *testing.T, db *orm.DB, id int64) *hero {
+	t.Helper()
+	h := &hero{owner: newOwner(id, 0, 0)}
+	h.doc.Use(db)
+	h.run(func() { require.NoError(t, h.doc.Load(t.Context(), h)) })
+	return h
+}
+
+func TestNewDocumentsShareAFence(t *testing.T) {
+	later(t, orm.Config{FenceDelay: time.Minute}, func(t *testing.T, s *laterStore, db *orm.DB) {
+		first, second := loadStandalone(t, db, 8), loadStandalone(t, db, 9)
+		require.NotContains(t, s.memory.Tokens("player"), "player/8")
+		require.NoError(t, first.setGold(t, 1))
+		require.NoError(t, second.setGold(t, 2))
+		require.Equal(t, []int32{2, 0, 1}, []int32{s.reads.Load(), s.loads.Load(), s.installs.Load()}, "reads, loads and installs")
+	})
+}
+
+// TestCreationRacesWithFenceFirst: an older version creates a row with LoadFence, as FenceFirst does.
+func TestCreationRacesWithFenceFirst(t *testing.T) {
+	later(t, orm.Config{FenceDelay: time.Minute}, func(t *testing.T, s *laterStore, db *orm.DB) {
+		older := openDB(t, s, orm.Config{FlushEvery: time.Hour, FenceFirst: true})
+		slow, fast := loadStandalone(t, db, 8), loadStandalone(t, older, 8)
+		require.ErrorIs(t, slow.setGold(t, 1), orm.ErrFenced)
+		require.NoError(t, fast.setGold(t, 2))
+		wantDoc(t, s.memory, "player", "player/8", goldDoc(2))
+
+		replaced := loadStandalone(t, db, 9)
+		time.Sleep(2 * time.Minute)
+		require.NoError(t, loadStandalone(t, older, 9).setGold(t, 3))
+		require.ErrorIs(t, replaced.setGold(t, 4), orm.ErrFenced)
+		wantDoc(t, s.memory, "player", "player/9", goldDoc(3))
+	})
+}
+
+func TestInsertRacesWithLoad(t *testing.T) {
+	later(t, orm.Config{FenceDelay: time.Minute}, func(t *testing.T, s *laterStore, db *orm.DB) {
+		insert := func(h *hero, gold int64) {
+			doc := h.doc.Data
+			doc.Gold = gold
+			require.NoError(t, private.Of(db).Insert(t.Context(), h.Ref(), &doc))
+		}
+		unfenced := loadStandalone(t, db, 8)
+		insert(unfenced, 1)
+		require.ErrorIs(t, unfenced.setGold(t, 2), orm.ErrFenced)
+		next := loadPlayer(t, db, 8, 2)
+		require.EqualValues(t, 1, next.doc.Data.Gold)
+		require.NoError(t, next.setGold(t, 3))
+		insert(next, 4)
+		wantDoc(t, s.memory, "player", "player/8", goldDoc(3))
+
+		fenced := loadPlayer(t, db, 9, 2)
+		insert(fenced, 1)
+		require.NoError(t, fenced.setGold(t, 2))
+		wantDoc(t, s.memory, "player", "player/9", goldDoc(2))
+	})
+}
+
+// TestFenceFirst: new documents in a cluster and those who ask for it wait for their fence.
 func TestFenceFirst(t *testing.T) {
 	later(t, orm.Config{FenceFirst: true}, func(t *testing.T, s *laterStore, db *orm.DB) {
 		h := loadPlayer(t, db, 1, 2)

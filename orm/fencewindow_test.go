@@ -120,9 +120,11 @@ func windowRun(t *testing.T, random *rand.Rand, single bool) {
 			w.close(o)
 		}
 	}()
-	first := w.load() // creates the row, with its fence
-	first.pending, w.owner = false, first
-	w.save(first)
+	first := w.load()
+	if !single { // the load has created the row, with its fence. Standalone nodes race to create it.
+		first.pending, w.owner = false, first
+		w.save(first)
+	}
 	for range 4 + random.IntN(25) {
 		o := w.owners[len(w.owners)-1-random.IntN(min(3, len(w.owners)))]
 		switch random.IntN(9) {
@@ -284,7 +286,7 @@ func (w *windowWorld) close(o *windowOwner) {
 // check compares the row with the model.
 func (w *windowWorld) check() {
 	rows, err := w.memory.Find(context.Background(), playerType.Table(), orm.Query{Limit: 2})
-	if err != nil || len(rows) != 1 {
+	if err != nil || len(rows) != min(1, len(w.notes)) {
 		w.t.Fatalf("%d rows, %v", len(rows), err)
 	}
 	for _, note := range w.acked {

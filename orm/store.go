@@ -73,6 +73,9 @@ type Capabilities struct {
 	// Inserts is true if Save supports the modes Insert and Remove. History needs them, together
 	// with AtomicGroups.
 	Inserts bool
+	// InstallCreates is true if FenceLater.Install creates missing rows. On a standalone node, the load of
+	// a new document is then only a read.
+	InstallCreates bool
 	// Exclusive is true if only one process can open the database at a time. Such a store needs no
 	// heartbeats, and so no TokenStore.
 	Exclusive bool

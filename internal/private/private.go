@@ -49,6 +49,10 @@ type DB[Store, Table, Row, Condition, FindOption any] interface {
 	Count(ctx context.Context, table *Table, where []Condition) (int64, error)
 	// DueAmong is Due for the actors that match. It also reads the due rows of the others.
 	DueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error)
+	// Insert stores the document that doc points to for an actor that has no row, without activating the
+	// actor. It does nothing if the actor has a row, so the caller must read the result. The store needs
+	// transactions and Capabilities.Inserts. The document gets no history entry.
+	Insert(ctx context.Context, ref troupe.Ref, doc any) error
 	Journal() Journal[Table, Row]
 	Selector() txn.Selector[troupe.KindInfo, FindOption]
 }

@@ -52,9 +52,12 @@ func TestBudget(t *testing.T) {
 	t.Cleanup(func() { mysql.DeregisterDialContext(cfg.Net) })
 	s, docs, history := open(t, cfg.FormatDSN()), &orm.Table{Name: "player"}, &orm.Table{Name: "player_history"}
 	require.NoError(t, s.Migrate(t.Context(), []*orm.Table{docs, history}))
+	creation := int64(math.MaxInt64) // the least, because a load may have to connect
 	load := func(key string) orm.Write {
+		requests.Store(0)
 		row, err := s.LoadFence(t.Context(), docs, key, orm.FirstToken(orm.Fence{Generation: 1, Epoch: 1}, 1))
 		require.NoError(t, err)
+		creation = min(creation, requests.Load())
 		return orm.Write{Table: docs, Key: key, Token: row.Token, Schema: 1, Data: []byte("{}")}
 	}
 	// The first save prepares statements, and so does one whose connection has expired in a pause.
@@ -81,4 +84,5 @@ func TestBudget(t *testing.T) {
 	require.Equal(t, 4, trips(saving, load("a")), "a save begins, locks, writes and commits")
 	require.Equal(t, 5, trips(saving, load("b"), entry), "a save with history")
 	require.Equal(t, transfer, trips(orm.WithLockLimit(saving, time.Minute), load("c"), load("d")), "a transfer")
+	require.EqualValues(t, 1, creation, "the row of a new document")
 }

@@ -48,25 +48,22 @@ func (l *loader) load(ctx context.Context, _ *sql.DB, s *sqldoc.Statements, key 
 	}
 }
 
-// loadOnce is one transaction.
+// loadOnce creates the row with its fence, or fences an existing row in a transaction. It tries the INSERT
+// first, because orm.DB normally calls it after it has found no row.
 func (l *loader) loadOnce(ctx context.Context, s *sqldoc.Statements, key string, first orm.Token) (orm.Row, error) {
+	created, err := l.create(ctx, s, key, first)
+	if err != nil {
+		return orm.Row{}, err
+	}
+	if created {
+		return orm.Row{Key: key, Token: orm.LoadToken(orm.Token{}, first)}, nil
+	}
 	tx, err := l.db.BeginTx(ctx, nil)
 	if err != nil {
 		return orm.Row{}, err
 	}
 	defer func() { _ = tx.Rollback() }() // after Commit it does nothing
-	row, err := readLocked(ctx, tx, s, key)
-	if errors.Is(err, sql.ErrNoRows) {
-		// The read of a missing row has taken a gap lock. Release it, because two
-		// transactions that hold it and insert into the gap would deadlock.
-		_ = tx.Rollback()
-		next, failed := l.db.BeginTx(ctx, nil)
-		if failed != nil {
-			return orm.Row{}, failed
-		}
-		tx = next
-		row, err = create(ctx, tx, s, key)
-	}
+	row, err := sqldoc.ReadRow(tx.QueryRowContext(ctx, s.Read()+" FOR UPDATE", key).Scan)
 	if err != nil {
 		return orm.Row{}, err
 	}
@@ -82,18 +79,16 @@ func (l *loader) loadOnce(ctx context.Context, s *sqldoc.Statements, key string,
 	return row, tx.Commit()
 }
 
-func readLocked(ctx context.Context, tx *sql.Tx, s *sqldoc.Statements, key string) (orm.Row, error) {
-	return sqldoc.ReadRow(tx.QueryRowContext(ctx, s.Read()+" FOR UPDATE", key).Scan)
-}
-
-// create inserts the row of a document that was never loaded. It then reads and
-// locks the row, because another node may have inserted it first.
-func create(ctx context.Context, tx *sql.Tx, s *sqldoc.Statements, key string) (orm.Row, error) {
-	insert := "INSERT IGNORE INTO " + s.Quoted() + " (doc_key, generation, epoch, seq, schema_version) VALUES (?, 0, 0, 0, 0)"
-	if _, err := tx.ExecContext(ctx, insert, key); err != nil {
-		return orm.Row{}, err
+// create inserts the row of a document that was never loaded, and reports false if the row exists. The
+// statement is its own transaction, so it is durable, and holds no lock afterward.
+func (l *loader) create(ctx context.Context, s *sqldoc.Statements, key string, first orm.Token) (bool, error) {
+	insert := "INSERT IGNORE INTO " + s.Quoted() + " (doc_key, generation, epoch, seq, schema_version) VALUES (?, ?, ?, ?, 0)"
+	res, err := l.db.ExecContext(ctx, insert, sqldoc.LoadArgs(key, first)...)
+	if err != nil {
+		return false, err
 	}
-	return readLocked(ctx, tx, s, key)
+	inserted, err := res.RowsAffected()
+	return inserted == 1, err
 }
 
 // install is the Dialect.Install: one statement, which is its own transaction. A lock that is taken

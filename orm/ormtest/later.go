@@ -3,6 +3,7 @@
 package ormtest
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/troupe-go/troupe/orm"
@@ -38,7 +39,12 @@ func testFenceLater(t *testing.T, open Open) {
 	if row := read(); row.Token != (orm.Token{}) || row.Data != nil {
 		t.Fatalf("Read of an absent row: got %+v", row)
 	}
-	install(orm.Fenced, orm.Install{Table: f.table, Key: "a/1", Token: orm.FirstToken(fence(1, 2), 1)})
+	absent := orm.Install{Table: f.table, Key: "a/1", Token: orm.FirstToken(fence(1, 2), 1)}
+	if later.Capabilities().InstallCreates {
+		testInstallCreates(f, later, install)
+		absent.Was = orm.FirstToken(fence(1, 1), 1)
+	}
+	install(orm.Fenced, absent)
 	if row := read(); row.Token != (orm.Token{}) {
 		t.Fatalf("Install has created a row: %+v", row)
 	}
@@ -64,6 +70,44 @@ func testFenceLater(t *testing.T, open Open) {
 	f.expect("a/1", doc(3))
 	f.saveOne(f.write("a/1", next(next(in.Token)), doc(4)), orm.Saved)
 	testInstallMany(f, install)
+}
+
+// testInstallCreates is for stores with orm.Capabilities.InstallCreates.
+func testInstallCreates(f *fixture, later orm.FenceLater, install func(orm.Outcome, ...orm.Install)) {
+	create := func(key string, load uint32) orm.Install {
+		return orm.Install{Table: f.table, Key: key, Token: orm.FirstToken(orm.Fence{}, load)}
+	}
+	was := f.load("new/old", orm.Fence{}).Token
+	existing := orm.Install{Table: f.table, Key: "new/old", Was: was, Token: orm.LoadToken(was, was)}
+	first := create("new/1", 5)
+	install(orm.Saved, first, existing, create("new/2", 5))
+	install(orm.Saved, first, existing) // O3
+	if row, err := later.Read(f.ctx, f.table, "new/1"); err != nil || row.Token != first.Token || row.Data != nil {
+		f.t.Fatalf("after Install: got %+v, %v, want token %v and no data", row, err, first.Token)
+	}
+	install(orm.Fenced, create("new/1", 6)) // another owner has found no row either
+	f.saveOne(f.write("new/1", next(first.Token), doc(1)), orm.Saved)
+	install(orm.Fenced, first) // it arrives again, late
+	f.expect("new/1", doc(1))
+
+	// A load that has fenced first keeps its row, and the other fences of the batch are installed.
+	loaded := f.load("new/3", orm.Fence{}).Token
+	out, err := later.Install(f.ctx, []orm.Install{create("new/3", 1<<20), create("new/4", 5)})
+	if err != nil || !slices.Equal(out, []orm.Outcome{orm.Fenced, orm.Saved}) {
+		f.t.Errorf("Install of a loaded and a missing row: got %v, %v, want Fenced and Saved", out, err)
+	}
+	f.saveOne(f.write("new/3", next(loaded), doc(2)), orm.Saved)
+
+	if !later.Capabilities().Inserts {
+		return
+	}
+	// Imported rows and those of ClearFences have the zero token.
+	empty, imported := f.write("new/5", orm.Token{}, doc(3)), f.write("new/6", orm.Token{}, doc(3))
+	empty.Mode, empty.Data, imported.Mode = orm.Insert, nil, orm.Insert
+	f.saveOne(empty, orm.Saved)
+	f.saveOne(imported, orm.Saved)
+	install(orm.Saved, create("new/5", 5))
+	install(orm.Fenced, create("new/6", 5))
 }
 
 // testInstallMany: many rows, keys that differ little, the largest tokens.

@@ -132,6 +132,13 @@ func (m *Memory) Late() orm.FenceLater { return lateMemory{m} }
 
 type lateMemory struct{ *Memory }
 
+// Capabilities implements orm.Store.
+func (m lateMemory) Capabilities() orm.Capabilities {
+	can := m.Memory.Capabilities()
+	can.InstallCreates = true
+	return can
+}
+
 // Read implements orm.FenceLater.
 func (m lateMemory) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, error) {
 	if m.OnLoad != nil {
@@ -155,8 +162,23 @@ func (m lateMemory) Install(_ context.Context, fences []orm.Install) ([]orm.Outc
 	out := make([]orm.Outcome, len(fences))
 	for i, f := range fences {
 		out[i] = orm.Fenced
-		r := m.tables[f.Table.Name][f.Key]
-		if r != nil && (r.row.Token == f.Was || r.row.Token == f.Token) {
+		rows, err := m.table(f.Table)
+		if err != nil {
+			return nil, err
+		}
+		creates := f.Was == orm.Token{}
+		if creates && rows[f.Key] == nil {
+			rows[f.Key] = &memoryRow{row: orm.Row{Key: f.Key}, index: f.Table.ZeroIndex()}
+		}
+		r := rows[f.Key]
+		if r == nil {
+			continue
+		}
+		unchanged := r.row.Token == f.Was
+		if creates {
+			unchanged = unchanged && r.row.Data == nil
+		}
+		if unchanged || r.row.Token == f.Token {
 			r.row.Token, out[i] = f.Token, orm.Saved
 		}
 	}

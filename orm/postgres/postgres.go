@@ -86,7 +86,7 @@ var _ orm.Store = (*Store)(nil)
 
 // Capabilities implements orm.Store.
 func (s *Store) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: true, Writers: s.opts.Writers, VolatileLoads: true, Inserts: true}
+	return orm.Capabilities{AtomicGroups: true, Writers: s.opts.Writers, VolatileLoads: true, Inserts: true, InstallCreates: true}
 }
 
 // Close closes all connections.
@@ -97,15 +97,14 @@ func (s *Store) Close() error {
 	return nil
 }
 
-// LoadFence implements orm.Store. If the row exists, it takes one statement and one round trip.
-// Otherwise a second statement creates the row or detects a newer owner.
+// LoadFence implements orm.Store, with one statement.
 func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first orm.Token) (orm.Row, error) {
 	s.requirePrimary()
 	st := s.statements(t)
 	row := orm.Row{Key: key, Token: first}
-	loadOld, load := st.loadOld, st.load
+	load := st.load
 	if first.Generation == 0 {
-		loadOld, load = loadOld+durably, load+durably
+		load += durably
 	}
 	err := s.repeat(s.loads, func() error {
 		var seq int64
@@ -113,10 +112,7 @@ func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first o
 		if first.Generation == 0 {
 			to = append(to, new(string))
 		}
-		err := s.loads.QueryRow(ctx, loadOld, key, int64(first.Generation), int64(first.Epoch), int64(first.Seq)).Scan(to...)
-		if errors.Is(err, pgx.ErrNoRows) {
-			err = s.loads.QueryRow(ctx, load, sqldoc.LoadArgs(key, first)...).Scan(to...)
-		}
+		err := s.loads.QueryRow(ctx, load, sqldoc.LoadArgs(key, first)...).Scan(to...)
 		row.Token.Seq = uint64(seq)
 		return err
 	})

@@ -17,8 +17,8 @@ import (
 // statements is the SQL of one table.
 type statements struct {
 	*sqldoc.Statements
-	read, install, loadOld, load string
-	save                         [orm.Remove + 1]string // by mode
+	read, install, create, load string
+	save                        [orm.Remove + 1]string // by mode
 	// saveAll is save, except that the update fails with codeFenced unless it writes all of its rows.
 	saveAll [orm.Remove + 1]string
 }
@@ -31,15 +31,12 @@ func (s *Store) statements(t *orm.Table) *statements {
 	if len(st.Name) > maxName { // as the server sees it
 		st.Name = strings.ToValidUTF8(st.Name[:maxName], "")
 	}
-	st.loadOld = fmt.Sprintf(`UPDATE %s SET generation = $2, epoch = $3,
-	seq = CASE WHEN generation = $2 AND epoch = $3 AND seq >= $4 THEN ((seq >> 32) + 1) << 32 ELSE $4 END
-WHERE doc_key = $1 AND (generation, epoch) <= ($2, $3)
-RETURNING seq, schema_version, data`, st.Quoted())
 	st.read = st.Read()
 	st.install = fmt.Sprintf(`UPDATE %s AS d SET generation = f.g, epoch = f.e, seq = f.s
 FROM unnest($1::text[], $2::bigint[], $3::bigint[], $4::bigint[], $5::bigint[], $6::bigint[], $7::bigint[])
 	AS f (k, g, e, s, was_g, was_e, was_s)
 WHERE d.doc_key = f.k AND (d.generation, d.epoch, d.seq) IN ((f.was_g, f.was_e, f.was_s), (f.g, f.e, f.s))`, st.Quoted())
+	st.create = fmt.Sprintf(createFences, st.Quoted())
 	st.load, st.save = st.UpsertLoad(), st.saveSQL()
 	st.saveAll = st.save
 	st.saveAll[orm.Update] = fmt.Sprintf(updateAll, st.save[orm.Update])

@@ -45,10 +45,12 @@ func TestStandbyAway(t *testing.T) {
 	group := []orm.Group{{write("a/2"), write("a/3")}}
 	was := load("a/4", orm.Fence{}).Token
 	fence := []orm.Install{{Table: table, Key: "a/4", Was: was, Token: orm.LoadToken(was, orm.FirstToken(orm.Fence{}, 2))}}
+	create := []orm.Install{{Table: table, Key: "a/5", Token: orm.FirstToken(orm.Fence{}, 2)}}
 	for name, try := range map[string]func(context.Context) ([]orm.Outcome, error){
 		"one document": func(ctx context.Context) ([]orm.Outcome, error) { return s.Save(ctx, single) },
 		"a group":      func(ctx context.Context) ([]orm.Outcome, error) { return s.Save(ctx, group) },
 		"a fence":      func(ctx context.Context) ([]orm.Outcome, error) { return s.Install(ctx, fence) },
+		"a new row":    func(ctx context.Context) ([]orm.Outcome, error) { return s.Install(ctx, create) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			srv.standby(ctx, "away")

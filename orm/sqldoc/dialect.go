@@ -77,6 +77,8 @@ type Dialect struct {
 	// Install installs the fences of orm.FenceLater in one table and returns how
 	// many rows it has changed. Only a LaterStore needs it.
 	Install func(ctx context.Context, s *Statements, fences []*orm.Install) (affected int64, err error)
+	// InstallCreates is orm.Capabilities.InstallCreates. InstallRowByRow then needs ON CONFLICT.
+	InstallCreates bool
 	// Update applies writes to one table inside tx, each subject to Token.CanWrite. It returns
 	// false if any write may not have been applied. The caller then checks the tokens of the rows.
 	Update func(ctx context.Context, tx *sql.Tx, s *Statements, writes []*orm.Write) (all bool, err error)

@@ -18,6 +18,13 @@ type LaterStore struct{ *Store }
 
 var _ orm.FenceLater = LaterStore{}
 
+// Capabilities implements orm.Store.
+func (s LaterStore) Capabilities() orm.Capabilities {
+	can := s.Store.Capabilities()
+	can.InstallCreates = s.d.InstallCreates
+	return can
+}
+
 // Read returns the statement that reads the row of one key.
 func (s *Statements) Read() string {
 	return "SELECT doc_key, generation, epoch, seq, schema_version, data FROM " + s.Quoted() +
@@ -124,8 +131,13 @@ func InstallRowByRow(ctx context.Context, s *Statements, fences []*orm.Install) 
 	}
 	defer stmt.Close() // it ends with the transaction
 	for _, f := range fences {
-		res, err := stmt.ExecContext(ctx, int64(f.Token.Generation), int64(f.Token.Epoch), int64(f.Token.Seq),
-			f.Key, int64(f.Was.Generation), int64(f.Was.Epoch), int64(f.Was.Seq))
+		var res sql.Result
+		generation, epoch, seq := int64(f.Token.Generation), int64(f.Token.Epoch), int64(f.Token.Seq)
+		if s.Dialect.InstallCreates && f.Was == (orm.Token{}) {
+			res, err = tx.ExecContext(ctx, s.createFence(), f.Key, generation, epoch, seq)
+		} else {
+			res, err = stmt.ExecContext(ctx, generation, epoch, seq, f.Key, int64(f.Was.Generation), int64(f.Was.Epoch), int64(f.Was.Seq))
+		}
 		if err != nil {
 			return 0, err
 		}
@@ -136,6 +148,13 @@ func InstallRowByRow(ctx context.Context, s *Statements, fences []*orm.Install) 
 		affected += n
 	}
 	return affected, tx.Commit()
+}
+
+// createFence returns the statement for a fence with a zero Was. Its parameters are the key and the token.
+func (s *Statements) createFence() string {
+	return "INSERT INTO " + s.Quoted() + " AS d (doc_key, generation, epoch, seq, schema_version) VALUES (" + s.Dialect.Params(1, 4) + `, 0)
+ON CONFLICT (doc_key) DO UPDATE SET generation = excluded.generation, epoch = excluded.epoch, seq = excluded.seq
+WHERE (d.generation, d.epoch, d.seq) = (0, 0, 0) AND d.data IS NULL`
 }
 
 // ByTable groups fences by table and sorts them by key, so that concurrent transactions lock rows

@@ -104,8 +104,9 @@ func Dialect() *sqldoc.Dialect {
 		Quote: func(ident string) string { return "`" + ident + "`" },
 		Param: func(int) string { return "?" },
 		Key:   "TEXT", Int: "INTEGER", Float: "REAL", Text: "TEXT", Data: "TEXT",
-		CompareRows:  true,
-		KeepExisting: " ON CONFLICT (doc_key) DO NOTHING",
+		CompareRows:    true,
+		KeepExisting:   " ON CONFLICT (doc_key) DO NOTHING",
+		InstallCreates: true,
 		Lock: func(ctx context.Context, q sqldoc.Querier) error {
 			_, err := q.ExecContext(ctx, "BEGIN IMMEDIATE")
 			return err
