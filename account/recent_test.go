@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -38,11 +39,14 @@ type standalone struct {
 	gate     *gate.Gate
 }
 
-func startStandalone(t *testing.T, store orm.Store) *standalone {
+func startStandalone(t *testing.T, store orm.Store, changes ...func(*server.Config)) *standalone {
 	t.Helper()
 	cfg := testgame.Server(account.Config{})
 	cfg.Offline, cfg.Store, cfg.DataDir, cfg.DB.CheckNoHistory = true, store, t.TempDir(), true
 	cfg.Node.Logger = slog.New(slog.DiscardHandler)
+	for _, change := range changes {
+		change(&cfg)
+	}
 	s, err := server.New(t.Context(), cfg)
 	require.NoError(t, err)
 	t.Cleanup(s.Abort)
@@ -107,8 +111,12 @@ func newWatchedStore() (*watchedStore, *ormtest.Memory) {
 	return &watchedStore{FenceLater: memory.Late()}, memory
 }
 
-func (s *watchedStore) count(key string) {
-	if strings.HasPrefix(key, "troupe_account/") || strings.HasPrefix(key, "player/") {
+// count counts one request if it has a key of an account or a player.
+func (s *watchedStore) count(keys ...string) {
+	isWatched := func(key string) bool {
+		return strings.HasPrefix(key, "troupe_account/") || strings.HasPrefix(key, "player/")
+	}
+	if slices.ContainsFunc(keys, isWatched) {
 		s.requests.Add(1)
 	}
 }
@@ -137,12 +145,20 @@ func (s *watchedStore) LoadFence(ctx context.Context, t *orm.Table, key string, 
 }
 
 func (s *watchedStore) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcome, error) {
-	s.count(fences[0].Key)
+	var keys []string
+	for _, f := range fences {
+		keys = append(keys, f.Key)
+	}
+	s.count(keys...)
 	return s.FenceLater.Install(ctx, fences)
 }
 
 func (s *watchedStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
-	s.count(groups[0][0].Key)
+	var keys []string
+	for _, g := range groups {
+		keys = append(keys, g[0].Key)
+	}
+	s.count(keys...)
 	return s.FenceLater.Save(ctx, groups)
 }
 
@@ -186,8 +202,10 @@ func TestBudgetOfClusterSignIn(t *testing.T) {
 // TestRevocationDuringStandaloneSignIn revokes at each step of a sign-in that reads the account only once.
 func TestRevocationDuringStandaloneSignIn(t *testing.T) {
 	revocations := map[string]func(s *standalone, device reply) error{
-		"spam":       (*standalone).ban,
-		"signed out": func(s *standalone, device reply) error { return s.accounts.SignOut(s.t.Context(), device.Account.ID) },
+		"spam": (*standalone).ban,
+		"signed out": func(s *standalone, device reply) error {
+			return s.accounts.SignOut(s.t.Context(), device.Account.ID, "")
+		},
 	}
 	for why, revoke := range revocations {
 		for _, step := range []string{"troupe_account", "ticket in hand", "player", "connected"} {
@@ -254,7 +272,9 @@ func TestBanBySuccessor(t *testing.T) {
 // unleased is a custom store that several servers can open, and that cannot keep a lease.
 type unleased struct{ orm.TokenSwapper }
 
-func (unleased) Capabilities() orm.Capabilities { return orm.Capabilities{AtomicGroups: true} }
+func (unleased) Capabilities() orm.Capabilities {
+	return orm.Capabilities{AtomicGroups: true, Inserts: true}
+}
 
 func TestBanByServerWithoutLease(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -265,6 +285,28 @@ func TestBanByServerWithoutLease(t *testing.T) {
 		require.NoError(t, second.ban(ann))
 		_, err := first.dial(ticket)
 		require.ErrorContains(t, err, "spam")
+	})
+}
+
+// withoutInserts is a custom store that has only transactions.
+type withoutInserts struct{ orm.TokenSwapper }
+
+func (withoutInserts) Capabilities() orm.Capabilities {
+	return orm.Capabilities{AtomicGroups: true, Exclusive: true}
+}
+
+func (s withoutInserts) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	if slices.ContainsFunc(slices.Concat(groups...), func(w orm.Write) bool { return w.Mode != orm.Update }) {
+		return nil, orm.ErrRefused
+	}
+	return s.TokenSwapper.Save(ctx, groups)
+}
+
+func TestGuestInStoreWithoutInserts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		withoutPlayers := func(cfg *server.Config) { cfg.Documents = nil } // their history needs inserts
+		s := startStandalone(t, withoutInserts{ormtest.NewMemory()}, withoutPlayers)
+		s.ticket(s.must("/account/guest", nil))
 	})
 }
 

@@ -12,10 +12,9 @@ import (
 
 // Insert implements private.DB. It shares a commit with transactions, and is as durable.
 //
-// It needs no fence, because it replaces no row. Each owner's fence creates the row before the owner writes.
-// So either Insert does nothing, or the row is no longer missing and has no token that an owner may write
-// over (O1, O2): loads are numbered from 1, and its token belongs to load 0 of generation 0. An owner of any
-// version can load it.
+// It needs no fence, because it replaces no row. If an owner's fence has created the row, Insert does nothing.
+// Otherwise a pending fence finds the row changed and fails (O1), and no owner can write over the new token (O2):
+// that token belongs to load 0 of generation 0, and loads are numbered from 1. Any later load may replace it.
 func (p privateDB) Insert(ctx context.Context, ref troupe.Ref, doc any) error {
 	db, value := p.db, reflect.ValueOf(doc)
 	typ, err := db.typeOf(value.Type().Elem())

@@ -4,6 +4,7 @@ package ormtest
 
 import (
 	"slices"
+	"strconv"
 	"testing"
 
 	"github.com/troupe-go/troupe/orm"
@@ -114,6 +115,9 @@ func testInstallCreates(f *fixture, later orm.FenceLater, install func(orm.Outco
 func testInstallMany(f *fixture, install func(orm.Outcome, ...orm.Install)) {
 	largest := orm.Token{Generation: 1<<63 - 1, Epoch: 1<<63 - 1, Seq: 1<<63 - 1<<32}
 	keys := []string{"b", "B", "b ", "ä", "a", "b'", `b\`, "b\"", "\x01", "🂡"}
+	for i := range 20 { // a store may use another statement for a large batch
+		keys = append(keys, "many/"+strconv.Itoa(i))
+	}
 	var fences, again []orm.Install
 	for _, key := range keys {
 		was := f.load(key, fence(1, 1)).Token

@@ -53,10 +53,8 @@ func (s *Store) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcom
 // SwapToken implements orm.TokenSwapper. Unlike Install, it always waits for the disk.
 func (s *Store) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
 	st := s.statements(t)
-	var swap fenceArrays
-	swap.add(&orm.Install{Key: key, Was: was, Token: next})
 	for {
-		swapped, err := s.setTokens(ctx, st, swap, fenceArrays{}, true)
+		swapped, err := s.setTokens(ctx, st, []*orm.Install{{Table: t, Key: key, Was: was, Token: next}}, nil, true)
 		if err != nil {
 			return orm.Token{}, fail(st, err)
 		}
@@ -74,12 +72,12 @@ func (s *Store) SwapToken(ctx context.Context, t *orm.Table, key string, was, ne
 
 // installTable returns the keys of the fences that the rows do not carry afterward.
 func (s *Store) installTable(ctx context.Context, st *statements, part []*orm.Install) (lost map[string]bool, err error) {
-	var existing, missing fenceArrays
+	var existing, missing []*orm.Install
 	for _, f := range part {
 		if f.Was == (orm.Token{}) {
-			missing.add(f)
+			missing = append(missing, f)
 		} else {
-			existing.add(f)
+			existing = append(existing, f)
 		}
 	}
 	durable := slices.ContainsFunc(part, func(f *orm.Install) bool { return f.Token.Generation == 0 })
@@ -87,35 +85,61 @@ func (s *Store) installTable(ctx context.Context, st *statements, part []*orm.In
 	if all || err != nil {
 		return nil, err
 	}
-	now, err := tokensOf(ctx, s.loads, st, slices.Concat(existing.keys, missing.keys))
+	keys, _ := arrayParams(part)
+	now, err := tokensOf(ctx, s.loads, st, keys)
 	if err != nil {
 		return nil, err
 	}
 	return sqldoc.NotInstalled(part, now), nil
 }
 
-// createFences is the statement for the fences with a zero Was.
-const createFences = `INSERT INTO %s AS d (doc_key, generation, epoch, seq, schema_version)
+// fenceStatements is the SQL of Install for one table. The parameters are the key, the Token and Was.
+type fenceStatements struct {
+	// one and many are for existing rows, and create is for fences with a zero Was. many and create take
+	// an array for each parameter.
+	one, many, create string
+}
+
+func newFenceStatements(quotedTable string) fenceStatements {
+	return fenceStatements{
+		one: `UPDATE ` + quotedTable + ` SET generation = $2, epoch = $3, seq = $4
+WHERE doc_key = $1 AND (generation, epoch, seq) IN (($5, $6, $7), ($2, $3, $4))`,
+		many: `UPDATE ` + quotedTable + ` AS d SET generation = f.g, epoch = f.e, seq = f.s
+FROM unnest($1::text[], $2::bigint[], $3::bigint[], $4::bigint[], $5::bigint[], $6::bigint[], $7::bigint[])
+	AS f (k, g, e, s, was_g, was_e, was_s)
+WHERE d.doc_key = f.k AND (d.generation, d.epoch, d.seq) IN ((f.was_g, f.was_e, f.was_s), (f.g, f.e, f.s))`,
+		create: `INSERT INTO ` + quotedTable + ` AS d (doc_key, generation, epoch, seq, schema_version)
 SELECT *, 0 FROM unnest($1::text[], $2::bigint[], $3::bigint[], $4::bigint[])
 ON CONFLICT (doc_key) DO UPDATE SET generation = excluded.generation, epoch = excluded.epoch, seq = excluded.seq
 WHERE ((d.generation, d.epoch, d.seq) = (0, 0, 0) AND d.data IS NULL)
-	OR (d.generation, d.epoch, d.seq) = (excluded.generation, excluded.epoch, excluded.seq)`
-
-// fenceArrays has the parameters of a statement: the n-th elements of the arrays are the n-th fence.
-type fenceArrays struct {
-	keys   []string
-	tokens [6][]int64 // generation, epoch and seq of Token, then of Was
-}
-
-func (a *fenceArrays) add(f *orm.Install) {
-	a.keys = append(a.keys, f.Key)
-	for i, n := range [6]uint64{f.Token.Generation, f.Token.Epoch, f.Token.Seq, f.Was.Generation, f.Was.Epoch, f.Was.Seq} {
-		a.tokens[i] = append(a.tokens[i], int64(n))
+	OR (d.generation, d.epoch, d.seq) = (excluded.generation, excluded.epoch, excluded.seq)`,
 	}
 }
 
+// maxSingleFences is the number of fences up to which each gets its own statement. The server plans the
+// join with short arrays again for each call, which costs more than these statements.
+const maxSingleFences = 16
+
+func tokenParams(f *orm.Install) [6]int64 {
+	return [...]int64{
+		int64(f.Token.Generation), int64(f.Token.Epoch), int64(f.Token.Seq),
+		int64(f.Was.Generation), int64(f.Was.Epoch), int64(f.Was.Seq),
+	}
+}
+
+// arrayParams returns the keys, and an array for each element of tokenParams.
+func arrayParams(fences []*orm.Install) (keys []string, tokens [6][]int64) {
+	for _, f := range fences {
+		keys = append(keys, f.Key)
+		for i, n := range tokenParams(f) {
+			tokens[i] = append(tokens[i], n)
+		}
+	}
+	return keys, tokens
+}
+
 // setTokens runs the conditional writes in one transaction, and reports whether they have matched all rows.
-func (s *Store) setTokens(ctx context.Context, st *statements, existing, missing fenceArrays, durable bool) (all bool, err error) {
+func (s *Store) setTokens(ctx context.Context, st *statements, existing, missing []*orm.Install, durable bool) (all bool, err error) {
 	var returning string
 	if durable {
 		returning = " RETURNING 1" + durably
@@ -131,13 +155,20 @@ func (s *Store) setTokens(ctx context.Context, st *statements, existing, missing
 		if orm.NoLockWait(ctx) {
 			batch.Queue(noLockWait)
 		}
-		if t := existing.tokens; len(existing.keys) > 0 {
-			batch.Queue(st.install+returning, existing.keys, t[0], t[1], t[2], t[3], t[4], t[5]).Exec(count)
+		if len(existing) > maxSingleFences {
+			keys, t := arrayParams(existing)
+			batch.Queue(st.fences.many+returning, keys, t[0], t[1], t[2], t[3], t[4], t[5]).Exec(count)
+		} else {
+			for _, f := range existing {
+				t := tokenParams(f)
+				batch.Queue(st.fences.one+returning, f.Key, t[0], t[1], t[2], t[3], t[4], t[5]).Exec(count)
+			}
 		}
-		if t := missing.tokens; len(missing.keys) > 0 {
-			batch.Queue(st.create+returning, missing.keys, t[0], t[1], t[2]).Exec(count)
+		if len(missing) > 0 {
+			keys, t := arrayParams(missing)
+			batch.Queue(st.fences.create+returning, keys, t[0], t[1], t[2]).Exec(count)
 		}
 		return s.loads.SendBatch(ctx, batch).Close()
 	})
-	return affected == len(existing.keys)+len(missing.keys), err
+	return affected == len(existing)+len(missing), err
 }

@@ -17,8 +17,9 @@ import (
 // statements is the SQL of one table.
 type statements struct {
 	*sqldoc.Statements
-	read, install, create, load string
-	save                        [orm.Remove + 1]string // by mode
+	read, load string
+	fences     fenceStatements
+	save       [orm.Remove + 1]string // by mode
 	// saveAll is save, except that the update fails with codeFenced unless it writes all of its rows.
 	saveAll [orm.Remove + 1]string
 }
@@ -32,11 +33,7 @@ func (s *Store) statements(t *orm.Table) *statements {
 		st.Name = strings.ToValidUTF8(st.Name[:maxName], "")
 	}
 	st.read = st.Read()
-	st.install = fmt.Sprintf(`UPDATE %s AS d SET generation = f.g, epoch = f.e, seq = f.s
-FROM unnest($1::text[], $2::bigint[], $3::bigint[], $4::bigint[], $5::bigint[], $6::bigint[], $7::bigint[])
-	AS f (k, g, e, s, was_g, was_e, was_s)
-WHERE d.doc_key = f.k AND (d.generation, d.epoch, d.seq) IN ((f.was_g, f.was_e, f.was_s), (f.g, f.e, f.s))`, st.Quoted())
-	st.create = fmt.Sprintf(createFences, st.Quoted())
+	st.fences = newFenceStatements(st.Quoted())
 	st.load, st.save = st.UpsertLoad(), st.saveSQL()
 	st.saveAll = st.save
 	st.saveAll[orm.Update] = fmt.Sprintf(updateAll, st.save[orm.Update])
