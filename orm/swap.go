@@ -40,6 +40,9 @@ func Swapper(store Store) (TokenSwapper, bool) {
 type installSwapper struct{ FenceLater }
 
 func (s installSwapper) SwapToken(ctx context.Context, t *Table, key string, was, next Token) (Token, error) {
+	if was == (Token{}) {
+		was = next // a swap must not create a row; see Capabilities.InstallCreates
+	}
 	for {
 		outcomes, err := s.Install(ctx, []Install{{Table: t, Key: key, Was: was, Token: next}})
 		switch {
