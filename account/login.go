@@ -104,7 +104,6 @@ func statusOf(err error) error {
 
 // endSessions ends the sessions that the record does not allow. It fails if a gateway may have missed that.
 func (a *Accounts) endSessions(r *record) error {
-	a.recent.drop(r.ID) // a commit with an unknown outcome can take effect after change has returned
 	failures := make(chan error, len(r.Characters))
 	for _, c := range r.Characters {
 		go func() { failures <- a.endSessionsOf(r, a.Player(c)) }()

@@ -3,12 +3,12 @@
 // A sign-in needs its account at /login, and before and after the gateway opens the session. A standalone
 // node reads the account once, and keeps the record for the other checks.
 //
-//	AC3  A kept record has every change that has returned to its caller.
+//	AC3  A kept record has every change that has been acknowledged.
 //
 // While the node has the database for itself, each change is a call of Accounts.change in this process. That
-// call drops the record before it returns, also one whose read is still under way. A revocation drops the record
-// before it looks for sessions, and the gateway checks again after the session can be found. So either the
-// revocation finds the session, or that check reads the database.
+// call drops the record before it returns, also one whose read is still under way. A revocation looks for
+// sessions only after such a call, as does the sweep for a commit whose outcome was unknown. The gateway checks
+// again after the session can be found. So either the revocation finds the session, or that check sees the change.
 //
 // A successor can change accounts as soon as the lease has expired, so a node without a valid lease reads.
 // A cluster member always reads, because a revocation is acknowledged even if it has not reached every gateway.
