@@ -10,16 +10,16 @@ import (
 	"errors"
 )
 
-// signedIn returns the account and device of a request's token.
-func (a *Accounts) signedIn(ctx context.Context, q *request) (*record, *token, error) {
+// signedIn returns the account of a request's token.
+func (a *Accounts) signedIn(ctx context.Context, q *request) (*record, error) {
 	r, err := a.read(ctx, accountOf(q.Token))
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	if device := r.device(q.Token); device != nil {
-		return r, device, nil
+	if r.device(q.Token) == nil {
+		return nil, errToken
 	}
-	return nil, nil, errToken
+	return r, nil
 }
 
 // updateOwn changes the account of a request's token.
@@ -117,7 +117,7 @@ func (a *Accounts) registrant(ctx context.Context, q *request) (*record, proof, 
 	if q.Token == "" {
 		return new(record), proof{}, nil
 	}
-	r, _, err := a.signedIn(ctx, q)
+	r, err := a.signedIn(ctx, q)
 	if err != nil {
 		return nil, proof{}, err
 	}

@@ -78,7 +78,7 @@ func (a *Accounts) exportEntries(ctx context.Context, boards leaderboards, accou
 }
 
 func (a *Accounts) exportOwn(ctx context.Context, q *request) (_ any, err error) {
-	r, _, err := a.signedIn(ctx, q)
+	r, err := a.signedIn(ctx, q)
 	if err != nil {
 		return nil, err
 	}

@@ -165,7 +165,7 @@ func (a *Accounts) act(ctx context.Context, action string, q *request) (any, err
 	case "signout":
 		return a.signOut(ctx, q)
 	case "info":
-		r, _, err := a.signedIn(ctx, q)
+		r, err := a.signedIn(ctx, q)
 		return respond(r, "", err)
 	case "character":
 		r, err := a.updateOwn(ctx, q, func(r *record, _ *token) error { return a.addCharacter(r, q.Realm) })

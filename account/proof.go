@@ -32,7 +32,7 @@ func (p proof) check(r *record) error {
 // prove checks the request's token, and the password or, if the account has none, a provider's ticket.
 // A ticket cannot replace the password, because families share the user of a console.
 func (a *Accounts) prove(ctx context.Context, q *request) (*record, proof, error) {
-	r, _, err := a.signedIn(ctx, q)
+	r, err := a.signedIn(ctx, q)
 	if err != nil {
 		return nil, proof{}, err
 	}

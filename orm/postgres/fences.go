@@ -145,7 +145,7 @@ func (s *Store) setTokens(ctx context.Context, st *statements, existing, missing
 		returning = " RETURNING 1" + durably
 	}
 	var affected int
-	count := func(tag pgconn.CommandTag) error {
+	count := func(tag pgconn.CommandTag) error { //nolint:unparam // the signature is that of pgx
 		affected += int(tag.RowsAffected())
 		return nil
 	}
