@@ -32,9 +32,13 @@ func (a *Accounts) Authenticate(ctx context.Context, r *http.Request) (gate.Iden
 }
 
 func (a *Accounts) login(ctx context.Context, q *request) (who gate.Identity, err error) {
-	r, device, err := a.signedIn(ctx, q)
+	r, err := a.readRecent(ctx, accountOf(q.Token))
 	if err != nil {
 		return who, err
+	}
+	device := r.device(q.Token)
+	if device == nil {
+		return who, errToken
 	}
 	if who.Grant = r.grant(device); r.mayPlay(who.Grant) != nil {
 		return gate.Identity{}, r.mayPlay(who.Grant)
@@ -79,7 +83,7 @@ func (a *Accounts) addCharacter(r *record, realm string) error {
 
 // Verify implements gate.Authenticator.
 func (a *Accounts) Verify(ctx context.Context, who gate.Identity) error {
-	r, err := a.read(ctx, accountOf(who.Grant))
+	r, err := a.readRecent(ctx, accountOf(who.Grant))
 	if err == nil {
 		err = r.mayPlay(who.Grant)
 	}

@@ -52,6 +52,10 @@ type DB[Store, Table, Row, Condition, FindOption any] interface {
 	// SwapRow writes a row, and creates a missing table. It reports false if MayReplace has refused, or if
 	// another writer has interfered. It limits its wait for a row lock as a transaction does.
 	SwapRow(ctx context.Context, table *Table, next UnownedRow) (bool, error)
+	// Insert stores the document that doc points to for an actor that has no row, without activating the
+	// actor. It does nothing if the actor has a row, so the caller must read the result. The store needs
+	// transactions and Capabilities.Inserts. The document gets no history entry.
+	Insert(ctx context.Context, ref troupe.Ref, doc any) error
 	Journal() Journal[Table, Row]
 	Selector() txn.Selector[troupe.KindInfo, FindOption]
 }
