@@ -4,6 +4,7 @@ package postgres
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"time"
@@ -74,9 +75,9 @@ func (p *pipeline) begin(ctx context.Context) {
 	}
 }
 
-// write adds the limit that ctx has on lock waits and the writes, and sends the pipeline. It returns one
-// result per part.
-func (p *pipeline) write(ctx context.Context, parts []sqldoc.TableWrites, policy fencedPolicy) ([]*pgconn.Result, error) {
+// write adds the limit that ctx has on lock waits and the writes, and sends the pipeline. With skipFenced,
+// it returns the number of rows that each part has written.
+func (p *pipeline) write(ctx context.Context, parts []sqldoc.TableWrites, policy fencedPolicy) (written []int, err error) {
 	if orm.NoLockWait(ctx) {
 		p.add(ctx, noLockWait)
 	} else if limit := orm.LockLimit(ctx); limit > 0 {
@@ -84,37 +85,57 @@ func (p *pipeline) write(ctx context.Context, parts []sqldoc.TableWrites, policy
 	}
 	firstWrite := p.length
 	for _, part := range parts {
-		st := p.store.statements(part.Table)
-		sql := st.save[part.Mode]
-		if policy == failIfFenced {
-			sql = st.saveAll[part.Mode]
-		}
-		args := st.encodeArrays(part.Writes)
-		p.add(ctx, sql, args.values...)
-		args.release()
+		p.addPart(ctx, part, policy)
 	}
 	if p.err != nil {
 		return nil, p.err
 	}
 	results, err := p.conn.PgConn().ExecBatch(ctx, &p.batch).ReadAll()
 	results = results[min(firstWrite, len(results)):]
-	if err != nil {
-		return nil, p.nameTable(parts, results, err)
+	written = make([]int, len(parts))
+	for i, part := range parts {
+		for range p.statementsOf(part) {
+			if len(results) == 0 || results[0].Err != nil {
+				return nil, p.nameTable(part, err)
+			}
+			written[i] += int(results[0].CommandTag.RowsAffected())
+			results = results[1:]
+		}
 	}
-	return results, nil
+	return written, err
 }
 
-// nameTable adds the table to the error of a write: the server's text for a full disk names only a
-// file. results are those of the parts that the server has reached.
-func (p *pipeline) nameTable(parts []sqldoc.TableWrites, results []*pgconn.Result, err error) error {
-	done := 0
-	for done < len(results) && results[done].Err == nil {
-		done++
+// statementsOf returns the number of statements that addPart adds.
+func (p *pipeline) statementsOf(part sqldoc.TableWrites) int {
+	if len(part.Writes) > p.store.maxRowStatements {
+		return 1
 	}
-	if done >= len(parts) || parts[done].Mode == orm.Update || code(err) == "" {
+	return len(part.Writes)
+}
+
+func (p *pipeline) addPart(ctx context.Context, part sqldoc.TableWrites, policy fencedPolicy) {
+	st, args := p.store.statements(part.Table), newParams()
+	defer args.release()
+	if len(part.Writes) > p.store.maxRowStatements {
+		p.add(ctx, st.saveArrays.of(part.Mode, policy), args.encodeArrays(part.Writes)...)
+		return
+	}
+	for _, w := range part.Writes {
+		p.add(ctx, st.saveRow.of(part.Mode, policy), args.encodeRow(w)...)
+	}
+}
+
+// nameTable adds the table to the error of a part: the server's text for a full disk names only a file.
+func (p *pipeline) nameTable(part sqldoc.TableWrites, err error) error {
+	switch {
+	case err == nil:
+		return errMissingResult
+	case part.Mode == orm.Update || code(err) == "":
 		return err
 	}
-	return fmt.Errorf("table %s: %w", p.store.statements(parts[done].Table).Name, err)
+	return fmt.Errorf("table %s: %w", p.store.statements(part.Table).Name, err)
 }
+
+var errMissingResult = errors.New("the database server has not answered all statements of a save")
 
 func milliseconds(d time.Duration) []byte { return strconv.AppendInt(nil, d.Milliseconds(), 10) }

@@ -2,7 +2,7 @@
 
 // Package postgres is the document store on PostgreSQL.
 //
-// A Save is one UPDATE per table with array parameters, regardless of the number of documents.
+// A Save is one round trip: one UPDATE per table with array parameters, or one per row if there are few.
 // Documents are stored as JSON in a text column; query them with data::jsonb. A jsonb column is not
 // used because it would reduce throughput by 1/3, reorder fields, and reject the NUL character.
 package postgres
@@ -50,6 +50,8 @@ type Store struct {
 	schema       schemaChoice
 
 	tables sync.Map // *orm.Table -> *statements
+	// maxRowStatements is the constant of that name, except in tests.
+	maxRowStatements int
 }
 
 // Open returns a store on the server that dsn names: a URL
@@ -68,6 +70,7 @@ func Open(ctx context.Context, dsn string, opts Options) (*Store, error) {
 	}
 	s := &Store{opts: opts, schema: chooseSchema(cfg.ConnConfig.RuntimeParams, opts.PgBouncer)}
 	s.watch = silence.New(silence.Config{Limit: cfg.ConnConfig.ConnectTimeout, Slow: s.slowStatements, Dropped: s.reconnect})
+	s.maxRowStatements = maxRowStatements
 	cfg.BeforeConnect = s.beforeConnect
 	cfg.ConnConfig.ValidateConnect = s.primary.validator(cfg.ConnConfig.ValidateConnect)
 	if s.saves, err = pool(ctx, cfg, opts, opts.Writers+1, "on"); err != nil {

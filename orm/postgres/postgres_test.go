@@ -75,3 +75,12 @@ func TestCheck(t *testing.T) {
 func TestConformance(t *testing.T) {
 	ormtest.Run(t, func(t *testing.T) orm.Store { return open(t, dsn(t)) })
 }
+
+// TestConformanceOfArrays repeats the suite, whose saves are mostly small, with the statements of large saves.
+func TestConformanceOfArrays(t *testing.T) {
+	ormtest.Run(t, func(t *testing.T) orm.Store {
+		s := open(t, dsn(t))
+		s.maxRowStatements = 0
+		return s
+	}, "Migrate", "FillMany", "FillLoaded", "Find", "Owner", "Owners", "Race", "SwapRace", "Transactions")
+}

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/sqldoc"
@@ -18,9 +17,7 @@ import (
 type statements struct {
 	*sqldoc.Statements
 	read, install, loadOld, load string
-	save                         [orm.Remove + 1]string // by mode
-	// saveAll is save, except that the update fails with codeFenced unless it writes all of its rows.
-	saveAll [orm.Remove + 1]string
+	saveRow, saveArrays          saveSQL
 }
 
 func (s *Store) statements(t *orm.Table) *statements {
@@ -40,56 +37,10 @@ RETURNING seq, schema_version, data`, st.Quoted())
 FROM unnest($1::text[], $2::bigint[], $3::bigint[], $4::bigint[], $5::bigint[], $6::bigint[], $7::bigint[])
 	AS f (k, g, e, s, was_g, was_e, was_s)
 WHERE d.doc_key = f.k AND (d.generation, d.epoch, d.seq) IN ((f.was_g, f.was_e, f.was_s), (f.g, f.e, f.s))`, st.Quoted())
-	st.load, st.save = st.UpsertLoad(), st.saveSQL()
-	st.saveAll = st.save
-	st.saveAll[orm.Update] = fmt.Sprintf(updateAll, st.save[orm.Update])
+	st.load = st.UpsertLoad()
+	st.saveRow, st.saveArrays = st.rowSQL(), st.arraysSQL()
 	got, _ := s.tables.LoadOrStore(t, st)
 	return got.(*statements)
-}
-
-// saveSQL returns the statement of each mode for all rows of a batch: the n-th elements of the
-// arrays are the n-th row.
-//
-// The update also rewrites a row that already has the write's token from an
-// attempt with an unknown outcome (O3). With synchronous replication, that
-// attempt may still be waiting for the standby, and a transaction that writes
-// nothing would commit without that wait.
-func (st *statements) saveSQL() [orm.Remove + 1]string {
-	set := []string{"seq = u.seq", "schema_version = u.schema_version", "data = u.data"}
-	names := []string{"doc_key", "generation", "epoch", "seq", "schema_version", "data"}
-	arrays := []string{"$1::text[]", "$2::bigint[]", "$3::bigint[]", "$4::bigint[]", "$5::bigint[]", "$6::text[]"}
-	for i, c := range st.Table.Columns {
-		set = append(set, fmt.Sprintf("%[1]s = u.%[1]s", c.Name))
-		names = append(names, c.Name)
-		arrays = append(arrays, fmt.Sprintf("$%d::%s[]", i+7, arrayType(c.Kind)))
-	}
-	columns, values := strings.Join(names, ", "), strings.Join(arrays, ", ")
-	return [...]string{
-		orm.Update: fmt.Sprintf(`UPDATE %s AS d SET %s FROM unnest(%s) AS u (%s)
-WHERE d.doc_key = u.doc_key AND d.generation = u.generation AND d.epoch = u.epoch
-	AND d.seq <= u.seq AND d.seq >> 32 = u.seq >> 32`, st.Quoted(), strings.Join(set, ", "), values, columns),
-		orm.Insert: fmt.Sprintf("INSERT INTO %s (%s) SELECT * FROM unnest(%s) ON CONFLICT (doc_key) DO NOTHING", st.Quoted(), columns, values),
-		orm.Remove: fmt.Sprintf("DELETE FROM %s WHERE doc_key = ANY($1::text[])", st.Quoted()),
-	}
-}
-
-// updateAll makes an update fail if it has skipped a row. Plain SQL cannot raise an error, so the
-// statement casts a message to a number. The server logs that message.
-const updateAll = `WITH written AS (%s RETURNING 1)
-SELECT ('troupe: the save will be repeated without fenced documents: ' || (cardinality($1::text[]) - count(*)))::int
-FROM written HAVING count(*) <> cardinality($1::text[])`
-
-// codeFenced is the SQLSTATE with which updateAll fails, invalid_text_representation.
-const codeFenced = "22P02"
-
-func arrayType(kind orm.ColumnKind) string {
-	switch kind {
-	case orm.ColumnFloat:
-		return "double precision"
-	case orm.ColumnText:
-		return "text"
-	}
-	return "bigint"
 }
 
 // Save implements orm.Store. It writes all groups that are not fenced in one transaction.
@@ -134,11 +85,11 @@ func (s *Store) trySave(ctx context.Context, plan *sqldoc.SavePlan) (fenced []*o
 // saveIndependent writes documents that do not depend on each other. It saves those that are not fenced.
 func (s *Store) saveIndependent(ctx context.Context, conn *pgx.Conn, parts []sqldoc.TableWrites) ([]*orm.Write, error) {
 	p := pipeline{store: s, conn: conn}
-	results, err := p.write(ctx, parts, skipFenced)
+	written, err := p.write(ctx, parts, skipFenced)
 	if err != nil {
 		return nil, err
 	}
-	return s.fencedWrites(ctx, conn, parts, results)
+	return s.fencedWrites(ctx, conn, parts, written)
 }
 
 // saveAllOrFail writes in an implicit transaction, which a fenced row aborts with codeFenced. The
@@ -153,14 +104,14 @@ func (s *Store) saveAllOrFail(ctx context.Context, conn *pgx.Conn, parts []sqldo
 func (s *Store) saveOrFindFenced(ctx context.Context, conn *pgx.Conn, parts []sqldoc.TableWrites) ([]*orm.Write, error) {
 	p := pipeline{store: s, conn: conn}
 	p.begin(ctx)
-	results, err := p.write(ctx, parts, skipFenced)
+	written, err := p.write(ctx, parts, skipFenced)
 	if err != nil {
 		if code(err) == "55P03" { // the save will be repeated, so keep the connection
 			_, _ = conn.Exec(ctx, "ROLLBACK") // Release closes a connection inside a failed transaction
 		}
 		return nil, err
 	}
-	fenced, err := s.fencedWrites(ctx, conn, parts, results)
+	fenced, err := s.fencedWrites(ctx, conn, parts, written)
 	if err != nil {
 		return nil, err
 	}
@@ -172,11 +123,11 @@ func (s *Store) saveOrFindFenced(ctx context.Context, conn *pgx.Conn, parts []sq
 	return fenced, err
 }
 
-// fencedWrites returns the writes that the updates have skipped. results has one element per part.
-func (s *Store) fencedWrites(ctx context.Context, conn *pgx.Conn, parts []sqldoc.TableWrites, results []*pgconn.Result) ([]*orm.Write, error) {
+// fencedWrites returns the writes that the updates have skipped. written has the number of rows of each part.
+func (s *Store) fencedWrites(ctx context.Context, conn *pgx.Conn, parts []sqldoc.TableWrites, written []int) ([]*orm.Write, error) {
 	var fenced []*orm.Write
 	for i, part := range parts {
-		if part.Mode != orm.Update || results[i].CommandTag.RowsAffected() == int64(len(part.Writes)) {
+		if part.Mode != orm.Update || written[i] == len(part.Writes) {
 			continue
 		}
 		behind, err := unapplied(ctx, conn, s.statements(part.Table), part.Writes)
