@@ -27,9 +27,13 @@ func loadRow(t *testing.T, s orm.Store, table *orm.Table, key string) orm.Write 
 // TestBudget counts the statements and round trips of the saves that orm.DB makes.
 func TestBudget(t *testing.T) {
 	for _, pooler := range []bool{false, true} {
-		s, docs, history := open(t, dsn(t)), &orm.Table{Name: "player"}, &orm.Table{Name: "player_history"}
+		s := openWith(t, dsn(t), Options{PgBouncer: pooler})
+		docs, history := &orm.Table{Name: "player"}, &orm.Table{Name: "player_history"}
 		require.NoError(t, s.Migrate(t.Context(), []*orm.Table{docs, history}))
-		s.opts.PgBouncer = pooler
+		var many []orm.Group
+		for i := range maxRowStatements + 1 {
+			many = append(many, orm.Group{loadRow(t, s, docs, fmt.Sprint(i))})
+		}
 		a, b := loadRow(t, s, docs, "a"), loadRow(t, s, docs, "b")
 		entry := orm.Write{Table: history, Key: "a", Data: []byte("{}"), Mode: orm.Insert}
 		saving := orm.WithNoLockWait(t.Context())
@@ -40,11 +44,15 @@ func TestBudget(t *testing.T) {
 			groups     []orm.Group
 			statements int
 		}{
-			{"saves", saving, []orm.Group{{a}, {b}}, 2},
-			{"save with history", saving, []orm.Group{{a, entry}}, 3},
+			{"save", saving, []orm.Group{{a}}, 1},
+			{"many saves", saving, many, 1},
+			{"save with history", saving, []orm.Group{{a, entry}}, 2},
 			{"transfer", committing, []orm.Group{{a, b}}, 2},
 			{"transfer with history", committing, []orm.Group{{a, b, entry}}, 3},
 		} {
+			if pooler {
+				c.statements++ // noLockWait
+			}
 			t.Run(fmt.Sprintf("%s, pooler %v", c.name, pooler), func(t *testing.T) {
 				save := func() {
 					outcomes, err := s.Save(c.ctx, c.groups)
@@ -62,9 +70,27 @@ func TestBudget(t *testing.T) {
 	}
 }
 
+// TestSmallSavesAreNotPlannedAgain needs a table with statistics, and too large for a sequential scan.
+func TestSmallSavesAreNotPlannedAgain(t *testing.T) {
+	s, docs, ctx := open(t, dsn(t)), &orm.Table{Name: "player"}, orm.WithNoLockWait(t.Context())
+	require.NoError(t, s.Migrate(ctx, []*orm.Table{docs}))
+	_, err := s.loads.Exec(ctx, fmt.Sprintf(
+		"INSERT INTO %s SELECT i, 0, 0, 0, 1, '{}' FROM generate_series(1, 3000) i; ANALYZE %[1]s", s.statements(docs).Quoted()))
+	require.NoError(t, err)
+	transfer := []orm.Group{{loadRow(t, s, docs, "a"), loadRow(t, s, docs, "b")}}
+	for range 20 {
+		_, err := s.Save(ctx, transfer)
+		require.NoError(t, err)
+	}
+	var plans int
+	require.NoError(t, s.saves.QueryRow(ctx,
+		"SELECT sum(custom_plans) FROM pg_prepared_statements WHERE statement LIKE 'WITH written%'").Scan(&plans))
+	require.LessOrEqual(t, plans, 5, "the server plans only the first five runs of a statement")
+}
+
 // traceSaves returns the server's messages during save, which must use one connection at a time.
 func traceSaves(t *testing.T, s *Store, save func()) string {
-	conn, err := s.saves.Acquire(t.Context())
+	conn, err := s.saves.Acquire(orm.WithNoLockWait(t.Context()))
 	require.NoError(t, err)
 	var messages bytes.Buffer
 	frontend := conn.Conn().PgConn().Frontend()

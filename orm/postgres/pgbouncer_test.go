@@ -39,6 +39,14 @@ func TestPgBouncer(t *testing.T) {
 		s := open(t, pooled)
 		testBesideTraffic(t, s, s)
 	})
+	t.Run("no lock timeout stays in a shared session", func(t *testing.T) {
+		conn, err := open(t, pooled).saves.Acquire(t.Context())
+		require.NoError(t, err)
+		defer conn.Release()
+		_, err = matchLockWait(orm.WithNoLockWait(t.Context()), conn.Conn()) // as for a pooler that accepts the startup parameters
+		require.NoError(t, err)
+		require.Equal(t, sessionShared, sessionWaitOf(conn.Conn()))
+	})
 	t.Run("without the parameter", func(t *testing.T) {
 		s, err := Open(t.Context(), plain, Options{})
 		require.NoError(t, err)

@@ -16,11 +16,13 @@ import (
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
+// noWaitTimeout applies orm.NoLockWait. An UPDATE has no NOWAIT. The time is enough for most of the
+// server's internal locks, such as that for extending a table.
+const noWaitTimeout = "5ms"
+
 // Settings that end with their transaction, so they also work behind a pooler.
 const (
-	// noLockWait applies orm.NoLockWait. An UPDATE has no NOWAIT. The time is enough for most of the
-	// server's internal locks, such as that for extending a table.
-	noLockWait    = "SELECT set_config('lock_timeout', '5ms', true)"
+	noLockWait    = "SELECT set_config('lock_timeout', '" + noWaitTimeout + "', true)"
 	limitLockWait = "SELECT set_config('lock_timeout', $1, true)"
 	limitIdle     = "SELECT set_config('idle_in_transaction_session_timeout', $1, true)"
 )
@@ -78,9 +80,11 @@ func (p *pipeline) begin(ctx context.Context) {
 // write adds the limit that ctx has on lock waits and the writes, and sends the pipeline. With skipFenced,
 // it returns the number of rows that each part has written.
 func (p *pipeline) write(ctx context.Context, parts []sqldoc.TableWrites, policy fencedPolicy) (written []int, err error) {
-	if orm.NoLockWait(ctx) {
+	noWait, limit := orm.NoLockWait(ctx), orm.LockLimit(ctx)
+	switch {
+	case noWait && sessionWaitOf(p.conn) != waitsBriefly:
 		p.add(ctx, noLockWait)
-	} else if limit := orm.LockLimit(ctx); limit > 0 {
+	case !noWait && limit > 0:
 		p.add(ctx, limitLockWait, milliseconds(limit))
 	}
 	firstWrite := p.length

@@ -73,7 +73,11 @@ func Open(ctx context.Context, dsn string, opts Options) (*Store, error) {
 	s.maxRowStatements = maxRowStatements
 	cfg.BeforeConnect = s.beforeConnect
 	cfg.ConnConfig.ValidateConnect = s.primary.validator(cfg.ConnConfig.ValidateConnect)
-	if s.saves, err = pool(ctx, cfg, opts, opts.Writers+1, "on"); err != nil {
+	saves := cfg.Copy()
+	if !opts.PgBouncer {
+		saves.PrepareConn = matchLockWait
+	}
+	if s.saves, err = pool(ctx, saves, opts, opts.Writers+1, "on"); err != nil {
 		s.watch.Close()
 		return nil, err
 	}

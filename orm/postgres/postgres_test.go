@@ -33,7 +33,12 @@ func dsn(t testing.TB) string {
 // open returns a store with tables of its own, dropped at the end.
 func open(t *testing.T, dsn string) *Store {
 	t.Helper()
-	opts := Options{Prefix: "ormtest_" + strings.ToLower(rand.Text()[:8]) + "_"}
+	return openWith(t, dsn, Options{})
+}
+
+func openWith(t *testing.T, dsn string, opts Options) *Store {
+	t.Helper()
+	opts.Prefix = "ormtest_" + strings.ToLower(rand.Text()[:8]) + "_"
 	s, err := Open(t.Context(), dsn, opts)
 	if err != nil {
 		t.Fatal(err)
