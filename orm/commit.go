@@ -15,11 +15,14 @@ import (
 // runCommitter writes batches until Close.
 func (db *DB) runCommitter() {
 	defer db.done.Done()
+	lastBatch := 0
 	for {
 		if db.ctx.Err() != nil {
 			return
 		}
-		db.gather()
+		if lastBatch > 1 || db.queue.waiting() > 1 { // for a lone save, yielding would only wake a thread
+			db.gather()
+		}
 		jobs := db.queue.take()
 		if len(jobs) == 0 {
 			select {
@@ -28,6 +31,7 @@ func (db *DB) runCommitter() {
 			}
 			continue
 		}
+		lastBatch = len(jobs)
 		next := time.Now().Add(db.cfg.CommitInterval)
 		if current := dropSuperseded(jobs); len(current) > 0 {
 			db.commit(current)

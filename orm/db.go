@@ -23,8 +23,9 @@ import (
 // through two DBs.
 //
 // From Open to Close, a DB runs one flusher goroutine, Config.Writers committer goroutines, one
-// goroutine that retries isolated failing groups and, if the store implements FenceLater, one that
-// writes fences. Another goroutine occasionally checks for renamed kinds.
+// goroutine that retries isolated failing groups, Config.Writers+1 writers of transactions and, if the
+// store implements FenceLater, one that writes fences. Another goroutine occasionally checks for
+// renamed kinds.
 type DB struct {
 	identityHolder
 	privateHolder
@@ -108,7 +109,6 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	}
 	db.checkProtections()
 	db.swapper, _ = Swapper(store)
-	db.txQueue.maxWriters, db.backgroundQueue.maxWriters = cfg.Writers, 1
 	db.queue.init(cfg)
 	db.fences.init()
 	db.stats.metrics = cfg.Metrics
@@ -124,6 +124,8 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	for range cfg.Writers {
 		go db.runCommitter()
 	}
+	db.startTransactionWriters(&db.txQueue, cfg.Writers)
+	db.startTransactionWriters(&db.backgroundQueue, 1)
 	return db, nil
 }
 
@@ -194,6 +196,8 @@ func (db *DB) Close(ctx context.Context) error {
 	db.close = true
 	db.mu.Unlock()
 	close(db.quit)
+	db.txQueue.shut()
+	db.backgroundQueue.shut()
 	await(ctx, db.queue.shut())
 	await(ctx, db.fences.shut())
 	var err error

@@ -13,18 +13,17 @@ import (
 	"time"
 )
 
-// txQueue holds the groups of transactions until a writer takes a batch of them. Writers run only
-// while there are groups.
+// txQueue holds the groups of transactions until a writer takes a batch of them. The writers
+// wait between batches, because a new goroutine would have to grow its stack for each commit.
 //
 // Transactions cannot use the commitQueue, which repeats a write and ends the owner of a fenced one
 // (O3). After a lost reply, Fenced may mean that the group was committed and that a participant has
 // written again since.
 type txQueue struct {
-	mu      sync.Mutex
-	jobs    []*txJob
-	writers int
-	// maxWriters is constant after Open.
-	maxWriters int
+	mu     sync.Mutex
+	more   sync.Cond // signaled for each new job, and by shut
+	closed bool
+	jobs   []*txJob
 	// retries have met a locked row. Each is written alone, in turns with batches of jobs.
 	retries   []*txJob
 	retryNext bool
@@ -79,7 +78,7 @@ func (db *DB) queueTransaction(ctx context.Context, group Group, q *txQueue, lis
 			j.docs++
 		}
 	}
-	if !db.pushTransaction(j, q, list) {
+	if !q.push(j, list) {
 		return false, ErrClosed
 	}
 	select {
@@ -90,18 +89,32 @@ func (db *DB) queueTransaction(ctx context.Context, group Group, q *txQueue, lis
 	}
 }
 
-// pushTransaction queues j. It reports false after Close.
-func (db *DB) pushTransaction(j *txJob, q *txQueue, list *[]*txJob) bool {
+// startTransactionWriters starts the writers of q, which end after q.shut.
+func (db *DB) startTransactionWriters(q *txQueue, writers int) {
+	q.more.L = &q.mu
+	for range writers {
+		db.done.Go(func() { db.runTransactionWriter(q) })
+	}
+}
+
+// push queues j. It reports false after shut.
+func (q *txQueue) push(j *txJob, list *[]*txJob) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.writers < q.maxWriters {
-		if !db.goUnlessClosed(func() { db.runTransactionWriter(q) }) {
-			return false
-		}
-		q.writers++
+	if q.closed {
+		return false
 	}
 	*list = append(*list, j)
+	q.more.Signal()
 	return true
+}
+
+// shut refuses further jobs. The writers finish the queued ones.
+func (q *txQueue) shut() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.closed = true
+	q.more.Broadcast()
 }
 
 // remove reports whether j was still waiting.
@@ -115,13 +128,19 @@ func (q *txQueue) remove(j *txJob, list *[]*txJob) bool {
 	return i >= 0
 }
 
-// take returns the next batch. If there is none, the calling writer must end.
+// take waits for the next batch. It returns nil if the queue is shut and empty.
 //
 // Two groups can contain the same row, if the row's owner has resolved the first as not committed
 // and has begun the second. Store.Save does not allow them in one batch.
 func (q *txQueue) take(maxDocs, maxBytes int) (batch []*txJob) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	for len(q.jobs) == 0 && len(q.retries) == 0 {
+		if q.closed {
+			return nil
+		}
+		q.more.Wait()
+	}
 	q.retryNext = !q.retryNext
 	if len(q.retries) > 0 && (q.retryNext || len(q.jobs) == 0) {
 		batch = append(batch, q.retries[0])
@@ -140,9 +159,6 @@ func (q *txQueue) take(maxDocs, maxBytes int) (batch []*txJob) {
 		batch, bytes = append(batch, j), bytes+j.bytes
 	}
 	q.jobs = slices.Delete(q.jobs, 0, len(batch))
-	if len(batch) == 0 {
-		q.writers--
-	}
 	return batch
 }
 
