@@ -14,7 +14,6 @@
 package orm
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -194,11 +193,7 @@ func (r *recorder) entryOf(rec *journal.Record, count uint64, at time.Time) entr
 		e.writes = append(e.writes, Write{Table: table, Key: key, Schema: r.typ.version, Data: data, Index: index, Mode: Insert})
 		e.bytes += len(key) + len(data) + writeOverheadBytes
 	}
-	var data bytes.Buffer
-	out := json.NewEncoder(&data)
-	out.SetEscapeHTML(false) // people read and search the values
-	_ = out.Encode(rec)      // its times are in range, and an encoder wrote its values
-	insert(r.typ.records, journal.Prefix(r.key)+id, bytes.TrimSpace(data.Bytes()))
+	insert(r.typ.records, journal.Prefix(r.key)+id, rec.JSON())
 	if len(rec.Items) == 0 && r.owner == "" {
 		return e
 	}
