@@ -567,9 +567,7 @@ func (b *batch) fire(t *runner, i int64) (fired int64) {
 	f := b.items[i]
 	c := f.Value.base.cell
 	if !c.tryAcquire() {
-		if !c.pushSystem(func(c *cell) { c.runTimer(f) }) {
-			driverOf(c.kind.node.timers).End(f, 1)
-		}
+		queueFiring(f)
 		return 1
 	}
 	c.turn, t.running = t, c

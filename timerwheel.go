@@ -241,6 +241,11 @@ func (nt *nodeTimers) flush() {
 	if len(b.items) == 0 {
 		return
 	}
+	if len(b.items) == 1 { // it can delay no other timer, so the driver need not wake for checkBatches
+		queueFiring(b.items[0])
+		b.reuse()
+		return
+	}
 	nt.mu.Lock()
 	nt.open = append(nt.open, b)
 	nt.watchLocked()
@@ -306,6 +311,14 @@ func (nt *nodeTimers) sweepOrphans() {
 	nt.dirty = false
 	nt.mu.Unlock()
 	driverOf(nt).Sweep(func(v timerTarget) bool { return v.base != nil && v.base.ended.Load() })
+}
+
+// queueFiring runs a firing through the system lane of its actor.
+func queueFiring(f timerFiring) {
+	c := f.Value.base.cell
+	if !c.pushSystem(func(c *cell) { c.runTimer(f) }) {
+		driverOf(c.kind.node.timers).End(f, 1)
+	}
 }
 
 // runTimer runs the pending firings of a timer on the actor's turn. If the node lease is in doubt,

@@ -44,6 +44,23 @@ func TestTimersOfATickKeepTheirOrder(t *testing.T) {
 	})
 }
 
+// A timer that is alone in its tick wakes the driver only once.
+func TestLoneTimerArmsNoCheck(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(-1)))
+		fired := make(chan struct{})
+		require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error {
+			p.After(100*time.Millisecond, func(context.Context) { close(fired) })
+			return nil
+		}))
+		<-fired
+		synctest.Wait()
+		n.timers.mu.Lock()
+		defer n.timers.mu.Unlock()
+		require.False(t, n.timers.armed)
+	})
+}
+
 // The end of an actor in the middle of its firings of a tick voids the rest of them,
 // and nobody else's.
 func TestTimersOfATickEndWithTheActor(t *testing.T) {
