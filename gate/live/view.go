@@ -57,6 +57,8 @@ type View struct {
 	stats  Stats
 	warned bool // a snapshot above MaxBytes has been logged
 	taken  bool // Add has logged ErrSlotTaken
+	// saved: a save has caused a diff in this turn. A second diff at its end costs less than a timer's turn.
+	saved bool
 }
 
 // Show starts to synchronize src. Call it in OnActivate, and for a document after Load.
@@ -194,7 +196,8 @@ func (v *View) TurnEnd() {
 	if !v.watched() {
 		return
 	}
-	mayDiffer := v.turns.take()
+	mayDiffer, saved := v.turns.take(), v.saved
+	v.saved = false
 	if len(v.fresh) > 0 || v.isNew() {
 		v.run(time.Now())
 		return
@@ -203,7 +206,7 @@ func (v *View) TurnEnd() {
 		return
 	}
 	now := time.Now()
-	if wait := v.pace.wait(now); wait > 0 {
+	if wait := v.pace.wait(now); wait > 0 && !saved {
 		if v.pace.arm() {
 			v.actor.After(wait, func(context.Context) { v.pace.fire() })
 		}
@@ -233,6 +236,7 @@ func (v *View) InstanceEnded() {
 func (v *View) Look() {
 	if v.watched() {
 		v.run(time.Now())
+		v.saved = true
 	}
 }
 
