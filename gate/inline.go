@@ -116,6 +116,8 @@ func (l *link) replaceReader(number uint32) {
 		return
 	}
 	l.busySeq.Add(1)
+	s.inline.holdsPushes = false
+	s.wakeLocked()
 	if t := s.g.cfg.Timeouts.Call; s.inline.of == l && s.inline.overdue == nil && t > 0 {
 		turn := s.inline.turn
 		s.inline.overdue = time.AfterFunc(t, func() { s.giveUp(turn) })
@@ -131,6 +133,22 @@ type inlineRequest struct {
 	of      *link  // the link whose reader executes the request, or nil
 	request uint64 // sequence number of the request; 0 if it is one-way
 	overdue *time.Timer
+	// holdsPushes: the reader will write a reply, and has not been replaced.
+	holdsPushes bool
+}
+
+// maxHeldBytes bounds the queued frames that wait for the reply to an inline request.
+const maxHeldBytes = 1 << 10
+
+// wakeForLocked is wakeLocked for a push that has been queued. If the player's own actor pushes during an
+// inline request, as a view does in a save, the push shares one write with the reply. It waits no longer
+// than until the reader is replaced.
+func (s *session) wakeForLocked(p *Push) {
+	replyFollows := s.inline.holdsPushes && s.inline.of == s.link
+	if replyFollows && p.From == s.who.Player && s.out.queueBytes <= maxHeldBytes {
+		return
+	}
+	s.wakeLocked()
 }
 
 // is reports whether the inline request with that count is still unfinished.
@@ -165,7 +183,7 @@ func (l *link) executeHereLocked(r frame.Request) error {
 	s.inline = inlineRequest{turn: s.inline.turn + 1, of: l}
 	oneWay := r.Flags&frame.FlagOneWay != 0
 	if !oneWay {
-		s.inline.request = r.Seq
+		s.inline.request, s.inline.holdsPushes = r.Seq, true
 	}
 	turn, number, pooled := s.inline.turn, l.leaveLocked(), l.watched != nil
 	s.mu.Unlock()

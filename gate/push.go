@@ -219,7 +219,7 @@ func (s *session) offer(p Push, body []byte) (err error) {
 			return ErrSlow
 		}
 		s.out.enqueue(entry{kind: frame.KindPush, body: body})
-		s.wakeLocked()
+		s.wakeForLocked(&p)
 		return nil
 	}
 	if s.out.lost > 0 {
@@ -238,7 +238,7 @@ func (s *session) offer(p Push, body []byte) (err error) {
 	}
 	s.out.add(frame.KindPush, body, s.link != nil)
 	s.measureLocked()
-	s.wakeLocked()
+	s.wakeForLocked(&p)
 	return nil
 }
 
