@@ -33,12 +33,6 @@ func TestPgBouncer(t *testing.T) {
 	t.Run("owners", func(t *testing.T) { ormtest.RunOwners(t, open(t, pooled), true, 1000) })
 	t.Run("deadlock", func(t *testing.T) { testDeadlock(t, open(t, pooled)) })
 	t.Run("locked", func(t *testing.T) { ormtest.RunLocked(withLocker(t, open(t, pooled))) })
-	t.Run("faults", func(t *testing.T) { ormtest.RunFaults(through(t, pooled)) })
-	t.Run("stopped owner", func(t *testing.T) { ormtest.RunStopped(through(t, pooled)) })
-	t.Run("migration beside traffic", func(t *testing.T) {
-		s := open(t, pooled)
-		testBesideTraffic(t, s, s)
-	})
 	t.Run("no lock timeout stays in a shared session", func(t *testing.T) {
 		conn, err := open(t, pooled).saves.Acquire(t.Context())
 		require.NoError(t, err)
@@ -46,6 +40,12 @@ func TestPgBouncer(t *testing.T) {
 		_, err = matchLockWait(orm.WithNoLockWait(t.Context()), conn.Conn()) // as for a pooler that accepts the startup parameters
 		require.NoError(t, err)
 		require.Equal(t, sessionShared, sessionWaitOf(conn.Conn()))
+	})
+	t.Run("faults", func(t *testing.T) { ormtest.RunFaults(through(t, pooled)) })
+	t.Run("stopped owner", func(t *testing.T) { ormtest.RunStopped(through(t, pooled)) })
+	t.Run("migration beside traffic", func(t *testing.T) {
+		s := open(t, pooled)
+		testBesideTraffic(t, s, s)
 	})
 	t.Run("without the parameter", func(t *testing.T) {
 		s, err := Open(t.Context(), plain, Options{})
