@@ -24,9 +24,9 @@ var (
 	call            = cost{}
 	remoteCall      = cost{allocations: 9, frames: 2}
 	save            = cost{allocations: 25, requests: 1}
-	saveWithHistory = cost{allocations: 50, requests: 1}
-	transfer        = cost{allocations: 80, requests: 1}
-	remoteTransfer  = cost{allocations: 114, requests: 1, frames: 4}
+	saveWithHistory = cost{allocations: 45, requests: 1}
+	transfer        = cost{allocations: 77, requests: 1}
+	remoteTransfer  = cost{allocations: 110, requests: 1, frames: 4}
 	// These take virtual time, so periodic work makes their allocations vary by a few percent.
 	durableMessage = cost{allocations: 100, requests: 2, frames: 2}
 	visit          = cost{allocations: 480, requests: 3.1, raftEntries: 1.2, frames: 1.4}
