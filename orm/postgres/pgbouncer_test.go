@@ -33,6 +33,14 @@ func TestPgBouncer(t *testing.T) {
 	t.Run("owners", func(t *testing.T) { ormtest.RunOwners(t, open(t, pooled), true, 1000) })
 	t.Run("deadlock", func(t *testing.T) { testDeadlock(t, open(t, pooled)) })
 	t.Run("locked", func(t *testing.T) { ormtest.RunLocked(withLocker(t, open(t, pooled))) })
+	t.Run("no lock timeout stays in a shared session", func(t *testing.T) {
+		conn, err := open(t, pooled).saves.Acquire(t.Context())
+		require.NoError(t, err)
+		defer conn.Release()
+		_, err = matchLockWait(orm.WithNoLockWait(t.Context()), conn.Conn()) // as for a pooler that accepts the startup parameters
+		require.NoError(t, err)
+		require.Equal(t, sessionShared, sessionWaitOf(conn.Conn()))
+	})
 	t.Run("faults", func(t *testing.T) { ormtest.RunFaults(through(t, pooled)) })
 	t.Run("stopped owner", func(t *testing.T) { ormtest.RunStopped(through(t, pooled)) })
 	t.Run("migration beside traffic", func(t *testing.T) {

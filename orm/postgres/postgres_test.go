@@ -33,7 +33,12 @@ func dsn(t testing.TB) string {
 // open returns a store with tables of its own, dropped at the end.
 func open(t *testing.T, dsn string) *Store {
 	t.Helper()
-	opts := Options{Prefix: "ormtest_" + strings.ToLower(rand.Text()[:8]) + "_"}
+	return openWith(t, dsn, Options{})
+}
+
+func openWith(t *testing.T, dsn string, opts Options) *Store {
+	t.Helper()
+	opts.Prefix = "ormtest_" + strings.ToLower(rand.Text()[:8]) + "_"
 	s, err := Open(t.Context(), dsn, opts)
 	if err != nil {
 		t.Fatal(err)
@@ -74,4 +79,13 @@ func TestCheck(t *testing.T) {
 
 func TestConformance(t *testing.T) {
 	ormtest.Run(t, func(t *testing.T) orm.Store { return open(t, dsn(t)) })
+}
+
+// TestConformanceOfArrays repeats the suite, whose saves are mostly small, with the statements of large saves.
+func TestConformanceOfArrays(t *testing.T) {
+	ormtest.Run(t, func(t *testing.T) orm.Store {
+		s := open(t, dsn(t))
+		s.maxRowStatements = 0
+		return s
+	}, "Migrate", "FillMany", "FillLoaded", "Find", "Owner", "Owners", "Race", "SwapRace", "Transactions")
 }
