@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/cputime"
 	"github.com/troupe-go/troupe/internal/overload"
 	"github.com/troupe-go/troupe/transport"
 )
@@ -169,8 +170,8 @@ type callTable struct {
 
 	shards [callShards]callShard
 
-	onBurst       func()                        // called when a shard grows past burstCalls
-	sampleLatency func(late int64) (again bool) // late is in nanoseconds; see overload.Monitor.Sample
+	onBurst       func()                             // called when a shard grows past burstCalls
+	sampleLatency func(overload.Sample) (again bool) // see overload.Monitor.Sample
 
 	parked atomic.Bool
 	wake   chan struct{}
@@ -354,16 +355,15 @@ func (t *callTable) run() {
 	ticker := time.NewTicker(sweepPeriod)
 	defer ticker.Stop()
 	for {
+		var due time.Time
 		select {
 		case <-t.stop:
 			return
-		case <-ticker.C:
+		case due = <-ticker.C:
 		}
 		again := false
 		if t.sampleLatency != nil {
-			begun := t.now()
-			runtime.Gosched() // the time until this returns is the scheduler latency
-			again = t.sampleLatency(t.now() - begun)
+			again = t.sampleLatency(measureLatency(due))
 		}
 		if t.sweep() > 0 || again {
 			continue
@@ -382,6 +382,16 @@ func (t *callTable) run() {
 		}
 		ticker.Reset(sweepPeriod)
 	}
+}
+
+// measureLatency yields the CPU once. due is when the calling goroutine should have woken.
+func measureLatency(due time.Time) overload.Sample {
+	s := overload.Sample{CPUBefore: cputime.Used()}
+	begun := time.Now()
+	runtime.Gosched()
+	s.Overslept, s.Yield = begun.Sub(due), time.Since(begun)
+	s.CPUAfter = cputime.Used()
+	return s
 }
 
 func (t *callTable) unpark() {

@@ -124,11 +124,11 @@ func New(cfg Config) (*Node, error) {
 	n.sampler.watch(nil)
 	n.calls = newCallTable(n.now, cfg.CallTimeout)
 	n.monitor.SetThresholds(cfg.Late, cfg.FullAt)
-	n.calls.sampleLatency = func(late int64) bool {
+	n.calls.sampleLatency = func(s overload.Sample) bool {
 		if n.monitor.Peers.Load() > 0 {
 			n.cluster.samplePeerLimiters(n.now())
 		}
-		return n.monitor.Sample(late, n.now(), n.log)
+		return n.monitor.Sample(s, n.now(), n.log)
 	}
 	n.calls.onBurst = func() { n.monitor.Burst(n.now()) }
 	n.timers = newNodeTimers(n)

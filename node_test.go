@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/overload"
 )
 
 // What is queued when an actor stops is handled first; what comes later is
@@ -568,7 +570,7 @@ func TestFull(t *testing.T) {
 	}{{time.Second, 6, false}, {0, 600, false}, {time.Second, 40, true}, {0, 300, true}, {0, 200, false}} {
 		again := false
 		for range s.beats {
-			again = n.monitor.Sample(int64(s.late), n.now(), n.log)
+			again = n.monitor.Sample(overload.Sample{Yield: s.late}, n.now(), n.log)
 		}
 		if s.full && !again {
 			t.Error("a full node has to find out that it is not any more")
@@ -595,7 +597,7 @@ func TestFullAt(t *testing.T) {
 	} {
 		n := unsampledNode(t, s.cfg)
 		for range 20 {
-			n.monitor.Sample(int64(s.late), n.now(), n.log)
+			n.monitor.Sample(overload.Sample{Yield: s.late}, n.now(), n.log)
 		}
 		if full, line := n.Health().Full, n.monitor.Local.Active(); full != s.full || line != s.line {
 			t.Errorf("FullAt %v, Late %v, late by %v: full %v, line %v", s.cfg.FullAt, s.cfg.Late, s.late, full, line)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/cputime"
 	"github.com/troupe-go/troupe/internal/postman"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -459,8 +460,8 @@ type load struct {
 }
 
 func (l *load) update(now time.Time) {
-	used, ok := processorTime()
-	if !ok {
+	used := cputime.Used()
+	if used == 0 {
 		l.cpu = -1
 		return
 	}

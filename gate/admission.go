@@ -1,17 +1,45 @@
 // SPDX-License-Identifier: MIT
 
 // Login admission under overload: retry times for rejected clients, and a cap on sessions
-// that rises gradually after the overload.
+// that rises gradually after the overload. Logins first wait in a loginQueue.
 
 package gate
 
 import (
 	"math"
 	"math/rand/v2"
+	"net/http"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 )
+
+const (
+	// maxQueueWait is the wait in the node's admission queue above which logins pause.
+	maxQueueWait = time.Second
+	fullText     = "the server is full, please wait"
+)
+
+// overloaded reports whether logins have to wait. At a closed gate they do not, because they will go
+// to another gate.
+func (g *Gate) overloaded() bool {
+	return g.cfg.overloaded != nil && !g.closed() && g.cfg.overloaded()
+}
+
+// retryAfter assigns a retry time to a rejected client.
+func (g *Gate) retryAfter() time.Duration { return g.retries.next(time.Since(g.begun), time.Second) }
+
+// queueLogin makes a request to the login endpoint wait for its turn. If it reports false, it has
+// responded. Without it, a flood would use the CPU for tokens that the gate then refuses.
+func (g *Gate) queueLogin(w http.ResponseWriter, r *http.Request) bool {
+	if g.loginQueue.wait(r.Context(), atEndpoint) {
+		return true
+	}
+	w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(g.retryAfter().Seconds()))))
+	http.Error(w, fullText, http.StatusServiceUnavailable)
+	return false
+}
 
 // retrySchedule assigns retry times to the clients that an overloaded gate has
 // rejected, one per retrySpacing. The load of the retries therefore does
@@ -70,8 +98,8 @@ const (
 	capDuration     = 16 * time.Second
 )
 
-// note is called once a second. Two consecutive seconds of overload set the
-// cap, and any overload resets an active cap.
+// note is called once a second. full is whether the gate refuses all logins. Two
+// consecutive seconds of that set the cap, and one resets an active cap.
 func (c *sessionCap) note(now time.Duration, full bool, sessions int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -111,12 +111,9 @@ func (c *Cluster) NewGate(cfg Config) (*Gate, error) {
 	cfg.Backend = NewNodeBackend(c.node)
 	cfg.Peers = &nodePeers{c}
 	cfg.announce, cfg.alone = c.announce, c.alone
-	cfg.queueWait = func() time.Duration {
+	cfg.overloaded = func() bool {
 		h := c.node.Health()
-		if h.Full {
-			return max(h.Line, maxQueueWait+1)
-		}
-		return h.Line
+		return h.Full || h.Line > maxQueueWait
 	}
 	g, err := New(cfg)
 	if err != nil {

@@ -100,9 +100,9 @@ type Config struct {
 	// alone reports whether the node is isolated from the cluster. It is called
 	// every infoInterval.
 	alone func() bool
-	// queueWait returns how long requests wait in the node's admission queue. It
-	// is called every infoInterval and at each login.
-	queueWait func() time.Duration
+	// overloaded reports whether logins have to wait. It is called every
+	// infoInterval, at each login, and every releaseEvery while logins wait.
+	overloaded func() bool
 	// hasSuccessors is set by Part; see the function of that name.
 	hasSuccessors bool
 }

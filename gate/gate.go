@@ -31,20 +31,19 @@ type Gate struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup // every goroutine the gate started
 
-	draining  atomic.Bool
-	stopped   atomic.Bool
-	alone     atomic.Bool  // cut off from the cluster
-	queueWait atomic.Int64 // wait in the node's admission queue, in nanoseconds
-	open      atomic.Int64 // accepted connections
-	pending   atomic.Int64 // connections that have not logged in
-	inflight  atomic.Int64 // requests in the backend
-	expected  atomic.Int64 // len(arriving), readable without the lock
-	behind    atomic.Int64 // bytes of all sessions' backlogs
-	writers   writerPool
-	readers   readerPool
-	watchdog  watchdog
-	buffers   sync.Pool // *[]byte, for readers that write
-	spare     sync.Pool // of frame.Reader, for connections that are silent
+	draining atomic.Bool
+	stopped  atomic.Bool
+	alone    atomic.Bool  // cut off from the cluster
+	open     atomic.Int64 // accepted connections
+	pending  atomic.Int64 // connections that have not logged in
+	inflight atomic.Int64 // requests in the backend
+	expected atomic.Int64 // len(arriving), readable without the lock
+	behind   atomic.Int64 // bytes of all sessions' backlogs
+	writers  writerPool
+	readers  readerPool
+	watchdog watchdog
+	buffers  sync.Pool // *[]byte, for readers that write
+	spare    sync.Pool // of frame.Reader, for connections that are silent
 
 	clients    forwarded.Resolver
 	ips        ipTable // the gate's connections
@@ -52,6 +51,7 @@ type Gate struct {
 	httpConns  ipTable // connections to the HTTP listener of Part's server
 	refusals   refusalLog
 	failures   loglimit.Limiter // in an outage, every request fails
+	loginQueue loginQueue
 	retries    retrySchedule
 	sessionCap sessionCap
 	fences     fenceTable
@@ -88,6 +88,7 @@ func New(cfg Config) (*Gate, error) {
 	}
 	g.clients.Proxies, g.clients.Log = cfg.Proxies, g.log
 	g.ips.quota, g.logins.quota, g.httpConns.quota = cfg.Limits.gateQuota(), cfg.Limits.loginQuota(), cfg.Limits.httpQuota()
+	g.loginQueue.init(cfg.Limits.Pending, g.overloaded)
 	g.writers.init(g)
 	g.readers.init(g)
 	g.watchdog.readers = &g.readers
@@ -225,11 +226,7 @@ func (g *Gate) runUpkeep() {
 			lanes = g.reportLanes(lanes)
 			g.forgetMoved(now)
 			g.checkAlone()
-			if g.cfg.queueWait != nil {
-				queueWait := g.cfg.queueWait()
-				g.queueWait.Store(int64(queueWait))
-				g.sessionCap.note(time.Since(g.begun), queueWait > maxQueueWait, g.Sessions())
-			}
+			g.sessionCap.note(time.Since(g.begun), g.loginQueue.refusing(), g.Sessions())
 			g.announce()
 			g.ips.forget(now)
 			g.logins.forget(now)

@@ -95,19 +95,14 @@ func parseHello(payload []byte) (frame.Hello, error) {
 
 // login opens a new session.
 func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
+	if !g.loginQueue.wait(ctx, atHandshake) || !g.sessionCap.allows(time.Since(g.begun), g.Sessions()) { // connected players have priority
+		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy, Text: fullText, RetryMillis: uint64(g.retryAfter().Milliseconds())}}
+	}
 	if g.closed() {
 		// The goodbye is not "move", because the token may be valid only at this
 		// gate. The login endpoint names another gate. Without RetryMillis, the
 		// client chooses its own delay.
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy}}
-	}
-	wait := time.Duration(g.queueWait.Load())
-	if g.cfg.queueWait != nil {
-		wait = max(wait, g.cfg.queueWait()) // the current value, because hundreds of logins can arrive between two samples
-	}
-	if now := time.Since(g.begun); wait > maxQueueWait || !g.sessionCap.allows(now, g.Sessions()) { // connected players have priority
-		back := g.retries.next(now, max(wait, maxQueueWait))
-		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy, Text: "the server is full, please wait", RetryMillis: uint64(back.Milliseconds())}}
 	}
 	who, err := g.authenticate(ctx, AuthRequest{Token: hello.Token, Device: hello.Device, Client: hello.Client, Remote: l.conn.RemoteAddr()})
 	if errors.Is(err, errOtherGate) {
@@ -143,10 +138,6 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 	}
 	return nil
 }
-
-// maxQueueWait is the wait in the admission queue above which the gate rejects
-// logins.
-const maxQueueWait = time.Second
 
 // authenticate runs the hook and survives its panic.
 func (g *Gate) authenticate(ctx context.Context, r AuthRequest) (who Identity, err error) {

@@ -272,22 +272,25 @@ func TestArrivals(t *testing.T) {
 // TestLoginsWhileTheNodeIsLate: those who play come first, and the others hear when to try
 // again, at the gate and at the login endpoint.
 func TestLoginsWhileTheNodeIsLate(t *testing.T) {
-	g := newTestGate(t, newFakeBackend(), nil)
+	var overloaded atomic.Bool
+	g := newTestGate(t, newFakeBackend(), func(c *Config) { c.overloaded = overloaded.Load })
 	addr := listenTCP(t, g)
 	w := dialRaw(t, addr)
 	welcome := w.login(player7)
-	g.queueWait.Store(int64(3 * time.Second))
+	overloaded.Store(true)
+	g.loginQueue.mu.Lock()
+	g.loginQueue.pausedAt = time.Now().Add(-maxLoginWait)
+	g.loginQueue.mu.Unlock()
 	c := dialRaw(t, addr)
 	c.send((&frame.Hello{MinVersion: 1, MaxVersion: 1, Token: loginToken(troupe.ID("player", 8))}).Append(nil))
 	bye := c.expectGoodbye(frame.ReasonBusy)
-	require.GreaterOrEqual(t, bye.RetryMillis, uint64(3000))
+	require.GreaterOrEqual(t, bye.RetryMillis, uint64(1000))
 	_ = w.Close()
 	dialRaw(t, addr).resume(welcome, 0)
-	g.queueWait.Store(0)
-	g.cfg.queueWait = func() time.Duration { return 2 * time.Second } // asked at each login
-	c = dialRaw(t, addr)
-	c.send((&frame.Hello{MinVersion: 1, MaxVersion: 1, Token: loginToken(troupe.ID("player", 8))}).Append(nil))
-	c.expectGoodbye(frame.ReasonBusy)
+	refusal := httptest.NewRecorder()
+	require.False(t, g.admitLogin(refusal, httptest.NewRequest(http.MethodPost, "/login", nil)))
+	require.Equal(t, http.StatusServiceUnavailable, refusal.Code)
+	require.NotEmpty(t, refusal.Header().Get("Retry-After"))
 
 	busy := &troupe.CallError{Err: troupe.ErrBusy, After: 2500 * time.Millisecond}
 	answer := httptest.NewRecorder()

@@ -4,7 +4,7 @@
 // external calls, which are calls that do not come from an actor's handler.
 //
 // The package reads no clock and starts no goroutine. The node passes in its monotonic time,
-// in nanoseconds, and a latency sample once per SamplePeriod. The invariants OL1 to OL7 are
+// in nanoseconds, and a Sample once per SamplePeriod. The invariants OL1 to OL8 are
 // listed in docs/ARCHITECTURE.md.
 package overload
 
@@ -21,7 +21,8 @@ const SamplePeriod = 10 * time.Millisecond
 // A Monitor tracks scheduler latency: the time a runnable goroutine waits for a CPU. Every
 // heartbeat incurs this latency several times, so the Monitor starts its limiters before the
 // latency costs the node its lease. CPU time lost to other processes or to a quota is not
-// counted, because admitting fewer calls would not help.
+// counted, because admitting fewer calls would not help. Such delays count towards Full only while
+// the process is busy, because it then needs more CPU time than it gets.
 //
 // Only one goroutine may call Sample. The other methods, except SetThresholds and ExpectLogins, are safe for
 // concurrent use.
@@ -38,24 +39,14 @@ type Monitor struct {
 	// Peers counts the active limiters that the node keeps for calls to overloaded peers.
 	Peers atomic.Int32
 
-	episode   episode
-	slowShare int32        // recent share of samples above fullAt, in units of 1/shareScale
-	fullFor   atomic.Int32 // number of samples for which the node remains full
+	episode  episode
+	usage    cpuUsage
+	fullness fullness
+	wasAbove bool // whether the previous sample exceeded overloadAt
 }
 
-const (
-	shareScale = 1 << 16
-	// A node is full while more than fullShare of about the last shareWindow samples exceed
-	// fullAt. The size of the excess is ignored: a GC pause causes a few very slow samples,
-	// whereas too many players cause many slightly slow ones.
-	shareWindow = 128
-	fullShare   = shareScale / 16
-	// fullPerSample is the number of samples by which each slow sample extends the full state.
-	// Players who have just logged in do not yet cause their whole load, so the state has to
-	// outlast the latency. A short stall extends it only briefly.
-	fullPerSample = 10
-	maxFullFor    = 2000 // about 20 s
-)
+// minStall is the least delay that counts as a stall. Timers alone cause shorter delays.
+const minStall = 2 * SamplePeriod
 
 // SetThresholds sets the latency above which the node is overloaded, and the latency above
 // which a sample counts towards Full. A negative overloadAt disables both. SetThresholds must
@@ -71,14 +62,50 @@ func (m *Monitor) ExpectLogins(until int64) { m.fullFrom = until }
 // Latency returns the moving average of the scheduler latency.
 func (m *Monitor) Latency() time.Duration { return time.Duration(m.latency.Load()) }
 
-// Full reports whether gateways should reject new logins.
-func (m *Monitor) Full() bool { return m.fullFor.Load() > 0 }
+// Full reports whether gateways should pause logins.
+func (m *Monitor) Full() bool { return m.fullness.full() }
 
-// Sample records one measurement of scheduler latency, in nanoseconds, and adjusts Local and
-// Remote. The node samples only while calls are in flight, so that an idle node wakes no
-// goroutine. Sample reports whether another sample is needed even if no call is in flight.
-func (m *Monitor) Sample(latency, now int64, log *slog.Logger) (again bool) {
-	old, slow := m.latency.Load(), latency > m.fullAt && now >= m.fullFrom
+// Sample records one measurement, and adjusts Local and Remote. The node samples only while calls
+// are in flight, so that an idle node wakes no goroutine. Sample reports whether another sample is
+// needed even if no call is in flight.
+func (m *Monitor) Sample(s Sample, now int64, log *slog.Logger) (again bool) {
+	latency := m.average(int64(s.latency()))
+	if m.overloadAt < 0 {
+		return false
+	}
+	m.usage.update(s, now)
+	m.fullness.update(m.isSlow(s) && now >= m.fullFrom, &m.usage)
+
+	// One sample does not start the limiters, because it may be a GC pause.
+	above := int64(s.latency()) > m.overloadAt
+	repeated := above && m.wasAbove
+	m.wasAbove = above
+	confirmed := repeated || m.limiting()
+	overloaded := confirmed && latency > m.overloadAt
+
+	remote, _ := m.Remote.Sample(overloaded, now)
+	local, _ := m.Local.Sample(overloaded, now)
+	m.episode.queued += local.delayed
+	m.episode.rejected += local.rejected
+	m.episode.shed += remote.delayed
+	ongoing := m.episode.update(m.limiting(), latency, now, log)
+	// A full node may receive no calls, and needs samples to leave that state.
+	return ongoing || m.Peers.Load() > 0 || !m.fullness.settled()
+}
+
+func (m *Monitor) limiting() bool { return m.Local.Active() || m.Remote.Active() }
+
+// isSlow reports whether s counts towards Full. A process that exhausts its quota may have no
+// scheduler latency: its threads are stopped together, and its backlog is in the sockets.
+func (m *Monitor) isSlow(s Sample) bool {
+	fullAt := time.Duration(m.fullAt)
+	starved := s.delay() > max(fullAt, minStall) && m.usage.busy()
+	return starved || s.latency() > fullAt
+}
+
+// average adds a latency to the moving average, and returns the average.
+func (m *Monitor) average(latency int64) int64 {
+	old := m.latency.Load()
 	if latency > old {
 		latency = (old + latency) / 2
 	} else {
@@ -87,32 +114,7 @@ func (m *Monitor) Sample(latency, now int64, log *slog.Logger) (again bool) {
 	if latency != old {
 		m.latency.Store(latency)
 	}
-	if m.overloadAt < 0 {
-		return false
-	}
-	m.updateFull(slow)
-	remote, _ := m.Remote.Sample(latency > m.overloadAt, now)
-	local, _ := m.Local.Sample(latency > m.overloadAt, now)
-	m.episode.queued += local.delayed
-	m.episode.rejected += local.rejected
-	m.episode.shed += remote.delayed
-	ongoing := m.episode.update(m.Local.Active() || m.Remote.Active(), latency, now, log)
-	// A full node may receive no calls, and needs samples to leave that state.
-	return ongoing || m.Peers.Load() > 0 || m.Full()
-}
-
-// updateFull updates the full state. slow is whether the current sample exceeds fullAt.
-func (m *Monitor) updateFull(slow bool) {
-	m.slowShare -= m.slowShare / shareWindow
-	if slow {
-		m.slowShare = min(m.slowShare+shareScale/shareWindow, 2*fullShare)
-	}
-	switch left := m.fullFor.Load(); {
-	case m.slowShare > fullShare && slow:
-		m.fullFor.Store(min(left+fullPerSample, maxFullFor))
-	case m.slowShare <= fullShare && left > 0:
-		m.fullFor.Store(left - 1)
-	}
+	return latency
 }
 
 // Burst starts the Local limiter without waiting for a slow sample. The node calls Burst when

@@ -19,7 +19,7 @@ func TestEpisodeIsLoggedOnce(t *testing.T) {
 	sample := func(latency time.Duration, times int) (again bool) {
 		for range times {
 			now += int64(SamplePeriod)
-			again = m.Sample(int64(latency), now, log)
+			again = m.Sample(Sample{Yield: latency}, now, log)
 		}
 		return again
 	}
@@ -42,25 +42,12 @@ func TestEpisodeIsLoggedOnce(t *testing.T) {
 	}
 }
 
-// The full state depends on the share of slow samples.
-func TestFullByShare(t *testing.T) {
-	for every, full := range map[int]bool{50: false, 8: true} {
-		var m Monitor
-		for i := range 1000 {
-			m.updateFull(i%every == 0)
-		}
-		if m.Full() != full {
-			t.Errorf("1 of %d samples is slow: want Full() = %v", every, full)
-		}
-	}
-}
-
 func TestExpectedLoginsDoNotMakeTheNodeFull(t *testing.T) {
 	var m Monitor
 	m.SetThresholds(time.Millisecond, time.Millisecond)
 	m.ExpectLogins(int64(5 * time.Second))
 	for now := time.Duration(0); now < 6*time.Second; now += SamplePeriod {
-		m.Sample(int64(time.Second), int64(now), slog.New(slog.DiscardHandler))
+		m.Sample(Sample{Yield: time.Second}, int64(now), slog.New(slog.DiscardHandler))
 		if m.Full() && now < 5*time.Second {
 			t.Fatalf("full after %v", now)
 		}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: MIT
+
+package gate
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// A queueTest has a loginQueue in virtual time, and records the outcomes of its logins.
+type queueTest struct {
+	loginQueue
+	ctx  context.Context
+	full atomic.Bool
+
+	results  sync.Mutex
+	admitted []int // numbers of logins
+	refused  int
+}
+
+func testLoginQueue(t *testing.T, test func(*testing.T, *queueTest)) {
+	synctest.Test(t, func(t *testing.T) {
+		q := &queueTest{ctx: t.Context()}
+		q.init(defaultPending, q.full.Load)
+		test(t, q)
+		time.Sleep(maxLoginWait + releaseEvery)
+		synctest.Wait()
+		require.Zero(t, q.due, "an empty queue still has a timer")
+	})
+}
+
+// arrive starts logins with the numbers from first on.
+func (q *queueTest) arrive(stage loginStage, first, count int) {
+	for n := range count {
+		go func(ctx context.Context) {
+			ok := q.wait(ctx, stage)
+			q.results.Lock()
+			defer q.results.Unlock()
+			if ok {
+				q.admitted = append(q.admitted, first+n)
+			} else {
+				q.refused++
+			}
+		}(q.ctx)
+		synctest.Wait()
+	}
+}
+
+// after returns the numbers of admitted and refused logins after d.
+func (q *queueTest) after(d time.Duration) [2]int {
+	time.Sleep(d)
+	synctest.Wait()
+	q.results.Lock()
+	defer q.results.Unlock()
+	return [2]int{len(q.admitted), q.refused}
+}
+
+func TestLoginQueueOutwaitsShortOverloads(t *testing.T) {
+	testLoginQueue(t, func(t *testing.T, q *queueTest) {
+		q.arrive(atEndpoint, 0, 2000)
+		require.Equal(t, [2]int{2000, 0}, q.after(0), "a healthy node delays no login")
+		for round := range 10 {
+			q.full.Store(true)
+			q.arrive(atHandshake, 0, 32)
+			require.Equal(t, [2]int{2000 + 32*round, 0}, q.after(4*time.Second))
+			require.False(t, q.refusing())
+			q.full.Store(false)
+			require.Equal(t, [2]int{2032 + 32*round, 0}, q.after(100*time.Millisecond))
+		}
+	})
+}
+
+func TestLoginQueueRefusesInALastingOverload(t *testing.T) {
+	testLoginQueue(t, func(t *testing.T, q *queueTest) {
+		q.full.Store(true)
+		q.arrive(atHandshake, 0, defaultPending/2+1)
+		q.arrive(atEndpoint, 0, defaultPending+1)
+		require.Equal(t, [2]int{0, 2}, q.after(maxLoginWait-1), "the queue is bounded")
+		const all = defaultPending*3/2 + 2
+		require.Equal(t, [2]int{0, all}, q.after(1))
+		require.True(t, q.refusing())
+		q.arrive(atEndpoint, 0, 1)
+		require.Equal(t, [2]int{0, all + 1}, q.after(0), "further logins do not wait")
+		q.full.Store(false)
+		q.arrive(atEndpoint, 0, 1)
+		require.Equal(t, [2]int{1, all + 1}, q.after(0))
+		require.False(t, q.refusing())
+	})
+}
+
+func TestLoginQueueReleasesInOrder(t *testing.T) {
+	testLoginQueue(t, func(t *testing.T, q *queueTest) {
+		q.full.Store(true)
+		q.arrive(atEndpoint, 0, 999)
+		q.arrive(atHandshake, -2, 2)
+		q.full.Store(false)
+		q.arrive(atEndpoint, 999, 1) // must not overtake
+		q.after(releaseEvery)
+		require.ElementsMatch(t, []int{-2, -1, 0, 1, 2}, q.admitted)
+		require.Equal(t, [2]int{1002, 0}, q.after(time.Second/2), "the batches grow")
+	})
+	require.Equal(t, 20, nextBatch(40, false, 2*releaseEvery))
+	require.Equal(t, minBatch, nextBatch(minBatch, false, time.Second))
+	require.Equal(t, minBatch, nextBatch(40, true, 0))
+}
+
+func TestLoginQueueForgetsCanceledLogins(t *testing.T) {
+	testLoginQueue(t, func(t *testing.T, q *queueTest) {
+		ctx, cancel := context.WithCancel(t.Context())
+		q.ctx = ctx
+		q.full.Store(true)
+		q.arrive(atEndpoint, 0, 10)
+		cancel()
+		require.Equal(t, [2]int{0, 10}, q.after(0))
+		require.True(t, q.emptyLocked())
+	})
+}
