@@ -5,12 +5,10 @@ package troupe
 import (
 	"context"
 	"fmt"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/cputime"
 	"github.com/troupe-go/troupe/internal/overload"
 	"github.com/troupe-go/troupe/transport"
 )
@@ -354,6 +352,7 @@ func (t *callTable) run() {
 	defer close(t.done)
 	ticker := time.NewTicker(sweepPeriod)
 	defer ticker.Stop()
+	var probe overload.Probe
 	for {
 		var due time.Time
 		select {
@@ -363,7 +362,7 @@ func (t *callTable) run() {
 		}
 		again := false
 		if t.sampleLatency != nil {
-			again = t.sampleLatency(measureLatency(due))
+			again = t.sampleLatency(probe.Measure(due))
 		}
 		if t.sweep() > 0 || again {
 			continue
@@ -382,16 +381,6 @@ func (t *callTable) run() {
 		}
 		ticker.Reset(sweepPeriod)
 	}
-}
-
-// measureLatency yields the CPU once. due is when the calling goroutine should have woken.
-func measureLatency(due time.Time) overload.Sample {
-	s := overload.Sample{CPUBefore: cputime.Used()}
-	begun := time.Now()
-	runtime.Gosched()
-	s.Overslept, s.Yield = begun.Sub(due), time.Since(begun)
-	s.CPUAfter = cputime.Used()
-	return s
 }
 
 func (t *callTable) unpark() {

@@ -65,9 +65,10 @@ type Config struct {
 	// first, and fails the others with ErrBusy at their deadline. Work in progress and
 	// heartbeats continue. Defaults to DefaultLate, 10 ms; -1 disables admission control.
 	Late time.Duration
-	// FullAt is the scheduler latency above which gateways reject new logins. It applies when
-	// 1/16 of recent samples exceed it. A value below Late reserves capacity for connected
-	// players and admits fewer. Defaults to Late, which is also the maximum.
+	// FullAt is the scheduler latency above which gateways pause new logins, and reject them if
+	// that does not help. It applies when 1/16 of recent samples exceed it. A value below Late
+	// reserves capacity for connected players and admits fewer.
+	// Defaults to Late, which is also the maximum.
 	FullAt time.Duration
 	// HookTimeout bounds the context of OnActivate and OnDeactivate. Defaults
 	// to DefaultHookTimeout, 10 s. While the node stops, OnDeactivate may take as long

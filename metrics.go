@@ -159,9 +159,9 @@ type Health struct {
 	// unit is nanoseconds.
 	Late time.Duration `json:"late,omitempty"`
 	Line time.Duration `json:"line,omitempty"`
-	// Full reports that gateways reject new logins because more than 1/16 of recent latency
-	// samples exceeded Config.FullAt. It stays set for up to ten times as long as that
-	// condition lasted.
+	// Full reports that gateways pause or reject new logins because more than 1/16 of recent
+	// latency samples exceeded Config.FullAt, or were delayed by a CPU quota. Unless the CPU usage
+	// falls, it stays set for up to ten times as long as that condition lasted.
 	Full bool `json:"full,omitempty"`
 	// Error is the cause of a permanent failure of the metadata store.
 	Error string `json:"error,omitempty"`

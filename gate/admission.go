@@ -13,6 +13,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
 const (
@@ -30,9 +32,19 @@ func (g *Gate) overloaded() bool {
 // retryAfter assigns a retry time to a rejected client.
 func (g *Gate) retryAfter() time.Duration { return g.retries.next(time.Since(g.begun), time.Second) }
 
-// queueLogin makes a request to the login endpoint wait for its turn. If it reports false, it has
-// responded. Without it, a flood would use the CPU for tokens that the gate then refuses.
+// fullError returns the goodbye for a login that the gate rejects under overload.
+func (g *Gate) fullError() error {
+	return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy, Text: fullText, RetryMillis: uint64(g.retryAfter().Milliseconds())}}
+}
+
+// queueLogin applies admitLogin, and makes a request to the login endpoint wait for its turn.
+// If it reports false, it has
+// responded. Otherwise the caller must call loginQueue.leave. Without this wait, a flood would use
+// the CPU for tokens that the gate then refuses.
 func (g *Gate) queueLogin(w http.ResponseWriter, r *http.Request) bool {
+	if !g.admitLogin(w, r) {
+		return false
+	}
 	if g.loginQueue.wait(r.Context(), atEndpoint) {
 		return true
 	}

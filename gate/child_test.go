@@ -89,6 +89,7 @@ func childGateOf(cfg Config) (*Gate, error) {
 
 type childGate struct {
 	tcp, ws string
+	pid     int
 	in      *os.File
 	out     *bufio.Reader
 }
@@ -105,7 +106,7 @@ func startChild(t testing.TB, files int, env ...string) *childGate {
 	require.NoError(t, cmd.Start())
 	_ = r.Close()
 	t.Cleanup(func() { _ = w.Close(); _ = cmd.Wait() })
-	c := &childGate{in: w, out: bufio.NewReader(out)}
+	c := &childGate{pid: cmd.Process.Pid, in: w, out: bufio.NewReader(out)}
 	_, err = fmt.Fscanln(c.out, &c.tcp, &c.ws)
 	require.NoError(t, err)
 	return c

@@ -95,14 +95,18 @@ func parseHello(payload []byte) (frame.Hello, error) {
 
 // login opens a new session.
 func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
-	if !g.loginQueue.wait(ctx, atHandshake) || !g.sessionCap.allows(time.Since(g.begun), g.Sessions()) { // connected players have priority
-		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy, Text: fullText, RetryMillis: uint64(g.retryAfter().Milliseconds())}}
+	if !g.loginQueue.wait(ctx, atHandshake) {
+		return g.fullError()
 	}
+	defer g.loginQueue.leave()
 	if g.closed() {
 		// The goodbye is not "move", because the token may be valid only at this
 		// gate. The login endpoint names another gate. Without RetryMillis, the
 		// client chooses its own delay.
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy}}
+	}
+	if !g.sessionCap.allows(time.Since(g.begun), g.Sessions()) { // connected players have priority
+		return g.fullError()
 	}
 	who, err := g.authenticate(ctx, AuthRequest{Token: hello.Token, Device: hello.Device, Client: hello.Client, Remote: l.conn.RemoteAddr()})
 	if errors.Is(err, errOtherGate) {

@@ -134,9 +134,8 @@ func (g *Gate) enterRequest(table *ipTable, w http.ResponseWriter, client forwar
 	return slot, ok
 }
 
-// admitLogin applies the limit per address and the login queue to a request to the login endpoint.
-// A foreign page is refused before it counts. Without Sec-Fetch-Site, the page may be the game's own
-// behind a proxy that changes Host.
+// admitLogin applies the limit per address to a request to the login endpoint. A foreign page is refused
+// before it counts. Without Sec-Fetch-Site, the page may be the game's own behind a proxy that changes Host.
 func (g *Gate) admitLogin(w http.ResponseWriter, r *http.Request) bool {
 	if r.Header.Get("Sec-Fetch-Site") != "" && g.fromForeignPage(r) {
 		g.refuseOrigin(w, r)
@@ -145,5 +144,5 @@ func (g *Gate) admitLogin(w http.ResponseWriter, r *http.Request) bool {
 	_, client := g.clients.Resolve(r)
 	slot, ok := g.enterRequest(&g.logins, w, client)
 	slot.leave()
-	return ok && g.queueLogin(w, r)
+	return ok
 }

@@ -288,7 +288,7 @@ func TestLoginsWhileTheNodeIsLate(t *testing.T) {
 	_ = w.Close()
 	dialRaw(t, addr).resume(welcome, 0)
 	refusal := httptest.NewRecorder()
-	require.False(t, g.admitLogin(refusal, httptest.NewRequest(http.MethodPost, "/login", nil)))
+	require.False(t, g.queueLogin(refusal, httptest.NewRequest(http.MethodPost, "/login", nil)))
 	require.Equal(t, http.StatusServiceUnavailable, refusal.Code)
 	require.NotEmpty(t, refusal.Header().Get("Retry-After"))
 

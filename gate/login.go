@@ -76,8 +76,9 @@ func newLoginHandler(cfg LoginConfig) (*loginHandler, error) {
 
 type loginHandler struct {
 	cfg LoginConfig
-	// Part sets these. If admit reports false, it has responded.
+	// Part sets these. If admit reports false, it has responded. Otherwise leave follows.
 	admit  func(http.ResponseWriter, *http.Request) bool
+	leave  func()
 	choose func(*http.Request, []Info) (Info, bool)
 }
 
@@ -94,8 +95,11 @@ func (h *loginHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "POST only", http.StatusMethodNotAllowed)
 		return
 	}
-	if h.admit != nil && !h.admit(w, r) {
-		return
+	if h.admit != nil {
+		if !h.admit(w, r) {
+			return
+		}
+		defer h.leave()
 	}
 	r.Body = http.MaxBytesReader(w, r.Body, maxHelloBytes)
 	reply, err := h.login(r)

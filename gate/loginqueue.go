@@ -13,7 +13,8 @@ import (
 // caused themselves ends during that pause, so they are refused only if it continues without them.
 //
 // Afterwards the queue releases logins in batches, oldest first, because all at once would overload
-// the node again. Without an overload and without waiting logins, a login passes at once.
+// the node again. It also paces the logins beyond unpacedLogins, because a flood would build a long
+// backlog before the node notices the overload. Other logins pass at once.
 type loginQueue struct {
 	overloaded func() bool // called without mu
 	capacity   [loginStages]int
@@ -23,6 +24,7 @@ type loginQueue struct {
 	pausedAt time.Time              // start of the overload, or zero
 	due      time.Time              // of the next call of release, or zero if there is none
 	batch    int
+	running  int // logins between wait and leave
 }
 
 // A loginStage is a point at which a login can wait. The queue releases lower stages first.
@@ -41,6 +43,9 @@ const (
 	// punctual, and halves when a release is late, which means that the CPU is exhausted.
 	releaseEvery = 10 * time.Millisecond
 	minBatch     = 4
+	// unpacedLogins is the number of running logins from which further ones go through the queue.
+	// It is no limit, because running logins may only be waiting for a database.
+	unpacedLogins = 64
 )
 
 // init takes Limits.Pending. Waiting handshakes count as pending, and leave half of that to resumes.
@@ -52,14 +57,15 @@ func (q *loginQueue) init(pending int, overloaded func() bool) {
 	q.overloaded = overloaded
 }
 
-// wait blocks until a login may proceed. It reports false after maxLoginWait, or when ctx ends. It
-// reports false at once if the queue is full, or if the overload has already lasted maxLoginWait.
+// wait blocks until a login may proceed, and the caller must then call leave. It reports false after
+// maxLoginWait, or when ctx ends. It reports false at once if the queue is full, or if the overload
+// has already lasted maxLoginWait.
 func (q *loginQueue) wait(ctx context.Context, stage loginStage) bool {
 	overloaded := q.overloaded()
-	released := make(chan struct{})
 	q.mu.Lock()
 	q.noteLocked(overloaded)
-	if !overloaded && q.emptyLocked() {
+	if !overloaded && q.emptyLocked() && q.running < unpacedLogins {
+		q.running++
 		q.mu.Unlock()
 		return true
 	}
@@ -67,6 +73,7 @@ func (q *loginQueue) wait(ctx context.Context, stage loginStage) bool {
 		q.mu.Unlock()
 		return false
 	}
+	released := make(chan struct{})
 	place := q.waiting[stage].PushBack(released)
 	if q.due.IsZero() {
 		q.batch = minBatch
@@ -78,13 +85,23 @@ func (q *loginQueue) wait(ctx context.Context, stage loginStage) bool {
 	defer cancel()
 	select {
 	case <-released:
-		return true
 	case <-ctx.Done():
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.waiting[stage].Remove(place) // does nothing if release was faster
-	return false
+	select {
+	case <-released:
+		return true
+	default:
+		q.waiting[stage].Remove(place)
+		return false
+	}
+}
+
+func (q *loginQueue) leave() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.running--
 }
 
 // refusing reports whether the node has been overloaded for maxLoginWait, although logins were paused.
@@ -152,6 +169,7 @@ func (q *loginQueue) releaseBatchLocked() {
 		for waiting := &q.waiting[stage]; left > 0 && waiting.Len() > 0; left-- {
 			released, _ := waiting.Remove(waiting.Front()).(chan struct{})
 			close(released)
+			q.running++
 		}
 	}
 }

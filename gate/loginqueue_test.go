@@ -18,6 +18,7 @@ type queueTest struct {
 	loginQueue
 	ctx  context.Context
 	full atomic.Bool
+	slow bool // admitted logins never end
 
 	results  sync.Mutex
 	admitted []int // numbers of logins
@@ -42,6 +43,9 @@ func (q *queueTest) arrive(stage loginStage, first, count int) {
 			ok := q.wait(ctx, stage)
 			q.results.Lock()
 			defer q.results.Unlock()
+			if ok && !q.slow {
+				q.leave()
+			}
 			if ok {
 				q.admitted = append(q.admitted, first+n)
 			} else {
@@ -108,6 +112,16 @@ func TestLoginQueueReleasesInOrder(t *testing.T) {
 	require.Equal(t, 20, nextBatch(40, false, 2*releaseEvery))
 	require.Equal(t, minBatch, nextBatch(minBatch, false, time.Second))
 	require.Equal(t, minBatch, nextBatch(40, true, 0))
+}
+
+func TestLoginQueuePacesAFlood(t *testing.T) {
+	testLoginQueue(t, func(t *testing.T, q *queueTest) {
+		q.slow = true
+		q.arrive(atEndpoint, 0, 1000)
+		require.Equal(t, [2]int{unpacedLogins, 0}, q.after(0))
+		require.Equal(t, [2]int{1000, 0}, q.after(time.Second/2), "slow logins do not block others")
+		require.Equal(t, 1000, q.running)
+	})
 }
 
 func TestLoginQueueForgetsCanceledLogins(t *testing.T) {

@@ -181,7 +181,7 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 		return err
 	}
 	if !s.Config().Offline {
-		login.admit, login.choose = g.admitLogin, p.chooser(g, s).choose
+		login.admit, login.leave, login.choose = g.queueLogin, g.loginQueue.leave, p.chooser(g, s).choose
 	}
 	s.Handle("POST /login", login)
 	s.Handle("OPTIONS /login", login)

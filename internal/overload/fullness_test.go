@@ -30,6 +30,7 @@ type beat struct {
 	overslept time.Duration
 	yield     time.Duration
 	yieldCPU  time.Duration // used during the yield
+	quota     bool          // whether the quota has caused the delay
 }
 
 var (
@@ -37,15 +38,18 @@ var (
 	working   = beat{cpu: 9 * ms}
 	congested = beat{cpu: 10 * ms, yield: 15 * ms, yieldCPU: 15 * ms}
 	// One period of 100 ms in which a thread exhausts a quota of 0.25 CPUs.
-	throttled = []beat{{cpu: 10 * ms}, {cpu: 10 * ms}, {cpu: 5 * ms, overslept: 70 * ms}}
+	throttled = []beat{{cpu: 10 * ms}, {cpu: 10 * ms}, {cpu: 5 * ms, overslept: 70 * ms, quota: true}}
 )
 
 // run repeats the beats for a duration, and returns the last result of Sample.
 func (p *process) run(d time.Duration, beats ...beat) (again bool) {
 	for end := p.now + d; p.now < end; {
 		for _, b := range beats {
-			s := Sample{Overslept: b.overslept, Yield: b.yield, CPUBefore: p.cpu + b.cpu, CPUAfter: p.cpu + b.cpu + b.yieldCPU}
-			p.now, p.cpu = p.now+SamplePeriod+s.delay(), s.CPUAfter
+			s := Sample{Yield: b.yield, CPUBefore: p.cpu + b.cpu, CPUAfter: p.cpu + b.cpu + b.yieldCPU}
+			if b.quota {
+				s.Throttled = b.overslept + b.yield
+			}
+			p.now, p.cpu = p.now+SamplePeriod+b.overslept+b.yield, s.CPUAfter
 			again = p.Sample(s, int64(p.now), slog.New(slog.DiscardHandler))
 			p.wasFull, p.limited = p.wasFull || p.Full(), p.limited || p.limiting()
 		}
@@ -66,14 +70,15 @@ func TestWhatIsOverload(t *testing.T) {
 		full, limited bool
 	}{
 		{"an idle process is stopped during yields", []beat{idle, {yield: 80 * ms, yieldCPU: ms / 10}}, false, false},
-		{"an idle process wakes late", []beat{idle, {cpu: ms, overslept: 40 * ms}}, false, false},
-		{"a busy process is throttled once a second", calm(100, beat{yield: 90 * ms, yieldCPU: ms}), false, false},
+		{"other processes take most of the CPU", []beat{working, {cpu: 5 * ms, overslept: 40 * ms, yield: 30 * ms, yieldCPU: 3 * ms}}, false, false},
+		{"a busy process is throttled once a second", calm(100, beat{yield: 90 * ms, yieldCPU: ms, quota: true}), false, false},
+		{"a long throttling pause", calm(1000, beat{overslept: 5 * time.Second, quota: true}), false, false},
 		{"a GC pause twice a second", calm(50, beat{yield: 60 * ms, yieldCPU: 100 * ms}), false, false},
 		{"1 of 50 samples is slow", calm(49, congested), false, false},
 		{"1 of 8 samples is slow", calm(7, congested), true, false},
 		{"the quota is exhausted", throttled, true, false},
 		{"the run queue is long", []beat{congested}, true, true},
-		{"the run queue is long under a quota", []beat{{yield: 90 * ms, yieldCPU: 25 * ms}}, true, true},
+		{"the run queue is long under a quota", []beat{{yield: 90 * ms, yieldCPU: 25 * ms, quota: true}}, true, true},
 	} {
 		p := newProcess()
 		p.run(time.Minute, tc.beats...)
@@ -101,9 +106,9 @@ func TestFullAfterLoginsPause(t *testing.T) {
 		if !p.Full() {
 			t.Fatalf("%s: the node is not full", tc.name)
 		}
-		p.run(110*ms, tc.after...)
+		p.run(100*ms, tc.after...)
 		if p.Full() != tc.full {
-			t.Errorf("%s: want Full() = %v after 110 ms", tc.name, tc.full)
+			t.Errorf("%s: want Full() = %v after 100 ms", tc.name, tc.full)
 		}
 		p.run(3*time.Second, tc.after...)
 		if p.Full() != tc.full {

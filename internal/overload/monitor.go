@@ -3,8 +3,8 @@
 // Package overload detects that a node is overloaded and limits the number of concurrent
 // external calls, which are calls that do not come from an actor's handler.
 //
-// The package reads no clock and starts no goroutine. The node passes in its monotonic time,
-// in nanoseconds, and a Sample once per SamplePeriod. The invariants OL1 to OL8 are
+// The package starts no goroutine, and only Probe reads a clock. The node passes in its monotonic
+// time, in nanoseconds, and a Sample once per SamplePeriod. The invariants OL1 to OL8 are
 // listed in docs/ARCHITECTURE.md.
 package overload
 
@@ -21,8 +21,8 @@ const SamplePeriod = 10 * time.Millisecond
 // A Monitor tracks scheduler latency: the time a runnable goroutine waits for a CPU. Every
 // heartbeat incurs this latency several times, so the Monitor starts its limiters before the
 // latency costs the node its lease. CPU time lost to other processes or to a quota is not
-// counted, because admitting fewer calls would not help. Such delays count towards Full only while
-// the process is busy, because it then needs more CPU time than it gets.
+// counted, because admitting fewer calls would not help. An exhausted quota does count towards
+// Full, because further players would make it worse.
 //
 // Only one goroutine may call Sample. The other methods, except SetThresholds and ExpectLogins, are safe for
 // concurrent use.
@@ -40,13 +40,9 @@ type Monitor struct {
 	Peers atomic.Int32
 
 	episode  episode
-	usage    cpuUsage
 	fullness fullness
 	wasAbove bool // whether the previous sample exceeded overloadAt
 }
-
-// minStall is the least delay that counts as a stall. Timers alone cause shorter delays.
-const minStall = 2 * SamplePeriod
 
 // SetThresholds sets the latency above which the node is overloaded, and the latency above
 // which a sample counts towards Full. A negative overloadAt disables both. SetThresholds must
@@ -73,8 +69,7 @@ func (m *Monitor) Sample(s Sample, now int64, log *slog.Logger) (again bool) {
 	if m.overloadAt < 0 {
 		return false
 	}
-	m.usage.update(s, now)
-	m.fullness.update(m.isSlow(s) && now >= m.fullFrom, &m.usage)
+	m.fullness.update(m.slowness(s, now), cpuMark{now, s.CPUAfter})
 
 	// One sample does not start the limiters, because it may be a GC pause.
 	above := int64(s.latency()) > m.overloadAt
@@ -95,12 +90,19 @@ func (m *Monitor) Sample(s Sample, now int64, log *slog.Logger) (again bool) {
 
 func (m *Monitor) limiting() bool { return m.Local.Active() || m.Remote.Active() }
 
-// isSlow reports whether s counts towards Full. A process that exhausts its quota may have no
-// scheduler latency: its threads are stopped together, and its backlog is in the sockets.
-func (m *Monitor) isSlow(s Sample) bool {
-	fullAt := time.Duration(m.fullAt)
-	starved := s.delay() > max(fullAt, minStall) && m.usage.busy()
-	return starved || s.latency() > fullAt
+// slowness returns the number of slow samples that s counts as. A process that exhausts its quota
+// may have no scheduler latency, because its threads are stopped together and its backlog is in the
+// sockets. It also takes few samples, so each period of the quota counts.
+func (m *Monitor) slowness(s Sample, now int64) int32 {
+	switch fullAt := time.Duration(m.fullAt); {
+	case now < m.fullFrom:
+		return 0
+	case s.Throttled > fullAt:
+		return int32(min(1+s.Throttled/quotaPeriod, maxSlowness))
+	case s.latency() > fullAt:
+		return 1
+	}
+	return 0
 }
 
 // average adds a latency to the moving average, and returns the average.
