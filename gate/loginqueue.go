@@ -12,9 +12,8 @@ import (
 // A loginQueue makes logins wait while the node is overloaded. An overload that the logins have
 // caused themselves ends during that pause, so they are refused only if it continues without them.
 //
-// Afterwards the queue releases logins in batches, oldest first, because all at once would overload
-// the node again. It also paces the logins beyond unpacedLogins, because a flood would build a long
-// backlog before the node notices the overload. Other logins pass at once.
+// Afterwards the queue releases the oldest logins first. It also limits the running logins to a
+// window, because a flood would build a long backlog before the node notices the overload.
 type loginQueue struct {
 	overloaded func() bool // called without mu
 	capacity   [loginStages]int
@@ -23,7 +22,7 @@ type loginQueue struct {
 	waiting  [loginStages]list.List // of chan struct{}, which is closed on release
 	pausedAt time.Time              // start of the overload, or zero
 	due      time.Time              // of the next call of release, or zero if there is none
-	batch    int
+	window   int
 	running  int // logins between wait and leave
 }
 
@@ -39,13 +38,12 @@ const (
 const (
 	// maxLoginWait limits the wait at each stage. It is half of the clients' shortest timeout.
 	maxLoginWait = 5 * time.Second
-	// The queue releases one batch per releaseEvery. The batch grows by one while releases are
-	// punctual, and halves when a release is late, which means that the CPU is exhausted.
+	// The queue releases logins once per releaseEvery. The window grows while releases are punctual,
+	// because the running logins may only be waiting for a database. It halves when a release is
+	// late, which means that the CPU is exhausted.
 	releaseEvery = 10 * time.Millisecond
-	minBatch     = 4
-	// unpacedLogins is the number of running logins from which further ones go through the queue.
-	// It is no limit, because running logins may only be waiting for a database.
-	unpacedLogins = 64
+	minWindow    = 64
+	windowStep   = 4
 )
 
 // init takes Limits.Pending. Waiting handshakes count as pending, and leave half of that to resumes.
@@ -64,7 +62,7 @@ func (q *loginQueue) wait(ctx context.Context, stage loginStage) bool {
 	overloaded := q.overloaded()
 	q.mu.Lock()
 	q.noteLocked(overloaded)
-	if !overloaded && q.emptyLocked() && q.running < unpacedLogins {
+	if !overloaded && q.emptyLocked() && q.running < minWindow {
 		q.running++
 		q.mu.Unlock()
 		return true
@@ -76,7 +74,7 @@ func (q *loginQueue) wait(ctx context.Context, stage loginStage) bool {
 	released := make(chan struct{})
 	place := q.waiting[stage].PushBack(released)
 	if q.due.IsZero() {
-		q.batch = minBatch
+		q.window = minWindow
 		q.scheduleLocked()
 	}
 	q.mu.Unlock()
@@ -136,15 +134,15 @@ func (q *loginQueue) scheduleLocked() {
 	time.AfterFunc(releaseEvery, q.release)
 }
 
-// release lets a batch of logins proceed, unless the node is overloaded. It repeats while logins wait.
+// release lets logins proceed, unless the node is overloaded. It repeats while logins wait.
 func (q *loginQueue) release() {
 	overloaded := q.overloaded()
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.noteLocked(overloaded)
-	q.batch = nextBatch(q.batch, overloaded, time.Since(q.due))
+	q.window = nextWindow(q.window, overloaded, time.Since(q.due))
 	if !overloaded {
-		q.releaseBatchLocked()
+		q.fillWindowLocked()
 	}
 	if q.emptyLocked() {
 		q.due = time.Time{}
@@ -153,18 +151,19 @@ func (q *loginQueue) release() {
 	q.scheduleLocked()
 }
 
-func nextBatch(batch int, overloaded bool, late time.Duration) int {
+func nextWindow(window int, overloaded bool, late time.Duration) int {
 	switch {
 	case overloaded:
-		return minBatch
+		return minWindow
 	case late > releaseEvery:
-		return max(batch/2, minBatch)
+		return max(window/2, minWindow)
 	}
-	return batch + 1
+	return window + windowStep
 }
 
-func (q *loginQueue) releaseBatchLocked() {
-	left := q.batch
+// fillWindowLocked releases at least one login, so that slow clients cannot block the queue.
+func (q *loginQueue) fillWindowLocked() {
+	left := max(q.window-q.running, 1)
 	for stage := range q.waiting {
 		for waiting := &q.waiting[stage]; left > 0 && waiting.Len() > 0; left-- {
 			released, _ := waiting.Remove(waiting.Front()).(chan struct{})

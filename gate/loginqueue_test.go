@@ -4,6 +4,7 @@ package gate
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -106,20 +107,22 @@ func TestLoginQueueReleasesInOrder(t *testing.T) {
 		q.full.Store(false)
 		q.arrive(atEndpoint, 999, 1) // must not overtake
 		q.after(releaseEvery)
-		require.ElementsMatch(t, []int{-2, -1, 0, 1, 2}, q.admitted)
-		require.Equal(t, [2]int{1002, 0}, q.after(time.Second/2), "the batches grow")
+		require.Len(t, q.admitted, minWindow+windowStep)
+		require.Equal(t, -2, slices.Min(q.admitted))
+		require.Equal(t, minWindow+windowStep-3, slices.Max(q.admitted))
+		require.Equal(t, [2]int{1002, 0}, q.after(time.Second/2))
 	})
-	require.Equal(t, 20, nextBatch(40, false, 2*releaseEvery))
-	require.Equal(t, minBatch, nextBatch(minBatch, false, time.Second))
-	require.Equal(t, minBatch, nextBatch(40, true, 0))
+	require.Equal(t, 200, nextWindow(400, false, 2*releaseEvery))
+	require.Equal(t, minWindow, nextWindow(minWindow, false, time.Second))
+	require.Equal(t, minWindow, nextWindow(400, true, 0))
 }
 
 func TestLoginQueuePacesAFlood(t *testing.T) {
 	testLoginQueue(t, func(t *testing.T, q *queueTest) {
 		q.slow = true
 		q.arrive(atEndpoint, 0, 1000)
-		require.Equal(t, [2]int{unpacedLogins, 0}, q.after(0))
-		require.Equal(t, [2]int{1000, 0}, q.after(time.Second/2), "slow logins do not block others")
+		require.Equal(t, [2]int{minWindow, 0}, q.after(0))
+		require.Equal(t, [2]int{1000, 0}, q.after(3*time.Second), "slow logins do not block others")
 		require.Equal(t, 1000, q.running)
 	})
 }
