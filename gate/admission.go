@@ -49,6 +49,7 @@ func (g *Gate) queueLogin(w http.ResponseWriter, r *http.Request) bool {
 		return true
 	}
 	w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(g.retryAfter().Seconds()))))
+	w.Header().Set("Connection", "close") // idle connections of rejected clients would fill the memory
 	http.Error(w, fullText, http.StatusServiceUnavailable)
 	return false
 }

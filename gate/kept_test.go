@@ -290,6 +290,7 @@ func TestLoginsWhileTheNodeIsLate(t *testing.T) {
 	refusal := httptest.NewRecorder()
 	require.False(t, g.queueLogin(refusal, httptest.NewRequest(http.MethodPost, "/login", nil)))
 	require.Equal(t, http.StatusServiceUnavailable, refusal.Code)
+	require.Equal(t, "close", refusal.Header().Get("Connection"))
 	require.NotEmpty(t, refusal.Header().Get("Retry-After"))
 
 	busy := &troupe.CallError{Err: troupe.ErrBusy, After: 2500 * time.Millisecond}
