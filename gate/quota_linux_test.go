@@ -40,7 +40,7 @@ func startThrottled(t *testing.T) *throttledGate {
 	if _, err := os.Stat("/sys/fs/cgroup/cgroup.controllers"); err == nil { // v2
 		mount, file = "/sys/fs/cgroup", "cpu.max"
 	}
-	dir, err := os.MkdirTemp(mount, "troupe-test")
+	dir, err := os.MkdirTemp(mount, "troupe-test") //nolint:usetesting // the folder is a cgroup
 	if err != nil {
 		t.Skipf("needs permission to create a cgroup: %v", err)
 	}
