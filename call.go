@@ -5,7 +5,6 @@ package troupe
 import (
 	"context"
 	"fmt"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -169,8 +168,8 @@ type callTable struct {
 
 	shards [callShards]callShard
 
-	onBurst       func()                        // called when a shard grows past burstCalls
-	sampleLatency func(late int64) (again bool) // late is in nanoseconds; see overload.Monitor.Sample
+	onBurst       func()                             // called when a shard grows past burstCalls
+	sampleLatency func(overload.Sample) (again bool) // see overload.Monitor.Sample
 
 	parked atomic.Bool
 	wake   chan struct{}
@@ -353,17 +352,17 @@ func (t *callTable) run() {
 	defer close(t.done)
 	ticker := time.NewTicker(sweepPeriod)
 	defer ticker.Stop()
+	var probe overload.Probe
 	for {
+		var due time.Time
 		select {
 		case <-t.stop:
 			return
-		case <-ticker.C:
+		case due = <-ticker.C:
 		}
 		again := false
 		if t.sampleLatency != nil {
-			begun := t.now()
-			runtime.Gosched() // the time until this returns is the scheduler latency
-			again = t.sampleLatency(t.now() - begun)
+			again = t.sampleLatency(probe.Measure(due))
 		}
 		if t.sweep() > 0 || again {
 			continue
