@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/troupe-go/troupe/internal/cause"
 )
@@ -109,6 +110,18 @@ func (c *causes) handled(e *envelope) {
 func observe(c *cell, moment cause.Moment) {
 	if c.observed {
 		(*causes)(c).observe(moment)
+	}
+}
+
+// observeTick tells the actor's views that a timer fires. period is 0 if it fires only once.
+func observeTick(x *cellExt, period time.Duration) {
+	if period == 0 {
+		return
+	}
+	for _, a := range x.attachments {
+		if o, ok := a.(cause.TickObserver); ok {
+			o.Tick(period)
+		}
 	}
 }
 

@@ -334,6 +334,7 @@ func (c *cell) runDue(f timerFiring) {
 	c.kind.count(CountTimers, int64(n))
 	if x := c.ext.Load(); x != nil {
 		x.housekeeping = false
+		observeTick(x, f.Period)
 	}
 	ran := 0
 	for ran < n && f.Timer.Generation() == f.Gen {

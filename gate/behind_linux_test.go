@@ -260,7 +260,7 @@ func TestClientAddress(t *testing.T) {
 		require.Equal(t, "127.0.0.7 true 127.0.0.7", seen)
 		conn := s.g.openConns()[0]
 		require.Equal(t, "127.0.0.7", remoteIP(conn.RemoteAddr()))
-		require.Equal(t, s.listener != "http", conn.watchable() != nil, "the gate's own listeners need no goroutine")
+		require.True(t, watched(s.g, sessionOf(t, s.g, 1)), "the connection needs no goroutine")
 		require.NotContains(t, s.logged(), "level=WARN")
 	})
 }
@@ -320,6 +320,7 @@ func TestSlotsAreFreed(t *testing.T) {
 				assert.Zero(t, table.pending)
 				table.mu.Unlock()
 			}
+			assert.Zero(t, s.g.open.Load())
 		}, patience, time.Millisecond)
 	})
 }

@@ -64,6 +64,10 @@ type httpConn struct {
 	slot    *ipSlot
 	turn    handshakeTurn
 	refused bool
+
+	arriving recordCursor // with TLS; owned by the reader
+	// wire replaces Conn for the calls of crypto/tls, after takeOverTLS.
+	wire *tlsWire
 }
 
 func (c *httpConn) open() {
@@ -92,17 +96,35 @@ func (c *httpConn) RemoteAddr() net.Addr {
 
 // Read ends a refused connection with io.EOF, which the server does not log again.
 func (c *httpConn) Read(p []byte) (int, error) {
-	if c.opened.Do(c.open); c.refused {
+	if c.wire != nil {
+		return c.wire.Read(p)
+	}
+	c.opened.Do(c.open)
+	if c.refused {
 		return 0, io.EOF
 	}
 	c.turn.beforeRead()
 	defer c.turn.afterRead()
-	return c.preface.read(c.guard.g, c.Conn, p)
+	n, err := c.preface.read(c.guard.g, c.Conn, p)
+	if c.guard.secure {
+		c.arriving.advance(p[:n])
+	}
+	return n, err
 }
 
 func (c *httpConn) Write(p []byte) (int, error) {
+	if c.wire != nil {
+		return c.wire.Write(p)
+	}
 	c.turn.end()
 	return c.Conn.Write(p)
+}
+
+func (c *httpConn) SetWriteDeadline(t time.Time) error {
+	if c.wire != nil {
+		return c.wire.SetWriteDeadline(t)
+	}
+	return c.Conn.SetWriteDeadline(t)
 }
 
 func (c *httpConn) Close() error {

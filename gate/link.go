@@ -121,8 +121,10 @@ func (l *link) begin() {
 	l.reader.MaxBytes = l.g.cfg.Limits.FrameBytes
 	if w := l.conn.watchable(); w != nil && !l.reader.Begun() {
 		l.setDeadline(false)
-		if l.watched, l.records = w, recordsOf(l.conn); w.watch(l) {
-			if l.g.cfg.TLS != nil {
+		records := recordsOf(l.conn)
+		l.watched, l.records = w, records
+		if w.watch(l) {
+			if records != nil {
 				w.wake() // crypto/tls may hold data that came with the hello
 			}
 			return

@@ -156,7 +156,7 @@ func watchable(conn net.Conn) (w watchedConn) {
 	return w
 }
 
-// tryWriteTo is transport.TryWrite. It needs a connection of the gate's own listeners.
+// tryWriteTo is transport.TryWrite. It needs a TCP connection without a foreign wrapper.
 func tryWriteTo(conn net.Conn, p []byte) bool {
 	switch c := conn.(type) {
 	case *meteredConn:
@@ -220,8 +220,7 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 			_ = conn.Close()
 			continue
 		}
-		l.g.open.Add(1)
-		m := &meteredConn{Conn: l.g.readers.pollable(conn), g: l.g}
+		m := l.g.meter(conn)
 		switch conn.(type) {
 		case *net.TCPConn, watchedConn:
 			if m.late = l.g.expectsHeader(conn.RemoteAddr()); !m.late && !m.admit() {
@@ -230,18 +229,28 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 		default:
 			m.late = true
 		}
-		if tcp, ok := conn.(syscall.Conn); ok { // a TCP connection, or a wrapper of one
-			if m.raw, err = tcp.SyscallConn(); err == nil {
-				// Use Idle, not Write: a client that pauses reading, such as a
-				// phone app in the background, is still alive.
-				setUserTimeout(m.raw, l.g.cfg.Timeouts.Idle)
-			}
-			if _, ok := m.Conn.(watchedConn); ok {
-				m.raw = nil // it would keep package net's connection in memory
-			}
-		}
 		return m, nil
 	}
+}
+
+// meter wraps a new connection, which counts as open until the result is closed.
+func (g *Gate) meter(conn net.Conn) *meteredConn {
+	g.open.Add(1)
+	m := &meteredConn{Conn: g.readers.pollable(conn), g: g}
+	tcp, ok := conn.(syscall.Conn) // a TCP connection, or a wrapper of one
+	if !ok {
+		return m
+	}
+	raw, err := tcp.SyscallConn()
+	if err != nil { // if it fails, so does reading
+		return m
+	}
+	// Use Idle, not Write: a client that pauses reading, such as a phone app in the background, is still alive.
+	setUserTimeout(raw, g.cfg.Timeouts.Idle)
+	if _, ok := m.Conn.(watchedConn); !ok { // otherwise raw would keep package net's connection in memory
+		m.raw = raw
+	}
+	return m
 }
 
 // crowded reports whether the open connections have reached Limits.Sessions

@@ -12,18 +12,19 @@ import (
 )
 
 // This file detects lost sessions for a Presence. A gate whose node crashes cannot report that its sessions
-// have ended, and the Closed event of a running gate can be lost. The player's actor therefore checks
-// periodically that events of its session still arrive, and queries the gate if they do not.
+// have ended, and the Closed event of a running gate can be lost. The player's actor therefore queries
+// the gate when the events of its session stop arriving.
 //
 // The cluster's membership cannot replace this check. A node that was cut off for longer than its lease
 // leaves the cluster and joins it again, but keeps its clients.
 
-// lookEvery is the interval at which a player's actor checks that it has received an event of its session. A
-// check costs a turn. Like an Alive event, it prevents passivation while the actor has a session.
+// lookEvery is the time without an event of its session after which a player's actor checks the session. Each
+// event restarts the timer, so the check costs no turn while Alive events arrive. Like an Alive event, the
+// timer prevents passivation while the actor has a session.
 const lookEvery = 10 * time.Second
 
-// maxSilence is the number of consecutive checks without an event at which the session counts as lost. Each
-// earlier check queries the gate, so one lost query does no harm.
+// maxSilence is the number of consecutive checks at which the session counts as lost. Each earlier check
+// queries the gate, so one lost query does no harm.
 const maxSilence = 3
 
 // answerTimeout bounds a query to a gate.
@@ -43,44 +44,36 @@ type timed interface {
 	After(d time.Duration, fn func(ctx context.Context)) troupe.Timer
 }
 
-// lookAfter starts the periodic check, unless it is running or the caller is not an actor.
-func (p *Presence) lookAfter(from troupe.Caller) {
-	if a, ok := from.(timed); ok && !p.looking {
-		if _, joined := troupe.Service[*Cluster](from); joined {
-			p.lookLater(a)
-		}
+// heard restarts the checks after an event of the session. They need an actor as the caller.
+func (p *Presence) heard(from troupe.Caller) {
+	p.silence = 0
+	a, isActor := from.(timed)
+	_, joined := troupe.Service[*Cluster](from)
+	if isActor && joined {
+		p.lookLater(a)
 	}
 }
 
-// lookLater schedules the next check. If the session is lost, the actor receives the Closed event that the
-// gate would have sent.
+// lookLater replaces the timer of the next check.
 func (p *Presence) lookLater(a timed) {
-	p.looking = true
-	a.After(lookEvery, func(context.Context) {
-		if p.looking = !p.session.IsZero(); !p.looking {
-			return
-		}
-		if p.lost(a) {
-			e := SessionEvent{Change: Closed, Session: p.session, Identity: Identity{Player: a.Ref(), Issued: p.issued}, Reason: "gate lost"}
-			_ = a.Node().Send(a.Ref(), SessionMethod, e) // the next check repeats a failed send
-		}
-		p.lookLater(a)
-	})
+	p.look.Stop()
+	p.look = a.After(lookEvery, func(context.Context) { p.check(a) })
 }
 
-// lost performs one check, and queries the gate if no event has arrived since the previous check. It reports
-// true after maxSilence such checks.
-func (p *Presence) lost(from troupe.Caller) bool {
-	if p.heard {
-		p.heard, p.silence = false, 0
-		return false
+// check queries the gate of a silent session. If the session is lost, the actor receives the Closed event that
+// the gate would have sent. The next check repeats a failed send.
+func (p *Presence) check(a timed) {
+	if p.session.IsZero() {
+		return
 	}
 	p.silence++
-	if p.silence >= maxSilence {
-		return true
+	if p.silence < maxSilence {
+		_ = tellGate(a, p.session.Gate, &gateMessage{Follow: &followArgs{Session: p.session.ID, State: true}})
+	} else {
+		e := SessionEvent{Change: Closed, Session: p.session, Identity: Identity{Player: a.Ref(), Issued: p.issued}, Reason: "gate lost"}
+		_ = a.Node().Send(a.Ref(), SessionMethod, e)
 	}
-	_ = tellGate(from, p.session.Gate, &gateMessage{Follow: &followArgs{Session: p.session.ID, State: true}}) // the next check repeats a failed query
-	return false
+	p.lookLater(a)
 }
 
 // gateHas asks a gate whether it has a session or knows the session's new gate. With probe, it also asks

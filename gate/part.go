@@ -37,7 +37,7 @@ type PartConfig struct {
 	// TCP (-gate-tcp) is the address of a listener for TCP clients. Defaults to none.
 	TCP string
 	// WebSocket (-gate-ws) is the address of a listener for WebSocket clients. By default they
-	// connect to /gate on the server's HTTP listener, which costs a goroutine for each.
+	// connect to /gate on the server's HTTP listener.
 	WebSocket string
 	// UDP (-gate-udp) is the address of a UDP socket for lanes, which hide packet loss; see package
 	// lane. Defaults to none.

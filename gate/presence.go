@@ -38,12 +38,11 @@ type Presence struct {
 	RefuseSecond bool
 
 	session  SessionRef
-	closed   uint64    // ID of the last session that was known until its Closed event
-	looking  bool      // the timer of the periodic check is running; see lost.go
-	heard    bool      // an event of the session has arrived since the last check
-	silence  int       // consecutive checks without such an event
-	issued   int64     // Identity.Issued of the session's login
-	opened   time.Time // when the Opened event arrived; zero if that was before this activation
+	closed   uint64       // ID of the last session that was known until its Closed event
+	look     troupe.Timer // of the next check; see lost.go
+	silence  int          // checks since the last event of the session
+	issued   int64        // Identity.Issued of the session's login
+	opened   time.Time    // when the Opened event arrived; zero if that was before this activation
 	device   string
 	began    int64 // Identity.Opened of the session
 	contact  int64 // its Identity.LastContact
@@ -73,7 +72,6 @@ const (
 // the cluster.
 func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 	same := e.Session.ID == p.session.ID
-	p.heard = p.heard || same
 	switch e.Change {
 	case Opened:
 		if !same && !p.session.IsZero() {
@@ -112,6 +110,7 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 	case Offline:
 		if p.session == e.Session {
 			p.online = false
+			p.heard(from)
 		}
 	case Closed:
 		if p.session == e.Session {
@@ -227,9 +226,8 @@ func (p *Presence) overtook(issued int64) bool {
 func (p *Presence) set(from troupe.Caller, e SessionEvent) {
 	s, former := e.Session, p.session
 	p.session, p.online, p.edits = s, true, e.Identity.ListEdits
-	p.heard, p.silence, p.device = true, 0, e.Identity.Device
-	p.began, p.contact = e.Identity.Opened, e.Identity.LastContact
-	p.lookAfter(from)
+	p.device, p.began, p.contact = e.Identity.Device, e.Identity.Opened, e.Identity.LastContact
+	p.heard(from)
 	p.issued = max(p.issued, e.Identity.Issued)
 	switch {
 	case former.ID == s.ID && former.Gate != s.Gate:

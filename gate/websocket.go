@@ -26,7 +26,9 @@ func (g *Gate) ServeWebSocket(l net.Listener) error { return g.accept(l, g.serve
 
 // WebSocketHandler returns an HTTP handler that upgrades requests to sessions, to mount on
 // the application's own server. The limits per IP address apply to requests over TLS, and to all
-// if Config.Proxies is set. The gate limits frame rates and sizes, but not byte rates.
+// if Config.Proxies is set. WebSockets over HTTP/2 are not supported.
+//
+// The gate owns the hijacked connection, and closes it at Stop. Other code must not use or close it.
 func (g *Gate) WebSocketHandler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		begun := time.Now()
@@ -120,7 +122,7 @@ func (g *Gate) upgrade(w http.ResponseWriter, r *http.Request) (*wsConn, error) 
 	}
 	early, _ := buffered.Reader.Peek(buffered.Reader.Buffered())
 	return &wsConn{
-		Conn: raw, controlTimeout: g.cfg.Timeouts.Write, linger: g.cfg.Timeouts.Linger, buffers: &g.buffers, early: append([]byte(nil), early...),
+		Conn: g.takeOver(raw), controlTimeout: g.cfg.Timeouts.Write, linger: g.cfg.Timeouts.Linger, buffers: &g.buffers, early: append([]byte(nil), early...),
 		// One frame may use up a message; several small ones may share it.
 		frames: wsFrames{limits: &g.cfg.Limits, now: time.Now, most: max(g.cfg.Limits.FrameBytes, maxHelloBytes) + frame.HeaderBytes},
 	}, nil

@@ -42,7 +42,7 @@ func Handler(node *troupe.Node) http.Handler {
 	desk.Answer(question, func(ctx context.Context, q admin.Question) (any, error) {
 		pictures := []Picture{}
 		err := node.Inspect().Attachments(ctx, q.Ref, func(a troupe.Attachment) {
-			if v, ok := a.(*View); ok {
+			if v, ok := a.(attachedView); ok {
 				pictures = append(pictures, v.picture())
 			}
 		})

@@ -46,10 +46,10 @@ func On(pointer any, fn func(ctx context.Context)) Option {
 	return func(o *options) { o.hooks = append(o.hooks, hook{field: pointer, fn: fn}) }
 }
 
-// Every sets the minimum interval between two pushes of changes. Defaults to 50 ms. The
+// Every limits the pushes of changes to one per interval, on average. Defaults to 50 ms. The
 // first change after a pause is sent at the end of its turn; later changes wait and are
-// merged. Data that is slow to compare is compared less often, so that diffs take 1% of
-// the time.
+// merged. If a timer of Actor.Every has that period, each of its ticks is sent. Data that
+// is slow to compare is compared less often, so that diffs take 1% of the time.
 func Every(d time.Duration) Option { return func(o *options) { o.every = d } }
 
 // MaxBytes limits the size of a full snapshot for one client. If the snapshot is larger,

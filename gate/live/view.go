@@ -52,6 +52,7 @@ type View struct {
 	group  audience     // the other guests
 
 	pace   pace
+	timer  troupe.Timer // of the next diff, while pace.armed
 	turns  *turnLog // nil until the first call of Unchanged
 	traced *trace   // nil without an audit function or an open admin page
 	stats  Stats
@@ -90,7 +91,7 @@ func (v *View) Show(actor Actor, src Source, opts ...Option) error {
 		return fmt.Errorf("%w: %v: the owner already has a view with number %d", ErrConfig, subject.Type, typ.number)
 	}
 	if v.actor == nil {
-		actor.Attach(v)
+		actor.Attach(attachedView{v})
 	}
 	v.actor, v.typ, v.subject, v.options = actor, typ, subject, o
 	v.guests, v.seq = newRoster(actor, typ), 0
@@ -191,6 +192,7 @@ func (v *View) watched() bool {
 
 // TurnEnd implements troupe.Attachment.
 func (v *View) TurnEnd() {
+	defer v.pace.endTurn()
 	if !v.watched() {
 		return
 	}
@@ -205,12 +207,18 @@ func (v *View) TurnEnd() {
 	now := time.Now()
 	if wait := v.pace.wait(now); wait > 0 {
 		if v.pace.arm() {
-			v.actor.After(wait, func(context.Context) { v.pace.fire() })
+			v.timer = v.actor.After(wait, func(context.Context) { v.pace.fire() })
 		}
 		return
 	}
 	v.run(now)
 }
+
+// An attachedView adds a method for package troupe, which View must not export.
+type attachedView struct{ *View }
+
+// Tick implements cause.TickObserver.
+func (v attachedView) Tick(period time.Duration) { v.pace.tick(period, v.options.every) }
 
 // Deactivate implements troupe.Attachment. It sends the final changes.
 func (v *View) Deactivate(context.Context) error {
@@ -282,6 +290,9 @@ func (v *View) run(now time.Time) {
 	took := time.Since(now)
 	v.stats.Looks++
 	v.stats.Time += took
+	if v.pace.disarm() {
+		v.timer.Stop()
+	}
 	v.pace.looked(now, took, changed, v.options.every)
 	v.report(found)
 }

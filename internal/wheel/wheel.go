@@ -78,6 +78,8 @@ type Firing[T any] struct {
 	Gen   uint32
 	last  bool // the timer is pooled and fires once; see Driver.End
 	Value T    // a copy, because the timer may be reused before the firing is handled
+
+	Period time.Duration // 0 if the timer fires once
 }
 
 // init sets the resolution. tick must be positive.
@@ -143,7 +145,7 @@ func (w *wheel[T]) advance(now time.Duration, batch []Firing[T]) ([]Firing[T], b
 				}
 				t := w.pop(c)
 				if w.expire(t, int64(now)) {
-					batch = append(batch, Firing[T]{t, t.Generation(), t.pooled && t.period == 0, t.Value})
+					batch = append(batch, Firing[T]{t, t.Generation(), t.pooled && t.period == 0, t.Value, time.Duration(t.period)})
 				} else {
 					work--
 				}
