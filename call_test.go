@@ -252,6 +252,48 @@ type sprinter struct {
 
 func (r *sprinter) Baton(context.Context) error { r.do(r); return nil }
 
+// TestWokenActorOfALentWorker: a blocked handler delays it for a limited time, and the longer period
+// of a lent worker does not apply to the worker's next job.
+func TestWokenActorOfALentWorker(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, Config{}, Local[sprinter]("sprinter"))
+		ran, blocks := make(chan struct{}, 1), false
+		second, err := Spawn(n, "sprinter", func(r *sprinter) { r.do = func(*sprinter) { ran <- struct{}{} } })
+		require.NoError(t, err)
+		first, err := Spawn(n, "sprinter", func(r *sprinter) {
+			r.do = func(r *sprinter) {
+				require.NoError(t, SendFrom(r, second, "Baton"))
+				if blocks {
+					time.Sleep(time.Second)
+				}
+			}
+		})
+		require.NoError(t, err)
+		lend := func() {
+			synctest.Wait()
+			turn, err := n.SendEncodedHere(first, n.Kinds()[0].Methods[0].Info().Number, nil, AccessSystem)
+			require.NoError(t, err)
+			go turn()
+		}
+		delay := func(send func()) time.Duration {
+			begun := time.Now()
+			send()
+			<-ran
+			synctest.Wait()
+			return time.Since(begun)
+		}
+		send := func() { require.NoError(t, n.Send(first, "Baton")) }
+		delay(send) // now there is a worker
+		time.Sleep(time.Second)
+		require.Zero(t, delay(lend))
+		blocks = true
+		require.LessOrEqual(t, delay(send), 2*slotCheckPeriod)
+		time.Sleep(time.Minute)
+		require.Equal(t, 2*lentCheckPeriod, delay(lend))
+		time.Sleep(time.Minute)
+	})
+}
+
 func TestSendEncodedHere(t *testing.T) {
 	// run has a row of idle sprinters, and send sends to the first.
 	run := func(name string, sprinters int, do func(), test func(t *testing.T, n *Node, send func() func())) {

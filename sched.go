@@ -40,7 +40,8 @@ type scheduler struct {
 	users  []*worker // workers that have used their nextSlot recently
 	// checkTimer runs checkSlots. It is nil until it is needed.
 	checkTimer *time.Timer
-	watching   bool // checkTimer is armed, or checkSlots is running
+	// checkPeriod is that of checkTimer while it is armed or checkSlots is running, and otherwise 0.
+	checkPeriod time.Duration
 
 	workers sync.WaitGroup
 }
@@ -57,11 +58,13 @@ type worker struct {
 	clean bool          // the goroutine ends normally, and not by runtime.Goexit
 	wakes uint32        // number of wake-ups
 	lent  func()        // calls scheduler.runLent for this worker; nil until it is needed
+	// onLoan: runLent is running. Only the goroutine that runs the job accesses it.
+	onLoan bool
 
-	next   nextSlot    // the cell to run after the current one
-	listed atomic.Bool // in scheduler.users
-	seen   uint32      // next.hops at the last checkSlots; guarded by scheduler.mu
-	yield  atomic.Bool // set by checkSlots to make the worker call runtime.Gosched
+	next   nextSlot     // the cell to run after the current one
+	listed atomic.Int64 // the period of checkSlots that it needs; 0 if it is not in scheduler.users
+	seen   uint32       // next.hops at the last checkSlots; guarded by scheduler.mu
+	yield  atomic.Bool  // set by checkSlots to make the worker call runtime.Gosched
 }
 
 // give passes c to a worker. If first is not nil, the worker handles it before the mailbox. The
@@ -207,7 +210,9 @@ const lentCells = 2
 // runLent runs the job of w on the goroutine that called lend.
 func (s *scheduler) runLent(w *worker) {
 	returned := false
+	w.onLoan = true
 	defer func() {
+		w.onLoan = false
 		if !returned {
 			s.replace(w)
 			w.cell = nil
@@ -371,8 +376,13 @@ func (s *scheduler) wait(ctx context.Context) error {
 // A worker that runs a chain of such cells yields once per checkSlots. The cost of a yield, mostly
 // a move to another CPU, is negligible once in 500 us.
 
-// slotCheckPeriod is the period of checkSlots.
-const slotCheckPeriod = 500 * time.Microsecond
+const (
+	// slotCheckPeriod is the period of checkSlots.
+	slotCheckPeriod = 500 * time.Microsecond
+	// lentCheckPeriod replaces it while only lent workers use their slots. A gateway lends its reader
+	// only while handlers are fast, and each check costs about as much as a client's message.
+	lentCheckPeriod = 5 * time.Millisecond
+)
 
 // nextSlot holds the cell that a worker runs next. If first has a method, it is the message to
 // handle first.
@@ -397,8 +407,12 @@ func (w *worker) keep(c *cell, first *envelope) bool {
 	}
 	p.cell.Store(c)
 	p.hops.Add(1)
-	if !w.listed.Load() {
-		c.kind.node.sched.watch(w)
+	period := slotCheckPeriod
+	if w.onLoan {
+		period = lentCheckPeriod
+	}
+	if listed := time.Duration(w.listed.Load()); listed == 0 || listed > period {
+		c.kind.node.sched.watch(w, period)
 	}
 	return true
 }
@@ -455,21 +469,22 @@ func (w *worker) yieldIfAsked() {
 }
 
 // watch lists w for checkSlots, and arms checkTimer if necessary.
-func (s *scheduler) watch(w *worker) {
+func (s *scheduler) watch(w *worker, period time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !w.listed.Load() {
-		w.listed.Store(true)
+	if w.listed.Load() == 0 {
 		s.users = append(s.users, w)
 	}
-	if s.watching || s.closed {
+	w.listed.Store(int64(period))
+	soonEnough := s.checkPeriod != 0 && s.checkPeriod <= period
+	if soonEnough || s.closed {
 		return
 	}
-	s.watching = true
+	s.checkPeriod = period
 	if s.checkTimer == nil {
-		s.checkTimer = time.AfterFunc(slotCheckPeriod, s.checkSlots)
+		s.checkTimer = time.AfterFunc(period, s.checkSlots)
 	} else {
-		s.checkTimer.Reset(slotCheckPeriod)
+		s.checkTimer.Reset(period)
 	}
 }
 
@@ -492,16 +507,22 @@ func (s *scheduler) checkSlots() {
 			w.yield.Store(true)
 			return false
 		}
-		w.listed.Store(false) // N2
+		w.listed.Store(0) // N2
 		var first envelope
 		if c := w.next.takeAway(&first); c != nil {
 			s.start(s.idleLocked(), c, &first)
 		}
 		return true
 	})
-	if s.watching = len(s.users) > 0 && !s.closed; s.watching {
-		s.checkTimer.Reset(slotCheckPeriod)
+	if len(s.users) == 0 || s.closed {
+		s.checkPeriod = 0
+		return
 	}
+	s.checkPeriod = lentCheckPeriod
+	for _, w := range s.users {
+		s.checkPeriod = min(s.checkPeriod, time.Duration(w.listed.Load()))
+	}
+	s.checkTimer.Reset(s.checkPeriod)
 }
 
 // batch holds the timer firings of one tick. One worker runs them in sequence, which is much

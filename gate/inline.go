@@ -37,7 +37,7 @@ const replaceReaderAfter = 5 * time.Millisecond
 var errReaderReplaced = errors.New("gate: relieved")
 
 // A watchdog replaces readers that are blocked in other work. It uses one timer
-// for all links, which runs only while some reader is busy. A timer per request
+// for all links, which runs only while readers are busy. A timer per request
 // would cost a thread wake-up each time.
 type watchdog struct {
 	readers *readerPool
@@ -72,8 +72,10 @@ func (p *watchdog) tick() {
 	p.readers.check()
 	p.mu.Lock()
 	late := p.old
+	busy := len(p.fresh) > 1 // the next request would set the timer again, which wakes a thread
 	p.old, p.fresh, p.spare = slices.DeleteFunc(p.fresh, busyPeriod.ended), p.spare, nil
-	if p.on = len(p.old) > 0; p.on {
+	p.on = len(p.old) > 0 || busy
+	if p.on {
 		time.AfterFunc(replaceReaderAfter, p.tick)
 	}
 	p.mu.Unlock()
@@ -312,9 +314,9 @@ func (l *link) pong(pong []byte) error {
 
 // callHere is Call for a reader. It may run the actor's turn on the calling
 // goroutine.
-func (b *nodeBackend) callHere(ctx context.Context, limit time.Duration, target troupe.Ref, method int32, args []byte) ([]byte, error) {
-	if limit > 0 {
-		u := &lazyDeadline{Context: ctx, at: time.Now().Add(limit)}
+func (b *nodeBackend) callHere(ctx context.Context, g *Gate, target troupe.Ref, method int32, args []byte) ([]byte, error) {
+	if limit := g.cfg.Timeouts.Call; limit > 0 {
+		u := &lazyDeadline{Context: ctx, at: time.Now().Add(limit), readers: &g.readers}
 		defer u.end()
 		ctx = u
 	}
@@ -333,7 +335,8 @@ func (b *nodeBackend) sendHere(target troupe.Ref, method int32, args []byte) (tu
 // call.
 type lazyDeadline struct {
 	context.Context
-	at time.Time
+	at      time.Time
+	readers *readerPool
 
 	mu     sync.Mutex
 	timed  context.Context
@@ -342,7 +345,12 @@ type lazyDeadline struct {
 
 func (u *lazyDeadline) Deadline() (time.Time, bool) { return u.at, true }
 
-func (u *lazyDeadline) Done() <-chan struct{} { return u.start().Done() }
+// Done shows that the handler is about to wait, as for a save. Another reader then serves the other
+// connections, whose saves can share a commit with this one.
+func (u *lazyDeadline) Done() <-chan struct{} {
+	u.readers.cover()
+	return u.start().Done()
+}
 
 func (u *lazyDeadline) Err() error { return u.start().Err() }
 

@@ -44,6 +44,8 @@ type readerPool struct {
 	ready   [1]metrics.Sample
 	yielded time.Time
 	rounds  readRounds
+	rate    eventRate
+	quiet   quietWaiter
 
 	mu      sync.Mutex
 	wake    sync.Cond     // for idle workers
@@ -129,6 +131,7 @@ func (p *readerPool) openLocked() bool {
 		return false
 	}
 	p.epoll, p.wakeFD = epoll, int(wakeFD)
+	p.quiet.open(epoll)
 	p.g.wg.Add(1) // GR3
 	return true
 }
@@ -197,13 +200,13 @@ func (p *readerPool) runNextLocked() {
 }
 
 // waitLocked waits for epoll events, and queues their connections. It releases
-// the lock meanwhile. Waiting for the epoll through Go's poller would avoid the
-// yielding in poll, but would make a call 1/6 more expensive.
+// the lock meanwhile.
 func (p *readerPool) waitLocked(events []syscall.EpollEvent) {
 	p.waiting++
 	epoll := p.epoll
 	p.mu.Unlock()
 	n := p.poll(epoll, events)
+	p.adapt(epoll, max(n, 0))
 	p.mu.Lock()
 	p.waiting--
 	if p.next > len(p.queue)/2 { // compact; other workers have not emptied the queue
@@ -219,6 +222,17 @@ func (p *readerPool) waitLocked(events []syscall.EpollEvent) {
 	}
 }
 
+// adapt counts the events of a poll, and chooses how the next one waits.
+func (p *readerPool) adapt(epoll, events int) {
+	switch {
+	case !p.rate.add(time.Now(), events):
+	case p.rate.busy:
+		p.quiet.close()
+	default:
+		p.quiet.open(epoll)
+	}
+}
+
 // poll waits for events and returns their number, which is negative after an interruption.
 func (p *readerPool) poll(epoll int, events []syscall.EpollEvent) int {
 	if p.rounds.interval > 0 {
@@ -227,7 +241,10 @@ func (p *readerPool) poll(epoll int, events []syscall.EpollEvent) int {
 		}
 		// An idle gate needs no timer, and reads its next message at once.
 	}
-	n := 0
+	n := p.quiet.wait(events)
+	if n > 0 {
+		return n
+	}
 	if due := time.Since(p.yielded) > yieldEvery; due || p.othersReady() {
 		// The runtime takes a while to reassign the processor of a thread that
 		// blocks in a system call. Yield first, so that the goroutines that the
@@ -377,6 +394,7 @@ func (p *readerPool) shutDownLocked() {
 		_, _ = syscall.Write(p.wakeFD, []byte{1, 0, 0, 0, 0, 0, 0, 0}) // fails only if the eventfd is already signaled
 		return
 	}
+	p.quiet.close()
 	_ = syscall.Close(p.epoll)
 	_ = syscall.Close(p.wakeFD)
 	p.epoll = 0

@@ -63,6 +63,19 @@ func TestHandlersThatWait(t *testing.T) {
 	}
 }
 
+// TestWaitingHandlerCallsAReader, without the delay of the watchdog.
+func TestWaitingHandlerCallsAReader(t *testing.T) {
+	var p readerPool
+	p.init(newTestGate(t, newFakeBackend(), nil))
+	p.links, p.idle = 1, 1 // one worker runs the handler, and another is idle
+	ctx := &lazyDeadline{Context: t.Context(), at: time.Now().Add(time.Hour), readers: &p}
+	defer ctx.end()
+	require.NoError(t, ctx.Err())
+	require.Zero(t, p.coming)
+	require.NotNil(t, ctx.Done())
+	require.Equal(t, 1, p.coming)
+}
+
 // TestIdleSessionsHaveNoGoroutine, and what they had is given back.
 func TestIdleSessionsHaveNoGoroutine(t *testing.T) {
 	open := func() int {

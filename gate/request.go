@@ -310,7 +310,7 @@ func (s *session) perform(r frame.Request, here *inlineCall) (target troupe.Ref,
 	case oneWay:
 		err = g.cfg.Backend.Send(target, info.Number, r.Args)
 	case direct:
-		data, err = node.callHere(ctx, g.cfg.Timeouts.Call, target, info.Number, r.Args)
+		data, err = node.callHere(ctx, g, target, info.Number, r.Args)
 	default:
 		data, err = g.cfg.Backend.Call(ctx, target, info.Number, r.Args)
 	}

@@ -5,7 +5,6 @@ package gate
 import (
 	"syscall"
 	"time"
-	"unsafe"
 )
 
 // readRounds polls an epoll once per Config.ReadInterval.
@@ -21,11 +20,7 @@ func (r *readRounds) poll(epoll int, events []syscall.EpollEvent) int {
 		now := time.Now()
 		time.Sleep(r.interval - now.Sub(now.Truncate(r.interval)))
 	}
-	// This call cannot block. syscall.EpollWait would wake the Go runtime's monitor thread.
-	n, _, errno := syscall.RawSyscall6(syscall.SYS_EPOLL_PWAIT, uintptr(epoll), uintptr(unsafe.Pointer(&events[0])), uintptr(len(events)), 0, 0, 0)
-	if errno != 0 { // EINTR: the caller polls again
-		n = 0
-	}
-	r.behind = int(n) == len(events)
-	return int(n)
+	n := pollNow(epoll, events)
+	r.behind = n == len(events)
+	return n
 }

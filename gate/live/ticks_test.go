@@ -133,3 +133,15 @@ func TestFasterTicksKeepTheRate(t *testing.T) {
 		})
 	}
 }
+
+// TestIdlePlayerRunsNoTimer: only each Alive event and the check for changes that follows it cause a turn.
+func TestIdlePlayerRunsNoTimer(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		e := w.eye(7)
+		defer e.Close()
+		settle()
+		before := w.runs.Load()
+		time.Sleep(time.Minute) // virtual
+		require.LessOrEqual(t, w.runs.Load()-before, int64(2*12))
+	})
+}
