@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"encoding/binary"
 	"log/slog"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -219,9 +220,7 @@ func (g *Gate) runUpkeep() {
 		case <-g.ctx.Done():
 			return
 		case now := <-tick.C:
-			for _, s := range g.snapshot() {
-				s.upkeep(now)
-			}
+			g.keepSessions(now)
 			lanes = g.reportLanes(lanes)
 			g.forgetMoved(now)
 			g.checkAlone()
@@ -234,6 +233,24 @@ func (g *Gate) runUpkeep() {
 			g.ips.forget(now)
 			g.logins.forget(now)
 			g.httpConns.forget(now)
+		}
+	}
+}
+
+// alivesPerYield is well below the node's default MaxParked.
+const alivesPerYield = 32
+
+// keepSessions runs the upkeep of all sessions. It yields between Alive events, so that the node's workers
+// are reused instead of a new one starting for each event. On a busy CPU it soon stops yielding.
+func (g *Gate) keepSessions(now time.Time) {
+	alives := 0
+	for _, s := range g.snapshot() {
+		if s.upkeep(now) {
+			alives++
+		}
+		if alives == alivesPerYield && time.Since(now) < infoInterval/10 {
+			alives = 0
+			runtime.Gosched()
 		}
 	}
 }

@@ -273,8 +273,8 @@ func (s *session) wakeLocked() {
 
 // upkeep runs once a second. It ends an expired offline session, sends the
 // Alive events and keep-alives that are due, reports lost pushes, and checks
-// for a slow client.
-func (s *session) upkeep(now time.Time) {
+// for a slow client. It reports whether an Alive event was due.
+func (s *session) upkeep(now time.Time) bool {
 	s.mu.Lock()
 	expired := s.state == sessionOpen && s.link == nil && now.After(s.expires)
 	due := s.state == sessionOpen && s.link != nil && s.g.cfg.Timeouts.Announce > 0 && now.After(s.announce)
@@ -310,6 +310,7 @@ func (s *session) upkeep(now time.Time) {
 	if !keepsUp {
 		s.checkBacklog()
 	}
+	return due
 }
 
 // tellMissed sends Missed or Skipped to the player's actor once the client has
