@@ -49,7 +49,9 @@ func (m match) play(w *world, id int64) (pushes, seen int) {
 		time.Sleep(time.Duration(jitter.Int64N(int64(m.tick / 10)))) // virtual
 		a.state.Data.Level = min(a.state.Data.Level+1, matchTicks)
 	}
-	edit(func(a *rink) { require.NoError(w.t, a.view.Show(a, &a.state, live.Owner(&a.client), live.Every(m.every))) })
+	edit(func(a *rink) {
+		require.NoError(w.t, a.view.Show(a, &a.state, live.Owner(&a.client), live.Every(m.every)))
+	})
 	e := w.dial(ref)
 	defer e.Close()
 	edit(func(a *rink) { a.state.Data.Gold++ })

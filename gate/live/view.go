@@ -53,8 +53,8 @@ type View struct {
 
 	pace   pace
 	timer  troupe.Timer // of the next diff, while pace.armed
-	turns  *turnLog // nil until the first call of Unchanged
-	traced *trace   // nil without an audit function or an open admin page
+	turns  *turnLog     // nil until the first call of Unchanged
+	traced *trace       // nil without an audit function or an open admin page
 	stats  Stats
 	warned bool // a snapshot above MaxBytes has been logged
 	taken  bool // Add has logged ErrSlotTaken
