@@ -122,8 +122,11 @@ func TestHijackedConnections(t *testing.T) {
 				heard.awaitEcho(t, text)
 			}
 			require.EqualValues(t, 1, g.open.Load())
-			stopGate(t, g)
+			stopped := make(chan error, 1)
+			go func() { stopped <- g.Stop(t.Context()) }()
 			require.NoError(t, heard.until(func() bool { return heard.closed }))
+			require.NoError(t, held.socket.Close())
+			require.NoError(t, <-stopped)
 			require.Zero(t, g.open.Load())
 		})
 	}

@@ -52,5 +52,4 @@ func TestQuietGateKeepsNoThread(t *testing.T) {
 		c.request(1+i, methodEcho, "awake")
 		c.expectReply(1 + i)
 	}
-	stopGate(t, g)
 }
