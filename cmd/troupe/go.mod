@@ -28,8 +28,8 @@ require (
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261229184008-1dd7bd1dc2d6
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261229184008-1dd7bd1dc2d6
+	github.com/troupe-go/troupe v0.0.0-20261229184225-262da73cb7b9
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261229184225-262da73cb7b9
 	golang.org/x/mod v0.41.0
 )
 

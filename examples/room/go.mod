@@ -4,8 +4,8 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261229184008-1dd7bd1dc2d6
-	github.com/troupe-go/troupe/gate v0.0.0-20261229184008-1dd7bd1dc2d6
+	github.com/troupe-go/troupe v0.0.0-20261229184225-262da73cb7b9
+	github.com/troupe-go/troupe/gate v0.0.0-20261229184225-262da73cb7b9
 )
 
 require (
