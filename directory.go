@@ -23,10 +23,8 @@ import (
 // This node's copy of the directory can be behind, and its lease can expire at any time. These
 // invariants keep that from causing a second activation, or lost or reordered messages:
 //
-//   - D1: A node activates an actor only if it owns the id under its current session, and starts
-//     a handler only while that session is live (see ready). Two paths do not check that it is
-//     live: the activation of a shard without a message (see restart), and a call back to a
-//     Reentrant actor, which is part of a turn that has already begun.
+//   - D1: A node activates an actor, or starts a handler, only if it owns the id under its current
+//     session and that session is live (see ready, restart and awaitLease).
 //   - D2: A message is either held by one cell or has been sent, never both.
 //   - D3: If the owner of a remote cell changes while the old owner is alive, the cell sends a
 //     flush on the old route. It waits until the flush confirms that its earlier messages have
@@ -248,6 +246,34 @@ func (c *cell) endLeaseWait() {
 		c.runOneSystem(&sysMsg{run: func(c *cell) { c.whenLeaseLive(f) }})
 	}
 	c.resume()
+	if c.kind.class == classStub {
+		c.restart() // unless it has an instance
+	}
+}
+
+// awaitLease precedes a call back to a Reentrant actor (D1). That call cannot wait in the mailbox,
+// so it blocks while the lease is in doubt. deadline is in node time, or 0. Any goroutine may call it.
+func (c *cell) awaitLease(deadline int64) error {
+	if !c.kind.clustered {
+		return nil
+	}
+	cl := c.kind.node.cluster
+	s := cl.session.Load()
+	if c.epoch.Load() < s.Epoch() {
+		return ErrFenced // the activation is of an earlier session
+	}
+	for !s.Live() {
+		if s.Gate() == core.GateFenced {
+			return ErrFenced
+		}
+		if deadline != 0 && cl.node.now() > deadline {
+			return ErrTimeout
+		}
+		if !cl.sleep(leaseCheckPeriod) {
+			return ErrStopped
+		}
+	}
+	return nil
 }
 
 // whenLeaseLive runs f on the turn, immediately or, if the lease is in doubt, after its renewal. f

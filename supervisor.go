@@ -5,6 +5,8 @@ package troupe
 import (
 	"fmt"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
 // Directive is the action that a supervisor takes when an actor's handler panics.
@@ -186,12 +188,19 @@ func (c *cell) fail(cause error) {
 }
 
 // restart activates a new instance without waiting for a message. Actors that are not virtual need
-// that to set up their timers and subscriptions.
+// that to set up their timers and subscriptions. While the lease is in doubt, it leaves a shard to
+// endLeaseWait (D1).
 func (c *cell) restart() {
-	if c.state == stateFresh && (!c.kind.clustered || c.owned()) {
-		c.turn.env = envelope{}
-		c.activate(c.turn)
+	unowned := c.kind.clustered && !c.owned()
+	if c.state != stateFresh || unowned {
+		return
 	}
+	if c.kind.clustered && c.extra().session.Gate() != core.GateLive {
+		c.waitForLease()
+		return
+	}
+	c.turn.env = envelope{}
+	c.activate(c.turn)
 }
 
 // dropInstance discards the instance and everything that belongs to it. It does not run

@@ -71,6 +71,9 @@ func (h *Handle) callBack(c *cell, e envelope, from callFrom, chain *chainLink) 
 		return result{}, nil, false
 	}
 	defer c.endTurn(v)
+	if err := c.awaitLease(from.deadline); err != nil {
+		return result{}, h.failed(e, err), true
+	}
 	defer interrupt(c)()
 	outer := c.turn
 	defer func() { c.turn = outer }()
@@ -860,6 +863,11 @@ func (c *cell) runReentrant(e envelope, m *meta) {
 		return
 	}
 	defer c.endTurn(v)
+	if err := c.awaitLease(m.deadline); err != nil {
+		e.m.drop(e)
+		m.remote.reply(nil, nil, &refusal{err})
+		return
+	}
 	defer interrupt(c)()
 	outer := c.turn
 	defer func() { c.turn = outer }()
