@@ -13,12 +13,14 @@ package troupe
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/wakeup"
 )
 
 // claimQueue batches claims. Requests that arrive while claimInFlight batches are in flight form
@@ -40,6 +42,7 @@ const (
 
 func (q *claimQueue) init(cl *cluster) {
 	q.cl, q.in = cl, make(chan claimRequest, 4096)
+	Provide[wakeup.Claimer[Ref]](cl.node, q)
 }
 
 // add queues a claim. The outcome is passed to cell.claimed.
@@ -130,6 +133,30 @@ func (q *claimQueue) claim(batch []claimRequest) {
 		g := grants[r.cell.coreID()]
 		r.cell.pushSystem(func(c *cell) { c.claimed(s, g) })
 	}
+}
+
+// claimAheadFor is how long a claim from ClaimAhead waits for its first message.
+const claimAheadFor = 10 * time.Second
+
+// ClaimAhead implements wakeup.Claimer. It sends a one-way topicTouch, which is routed and claimed like
+// any message.
+func (q *claimQueue) ClaimAhead(actor Ref) {
+	cl := q.cl
+	k := cl.node.kindOf(actor.Kind)
+	if k == nil || k.class != classVirtual {
+		return
+	}
+	if k.placement != nil {
+		return // it may choose another node for the sender of the first message
+	}
+	if _, owned := cl.ownerOf(k, actor.ID, actor.Name); owned {
+		return
+	}
+	// Mixed clusters: for nodes of 977a3622, which release the claim at once. Release 1.1 may delete this check.
+	if slices.ContainsFunc(cl.view.Load().members, func(m Member) bool { return !m.features.claimAhead }) {
+		return
+	}
+	cl.node.actorTopics.control(actor, topicControl{Op: topicTouch})
 }
 
 // releaseQueue releases the claims of passivated actors, in batches. While a cell is only queued,

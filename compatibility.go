@@ -99,6 +99,7 @@ const (
 	featureStepsLast   = 3 // one term per kind, with its kindHash
 	featureHistory     = 4
 	featureJobs        = 5 // with the digest of the document versions
+	featureClaimAhead  = 6
 )
 
 // features are the capabilities and options of a member. The zero value describes the first release.
@@ -107,6 +108,7 @@ type features struct {
 	actorTopics bool     // the member has the handlers of actor topics
 	stepsLast   []uint32 // the hashes of its kinds with StepsLast
 	history     bool     // it can commit history entries in a transaction
+	claimAhead  bool     // it keeps the claim after a one-way topicTouch
 	jobs        jobsFeature
 }
 
@@ -137,6 +139,9 @@ func (a announcement) encode() []byte {
 	}
 	if a.features.jobs.announced {
 		b = appendFeature(b, featureJobs, a.features.jobs.documentVersions)
+	}
+	if a.features.claimAhead {
+		b = appendFeature(b, featureClaimAhead, 0)
 	}
 	return b
 }
@@ -179,6 +184,8 @@ func (f *features) add(value uint64) {
 		f.actorTopics = true
 	case value == featureHistory:
 		f.history = true
+	case value == featureClaimAhead:
+		f.claimAhead = true
 	case flag == featureStepsLast:
 		f.stepsLast = append(f.stepsLast, argument)
 	case flag == featureJobs:
@@ -191,7 +198,8 @@ func (cl *cluster) announcement() announcement {
 	a := announcement{load: cl.load(), incarnation: cl.incarnation, features: features{
 		holdVersion: cl.cfg.HoldVersion,
 		jobs:        cl.reserved.jobs,
-		// Tests of upgrades turn these two off, so that the node acts as an older one.
+		// Tests of upgrades turn these off, so that the node acts as an older one.
+		claimAhead:  cl.cfg.versions.OrBuild().Max != core.FormatOldest,
 		actorTopics: cl.cfg.versions.OrBuild().Max != core.FormatOldest,
 		history:     !cl.cfg.noHistoryTerm,
 	}}

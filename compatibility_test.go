@@ -76,12 +76,12 @@ var recordedAnnouncements = map[string]struct {
 		features{actorTopics: true, history: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
 	},
 	"current": {
-		"d804808080808020000000000440ffdc90c80100c3992c000000000002",
-		features{actorTopics: true, history: true},
+		"d804808080808020000000000440ffdc90c80100c3992c0000000000020000000006",
+		features{actorTopics: true, history: true, claimAhead: true},
 	},
 	"current with options": {
-		"d804808080808020000000000440ffdc90c80100c3992c0000000000010000000002000000008380fde78d120000000085b0eae5ed1f",
-		features{actorTopics: true, history: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
+		"d804808080808020000000000440ffdc90c80100c3992c0000000000010000000002000000008380fde78d120000000085b0eae5ed1f0000000006",
+		features{actorTopics: true, history: true, claimAhead: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
 	},
 }
 

@@ -325,3 +325,12 @@ func ActorTopicEntries(n *Node) (count int) {
 	}
 	return count
 }
+
+// Owner returns the node that has the claim of a virtual actor in the directory of n, or "".
+func Owner(n *Node, ref Ref) string {
+	owner, _ := n.cluster.ownerOf(n.kindOf(ref.Kind), ref.ID, ref.Name)
+	return owner.Node
+}
+
+// ClaimAhead calls the service of that name.
+func ClaimAhead(n *Node, ref Ref) { n.cluster.claims.ClaimAhead(ref) }

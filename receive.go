@@ -138,7 +138,7 @@ func (cl *cluster) refuseHeld(f heldFrame) {
 		r := &remoteReply{cl: cl, link: f.from, call: msg.Call}
 		r.reply(nil, nil, &refusal{ErrStopped})
 	} else if k := cl.byHash[msg.Kind]; k != nil {
-		k.lost(Ref{Kind: k.name, ID: msg.ID, Name: msg.Name}, msg.Method, ErrStopped)
+		k.lostFrame(&msg, ErrStopped)
 	}
 }
 
@@ -211,9 +211,8 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 	if k == nil {
 		return err
 	}
-	to := Ref{Kind: k.name, ID: msg.ID, Name: msg.Name}
-	k.lost(to, msg.Method, err)
-	cl.node.actorTopics.onRefused(&msg, to, err)
+	k.lostFrame(&msg, err)
+	cl.node.actorTopics.onRefused(&msg, Ref{Kind: k.name, ID: msg.ID, Name: msg.Name}, err)
 	return nil
 }
 
@@ -290,6 +289,14 @@ func (cl *cluster) samplePeerLimiters(now int64) {
 func (k *kind) lost(to Ref, method int32, err error) {
 	k.count(CountDropUnreachable, 1)
 	k.node.deadLetter(DeadLetter{To: to, Method: deadLetterMethod(method), Reason: err})
+}
+
+// lostFrame is lost for a message that is not decoded. It ignores a topicTouch; see isTopicTouch.
+func (k *kind) lostFrame(msg *frame.Message, err error) {
+	isTouch := msg.Method == topicControlNumber && len(msg.Args) == 0
+	if !isTouch {
+		k.lost(Ref{Kind: k.name, ID: msg.ID, Name: msg.Name}, msg.Method, err)
+	}
 }
 
 // errReentrantCall reports that a new goroutine has taken over the call; see checkChain.
@@ -614,7 +621,7 @@ func (cl *cluster) HandleDrop(_ transport.Link, _ transport.Lane, b []byte, reas
 		return
 	}
 	if k != nil {
-		k.lost(Ref{Kind: k.name, ID: msg.ID, Name: msg.Name}, msg.Method, sendError(reason))
+		k.lostFrame(&msg, sendError(reason))
 	}
 }
 

@@ -332,12 +332,17 @@ func (c *cell) handledWithoutInstance(r *runner) bool {
 	default:
 		c.sendUnsubscribe(message.Owner, message.Topic)
 	}
-	if e.meta != nil && (e.meta.call != nil || e.meta.remote != nil) {
+	isCall := e.meta != nil && (e.meta.call != nil || e.meta.remote != nil)
+	if isCall {
 		answer(e.m, e.meta, e.m.(*typeless).newReply(), nil)
+	}
+	if e.isTopicTouch() && !isCall { // see ClaimAhead
+		c.kind.node.after(claimAheadFor, c, (*cell).leaveUnused)
+	} else {
+		c.pushSystemOwned((*cell).leaveUnused)
 	}
 	e.m.drop(*e)
 	*e = envelope{}
-	c.pushSystemOwned((*cell).leaveUnused)
 	return true
 }
 

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/wakeup"
 )
 
 // LoginConfig describes the HTTP login endpoint.
@@ -77,8 +78,9 @@ func newLoginHandler(cfg LoginConfig) (*loginHandler, error) {
 type loginHandler struct {
 	cfg LoginConfig
 	// Part sets these. If admit reports false, it has responded.
-	admit  func(http.ResponseWriter, *http.Request) bool
-	choose func(*http.Request, []Info) (Info, bool)
+	admit   func(http.ResponseWriter, *http.Request) bool
+	choose  func(*http.Request, []Info) (Info, bool)
+	claimer wakeup.Claimer[troupe.Ref] // nil on a standalone node
 }
 
 // ServeHTTP implements http.Handler.
@@ -126,6 +128,9 @@ func (h *loginHandler) login(r *http.Request) (reply LoginReply, err error) {
 	best, ok := h.gateFor(r, gates)
 	if !ok {
 		return reply, &StatusError{Code: CodeBusy, Text: "no gate is open"}
+	}
+	if h.claimer != nil {
+		h.claimer.ClaimAhead(who.Player) // while the client connects
 	}
 	now := time.Now()
 	claims := Claims{

@@ -17,6 +17,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/lane"
 	"github.com/troupe-go/troupe/internal/errorlog"
+	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -183,6 +184,7 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 	if !s.Config().Offline {
 		login.admit, login.choose = g.admitLogin, p.chooser(g, s).choose
 	}
+	login.claimer, _ = troupe.Service[wakeup.Claimer[troupe.Ref]](s.Node())
 	s.Handle("POST /login", login)
 	s.Handle("OPTIONS /login", login)
 	return nil

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: MIT
+
+package troupe_test
+
+import (
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/clustertest"
+	"github.com/troupe-go/troupe/troupetest"
+)
+
+// claimAhead claims actors from a node, and returns those that have an owner a second later.
+func claimAhead(n *troupe.Node, refs []troupe.Ref) map[troupe.Ref]string {
+	for _, ref := range refs {
+		troupe.ClaimAhead(n, ref)
+	}
+	time.Sleep(time.Second)
+	return owners(n, refs)
+}
+
+func owners(n *troupe.Node, refs []troupe.Ref) map[troupe.Ref]string {
+	found := make(map[troupe.Ref]string)
+	for _, ref := range refs {
+		if node := troupe.Owner(n, ref); node != "" {
+			found[ref] = node
+		}
+	}
+	return found
+}
+
+// The sender is a gateway-only node, which has the fewest rights.
+func TestClaimAhead(t *testing.T) {
+	cfg := troupetest.Config{Nodes: 3, Voters: 1, Roles: func(node int) []string { return map[int][]string{2: {"gate"}}[node] }}
+	clustertest.InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *clustertest.World) {
+		refs := clustertest.SomeRefs(20)
+		claimed := claimAhead(c.Node(2), refs)
+		require.Len(t, claimed, len(refs))
+		require.Zero(t, c.Node(0).Active("notes")+c.Node(1).Active("notes"))
+
+		used := make(map[troupe.Ref]string)
+		for _, ref := range refs[:10] {
+			node, err := clustertest.Where(c.Node(0), ref)
+			require.NoError(t, err)
+			require.Equal(t, claimed[ref], node)
+			used[ref] = node
+		}
+		time.Sleep(11 * time.Second)
+		require.Equal(t, used, owners(c.Node(0), refs), "only the unused claims are released")
+		require.Equal(t, len(used), c.Node(0).Active("notes")+c.Node(1).Active("notes"))
+	})
+}
+
+func TestClaimAheadLeavesTheChoiceToPlaceBy(t *testing.T) {
+	cfg := troupetest.Config{Nodes: 2, Voters: 1, Kinds: func(int) []troupe.Kind {
+		return []troupe.Kind{troupe.Virtual[clustertest.Notes]("notes", troupe.PlaceBy(troupe.PlaceLocal))}
+	}}
+	clustertest.InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *clustertest.World) {
+		require.Empty(t, claimAhead(c.Node(0), clustertest.SomeRefs(10)))
+	})
+}
+
+func TestClaimAheadWaitsForTheUpgrade(t *testing.T) {
+	cfg := troupetest.Config{Nodes: 3, Voters: 1, Node: func(i int, c *troupe.Config) {
+		c.Cluster.HoldVersion = true
+		if i == 2 {
+			troupe.SetVersions(c.Cluster, 1, 1)
+		}
+	}}
+	clustertest.InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *clustertest.World) {
+		refs := clustertest.SomeRefs(10)
+		require.Empty(t, claimAhead(c.Node(0), refs))
+		c.Stop(2)
+		c.WaitMembers(2)
+		require.Len(t, claimAhead(c.Node(0), refs), len(refs))
+	})
+}
+
+// Some claims are granted before the node ends, and others are requested afterward.
+func TestClaimAheadOnANodeThatEnds(t *testing.T) {
+	for name, end := range map[string]func(*troupetest.Cluster, int){"stop": (*troupetest.Cluster).Stop, "crash": (*troupetest.Cluster).Crash} {
+		t.Run(name, func(t *testing.T) {
+			var deadLetters atomic.Int64
+			cfg := troupetest.Config{Nodes: 3, Voters: 1, Node: func(_ int, c *troupe.Config) {
+				c.DeadLetter = func(troupe.DeadLetter) { deadLetters.Add(1) }
+			}}
+			clustertest.InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *clustertest.World) {
+				refs := clustertest.SomeRefs(40)
+				claimAhead(c.Node(0), refs[:20])
+				end(c, 2)
+				claimAhead(c.Node(1), refs[20:])
+				for _, ref := range refs {
+					clustertest.AwayFor(t, c.Node(0), ref, 2*clustertest.TTL)
+				}
+				require.Equal(t, len(refs), c.Node(0).Active("notes")+c.Node(1).Active("notes"))
+				require.Zero(t, deadLetters.Load())
+			})
+		})
+	}
+}
