@@ -31,6 +31,7 @@ type Accounts struct {
 	db         *orm.DB
 	clock      *clustertime.Clock
 	gates      *gate.Cluster
+	claimer    wakeup.Claimer[troupe.Ref] // nil on a standalone node
 	log        *slog.Logger
 	providers  map[string]provider
 	hasher     hasher
@@ -68,6 +69,7 @@ func (a *Accounts) setup(ctx context.Context, s *server.Server) (err error) {
 	a.server, a.node, a.db, a.log = s, s.Node(), s.DB(), s.Node().Logger()
 	a.clock = clustertime.Require(s.Node())
 	a.gates, _ = server.Shared[*gate.Cluster](s) // see Needs
+	a.claimer, _ = troupe.Service[wakeup.Claimer[troupe.Ref]](a.node)
 	a.hasher.cost, a.hasher.slots = cost{a.cfg.HashKiB, a.cfg.HashPasses}, make(chan struct{}, a.cfg.Hashes)
 	a.recent.open(a.node, a.db)
 	troupe.Provide(a.node, a)

@@ -207,6 +207,9 @@ func (a *Accounts) createGuest(ctx context.Context) (r *record, issued string, e
 	r = &record{Version: 1, clock: a.clock}
 	a.begin(r, newID(0))
 	issued = r.addDevice("")
+	if a.claimer != nil {
+		return r, issued, a.insertGuestInCluster(ctx, r, issued)
+	}
 	if err := db.Insert(ctx, troupe.ID(kindAccount, r.ID), r); err != nil {
 		return nil, "", err
 	}

@@ -100,6 +100,10 @@ var methods = []troupe.AnyMethod{
 			troupe.PostDurable(self, remind, time.Time{}, text{d.Story}), p.doc.Save(ctx))
 	}),
 	remind,
+	handler(troupe.MethodInfo{Name: "Where", Number: 6, Access: troupe.AccessClient}, func(_ context.Context, p *Player, _ *none, reply *text) error {
+		reply.Text = p.Node().Name()
+		return nil
+	}),
 }
 
 // Server returns the game with cheap password hashes, unless cfg has a cost.
@@ -122,4 +126,13 @@ func Earn(ctx context.Context, session *client.Client) (int, error) {
 		return 0, err
 	}
 	return int(reply[1] & 127), nil
+}
+
+// Where returns the node of the player.
+func Where(ctx context.Context, session *client.Client) (string, error) {
+	reply, err := session.Call(ctx, 6, nil)
+	if err != nil {
+		return "", err
+	}
+	return string(reply[2:]), nil // after the tag and the length
 }
