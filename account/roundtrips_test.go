@@ -51,18 +51,21 @@ func TestRoundTrips(t *testing.T) {
 			for gateNode := range nodes {
 				for want := len(devices) + nodes; len(devices) < want; { // the random ID of a guest decides its node
 					device := c.newDevice(httpNode)
-					player, count := c.login(device, gateNode)
-					p := placement{httpNode, gateNode, player}
-					if devices[p] == nil {
-						devices[p], first[p] = device, count
-						_, active[p] = c.login(device, gateNode)
+					m := c.login(device, gateNode)
+					p := placement{httpNode, gateNode, m.player}
+					if devices[p] == nil && !m.disturbed {
+						devices[p], first[p] = device, m.roundTrips
+						active[p] = c.login(device, gateNode).roundTrips // it needs no log entry
 					}
 				}
 			}
 		}
 		for p, device := range devices {
-			c.passivate(device)
-			_, returning[p] = c.login(device, p.gate)
+			for disturbed := true; disturbed; {
+				c.passivate(device)
+				m := c.login(device, p.gate)
+				returning[p], disturbed = m.roundTrips, m.disturbed
+			}
 		}
 		first.check(t, "a new guest", 9)
 		returning.check(t, "a player who is not in memory", 7)
@@ -130,45 +133,40 @@ func (c counts) check(t *testing.T, name string, budget float64) {
 // farCluster has the same round trip between all nodes, and to the database.
 type farCluster struct {
 	*gatetest.Cluster
-	t *testing.T
+	t         *testing.T
+	markers   int64
+	disturbed int // logins
 }
 
-// A node reports its load in the Raft log when that has changed by a tenth, and a claim would wait for
-// that entry. The bystanders keep the change smaller.
-const bystanders = 3000
+// marker is activated to read the length of the Raft log.
+type marker struct{ troupe.Actor }
 
-type bystander struct{ troupe.Actor }
+func (m *marker) LogIndex(context.Context) (uint64, error) { return m.Fence().Epoch, nil }
 
-func (*bystander) Wake(context.Context) error { return nil }
-
-func startFarCluster(t *testing.T) farCluster {
+func startFarCluster(t *testing.T) *farCluster {
 	c := gatetest.Start(t, troupetest.Config{
 		Nodes: nodes, Store: farStore{ormtest.NewMemory().Late()},
-		TTL: time.Hour, // a claim would wait for the log entry of a renewal
+		TTL: time.Hour, // renewals would disturb many logins
 		Server: func(int) server.Config {
 			accounts := account.Config{Signups: 1000}
 			s := testgame.Server(accounts)
-			s.Kinds = append(s.Kinds, troupe.Virtual[bystander]("bystander"))
+			s.Kinds = append(s.Kinds, troupe.Virtual[marker]("marker"))
 			s.Parts = []server.Part{gate.Part(gate.PartConfig{AnyGate: true}), account.Part(accounts)}
 			s.Proxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
 			return s
 		},
 	})
-	for id := range int64(bystanders) {
-		require.NoError(t, c.Node(0).Send(troupe.ID("bystander", id), "Wake"))
-	}
-	time.Sleep(time.Second)
 	c.Network().SetAll(memory.Faults{Delay: roundTrip / 2})
 	time.Sleep(5 * time.Second) // the gates and shards start
-	return farCluster{c, t}
+	return &farCluster{Cluster: c, t: t}
 }
 
-func (c farCluster) newDevice(httpNode int) *client.Account {
+func (c *farCluster) newDevice(httpNode int) *client.Account {
 	return &client.Account{URL: "http://127.0.0.1", HTTP: &http.Client{Transport: proxy{c.Server(httpNode).Handler()}}}
 }
 
 // ticketFor returns a client.Config.Login that chooses the gate.
-func (c farCluster) ticketFor(device *client.Account, gateNode int) func(context.Context) (client.Ticket, error) {
+func (c *farCluster) ticketFor(device *client.Account, gateNode int) func(context.Context) (client.Ticket, error) {
 	return func(ctx context.Context) (client.Ticket, error) {
 		ticket, err := device.Login(ctx)
 		ticket.Addr = c.Name(gateNode)
@@ -176,20 +174,42 @@ func (c farCluster) ticketFor(device *client.Account, gateNode int) func(context
 	}
 }
 
-// login returns the node of the player, and the round trips of a login and one call.
-func (c farCluster) login(device *client.Account, gateNode int) (player string, count float64) {
+// measurement describes a login and one call.
+type measurement struct {
+	player     string // its node
+	roundTrips float64
+	// disturbed is true if the log has another entry than the player's claim, such as a node's periodic report.
+	// The claim may have waited for that entry, for up to one round trip.
+	disturbed bool
+}
+
+func (c *farCluster) login(device *client.Account, gateNode int) measurement {
+	before := c.logIndex()
 	began := time.Now()
 	session := c.Dial(troupe.Ref{}, client.Config{Login: c.ticketFor(device, gateNode)})
 	player, err := testgame.Where(c.t.Context(), session)
 	require.NoError(c.t, err)
 	took := time.Since(began)
 	require.NoError(c.t, session.Close())
-	time.Sleep(10 * roundTrip) // the next login does not meet the work that this one has left
-	return player, float64(took) / float64(roundTrip)
+	entries := c.logIndex() - before - 1
+	m := measurement{player: player, roundTrips: float64(took) / float64(roundTrip), disturbed: entries > 1}
+	if m.disturbed {
+		c.disturbed++
+	}
+	require.Less(c.t, c.disturbed, 100, "a login needs more than one log entry")
+	return m
+}
+
+// logIndex appends an entry to the log, and returns its index when all nodes have applied it.
+func (c *farCluster) logIndex() (index uint64) {
+	c.markers++
+	require.NoError(c.t, c.Node(0).Call(c.t.Context(), troupe.ID("marker", c.markers), "LogIndex", &index))
+	time.Sleep(3 * roundTrip)
+	return index
 }
 
 // accountOf returns the account of a device. Its only character has the same ID.
-func (c farCluster) accountOf(device *client.Account) int64 {
+func (c *farCluster) accountOf(device *client.Account) int64 {
 	number, _, _ := strings.Cut(device.Token, ".")
 	id, err := strconv.ParseInt(number, 10, 64)
 	require.NoError(c.t, err)
@@ -197,7 +217,7 @@ func (c farCluster) accountOf(device *client.Account) int64 {
 }
 
 // passivate returns when the player of a device has no owner.
-func (c farCluster) passivate(device *client.Account) {
+func (c *farCluster) passivate(device *client.Account) {
 	player := troupe.ID("player", c.accountOf(device))
 	owner, _ := c.Node(0).Inspect().Where(player)
 	for i := range nodes {
