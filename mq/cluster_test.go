@@ -40,8 +40,7 @@ type member struct {
 	queue *Queue
 }
 
-// startMemberNode makes the node i. The first begins a cluster by itself, and those of the first
-// three that follow make it one of three.
+// startMemberNode starts node i. The first node bootstraps the cluster, and the next two become its other voters.
 func startMemberNode(t *testing.T, store orm.Store, dir string, ports []int, i int, cfg Config) *member {
 	name := func(i int) string { return fmt.Sprint("n", i+1) }
 	addr := func(i int) string { return fmt.Sprint("127.0.0.1:", ports[i]) }
@@ -90,7 +89,7 @@ func (m *member) crash() {
 	_ = m.queue.Stop(context.Background())
 }
 
-// TestThreeServers: while letters are written, one server becomes three, and then each node
+// TestThreeServers: while messages are written, one server becomes three, and then each node
 // crashes once and comes back. All arrive, once and in order, also from and to a node without a
 // server. With partitions, there are two before the servers grow, and they are raised again before the crashes.
 func TestThreeServers(t *testing.T) {
@@ -138,13 +137,13 @@ func threeServers(t *testing.T, first, then int) {
 	raise(first)
 
 	// Each writer has a receiver of its own, so that order can be seen.
-	const writers, letters = 4, 60
+	const writers, messages = 4, 60
 	var writing sync.WaitGroup
 	var raised atomic.Bool
 	caller := members[3].node
 	for w := range int64(writers) {
 		writing.Go(func() {
-			for n := range letters {
+			for n := range messages {
 				text := fmt.Sprint(n)
 				for try := 0; ; try++ {
 					ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
@@ -185,7 +184,7 @@ func threeServers(t *testing.T, first, then int) {
 	for w := range int64(writers) {
 		var got []string
 		for begin := time.Now(); time.Since(begin) < time.Minute; time.Sleep(100 * time.Millisecond) {
-			if got = textsOf(t, members[3].db, 100+w); len(got) > 0 && slices.Contains([]string{fmt.Sprint(letters - 1), fmt.Sprint(letters-1, " again")}, got[len(got)-1]) {
+			if got = textsOf(t, members[3].db, 100+w); len(got) > 0 && slices.Contains([]string{fmt.Sprint(messages - 1), fmt.Sprint(messages-1, " again")}, got[len(got)-1]) {
 				break
 			}
 		}
@@ -195,12 +194,12 @@ func threeServers(t *testing.T, first, then int) {
 			_, err := fmt.Sscan(text, &n)
 			require.NoError(t, err)
 			if n == next-1 && text == fmt.Sprint(n, " again") {
-				continue // the writer did not know, and wrote another one
+				continue // the writer did not learn the outcome, and wrote another message
 			}
 			require.Equal(t, next, n, "writer %d: %q", w, got)
 			next++
 		}
-		require.Equal(t, letters, next, "writer %d: %q", w, got)
+		require.Equal(t, messages, next, "writer %d: %q", w, got)
 	}
 }
 

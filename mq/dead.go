@@ -52,8 +52,8 @@ type deadLetter struct {
 // maxReason bounds the error text of a dead letter, in bytes.
 const maxReason = 1 << 10
 
-// bury stores a dead letter (M7).
-func (s *stream) bury(ctx context.Context, d deadLetter) error {
+// addDeadLetter stores a dead letter (M7).
+func (s *stream) addDeadLetter(ctx context.Context, d deadLetter) error {
 	publish, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	why := headerText(d.why)
@@ -137,12 +137,12 @@ func (s *stream) reserveDead(ctx context.Context, size int, share float64) error
 	return nil
 }
 
-// errNoDeadLetter wraps the errors of Queue.bury, which has reported them.
+// errNoDeadLetter wraps the errors of Queue.addDeadLetter, which has reported them.
 var errNoDeadLetter = errors.New("store a dead letter")
 
-// bury stores a dead letter, counts it, and reports a refusal.
-func (q *Queue) bury(ctx context.Context, s *stream, d deadLetter) error {
-	err := s.bury(ctx, d)
+// addDeadLetter stores a dead letter, counts it, and reports a refusal.
+func (q *Queue) addDeadLetter(ctx context.Context, s *stream, d deadLetter) error {
+	err := s.addDeadLetter(ctx, d)
 	if err == nil {
 		q.noteDead(d)
 		return nil
@@ -161,9 +161,9 @@ func (q *Queue) noteDead(d deadLetter) {
 	switch {
 	case d.why == reasonRolledBack:
 	case strings.HasPrefix(d.why, "in doubt"):
-		kept.Add("mq: messages are in doubt", slog.String("remedy", "check the receiver of each such dead letter on the queue page, and retry the message only if its effect is missing"))
+		kept.Add("mq: messages are in doubt", errorlog.DataLoss, slog.String("remedy", "check the receiver of each such dead letter on the queue page, and retry the message only if its effect is missing"))
 	default:
-		kept.Add("mq: messages became dead letters", slog.String("remedy", "correct the causes that the queue page shows, and retry or discard the messages there"))
+		kept.Add("mq: messages became dead letters", errorlog.DataLoss, slog.String("remedy", "correct the causes that the queue page shows, and retry or discard the messages there"))
 	}
 }
 
@@ -329,7 +329,7 @@ func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 	}
 	sender := fmt.Sprintf("dead.%d-%d", s.era, number)
 	m := &nats.Msg{
-		Subject: letterSubject(s.name, sender, d.To, d.Method), Data: d.Args,
+		Subject: messageSubject(s.name, sender, d.To, d.Method), Data: d.Args,
 		Header: nats.Header{headerExpected: {"0"}, headerExpectedSubject: {s.name + "." + sender + ".>"}},
 	}
 	if d.JSON {

@@ -14,6 +14,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/counts"
+	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
 // Options configure a Store.
@@ -44,6 +46,8 @@ type Store struct {
 	opts  Options
 
 	readers, writers fifo
+	share            *share.Share // of reads
+	counter          counts.Counter
 
 	tables sync.Map // *orm.Table -> *Statements
 }
@@ -60,6 +64,8 @@ func New(db *sql.DB, d *Dialect, opts Options) *Store {
 	if opts.Reads != nil {
 		s.reads, s.readers, s.writers = opts.Reads, newFIFO(opts.Reads), newFIFO(db)
 	}
+	s.share = share.New(s.reads.Stats().MaxOpenConnections)
+	s.counter.DB = s.countsDatabase()
 	return s
 }
 
@@ -123,11 +129,7 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 		}
 		list = append(list, st)
 	}
-	db := s.db
-	if s.opts.Schema != nil {
-		db = s.opts.Schema
-	}
-	conn, err := db.Conn(ctx)
+	conn, err := s.schemaConn(ctx)
 	if err != nil {
 		return err
 	}
@@ -151,12 +153,23 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 	return nil
 }
 
+// schemaConn returns a connection for schema changes.
+func (s *Store) schemaConn(ctx context.Context) (*sql.Conn, error) {
+	if s.opts.Schema != nil {
+		return s.opts.Schema.Conn(ctx)
+	}
+	return s.db.Conn(ctx)
+}
+
 // refill fills the columns of tables in an in-process database. It releases the
 // connection after each page, so that loads and saves can continue.
 func (s *Store) refill(ctx context.Context, list []*Statements) error {
 	for _, st := range list {
 		if st.Table.Extract == nil {
 			continue
+		}
+		if err := s.counter.DB.Zero(ctx, st.counted(), new(string)); err != nil {
+			return fmt.Errorf("fill columns of %s: %w", st.Name, err)
 		}
 		q := orm.Query{Limit: fillPage}
 		for more := true; more; {
@@ -258,7 +271,11 @@ func scan(ctx context.Context, q Querier, each func(func(...any) error) error, q
 }
 
 // query is scan on a connection for reads.
-func (s *Store) query(ctx context.Context, each func(func(...any) error) error, query string, args ...any) error {
+func (s *Store) query(ctx context.Context, class share.Class, each func(func(...any) error) error, query string, args ...any) error {
+	if err := s.share.Enter(ctx, class); err != nil {
+		return err
+	}
+	defer s.share.Leave(class)
 	if err := s.readers.enter(ctx); err != nil {
 		return err
 	}
@@ -340,7 +357,7 @@ func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row,
 		return nil, err
 	}
 	var found []orm.Row
-	err = s.query(ctx, func(read func(...any) error) error {
+	err = s.query(ctx, share.Find(t, q), func(read func(...any) error) error {
 		row, err := st.ReadFound(q, read)
 		found = append(found, row)
 		return err

@@ -66,8 +66,8 @@ func Open(path string, opts Options) (sqldoc.LaterStore, error) {
 	return sqldoc.LaterStore{Store: sqldoc.New(db, Dialect(), sqldoc.Options{Prefix: opts.Prefix, Reads: reads})}, nil
 }
 
-// readConnections lets loads pass one long query. More readers would delay checkpoints.
-const readConnections = 2
+// readConnections lets loads and short queries pass one long query. More readers would delay checkpoints.
+const readConnections = 3
 
 // openPools returns the connections for writes and for reads. A database in memory has only the first,
 // because each connection would have its own data.
@@ -93,6 +93,7 @@ func openPools(path string, params url.Values) (writes, reads *sql.DB, err error
 		return nil, nil, errors.Join(err, writes.Close())
 	}
 	reads.SetMaxOpenConns(readConnections)
+	reads.SetMaxIdleConns(readConnections)
 	return writes, reads, nil
 }
 
@@ -118,6 +119,11 @@ func Dialect() *sqldoc.Dialect {
 		Indexed: func(ctx context.Context, q sqldoc.Querier, table string) (map[string]bool, error) {
 			return sqldoc.Set(ctx, q, "SELECT a.name FROM pragma_index_list(?) ix, pragma_index_info(ix.name) a, pragma_index_info(ix.name) b"+
 				" WHERE ix.partial = 0 AND a.seqno = 0 AND b.seqno = 1 AND b.name = 'doc_key'", table)
+		},
+		// SQLite has no comments on tables. A trigger that never fires is dumped and dropped with its table.
+		Comment: "SELECT sql FROM sqlite_master WHERE type = 'trigger' AND name = ? || ':comment'",
+		SetComment: func(table, text string) string {
+			return fmt.Sprintf("CREATE TRIGGER IF NOT EXISTS `%[1]s:comment` AFTER UPDATE OF doc_key ON `%[1]s` WHEN 0 BEGIN SELECT '%[2]s'; END", table, text)
 		},
 		Load:     sqldoc.LoadByUpsert,
 		Install:  sqldoc.InstallRowByRow,
