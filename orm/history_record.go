@@ -193,7 +193,7 @@ func (r *recorder) entryOf(rec *journal.Record, count uint64, at time.Time) entr
 		e.writes = append(e.writes, Write{Table: table, Key: key, Schema: r.typ.version, Data: data, Index: index, Mode: Insert})
 		e.bytes += len(key) + len(data) + writeOverheadBytes
 	}
-	insert(r.typ.records, journal.Prefix(r.key)+id, rec.JSON())
+	insert(r.typ.records, journal.Prefix(r.key)+id, journal.EncodeRecord(rec))
 	if len(rec.Items) == 0 && r.owner == "" {
 		return e
 	}

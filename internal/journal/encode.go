@@ -10,10 +10,10 @@ import (
 	"unicode/utf8"
 )
 
-// JSON returns what encoding/json writes without HTML escapes, because people read and search the
+// EncodeRecord returns what encoding/json writes without HTML escapes, because people read and search the
 // values. It needs no reflection. The years of the times must be 0 to 9999, and the values of the
 // changes must be compact JSON.
-func (r *Record) JSON() []byte {
+func EncodeRecord(r *Record) []byte {
 	var room [1024]byte
 	b := appendTime(append(room[:0], `{"time":`...), r.Time)
 	b = appendString(append(b, `,"cause":`...), r.Cause)

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestRecordJSON fills the fields by reflection, so it also fails if Record.JSON lacks a new field.
-func TestRecordJSON(t *testing.T) {
+// TestEncodeRecord fills the fields by reflection, so it also fails if EncodeRecord lacks a new field.
+func TestEncodeRecord(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 1000 {
 		var rec Record
@@ -23,7 +23,7 @@ func TestRecordJSON(t *testing.T) {
 		out := json.NewEncoder(&want)
 		out.SetEscapeHTML(false)
 		require.NoError(t, out.Encode(rec))
-		require.Equal(t, want.String(), string(rec.JSON())+"\n")
+		require.Equal(t, want.String(), string(EncodeRecord(&rec))+"\n")
 	}
 }
 
