@@ -35,8 +35,8 @@ const (
 
 // recentRecords keeps the records of the latest sign-ins. Any goroutine may call its methods.
 type recentRecords struct {
-	// process is nil if another process may change accounts at any time.
-	process *identity.Process
+	// isAlone reports whether no other process can change accounts now. It is nil if that is never known.
+	isAlone func() bool
 
 	mu    sync.Mutex
 	slots [recentSlots]recentSlot
@@ -49,9 +49,14 @@ type recentSlot struct {
 }
 
 func (c *recentRecords) open(node *troupe.Node, db *orm.DB) {
-	hasLease := identity.Of(db).Shared()
-	if hasLease || private.Of(db).Store().Capabilities().Exclusive {
-		c.process, _ = troupe.Service[*identity.Process](node) // a cluster member has none
+	process, isStandalone := troupe.Service[*identity.Process](node)
+	database := identity.Of(db)
+	switch {
+	case !isStandalone:
+	case database.Shared():
+		c.isAlone = func() bool { return process.HasLease(database) }
+	case private.Of(db).Store().Capabilities().Exclusive:
+		c.isAlone = process.Holds
 	}
 }
 
@@ -61,7 +66,7 @@ func (c *recentRecords) slot(id int64) *recentSlot {
 
 // get returns the kept record of an account, or the result of read. The caller must not change the record.
 func (c *recentRecords) get(ctx context.Context, id int64, read func(context.Context, int64) (*record, error)) (*record, error) {
-	if c.process == nil {
+	if c.isAlone == nil {
 		return read(ctx, id)
 	}
 	slot, now := c.slot(id), time.Now()
@@ -69,10 +74,10 @@ func (c *recentRecords) get(ctx context.Context, id int64, read func(context.Con
 	kept := *slot
 	c.mu.Unlock()
 	isRecent := kept.record != nil && kept.record.ID == id && now.Sub(kept.read) < recentFor
-	if isRecent && c.process.Holds() {
+	if isRecent && c.isAlone() {
 		return kept.record, nil
 	}
-	leased := c.process.Holds() // before its lease, a node can read what its predecessor then changes
+	leased := c.isAlone() // before its lease, a node can read what its predecessor then changes
 	r, err := read(ctx, id)
 	if err != nil || !r.live() || !leased {
 		return r, err

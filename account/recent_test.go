@@ -24,6 +24,7 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/storetest"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -269,6 +270,17 @@ func TestBanBySuccessor(t *testing.T) {
 	})
 }
 
+// TestSignInWithLeaseReadsOnce makes a further read of the account fail.
+func TestSignInWithLeaseReadsOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		database := storetest.New()
+		s := startStandalone(t, database)
+		ann := s.must("/account/guest", nil)
+		database.Down.Store(true)
+		s.ticket(ann)
+	})
+}
+
 // unleased is a custom store that several servers can open, and that cannot keep a lease.
 type unleased struct{ orm.TokenSwapper }
 
@@ -276,16 +288,33 @@ func (unleased) Capabilities() orm.Capabilities {
 	return orm.Capabilities{AtomicGroups: true, Inserts: true}
 }
 
+// withoutLeaseTable is a database whose role may not create the table of the lease.
+type withoutLeaseTable struct{ *storetest.Shared }
+
+func (s withoutLeaseTable) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
+	if t.Name == identity.Table {
+		return nil, orm.ErrSchema
+	}
+	return s.Shared.Find(ctx, t, q)
+}
+
 func TestBanByServerWithoutLease(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		store := unleased{ormtest.NewMemory()}
-		first, second := startStandalone(t, store), startStandalone(t, store)
-		ann := first.must("/account/guest", nil)
-		ticket := first.ticket(ann)
-		require.NoError(t, second.ban(ann))
-		_, err := first.dial(ticket)
-		require.ErrorContains(t, err, "spam")
-	})
+	stores := map[string]orm.Store{
+		"no TokenStore": unleased{ormtest.NewMemory()},
+		"no table":      withoutLeaseTable{storetest.New()},
+	}
+	for name, store := range stores {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				first, second := startStandalone(t, store), startStandalone(t, store)
+				ann := first.must("/account/guest", nil)
+				ticket := first.ticket(ann)
+				require.NoError(t, second.ban(ann))
+				_, err := first.dial(ticket)
+				require.ErrorContains(t, err, "spam")
+			})
+		})
+	}
 }
 
 // withoutInserts is a custom store that has only transactions.

@@ -11,6 +11,7 @@ import (
 	"errors"
 	"log/slog"
 	"math"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -87,6 +88,13 @@ func (p *Process) Suspended() bool { return p != nil && p.suspended.Load() }
 // Holds reports whether no other process can have the lease now.
 func (p *Process) Holds() bool {
 	return !p.suspended.Load() && time.Now().UnixMilli() < p.ceiling.Load()
+}
+
+// HasLease is Holds, except that it is false if the process runs without a lease in db; see ErrNoTable.
+func (p *Process) HasLease(db Database) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Contains(p.databases, db) && p.Holds()
 }
 
 // Predecessor returns the last holder of the lease, or zero if there was none.
