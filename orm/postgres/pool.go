@@ -79,7 +79,7 @@ func pool(ctx context.Context, cfg *pgxpool.Config, opts Options, conns int, syn
 		}
 	}
 	if !opts.PgBouncer {
-		cfg.AfterConnect = enableKeepalives
+		cfg.AfterConnect = configureSession
 	}
 	p, err := pgxpool.NewWithConfig(ctx, cfg)
 	if err != nil {
@@ -88,27 +88,28 @@ func pool(ctx context.Context, cfg *pgxpool.Config, opts Options, conns int, syn
 	return p, nil
 }
 
-// setKeepalives makes the server close a connection 15 s after the node's machine has stopped responding.
+// setDefaults makes the server close a connection 15 s after the node's machine has stopped responding.
+// It also selects lz4 if the server has it, because pglz can cost as much as the rest of a save.
 // It keeps the values of the DSN and of the server's configuration.
-const setKeepalives = `SELECT set_config(name, wanted, false) FROM pg_settings
-JOIN (VALUES ('tcp_keepalives_idle', '5'), ('tcp_keepalives_interval', '2'), ('tcp_keepalives_count', '5'))
-	AS k (name, wanted) USING (name)
-WHERE source = 'default'`
+const setDefaults = `SELECT set_config(name, wanted, false) FROM pg_settings
+JOIN (VALUES ('tcp_keepalives_idle', '5'), ('tcp_keepalives_interval', '2'), ('tcp_keepalives_count', '5'),
+	('default_toast_compression', 'lz4')) AS k (name, wanted) USING (name)
+WHERE source = 'default' AND (enumvals IS NULL OR wanted = ANY (enumvals))`
 
-// forceKeepalives is for a role that may not read pg_settings. It replaces those values.
+// forceKeepalives is for a role that may not read pg_settings. It replaces the values of the keepalives.
 const forceKeepalives = `SET tcp_keepalives_idle = 5; SET tcp_keepalives_interval = 2; SET tcp_keepalives_count = 5`
 
-// enableKeepalives limits the locks of a pipeline that has arrived only in part. The server runs the
-// first statements and then waits for the rest, and idleTimeout does not apply to that wait.
+// configureSession applies setDefaults. The keepalives limit the locks of a pipeline that has arrived only in
+// part. The server runs the first statements and then waits for the rest, and idleTimeout does not apply to that wait.
 // The settings are not startup parameters, which a proxy may refuse. The store also works without them.
-func enableKeepalives(ctx context.Context, conn *pgx.Conn) error {
-	_, err := conn.Exec(ctx, setKeepalives)
+func configureSession(ctx context.Context, conn *pgx.Conn) error {
+	_, err := conn.Exec(ctx, setDefaults)
 	if code(err) != "" {
 		_, err = conn.Exec(ctx, forceKeepalives)
 	}
 	refused := code(err) != "" && !conn.IsClosed()
 	if err != nil && !refused {
-		return fmt.Errorf("enable TCP keepalives: %w", err)
+		return fmt.Errorf("configure the session: %w", err)
 	}
 	return nil
 }

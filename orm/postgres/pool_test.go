@@ -43,17 +43,38 @@ WHERE name LIKE 'tcp_keepalives%' AND source IN ('client', 'session')`
 	for param, want := range map[string]string{ // count, idle, interval
 		"pgbouncer=false": "5 5 2", "tcp_keepalives_idle=60": "5 60 2", "pgbouncer=true": "",
 	} {
-		u, err := url.Parse(dsn(t))
-		require.NoError(t, err)
-		if u.RawQuery != "" {
-			u.RawQuery += "&"
-		}
-		u.RawQuery += param
-		s := open(t, u.String())
+		s := openWith(t, param)
 		for _, p := range []*pgxpool.Pool{s.saves, s.loads} {
 			var got string
 			require.NoError(t, p.QueryRow(t.Context(), query).Scan(&got))
 			require.Equal(t, want, got, param)
 		}
 	}
+}
+
+func TestCompression(t *testing.T) {
+	var hasLZ4 bool
+	require.NoError(t, open(t, dsn(t)).saves.QueryRow(t.Context(),
+		"SELECT 'lz4' = ANY (enumvals) FROM pg_settings WHERE name = 'default_toast_compression'").Scan(&hasLZ4))
+	byDefault := "pglz"
+	if hasLZ4 {
+		byDefault = "lz4"
+	}
+	for param, want := range map[string]string{"pgbouncer=false": byDefault, "default_toast_compression=pglz": "pglz"} {
+		var got string
+		require.NoError(t, openWith(t, param).saves.QueryRow(t.Context(), "SHOW default_toast_compression").Scan(&got))
+		require.Equal(t, want, got, param)
+	}
+}
+
+// openWith opens a store with one more parameter in the URL.
+func openWith(t *testing.T, param string) *Store {
+	t.Helper()
+	u, err := url.Parse(dsn(t))
+	require.NoError(t, err)
+	if u.RawQuery != "" {
+		u.RawQuery += "&"
+	}
+	u.RawQuery += param
+	return open(t, u.String())
 }
