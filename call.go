@@ -168,8 +168,8 @@ type callTable struct {
 
 	shards [callShards]callShard
 
-	onBurst       func()                             // called when a shard grows past burstCalls
-	sampleLatency func(overload.Sample) (again bool) // see overload.Monitor.Sample
+	onBurst       func()                                     // called when a shard grows past burstCalls
+	sampleLatency func(overload.Sample) (next time.Duration) // see overload.Monitor.Sample
 
 	parked atomic.Bool
 	wake   chan struct{}
@@ -360,11 +360,11 @@ func (t *callTable) run() {
 			return
 		case due = <-ticker.C:
 		}
-		again := false
+		var nextSample time.Duration
 		if t.sampleLatency != nil {
-			again = t.sampleLatency(probe.Measure(due))
+			nextSample = t.sampleLatency(probe.Measure(due))
 		}
-		if t.sweep() > 0 || again {
+		if t.sweep() > 0 || nextSample == sweepPeriod {
 			continue
 		}
 		// Park. A call that begins after the second sweep sees parked.
@@ -374,10 +374,15 @@ func (t *callTable) run() {
 			continue
 		}
 		ticker.Stop()
+		if nextSample > 0 {
+			ticker.Reset(nextSample)
+		}
 		select {
 		case <-t.stop:
 			return
 		case <-t.wake:
+		case <-ticker.C:
+			t.parked.Store(false)
 		}
 		ticker.Reset(sweepPeriod)
 	}

@@ -124,7 +124,7 @@ func New(cfg Config) (*Node, error) {
 	n.sampler.watch(nil)
 	n.calls = newCallTable(n.now, cfg.CallTimeout)
 	n.monitor.SetThresholds(cfg.Late, cfg.FullAt)
-	n.calls.sampleLatency = func(s overload.Sample) bool {
+	n.calls.sampleLatency = func(s overload.Sample) time.Duration {
 		if n.monitor.Peers.Load() > 0 {
 			n.cluster.samplePeerLimiters(n.now())
 		}

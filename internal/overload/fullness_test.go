@@ -41,7 +41,7 @@ var (
 	throttled = []beat{{cpu: 10 * ms}, {cpu: 10 * ms}, {cpu: 5 * ms, overslept: 70 * ms, quota: true}}
 )
 
-// run repeats the beats for a duration, and returns the last result of Sample.
+// run repeats the beats for a duration, and reports whether the last Sample has asked for another.
 func (p *process) run(d time.Duration, beats ...beat) (again bool) {
 	for end := p.now + d; p.now < end; {
 		for _, b := range beats {
@@ -50,7 +50,7 @@ func (p *process) run(d time.Duration, beats ...beat) (again bool) {
 				s.Throttled = b.overslept + b.yield
 			}
 			p.now, p.cpu = p.now+SamplePeriod+b.overslept+b.yield, s.CPUAfter
-			again = p.Sample(s, int64(p.now), slog.New(slog.DiscardHandler))
+			again = p.Sample(s, int64(p.now), slog.New(slog.DiscardHandler)) > 0
 			p.wasFull, p.limited = p.wasFull || p.Full(), p.limited || p.limiting()
 		}
 	}

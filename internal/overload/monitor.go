@@ -62,12 +62,12 @@ func (m *Monitor) Latency() time.Duration { return time.Duration(m.latency.Load(
 func (m *Monitor) Full() bool { return m.fullness.full() }
 
 // Sample records one measurement, and adjusts Local and Remote. The node samples only while calls
-// are in flight, so that an idle node wakes no goroutine. Sample reports whether another sample is
-// needed even if no call is in flight.
-func (m *Monitor) Sample(s Sample, now int64, log *slog.Logger) (again bool) {
+// are in flight, so that an idle node wakes no goroutine. Sample returns the time after which
+// another sample is needed even if no call is in flight, or 0 if none is needed.
+func (m *Monitor) Sample(s Sample, now int64, log *slog.Logger) (next time.Duration) {
 	latency := m.average(int64(s.latency()))
 	if m.overloadAt < 0 {
-		return false
+		return 0
 	}
 	m.fullness.update(m.slowness(s, now), cpuMark{now, s.CPUAfter})
 
@@ -83,9 +83,12 @@ func (m *Monitor) Sample(s Sample, now int64, log *slog.Logger) (again bool) {
 	m.episode.queued += local.delayed
 	m.episode.rejected += local.rejected
 	m.episode.shed += remote.delayed
-	ongoing := m.episode.update(m.limiting(), latency, now, log)
+	untilRecovery := m.episode.update(m.limiting(), latency, now, log)
 	// A full node may receive no calls, and needs samples to leave that state.
-	return ongoing || m.Peers.Load() > 0 || !m.fullness.settled()
+	if m.limiting() || m.Peers.Load() > 0 || !m.fullness.settled() {
+		return SamplePeriod
+	}
+	return untilRecovery
 }
 
 func (m *Monitor) limiting() bool { return m.Local.Active() || m.Remote.Active() }
@@ -147,8 +150,8 @@ type episode struct {
 // recoveryTime is how long the limiters must be inactive before an episode ends.
 const recoveryTime = int64(time.Minute)
 
-// update starts, extends or ends the episode, and reports whether it is ongoing.
-func (e *episode) update(limiting bool, latency, now int64, log *slog.Logger) bool {
+// update starts, extends or ends the episode, and returns the time until it can end, or 0 if there is none.
+func (e *episode) update(limiting bool, latency, now int64, log *slog.Logger) time.Duration {
 	switch {
 	case limiting && e.since == 0:
 		e.since = now
@@ -161,5 +164,8 @@ func (e *episode) update(limiting bool, latency, now int64, log *slog.Logger) bo
 			"waited", e.queued, "refused", e.rejected, "sentBack", e.shed)
 		*e = episode{}
 	}
-	return e.since != 0
+	if e.since == 0 {
+		return 0
+	}
+	return time.Duration(e.last + recoveryTime - now)
 }

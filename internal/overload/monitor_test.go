@@ -16,12 +16,12 @@ func TestEpisodeIsLoggedOnce(t *testing.T) {
 	var m Monitor
 	m.SetThresholds(10*time.Millisecond, 10*time.Millisecond)
 	now := int64(time.Hour)
-	sample := func(latency time.Duration, times int) (again bool) {
+	sample := func(latency time.Duration, times int) (next time.Duration) {
 		for range times {
 			now += int64(SamplePeriod)
-			again = m.Sample(Sample{Yield: latency}, now, log)
+			next = m.Sample(Sample{Yield: latency}, now, log)
 		}
-		return again
+		return next
 	}
 	for range 10 {
 		sample(time.Second, 50)
@@ -30,11 +30,11 @@ func TestEpisodeIsLoggedOnce(t *testing.T) {
 		}
 		m.Remote.limit = 0
 		m.Remote.TryAcquire()
-		if !sample(0, 3000) {
-			t.Fatal("the episode ended before a minute had passed")
+		if next := sample(0, 3000); next < 30*time.Second || next > 32*time.Second {
+			t.Fatalf("next sample after %v, want the rest of the minute since the limiters stopped", next)
 		}
 	}
-	if sample(0, 6000) {
+	if sample(0, 6000) != 0 {
 		t.Error("an idle monitor still requests samples")
 	}
 	if got := text.String(); strings.Count(got, "\n") != 2 || !strings.Contains(got, "sentBack=10") {
