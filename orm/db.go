@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"reflect"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -294,9 +295,18 @@ func (db *DB) runFlusher() {
 	}
 }
 
+// flushesPerYield is well below the node's default MaxParked.
+const flushesPerYield = 32
+
+// flushDue yields between flushes, so that the node's workers are reused instead of a new one starting
+// for each flush. On a busy CPU it soon stops yielding.
 func (db *DB) flushDue(now time.Time) {
 	db.watchBacklog(now)
-	for db.flushOldest(now.Add(-db.cfg.FlushEvery / 2)) {
+	due := now.Add(-db.cfg.FlushEvery / 2)
+	for n := 1; db.flushOldest(due); n++ {
+		if n%flushesPerYield == 0 && time.Since(now) < db.cfg.FlushEvery/50 {
+			runtime.Gosched()
+		}
 	}
 }
 
