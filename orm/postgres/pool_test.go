@@ -43,7 +43,7 @@ WHERE name LIKE 'tcp_keepalives%' AND source IN ('client', 'session')`
 	for param, want := range map[string]string{ // count, idle, interval
 		"pgbouncer=false": "5 5 2", "tcp_keepalives_idle=60": "5 60 2", "pgbouncer=true": "",
 	} {
-		s := openWith(t, param)
+		s := openWithParam(t, param)
 		for _, p := range []*pgxpool.Pool{s.saves, s.loads} {
 			var got string
 			require.NoError(t, p.QueryRow(t.Context(), query).Scan(&got))
@@ -62,13 +62,13 @@ func TestCompression(t *testing.T) {
 	}
 	for param, want := range map[string]string{"pgbouncer=false": byDefault, "default_toast_compression=pglz": "pglz"} {
 		var got string
-		require.NoError(t, openWith(t, param).saves.QueryRow(t.Context(), "SHOW default_toast_compression").Scan(&got))
+		require.NoError(t, openWithParam(t, param).saves.QueryRow(t.Context(), "SHOW default_toast_compression").Scan(&got))
 		require.Equal(t, want, got, param)
 	}
 }
 
-// openWith opens a store with one more parameter in the URL.
-func openWith(t *testing.T, param string) *Store {
+// openWithParam opens a store with one more parameter in the URL.
+func openWithParam(t *testing.T, param string) *Store {
 	t.Helper()
 	u, err := url.Parse(dsn(t))
 	require.NoError(t, err)
