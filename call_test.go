@@ -18,6 +18,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/internal/frame"
+	"github.com/troupe-go/troupe/internal/overload"
 )
 
 // An OnActivate that calls the actor whose call activates it waits for itself.
@@ -566,4 +567,22 @@ func BenchmarkCallByName(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
+}
+
+func TestSweeperSleepsUntilTheNextSample(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		begun := time.Now()
+		var samples []time.Duration
+		pauses := []time.Duration{sweepPeriod, time.Minute, 0}
+		calls := newCallTable(func() int64 { return int64(time.Since(begun)) }, time.Second)
+		calls.sampleLatency = func(overload.Sample) time.Duration {
+			samples = append(samples, time.Since(begun))
+			return pauses[min(len(samples), len(pauses))-1]
+		}
+		go calls.run()
+		time.Sleep(time.Hour)
+		close(calls.stop)
+		<-calls.done
+		require.Equal(t, []time.Duration{sweepPeriod, 2 * sweepPeriod, time.Minute + 3*sweepPeriod}, samples)
+	})
 }

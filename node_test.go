@@ -568,11 +568,11 @@ func TestFull(t *testing.T) {
 		beats int
 		full  bool
 	}{{time.Second, 6, false}, {0, 600, false}, {time.Second, 40, true}, {0, 300, true}, {0, 200, false}} {
-		again := false
+		var next time.Duration
 		for range s.beats {
-			again = n.monitor.Sample(overload.Sample{Yield: s.late}, n.now(), n.log)
+			next = n.monitor.Sample(overload.Sample{Yield: s.late}, n.now(), n.log)
 		}
-		if s.full && !again {
+		if s.full && next != overload.SamplePeriod {
 			t.Error("a full node has to find out that it is not any more")
 		}
 		if n.Health().Full != s.full {
