@@ -28,8 +28,8 @@ require (
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261229184820-94a1d3c44000
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261229184820-94a1d3c44000
+	github.com/troupe-go/troupe v0.0.0-20261229191449-db5d02551504
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261229191449-db5d02551504
 	golang.org/x/mod v0.41.0
 )
 
