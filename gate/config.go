@@ -178,7 +178,8 @@ type Limits struct {
 	// and 200.
 	MessagesPerSecond, MessageBurst float64
 	// BytesPerSecond and ByteBurst bound a session's bytes as they arrive from
-	// the network. Default 64 KiB and 256 KiB.
+	// the network. The gate reads more slowly above them, regardless of OnFlood. They do
+	// not apply to Gate.WebSocketHandler. Default 64 KiB and 256 KiB.
 	BytesPerSecond, ByteBurst float64
 	// RoutedPerSecond and RoutedBurst limit a session's requests to actors other than the
 	// player's own. Each such request may activate an actor, which adds an entry to the

@@ -180,3 +180,21 @@ func TestNoWebSocketOverHTTP2(t *testing.T) {
 	require.Equal(t, http.StatusUpgradeRequired, response.StatusCode)
 	require.Zero(t, g.open.Load())
 }
+
+// TestWebSocketHandlerHasNoByteRate: at one byte a second, the client would get no echo.
+func TestWebSocketHandlerHasNoByteRate(t *testing.T) {
+	for name, m := range mountings {
+		t.Run(name, func(t *testing.T) {
+			g := newTestGate(t, newFakeBackend(), func(c *Config) { c.TLS, c.Limits.BytesPerSecond, c.Limits.ByteBurst = nil, 1, 1 })
+			conn, held := m.dial(t, m.serve(t, g))
+			write(t, conn, []byte(upgradeRequest))
+			held.flush()
+			heard := upgraded(t, conn)
+			text := strings.Repeat("long", 1000)
+			write(t, conn, ws(aMessage, string(helloOf(1))))
+			write(t, conn, ws(aMessage, asks(1, text)))
+			held.flush()
+			heard.awaitEcho(t, text)
+		})
+	}
+}

@@ -278,6 +278,7 @@ type meteredConn struct {
 	turn    handshakeTurn
 	preface preface
 	late    bool   // the limits per address are left to admitLate
+	anyRate bool   // Limits.BytesPerSecond does not apply
 	rate    bucket // owned by the reading goroutine
 	close   sync.Once
 }
@@ -322,12 +323,21 @@ func (c *meteredConn) Read(p []byte) (int, error) {
 	if n == 0 {
 		return 0, err
 	}
-	lim := &c.g.cfg.Limits
-	if pause := c.rate.take(c.g.clock(), float64(n), lim.BytesPerSecond, lim.ByteBurst); pause > 0 && err == nil {
+	pause := c.charge(n)
+	if pause > 0 && err == nil {
 		err = c.g.pause(pause)
 	}
 	c.turn.afterRead()
 	return n, err
+}
+
+// charge counts n bytes, and returns how long the reader must pause.
+func (c *meteredConn) charge(n int) time.Duration {
+	if c.anyRate {
+		return 0
+	}
+	lim := &c.g.cfg.Limits
+	return c.rate.take(c.g.clock(), float64(n), lim.BytesPerSecond, lim.ByteBurst)
 }
 
 func (c *meteredConn) Write(p []byte) (int, error) {

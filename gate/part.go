@@ -168,7 +168,7 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 		return err
 	}
 	if p.ws == nil {
-		s.Handle("GET /gate", g.WebSocketHandler())
+		s.Handle("GET /gate", g.webSocketHandler(true))
 	}
 	if p.cfg.Authenticate == nil {
 		return nil

@@ -26,15 +26,22 @@ func (g *Gate) ServeWebSocket(l net.Listener) error { return g.accept(l, g.serve
 
 // WebSocketHandler returns an HTTP handler that upgrades requests to sessions, to mount on
 // the application's own server. The limits per IP address apply to requests over TLS, and to all
-// if Config.Proxies is set. WebSockets over HTTP/2 are not supported.
+// if Config.Proxies is set. The gate limits frame rates and sizes, but not byte rates. WebSockets
+// over HTTP/2 are not supported.
 //
 // The gate owns the hijacked connection, and closes it at Stop. Other code must not use or close it.
-func (g *Gate) WebSocketHandler() http.Handler {
+func (g *Gate) WebSocketHandler() http.Handler { return g.webSocketHandler(false) }
+
+// webSocketHandler applies Limits.BytesPerSecond if limitsBytes is true, as for /gate of Part.
+func (g *Gate) webSocketHandler(limitsBytes bool) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		begun := time.Now()
 		conn := g.openWebSocket(w, r, false)
 		if conn == nil {
 			return
+		}
+		if !limitsBytes {
+			liftByteRate(conn.Conn)
 		}
 		if !g.enter() {
 			_ = conn.Close()
