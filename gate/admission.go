@@ -6,6 +6,8 @@
 package gate
 
 import (
+	"bytes"
+	"io"
 	"math"
 	"math/rand/v2"
 	"net/http"
@@ -38,11 +40,14 @@ func (g *Gate) fullError() error {
 }
 
 // queueLogin applies admitLogin, and makes a request to the login endpoint wait for its turn.
-// If it reports false, it has
-// responded. Otherwise the caller must call loginQueue.leave. Without this wait, a flood would use
-// the CPU for tokens that the gate then refuses.
+// If it reports false, it has responded. Otherwise the caller must call loginQueue.leave. Without
+// this wait, a flood would use the CPU for tokens that the gate then refuses.
 func (g *Gate) queueLogin(w http.ResponseWriter, r *http.Request) bool {
 	if !g.admitLogin(w, r) {
+		return false
+	}
+	if err := bufferBody(r); err != nil {
+		http.Error(w, "incomplete request body", http.StatusBadRequest)
 		return false
 	}
 	if g.loginQueue.wait(r.Context(), atEndpoint) {
@@ -52,6 +57,20 @@ func (g *Gate) queueLogin(w http.ResponseWriter, r *http.Request) bool {
 	w.Header().Set("Connection", "close") // idle connections of rejected clients would fill the memory
 	http.Error(w, fullText, http.StatusServiceUnavailable)
 	return false
+}
+
+// bufferBody reads the body of a login ahead. Only then does net/http cancel the request if the client
+// disconnects. A slow upload also does not count as a running login.
+func bufferBody(r *http.Request) error {
+	start, err := io.ReadAll(io.LimitReader(r.Body, maxHelloBytes+1))
+	if err != nil {
+		return err
+	}
+	r.Body = struct {
+		io.Reader
+		io.Closer
+	}{io.MultiReader(bytes.NewReader(start), r.Body), r.Body}
+	return nil
 }
 
 // retrySchedule assigns retry times to the clients that an overloaded gate has

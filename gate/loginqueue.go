@@ -5,6 +5,7 @@ package gate
 import (
 	"container/list"
 	"context"
+	"math"
 	"sync"
 	"time"
 )
@@ -49,7 +50,7 @@ const (
 // init takes Limits.Pending. Waiting handshakes count as pending, and leave half of that to resumes.
 func (q *loginQueue) init(pending int, overloaded func() bool) {
 	if pending < 0 {
-		pending = defaultPending
+		pending = math.MaxInt
 	}
 	q.capacity[atHandshake], q.capacity[atEndpoint] = pending/2, pending
 	q.overloaded = overloaded
@@ -74,7 +75,7 @@ func (q *loginQueue) wait(ctx context.Context, stage loginStage) bool {
 	released := make(chan struct{})
 	place := q.waiting[stage].PushBack(released)
 	if q.due.IsZero() {
-		q.window = minWindow
+		q.window = max(q.running, minWindow) // a smaller window would stall a steady stream of slow logins
 		q.scheduleLocked()
 	}
 	q.mu.Unlock()

@@ -4,7 +4,12 @@ package gate
 
 import (
 	"context"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -140,4 +145,68 @@ func TestLoginQueueForgetsCanceledLogins(t *testing.T) {
 		require.Equal(t, [2]int{0, 10}, q.after(0))
 		require.True(t, q.emptyLocked())
 	})
+}
+
+// TestLoginQueueKeepsUpWithSlowLogins: the logins wait for another service, and use no CPU.
+func TestLoginQueueKeepsUpWithSlowLogins(t *testing.T) {
+	testLoginQueue(t, func(t *testing.T, q *queueTest) {
+		const spacing, loginTime, rampUp = 2 * time.Millisecond, time.Second, 5 * time.Second
+		var delayed atomic.Int32
+		var logins sync.WaitGroup
+		for begun := time.Now(); time.Since(begun) < 4*rampUp; time.Sleep(spacing) {
+			logins.Go(func() {
+				arrived := time.Now()
+				if !q.wait(q.ctx, atEndpoint) {
+					t.Error("a login was refused")
+					return
+				}
+				defer q.leave()
+				if arrived.Sub(begun) > rampUp && time.Since(arrived) > 3*releaseEvery {
+					delayed.Add(1)
+				}
+				time.Sleep(loginTime)
+			})
+		}
+		logins.Wait()
+		require.Zero(t, delayed.Load())
+	})
+}
+
+func TestLoginQueueWithoutAPendingLimit(t *testing.T) {
+	testLoginQueue(t, func(t *testing.T, q *queueTest) {
+		q.init(-1, q.full.Load)
+		q.slow = true
+		q.arrive(atHandshake, 0, defaultPending)
+		require.Equal(t, [2]int{defaultPending, 0}, q.after(3*time.Second))
+	})
+}
+
+// TestLoginRequestEndsWithItsConnection: net/http notices a closed connection only after the body has been read.
+func TestLoginRequestEndsWithItsConnection(t *testing.T) {
+	g := newTestGate(t, newFakeBackend(), func(c *Config) { c.overloaded = func() bool { return true } })
+	ended := make(chan error, 1)
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		g.queueLogin(w, r)
+		ended <- r.Context().Err()
+	}))
+	defer web.Close()
+	conn, err := net.Dial("tcp", web.Listener.Addr().String())
+	require.NoError(t, err)
+	_, err = io.WriteString(conn, "POST /login HTTP/1.1\r\nHost: game\r\nContent-Length: 2\r\n\r\n{}")
+	require.NoError(t, err)
+	require.NoError(t, conn.Close())
+	require.ErrorIs(t, <-ended, context.Canceled)
+}
+
+func TestQueuedLoginKeepsItsBody(t *testing.T) {
+	g := newTestGate(t, newFakeBackend(), nil)
+	for _, size := range []int{0, 10, maxHelloBytes, 2 * maxHelloBytes} {
+		sent := strings.Repeat("x", size)
+		request := httptest.NewRequest(http.MethodPost, "/login", strings.NewReader(sent))
+		require.True(t, g.queueLogin(httptest.NewRecorder(), request))
+		g.loginQueue.leave()
+		body, err := io.ReadAll(request.Body)
+		require.NoError(t, err)
+		require.Equal(t, sent, string(body))
+	}
 }
