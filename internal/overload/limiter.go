@@ -76,10 +76,21 @@ const (
 	idleTime     = int64(time.Second)            // a Limiter stops when it is not needed for this long
 	stallTime    = int64(100 * time.Millisecond) // calls are stalled when none completes for this long
 	shedTarget   = 128                           // shed calls per sample above which retryAfter grows
+	floodCalls   = shedTarget / 2
 )
 
 // Active reports whether calls have to acquire a slot.
 func (l *Limiter) Active() bool { return l.active.Load() }
+
+// flooded reports whether more than floodCalls are queued, or were shed since the last sample.
+func (l *Limiter) flooded() bool {
+	if !l.Active() {
+		return false
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.queued+l.shed > floodCalls
+}
 
 // Start activates the Limiter. It reports false if the Limiter was already active.
 func (l *Limiter) Start(now int64) (started bool) {

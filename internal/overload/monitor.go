@@ -21,7 +21,8 @@ const SamplePeriod = 10 * time.Millisecond
 // A Monitor tracks scheduler latency: the time a runnable goroutine waits for a CPU. Every
 // heartbeat incurs this latency several times, so the Monitor starts its limiters before the
 // latency costs the node its lease. CPU time lost to other processes or to a quota is not
-// counted, because admitting fewer calls would not help. An exhausted quota does count towards
+// counted, because admitting fewer calls would not help. It does count during a flood of calls, when
+// a higher limit would only make the admitted calls slower. An exhausted quota counts towards
 // Full, because further players would make it worse.
 //
 // Only one goroutine may call Sample. The other methods, except SetThresholds and ExpectLogins, are safe for
@@ -65,14 +66,18 @@ func (m *Monitor) Full() bool { return m.fullness.full() }
 // are in flight, so that an idle node wakes no goroutine. Sample returns the time after which
 // another sample is needed even if no call is in flight, or 0 if none is needed.
 func (m *Monitor) Sample(s Sample, now int64, log *slog.Logger) (next time.Duration) {
-	latency := m.average(int64(s.latency()))
+	measured := s.latency()
+	if m.Local.flooded() || m.Remote.flooded() {
+		measured = s.Yield
+	}
+	latency := m.average(int64(measured))
 	if m.overloadAt < 0 {
 		return 0
 	}
 	m.fullness.update(m.slowness(s, now), cpuMark{now, s.CPUAfter})
 
 	// One sample does not start the limiters, because it may be a GC pause.
-	above := int64(s.latency()) > m.overloadAt
+	above := int64(measured) > m.overloadAt
 	repeated := above && m.wasAbove
 	m.wasAbove = above
 	confirmed := repeated || m.limiting()

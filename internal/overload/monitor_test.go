@@ -56,3 +56,33 @@ func TestExpectedLoginsDoNotMakeTheNodeFull(t *testing.T) {
 		t.Error("a lasting overload does not make the node full")
 	}
 }
+
+// Other processes take 3/4 of the CPU. That lowers the limit only while many calls are shed.
+func TestLostCPUTimeCountsDuringAFlood(t *testing.T) {
+	shared := Sample{Yield: 20 * time.Millisecond, CPUBefore: time.Second, CPUAfter: time.Second + 5*time.Millisecond}
+	for _, c := range []struct {
+		shed    int
+		lowered bool
+	}{{floodCalls, false}, {floodCalls + 1, true}} {
+		var m Monitor
+		m.SetThresholds(10*time.Millisecond, 10*time.Millisecond)
+		m.Remote.Start(0)
+		for now := SamplePeriod; now < time.Second/2; now += SamplePeriod {
+			admitted := 0
+			for shed := 0; shed < c.shed; {
+				if _, ok := m.Remote.TryAcquire(); ok {
+					admitted++
+				} else {
+					shed++
+				}
+			}
+			for range admitted {
+				m.Remote.Release()
+			}
+			m.Sample(shared, int64(now), slog.New(slog.DiscardHandler))
+		}
+		if lowered := m.Remote.limit < initialLimit; lowered != c.lowered {
+			t.Errorf("with %d calls shed per sample, the limit is %.0f", c.shed, m.Remote.limit)
+		}
+	}
+}
