@@ -28,8 +28,8 @@ require (
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261229191712-2bfad4f6e40f
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261229191712-2bfad4f6e40f
+	github.com/troupe-go/troupe v0.0.0-20261229195052-5f734e029bee
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261229195052-5f734e029bee
 	golang.org/x/mod v0.41.0
 )
 
