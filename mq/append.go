@@ -66,8 +66,11 @@ func (q *Queue) Carry(ctx context.Context, from troupe.Ref, last troupe.Mark, me
 		a := appending{q: q, part: mainStream, at: last, messages: messages}
 		err = a.carry(ctx, from)
 		stored, number, at = len(messages)-len(a.messages), a.last.Number, a.at
-	} else if stored, err = q.carryToPartitions(ctx, raises, from, messages); stored > 0 {
-		number = messages[stored-1].Number
+	} else {
+		stored, err = q.carryToPartitions(ctx, raises, from, messages)
+		if stored > 0 {
+			number = messages[stored-1].Number
+		}
 	}
 	if stored == 0 {
 		return 0, last, err

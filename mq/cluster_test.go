@@ -184,7 +184,8 @@ func threeServers(t *testing.T, first, then int) {
 	for w := range int64(writers) {
 		var got []string
 		for begin := time.Now(); time.Since(begin) < time.Minute; time.Sleep(100 * time.Millisecond) {
-			if got = textsOf(t, members[3].db, 100+w); len(got) > 0 && slices.Contains([]string{fmt.Sprint(messages - 1), fmt.Sprint(messages-1, " again")}, got[len(got)-1]) {
+			got = textsOf(t, members[3].db, 100+w)
+			if len(got) > 0 && slices.Contains([]string{fmt.Sprint(messages - 1), fmt.Sprint(messages-1, " again")}, got[len(got)-1]) {
 				break
 			}
 		}

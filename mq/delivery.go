@@ -165,9 +165,11 @@ func (d *delivery) read(ctx context.Context, next *uint64, wait *time.Duration) 
 	for {
 		m, err := cur.next(*wait)
 		if errors.Is(err, nats.ErrTimeout) {
-			if m, err = d.s.nextIn(ctx, d.s.messages, ">", *next); m != nil {
+			m, err = d.s.nextIn(ctx, d.s.messages, ">", *next)
+			if m != nil {
 				// It may have been stored just now.
-				if m, err = cur.next(*wait / 2); errors.Is(err, nats.ErrTimeout) {
+				m, err = cur.next(*wait / 2)
+				if errors.Is(err, nats.ErrTimeout) {
 					*wait = min(2**wait, idleMax)
 					return errStalled
 				}

@@ -272,7 +272,8 @@ func (s *stream) last(ctx context.Context, sender string, known uint64) (last tr
 	}
 	// A program, or a role of Queue.As, has the same name as the actor.
 	for from := min(known, seq); from < seq; from = m.Sequence + 1 {
-		if m, err = s.nextIn(ctx, s.messages, subject, from); m == nil {
+		m, err = s.nextIn(ctx, s.messages, subject, from)
+		if m == nil {
 			break
 		}
 		if r := recordOf(m); r.Number != 0 {

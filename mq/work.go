@@ -195,9 +195,13 @@ func (w *worker) handle(s *stream, consumer string, m jetstream.Msg) {
 	if meta, metaErr := m.Metadata(); metaErr == nil {
 		tries = int(meta.NumDelivered)
 	}
-	if tries >= q.cfg.Tries && q.ctx.Err() == nil && q.hasRoomForEvents(q.ctx, s) == nil && q.deadLetterEvent(q.ctx, s, consumer, m, err.Error()) == nil {
-		q.log.Error("mq: event dead-lettered", "event", w.event, "group", w.group, "from", m.Subject(), "tries", tries, "err", err, errorlog.HasOwnFinding)
-		return
+	exhausted := tries >= q.cfg.Tries && q.ctx.Err() == nil
+	if exhausted && q.hasRoomForEvents(q.ctx, s) == nil {
+		unstored := q.deadLetterEvent(q.ctx, s, consumer, m, err.Error())
+		if unstored == nil {
+			q.log.Error("mq: event dead-lettered", "event", w.event, "group", w.group, "from", m.Subject(), "tries", tries, "err", err, errorlog.HasOwnFinding)
+			return
+		}
 	}
 	if tries >= reportTries && q.ctx.Err() == nil {
 		q.problems.report(faultEvents, fmt.Errorf("group %.100s, event %.100s: %w", w.group, w.event, err))

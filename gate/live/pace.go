@@ -63,7 +63,8 @@ func (p *pace) endTurn() { p.early = 0 }
 // wait returns the time until the next diff, or 0 if it is due.
 func (p *pace) wait(now time.Time) time.Duration {
 	wait := p.next.Sub(now)
-	if p.due || p.quiet || wait <= p.early || p.resting(now) {
+	reached := p.due || wait <= p.early
+	if reached || p.quiet || p.resting(now) {
 		return 0
 	}
 	return wait

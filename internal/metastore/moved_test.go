@@ -24,7 +24,8 @@ func movable(t *testing.T, searching time.Duration) (c *cluster, come func(name,
 		n := c.open(Config{
 			ID: name, Addr: addr, Voter: true, Bootstrap: b, Memory: kept[name],
 			FindSeeds: func(ctx context.Context) []string {
-				if sleep.For(ctx, searching); ctx.Err() != nil {
+				sleep.For(ctx, searching)
+				if ctx.Err() != nil {
 					return nil
 				}
 				return []string{"a1", "a2", "a3", "n1", "n2", "n3"}

@@ -74,7 +74,8 @@ func (p *Postman) batch(l *receiver) ([]Letter, time.Duration) {
 			l.reason = err.Error()
 			return nil, p.backoff(l.pauses, 2*LateAfter)
 		}
-		if messages = found; last == l.last { // else a message was added meanwhile
+		messages = found
+		if last == l.last { // else a message was added meanwhile
 			break
 		}
 	}
@@ -85,7 +86,8 @@ func (p *Postman) batch(l *receiver) ([]Letter, time.Duration) {
 	}
 	size := 0
 	for i := range messages {
-		if size += len(messages[i].Args); size > MaxBytes && i > 0 {
+		size += len(messages[i].Args)
+		if size > MaxBytes && i > 0 {
 			return messages[:i], 0
 		}
 	}

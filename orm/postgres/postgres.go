@@ -82,11 +82,13 @@ func Open(ctx context.Context, dsn string, opts Options) (*Store, error) {
 	if !opts.PgBouncer {
 		saves.PrepareConn = matchLockWait
 	}
-	if s.saves, err = pool(ctx, saves, opts, opts.Writers+1, "on"); err != nil {
+	s.saves, err = pool(ctx, saves, opts, opts.Writers+1, "on")
+	if err != nil {
 		s.watch.Close()
 		return nil, err
 	}
-	if s.loads, err = pool(ctx, cfg, opts, opts.LoadConns, "off"); err != nil {
+	s.loads, err = pool(ctx, cfg, opts, opts.LoadConns, "off")
+	if err != nil {
 		s.saves.Close()
 		s.watch.Close()
 		return nil, err
