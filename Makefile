@@ -10,7 +10,7 @@ LIBRARY    := . ./mq ./gate ./account ./orm/postgres ./orm/mysql ./cmd/troupe ./
 # The modules of go.work, which one go command can load together, and all the others.
 WORKSPACE  := $(shell sed -n 's/^\t\(\.[^ ]*\)$$/\1/p' go.work)
 SEPARATE   := $(filter-out $(WORKSPACE),$(patsubst %/go.mod,%,$(sort $(shell find . -name go.mod \
-	-not -path '*/node_modules/*' -not -path '*/testdata/*' -not -path './tmp/*'))))
+	-not -path '*/node_modules/*' -not -path '*/testdata/*' -not -path './tmp/*' -not -path './bin/*'))))
 # The packages of the game that `troupe new` writes. Patterns with ... skip their folder.
 STARTER    := $(addprefix ./cmd/troupe/internal/scaffold/,_game _game/game _game/bots _game/cmd/bots)
 # The npm packages that tests use. The examples import the first.
