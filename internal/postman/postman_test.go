@@ -283,7 +283,7 @@ func TestGivesUp(t *testing.T) {
 		synctest.Wait()
 		want := []string{"actor/1 2: no after 15", "actor/1 4: troupe: handler panicked after 15"}
 		if !slices.Equal(b.dead, want) || !slices.Equal(b.took[actor(1)], []uint64{1, 3, 5}) {
-			t.Errorf("dead: %q, taken in: %v", b.dead, b.took[actor(1)])
+			t.Errorf("dead: %q, processed: %v", b.dead, b.took[actor(1)])
 		}
 		if floor, places := p.State(); floor != 6 || !slices.Equal(places, []postman.Place{{To: actor(2), Next: 6}}) {
 			t.Errorf("floor %d, places %v", floor, places)
@@ -301,7 +301,7 @@ func TestGivesUp(t *testing.T) {
 		time.Sleep(time.Hour)
 		synctest.Wait()
 		if len(b.dead) != 3 || len(b.took[actor(1)]) != 3 {
-			t.Errorf("again: dead %q, taken in %v", b.dead, b.took[actor(1)])
+			t.Errorf("again: dead %q, processed %v", b.dead, b.took[actor(1)])
 		}
 		p.Close()
 	})
