@@ -211,7 +211,7 @@ func loadFence(ctx context.Context, c *mongo.Collection, key string, first orm.T
 				Epoch: int64(token.Epoch), Seq: int64(token.Seq),
 			})
 			if mongo.IsDuplicateKeyError(err) {
-				continue // somebody else created it
+				continue // another process has created it
 			}
 			return orm.Row{Key: key, Token: token}, err
 		}

@@ -161,7 +161,7 @@ var refusals = []int{
 	66,    // ImmutableField
 	121,   // DocumentValidationFailure
 	10334, // BSONObjectTooLarge
-	11000, // DuplicateKey, of an index that somebody has added
+	11000, // DuplicateKey, of an index that an operator has added
 	17280, // KeyTooLong
 	17419, // the document after the update is too large
 	17420,

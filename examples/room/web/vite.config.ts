@@ -9,6 +9,6 @@ export default defineConfig({
   // In a game of your own: npm install ../troupe/clients/ts
   resolve: { alias: { "@troupe/client": local("../../../clients/ts/src/index.ts") } },
   build: { target: "es2022", assetsInlineLimit: 0, modulePreload: { polyfill: false } },
-  // `npm run dev` serves the page on a port of its own and passes on what is for the game.
+  // `npm run dev` serves the page on its own port, and forwards these paths to the game server.
   server: { fs: { allow: [local("../../..")] }, proxy: { "/login": game, "/gate": { target: game, ws: true } } },
 });

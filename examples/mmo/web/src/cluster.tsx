@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Which node owns what: the map of the zone, the nodes, and the button that
-// kills one.
+// The cluster panel: the map of the zone, the nodes and their actors, and buttons that kill a node.
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import { SMALL } from "./screen";

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// How everything that stands on the ground looks. Coordinates are units with
-// the feet at the origin.
+// Drawing of creatures and scenery. Coordinates are world units, with the figure's feet at the origin.
 
 import type { Prop } from "./scenery";
 
@@ -24,7 +23,7 @@ function disc(g: Ctx, x: number, y: number, r: number, colour: string): void {
   g.fill();
 }
 
-/** hero draws a player. t is a clock in seconds, swing the progress of a stroke from 0 to 1. */
+/** hero draws a player. t is the time in seconds. swing is the progress of an attack, from 0 to 1. */
 export function hero(g: Ctx, look: number, dx: number, walking: number, t: number, swing: number, own: boolean): void {
   const tunic = TUNICS[look % 12]!, hair = HAIR[Math.floor(look / 12) % 6]!;
   const stride = Math.sin(t * 13) * walking, bob = Math.abs(Math.cos(t * 13)) * walking * 0.9;

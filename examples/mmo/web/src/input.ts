@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Keys and fingers. The left half of a touch screen is a stick that appears
-// under the finger.
+// Keyboard, mouse and touch input. A touch on the canvas starts a virtual joystick at that point.
 
 import type { World } from "./world";
 

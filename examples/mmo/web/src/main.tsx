@@ -58,7 +58,7 @@ function Bar({ part, kind, text }: { part: number; kind: string; text: string })
   return <div class={`bar ${kind}`}><i style={{ width: `${Math.min(Math.max(part, 0), 1) * 100}%` }} /><span>{text}</span></div>;
 }
 
-/** previous is the experience at which a level began. */
+/** previous returns the experience points at which a level begins. */
 function previous(level: number): number { return (level * (level - 1) / 2) * 50; }
 
 function Portrait() {
@@ -146,5 +146,5 @@ new Renderer(canvas, world).start();
 world.watch();
 render(<App />, document.querySelector("#hud")!);
 
-// For the browser test and for the curious.
+// The browser test reads window.world. It is also available in the browser's console.
 Object.assign(window, { world });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// One frame of the picture.
+// Rendering of one frame on the canvas.
 
 import * as figures from "./figures";
 import { stick } from "./input";
@@ -63,7 +63,7 @@ export class Renderer {
     if (stick.now) this.joystick(g);
   }
 
-  /** idle is the picture behind the login. */
+  /** idle draws the background of the login form. */
   private idle(g: CanvasRenderingContext2D, now: number, width: number, height: number): void {
     const zone = { zone: 1, name: "", look: 1, node: "", x: 640, y: 640, townX: 640, townY: 640, neighbours: [0, 2, 4, 0] as [number, number, number, number] };
     this.scenery ??= new Scenery(zone);
@@ -75,7 +75,7 @@ export class Renderer {
     this.things(g, now, x - w, y - h, x + w, y + h);
   }
 
-  /** strollers are those who walk around the fountain while nobody has logged in. */
+  /** strollers returns the figures that walk around the fountain in the background of the login form. */
   private strollers(g: CanvasRenderingContext2D, t: number): { y: number; draw: () => void }[] {
     return Array.from({ length: 14 }, (_, i) => {
       const turn = i % 2 ? 1 : -1, r = 34 + (i * 37) % 50, a = i * 2.4 + (turn * t * 15) / r;
@@ -92,7 +92,7 @@ export class Renderer {
     }
   }
 
-  /** things draws all that stands, from the back to the front. */
+  /** things draws creatures and scenery, from back to front. */
   private things(g: CanvasRenderingContext2D, now: number, left: number, top: number, right: number, bottom: number): void {
     const t = now / 1000, { tree, trunk } = this.scenery!.palette, own = this.world.me;
     const list: { y: number; draw: () => void }[] = [];
@@ -136,7 +136,7 @@ export class Renderer {
     g.globalAlpha = 1;
   }
 
-  /** labels draws names, the nearest first, and leaves out those without room. */
+  /** labels draws names, the nearest first. It skips a name that would overlap another. */
   private labels(g: CanvasRenderingContext2D, own: number | undefined): void {
     const taken: { x: number; y: number; width: number }[] = [];
     const plate = (x: number, y: number, text: string, colour: string) => {
@@ -158,7 +158,7 @@ export class Renderer {
     const houses = this.scenery!.props.filter((p) => p.kind === "house");
     const indoors = (e: Entity) => houses.some((p) => p.y > e.y && p.y - e.y < p.size * 1.2 && Math.abs(p.x - e.x) < p.size * 0.8);
     for (const { e, far } of near) {
-      if (indoors(e)) continue; // a name on a roof belongs to nobody
+      if (indoors(e)) continue; // the roof hides the figure, so hide its name too
       const high = e.is.kind === Kind.Player ? 18.6 : e.is.look === 3 ? 19 : 14.5;
       if (e.is.kind === Kind.Player && far < 170) plate(e.x, e.y - high, e.is.name, "#ffffff");
       if (e.is.hp < e.is.maxHp && e.is.maxHp > 0) {

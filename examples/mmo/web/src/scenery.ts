@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// The ground of a zone: painted once per tile of 160 units, from the zone's
-// number alone, so that all players see the same trees.
+// The ground of a zone. Each tile of 160 units is painted once. The zone's number is the only
+// random seed, so all players see the same trees.
 
 import { CELL, SIDE } from "./view";
 import type { Zone } from "./world";
@@ -31,7 +31,7 @@ function random(seed: number): () => number {
 
 export interface Prop { kind: "tree" | "rock" | "house" | "fountain" | "stall" | "lamp"; x: number; y: number; size: number; tone: number }
 
-const PIXELS = 4; // per unit, of the painted tiles
+const PIXELS = 4; // pixels per unit in a painted tile
 
 export class Scenery {
   readonly props: Prop[] = [];
@@ -43,7 +43,7 @@ export class Scenery {
     this.plant();
   }
 
-  /** onPath reports whether a point is near a road: from town to the borders with neighbours. */
+  /** onPath reports whether a point is near a road. Roads lead from the town to each neighbouring zone. */
   private onPath(x: number, y: number, margin: number): boolean {
     const { townX, townY, neighbours: [north, east, south, west] } = this.zone;
     if (Math.hypot(x - townX, y - townY) < 92 + margin) return true;
@@ -98,7 +98,7 @@ export class Scenery {
     return canvas;
   }
 
-  /** patches are soft spots that cross the borders of tiles. */
+  /** patches draws translucent areas of colour, which continue across the borders of tiles. */
   private patches(g: CanvasRenderingContext2D, left: number, top: number): void {
     const r = random(this.zone.zone * 104729);
     for (let i = 0; i < 260; i++) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 
-// What kind of screen this is. The same bounds are in style.css.
+// The type of the screen. style.css uses the same limits.
 
-/** TOUCH is true where a finger is the pointer. */
+/** TOUCH is true on a touch screen. */
 export const TOUCH = matchMedia("(pointer: coarse)").matches;
 
-/** SMALL is true where panels start folded: phones, upright or on their side. */
+/** SMALL is true on a phone, in portrait or landscape. The panels then start collapsed. */
 export const SMALL = matchMedia("(max-width: 700px), (max-height: 500px)").matches;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 
-// What there is to try, for those who are new: the chart quest/first-steps puts it here.
+// The task list for new players. The flow chart quest/first-steps sets its entries.
 
 import { SMALL, TOUCH } from "./screen";
 import type { World } from "./world";
 
-/** How to do it with this device, by the deed. */
+/** The hint for each task, for this type of screen. */
 const how: Record<string, string> = {
   walk: TOUCH ? "a finger on the ground" : "W A S D", slay: TOUCH ? "the sword" : "Space", buy: "Shop", survive: SMALL ? "cluster ▾" : "Kill",
 };

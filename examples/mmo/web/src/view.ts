@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Where everything near is drawn: what the server shows, smoothed between its ticks.
+// The drawn positions of nearby creatures: the server's positions, interpolated between its ticks.
 
 import { Smooth, type Space } from "@troupe/client";
 import type { CreatureState } from "./game";
@@ -26,7 +26,7 @@ export class View {
   private readonly smooth: Smooth<CreatureState>;
 
   constructor(near: Space<CreatureState>) {
-    // Players move ten times a second, out of step with the zone's ticks: the easing hides that.
+    // Players send ten moves a second, not aligned with the zone's ticks. Easing hides the resulting jitter.
     this.smooth = new Smooth(near, (s) => s.pos, { jump: 120, ease: 50 });
     near.onEnter(({ handle, state }) => {
       const [x, y] = state.pos;
@@ -35,7 +35,7 @@ export class View {
     near.onLeave((e) => this.entities.delete(e.handle));
   }
 
-  /** hit shows that one has struck another. */
+  /** hit starts the animation of an attack. from and to are handles. */
   hit(from: number, to: number, amount: number, now: number): void {
     const victim = this.entities.get(to), striker = this.entities.get(from);
     if (!victim) return;
@@ -44,7 +44,7 @@ export class View {
     if (striker && striker.x !== victim.x) striker.dx = Math.sign(victim.x - striker.x);
   }
 
-  /** place computes where everything is drawn at a time. */
+  /** place updates the drawn positions for the time now, in milliseconds. */
   place(now: number): void {
     this.smooth.draw(now, (seen, x, y) => {
       const e = this.entities.get(seen.handle)!, moved = Math.hypot(x - e.x, y - e.y);

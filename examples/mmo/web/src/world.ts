@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// The game as the page knows it: the session with the gate, the player, the
-// view. The canvas reads it at each frame; panels re-render when it changes.
+// The page's game state: the gateway session, the player and the nearby creatures.
+// The canvas reads the state at each frame. The panels render again when it changes.
 
 import { Client, StatusError, Views, type PushEvent, type State } from "@troupe/client";
 import { CreatureSpace, PlayerClient, PlayerDataView, type Letter, type Self, type Standing, type Ware } from "./game";
@@ -22,9 +22,9 @@ export interface Live {
 export interface Rates { moves: number; pushes: number; calls: number; kilobytes: number }
 
 const SPEED = 62; // units per second
-const MOVE_EVERY = 100;
-const LOGIN_TIME = 12_000; // the server tries for 8 s
-const AHEAD = 40; // units: a zone lets a newcomer go a little further at once
+const MOVE_EVERY = 100; // milliseconds
+const LOGIN_TIME = 12_000; // milliseconds; the server retries a login for 8 s
+const AHEAD = 40; // units that the page may be ahead of the position in a Zone event without a correction
 
 type Link = "offline" | "online" | "lost";
 
@@ -34,7 +34,7 @@ export class World {
   link: Link = "offline";
   ended = "";
   name = "";
-  /** Who we are; what changes is in sheet. */
+  /** The reply to join. The player's synchronized state is in sheet. */
   self: Self | undefined;
   readonly sheet = new PlayerDataView();
   readonly near = new CreatureSpace();
@@ -56,7 +56,7 @@ export class World {
   rates: Rates = { moves: 0, pushes: 0, calls: 0, kilobytes: 0 };
   history: Rates[] = [];
   moved = 0; // moves sent
-  frames = 0; // that told what is near
+  frames = 0; // updates of the nearby creatures received
   private seq = 0;
   private sentAt = 0;
   private sentX = -1;
@@ -68,13 +68,13 @@ export class World {
 
   constructor() {
     this.sheet.subscribe(() => this.changed());
-    this.near.onEvent((e, _, data) => { // a blow is all that happens
+    this.near.onEvent((e, _, data) => { // the only event is a hit
       const d = new DataView(data.buffer, data.byteOffset), from = d.getUint32(0);
       this.view.hit(from, e.handle, d.getUint32(4), performance.now());
     });
   }
 
-  /** me is our own handle in the zone. */
+  /** me is the player's handle in the zone. */
   get me(): number | undefined { return this.near.own?.handle; }
 
   subscribe(fn: () => void): () => void {
@@ -92,7 +92,7 @@ export class World {
     });
   }
 
-  /** enter logs in and joins. The first refusal is thrown; later the client goes on trying. */
+  /** enter logs in and joins. It throws if the first login fails. The client retries later logins. */
   async enter(name: string): Promise<void> {
     const secret = secretOf(name);
     const ticket = async () => {
@@ -165,7 +165,7 @@ export class World {
         break;
       }
       case Event.Chat:
-        // Whoever comes to a channel again is told its last lines again.
+        // A channel sends its recent lines each time that the player joins it, so skip duplicates.
         if (!this.chat.some((c) => c.at === data.at && c.from === data.from && c.text === data.text)) this.chat = [...this.chat.slice(-79), data];
         break;
       case Event.Mail:
@@ -186,7 +186,7 @@ export class World {
     this.changed();
   }
 
-  /** attempt runs something of the player and shows why it did not work. */
+  /** attempt runs a call. If the call fails, attempt shows the error as a notice and returns undefined. */
   async attempt<T>(what: () => Promise<T>): Promise<T | undefined> {
     try {
       return await what();
@@ -203,7 +203,7 @@ export class World {
         await this.player!.buy(item, 1, number);
         break;
       } catch (err) {
-        // The same number again never buys twice, so a doubt can be repeated away.
+        // The server ignores a duplicate purchase number, so a retry is safe if the outcome is unknown.
         if ((err instanceof StatusError && err.user !== 0) || tries > 20) { this.notice(message(err)); return; }
         await new Promise((done) => setTimeout(done, 300));
       }
@@ -211,7 +211,7 @@ export class World {
     this.notice(`Bought: ${this.wares.get(item)?.name ?? item}`);
   }
 
-  /** refreshWares asks for the prices, which may change while we play. */
+  /** refreshWares loads the prices, which can change during a session. */
   async refreshWares(): Promise<void> {
     const list = await this.attempt(() => this.player!.wares());
     if (list) this.setWares(list);
@@ -233,12 +233,12 @@ export class World {
       this.playerNode = place.playerNode;
       if (place.zoneNode && this.zone) this.zone.node = place.zoneNode;
       this.changed();
-    } catch { /* asked again with the next zone */ }
+    } catch { /* the next Zone event or cluster update repeats the call */ }
   }
 
   /**
-   * watch follows the cluster while the page is shown. A browser has six connections
-   * for one host: tabs in the background would keep others from logging in.
+   * watch subscribes to the cluster's state while the page is visible. A browser opens at most six
+   * connections to a host, so subscriptions of hidden tabs would block logins in other tabs.
    */
   watch(): void {
     let source: EventSource | undefined;
@@ -257,7 +257,7 @@ export class World {
       const old = this.live;
       if (old && live.uptime > old.uptime) {
         const s = live.uptime - old.uptime;
-        // The counters of a node that died are gone: keep the last rate then.
+        // The totals decrease when a node crashes. Keep the last rate in that case.
         const rate = (a: number, b: number, last: number) => (a < b ? last : (a - b) / s);
         const r = this.rates;
         this.rates = {
@@ -278,7 +278,7 @@ export class World {
     this.notice(answer.ok ? `${node} was killed. It comes back in a moment.` : (await answer.text()).trim());
   }
 
-  /** step moves the player; seconds since the last frame. */
+  /** step moves the player. seconds is the time since the last frame. */
   step(now: number, seconds: number): void {
     if (!this.zone || !this.self || this.link === "offline") return;
     const length = Math.hypot(this.inputX, this.inputY);
@@ -300,7 +300,7 @@ export class World {
       this.moved++;
       try {
         this.player!.sendMove(Math.floor(this.x * SCALE), Math.floor(this.y * SCALE), this.seq);
-      } catch { /* too much is waiting: the next move says it all */ }
+      } catch { /* the send queue is full; the next move replaces this one */ }
     }
   }
 
@@ -322,7 +322,7 @@ export class World {
     this.swing = now;
     if (!foe) return;
     this.dx = Math.sign(foe.x - this.x) || this.dx;
-    try { this.player?.sendAttack(foe.handle); } catch { /* the next stroke */ }
+    try { this.player?.sendAttack(foe.handle); } catch { /* the send queue is full; the player can attack again */ }
   }
 
   /** bag lists the items in the bag, in a fixed order. */
@@ -341,7 +341,7 @@ export function message(err: unknown): string {
   return err instanceof Error ? err.message : String(err);
 }
 
-/** secretOf is what proves that a name is ours, kept in this browser. */
+/** secretOf returns the login secret for a name. The first call creates it and stores it in the browser. */
 function secretOf(name: string): string {
   const key = "secret:" + name.toLowerCase();
   let secret = localStorage.getItem(key);

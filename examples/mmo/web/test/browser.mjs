@@ -133,7 +133,7 @@ async function run(url, browser) {
     // A folded chat shows two lines, and the bots talk, too.
     await bob.waitForFunction((text) => window.world.chat.some((c) => c.text === text), `hello from ${suffix}`);
     await ann.waitForFunction((text) => document.querySelector("#chat")?.textContent?.includes(text), `hello from ${suffix}`);
-    const lines = await ann.evaluate((text) => { // told again, as after every crossing
+    const lines = await ann.evaluate((text) => { // a duplicate line, as after a change of zone
       const w = window.world, line = w.chat.find((c) => c.text === text);
       w.push({ event: 4, data: new TextEncoder().encode(JSON.stringify(line)) });
       return w.chat.filter((c) => c.text === text).length;

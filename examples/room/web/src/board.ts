@@ -6,7 +6,7 @@ const cells = Array.from({ length: SIDE * SIDE }, () => document.createElement("
 
 export function makeBoard(into: HTMLElement): void { into.append(...cells); }
 
-/** Turns of the board that bring a seat's corner to the lower left. */
+/** For each seat, the rotation of the board that puts its corner at the lower left. */
 const turns: ((x: number, y: number) => [number, number])[] = [
   (x, y) => [x, y],
   (x, y) => [SIDE - 1 - x, SIDE - 1 - y],
@@ -14,7 +14,7 @@ const turns: ((x: number, y: number) => [number, number])[] = [
   (x, y) => [SIDE - 1 - y, x],
 ];
 
-/** drawBoard shows a board as the player on a seat sees it, with signs in the players' corners. */
+/** drawBoard draws a board, rotated for a seat. signs has the symbol in each player's corner. */
 export function drawBoard(b: Board, seat: number, signs: string[], hint = new Set<number>()): void {
   const turn = turns[seat] ?? turns[0]!;
   const owner = new Array<number>(cells.length), model = new Array<number>(cells.length);
@@ -31,13 +31,13 @@ export function drawBoard(b: Board, seat: number, signs: string[], hint = new Se
     const i = model[at]!, home = CORNERS.indexOf(i), mine = owner[at] !== 0;
     const look = `c${b.colours[i]}${mine ? " own" : ""}${hint.has(i) ? " hint" : ""}`;
     if (cell.className !== look) {
-      // Colour runs from the owner's corner.
+      // The new colour spreads from the owner's corner.
       const from = CORNERS[owner[at]! - 1] ?? i;
       const way = Math.abs(from % SIDE - i % SIDE) + Math.abs(Math.floor(from / SIDE) - Math.floor(i / SIDE));
       cell.style.transitionDelay = hint.size ? "0s" : `${way * 25}ms`;
       cell.className = look;
     }
-    // Fields of one owner flow together: only outer corners are round.
+    // Adjacent fields of one owner form one shape: only its outer corners are round.
     const round = (dx: number, dy: number) => mine && (same(at, dx, 0) || same(at, 0, dy)) ? "0" : "36%";
     cell.style.borderRadius = [round(-1, -1), round(1, -1), round(1, 1), round(-1, 1)].join(" ");
     cell.textContent = mine && home >= 0 ? signs[home] ?? "" : "";

@@ -7,11 +7,11 @@ import { COLOURS, demo, isFree, wins } from "./rules.js";
 import "./style.css";
 import { otherLanguage, words } from "./words.js";
 
-// The server assigns fields, and these have them: nothing here asks for news.
+// State synchronization updates these views when the server changes a field. The page does not poll them.
 const player = new PlayerDataView(), room = new RoomDataView();
 const views = new Views(player, room);
 
-// Whoever has the secret is the player. ?as=2 is another one, for a friend at the same browser.
+// The secret identifies the player. ?as=2 selects a second player in the same browser.
 const as = new URLSearchParams(location.search).get("as") ?? "";
 const secret = localStorage.getItem("secret" + as) ?? crypto.getRandomValues(new Uint32Array(6)).join("-");
 localStorage.setItem("secret" + as, secret);
@@ -32,7 +32,7 @@ let online = true, ended = false, chosen = -1, hovered = -1;
 
 const $ = (id: string) => document.getElementById(id)!;
 
-/** el makes an element; texts stay texts. */
+/** el creates an element. Strings become text nodes, never HTML. */
 function el<K extends keyof HTMLElementTagNameMap>(tag: K, set: Partial<HTMLElementTagNameMap[K]> = {}, ...inside: (Node | string)[]): HTMLElementTagNameMap[K] {
   const e: HTMLElementTagNameMap[K] = document.createElement(tag);
   Object.assign(e, set);
@@ -40,7 +40,7 @@ function el<K extends keyof HTMLElementTagNameMap>(tag: K, set: Partial<HTMLElem
   return e;
 }
 
-/** ask calls the server. What it refuses is no news: the views show what is. */
+/** ask draws the page when a call has ended. It only logs an error, because the views show the current state. */
 const ask = (call: Promise<unknown>) => void call.catch((err: Error) => console.info(err.message)).finally(draw);
 
 function draw(): void {
@@ -66,7 +66,7 @@ function draw(): void {
   drawCard(seated, name);
 }
 
-/** drawSeats keeps its elements, so that the clocks run smoothly. */
+/** drawSeats reuses its elements, so that the animation of the turn timers continues. */
 function drawSeats(seats: RoomDataState["seats"], playing: boolean, name: (i: number) => string): void {
   const list = $("seats"), { board, turn, left } = room.state;
   while (list.children.length > seats.length) list.lastChild!.remove();
@@ -107,7 +107,7 @@ function drawColours(playing: boolean, myTurn: boolean): void {
 
 let card = "";
 
-/** drawCard shows what lies over the board while nobody plays. It is made anew when it is another one. */
+/** drawCard shows the form that covers the board outside a game. It rebuilds the form only when its type changes. */
 function drawCard(seated: boolean, name: (i: number) => string): void {
   const { seats, over } = room.state, { waiting } = player.state;
   const next = ended ? "ended" : waiting ? "waiting" : seated ? over ? "over" : "" : player.shown ? "home" : "";
@@ -148,7 +148,7 @@ let ranked = "";
 async function drawRanking(): Promise<void> {
   const { top, place, players } = await me.ranking();
   const next = [place, players, player.state.games, ...top.flatMap((t) => [t.player, t.name, t.points])].join();
-  if (next === ranked) return; // who is about to click a button keeps it
+  if (next === ranked) return; // replacing the buttons could lose a click
   ranked = next;
   const rows = top.map((t) => {
     const row = el("li", {}, el("span", { className: "name", textContent: t.name }), el("b", { textContent: String(t.points) }));
@@ -176,7 +176,7 @@ $("language").textContent = words.other;
 $("language").onclick = otherLanguage;
 for (const view of [player, room]) view.subscribe(draw);
 player.on((s) => s.games, () => ask(drawRanking())); // now, and after each game
-setInterval(() => { if (card && online && !document.hidden) ask(drawRanking()); }, 5000); // others' games end, too
+setInterval(() => { if (card && online && !document.hidden) ask(drawRanking()); }, 5000); // other players' games also change the ranking
 const boards = demo();
 setInterval(() => { if (!(player.state.room && room.state.seats.length)) drawBoard(boards.next().value!, 0, []); }, 900);
 drawBoard(boards.next().value!, 0, []);

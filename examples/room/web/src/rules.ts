@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 
-// The rules as in board.go, to show what a colour would win. The server decides.
+// A copy of the rules in board.go, for previews of a move. The server decides the result.
 
 export const SIDE = 12, COLOURS = 7;
 
-/** Where seats begin. */
+/** The first field of each seat. */
 export const CORNERS = [SIDE * (SIDE - 1), SIDE - 1, 0, SIDE * SIDE - 1];
 
 export interface Board { colours: Uint8Array; owners: Uint8Array }
@@ -32,7 +32,7 @@ function neighbours(i: number): number[] {
 /** isFree reports whether no seat has the colour. */
 export const isFree = (b: Board, seats: number, colour: number) => CORNERS.slice(0, seats).every((at) => b.colours[at] !== colour);
 
-/** demo returns boards on which two play who look no further than their next move. */
+/** demo returns the boards of a game between two computer players, who each look one move ahead. */
 export function* demo(): Generator<Board> {
   for (;;) {
     const b = { colours: new Uint8Array(SIDE * SIDE).map(() => Math.random() * COLOURS), owners: new Uint8Array(SIDE * SIDE) };

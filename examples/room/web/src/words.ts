@@ -70,7 +70,7 @@ const zh: typeof en = {
 
 const chosen = () => localStorage.getItem("language") ?? (navigator.language.startsWith("zh") ? "zh" : "en");
 
-/** words are those of the language that the browser prefers, or the player has chosen. */
+/** words has the texts in the language that the player has chosen, or else in the browser's language. */
 export const words = chosen() === "zh" ? zh : en;
 document.documentElement.lang = chosen();
 
