@@ -10,9 +10,12 @@
 
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
+import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pipeline } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { chromium } from "playwright-core";
 
@@ -20,20 +23,51 @@ const { SHOTS: shots, CHROMIUM: executablePath = "/usr/bin/chromium" } = process
 const dir = mkdtempSync(join(tmpdir(), "room-")), program = join(dir, "room");
 execFileSync("go", ["build", "-ldflags=-s -w", "-o", program, "."], { cwd: fileURLToPath(new URL("../..", import.meta.url)), stdio: "inherit" });
 
-let game, master;
+let game, gamePort, master;
 
-/** serve starts the game and returns its address. */
-function serve(address) {
-  game = spawn(program, ["-http", address, "-admin", "off", "-db", join(dir, "room.db")], { stdio: ["ignore", "pipe", "inherit"] });
-  return new Promise((resolve, reject) => {
+/** serve starts the game on a new port. */
+async function serve() {
+  game = spawn(program, ["-http", "127.0.0.1:0", "-admin", "off", "-db", join(dir, "room.db")], { stdio: ["ignore", "pipe", "inherit"] });
+  gamePort = await new Promise((resolve, reject) => {
     let text = "";
     game.stdout.on("data", (chunk) => {
       text += chunk;
       master = text.match(/#master=\w+/)?.[0];
-      if (master) resolve(text.match(/http:\/\/[\d.:]+/)[0]);
+      if (master) resolve(Number(text.match(/http:\/\/[\d.]+:(\d+)/)[1]));
     });
     game.on("exit", (code) => reject(new Error(`the game ended: ${code} ${text}`)));
   });
+}
+
+/** kill ends the game without a shutdown, and waits until the process has exited. */
+async function kill() {
+  gamePort = undefined;
+  game.removeAllListeners("exit");
+  game.kill("SIGKILL");
+  await once(game, "exit");
+}
+
+/** Network is a TCP proxy between one player and the game. Its address stays when the game restarts. */
+class Network {
+  online = true;
+  sockets = new Set();
+  server = createServer((socket) => {
+    if (!this.online || !gamePort) return void socket.destroy();
+    this.sockets.add(socket);
+    pipeline(socket, connect(gamePort, "127.0.0.1"), socket, () => this.sockets.delete(socket));
+  }).unref();
+
+  /** listen returns the URL of the game through this network. */
+  async listen() {
+    await once(this.server.listen(0, "127.0.0.1"), "listening");
+    return `http://127.0.0.1:${this.server.address().port}`;
+  }
+
+  /** disconnect closes all connections, and refuses new ones until online is set. */
+  disconnect() {
+    this.online = false;
+    for (const socket of this.sockets) socket.destroy();
+  }
 }
 
 const desktop = { viewport: { width: 1280, height: 800 } };
@@ -77,13 +111,19 @@ const mine = "#colours button:not([disabled])";
 /** move waits for the player's turn and takes the colour that wins most, or least. */
 async function move(page, well = true) {
   await page.waitForSelector(`${mine}, ${card}`);
-  await page.evaluate(([mine, well]) => [...document.querySelectorAll(mine)].sort((a, b) => Number(b.textContent) - Number(a.textContent)).at(well ? 0 : -1)?.click(), [mine, well]);
-  await page.waitForFunction((mine) => !document.querySelector(mine), mine);
+  // The check is in the same task as the click, because the player's next turn can begin at any later time.
+  const enabled = await page.evaluate(([mine, well]) => {
+    const buttons = [...document.querySelectorAll(mine)].sort((a, b) => Number(b.textContent) - Number(a.textContent));
+    buttons.at(well ? 0 : -1)?.click();
+    return document.querySelectorAll(mine).length;
+  }, [mine, well]);
+  assert.equal(enabled, 0, "a click disables the colours");
 }
 
 async function run(browser) {
-  const url = await serve("127.0.0.1:0");
-  const ann = await open(browser, url, desktop), bob = await open(browser, url, phone);
+  await serve();
+  const mobile = new Network(), url = await new Network().listen();
+  const ann = await open(browser, url, desktop), bob = await open(browser, await mobile.listen(), phone);
   await step("find each other", async () => {
     await shot(ann, "home");
     await shot(bob, "home-phone");
@@ -110,19 +150,19 @@ async function run(browser) {
   });
 
   await step("a phone without a network", async () => {
-    await bob.context().setOffline(true);
-    await bob.waitForSelector("#trouble:not([hidden])", { timeout: 3_000 }).catch(() => {}); // Chromium may leave the socket alone
-    await bob.context().setOffline(false);
+    mobile.disconnect();
+    await bob.waitForSelector("#trouble:not([hidden])");
+    mobile.online = true;
+    await bob.waitForSelector("#trouble", { state: "hidden" });
     await Promise.all([move(ann), move(bob)]);
   });
 
   await step("the server is killed and comes back", async () => {
     const before = await fields(ann);
-    game.removeAllListeners("exit");
-    game.kill("SIGKILL");
+    await kill();
     await ann.waitForSelector("#trouble:not([hidden])");
     await shot(ann, "trouble");
-    await serve(url.slice("http://".length));
+    await serve();
     await ann.waitForSelector("#trouble", { state: "hidden" });
     await Promise.all([move(ann), move(bob)]);
     const after = await fields(ann);
