@@ -39,7 +39,9 @@ type polledConn struct {
 	empty   bool // the last Read has drained the socket
 	overdue bool // the run begins because readBy was reached
 
-	ends atomic.Bool // an event may be a close or an error, so Read cannot rely on empty
+	// ends is set when an event may be a close or an error, so Read cannot rely on empty. It is never
+	// cleared: a close causes only one event, which can arrive just after a Read has found nothing.
+	ends atomic.Bool
 	late atomic.Bool // readBy has passed
 
 	// mu guards the fields below.
@@ -190,7 +192,6 @@ func (c *polledConn) Read(p []byte) (int, error) {
 	case !errors.Is(err, syscall.EAGAIN):
 		return 0, os.NewSyscallError("read", err)
 	}
-	c.ends.Store(false)
 	return c.nothing(p)
 }
 
