@@ -211,7 +211,7 @@ func (d *diskGuard) transferLeadership(ctx context.Context, spawn func(func())) 
 				continue
 			}
 			d.n.log.Warn("metastore: disk space low, transferring leadership", "to", v.ID)
-			d.n.raft.LeadershipTransferToServer(raft.ServerID(v.ID), raft.ServerAddress(v.Addr))
+			d.n.offerLeadership(&Server{ID: v.ID, Addr: v.Addr})
 			return
 		}
 	})

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -163,6 +164,31 @@ func TestHandOverTriesAgain(t *testing.T) {
 		require.True(t, next, "stopped without a successor")
 		<-claimed
 	})
+}
+
+// TestHandOverLeavesNoGoroutine: the leader stops while one follower is down and the other stores
+// nothing, and loses its quorum after the first transfer has timed out. A goroutine of Raft that stays
+// blocked makes synctest.Test panic. Raft unblocks it at random, so the test has several rounds.
+func TestHandOverLeavesNoGoroutine(t *testing.T) {
+	for range 8 {
+		synctest.Test(t, func(t *testing.T) {
+			c, stores, _ := faultyCluster(t)
+			lead := c.leader("")
+			c.sameHash()
+			followers := slices.DeleteFunc([]string{"n1", "n2", "n3"}, func(name string) bool { return name == lead })
+			c.stop(followers[0]) // of two followers with the same entries, Raft chooses the first
+			hang := make(chan struct{})
+			defer close(hang)
+			stuck := stores[followers[1]]
+			stuck.mu.Lock()
+			stuck.hang = hang
+			stuck.mu.Unlock()
+			c.nodes[lead].raft.Barrier(0)
+			time.Sleep(1400 * time.Millisecond) // Raft now waits from 1.3 s to 2.6 s before its next retry to the stopped follower
+			time.AfterFunc(300*time.Millisecond, func() { c.net.isolate(lead, true) })
+			c.stop(lead)
+		})
+	}
 }
 
 // TestDiskError: the first failed write is fatal, never retried.

@@ -147,9 +147,7 @@ func (s *granting) tick() {
 	}
 	if fx.StepDown {
 		s.n.log.Warn("metastore: leader cannot commit, transferring leadership")
-		// Do not wait for the result, which never comes if the disk hangs. The watchdog escalates
-		// in that case.
-		s.n.raft.LeadershipTransfer()
+		s.n.offerLeadership(nil) // the watchdog escalates if this has no effect
 	}
 	if fx.Mute && s.n.stream != nil {
 		s.n.log.Warn("metastore: leader still cannot commit, isolating the node")

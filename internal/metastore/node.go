@@ -19,7 +19,6 @@ import (
 
 	"github.com/troupe-go/troupe/internal/ballast"
 	"github.com/troupe-go/troupe/internal/metastore/core"
-	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // Node is one node's metastore: a Raft voter, or a follower of a voter's feed.
@@ -55,6 +54,7 @@ type Node struct {
 	pace     *writePace    // latency of writes to the log
 	changing chan struct{} // held by a change of the voters
 	tuning   sync.Mutex    // held by reconfigure
+	offer    lastOffer
 
 	found atomic.Pointer[[]string] // the last result of Config.FindSeeds
 	seek  chan struct{}            // wakes runSeeds
@@ -357,28 +357,6 @@ func (n *Node) shutStream() {
 	if n.stream != nil {
 		n.stream.shut()
 		n.pipes.shut()
-	}
-}
-
-// handOver transfers leadership if this node leads several voters, so that they need not wait for
-// an election timeout.
-func (n *Node) handOver() {
-	if n.raft == nil || n.ctx.Err() != nil || len(n.Voters()) < 2 {
-		return
-	}
-	if _, self := n.leader(); !self {
-		return
-	}
-	ctx, cancel := context.WithTimeout(n.ctx, 2*n.cfg.ElectionTimeout)
-	defer cancel()
-	for ctx.Err() == nil {
-		// The result may never come, so poll for the new leader. Raft abandons a transfer after one
-		// election timeout, and refuses a second one until then.
-		n.raft.LeadershipTransfer()
-		sleep.For(ctx, 10*time.Millisecond)
-		if addr, self := n.leader(); !self && addr != "" {
-			return
-		}
 	}
 }
 
