@@ -87,7 +87,8 @@ func TestStopDoesNotReportLossBeforeNewLease(t *testing.T) {
 		c.Isolate(2)
 		time.Sleep(time.Minute)
 		c.Heal()
-		c.WaitMembers(3)
+		// The other nodes can see the new lease before its holder has the reply.
+		require.Eventually(t, func() bool { return c.Node(2).Health().Ready }, time.Minute, 10*time.Millisecond)
 		require.NoError(t, c.Server(2).Stop(t.Context()))
 		require.Zero(t, deactivated.Load())
 	})
