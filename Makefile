@@ -32,8 +32,8 @@ export GOLANGCI_LINT_CACHE := $(CURDIR)/tmp/lint-cache
 # `make lint` runs go vet.
 TEST  := go test -vet=off -timeout 30m
 # Short tests spend much of their time waiting, so two packages run per CPU. The slowest package takes
-# about a minute on a busy machine. At the timeout, go test names the tests that still run.
-SHORT := go test -vet=off -timeout 3m -short -p $$((2 * $$(getconf _NPROCESSORS_ONLN)))
+# 90 s, and over 3 min on an overloaded machine. At the timeout, go test names the tests that still run.
+SHORT := go test -vet=off -timeout 10m -short -p $$((2 * $$(getconf _NPROCESSORS_ONLN)))
 
 # Compiling is half of the time of these targets. With fewer garbage collections it is 12 % faster.
 test static compat web race-core ci-static: export GOGC ?= 400
