@@ -87,8 +87,8 @@ func (o *owner) deactivate(ctx context.Context) error {
 	for _, att := range o.att {
 		err = errors.Join(err, att.Deactivate(ctx))
 	}
-	o.leave()
 	o.end()
+	o.leave() // as on a node, Do fails only after InstanceEnded
 	return err
 }
 
