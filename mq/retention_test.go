@@ -249,6 +249,13 @@ func TestSendersAreLimited(t *testing.T) {
 		const senders = 2 * maxSenders
 		w := newWorld(t, Config{}).start()
 		s := w.stream()
+		var reader *reading
+		require.True(t, assertSoon(func() bool { // the reader can begin a second after the stream has opened
+			w.queue.mu.Lock()
+			reader = w.queue.readers[mainStream]
+			w.queue.mu.Unlock()
+			return reader != nil && reader.current() != nil
+		}))
 		for range cap(s.senders) {
 			s.senders <- struct{}{}
 		}
@@ -258,7 +265,7 @@ func TestSendersAreLimited(t *testing.T) {
 		time.Sleep(time.Second)
 		require.EqualValues(t, senders, s.waiting.Load())
 		woken := make(chan error, 1)
-		go func() { woken <- w.queue.readers[mainStream].wake(t.Context(), troupe.Name("ledger", "c")) }()
+		go func() { woken <- reader.wake(t.Context(), troupe.Name("ledger", "c")) }()
 		time.Sleep(time.Second)
 		require.Empty(t, woken)
 		for range cap(s.senders) {
