@@ -52,7 +52,10 @@ func (g *Guard) scope() string {
 // proposals returns the newest identity in the log, if any, and the proposals in this node's scope,
 // oldest first.
 func (g *Guard) proposals(log Log) (newest Cluster, scoped []proposal, err error) {
-	list := log.List(proposalPrefix)
+	// List is no snapshot: of the entries that are applied meanwhile, it can return a later proposal
+	// and miss the deciding one. Only the proposals up to the applied index are complete.
+	applied := log.Applied()
+	list := slices.DeleteFunc(log.List(proposalPrefix), func(kv core.KV) bool { return kv.Version > applied })
 	slices.SortStableFunc(list, func(a, b core.KV) int { return cmp.Compare(a.Version, b.Version) })
 	for _, kv := range list {
 		var p proposal
