@@ -23,14 +23,32 @@ function Field({ name, label, hint, wrong, children }: { name: string; label: st
   );
 }
 
-function Text({ value, onSet, placeholder, list, area }: { value: string; onSet: (text: string) => void; placeholder?: string; list?: string[]; area?: boolean }): JSX.Element {
+interface TextEvent { currentTarget: { value: string } }
+
+/** A text field that calls onSet when the user leaves it or presses Enter. */
+export function Text({ value, onSet, placeholder, label, list, area }: {
+  value: string; onSet: (text: string) => void; placeholder?: string; label?: string; list?: string[]; area?: boolean;
+}): JSX.Element {
   const id = useRef(`l${fresh()}`);
-  const set = (e: { currentTarget: { value: string } }): void => { if (e.currentTarget.value !== value) onSet(e.currentTarget.value); };
-  if (area) return <textarea rows={Math.min(6, 1 + Math.ceil(value.length / 34))} value={value} placeholder={placeholder} onChange={set} />;
+  // Each render sets the element's text, so a render for a server's response must use the text that is being typed.
+  const typing = useRef<{ over: string; text: string } | undefined>(undefined);
+  const text = typing.current?.over === value ? typing.current.text : value;
+  const field = {
+    value: text,
+    placeholder,
+    "aria-label": label,
+    onInput: (e: TextEvent): void => { typing.current = { over: value, text: e.currentTarget.value }; },
+    onBlur: (): void => { typing.current = undefined; },
+    onChange: (e: TextEvent): void => {
+      typing.current = undefined;
+      if (e.currentTarget.value !== value) onSet(e.currentTarget.value);
+    },
+  };
+  if (area) return <textarea {...field} rows={Math.min(6, 1 + Math.ceil(value.length / 34))} />;
   return (
     <>
-      <input value={value} placeholder={placeholder} autocomplete="off" spellcheck={false} list={list ? id.current : undefined} onChange={set} />
-      {list && <datalist id={id.current}>{list.map((text) => <option key={text} value={text} />)}</datalist>}
+      <input {...field} autocomplete="off" spellcheck={false} list={list ? id.current : undefined} />
+      {list && <datalist id={id.current}>{list.map((option) => <option key={option} value={option} />)}</datalist>}
     </>
   );
 }

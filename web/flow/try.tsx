@@ -8,7 +8,7 @@ import { useEffect, useState } from "preact/hooks";
 import { post } from "../kit/desk";
 import { say } from "../kit/text";
 import { isRaw, number, shown, walk, type Ask, type Chart, type Value, type Values } from "./chart";
-import type { Problem } from "./fields";
+import { Text, type Problem } from "./fields";
 import { choicesOf, named, type Words } from "./palette";
 
 export interface Entry { wait?: string; answers?: Values; on?: string; with?: Values; times?: number; did?: string[]; runs?: string[]; ended?: string }
@@ -91,7 +91,7 @@ export function Try({ chart, drafts, base, words, course, setCourse, onScene, ti
               const set = (t: string): void => setFields({ ...fields, [name]: { ...fields[name], [f.name]: f.type === "text" || f.type === "time" ? t : (number(t) ?? 0) } });
               return <label key={f.name}>{f.name}{choices.length && choices.length <= 300
                 ? <select value={text} onChange={(x) => set(x.currentTarget.value)}>{choices.map((c) => <option key={c.value} value={c.value}>{c.name}</option>)}</select>
-                : <input value={text} onChange={(x) => set(x.currentTarget.value)} />}</label>;
+                : <Text value={text} onSet={set} />}</label>;
             })}
             <label class="few">×<input inputMode="numeric" value={times[name] ?? "1"} onInput={(x) => setTimes({ ...times, [name]: x.currentTarget.value })} /></label>
             <button type="button" disabled={!now || !!now.ended} onClick={() => {
@@ -111,7 +111,7 @@ export function Try({ chart, drafts, base, words, course, setCourse, onScene, ti
         return (
           <li key={name}><span>{named(f ?? { name, title: "" })}</span>
             {f?.kind === "ask" ? <button type="button" role="switch" aria-checked={answers[name] === true} onClick={() => answer(name, answers[name] !== true)}>{answers[name] === true ? say("yes", "是") : say("no", "否")}</button>
-              : <input value={shown(answers[name])} placeholder={f?.kind === "get" ? "0" : "done, fail, 3s"} aria-label={name} onChange={(e) => answer(name, f?.kind === "get" && f.type !== "text" && f.type !== "time" ? (number(e.currentTarget.value) ?? 0) : e.currentTarget.value.trim() || "done")} />}
+              : <Text value={shown(answers[name])} placeholder={f?.kind === "get" ? "0" : "done, fail, 3s"} label={name} onSet={(t) => answer(name, f?.kind === "get" && f.type !== "text" && f.type !== "time" ? (number(t) ?? 0) : t.trim() || "done")} />}
           </li>
         );
       })}</ul>

@@ -38,9 +38,18 @@ async function run(url, browser) {
     await keys("Insert");
     await page.keyboard.type("chase");
     await shoot(page, "flow-add");
+    let releaseCheck;
+    const typed = new Promise((resolve) => { releaseCheck = resolve; });
+    await page.route("**/check", (route) => typed.then(() => route.continue()));
     await keys("Enter");
     assert.match(await picked(page), /chase/);
     await page.fill("[data-field='with.pace'] input", "7");
+    const checked = page.waitForResponse("**/check");
+    releaseCheck();
+    await (await checked).finished();
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+    assert.equal(await page.inputValue("[data-field='with.pace'] input"), "7", "the result of a check keeps the typed text");
+    await page.unrouteAll({ behavior: "wait" });
     await keys("Enter");
     await page.waitForFunction(() => document.querySelector("[data-field='with.pace'] .bad")?.textContent.includes("at most 3"));
     assert.ok(await page.isDisabled(".save"), "it cannot run");
