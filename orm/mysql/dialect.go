@@ -39,10 +39,7 @@ func dialect(l *loader) *sqldoc.Dialect {
 				"SELECT column_name, data_type FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = ?", table)
 		},
 		Indexed: func(ctx context.Context, q sqldoc.Querier, table string) (map[string]bool, error) {
-			return sqldoc.Set(ctx, q, "SELECT a.column_name FROM information_schema.statistics a"+
-				" JOIN information_schema.statistics b USING (table_schema, table_name, index_name)"+
-				" WHERE table_schema = DATABASE() AND table_name = ?"+
-				" AND a.seq_in_index = 1 AND b.seq_in_index = 2 AND b.column_name = 'doc_key'", table)
+			return sqldoc.Set(ctx, q, indexedColumns, table, table)
 		},
 		Load:     l.load,
 		Install:  l.install,
@@ -52,6 +49,14 @@ func dialect(l *loader) *sqldoc.Dialect {
 		Retry:    retry,
 	}
 }
+
+// indexedColumns selects the first column of each index whose second column is doc_key. Both
+// parameters are the table's name. Each read of information_schema names the database and the
+// table itself: with a join condition instead, MariaDB opens every table and view of the server.
+const indexedColumns = "SELECT column_name FROM information_schema.statistics" +
+	" WHERE table_schema = DATABASE() AND table_name = ? AND seq_in_index = 1 AND index_name IN" +
+	" (SELECT index_name FROM information_schema.statistics" +
+	" WHERE table_schema = DATABASE() AND table_name = ? AND seq_in_index = 2 AND column_name = 'doc_key')"
 
 // maxChunk is the largest number of rows per statement.
 const maxChunk = 512

@@ -162,6 +162,34 @@ func TestLongNames(t *testing.T) {
 	}
 }
 
+// TestIndexLookupReadsOneTable checks MariaDB's plan for the query that Migrate runs for each table.
+func TestIndexLookupReadsOneTable(t *testing.T) {
+	db, err := sql.Open("mysql", dsn(t))
+	require.NoError(t, err)
+	defer db.Close()
+	var version string
+	require.NoError(t, db.QueryRowContext(t.Context(), "SELECT VERSION()").Scan(&version))
+	if !strings.Contains(version, "MariaDB") {
+		t.Skip("MySQL reads information_schema from its data dictionary, and opens no table")
+	}
+
+	plan, err := db.QueryContext(t.Context(), "EXPLAIN "+strings.ReplaceAll(indexedColumns, "?", "'doc_player'"))
+	require.NoError(t, err)
+	defer plan.Close()
+	reads := 0
+	for plan.Next() {
+		var other any
+		var table, key sql.NullString
+		require.NoError(t, plan.Scan(&other, &other, &table, &other, &other, &key, &other, &other, &other, &other))
+		if table.String == "statistics" {
+			require.Equal(t, "TABLE_SCHEMA,TABLE_NAME", key.String)
+			reads++
+		}
+	}
+	require.NoError(t, plan.Err())
+	require.Equal(t, 2, reads)
+}
+
 // TestManyColumns: MySQL adds only so many columns instantly, 64 in 8.4 and 255 in 9.
 func TestManyColumns(t *testing.T) {
 	if testing.Short() {
