@@ -5,6 +5,7 @@ package ormtest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -33,41 +34,50 @@ type ownersKey struct {
 	newest orm.Token      // of all loads and acknowledged saves that are over
 }
 
-// run makes steps at random, then waits for owners that do not know yet that
-// they were overtaken.
+// run makes random steps, and then waits for the stale owners that still write.
 func (k *ownersKey) run(steps int) {
-	k.activate(rand.IntN(2), false)
-	for range steps {
-		switch n := rand.IntN(100); {
-		case n < 50:
-			k.buy(k.owner, true)
-		case n < 60:
-			ctx, cancel := context.WithTimeout(context.Background(), patience())
-			_ = k.owner.tick(ctx) // see check
-			cancel()
-		case n < 75:
-			k.buy(k.owner, false)
-		case n < 80: // in order
-			ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
-			_ = k.owner.deactivate(ctx) // fails when it was fenced, or its node has crashed
-			cancel()
-			k.activate(1-k.at, false)
-		case n < 85: // a panic: the node goes on with a fresh activation
-			k.owner.leave()
-			k.activate(k.at, rand.IntN(2) == 0)
-		default: // taken over while it is alive
-			old := k.owner
-			k.activate(1-k.at, false)
-			k.zombies.Add(1)
-			go func() {
-				defer k.zombies.Done()
-				k.haunt(old)
-			}()
-		}
+	err := k.activate(rand.IntN(2), false)
+	for i := 0; i < steps && err == nil; i++ {
+		err = k.step()
+	}
+	if err != nil {
+		k.world.t.Errorf("owner %d: %v", k.id, err)
 	}
 	k.zombies.Wait()
-	k.owner.leave()
-	k.owner.jobs.Wait()
+	if k.owner != nil {
+		k.owner.leave()
+		k.owner.jobs.Wait()
+	}
+}
+
+// step changes the documents or their owner. It fails if a new owner cannot load them.
+func (k *ownersKey) step() error {
+	switch n := rand.IntN(100); {
+	case n < 50:
+		k.buy(k.owner, true)
+	case n < 60:
+		ctx, cancel := context.WithTimeout(context.Background(), patience())
+		_ = k.owner.tick(ctx) // see check
+		cancel()
+	case n < 75:
+		k.buy(k.owner, false)
+	case n < 80: // a handoff
+		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+		_ = k.owner.deactivate(ctx) // fails when it was fenced, or its node has crashed
+		cancel()
+		return k.activate(1-k.at, false)
+	case n < 85: // a panic: the node continues with a new activation
+		k.owner.leave()
+		return k.activate(k.at, rand.IntN(2) == 0)
+	default: // a takeover while the old owner is alive
+		old := k.owner
+		err := k.activate(1-k.at, false)
+		if err != nil {
+			return err
+		}
+		k.zombies.Go(func() { k.haunt(old) })
+	}
+	return nil
 }
 
 // haunt lets an owner that was overtaken go on: what it is told to have saved
@@ -106,11 +116,15 @@ func patience() time.Duration {
 	return 10 * time.Second
 }
 
-// activate makes an owner on node at and checks what it loads. It tries until
-// it succeeds, with a claim of its own for every attempt, as in a cluster; with
-// again, the claim of the owner before, unless its node has crashed since.
-func (k *ownersKey) activate(at int, again bool) {
+// activationLimit is how long loads may fail before the store counts as unavailable.
+const activationLimit = time.Minute
+
+// activate creates an owner on node at, and checks what it loads. It retries for activationLimit,
+// with a new fence for each attempt, as in a cluster. With again, the first attempt uses the fence
+// of the previous owner, unless that owner's node has crashed since.
+func (k *ownersKey) activate(at int, again bool) error {
 	w := k.world
+	deadline := time.Now().Add(activationLimit)
 	for ; ; again = false {
 		home := w.node(at)
 		if !again || home != k.home {
@@ -139,10 +153,13 @@ func (k *ownersKey) activate(at int, again bool) {
 			k.owner, k.at, k.home = a, at, home
 			k.loads++
 			k.check(a, before, newest)
-			return
+			return nil
 		}
 		a.leave()
 		a.jobs.Wait()
+		if time.Now().After(deadline) {
+			return fmt.Errorf("no load succeeded for %v: %w", activationLimit, err)
+		}
 	}
 }
 
