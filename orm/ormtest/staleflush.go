@@ -86,6 +86,8 @@ type takeover struct {
 	then     func()
 
 	acked []int64 // purchases, of both owners
+	// partlySaved is true if the new owner has loaded the flush's write of doc, but not that of twin.
+	partlySaved bool
 }
 
 // pausedStore pauses in Save while it has to.
@@ -179,8 +181,12 @@ func (k *takeover) activate() {
 		store = momentStore{k.later, k}
 	}
 	var err error
-	if k.fresh, err = k.owner(store, 2); err != nil && !errors.Is(err, orm.ErrFenced) {
+	k.fresh, err = k.owner(store, 2)
+	if err != nil && !errors.Is(err, orm.ErrFenced) {
 		k.t.Fatal(err)
+	}
+	if err == nil {
+		k.partlySaved = k.fresh.doc.Data.Count > k.fresh.twin.Data.Count
 	}
 }
 
@@ -198,11 +204,16 @@ func (k *takeover) buy() {
 // audit loads the documents once more. Each owner but the last must be refused.
 func (k *takeover) audit() {
 	k.t.Helper()
+	atomicGroups := k.store.Capabilities().AtomicGroups
+	want := slices.Clone(k.acked)
 	switch {
 	case k.oldErr == nil:
-		k.acked = append(k.acked, 2)
+		want = append(want, 2)
 	case !errors.Is(k.oldErr, orm.ErrFenced):
 		k.t.Errorf("the flush of the old owner: %v", k.oldErr)
+	case k.partlySaved && !atomicGroups:
+		// The flush wrote doc before the new owner loaded it, and only its write of twin was refused.
+		want = append(want, 2)
 	}
 	last, err := k.owner(&pausedStore{Store: k.store}, 3)
 	if err != nil {
@@ -210,11 +221,11 @@ func (k *takeover) audit() {
 	}
 	got := slices.Clone(last.doc.Data.Purchases)
 	slices.Sort(got)
-	slices.Sort(k.acked)
-	if !slices.Equal(got, k.acked) {
-		k.t.Errorf("the database has the purchases %v, acknowledged were %v", got, k.acked)
+	slices.Sort(want)
+	if !slices.Equal(got, want) {
+		k.t.Errorf("the database has the purchases %v, want %v", got, want)
 	}
-	if k.store.Capabilities().AtomicGroups && last.doc.Data.Count != last.twin.Data.Count {
+	if atomicGroups && last.doc.Data.Count != last.twin.Data.Count {
 		k.t.Errorf("count %d, its twin's %d", last.doc.Data.Count, last.twin.Data.Count)
 	}
 	for _, a := range []*ownersActor{k.old, k.fresh} {
