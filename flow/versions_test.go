@@ -113,8 +113,9 @@ func TestVersionsOfACluster(t *testing.T) {
 		time.Sleep(30 * time.Second)
 
 		require.NoError(t, sets[0].Apply(ctx, howl, "a mistake", rollout.AtOnce()))
-		for id := range int64(12) {
-			require.Error(t, w.Node(0).Call(ctx, troupe.ID("den", id), "Think", nil))
+		// The third panic on one node allows the rollback, so a fourth call might succeed.
+		for range 3 {
+			require.ErrorIs(t, w.Node(0).Call(ctx, troupe.ID("den", 0), "Think", nil), troupe.ErrPanic)
 		}
 		time.Sleep(time.Minute)
 		require.Equal(t, 200, count("b"), "taken back")
