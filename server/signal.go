@@ -64,10 +64,11 @@ func SignalContext(parent context.Context, log *slog.Logger) (ctx context.Contex
 		}
 	})
 	return ctx, sync.OnceFunc(func() {
-		signal.Stop(signals)
-		release()
 		cancel()
 		close(done)
+		// The watcher may still be logging, and a write to a closed output ends the process once SIGPIPE is released.
 		watcher.Wait()
+		signal.Stop(signals)
+		release()
 	})
 }

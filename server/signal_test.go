@@ -83,7 +83,7 @@ func TestProcessSavesBeforeItEnds(t *testing.T) {
 			send(t, p, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
 			_, _ = io.WriteString(stdin, "continue\n") // the shutdown may have stopped waiting
 			_ = stdin.Close()
-			require.Zero(t, p.status())
+			require.Zero(t, p.status(), p.ProcessState)
 			require.Contains(t, p.stderr.String(), c.logged)
 
 			p = launch(t, dir)
