@@ -241,5 +241,12 @@ func isUnavailable(err error) bool {
 	return isRefused(err, codeIncomplete, codeUnavailable, codeNotLeader, codeOffline)
 }
 
+// isOutage reports whether a request has failed because its server is down or has no leader.
+func isOutage(err error) bool {
+	timedOut := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, nats.ErrTimeout)
+	disconnected := errors.Is(err, nats.ErrReconnectBufExceeded) // the connection does not buffer requests
+	return timedOut || disconnected || errors.Is(err, nats.ErrNoResponders) || isUnavailable(err)
+}
+
 // noRoom reports whether a stream has refused a message because it is full.
 func noRoom(err error) bool { return isRefused(err, codeStoreFailed) }

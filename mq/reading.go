@@ -109,8 +109,9 @@ func (r *reading) run() {
 		if r.ctx.Err() != nil {
 			return
 		}
-		// begin logs an error if errShort is not from a server that is merely behind.
-		routine := errors.Is(err, ErrNotReady) || errors.Is(err, errShort) || errors.Is(err, errMoved)
+		// begin logs an error if errShort is not from a server that is merely behind. A rolling restart
+		// causes short outages, and faultRead reports one that lasts.
+		routine := errors.Is(err, ErrNotReady) || errors.Is(err, errShort) || errors.Is(err, errMoved) || isOutage(err)
 		if time.Since(logged) > time.Minute && !routine {
 			logged = time.Now()
 			r.q.log.Warn("mq: reader restarts", "err", err)

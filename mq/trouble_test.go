@@ -51,6 +51,39 @@ func TestServersAway(t *testing.T) {
 	p.want(2, all...)
 }
 
+// TestReaderRetriesWithoutWarning: a reader starts while its server shuts down, as in a rolling restart. The
+// failed request counts towards faultRead, which is logged if it lasts.
+func TestReaderRetriesWithoutWarning(t *testing.T) {
+	t.Parallel()
+	options := &server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, StoreDir: t.TempDir()}
+	s, err := startServer(options, &Config{MaxBytes: 1 << 30, SyncLater: true}, slog.Default())
+	require.NoError(t, err)
+	defer stopServer(s)
+	p := newPlace(t, Config{Servers: []string{s.ClientURL()}, requestTimeout: apiTime})
+	defer p.stop()
+	p.write(1, 2, "a")
+	p.want(2, "a")
+	q := p.queue
+	q.mu.Lock()
+	first := q.readers[mainStream]
+	q.mu.Unlock()
+	first.stop()
+	<-first.ended
+	p.ready() // the next reader finds the stream open
+	stopServer(s)
+
+	next := newReading(q, mainStream, new(reader))
+	q.done.Go(next.run)
+	require.True(t, assertSoon(func() bool {
+		q.problems.mu.Lock()
+		defer q.problems.mu.Unlock()
+		return q.problems.open[problemKey{faultRead.what, faultRead.remedy, mainStream}] != nil
+	}))
+	next.stop()
+	<-next.ended
+	require.NotContains(t, p.log.String(), "reader restarts")
+}
+
 // ownServers starts three external servers. The returned function restarts one of them.
 func ownServers(t *testing.T) ([]*server.Server, func(i int)) {
 	servers, open := ownCluster(t)
