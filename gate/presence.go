@@ -99,6 +99,9 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 	case Moved, Online, Alive:
 		switch {
 		case p.session.IsZero() || same:
+		case !hasLoginTime(p.login()) && hasLoginTime(&e.Identity):
+			// The actor has taken its session from a document, which may be outdated, and no gate has confirmed
+			// it. If that session still exists, its next event decides which of the two stays.
 		case compareLogins(&e.Identity, p.login()) > 0:
 			// After a new activation, the actor first learned of an older session, which had not been ended
 			// when the player logged in again. This event is from the newer session.

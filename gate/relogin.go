@@ -51,6 +51,9 @@ func (i *Identity) yieldsTo(other *Identity) bool {
 	return !wokeUp || i.Opened-i.LastContact > interruption
 }
 
+// hasLoginTime reports whether who has a time by which compareLogins can order it.
+func hasLoginTime(who *Identity) bool { return who.Issued != 0 || who.Opened != 0 }
+
 // compareLogins orders two sessions of a player that have missed each other. The result is positive if a
 // stays, negative if b stays, and 0 if the order is unknown.
 func compareLogins(a, b *Identity) int {

@@ -67,3 +67,20 @@ func TestPresenceAndAutomaticLogins(t *testing.T) {
 		require.Equal(t, phone.Session, p.Session(), name)
 	}
 }
+
+// TestRestoredSessionYieldsToConfirmedOne: an actor takes a session from its document, and then a gate
+// confirms another session. The document may have the older or the newer of the two.
+func TestRestoredSessionYieldsToConfirmedOne(t *testing.T) {
+	node, g, addr := startNode(t, "n1", nil)
+	dialClient(t, addr, player7, nil)
+	restored := SessionEvent{Change: Alive, Session: SessionRef{Gate: "n1", ID: 1}}
+	confirmed := SessionEvent{Change: Alive, Session: g.List()[0].Session, Identity: Identity{Issued: 20, Opened: 200}}
+	var p Presence
+	require.NoError(t, p.Handle(node, restored))
+	require.NoError(t, p.Handle(node, confirmed))
+	require.Equal(t, confirmed.Session, p.Session())
+
+	restored.Identity = Identity{Issued: 30, Opened: 300} // its gate confirms it too, as the newer login
+	require.NoError(t, p.Handle(node, restored))
+	require.Equal(t, restored.Session, p.Session())
+}
