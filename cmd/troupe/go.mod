@@ -28,8 +28,8 @@ require (
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261230074523-e498e81ba6fc
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261230074523-e498e81ba6fc
+	github.com/troupe-go/troupe v0.0.0-20261230091540-1c12466bc828
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261230091540-1c12466bc828
 	golang.org/x/mod v0.41.0
 )
 
