@@ -78,6 +78,7 @@ type Node struct {
 	cancel    context.CancelFunc
 	lifecycle chan struct{}                      // holds a token during Register, Start and Stop; waiting for a mutex would stop virtual time
 	endStart  atomic.Pointer[context.CancelFunc] // cancels a Start that is under way
+	begun     chan struct{}                      // closed when Start has taken the lifecycle token
 	stopped   chan struct{}
 
 	cluster *cluster // nil on a standalone node
@@ -105,6 +106,7 @@ func New(cfg Config) (*Node, error) {
 		wall:     time.Now,
 		kinds:    make(map[string]*kind),
 		segments: mpsc.NewPool[envelope](segmentsKept),
+		begun:    make(chan struct{}),
 		stopped:  make(chan struct{}),
 	}
 	n.services.Store(&map[reflect.Type]any{})
@@ -163,14 +165,15 @@ func (n *Node) callerOf() (*Node, *cell) { return n, nil }
 // Register registers kinds. Call it before Start, so that the node never refuses a message for
 // a kind that is not registered yet. After an error, none of the kinds is registered.
 func (n *Node) Register(kinds ...Kind) error {
-	begun := fmt.Errorf("register: %w: kinds are registered before Start", ErrStarted)
-	if n.state.Load() != nodeNew {
-		return begun // do not wait for a running Start
+	tooLate := fmt.Errorf("register: %w: kinds are registered before Start", ErrStarted)
+	select {
+	case n.lifecycle <- struct{}{}:
+	case <-n.begun: // Start keeps the token while it waits for other voters or for the database
+		return tooLate
 	}
-	n.lifecycle <- struct{}{}
 	defer func() { <-n.lifecycle }()
 	if n.state.Load() != nodeNew {
-		return begun
+		return tooLate
 	}
 	added := make(map[string]*kind)
 	for _, k := range kinds {
@@ -204,6 +207,7 @@ func (n *Node) Start(ctx context.Context) error {
 	if n.state.Load() != nodeNew {
 		return fmt.Errorf("start: %w: a node can start only once, create another with New", ErrStarted)
 	}
+	close(n.begun)
 	n.endStart.Store(&cancel)
 	if n.draining.Load() { // Stop was called before endStart was set
 		cancel()

@@ -106,6 +106,18 @@ func TestSuccessorWaitsForTheStop(t *testing.T) {
 	})
 }
 
+func TestRegisterDoesNotWaitForStart(t *testing.T) {
+	withHolder(t, func(t *testing.T, _ *container, live *database) {
+		next := launch(t, live)
+		registered := make(chan error, 1)
+		go func() { registered <- next.node.Register() }()
+		time.Sleep(time.Minute)
+		next.requireWaiting()
+		require.Len(t, registered, 1, "Register waits for Start")
+		require.ErrorIs(t, <-registered, troupe.ErrStarted)
+	})
+}
+
 func TestFailedDeployLeavesNoTrace(t *testing.T) {
 	withHolder(t, func(t *testing.T, holder *container, live *database) {
 		before := readLease(t, live)
