@@ -173,7 +173,7 @@ func (r *trial) disturb() {
 		r.store.refuse.Store(8) // for longer than a call waits
 	case 5:
 		r.store.loseResponse.Store(1)
-		require.NoError(r.t, r.Node(host).Inspect().Panic(r.t.Context(), boardRef))
+		r.injectPanic()
 	}
 	work.Wait()
 	r.store.commitTime.Store(0)

@@ -200,6 +200,19 @@ func (w *world) crash(down time.Duration) {
 	w.Restart(host)
 }
 
+// injectPanic makes the board panic as soon as it is active. After an earlier fault, the board may still be
+// moving back to a node that has rejoined the cluster.
+func (w *world) injectPanic() {
+	w.t.Helper()
+	must(w, func(ctx context.Context, from troupe.Caller) (any, error) {
+		_, err := board.Seasons(ctx, from) // activates the board
+		if err != nil {
+			return nil, err
+		}
+		return nil, w.Node(w.host()).Inspect().Panic(ctx, boardRef)
+	})
+}
+
 // retry repeats a request until it succeeds, as a game does after an unknown outcome.
 func retry[T any](w *world, request func(context.Context, troupe.Caller) (T, error)) (T, error) {
 	for start := time.Now(); ; time.Sleep(100 * time.Millisecond) {
