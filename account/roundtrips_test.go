@@ -45,6 +45,11 @@ const (
 func TestRoundTrips(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startFarCluster(t)
+		// Shards move while the nodes join. A node that knows a former owner flushes that route with
+		// its next message, which takes further round trips once. These logins are not counted.
+		for node := range nodes {
+			c.login(c.newDevice(node), node)
+		}
 		first, active, returning := counts{}, counts{}, counts{}
 		devices := make(map[placement]*client.Account)
 		for httpNode := range nodes {
