@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -32,7 +33,7 @@ const (
 	pollEvery = 100 * time.Millisecond
 	// stopTimeout is longer than a server's default shutdown, which saves the actors.
 	stopTimeout = time.Minute
-	// maxRepeats bounds the builds after one change, for generators whose output differs each time.
+	// maxRepeats bounds the further builds that one file causes, for generators whose output differs each time.
 	maxRepeats = 2
 )
 
@@ -120,6 +121,7 @@ func (d *session) watch(ctx context.Context) {
 func (d *session) update(ctx context.Context, before snapshot) snapshot {
 	d.say("building %s", d.pkg)
 	var built snapshot
+	changes := changeCounts{}
 	for repeat := 0; ; repeat++ {
 		began := time.Now()
 		output, err := d.goCommand(ctx, "generate", "./...")
@@ -145,11 +147,40 @@ func (d *session) update(ctx context.Context, before snapshot) snapshot {
 			d.say("the build has failed (%v); %s\n%s", err, next, output)
 		}
 		// A file that has changed during the generation can be its output, or an edit that it has missed.
-		if maps.Equal(before, generated) || repeat == maxRepeats || ctx.Err() != nil {
+		changed := changedFiles(before, generated)
+		if len(changed) == 0 || ctx.Err() != nil {
+			return generated
+		}
+		fewest := changes.add(changed, before, generated)
+		if fewest > maxRepeats {
+			d.say("%s keeps changing while go generate runs; if the cause is an edit, the generated code may be outdated", changed[0])
 			return generated
 		}
 		before = generated
 	}
+}
+
+// changeCounts has the number of generations during which each file has changed. Created and deleted
+// files share the empty name, because a generator may use new names each time.
+type changeCounts map[string]int
+
+// add counts one generation, and returns the lowest count of the files that have changed during it.
+func (c changeCounts) add(changed []string, before, after snapshot) (fewest int) {
+	names := map[string]bool{}
+	for _, name := range changed {
+		_, existed := before[name]
+		_, exists := after[name]
+		if !existed || !exists {
+			name = ""
+		}
+		names[name] = true
+	}
+	fewest = math.MaxInt
+	for name := range names {
+		c[name]++
+		fewest = min(fewest, c[name])
+	}
+	return fewest
 }
 
 // build builds the program, and lists its packages meanwhile. The files of a newly listed package count

@@ -179,6 +179,45 @@ func TestGeneratedFileCausesNoSecondBuild(t *testing.T) {
 	}
 }
 
+// updateWithGenerator updates a program that does not compile. Its generator copies word.proto and then runs
+// a script, in which $run is the number of the run. The result is the number of runs and the command's output.
+func updateWithGenerator(t *testing.T, dir, script string) (runs int, output string) {
+	t.Helper()
+	t.Setenv("GOWORK", "off")
+	out := new(transcript)
+	d := &session{pkg: ".", sources: sources{dir: dir}, temp: t.TempDir(), stdout: out, stderr: out}
+	write(t, dir, map[string]string{
+		"go.mod": "module game\n\ngo 1.26\n", "word.proto": "one",
+		"main.go":     program + "var _ = missing\n\n//go:generate sh generate.sh\n",
+		"generate.sh": "echo >>runs; run=$(($(wc -l <runs)))\n" + script,
+	})
+	d.update(t.Context(), d.sources.scan())
+	lines, err := os.ReadFile(filepath.Join(dir, "runs"))
+	if err != nil {
+		t.Fatal(err, out.text)
+	}
+	return len(lines), out.text
+}
+
+// The script saves files at the worst time: after the generator has read them.
+func TestEditsDuringConsecutiveGenerations(t *testing.T) {
+	dir := t.TempDir()
+	updateWithGenerator(t, dir, "case $run in 2) echo // >>main.go ;; 3) printf two >word.proto ;; esac")
+	word, err := os.ReadFile(filepath.Join(dir, "word.txt"))
+	if err != nil || string(word) != "two" {
+		t.Errorf("the generated file has %q, want the last edit: %v", word, err)
+	}
+}
+
+func TestGeneratorWhoseOutputDiffersEachTime(t *testing.T) {
+	for script, file := range map[string]string{"echo $run >word.proto; cp go.mod word.txt": "word.proto", "touch $run.proto": "3.proto"} {
+		runs, output := updateWithGenerator(t, t.TempDir(), script)
+		if runs != maxRepeats+1 || !strings.Contains(output, file) {
+			t.Errorf("%s: %d runs, want %d and a message about %s:\n%s", script, runs, maxRepeats+1, file, output)
+		}
+	}
+}
+
 func TestKilledCommandStopsItsServer(t *testing.T) {
 	const folder = "TROUPE_TEST_DEV_FOLDER"
 	if dir := os.Getenv(folder); dir != "" {

@@ -46,6 +46,23 @@ type file struct {
 // A snapshot has the hashes of files. A generator that writes the same bytes again does not change it.
 type snapshot map[string][sha256.Size]byte
 
+// changedFiles returns the sorted names of the files that were edited, created or deleted.
+func changedFiles(before, after snapshot) []string {
+	var names []string
+	for name, sum := range after {
+		if before[name] != sum {
+			names = append(names, name)
+		}
+	}
+	for name := range before {
+		if _, exists := after[name]; !exists {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
 // scan omits files that it cannot read. An editor may be replacing them, and the build reports the rest.
 func (s *sources) scan() snapshot {
 	c := scanner{old: s.cache, files: map[string]file{}}
