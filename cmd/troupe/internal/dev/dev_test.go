@@ -109,6 +109,7 @@ func (s *transcript) await(t *testing.T, want string) string {
 	}
 }
 
+// program writes each line with one call, so that the command's own messages cannot split it.
 const program = `package main
 
 import (
@@ -126,12 +127,12 @@ func main() {
 	stop := make(chan os.Signal, 1)
 	signal.Notify(stop, os.Interrupt, syscall.SIGTERM)
 	os.WriteFile("state.json", []byte(word), 0o644)
-	println("running", word, os.Args[1], "TROUPE_DEV="+os.Getenv("TROUPE_DEV"))
+	os.Stderr.WriteString("running " + word + " " + os.Args[1] + " TROUPE_DEV=" + os.Getenv("TROUPE_DEV") + "\n")
 	if word == "crash" {
 		os.Exit(3)
 	}
 	<-stop
-	println("saved", word)
+	os.Stderr.WriteString("saved " + word + "\n")
 }
 `
 
