@@ -210,7 +210,8 @@ func listenWebSocket(t testing.TB, g *Gate) string {
 	return "ws://" + l.Addr().String() + "/"
 }
 
-// serve runs f until the gate stops, at the end of the test.
+// serve runs f until the gate stops, at the end of the test. A test that never connects can end
+// before f begins, and f then returns ErrStopped.
 func serve(t testing.TB, g *Gate, f func() error) {
 	done := make(chan error, 1)
 	go func() { done <- f() }()
@@ -218,7 +219,8 @@ func serve(t testing.TB, g *Gate, f func() error) {
 		stopGate(t, g)
 		select {
 		case err := <-done:
-			if err != nil && !errors.Is(err, net.ErrClosed) {
+			endedByStop := errors.Is(err, net.ErrClosed) || errors.Is(err, ErrStopped)
+			if err != nil && !endedByStop {
 				t.Errorf("serve: %v", err)
 			}
 		case <-time.After(patience):

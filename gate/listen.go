@@ -23,7 +23,8 @@ const (
 // ServeTCP accepts clients from l until Stop is called or l fails permanently, and then
 // closes l. It blocks. With Config.TLS the gate performs the TLS handshake, so pass a
 // plain listener. Without TLS, ServeTCP returns ErrConfig unless l is on loopback or
-// Config.PlainText is set.
+// Config.PlainText is set. It returns nil when Stop ends it, and ErrStopped if the gate
+// had stopped before the call.
 //
 // Running out of file descriptors is not a permanent failure: the gate accepts connections
 // again as soon as descriptors are free.
