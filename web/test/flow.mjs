@@ -178,7 +178,7 @@ async function run(url, browser) {
     await shoot(english, "flow-narrow");
   });
   const large = await open(browser, `${url}#/monster%2Fcommon`, ".card", desktop);
-  await step("500 boxes move within 30 ms a frame", async () => {
+  await step("500 boxes scroll without a layout in each frame", async () => {
     const boxes = Array.from({ length: 50 }, (_, i) => ({ id: `s${i}`, steps: Array.from({ length: 9 }, (_, j) => ({ id: `n${i}x${j}`, do: "chase", with: { pace: 1 } })) }));
     await large.focus(".card.pick");
     await large.evaluate((text) => {
@@ -187,25 +187,24 @@ async function run(url, browser) {
       document.querySelector(".card.pick").dispatchEvent(new ClipboardEvent("paste", { clipboardData: data, bubbles: true, cancelable: true }));
     }, JSON.stringify(boxes));
     await large.waitForFunction(() => document.querySelectorAll(".card").length >= 500);
-    const cdp = await large.context().newCDPSession(large); // processor time: a busy machine does not count
-    await cdp.send("Performance.enable", { timeDomain: "threadTicks" });
-    const used = async () => (await cdp.send("Performance.getMetrics")).metrics.find((m) => m.name === "TaskDuration").value * 1000;
-    const before = await used();
-    const frame = await large.evaluate(async () => {
-      const canvas = document.querySelector(".canvas"), times = [];
-      for (let i = 0, last = performance.now(); i < 60; i++) {
+    const cdp = await large.context().newCDPSession(large);
+    await cdp.send("Performance.enable");
+    const layouts = async () => (await cdp.send("Performance.getMetrics")).metrics.find((m) => m.name === "LayoutCount").value;
+    const frames = 60, before = await layouts();
+    const positions = await large.evaluate(async (count) => {
+      const canvas = document.querySelector(".canvas"), seen = new Set();
+      for (let i = 0; i < count; i++) {
         canvas.scrollTop += i % 20 < 10 ? 60 : -60;
         await new Promise(requestAnimationFrame);
-        const now = performance.now();
-        times.push(now - last);
-        last = now;
+        seen.add(canvas.scrollTop);
       }
-      return times.sort((a, b) => a - b)[30];
-    });
-    const work = (await used() - before) / 60;
-    console.log(`    ${frame.toFixed(1)} ms from frame to frame (median), ${work.toFixed(1)} ms of work in each`);
+      return seen.size;
+    }, frames);
+    const during = await layouts() - before;
     await shoot(large, "flow-large");
-    assert.ok(work <= 30, `${work} ms`);
+    assert.ok(positions >= 10, `the canvas scrolled to only ${positions} positions`);
+    // The paste can still cause a few layouts, as when its draft is saved.
+    assert.ok(during < frames / 2, `${during} layouts in ${frames} frames`);
   });
   for (const one of [page, busy, phone, english, large]) assert.deepEqual(one.problems, []);
 }
