@@ -11,6 +11,18 @@ export const timeout = 60_000;
 export const desktop = { viewport: { width: 1440, height: 900 } };
 export const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 };
 
+// By default, an interrupt ends Node.js without the "exit" event, at which servers and browsers are stopped.
+process.on("SIGINT", () => process.exit(130));
+
+/**
+ * Calls stop if the test's process exits while server runs.
+ * @param {import("node:child_process").ChildProcess} server @param {() => void} stop
+ */
+export function stopAtExit(server, stop) {
+  process.once("exit", stop);
+  server.once("exit", () => process.off("exit", stop));
+}
+
 export async function step(name, fn) {
   const begin = Date.now();
   await fn();
@@ -50,9 +62,12 @@ export const launch = () => chromium.launch({
 export async function withServer(cwd, args, test) {
   const browser = await launch();
   let server;
+  // `go run` does not forward signals to the program, so the signal goes to the process group.
+  const stop = () => process.kill(-server.pid, "SIGINT");
   const start = () => new Promise((resolve, reject) => {
     let output = "";
     server = spawn("go", ["run", ...args], { cwd, stdio: ["ignore", "pipe", "inherit"], detached: true });
+    server.once("spawn", () => stopAtExit(server, stop));
     server.stdout.on("data", (chunk) => {
       const url = (output += chunk).match(/http:\/\/\S+(?=\s)/);
       if (url) resolve(url[0]);
@@ -64,6 +79,6 @@ export async function withServer(cwd, args, test) {
     await test(process.argv[2] ?? await start(), browser);
   } finally {
     await browser.close();
-    if (server?.exitCode === null) process.kill(-server.pid, "SIGINT");
+    if (server?.exitCode === null) stop();
   }
 }

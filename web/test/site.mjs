@@ -10,7 +10,7 @@ import { createInterface } from "node:readline";
 import { pipeline } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { timeout } from "./browser.mjs";
+import { stopAtExit, timeout } from "./browser.mjs";
 
 /** Game is a server process on loopback. */
 export class Game {
@@ -21,6 +21,7 @@ export class Game {
   /** @param {string} program @param {string[]} flags @param {Record<string, string>} [env] */
   constructor(program, flags, env) {
     this.process = spawn(program, ["-http", "127.0.0.1:0", "-admin", "off", ...flags], { env: { ...process.env, SMTP_ADDR: "", SMTP_USER: "", ...env } });
+    stopAtExit(this.process, () => this.process.kill("SIGKILL"));
     this.closed = once(this.process, "close");
     for (const stream of [this.process.stdout, this.process.stderr]) stream.on("data", (chunk) => { this.output += chunk; });
   }

@@ -3,9 +3,14 @@
 package main
 
 import (
+	"context"
+	"errors"
+	"io"
+	"net"
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -53,10 +58,10 @@ func TestCrash(t *testing.T) {
 }
 `
 
-func sampleOptions(t *testing.T) options {
+func sampleOptions(t *testing.T, source string) options {
 	t.Setenv("GOWORK", "off")
 	root := t.TempDir()
-	for name, content := range map[string]string{"go.mod": "module sample\ngo 1.26\n", "sample_test.go": sample} {
+	for name, content := range map[string]string{"go.mod": "module sample\ngo 1.26\n", "sample_test.go": source} {
 		if err := os.WriteFile(filepath.Join(root, name), []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -77,7 +82,7 @@ func reportOf(t *testing.T, o options) string {
 }
 
 func TestReportHasRatesAndSeeds(t *testing.T) {
-	o := sampleOptions(t)
+	o := sampleOptions(t, sample)
 	const want = `. (suite): failed in 1 of 5 runs (20.0 %), seeds [5]
 . TestCrash: failed in 1 of 5 runs (20.0 %), seeds [4]
 . TestUnstable: failed in 2 of 5 runs (40.0 %), seeds [2 3]
@@ -93,7 +98,7 @@ func TestReportHasRatesAndSeeds(t *testing.T) {
 }
 
 func TestOnlyVirtualTime(t *testing.T) {
-	o := sampleOptions(t)
+	o := sampleOptions(t, sample)
 	o.virtual, o.count = true, 4
 	const want = ". TestUnstable: failed in 2 of 4 runs (50.0 %), seeds [2 3]\n2 of 4 runs failed\n"
 	if got := reportOf(t, o); got != want {
@@ -102,9 +107,70 @@ func TestOnlyVirtualTime(t *testing.T) {
 }
 
 func TestEmptySelectionIsAnError(t *testing.T) {
-	o := sampleOptions(t)
+	o := sampleOptions(t, sample)
 	o.run = regexp.MustCompile("TestMissing")
 	if _, err := prepare(t.Context(), o, []string{"./..."}, t.TempDir()); err == nil {
 		t.Error("a selection without tests was accepted")
+	}
+}
+
+// interruptible connects when it is ready for an interrupt, and then sends the signal's name.
+const interruptible = `package sample
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"os/signal"
+	"testing"
+)
+
+func TestInterrupt(t *testing.T) {
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, os.Interrupt)
+	conn, err := net.Dial("tcp", os.Getenv("SAMPLE_ADDRESS"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	fmt.Fprint(conn, <-signals)
+}
+`
+
+func TestCanceledRunCanCleanUp(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows cannot send an interrupt to a process")
+	}
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	t.Setenv("SAMPLE_ADDRESS", listener.Addr().String())
+	o := sampleOptions(t, interruptible)
+	o.count = 1
+	suites, err := prepare(t.Context(), o, []string{"./..."}, t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	ended := make(chan error, 1)
+	go func() {
+		defer listener.Close() // ends Accept if the run fails before it connects
+		ended <- repeat(ctx, o, suites, newTally())
+	}()
+	conn, err := listener.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	cancel()
+	received, err := io.ReadAll(conn)
+	if err != nil || string(received) != "interrupt" {
+		t.Errorf("the run reported the signal %q (error %v), want an interrupt", received, err)
+	}
+	if err := <-ended; !errors.Is(err, context.Canceled) {
+		t.Errorf("repeat returned %v, want context.Canceled", err)
 	}
 }

@@ -41,7 +41,9 @@ func runOnce(ctx context.Context, o options, s suite, seed int64, results *tally
 	command := s.command(seed)
 	process := exec.CommandContext(limited, command[0], command[1:]...)
 	process.Dir = s.dir
-	process.WaitDelay = 30 * time.Second // a child of the process can keep the output open
+	// An interrupt lets a script stop its servers and its browser. WaitDelay later, the process is killed.
+	process.Cancel = func() error { return process.Process.Signal(os.Interrupt) }
+	process.WaitDelay = 30 * time.Second // also bounds the wait for a child that keeps the output open
 	output, failure := process.CombinedOutput()
 	if ctx.Err() != nil {
 		return ctx.Err()

@@ -16,7 +16,15 @@ import { fileURLToPath } from "node:url";
 import { chromium } from "playwright-core";
 
 const shots = process.env.SHOTS;
-let game, ending = false;
+let game;
+
+// By default, an interrupt ends Node.js without the "exit" event.
+process.on("SIGINT", () => process.exit(130));
+process.on("exit", () => {
+  // `go run` does not forward signals to the game, so the signal goes to the process group.
+  const running = game?.exitCode === null && game.signalCode === null;
+  if (running) process.kill(-game.pid, "SIGINT");
+});
 
 async function start() {
   const dir = fileURLToPath(new URL("../..", import.meta.url));
@@ -32,7 +40,7 @@ async function start() {
     });
     game.on("exit", (code, signal) => {
       reject(new Error(`the game did not start (${code ?? signal}): ${text}`));
-      if (!ending) console.error(`FAIL the game ended by itself: ${code ?? signal}\n${text}`);
+      console.error(`FAIL the game ended by itself: ${code ?? signal}\n${text}`);
     });
   });
 }
@@ -270,7 +278,5 @@ try {
   failed = 1;
 } finally {
   await browser?.close();
-  ending = true;
-  if (game) process.kill(-game.pid, "SIGINT");
 }
 process.exit(failed);

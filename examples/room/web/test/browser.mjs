@@ -25,6 +25,17 @@ execFileSync("go", ["build", "-ldflags=-s -w", "-o", program, "."], { cwd: fileU
 
 let game, gamePort, master;
 
+function cleanUp() {
+  game?.removeAllListeners("exit");
+  game?.kill("SIGKILL");
+  rmSync(dir, { recursive: true, force: true });
+}
+
+process.on("SIGINT", () => {
+  cleanUp();
+  process.exit(130);
+});
+
 /** serve starts the game on a new port. */
 async function serve() {
   game = spawn(program, ["-http", "127.0.0.1:0", "-admin", "off", "-db", join(dir, "room.db")], { stdio: ["ignore", "pipe", "inherit"] });
@@ -208,7 +219,5 @@ try {
   await run(browser);
 } finally {
   await browser.close();
-  game?.removeAllListeners("exit");
-  game?.kill("SIGKILL");
-  rmSync(dir, { recursive: true, force: true });
+  cleanUp();
 }
