@@ -35,6 +35,9 @@ const (
 	stopTimeout = time.Minute
 	// maxRepeats bounds the further builds that one file causes, for generators whose output differs each time.
 	maxRepeats = 2
+	// maxEditRepeats bounds the further builds for a file that is being edited, as with an editor that
+	// saves automatically. A bound is necessary, because a checkout can also change a generated file.
+	maxEditRepeats = 30
 )
 
 // Run executes the command until ctx ends or a signal arrives, and returns its exit code. The writers
@@ -101,7 +104,11 @@ func (d *session) watch(ctx context.Context) {
 		// Two equal scans in a row, because an editor may save several files, each in several steps.
 		now := d.sources.scan()
 		if maps.Equal(now, previous) && !maps.Equal(now, built) {
-			built = d.update(ctx, now)
+			var edited []string
+			if built != nil {
+				edited = changedFiles(built, now)
+			}
+			built = d.update(ctx, now, edited)
 		}
 		previous = now
 		select {
@@ -117,11 +124,12 @@ func (d *session) watch(ctx context.Context) {
 	}
 }
 
-// update brings the server up to date, and returns the sources that it has used.
-func (d *session) update(ctx context.Context, before snapshot) snapshot {
+// update brings the server up to date, and returns the sources that it has used. edited has the files
+// that changed while no generator ran.
+func (d *session) update(ctx context.Context, before snapshot, edited []string) snapshot {
 	d.say("building %s", d.pkg)
 	var built snapshot
-	changes := changeCounts{}
+	changes, editRepeats := changeCounts{}, 0
 	for repeat := 0; ; repeat++ {
 		began := time.Now()
 		output, err := d.goCommand(ctx, "generate", "./...")
@@ -151,9 +159,16 @@ func (d *session) update(ctx context.Context, before snapshot) snapshot {
 		if len(changed) == 0 || ctx.Err() != nil {
 			return generated
 		}
+		editedAgain := slices.ContainsFunc(changed, func(name string) bool { return slices.Contains(edited, name) })
+		if editedAgain && editRepeats < maxEditRepeats {
+			editRepeats++
+			before = generated
+			continue
+		}
 		fewest := changes.add(changed, before, generated)
 		if fewest > maxRepeats {
-			d.say("%s keeps changing while go generate runs; if the cause is an edit, the generated code may be outdated", changed[0])
+			d.say("files keep changing while go generate runs; if you have edited one of them, change it again to update the generated code:\n\t%s",
+				strings.Join(changed, "\n\t"))
 			return generated
 		}
 		before = generated

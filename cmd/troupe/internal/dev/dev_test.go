@@ -174,7 +174,7 @@ func TestGeneratedFileCausesNoSecondBuild(t *testing.T) {
 	out := new(transcript)
 	d := &session{pkg: ".", sources: sources{dir: t.TempDir()}, temp: t.TempDir(), stdout: out, stderr: out}
 	write(t, d.sources.dir, map[string]string{"go.mod": "module game\n\ngo 1.26\n", "main.go": program + "var _ = missing\n", "word.proto": "one"})
-	d.update(t.Context(), d.sources.scan())
+	d.update(t.Context(), d.sources.scan(), nil)
 	if builds := strings.Count(out.text, "undefined: missing"); builds != 1 {
 		t.Errorf("%d builds:\n%s", builds, out.text)
 	}
@@ -182,7 +182,7 @@ func TestGeneratedFileCausesNoSecondBuild(t *testing.T) {
 
 // updateWithGenerator updates a program that does not compile. Its generator copies word.proto and then runs
 // a script, in which $run is the number of the run. The result is the number of runs and the command's output.
-func updateWithGenerator(t *testing.T, dir, script string) (runs int, output string) {
+func updateWithGenerator(t *testing.T, dir, script string, edited ...string) (runs int, output string) {
 	t.Helper()
 	t.Setenv("GOWORK", "off")
 	out := new(transcript)
@@ -192,7 +192,7 @@ func updateWithGenerator(t *testing.T, dir, script string) (runs int, output str
 		"main.go":     program + "var _ = missing\n\n//go:generate sh generate.sh\n",
 		"generate.sh": "echo >>runs; run=$(($(wc -l <runs)))\n" + script,
 	})
-	d.update(t.Context(), d.sources.scan())
+	d.update(t.Context(), d.sources.scan(), edited)
 	lines, err := os.ReadFile(filepath.Join(dir, "runs"))
 	if err != nil {
 		t.Fatal(err, out.text)
@@ -207,6 +207,27 @@ func TestEditsDuringConsecutiveGenerations(t *testing.T) {
 	word, err := os.ReadFile(filepath.Join(dir, "word.txt"))
 	if err != nil || string(word) != "two" {
 		t.Errorf("the generated file has %q, want the last edit: %v", word, err)
+	}
+}
+
+// An editor that saves automatically changes one file during many generations.
+func TestOneFileIsEditedDuringConsecutiveGenerations(t *testing.T) {
+	dir := t.TempDir()
+	_, output := updateWithGenerator(t, dir, "if [ $run -le 3 ]; then printf edit$run >word.proto; fi", filepath.Join(dir, "word.proto"))
+	word, err := os.ReadFile(filepath.Join(dir, "word.txt"))
+	if err != nil || string(word) != "edit3" {
+		t.Errorf("the generated file has %q, want the last edit: %v", word, err)
+	}
+	if strings.Contains(output, "keep changing") {
+		t.Errorf("the command has reported an unstable generator:\n%s", output)
+	}
+}
+
+func TestEditedOutputOfUnstableGenerator(t *testing.T) {
+	dir := t.TempDir()
+	runs, output := updateWithGenerator(t, dir, "echo $run >word.proto", filepath.Join(dir, "word.proto"))
+	if want := maxEditRepeats + maxRepeats + 1; runs != want || !strings.Contains(output, "keep changing") {
+		t.Errorf("%d runs, want %d and a message:\n%s", runs, want, output)
 	}
 }
 
