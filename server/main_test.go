@@ -34,6 +34,7 @@ const childEnv = "SERVER_CHILD"
 
 func childMain() {
 	hang := flag.Bool("hang", false, "block the shutdown until stdin is closed")
+	linger := flag.Bool("linger", false, "continue after Main has returned")
 	logBytes := flag.Int("log-bytes", 1, "the length of the line that /unsaved logs")
 	cfg := game("",
 		server.StorePart("file", func(_ context.Context, url string) (orm.Store, error) {
@@ -69,6 +70,10 @@ func childMain() {
 		}})
 	cfg.Output, cfg.Node.Logger, cfg.DB.FlushEvery = nil, nil, time.Hour
 	server.Main(cfg)
+	if *linger {
+		fmt.Println("Returned:")
+		time.Sleep(time.Hour)
+	}
 }
 
 type child struct {

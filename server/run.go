@@ -14,6 +14,7 @@ import (
 	"os"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/commands"
@@ -71,6 +72,10 @@ const (
 	exitInterrupted = 130
 )
 
+// exitGrace is how long Main keeps handling signals after it has returned. A repeated signal thus cannot
+// change the exit status after a clean shutdown, and a program that continues can still be interrupted.
+const exitGrace = time.Second
+
 // Main is the body of a main function. It registers the flags on flag.CommandLine, parses the
 // command line, and calls Run until a signal ends it; see SignalContext. It returns after a clean
 // shutdown. Otherwise it prints one line to stderr and exits: with status 2 for a bad flag or Config,
@@ -114,7 +119,7 @@ func Main(cfg Config) {
 	log.SetOutput(&boundedWriter{to: log.Writer()})
 	cfg.Output = cmp.Or[io.Writer](cfg.Output, &boundedWriter{to: os.Stdout})
 	ctx, stop := SignalContext(context.Background(), cfg.Node.Logger)
-	defer stop()
+	defer func() { time.AfterFunc(exitGrace, stop) }()
 	started, err := run(ctx, cfg)
 	switch {
 	case err == nil:

@@ -11,6 +11,7 @@ import (
 	"os/signal"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -90,6 +91,28 @@ func TestProcessSavesBeforeItEnds(t *testing.T) {
 			add(t, p.printed("HTTP"), "3")
 		})
 	}
+}
+
+// TestSignalsAfterMain: signals stay handled for a second after Main, and then end a program that continues.
+func TestSignalsAfterMain(t *testing.T) {
+	t.Parallel()
+	p := launch(t, t.TempDir(), "-linger")
+	p.printed("HTTP")
+	began := time.Now()
+	require.NoError(t, p.Process.Signal(syscall.SIGTERM))
+	p.printed("Returned")
+
+	exited := make(chan struct{})
+	go func() {
+		defer close(exited)
+		p.status()
+	}()
+	for p.Process.Signal(syscall.SIGTERM) == nil {
+		time.Sleep(10 * time.Millisecond)
+	}
+	<-exited
+	require.Equal(t, "signal: terminated", p.ProcessState.String())
+	require.GreaterOrEqual(t, time.Since(began), time.Second)
 }
 
 func TestSecondServerOnOneFile(t *testing.T) {
