@@ -68,8 +68,9 @@ const (
 )
 
 // Handle processes a session event. Return its error from the Session handler. Handle ends
-// the player's older session at any gate, so each player has at most one active session in
-// the cluster.
+// the player's older session at any gate. If the actor was activated again and does not know
+// that session yet, Handle ends it at the session's next event, which follows within
+// Timeouts.Announce plus 1 s.
 func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 	same := e.Session.ID == p.session.ID
 	switch e.Change {
