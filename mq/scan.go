@@ -19,8 +19,11 @@ import (
 // a new one. The client's ordered consumer would do that itself, but with pauses of up to 10 s during
 // which it ignores deadlines.
 type cursor struct {
-	messages jetstream.MessagesContext
-	count    uint64 // of the messages received
+	// subscribe replaces messages by a subscription for the next pullMessages messages.
+	subscribe func() error
+	messages  jetstream.MessagesContext
+	count     uint64 // of the messages received
+	limit     uint64 // the count at which the subscription ends
 	// pending is how many messages the server had for the cursor after the last one.
 	pending uint64
 	close   func()
@@ -29,6 +32,11 @@ type cursor struct {
 // maxPullBytes bounds one request of a cursor. With 64 MB waiting, the server closes the connection, or the
 // client drops messages.
 const maxPullBytes = 8 << 20
+
+// pullMessages is how many messages a cursor reads through one subscription. The client's buffer has room for
+// twice as many, because it also gets status messages, and drops messages when it is full. The client
+// requests as many messages as fit into the buffer, unless the subscription has a limit.
+const pullMessages = 500
 
 // errGap: the connection has lost a message.
 var errGap = errors.New("a message is missing from the consumer's sequence")
@@ -51,18 +59,31 @@ func (s *stream) openCursor(ctx context.Context, from jetstream.Stream, c jetstr
 		return nil, err
 	}
 	pullBytes := max(maxPullBytes, 2*int(s.js.Conn().MaxPayload()))
-	limits := jetstream.PullMaxMessagesWithBytesLimit(jetstream.DefaultMaxMessages, pullBytes)
-	messages, err := consumer.Messages(limits, jetstream.PullThresholdMessages(1)) // the limit holds only for one request at a time
-	if err != nil {
-		return nil, err
+	cur := &cursor{pending: info.NumPending}
+	unsubscribe := func() {}
+	cur.subscribe = func() error {
+		unsubscribe()
+		messages, err := consumer.Messages(
+			jetstream.PullMaxMessagesWithBytesLimit(2*pullMessages, pullBytes), jetstream.StopAfter(pullMessages),
+			jetstream.PullThresholdMessages(1), // the byte limit holds only for one request at a time
+		)
+		if err != nil {
+			return err
+		}
+		stop := context.AfterFunc(ctx, messages.Stop)
+		unsubscribe = func() {
+			stop()
+			messages.Stop()
+		}
+		cur.messages, cur.limit = messages, cur.count+pullMessages
+		return nil
 	}
-	stop := context.AfterFunc(ctx, messages.Stop)
-	return &cursor{messages: messages, pending: info.NumPending, close: func() {
-		stop()
-		messages.Stop()
+	cur.close = func() {
+		unsubscribe()
 		// No response is awaited, because the server may be gone. It also deletes idle consumers itself.
 		_ = s.js.Conn().PublishRequest("$JS.API.CONSUMER.DELETE."+info.Stream+"."+info.Name, nats.NewInbox(), nil)
-	}}, nil
+	}
+	return cur, nil
 }
 
 // awaitConsumer returns when pull requests reach a new consumer on another server. The response to its
@@ -84,6 +105,11 @@ func (s *stream) awaitConsumer(ctx context.Context, info *jetstream.ConsumerInfo
 
 // next returns the next message, or nats.ErrTimeout after wait.
 func (c *cursor) next(wait time.Duration) (*jetstream.RawStreamMsg, error) {
+	if c.count == c.limit {
+		if err := c.subscribe(); err != nil {
+			return nil, err
+		}
+	}
 	m, err := c.messages.Next(jetstream.NextMaxWait(wait))
 	if err != nil {
 		return nil, err
