@@ -6,12 +6,12 @@ require (
 	github.com/golang-jwt/jwt/v5 v5.3.1
 	github.com/oauth2-proxy/mockoidc v0.0.0-20261103160011-e06ed0b7cb7f
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261231003000-e73c71571374
-	github.com/troupe-go/troupe/account v0.0.0-20261231003000-e73c71571374
-	github.com/troupe-go/troupe/console v0.0.0-20261231003000-e73c71571374
-	github.com/troupe-go/troupe/gate v0.0.0-20261231003000-e73c71571374
-	github.com/troupe-go/troupe/mq v0.0.0-20261231003000-e73c71571374
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261231003000-e73c71571374
+	github.com/troupe-go/troupe v0.0.0-20261231023256-e60b99351861
+	github.com/troupe-go/troupe/account v0.0.0-20261231023256-e60b99351861
+	github.com/troupe-go/troupe/console v0.0.0-20261231023256-e60b99351861
+	github.com/troupe-go/troupe/gate v0.0.0-20261231023256-e60b99351861
+	github.com/troupe-go/troupe/mq v0.0.0-20261231023256-e60b99351861
+	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261231023256-e60b99351861
 	golang.org/x/oauth2 v0.37.0
 )
 
