@@ -42,6 +42,7 @@ func TestCursorOfSlowReader(t *testing.T) {
 		var m *jetstream.RawStreamMsg
 		if read%(2*pullMessages) == pullMessages {
 			m, err = cur.next(time.Nanosecond) // requests the next batch, and usually returns without it
+			// The client does not report the arrival of a batch. A pause that is too short cannot fail the test.
 			time.Sleep(30 * time.Millisecond)
 		}
 		if m == nil && (err == nil || errors.Is(err, nats.ErrTimeout)) {

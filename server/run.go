@@ -79,7 +79,8 @@ const exitGrace = time.Second
 // Main is the body of a main function. It registers the flags on flag.CommandLine, parses the
 // command line, and calls Run until a signal ends it; see SignalContext. It returns after a clean
 // shutdown. Otherwise it prints one line to stderr and exits: with status 2 for a bad flag or Config,
-// 130 for a signal during the startup, and 1 for any other failure.
+// 130 for a signal during the startup, and 1 for any other failure. For 1 s after Main has returned,
+// signals still do not end the process.
 //
 // If the command line names a command, such as "voters" or "recover", Main runs that instead of the
 // server. docs/server.md lists the commands.
