@@ -75,6 +75,7 @@ func (a *Accounts) setup(ctx context.Context, s *server.Server) (err error) {
 	troupe.Provide(a.node, a)
 	s.Share(a)
 	s.Share(directory{a})
+	s.Share(routePlanner{})
 	if err := a.index.open(ctx, a.node, a.db); err != nil {
 		return err
 	}
@@ -110,11 +111,19 @@ func (a *Accounts) checkKind() error {
 	return nil
 }
 
+// routePlanner tells package server the routes that start adds.
+type routePlanner struct{}
+
+func (routePlanner) PlannedRoutes() []string {
+	return []string{"POST /account/{action}", "OPTIONS /account/{action}"}
+}
+
 func (a *Accounts) start(ctx context.Context, s *server.Server) error {
 	if g, ok := server.Shared[*gate.Gate](s); ok {
 		handler := g.Guard(http.HandlerFunc(a.serve))
-		s.Handle("POST /account/{action}", handler)
-		s.Handle("OPTIONS /account/{action}", handler)
+		for _, pattern := range (routePlanner{}).PlannedRoutes() {
+			s.Handle(pattern, handler)
+		}
 	}
 	if a.cfg.SendReset != nil || a.cfg.SendConfirm != nil || a.cfg.SendNotice != nil {
 		for range deliveryWorkers {

@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"syscall"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -81,8 +82,9 @@ func Part(cfg PartConfig) server.Part {
 type part struct {
 	cfg     PartConfig
 	cluster *Cluster
-	tcp, ws net.Listener // nil: none
-	keys    *Keys        // from TokenKeys; see readKeys
+	tcp, ws net.Listener   // nil: none
+	keys    *Keys          // from TokenKeys; see readKeys
+	udp     *lane.Listener // of PartConfig.UDP; nil until it is open
 }
 
 func (p *part) flags(fs *flag.FlagSet) {
@@ -121,17 +123,82 @@ func (p *part) setup(ctx context.Context, s *server.Server) (err error) {
 	if p.tcp, err = s.ListenPublic(ctx, "gate-tcp", p.cfg.TCP); err != nil {
 		return err
 	}
-	p.ws, err = s.ListenPublic(ctx, "gate-ws", p.cfg.WebSocket)
-	return err
+	if p.ws, err = s.ListenPublic(ctx, "gate-ws", p.cfg.WebSocket); err != nil {
+		return err
+	}
+	if !p.hasGate(s) {
+		return nil
+	}
+	s.Share(routePlanner{p, s})
+	return p.check(s)
+}
+
+func (p *part) hasGate(s *server.Server) bool {
+	return s.Config().HTTP != server.Off || p.tcp != nil || p.ws != nil || s.Config().Offline
+}
+
+// check finds the errors of start that need no running node, before a successor reports readiness.
+func (p *part) check(s *server.Server) error {
+	cfg, err := p.gateConfig(s)
+	if err != nil {
+		return err
+	}
+	cfg.Lane, err = p.listenLane(s, cfg.Logger)
+	if errors.Is(err, syscall.EADDRINUSE) && hasSuccessors(s) {
+		// A predecessor frees the port before start runs. Another port serves to check the settings.
+		host, _, _ := net.SplitHostPort(p.cfg.UDP) // listenLane has checked it
+		if cfg.Lane, err = p.openLane(s, net.JoinHostPort(host, "0"), cfg.Logger); err == nil {
+			defer cfg.Lane.Close()
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if cfg.Keys == nil && p.keys == nil {
+		cfg.Keys, _ = server.Shared[*Keys](s)
+	}
+	if cfg.Keys != nil && len(cfg.Keys.Secrets) == 0 { // the Start of an earlier part may fill them
+		cfg.Keys = nil
+	}
+	cfg.Name, cfg.Backend = s.Node().Name(), NewNodeBackend(s.Node())
+	return cfg.validate()
+}
+
+const (
+	routeGate      = "GET /gate"
+	routeLogin     = "POST /login"
+	routePreflight = "OPTIONS /login"
+)
+
+// routePlanner tells package server the routes that start adds.
+type routePlanner struct {
+	part   *part
+	server *server.Server
+}
+
+func (r routePlanner) PlannedRoutes() (patterns []string) {
+	if r.part.ws == nil {
+		patterns = append(patterns, routeGate)
+	}
+	_, hasAccounts := server.Shared[Authenticator](r.server)
+	if hasAccounts || r.part.cfg.Authenticate != nil {
+		patterns = append(patterns, routeLogin, routePreflight)
+	}
+	return patterns
 }
 
 func (p *part) start(ctx context.Context, s *server.Server) error {
-	if s.Config().HTTP == server.Off && p.tcp == nil && p.ws == nil && !s.Config().Offline {
+	if !p.hasGate(s) {
 		return nil
 	}
-	cfg, err := p.gateConfig(ctx, s)
+	cfg, err := p.gateConfig(s)
 	if err != nil {
 		return err
+	}
+	if cfg.Keys == nil {
+		if cfg.Keys, err = completeKeys(ctx, s, p.keys); err != nil {
+			return err
+		}
 	}
 	if a, ok := server.Shared[Authenticator](s); ok {
 		if p.cfg.Authenticate == nil {
@@ -169,7 +236,7 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 		return err
 	}
 	if p.ws == nil {
-		s.Handle("GET /gate", g.webSocketHandler(true))
+		s.Handle(routeGate, g.webSocketHandler(true))
 	}
 	if p.cfg.Authenticate == nil {
 		return nil
@@ -185,37 +252,46 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 		login.admit, login.leave, login.choose = g.queueLogin, g.loginQueue.leave, p.chooser(g, s).choose
 	}
 	login.claimer, _ = troupe.Service[wakeup.Claimer[troupe.Ref]](s.Node())
-	s.Handle("POST /login", login)
-	s.Handle("OPTIONS /login", login)
+	s.Handle(routeLogin, login)
+	s.Handle(routePreflight, login)
 	return nil
 }
 
-// listenLane returns the listener for Config.Lane, or nil.
+// listenLane returns the listener for Config.Lane, or nil. It opens the port only once.
 func (p *part) listenLane(s *server.Server, log *slog.Logger) (*lane.Listener, error) {
 	shared, _ := server.Shared[*lane.Listener](s) // by package gatetest
 	if p.cfg.UDP == "" && p.cfg.Lane.Addr != "" {
 		return nil, fmt.Errorf("%w: -gate-udp-addr needs -gate-udp, the address to listen on", server.ErrConfig)
 	}
-	if given := cmp.Or(p.cfg.Gate.Lane, shared); given != nil || p.cfg.UDP == "" || s.Config().Offline {
+	if given := cmp.Or(p.cfg.Gate.Lane, shared, p.udp); given != nil || p.cfg.UDP == "" || s.Config().Offline {
 		return given, nil
 	}
-	host, _, err := net.SplitHostPort(p.cfg.UDP)
+	udp, err := p.openLane(s, p.cfg.UDP, log)
 	if err != nil {
-		return nil, fmt.Errorf("%w: -gate-udp is %q, want HOST:PORT", server.ErrConfig, p.cfg.UDP)
+		return nil, err
+	}
+	p.udp = udp
+	s.OnStop(func(context.Context) error { return udp.Close() })
+	s.Announce("Gateway (UDP lanes)", udp.LocalAddr().String())
+	return udp, nil
+}
+
+func (p *part) openLane(s *server.Server, address string, log *slog.Logger) (*lane.Listener, error) {
+	host, _, err := net.SplitHostPort(address)
+	if err != nil {
+		return nil, fmt.Errorf("%w: -gate-udp is %q, want HOST:PORT", server.ErrConfig, address)
 	}
 	cfg := p.cfg.Lane
 	if u, err := url.Parse(s.Config().URL); err == nil && u.Host != "" {
 		host = u.Hostname()
 	}
 	cfg.Addr, cfg.Logger = cmp.Or(cfg.Addr, net.JoinHostPort(host, "0")), cmp.Or(cfg.Logger, log)
-	udp, err := lane.Listen(p.cfg.UDP, cfg)
+	udp, err := lane.Listen(address, cfg)
 	if errors.Is(err, lane.ErrConfig) {
 		return nil, fmt.Errorf("%w: -gate-udp needs -url or -gate-udp-addr: %w", server.ErrConfig, err)
 	} else if err != nil {
 		return nil, fmt.Errorf("-gate-udp: %w", err)
 	}
-	s.OnStop(func(context.Context) error { return udp.Close() })
-	s.Announce("Gateway (UDP lanes)", udp.LocalAddr().String())
 	return udp, nil
 }
 
@@ -232,9 +308,9 @@ func (p *part) stop(ctx context.Context, g *Gate) error {
 	return g.Stop(ctx)
 }
 
-// gateConfig completes PartConfig.Gate from the server.
-func (p *part) gateConfig(ctx context.Context, s *server.Server) (cfg Config, err error) {
-	cfg = p.cfg.Gate
+// gateConfig completes PartConfig.Gate from the server, except for the keys and the lanes.
+func (p *part) gateConfig(s *server.Server) (Config, error) {
+	cfg := p.cfg.Gate
 	cfg.TLS = cmp.Or(cfg.TLS, s.TLS())
 	cfg.PlainText = cfg.PlainText || s.Config().PlainText
 	cfg.Proxies, cfg.hasSuccessors = s.Config().Proxies, hasSuccessors(s)
@@ -253,8 +329,5 @@ func (p *part) gateConfig(ctx context.Context, s *server.Server) (cfg Config, er
 	} else if err := p.setAddresses(&cfg, s); err != nil {
 		return cfg, err
 	}
-	if cfg.Keys == nil {
-		cfg.Keys, err = completeKeys(ctx, s, p.keys)
-	}
-	return cfg, err
+	return cfg, nil
 }

@@ -9,6 +9,7 @@ import (
 	"flag"
 	"fmt"
 	"net"
+	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -72,10 +73,29 @@ func setUp(s *server.Server, cfg Config) error {
 	s.OnStop(q.Stop)
 	s.Share(q)
 	s.Share(restartCheck{q})
+	s.Share(successorCheck{q})
 	commands.Handle(s, "queue remove-group", q.removeGroupCommand)
 	commands.Handle(s, "queue partitions", q.raiseCommand)
 	s.Admin().Mount("queue", Handler(q))
 	return nil
+}
+
+// successorCheck keeps a successor from reporting readiness while its queue could not start.
+type successorCheck struct{ queue *Queue }
+
+func (c successorCheck) CheckSuccessor() error {
+	q := c.queue
+	if len(q.cfg.Servers) > 0 {
+		if err := q.notConnected(q.here().nc); err != nil {
+			return fmt.Errorf("%w; check -nats", err)
+		}
+		return nil
+	}
+	probe, err := os.CreateTemp(q.cfg.DataDir, "probe")
+	if err != nil {
+		return fmt.Errorf("mq: %w; set -data to a writable directory", err)
+	}
+	return errors.Join(probe.Close(), os.Remove(probe.Name()))
 }
 
 // removeGroupCommand implements the command "queue remove-group".

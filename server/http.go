@@ -24,7 +24,12 @@ const requestGrace = time.Second
 
 // Handle adds a route for players, on Config.HTTP. Patterns are those of http.ServeMux, and a
 // conflict panics as it does there. The routes are served after all parts have started.
-func (s *Server) Handle(pattern string, handler http.Handler) { s.public.mux.Handle(pattern, handler) }
+func (s *Server) Handle(pattern string, handler http.Handler) {
+	s.public.mux.Handle(pattern, handler)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.patterns = append(s.patterns, pattern)
+}
 
 // HandleAdmin adds a route for operators, on Config.AdminHTTP. The route has no authentication.
 // Mount a page on Admin to get permissions and the audit log.

@@ -60,8 +60,10 @@ type Part struct {
 	Configure func(ctx context.Context, s *Server) error
 	// Setup runs before the node starts. The database is open, and the Kinds of the game and of
 	// all parts are registered. Call troupe.Provide and the Join functions of packages here.
+	// Check the game's settings here too: an error then keeps the previous server of a deploy running.
 	Setup func(ctx context.Context, s *Server) error
-	// Start runs when the node handles messages, before the server serves players.
+	// Start runs when the node handles messages, before the server serves players. A successor has
+	// reported readiness by then, so an error can leave the game without a server; see docs/deploy.md.
 	Start func(ctx context.Context, s *Server) error
 
 	store *driver // see StorePart
@@ -70,18 +72,23 @@ type Part struct {
 // Route returns a part that serves handler to players; see Server.Handle. An invalid pattern, or a
 // conflict with an earlier route, is an ErrConfig.
 func Route(pattern string, handler http.Handler) Part {
-	return Part{Name: "route " + pattern, Setup: func(_ context.Context, s *Server) (err error) {
-		defer func() {
-			if v := recover(); v != nil { // http.ServeMux has no other way to report it
-				err = badConfig(`%s; a route needs a handler and a distinct pattern, such as "GET /shop/"`, registeredAt.ReplaceAllString(fmt.Sprint(v), ""))
-			}
-		}()
-		s.Handle(pattern, handler)
-		return nil
+	return Part{Name: "route " + pattern, Setup: func(_ context.Context, s *Server) error {
+		return catchBadRoute(func() { s.Handle(pattern, handler) })
 	}}
 }
 
-// registeredAt matches the source positions in a panic of http.ServeMux. They are all in Handle.
+// catchBadRoute returns the panic of an http.ServeMux, which has no other way to refuse a route.
+func catchBadRoute(register func()) (err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = badConfig(`%s; a route needs a handler and a distinct pattern, such as "GET /shop/"`, registeredAt.ReplaceAllString(fmt.Sprint(v), ""))
+		}
+	}()
+	register()
+	return nil
+}
+
+// registeredAt matches the source positions in a panic of http.ServeMux. They are all in this package.
 var registeredAt = regexp.MustCompile(` \(registered at .*?:\d+\)`)
 
 // orderParts returns the parts in an order that does not depend on the order of the list.

@@ -61,6 +61,9 @@ type Server struct {
 	shared    []any
 	addresses []Address
 	quitErr   error
+	patterns  []string // of Handle
+	// loggedProblem is the last warning of canSucceed.
+	loggedProblem string
 }
 
 // site is an HTTP listener with its routes.
@@ -129,7 +132,10 @@ func (s *Server) assemble(ctx context.Context) (err error) {
 	if err := s.newNode(); err != nil {
 		return err
 	}
-	return s.runPhase(ctx, func(p Part) phase { return p.Setup })
+	if err := s.runPhase(ctx, func(p Part) phase { return p.Setup }); err != nil {
+		return err
+	}
+	return s.checkPlannedRoutes()
 }
 
 type phase = func(context.Context, *Server) error
@@ -239,7 +245,7 @@ func (s *Server) start(ctx context.Context) error {
 	if err := s.clock.load(ctx); err != nil {
 		return err
 	}
-	if err := s.node.Start(ctx); err != nil {
+	if err := s.startNode(ctx); err != nil {
 		return withRemedy(err, &s.cfg)
 	}
 	s.pushNode()
@@ -253,6 +259,9 @@ func (s *Server) start(ctx context.Context) error {
 	// Players are served last, but until the gateway has drained: its clients log in again.
 	begin := s.serveSite(&s.public)
 	if err := s.runPhase(ctx, func(p Part) phase { return p.Start }); err != nil {
+		if s.handover.isSuccessor() && ctx.Err() == nil {
+			return fmt.Errorf("%w; this successor had already passed the health check, so move checks from Part.Start to Part.Setup", err)
+		}
 		return err
 	}
 	begin()

@@ -57,7 +57,7 @@ func (h *handover) beginWaiting() {
 
 // isSuccessor reports whether the server has not started yet, but a platform may send players to it. h may be nil.
 func (h *handover) isSuccessor() bool {
-	if h == nil || h.waitingSince.Load() == 0 {
+	if h == nil || h.waitingSince.Load() == 0 || h.server.hasQuit() {
 		return false
 	}
 	select {
@@ -72,7 +72,7 @@ func (h *handover) isSuccessor() bool {
 	if overdue {
 		h.becomeReplica()
 	}
-	return !h.isReplica.Load()
+	return !h.isReplica.Load() && h.server.canSucceed()
 }
 
 func (h *handover) becomeReplica() {
