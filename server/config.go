@@ -135,6 +135,8 @@ type Config struct {
 	}
 	// Offline makes the server and its parts open no listeners. Package troupetest sets it.
 	Offline bool
+
+	environmentErr error // of WithEnvironment
 }
 
 // badConfig returns an ErrConfig.
@@ -144,6 +146,9 @@ func badConfig(format string, args ...any) error {
 
 // complete fills in the defaults and checks the settings that the server itself uses.
 func (c *Config) complete() error {
+	if c.environmentErr != nil {
+		return c.environmentErr
+	}
 	c.Name = cmp.Or(c.Name, "game")
 	c.HTTP = cmp.Or(c.HTTP, DefaultHTTP)
 	c.AdminHTTP = cmp.Or(c.AdminHTTP, defaultAdmin(c.HTTP))

@@ -19,7 +19,7 @@
 // Without flags, this is a development node on loopback with the embedded store. Flags make the
 // same binary a cluster member; see [Config.RegisterFlags]. Each optional package provides its own
 // [Part], so a program links only what it names. Tests run the same Config through
-// troupetest.Config.Server.
+// troupetest.Config.Server. The package reads environment variables only in [WithEnvironment].
 //
 // [Main] owns the process: flags, signals and the exit status. [Run] runs a server until its
 // context ends. [New], [Server.Start] and [Server.Stop] are the single steps. docs/server.md is the
