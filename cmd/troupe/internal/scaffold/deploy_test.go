@@ -47,7 +47,7 @@ func TestDeployment(t *testing.T) {
 		s := newTestServer(t)
 		s.start(slices.Concat([]string{program}, unit, []string{"-http", s.addr}))
 		require.FileExists(t, filepath.Join(s.data, "admin.sock"))
-		require.NotContains(t, s.stop(), "platform:")
+		require.NotContains(t, s.stop(), "PORT is set")
 	})
 	t.Run("container with a volume", func(t *testing.T) {
 		s := newTestServer(t)
@@ -75,6 +75,14 @@ func TestDeployment(t *testing.T) {
 		logged := s.stop()
 		require.NotContains(t, logged, diskWarning)
 		require.Contains(t, logged, "timeout=20s")
+	})
+	t.Run("bad mail settings", func(t *testing.T) {
+		s := newTestServer(t)
+		cmd := exec.CommandContext(t.Context(), program, "-http", s.addr, "-admin", "off")
+		cmd.Dir, cmd.Env = s.data, []string{"PUBLIC_URL=game.example", "SMTP_ADDR=127.0.0.1:25"}
+		printed, err := cmd.CombinedOutput()
+		require.Error(t, err)
+		require.Contains(t, string(printed), "SMTP_FROM is empty")
 	})
 	t.Run("bad variable", func(t *testing.T) {
 		cmd := exec.CommandContext(t.Context(), program)

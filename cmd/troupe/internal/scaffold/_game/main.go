@@ -30,11 +30,7 @@ func main() {
 	}
 	cfg := assembly()
 	cfg.Parts = append(cfg.Parts, server.Route("GET /", http.FileServerFS(page)))
-	err = readEnvironment(&cfg)
-	if err != nil {
-		log.Fatal(err)
-	}
-	server.Main(cfg)
+	server.Main(server.WithEnvironment(cfg)) // reads PORT, DATABASE_URL, PUBLIC_URL and ADMIN_TOKEN
 }
 
 // assembly returns the game's server. The tests run it too.
@@ -49,7 +45,7 @@ func assembly() server.Config {
 				Passwords:   account.StrongPasswords,
 				SendConfirm: sendConfirm, SendReset: sendReset, SendNotice: sendNotice,
 			}),
-			{Name: "mail", Start: checkMail},
+			account.MailPart(), // reads SMTP_ADDR; see README.md
 			console.Part(console.Config{}),
 			postgres.Part(postgres.Options{}), // opens postgres:// in DATABASE_URL or -db
 		},

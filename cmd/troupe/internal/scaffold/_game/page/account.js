@@ -37,7 +37,7 @@ export function loadAccount() {
   return account.do("info").catch((err) => { if (err.code !== "token") throw err; });
 }
 
-/** @type {() => Promise<boolean>} whether the server has the settings of mail.go */
+/** @type {() => Promise<boolean>} whether the server has the settings for mail */
 const canMail = async () => (await fetch("can-mail")).json();
 
 /** @type {(info?: import("@troupe/client").AccountInfo) => Promise<string>} */
