@@ -123,8 +123,8 @@ func (a *Actor) Undisturbed(since Fence) bool {
 }
 
 // Stop stops the actor once its mailbox is empty, and runs OnDeactivate. Messages that arrive
-// until then are still handled. The next message activates a virtual actor again. Any goroutine
-// may call it.
+// until then are still handled. The next message activates a virtual actor again. A shard starts
+// again by itself. Any goroutine may call it.
 func (a *Actor) Stop() {
 	if a.cell != nil {
 		a.cell.stop(nil)

@@ -313,6 +313,9 @@ func (cl *cluster) untilKnown(s *metastore.Session, request func(ctx context.Con
 func (c *cell) startRelease() {
 	c.endMove() // the next message decides the next owner
 	c.state = stateFresh
+	if c.kind.class == classStub { // its subscribers may keep the cell, which runShards then takes for active
+		c.kind.node.after(shardPeriod, c, (*cell).restart)
+	}
 	if cl := c.kind.node.cluster; !cl.reserved.has(c.coreID()) { // otherwise the reservation releases it
 		cl.releases.add(c)
 	}

@@ -9,10 +9,38 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
+
+	"github.com/troupe-go/troupe/transport"
+	"github.com/troupe-go/troupe/transport/memory"
 )
+
+// inBothModes runs test in virtual time, with the Config of a standalone node and of a cluster's only
+// member. Each run may start one node.
+func inBothModes(t *testing.T, test func(t *testing.T, cfg Config)) {
+	t.Helper()
+	t.Run("standalone", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) { test(t, Config{}) })
+	})
+	t.Run("cluster", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) { test(t, onlyMember()) })
+	})
+}
+
+func onlyMember() Config {
+	const name = "n0"
+	network, begin := memory.New(1), time.Now()
+	return Config{Name: name, Cluster: &ClusterConfig{
+		Name: "test", Listen: name, Advertise: name, Dev: true, Voter: true,
+		Bootstrap: []Server{{Name: name, Addr: name}}, Join: []string{name},
+		Clock:     func() int64 { return int64(time.Since(begin)) },
+		Transport: func(c transport.Config) transport.Config { return network.Config(name, c) },
+	}}
+}
 
 // startWith is startNode with hooks for the probes.
 func startWith(t testing.TB, cfg Config, hooks *probeHooks, kinds ...Kind) *Node {

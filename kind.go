@@ -267,6 +267,8 @@ type kind struct {
 	documents     []docfield.Field
 	documentTypes []reflect.Type // of the persistent documents
 
+	restarting []atomic.Bool // per shard of a standalone node: restartShard is under way
+
 	nextPick     atomic.Uint64
 	foreignCount atomic.Int64
 	foreign      syncmap.Map // Ref of an actor on another node -> *cell
@@ -380,6 +382,9 @@ func (k *kind) configure() error {
 		return fmt.Errorf("%w: kind %q: BalanceLoad needs a PlaceBy, because hash placement fixes each actor's node", ErrBadConfig, k.name)
 	}
 	k.kindConfig = c
+	if k.class == classStub {
+		k.restarting = make([]atomic.Bool, c.shards)
+	}
 	k.direct = c.overflow != DropOldest
 	k.near = k.direct
 	k.plain = k.direct && !c.reentrant && c.retries == 0 && !c.stepsLast

@@ -110,8 +110,8 @@ type noMetrics struct{ NoMetrics }
 type DeadLetter struct {
 	To     Ref
 	Method string
-	// From is the sender when it is an actor and the message carried it: calls
-	// and messages between nodes do, plain local sends do not.
+	// From is the sender when it is an actor and the message carried it. Calls and messages between
+	// nodes do. A local one-way message does only between the virtual actors and shards of a cluster.
 	From Ref
 	// Reason is one of the sentinel errors: ErrActorStopped, ErrMailboxFull,
 	// ErrTimeout, ErrPoison, ErrActivation, ErrUnreachable, ErrFenced, ErrStopped.

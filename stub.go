@@ -106,8 +106,16 @@ func (k *kind) startShards(ctx context.Context) error {
 // maxShardPause bounds the pause between the attempts of restartShard.
 const maxShardPause = 5 * time.Second
 
-// restartShard activates a fenced shard of a standalone node after a pause, and retries until that
-// succeeds. A shard that works without being called would otherwise stay inactive.
+// shardEnded is called on the turn when the instance of a shard ends on a standalone node. A shard
+// that works without being called would otherwise stay inactive. In a cluster, runShards activates it.
+func (k *kind) shardEnded(shard int64) {
+	if k.restarting[shard].CompareAndSwap(false, true) {
+		k.restartShard(shard, shardPeriod)
+	}
+}
+
+// restartShard activates a shard after a pause, and repeats that until the shard has an instance. The
+// pause doubles after each failed activation.
 func (k *kind) restartShard(shard int64, pause time.Duration) {
 	k.node.afterFunc(pause, uint64(shard), func() {
 		if k.node.draining.Load() {
@@ -117,15 +125,21 @@ func (k *kind) restartShard(shard int64, pause time.Duration) {
 		if err != nil { // the node is stopping
 			return
 		}
-		retry := func() { k.restartShard(shard, min(2*pause, maxShardPause)) }
 		accepted := c.pushSystem(func(c *cell) {
+			defer func() { // OnActivate may end the goroutine
+				switch c.state {
+				case stateActive:
+					k.restarting[shard].Store(false)
+				case waitsBackoff: // the supervisor's pause applies
+					k.restartShard(shard, shardPeriod)
+				default:
+					k.restartShard(shard, min(2*pause, maxShardPause))
+				}
+			}()
 			c.restart()
-			if c.state == stateGone {
-				retry()
-			}
 		})
 		if !accepted {
-			retry()
+			k.restartShard(shard, pause)
 		}
 	})
 }

@@ -20,7 +20,7 @@ const (
 	// Resume continues with the next message and the same instance.
 	Resume
 	// Stop stops the actor. Queued messages are refused with ErrActorStopped. The next message
-	// activates a virtual actor again.
+	// activates a virtual actor again. A shard starts again by itself.
 	Stop
 	// Escalate stops the actor and makes its parent fail with the same cause. Without a parent,
 	// it acts like Stop.
@@ -233,6 +233,9 @@ func (c *cell) endActivation() {
 // endInstance cancels the timers and subscriptions of the instance.
 func (c *cell) endInstance() {
 	c.actor.actorBase().ended.Store(true)
+	if k := c.kind; k.class == classStub && !k.clustered {
+		k.shardEnded(c.id)
+	}
 	if c.timed {
 		c.timed = false
 		c.kind.node.timers.orphans()

@@ -36,26 +36,28 @@ func TestSupervisionDecides(t *testing.T) {
 
 func TestPanicCostsOneMessage(t *testing.T) {
 	for _, directive := range []Directive{Restart, Resume, Stop} {
-		n := startNode(t, Config{}, Virtual[probe]("probe", Supervise(Supervision{Directive: directive, Backoff: time.Millisecond})))
-		ref := ID("probe", 1)
-		require.NoError(t, n.Call(bg, ref, "Note", nil, 1))
-		require.ErrorIs(t, do(t, n, ref, panics), ErrPanic)
-		require.NoError(t, n.Call(bg, ref, "Note", nil, 2))
-		var log []int64
-		require.NoError(t, n.Call(bg, ref, "Log", &log))
-		if directive == Resume {
-			require.Equal(t, []int64{1, 2}, log)
-		} else {
-			require.Equal(t, []int64{2}, log)
-		}
-		require.EqualValues(t, 1, n.Count("probe", CountPanics))
+		inBothModes(t, func(t *testing.T, cfg Config) {
+			n := startNode(t, cfg, Virtual[probe]("probe", Supervise(Supervision{Directive: directive, Backoff: time.Millisecond})))
+			ref := ID("probe", 1)
+			require.NoError(t, n.Call(bg, ref, "Note", nil, 1))
+			require.ErrorIs(t, do(t, n, ref, panics), ErrPanic)
+			require.NoError(t, n.Call(bg, ref, "Note", nil, 2))
+			var log []int64
+			require.NoError(t, n.Call(bg, ref, "Log", &log))
+			if directive == Resume {
+				require.Equal(t, []int64{1, 2}, log)
+			} else {
+				require.Equal(t, []int64{2}, log)
+			}
+			require.EqualValues(t, 1, n.Count("probe", CountPanics))
+		})
 	}
 }
 
 // Messages queue during the backoff and are handled after it, in order.
 func TestBackoffKeepsMessages(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", Supervise(Supervision{Backoff: time.Second})))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", Supervise(Supervision{Backoff: time.Second})))
 		ref := ID("probe", 1)
 		for range 3 {
 			require.NoError(t, n.Send(ref, "Run", panics))
@@ -74,84 +76,91 @@ func TestBackoffKeepsMessages(t *testing.T) {
 }
 
 func TestPoisonMessages(t *testing.T) {
-	var mu sync.Mutex
-	var dead []DeadLetter
-	n := startNode(t, Config{DeadLetter: letters(&dead, &mu)},
-		Virtual[probe]("probe", Retries(2), Supervise(Supervision{Backoff: time.Millisecond})))
-	var tries atomic.Int32
-	err := do(t, n, ID("probe", 1), func(context.Context, *probe) error {
-		tries.Add(1)
-		panic("always")
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		var mu sync.Mutex
+		var dead []DeadLetter
+		cfg.DeadLetter = letters(&dead, &mu)
+		n := startNode(t, cfg,
+			Virtual[probe]("probe", Retries(2), Supervise(Supervision{Backoff: time.Millisecond})))
+		var tries atomic.Int32
+		err := do(t, n, ID("probe", 1), func(context.Context, *probe) error {
+			tries.Add(1)
+			panic("always")
+		})
+		require.ErrorIs(t, err, ErrPoison)
+		require.ErrorIs(t, err, ErrPanic)
+		require.EqualValues(t, 3, tries.Load())
+		require.NoError(t, do(t, n, ID("probe", 1), func(context.Context, *probe) error { return nil }))
+		tries.Store(0)
+		err = do(t, n, ID("probe", 1), func(context.Context, *probe) error {
+			if tries.Add(1) < 3 {
+				panic("twice")
+			}
+			return nil
+		})
+		require.NoError(t, err, "the third try succeeds and answers the caller")
+		require.NoError(t, n.Send(ID("probe", 1), "Run", panics))
+		require.Eventually(t, func() bool { mu.Lock(); defer mu.Unlock(); return len(dead) == 2 }, 30*time.Second, time.Millisecond)
+		require.ErrorIs(t, dead[0].Reason, ErrPoison)
+		require.ErrorIs(t, dead[1].Reason, ErrPoison)
 	})
-	require.ErrorIs(t, err, ErrPoison)
-	require.ErrorIs(t, err, ErrPanic)
-	require.EqualValues(t, 3, tries.Load())
-	require.NoError(t, do(t, n, ID("probe", 1), func(context.Context, *probe) error { return nil }))
-	tries.Store(0)
-	err = do(t, n, ID("probe", 1), func(context.Context, *probe) error {
-		if tries.Add(1) < 3 {
-			panic("twice")
-		}
-		return nil
-	})
-	require.NoError(t, err, "the third try succeeds and answers the caller")
-	require.NoError(t, n.Send(ID("probe", 1), "Run", panics))
-	require.Eventually(t, func() bool { mu.Lock(); defer mu.Unlock(); return len(dead) == 2 }, 30*time.Second, time.Millisecond)
-	require.ErrorIs(t, dead[0].Reason, ErrPoison)
-	require.ErrorIs(t, dead[1].Reason, ErrPoison)
 }
 
 func TestEscalationAndWatch(t *testing.T) {
-	ended := make(chan error, 4)
-	hooks := &probeHooks{terminated: func(_ Ref, cause error) { ended <- cause }}
-	n := startWith(t, Config{}, hooks,
-		Local[probe]("parent", Supervise(Supervision{Directive: Stop})),
-		Local[probe]("child", Supervise(Supervision{Directive: Escalate})),
-		Local[probe]("watcher"))
-	parent, err := Spawn[probe](n, "parent", nil)
-	require.NoError(t, err)
-	var child Ref
-	require.NoError(t, do(t, n, parent, func(_ context.Context, p *probe) error {
-		child, err = Spawn[probe](p, "child", nil)
-		return err
-	}))
-	watcher, err := Spawn[probe](n, "watcher", nil)
-	require.NoError(t, err)
-	require.NoError(t, do(t, n, watcher, func(_ context.Context, p *probe) error {
-		require.NoError(t, p.Watch(parent))
-		require.NoError(t, p.Watch(child))
-		require.ErrorIs(t, p.Watch(ID("ghost", 1)), ErrUnknownKind)
-		return nil
-	}))
-	require.ErrorIs(t, do(t, n, child, panics), ErrPanic)
-	require.ErrorIs(t, <-ended, ErrPanic)
-	require.ErrorIs(t, <-ended, ErrPanic)
-	require.ErrorIs(t, n.Call(bg, parent, "Log", nil), ErrNoActor)
-	require.NoError(t, do(t, n, watcher, func(_ context.Context, p *probe) error { return p.Watch(parent) }))
-	require.ErrorIs(t, <-ended, ErrNoActor, "too late to watch")
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		ended := make(chan error, 4)
+		hooks := &probeHooks{terminated: func(_ Ref, cause error) { ended <- cause }}
+		n := startWith(t, cfg, hooks,
+			Local[probe]("parent", Supervise(Supervision{Directive: Stop})),
+			Local[probe]("child", Supervise(Supervision{Directive: Escalate})),
+			Local[probe]("watcher"))
+		parent, err := Spawn[probe](n, "parent", nil)
+		require.NoError(t, err)
+		var child Ref
+		require.NoError(t, do(t, n, parent, func(_ context.Context, p *probe) error {
+			child, err = Spawn[probe](p, "child", nil)
+			return err
+		}))
+		watcher, err := Spawn[probe](n, "watcher", nil)
+		require.NoError(t, err)
+		require.NoError(t, do(t, n, watcher, func(_ context.Context, p *probe) error {
+			require.NoError(t, p.Watch(parent))
+			require.NoError(t, p.Watch(child))
+			require.ErrorIs(t, p.Watch(ID("ghost", 1)), ErrUnknownKind)
+			return nil
+		}))
+		require.ErrorIs(t, do(t, n, child, panics), ErrPanic)
+		require.ErrorIs(t, <-ended, ErrPanic)
+		require.ErrorIs(t, <-ended, ErrPanic)
+		require.ErrorIs(t, n.Call(bg, parent, "Log", nil), ErrNoActor)
+		require.NoError(t, do(t, n, watcher, func(_ context.Context, p *probe) error { return p.Watch(parent) }))
+		require.ErrorIs(t, <-ended, ErrNoActor, "too late to watch")
+	})
 }
 
 func TestChildrenStopWithTheirParent(t *testing.T) {
-	n := startNode(t, Config{}, Local[probe]("probe"))
-	parent, err := Spawn[probe](n, "probe", nil)
-	require.NoError(t, err)
-	require.NoError(t, do(t, n, parent, func(_ context.Context, p *probe) error {
-		for range 3 {
-			if _, err := Spawn[probe](p, "probe", nil); err != nil {
-				return err
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Local[probe]("probe"))
+		parent, err := Spawn[probe](n, "probe", nil)
+		require.NoError(t, err)
+		require.NoError(t, do(t, n, parent, func(_ context.Context, p *probe) error {
+			for range 3 {
+				if _, err := Spawn[probe](p, "probe", nil); err != nil {
+					return err
+				}
 			}
-		}
-		p.Stop()
-		return nil
-	}))
-	require.Eventually(t, func() bool { return n.Active("probe") == 0 }, 30*time.Second, time.Millisecond)
-	require.ErrorIs(t, n.Call(bg, parent, "Log", nil), ErrNoActor)
+			p.Stop()
+			return nil
+		}))
+		require.Eventually(t, func() bool { return n.Active("probe") == 0 }, 30*time.Second, time.Millisecond)
+		require.ErrorIs(t, n.Call(bg, parent, "Log", nil), ErrNoActor)
+	})
 }
 
 // A message that may be tried again finds nobody when its panic has stopped the actor.
 func TestRetryAfterTheLastRestart(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", Retries(2), Supervise(Supervision{Directive: Stop})))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", Retries(2), Supervise(Supervision{Directive: Stop})))
 		start := time.Now()
 		require.ErrorIs(t, do(t, n, ID("probe", 1), panics), ErrPanic)
 		require.Zero(t, time.Since(start), "the caller hears of it at once")
@@ -161,8 +170,8 @@ func TestRetryAfterTheLastRestart(t *testing.T) {
 
 // An actor that was restarted, and not called again, leaves nothing behind.
 func TestRestartedActorsAreForgotten(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(time.Minute)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(time.Minute)))
 		for id := range int64(10) {
 			require.NoError(t, n.Call(bg, ID("probe", id), "Note", nil, 1))
 			require.ErrorIs(t, do(t, n, ID("probe", id), panics), ErrPanic)
@@ -179,7 +188,7 @@ func TestRestartedActorsAreForgotten(t *testing.T) {
 
 // The instance whose OnActivate fails takes its children with it.
 func TestFailedActivationLeavesNoChildren(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBothModes(t, func(t *testing.T, cfg Config) {
 		refuse := errors.New("no such player")
 		hooks := &probeHooks{activate: func(ctx context.Context, p *probe) error {
 			if p.Ref().Kind != "probe" {
@@ -190,7 +199,7 @@ func TestFailedActivationLeavesNoChildren(t *testing.T) {
 			}
 			return refuse
 		}}
-		n := startWith(t, Config{}, hooks, Virtual[probe]("probe"), Local[probe]("child"))
+		n := startWith(t, cfg, hooks, Virtual[probe]("probe"), Local[probe]("child"))
 		for range 3 {
 			require.ErrorIs(t, n.Call(bg, ID("probe", 1), "Note", nil, 1), refuse)
 		}
@@ -201,24 +210,26 @@ func TestFailedActivationLeavesNoChildren(t *testing.T) {
 
 // Whoever watches a local actor hears of it when its restart fails.
 func TestFailedRestartIsAnEnd(t *testing.T) {
-	refuse := errors.New("not again")
-	ended := make(chan error, 1)
-	var starts atomic.Int32
-	hooks := &probeHooks{
-		activate: func(_ context.Context, p *probe) error {
-			if p.Ref().Kind == "child" && starts.Add(1) > 1 {
-				return refuse
-			}
-			return nil
-		},
-		terminated: func(_ Ref, cause error) { ended <- cause },
-	}
-	n := startWith(t, Config{}, hooks, Virtual[probe]("probe"), Local[probe]("child"))
-	child, err := Spawn[probe](n, "child", nil)
-	require.NoError(t, err)
-	require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error { return p.Watch(child) }))
-	require.ErrorIs(t, do(t, n, child, panics), ErrPanic)
-	require.ErrorIs(t, <-ended, refuse)
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		refuse := errors.New("not again")
+		ended := make(chan error, 1)
+		var starts atomic.Int32
+		hooks := &probeHooks{
+			activate: func(_ context.Context, p *probe) error {
+				if p.Ref().Kind == "child" && starts.Add(1) > 1 {
+					return refuse
+				}
+				return nil
+			},
+			terminated: func(_ Ref, cause error) { ended <- cause },
+		}
+		n := startWith(t, cfg, hooks, Virtual[probe]("probe"), Local[probe]("child"))
+		child, err := Spawn[probe](n, "child", nil)
+		require.NoError(t, err)
+		require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error { return p.Watch(child) }))
+		require.ErrorIs(t, do(t, n, child, panics), ErrPanic)
+		require.ErrorIs(t, <-ended, refuse)
+	})
 }
 
 // shaky panics wherever troupe calls it, if asked to.
@@ -283,8 +294,8 @@ func TestPanicsAnywhere(t *testing.T) {
 		"StateBytes", "OnDeactivate", "After", "Every", "Cron", "Do", "Subscribe", "Go", "done", "OnTerminated",
 	} {
 		t.Run(in, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				n := startNode(t, Config{}, Virtual[shaky]("shaky", MaxActiveBytes(1000)))
+			inBothModes(t, func(t *testing.T, cfg Config) {
+				n := startNode(t, cfg, Virtual[shaky]("shaky", MaxActiveBytes(1000)))
 				one, other := ID("shaky", 1), ID("shaky", 2)
 				require.NoError(t, n.Call(bg, other, "Heard", nil))
 				require.NoError(t, n.Call(bg, one, "Break", nil, in))
@@ -311,25 +322,27 @@ func TestPanicsAnywhere(t *testing.T) {
 }
 
 func TestEndedWatchersAreForgotten(t *testing.T) {
-	n := startNode(t, Config{}, Local[probe]("match"), Local[probe]("visitor"))
-	match, err := Spawn[probe](n, "match", nil)
-	require.NoError(t, err)
-	watch := func(_ context.Context, p *probe) error { return p.Watch(match) }
-
-	faithful, err := Spawn[probe](n, "visitor", nil)
-	require.NoError(t, err)
-	require.NoError(t, do(t, n, faithful, watch))
-	for range 500 {
-		visitor, err := Spawn[probe](n, "visitor", nil)
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Local[probe]("match"), Local[probe]("visitor"))
+		match, err := Spawn[probe](n, "match", nil)
 		require.NoError(t, err)
-		require.NoError(t, do(t, n, visitor, watch))
-		gone := make(chan struct{})
-		n.kindOf("visitor").find(visitor).stopThen(nil, func() { close(gone) })
-		<-gone
-	}
-	x := n.kindOf("match").find(match).extra()
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	require.LessOrEqual(t, len(x.watchers), 2*minWatched)
-	require.Contains(t, x.watchers, watcher{ref: faithful})
+		watch := func(_ context.Context, p *probe) error { return p.Watch(match) }
+
+		faithful, err := Spawn[probe](n, "visitor", nil)
+		require.NoError(t, err)
+		require.NoError(t, do(t, n, faithful, watch))
+		for range 500 {
+			visitor, err := Spawn[probe](n, "visitor", nil)
+			require.NoError(t, err)
+			require.NoError(t, do(t, n, visitor, watch))
+			gone := make(chan struct{})
+			n.kindOf("visitor").find(visitor).stopThen(nil, func() { close(gone) })
+			<-gone
+		}
+		x := n.kindOf("match").find(match).extra()
+		x.mu.Lock()
+		defer x.mu.Unlock()
+		require.LessOrEqual(t, len(x.watchers), 2*minWatched)
+		require.Contains(t, x.watchers, watcher{ref: faithful})
+	})
 }

@@ -22,8 +22,8 @@ import (
 // Firings of a tick keep the order in which their timers were armed, and do not go
 // before what was in the system lane already.
 func TestTimersOfATickKeepTheirOrder(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(-1)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
 		var seen []int
 		require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error {
 			for i := range 6 {
@@ -46,8 +46,8 @@ func TestTimersOfATickKeepTheirOrder(t *testing.T) {
 
 // A timer that is alone in its tick wakes the driver only once.
 func TestLoneTimerArmsNoCheck(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(-1)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
 		fired := make(chan struct{})
 		require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error {
 			p.After(100*time.Millisecond, func(context.Context) { close(fired) })
@@ -66,8 +66,8 @@ func TestLoneTimerArmsNoCheck(t *testing.T) {
 func TestTimersOfATickEndWithTheActor(t *testing.T) {
 	for name, end := range map[string]func(){"panic": func() { panic("in a timer") }, "exit": runtime.Goexit} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(-1)))
+			inBothModes(t, func(t *testing.T, cfg Config) {
+				n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
 				var fired [3]atomic.Int32
 				for a := range fired {
 					require.NoError(t, do(t, n, ID("probe", int64(a)), func(_ context.Context, p *probe) error {
@@ -95,8 +95,8 @@ func TestTimersOfATickEndWithTheActor(t *testing.T) {
 // Slow firings of a tick are shared by workers.
 func TestSlowTimersAreShared(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(4))
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(-1)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
 		var last atomic.Int64
 		var fired atomic.Int32
 		start := time.Now()
@@ -119,8 +119,8 @@ func TestSlowTimersAreShared(t *testing.T) {
 
 // Batches are used again, and no firing is lost or doubled meanwhile.
 func TestBatchesAreUsedAgain(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(-1)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
 		var fired [50]int
 		for i := range fired {
 			require.NoError(t, do(t, n, ID("probe", int64(i)), func(_ context.Context, p *probe) error {
@@ -154,30 +154,30 @@ func TestBatchesAreUsedAgain(t *testing.T) {
 // A cron timer whose wait is over before its time, because the wall clock was set back,
 // waits for that time.
 func TestCronBeforeItsTime(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(-1)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
 		var fired []time.Time
 		require.NoError(t, do(t, n, ID("probe", 1), func(ctx context.Context, p *probe) error {
-			timer, err := p.Cron("0 12 * * *", nil, func(context.Context) { fired = append(fired, time.Now().UTC()) })
+			timer, err := p.Cron("2/4 * * * *", nil, func(context.Context) { fired = append(fired, time.Now().UTC()) })
 			if err != nil {
 				return err
 			}
 			timer.fire(ctx)
 			return nil
 		}))
-		time.Sleep(72 * time.Hour)
+		time.Sleep(12 * time.Minute)
 		synctest.Wait()
 		require.Len(t, fired, 3)
 		for _, at := range fired {
-			require.Equal(t, 12*time.Hour, at.Sub(at.Truncate(24*time.Hour)).Truncate(time.Minute))
+			require.Equal(t, 2*time.Minute, at.Sub(at.Truncate(4*time.Minute)).Truncate(time.Second))
 		}
 	})
 }
 
 // An interval does not depend on the wall clock.
 func TestCronEveryIsAnInterval(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(-1)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
 		fired := 0
 		require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error {
 			timer, err := p.Cron("@every 1s", nil, func(context.Context) { fired++ })
@@ -193,8 +193,8 @@ func TestCronEveryIsAnInterval(t *testing.T) {
 }
 
 func TestTimersOnTheTurn(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(-1)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
 		ref := ID("probe", 1)
 		var fired []time.Duration
 		start := time.Now()
@@ -234,8 +234,8 @@ func TestTimersOnTheTurn(t *testing.T) {
 
 // A timer whose handler blocks must not hold up the timers of other actors.
 func TestBlockedTimerHoldsUpNobody(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(-1)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
 		release := make(chan struct{})
 		var fired atomic.Int32
 		for i := range 200 {
@@ -259,8 +259,8 @@ func TestBlockedTimerHoldsUpNobody(t *testing.T) {
 }
 
 func TestPanicInTimer(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(-1)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
 		ref := ID("probe", 1)
 		require.NoError(t, do(t, n, ref, func(_ context.Context, p *probe) error {
 			_, err := p.Every(time.Second, func(context.Context) { panic("tick") })
@@ -274,8 +274,8 @@ func TestPanicInTimer(t *testing.T) {
 }
 
 func TestCronOnTheTurn(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(-1)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
 		var at []time.Time
 		require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error {
 			_, err := p.Cron("61 * * * *", nil, nil)
@@ -296,8 +296,8 @@ func TestCronOnTheTurn(t *testing.T) {
 
 // A stopped cron timer does not fire again, whatever the moment.
 func TestCronStopInItsOwnFiring(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe"))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe"))
 		var fired atomic.Int32
 		require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error {
 			var c *CronTimer
@@ -312,8 +312,8 @@ func TestCronStopInItsOwnFiring(t *testing.T) {
 }
 
 func TestTimerOptions(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(-1)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
 		begun := time.Now()
 		var at []time.Duration
 		caughtUp := 0
@@ -399,8 +399,8 @@ func benchmarkActorTimers(b *testing.B, together int) {
 
 // Timers that were stopped or have fired leave no garbage.
 func TestTimersReuseTheirMemory(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(-1)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
 		for range 100 {
 			require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error {
 				p.After(10*time.Millisecond, func(context.Context) {})
@@ -426,8 +426,11 @@ func TestCronWhenTheClockIsSet(t *testing.T) {
 		10 * time.Second, -10 * time.Second, time.Hour, -time.Hour, 5 * time.Hour, -5 * time.Hour, 30 * 24 * time.Hour, -30 * 24 * time.Hour,
 	} {
 		t.Run(by.String(), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(-1)))
+			inBothModes(t, func(t *testing.T, cfg Config) {
+				if cfg.Cluster != nil && testing.Short() {
+					t.Skip("six hours of a cluster take seconds")
+				}
+				n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
 				var wrong atomic.Int64 // how far the clock is ahead
 				wrong.Store(int64(by))
 				n.wall = func() time.Time { return time.Now().Add(time.Duration(wrong.Load())) }
@@ -460,30 +463,33 @@ func TestCronWhenTheClockIsSet(t *testing.T) {
 
 // TestCronThatNeverFires is told of in the log.
 func TestCronThatNeverFires(t *testing.T) {
-	var log bytes.Buffer
-	n := startNode(t, Config{Logger: slog.New(slog.NewTextHandler(&log, nil))}, Virtual[probe]("probe"))
-	for _, spec := range []string{"0 0 29 2 *", "0 0 31 6 *"} {
-		require.Empty(t, log.String())
-		require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error {
-			_, err := p.Cron(spec, nil, func(context.Context) {})
-			return err
-		}))
-	}
-	require.Contains(t, log.String(), "0 0 31 6 *")
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		var log bytes.Buffer
+		cfg.Logger = slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+		n := startNode(t, cfg, Virtual[probe]("probe"))
+		for _, spec := range []string{"0 0 29 2 *", "0 0 31 6 *"} {
+			require.NotContains(t, log.String(), "cron")
+			require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error {
+				_, err := p.Cron(spec, nil, func(context.Context) {})
+				return err
+			}))
+		}
+		require.Contains(t, log.String(), "0 0 31 6 *")
+	})
 }
 
 // TestAfterKeepsItsActor: what an actor has promised itself for later comes to pass, however
 // long nobody uses the actor, and whatever bounds its kind has. Then it may leave.
 func TestAfterKeepsItsActor(t *testing.T) {
-	for name, option := range map[string]Option{"idle": IdleAfter(time.Minute), "many": MaxActive(1)} {
+	for name, option := range map[string]Option{"idle": IdleAfter(time.Second), "many": MaxActive(1)} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				n := startNode(t, Config{}, Virtual[probe]("probe", option))
+			inBothModes(t, func(t *testing.T, cfg Config) {
+				n := startNode(t, cfg, Virtual[probe]("probe", option))
 				fired := 0
 				after := func(id int64, stop bool) {
 					require.NoError(t, do(t, n, ID("probe", id), func(_ context.Context, p *probe) error {
 						var timer Timer
-						timer = p.After(time.Hour, func(context.Context) { fired++; timer.Stop() })
+						timer = p.After(time.Minute, func(context.Context) { fired++; timer.Stop() })
 						if stop {
 							require.True(t, timer.Stop())
 							require.False(t, timer.Stop())
@@ -494,25 +500,25 @@ func TestAfterKeepsItsActor(t *testing.T) {
 				after(1, false)
 				after(2, true)
 				for id := range int64(5) {
-					time.Sleep(5 * time.Minute)
+					time.Sleep(5 * time.Second)
 					require.NoError(t, n.Call(bg, ID("probe", 10+id), "Note", nil, 1))
 				}
-				time.Sleep(5 * time.Minute)
+				time.Sleep(5 * time.Second)
 				synctest.Wait()
 				require.NotNil(t, n.kindOf("probe").registry.get(1, ""))
 				require.Nil(t, n.kindOf("probe").registry.get(2, ""))
-				time.Sleep(time.Hour)
+				time.Sleep(time.Minute)
 				synctest.Wait()
 				require.Equal(t, 1, fired)
 				for id := range int64(2) {
 					require.NoError(t, n.Call(bg, ID("probe", 20+id), "Note", nil, 1))
 				}
-				time.Sleep(time.Minute)
+				time.Sleep(time.Second)
 				require.Nil(t, n.kindOf("probe").registry.get(1, ""), "it has nothing to stay for")
 
 				after(3, false)
 				require.NoError(t, do(t, n, ID("probe", 3), func(_ context.Context, p *probe) error { p.Passivate(); return nil }))
-				synctest.Wait()
+				time.Sleep(time.Second) // a cluster first releases the claim
 				require.Nil(t, n.kindOf("probe").registry.get(3, ""), "it wants to leave")
 			})
 		})

@@ -43,9 +43,6 @@ func (c *cell) fenced() {
 	c.endActivation()
 	c.terminateCell(CountDropStale, ErrFenced)
 	c.notifyWatchers(ErrFenced)
-	if k := c.kind; k.class == classStub && !k.clustered { // in a cluster, runShards does this
-		k.restartShard(c.id, shardPeriod)
-	}
 }
 
 // Spawn creates an actor of a kind declared with Local and returns its Ref. init may be nil. It

@@ -18,8 +18,8 @@ import (
 )
 
 func TestIdlePassivation(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(time.Minute)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(time.Minute)))
 		for i := range 10 {
 			require.NoError(t, n.Call(bg, ID("probe", int64(i)), "Note", nil, 1))
 		}
@@ -37,10 +37,10 @@ func TestIdlePassivation(t *testing.T) {
 }
 
 func TestFailedDeactivationKeepsTheActor(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBothModes(t, func(t *testing.T, cfg Config) {
 		var down atomic.Bool
 		down.Store(true)
-		n := startWith(t, Config{}, &probeHooks{deactivate: func(context.Context, *probe) error {
+		n := startWith(t, cfg, &probeHooks{deactivate: func(context.Context, *probe) error {
 			if down.Load() {
 				return errors.New("cannot save")
 			}
@@ -58,13 +58,14 @@ func TestFailedDeactivationKeepsTheActor(t *testing.T) {
 }
 
 func TestMaxActive(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", MaxActive(3)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe", MaxActive(3)))
 		for _, id := range []int64{1, 2, 3, 1, 4} {
 			require.NoError(t, n.Call(bg, ID("probe", id), "Note", nil, 1))
 			synctest.Wait() // a use is noted after its reply
 		}
 		require.Equal(t, 3, n.Active("probe"))
+		time.Sleep(time.Second) // a cluster first releases the claim
 		k := n.kindOf("probe")
 		require.Nil(t, k.registry.get(2, ""), "the least recently used")
 		require.NotNil(t, k.registry.get(1, ""))
@@ -81,8 +82,8 @@ func (h *heavy) Grow(_ context.Context, n int64) error { h.size = n; return nil 
 func (h *heavy) StateBytes() int64 { return h.size }
 
 func TestMaxActiveBytes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[heavy]("heavy", MaxActiveBytes(1000)))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[heavy]("heavy", MaxActiveBytes(1000)))
 		for i := range 5 {
 			require.NoError(t, n.Call(bg, ID("heavy", int64(i)), "Grow", nil, 400))
 			synctest.Wait() // a size is noted after the reply
@@ -95,19 +96,21 @@ func TestMaxActiveBytes(t *testing.T) {
 // are entries of one batch of the system lane, and the request must be answered
 // all the same, or Stop waits for nobody.
 func TestStopRequestBehindAnEnd(t *testing.T) {
-	n := startWith(t, Config{}, &probeHooks{}, Virtual[probe]("probe"))
-	stopped := make(chan struct{})
-	require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error {
-		c := p.actorBase().cell
-		c.pushSystem(func(c *cell) { c.terminate(nil, true) })
-		c.stopThen(nil, func() { close(stopped) })
-		return nil
-	}))
-	select {
-	case <-stopped:
-	case <-time.After(30 * time.Second):
-		t.Fatal("the stop request was not answered")
-	}
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startWith(t, cfg, &probeHooks{}, Virtual[probe]("probe"))
+		stopped := make(chan struct{})
+		require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error {
+			c := p.actorBase().cell
+			c.pushSystem(func(c *cell) { c.terminate(nil, true) })
+			c.stopThen(nil, func() { close(stopped) })
+			return nil
+		}))
+		select {
+		case <-stopped:
+		case <-time.After(30 * time.Second):
+			t.Fatal("the stop request was not answered")
+		}
+	})
 }
 
 // No message may be lost between passivation and re-activation, whatever the
@@ -242,8 +245,9 @@ func BenchmarkSpawn(b *testing.B) {
 
 // A hook that waits for ever is ended by its context.
 func TestHookTimeout(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startWith(t, Config{HookTimeout: 3 * time.Second}, &probeHooks{activate: func(ctx context.Context, _ *probe) error {
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		cfg.HookTimeout = 3 * time.Second
+		n := startWith(t, cfg, &probeHooks{activate: func(ctx context.Context, _ *probe) error {
 			<-ctx.Done()
 			return ctx.Err()
 		}}, Virtual[probe]("probe"))
@@ -255,8 +259,8 @@ func TestHookTimeout(t *testing.T) {
 
 // What belongs to an instance does not reach the next one.
 func TestNextInstanceHearsNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe"))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("probe"))
 		ref := ID("probe", 1)
 		var old *probe
 		heard := ""
@@ -277,25 +281,32 @@ func TestNextInstanceHearsNothing(t *testing.T) {
 // A storage that has seen a newer activation ends this one: no hook runs, and what
 // is queued is refused.
 func TestFenced(t *testing.T) {
-	var deactivated atomic.Bool
-	letters := make(chan DeadLetter, 1)
-	n := startWith(t, Config{DeadLetter: func(d DeadLetter) { letters <- d }}, &probeHooks{deactivate: func(context.Context, *probe) error {
-		deactivated.Store(true)
-		return nil
-	}}, Virtual[probe]("probe"))
-	ref := ID("probe", 1)
-	require.NoError(t, do(t, n, ref, func(_ context.Context, p *probe) error {
-		p.log = []int64{1}
-		p.Fenced()
-		return SendFrom(p, ref, "Note", 5)
-	}))
-	letter := <-letters
-	require.ErrorIs(t, letter.Reason, ErrFenced)
-	require.Equal(t, DeadLetter{To: ref, Method: "Note", Reason: letter.Reason}, letter)
-	var log []int64
-	require.NoError(t, n.Call(bg, ref, "Log", &log))
-	require.Empty(t, log, "a new instance")
-	require.False(t, deactivated.Load())
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		var deactivated atomic.Bool
+		letters := make(chan DeadLetter, 1)
+		cfg.DeadLetter = func(d DeadLetter) { letters <- d }
+		n := startWith(t, cfg, &probeHooks{deactivate: func(context.Context, *probe) error {
+			deactivated.Store(true)
+			return nil
+		}}, Virtual[probe]("probe"))
+		ref := ID("probe", 1)
+		require.NoError(t, do(t, n, ref, func(_ context.Context, p *probe) error {
+			p.log = []int64{1}
+			p.Fenced()
+			return SendFrom(p, ref, "Note", 5)
+		}))
+		letter := <-letters
+		require.ErrorIs(t, letter.Reason, ErrFenced)
+		want := DeadLetter{To: ref, Method: "Note", Reason: letter.Reason}
+		if cfg.Cluster != nil {
+			want.From = ref
+		}
+		require.Equal(t, want, letter)
+		var log []int64
+		require.NoError(t, n.Call(bg, ref, "Log", &log))
+		require.Empty(t, log, "a new instance")
+		require.False(t, deactivated.Load())
+	})
 }
 
 // An actor is idle from the end of its work on, whatever that was.
@@ -320,8 +331,8 @@ func TestWorkIsNotIdleTime(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				n := startNode(t, Config{}, Virtual[probe]("probe", IdleAfter(idle)))
+			inBothModes(t, func(t *testing.T, cfg Config) {
+				n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(idle)))
 				end := time.Now().Add(work)
 				require.NoError(t, begin(n))
 				time.Sleep(time.Until(end) + idle*9/10)
@@ -337,10 +348,10 @@ func TestWorkIsNotIdleTime(t *testing.T) {
 
 // Idle actors leave some at a time: each may have something to save.
 func TestIdleLeaveInGroups(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBothModes(t, func(t *testing.T, cfg Config) {
 		const all = 4 * leaveGroup
 		var now, most atomic.Int64
-		n := startWith(t, Config{}, &probeHooks{deactivate: func(context.Context, *probe) error {
+		n := startWith(t, cfg, &probeHooks{deactivate: func(context.Context, *probe) error {
 			for d, m := now.Add(1), most.Load(); d > m && !most.CompareAndSwap(m, d); m = most.Load() {
 			}
 			time.Sleep(5 * time.Millisecond)
@@ -388,21 +399,26 @@ func TestRegistryForgetsOftenUsed(t *testing.T) {
 }
 
 func TestStubsPoolsAndSingletons(t *testing.T) {
-	n := startNode(t, Config{}, Stub[probe]("chat", Shards(8)), Singleton[probe]("world"), Pool[probe]("crew", Size(3)))
-	require.Equal(t, 8, n.Active("chat"))
-	require.Equal(t, 1, n.Active("world"))
-	h := StubForName(n, "chat", "guild-7")
-	require.Equal(t, h.Ref(), StubForName(n, "chat", "guild-7").Ref())
-	require.ErrorIs(t, n.Call(bg, ID("chat", 8), "Log", nil), ErrNoActor)
-	require.ErrorIs(t, n.Call(bg, Name("chat", "x"), "Log", nil), ErrNoActor)
-	require.ErrorIs(t, n.Call(bg, ID("crew", 3), "Log", nil), ErrNoActor)
-	seen := map[Ref]int{}
-	for range 9 {
-		seen[Pick(n, "crew").Ref()]++
-	}
-	require.Equal(t, map[Ref]int{ID("crew", 0): 3, ID("crew", 1): 3, ID("crew", 2): 3}, seen)
-	require.Equal(t, PickFor(n, "crew", 99).Ref(), PickFor(n, "crew", 99).Ref())
-	require.Error(t, Broadcast(n, "ghost", &addMethod, addArgs{}))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Stub[probe]("chat", Shards(8)), Singleton[probe]("world"), Pool[probe]("crew", Size(3)))
+		if cfg.Cluster != nil {
+			time.Sleep(time.Second) // it activates its shards after Start
+		}
+		require.Equal(t, 8, n.Active("chat"))
+		require.Equal(t, 1, n.Active("world"))
+		h := StubForName(n, "chat", "guild-7")
+		require.Equal(t, h.Ref(), StubForName(n, "chat", "guild-7").Ref())
+		require.ErrorIs(t, n.Call(bg, ID("chat", 8), "Log", nil), ErrNoActor)
+		require.ErrorIs(t, n.Call(bg, Name("chat", "x"), "Log", nil), ErrNoActor)
+		require.ErrorIs(t, n.Call(bg, ID("crew", 3), "Log", nil), ErrNoActor)
+		seen := map[Ref]int{}
+		for range 9 {
+			seen[Pick(n, "crew").Ref()]++
+		}
+		require.Equal(t, map[Ref]int{ID("crew", 0): 3, ID("crew", 1): 3, ID("crew", 2): 3}, seen)
+		require.Equal(t, PickFor(n, "crew", 99).Ref(), PickFor(n, "crew", 99).Ref())
+		require.Error(t, Broadcast(n, "ghost", &addMethod, addArgs{}))
+	})
 }
 
 func TestStartFailsWithItsShards(t *testing.T) {
@@ -416,16 +432,19 @@ func TestStartFailsWithItsShards(t *testing.T) {
 
 // Members of a pool that kinds before it have called are the ones that stay.
 func TestPoolCalledBeforeItsStart(t *testing.T) {
-	hooks := &probeHooks{activate: func(ctx context.Context, p *probe) error {
-		if p.Ref().Kind == "a" {
-			return CallFrom(ctx, p, ID("b", 0), "Note", nil, 7)
-		}
-		return nil
-	}}
-	n := startWith(t, Config{}, hooks, Singleton[probe]("a"), Pool[probe]("b", Size(1)))
-	var log []int64
-	require.NoError(t, n.Call(bg, ID("b", 0), "Log", &log))
-	require.Equal(t, []int64{7}, log)
-	require.NoError(t, n.Stop(bg))
-	require.Equal(t, n.Count("b", CountActivations), n.Count("b", CountDeactivations))
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		hooks := &probeHooks{activate: func(ctx context.Context, p *probe) error {
+			if p.Ref().Kind == "a" {
+				return CallFrom(ctx, p, ID("b", 0), "Note", nil, 7)
+			}
+			return nil
+		}}
+		n := startWith(t, cfg, hooks, Singleton[probe]("a"), Pool[probe]("b", Size(1)))
+		require.NoError(t, n.Call(bg, ID("a", 0), "Log", nil)) // a cluster activates it after Start
+		var log []int64
+		require.NoError(t, n.Call(bg, ID("b", 0), "Log", &log))
+		require.Equal(t, []int64{7}, log)
+		require.NoError(t, n.Stop(bg))
+		require.Equal(t, n.Count("b", CountActivations), n.Count("b", CountDeactivations))
+	})
 }

@@ -34,6 +34,8 @@ func (a *Actor) Watch(ref Ref) error {
 		n.cluster.watchID(k, ref, w)
 	case n.cluster != nil && ref.Node != "" && ref.Node != n.name:
 		n.cluster.watchLocal(ref, w)
+	case k.isShard(ref):
+		k.watchShard(ref, w)
 	case !k.addWatcher(ref, w):
 		n.notifyWatcher(w, ref, ErrNoActor)
 	}
@@ -47,6 +49,23 @@ type watcher struct {
 	ref     Ref
 	far     frame.Ref
 	session uint64
+}
+
+// watchShard watches a shard of a standalone node. As in a cluster, a watch of a shard without an
+// instance applies to the next one.
+func (k *kind) watchShard(ref Ref, w watcher) {
+	later := func() { k.node.afterFunc(watchPause, uint64(ref.ID), func() { k.watchShard(ref, w) }) }
+	c := k.registry.get(ref.ID, "")
+	accepted := c != nil && c.pushSystem(func(c *cell) {
+		if c.state == stateActive {
+			c.addWatcher(w)
+		} else {
+			later()
+		}
+	})
+	if !accepted {
+		later()
+	}
 }
 
 // addWatcher reports false when there is no such actor here.
@@ -285,12 +304,14 @@ func (k *kind) isShard(ref Ref) bool {
 // watchedBy adds w to the cell's actor, wherever that lives. It is called on the turn.
 func (c *cell) watchedBy(w watcher) {
 	cl, x := c.kind.node.cluster, c.extra()
-	switch fresh := c.state == stateFresh; {
+	fresh := c.state == stateFresh
+	startsAgain := c.kind.class == classStub && (fresh || c.state == stateGone)
+	switch {
 	case c.state == stateActive:
 		c.addWatcher(w)
 	case c.state == stateRemote && w.session == 0:
 		cl.watch(x.remote.Session, c.ref(), w.ref)
-	case c.waits(), fresh && (c.depth() > 0 || len(x.again) > 0), fresh && c.kind.class == classStub:
+	case c.waits(), fresh && (c.depth() > 0 || len(x.again) > 0), startsAgain:
 		cl.watchLater(c.kind, c.ref(), w) // the actor is being located, claimed or activated
 	default:
 		cl.node.notifyWatcher(w, c.ref(), ErrNoActor)
