@@ -22,6 +22,7 @@ const (
 	errUnknownVariable    = 1193
 	errLockTimeout        = 1205
 	errDeadlock           = 1213
+	errPrivilegeNeeded    = 1227
 	errUnknownStatement   = 1243
 	errTooManyStatements  = 1461
 	errNeedReprepare      = 1615
@@ -29,6 +30,7 @@ const (
 	errUnknownAlgorithm   = 1800
 	errNotInstant         = 1845
 	errNotInstantBecause  = 1846
+	errSeveralChannels    = 3079
 	errInsecureTransport  = 3159
 	errNowait             = 3572
 	errTooManyRowVersions = 4092

@@ -79,7 +79,7 @@ func Open(dsn string, opts Options) (sqldoc.LaterStore, error) {
 	reads := pool(connector{usual}, max(opts.MaxConns, minReadConns))
 	return sqldoc.LaterStore{Store: sqldoc.New(reads, dialect(l), sqldoc.Options{
 		Prefix: opts.Prefix, Writers: opts.Writers,
-		Schema: pool(sessions{b, schema}, 1), Saves: pool(connector{writers{usual}}, opts.Writers),
+		Schema: pool(migrations{sessions{b, schema}}, 1), Saves: pool(connector{writers{usual}}, opts.Writers),
 		Close: func() error {
 			defer b.watch.Close()
 			return l.db.Close()

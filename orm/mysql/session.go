@@ -5,6 +5,7 @@
 package mysql
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"database/sql/driver"
@@ -33,6 +34,12 @@ type backend struct {
 	era atomic.Int64
 	// needsPrimary is set by the first connection that writes.
 	needsPrimary atomic.Bool
+	// hasPrimary is set when checkOnlyPrimary has passed.
+	hasPrimary atomic.Bool
+	// allowReplica is the value of allowReplicaParam.
+	allowReplica bool
+	// mutual has the serverPair of the servers that replicate from each other.
+	mutual sync.Map
 	// hosts orders the hosts of the URL.
 	hosts failures
 	// dialers has a *dialer for each host.
@@ -44,6 +51,7 @@ type backend struct {
 func newBackend(cfg *mysql.Config) *backend {
 	first, _, _ := strings.Cut(cfg.Addr, ",")
 	b := &backend{cfg: cfg, registered: sync.OnceValue(func() bool { return hasRegisteredDialer(configFor(cfg, first)) })}
+	b.allowReplica = cfg.Params[allowReplicaParam] == "true"
 	b.watch = silence.New(silence.Config{Limit: cfg.Timeout, Slow: b.slowStatements, Dropped: func(bool) { b.era.Add(1) }})
 	return b
 }
@@ -81,6 +89,7 @@ func (sessions) Driver() driver.Driver { return &mysql.MySQLDriver{} }
 func (c sessions) open(ctx context.Context, cfg *mysql.Config) (*session, error) {
 	s := &session{backend: c.backend, era: c.backend.era.Load()}
 	cfg = cfg.Clone()
+	delete(cfg.Params, allowReplicaParam) // the driver would send it to the server
 	limit := max(cfg.Timeout, connectTimeout)
 	handshake, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -135,6 +144,8 @@ type session struct {
 	era     int64
 	socket  *silence.Conn // nil with a registered dialer
 	locks   lockLimit
+	server  serverInfo
+	refusal error // why the server is not a primary, or nil
 }
 
 // replaceError is the error of a connection that must be replaced. Outside of a transaction, package
@@ -156,7 +167,7 @@ func (s *session) explain(err error) error {
 	switch {
 	case readOnly(err): // after a failover, leave the server that was the primary
 		s.backend.era.CompareAndSwap(s.era, s.era+1)
-		return replaceError{fmt.Errorf("%w: %w", errReadOnly, err)}
+		return replaceError{fmt.Errorf("%w: %w", cmp.Or(s.refusal, errReadOnly), err)}
 	case broken && s.socket != nil && s.socket.Dropped():
 		return replaceError{silence.ErrSilent}
 	case broken:

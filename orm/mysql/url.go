@@ -158,6 +158,12 @@ func (p *urlParams) add(pair string) error {
 		p.address = "unix(" + value + ")"
 	case key == "connectionlimit":
 		p.rest = append(p.rest, poolParam+"="+url.QueryEscape(value))
+	case key == paramKey(allowReplicaParam):
+		allowed, err := strconv.ParseBool(value)
+		if err != nil {
+			return fmt.Errorf("the parameter %s is neither true nor false", name)
+		}
+		p.rest = append(p.rest, allowReplicaParam+"="+strconv.FormatBool(allowed))
 	case key == "connecttimeout":
 		n, err := strconv.ParseUint(value, 10, 31)
 		if err != nil {
