@@ -55,6 +55,11 @@ func TestAccess(t *testing.T) {
 	verified := func(t *testing.T) orm.Store { return connect(t, "ann", "localhost", "ssl-mode=VERIFY_IDENTITY"+ca) }
 	ormtest.Run(t, verified)
 
+	srv.exec("CREATE USER dee@localhost IDENTIFIED BY 'p@ss/w?rd#'")
+	srv.exec("GRANT SELECT, INSERT, UPDATE, DELETE ON game.* TO dee@localhost")
+	withoutCreate := connect(t, "dee", "localhost", "ssl-mode=REQUIRED")
+	require.ErrorIs(t, withoutCreate.Migrate(t.Context(), []*orm.Table{ormtest.Table()}), orm.ErrRefused)
+
 	// A server that refuses one more connection is not silent.
 	srv.exec("CREATE USER cy@localhost WITH MAX_USER_CONNECTIONS 1")
 	srv.exec("GRANT SELECT ON game.* TO cy@localhost")

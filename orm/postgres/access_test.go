@@ -53,8 +53,12 @@ func TestAccess(t *testing.T) {
 		t.Cleanup(func() { _ = s.Close() })
 		return s
 	}
-	require.ErrorContains(t, connect(t, "localhost", "").Migrate(ctx, []*orm.Table{ormtest.Table()}), "needs USAGE and CREATE")
-	srv.exec(ctx, "GRANT USAGE, CREATE ON SCHEMA public TO ann")
+	for _, missing := range []string{"USAGE", "CREATE"} {
+		err := connect(t, "localhost", "").Migrate(ctx, []*orm.Table{ormtest.Table()})
+		require.ErrorIs(t, err, orm.ErrRefused)
+		require.ErrorContains(t, err, "needs USAGE and CREATE")
+		srv.exec(ctx, "GRANT "+missing+" ON SCHEMA public TO ann")
+	}
 
 	ca, other := "&sslrootcert="+dir+"/ca.pem", "&sslrootcert="+dir+"/other.pem"
 	for _, c := range []struct{ host, query, fails string }{

@@ -36,10 +36,20 @@ const maxName = 63
 
 // Migrate implements orm.Store, following the rules of sqldoc.Migrator.
 func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
-	if err := s.migrate(ctx, tables); err != nil {
-		return fmt.Errorf("postgres: %w%s", err, s.remedy(err))
+	err := s.migrate(ctx, tables)
+	if err == nil {
+		return nil
 	}
-	return nil
+	if mayNotChangeSchema(err) {
+		err = fmt.Errorf("%w: %w", orm.ErrRefused, err)
+	}
+	return fmt.Errorf("postgres: %w%s", err, s.remedy(err))
+}
+
+// mayNotChangeSchema reports a missing privilege, or a search path without a schema that the role may use.
+func mayNotChangeSchema(err error) bool {
+	connecting := errors.As(err, new(*pgconn.ConnectError))
+	return !connecting && (code(err) == "42501" || code(err) == "3F000")
 }
 
 // remedy returns advice for the errors that a first start often meets.

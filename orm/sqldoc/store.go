@@ -13,6 +13,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/counts"
 	"github.com/troupe-go/troupe/orm/internal/share"
@@ -147,10 +148,13 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 	default:
 		err = s.migrate(ctx, conn, m, list)
 	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", s.d.Name, err)
+	if err == nil {
+		return nil
 	}
-	return nil
+	if errors.Is(s.d.Classify(err), identity.ErrForbidden) {
+		err = fmt.Errorf("%w: %w", orm.ErrRefused, err)
+	}
+	return fmt.Errorf("%s: %w", s.d.Name, err)
 }
 
 // schemaConn returns a connection for schema changes.
