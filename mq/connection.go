@@ -58,7 +58,16 @@ func (q *Queue) connect(next site) (err error) {
 	defer q.mu.Unlock()
 	q.site = next
 	clear(q.streams[:])
+	close(q.connected)
+	q.connected = make(chan struct{})
 	return nil
+}
+
+// nextConnection returns a channel that connect closes.
+func (q *Queue) nextConnection() <-chan struct{} {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.connected
 }
 
 // transportOptions returns the options with which a connection reaches a site.

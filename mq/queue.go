@@ -66,10 +66,12 @@ type Queue struct {
 	refused   refusals
 	dialError atomic.Pointer[error] // of the last attempt to connect that failed
 
-	mu      sync.Mutex
-	site    site
-	streams [2 * maxPartitions]*stream  // by partition; nil: to be opened
-	readers [2 * maxPartitions]*reading // by partition; the last that has run on this node
+	mu   sync.Mutex
+	site site
+	// connected is closed and replaced when site gets a connection.
+	connected chan struct{}
+	streams   [2 * maxPartitions]*stream  // by partition; nil: to be opened
+	readers   [2 * maxPartitions]*reading // by partition; the last that has run on this node
 }
 
 // Join adds the queue to a node, so that its actors can send and receive durable messages. Call it on
@@ -94,7 +96,7 @@ func Join(node *troupe.Node, cfg Config) (*Queue, error) {
 	q := &Queue{node: node, log: node.Logger(), cfg: cfg, disk: disk{dir: cfg.DataDir, marks: ballast.Marks{Low: leastDisk}}}
 	monitor, _ := troupe.Service[*serving.Monitor](node)
 	q.reach = monitor.Add(serving.Queue)
-	q.wake, q.joined = make(chan struct{}, 1), time.Now()
+	q.wake, q.connected, q.joined = make(chan struct{}, 1), make(chan struct{}), time.Now()
 	q.view.reading, q.comparing.running = make(chan struct{}, 1), make(chan struct{}, 1)
 	for p := range q.opening {
 		q.opening[p].running = make(chan struct{}, 1)

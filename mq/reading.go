@@ -97,7 +97,7 @@ func (r *reading) run() {
 	for r.part != mainStream && r.earlier.Load() == nil && sleep(r.ctx, nil, beginEvery) { // M14, M15
 	}
 	for logged := (time.Time{}); r.ctx.Err() == nil; {
-		began := time.Now()
+		began, connected := time.Now(), r.q.nextConnection()
 		s, err := r.q.openPartition(r.ctx, r.part)
 		if err == nil {
 			err = r.follow(s)
@@ -116,7 +116,11 @@ func (r *reading) run() {
 			logged = time.Now()
 			r.q.log.Warn("mq: reader restarts", "err", err)
 		}
-		sleep(r.ctx, nil, max(readLater-time.Since(began), readAgain))
+		select {
+		case <-time.After(max(readLater-time.Since(began), readAgain)):
+		case <-connected:
+		case <-r.ctx.Done():
+		}
 	}
 }
 

@@ -50,6 +50,15 @@ func TestVirtualTimeWarns(t *testing.T) {
 	})
 }
 
+func TestFirstMessageDoesNotWait(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{})
+		w.start().send("a", "b", "1")
+		time.Sleep(readLater / 2)
+		require.Equal(t, []string{"1"}, w.saved()["b"])
+	})
+}
+
 // century is a retention for streams that are updated in virtual time. An update expires messages by the
 // server's process-wide clock, which is real.
 const century = 100 * 365 * 24 * time.Hour
