@@ -13,6 +13,7 @@ import (
 	"github.com/troupe-go/troupe/account"
 	"github.com/troupe-go/troupe/account/internal/testgame"
 	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
@@ -21,6 +22,7 @@ import (
 
 // signUpFaults is a database in which every account has the row existing.
 type signUpFaults struct {
+	_ private.Transparent
 	orm.FenceLater
 	existing          orm.Row
 	readErr, writeErr error

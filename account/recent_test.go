@@ -25,6 +25,7 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/internal/identity"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/storetest"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -100,6 +101,7 @@ func (s *standalone) ban(device reply) error {
 
 // watchedStore counts the requests for accounts and players. Like PostgreSQL, it installs fences after the loads.
 type watchedStore struct {
+	_ private.Transparent
 	orm.FenceLater
 	requests atomic.Int64
 	// afterRead runs once, between the next read of the table pauseAt and its response.

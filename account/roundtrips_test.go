@@ -28,6 +28,7 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
@@ -150,7 +151,7 @@ func (m *marker) LogIndex(context.Context) (uint64, error) { return m.Fence().Ep
 
 func startFarCluster(t *testing.T) *farCluster {
 	c := gatetest.Start(t, troupetest.Config{
-		Nodes: nodes, Store: farStore{ormtest.NewMemory().Late()},
+		Nodes: nodes, Store: farStore{FenceLater: ormtest.NewMemory().Late()},
 		TTL: time.Hour, // renewals would disturb many logins
 		Server: func(int) server.Config {
 			accounts := account.Config{Signups: 1000}
@@ -246,7 +247,10 @@ func (p proxy) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // farStore takes one round trip for each request. TestBudget in orm/postgres and orm/mysql bounds those of the real stores.
-type farStore struct{ orm.FenceLater }
+type farStore struct {
+	_ private.Transparent
+	orm.FenceLater
+}
 
 // travel waits for the way to the database, and returns the wait for the way back.
 func travel() (back func()) {

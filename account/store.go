@@ -201,7 +201,7 @@ func (a *Accounts) begin(r *record, id int64) {
 // the write, because an insert replaces nothing. The read after it shows whether the ID was free.
 func (a *Accounts) createGuest(ctx context.Context) (r *record, issued string, err error) {
 	db := private.Of(a.db)
-	if !db.Store().Capabilities().Inserts {
+	if !db.CanInsert() {
 		return a.signUp(ctx, "", func(*record) {})
 	}
 	r = &record{Version: 1, clock: a.clock}

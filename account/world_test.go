@@ -27,6 +27,7 @@ import (
 	"github.com/troupe-go/troupe/account/internal/testgame"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
@@ -52,6 +53,7 @@ type world struct {
 
 // store fails its queries while it is down.
 type store struct {
+	_ private.Transparent
 	*ormtest.Memory
 	down atomic.Bool
 }

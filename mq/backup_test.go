@@ -398,6 +398,16 @@ func TestDeploysWithoutAtomicGroups(t *testing.T) {
 	deploysUnderLoad(t, c)
 }
 
+func TestReaderNeedsNoAtomicGroups(t *testing.T) {
+	t.Parallel()
+	p := &place{t: t, store: writeByWrite{storetest.New()}, cfg: Config{DataDir: t.TempDir(), requestTimeout: patience / 3}}
+	p.start()
+	defer p.stop()
+	p.write(1, 2, "a")
+	p.want(2, "a")
+	require.NotContains(t, p.log.String(), "level=ERROR")
+}
+
 // writeByWrite applies each write by itself, as MongoDB does.
 type writeByWrite struct{ *storetest.Shared }
 
@@ -521,6 +531,33 @@ func TestQueueRunsWithoutThePrivilegeToDelete(t *testing.T) {
 	p.write(1, 2, "a")
 	p.want(2, "a")
 	require.Contains(t, p.log.String(), "including DELETE")
+}
+
+// withoutCreate is a database that has only the tables of a version without the backup.
+type withoutCreate struct {
+	*storetest.Shared
+	result error // of Migrate for the backup
+}
+
+func (s withoutCreate) Migrate(ctx context.Context, tables []*orm.Table) error {
+	if tables[0].Name == backupTable {
+		return s.result
+	}
+	return s.Shared.Migrate(ctx, tables)
+}
+
+func TestQueueRunsWithoutItsTable(t *testing.T) {
+	t.Parallel()
+	for name, result := range map[string]error{"no privilege": orm.ErrRefused, "a wrapper skips Migrate": nil} {
+		t.Run(name, func(t *testing.T) {
+			p := &place{t: t, store: withoutCreate{storetest.New(), result}, cfg: Config{DataDir: t.TempDir(), requestTimeout: patience / 3}}
+			p.start()
+			defer p.stop()
+			p.write(1, 2, "a")
+			p.want(2, "a")
+			require.Contains(t, p.log.String(), "DELETE and CREATE")
+		})
+	}
 }
 
 func TestEmbeddedStoreHasNoBackup(t *testing.T) {

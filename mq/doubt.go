@@ -39,6 +39,9 @@ func (h horizon) pauseRecord(data *ReaderData) ReaderData {
 
 // inheritHorizon returns the horizon of a new activation. Its predecessor may have delivered messages until
 // now, unless it was paused. An older version does not update the record, but changes the offset.
+//
+// The two documents need not be saved atomically. A record for another offset is ignored, and a reader
+// ends its pause only after Save has confirmed both.
 func inheritHorizon(data, record *ReaderData) horizon {
 	if record.Era != 0 && record.place() == data.place() {
 		return horizon{sentUntil: time.Unix(0, record.ReadAt).UnixMicro(), paused: true}

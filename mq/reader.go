@@ -11,6 +11,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/postman"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -38,6 +39,8 @@ type ReaderData struct {
 // decides the layout and the raises.
 type reader struct {
 	troupe.Actor
+	private.PartialSaves // see inheritHorizon
+
 	doc       orm.Doc[ReaderData]
 	pause     orm.Doc[ReaderData] // see pauseKey
 	reading   *reading

@@ -25,6 +25,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"unsafe"
 
 	"github.com/troupe-go/troupe"
@@ -89,14 +90,29 @@ func (db *DB) registered(documents []reflect.Type) (types []*Type) {
 }
 
 // rowOf reads a row without fencing its owner. The row has no data if there is none.
-func (db *DB) rowOf(ctx context.Context, typ *Type, key string) (row Row, err error) {
-	if db.later != nil {
-		row, err = db.later.Read(ctx, typ.table, key)
-	} else {
-		row, err = findRow(ctx, db.store, typ.table, key)
-	}
+func (db *DB) rowOf(ctx context.Context, typ *Type, key string) (Row, error) {
+	row, err := db.readRow(ctx, typ.table, key)
 	if err != nil {
 		return Row{}, fmt.Errorf("read %s %s: %w", typ.name, key, err)
+	}
+	return row, nil
+}
+
+// readRow prefers Read, which is cheaper, but does not bypass the Find of a wrapper.
+func (db *DB) readRow(ctx context.Context, table *Table, key string) (Row, error) {
+	overridesOnlyFind := db.overrides.find && !db.overrides.read
+	if db.later == nil || overridesOnlyFind {
+		return findRow(ctx, db.store, table, key)
+	}
+	row, err := db.later.Read(ctx, table, key)
+	if err != nil || !db.overrides.find {
+		return row, err
+	}
+	// The wrapper's Find may supply the game's documents from another source. The library's own get no second
+	// request, because its duration would reveal whether an account exists.
+	missing := row.Token == Token{} && row.Data == nil
+	if missing && !strings.HasPrefix(table.Name, "troupe_") {
+		return findRow(ctx, db.store, table, key)
 	}
 	return row, nil
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/troupetest"
@@ -20,6 +21,7 @@ import (
 // cutStore is one node's way to a database that it may lose. One that is readOnly
 // still reads.
 type cutStore struct {
+	_ private.Transparent
 	*ormtest.Memory
 	down, readOnly atomic.Bool
 }
@@ -51,6 +53,7 @@ func (s *cutStore) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.R
 
 // cutLater is a cutStore whose loads do not wait for their fences.
 type cutLater struct {
+	_ private.Transparent
 	*cutStore
 	later orm.FenceLater
 }
@@ -200,7 +203,7 @@ func TestCutFromDatabase(t *testing.T) {
 // TestCutFromDatabaseRead: the same where loads do not wait for their fences, and the next
 // owner has written nothing: it knows that the last one has not left in order.
 func TestCutFromDatabaseRead(t *testing.T) {
-	later := func(s *cutStore) orm.Store { return cutLater{s, s.Late()} }
+	later := func(s *cutStore) orm.Store { return cutLater{cutStore: s, later: s.Late()} }
 	inCutCluster(t, troupe.Virtual[purse]("player"), later, func(c *cutCluster) {
 		ref, key := c.rich()
 		c.stores[2].down.Store(true)
@@ -221,7 +224,7 @@ func TestCutFromDatabaseRead(t *testing.T) {
 // TestReadOnlyDatabase: while no node can write, actors stay where they are, with what
 // they have in memory, though the database still reads.
 func TestReadOnlyDatabase(t *testing.T) {
-	later := func(s *cutStore) orm.Store { return cutLater{s, s.Late()} }
+	later := func(s *cutStore) orm.Store { return cutLater{cutStore: s, later: s.Late()} }
 	inCutCluster(t, troupe.Virtual[purse]("player"), later, func(c *cutCluster) {
 		ref, key := c.rich()
 		for _, s := range c.stores {

@@ -35,8 +35,10 @@ type DB struct {
 	cfg     Config
 	log     *slog.Logger
 	repeats loglimit.Limiter // for the log lines of an outage
-	// separateSaves: the store lacks AtomicGroups, and no error has reported that yet.
-	separateSaves atomic.Bool
+	// overrides are those of the store, if it is a wrapper.
+	overrides overrides
+	// separateSaves is nil if the store has AtomicGroups.
+	separateSaves *separateSaves
 	// volatile is true if a database crash can lose the fence of a load (Capabilities.VolatileLoads).
 	volatile bool
 	begun    time.Time
@@ -47,7 +49,7 @@ type DB struct {
 	swapper  TokenSwapper // nil: the store does not support transactions
 	txQueue  txQueue
 	txTables tableCache
-	// installCreates is Capabilities.InstallCreates.
+	// installCreates is Capabilities.InstallCreates, unless a wrapper may rely on LoadFence to create each row.
 	installCreates bool
 	// backgroundQueue has the groups of backgroundParticipant.
 	backgroundQueue txQueue
@@ -88,7 +90,7 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 		return nil, err
 	}
 	db := &DB{
-		store: store, cfg: cfg, log: cfg.Logger, volatile: can.VolatileLoads,
+		store: store, cfg: cfg, log: cfg.Logger, volatile: can.VolatileLoads, overrides: overridesOf(store),
 		begun: time.Now(),
 		types: make(map[reflect.Type]*Type),
 		quit:  make(chan struct{}),
@@ -120,7 +122,8 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	go db.runFlusher()
 	go db.runAside()
 	if later, ok := store.(FenceLater); ok && !cfg.FenceFirst {
-		db.later, db.installCreates = later, can.InstallCreates
+		db.later = later
+		db.installCreates = can.InstallCreates && !db.overrides.loadFence && !db.overrides.install
 		db.done.Add(1)
 		go db.runFencer()
 	}

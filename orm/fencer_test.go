@@ -21,6 +21,7 @@ import (
 
 // laterStore counts how documents are loaded, and can be made to fail.
 type laterStore struct {
+	_ private.Transparent
 	orm.FenceLater
 	memory                *ormtest.Memory
 	loads, reads, fences  atomic.Int32

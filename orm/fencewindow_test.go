@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -20,6 +21,7 @@ import (
 // windowStore is one node's way to the store: fences wait until the test lets one
 // through, and a save can be held back.
 type windowStore struct {
+	_ private.Transparent
 	orm.FenceLater
 	allow chan struct{}
 	hold  bool

@@ -21,6 +21,13 @@ type privateDB struct{ db *DB }
 
 func (p privateDB) Store() Store { return p.db.store }
 
+func (p privateDB) CheckTransactions() error {
+	if p.db.swapper == nil {
+		return noTransactionsError{p.db.store}
+	}
+	return nil
+}
+
 func (p privateDB) Count(ctx context.Context, table *Table, where []Condition) (int64, error) {
 	return p.db.countRows(ctx, table, where)
 }

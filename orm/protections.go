@@ -4,7 +4,14 @@
 
 package orm
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/troupe-go/troupe/internal/private"
+)
 
 const separateSavesRemedy = "run MongoDB as a replica set, which may have one member, and restart the nodes; " +
 	"give a custom store Capabilities.AtomicGroups; or keep each actor's state in one document"
@@ -17,15 +24,32 @@ func (db *DB) checkProtections() {
 			"remedy", "implement orm.TokenStore, embed the concrete store in a wrapper, or set Capabilities.Exclusive if only one process can open the database")
 	}
 	if !can.AtomicGroups {
-		db.separateSaves.Store(true)
+		db.separateSaves = new(separateSaves)
 		db.log.Warn("orm: store saves each document separately, which is safe only for actors with one document", "store", name, "remedy", separateSavesRemedy)
 	}
 }
 
-// checkSavedTogether logs an error for the first owner whose documents the store can save in part.
+// separateSaves has the actors that were reported for a store without AtomicGroups.
+type separateSaves struct {
+	mu     sync.Mutex
+	kinds  []string
+	owners []string // the first of each kind
+}
+
+// checkSavedTogether logs an error for the first owner of each kind whose documents the store can save in part.
 func (db *DB) checkSavedTogether(u *unit) {
-	if len(u.docs) > 1 && db.separateSaves.CompareAndSwap(true, false) {
-		db.log.Error("orm: an actor has several documents, but the store cannot save them atomically", "owner", u.key,
-			"why", "a crash can save a part of a turn, so durable messages and reminders can be lost or take effect twice", "remedy", separateSavesRemedy)
+	reported := db.separateSaves
+	if reported == nil || len(u.docs) < 2 || private.AllowsPartialSaves(u.owner) {
+		return
 	}
+	reported.mu.Lock()
+	defer reported.mu.Unlock()
+	kind := u.owner.Ref().Kind
+	if slices.Contains(reported.kinds, kind) {
+		return
+	}
+	reported.kinds, reported.owners = append(reported.kinds, kind), append(reported.owners, u.key)
+	// The console's finding shows only the latest line, so each line repeats the earlier owners.
+	db.log.Error("orm: an actor has several documents, but the store cannot save them atomically", "owner", strings.Join(reported.owners, ", "),
+		"why", "a crash can save a part of a turn, so durable messages and reminders can be lost or take effect twice", "remedy", separateSavesRemedy)
 }

@@ -31,7 +31,8 @@ type Store interface {
 
 	// Migrate creates missing tables, columns and indexes, and fills new columns with
 	// Table.Extract. It never drops or rewrites anything. If an existing column has a different
-	// kind, Migrate fails with Column.OtherKind. Several processes may call it concurrently.
+	// kind, Migrate fails with Column.OtherKind. It fails with ErrRefused if a privilege is missing.
+	// Several processes may call it concurrently.
 	Migrate(ctx context.Context, tables []*Table) error
 
 	// LoadFence installs the fence of first in the row and returns the row, in one atomic step
@@ -74,7 +75,7 @@ type Capabilities struct {
 	// with AtomicGroups.
 	Inserts bool
 	// InstallCreates is true if FenceLater.Install creates missing rows. On a standalone node, the load of
-	// a new document is then only a read.
+	// a new document is then only a read. DB ignores it for a wrapper that overrides LoadFence or Install.
 	InstallCreates bool
 	// Exclusive is true if only one process can open the database at a time. Such a store needs no
 	// heartbeats, and so no TokenStore.

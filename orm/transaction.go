@@ -117,7 +117,7 @@ func (db *DB) checkTimeLeft(left time.Duration) error {
 type noTransactionsError struct{ store Store }
 
 func (e noTransactionsError) Error() string {
-	reason := "it does not implement orm.TokenSwapper"
+	reason := "it does not implement orm.TokenSwapper; a wrapper must embed the concrete store instead of orm.Store"
 	if !e.store.Capabilities().AtomicGroups {
 		reason = "it cannot write several documents atomically; use bolt, SQLite, PostgreSQL or MySQL"
 	}

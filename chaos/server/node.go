@@ -132,7 +132,7 @@ func openDB(ctx context.Context, o options, log *slog.Logger, r *record) (*orm.D
 		if err != nil {
 			return nil, err
 		}
-		db, err := orm.Open(ctx, counted{store, r}, cfg)
+		db, err := orm.Open(ctx, counted{Store: store, record: r}, cfg)
 		if err == nil {
 			return db, nil
 		}

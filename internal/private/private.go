@@ -29,6 +29,21 @@ func (h Holder[T]) held() T { return h.methods }
 // Of returns the private methods of a value that embeds a Holder.
 func Of[T any](owner interface{ held() T }) T { return owner.held() }
 
+// Transparent is the type of a blank field in a store wrapper that only counts, delays or fails requests. An orm.DB
+// treats that wrapper like the store itself, so that tests and benchmarks see the same requests as a database.
+type Transparent struct{}
+
+// PartialSaves is embedded by an actor that stays correct if a crash saves only some of its documents.
+type PartialSaves struct{}
+
+func (PartialSaves) allowsPartialSaves() {}
+
+// AllowsPartialSaves reports whether an actor embeds PartialSaves.
+func AllowsPartialSaves(actor any) bool {
+	_, ok := actor.(interface{ allowsPartialSaves() })
+	return ok
+}
+
 // Desk belongs to an admin.Desk.
 type Desk interface {
 	// MountAPI is Mount for requests that no page belongs to, such as those of commands. It serves
@@ -52,9 +67,13 @@ type DB[Store, Table, Row, Condition, FindOption any] interface {
 	// SwapRow writes a row, and creates a missing table. It reports false if MayReplace has refused, or if
 	// another writer has interfered. It limits its wait for a row lock as a transaction does.
 	SwapRow(ctx context.Context, table *Table, next UnownedRow) (bool, error)
+	// CheckTransactions returns an error that names the remedy if the store has no transactions.
+	CheckTransactions() error
+	// CanInsert reports whether the store supports Insert.
+	CanInsert() bool
 	// Insert stores the document that doc points to for an actor that has no row, without activating the
-	// actor. It does nothing if the actor has a row, so the caller must read the result. The store needs
-	// transactions and Capabilities.Inserts. The document gets no history entry.
+	// actor. It does nothing if the actor has a row, so the caller must read the result. The document gets
+	// no history entry.
 	Insert(ctx context.Context, ref troupe.Ref, doc any) error
 	Journal() Journal[Table, Row]
 	Selector() txn.Selector[troupe.KindInfo, FindOption]

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -22,6 +23,7 @@ var (
 
 // Shared is one process's connection to a database. It is an orm.TokenStore, so nodes keep their lease in it.
 type Shared struct {
+	_ private.Transparent
 	*ormtest.Memory
 	// Down makes all requests fail, and ReadOnly those that write.
 	Down, ReadOnly atomic.Bool

@@ -18,6 +18,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/troupetest"
@@ -140,7 +141,7 @@ func (w *world) openDB(i int) *orm.DB {
 	s := &store{Store: inner, world: w}
 	var wrapped orm.Store = s
 	if later, ok := inner.(orm.FenceLater); ok {
-		wrapped = laterStore{s, later}
+		wrapped = laterStore{store: s, later: later}
 	}
 	db, err := orm.Open(context.Background(), wrapped, cfg)
 	require.NoError(w.t, err)
@@ -152,6 +153,7 @@ func (w *world) openDB(i int) *orm.DB {
 
 // store is the connection of one process to the database.
 type store struct {
+	_ private.Transparent
 	orm.Store
 	world *world
 	down  atomic.Bool
@@ -204,6 +206,7 @@ func (s *store) SwapToken(ctx context.Context, t *orm.Table, key string, was, ne
 }
 
 type laterStore struct {
+	_ private.Transparent
 	*store
 	later orm.FenceLater
 }

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -24,6 +25,7 @@ var (
 // networks do to requests: holds them back, loses them, loses their answers,
 // and delivers them long after the caller has given up.
 type lateStore struct {
+	_ private.Transparent
 	orm.Store
 	cut  atomic.Bool
 	late *sync.WaitGroup // requests that are still on their way
@@ -115,6 +117,7 @@ func viaNetwork[T any](ctx context.Context, s *lateStore, none T, request func(c
 
 // laterStore is the lateStore of a store whose loads do not wait for fences.
 type laterStore struct {
+	_ private.Transparent
 	*lateStore
 	later orm.FenceLater
 }
@@ -122,7 +125,7 @@ type laterStore struct {
 // linkTo returns link, with what else its store can do.
 func linkTo(link *lateStore) orm.Store {
 	if later, ok := link.Store.(orm.FenceLater); ok {
-		return laterStore{link, later}
+		return laterStore{lateStore: link, later: later}
 	}
 	return link
 }

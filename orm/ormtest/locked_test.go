@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -24,6 +25,7 @@ const lockedAccounts = 120
 // lockingStore imitates a database in which the accounts below lockedAccounts may be locked. Each
 // write takes a millisecond.
 type lockingStore struct {
+	_ private.Transparent
 	orm.FenceLater
 	keys   []string
 	locked atomic.Bool

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -110,6 +111,7 @@ func (s *pausedStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outco
 
 // momentStore does something right before a fence is installed.
 type momentStore struct {
+	_ private.Transparent
 	orm.FenceLater
 	k *takeover
 }
@@ -178,7 +180,7 @@ func (k *takeover) activate() {
 	k.t.Helper()
 	var store orm.Store = &pausedStore{Store: k.store}
 	if k.later != nil {
-		store = momentStore{k.later, k}
+		store = momentStore{FenceLater: k.later, k: k}
 	}
 	var err error
 	k.fresh, err = k.owner(store, 2)

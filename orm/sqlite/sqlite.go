@@ -63,7 +63,9 @@ func Open(path string, opts Options) (sqldoc.LaterStore, error) {
 	if err != nil {
 		return sqldoc.LaterStore{}, fmt.Errorf("orm/sqlite: open %s: %w", path, err)
 	}
-	return sqldoc.LaterStore{Store: sqldoc.New(db, Dialect(), sqldoc.Options{Prefix: opts.Prefix, Reads: reads})}, nil
+	dialect := Dialect()
+	dialect.InstallCreates = true // not in Dialect, whose caller may replace Load or Install
+	return sqldoc.LaterStore{Store: sqldoc.New(db, dialect, sqldoc.Options{Prefix: opts.Prefix, Reads: reads})}, nil
 }
 
 // readConnections lets loads and short queries pass one long query. More readers would delay checkpoints.
@@ -105,9 +107,8 @@ func Dialect() *sqldoc.Dialect {
 		Quote: func(ident string) string { return "`" + ident + "`" },
 		Param: func(int) string { return "?" },
 		Key:   "TEXT", Int: "INTEGER", Float: "REAL", Text: "TEXT", Data: "TEXT",
-		CompareRows:    true,
-		KeepExisting:   " ON CONFLICT (doc_key) DO NOTHING",
-		InstallCreates: true,
+		CompareRows:  true,
+		KeepExisting: " ON CONFLICT (doc_key) DO NOTHING",
 		Lock: func(ctx context.Context, q sqldoc.Querier) error {
 			_, err := q.ExecContext(ctx, "BEGIN IMMEDIATE")
 			return err
