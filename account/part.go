@@ -17,6 +17,7 @@ import (
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/internal/clustertime"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
@@ -66,6 +67,9 @@ func (a *Accounts) setup(ctx context.Context, s *server.Server) (err error) {
 	if strings.HasPrefix(s.Config().Database, "mongodb") {
 		return badConfig("MongoDB has no transactions across actors; use the embedded store, SQLite, PostgreSQL or MySQL")
 	}
+	if err := checkTransactions(s); err != nil {
+		return err
+	}
 	a.server, a.node, a.db, a.log = s, s.Node(), s.DB(), s.Node().Logger()
 	a.clock = clustertime.Require(s.Node())
 	a.gates, _ = server.Shared[*gate.Cluster](s) // see Needs
@@ -94,6 +98,21 @@ func (a *Accounts) setup(ctx context.Context, s *server.Server) (err error) {
 		a.common, err = readCommonPasswords()
 	}
 	return cmp.Or(err, a.checkKind())
+}
+
+// checkTransactions refuses a server that could change no account. The steps of a gateway-only node run on other
+// nodes, and a test of a game may never sign in.
+func checkTransactions(s *server.Server) error {
+	inTest := slices.ContainsFunc(s.Config().Parts, func(p server.Part) bool { return p.Name == "troupetest" })
+	if err := private.Of(s.DB()).CheckTransactions(); err != nil && !inTest && !isGatewayOnly(s) {
+		return badConfig("%v", err)
+	}
+	return nil
+}
+
+func isGatewayOnly(s *server.Server) bool {
+	c := s.Config().Node.Cluster
+	return c != nil && slices.Equal(c.Roles, []string{"gate"})
 }
 
 func (a *Accounts) checkKind() error {
@@ -132,7 +151,7 @@ func (a *Accounts) start(ctx context.Context, s *server.Server) error {
 	}
 	a.watchForRestore(ctx)
 	s.Go(a.index.scanUntilStop)
-	if c := s.Config().Node.Cluster; c == nil || !slices.Equal(c.Roles, []string{"gate"}) { // such a node may not call Erase
+	if !isGatewayOnly(s) { // such a node may not call Erase
 		s.Go(a.sweepUntilStop)
 	}
 	return nil
