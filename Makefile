@@ -16,7 +16,7 @@ STARTER    := $(addprefix ./cmd/troupe/internal/scaffold/,_game _game/game _game
 # The npm packages that tests use. The examples import the first.
 NPM        := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
 # The commits that count as released, the newest first.
-RELEASES   := 977a3622 47e34258 595afab b20e2b3 4f85915
+RELEASES   := 3cb83bd7 977a3622 47e34258 595afab b20e2b3 4f85915
 
 FUZZTIME  ?= 5s
 FUZZJOBS  ?= 2

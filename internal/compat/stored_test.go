@@ -33,9 +33,9 @@ import (
 // of that version. Each program has its own test and its own folders. The folder must not
 // exist:
 //
-//	go test -run 'TestStored$' -write testdata/v6 .
-//	go test -run 'TestStored977a3622$' -write 977a3622/testdata/v6 .
-//	go test -run 'TestStored977a3622Standalone$' -write 977a3622/testdata/standalone/v6 .
+//	go test -run 'TestStored$' -write testdata/v7 .
+//	go test -run 'TestStored3cb83bd7$' -write 3cb83bd7/testdata/v7 .
+//	go test -run 'TestStored3cb83bd7Standalone$' -write 3cb83bd7/testdata/standalone/v7 .
 var write = flag.String("write", "", "store a new world in this `folder`")
 
 // prefix is what the names of tables begin with in the dumps.
