@@ -12,9 +12,13 @@ package live
 import "C"
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"plugin"
+	"runtime"
 	"slices"
 	"sync"
 	"unsafe"
@@ -50,6 +54,41 @@ func (m *module) find(name string) uintptr {
 	return at
 }
 
+// closureTable has the addresses of closures in the files of the program and of a plugin. Since Go 1.27, the
+// dynamic loader does not know closures, so package fixbuild appends this table to a plugin as its last line.
+type closureTable struct{ Program, Plugin map[string]uintptr }
+
+const closureTableMark = "troupe closures "
+
+// learnClosures makes the closures of a plugin's table known to find.
+func (m *module) learnClosures(path string) error {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	line, ok := bytes.CutPrefix(text[bytes.LastIndexByte(text, '\n')+1:], []byte(closureTableMark))
+	if !ok {
+		return nil
+	}
+	var table closureTable
+	if err := json.Unmarshal(line, &table); err != nil {
+		return fmt.Errorf("the table of closures: %w", err)
+	}
+	return errors.Join(program.learn(table.Program), m.learn(table.Plugin))
+}
+
+func (m *module) learn(closures map[string]uintptr) error {
+	base := uintptr(C.hotfix_base(m.handle))
+	for name, at := range closures {
+		at += base
+		if f := runtime.FuncForPC(at); f == nil || f.Entry() != at || f.Name() != name {
+			return fmt.Errorf("%s is not at the address that the fix names", name)
+		}
+		m.found[name] = at
+	}
+	return nil
+}
+
 // Load loads a plugin that has new code for the named functions. The code is not active until Use.
 // The file may be removed after Load returns.
 func Load(path string, functions []string) (*Code, error) {
@@ -66,6 +105,9 @@ func Load(path string, functions []string) (*Code, error) {
 	c := &Code{&module{C.hotfix_module(text), make(map[string]uintptr)}, slices.Clone(functions)}
 	if c.module.handle == nil {
 		return nil, errors.New("hotfix: load: cannot find the plugin after loading it")
+	}
+	if err := c.module.learnClosures(path); err != nil {
+		return nil, fmt.Errorf("hotfix: load: %w", err)
 	}
 	for _, name := range functions {
 		if c.module.find(name) == 0 {

@@ -64,6 +64,13 @@ int hotfix_glibc(void) {
 // hotfix_module returns a plugin that is loaded, or 0.
 void *hotfix_module(const char *file) { return dlopen(file, RTLD_NOW | RTLD_NOLOAD); }
 
+// hotfix_base returns what the dynamic loader has added to the addresses in the file of a module.
+// Module 0 is the program.
+uintptr_t hotfix_base(void *module) {
+	struct link_map *map;
+	return dlinfo(module ? module : dlopen(0, RTLD_NOW), RTLD_DI_LINKMAP, &map) == 0 ? map->l_addr : 0;
+}
+
 // hotfix_find returns a function that the module itself has, not one of those that it needs, or
 // 0. Module 0 is the program.
 uintptr_t hotfix_find(void *module, const char *name) {

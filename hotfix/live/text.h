@@ -17,4 +17,5 @@ extern uint64_t hotfix_traps;
 int hotfix_glibc(void);
 int hotfix_listen(void);
 void *hotfix_module(const char *file);
+uintptr_t hotfix_base(void *module);
 uintptr_t hotfix_find(void *module, const char *name);

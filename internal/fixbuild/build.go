@@ -30,6 +30,8 @@ type Options struct {
 	// Was has the source of the program, as far as it differs: texts by their path below the
 	// module, nil for files that it did not have. Defaults to what git knows of Base.
 	Was map[string][]byte
+	// UntestedGo allows a program of a Go release with which hot fixes are not tested.
+	UntestedGo bool
 }
 
 // Result is what Make has found, and made.
@@ -61,7 +63,7 @@ type maker struct {
 // git and go, and leaves nothing behind.
 func Make(ctx context.Context, o Options) (_ *Result, err error) {
 	m := &maker{options: o}
-	if m.program, err = readProgram(o.Program); err != nil {
+	if m.program, err = readProgram(o.Program, o.UntestedGo); err != nil {
 		return nil, err
 	}
 	if m.tmp, err = os.MkdirTemp("", "fix"); err != nil {
@@ -89,6 +91,7 @@ func Make(ctx context.Context, o Options) (_ *Result, err error) {
 		return r, ErrNothing
 	}
 	code, err := m.compile(ctx, p)
+	r.Verdicts = p.verdicts
 	for _, name := range slices.Sorted(maps.Keys(p.replace)) {
 		r.Verdicts = append(r.Verdicts, Verdict{"fix", name, p.replace[name]})
 	}
@@ -280,7 +283,7 @@ func (m *maker) link(ctx context.Context, p *plan) (code []byte, said string, er
 	var imports, functions, list strings.Builder
 	seen := make(map[string]bool)
 	texts := new(strings.Builder)
-	for n, name := range slices.Sorted(maps.Keys(p.replace)) {
+	for n, name := range m.symbols(p) {
 		if pkg := m.packageOf(name); !seen[pkg] {
 			seen[pkg] = true
 			fmt.Fprintf(&imports, "import _ %q\n", pkg)
@@ -296,10 +299,8 @@ func (m *maker) link(ctx context.Context, p *plan) (code []byte, said string, er
 	dir := "fix" + fixfile.Sum([]byte(texts.String()))[:16]
 	main := filepath.Join(m.tmp, "main.go")
 	source := fmt.Sprintf("package main\n\nimport _ \"unsafe\"\n%s\n%s\nvar Functions = []func(){%s}\n\nfunc main() {}\n", &imports, &functions, &list)
-	// The compiler numbers unnamed data, and the dynamic linker would take the program's of the
-	// same number, which is another.
 	script := filepath.Join(m.tmp, "local.map")
-	if err := errors.Join(os.WriteFile(main, []byte(source), 0o600), os.WriteFile(script, []byte("{ local: *..stmp_*; };\n"), 0o600)); err != nil {
+	if err := errors.Join(os.WriteFile(main, []byte(source), 0o600), os.WriteFile(script, m.localSymbols(), 0o600)); err != nil {
 		return nil, "", err
 	}
 	added, err := m.methodValues(p)
@@ -322,6 +323,10 @@ func (m *maker) link(ctx context.Context, p *plan) (code []byte, said string, er
 	if err := vouch(m.program, code, func(pkg string) bool { return m.now.pkgs[pkg] != nil }); err != nil {
 		return nil, "", err
 	}
+	table, err := m.locateClosures(p, code)
+	if err != nil {
+		return nil, "", err
+	}
 	if err := os.WriteFile(out, code, 0o600); err != nil {
 		return nil, "", err
 	}
@@ -331,7 +336,31 @@ func (m *maker) link(ctx context.Context, p *plan) (code []byte, said string, er
 		}
 	}
 	code, err = os.ReadFile(out)
-	return code, "", err
+	return append(code, table...), "", err
+}
+
+// symbols returns the functions that the plugin must contain, in order. The declaration of an unnamed closure stands for it.
+func (m *maker) symbols(p *plan) []string {
+	all := maps.Clone(p.replace)
+	for _, c := range p.unnamed {
+		delete(all, c.name)
+		if m.now.decls[c.outer] != nil { // the fix may have removed it
+			all[c.outer] = ""
+		}
+	}
+	return slices.Sorted(maps.Keys(all))
+}
+
+// localSymbols returns a version script with the data that the plugin does not share with the program. The compiler
+// numbers unnamed data and closures, and the program's symbol of the same number has other content or old code.
+func (m *maker) localSymbols() []byte {
+	script := []byte("{ local: *..stmp_*;")
+	for _, name := range m.program.closureValues {
+		if m.packageOf(name) != "" && m.now.decls[strings.TrimSuffix(name, valueSuffix)] == nil {
+			script = fmt.Appendf(script, ` "%s";`, name)
+		}
+	}
+	return append(script, " };\n"...)
 }
 
 // methodValues returns files for an overlay that take methods as values. The compiler makes the

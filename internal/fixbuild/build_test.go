@@ -25,7 +25,7 @@ type change struct {
 	want string
 }
 
-const gameFile = "game/game.go"
+const gameFile, closuresFile = "game/game.go", "game/closures.go"
 
 // live are changes that come to a running program, all at once in TestAsFresh.
 var live = []change{
@@ -68,6 +68,12 @@ var live = []change{
 	{"a question of a chart, compiled into its card", gameFile, "return n > 5 }", "return n > 50 }", "fix game.(*Wolf).hungry changed"},
 	{"an action of a chart", gameFile, "int64 { return 3 }", "int64 { return 4 }", "fix game.(*Wolf).snap changed"},
 	{"which is called, too", gameFile, "return [4]int64{} }", "return [4]int64{new(Wolf).growl()} }", "fix game.Array changed"},
+	{"what is compiled into old closures of all forms", closuresFile, "return n * 3 }", "return n * 7 }", "fix game.cost changed"},
+	{"a function that is removed while its closure exists", closuresFile, "func Obsolete() func() int64 { return func() int64 { return cost(0) } }\n", "", ""},
+	{"its caller", closuresFile, "return Obsolete() }", "return func() int64 { return 0 } }", "fix game.Free changed"},
+	{"a closure without variables", closuresFile, "return n + 40 }", "return n + 50 }", "fix game.Rule changed"},
+	{"one of a function that is compiled into others", closuresFile, "return n > 40 }", "return n > 50 }", "fix game.Filter changed"},
+	{"the constant argument of a deferred call", closuresFile, "defer note(1)", "defer note(2)", "fix game.deferred changed"},
 }
 
 // restart are changes that need a new start.
@@ -214,7 +220,7 @@ func TestVerdicts(t *testing.T) {
 }
 
 // TestSeventeen brings fixes to a program until it takes no more. Each has a type of its own, which
-// all later ones share.
+// all later ones share, and reaches the closures of the program and of the previous fix.
 func TestSeventeen(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a program and 17 plugins")
@@ -228,7 +234,7 @@ func TestSeventeen(t *testing.T) {
 		return string(out), err
 	}
 	server := filepath.Join(dir, "server.bin")
-	if out, err := command("go", "build", "-trimpath", "-buildvcs=false", "-o", server, "./server"); err != nil {
+	if out, err := command("go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s", "-o", server, "./server"); err != nil {
 		t.Fatal(err, out)
 	}
 	const most = 16 // live.MaxLoaded
@@ -238,10 +244,9 @@ func TestSeventeen(t *testing.T) {
 		kind := fmt.Sprintf("type kind%d struct{ n int64 }\n\nfunc (k *kind%d) Named() string { return fmt.Sprint(k.n, *k) }\n", n, n)
 		now = apply(t, now, change{file: gameFile, new: kind})
 		changed := apply(t, now, change{"", gameFile, "return n * 2 }", fmt.Sprintf("return n * %d }", 100+n), ""},
-			change{"", gameFile, `return "" }`, fmt.Sprintf("return Namer(&kind%d{%d}).Named() }", n, n), ""})
-		if err := os.WriteFile(filepath.Join(dir, gameFile), []byte(changed[gameFile]), 0o600); err != nil {
-			t.Fatal(err)
-		}
+			change{"", gameFile, `return "" }`, fmt.Sprintf("return Namer(&kind%d{%d}).Named() }", n, n), ""},
+			change{"", closuresFile, "return n * 3 }", fmt.Sprintf("return n * %d }", 100+n), ""})
+		writeFiles(t, dir, map[string]string{gameFile: changed[gameFile], closuresFile: changed[closuresFile]})
 		r, err := Make(t.Context(), Options{Program: server, Dir: dir, Was: differ(old, changed)})
 		if err != nil {
 			t.Fatal(err, r)
@@ -266,11 +271,13 @@ func TestSeventeen(t *testing.T) {
 		t.Fatalf("%d fixes were taken, want %d:\n%s", len(parts)-1, most, out)
 	}
 	for n, text := range parts[1:] {
-		if want := fmt.Sprintf("price: %d %d\n", 7*(100+n), 7*(100+n)); !strings.Contains(text, want) {
-			t.Errorf("fix %d: want %s in\n%s", n, want, text)
-		}
-		if want := fmt.Sprintf("%d {%d}", n, n); !strings.Contains(text, want) {
-			t.Errorf("fix %d: want %s in\n%s", n, want, text)
+		for _, want := range []string{
+			fmt.Sprintf("price: %d %d\n", 7*(100+n), 7*(100+n)), fmt.Sprintf("%d {%d}", n, n),
+			fmt.Sprintf("shop: %d\n", 10*(100+n)+1), fmt.Sprintf("recent: %d\n", 10*(100+n)+1),
+		} {
+			if !strings.Contains(text, want) {
+				t.Errorf("fix %d: want %s in\n%s", n, want, text)
+			}
 		}
 	}
 }

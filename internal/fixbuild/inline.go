@@ -112,7 +112,7 @@ func (i inlinings) holders(s string) []string {
 
 // ownClosure matches what is behind a function's name in those of the closures that its source
 // has. Others come from functions inside it, or live as long as a call.
-var ownClosure = regexp.MustCompile(`^\.func[0-9]+(\.func[0-9]+|\.[0-9]+)*$`)
+var ownClosure = regexp.MustCompile(`^(-range[0-9]+)*(\.func[0-9]+|\.[0-9]+)((-range[0-9]+)*(\.func[0-9]+|\.[0-9]+))*$`)
 
 // spread adds to the plan what contains changed code, and reports what cannot be replaced.
 func (p *plan) spread(t *tree, program *program, in inlinings) {
@@ -151,12 +151,30 @@ func (p *plan) closures(t *tree, program *program, d *decl, why string) {
 			p.replace[name] = why
 		}
 	}
-	// Where d was inlined, its closures are copies with names such as "game.Setup.skill.func1".
+	p.unnamedClosures(program, d, why)
+	// Where d was inlined, Go 1.26 gives the copies of its closures names such as "game.Setup.skill.func1".
 	copied := strings.TrimPrefix(d.symbol, d.pkg.path) + ".func"
 	for _, name := range program.functions {
 		outer, _, ok := strings.Cut(name, copied)
 		if ok && strings.Contains(path.Base(outer), ".") && (strings.HasPrefix(name, t.module) || strings.HasPrefix(name, "main.")) {
 			p.say("old", name, "is a copy of a closure of "+d.symbol+": instances that exist may keep old code")
+		}
+	}
+}
+
+// unnamedClosures decides the same about closures without a symbol; see closures.go.
+func (p *plan) unnamedClosures(program *program, d *decl, why string) {
+	originals := program.image.originals(d.symbol)
+	for _, f := range program.image.closuresOf(d.symbol) {
+		switch own := ownClosure.MatchString(strings.TrimPrefix(f.Name, d.symbol)); {
+		case !own:
+		case p.replace[d.symbol] == "changed":
+			p.say("old", f.Name, "in closures that already exist")
+		case originals[f.Name] != f.Entry:
+			p.say("old", f.Name, "has copies where "+d.symbol+" was inlined: their instances may keep old code")
+		case p.replace[f.Name] == "":
+			p.replace[f.Name] = why
+			p.unnamed = append(p.unnamed, unnamedClosure{f.Name, d.symbol, f.Entry})
 		}
 	}
 }

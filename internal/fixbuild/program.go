@@ -29,12 +29,20 @@ type program struct {
 	profile   string   // of -pgo, as recorded: only the base name with -trimpath
 	tags      []string
 	functions []string // that a plugin can see, in order
+	// closureValues are the symbols of the closures that capture no variable.
+	closureValues []string
+	image         *image
 }
 
-func readProgram(path string) (*program, error) {
+func readProgram(path string, untestedGo bool) (*program, error) {
 	info, err := buildinfo.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %s: %w", ErrProgram, path, err)
+	}
+	if !untestedGo {
+		if err := checkTested(info.GoVersion); err != nil {
+			return nil, err
+		}
 	}
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -81,9 +89,13 @@ func readProgram(path string) (*program, error) {
 		if elf.ST_TYPE(s.Info) == elf.STT_FUNC && s.Section != elf.SHN_UNDEF {
 			p.functions = append(p.functions, s.Name)
 		}
+		if function, ok := strings.CutSuffix(s.Name, valueSuffix); ok && closureName.MatchString(function) {
+			p.closureValues = append(p.closureValues, s.Name)
+		}
 	}
 	slices.Sort(p.functions)
-	return p, nil
+	p.image, err = readImage(text)
+	return p, err
 }
 
 func (p *program) has(function string) bool {
@@ -112,20 +124,14 @@ const (
 // vouch writes the program's hashes of packages that may differ into the plugin: they change with
 // each line, and the declarations were compared. Any other difference is one of versions or flags.
 func vouch(host *program, plugin []byte, mayDiffer func(pkg string) bool) error {
-	text, err := os.ReadFile(host.path)
-	if err != nil {
-		return err
-	}
-	running, err := readSymbols(text)
-	if err != nil {
-		return err
-	}
 	hashes := make(map[string][]byte)
-	for name, s := range running.symbols {
+	for name, s := range host.image.symbols {
 		if pkg, ok := strings.CutPrefix(name, hashBytes); ok {
-			if hashes[pkg], err = running.at(s, hashSize); err != nil {
+			hash, err := host.image.at(s, hashSize)
+			if err != nil {
 				return err
 			}
+			hashes[pkg] = hash
 		}
 	}
 	if len(hashes) == 0 {

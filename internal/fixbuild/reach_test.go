@@ -116,6 +116,20 @@ func TestToolchainOfProgram(t *testing.T) {
 	}))
 }
 
+func TestTestedGo(t *testing.T) {
+	for _, version := range []string{
+		runtime.Version(), "go1.26.0", "go1.27.14", "go1.26.8-X:nogreenteagc", "go1.27.3 X:nojsonv2,simd", "go1.26.8 (Red Hat 1.26.8-1.el9)",
+	} {
+		require.NoError(t, checkTested(version))
+	}
+	for _, version := range []string{
+		"go1.25.9", "go1.28.0", "go1.270.1", "go1.2.7", "go1.27rc1", "go1.27beta1-X:simd", "go1.28.1-X:nogreenteagc", "go1.27-devel_0a1b2c3 Tue Jun 2",
+		"go1.27.3-devel_0a1b2c3", "devel go1.27-0a1b2c3", "unknown", "",
+	} {
+		require.ErrorIs(t, checkTested(version), ErrProgram, version)
+	}
+}
+
 func TestFindsProfile(t *testing.T) {
 	root := t.TempDir()
 	writeFiles(t, root, map[string]string{

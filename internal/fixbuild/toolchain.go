@@ -9,9 +9,28 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 )
+
+// testedGo has the Go releases with which CI tests hot fixes. CONTRIBUTING.md describes how to add one.
+var testedGo = []string{"go1.26", "go1.27"}
+
+// finalRelease matches a published release, with the suffixes of experiments and distributors. It does not match a
+// release candidate or a development version.
+var finalRelease = regexp.MustCompile(`^(go1\.[0-9]+)\.[0-9]+($|[ -])`)
+
+// checkTested accepts the patch releases of testedGo.
+func checkTested(version string) error {
+	match := finalRelease.FindStringSubmatch(version)
+	if match != nil && slices.Contains(testedGo, match[1]) && !strings.Contains(version, "devel") {
+		return nil
+	}
+	return fmt.Errorf("%w: it was built with %s, and hot fixes are tested only with the releases of %s. With another compiler, a fix may leave "+
+		"old code in effect or crash the game. Deploy a new build instead, or pass -untested-go and try the fix on a test server first",
+		ErrProgram, version, strings.Join(testedGo, " and "))
+}
 
 // toolchainOf returns a Go version without the experiments that the linker appends, as in
 // "go1.26.8-X:nogreenteagc".

@@ -16,6 +16,13 @@ type plan struct {
 	verdicts []Verdict
 	replace  map[string]string // functions with new code, and why
 	added    map[string]string // new types and variables, and their text
+	unnamed  []unnamedClosure  // the closures in replace that have no symbol
+}
+
+type unnamedClosure struct {
+	name  string
+	outer string // the declared function that contains it
+	at    uint64 // in the program
 }
 
 // say adds a verdict. One "old" for a name is enough.

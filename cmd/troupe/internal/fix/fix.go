@@ -28,7 +28,7 @@ import (
 type options struct {
 	program, base, out, key string
 	to, why, first          string
-	once, json              bool
+	once, json, untestedGo  bool
 	words                   []string
 }
 
@@ -39,7 +39,7 @@ type command struct {
 }
 
 var commands = map[string]command{
-	"build":  {"troupe fix build -for ./server [-base COMMIT] [-o wolves.fix]", 0, makeFix},
+	"build":  {"troupe fix build -for ./server [-base COMMIT] [-o wolves.fix] [-untested-go]", 0, makeFix},
 	"key":    {"troupe fix key release.key", 1, key},
 	"sign":   {`troupe fix sign wolves.fix -key release.key -why "wolves heal players"`, 1, sign},
 	"apply":  {"troupe fix apply wolves.fix [-first NODE | -at-once] [-why ...]", 1, apply},
@@ -69,6 +69,7 @@ func parse(args []string) (o options, err error) {
 	flags.StringVar(&o.program, "for", "", "the executable of the running program")
 	flags.StringVar(&o.base, "base", "", "the program's commit, if the executable does not record it")
 	flags.StringVar(&o.out, "o", "game.fix", "the file to write")
+	flags.BoolVar(&o.untestedGo, "untested-go", false, "build for a program of a Go release with which hot fixes are not tested")
 	flags.StringVar(&o.key, "key", "", "the private key")
 	flags.StringVar(&o.to, "to", "", "the socket path or URL of the admin server")
 	flags.StringVar(&o.why, "why", "", "the reason")
@@ -113,7 +114,7 @@ func makeFix(ctx context.Context, o *options, out io.Writer) error {
 		return errors.New("missing -for: pass the executable of the running program")
 	}
 	begun := time.Now()
-	r, err := fixbuild.Make(ctx, fixbuild.Options{Program: o.program, Base: o.base})
+	r, err := fixbuild.Make(ctx, fixbuild.Options{Program: o.program, Base: o.base, UntestedGo: o.untestedGo})
 	if r != nil {
 		w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 		for _, v := range r.Verdicts {

@@ -3,11 +3,13 @@
 package fix
 
 import (
+	"bytes"
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -77,5 +79,33 @@ func TestCommands(t *testing.T) {
 	sent, err := fixfile.Parse(game.applied.File)
 	if err != nil || sent.Why != "wolves heal players" {
 		t.Error(sent, err)
+	}
+}
+
+// TestUntestedGo uses the test's own executable, with another Go release in its build information.
+func TestUntestedGo(t *testing.T) {
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := os.ReadFile(self)
+	if err != nil {
+		t.Fatal(err)
+	}
+	future := "go1.99" + runtime.Version()[len("go1.99"):]
+	program := filepath.Join(t.TempDir(), "server")
+	if err := os.WriteFile(program, bytes.ReplaceAll(text, []byte(runtime.Version()), []byte(future)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	refuses := func(args ...string) bool {
+		var out strings.Builder
+		code := Run(t.Context(), append([]string{"build", "-for"}, args...), &out, &out)
+		return code == 1 && strings.Contains(out.String(), future) && strings.Contains(out.String(), "pass -untested-go")
+	}
+	if !refuses(program) {
+		t.Error("a program of an untested release is not refused")
+	}
+	if refuses(program, "-untested-go") {
+		t.Error("the flag does not override the refusal")
 	}
 }

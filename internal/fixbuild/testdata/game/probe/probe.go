@@ -16,12 +16,27 @@ type Held struct {
 	Price  func(int64) int64
 	Cards  []game.Card
 	Bark   func() string // package main sets it
+	Shops  []func(int64) int64
+	Costs  []func() int64
+	Recent func(int64) int64 // the previous call of All has created it
 }
 
 func Hold() *Held {
 	w := &game.Wolf{Name: "grey"}
-	return &Held{game.Later(5), game.NewHurter(), w.Howl, game.Price, game.Cards(), nil}
+	return &Held{game.Later(5), game.NewHurter(), w.Howl, game.Price, game.Cards(), nil, shops(), costs(), newShop(1)}
 }
+
+var newShop = game.Shop // is not inlined
+
+func shops() []func(int64) int64 { return []func(int64) int64{newShop(1), game.Shop(5), game.Branch()} }
+
+func costs() []func() int64 {
+	w := &game.Wolf{Animal: game.Animal{HP: 10}}
+	return append(game.InLoop(), game.Nested(4)(1), w.Upkeep(), game.Free())
+}
+
+//go:noinline
+func passes(filter func(int64) bool) bool { return filter(45) }
 
 // Direct has game.Inlines compiled into it.
 func Direct(n int64) int64 { return game.Inlines(n) - 1 }
@@ -48,6 +63,15 @@ func All(h *Held) []string {
 	say("workers", game.Workers(5), game.Wait(), game.Dice(), game.Loop())
 	say("counts", game.Counts() > 0, game.Many([]game.Item{{Price: 5}, {Price: 6}}), game.Bonus(), game.Text(), game.Array())
 	say("chart", h.Cards[0].Ask(&w, 7), h.Cards[1].Do(&w))
+	for _, shop := range h.Shops {
+		say("shop", shop(10))
+	}
+	for _, cost := range h.Costs {
+		say("cost", cost())
+	}
+	say("recent", h.Recent(10))
+	h.Recent = newShop(1)
+	say("no variables", game.Rule()(1), passes(game.Filter()), game.Noted())
 	say("start", game.Start, game.Table, game.Gold, game.Top)
 	return all
 }
