@@ -86,7 +86,7 @@ func TestTapNamesSenders(t *testing.T) {
 		require.NoError(t, err)
 		var got []string
 		for _, m := range messages {
-			got = append(got, fmt.Sprintf("%s|%s|%s%s|%s|%s", m.Via, m.From, m.Method, m.Args, m.Result, m.Error))
+			got = append(got, fmt.Sprintf("%s|%s|%s%s|%s|%s", m.Via, m.From, m.Method, m.Args, string(m.Result), m.Error))
 		}
 		require.Equal(t, append(want,
 			"||Pay[{gold 2}]||",

@@ -311,7 +311,7 @@ func describe(entries []history.Entry) (lines []string) {
 			words = append(words, "deleted")
 		}
 		for _, c := range e.Changes {
-			words = append(words, fmt.Sprintf("%s:%s>%s", c.Path, c.Before, c.After))
+			words = append(words, fmt.Sprintf("%s:%s>%s", c.Path, string(c.Before), string(c.After)))
 		}
 		lines = append(lines, strings.Join(strings.Fields(strings.Join(words, " ")), " "))
 	}
