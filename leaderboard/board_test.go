@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -30,6 +31,7 @@ func TestEqualScoresRankInOrderOfArrival(t *testing.T) {
 		w.crash(0)
 		require.Len(t, w.all(0), 12)
 
+		synctest.Wait() // the activation has started the search for renamed kinds, which runs in the background
 		before := w.store.requests.Load()
 		top, err := board.Top(t.Context(), w.node(), 10)
 		require.NoError(t, err)
