@@ -17,6 +17,8 @@ STARTER    := $(addprefix ./cmd/troupe/internal/scaffold/,_game _game/game _game
 NPM        := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
 # The commits that count as released, the newest first.
 RELEASES   := 3cb83bd7 977a3622 47e34258 595afab b20e2b3 4f85915
+# One version of each supported Go release. The go command downloads those that are not installed.
+TOOLCHAINS := go1.26.8 go1.27.3
 
 FUZZTIME  ?= 5s
 FUZZJOBS  ?= 2
@@ -122,12 +124,27 @@ race-core: ## short tests of the root package, orm, gate and mq under the race d
 
 # The full suite: the landing check and the targets below.
 
-.PHONY: ci ci-static ci-tests ci-servers ci-faults
-ci: ci-static ci-tests ci-servers ci-faults ## the full suite; its four stages can also run separately
+# GO_TESTS has a target such as test-go1.27 for each Go release.
+GO_TESTS := $(addprefix test-,$(basename $(TOOLCHAINS)))
+
+.PHONY: ci ci-static ci-tests ci-servers ci-faults ci-go
+ci: ci-static ci-tests ci-servers ci-faults ci-go ## the full suite; its five stages can also run separately
 ci-static: node-modules static lint-slow api old-modules vet
 ci-tests: node-modules test-all test-386 bench-once
 ci-servers: node-modules databases web proxies
 ci-faults: node-modules model drill proof hosts fuzz race
+ci-go: $(GO_TESTS) ## make test, test-hotfix and the stored worlds on each Go release; test-go1.27 selects one
+
+.PHONY: $(GO_TESTS)
+$(GO_TESTS): export GOTOOLCHAIN = $(filter $(@:test-%=%).%,$(TOOLCHAINS))
+$(GO_TESTS):
+	@go version
+	@$(MAKE) test test-hotfix
+	@$(TEST) $(TESTFLAGS) -run '^TestStored' ./internal/compat
+
+.PHONY: test-hotfix
+test-hotfix: ## all tests of hot fixes, which depend on internals of the Go compiler
+	@$(TEST) $(TESTFLAGS) ./internal/fixbuild ./hotfix/... ./cmd/troupe/internal/fix
 
 .PHONY: old-modules
 old-modules: ## compile the modules of all released commits against the current root module

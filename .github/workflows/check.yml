@@ -19,7 +19,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        targets: ${{ fromJSON(inputs.targets || '["test", "static compat", "web race-core"]') }}
+        # The first three jobs are .ci/run. The others add the hot fix tests, and the other Go release.
+        targets: ${{ fromJSON(inputs.targets || '["test", "static compat", "web race-core", "test-hotfix", "test-go1.27"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: ${{ inputs.targets && 180 || 60 }}
     # .ci/setup installs Debian packages as root. Tests of full disks mount small file systems.
