@@ -55,16 +55,25 @@ func readJSON(text []byte) (*value, error) {
 		}
 	}
 	if err != nil {
-		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			err = errors.New("unexpected end of file")
-		}
-		at := r.dec.InputOffset()
-		if syntax := (*json.SyntaxError)(nil); errors.As(err, &syntax) {
-			at = syntax.Offset
-		}
-		return nil, fmt.Errorf("line %d: %w", r.lineAt(at), err)
+		return nil, r.withLine(err)
 	}
 	return v, nil
+}
+
+// withLine adds its line to an error of reading.
+func (r *reader) withLine(err error) error {
+	at := r.dec.InputOffset()
+	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
+		// The offsets of Decoder.Token differ between Go releases, and are too low in Go 1.26.
+		if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(r.text, new(json.RawMessage))); ok {
+			err, at = syntax, max(syntax.Offset-1, 0)
+		}
+	}
+	truncated := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || strings.HasPrefix(err.Error(), "unexpected end")
+	if truncated {
+		err, at = errors.New("unexpected end of file"), int64(len(bytes.TrimRight(r.text, " \t\r\n")))
+	}
+	return fmt.Errorf("line %d: %w", r.lineAt(at), err)
 }
 
 // fixCommas adds missing commas and removes extra ones between the elements of a list. Union
