@@ -64,15 +64,19 @@ const (
 	// databaseProbeEvery is the time between two probes, and databaseProbeRetry the time after a failed one.
 	databaseProbeEvery = 3 * time.Second
 	databaseProbeRetry = 500 * time.Millisecond
-	// databaseProbeTimeout allows for a connection attempt to a dead host before the one that works.
-	databaseProbeTimeout = 10 * time.Second
+	// standaloneProbeEvery is shorter, because those probes make no request until the heartbeats have failed for 2 s.
+	standaloneProbeEvery = time.Second
 )
 
 // probeDatabase checks a database until the node stops.
 func (n *Node) probeDatabase(db identity.Database) {
 	check := n.serving.Add(serving.Database)
 	logged := false
-	for pause := databaseProbeEvery; ; {
+	interval := databaseProbeEvery
+	if n.cluster == nil {
+		interval = standaloneProbeEvery
+	}
+	for pause := interval; ; {
 		select {
 		case <-time.After(pause):
 		case <-n.base.Done():
@@ -82,10 +86,8 @@ func (n *Node) probeDatabase(db identity.Database) {
 			check.End(nil)
 			return
 		}
-		ctx, cancel := context.WithTimeout(n.base, databaseProbeTimeout)
 		check.Begin()
-		err := db.Probe(ctx, n.name)
-		cancel()
+		err := db.Probe(n.base, n.name)
 		if errors.Is(err, identity.ErrClosed) || n.base.Err() != nil {
 			return
 		}
@@ -96,7 +98,7 @@ func (n *Node) probeDatabase(db identity.Database) {
 		case !unable && logged:
 			n.log.Info("troupe: node can read and write its database again")
 		}
-		logged, pause = unable, databaseProbeEvery
+		logged, pause = unable, interval
 		if err != nil {
 			pause = databaseProbeRetry
 		}

@@ -66,6 +66,9 @@ type DB struct {
 	trouble trouble
 	behind  atomic.Bool // the oldest unsaved change is over MaxUnsavedAge
 
+	owner *identityStore
+	quiet quietOutboxes
+
 	renames renames
 	// hasUnknown holds each *Type whose unknown members have been logged.
 	hasUnknown syncmap.Map
@@ -101,9 +104,10 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 		return nil, err
 	}
 	db.privateHolder = private.Hold[privateMethods](privateDB{db})
-	owner := newIdentityStore(db)
-	db.identityHolder = identity.Hold(owner)
-	if err := identity.Precheck(ctx, owner); err != nil {
+	db.owner = newIdentityStore(db)
+	db.identityHolder = identity.Hold(db.owner)
+	ctx = db.owner.conns.Introduce(ctx)
+	if err := identity.Precheck(ctx, db.owner); err != nil {
 		return nil, err
 	}
 	if err := store.Migrate(ctx, tables); err != nil {

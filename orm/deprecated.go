@@ -16,7 +16,7 @@ import (
 //
 // Deprecated: Use [DB.Due].
 func (db *DB) DueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error) {
-	return db.dueAmong(ctx, t, limit, match)
+	return db.dueAmong(ctx, t, limit, match, false)
 }
 
 // Selector lists stored actors in the order of their keys, without decoding their documents.

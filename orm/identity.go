@@ -11,6 +11,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/orm/internal/conns"
 )
 
 // identityHolder lets the node and package server reach the identityStore of a DB.
@@ -20,17 +21,26 @@ type identityHolder = identity.Holder
 type identityStore struct {
 	db    *DB
 	table *Table
+	conns *conns.Owner
+	lease ownLease
 }
 
 func newIdentityStore(db *DB) *identityStore {
 	noColumns := func(int, []byte) ([]any, error) { return nil, nil }
-	return &identityStore{db, &Table{Name: identity.Table, Extract: noColumns}}
+	return &identityStore{db: db, table: &Table{Name: identity.Table, Extract: noColumns}, conns: &conns.Owner{Log: db.log}}
+}
+
+// request returns the context of one request. The request does not wait for the loads and saves of actors.
+func (s *identityStore) request(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(s.conns.Reserve(ctx), identity.RequestTimeout)
 }
 
 func (s *identityStore) Shared() bool {
 	_, ok := s.db.store.(TokenStore)
 	return ok
 }
+
+func (s *identityStore) CloseIdle() { s.conns.CloseIdle() }
 
 func (s *identityStore) Create(ctx context.Context) error {
 	return s.db.store.Migrate(ctx, []*Table{s.table})
@@ -40,18 +50,38 @@ func (s *identityStore) Read(ctx context.Context) (r identity.Record, err error)
 	if s.db.isClosed() {
 		return r, fmt.Errorf("%w: %w", ErrClosed, identity.ErrClosed)
 	}
+	ctx, cancel := s.request(ctx)
+	defer cancel()
+	r, unchanged, err := s.readOwnLease(ctx)
+	if unchanged || err != nil {
+		return r, err
+	}
 	r.Noted, err = s.db.notedGeneration(ctx)
 	if err != nil {
 		return r, err
 	}
-	rows, err := s.db.store.Find(ctx, s.table, Query{Limit: 1})
+	row, err := s.readRow(ctx)
 	if errors.Is(err, ErrSchema) {
 		return r, identity.ErrNoTable
 	}
-	if err == nil && len(rows) > 0 && rows[0].Key == identity.Key {
-		err = decodeRecord(rows[0].Data, &r)
+	if err != nil {
+		return r, err
 	}
+	s.lease.confirm(row.Token, r.Noted)
+	err = decodeRecord(row.Data, &r)
 	return r, err
+}
+
+// readRow returns a row without data if the record is missing. It avoids Find, whose results a wrapper of the store may cache.
+func (s *identityStore) readRow(ctx context.Context) (Row, error) {
+	if later, ok := s.db.store.(FenceLater); ok && !s.db.cfg.FenceFirst {
+		return later.Read(ctx, s.table, identity.Key)
+	}
+	rows, err := s.db.store.Find(ctx, s.table, Query{Limit: 1})
+	if err != nil || len(rows) == 0 || rows[0].Key != identity.Key {
+		return Row{}, err
+	}
+	return rows[0], nil
 }
 
 func decodeRecord(data []byte, r *identity.Record) error {
@@ -69,18 +99,31 @@ func (s *identityStore) Swap(ctx context.Context, was, next identity.Record) (bo
 	if err != nil {
 		return false, err
 	}
-	isUnchanged := func(data []byte) (bool, error) {
-		var stored identity.Record
-		err := decodeRecord(data, &stored)
-		return stored.Identical(was), err
+	ctx, cancel := s.request(ctx)
+	defer cancel()
+	token, saved, err := s.rewriteOwnLease(ctx, was, data)
+	if !saved && err == nil {
+		isUnchanged := func(data []byte) (bool, error) {
+			var stored identity.Record
+			err := decodeRecord(data, &stored)
+			return stored.Identical(was), err
+		}
+		token, saved, err = s.db.swapRow(ctx, s.table, private.UnownedRow{Key: identity.Key, Data: data, MayReplace: isUnchanged})
 	}
-	return privateDB{s.db}.SwapRow(ctx, s.table, private.UnownedRow{Key: identity.Key, Data: data, MayReplace: isUnchanged})
+	if saved && next.Lease != nil {
+		s.lease.remember(token, data, next.Lease)
+	} else {
+		s.lease.forget()
+	}
+	return saved, err
 }
 
 func (s *identityStore) Scan(ctx context.Context) (map[string]identity.Page, error) {
 	pages := make(map[string]identity.Page)
 	for _, t := range s.db.sortedTables() {
-		rows, err := tokens(ctx, s.db.store, t, "")
+		request, cancel := context.WithTimeout(ctx, identity.RequestTimeout)
+		rows, err := tokens(request, s.db.store, t, "")
+		cancel()
 		if err != nil {
 			return nil, fmt.Errorf("orm: fences of %s: %w", t.Name, err)
 		}

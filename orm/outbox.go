@@ -116,20 +116,19 @@ func (t *Type) hasOutbox() bool {
 // Message brokers use it, and activate the actors with troupe.DeliverLetters. It reads only the
 // database, and blocks.
 func (db *DB) Due(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, error) {
-	return db.dueAmong(ctx, t, limit, func(troupe.Ref) bool { return true })
+	return db.dueAmong(ctx, t, limit, func(troupe.Ref) bool { return true }, false)
 }
 
-// dueAmong is Due for the actors that match. It also reads the due rows of the others.
-func (db *DB) dueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error) {
+// dueAmong is Due for the actors that match. It also reads the due rows of the others. skipQuiet
+// is for a caller that polls; see isQuiet.
+func (db *DB) dueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool, skipQuiet bool) ([]troupe.Ref, error) {
 	var refs []troupe.Ref
 	for _, typ := range db.types {
 		_, column, ok := typ.outbox()
-		if !ok {
+		if !ok || skipQuiet && db.isQuiet(ctx, typ.table, column, t) {
 			continue
 		}
-		q := Query{OrderBy: column, Limit: limit, Where: []Condition{
-			{Column: column, Op: Gt, Value: int64(0)}, {Column: column, Op: Lt, Value: t.UnixMicro()},
-		}}
+		q := dueQuery(column, t.UnixMicro(), limit)
 		// Rows of actors that ended with their node stay due. They must not hide the others.
 		for found := 0; found < limit; {
 			rows, err := db.store.Find(ctx, typ.table, q)
@@ -148,6 +147,13 @@ func (db *DB) dueAmong(ctx context.Context, t time.Time, limit int, match func(t
 		}
 	}
 	return refs, nil
+}
+
+// dueQuery selects the outboxes that are due before a time in microseconds since 1970, oldest first.
+func dueQuery(column string, before int64, limit int) Query {
+	return Query{OrderBy: column, Limit: limit, Where: []Condition{
+		{Column: column, Op: Gt, Value: int64(0)}, {Column: column, Op: Lt, Value: before},
+	}}
 }
 
 // StoredOutbox returns the saved outbox of an actor, or false if there is none. Message brokers use

@@ -33,7 +33,7 @@ func (p privateDB) Count(ctx context.Context, table *Table, where []Condition) (
 }
 
 func (p privateDB) DueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error) {
-	return p.db.dueAmong(ctx, t, limit, match)
+	return p.db.dueAmong(ctx, t, limit, match, true)
 }
 
 func (p privateDB) Journal() private.Journal[Table, Row] {

@@ -29,8 +29,16 @@ func fencedWrite(t *Table) Write {
 	return Write{Table: t, Key: absentKey, Token: Token{Generation: maxTokenPart}, Index: t.ZeroIndex()}
 }
 
+// save applies one write, and ignores whether it is fenced.
+func (s *identityStore) save(ctx context.Context, w Write) error {
+	ctx, cancel := s.request(ctx)
+	defer cancel()
+	_, err := s.db.store.Save(ctx, []Group{{w}})
+	return err
+}
+
 func (s *identityStore) CheckWritable(ctx context.Context) error {
-	_, err := s.db.store.Save(ctx, []Group{{fencedWrite(s.table)}})
+	err := s.save(ctx, fencedWrite(s.table))
 	if errors.Is(err, ErrSchema) { // a store may need Migrate in each process before it writes
 		return nil
 	}
@@ -42,7 +50,7 @@ func (s *identityStore) CheckTables(ctx context.Context) error {
 		return nil
 	}
 	for _, t := range s.db.sortedTables() {
-		_, err := s.db.store.Save(WithNoLockWait(ctx), []Group{{fencedWrite(t)}})
+		err := s.save(WithNoLockWait(ctx), fencedWrite(t))
 		if errors.Is(err, ErrRefused) && !errors.Is(err, identity.ErrForbidden) {
 			err = fmt.Errorf("%w; %w", err, identity.ErrForbidden)
 		}
@@ -54,18 +62,25 @@ func (s *identityStore) CheckTables(ctx context.Context) error {
 }
 
 func (s *identityStore) Probe(ctx context.Context, node string) error {
-	suspected := s.db.trouble.suspected.Load()
-	if !s.Shared() && !suspected {
+	suspected := s.db.trouble.isSuspected()
+	if !suspected && (!s.Shared() || s.lease.isRecent()) {
 		return nil
 	}
-	err := s.probe(ctx, node)
+	var err error
+	if suspected {
+		err = s.probeLargeRow(ctx, node)
+	} else {
+		err = s.CheckWritable(ctx)
+	}
 	if locked(err) || errors.Is(err, identity.ErrNoTable) { // a restore is in progress
 		err = nil
 	}
 	if err == nil && s.db.trouble.forbidden.Swap(false) {
 		err = s.checkPrivileges(ctx)
 	}
-	s.db.trouble.suspected.Store(err != nil)
+	if suspected || err != nil { // a load may have failed meanwhile
+		s.db.trouble.suspected.Store(err != nil)
+	}
 	if err == nil && suspected {
 		s.db.trouble.answered() // a commit may be waiting for its next retry
 	}
@@ -76,12 +91,12 @@ func (s *identityStore) Probe(ctx context.Context, node string) error {
 // permanent errors, because a constraint may refuse only that row.
 func (s *identityStore) checkPrivileges(ctx context.Context) error {
 	for _, t := range s.db.sortedTables() {
-		groups := []Group{{fencedWrite(t)}}
+		writes := []Write{fencedWrite(t)}
 		if s.db.store.Capabilities().Inserts {
-			groups = append(groups, Group{{Table: t, Key: checkedRow, Schema: 1, Index: t.ZeroIndex(), Mode: Insert}})
+			writes = append(writes, Write{Table: t, Key: checkedRow, Schema: 1, Index: t.ZeroIndex(), Mode: Insert})
 		}
-		for _, group := range groups {
-			_, err := s.db.store.Save(WithNoLockWait(ctx), []Group{group})
+		for _, w := range writes {
+			err := s.save(WithNoLockWait(ctx), w)
 			outage := err != nil && !permanent(err) && !locked(err)
 			if outage || errors.Is(err, identity.ErrForbidden) {
 				s.db.trouble.forbidden.Store(true)
@@ -92,8 +107,17 @@ func (s *identityStore) checkPrivileges(ctx context.Context) error {
 	return nil
 }
 
-// probe reads and writes a row that needs several packets in each direction.
-func (s *identityStore) probe(ctx context.Context, node string) error {
+func (s *identityStore) ProbeThoroughly(ctx context.Context, node string) error {
+	if s.Shared() {
+		s.db.trouble.suspected.Store(true)
+	}
+	return s.Probe(ctx, node)
+}
+
+// probeLargeRow writes and reads a row that needs several packets in each direction.
+func (s *identityStore) probeLargeRow(ctx context.Context, node string) error {
+	ctx, cancel := s.request(ctx)
+	defer cancel()
 	owner, err := s.Read(ctx)
 	if err != nil {
 		return err
@@ -109,13 +133,15 @@ func (s *identityStore) probe(ctx context.Context, node string) error {
 	row.Token.Seq++
 	data := fmt.Appendf(nil, `{"padding":"%s"}`, bytes.Repeat([]byte("."), probeBytes))
 	write := Write{Table: s.table, Key: key, Token: row.Token, Schema: 1, Data: data}
-	_, err = s.db.store.Save(WithNoLockWait(ctx), []Group{{write}}) // it is fenced if another node shares the row
+	err = s.save(WithNoLockWait(ctx), write)      // it is fenced if another node shares the row
+	if err == nil && len(row.Data) < probeBytes { // the row is new, so its load was small
+		_, err = s.db.loadUnowned(ctx, s.table, key)
+	}
 	if err != nil || !s.db.store.Capabilities().Inserts {
 		return err
 	}
 	write.Mode, write.Data = Insert, []byte("{}") // the row exists, so this only needs the privilege
-	_, err = s.db.store.Save(WithNoLockWait(ctx), []Group{{write}})
-	return err
+	return s.save(WithNoLockWait(ctx), write)
 }
 
 // probeKey sorts after identity.Key, because older versions read the first row of the table.

@@ -27,8 +27,8 @@ const troubleAfter = 2 * time.Second
 
 // trouble tracks since when the database has not answered commits.
 type trouble struct {
-	// suspected is set from a failed load or probe until a probe succeeds. A store that is not shared gets
-	// probes only then.
+	// suspected is set from a failed load or probe, or a stalled commit, until a probe succeeds. Only then does a
+	// probe use a large row, and only then does a store that is not shared get probes.
 	suspected atomic.Bool
 	// forbidden is set from a load or save that lacked a privilege until a probe has written to all tables.
 	forbidden atomic.Bool
@@ -71,6 +71,15 @@ func (t *trouble) loadFailed(err error) {
 	}
 }
 
+// isSuspected returns suspected, after setting it if commits are stalled or have lacked a privilege.
+func (t *trouble) isSuspected() bool {
+	stalled := !t.since(time.Now()).IsZero()
+	if stalled || t.forbidden.Load() {
+		t.suspected.Store(true)
+	}
+	return t.suspected.Load()
+}
+
 // noteForbidden makes the next probe check all tables if err reports a missing privilege.
 func (t *trouble) noteForbidden(err error) {
 	if errors.Is(err, identity.ErrForbidden) {
@@ -111,6 +120,7 @@ const checkedRow = "troupe:CheckSave"
 // database can be read-only after a failover or when its disk is full. One writable table is
 // sufficient. CheckSave blocks until it has the result or ctx ends.
 func (db *DB) CheckSave(ctx context.Context) error {
+	ctx = db.owner.conns.Reserve(ctx) // a busy node must answer a node that cannot save
 	var err error
 	for _, t := range db.cfg.Types {
 		if err = db.checkSave(ctx, t.table); err == nil || ctx.Err() != nil {

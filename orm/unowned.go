@@ -27,17 +27,28 @@ func (db *DB) loadUnowned(ctx context.Context, table *Table, key string) (Row, e
 
 // SwapRow implements private.DB.
 func (p privateDB) SwapRow(ctx context.Context, table *Table, next private.UnownedRow) (bool, error) {
-	row, err := p.db.loadUnowned(ctx, table, next.Key)
+	_, saved, err := p.db.swapRow(ctx, table, next)
+	return saved, err
+}
+
+// swapRow also returns the token that the row has after the write.
+func (db *DB) swapRow(ctx context.Context, table *Table, next private.UnownedRow) (token Token, saved bool, err error) {
+	row, err := db.loadUnowned(ctx, table, next.Key)
 	if err != nil {
-		return false, err
+		return Token{}, false, err
 	}
 	if next.MayReplace != nil {
 		if ok, err := next.MayReplace(row.Data); err != nil || !ok {
-			return false, err
+			return Token{}, false, err
 		}
 	}
-	row.Token.Seq++
-	write := Write{Table: table, Key: next.Key, Token: row.Token, Schema: 1, Data: next.Data, Index: next.Index}
-	outcomes, err := p.db.store.Save(WithLockLimit(ctx, transactionLockLimit), []Group{{write}})
-	return len(outcomes) == 1 && outcomes[0] == Saved, err
+	return db.saveUnowned(ctx, Write{Table: table, Key: next.Key, Token: row.Token, Data: next.Data, Index: next.Index})
+}
+
+// saveUnowned applies w with the token that follows w.Token, and returns that token.
+func (db *DB) saveUnowned(ctx context.Context, w Write) (token Token, saved bool, err error) {
+	w.Token.Seq++
+	w.Schema = 1
+	outcomes, err := db.store.Save(WithLockLimit(ctx, transactionLockLimit), []Group{{w}})
+	return w.Token, len(outcomes) == 1 && outcomes[0] == Saved, err
 }

@@ -27,7 +27,7 @@ func databaseError(name string, err error) error {
 		return err
 	}
 	refused := errors.Is(err, errOtherDatabase) || identity.IsRefusal(err) || errors.Is(err, identity.ErrForbidden)
-	hasRemedy := refused || errors.Is(err, orm.ErrConfig) || errors.Is(err, storefile.ErrIncomplete)
+	hasRemedy := refused || errors.Is(err, orm.ErrConfig) || errors.Is(err, storefile.ErrIncomplete) || errors.Is(err, identity.ErrFull)
 	if hasRemedy || !strings.Contains(name, "://") {
 		return fmt.Errorf("database %s: %w", name, err)
 	}

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"time"
 )
 
 // Table and Key locate the Record in a database.
@@ -21,10 +22,20 @@ var ErrNoTable = errors.New("the database has no table " + Table)
 // ErrForbidden reports that the database permanently refuses the node's writes to a table.
 var ErrForbidden = errors.New("check the privileges of the database role")
 
+// FullRemedy is the advice for ErrFull.
+const FullRemedy = "close other clients, raise the server's limit, or lower pool_max_conns in the database URL of each process"
+
+// ErrFull is in the error of a request for which the database server has had no connection.
+var ErrFull = errors.New("the database server has no free connection; " + FullRemedy)
+
+// RequestTimeout limits each request of a Database to its store, except in Create.
+const RequestTimeout = 10 * time.Second
+
 // ErrClosed reports that the Database has been closed.
 var ErrClosed = errors.New("the database is closed")
 
-// Database is implemented by package orm. Any goroutine may call the methods.
+// Database is implemented by package orm. Any goroutine may call the methods. Except for Create and Scan, they
+// use a connection of their own, and so do not wait for the loads and saves of actors.
 type Database interface {
 	// Shared reports whether the store is made for several processes. Other stores get no heartbeats.
 	Shared() bool
@@ -39,8 +50,13 @@ type Database interface {
 	CheckWritable(ctx context.Context) error
 	// CheckTables is CheckWritable for each document table of a shared store.
 	CheckTables(ctx context.Context) error
-	// Probe reads and writes a large row of this node in the Table.
+	// Probe checks that the node can write. It makes no request if the node has just renewed a Lease. After a failed
+	// load or a stalled save, it is ProbeThoroughly until that succeeds.
 	Probe(ctx context.Context, node string) error
+	// ProbeThoroughly reads and writes a large row of this node in the Table.
+	ProbeThoroughly(ctx context.Context, node string) error
+	// CloseIdle closes the unused connections for loads and saves.
+	CloseIdle()
 	// Scan returns the first page of each document table, by name.
 	Scan(ctx context.Context) (map[string]Page, error)
 	// Indexes returns a text that changes with the indexed fields of the documents.

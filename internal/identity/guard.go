@@ -114,7 +114,7 @@ func (g *Guard) tryClaim(ctx context.Context, log Log) error {
 		err = g.beat(ctx, log, r)
 	}
 	if err == nil {
-		err = g.DB.Probe(ctx, g.Node)
+		err = g.DB.ProbeThoroughly(ctx, g.Node)
 	}
 	if err != nil {
 		return err

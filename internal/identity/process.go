@@ -139,22 +139,30 @@ func (p *Process) Renew(log *slog.Logger, lost func(error)) {
 func (p *Process) renew(ctx context.Context, db Database, log *slog.Logger) error {
 	tick := time.NewTicker(checkEvery)
 	defer tick.Stop()
-	var stored int64 // see check
+	h := &holder{Process: p, db: db, log: log, disturbed: time.Now()}
 	for written := time.Now(); ; {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
 			return nil
 		}
-		began := time.Now()
-		due := began.Sub(written) > beatEvery-checkEvery/2
-		err := p.check(ctx, db, due, &stored, log)
+		began, interval := time.Now(), beatEvery
+		resting := h.isResting()
+		if resting {
+			interval = restingBeatEvery
+		}
+		due := began.Sub(written) > interval-checkEvery/2
+		if resting && !due {
+			continue
+		}
+		err := h.check(ctx, due)
 		switch {
 		case IsRefusal(err), errors.Is(err, ErrReplaced):
 			return err
 		case errors.Is(err, ErrClosed):
 			return nil
 		case err != nil: // the saves report an outage
+			h.disturbed = time.Now()
 			log.Debug("troupe: failed to refresh the owner of the database", "err", err)
 		case due:
 			written = began
@@ -162,44 +170,68 @@ func (p *Process) renew(ctx context.Context, db Database, log *slog.Logger) erro
 	}
 }
 
-// check reads the row, and writes a heartbeat if beat is set. stored is at most the Lease.Until of the last heartbeat that
-// the database has confirmed.
-func (p *Process) check(ctx context.Context, db Database, beat bool, stored *int64, log *slog.Logger) error {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	r, err := db.Read(ctx)
+// holder is one call of renew.
+type holder struct {
+	*Process
+	db  Database
+	log *slog.Logger
+	// stored is at most the Lease.Until of the last heartbeat that the database has confirmed.
+	stored int64
+	// version is the Lease.Version, and seenPlayers the Lease.Players, that the holder has seen last.
+	version     string
+	seenPlayers uint64
+	// disturbed is when the holder last had a reason not to rest.
+	disturbed time.Time
+}
+
+func (h *holder) isResting() bool {
+	players := h.players.Load()
+	if players != h.seenPlayers {
+		h.seenPlayers, h.disturbed = players, time.Now()
+	}
+	return time.Since(h.disturbed) >= restAfter
+}
+
+// check reads the row, and writes a heartbeat if beat is set.
+func (h *holder) check(ctx context.Context, beat bool) error {
+	began := time.Now()
+	r, err := h.db.Read(ctx)
 	if err != nil {
 		return err
 	}
+	isSlow := time.Since(began) > checkEvery/2
+	if isSlow || r.Lease.version() != h.version {
+		h.version, h.disturbed = r.Lease.version(), time.Now()
+	}
 	if err := (Cluster{}).Check(r); err != nil {
-		return confirm(ctx, db, r, err)
+		return confirm(ctx, h.db, r, err)
 	}
 	if r.Lease == nil { // it is not written again: the row would collide with a restore in progress
-		p.ceiling.Store(p.nextCeiling())
+		h.ceiling.Store(h.nextCeiling())
 		return nil
 	}
 	next := *r.Lease
 	switch {
-	case r.Lease.Holder != p.id && r.Lease.Term < p.term.Load():
+	case r.Lease.Holder != h.id && r.Lease.Term < h.term.Load():
 		// A failover or a restore has brought back the lease of a predecessor.
-		next, beat = Lease{Indexes: db.Indexes()}, true
-	case r.Lease.Holder != p.id:
+		next, beat = Lease{Indexes: h.db.Indexes()}, true
+	case r.Lease.Holder != h.id:
 		return ErrReplaced
-	case r.Lease.Successor != "" && p.OnAsked != nil:
-		p.OnAsked()
+	case r.Lease.Successor != "" && h.OnAsked != nil:
+		h.OnAsked()
 	}
 	if !beat {
 		return nil
 	}
-	until := p.nextCeiling() + idMargin.Milliseconds()
-	if err := p.beat(ctx, db, r, next); err != nil {
+	until := h.nextCeiling() + idMargin.Milliseconds()
+	if err := h.beat(ctx, h.db, r, &next); err != nil {
 		return err
 	}
-	if r.Lease.Until < *stored {
+	if r.Lease.Until < h.stored {
 		ahead := (leaseTime + idMargin).Milliseconds()
-		logGoneBack(log, r.Lease.Until-ahead, *stored-ahead)
+		logGoneBack(h.log, r.Lease.Until-ahead, h.stored-ahead)
 	}
-	*stored = until
+	h.stored, h.version = until, next.Version
 	return nil
 }
 
@@ -207,11 +239,11 @@ func (p *Process) nextCeiling() int64 {
 	return max(time.Now().Add(leaseTime).UnixMilli(), p.floor.Load())
 }
 
-// beat replaces the record was with next, as a lease of this process.
-func (p *Process) beat(ctx context.Context, db Database, was Record, next Lease) error {
+// beat replaces the record was with next, which it changes into a lease of this process.
+func (p *Process) beat(ctx context.Context, db Database, was Record, next *Lease) error {
 	ceiling := p.nextCeiling()
 	next.Holder, next.Term, next.Program = p.id, p.term.Load(), p.Program
-	next.Beat, next.Until = randomID(), ceiling+idMargin.Milliseconds()
+	next.Beat, next.Until = shortID(), ceiling+idMargin.Milliseconds()
 	next.Players = p.players.Load()
 	p.mu.Lock()
 	next.Hosts = p.hosts
@@ -223,10 +255,15 @@ func (p *Process) beat(ctx context.Context, db Database, was Record, next Lease)
 	return nil
 }
 
-func write(ctx context.Context, db Database, was Record, next Lease) error {
-	next.Version = randomID()
-	return swap(ctx, db, was, Record{Lease: &next})
+// write gives next a new Version, and replaces the record was with it.
+func write(ctx context.Context, db Database, was Record, next *Lease) error {
+	next.Version = shortID()
+	return swap(ctx, db, was, Record{Lease: next})
 }
+
+// shortID returns 32 random bits. A value that only has to differ from the previous ones needs no more, and
+// each heartbeat puts it into the database's log twice.
+func shortID() string { return randomID()[:8] }
 
 // Hold delays the release of the lease until the result is called, for a component that stops after the node.
 func (p *Process) Hold() (release func(context.Context) error) {
@@ -272,6 +309,7 @@ func (p *Process) ReleaseNow(ctx context.Context) (err error) {
 	defer cancel()
 	for _, db := range databases {
 		p.suspended.Store(true)
+		db.CloseIdle() // the successor needs the connections as soon as it has the lease
 		err = cmp.Or(err, p.release(ctx, db))
 	}
 	p.mu.Lock()
@@ -292,7 +330,7 @@ func (p *Process) release(ctx context.Context, db Database) error {
 	return update(ctx, db, func(l *Lease) bool {
 		held := l.Holder == p.id && !l.Released
 		l.Released, l.StopsOlder, l.Players = true, false, p.players.Load()
-		l.Beat, l.Until, l.Errors = randomID(), last+1, errs
+		l.Beat, l.Until, l.Errors = shortID(), last+1, errs
 		return held
 	})
 }
@@ -308,7 +346,7 @@ func update(ctx context.Context, db Database, change func(*Lease) bool) error {
 		if !change(&next) {
 			return nil
 		}
-		err = write(ctx, db, r, next)
+		err = write(ctx, db, r, &next)
 		if !errors.Is(err, errChanged) {
 			return err
 		}

@@ -3,12 +3,14 @@
 // One standalone node serves a database at a time.
 //
 // A standalone node has no Raft log, so the row of the Record is its lease. The holder rewrites the row
-// every second. Every write is a compare-and-swap, so the processes agree on the holder. A second process
-// is a successor. It waits, and takes the lease when the holder has released it or has been silent:
+// every second, and a little less often while it rests. Every write is a compare-and-swap, so the processes agree on
+// the holder. A second process is a successor. It waits, and takes the lease when the holder has released it or has
+// been silent:
 //
 //   - The holder releases the lease when its node has stopped.
 //   - A successor that players reach writes a request into the row. The holder then stops its node.
-//     Until then the successor only reads, so a failed deploy changes nothing.
+//     Until then the successor only rewrites the row unchanged, which ends the holder's rest. So a failed
+//     deploy changes nothing.
 //   - Silence is measured by the successor's own clock. The successor first rewrites the row, to prove
 //     that the database accepts writes. So a database outage does not count as the holder's silence.
 //   - A process that has the holder's directory knows that the holder has ended; see directory.
@@ -31,6 +33,10 @@ const (
 	// beatEvery is the time between two heartbeats of a standalone node, and checkEvery between two reads.
 	beatEvery  = time.Second
 	checkEvery = beatEvery / 2
+	// A holder rests when it has noticed no player, no other process and no failure for restAfter. It then reads
+	// the row only before a heartbeat, which it writes every restingBeatEvery. That must stay below probeAfter.
+	restAfter        = 20 * time.Second
+	restingBeatEvery = 3 * checkEvery
 	// pollEvery is the time between two reads of a successor.
 	pollEvery = 100 * time.Millisecond
 	// After probeAfter without a heartbeat a successor rewrites the row, and probeWait later it takes the lease.
@@ -45,8 +51,8 @@ const (
 	maxSkew = time.Minute
 	// yieldTime is how long a process leaves a free database to another that has a better claim.
 	yieldTime = time.Second
-	// requestTimeout limits one read or write of the row.
-	requestTimeout = 10 * time.Second
+	// createTimeout limits the creation of the Table, which takes dozens of round trips.
+	createTimeout = time.Minute
 	// rollbackTime is how long a change of the game's address can be rolled back without a flag.
 	rollbackTime = time.Hour
 	// trafficMoved is how long a successor that may be a replica refuses players, while none reaches the holder. It

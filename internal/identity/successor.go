@@ -98,7 +98,7 @@ func (p *Process) Acquire(ctx context.Context, db Database, log *slog.Logger) er
 			return fmt.Errorf("check the database: %w", err)
 		case err == nil, errors.Is(err, errChanged):
 			responded = time.Now()
-		case !s.waiting && time.Since(responded) > requestTimeout:
+		case !s.waiting && time.Since(responded) >= RequestTimeout:
 			return fmt.Errorf("check the database: %w", err)
 		default: // the holder may be unable to write too
 			s.watcher.since = time.Time{}
@@ -131,12 +131,12 @@ type successor struct {
 	canWrite bool
 	// probed is when the successor last rewrote the row because the holder was silent.
 	probed time.Time
+	// announced is when it last rewrote the row to keep the holder from resting.
+	announced time.Time
 }
 
 // step reads the row once, and reports whether the process has the lease.
 func (s *successor) step(ctx context.Context) (done bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
 	if !s.canWrite { // a process on a standby must not wait as a successor, which counts as ready
 		if err := s.db.CheckTables(ctx); err != nil {
 			return false, err
@@ -174,14 +174,19 @@ func (s *successor) step(ctx context.Context) (done bool, err error) {
 	case s.hasEnded(l), probed && time.Since(s.probed) >= probeWait+delay:
 		return s.take(ctx, r, Lease{StopsOlder: l.StopsOlder})
 	case !probed && silence >= probeAfter:
-		err = write(ctx, s.db, r, *l)
+		err = write(ctx, s.db, r, new(*l))
 		if err == nil {
 			s.probed = time.Now()
 		}
 	case s.asked.Load() && l.Successor == "":
 		next := *l
 		next.Successor = s.id
-		err = write(ctx, s.db, r, next)
+		err = write(ctx, s.db, r, &next)
+	case !s.yields.Load() && time.Since(s.announced) >= restAfter/2:
+		err = write(ctx, s.db, r, new(*l))
+		if err == nil {
+			s.announced = time.Now()
+		}
 	}
 	s.wait(l)
 	return false, err
@@ -192,7 +197,9 @@ func (s *successor) create(ctx context.Context, r Record) (Record, error) {
 	if err := (Cluster{}).Check(r); err != nil {
 		return r, err
 	}
-	cause := s.db.Create(ctx)
+	creating, cancel := context.WithTimeout(ctx, createTimeout)
+	defer cancel()
+	cause := s.db.Create(creating)
 	r, err := s.db.Read(ctx)
 	if err != nil {
 		return r, errors.Join(err, cause)
@@ -254,7 +261,7 @@ func (s *successor) take(ctx context.Context, was Record, next Lease) (done bool
 	if was := before.Program; was.Game != "" && !was.Dev && was.Host != s.Program.Host {
 		next.FormerHost, next.FormerUntil = was.Host, time.Now().Add(rollbackTime).UnixMilli()
 	}
-	if err := s.beat(ctx, s.db, was, next); err != nil || next.StopsOlder {
+	if err := s.beat(ctx, s.db, was, &next); err != nil || next.StopsOlder {
 		return false, err
 	}
 	s.suspended.Store(false)
@@ -265,7 +272,7 @@ func (s *successor) take(ctx context.Context, was Record, next Lease) (done bool
 func (s *successor) finish(ctx context.Context, r Record) (done bool, err error) {
 	next := *r.Lease
 	next.StopsOlder = next.StopsOlder && !s.older.hasStopped()
-	if err := s.beat(ctx, s.db, r, next); err != nil || next.StopsOlder {
+	if err := s.beat(ctx, s.db, r, &next); err != nil || next.StopsOlder {
 		return false, err
 	}
 	s.suspended.Store(false)
@@ -336,9 +343,8 @@ func (p *Process) AwaitVacancy(ctx context.Context, db Database, hasPlayers func
 		if !sleep.For(ctx, checkEvery) {
 			return ctx.Err()
 		}
-		request, cancel := context.WithTimeout(ctx, requestTimeout)
-		vacant, err := p.isVacant(request, db, w, hasPlayers())
-		cancel()
+		db.CloseIdle() // the console can have opened some
+		vacant, err := p.isVacant(ctx, db, w, hasPlayers())
 		if vacant {
 			return nil
 		}
@@ -349,18 +355,20 @@ func (p *Process) AwaitVacancy(ctx context.Context, db Database, hasPlayers func
 }
 
 func (p *Process) isVacant(ctx context.Context, db Database, w *watcher, hasPlayers bool) (bool, error) {
+	began := time.Now()
 	r, err := db.Read(ctx)
 	if err != nil || r.Lease == nil {
 		return false, err
 	}
-	silence, l := w.observe(r), *r.Lease
+	silence := w.observe(r) - time.Since(began) // a slow response can be as old as its request
+	l := *r.Lease
 	isReplica := hasPlayers && l.Holder != p.id && l.Program.Build == p.Program.Build
 	switch {
 	case l.Released:
 		return silence >= yieldTime, nil
 	case isReplica && !l.Replicated:
 		l.Replicated = true
-		return false, write(ctx, db, r, l)
+		return false, write(ctx, db, r, &l)
 	}
 	return silence >= stoppedAfter+yieldTime, nil
 }

@@ -62,7 +62,8 @@ type DB[Store, Table, Row, Condition, FindOption any] interface {
 	Store() Store
 	// Count is orm.CountStore.Count for any store.
 	Count(ctx context.Context, table *Table, where []Condition) (int64, error)
-	// DueAmong is Due for the actors that match. It also reads the due rows of the others.
+	// DueAmong is Due for the actors that match. It also reads the due rows of the others. It is for polling:
+	// on a standalone node, it can miss the writes of other programs for 30 s.
 	DueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error)
 	// SwapRow writes a row, and creates a missing table. It reports false if MayReplace has refused, or if
 	// another writer has interfered. It limits its wait for a row lock as a transaction does.

@@ -148,6 +148,11 @@ func TestIdleNodeWithoutDatabaseGetsNoPlayers(t *testing.T) {
 		rooms := w.countOnSick("room")
 		require.Positive(t, rooms)
 		set(sick, true)
+		if w.stores[sick].MaxBytes.Load() > 0 {
+			t.Log("the small probes of an idle node pass")
+			w.earn(1)
+			time.Sleep(troupe.DefaultUnsavedLimit)
+		}
 		time.Sleep(noticed)
 		w.requireReady(true, true, false)
 		require.Zero(t, w.countOnSick("player"))

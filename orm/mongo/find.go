@@ -119,6 +119,10 @@ func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row,
 		return nil, err
 	}
 	defer s.share.Leave(class)
+	if err := s.enter(ctx); err != nil {
+		return nil, err
+	}
+	defer s.leave(ctx)
 	c, err := s.collectionToRead(ctx, t)
 	if err != nil {
 		return nil, err

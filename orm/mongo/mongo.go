@@ -29,6 +29,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/conns"
 	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
@@ -49,6 +50,7 @@ type Store struct {
 	db     *mongo.Database
 	opts   Options
 	share  *share.Share
+	slots  *conns.Slots
 	// mayHaveMoved: see checkMoved. direct: the URI has directConnection.
 	mayHaveMoved, direct bool
 
@@ -75,7 +77,7 @@ func Open(uri string, opts Options) (*Store, error) {
 		return nil, fmt.Errorf("orm/mongo: %w", err)
 	}
 	s := &Store{client: client, opts: opts, direct: connection.Direct != nil && *connection.Direct}
-	s.share = share.New(poolSize(connection))
+	s.share, s.slots = share.New(poolSize(connection)), newSlots(poolSize(connection))
 	name := opts.Database
 	if name == "" {
 		name, s.mayHaveMoved = databaseOf(uri)
@@ -91,12 +93,15 @@ const (
 	connectTimeout    = 5 * time.Second
 )
 
+// idleTime closes unused connections, such as those of a server that has handed over. The URI can override it.
+const idleTime = 20 * time.Second
+
 // clientOptions returns what uri says, with what the store relies on. A secondary may
 // not have the newest tokens yet: by these, owners that are alive would look fenced.
 func clientOptions(uri string) *options.ClientOptions {
 	journaled := true
 	durable := &writeconcern.WriteConcern{W: "majority", Journal: &journaled}
-	return options.Client().SetHeartbeatInterval(heartbeatInterval).SetConnectTimeout(connectTimeout).
+	return options.Client().SetHeartbeatInterval(heartbeatInterval).SetConnectTimeout(connectTimeout).SetMaxConnIdleTime(idleTime).
 		ApplyURI(uri).SetDriverInfo(&options.DriverInfo{Name: driverName}).
 		SetWriteConcern(durable).SetReadConcern(readconcern.Local()).SetReadPreference(readpref.Primary())
 }
@@ -188,6 +193,10 @@ func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first o
 	if err != nil {
 		return orm.Row{}, err
 	}
+	if err := s.enter(ctx); err != nil {
+		return orm.Row{}, err
+	}
+	defer s.leave(ctx)
 	finish := s.unblock(ctx)
 	row, err := loadFence(ctx, c, key, first)
 	return row, finish(err)

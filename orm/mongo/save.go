@@ -28,6 +28,10 @@ func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, er
 	if s.server.Load().hasTransactions() && slices.ContainsFunc(groups, hasSeveralWrites) {
 		save = s.saveAtomically
 	}
+	if err := s.enter(ctx); err != nil {
+		return nil, err
+	}
+	defer s.leave(ctx)
 	finish := s.unblock(ctx)
 	outcomes, err := save(ctx, groups)
 	return outcomes, finish(err)

@@ -21,6 +21,10 @@ func (s *Store) Tokens(ctx context.Context, t *orm.Table, after string, limit in
 		return nil, err
 	}
 	defer s.share.Leave(class)
+	if err := s.enter(ctx); err != nil {
+		return nil, err
+	}
+	defer s.leave(ctx)
 	if err := s.beforeRead(ctx); err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/go-sql-driver/mysql"
 
@@ -118,6 +119,17 @@ func classify(err error) error {
 		return fmt.Errorf("%w: %w", orm.ErrRefused, err)
 	}
 	return err
+}
+
+// isRefusal reports whether a connection has failed because the server or the account has too many.
+func isRefusal(err error) bool {
+	switch number(err) {
+	case 1040, 1203: // see transient
+		return true
+	case 1226: // an account also has limits per hour
+		return strings.Contains(err.Error(), "max_user_connections")
+	}
+	return false
 }
 
 // retry reports a deadlock, which rolls the whole transaction back.

@@ -7,8 +7,10 @@ import (
 	"database/sql"
 	"errors"
 	"strings"
+	"time"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/conns"
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
@@ -19,28 +21,32 @@ type loader struct {
 	backend *backend
 	// fresh and blocked are semaphores for loads: for their first attempts, and for those that have
 	// met a lock.
-	fresh, blocked chan struct{}
+	fresh, blocked *conns.Slots
 }
 
-func newLoader(db *sql.DB, b *backend, conns int) *loader {
-	return &loader{db: db, backend: b, fresh: make(chan struct{}, max(1, conns*3/4-1)), blocked: make(chan struct{}, 1)}
+func newLoader(db *sql.DB, b *backend, size int) *loader {
+	return &loader{db: db, backend: b, fresh: conns.NewSlots(freshLoads(size)), blocked: conns.NewSlots(1)}
 }
+
+// freshLoads returns the size of loader.fresh for a pool of that size.
+func freshLoads(poolSize int) int { return max(1, poolSize*3/4-1) }
 
 // load is the Dialect.Load of MySQL and MariaDB. One gap lock can block the
 // creation of many documents, and an INSERT has no NOWAIT. Therefore an attempt
 // ends after lockTimeout, and the semaphores reserve some connections for the
 // install method. The timeout also ends the statement of a canceled caller,
 // which would otherwise keep its connection on the server.
-func (l *loader) load(ctx context.Context, _ *sql.DB, s *sqldoc.Statements, key string, first orm.Token) (orm.Row, error) {
+func (l *loader) load(ctx context.Context, pool *sql.DB, s *sqldoc.Statements, key string, first orm.Token) (orm.Row, error) {
+	if conns.IsReserved(ctx) { // pool is sqldoc.Options.Heartbeats
+		return loadOnce(orm.WithLockLimit(ctx, heartbeatLockLimit), pool, s, key, first)
+	}
 	var lockErr error
 	for slots := l.fresh; ; slots = l.blocked {
-		select {
-		case slots <- struct{}{}:
-		case <-ctx.Done():
-			return orm.Row{}, errors.Join(ctx.Err(), lockErr)
+		if err := slots.Enter(ctx); err != nil {
+			return orm.Row{}, errors.Join(err, lockErr)
 		}
-		row, err := l.loadOnce(ctx, s, key, first)
-		<-slots
+		row, err := loadOnce(ctx, l.db, s, key, first)
+		slots.Leave()
 		if number(err) != errLockTimeout {
 			return row, err
 		}
@@ -48,17 +54,20 @@ func (l *loader) load(ctx context.Context, _ *sql.DB, s *sqldoc.Statements, key 
 	}
 }
 
+// heartbeatLockLimit keeps a node that is paused during a load from blocking the lease of its successor.
+const heartbeatLockLimit = 2 * time.Second
+
 // loadOnce creates the row with its fence, or fences an existing row in a transaction. It tries the INSERT
 // first, because orm.DB normally calls it after it has found no row.
-func (l *loader) loadOnce(ctx context.Context, s *sqldoc.Statements, key string, first orm.Token) (orm.Row, error) {
-	created, err := l.create(ctx, s, key, first)
+func loadOnce(ctx context.Context, db *sql.DB, s *sqldoc.Statements, key string, first orm.Token) (orm.Row, error) {
+	created, err := createRow(ctx, db, s, key, first)
 	if err != nil {
 		return orm.Row{}, err
 	}
 	if created {
 		return orm.Row{Key: key, Token: orm.LoadToken(orm.Token{}, first)}, nil
 	}
-	tx, err := l.db.BeginTx(ctx, nil)
+	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {
 		return orm.Row{}, err
 	}
@@ -79,11 +88,11 @@ func (l *loader) loadOnce(ctx context.Context, s *sqldoc.Statements, key string,
 	return row, tx.Commit()
 }
 
-// create inserts the row of a document that was never loaded, and reports false if the row exists. The
+// createRow inserts the row of a document that was never loaded, and reports false if the row exists. The
 // statement is its own transaction, so it is durable, and holds no lock afterward.
-func (l *loader) create(ctx context.Context, s *sqldoc.Statements, key string, first orm.Token) (bool, error) {
+func createRow(ctx context.Context, db *sql.DB, s *sqldoc.Statements, key string, first orm.Token) (bool, error) {
 	insert := "INSERT IGNORE INTO " + s.Quoted() + " (doc_key, generation, epoch, seq, schema_version) VALUES (?, ?, ?, ?, 0)"
-	res, err := l.db.ExecContext(ctx, insert, sqldoc.LoadArgs(key, first)...)
+	res, err := db.ExecContext(ctx, insert, sqldoc.LoadArgs(key, first)...)
 	if err != nil {
 		return false, err
 	}

@@ -11,11 +11,13 @@ import (
 )
 
 func TestPoolSize(t *testing.T) {
-	for param, want := range map[string]int{"": 16, "?pool_max_conns=11": 4, "?pool_max_conns=12": 4, "?pool_max_conns=1": 1} {
+	for param, want := range map[string]int{"": 16, "?pool_max_conns=12": 4, "?pool_max_conns=13": 4, "?pool_max_conns=1": 1} {
 		var opts Options
 		cfg, err := configOf("tcp(127.0.0.1)/db" + param)
 		require.NoError(t, err)
-		require.NoError(t, opts.sizePools(cfg))
+		isDefault, err := opts.sizePools(cfg)
+		require.NoError(t, err)
+		require.Equal(t, param == "", isDefault)
 		require.Equal(t, Options{Writers: 2, MaxConns: want}, opts, param)
 	}
 	for _, bad := range []string{"", "0", "-1", "many"} {

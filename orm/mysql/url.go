@@ -16,6 +16,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/conns"
 )
 
 const hostPort = `(?:[^@/:?,()]+|\[[^]]+\])(?::\d+)?`
@@ -157,7 +158,7 @@ func (p *urlParams) add(pair string) error {
 	case key == "socket", key == "unixsocket":
 		p.address = "unix(" + value + ")"
 	case key == "connectionlimit":
-		p.rest = append(p.rest, poolParam+"="+url.QueryEscape(value))
+		p.rest = append(p.rest, conns.Setting+"="+url.QueryEscape(value))
 	case key == paramKey(allowReplicaParam):
 		allowed, err := strconv.ParseBool(value)
 		if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/conns"
 	"github.com/troupe-go/troupe/transport/certs"
 )
 
@@ -44,7 +45,7 @@ func TestURL(t *testing.T) {
 		cfg, err := parseDSN("mysql://db/game?connection_limit=9&serverTimezone=Etc/UTC&" + query)
 		require.NoError(t, err)
 		require.Equal(t, want, cfg.Timeout)
-		require.Equal(t, map[string]string{poolParam: "9"}, cfg.Params)
+		require.Equal(t, map[string]string{conns.Setting: "9"}, cfg.Params)
 	}
 }
 

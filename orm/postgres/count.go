@@ -5,7 +5,7 @@ package postgres
 import (
 	"context"
 
-	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/jackc/pgx/v5"
 
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/counts"
@@ -30,11 +30,11 @@ func (s *Store) countsDatabase() counts.Database {
 	return counts.Database{
 		Quote: d.Quote, Param: d.Param, Comment: d.Comment, SetComment: d.SetComment,
 		Scan: func(ctx context.Context, class share.Class, each func(func(...any) error) error, sql string, args ...any) error {
-			return s.query(ctx, class, func(p *pgxpool.Pool) error { return scan(ctx, p, each, sql, args...) })
+			return s.query(ctx, class, func(conn *pgx.Conn) error { return scan(ctx, conn, each, sql, args...) })
 		},
 		Exec: func(ctx context.Context, sql string, args ...any) error {
-			return s.repeat(s.saves, func() error {
-				_, err := s.saves.Exec(ctx, sql, args...)
+			return s.repeat(ctx, s.saves, func(conn *pgx.Conn) error {
+				_, err := conn.Exec(ctx, sql, args...)
 				return err
 			})
 		},

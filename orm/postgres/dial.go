@@ -98,6 +98,7 @@ func (r *route) apply(cfg *pgx.ConnConfig) (endpointOf func(addr string) endpoin
 
 // beforeConnect completes the configuration of one connection.
 func (s *Store) beforeConnect(_ context.Context, cfg *pgx.ConnConfig) error {
+	<-s.opened
 	var (
 		conn      *silence.Conn
 		dialed    string
@@ -186,4 +187,5 @@ func (s *Store) reconnect(sameHost bool) {
 	}
 	s.saves.Reset()
 	s.loads.Reset()
+	s.reserved.Reset()
 }

@@ -26,9 +26,12 @@ var transient = map[string]bool{
 	"53":    true, // disk full, out of memory, too many connections
 	"55006": true, // object in use
 	"57":    true, // shutdown, cancelled
-	"26000": true, // a pooler has switched the server connection of a prepared statement
-	"42P05": true, // the same
 }
+
+// isPoolerError reports whether a prepared statement has met another session than the one that has prepared it.
+func isPoolerError(err error) bool { return code(err) == "26000" || code(err) == "42P05" }
+
+const poolerRemedy = "; the server seems to be a connection pooler: add pgbouncer=true to the DSN"
 
 func deadlocked(err error) bool { return code(err) == "40P01" || code(err) == "40001" }
 
@@ -67,6 +70,8 @@ func fail(st *statements, err error) error {
 		return fmt.Errorf("%w: %w", orm.ErrLocked, err)
 	case c == "42P01" || c == "42703":
 		return st.Missing(fmt.Errorf("%w: %w", orm.ErrSchema, err))
+	case isPoolerError(err):
+		return fmt.Errorf("%w%s", err, poolerRemedy)
 	case transient[c] || transient[c[:2]] || answer.Severity == "FATAL" || answer.SeverityUnlocalized == "FATAL":
 		return err // FATAL ends the session, and is not caused by the write
 	case c == "42501": // insufficient_privilege

@@ -23,8 +23,8 @@ var (
 func (s *Store) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, error) {
 	st := s.statements(t)
 	var row orm.Row
-	err := s.repeat(s.loads, func() (err error) {
-		row, err = sqldoc.ReadRow(s.loads.QueryRow(ctx, st.read, key).Scan)
+	err := s.repeat(ctx, s.loads, func(conn *pgx.Conn) (err error) {
+		row, err = sqldoc.ReadRow(conn.QueryRow(ctx, st.read, key).Scan)
 		return err
 	})
 	if errors.Is(err, pgx.ErrNoRows) {
@@ -61,7 +61,7 @@ func (s *Store) SwapToken(ctx context.Context, t *orm.Table, key string, was, ne
 		if swapped {
 			return next, nil
 		}
-		now, err := tokensOf(ctx, s.loads, st, []string{key})
+		now, err := s.currentTokens(ctx, st, []string{key})
 		token, exists := now[key]
 		hasOtherToken := token != was && token != next
 		if err != nil || !exists || hasOtherToken {
@@ -86,11 +86,20 @@ func (s *Store) installTable(ctx context.Context, st *statements, part []*orm.In
 		return nil, err
 	}
 	keys, _ := arrayParams(part)
-	now, err := tokensOf(ctx, s.loads, st, keys)
+	now, err := s.currentTokens(ctx, st, keys)
 	if err != nil {
 		return nil, err
 	}
 	return sqldoc.NotInstalled(part, now), nil
+}
+
+// currentTokens is tokensOf on a connection for loads.
+func (s *Store) currentTokens(ctx context.Context, st *statements, keys []string) (tokens map[string]orm.Token, err error) {
+	err = s.repeat(ctx, s.loads, func(conn *pgx.Conn) (err error) {
+		tokens, err = tokensOf(ctx, conn, st, keys)
+		return err
+	})
+	return tokens, err
 }
 
 // fenceStatements is the SQL of Install for one table. The parameters are the key, the Token and Was.
@@ -149,7 +158,7 @@ func (s *Store) setTokens(ctx context.Context, st *statements, existing, missing
 		affected += int(tag.RowsAffected())
 		return nil
 	}
-	err = s.repeat(s.loads, func() error {
+	err = s.repeat(ctx, s.loads, func(conn *pgx.Conn) error {
 		affected = 0
 		batch := &pgx.Batch{}
 		if orm.NoLockWait(ctx) {
@@ -168,7 +177,7 @@ func (s *Store) setTokens(ctx context.Context, st *statements, existing, missing
 			keys, t := arrayParams(missing)
 			batch.Queue(st.fences.create+returning, keys, t[0], t[1], t[2]).Exec(count)
 		}
-		return s.loads.SendBatch(ctx, batch).Close()
+		return conn.SendBatch(ctx, batch).Close()
 	})
 	return affected == len(existing)+len(missing), err
 }

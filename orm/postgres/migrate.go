@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/conns"
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
@@ -36,9 +37,13 @@ const maxName = 63
 
 // Migrate implements orm.Store, following the rules of sqldoc.Migrator.
 func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
+	s.limit.Adopt(ctx)
 	err := s.migrate(ctx, tables)
 	if err == nil {
 		return nil
+	}
+	if isPoolerError(err) {
+		return fmt.Errorf("postgres: %w: %w%s", orm.ErrConfig, err, poolerRemedy)
 	}
 	if mayNotChangeSchema(err) {
 		err = fmt.Errorf("%w: %w", orm.ErrRefused, err)
@@ -129,7 +134,16 @@ func (s *Store) migrate(ctx context.Context, tables []*orm.Table) error {
 
 // connect opens a connection outside of the pools, which stay available for
 // loads and saves. An empty database selects that of the DSN.
-func (s *Store) connect(ctx context.Context, database string) (*pgx.Conn, error) {
+func (s *Store) connect(ctx context.Context, database string) (conn *pgx.Conn, err error) {
+	err = s.limit.Connect(ctx, conns.ForOther, func() (err error) {
+		conn, err = s.connectOnce(ctx, database)
+		return err
+	})
+	return conn, err
+}
+
+// connectOnce is connect, but does not wait for a full server.
+func (s *Store) connectOnce(ctx context.Context, database string) (*pgx.Conn, error) {
 	cfg := s.saves.Config().ConnConfig
 	cfg.Database = cmp.Or(database, cfg.Database)
 	if !s.opts.PgBouncer {

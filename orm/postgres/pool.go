@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/conns"
 )
 
 // idleTimeout is how long the server waits for the next statement of a transaction. Until then, the
@@ -26,7 +27,13 @@ const idleTimeout = "15s"
 // name has been resolved.
 const connectTimeout = 5 * time.Second
 
-// configOf parses dsn, and fills in the options for connections from it and from the defaults.
+// defaultLoadConns is the default of Options.LoadConns.
+const defaultLoadConns = 16
+
+// otherConns returns the number of connections for saves and heartbeats.
+func otherConns(opts Options) int { return opts.Writers + 2 }
+
+// configOf parses dsn, and fills in the options for connections from it. LoadConns stays zero unless the user has chosen a size.
 func configOf(dsn string, opts *Options) (*pgxpool.Config, error) {
 	dsn, err := translateURL(dsn)
 	if err != nil {
@@ -45,10 +52,9 @@ func configOf(dsn string, opts *Options) (*pgxpool.Config, error) {
 		return nil, err
 	}
 	opts.Writers = cmp.Or(opts.Writers, 2)
-	if _, set := plain.RuntimeParams["pool_max_conns"]; set {
-		opts.LoadConns = cmp.Or(opts.LoadConns, max(int(cfg.MaxConns)-opts.Writers-1, 1))
+	if _, set := plain.RuntimeParams[conns.Setting]; set {
+		opts.LoadConns = cmp.Or(opts.LoadConns, max(int(cfg.MaxConns)-otherConns(*opts), 1))
 	}
-	opts.LoadConns = cmp.Or(opts.LoadConns, 16)
 	if text, set := cfg.ConnConfig.RuntimeParams["pgbouncer"]; set {
 		on, err := strconv.ParseBool(text)
 		if err != nil {
@@ -64,22 +70,46 @@ func configOf(dsn string, opts *Options) (*pgxpool.Config, error) {
 	return cfg, nil
 }
 
-// pool returns a pool of up to conns connections. It does not change cfg.
-func pool(ctx context.Context, cfg *pgxpool.Config, opts Options, conns int, syncCommit string) (*pgxpool.Pool, error) {
+// openPools creates the pools. After an error, close the store.
+func (s *Store) openPools(ctx context.Context, cfg *pgxpool.Config) (err error) {
+	saves, reserved := cfg.Copy(), cfg.Copy()
+	if !s.opts.PgBouncer {
+		saves.PrepareConn = matchLockWait
+	}
+	reserved.MinConns, reserved.MinIdleConns = 0, 0
+	s.saves, err = s.newPool(ctx, saves, s.opts.Writers+1, "on")
+	if err != nil {
+		return err
+	}
+	s.reserved, err = s.newPool(ctx, reserved, reservedConns, "on")
+	if err != nil {
+		return err
+	}
+	s.loads, err = s.newPool(ctx, cfg, s.opts.LoadConns, "off")
+	return err
+}
+
+// newPool returns a pool of up to size connections. It does not change cfg.
+func (s *Store) newPool(ctx context.Context, cfg *pgxpool.Config, size int, syncCommit string) (*pgxpool.Pool, error) {
 	cfg = cfg.Copy()
-	cfg.MaxConns = int32(conns)
+	cfg.MaxConns = int32(size)
 	for name, value := range map[string]string{
 		"synchronous_commit": syncCommit, "idle_in_transaction_session_timeout": idleTimeout,
 	} {
 		if _, set := cfg.ConnConfig.RuntimeParams[name]; !set {
 			cfg.ConnConfig.RuntimeParams[name] = value
 		}
-		if opts.PgBouncer { // poolers refuse unknown startup parameters
+		if s.opts.PgBouncer { // poolers refuse unknown startup parameters
 			delete(cfg.ConnConfig.RuntimeParams, name)
 		}
 	}
-	if !opts.PgBouncer {
-		cfg.AfterConnect = configureSession
+	if !s.opts.PgBouncer {
+		cfg.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error {
+			if err := configureSession(ctx, conn); err != nil {
+				return err
+			}
+			return s.fit(ctx, conn)
+		}
 	}
 	p, err := pgxpool.NewWithConfig(ctx, cfg)
 	if err != nil {

@@ -17,8 +17,8 @@ func TestPoolSize(t *testing.T) {
 		saves, loads int32
 	}{
 		{"postgres://127.0.0.1/db", Options{}, 3, 16},
-		{"postgres://127.0.0.1/db?pool_max_conns=8", Options{}, 3, 5},
-		{"host=127.0.0.1 pool_max_conns=8", Options{Writers: 1}, 2, 6},
+		{"postgres://127.0.0.1/db?pool_max_conns=8", Options{}, 3, 4},
+		{"host=127.0.0.1 pool_max_conns=8", Options{Writers: 1}, 2, 5},
 		{"postgres://127.0.0.1/db?pool_max_conns=1", Options{}, 3, 1},
 		{"postgres://127.0.0.1/db?pool_max_conns=8", Options{LoadConns: 20}, 3, 20},
 	} {

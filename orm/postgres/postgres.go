@@ -8,15 +8,18 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/conns"
 	"github.com/troupe-go/troupe/orm/internal/counts"
 	"github.com/troupe-go/troupe/orm/internal/share"
 	"github.com/troupe-go/troupe/orm/internal/silence"
@@ -29,8 +32,9 @@ type Options struct {
 	Prefix string
 	// Writers is the number of concurrent save transactions. Defaults to 2.
 	Writers int
-	// LoadConns bounds the connections for loads and queries. Defaults to 16, or to what the DSN
-	// parameter pool_max_conns leaves after Writers+1 connections for saves.
+	// LoadConns bounds the connections for loads and queries. Defaults to what the DSN parameter
+	// pool_max_conns leaves after Writers+2 connections for saves and heartbeats. Without that parameter
+	// it is 16, or less on a server with a low connection limit.
 	LoadConns int
 	// PgBouncer adapts the store to a connection pooler in transaction mode: it prepares no
 	// statements and sets no session parameters. The DSN parameter pgbouncer=true does the same.
@@ -46,12 +50,21 @@ type Store struct {
 	// its first save, so no acknowledged write is lost. Fences of generation 0
 	// are always durable; see durably.
 	saves, loads *pgxpool.Pool
-	share        *share.Share
-	counter      counts.Counter
-	route        route
-	primary      primaryRule
-	watch        *silence.Watch
-	schema       schemaChoice
+	// reserved has the connection for the heartbeats and probes of a node. It commits durably.
+	reserved *pgxpool.Pool
+	limit    *conns.Limit
+	// slots limits the connections of loads to what the server allows. singleLoad is set if that is one.
+	slots      *conns.Slots
+	singleLoad atomic.Bool
+	// opened is closed when all pools exist. A pool with a minimum size connects earlier.
+	opened chan struct{}
+
+	share   *share.Share
+	counter counts.Counter
+	route   route
+	primary primaryRule
+	watch   *silence.Watch
+	schema  schemaChoice
 
 	tables sync.Map // *orm.Table -> *statements
 	// maxRowStatements is the constant of that name, except in tests.
@@ -62,8 +75,8 @@ type Store struct {
 // ("postgres://user:password@host:5432/database") or keywords
 // ("host=... dbname=..."). docs/databases.md lists the parameters. Open does not connect yet.
 //
-// The store opens at most Writers+1+LoadConns connections, two more while it changes tables, and
-// one more while a statement is slow.
+// The store opens at most Writers+2+LoadConns connections, two more while it changes tables, and
+// two more while a statement is slow.
 func Open(ctx context.Context, dsn string, opts Options) (*Store, error) {
 	if opts.Prefix == "" {
 		opts.Prefix = "doc_"
@@ -72,26 +85,22 @@ func Open(ctx context.Context, dsn string, opts Options) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("orm/postgres: %w", err)
 	}
-	s := &Store{opts: opts, share: share.New(opts.LoadConns), schema: chooseSchema(cfg.ConnConfig.RuntimeParams, opts.PgBouncer)}
+	fits := opts.LoadConns == 0
+	opts.LoadConns = cmp.Or(opts.LoadConns, defaultLoadConns)
+	s := &Store{
+		opts: opts, slots: conns.NewSlots(opts.LoadConns), share: share.New(opts.LoadConns), opened: make(chan struct{}),
+		schema: chooseSchema(cfg.ConnConfig.RuntimeParams, opts.PgBouncer), maxRowStatements: maxRowStatements,
+	}
+	s.singleLoad.Store(opts.LoadConns == 1)
 	s.counter.DB = s.countsDatabase()
 	s.watch = silence.New(silence.Config{Limit: cfg.ConnConfig.ConnectTimeout, Slow: s.slowStatements, Dropped: s.reconnect})
-	s.maxRowStatements = maxRowStatements
 	cfg.BeforeConnect = s.beforeConnect
 	cfg.ConnConfig.ValidateConnect = s.primary.validator(cfg.ConnConfig.ValidateConnect)
-	saves := cfg.Copy()
-	if !opts.PgBouncer {
-		saves.PrepareConn = matchLockWait
-	}
-	s.saves, err = pool(ctx, saves, opts, opts.Writers+1, "on")
+	err = s.openPools(ctx, cfg)
+	s.limit = s.newLimit(fits)
+	close(s.opened)
 	if err != nil {
-		s.watch.Close()
-		return nil, err
-	}
-	s.loads, err = pool(ctx, cfg, opts, opts.LoadConns, "off")
-	if err != nil {
-		s.saves.Close()
-		s.watch.Close()
-		return nil, err
+		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
 }
@@ -105,8 +114,12 @@ func (s *Store) Capabilities() orm.Capabilities {
 
 // Close closes all connections.
 func (s *Store) Close() error {
-	s.saves.Close()
-	s.loads.Close()
+	s.limit.Close()
+	for _, p := range []*pgxpool.Pool{s.saves, s.loads, s.reserved} {
+		if p != nil { // Open may have failed
+			p.Close()
+		}
+	}
 	s.watch.Close() // last: the pools may wait for a silent server
 	return nil
 }
@@ -120,13 +133,13 @@ func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first o
 	if first.Generation == 0 {
 		load += durably
 	}
-	err := s.repeat(s.loads, func() error {
+	err := s.repeat(ctx, s.loads, func(conn *pgx.Conn) error {
 		var seq int64
 		to := []any{&seq, &row.Schema, &row.Data}
 		if first.Generation == 0 {
 			to = append(to, new(string))
 		}
-		err := s.loads.QueryRow(ctx, load, sqldoc.LoadArgs(key, first)...).Scan(to...)
+		err := conn.QueryRow(ctx, load, sqldoc.LoadArgs(key, first)...).Scan(to...)
 		row.Token.Seq = uint64(seq)
 		return err
 	})
@@ -141,7 +154,11 @@ func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first o
 
 // refused returns the FencedError for a row that a newer owner has loaded.
 func (s *Store) refused(ctx context.Context, st *statements, key string, first orm.Token) error {
-	_, token, err := sqldoc.ReadToken(s.loads.QueryRow(ctx, st.Tokens(1), key).Scan)
+	var token orm.Token
+	err := s.repeat(ctx, s.loads, func(conn *pgx.Conn) (err error) {
+		_, token, err = sqldoc.ReadToken(conn.QueryRow(ctx, st.Tokens(1), key).Scan)
+		return err
+	})
 	if err != nil {
 		return fail(st, err)
 	}
@@ -160,9 +177,9 @@ func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row,
 		return nil, err
 	}
 	var found []orm.Row
-	err = s.query(ctx, share.Find(t, q), func(p *pgxpool.Pool) error {
+	err = s.query(ctx, share.Find(t, q), func(conn *pgx.Conn) error {
 		found = nil
-		rows, err := p.Query(ctx, query, args...)
+		rows, err := conn.Query(ctx, query, args...)
 		if err != nil {
 			return err
 		}
@@ -176,26 +193,34 @@ func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row,
 
 // query runs fn within the queries' share of the connections. If loads have a single connection, a
 // query that may be slow borrows a connection of the saves, which have at least two.
-func (s *Store) query(ctx context.Context, class share.Class, fn func(*pgxpool.Pool) error) error {
+func (s *Store) query(ctx context.Context, class share.Class, fn func(*pgx.Conn) error) error {
 	if err := s.share.Enter(ctx, class); err != nil {
 		return err
 	}
 	defer s.share.Leave(class)
 	p := s.loads
-	if s.opts.LoadConns == 1 && !class.IsLookup() {
+	if s.singleLoad.Load() && !class.IsLookup() {
 		p = s.saves
 	}
-	return s.repeat(s.loads, func() error { return fn(p) }) // on either pool, it is as safe to repeat as a load
+	return s.repeatOn(ctx, p, true, fn)
 }
 
-// repeat runs fn again when the server did nothing: a deadlock, or a prepared
+// repeat runs fn on a connection of p, or on the reserved connection if ctx asks for it.
+// It runs fn again when the server did nothing: a deadlock, or a prepared
 // statement that no longer fits because the table was altered or recreated.
 // It also repeats a load, query or fence whose server has fallen silent. These are idempotent, but
 // the second outcome of a save could hide that the first was applied.
-func (s *Store) repeat(p *pgxpool.Pool, fn func() error) error {
+func (s *Store) repeat(ctx context.Context, p *pgxpool.Pool, fn func(*pgx.Conn) error) error {
+	return s.repeatOn(ctx, p, p == s.loads, fn)
+}
+
+func (s *Store) repeatOn(ctx context.Context, p *pgxpool.Pool, idempotent bool, fn func(*pgx.Conn) error) error {
+	if conns.IsReserved(ctx) {
+		p = s.reserved
+	}
 	for attempt := 0; ; attempt++ {
 		drops := s.watch.Drops()
-		err := fn()
+		err := s.use(ctx, p, fn)
 		if broken(err) && s.watch.Drops() != drops { // pgx does not always keep the cause
 			err = silence.ErrSilent
 		}
@@ -208,7 +233,7 @@ func (s *Store) repeat(p *pgxpool.Pool, fn func() error) error {
 		case c == "25006": // read-only: after a failover, leave the server that was the primary
 			s.reconnect(false)
 			return err
-		case p == s.loads && attempt == 0 && errors.Is(err, silence.ErrSilent):
+		case idempotent && attempt == 0 && errors.Is(err, silence.ErrSilent):
 		case !deadlocked(err) || attempt >= maxRetries:
 			return err
 		}

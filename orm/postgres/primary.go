@@ -8,6 +8,7 @@ package postgres
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync/atomic"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -28,6 +29,9 @@ func (p *primaryRule) validator(configured pgconn.ValidateConnectFunc) pgconn.Va
 	return func(ctx context.Context, conn *pgconn.PgConn) error {
 		err := pgconn.ValidateConnectTargetSessionAttrsReadWrite(ctx, conn)
 		readOnly := errors.Is(err, pgconn.ErrReadOnlyConnection)
+		if pgconn.Timeout(err) {
+			return fmt.Errorf("%w: %w", errNoSession, err)
+		}
 		if err != nil && !readOnly {
 			return err
 		}

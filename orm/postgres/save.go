@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/conns"
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
@@ -40,10 +41,13 @@ func (s *Store) statements(t *orm.Table) *statements {
 func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
 	s.requirePrimary()
 	plan := sqldoc.PlanSave(groups)
+	if conns.IsReserved(ctx) && len(groups) == 1 && len(groups[0]) == 1 {
+		ctx = orm.WithLockLimit(ctx, 0) // a single statement commits without a further request
+	}
 	for len(plan.Tables) > 0 {
 		var fenced []*orm.Write
-		err := s.repeat(s.saves, func() (err error) {
-			fenced, err = s.trySave(ctx, plan)
+		err := s.repeat(ctx, s.saves, func(conn *pgx.Conn) (err error) {
+			fenced, err = s.trySave(ctx, conn, plan)
 			return err
 		})
 		if err != nil {
@@ -59,13 +63,7 @@ func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, er
 
 // trySave returns the fenced writes of a plan. If there are none, it has saved the plan, normally in
 // one round trip. It never applies a part of a group.
-func (s *Store) trySave(ctx context.Context, plan *sqldoc.SavePlan) (fenced []*orm.Write, err error) {
-	pooled, err := s.saves.Acquire(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer pooled.Release() // closes the connection if a transaction is still open
-	conn := pooled.Conn()
+func (s *Store) trySave(ctx context.Context, conn *pgx.Conn, plan *sqldoc.SavePlan) (fenced []*orm.Write, err error) {
 	if len(plan.Tables) == 1 && plan.Single() && orm.LockLimit(ctx) == 0 {
 		return s.saveIndependent(ctx, conn, plan.Tables)
 	}

@@ -121,7 +121,7 @@ func (s *Store) checkDatabase(ctx context.Context, conn *pgx.Conn, list []*sqldo
 		return err
 	}
 	for _, database := range databases {
-		other, err := s.connect(ctx, database)
+		other, err := s.connectOnce(ctx, database)
 		if code(err) != "" { // the server does not admit the role there
 			continue
 		}

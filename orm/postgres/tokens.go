@@ -6,7 +6,6 @@ import (
 	"context"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/share"
@@ -18,8 +17,8 @@ var _ orm.TokenStore = (*Store)(nil)
 // Tokens implements orm.TokenStore.
 func (s *Store) Tokens(ctx context.Context, t *orm.Table, after string, limit int) (found []orm.Row, err error) {
 	st := s.statements(t)
-	err = s.query(ctx, share.Tokens(t, limit), func(p *pgxpool.Pool) error {
-		rows, err := p.Query(ctx, st.TokenPage(limit), after)
+	err = s.query(ctx, share.Tokens(t, limit), func(conn *pgx.Conn) error {
+		rows, err := conn.Query(ctx, st.TokenPage(limit), after)
 		if err != nil {
 			return err
 		}
@@ -35,8 +34,8 @@ func (s *Store) Tokens(ctx context.Context, t *orm.Table, after string, limit in
 // ClearTokens implements orm.TokenStore.
 func (s *Store) ClearTokens(ctx context.Context, t *orm.Table, first, last string) error {
 	st := s.statements(t)
-	return fail(st, s.repeat(s.saves, func() error {
-		_, err := s.saves.Exec(ctx, st.ClearTokens(), first, last)
+	return fail(st, s.repeat(ctx, s.saves, func(conn *pgx.Conn) error {
+		_, err := conn.Exec(ctx, st.ClearTokens(), first, last)
 		return err
 	}))
 }

@@ -63,7 +63,7 @@ func (s *Store) exec(ctx context.Context, sql string, args ...any) error {
 	if err := s.writers.enter(ctx); err != nil {
 		return err
 	}
-	defer s.writers.leave()
+	defer s.writers.leave(ctx)
 	_, err := s.db.ExecContext(ctx, sql, args...)
 	return err
 }

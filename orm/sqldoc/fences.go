@@ -39,17 +39,24 @@ func (s LaterStore) Read(ctx context.Context, t *orm.Table, key string) (orm.Row
 	if err := s.readers.enter(ctx); err != nil {
 		return orm.Row{}, err
 	}
-	defer s.readers.leave()
+	defer s.readers.leave(ctx)
 	st := s.statements(t)
-	stmt, err := st.preparedOn(ctx, s.reads, preparedRead, func(int) string { return st.Read() })
-	if err != nil {
-		return orm.Row{}, s.fail(st, err)
-	}
-	row, err := ReadRow(stmt.QueryRowContext(ctx, key).Scan)
+	row, err := s.readRow(ctx, st, key)
 	if errors.Is(err, sql.ErrNoRows) {
 		return orm.Row{Key: key}, nil
 	}
 	return row, s.fail(st, err)
+}
+
+func (s LaterStore) readRow(ctx context.Context, st *Statements, key string) (orm.Row, error) {
+	if s.isHeartbeat(ctx) {
+		return ReadRow(s.opts.Heartbeats.QueryRowContext(ctx, st.Read(), key).Scan)
+	}
+	stmt, err := st.preparedOn(ctx, s.reads, preparedRead, func(int) string { return st.Read() })
+	if err != nil {
+		return orm.Row{}, err
+	}
+	return ReadRow(stmt.QueryRowContext(ctx, key).Scan)
 }
 
 // Install implements orm.FenceLater: one transaction per table.
@@ -57,7 +64,7 @@ func (s LaterStore) Install(ctx context.Context, fences []orm.Install) ([]orm.Ou
 	if err := s.writers.enter(ctx); err != nil {
 		return nil, err
 	}
-	defer s.writers.leave()
+	defer s.writers.leave(ctx)
 	out := make([]orm.Outcome, len(fences))
 	for t, part := range ByTable(fences) {
 		st := s.statements(t)

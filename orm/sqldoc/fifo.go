@@ -5,10 +5,13 @@ package sqldoc
 import (
 	"context"
 	"database/sql"
+
+	"github.com/troupe-go/troupe/orm/internal/conns"
 )
 
 // fifo admits callers to the connections of a pool in the order of their arrival. database/sql gives a
 // free connection to a random waiter, so one call can lose many times. A nil fifo admits all at once.
+// A node's heartbeats and probes pass the waiting callers.
 type fifo chan struct{}
 
 func newFIFO(db *sql.DB) fifo {
@@ -18,9 +21,9 @@ func newFIFO(db *sql.DB) fifo {
 	return nil
 }
 
-// enter waits for the caller's turn. Unless it fails, call leave afterward.
+// enter waits for the caller's turn. Unless it fails, call leave with the same context afterward.
 func (f fifo) enter(ctx context.Context) error {
-	if f == nil {
+	if f == nil || conns.IsReserved(ctx) {
 		return nil
 	}
 	select {
@@ -31,8 +34,8 @@ func (f fifo) enter(ctx context.Context) error {
 	}
 }
 
-func (f fifo) leave() {
-	if f != nil {
+func (f fifo) leave(ctx context.Context) {
+	if f != nil && !conns.IsReserved(ctx) {
 		<-f
 	}
 }

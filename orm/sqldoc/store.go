@@ -34,6 +34,9 @@ type Options struct {
 	// database's single writer. It must see every commit at once. The store owns it. Reads and writes
 	// then each get their connections in the order of their arrival.
 	Reads *sql.DB
+	// Heartbeats, if set, is used for the heartbeats and probes of a node, so that they do not wait for loads
+	// and saves. Dialect.Load then gets this pool. It needs two connections. The store owns it.
+	Heartbeats *sql.DB
 	// Close, if set, is called when the store is closed, to release the dialect's resources.
 	Close func() error
 }
@@ -85,7 +88,7 @@ func (s *Store) Capabilities() orm.Capabilities {
 // Close closes the database handle.
 func (s *Store) Close() error {
 	err := s.db.Close()
-	for _, db := range []*sql.DB{s.opts.Schema, s.opts.Saves, s.opts.Reads} {
+	for _, db := range []*sql.DB{s.opts.Schema, s.opts.Saves, s.opts.Reads, s.opts.Heartbeats} {
 		if db != nil {
 			err = errors.Join(err, db.Close())
 		}
@@ -276,6 +279,7 @@ func scan(ctx context.Context, q Querier, each func(func(...any) error) error, q
 
 // query is scan on a connection for reads.
 func (s *Store) query(ctx context.Context, class share.Class, each func(func(...any) error) error, query string, args ...any) error {
+	s.share.Resize(s.reads.Stats().MaxOpenConnections) // the pool's owner may have changed it
 	if err := s.share.Enter(ctx, class); err != nil {
 		return err
 	}
@@ -283,8 +287,8 @@ func (s *Store) query(ctx context.Context, class share.Class, each func(func(...
 	if err := s.readers.enter(ctx); err != nil {
 		return err
 	}
-	defer s.readers.leave()
-	return scan(ctx, s.reads, each, query, args...)
+	defer s.readers.leave(ctx)
+	return scan(ctx, s.poolFor(ctx, s.reads), each, query, args...)
 }
 
 // Strings returns the first column of a query, for dialects.
@@ -326,10 +330,10 @@ func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first o
 	if err := s.writers.enter(ctx); err != nil {
 		return orm.Row{}, err
 	}
-	defer s.writers.leave()
+	defer s.writers.leave(ctx)
 	st := s.statements(t)
 	for attempt := 0; ; attempt++ {
-		row, err := s.d.Load(ctx, s.db, st, key, first)
+		row, err := s.d.Load(ctx, s.poolFor(ctx, s.db), st, key, first)
 		switch {
 		case errors.Is(err, sql.ErrNoRows):
 			return orm.Row{}, s.refused(ctx, st, key, first)
@@ -378,17 +382,26 @@ func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, er
 	if err := s.writers.enter(ctx); err != nil {
 		return nil, err
 	}
-	defer s.writers.leave()
+	defer s.writers.leave(ctx)
+	if s.isHeartbeat(ctx) {
+		saved, err := s.saveHeartbeat(ctx, groups)
+		if err != nil {
+			return nil, err
+		}
+		if saved {
+			return []orm.Outcome{orm.Saved}, nil
+		}
+	}
 	if limit := orm.LockLimit(ctx); limit > 0 && s.d.LimitLocks != nil {
 		return s.saveLimited(ctx, groups, limit)
 	}
-	return s.save(ctx, s.saves, groups)
+	return s.save(ctx, s.poolFor(ctx, s.saves), groups)
 }
 
 // saveLimited is Save on a connection that has a limit on row locks for the
 // duration of the call.
 func (s *Store) saveLimited(ctx context.Context, groups []orm.Group, limit time.Duration) ([]orm.Outcome, error) {
-	conn, err := s.saves.Conn(ctx)
+	conn, err := s.poolFor(ctx, s.saves).Conn(ctx)
 	if err != nil {
 		return nil, err
 	}

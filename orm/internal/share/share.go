@@ -17,11 +17,10 @@ import (
 
 // Share admits the queries of one store. It is safe for concurrent use.
 type Share struct {
+	mu                   sync.Mutex
 	maxQueries, maxScans int
-
-	mu             sync.Mutex
-	queries, scans int      // running; a scan counts in both
-	queues         []*queue // in the order of their turns; none is empty
+	queries, scans       int      // running; a scan counts in both
+	queues               []*queue // in the order of their turns; none is empty
 }
 
 // queue holds the waiting queries of a class, oldest first. A query's channel is closed when it gets a slot.
@@ -32,11 +31,23 @@ type queue struct {
 
 // New returns the share of a pool with that many connections. Zero means a pool without a limit.
 func New(conns int) *Share {
-	queries := (conns + 1) / 2
+	s := new(Share)
+	s.Resize(conns)
+	return s
+}
+
+// Resize adapts the share to a new size of the pool. Running queries continue.
+func (s *Share) Resize(conns int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.maxQueries = (conns + 1) / 2
 	if conns == 0 {
-		queries = math.MaxInt
+		s.maxQueries = math.MaxInt
 	}
-	return &Share{maxQueries: queries, maxScans: max(1, queries/2)}
+	s.maxScans = max(1, s.maxQueries/2)
+	for admitted := true; admitted; {
+		admitted = s.admitNext()
+	}
 }
 
 // Enter waits for a slot, or until ctx ends. Unless it fails, call Leave with the same class afterward.
@@ -68,9 +79,14 @@ func (s *Share) Leave(c Class) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.count(c, -1)
+	s.admitNext()
+}
+
+// admitNext gives a free slot to the query whose turn it is, and reports false if no query can use one.
+func (s *Share) admitNext() bool {
 	i := slices.IndexFunc(s.queues, func(q *queue) bool { return s.hasSlot(q.class) })
 	if i < 0 {
-		return
+		return false
 	}
 	q := s.queues[i]
 	s.count(q.class, 1)
@@ -80,6 +96,7 @@ func (s *Share) Leave(c Class) {
 	if len(q.waiting) > 0 {
 		s.queues = append(s.queues, q)
 	}
+	return true
 }
 
 // takeOrQueue returns nil if it has taken a slot. That passes no waiting query that could use the
@@ -125,7 +142,7 @@ func (s *Share) queueOf(c Class) int {
 }
 
 func (s *Share) hasSlot(c Class) bool {
-	if c.cost == scan && s.scans == s.maxScans {
+	if c.cost == scan && s.scans >= s.maxScans {
 		return false
 	}
 	return s.queries < s.maxQueries

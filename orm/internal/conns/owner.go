@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: MIT
+
+// Package conns keeps a store within the connection limit of its database server, and keeps a connection
+// free for the heartbeats of a node.
+//
+// An orm.DB and its store communicate through the contexts of requests, which also pass a wrapper of the store.
+package conns
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+)
+
+// Owner is the orm.DB that uses a store. Any goroutine may call its methods.
+type Owner struct {
+	Log *slog.Logger
+
+	mu     sync.Mutex
+	limits []*Limit
+}
+
+type (
+	ownerKey    struct{}
+	reservedKey struct{}
+)
+
+// Introduce returns a context that makes the Owner known to the store that receives it.
+func (o *Owner) Introduce(ctx context.Context) context.Context {
+	return context.WithValue(ctx, ownerKey{}, o)
+}
+
+// Reserve is Introduce for a request that must not wait for loads and saves. Only a node's heartbeats and
+// probes may use it.
+func (o *Owner) Reserve(ctx context.Context) context.Context {
+	return context.WithValue(o.Introduce(ctx), reservedKey{}, true)
+}
+
+// IsReserved reports whether a request has a context of Owner.Reserve.
+func IsReserved(ctx context.Context) bool { return ctx.Value(reservedKey{}) != nil }
+
+// CloseIdle closes the store's unused connections, except the reserved one. A later request opens a new connection.
+func (o *Owner) CloseIdle() {
+	o.mu.Lock()
+	limits := o.limits
+	o.mu.Unlock()
+	for _, l := range limits {
+		l.closeIdle()
+	}
+}
+
+func (o *Owner) add(l *Limit) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.limits = append(o.limits, l)
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: MIT
+
+package conns
+
+import (
+	"container/list"
+	"context"
+	"sync"
+)
+
+// Slots is a semaphore whose size can change. It admits callers in the order of their arrival, and is safe
+// for concurrent use.
+type Slots struct {
+	mu         sync.Mutex
+	size, used int
+	peak       int       // of used, since the last call of Peak
+	waiting    list.List // of chan struct{}, which is closed when its caller gets a slot
+}
+
+// NewSlots returns a semaphore with size free slots.
+func NewSlots(size int) *Slots { return &Slots{size: size} }
+
+// Enter waits for a slot, or until ctx ends. Unless it fails, call Leave afterward.
+func (s *Slots) Enter(ctx context.Context) error {
+	s.mu.Lock()
+	if s.used < s.size {
+		s.take()
+		s.mu.Unlock()
+		return nil
+	}
+	admitted := make(chan struct{})
+	place := s.waiting.PushBack(admitted)
+	s.mu.Unlock()
+	select {
+	case <-admitted:
+		return nil
+	case <-ctx.Done():
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	select {
+	case <-admitted:
+		s.used--
+		s.admit()
+	default:
+		s.waiting.Remove(place)
+	}
+	return ctx.Err()
+}
+
+// Leave frees the slot of Enter.
+func (s *Slots) Leave() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.used--
+	s.admit()
+}
+
+// Resize changes the number of slots. Callers that have a slot keep it.
+func (s *Slots) Resize(size int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.size = size
+	s.admit()
+}
+
+// Overdrawn reports whether more slots are in use than Resize has left.
+func (s *Slots) Overdrawn() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.used > s.size
+}
+
+// Peak returns the most slots that were in use at once since its last call.
+func (s *Slots) Peak() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	peak := s.peak
+	s.peak = s.used
+	return peak
+}
+
+func (s *Slots) take() {
+	s.used++
+	s.peak = max(s.peak, s.used)
+}
+
+func (s *Slots) admit() {
+	for s.used < s.size && s.waiting.Len() > 0 {
+		s.take()
+		close(s.waiting.Remove(s.waiting.Front()).(chan struct{}))
+	}
+}
