@@ -24,7 +24,9 @@ import (
 
 const (
 	sweepEvery = 5 * time.Second
-	sweepers   = 8 // on each node
+	// idleEvery replaces sweepEvery for the queries that only follow the results of sweeps, while no sweep is due.
+	idleEvery = time.Minute
+	sweepers  = 8 // on each node
 	// sweepTimeout bounds the work on one account. No other sweep takes the account in that time.
 	sweepTimeout = time.Minute
 	// recheckAfter lets the last requests of ended sessions finish before an erasure, and finds sessions
@@ -88,10 +90,17 @@ func (a *Accounts) sweepUntilStop(ctx context.Context) error {
 		}
 		query, cancel := context.WithTimeout(ctx, sweepEvery)
 		due, err := a.findDue(query)
-		if round%int(time.Minute/sweepEvery) == 0 {
+		isIdleRound := round%int(idleEvery/sweepEvery) == 0
+		if isIdleRound {
 			err = errors.Join(err, a.redateRequests(query))
 		}
-		if err = errors.Join(err, a.findFailures(query)); err != nil && ctx.Err() == nil {
+		if len(due) > 0 {
+			a.lastDue.Store(time.Now().UnixNano())
+		}
+		if isIdleRound || a.hasRecentSweeps() {
+			err = errors.Join(err, a.findFailures(query))
+		}
+		if err != nil && ctx.Err() == nil {
 			a.warn("account: failed to query the pending deletions", "err", err)
 		}
 		cancel()
@@ -106,6 +115,11 @@ func (a *Accounts) sweepUntilStop(ctx context.Context) error {
 			}
 		}
 	}
+}
+
+// hasRecentSweeps reports whether a sweep that this node has seen due can have ended since the last round.
+func (a *Accounts) hasRecentSweeps() bool {
+	return time.Since(time.Unix(0, a.lastDue.Load())) < sweepTimeout+2*sweepEvery
 }
 
 // findDue returns the accounts that a sweep has work for.

@@ -41,7 +41,9 @@ type Accounts struct {
 	index      searchIndex
 	recent     recentRecords
 	findings   atomic.Pointer[[]admin.Finding]
-	logged     sync.Map // the time of the last log line, by topic; see mayLog
+	// lastDue is when a sweep was last due, in nanoseconds since 1970.
+	lastDue atomic.Int64
+	logged  sync.Map // the time of the last log line, by topic; see mayLog
 }
 
 // Part returns the server part "account". It needs the part "gate", and a store with transactions.

@@ -42,12 +42,16 @@ func (a *Accounts) watchForRestore(ctx context.Context) {
 	c.warn(c.load())
 	c.warn(c.compare(ctx, countTimeout))
 	a.server.Go(func(ctx context.Context) error {
-		for {
+		for round := 1; ; round++ {
 			select {
 			case <-ctx.Done():
 				c.warn(c.compare(context.WithoutCancel(ctx), time.Second/2))
 				return nil
 			case <-time.After(sweepEvery):
+			}
+			isIdleRound := round%int(idleEvery/sweepEvery) == 0
+			if !isIdleRound && !a.hasRecentSweeps() {
+				continue
 			}
 			err := c.compare(ctx, countTimeout)
 			if ctx.Err() == nil {

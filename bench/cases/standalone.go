@@ -13,7 +13,7 @@ import (
 	"github.com/troupe-go/troupe/bench/compare"
 )
 
-// deploysFolder has the programs of the cases standalone/*.
+// deploysFolder has the programs of the cases standalone/* and idle/*.
 const deploysFolder = "chaos/deploys"
 
 // standaloneCases measure one server with PostgreSQL: a deploy, and durable messages.

@@ -5,9 +5,11 @@
 package deploys
 
 import (
+	"database/sql"
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -111,24 +113,62 @@ func TestDeploys(t *testing.T) {
 	}
 	program, err := BuildStarter(t.Context(), t.TempDir())
 	require.NoError(t, err)
-	t.Run("postgres", func(t *testing.T) { testDeploys(t, program, proctest.Postgres(t, "")) })
-	t.Run("mysql", func(t *testing.T) { testDeploys(t, program, proctest.MySQL(t)) })
+	t.Run("postgres", func(t *testing.T) { testDeploys(t, program, proctest.Postgres(t, ""), nearDatabase()) })
+	t.Run("mysql", func(t *testing.T) { testDeploys(t, program, proctest.MySQL(t), nearDatabase()) })
+	t.Run("small plan", func(t *testing.T) {
+		link, err := NewLink(limitedPostgres(t, 20), 40*time.Millisecond)
+		require.NoError(t, err)
+		t.Cleanup(func() { require.NoError(t, link.Close()) })
+		testDeploys(t, program, link.URL, scenario{deploys: min(*count, len(kinds)), players: 500, pause: 10 * time.Second})
+	})
 }
 
-func testDeploys(t *testing.T, program, database string) {
+// A scenario is the load of a run.
+type scenario struct {
+	deploys, players int
+	// pause is the longest time between two orders of a player. It is shortestPause for the first players.
+	pause time.Duration
+	// admitsAll turns admission control off.
+	admitsAll bool
+}
+
+func nearDatabase() scenario {
+	return scenario{deploys: *count, players: steadyPlayers + casualPlayers, admitsAll: true}
+}
+
+// limitedPostgres returns the URL of a new database whose role may open so many connections.
+func limitedPostgres(t *testing.T, connections int) string {
+	role := fmt.Sprint("deploys_", rand.Uint64())
+	exec := func(database, statement string) {
+		db, err := sql.Open("pgx", database)
+		require.NoError(t, err)
+		defer db.Close()
+		_, err = db.Exec(statement)
+		require.NoError(t, err)
+	}
+	database := proctest.Postgres(t, "")
+	u, err := url.Parse(database)
+	require.NoError(t, err)
+	exec(database, fmt.Sprintf("CREATE ROLE %s LOGIN PASSWORD 'secret' CONNECTION LIMIT %d; GRANT ALL ON SCHEMA public TO %[1]s", role, connections))
+	t.Cleanup(func() { exec(database, fmt.Sprintf("DROP OWNED BY %s; DROP ROLE %[1]s", role)) })
+	u.User = url.UserPassword(role, "secret")
+	return u.String()
+}
+
+func testDeploys(t *testing.T, program, database string, s scenario) {
 	group := proctest.ForTest(t)
 	r := &run{
 		t: t, group: group, platform: NewPlatform(group, program, database),
-		random: rand.New(rand.NewPCG(*seed, 0)), checked: map[string]int{},
+		random: rand.New(rand.NewPCG(*seed, 0)), checked: map[string]int{}, admitsAll: s.admitsAll,
 	}
 	t.Cleanup(r.platform.Close)
 	r.route(r.start(""))
-	players, stopPlayers := startPlayers(t, r.platform.URL(), *seed)
+	players, stopPlayers := startPlayers(t, r.platform.URL(), *seed, s)
 	r.steady = players[:steadyPlayers]
 	r.awaitPlaying()
 	r.checkLogs("the first start", false)
 
-	for i, step := range schedule(t, r.random) {
+	for i, step := range schedule(t, r.random, s.deploys) {
 		began, name := time.Now(), fmt.Sprintf("deploy %d (%s, overlap %v)", i+1, step.name, step.overlap)
 		t.Logf("%s %s replaces %s", began.Format(time.TimeOnly), name, r.serving.Name)
 		step.deploy(r, time.Duration(float64(step.overlap) / *speedup))
@@ -160,10 +200,10 @@ type step struct {
 
 // schedule returns the kinds in turn, shuffled. One deploy has the longest overlap, one has none, and
 // the other overlaps are random.
-func schedule(t *testing.T, random *rand.Rand) []step {
+func schedule(t *testing.T, random *rand.Rand, deploys int) []step {
 	selected := slices.DeleteFunc(slices.Clone(kinds), func(k kind) bool { return !strings.Contains(k.name, *only) })
 	require.NotEmpty(t, selected, "-only matches no kind")
-	steps := make([]step, *count)
+	steps := make([]step, deploys)
 	for i := range steps {
 		steps[i] = step{selected[i%len(selected)], time.Duration(random.Int64N(int64(longestOverlap))).Round(time.Second)}
 		switch i {
@@ -183,6 +223,7 @@ type run struct {
 	group     *proctest.Group
 	platform  *Platform
 	random    *rand.Rand
+	admitsAll bool
 	steady    []*player
 	instances []*Instance
 	serving   *Instance      // has the traffic
@@ -194,7 +235,7 @@ type run struct {
 func (r *run) start(disk string) *Instance {
 	i := &Instance{Name: fmt.Sprintf("game%02d", len(r.instances)), Port: proctest.ReservePorts(r.t, 1), Disk: disk}
 	r.instances = append(r.instances, i)
-	require.NoError(r.t, r.platform.Start(r.t.Context(), i, "-admit-all", "-id-file", r.idFile(i)))
+	require.NoError(r.t, r.platform.Start(r.t.Context(), i, fmt.Sprint("-admit-all=", r.admitsAll), "-id-file", r.idFile(i)))
 	return i
 }
 
@@ -248,6 +289,9 @@ func (r *run) checkLogs(during string, errorsAllowed bool) {
 		log = log[:strings.LastIndex(log, "\n")+1]
 		for line := range strings.Lines(log[r.checked[i.Name]:]) {
 			isError := strings.Contains(line, " ERROR ")
+			if strings.Contains(line, "no free connection") {
+				r.t.Errorf("%s has met the database's connection limit during %s: %s", i.Name, during, line)
+			}
 			isWarning := strings.Contains(line, " WARN ") && !setupWarning.MatchString(line)
 			if isError && !errorsAllowed {
 				r.t.Errorf("%s has logged an error during %s: %s", i.Name, during, line)

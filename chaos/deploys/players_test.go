@@ -7,8 +7,10 @@ package deploys
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -20,10 +22,11 @@ import (
 
 const (
 	// Steady players stay online. The others come and go, so that logins reach a new instance, and
-	// messages and reminders reach players who are offline.
+	// messages and reminders reach players who are offline. Any further players stay online, and order less often.
 	steadyPlayers = 12
 	casualPlayers = 12
 
+	shortestPause   = 300 * time.Millisecond
 	longestReminder = 6 * time.Second
 	methodOrder     = 100
 )
@@ -51,6 +54,7 @@ type player struct {
 	id      int64
 	account *client.Account
 	random  *rand.Rand
+	pause   time.Duration // the longest time between two orders
 
 	mu       sync.Mutex
 	attempts []attempt
@@ -60,6 +64,26 @@ type player struct {
 
 func (p *player) dial(ctx context.Context) (*client.Client, error) {
 	return client.Dial(ctx, client.Config{Login: p.account.Login})
+}
+
+// signUp creates the account, and learns its ID from a first order.
+func (p *player) signUp(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, waitLimit)
+	defer cancel()
+	session, err := p.dial(ctx)
+	if err != nil {
+		return err
+	}
+	err = errors.Join(p.place(ctx, session, order{Save: true}), session.Close())
+	if err != nil {
+		return err
+	}
+	if len(p.failures) > 0 {
+		return fmt.Errorf("the first order has failed: %v", p.failures)
+	}
+	p.id = p.latest.Player
+	p.attempts[0].To = p.id
+	return nil
 }
 
 // place sends an order, and records the outcome. It does not retry, so each order may take effect at most once.
@@ -101,7 +125,7 @@ func (p *player) play(ctx context.Context, all []*player) error {
 		return fmt.Errorf("login: %w", err)
 	}
 	defer session.Close()
-	for sleep(ctx, p.upTo(300*time.Millisecond)) {
+	for sleep(ctx, p.upTo(p.pause)) {
 		o := order{To: all[p.random.IntN(len(all))].id, RemindIn: p.upTo(longestReminder), Save: p.random.IntN(4) > 0}
 		err = p.place(ctx, session, o)
 		if err != nil {
@@ -142,25 +166,29 @@ func sleep(ctx context.Context, d time.Duration) bool {
 }
 
 // startPlayers creates the accounts, and lets them play until stop is called. The steady players come first.
-func startPlayers(t *testing.T, url string, seed uint64) (all []*player, stop func()) {
-	for i := range uint64(steadyPlayers + casualPlayers) {
-		p := &player{account: &client.Account{URL: url}, random: rand.New(rand.NewPCG(seed, i+1)), failures: map[string]int{}}
-		limited, cancel := context.WithTimeout(t.Context(), waitLimit)
-		session, err := p.dial(limited)
-		require.NoError(t, err)
-		require.NoError(t, p.place(limited, session, order{Save: true}))
-		require.NoError(t, session.Close())
-		cancel()
-		require.Empty(t, p.failures)
-		p.id = p.latest.Player
-		p.attempts[0].To = p.id
+func startPlayers(t *testing.T, url string, seed uint64, s scenario) (all []*player, stop func()) {
+	const signUpsAtOnce = 20
+	for i := range s.players {
+		p := &player{account: &client.Account{URL: url}, random: rand.New(rand.NewPCG(seed, uint64(i+1))), pause: s.pause, failures: map[string]int{}}
+		if i < steadyPlayers+casualPlayers {
+			p.pause = shortestPause
+		}
 		all = append(all, p)
+	}
+	for some := range slices.Chunk(all, signUpsAtOnce) {
+		errs := make([]error, len(some))
+		var signingUp sync.WaitGroup
+		for i, p := range some {
+			signingUp.Go(func() { errs[i] = p.signUp(t.Context()) })
+		}
+		signingUp.Wait()
+		require.NoError(t, errors.Join(errs...))
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	var playing sync.WaitGroup
 	for i, p := range all {
 		run := p.play
-		if i >= steadyPlayers {
+		if i >= steadyPlayers && i < steadyPlayers+casualPlayers {
 			run = p.visit
 		}
 		playing.Go(func() {

@@ -2,7 +2,7 @@
 
 // Package deploys imitates a hosting platform: it runs processes of the game of "troupe new" behind a
 // reverse proxy. Its test deploys that game under load, and needs TROUPE_TEST_POSTGRES and
-// TROUPE_TEST_MYSQL. The commands in its folders are the programs of the benchmark cases standalone/*.
+// TROUPE_TEST_MYSQL. The commands in its folders are the programs of the benchmark cases standalone/* and idle/*.
 package deploys
 
 import (
@@ -16,6 +16,9 @@ import (
 
 	"github.com/troupe-go/troupe/internal/proctest"
 )
+
+// AllParts is the environment variable that adds history, matchmaking and a leaderboard to the program of BuildStarter.
+const AllParts = "DEPLOYS_ALL_PARTS=1"
 
 // BuildStarter compiles the starter's own files in dir, and returns the program. The files in testdata
 // add durable messages, reminders, an ID source and the MySQL store. The working directory must be

@@ -16,6 +16,9 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/scaffold/_game/game"
+	"github.com/troupe-go/troupe/history"
+	"github.com/troupe-go/troupe/leaderboard"
+	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/mysql"
@@ -40,7 +43,24 @@ func withAdditions(cfg server.Config) server.Config {
 		server.Part{Name: "ids", Configure: configure, Setup: provideIDs, Start: startIssuingIDs},
 		server.Route("GET /stored", http.HandlerFunc(serveStored)),
 	)
+	if os.Getenv("DEPLOYS_ALL_PARTS") == "" { // see deploys.AllParts
+		return cfg
+	}
+	cfg.Documents = append(cfg.Documents, orm.Document[trophies]("trophies"))
+	cfg.Parts = append(cfg.Parts,
+		history.Part(history.Config{Keep: 30 * 24 * time.Hour}),
+		leaderboard.Part(leaderboard.Config{Boards: map[leaderboard.Board]leaderboard.Rules{"weekly": {Reset: "0 0 * * MON"}}}),
+		matchmaking.Part(matchmaking.Config[struct{}]{
+			Rule:  matchmaking.ByRating[struct{}](nil, matchmaking.RatingRule{Size: 2}),
+			Begin: func(context.Context, *troupe.Node, matchmaking.Match[struct{}]) error { return nil },
+		}),
+	)
 	return cfg
+}
+
+// trophies gives the history a field to keep.
+type trophies struct {
+	Count int64 `orm:"history"`
 }
 
 func provideIDs(ctx context.Context, s *server.Server) error {
