@@ -105,6 +105,9 @@ func (s *Store) migrate(ctx context.Context, tables []*orm.Table) error {
 		return err
 	}
 	defer conn.Close(context.WithoutCancel(ctx)) // end of the migration
+	if err := s.checkTimeline(ctx, conn); err != nil {
+		return err
+	}
 	if err := s.schema.check(ctx, conn, list); err != nil {
 		return err
 	}

@@ -21,6 +21,8 @@ type primaryRule struct {
 	required atomic.Bool
 	// sawReadOnly is set when a connection may have gone to such a server.
 	sawReadOnly atomic.Bool
+	// isLatest is set when checkTimeline has passed.
+	isLatest atomic.Bool
 }
 
 // validator returns the ValidateConnect of all connections. configured is that of target_session_attrs, or nil.
