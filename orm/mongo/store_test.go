@@ -18,6 +18,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/limittest"
 	"github.com/troupe-go/troupe/orm/mongo"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -46,6 +47,13 @@ func TestFaults(t *testing.T) {
 			through.Host = addr
 			return open(t, through.String(), mongo.Options{})
 		})
+		limittest.RunHeartbeats(t, limittest.Account{Addr: u.Host, Open: func(t *testing.T, addr string) orm.Store {
+			through := *u
+			through.Host = addr
+			store, err := mongo.Open(through.String()+"&maxPoolSize=8", mongo.Options{Prefix: "heartbeats_"})
+			require.NoError(t, err)
+			return store
+		}})
 	})
 }
 

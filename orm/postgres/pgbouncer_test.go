@@ -6,8 +6,10 @@ package postgres
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"net"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,6 +22,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/limittest"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
@@ -92,14 +95,50 @@ func TestPgBouncerManyNodes(t *testing.T) {
 	}
 }
 
+// TestFullPgBouncer: a pooler's limit is not in the server's catalog.
+func TestFullPgBouncer(t *testing.T) {
+	for name, settings := range map[string][]string{
+		"it refuses clients": {"max_client_conn = 15"},
+		"clients wait":       {"pool_mode = session", "default_pool_size = 15"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			account := newAccount(t, -1, -1)
+			server := account.Open(t, account.Addr).(*Store)
+			require.NoError(t, server.Close())
+			pooled, err := url.Parse(startPgBouncerFor(t, server.saves.Config().ConnString(), 20, settings...))
+			require.NoError(t, err)
+			limittest.RunFull(t, limittest.Account{Addr: pooled.Host, Open: func(t *testing.T, addr string) orm.Store {
+				s, err := Open(t.Context(), strings.Replace(pooled.String(), pooled.Host, addr, 1)+"&pgbouncer=true", Options{})
+				require.NoError(t, err)
+				return s
+			}})
+		})
+	}
+}
+
+func TestPoolerThatIgnoresStartupParameters(t *testing.T) {
+	s, err := Open(t.Context(), startPgBouncer(t, 1, "ignore_startup_parameters = synchronous_commit, idle_in_transaction_session_timeout, statement_timeout"), Options{})
+	require.NoError(t, err)
+	defer s.Close()
+	err = errors.Join(s.Migrate(t.Context(), nil), s.Migrate(t.Context(), []*orm.Table{ormtest.Table()}))
+	require.ErrorContains(t, err, "add pgbouncer=true")
+	require.ErrorIs(t, err, orm.ErrConfig)
+}
+
 // startPgBouncer starts a pooler with that many connections to the test server, and returns its
 // DSN. The pooler rotates these connections, which reveals any state that a client leaves on one.
-func startPgBouncer(t *testing.T, conns int) string {
+// Each of settings replaces a line of its configuration.
+func startPgBouncer(t *testing.T, conns int, settings ...string) string {
+	t.Helper()
+	return startPgBouncerFor(t, dsn(t), conns, settings...)
+}
+
+func startPgBouncerFor(t *testing.T, server string, conns int, settings ...string) string {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("repeats the long tests of the store")
 	}
-	target, err := pgconn.ParseConfig(dsn(t))
+	target, err := pgconn.ParseConfig(server)
 	require.NoError(t, err)
 	program, err := exec.LookPath("pgbouncer")
 	if err != nil && os.Getenv("CI") != "true" {
@@ -127,7 +166,8 @@ max_client_conn = 800
 server_round_robin = 1
 log_connections = 0
 log_disconnections = 0
-`, database, port, conns), 0o600))
+%s
+`, database, port, conns, strings.Join(settings, "\n")), 0o600))
 	args := []string{config}
 	if os.Getuid() == 0 { // PgBouncer refuses to run as root
 		args = append(args, "-u", "nobody")

@@ -8,7 +8,6 @@ package postgres
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync/atomic"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -32,7 +31,7 @@ func (p *primaryRule) validator(configured pgconn.ValidateConnectFunc) pgconn.Va
 		err := pgconn.ValidateConnectTargetSessionAttrsReadWrite(ctx, conn)
 		readOnly := errors.Is(err, pgconn.ErrReadOnlyConnection)
 		if pgconn.Timeout(err) {
-			return fmt.Errorf("%w: %w", errNoSession, err)
+			return errNoSession // pgx would replace an error that wraps a timeout
 		}
 		if err != nil && !readOnly {
 			return err
