@@ -88,7 +88,7 @@ func (b *binary) functions() ([]gosym.Func, error) {
 func (b *binary) relativePointers() (map[uint64]uint64, error) {
 	pointers := make(map[uint64]uint64)
 	for _, section := range b.file.Sections {
-		if section.Type != elf.SHT_RELA {
+		if section.Type != elf.SHT_RELA { //nolint:misspell // the name in ELF
 			continue
 		}
 		entries := make([]elf.Rela64, section.Size/uint64(byteorder.Size(elf.Rela64{})))

@@ -15,8 +15,8 @@ import (
 	"path/filepath"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/compat/3cb83bd7/web"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/internal/compat/3cb83bd7/web"
 	"github.com/troupe-go/troupe/server"
 )
 
