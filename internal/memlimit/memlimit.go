@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
 
-// Package memlimit finds out how much more memory the process may use.
+// Package memlimit finds out how much more memory the process may use, and keeps a server within
+// the limit of its cgroup.
 package memlimit
 
 import (
 	"io/fs"
 	"math"
 	"os"
-	"path"
 	"runtime"
 	"runtime/metrics"
 	"strconv"
@@ -51,8 +51,13 @@ func Room() (room, limit int64) {
 // the files, and "max" is no number.
 func number(root fs.FS, file, label string, unit int64) int64 {
 	data, _ := fs.ReadFile(root, file)
-	_, rest, _ := strings.Cut(string(data), label)
-	if words := strings.Fields(rest); len(words) > 0 {
+	return numberIn(string(data), label, unit)
+}
+
+func numberIn(text, label string, unit int64) int64 {
+	_, rest, _ := strings.Cut(text, label)
+	line, _, _ := strings.Cut(rest, "\n")
+	if words := strings.Fields(line); len(words) > 0 {
 		if n, err := strconv.ParseInt(words[0], 10, 64); err == nil && n > 0 {
 			return n * unit
 		}
@@ -60,25 +65,13 @@ func number(root fs.FS, file, label string, unit int64) int64 {
 	return math.MaxInt64
 }
 
+func machineMemory(root fs.FS) int64 { return number(root, "proc/meminfo", "MemTotal:", 1<<10) }
+
 // systemLimit returns the smallest limit of the machine and of the cgroups of the process.
 func systemLimit(root fs.FS) int64 {
-	limit := number(root, "proc/meminfo", "MemTotal:", 1<<10)
-	groups, _ := fs.ReadFile(root, "proc/self/cgroup")
-	for line := range strings.Lines(string(groups)) {
-		_, rest, _ := strings.Cut(strings.TrimSpace(line), ":")
-		controllers, group, _ := strings.Cut(rest, ":")
-		mount, file := "sys/fs/cgroup", "memory.max"
-		if strings.Contains(controllers, "memory") {
-			mount, file = "sys/fs/cgroup/memory", "memory.limit_in_bytes"
-		} else if controllers != "" {
-			continue
-		}
-		// A parent may have the limit, and a container sees its own group at the top.
-		for group = path.Join("/", group); ; group = path.Dir(group) {
-			if limit = min(limit, number(root, path.Join(mount, group, file), "", 1)); group == "/" {
-				break
-			}
-		}
+	limit := machineMemory(root)
+	for _, group := range cgroups(root) {
+		limit = min(limit, group.limit(root))
 	}
 	return limit
 }

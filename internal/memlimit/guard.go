@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: MIT
+
+package memlimit
+
+import (
+	"context"
+	"io/fs"
+	"math"
+	"slices"
+	"sync/atomic"
+	"time"
+)
+
+// The thresholds are percentages of the budget. The rest is left for garbage, so that the collector
+// does not run continuously.
+const (
+	unloadAbove = 70
+	unloadTo    = 60
+	refuseAbove = 85
+	admitBelow  = 80
+)
+
+const (
+	// maxGrowth is the growth in bytes per second that a Guard expects at most. It determines the
+	// pause between two checks.
+	maxGrowth = 512 << 20
+	maxPause  = 5 * time.Second
+	// minPause applies while the collector knows the limit, and minPacingPause otherwise.
+	minPause       = 100 * time.Millisecond
+	minPacingPause = 20 * time.Millisecond
+	// cgroupEvery is how often the limits and the usage of the cgroups are read.
+	cgroupEvery = 5 * time.Second
+	// maxCollectPause is the longest pause between collections while logins are refused.
+	maxCollectPause = 5 * time.Second
+	// minSearchPause follows a search that has found no actor to unload.
+	minSearchPause = 500 * time.Millisecond
+	// restFactor times the duration of a collection or of an unsuccessful search passes before the next.
+	restFactor = 10
+)
+
+// A Guard keeps a process within the memory limits of its cgroups.
+//
+// Its budget is the memory that the Go runtime may use: the limit, without a reserve and without the
+// memory of other processes, of C code and of tmpfs files. The Guard compares the budget with the live
+// heap, which only a collection measures, and never with the usage, which includes garbage.
+type Guard struct {
+	root     fs.FS
+	groups   []cgroup // those with a limit
+	runtime  goRuntime
+	unloader Unloader
+
+	limit, budget, reserve int64
+	cgroupAt               time.Time
+	// ownLimit is the limit of the runtime while the Guard may change it, and otherwise 0.
+	ownLimit int64
+	// unloadedIn is the number of collections after the last unloading, which the live heap does not show
+	// before a further collection.
+	unloadedIn          uint64
+	unloaded            bool
+	unloadAt, collectAt time.Time // the earliest times
+	fullSince           time.Time
+	recheckAt           time.Time // of the next collection while logins are refused
+
+	full atomic.Bool
+}
+
+// Status is the result of a check.
+type Status struct {
+	// Limit is that of the cgroup. Used is the part that is not available for more actors.
+	Limit, Used int64
+	// Low reports that idle actors are being unloaded, and Full that logins are refused.
+	Low, Full bool
+}
+
+// NewGuard returns a Guard for the cgroups in root, which is the file system's root. It returns nil if
+// none of them has a limit below the machine's memory.
+//
+// With ownsProcess, the Guard sets the memory limit of the runtime, unless the user sets that before or later.
+func NewGuard(root fs.FS, unloader Unloader, ownsProcess bool) *Guard {
+	return newGuard(root, unloader, ownsProcess, thisRuntime{})
+}
+
+func newGuard(root fs.FS, unloader Unloader, ownsProcess bool, runtime goRuntime) *Guard {
+	const unlimited = 1 << 62 // cgroup v1 shows a number close to math.MaxInt64
+	machine := min(machineMemory(root), unlimited)
+	groups := slices.DeleteFunc(cgroups(root), func(g cgroup) bool { return g.limit(root) >= machine })
+	if len(groups) == 0 {
+		return nil
+	}
+	g := &Guard{root: root, groups: groups, runtime: runtime, unloader: unloader}
+	if ownsProcess && !runtime.limitInEnvironment() {
+		g.ownLimit = math.MaxInt64
+	}
+	return g
+}
+
+// Full implements Admission. Any goroutine may call it.
+func (g *Guard) Full() bool { return g.full.Load() }
+
+// Check measures the memory, and frees some if necessary. The caller repeats it after the pause.
+func (g *Guard) Check(ctx context.Context) (status Status, pause time.Duration) {
+	m := g.runtime.read()
+	if time.Since(g.cgroupAt) >= cgroupEvery {
+		g.readCgroups(m)
+	}
+	g.noteFull(m)
+	g.limitGarbage(m)
+	target := g.budget
+	if g.ownLimit == 0 {
+		target = min(target, m.limit) // the collector would run continuously at the user's limit
+	}
+	low := m.needed() > target/100*unloadAbove
+	if low {
+		g.unload(ctx, m, target/100*unloadTo)
+	}
+	if g.mustCollect(m) {
+		g.collect()
+		m = g.runtime.read()
+		g.noteFull(m)
+	}
+	status = Status{Limit: g.limit, Used: g.limit - g.budget + m.needed(), Low: low, Full: g.Full()}
+	return status, g.pause(m)
+}
+
+// readCgroups sets the budget from the group that leaves the least memory.
+func (g *Guard) readCgroups(m reading) {
+	g.cgroupAt, g.budget = time.Now(), math.MaxInt64
+	for _, group := range g.groups {
+		limit := group.limit(g.root)
+		available := max(limit-max(group.usage(g.root)-m.resident, 0), 0)
+		// The reserve is for the program's code, for files, and for growth during a collection.
+		reserve := min(available/10+16<<20, available/4)
+		if budget := available - reserve; budget < g.budget {
+			g.limit, g.budget, g.reserve = limit, budget, reserve
+		}
+	}
+}
+
+func (g *Guard) noteFull(m reading) {
+	switch {
+	case !g.Full() && m.needed() > g.budget/100*refuseAbove:
+		g.fullSince, g.recheckAt = time.Now(), time.Now()
+		g.full.Store(true)
+	case m.needed() < g.budget/100*admitBelow:
+		g.full.Store(false)
+	}
+}
+
+// limitGarbage keeps the heap with its garbage within the budget. If the live heap alone is too large
+// for that, it allows a tenth more: a process that only collects could not even save its actors.
+func (g *Guard) limitGarbage(m reading) {
+	ceiling := max(g.budget, m.needed()+m.needed()/10)
+	if m.limit != g.ownLimit {
+		g.ownLimit = 0
+	}
+	switch {
+	case g.ownLimit == ceiling:
+	case g.ownLimit != 0:
+		g.ownLimit = ceiling
+		g.runtime.setLimit(ceiling)
+	case !g.mustPace(m):
+	case m.resident > ceiling && m.free+m.garbage() > ceiling/16:
+		g.runtime.release()
+	case m.overhead+m.objects > ceiling-ceiling/8 && m.garbage() > ceiling/16: // the heap grows during the collection
+		g.runtime.collect()
+	}
+}
+
+// mustPace reports whether the Guard has to start collections, because the runtime has no limit that
+// protects the process.
+func (g *Guard) mustPace(m reading) bool { return g.ownLimit == 0 && m.limit > g.budget+g.reserve/2 }
+
+// unload passivates the share of the actors that should reduce the memory to target.
+func (g *Guard) unload(ctx context.Context, m reading, target int64) {
+	if g.awaitsCollection(m) || time.Now().Before(g.unloadAt) {
+		return
+	}
+	began := time.Now()
+	share := float64(m.needed()-target) / float64(max(m.live, 1))
+	if g.unloader.Unload(ctx, min(share, 1)) == 0 {
+		g.unloadAt = time.Now().Add(min(max(restFactor*time.Since(began), minSearchPause), maxPause))
+		return
+	}
+	g.unloaded, g.unloadedIn = true, g.runtime.read().collections
+}
+
+func (g *Guard) awaitsCollection(m reading) bool { return g.unloaded && m.collections == g.unloadedIn }
+
+// mustCollect reports whether a decision waits for a collection. A server that refuses logins allocates
+// little, so the runtime may not start one for two minutes.
+func (g *Guard) mustCollect(m reading) bool {
+	now := time.Now()
+	recheckIsDue := g.Full() && !now.Before(g.recheckAt)
+	return (recheckIsDue || g.awaitsCollection(m)) && !now.Before(g.collectAt)
+}
+
+func (g *Guard) collect() {
+	began := time.Now()
+	g.runtime.collect()
+	now := time.Now()
+	g.collectAt = now.Add(restFactor * now.Sub(began))
+	g.recheckAt = now.Add(min(now.Sub(g.fullSince), maxCollectPause))
+}
+
+// pause returns the time in which the heap can come close to the budget.
+func (g *Guard) pause(m reading) time.Duration {
+	least := minPause
+	if g.mustPace(m) {
+		least = minPacingPause
+	}
+	room := g.budget - g.budget/8 - m.overhead - m.objects
+	seconds := min(float64(room)/maxGrowth, maxPause.Seconds())
+	return max(time.Duration(seconds*float64(time.Second)), least)
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: MIT
+
+package memlimit
+
+import "context"
+
+// Unloader is a service of every node.
+type Unloader interface {
+	// Unload passivates idle actors whose state is saved, the least recently used first. It stops at a
+	// share of all actors that can become idle, and returns how many it has passivated.
+	Unload(ctx context.Context, share float64) int
+}
+
+// Sessions is a service of a node with a gateway. Ref is troupe.Ref.
+type Sessions[Ref any] interface {
+	// HasSession reports whether a player has a session at this node's gateway, also one that waits
+	// for a resume.
+	HasSession(player Ref) bool
+}
+
+// Admission is a service of a node whose server has a memory limit.
+type Admission interface {
+	// Full reports whether the node has no memory for new logins.
+	Full() bool
+}
