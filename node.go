@@ -18,6 +18,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/loglimit"
+	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/internal/metastore/core"
 	"github.com/troupe-go/troupe/internal/mpsc"
 	"github.com/troupe-go/troupe/internal/overload"
@@ -111,6 +112,7 @@ func New(cfg Config) (*Node, error) {
 	}
 	n.services.Store(&map[reflect.Type]any{})
 	Provide[txn.Visitor[Ref, Step]](n, visitService{n})
+	Provide[memlimit.Unloader](n, (*unloader)(n))
 	// IDs of Local actors start at the current time, so a Ref from before a restart matches no
 	// actor.
 	n.nextLocal.Store(n.begin.UnixMicro())

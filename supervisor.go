@@ -258,6 +258,7 @@ func (c *cell) endInstance() {
 		}
 	}
 	x.attachments, x.wakeup, c.observed = nil, nil, false
+	x.timerGap = 0
 }
 
 func (c *cell) takeChildren() []*cell {

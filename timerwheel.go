@@ -123,6 +123,8 @@ func (a *Actor) Every(period time.Duration, fn func(ctx context.Context), option
 	if t.timers == nil {
 		return Timer{}, errNoSender
 	}
+	a.cell.noteTimerGap(o.first)
+	a.cell.noteTimerGap(period)
 	return t, nil
 }
 
@@ -452,7 +454,9 @@ func (t *CronTimer) node() *Node { return t.timer.Value.base.cell.kind.node }
 
 // arm sets the timer for the next time of the schedule, if there is one.
 func (t *CronTimer) arm() {
+	c := t.timer.Value.base.cell
 	if every := t.schedule.schedule.Every(); every > 0 {
+		c.noteTimerGap(every)
 		t.after(&t.timer, every)
 		return
 	}
@@ -462,6 +466,7 @@ func (t *CronTimer) arm() {
 		from = t.due // the clock was set back; do not fire the same time twice
 	}
 	t.due, _ = t.schedule.Next(from)
+	c.noteTimerGap(t.due.Sub(now))
 	t.wait(now)
 }
 

@@ -690,7 +690,7 @@ func (l *lru) sweepLater(k *kind) {
 // sweep passivates the actors that have been idle for IdleAfter. It schedules the next sweep only
 // while the kind has active actors.
 func (l *lru) sweep(k *kind) {
-	l.passivateAll(k.node.offTurn.ctx, l.idle(k))
+	l.passivateAll(k.node.offTurn.ctx, l.idle(k, k.idleAfter))
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.armed = l.count > 0; l.armed {
@@ -698,9 +698,9 @@ func (l *lru) sweep(k *kind) {
 	}
 }
 
-// idle returns the actors that have been idle for IdleAfter. An actor that is running is not idle,
+// idle returns the actors that have been idle for at least that long. An actor that is running is not idle,
 // however long its turn takes.
-func (l *lru) idle(k *kind) (leave []*cell) {
+func (l *lru) idle(k *kind, least time.Duration) (leave []*cell) {
 	now := time.Duration(k.node.now())
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -714,7 +714,7 @@ func (l *lru) idle(k *kind) (leave []*cell) {
 			x.lastRun = now
 			l.unlinkLocked(x)
 			l.linkLocked(c, x)
-		case now-x.lastRun >= k.idleAfter:
+		case now-x.lastRun >= least:
 			leave = append(leave, c)
 		}
 		c = next
@@ -774,6 +774,7 @@ type lifeExt struct {
 	pending     int // off-turn work whose done has not run
 	stopping    *stopRequest
 	restarts    restartState
+	timerGap    time.Duration // the longest gap of the instance's frequent timers; see noteTimerGap
 	// housekeeping: there was no message and no ordinary timer since a turn of Housekeep.
 	housekeeping bool
 	// metLock: a row of the actor may be locked; see transaction_locked.go.
