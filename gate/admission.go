@@ -43,9 +43,11 @@ func (g *Gate) fullError() error {
 // If it reports false, it has responded. Otherwise the caller must call loginQueue.leave. Without
 // this wait, a flood would use the CPU for tokens that the gate then refuses.
 func (g *Gate) queueLogin(w http.ResponseWriter, r *http.Request) bool {
-	if !g.admitLogin(w, r) {
-		return false
-	}
+	return g.admitLogin(w, r) && g.awaitTurn(w, r)
+}
+
+// awaitTurn is queueLogin for a request that admitLogin has accepted.
+func (g *Gate) awaitTurn(w http.ResponseWriter, r *http.Request) bool {
 	if err := bufferBody(r); err != nil {
 		http.Error(w, "incomplete request body", http.StatusBadRequest)
 		return false

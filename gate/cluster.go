@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/internal/wire"
 )
 
@@ -90,6 +91,7 @@ func Join(node *troupe.Node) (*Cluster, error) {
 		return nil, fmt.Errorf("gate: join: %w", err)
 	}
 	troupe.Provide(node, c)
+	troupe.Provide[memlimit.Sessions[troupe.Ref]](node, (*localSessions)(c))
 	node.WatchMembers(func(e troupe.MemberEvent) {
 		c.noteMembers()
 		if g := c.local(); g != nil && e.Left {
@@ -113,8 +115,9 @@ func (c *Cluster) NewGate(cfg Config) (*Gate, error) {
 	cfg.announce, cfg.alone = c.announce, c.alone
 	cfg.overloaded = func() bool {
 		h := c.node.Health()
-		return h.Full || h.Line > maxQueueWait
+		return h.Full || h.Line > maxQueueWait || memoryFull(c.node)
 	}
+	cfg.memoryFull = func() bool { return memoryFull(c.node) }
 	g, err := New(cfg)
 	if err != nil {
 		return nil, err

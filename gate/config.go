@@ -103,6 +103,8 @@ type Config struct {
 	// overloaded reports whether logins have to wait. It is called every
 	// infoInterval, at each login, and every releaseEvery while logins wait.
 	overloaded func() bool
+	// memoryFull reports whether the node has no memory for new logins, which is one cause of overloaded.
+	memoryFull func() bool
 	// hasSuccessors is set by Part; see the function of that name.
 	hasSuccessors bool
 }

@@ -68,6 +68,7 @@ func (c *Cluster) Sessions(player troupe.Ref) (grants map[SessionRef]string, com
 
 // Guard gives further routes of a login the protection of /login: only the game's own pages and those of
 // Config.Origins may call them, and they share its limit per IP address. It responds to OPTIONS itself.
+// While the server has no memory for new logins, requests wait for up to 5 s, and then get status 503.
 func (g *Gate) Guard(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		allowOrigin(g.cfg.Origins, w, r)
@@ -79,9 +80,15 @@ func (g *Gate) Guard(next http.Handler) http.Handler {
 			g.refuseOrigin(w, r)
 			return
 		}
-		admitted := g.admitLogin(w, r)
-		if admitted {
-			next.ServeHTTP(w, r)
+		if !g.admitLogin(w, r) {
+			return
 		}
+		if g.cfg.memoryFull != nil && g.cfg.memoryFull() {
+			if !g.awaitTurn(w, r) {
+				return
+			}
+			defer g.loginQueue.leave()
+		}
+		next.ServeHTTP(w, r)
 	})
 }

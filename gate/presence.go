@@ -75,6 +75,9 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 	same := e.Session.ID == p.session.ID
 	switch e.Change {
 	case Opened:
+		if p.session.IsZero() && memoryFull(from) {
+			return errSilent // the gate may be on another node; it tells the client to try again
+		}
 		if !same && !p.session.IsZero() {
 			if err := p.refuseAutomatic(from, &e.Identity); err != nil {
 				return err
@@ -120,6 +123,7 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 		if p.session == e.Session {
 			p.session, p.online, p.closed = SessionRef{}, false, e.Session.ID
 			p.waiting, p.missed, p.settles = nil, 0, time.Time{}
+			p.look.Stop() // it would keep the actor in memory
 		}
 	case Settled:
 		if p.session == e.Session {
