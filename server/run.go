@@ -26,16 +26,17 @@ import (
 // called. It then shuts the server down within cfg.StopTimeout; see Server.Stop. It returns nil
 // after a clean shutdown.
 func Run(ctx context.Context, cfg Config) error {
-	_, err := run(ctx, cfg)
+	_, err := run(ctx, cfg, false)
 	return err
 }
 
 // run is Run, and also reports whether the server has started.
-func run(ctx context.Context, cfg Config) (started bool, err error) {
+func run(ctx context.Context, cfg Config, ownsProcess bool) (started bool, err error) {
 	s, err := New(ctx, cfg)
 	if err != nil {
 		return false, err
 	}
+	s.ownsProcess = ownsProcess
 	err = s.Start(ctx)
 	if errors.Is(err, identity.ErrWaiting) && errors.Is(err, context.Canceled) {
 		return false, nil // a successor was stopped
@@ -88,6 +89,9 @@ const exitGrace = time.Second
 // If a standalone server has handed its database to a successor that then ends, Main starts the program
 // again in the same process. Run returns an error in that case.
 //
+// In a cgroup with a memory limit, Main sets the memory limit of the Go runtime, unless GOMEMLIMIT or the
+// program sets it.
+//
 // The default logger drops lines while stderr is not read, so that the game and its shutdown continue.
 //
 // A game's own flags on flag.CommandLine are parsed too, and parts can read their values. To read
@@ -121,7 +125,7 @@ func Main(cfg Config) {
 	cfg.Output = cmp.Or[io.Writer](cfg.Output, &boundedWriter{to: os.Stdout})
 	ctx, stop := SignalContext(context.Background(), cfg.Node.Logger)
 	defer func() { time.AfterFunc(exitGrace, stop) }()
-	started, err := run(ctx, cfg)
+	started, err := run(ctx, cfg, true)
 	switch {
 	case err == nil:
 	case errors.Is(err, errVacant) && ctx.Err() != nil:

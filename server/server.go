@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
 	"runtime/debug"
 	"slices"
 	"sync"
@@ -41,6 +42,8 @@ type Server struct {
 	clock    clockKeeper
 	// ownerReports are the responses of other nodes from which checkOwner has decided.
 	ownerReports []metastore.Report
+
+	ownsProcess bool // Main runs the server
 
 	process  *identity.Process // nil in a cluster
 	handover *handover         // nil unless a standalone server has a shared database
@@ -242,6 +245,7 @@ func (s *Server) start(ctx context.Context) error {
 			return err
 		}
 	}
+	s.guardMemory(os.DirFS("/"))
 	if err := s.clock.load(ctx); err != nil {
 		return err
 	}
