@@ -44,6 +44,8 @@ type Queue struct {
 	wake    chan struct{}               // has an element when host should run its checks now
 	joined  time.Time
 	reach   *serving.Check
+	// pinged is the connection of the last ping, if that has succeeded.
+	pinged atomic.Pointer[pingedPath]
 	// unavailable is true if the last check of the queue has failed. Only host uses it.
 	unavailable bool
 	// triedStart: the first start of a standalone node's server has succeeded or failed.

@@ -74,10 +74,33 @@ func (q *Queue) checkAvailable() error {
 }
 
 // ping returns nil if the main stream has a leader that responds through nc. It stores nothing.
+//
+// Pings are large until one has succeeded on the connection. If the path drops large packets later, the first large
+// message stalls the connection, and the client reconnects.
 func (q *Queue) ping(nc *nats.Conn) error {
+	path := &pingedPath{nc, nc.Stats().Reconnects}
+	padding := pingPadding
+	if proven := q.pinged.Load(); proven != nil && *proven == *path {
+		padding = 0
+	}
+	err := q.askLeader(nc, padding)
+	if err != nil {
+		path = nil
+	}
+	q.pinged.Store(path)
+	return err
+}
+
+// pingedPath identifies one TCP connection of a client.
+type pingedPath struct {
+	nc         *nats.Conn
+	reconnects uint64
+}
+
+func (q *Queue) askLeader(nc *nats.Conn, padding int) error {
 	ctx, cancel := context.WithTimeout(q.ctx, q.cfg.requestTimeout)
 	defer cancel()
-	request := "{" + strings.Repeat(" ", pingPadding) + "}"
+	request := "{" + strings.Repeat(" ", padding) + "}"
 	reply, err := nc.RequestWithContext(ctx, "$JS.API.STREAM.INFO."+mainStream.name(q.cfg.Name), []byte(request))
 	if err != nil {
 		return fmt.Errorf("%w: the stream's leader does not respond: %w", ErrNotReady, err)

@@ -28,6 +28,8 @@ func (p privateDB) CheckTransactions() error {
 	return nil
 }
 
+func (p privateDB) Reserve(ctx context.Context) context.Context { return p.db.owner.conns.Reserve(ctx) }
+
 func (p privateDB) Count(ctx context.Context, table *Table, where []Condition) (int64, error) {
 	return p.db.countRows(ctx, table, where)
 }

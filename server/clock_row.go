@@ -50,7 +50,8 @@ func (c *clockRow) open(ctx context.Context) (clockReference, error) {
 
 // read returns the zero reference if there is no row, or if a restore has removed the table.
 func (c *clockRow) read(ctx context.Context) (r clockReference, err error) {
-	rows, err := private.Of(c.db).Store().Find(ctx, &c.table, orm.Query{Limit: 1})
+	db := private.Of(c.db)
+	rows, err := db.Store().Find(db.Reserve(ctx), &c.table, orm.Query{Limit: 1})
 	if errors.Is(err, orm.ErrSchema) {
 		return r, nil
 	}
@@ -74,7 +75,8 @@ func (c *clockRow) write(ctx context.Context, r clockReference) error {
 		isReadable := json.Unmarshal(data, &stored) == nil
 		return !isReadable || !stored.supersedes(r, 0), nil
 	}
-	saved, err := private.Of(c.db).SwapRow(ctx, &c.table, private.UnownedRow{Key: clockKey, Data: data, MayReplace: isNotNewer})
+	db := private.Of(c.db)
+	saved, err := db.SwapRow(db.Reserve(ctx), &c.table, private.UnownedRow{Key: clockKey, Data: data, MayReplace: isNotNewer})
 	if err != nil {
 		return fmt.Errorf("write %s: %w", c.table.Name, err)
 	}

@@ -62,6 +62,9 @@ type DB[Store, Table, Row, Condition, FindOption any] interface {
 	Store() Store
 	// Count is orm.CountStore.Count for any store.
 	Count(ctx context.Context, table *Table, where []Condition) (int64, error)
+	// Reserve returns a context for short periodic requests, which then use the connection of the node's heartbeats.
+	// On an idle server, they would otherwise open a connection each time.
+	Reserve(ctx context.Context) context.Context
 	// DueAmong is Due for the actors that match. It also reads the due rows of the others. It is for polling:
 	// on a standalone node, it can miss the writes of other programs for 30 s.
 	DueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error)

@@ -28,11 +28,15 @@ func (s *Statements) ClearTokens() string {
 // Tokens implements orm.TokenStore.
 func (s *Store) Tokens(ctx context.Context, t *orm.Table, after string, limit int) (rows []orm.Row, err error) {
 	st := s.statements(t)
+	query := st.TokenPage(limit)
+	if s.isHeartbeat(ctx) {
+		query = st.shortTokenPage(limit)
+	}
 	err = s.query(ctx, share.Tokens(t, limit), func(read func(...any) error) error {
 		key, token, err := ReadToken(read)
 		rows = append(rows, orm.Row{Key: key, Token: token})
 		return err
-	}, st.TokenPage(limit), after)
+	}, query, after)
 	return rows, s.fail(st, err)
 }
 

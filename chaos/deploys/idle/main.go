@@ -62,7 +62,7 @@ func runOnMySQL(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, server.Close()) }()
-	cfg.DBName = fmt.Sprint("deploys_", rand.Uint64())
+	cfg.DBName = fmt.Sprint("idle", rand.N(1_000_000)) // each column of a response has this name
 	_, err = server.ExecContext(ctx, "CREATE DATABASE "+cfg.DBName)
 	if err != nil {
 		return err

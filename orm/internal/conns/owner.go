@@ -30,8 +30,8 @@ func (o *Owner) Introduce(ctx context.Context) context.Context {
 	return context.WithValue(ctx, ownerKey{}, o)
 }
 
-// Reserve is Introduce for a request that must not wait for loads and saves. Only a node's heartbeats and
-// probes may use it.
+// Reserve is Introduce for a request that must not wait for loads and saves. Only a node's heartbeats, probes and
+// reference time may use it.
 func (o *Owner) Reserve(ctx context.Context) context.Context {
 	return context.WithValue(o.Introduce(ctx), reservedKey{}, true)
 }
