@@ -14,7 +14,7 @@ import (
 // set: ReadFound reads them.
 func (s *Statements) Find(q orm.Query) (string, []any, error) {
 	f := finder{s: s}
-	f.sql.WriteString("SELECT doc_key, generation, epoch, seq, schema_version, data")
+	f.sql.WriteString("SELECT " + tokenColumns + ", schema_version + 0 AS v, data")
 	if q.OrderBy != "" {
 		f.sql.WriteString(", " + s.Dialect.Quote(q.OrderBy))
 	}
@@ -67,7 +67,7 @@ func (f *finder) bind(v any) string {
 
 // from writes the table and the conditions.
 func (f *finder) from(where []orm.Condition) error {
-	f.sql.WriteString(" FROM " + f.s.Quoted() + " WHERE data IS NOT NULL")
+	f.sql.WriteString(" FROM " + f.s.Quoted() + " AS d WHERE data IS NOT NULL")
 	for _, c := range where {
 		if _, _, ok := f.s.Table.Column(c.Column); !ok || c.Op.String() == "?" {
 			return fmt.Errorf("%w: no column %s.%s: open the DB with its type", orm.ErrSchema, f.s.Table.Name, c.Column)

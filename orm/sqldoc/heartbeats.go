@@ -7,7 +7,6 @@ package sqldoc
 import (
 	"context"
 	"database/sql"
-	"fmt"
 
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/conns"
@@ -24,13 +23,6 @@ func (s *Store) poolFor(ctx context.Context, usual *sql.DB) *sql.DB {
 		return s.opts.Heartbeats
 	}
 	return usual
-}
-
-// shortTokenPage is TokenPage with a response of half the size. MySQL describes each column of a table with the names of
-// its database and table, but not a computed column.
-func (s *Statements) shortTokenPage(limit int) string {
-	return fmt.Sprintf("SELECT doc_key, generation + 0 AS g, epoch + 0 AS e, seq + 0 AS s FROM %s AS d WHERE doc_key > %s ORDER BY doc_key LIMIT %d",
-		s.Quoted(), s.Dialect.Param(1), limit)
 }
 
 // saveHeartbeat tries to apply a single update with one statement, which is its own transaction. That is also the

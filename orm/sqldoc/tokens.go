@@ -12,11 +12,15 @@ import (
 
 var _ orm.TokenStore = (*Store)(nil)
 
+// tokenColumns selects the key and the token. MySQL describes each column of a result with the names of its database and
+// table, but not a computed column. These descriptions are most of what an idle node receives.
+const tokenColumns = "doc_key, generation + 0 AS g, epoch + 0 AS e, seq + 0 AS s"
+
 // TokenPage returns the statement of orm.TokenStore.Tokens. Its parameter is the preceding key,
 // and ReadToken reads its rows.
 func (s *Statements) TokenPage(limit int) string {
-	return fmt.Sprintf("SELECT doc_key, generation, epoch, seq FROM %s WHERE doc_key > %s ORDER BY doc_key LIMIT %d",
-		s.Quoted(), s.Dialect.Param(1), limit)
+	return fmt.Sprintf("SELECT %s FROM %s AS d WHERE doc_key > %s ORDER BY doc_key LIMIT %d",
+		tokenColumns, s.Quoted(), s.Dialect.Param(1), limit)
 }
 
 // ClearTokens returns the statement of orm.TokenStore.ClearTokens. Its parameters are the two keys.
@@ -28,15 +32,11 @@ func (s *Statements) ClearTokens() string {
 // Tokens implements orm.TokenStore.
 func (s *Store) Tokens(ctx context.Context, t *orm.Table, after string, limit int) (rows []orm.Row, err error) {
 	st := s.statements(t)
-	query := st.TokenPage(limit)
-	if s.isHeartbeat(ctx) {
-		query = st.shortTokenPage(limit)
-	}
 	err = s.query(ctx, share.Tokens(t, limit), func(read func(...any) error) error {
 		key, token, err := ReadToken(read)
 		rows = append(rows, orm.Row{Key: key, Token: token})
 		return err
-	}, query, after)
+	}, st.TokenPage(limit), after)
 	return rows, s.fail(st, err)
 }
 
