@@ -111,8 +111,7 @@ func (r *restore) run(ctx context.Context, server ownServer, from backupStore) e
 	if err := r.createStreams(ctx); err != nil {
 		return err
 	}
-	err = from.each(ctx, r.head.Generation, func(id rowID, m *backupMessage) error { return r.add(ctx, id, m) })
-	if err != nil {
+	if err := r.addAll(ctx, from); err != nil {
 		return err
 	}
 	return r.awaitAcks(ctx)
@@ -195,7 +194,7 @@ func (r *restore) add(ctx context.Context, id rowID, m *backupMessage) error {
 	}
 	rec := recordOf(m.raw(id.seq))
 	rec.Subject = subject
-	old := stream{cfg: s.cfg, part: s.part, name: s.name, era: r.head.Ends[id.stream].Era, maxData: s.maxData, kindNames: s.kindNames, knownRaises: s.knownRaises}
+	old := r.formerStream(s, id)
 	l := old.messageOf(rec)
 	switch isMessage := classOf(subject) == classMessage; {
 	case isMessage && l.Invalid == errAfterEnd.Error(): // its sender sends it again
@@ -222,6 +221,17 @@ func (r *restore) add(ctx context.Context, id rowID, m *backupMessage) error {
 	return r.publish(ctx, &nats.Msg{Subject: subject, Header: header, Data: m.Data})
 }
 
+// formerStream returns the stream s in the era in which it had a row of the backup.
+func (r *restore) formerStream(s *stream, id rowID) *stream {
+	return &stream{cfg: s.cfg, part: s.part, name: s.name, era: r.head.Ends[id.stream].Era, maxData: s.maxData, kindNames: s.kindNames, knownRaises: s.knownRaises}
+}
+
+// isDoneByReader reports whether the reader's saved offsets are beyond a message.
+func (r *restore) isDoneByReader(id rowID, l *postman.Letter) bool {
+	saved := r.offsets[id.stream]
+	return saved != nil && !saved.isPending(l)
+}
+
 func (r *restore) addDead(ctx context.Context, m *backupMessage) error {
 	r.dead[m.Header.Get(jetstream.MsgIDHeader)] = true
 	cfg := &r.q.cfg
@@ -235,8 +245,7 @@ func (r *restore) addDead(ctx context.Context, m *backupMessage) error {
 // isPending reports whether a message has neither been processed nor dead-lettered.
 func (r *restore) isPending(ctx context.Context, id rowID, l *postman.Letter) (bool, error) {
 	saved := r.offsets[id.stream]
-	doneByReader := saved != nil && !saved.isPending(l)
-	if doneByReader || r.dead[id.stream.idPrefix()+deadLetterOf(l, "", 0).id] {
+	if r.isDoneByReader(id, l) || r.dead[id.stream.idPrefix()+deadLetterOf(l, "", 0).id] {
 		return false, nil
 	}
 	if l.Invalid != "" {
@@ -252,25 +261,6 @@ func (r *restore) isPending(ctx context.Context, id rowID, l *postman.Letter) (b
 		return true, nil
 	}
 	return false, r.q.addDeadLetter(ctx, r.streams[id.stream], deadLetterOf(l, reasonUnreadable, 0))
-}
-
-// outboxOf returns the saved outbox of a receiver, or nil if this version cannot read its document.
-func (r *restore) outboxOf(ctx context.Context, to troupe.Ref) (*orm.Outbox, error) {
-	if box, known := r.outboxes[to]; known {
-		return box, nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, backupTimeout)
-	defer cancel()
-	box, _, err := r.db.StoredOutbox(ctx, to)
-	switch {
-	case err == nil:
-		r.outboxes[to] = &box
-	case errors.Is(err, orm.ErrData), errors.Is(err, orm.ErrNewer), errors.Is(err, orm.ErrUpgrade):
-		r.outboxes[to] = nil
-	default:
-		return nil, err
-	}
-	return r.outboxes[to], nil
 }
 
 // hasPassed reports whether a receiver would skip a message as a repetition.

@@ -119,21 +119,21 @@ func TestDeploys(t *testing.T) {
 		link, err := NewLink(limitedPostgres(t, 20), 40*time.Millisecond)
 		require.NoError(t, err)
 		t.Cleanup(func() { require.NoError(t, link.Close()) })
-		testDeploys(t, program, link.URL, scenario{deploys: min(*count, len(kinds)), players: 500, pause: 10 * time.Second})
+		testDeploys(t, program, link.URL, scenario{deploys: min(*count, len(kinds)), players: 500, pause: time.Second, crowdPause: 15 * time.Second})
 	})
 }
 
 // A scenario is the load of a run.
 type scenario struct {
 	deploys, players int
-	// pause is the longest time between two orders of a player. It is shortestPause for the first players.
-	pause time.Duration
+	// pause is the longest time between two orders of a steady or casual player, and crowdPause that of any further player.
+	pause, crowdPause time.Duration
 	// admitsAll turns admission control off.
 	admitsAll bool
 }
 
 func nearDatabase() scenario {
-	return scenario{deploys: *count, players: steadyPlayers + casualPlayers, admitsAll: true}
+	return scenario{deploys: *count, players: steadyPlayers + casualPlayers, pause: 300 * time.Millisecond, admitsAll: true}
 }
 
 // limitedPostgres returns the URL of a new database whose role may open so many connections.
@@ -280,7 +280,7 @@ func (r *run) awaitPlaying() {
 }
 
 // setupWarning matches the warnings of every start without a mail server and -proxies.
-var setupWarning = regexp.MustCompile(`WARN (mail: |server: ignoring a proxy header)`)
+var setupWarning = regexp.MustCompile(`WARN (account: players cannot confirm|server: ignoring a proxy header)`)
 
 // checkLogs reads the lines that were logged since its last call.
 func (r *run) checkLogs(during string, errorsAllowed bool) {

@@ -26,7 +26,6 @@ const (
 	steadyPlayers = 12
 	casualPlayers = 12
 
-	shortestPause   = 300 * time.Millisecond
 	longestReminder = 6 * time.Second
 	methodOrder     = 100
 )
@@ -170,8 +169,8 @@ func startPlayers(t *testing.T, url string, seed uint64, s scenario) (all []*pla
 	const signUpsAtOnce = 20
 	for i := range s.players {
 		p := &player{account: &client.Account{URL: url}, random: rand.New(rand.NewPCG(seed, uint64(i+1))), pause: s.pause, failures: map[string]int{}}
-		if i < steadyPlayers+casualPlayers {
-			p.pause = shortestPause
+		if i >= steadyPlayers+casualPlayers {
+			p.pause = s.crowdPause
 		}
 		all = append(all, p)
 	}
