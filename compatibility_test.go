@@ -75,6 +75,14 @@ var recordedAnnouncements = map[string]struct {
 		"d804808080808020000000000440ffdc90c80100c3992c0000000000010000000002000000008380fde78d120000000085b0eae5ed1f",
 		features{actorTopics: true, history: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
 	},
+	"3cb83bd7": {
+		"d804808080808020000000000440ffdc90c80100c3992c0000000000020000000006",
+		features{actorTopics: true, history: true, claimAhead: true},
+	},
+	"3cb83bd7 with options": {
+		"d804808080808020000000000440ffdc90c80100c3992c0000000000010000000002000000008380fde78d120000000085b0eae5ed1f0000000006",
+		features{actorTopics: true, history: true, claimAhead: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
+	},
 	"current": {
 		"d804808080808020000000000440ffdc90c80100c3992c0000000000020000000006",
 		features{actorTopics: true, history: true, claimAhead: true},

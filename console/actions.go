@@ -127,7 +127,7 @@ func (c *console) edit(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	act := admin.Act{Right: admin.Change, Do: "edit", Ref: ref, Detail: fmt.Sprintf("%s: %s to %s", e.Field, e.Old, e.New), Why: e.Why}
+	act := admin.Act{Right: admin.Change, Do: "edit", Ref: ref, Detail: fmt.Sprintf("%s: %s to %s", e.Field, string(e.Old), e.New), Why: e.Why}
 	if !c.node.Inspect().Editable(ref.Kind, e.Field) { // a secret field, or a misspelt one
 		act.Detail = notRecorded // the error names the field, without the keys of a secret map
 	}

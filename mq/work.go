@@ -11,6 +11,7 @@ import (
 	"math"
 	"reflect"
 	"runtime/debug"
+	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -75,7 +76,8 @@ func withoutSecrets(err error, event reflect.Type) error {
 	case !show.HasSecrets(event):
 		return err
 	case errors.As(err, &mismatch):
-		return fmt.Errorf("the event's member %q does not fit the type %v", mismatch.Field, mismatch.Type)
+		member, _, _ := strings.Cut(mismatch.Field, ".") // since Go 1.27, the rest has the keys of secret maps
+		return fmt.Errorf("a value in the event's member %q does not fit the type %v", member, mismatch.Type)
 	}
 	return fmt.Errorf("the event is not valid JSON for the type %v", event)
 }

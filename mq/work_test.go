@@ -223,10 +223,11 @@ func TestManyFailingEvents(t *testing.T) {
 
 func TestDecodingErrorsHaveNoSecrets(t *testing.T) {
 	type reset struct {
-		PIN   int8      `troupe:",secret"`
-		Birth time.Time `troupe:",secret"`
+		PIN   int8            `troupe:",secret"`
+		Birth time.Time       `troupe:",secret"`
+		Codes map[string]int8 `troupe:",secret"`
 	}
-	for _, event := range []string{`{"PIN": 4711}`, `{"Birth": "4711"}`} {
+	for _, event := range []string{`{"PIN": 4711}`, `{"Birth": "4711"}`, `{"Codes": {"4711": 4711}}`} {
 		err := json.Unmarshal([]byte(event), new(reset))
 		require.ErrorContains(t, withoutSecrets(err, reflect.TypeFor[entry]()), "4711")
 		require.NotContains(t, withoutSecrets(err, reflect.TypeFor[reset]()).Error(), "4711")

@@ -37,7 +37,7 @@ var (
 
 const (
 	longestOverlap = time.Minute
-	waitLimit      = time.Minute
+	waitLimit      = 3 * time.Minute
 )
 
 // A kind is one way in which a platform replaces an instance.
