@@ -122,8 +122,9 @@ func TestUnloadDoesNotPostponeIdleAfter(t *testing.T) {
 	inBothModes(t, func(t *testing.T, cfg Config) {
 		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(time.Minute)))
 		require.NoError(t, n.Call(bg, ID("probe", 1), "Log", nil))
+		const pause = 2*time.Second + time.Microsecond // a sweep at the same instant would find the actor busy
 		for range 40 {
-			require.Zero(t, unloadAfter(n, 2*time.Second, 1))
+			require.Zero(t, unloadAfter(n, pause, 1))
 		}
 		require.Zero(t, n.Active("probe"))
 	})

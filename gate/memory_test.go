@@ -81,6 +81,7 @@ func TestPlayerWhoHasLeftIsNotKept(t *testing.T) {
 		sessions, _ := troupe.Service[memlimit.Sessions[troupe.Ref]](w.c.Node(1))
 		require.True(t, sessions.HasSession(player))
 
+		synctest.Wait() // for the end of the handshake
 		require.NoError(t, c.Close())
 		time.Sleep(time.Second)
 		require.False(t, sessions.HasSession(player))
