@@ -3,6 +3,7 @@
 package mysql
 
 import (
+	"context"
 	"crypto/x509"
 	"errors"
 	"fmt"
@@ -121,15 +122,16 @@ func classify(err error) error {
 	return err
 }
 
-// isRefusal reports whether a connection has failed because the server or the account has too many.
-func isRefusal(err error) bool {
+// isRefusal reports whether a connection has failed because the server or the account has too many. A TCP proxy
+// closes it, as it also does in an outage, but the open connections still work.
+func (b *backend) isRefusal(ctx context.Context, err error) bool {
 	switch number(err) {
 	case 1040, 1203: // see transient
 		return true
 	case 1226: // an account also has limits per hour
 		return strings.Contains(err.Error(), "max_user_connections")
 	}
-	return false
+	return errors.Is(err, mysql.ErrInvalidConn) && b.watch.Responds(ctx)
 }
 
 // retry reports a deadlock, which rolls the whole transaction back.

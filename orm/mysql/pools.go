@@ -76,7 +76,7 @@ func newPools(cfg *mysql.Config, opts Options, fits bool) *pools {
 	p.heartbeats.SetMaxIdleConns(1)
 	p.loader = newLoader(pool(limited{writers{sessions{b, fences}}, p, conns.ForLoad}, opts.MaxConns), b, opts.MaxConns)
 	p.limit = conns.New(conns.Config{
-		Loads: readConns + opts.MaxConns, Others: opts.otherConns(), Fits: fits, IsRefusal: isRefusal,
+		Loads: readConns + opts.MaxConns, Others: opts.otherConns(), Fits: fits, IsRefusal: b.isRefusal,
 		Open:   func() int { return p.reads.Stats().OpenConnections + p.loader.db.Stats().OpenConnections },
 		Resize: p.resize, CloseIdle: p.closeIdle,
 	})

@@ -8,6 +8,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"net"
 	"regexp"
 	"time"
 
@@ -128,8 +130,9 @@ var poolerIsFull = regexp.MustCompile(`(?i)too many (clients|connections)|no mor
 var errNoSession = errors.New("the server has accepted the login, but does not respond")
 
 // isRefusal reports whether a connection has failed because the server has too many. PgBouncer in session
-// mode does not refuse it: the first statement waits until another client disconnects.
-func (s *Store) isRefusal(err error) bool {
+// mode does not refuse it: the first statement waits until another client disconnects. A TCP proxy closes it, as it also
+// does in an outage, but the open connections still work.
+func (s *Store) isRefusal(ctx context.Context, err error) bool {
 	if !errors.As(err, new(*pgconn.ConnectError)) {
 		return false
 	}
@@ -137,7 +140,18 @@ func (s *Store) isRefusal(err error) bool {
 	if errors.As(err, &answer) {
 		return answer.Code == "53300" || poolerIsFull.MatchString(answer.Message)
 	}
+	if closedAtOnce(err) {
+		return s.watch.Responds(ctx)
+	}
 	return s.opts.PgBouncer && errors.Is(err, errNoSession) && s.hasSessions()
+}
+
+// closedAtOnce reports whether a connection was accepted, and then closed without a message.
+func closedAtOnce(err error) bool {
+	var network *net.OpError
+	wasReset := errors.As(err, &network) && network.Op != "dial" && !network.Timeout()
+	closed := wasReset || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, pgconn.ErrConnClosed)
+	return closed && errors.As(err, new(*pgconn.ConnectError))
 }
 
 func (s *Store) hasSessions() bool {

@@ -71,6 +71,8 @@ func (s *Store) remedy(err error) string {
 		return "; set sslrootcert in the DSN to the PEM file of the server's CA"
 	case errors.As(err, new(x509.HostnameError)):
 		return "; use the host name in the certificate, or sslmode=verify-ca with sslrootcert"
+	case closedAtOnce(err):
+		return "; if a proxy limits the connections, lower " + conns.Setting + " in the DSN of each process"
 	case c == "25006":
 		return "; the server is read-only: connect to the primary"
 	}

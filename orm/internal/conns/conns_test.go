@@ -82,7 +82,7 @@ func newStore(t *testing.T) *store {
 	s.size.Store(16)
 	s.Limit = New(Config{
 		Loads: 16, Others: 4, Fits: true,
-		IsRefusal: func(err error) bool { return errors.Is(err, errTooMany) },
+		IsRefusal: func(_ context.Context, err error) bool { return errors.Is(err, errTooMany) },
 		Open:      func() int { return int(s.open.Load()) },
 		Resize:    func(loads int) { s.size.Store(int64(loads)) },
 		CloseIdle: func() { s.closed.Add(1) },

@@ -45,8 +45,8 @@ type Config struct {
 	Loads, Others int
 	// Fits is false if the limit that the server reports must not lower Loads, as when the user has chosen it.
 	Fits bool
-	// IsRefusal reports whether the server has refused a connection because it has too many.
-	IsRefusal func(error) bool
+	// IsRefusal reports whether the server has refused a connection because it has too many. It may block briefly.
+	IsRefusal func(context.Context, error) bool
 	// Open returns the number of connections for loads, including those that are being opened.
 	Open func() int
 	// Resize sets the limit of the connections for loads, and closes the idle ones above it.
@@ -156,7 +156,7 @@ const (
 // that an attempt can succeed while the server stays full. An attempt that takes an open connection is allowed.
 func (l *Limit) Connect(ctx context.Context, need Need, attempt func() error) error {
 	refusal := attempt()
-	if refusal == nil || !l.cfg.IsRefusal(refusal) {
+	if refusal == nil || !l.cfg.IsRefusal(ctx, refusal) {
 		return refusal
 	}
 	began := time.Now()
@@ -172,7 +172,7 @@ func (l *Limit) Connect(ctx context.Context, need Need, attempt func() error) er
 		if ctx.Err() != nil {
 			break
 		}
-		if !l.cfg.IsRefusal(err) {
+		if !l.cfg.IsRefusal(ctx, err) {
 			return err
 		}
 		refusal = err

@@ -68,6 +68,11 @@ func Run(t *testing.T, newAccount func(t *testing.T, limit int) Account) {
 		}
 		RunFull(t, account)
 	})
+	t.Run("requests wait while a proxy closes further connections", func(t *testing.T) {
+		account := newAccount(t, 50)
+		account.Addr = limitingProxy(t, account.Addr, 15)
+		RunFull(t, account)
+	})
 	t.Run("heartbeats pass loads", func(t *testing.T) { RunHeartbeats(t, newAccount(t, 15)) })
 }
 

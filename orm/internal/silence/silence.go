@@ -60,6 +60,8 @@ type Watch struct {
 	cancel context.CancelFunc
 	done   chan struct{}
 	drops  atomic.Int64
+	// responses counts the reads that have returned data, on connections after their handshake.
+	responses atomic.Int64
 
 	mu    sync.Mutex
 	conns map[*Conn]struct{}
@@ -82,6 +84,18 @@ func (w *Watch) Close() {
 
 // Drops returns how often the Watch has closed its connections.
 func (w *Watch) Drops() int64 { return w.drops.Load() }
+
+// Responds reports whether an open connection gets a response within 300 ms. It sends no request itself.
+func (w *Watch) Responds(ctx context.Context) bool {
+	const polls, pause = 30, 10 * time.Millisecond
+	before := w.responses.Load()
+	for i := 0; i < polls && w.responses.Load() == before; i++ {
+		if !sleep.For(ctx, pause) {
+			break
+		}
+	}
+	return w.responses.Load() != before
+}
 
 // now returns a monotonic time that is never zero.
 func (w *Watch) now() int64 { return int64(time.Since(w.begun)) + 1 }
@@ -168,6 +182,7 @@ type Conn struct {
 
 	since     atomic.Int64 // the beginning of the wait, or zero
 	delivered atomic.Int64 // when all that was written should have arrived
+	started   atomic.Bool
 	readAhead atomic.Bool
 	closed    atomic.Bool
 	dropped   atomic.Bool
@@ -178,6 +193,7 @@ func (w *Watch) Wrap(c net.Conn) *Conn { return &Conn{Conn: c, watch: w} }
 
 // Start begins to watch the connection. Call it after the handshake, which has its own timeout.
 func (c *Conn) Start() {
+	c.started.Store(true)
 	c.watch.mu.Lock()
 	defer c.watch.mu.Unlock()
 	if !c.closed.Load() {
@@ -248,6 +264,9 @@ func (c *Conn) await(r io.Reader, b []byte) (int, error) {
 	if n > 0 {
 		c.since.Store(0)
 		c.delivered.Store(0)
+	}
+	if n > 0 && c.started.Load() {
+		c.watch.responses.Add(1)
 	}
 	return n, c.cause(err)
 }
