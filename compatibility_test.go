@@ -148,6 +148,8 @@ func parseAsReleased(b []byte) (a announcement) {
 			a.features.stepsLast = append(a.features.stepsLast, uint32(value>>8))
 		case hash == 0 && byte(value) == 5: // 977a3622
 			a.features.jobs = jobsFeature{true, uint32(value >> 8)}
+		case hash == 0 && value == 6: // 3cb83bd7
+			a.features.claimAhead = true
 		}
 	}
 	return a
@@ -157,7 +159,7 @@ func TestReleasesReadTheCurrentAnnouncement(t *testing.T) {
 	for suffix, withOptions := range map[string]bool{"": false, " with options": true} {
 		data := announceSample(t, withOptions)
 		require.Equal(t, recordedAnnouncements["current"+suffix].hex, hex.EncodeToString(data))
-		require.Equal(t, sampleAnnouncement(recordedAnnouncements["977a3622"+suffix].features), parseAsReleased(data))
+		require.Equal(t, sampleAnnouncement(recordedAnnouncements["3cb83bd7"+suffix].features), parseAsReleased(data))
 	}
 }
 

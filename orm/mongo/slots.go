@@ -17,7 +17,8 @@ func newSlots(poolSize int) *conns.Slots {
 	if poolSize == 0 {
 		return conns.NewSlots(math.MaxInt)
 	}
-	return conns.NewSlots(max(poolSize-reservedConns, (poolSize+1)/2))
+	queriesAndOneLoad := (poolSize+1)/2 + 1 // see package share
+	return conns.NewSlots(max(poolSize-reservedConns, queriesAndOneLoad))
 }
 
 // enter waits until a request may use the driver's pool. Unless it fails, call leave with the same context afterward.
