@@ -4,9 +4,12 @@ package troupe
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // ShardOf returns the shard of a stub with that many shards to which an integer
@@ -72,6 +75,18 @@ func Broadcast[A, R any](from Caller, kindName string, m *Method[A, R], args A) 
 // startShards activates the shards of a stub on a standalone node. They then run before the first
 // message, and a failing OnActivate makes Start fail.
 func (k *kind) startShards(ctx context.Context) error {
+	for attempt := 1; ; attempt++ {
+		err := k.activateShards(ctx)
+		if !errors.Is(err, ErrFenced) || attempt == maxFencedStarts || !sleep.For(ctx, shardPeriod) {
+			return err
+		}
+	}
+}
+
+// maxFencedStarts allows for the last writes of a predecessor that has not yet noticed the loss of its lease.
+const maxFencedStarts = 12
+
+func (k *kind) activateShards(ctx context.Context) error {
 	errs := make(chan error, k.shards)
 	for i := range k.shards {
 		c, err := k.resolve(ID(k.name, int64(i)))

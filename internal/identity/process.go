@@ -156,6 +156,9 @@ func (p *Process) renew(ctx context.Context, db Database, log *slog.Logger) erro
 			continue
 		}
 		err := h.check(ctx, due)
+		if errors.Is(err, errChanged) { // a successor has written, and counts the silence meanwhile
+			err = h.check(ctx, due)
+		}
 		switch {
 		case IsRefusal(err), errors.Is(err, ErrReplaced):
 			return err

@@ -8,6 +8,7 @@ import (
 	"os"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -468,4 +469,28 @@ func TestFencedSingletonStartsAgain(t *testing.T) {
 		time.Sleep(20 * time.Second)
 		require.NotEqual(t, before, live.Documents("wallet")["ticker/0"])
 	})
+}
+
+func TestLateWriteOfThePredecessorDoesNotFailTheStart(t *testing.T) {
+	for fencedLoads, starts := range map[int64]bool{2: true, 1000: false} {
+		synctest.Test(t, func(t *testing.T) {
+			s, live := &site{t: t}, newDatabase()
+			var loads atomic.Int64
+			live.OnLoad = func(_ context.Context, key string) error {
+				if key == "ticker/0" && loads.Add(1) <= fencedLoads {
+					return orm.ErrFenced
+				}
+				return nil
+			}
+			s.create(live)
+			require.NoError(t, s.node.Register(troupe.Singleton[ticker]("ticker")))
+			err := s.node.Start(t.Context())
+			if !starts {
+				require.ErrorIs(t, err, troupe.ErrFenced)
+				return
+			}
+			require.NoError(t, err)
+			require.Equal(t, 1, s.node.Active("ticker"))
+		})
+	}
 }

@@ -182,7 +182,7 @@ func (s *successor) step(ctx context.Context) (done bool, err error) {
 		next := *l
 		next.Successor = s.id
 		err = write(ctx, s.db, r, &next)
-	case !s.yields.Load() && time.Since(s.announced) >= restAfter/2:
+	case s.mustAnnounce(l):
 		err = write(ctx, s.db, r, new(*l))
 		if err == nil {
 			s.announced = time.Now()
@@ -190,6 +190,12 @@ func (s *successor) step(ctx context.Context) (done bool, err error) {
 	}
 	s.wait(l)
 	return false, err
+}
+
+// mustAnnounce reports whether the holder of l could be resting when this process asks for the database.
+func (s *successor) mustAnnounce(l *Lease) bool {
+	mayAsk := !s.yields.Load() && l.Successor == ""
+	return mayAsk && time.Since(s.announced) >= restAfter/2
 }
 
 // create creates the Table. It returns ErrNoTable if the database responds, but has no Table afterward.

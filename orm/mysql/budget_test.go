@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/conns"
 )
 
 // countingSocket counts small requests, each of which is one write, one statement and one round trip.
@@ -85,4 +86,19 @@ func TestBudget(t *testing.T) {
 	require.Equal(t, 5, trips(saving, load("b"), entry), "a save with history")
 	require.Equal(t, transfer, trips(orm.WithLockLimit(saving, time.Minute), load("c"), load("d")), "a transfer")
 	require.EqualValues(t, 1, creation, "the row of a new document")
+
+	// A holder has 3 s for a heartbeat, also on a distant database and after a write of its successor.
+	heartbeat, lease := orm.WithLockLimit(new(conns.Owner).Reserve(t.Context()), time.Minute), load("lease")
+	require.Equal(t, 1, trips(heartbeat, lease), "a heartbeat")
+	contested := int64(math.MaxInt64)
+	for range 4 {
+		requests.Store(0)
+		_, err = s.LoadFence(heartbeat, docs, lease.Key, lease.Token)
+		require.NoError(t, err)
+		outcomes, err := s.Save(heartbeat, []orm.Group{{lease}})
+		require.NoError(t, err)
+		require.Equal(t, []orm.Outcome{orm.Fenced}, outcomes)
+		contested = min(contested, requests.Load())
+	}
+	require.EqualValues(t, 4, contested, "a load of the lease, and a fenced heartbeat")
 }

@@ -7,7 +7,6 @@ import (
 	"database/sql"
 	"errors"
 	"strings"
-	"time"
 
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/conns"
@@ -38,7 +37,7 @@ func freshLoads(poolSize int) int { return max(1, poolSize*3/4-1) }
 // which would otherwise keep its connection on the server.
 func (l *loader) load(ctx context.Context, pool *sql.DB, s *sqldoc.Statements, key string, first orm.Token) (orm.Row, error) {
 	if conns.IsReserved(ctx) { // pool is sqldoc.Options.Heartbeats
-		return loadOnce(orm.WithLockLimit(ctx, heartbeatLockLimit), pool, s, key, first)
+		return loadWithoutLock(ctx, pool, s, key, first)
 	}
 	var lockErr error
 	for slots := l.fresh; ; slots = l.blocked {
@@ -54,8 +53,34 @@ func (l *loader) load(ctx context.Context, pool *sql.DB, s *sqldoc.Statements, k
 	}
 }
 
-// heartbeatLockLimit keeps a node that is paused during a load from blocking the lease of its successor.
-const heartbeatLockLimit = 2 * time.Second
+// loadWithoutLock reads the row, and sets its token if that is unchanged. A heartbeat cannot afford the round trips
+// of a transaction, and a node that is paused in one would block the lease of its successor.
+func loadWithoutLock(ctx context.Context, db *sql.DB, s *sqldoc.Statements, key string, first orm.Token) (orm.Row, error) {
+	swap := "UPDATE " + s.Quoted() + " SET generation = ?, epoch = ?, seq = ? WHERE doc_key = ? AND generation = ? AND epoch = ? AND seq = ?"
+	for {
+		row, err := sqldoc.ReadRow(db.QueryRowContext(ctx, s.Read(), key).Scan)
+		if errors.Is(err, sql.ErrNoRows) {
+			return loadOnce(ctx, db, s, key, first)
+		}
+		if err != nil {
+			return orm.Row{}, err
+		}
+		if !orm.CanLoad(row.Token, first.Fence()) {
+			return orm.Row{}, sql.ErrNoRows
+		}
+		was := row.Token
+		row.Token = orm.LoadToken(was, first)
+		res, err := db.ExecContext(ctx, swap, int64(row.Token.Generation), int64(row.Token.Epoch), int64(row.Token.Seq),
+			key, int64(was.Generation), int64(was.Epoch), int64(was.Seq))
+		if err != nil {
+			return orm.Row{}, err
+		}
+		changed, err := res.RowsAffected()
+		if err != nil || changed == 1 {
+			return row, err
+		}
+	}
+}
 
 // loadOnce creates the row with its fence, or fences an existing row in a transaction. It tries the INSERT
 // first, because orm.DB normally calls it after it has found no row.

@@ -26,20 +26,30 @@ func (s *Store) poolFor(ctx context.Context, usual *sql.DB) *sql.DB {
 }
 
 // saveHeartbeat tries to apply a single update with one statement, which is its own transaction. That is also the
-// shortest entry in a binary log. If it reports false without an error, it has changed nothing.
-func (s *Store) saveHeartbeat(ctx context.Context, groups []orm.Group) (saved bool, err error) {
+// shortest entry in a binary log. If it returns no outcome and no error, the caller must save the groups.
+func (s *Store) saveHeartbeat(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
 	if len(groups) != 1 || len(groups[0]) != 1 {
-		return false, nil
+		return nil, nil
 	}
 	w := &groups[0][0]
 	if w.Mode != orm.Update || w.Data == nil || orm.NoLockWait(ctx) {
-		return false, nil
+		return nil, nil
 	}
 	st := s.statements(w.Table)
 	result, err := s.opts.Heartbeats.ExecContext(ctx, st.UpdateOne(), UpdateOneArgs(w)...)
 	if err != nil {
-		return false, s.fail(st, err)
+		return nil, s.fail(st, err)
 	}
 	changed, err := result.RowsAffected()
-	return changed == 1, err
+	if err != nil {
+		return nil, err
+	}
+	if changed == 1 {
+		return []orm.Outcome{orm.Saved}, nil
+	}
+	fenced, err := s.unapplied(ctx, s.opts.Heartbeats, st, []*orm.Write{w})
+	if err != nil || len(fenced) == 0 { // an earlier attempt has applied it, which the replicas must still confirm
+		return nil, s.fail(st, err)
+	}
+	return []orm.Outcome{orm.Fenced}, nil
 }

@@ -384,12 +384,9 @@ func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, er
 	}
 	defer s.writers.leave(ctx)
 	if s.isHeartbeat(ctx) {
-		saved, err := s.saveHeartbeat(ctx, groups)
-		if err != nil {
-			return nil, err
-		}
-		if saved {
-			return []orm.Outcome{orm.Saved}, nil
+		outcomes, err := s.saveHeartbeat(ctx, groups)
+		if err != nil || outcomes != nil {
+			return outcomes, err
 		}
 	}
 	if limit := orm.LockLimit(ctx); limit > 0 && s.d.LimitLocks != nil {

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math/rand/v2"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -73,6 +74,7 @@ func Run(t *testing.T, newAccount func(t *testing.T, limit int) Account) {
 		account.Addr = limitingProxy(t, account.Addr, 15)
 		RunFull(t, account)
 	})
+	t.Run("processes compete for the lease", func(t *testing.T) { runCompetition(t, newAccount(t, 50)) })
 	t.Run("heartbeats pass loads", func(t *testing.T) { RunHeartbeats(t, newAccount(t, 15)) })
 }
 
@@ -97,6 +99,44 @@ func RunHeartbeats(t *testing.T, account Account) {
 	require.NoError(t, p.heartbeat(t.Context()))
 	require.NoError(t, identity.Of(p.db).ProbeThoroughly(t.Context(), "n1"))
 	require.Less(t, p.loaded.Load(), int64(players/2), "the heartbeat has waited for the loads")
+}
+
+// runCompetition lets processes count in the lease. Each successful swap must be counted once.
+func runCompetition(t *testing.T, account Account) {
+	const processes, swaps = 3, 10
+	var all []identity.Database
+	for range processes {
+		all = append(all, identity.Of(start(t, account).db))
+	}
+	errs := make([]error, processes)
+	var counting sync.WaitGroup
+	for i, db := range all {
+		counting.Go(func() { errs[i] = count(t.Context(), db, swaps) })
+	}
+	counting.Wait()
+	require.NoError(t, errors.Join(errs...))
+	last, err := all[0].Read(t.Context())
+	require.NoError(t, err)
+	require.EqualValues(t, processes*swaps, last.Lease.Term)
+}
+
+func count(ctx context.Context, db identity.Database, swaps int) error {
+	for swaps > 0 {
+		was, err := db.Read(ctx)
+		if err != nil {
+			return err
+		}
+		next := &identity.Lease{Version: fmt.Sprint(rand.Uint64()), Term: was.Lease.Term + 1}
+		swapped, err := db.Swap(ctx, was, identity.Record{Lease: next})
+		if err != nil {
+			return err
+		}
+		if swapped {
+			swaps--
+		}
+		time.Sleep(rand.N(4 * latency))
+	}
+	return nil
 }
 
 // process is an open DB, and its store.
