@@ -75,8 +75,9 @@ func Broadcast[A, R any](from Caller, kindName string, m *Method[A, R], args A) 
 // startShards activates the shards of a stub on a standalone node. They then run before the first
 // message, and a failing OnActivate makes Start fail.
 func (k *kind) startShards(ctx context.Context) error {
+	var err error
 	for attempt := 1; ; attempt++ {
-		err := k.activateShards(ctx)
+		err = k.activateShards(ctx, err)
 		if !errors.Is(err, ErrFenced) || attempt == maxFencedStarts || !sleep.For(ctx, shardPeriod) {
 			return err
 		}
@@ -86,14 +87,19 @@ func (k *kind) startShards(ctx context.Context) error {
 // maxFencedStarts allows for the last writes of a predecessor that has not yet noticed the loss of its lease.
 const maxFencedStarts = 12
 
-func (k *kind) activateShards(ctx context.Context) error {
+// activateShards makes one attempt. previous is the result for a shard whose concurrent activation, as by restartShard, has failed.
+func (k *kind) activateShards(ctx context.Context, previous error) error {
 	errs := make(chan error, k.shards)
 	for i := range k.shards {
 		c, err := k.resolve(ID(k.name, int64(i)))
 		if err != nil {
 			return err
 		}
-		c.pushSystem(func(c *cell) {
+		accepted := c.pushSystem(func(c *cell) {
+			if c.state == stateGone {
+				errs <- previous
+				return
+			}
 			if c.state == stateFresh {
 				t := c.turn
 				t.env, t.failure = envelope{}, ErrStopped
@@ -104,6 +110,9 @@ func (k *kind) activateShards(ctx context.Context) error {
 			}
 			errs <- nil
 		})
+		if !accepted {
+			errs <- previous
+		}
 	}
 	for range k.shards {
 		select {
