@@ -27,7 +27,8 @@ type identityStore struct {
 
 func newIdentityStore(db *DB) *identityStore {
 	noColumns := func(int, []byte) ([]any, error) { return nil, nil }
-	return &identityStore{db: db, table: &Table{Name: identity.Table, Extract: noColumns}, conns: &conns.Owner{Log: db.log}}
+	owner := &conns.Owner{Log: db.log, Stalled: func() { db.trouble.suspected.Store(true) }}
+	return &identityStore{db: db, table: &Table{Name: identity.Table, Extract: noColumns}, conns: owner}
 }
 
 // request returns the context of one request. The request does not wait for the loads and saves of actors.

@@ -27,7 +27,7 @@ const troubleAfter = 2 * time.Second
 
 // trouble tracks since when the database has not answered commits.
 type trouble struct {
-	// suspected is set from a failed load or probe, or a stalled commit, until a probe succeeds. Only then does a
+	// suspected is set from a failed load or probe, or a stalled request, until a probe succeeds. Only then does a
 	// probe use a large row, and only then does a store that is not shared get probes.
 	suspected atomic.Bool
 	// forbidden is set from a load or save that lacked a privilege until a probe has written to all tables.

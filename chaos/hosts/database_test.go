@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 const (
@@ -95,6 +96,10 @@ func TestPathThatDropsLargePackets(t *testing.T) {
 			s := newSite(t)
 			s.start()
 			drop(s)
+			if direction == "from the database" { // the saves of loaded players have small responses
+				_, err := proctest.Request(t.Context(), "POST", s.addr(sick, 8080)+"/query")
+				require.Error(t, err)
+			}
 			s.within(troupe.DefaultUnsavedLimit+20*time.Second, func(t *assert.CollectT) {
 				s.play(t)
 				for _, now := range s.played {

@@ -86,10 +86,20 @@ func servePlay(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(played.JSON) // the test has given up
 }
 
+// serveQuery reads all players on this node, so the database's response has several packets.
+func serveQuery(w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), 15*time.Second)
+	defer cancel()
+	if _, err := orm.Find[state](ctx, server.FromContext(ctx).DB()); err != nil {
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+	}
+}
+
 // runGame is the program of a node.
 func runGame() {
 	routes := server.Part{Name: "routes", Setup: func(_ context.Context, s *server.Server) error {
 		s.Handle("POST /play", http.HandlerFunc(servePlay))
+		s.Handle("POST /query", http.HandlerFunc(serveQuery))
 		return nil
 	}}
 	server.Main(server.Config{

@@ -51,7 +51,7 @@ type Database interface {
 	// CheckTables is CheckWritable for each document table of a shared store.
 	CheckTables(ctx context.Context) error
 	// Probe checks that the node can write. It makes no request if the node has just renewed a Lease. After a failed
-	// load or a stalled save, it is ProbeThoroughly until that succeeds.
+	// load or a stalled request, it is ProbeThoroughly until that succeeds.
 	Probe(ctx context.Context, node string) error
 	// ProbeThoroughly reads and writes a large row of this node in the Table.
 	ProbeThoroughly(ctx context.Context, node string) error

@@ -65,7 +65,7 @@ func TestAccess(t *testing.T) {
 	srv.exec("GRANT SELECT ON game.* TO cy@localhost")
 	cfg, err := configOf(fmt.Sprintf("mysql://cy@127.0.0.1:%d/game", srv.port))
 	require.NoError(t, err)
-	b := newBackend(cfg)
+	b := newBackend(cfg, func() {})
 	defer b.watch.Close()
 	db := pool(sessions{b, cfg}, 1)
 	defer db.Close()

@@ -17,7 +17,7 @@ func TestLeaveReadOnly(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := newBackend(cfg)
+	b := newBackend(cfg, func() {})
 	defer b.watch.Close()
 	db := pool(sessions{b, cfg}, 1)
 	prefix := newPrefix()

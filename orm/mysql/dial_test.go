@@ -61,7 +61,7 @@ func TestRegisteredDialer(t *testing.T) {
 	tunneled.Net, tunneled.Addr = "tcp4", "127.0.0.1:1"
 	cfg, err := configOf(tunneled.FormatDSN())
 	require.NoError(t, err)
-	b := newBackend(cfg)
+	b := newBackend(cfg, func() {})
 	defer b.watch.Close()
 	conn, err := sessions{b, cfg}.Connect(t.Context())
 	require.NoError(t, err)

@@ -30,7 +30,7 @@ func TestSlowStatement(t *testing.T) {
 	}
 	cfg, err := configOf(dsn(t))
 	require.NoError(t, err)
-	b := newBackend(cfg)
+	b := newBackend(cfg, func() {})
 	defer b.watch.Close()
 	db := pool(sessions{b, cfg}, 1)
 	defer db.Close()
@@ -49,7 +49,7 @@ func TestShortTimeout(t *testing.T) {
 	cfg.DialFunc = func(_ context.Context, network, addr string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(t.Context(), network, addr) // a busy machine may need longer
 	}
-	b := newBackend(cfg)
+	b := newBackend(cfg, func() {})
 	defer b.watch.Close()
 	conn, err := sessions{b, cfg}.Connect(t.Context())
 	require.NoError(t, err)
@@ -87,7 +87,7 @@ func TestSilentSocket(t *testing.T) {
 	})
 	cfg, err = configOf(cfg.FormatDSN())
 	require.NoError(t, err)
-	b := newBackend(cfg)
+	b := newBackend(cfg, func() {})
 	defer b.watch.Close()
 	db := pool(sessions{b, cfg}, 1)
 	defer db.Close()

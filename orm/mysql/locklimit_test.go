@@ -24,7 +24,7 @@ func TestLockLimitOfEachTransaction(t *testing.T) {
 		t.Run(variable, func(t *testing.T) {
 			cfg, err := configOf(dsn(t))
 			require.NoError(t, err)
-			b := newBackend(cfg)
+			b := newBackend(cfg, func() {})
 			defer b.watch.Close()
 			db := pool(sessions{b, cfg}, 1)
 			defer db.Close()

@@ -62,12 +62,12 @@ func newPools(cfg *mysql.Config, opts Options, fits bool) *pools {
 	schema.Params["innodb_lock_wait_timeout"] = lockTimeout
 	schema.Params["wait_timeout"] = "60" // Migrate pauses for up to 30 s, see sqldoc.Patiently
 	cfg.ReadTimeout = cmp.Or(cfg.ReadTimeout, readTimeout)
-	b := newBackend(cfg)
+	p := new(pools)
+	b := newBackend(cfg, func() { p.limit.NoteStall() })
 	usual := sessions{b, cfg}
 	fences := cfg.Clone()
 	fences.Params["innodb_lock_wait_timeout"] = lockTimeout // see loader.load
 
-	p := new(pools)
 	readConns := max(opts.MaxConns, minReadConns)
 	p.reads = pool(connector{limited{usual, p, conns.ForLoad}}, readConns)
 	p.saves = pool(connector{limited{writers{usual}, p, conns.ForOther}}, opts.Writers)

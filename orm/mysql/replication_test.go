@@ -34,7 +34,7 @@ func startPair(t *testing.T) (first, second *server) {
 func (s *server) status(inMySQL, inMariaDB string) resultRow {
 	cfg, err := configOf(s.dsn())
 	require.NoError(s.t, err)
-	b := newBackend(cfg)
+	b := newBackend(cfg, func() {})
 	defer b.watch.Close()
 	session, err := sessions{b, cfg}.open(s.t.Context(), cfg)
 	require.NoError(s.t, err)

@@ -48,11 +48,15 @@ type backend struct {
 	noNowait atomic.Bool
 }
 
-func newBackend(cfg *mysql.Config) *backend {
+// newBackend calls stalled when requests have got no response.
+func newBackend(cfg *mysql.Config, stalled func()) *backend {
 	first, _, _ := strings.Cut(cfg.Addr, ",")
 	b := &backend{cfg: cfg, registered: sync.OnceValue(func() bool { return hasRegisteredDialer(configFor(cfg, first)) })}
 	b.allowReplica = cfg.Params[allowReplicaParam] == "true"
-	b.watch = silence.New(silence.Config{Limit: cfg.Timeout, Slow: b.slowStatements, Dropped: func(bool) { b.era.Add(1) }})
+	b.watch = silence.New(silence.Config{Limit: cfg.Timeout, Slow: b.slowStatements, Dropped: func(bool) {
+		b.era.Add(1)
+		stalled()
+	}})
 	return b
 }
 

@@ -180,6 +180,12 @@ func (s *Store) slowStatements(ctx context.Context) (n int, err error) {
 	return n, err
 }
 
+// dropped is the silence.Config.Dropped of the store.
+func (s *Store) dropped(reachable bool) {
+	s.limit.NoteStall()
+	s.reconnect(reachable)
+}
+
 // reconnect makes the store replace its connections. Unless sameHost is true, it prefers another host.
 func (s *Store) reconnect(sameHost bool) {
 	if !sameHost {

@@ -93,7 +93,7 @@ func Open(ctx context.Context, dsn string, opts Options) (*Store, error) {
 	}
 	s.singleLoad.Store(opts.LoadConns == 1)
 	s.counter.DB = s.countsDatabase()
-	s.watch = silence.New(silence.Config{Limit: cfg.ConnConfig.ConnectTimeout, Slow: s.slowStatements, Dropped: s.reconnect})
+	s.watch = silence.New(silence.Config{Limit: cfg.ConnConfig.ConnectTimeout, Slow: s.slowStatements, Dropped: s.dropped})
 	cfg.BeforeConnect = s.beforeConnect
 	cfg.ConnConfig.ValidateConnect = s.primary.validator(cfg.ConnConfig.ValidateConnect)
 	err = s.openPools(ctx, cfg)

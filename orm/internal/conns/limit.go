@@ -105,6 +105,13 @@ func (l *Limit) Adopt(ctx context.Context) {
 	}
 }
 
+// NoteStall calls Owner.Stalled.
+func (l *Limit) NoteStall() {
+	if owner := l.owner.Load(); owner != nil && owner.Stalled != nil {
+		owner.Stalled()
+	}
+}
+
 func (l *Limit) log(level slog.Level, msg string, args ...any) {
 	if owner := l.owner.Load(); owner != nil {
 		l.repeats.Log(owner.Log, level, msg, msg, args...)

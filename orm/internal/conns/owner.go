@@ -15,6 +15,8 @@ import (
 // Owner is the orm.DB that uses a store. Any goroutine may call its methods.
 type Owner struct {
 	Log *slog.Logger
+	// Stalled is called when the store has given up connections whose requests got no response. It must not block.
+	Stalled func()
 
 	mu     sync.Mutex
 	limits []*Limit
