@@ -4,14 +4,15 @@ go 1.26.0
 
 require (
 	github.com/golang-jwt/jwt/v5 v5.3.1
+	github.com/nats-io/nats-server/v2 v2.15.2
 	github.com/oauth2-proxy/mockoidc v0.0.0-20261103160011-e06ed0b7cb7f
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261231023256-e60b99351861
-	github.com/troupe-go/troupe/account v0.0.0-20261231023256-e60b99351861
-	github.com/troupe-go/troupe/console v0.0.0-20261231023256-e60b99351861
-	github.com/troupe-go/troupe/gate v0.0.0-20261231023256-e60b99351861
-	github.com/troupe-go/troupe/mq v0.0.0-20261231023256-e60b99351861
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261231023256-e60b99351861
+	github.com/troupe-go/troupe v0.0.0-20261231070832-e8c3a7fb692b
+	github.com/troupe-go/troupe/account v0.0.0-20261231070832-e8c3a7fb692b
+	github.com/troupe-go/troupe/console v0.0.0-20261231070832-e8c3a7fb692b
+	github.com/troupe-go/troupe/gate v0.0.0-20261231070832-e8c3a7fb692b
+	github.com/troupe-go/troupe/mq v0.0.0-20261231070832-e8c3a7fb692b
+	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261231070832-e8c3a7fb692b
 	golang.org/x/oauth2 v0.37.0
 )
 
@@ -41,7 +42,6 @@ require (
 	github.com/mattn/go-isatty v0.0.24 // indirect
 	github.com/minio/highwayhash v1.0.4 // indirect
 	github.com/nats-io/jwt/v2 v2.8.2 // indirect
-	github.com/nats-io/nats-server/v2 v2.15.2 // indirect
 	github.com/nats-io/nats.go v1.55.0 // indirect
 	github.com/nats-io/nkeys v0.4.16 // indirect
 	github.com/nats-io/nuid v1.0.1 // indirect
