@@ -95,7 +95,7 @@ func (s *mailServer) sendOver(ctx context.Context, conn net.Conn, m mailMessage)
 	defer stop()
 	err := s.converse(conn, m)
 	if err != nil && ctx.Err() != nil {
-		return fmt.Errorf("wait for the mail server: %w", ctx.Err())
+		return fmt.Errorf("wait for the mail server: %w; if it expects TLS from the start, begin SMTP_ADDR with smtps://", ctx.Err())
 	}
 	return err
 }

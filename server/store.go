@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/troupe-go/troupe/internal/identity"
+	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/internal/readonly"
 	"github.com/troupe-go/troupe/internal/storefile"
 	"github.com/troupe-go/troupe/orm"
@@ -167,7 +168,21 @@ func (s *Server) dbConfig() (orm.Config, error) {
 	}
 	cfg.Types = orm.Distinct(cfg.Types)
 	cfg.Logger = cmp.Or(cfg.Logger, s.cfg.Node.Logger)
+	if !s.cfg.Offline { // a test must not depend on its machine
+		fitBuffers(&cfg, memlimit.System())
+	}
 	return cfg, nil
+}
+
+// fitBuffers lowers the defaults for encoded documents in a small container. After an outage, all changed documents are
+// saved at once, and a driver copies each batch several times.
+func fitBuffers(cfg *orm.Config, memory int64) {
+	const defaultsFrom = 2 << 30 // the memory at which the formulas reach the defaults of package orm
+	if memory >= defaultsFrom {
+		return
+	}
+	cfg.MaxPendingBytes = cmp.Or(cfg.MaxPendingBytes, int(memory/32))
+	cfg.MaxBatchBytes = cmp.Or(cfg.MaxBatchBytes, int(memory/512))
 }
 
 // openDB opens the database, if the game or a part has a document type.

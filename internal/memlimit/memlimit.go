@@ -14,6 +14,9 @@ import (
 	"strings"
 )
 
+// System returns the memory limit of the process's cgroup or of the machine. Without a known limit, it is close to math.MaxInt64.
+func System() int64 { return systemLimit(os.DirFS("/")) }
+
 // Room returns the bytes that the process can add to its heap, and the limit that bounds them:
 // GOMEMLIMIT, or on Linux the limit of its cgroup, of its data segment, or of the machine. Without a
 // known limit, both are close to math.MaxInt64. Room runs a garbage collection and waits for it.
