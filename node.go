@@ -113,6 +113,7 @@ func New(cfg Config) (*Node, error) {
 	n.services.Store(&map[reflect.Type]any{})
 	Provide[txn.Visitor[Ref, Step]](n, visitService{n})
 	Provide[memlimit.Unloader](n, (*unloader)(n))
+	Provide[memlimit.Wakeups[Ref]](n, (*wakeups)(n))
 	// IDs of Local actors start at the current time, so a Ref from before a restart matches no
 	// actor.
 	n.nextLocal.Store(n.begin.UnixMicro())

@@ -82,6 +82,11 @@ func (n *Node) stepOf(s Step) (erased, error) {
 
 // Visit implements txn.Visitor.
 func (vs visitService) Visit(ctx context.Context, ref Ref, v txn.Visit) (txn.Visited, error) {
+	done, err := (*wakeups)(vs.node).Admit(ctx, ref)
+	if err != nil {
+		return txn.Visited{}, err
+	}
+	defer done()
 	m := visitMethod
 	if k := vs.node.kindOf(ref.Kind); k != nil && len(k.documentTypes) > 1 {
 		m = visitAllMethod

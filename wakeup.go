@@ -7,8 +7,27 @@ package troupe
 import (
 	"context"
 
+	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/internal/wakeup"
 )
+
+// wakeups implements memlimit.Wakeups without adding a method to Node.
+type wakeups Node
+
+func (w *wakeups) Admit(ctx context.Context, actor Ref) (done func(), err error) {
+	n := (*Node)(w)
+	pacer, limited := Service[*memlimit.Pacer](n)
+	if !limited {
+		return func() {}, nil
+	}
+	if known, _ := n.cellOf(actor); known != nil { // it is active, or on another node
+		return func() {}, nil
+	}
+	if err := pacer.Begin(ctx, memlimit.Wakeup); err != nil {
+		return nil, err
+	}
+	return func() { pacer.End(memlimit.Wakeup) }, nil
+}
 
 // wakeupFor describes the activation for a message of the library. It returns nil for one of the game.
 func wakeupFor(c *cell, e *envelope) *wakeup.Visit {

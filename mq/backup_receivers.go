@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -104,13 +105,19 @@ func (r *restore) outboxOf(ctx context.Context, to troupe.Ref) (*orm.Outbox, err
 }
 
 // readOutbox returns the saved outbox of a receiver, or nil if this version cannot read its document.
+// The outbox has only its offsets, because the restore keeps it for each receiver.
 func (r *restore) readOutbox(ctx context.Context, to troupe.Ref) (*orm.Outbox, error) {
+	pacer, _ := troupe.Service[*memlimit.Pacer](r.q.node)
+	if err := pacer.Begin(ctx, memlimit.Load); err != nil {
+		return nil, err
+	}
+	defer pacer.End(memlimit.Load)
 	ctx, cancel := context.WithTimeout(ctx, backupTimeout)
 	defer cancel()
 	box, _, err := r.db.StoredOutbox(ctx, to)
 	switch {
 	case err == nil:
-		return &box, nil
+		return &orm.Outbox{In: box.In, Partitions: box.Partitions, InPartition: box.InPartition}, nil
 	case errors.Is(err, orm.ErrData), errors.Is(err, orm.ErrNewer), errors.Is(err, orm.ErrUpgrade):
 		return nil, nil
 	}

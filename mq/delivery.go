@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/internal/postman"
 )
 
@@ -104,6 +105,7 @@ func (r *reading) newDelivery(s *stream, data *ReaderData, saved offsets) (*deli
 	d.head.Store(max(saved.floor, max(state.FirstSeq, 1)-1))
 	d.seen.Store(d.head.Load())
 	q := r.q
+	wakeups, _ := troupe.Service[memlimit.Wakeups[troupe.Ref]](q.node)
 	d.worker = postman.New(postman.Config{
 		HandOver: func(ctx context.Context, to troupe.Ref, messages []troupe.Arrival) (troupe.Taken, error) {
 			if r.earlier.Load().holds(to) {
@@ -111,7 +113,7 @@ func (r *reading) newDelivery(s *stream, data *ReaderData, saved offsets) (*deli
 			}
 			return troupe.DeliverLetters(ctx, q.node, to, messages)
 		},
-		Fetch: d.fetch, Bury: d.addDeadLetter, Taken: d.taken, Logger: q.log,
+		Wakeups: wakeups, Fetch: d.fetch, Bury: d.addDeadLetter, Taken: d.taken, Logger: q.log,
 		Rejected: func(seq uint64) { d.pending.done(troupe.Ref{}, seq) },
 		Tries:    q.cfg.Tries, RetryMin: 100 * time.Millisecond, RetryMax: 5 * time.Minute, GiveUp: q.cfg.GiveUp,
 	}, s.era, d.head.Load(), places)

@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/internal/postman"
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
@@ -143,6 +144,7 @@ func (r *reading) sweep() {
 		return refs, err
 	}
 	r.sweeper.Due, r.sweeper.Wake, r.sweeper.Logger = due, r.wake, r.q.log
+	r.sweeper.Wakeups, _ = troupe.Service[memlimit.Wakeups[troupe.Ref]](r.q.node)
 	r.sweeper.Run(r.ctx)
 }
 

@@ -11,6 +11,7 @@ import (
 	"unsafe"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
@@ -213,12 +214,18 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 	if err != nil {
 		return nil, err
 	}
+	pacer := pacerOf(owner)
+	if err := pacer.Begin(ctx, memlimit.Load); err != nil {
+		return nil, err
+	}
+	defer pacer.End(memlimit.Load)
 	start := time.Now()
 	row, in, err := db.readFence(ctx, owner, typ.table, key, FirstToken(fence, db.loads.next(key)))
 	if err != nil {
 		db.trouble.loadFailed(err)
 		return nil, err
 	}
+	pacer.Loaded(len(row.Data))
 	db.stats.add(CountLoads, 1)
 	db.cfg.Metrics.Observe(SampleLoadSeconds, time.Since(start).Seconds())
 	b := &binding{typ: typ, key: key, live: live, shadow: typ.newShadow(), token: row.Token, install: in}
@@ -246,6 +253,14 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 	b.tombstone = typ.isTombstone(live)
 	typ.compare.Copy(b.shadow, live)
 	return b, nil
+}
+
+// pacerOf returns nil unless the owner's server has a memory limit.
+func pacerOf(owner Owner) (pacer *memlimit.Pacer) {
+	if caller, ok := owner.(troupe.Caller); ok {
+		pacer, _ = troupe.Service[*memlimit.Pacer](caller)
+	}
+	return pacer
 }
 
 // fenceOf returns the fence that the loads of owner install. A standalone node has no log that numbers

@@ -128,22 +128,16 @@ func (db *DB) dueAmong(ctx context.Context, t time.Time, limit int, match func(t
 		if !ok || skipQuiet && db.isQuiet(ctx, typ.table, column, t) {
 			continue
 		}
-		q := dueQuery(column, t.UnixMicro(), limit)
+		found := 0
 		// Rows of actors that ended with their node stay due. They must not hide the others.
-		for found := 0; found < limit; {
-			rows, err := db.store.Find(ctx, typ.table, q)
-			if err != nil {
-				return refs, fmt.Errorf("due messages of %s: %w", typ.name, err)
+		err := db.scan(ctx, typ, dueQuery(column, t.UnixMicro(), limit), func(row *Row) bool {
+			if ref, ok := db.RefOf(row.Key); ok && ref.Node == "" && match(ref) {
+				refs, found = append(refs, ref), found+1
 			}
-			for _, row := range rows {
-				if ref, ok := db.RefOf(row.Key); ok && ref.Node == "" && found < limit && match(ref) {
-					refs, found = append(refs, ref), found+1
-				}
-			}
-			if len(rows) < limit {
-				break
-			}
-			q.After = &Position{Value: rows[limit-1].Order, Key: rows[limit-1].Key}
+			return found < limit
+		})
+		if err != nil {
+			return refs, fmt.Errorf("due messages of %s: %w", typ.name, err)
 		}
 	}
 	return refs, nil

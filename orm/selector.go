@@ -178,6 +178,30 @@ func (r keyRange) rows(ctx context.Context, after string, limit int) ([]Row, err
 	return slices.DeleteFunc(rows, func(row Row) bool { return !strings.HasPrefix(row.Key, r.prefix) }), nil
 }
 
+// keys returns the actors among up to limit rows of the range after a key. last is the key of the last
+// row, or empty if the range had fewer rows. All keys are without the prefix.
+func (r keyRange) keys(ctx context.Context, after string, limit int) (keys []string, last string, err error) {
+	read := 0
+	err = r.db.scan(ctx, r.typ, Query{Where: r.where, Limit: limit, After: &Position{Key: r.prefix + after}}, func(row *Row) bool {
+		key, inRange := strings.CutPrefix(row.Key, r.prefix)
+		if !inRange {
+			return false
+		}
+		if r.isActor(row.Key) && r.typ.isDocument(row) {
+			keys = append(keys, key)
+		}
+		read++
+		if read == limit {
+			last = key
+		}
+		return read < limit
+	})
+	if err != nil {
+		return nil, "", fmt.Errorf("find %s: %w", r.typ.name, err)
+	}
+	return keys, last, nil
+}
+
 // isActor reports whether a key is that of an actor of the range.
 func (r keyRange) isActor(key string) bool {
 	_, ok := r.db.RefOf(key)
@@ -191,17 +215,12 @@ func (s selector) Next(ctx context.Context, sel txn.Selection, after string, lim
 		return nil, "", err
 	}
 	for _, r := range ranges {
-		rows, err := r.rows(ctx, after, limit)
+		found, last, err := r.keys(ctx, after, limit)
 		if err != nil {
 			return nil, "", err
 		}
-		for i := range rows {
-			if r.isActor(rows[i].Key) && r.typ.isDocument(&rows[i]) {
-				keys = append(keys, rows[i].Key[len(r.prefix):])
-			}
-		}
-		if len(rows) == limit { // the page must not pass the unread rows of any table
-			last := rows[limit-1].Key[len(r.prefix):]
+		keys = append(keys, found...)
+		if last != "" { // the page must not pass the unread rows of any table
 			next = min(cmp.Or(next, last), last)
 		}
 	}

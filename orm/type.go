@@ -36,6 +36,8 @@ type Type struct {
 	outboxPath []string
 
 	err error // reported by Open
+	// scanRows is the limit of the next query of DB.scan, or 0 before the first result.
+	scanRows atomic.Int64
 }
 
 // TypeOption is an option of Document.

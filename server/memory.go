@@ -44,6 +44,7 @@ func (s *Server) guardMemory(root fs.FS) {
 		return
 	}
 	troupe.Provide[memlimit.Admission](s.node, guard)
+	troupe.Provide(s.node, guard.Pacer())
 	report := &memoryReport{node: s.node}
 	s.desk.Report(report.findings)
 	s.Go(func(ctx context.Context) error {

@@ -48,6 +48,7 @@ type Guard struct {
 	groups   []cgroup // those with a limit
 	runtime  goRuntime
 	unloader Unloader
+	pacer    *Pacer
 
 	limit, budget, reserve int64
 	cgroupAt               time.Time
@@ -91,8 +92,14 @@ func newGuard(root fs.FS, unloader Unloader, ownsProcess bool, runtime goRuntime
 	if ownsProcess && !runtime.limitInEnvironment() {
 		g.ownLimit = math.MaxInt64
 	}
+	m := runtime.read()
+	g.readCgroups(m) // documents may be loaded before the first check
+	g.pacer = NewPacer(g.budget, m.needed())
 	return g
 }
+
+// Pacer returns the Pacer that follows the Guard's measurements.
+func (g *Guard) Pacer() *Pacer { return g.pacer }
 
 // Full implements Admission. Any goroutine may call it.
 func (g *Guard) Full() bool { return g.full.Load() }
@@ -104,6 +111,7 @@ func (g *Guard) Check(ctx context.Context) (status Status, pause time.Duration) 
 		g.readCgroups(m)
 	}
 	g.noteFull(m)
+	g.pacer.measured(g.budget, m)
 	g.limitGarbage(m)
 	target := g.budget
 	if g.ownLimit == 0 {
@@ -117,6 +125,7 @@ func (g *Guard) Check(ctx context.Context) (status Status, pause time.Duration) 
 		g.collect()
 		m = g.runtime.read()
 		g.noteFull(m)
+		g.pacer.measured(g.budget, m)
 	}
 	status = Status{Limit: g.limit, Used: g.limit - g.budget + m.needed(), Low: low, Full: g.Full()}
 	return status, g.pause(m)
@@ -191,7 +200,7 @@ func (g *Guard) awaitsCollection(m reading) bool { return g.unloaded && m.collec
 func (g *Guard) mustCollect(m reading) bool {
 	now := time.Now()
 	recheckIsDue := g.Full() && !now.Before(g.recheckAt)
-	return (recheckIsDue || g.awaitsCollection(m)) && !now.Before(g.collectAt)
+	return !now.Before(g.collectAt) && (recheckIsDue || g.awaitsCollection(m) || g.pacer.awaitsCollection())
 }
 
 func (g *Guard) collect() {

@@ -11,6 +11,13 @@ type Unloader interface {
 	Unload(ctx context.Context, share float64) int
 }
 
+// Wakeups is a service of every node. Ref is troupe.Ref.
+type Wakeups[Ref any] interface {
+	// Admit waits until the node has memory for an actor that the library is about to call, unless the actor is
+	// active. It fails only when ctx ends. Otherwise the caller must call done after its call.
+	Admit(ctx context.Context, actor Ref) (done func(), err error)
+}
+
 // Sessions is a service of a node with a gateway. Ref is troupe.Ref.
 type Sessions[Ref any] interface {
 	// HasSession reports whether a player has a session at this node's gateway, also one that waits

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/memlimit"
 )
 
 // serve delivers messages to one actor until none is left or an attempt fails.
@@ -104,6 +105,10 @@ func (p *Postman) deliver(l *receiver, messages []Letter) time.Duration {
 	} else if i > 0 {
 		messages = messages[:i]
 	}
+	release, err := admit(p.ctx, p.cfg.Wakeups, l.to)
+	if err != nil {
+		return 0 // the worker is closed
+	}
 	arrivals := make([]troupe.Arrival, len(messages))
 	for i := range messages {
 		arrivals[i] = messages[i].Arrival
@@ -116,6 +121,7 @@ func (p *Postman) deliver(l *receiver, messages []Letter) time.Duration {
 	ctx, cancel := context.WithTimeout(p.ctx, callLimit)
 	taken, err := p.cfg.HandOver(ctx, l.to, arrivals)
 	cancel()
+	release()
 	late.Stop()
 	if p.ctx.Err() != nil {
 		return 0
@@ -138,6 +144,14 @@ func (p *Postman) deliver(l *receiver, messages []Letter) time.Duration {
 		return pause
 	}
 	return p.addDeadLetter(l, messages[done], why, tries, pause)
+}
+
+// admit is wakeups.Admit. wakeups may be nil.
+func admit(ctx context.Context, wakeups memlimit.Wakeups[troupe.Ref], actor troupe.Ref) (done func(), err error) {
+	if wakeups == nil {
+		return func() {}, nil
+	}
+	return wakeups.Admit(ctx, actor)
 }
 
 // reject dead-letters invalid messages. Their order does not matter, so it does that concurrently.

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/memlimit"
 )
 
 // Letter is a durable message that was read from the stream.
@@ -40,6 +41,9 @@ type Letter struct {
 type Config struct {
 	// HandOver is troupe.DeliverLetters.
 	HandOver func(ctx context.Context, to troupe.Ref, messages []troupe.Arrival) (troupe.Taken, error)
+	// Wakeups, if set, delays HandOver while memory is low. That time is neither an attempt nor a reason to
+	// set the receiver aside, so Add blocks when MaxOpen messages wait.
+	Wakeups memlimit.Wakeups[troupe.Ref]
 	// Fetch reads up to limit messages for an actor again, beginning at the offset from. An empty result means that
 	// there are none up to last. Fetch must fail while it cannot be sure of that.
 	Fetch func(ctx context.Context, to troupe.Ref, from, last uint64, limit int) ([]Letter, error)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/memlimit"
 )
 
 // Sweeper activates actors with unsent messages or due reminders, such as the actors of a node that has crashed.
@@ -16,8 +17,10 @@ type Sweeper struct {
 	// Due is DB.Due of package orm.
 	Due func(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, error)
 	// Wake is troupe.DeliverLetters without messages.
-	Wake   func(ctx context.Context, ref troupe.Ref) error
-	Logger *slog.Logger
+	Wake func(ctx context.Context, ref troupe.Ref) error
+	// Wakeups, if set, delays Wake while memory is low.
+	Wakeups memlimit.Wakeups[troupe.Ref]
+	Logger  *slog.Logger
 
 	mu     sync.Mutex
 	woken  map[troupe.Ref]*waking
@@ -59,13 +62,10 @@ func (s *Sweeper) Run(ctx context.Context) {
 		first, again, full = s.find(ctx)
 		started := make(chan struct{}, len(first))
 		for _, ref := range first {
-			calls.run(0, func() {
-				started <- struct{}{}
-				s.wake(ctx, ref)
-			})
+			calls.run(0, func() { s.wake(ctx, ref, func() { started <- struct{}{} }) })
 		}
 		for _, ref := range again {
-			calls.run(1, func() { s.wake(ctx, ref) })
+			calls.run(1, func() { s.wake(ctx, ref, func() {}) })
 		}
 		for range first { // backpressure: find more only when these are under way
 			select {
@@ -116,7 +116,14 @@ func (s *Sweeper) find(ctx context.Context) (first, again []troupe.Ref, full boo
 	return first, again, len(refs) >= limit && len(first) > 0
 }
 
-func (s *Sweeper) wake(ctx context.Context, ref troupe.Ref) {
+// wake calls started when it no longer waits for memory.
+func (s *Sweeper) wake(ctx context.Context, ref troupe.Ref, started func()) {
+	done, err := admit(ctx, s.Wakeups, ref)
+	if err != nil {
+		return // Run ends
+	}
+	defer done()
+	started()
 	call, cancel := context.WithTimeout(ctx, callLimit)
 	defer cancel()
 	if err := s.Wake(call, ref); err != nil {
