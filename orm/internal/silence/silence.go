@@ -60,8 +60,6 @@ type Watch struct {
 	cancel context.CancelFunc
 	done   chan struct{}
 	drops  atomic.Int64
-	// responses counts the reads that have returned data, on connections after their handshake.
-	responses atomic.Int64
 
 	mu    sync.Mutex
 	conns map[*Conn]struct{}
@@ -85,16 +83,24 @@ func (w *Watch) Close() {
 // Drops returns how often the Watch has closed its connections.
 func (w *Watch) Drops() int64 { return w.drops.Load() }
 
-// Responds reports whether an open connection gets a response within 300 ms. It sends no request itself.
+// Responds reports whether a connection that is open now gets a response within 300 ms. It sends no request itself.
+// A later connection does not count, because it only shows that an outage has ended.
 func (w *Watch) Responds(ctx context.Context) bool {
 	const polls, pause = 30, 10 * time.Millisecond
-	before := w.responses.Load()
-	for i := 0; i < polls && w.responses.Load() == before; i++ {
-		if !sleep.For(ctx, pause) {
-			break
+	before := make(map[*Conn]int64)
+	w.mu.Lock()
+	for c := range w.conns {
+		before[c] = c.responses.Load()
+	}
+	w.mu.Unlock()
+	for i := 0; i < polls && len(before) > 0 && sleep.For(ctx, pause); i++ {
+		for c, count := range before {
+			if c.responses.Load() != count {
+				return true
+			}
 		}
 	}
-	return w.responses.Load() != before
+	return false
 }
 
 // now returns a monotonic time that is never zero.
@@ -182,7 +188,7 @@ type Conn struct {
 
 	since     atomic.Int64 // the beginning of the wait, or zero
 	delivered atomic.Int64 // when all that was written should have arrived
-	started   atomic.Bool
+	responses atomic.Int64 // the reads that have returned data
 	readAhead atomic.Bool
 	closed    atomic.Bool
 	dropped   atomic.Bool
@@ -193,7 +199,6 @@ func (w *Watch) Wrap(c net.Conn) *Conn { return &Conn{Conn: c, watch: w} }
 
 // Start begins to watch the connection. Call it after the handshake, which has its own timeout.
 func (c *Conn) Start() {
-	c.started.Store(true)
 	c.watch.mu.Lock()
 	defer c.watch.mu.Unlock()
 	if !c.closed.Load() {
@@ -264,9 +269,7 @@ func (c *Conn) await(r io.Reader, b []byte) (int, error) {
 	if n > 0 {
 		c.since.Store(0)
 		c.delivered.Store(0)
-	}
-	if n > 0 && c.started.Load() {
-		c.watch.responses.Add(1)
+		c.responses.Add(1)
 	}
 	return n, c.cause(err)
 }
