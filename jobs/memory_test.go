@@ -16,7 +16,7 @@ import (
 func TestJobSlowsDownWhileMemoryIsLow(t *testing.T) {
 	simulate(t, options{players: 100}, func(t *testing.T, w *world) {
 		for i := range w.Size() {
-			troupe.Provide(w.Node(i), memlimit.NewPacer(100<<20, 75<<20))
+			troupe.Provide(w.Node(i), memlimit.NewPacer(100<<20, 65<<20))
 		}
 		require.NoError(t, w.pay("pay", 5, jobs.All()))
 		status := w.await("pay", jobs.Done)

@@ -27,7 +27,7 @@ func TestDeliveryWhileMemoryIsLow(t *testing.T) {
 			inVirtualTime(t, func(t *testing.T) {
 				w := newWorld(t, Config{}).start()
 				w.stream()
-				troupe.Provide(w.node, memlimit.NewPacer(100<<20, 75<<20))
+				troupe.Provide(w.node, memlimit.NewPacer(100<<20, 65<<20))
 				for i := range receivers {
 					send(w, fmt.Sprint("offline", i))
 				}

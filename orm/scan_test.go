@@ -90,7 +90,7 @@ func TestDueReadsFewLargeDocumentsAtOnce(t *testing.T) {
 
 func TestLoadsWaitForMemory(t *testing.T) {
 	withHoards(t, func(t *testing.T, node *troupe.Node, _ *orm.DB, _ *resultMeter, refs []troupe.Ref) {
-		troupe.Provide(node, memlimit.NewPacer(100<<20, 75<<20))
+		troupe.Provide(node, memlimit.NewPacer(100<<20, 65<<20))
 		began := time.Now()
 		for i, ref := range refs {
 			require.NoError(t, node.Call(t.Context(), ref, "Open", nil))

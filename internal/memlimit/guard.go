@@ -12,12 +12,12 @@ import (
 )
 
 // The thresholds are percentages of the budget. The rest is left for garbage, so that the collector
-// does not run continuously.
+// does not run continuously, and for an outage of the database, in which each player can add a stack and an encoded document.
 const (
-	unloadAbove = 70
-	unloadTo    = 60
-	refuseAbove = 85
-	admitBelow  = 80
+	unloadAbove = 60
+	unloadTo    = 50
+	refuseAbove = 75
+	admitBelow  = 70
 )
 
 const (

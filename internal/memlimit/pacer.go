@@ -31,7 +31,7 @@ var rules = [classes]struct {
 	fillTime time.Duration
 }{
 	Load:   {refuseAbove, 4 << 20, time.Minute},
-	Wakeup: {75, 256 << 10, 2 * time.Minute},
+	Wakeup: {65, 256 << 10, 2 * time.Minute},
 }
 
 const (

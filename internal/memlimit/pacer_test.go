@@ -42,7 +42,7 @@ func (p *process) burst(t *testing.T, run func(time.Duration), work Work, count 
 }
 
 func TestBurstProceedsAsActorsAreUnloaded(t *testing.T) {
-	for work, most := range map[Work]int64{Load: budget / 100 * 88, Wakeup: budget / 100 * admitBelow} {
+	for work, most := range map[Work]int64{Load: budget / 100 * (refuseAbove + 3), Wakeup: budget / 100 * admitBelow} {
 		p := new(process)
 		inContainer(t, p, true, func(t *testing.T, run func(time.Duration)) {
 			p.burst(t, run, work, 1)
@@ -55,7 +55,7 @@ func TestBurstProceedsAsActorsAreUnloaded(t *testing.T) {
 
 func TestWorkContinuesWhilePlayersFillTheMemory(t *testing.T) {
 	for work := range classes {
-		p := &process{online: budget / 100 * 88}
+		p := &process{online: budget / 100 * (refuseAbove + 3)}
 		inContainer(t, p, true, func(t *testing.T, run func(time.Duration)) {
 			p.allocate(p.online)
 			run(time.Second)
@@ -82,7 +82,7 @@ func TestWorkFarFromTheLimitDoesNotWait(t *testing.T) {
 
 func TestLoadsDoNotWaitForWakeups(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		pacer := NewPacer(budget, budget/100*76)
+		pacer := NewPacer(budget, budget/100*66)
 		pacer.Loaded(mib / 2)
 		require.NoError(t, pacer.Begin(t.Context(), Wakeup))
 		ctx, cancel := context.WithCancel(t.Context())
