@@ -20,13 +20,14 @@ func (w *wakeups) Admit(ctx context.Context, actor Ref) (done func(), err error)
 	if !limited {
 		return func() {}, nil
 	}
+	work := memlimit.Wakeup
 	if known, _ := n.cellOf(actor); known != nil { // it is active, or on another node
-		return func() {}, nil
+		work = memlimit.Call
 	}
-	if err := pacer.Begin(ctx, memlimit.Wakeup); err != nil {
+	if err := pacer.Begin(ctx, work); err != nil {
 		return nil, err
 	}
-	return func() { pacer.End(memlimit.Wakeup) }, nil
+	return func() { pacer.End(work) }, nil
 }
 
 // wakeupFor describes the activation for a message of the library. It returns nil for one of the game.

@@ -16,7 +16,10 @@ type Work int
 const (
 	// Load is the load of a document.
 	Load Work = iota
-	// Wakeup is a call of the library that activates an actor, such as the delivery of a durable message.
+	// Call is a call of the library to an active actor, such as the delivery of a durable message. It needs a
+	// stack and the buffer of a save while it runs.
+	Call
+	// Wakeup is such a call that activates the actor.
 	Wakeup
 	classes
 )
@@ -29,9 +32,12 @@ var rules = [classes]struct {
 	minReserved int64
 	// fillTime is the time in which the work would fill the whole budget at its minimum rate.
 	fillTime time.Duration
+	// minRunning is how many may run at once without room.
+	minRunning int64
 }{
-	Load:   {refuseAbove, 4 << 20, time.Minute},
-	Wakeup: {65, 256 << 10, 2 * time.Minute},
+	Load:   {refuseAbove, 4 << 20, time.Minute, 0},
+	Call:   {65, 64 << 10, time.Minute, 64},
+	Wakeup: {65, 256 << 10, 2 * time.Minute, 0},
 }
 
 const (
@@ -45,7 +51,7 @@ const (
 	maxGap = 2 * time.Second
 )
 
-// A Pacer delays work that adds actors while the memory has no room for them. Its Guard measures the memory only
+// A Pacer delays work while the memory has no room for it. Its Guard measures the memory only
 // after a collection, so the Pacer estimates what has been added since. Without room, work still starts at a
 // minimum rate, because connected players can keep the memory full.
 //
@@ -119,7 +125,7 @@ func (p *Pacer) tryBegin(work Work) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	q := &p.queues[work]
-	if !p.hasRoomLocked(work) {
+	if q.running >= rules[work].minRunning && !p.hasRoomLocked(work) {
 		p.delayed = true
 		if wait := time.Until(q.startAt); wait > 0 {
 			return wait

@@ -54,7 +54,7 @@ func TestBurstProceedsAsActorsAreUnloaded(t *testing.T) {
 }
 
 func TestWorkContinuesWhilePlayersFillTheMemory(t *testing.T) {
-	for work := range classes {
+	for _, work := range []Work{Load, Wakeup} {
 		p := &process{online: budget / 100 * (refuseAbove + 3)}
 		inContainer(t, p, true, func(t *testing.T, run func(time.Duration)) {
 			p.allocate(p.online)
@@ -77,6 +77,24 @@ func TestWorkFarFromTheLimitDoesNotWait(t *testing.T) {
 			}
 		}
 		require.Zero(t, time.Since(began))
+	})
+}
+
+func TestCallsWithoutRoomRunFewAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		pacer, began := NewPacer(budget, budget), time.Now()
+		for range 1000 {
+			require.NoError(t, pacer.Begin(t.Context(), Call))
+			pacer.End(Call)
+		}
+		for range rules[Call].minRunning {
+			require.NoError(t, pacer.Begin(t.Context(), Call))
+		}
+		require.Zero(t, time.Since(began))
+		for range 2 { // blocked handlers do not stop the others
+			require.NoError(t, pacer.Begin(t.Context(), Call))
+		}
+		require.Positive(t, time.Since(began))
 	})
 }
 

@@ -13,8 +13,8 @@ type Unloader interface {
 
 // Wakeups is a service of every node. Ref is troupe.Ref.
 type Wakeups[Ref any] interface {
-	// Admit waits until the node has memory for an actor that the library is about to call, unless the actor is
-	// active. It fails only when ctx ends. Otherwise the caller must call done after its call.
+	// Admit waits until the node has memory for a call of the library to an actor, and for its activation.
+	// It fails only when ctx ends. Otherwise the caller must call done after its call.
 	Admit(ctx context.Context, actor Ref) (done func(), err error)
 }
 
