@@ -63,13 +63,16 @@ type Watch struct {
 
 	mu    sync.Mutex
 	conns map[*Conn]struct{}
+	// opening has the connections between Wrap and Start.
+	opening map[*Conn]struct{}
 }
 
 // New starts a Watch.
 func New(cfg Config) *Watch {
 	cfg.Limit = max(cfg.Limit, Limit)
 	ctx, cancel := context.WithCancel(context.Background())
-	w := &Watch{cfg: cfg, begun: time.Now(), cancel: cancel, done: make(chan struct{}), conns: make(map[*Conn]struct{})}
+	w := &Watch{cfg: cfg, begun: time.Now(), cancel: cancel, done: make(chan struct{})}
+	w.conns, w.opening = make(map[*Conn]struct{}), make(map[*Conn]struct{})
 	go w.run(ctx)
 	return w
 }
@@ -83,24 +86,40 @@ func (w *Watch) Close() {
 // Drops returns how often the Watch has closed its connections.
 func (w *Watch) Drops() int64 { return w.drops.Load() }
 
-// Responds reports whether a connection that is open now gets a response within 300 ms. It sends no request itself.
-// A later connection does not count, because it only shows that an outage has ended.
+// Responds reports whether a connection that exists now gets a response. It sends no request itself. It waits for 300 ms,
+// and up to Config.Limit while such a connection has a handshake or a request in progress. A later connection
+// does not count, because it only shows that an outage has ended.
 func (w *Watch) Responds(ctx context.Context) bool {
-	const polls, pause = 30, 10 * time.Millisecond
-	before := make(map[*Conn]int64)
-	w.mu.Lock()
-	for c := range w.conns {
-		before[c] = c.responses.Load()
-	}
-	w.mu.Unlock()
-	for i := 0; i < polls && len(before) > 0 && sleep.For(ctx, pause); i++ {
+	const leastWait, pause = 300 * time.Millisecond, 10 * time.Millisecond
+	ctx, cancel := context.WithTimeout(ctx, w.cfg.Limit)
+	defer cancel()
+	began, before := time.Now(), w.countResponses()
+	for len(before) > 0 && sleep.For(ctx, pause) {
+		expected := false
 		for c, count := range before {
+			expected = expected || c.expectsResponse()
 			if c.responses.Load() != count {
 				return true
 			}
 		}
+		if !expected && time.Since(began) >= leastWait {
+			break
+		}
 	}
 	return false
+}
+
+func (w *Watch) countResponses() map[*Conn]int64 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	counts := make(map[*Conn]int64)
+	for c := range w.conns {
+		counts[c] = c.responses.Load()
+	}
+	for c := range w.opening {
+		counts[c] = c.responses.Load()
+	}
+	return counts
 }
 
 // now returns a monotonic time that is never zero.
@@ -194,13 +213,27 @@ type Conn struct {
 	dropped   atomic.Bool
 }
 
-// Wrap returns a connection that the Watch ignores until Start.
-func (w *Watch) Wrap(c net.Conn) *Conn { return &Conn{Conn: c, watch: w} }
+// Wrap returns a connection that the Watch does not close before Start.
+func (w *Watch) Wrap(raw net.Conn) *Conn {
+	c := &Conn{Conn: raw, watch: w}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.opening[c] = struct{}{}
+	return c
+}
+
+func (c *Conn) expectsResponse() bool {
+	c.watch.mu.Lock()
+	defer c.watch.mu.Unlock()
+	_, opening := c.watch.opening[c]
+	return opening || c.since.Load() != 0 && !c.closed.Load()
+}
 
 // Start begins to watch the connection. Call it after the handshake, which has its own timeout.
 func (c *Conn) Start() {
 	c.watch.mu.Lock()
 	defer c.watch.mu.Unlock()
+	delete(c.watch.opening, c)
 	if !c.closed.Load() {
 		c.watch.conns[c] = struct{}{}
 	}
@@ -223,6 +256,7 @@ func (c *Conn) Close() error {
 	c.closed.Store(true)
 	c.watch.mu.Lock()
 	delete(c.watch.conns, c)
+	delete(c.watch.opening, c)
 	c.watch.mu.Unlock()
 	return c.Conn.Close()
 }
