@@ -4,8 +4,8 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261231073507-b41875fea71d
-	github.com/troupe-go/troupe/gate v0.0.0-20261231073507-b41875fea71d
+	github.com/troupe-go/troupe v0.0.0-20261231074639-61481a2e0fe1
+	github.com/troupe-go/troupe/gate v0.0.0-20261231074639-61481a2e0fe1
 )
 
 require (
