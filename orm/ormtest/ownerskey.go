@@ -224,8 +224,11 @@ func (k *ownersKey) audit() {
 		return
 	}
 	i := slices.IndexFunc(page.Items, func(f orm.Found[ownersData]) bool { return f.Key == key })
+	if i < 0 && len(k.acked) == 0 { // on a slow machine, the crashes can interrupt every save of one owner
+		return
+	}
 	if i < 0 {
-		k.world.t.Errorf("owner %d: no document (I6)", k.id)
+		k.world.t.Errorf("owner %d: no document after %d acknowledged purchases (I6)", k.id, len(k.acked))
 		return
 	}
 	for number := range k.acked {
