@@ -6,7 +6,7 @@ require (
 	github.com/coder/websocket v1.8.15
 	github.com/pires/go-proxyproto v0.15.0
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261231074639-61481a2e0fe1
+	github.com/troupe-go/troupe v0.0.0-20261231082704-f36c38789a17
 	go.uber.org/goleak v1.3.0
 	pgregory.net/rapid v1.3.0
 )

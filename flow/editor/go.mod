@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261231074639-61481a2e0fe1
+	github.com/troupe-go/troupe v0.0.0-20261231082704-f36c38789a17
 	go.uber.org/goleak v1.3.0
 )
 
