@@ -120,10 +120,12 @@ func (p *part) setup(ctx context.Context, s *server.Server) (err error) {
 	if p.cfg.Gate.ProxyProtocol {
 		s.Share(successorGuard{s.Config().Proxies})
 	}
-	if p.tcp, err = s.ListenPublic(ctx, "gate-tcp", p.cfg.TCP); err != nil {
+	p.tcp, err = s.ListenPublic(ctx, "gate-tcp", p.cfg.TCP)
+	if err != nil {
 		return err
 	}
-	if p.ws, err = s.ListenPublic(ctx, "gate-ws", p.cfg.WebSocket); err != nil {
+	p.ws, err = s.ListenPublic(ctx, "gate-ws", p.cfg.WebSocket)
+	if err != nil {
 		return err
 	}
 	if !p.hasGate(s) {
@@ -147,7 +149,8 @@ func (p *part) check(s *server.Server) error {
 	if errors.Is(err, syscall.EADDRINUSE) && hasSuccessors(s) {
 		// A predecessor frees the port before start runs. Another port serves to check the settings.
 		host, _, _ := net.SplitHostPort(p.cfg.UDP) // listenLane has checked it
-		if cfg.Lane, err = p.openLane(s, net.JoinHostPort(host, "0"), cfg.Logger); err == nil {
+		cfg.Lane, err = p.openLane(s, net.JoinHostPort(host, "0"), cfg.Logger)
+		if err == nil {
 			defer cfg.Lane.Close()
 		}
 	}
@@ -196,7 +199,8 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 		return err
 	}
 	if cfg.Keys == nil {
-		if cfg.Keys, err = completeKeys(ctx, s, p.keys); err != nil {
+		cfg.Keys, err = completeKeys(ctx, s, p.keys)
+		if err != nil {
 			return err
 		}
 	}
@@ -208,7 +212,8 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 			cfg.Verify = a.Verify
 		}
 	}
-	if cfg.Lane, err = p.listenLane(s, cfg.Logger); err != nil {
+	cfg.Lane, err = p.listenLane(s, cfg.Logger)
+	if err != nil {
 		return err
 	}
 	g, err := p.cluster.NewGate(cfg)

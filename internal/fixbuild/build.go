@@ -63,10 +63,12 @@ type maker struct {
 // git and go, and leaves nothing behind.
 func Make(ctx context.Context, o Options) (_ *Result, err error) {
 	m := &maker{options: o}
-	if m.program, err = readProgram(o.Program, o.UntestedGo); err != nil {
+	m.program, err = readProgram(o.Program, o.UntestedGo)
+	if err != nil {
 		return nil, err
 	}
-	if m.tmp, err = os.MkdirTemp("", "fix"); err != nil {
+	m.tmp, err = os.MkdirTemp("", "fix")
+	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(m.tmp)) }()

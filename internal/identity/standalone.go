@@ -33,7 +33,7 @@ const (
 	// beatEvery is the time between two heartbeats of a standalone node, and checkEvery between two reads.
 	beatEvery  = time.Second
 	checkEvery = beatEvery / 2
-	// A holder rests when it has noticed no player, no other process and no failure for restAfter. It then reads
+	// A holder rests when it has noticed no player, no other process, no failure and no slow read for restAfter. It then reads
 	// the row only before a heartbeat, which it writes every restingBeatEvery. That must stay below probeAfter.
 	restAfter        = 20 * time.Second
 	restingBeatEvery = 3 * checkEvery

@@ -199,8 +199,11 @@ func (g *Guard) awaitsCollection(m reading) bool { return g.unloaded && m.collec
 // little, so the runtime may not start one for two minutes.
 func (g *Guard) mustCollect(m reading) bool {
 	now := time.Now()
+	if now.Before(g.collectAt) {
+		return false
+	}
 	recheckIsDue := g.Full() && !now.Before(g.recheckAt)
-	return !now.Before(g.collectAt) && (recheckIsDue || g.awaitsCollection(m) || g.pacer.awaitsCollection())
+	return recheckIsDue || g.awaitsCollection(m) || g.pacer.awaitsCollection()
 }
 
 func (g *Guard) collect() {

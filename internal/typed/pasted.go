@@ -20,7 +20,8 @@ func UnquotePair(text string) string {
 	first, firstSize := utf8.DecodeRuneInString(text)
 	last, lastSize := utf8.DecodeLastRuneInString(text[firstSize:])
 	typographic := first >= utf8.RuneSelf && last >= utf8.RuneSelf // their opening and closing quotes differ
-	isPair := isQuote(first) && isQuote(last) && (first == last || typographic)
+	quotesMatch := first == last || typographic
+	isPair := isQuote(first) && isQuote(last) && quotesMatch
 	if !isPair {
 		return text
 	}
