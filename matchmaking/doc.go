@@ -31,4 +31,5 @@
 //     players who have not canceled keep their waiting time.
 //   - MM4: The members of a party get seats in the same match.
 //   - MM5: A player accepts an offer only while present. An absent player's search expires.
+//   - MM6: A player who has a connection to a gateway gets an offer only after its client has answered a probe.
 package matchmaking

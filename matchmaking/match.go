@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/clientprobe"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -207,16 +208,26 @@ func (m *match[T]) Wake(context.Context) error { return nil }
 
 // notify calls all players concurrently, and returns the error of each. It runs off the turn.
 func (m *match[T]) notify(ctx context.Context, members []member, kind int32) []error {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
 	responses := make([]error, len(members))
 	var calls sync.WaitGroup
 	for i, to := range members {
 		e := Event{Kind: kind, Ticket: to.Ticket, Match: m.Key(), Seat: int32(i)}
-		calls.Go(func() { responses[i] = m.Node().Call(ctx, to.Player, playerHandler, nil, e) })
+		calls.Go(func() { responses[i] = m.call(ctx, to.Player, e) })
 	}
 	calls.Wait()
 	return responses
+}
+
+// call delivers an event, and runs off the turn. A player whose client is silent gets no offer (MM6). The
+// gateway closes that connection, so Options.Present decides whether the player gets the next offer.
+func (m *match[T]) call(ctx context.Context, player troupe.Ref, e Event) error {
+	clients, hasGates := troupe.Service[clientprobe.Prober](m.Node())
+	if e.Kind == eventOffer && hasGates && clients.Silent(ctx, player) {
+		return errDeclined
+	}
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	return m.Node().Call(ctx, player, playerHandler, nil, e)
 }
 
 // offTurn is troupe.Go with a continuation that can save.

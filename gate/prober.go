@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: MIT
+
+// Probes a player's client for package matchmaking, before the player gets a seat.
+
+package gate
+
+import (
+	"context"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/internal/clientprobe"
+)
+
+// The prober polls the session's gate, so a session needs no memory for a probe, and frames cost nothing
+// extra. The pause grows from minPollPause to maxPollPause.
+const (
+	minPollPause = 2 * time.Millisecond
+	maxPollPause = 100 * time.Millisecond
+)
+
+const (
+	// answerTime is the time that a client has to acknowledge a probe.
+	answerTime = answerTicks * time.Second
+	// anyFrameAfter is the age of a probe from which other frames also count as its answer, because the
+	// acknowledgment may wait behind them. Earlier frames may have been sent before a cut.
+	anyFrameAfter = recentTicks * time.Second
+	// longDownload is the number of bytes that a link of 32 kbit/s carries in answerTime.
+	longDownload = answerTicks * 4000
+)
+
+// prober implements clientprobe.Prober without adding a method to Cluster.
+type prober Cluster
+
+func (c *Cluster) provideProber() { troupe.Provide[clientprobe.Prober](c.node, (*prober)(c)) }
+
+// Silent implements clientprobe.Prober.
+func (p *prober) Silent(ctx context.Context, player troupe.Ref) bool {
+	session := p.find(player)
+	if session.IsZero() {
+		return false
+	}
+	args := probeArgs{Session: session.ID}
+	reply, err := p.ask(ctx, session.Gate, args)
+	if err != nil {
+		return false // the gate may be of an older version
+	}
+	args.Seq = reply.Seq
+	begun, pause := time.Now(), minPollPause
+	for reply.Client == clientProbed && args.Age < answerTime {
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return true
+		}
+		args.Age, pause = time.Since(begun), min(pause+pause/2, maxPollPause)
+		next, err := p.ask(ctx, session.Gate, args)
+		if err == nil {
+			reply = next
+		}
+	}
+	return reply.Client != clientAlive
+}
+
+// find returns the player's connected session, or the zero SessionRef.
+func (p *prober) find(player troupe.Ref) SessionRef {
+	c, args := (*Cluster)(p), hasArgs{Player: player}
+	if local := c.has(args).Session; !local.IsZero() {
+		return local
+	}
+	for _, reply := range c.queryGates(args) {
+		if !reply.Session.IsZero() {
+			return reply.Session
+		}
+	}
+	return SessionRef{}
+}
+
+func (p *prober) ask(ctx context.Context, gate string, args probeArgs) (probeReply, error) {
+	c := (*Cluster)(p)
+	if gate == c.node.Name() {
+		return p.answer(args), nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+	defer cancel()
+	return troupe.Invoke(ctx, troupe.HandleOf(c.sender(), troupe.Ref{Kind: kindReceiver, Node: gate}), probeMethod, args)
+}
+
+// probeArgs starts a probe if Seq is 0, and otherwise asks for its result.
+type probeArgs struct {
+	Session uint64 `troupe:"1"`
+	// Seq is probeReply.Seq of the start.
+	Seq uint64 `troupe:"2"`
+	// Age is the time since the start.
+	Age time.Duration `troupe:"3"`
+}
+
+// GateCall implements troupe.GateCall.
+func (probeArgs) GateCall() {}
+
+type probeReply struct {
+	Client liveness `troupe:"1"`
+	// Seq is the sequence number of the probe's first frame.
+	Seq uint64 `troupe:"2"`
+}
+
+var probeMethod = &troupe.Method[probeArgs, probeReply]{
+	MethodInfo: troupe.MethodInfo{Name: "Probe", Number: 9},
+	Invoke: func(_ context.Context, self any, args *probeArgs, reply *probeReply) error {
+		if c, ok := troupe.Service[*Cluster](self.(troupe.Caller)); ok {
+			*reply = (*prober)(c).answer(*args)
+		}
+		return nil
+	},
+}
+
+// answer handles probeArgs for the local gate. It does not block.
+func (p *prober) answer(args probeArgs) probeReply {
+	g := (*Cluster)(p).local()
+	if g == nil {
+		return probeReply{Client: clientMissing}
+	}
+	s := g.find(args.Session)
+	if s == nil {
+		return probeReply{Client: clientMissing}
+	}
+	reply, dead := s.pollProbe(args)
+	if dead != nil {
+		s.detach(dead, frame.ReasonTimeout.String())
+		g.goUnlessStopped(func() { _ = dead.conn.Close() }) // over TLS, Close may wait for the client
+	}
+	return reply
+}
+
+// pollProbe returns the state of a probe, and the connection if it must be closed.
+func (s *session) pollProbe(args probeArgs) (reply probeReply, dead *link) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	l := s.link
+	switch {
+	case args.Seq != 0 && s.out.acked >= args.Seq:
+		return probeReply{Client: clientAlive}, nil
+	case l == nil || s.state != sessionOpen:
+		return probeReply{Client: clientMissing}, nil
+	case args.Seq == 0:
+		return probeReply{Client: clientProbed, Seq: s.sendProbeLocked()}, nil
+	case args.Age >= anyFrameAfter && s.isSendingLocked():
+		return probeReply{Client: clientAlive}, nil
+	case args.Age < answerTime:
+		return probeReply{Client: clientProbed}, nil
+	case s.mayBeTransferringLocked():
+		return probeReply{Client: clientMissing}, nil
+	}
+	return probeReply{Client: clientMissing}, l
+}
+
+// sendProbeLocked queues the frames of a probe, and returns the sequence number of the first.
+func (s *session) sendProbeLocked() (first uint64) {
+	first = s.out.next
+	body := new(frame.Reply).AppendBody(nil)
+	for range probeFrames {
+		s.out.add(frame.KindReply, body, true)
+	}
+	s.measureLocked()
+	s.wakeLocked()
+	return first
+}
+
+// isSendingLocked reports whether a frame of the client, or a part of one, has arrived since the last upkeep.
+func (s *session) isSendingLocked() bool {
+	l := s.link
+	return s.pulse.silent == 0 || l.mobile && l.delayed.Load() // only a mobile link clears delayed
+}
+
+// mayBeTransferringLocked reports whether a full inbox or a download can explain the client's silence. A
+// resume would restart that download, and so would each further probe.
+func (s *session) mayBeTransferringLocked() bool {
+	if s.link.full {
+		return true
+	}
+	silence := time.Duration(s.pulse.silent) * time.Second
+	if silence > s.g.cfg.Timeouts.Heartbeat+answerTime { // a download does not hold back pings
+		return false
+	}
+	beforeAck := 0
+	for _, e := range s.out.window[:min(len(s.out.window), probeFrames)] {
+		beforeAck += len(e.body)
+	}
+	return beforeAck > longDownload
+}

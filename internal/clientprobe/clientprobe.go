@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: MIT
+
+// Package clientprobe lets package matchmaking probe a player's client without importing the gateway.
+package clientprobe
+
+import (
+	"context"
+
+	"github.com/troupe-go/troupe"
+)
+
+// Prober is a service of a node that has joined the gateways of its cluster.
+type Prober interface {
+	// Silent reports whether the player has a connection whose client does not respond to a probe. It
+	// is false for a player without a connection. It blocks for a round trip to the client, or for
+	// about 3 s, so call it off the turn.
+	Silent(ctx context.Context, player troupe.Ref) bool
+}
