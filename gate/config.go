@@ -50,7 +50,7 @@ type Config struct {
 	OnDuplicate DuplicatePolicy
 	// OnSlow is the policy for clients that do not read fast enough.
 	OnSlow SlowPolicy
-	// OnFlood is the policy for clients that exceed the rate limits in Limits.
+	// OnFlood is the policy for clients that exceed the message rate.
 	OnFlood FloodPolicy
 	// Limits are the rate limits and resource limits for clients.
 	Limits Limits
@@ -107,6 +107,8 @@ type Config struct {
 	memoryFull func() bool
 	// hasSuccessors is set by Part; see the function of that name.
 	hasSuccessors bool
+	// budgets is the state of Limits.BytesPerSecond.
+	budgets *budgetTable
 }
 
 // AuthRequest holds the data that a client sends at login. The strings are untrusted:
@@ -148,7 +150,7 @@ const (
 	SlowDrop                    // drop pushes and tell the client how many
 )
 
-// FloodPolicy decides what happens to clients that exceed the message or byte rate limit.
+// FloodPolicy decides what happens to clients that exceed Limits.MessagesPerSecond.
 type FloodPolicy int
 
 // The policies. FloodThrottle is the default.
@@ -179,9 +181,14 @@ type Limits struct {
 	// MessagesPerSecond and MessageBurst bound a session's frames. Default 50
 	// and 200.
 	MessagesPerSecond, MessageBurst float64
-	// BytesPerSecond and ByteBurst bound a session's bytes as they arrive from
-	// the network. The gate reads more slowly above them, regardless of OnFlood. They do
-	// not apply to Gate.WebSocketHandler. Default 64 KiB and 256 KiB.
+	// BytesPerSecond and ByteBurst bound the bytes of a player's frames, over all of the player's
+	// connections to this gate. Above them the gate pauses between frames, regardless of OnFlood. One
+	// frame, or 4 KiB of smaller frames, counts as at most 3 s of the rate, so a frame of any allowed size
+	// arrives. BytesPerSecond defaults to 16 MiB. ByteBurst defaults to 4 s of the rate, at least 256 KiB.
+	//
+	// The overhead of TLS and WebSocket has a separate rate per connection: 1/128 of BytesPerSecond, at
+	// least 64 KiB, plus 64 bytes for each of MessagesPerSecond. It is off if either limit is off.
+	// Neither rate applies to Gate.WebSocketHandler or Gate.ServeConn.
 	BytesPerSecond, ByteBurst float64
 	// RoutedPerSecond and RoutedBurst limit a session's requests to actors other than the
 	// player's own. Each such request may activate an actor, which adds an entry to the
@@ -218,7 +225,8 @@ type Timeouts struct {
 	// Login is the time from the connection to a complete hello, and then for
 	// the auth hook and the backend. Defaults to 10 s.
 	Login time.Duration
-	// Frame is the time from a frame's first byte to its last. Defaults to 10 s.
+	// Frame is the time from a frame's first byte to its last, or for each 16 KiB of a larger frame.
+	// Defaults to 10 s.
 	Frame time.Duration
 	// Heartbeat is how often a silent client must ping. Defaults to 15 s.
 	Heartbeat time.Duration
@@ -268,8 +276,8 @@ func (l Limits) withDefaults() Limits {
 	orDefault(&l.HandshakeBurst, 1000)
 	orDefault(&l.MessagesPerSecond, 50)
 	orDefault(&l.MessageBurst, 200)
-	orDefault(&l.BytesPerSecond, 64<<10)
-	orDefault(&l.ByteBurst, 256<<10)
+	orDefault(&l.BytesPerSecond, 16<<20)
+	orDefault(&l.ByteBurst, max(4*l.BytesPerSecond, 256<<10))
 	orDefault(&l.RoutedPerSecond, 5)
 	orDefault(&l.RoutedBurst, 20)
 	orDefault(&l.FrameBytes, 64<<10)
@@ -282,6 +290,8 @@ func (l Limits) withDefaults() Limits {
 	orDefault(&l.BurstTotal, 256<<20)
 	return l
 }
+
+func (l *Limits) limitsBytes() bool { return l.BytesPerSecond > 0 && l.ByteBurst >= 0 }
 
 // behindProxy turns off the limits per address that were not set.
 func (l Limits) behindProxy() Limits {
@@ -360,5 +370,6 @@ func (c *Config) validate() error {
 		c.Limits = c.Limits.behindProxy()
 	}
 	c.Limits, c.Timeouts = c.Limits.withDefaults(), c.Timeouts.withDefaults()
+	c.budgets = new(budgetTable)
 	return nil
 }

@@ -53,13 +53,3 @@ func (g *Gate) takeOverTLS(secure *tls.Conn, below *httpConn) net.Conn {
 	below.wire = (*tlsWire)(polled)
 	return polled
 }
-
-// liftByteRate exempts a result of takeOver from Limits.BytesPerSecond. Call it before the first Read.
-func liftByteRate(conn net.Conn) {
-	switch c := conn.(type) {
-	case *meteredConn:
-		c.anyRate = true
-	case *tlsConn:
-		c.anyRate = true
-	}
-}

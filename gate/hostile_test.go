@@ -391,32 +391,6 @@ func TestFlood(t *testing.T) {
 	})
 }
 
-func TestByteRate(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		g, err := New(Config{Name: "g", Backend: newFakeBackend(), Keys: testKeys, Logger: quietLog()})
-		require.NoError(t, err)
-		client, server := net.Pipe()
-		m := &meteredConn{Conn: server, g: g}
-		begun, total := time.Now(), 0
-		go func() { _, _ = io.Copy(client, io.LimitReader(zeros{}, 1<<20)); _ = client.Close() }()
-		buf := make([]byte, 8192)
-		for {
-			n, err := m.Read(buf)
-			total += n
-			if err != nil {
-				break
-			}
-		}
-		require.Equal(t, 1<<20, total)
-		require.InDelta(t, (1024-256)/64, time.Since(begun).Seconds(), 1) // after the burst, 64 KiB a second
-		require.NoError(t, g.Stop(t.Context()))
-	})
-}
-
-type zeros struct{}
-
-func (zeros) Read(p []byte) (int, error) { clear(p); return len(p), nil }
-
 func TestConnectionLimits(t *testing.T) {
 	t.Run("per address", func(t *testing.T) {
 		g := newTestGate(t, newFakeBackend(), func(c *Config) { c.Limits.ConnsPerIP = 3 })

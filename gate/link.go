@@ -82,12 +82,13 @@ type link struct {
 	watched watchedConn
 	records *recordCursor // of a watched TLS connection, or nil
 	reader  frame.Reader
-	rate    bucket // frames; owned by the reader
+	rates   linkRates
 
 	// deadline is the read deadline in force, so that a busy connection does
 	// not set it for every frame. Owned by the reader.
 	deadline  time.Time
-	completes bool // deadline is that of a frame's completion
+	completes bool   // deadline is that of a frame's completion
+	progress  uint32 // reader.Total when that deadline was set
 
 	// writeDeadline is the write deadline in force. Owned by the writer.
 	writeDeadline time.Time
@@ -95,8 +96,7 @@ type link struct {
 	s      *session // set once by session.attach
 	mobile bool     // the client speaks frame.VersionMobile
 
-	// delayed is set when the client's frames wait for the rate limit or arrive
-	// in pieces.
+	// delayed is set when a frame arrives in pieces. The session's upkeep clears it.
 	delayed atomic.Bool
 
 	// busySeq is odd while the reader does other work; see inline.go. It
@@ -104,13 +104,14 @@ type link struct {
 	busySeq atomic.Uint32
 
 	// Guarded by s.mu.
-	lane    *lane.Conn   // may be nil; only the reader sets it
-	written uint32       // bytes taken for writing, modulo 2^32
-	writing bool         // a writer is running, or writing has ended permanently
-	full    bool         // the reader waits for room in the inbox
-	closing bool         // the goodbye is queued or sent
-	final   []byte       // the goodbye
-	why     frame.Reason // of the goodbye; constant once closing is set
+	lane      *lane.Conn   // may be nil; only the reader sets it
+	written   uint32       // bytes taken for writing, modulo 2^32
+	writing   bool         // a writer is running, or writing has ended permanently
+	paused    bool         // the reader waits for a rate limit, or for room in the inbox
+	hasPaused bool         // paused was set at the last upkeep, or since
+	closing   bool         // the goodbye is queued or sent
+	final     []byte       // the goodbye
+	why       frame.Reason // of the goodbye; constant once closing is set
 }
 
 // begin starts reading the link, in the readerPool if possible. The link counts
@@ -119,6 +120,7 @@ func (l *link) begin() {
 	l.g.wg.Add(1)
 	l.reader.BeforeRead, l.reader.Spare = l.setDeadline, &l.g.spare
 	l.reader.MaxBytes = l.g.cfg.Limits.FrameBytes
+	l.beginRates()
 	if w := l.conn.watchable(); w != nil && !l.reader.Begun() {
 		l.setDeadline(false)
 		records := recordsOf(l.conn)
@@ -147,9 +149,16 @@ func (l *link) run() {
 		if n%manyFrames == 0 && l.watched != nil {
 			l.g.readers.cover() // do not starve the other connections
 		}
+		if l.rates.readAt != 0 {
+			if err := l.awaitByteRate(); err != nil {
+				l.stop(err)
+				return
+			}
+		}
 		payload, err := l.reader.Next()
 		if err == nil {
 			l.completes = false // the next frame has its own time
+			l.countBytes(len(payload))
 			if frame.Kind(payload[0]) == frame.KindPing {
 				err = l.ping(payload[1:])
 			} else {
@@ -180,6 +189,7 @@ func (l *link) stop(err error) {
 		l.g.readers.cover()
 		defer l.g.readers.linkEnded()
 	}
+	l.chargeUpTo(l.reader.Total) // also an incomplete frame
 	reason := l.disconnectAfter(err)
 	l.s.detach(l, reason)
 	_ = l.conn.Close()
@@ -212,9 +222,15 @@ func (l *link) disconnectAfter(err error) string {
 // inRecord reports whether a part of a TLS record has arrived.
 func (l *link) inRecord() bool { return l.records != nil && l.records.partial() }
 
+// frameShare is the number of bytes of an incomplete frame that must arrive in each Timeouts.Frame.
+const frameShare = 16 << 10
+
 // setDeadline runs before every read. A partial TLS record counts as a partial frame.
 func (l *link) setDeadline(partial bool) {
 	partial = partial || l.inRecord()
+	if partial && l.completes {
+		l.delayed.Store(true)
+	}
 	t := &l.g.cfg.Timeouts
 	limit := t.Idle
 	if partial {
@@ -229,12 +245,11 @@ func (l *link) setDeadline(partial bool) {
 		l.deadline, l.completes = time.Time{}, partial
 		_ = l.conn.SetReadDeadline(time.Time{})
 		return
-	case partial && l.completes:
-		l.delayed.Store(true)
-		return // the frame's time runs from its first byte
+	case partial && l.completes && l.reader.Total-l.progress < frameShare:
+		return // keep the deadline of this part of the frame
 	}
 	now := time.Now()
-	l.deadline, l.completes = now.Add(limit), partial
+	l.deadline, l.completes, l.progress = now.Add(limit), partial, l.reader.Total
 	_ = l.conn.SetReadDeadline(l.deadline)
 	if l.leaving() { // sayGoodbyeLocked ran since the first check
 		_ = l.conn.SetReadDeadline(now.Add(t.Linger))

@@ -131,6 +131,12 @@ func (g *Gate) start(c transport, begun time.Time) {
 // streamConn is a TCP, TLS or pipe connection as a transport.
 type streamConn struct{ net.Conn }
 
+func (c *streamConn) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	noteFramed(c.Conn, n)
+	return n, err
+}
+
 func (c *streamConn) Name() string { return transportTCP }
 
 func (c *streamConn) watchable() watchedConn { return watchable(c.Conn) }
@@ -269,19 +275,19 @@ func (l *limitedListener) Close() error {
 	return l.Listener.Close()
 }
 
-// A meteredConn enforces the byte rate of a connection by pausing its reads. It
-// counts all bytes, including WebSocket pings and empty fragments.
+// A meteredConn is a connection from the network. It has the limits per address, and the rate limit
+// for overhead.
 type meteredConn struct {
 	net.Conn
-	g       *Gate
-	raw     syscall.RawConn // nil: there is none, or a watchedConn
-	slot    *ipSlot
-	turn    handshakeTurn
-	preface preface
-	late    bool   // the limits per address are left to admitLate
-	anyRate bool   // Limits.BytesPerSecond does not apply
-	rate    bucket // owned by the reading goroutine
-	close   sync.Once
+	g        *Gate
+	raw      syscall.RawConn // nil: there is none, or a watchedConn
+	slot     *ipSlot
+	turn     handshakeTurn
+	preface  preface
+	late     bool // the limits per address are left to admitLate
+	anyRate  bool // Limits.BytesPerSecond does not apply
+	overhead overheadMeter
+	close    sync.Once
 }
 
 // admit applies the limits per address, and closes a connection that exceeds them.
@@ -317,28 +323,31 @@ func (c *meteredConn) admitLate() bool {
 // RemoteAddr returns the address of the client.
 func (c *meteredConn) RemoteAddr() net.Addr { return c.preface.remote(c.Conn) }
 
-// Read reads, then pauses as long as the byte rate is exceeded.
+const (
+	// maxReadBytes bounds the overhead of one read, and so the pause that follows it.
+	maxReadBytes = 128 << 10
+	// longReadBytes is the size of a read after which more data is likely to follow.
+	longReadBytes = 16 << 10
+)
+
+// Read pauses as long as the rate for overhead is exceeded, and then reads.
 func (c *meteredConn) Read(p []byte) (int, error) {
 	c.turn.beforeRead()
-	n, err := c.preface.read(c.g, c.Conn, p)
+	if c.overhead.unframed >= overheadStep {
+		if err := c.awaitOverheadRate(); err != nil {
+			return 0, err
+		}
+	}
+	n, err := c.preface.read(c.g, c.Conn, p[:min(len(p), maxReadBytes)])
 	if n == 0 {
 		return 0, err
 	}
-	pause := c.charge(n)
-	if pause > 0 && err == nil {
-		err = c.g.pause(pause)
+	if n >= longReadBytes {
+		c.g.readers.cover() // a large frame must not delay other connections
 	}
+	c.overhead.unframed += int32(n) + 1 // the read counts too, for a client that sends single bytes
 	c.turn.afterRead()
 	return n, err
-}
-
-// charge counts n bytes, and returns how long the reader must pause.
-func (c *meteredConn) charge(n int) time.Duration {
-	if c.anyRate {
-		return 0
-	}
-	lim := &c.g.cfg.Limits
-	return c.rate.take(c.g.clock(), float64(n), lim.BytesPerSecond, lim.ByteBurst)
 }
 
 func (c *meteredConn) Write(p []byte) (int, error) {

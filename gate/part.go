@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -58,6 +59,7 @@ type PartConfig struct {
 	// Origins defaults to the pages of the local machine. With TLS, a TCPAddr without a scheme gets
 	// the scheme tls://. Proxies must be empty: the part uses those of the server. ProxyProtocol
 	// (-proxy-protocol) and the limits per IP address also apply to the server's HTTP listener.
+	// -gate-message-rate and -gate-byte-rate set Limits.MessagesPerSecond and BytesPerSecond.
 	//
 	// Without Keys and TokenKeys, the key is random. It is stored in the database, unless that is the embedded store.
 	Gate Config
@@ -97,7 +99,21 @@ func (p *part) flags(fs *flag.FlagSet) {
 	fs.StringVar(&c.Gate.WebSocketURL, "gate-ws-url", c.Gate.WebSocketURL, "`URL` under which clients reach the WebSocket listener")
 	fs.BoolVar(&c.Gate.ProxyProtocol, "proxy-protocol", c.Gate.ProxyProtocol, "read the client's address from the PROXY protocol header of connections from -proxies")
 	fs.StringVar(&c.TokenKeys, "token-keys", c.TokenKeys, "`file` with a line ID SECRET for each key of login tokens; the first one signs (default: a key in the database)")
+	fs.Func("gate-message-rate", "`messages` per second from one client above which the gateway delays it, or -1 for no limit (default 50)", setRate(&c.Gate.Limits.MessagesPerSecond))
+	fs.Func("gate-byte-rate", "`bytes` per second from one client above which the gateway delays it, or -1 for no limit (default 16777216)", setRate(&c.Gate.Limits.BytesPerSecond))
 	fs.BoolVar(&c.AnyGate, "any-gate", c.AnyGate, "make login tokens valid at every gateway, for gateways behind one address")
+}
+
+// setRate returns the parser of a flag for one of the rates in Limits.
+func setRate(rate *float64) func(string) error {
+	return func(text string) error {
+		n, err := strconv.ParseInt(text, 10, 64)
+		if err != nil || n == 0 || n < -1 {
+			return errors.New("want a positive whole number, or -1 for no limit")
+		}
+		*rate = float64(n)
+		return nil
+	}
 }
 
 func (p *part) setup(ctx context.Context, s *server.Server) (err error) {

@@ -4,12 +4,17 @@
 
 package gate
 
-import "github.com/troupe-go/troupe/gate/internal/frame"
+import (
+	"time"
+
+	"github.com/troupe-go/troupe/gate/internal/frame"
+)
 
 // A pulse counts upkeep ticks, which are one second apart.
 type pulse struct {
-	silent int32 // since the client's last frame
-	probe  int32 // since the last probe, from 1 on; 0: there is no recent one
+	silent  int32 // since the client's last frame
+	probe   int16 // since the last probe, from 1 on; 0: there is no recent one
+	delayed int16 // in a row in which the client's frames have waited; see reassureLocked
 }
 
 const (
@@ -44,14 +49,57 @@ func (l *link) pongLocked(stamp uint64) []byte {
 	return pong.Append(make([]byte, 0, 32))
 }
 
-// reassureLocked sends an unsolicited pong if the client's pings may be queued
-// behind its requests. The client would otherwise treat the silence as a dead
-// connection.
-func (s *session) reassureLocked() {
-	if l := s.link; l != nil && l.mobile && (l.delayed.Swap(false) || l.full) && len(s.out.queue) == 0 {
+// pauseLocked records that the reader is about to wait. The reader clears l.paused afterward.
+// The first pause sends a pong at once, because the next upkeep may be too late for a ping under way.
+func (l *link) pauseLocked() {
+	if !l.hasPaused && l.s.link == l {
+		l.volunteerPongLocked()
+	}
+	l.paused, l.hasPaused = true, true
+}
+
+// volunteerPongLocked sends an unsolicited pong, unless other frames are about to be written.
+func (l *link) volunteerPongLocked() {
+	if s := l.s; l.mobile && len(s.out.queue) == 0 {
 		s.out.enqueue(entry{raw: true, body: l.pongLocked(0)})
 		s.wakeLocked()
 	}
+}
+
+// reassureLocked runs once a second. It keeps a client connected whose pings and acknowledgments may be
+// queued behind its requests. The client would otherwise treat the silence as a dead connection.
+func (s *session) reassureLocked() {
+	l := s.link
+	if l == nil {
+		return
+	}
+	wasDelayed := l.delayed.Swap(false) || l.hasPaused
+	l.hasPaused = l.paused
+	if !wasDelayed {
+		s.pulse.delayed = 0
+		return
+	}
+	if l.paused { // the client is neither slow nor silent if the gate does not read
+		s.behind.restart(time.Now())
+		s.pulse.silent = 0
+	}
+	l.volunteerPongLocked()
+	s.pulse.delayed++
+	// Older clients misread an unsolicited pong, but wait for three heartbeats.
+	if !l.mobile && time.Duration(s.pulse.delayed)*time.Second >= s.g.cfg.Timeouts.Heartbeat {
+		s.pulse.delayed = 0
+		s.sendEmptyRepliesLocked(1)
+	}
+}
+
+// sendEmptyRepliesLocked sends n replies to request 0, which clients of all versions ignore and acknowledge.
+func (s *session) sendEmptyRepliesLocked(n int) {
+	body := new(frame.Reply).AppendBody(nil)
+	for range n {
+		s.out.add(frame.KindReply, body, true)
+	}
+	s.measureLocked()
+	s.wakeLocked()
 }
 
 // liveness is what a gate knows about the client of a session.
@@ -64,25 +112,19 @@ const (
 )
 
 // probe returns whether the session's client is there, and starts a probe if that is not known.
-// The probe consists of replies to request 0, which clients of all versions ignore and acknowledge.
 func (s *session) probe() liveness {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch p := &s.pulse; {
 	case s.link == nil:
 		return clientMissing
-	case p.silent < recentTicks || p.silent < p.probe:
+	case p.silent < recentTicks || p.silent < int32(p.probe):
 		return clientAlive
 	case p.probe > answerTicks:
 		return clientMissing
 	case p.probe == 0:
 		p.probe = 1
-		body := new(frame.Reply).AppendBody(nil)
-		for range probeFrames {
-			s.out.add(frame.KindReply, body, true)
-		}
-		s.measureLocked()
-		s.wakeLocked()
+		s.sendEmptyRepliesLocked(probeFrames)
 	}
 	return clientProbed
 }

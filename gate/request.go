@@ -84,21 +84,6 @@ func (l *link) heardLocked(seq uint64) error {
 
 var errAckedTooMuch = protocolError("acknowledged a number that was never sent")
 
-// throttle counts a frame. Above the rate limit it pauses or, with FloodClose,
-// ends the connection.
-func (l *link) throttle() error {
-	lim := &l.g.cfg.Limits
-	pause := l.rate.take(l.g.clock(), 1, lim.MessagesPerSecond, lim.MessageBurst)
-	if pause == 0 {
-		return nil
-	}
-	if l.g.cfg.OnFlood == FloodClose {
-		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonFlood, RetryMillis: 1000}}
-	}
-	l.delayed.Store(true)
-	return l.g.pause(pause)
-}
-
 // pause waits, unless the gate stops first.
 func (g *Gate) pause(d time.Duration) error {
 	g.readers.cover()
@@ -130,9 +115,9 @@ func (l *link) request(r frame.Request) error {
 	lim := &s.g.cfg.Limits
 	for s.link == l && (over(len(s.inbox)+1, lim.InboxRequests) || len(s.inbox) > 0 && over(s.inboxBytes+len(r.Args), lim.InboxBytes)) {
 		s.g.readers.cover()
-		l.full = true
+		l.pauseLocked()
 		s.changed.Wait()
-		l.full = false
+		l.paused = false
 	}
 	if s.link != l || s.state != sessionOpen {
 		return errDetached

@@ -40,9 +40,7 @@ func (g *Gate) webSocketHandler(limitsBytes bool) http.Handler {
 		if conn == nil {
 			return
 		}
-		if !limitsBytes {
-			liftByteRate(conn.Conn)
-		}
+		meterOf(conn).anyRate = !limitsBytes
 		if !g.enter() {
 			_ = conn.Close()
 			return

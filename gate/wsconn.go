@@ -53,6 +53,7 @@ func (c *wsConn) Read(p []byte) (int, error) {
 			c.answer()
 		}
 		if n > 0 {
+			noteFramed(c.Conn, n)
 			return n, nil // the next call returns the error, if any
 		}
 		if err != nil && c.failed == nil {

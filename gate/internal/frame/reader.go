@@ -97,6 +97,9 @@ func (r *Reader) newBuffer(size int) []byte {
 // Begun reports whether some of the next frame was read already.
 func (r *Reader) Begun() bool { return r.end > r.start }
 
+// Unread returns the number of bytes that Total counts and Next has not returned.
+func (r *Reader) Unread() int { return r.end - r.start }
+
 // Buffered returns the number of bytes held, for tests of the memory bound.
 func (r *Reader) Buffered() int { return cap(r.buf) }
 
