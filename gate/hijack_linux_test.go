@@ -22,12 +22,7 @@ const upgradeRequest = "GET /gate HTTP/1.1\r\nHost: game\r\nConnection: upgrade\
 // upgraded reads the response to upgradeRequest.
 func upgraded(t *testing.T, conn net.Conn) *wsHeard {
 	require.NoError(t, conn.SetDeadline(time.Now().Add(patience)))
-	r := bufio.NewReader(conn)
-	response, err := http.ReadResponse(r, nil)
-	require.NoError(t, err)
-	require.NoError(t, response.Body.Close())
-	require.Equal(t, http.StatusSwitchingProtocols, response.StatusCode)
-	return &wsHeard{r: r}
+	return &wsHeard{r: afterUpgrade(t, conn)}
 }
 
 func write(t *testing.T, conn net.Conn, b []byte) {

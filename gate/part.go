@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"sync"
 	"syscall"
 	"time"
 
@@ -145,6 +146,7 @@ func (p *part) setup(ctx context.Context, s *server.Server) (err error) {
 		return err
 	}
 	if !p.hasGate(s) {
+		s.Share(&absentGate{log: s.Node().Logger()})
 		return nil
 	}
 	s.Share(routePlanner{p, s})
@@ -153,6 +155,19 @@ func (p *part) setup(ctx context.Context, s *server.Server) (err error) {
 
 func (p *part) hasGate(s *server.Server) bool {
 	return s.Config().HTTP != server.Off || p.tcp != nil || p.ws != nil || s.Config().Offline
+}
+
+// absentGate implements the server's absentGate.
+type absentGate struct {
+	log    *slog.Logger
+	warned sync.Once
+}
+
+func (a *absentGate) WarnOfMissingRoutes() {
+	a.warned.Do(func() {
+		a.log.Warn("gate: Server.Handler has no /login and no /gate, because -http is off",
+			"remedy", "let the server listen on -http, and wrap its routes with server.Config.Middleware")
+	})
 }
 
 // check finds the errors of start that need no running node, before a successor reports readiness.
@@ -208,6 +223,7 @@ func (r routePlanner) PlannedRoutes() (patterns []string) {
 
 func (p *part) start(ctx context.Context, s *server.Server) error {
 	if !p.hasGate(s) {
+		s.Node().Logger().Info("gate: not started, because -http is off and the gateway has no listener of its own")
 		return nil
 	}
 	cfg, err := p.gateConfig(s)

@@ -3,11 +3,14 @@
 package gate
 
 import (
+	"bytes"
 	"crypto/sha1" //nolint:gosec // the protocol's
 	"encoding/base64"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"strings"
@@ -27,7 +30,7 @@ func (g *Gate) ServeWebSocket(l net.Listener) error { return g.accept(l, g.serve
 // WebSocketHandler returns an HTTP handler that upgrades requests to sessions, to mount on
 // the application's own server. The limits per IP address apply to requests over TLS, and to all
 // if Config.Proxies is set. The gate limits frame rates and sizes, but not byte rates. WebSockets
-// over HTTP/2 are not supported.
+// over HTTP/2 are not supported. A middleware that wraps the http.ResponseWriter needs a method Unwrap or Hijack.
 //
 // The gate owns the hijacked connection, and closes it at Stop. Other code must not use or close it.
 func (g *Gate) WebSocketHandler() http.Handler { return g.webSocketHandler(false) }
@@ -68,10 +71,9 @@ func (g *Gate) openWebSocket(w http.ResponseWriter, r *http.Request, counted boo
 			return nil
 		}
 	}
-	conn, err := g.upgrade(w, r)
-	if err != nil {
+	conn := g.upgrade(w, r)
+	if conn == nil {
 		slot.leave()
-		g.refused("upgrade", "no WebSocket handshake; a proxy in front must pass on Upgrade and Connection", "remote", r.RemoteAddr, "error", quote(err.Error()))
 		return nil
 	}
 	if conn.slot = slot; client.Forwarded {
@@ -87,8 +89,39 @@ func (g *Gate) openWebSocket(w http.ResponseWriter, r *http.Request, counted boo
 }
 
 // upgrade performs the handshake of RFC 6455, section 4.2, and hijacks the
-// connection. If it returns an error, it has already sent a response.
-func (g *Gate) upgrade(w http.ResponseWriter, r *http.Request) (*wsConn, error) {
+// connection. It returns nil if it has refused the request, or the client has gone.
+func (g *Gate) upgrade(w http.ResponseWriter, r *http.Request) *wsConn {
+	if err := checkUpgrade(w, r); err != nil {
+		g.refused("upgrade", "no WebSocket handshake; a proxy in front must pass on Upgrade and Connection", "remote", r.RemoteAddr, "error", quote(err.Error()))
+		return nil
+	}
+	response := upgradeResponse(w.Header(), r)
+	raw, buffered, err := http.NewResponseController(w).Hijack()
+	if err != nil {
+		g.refused("middleware", "an HTTP middleware prevents the WebSocket upgrade; give its ResponseWriter a method Unwrap, or let this route bypass it",
+			"wrapper", fmt.Sprintf("%T", lastWrapper(w)), "error", quote(err.Error()))
+		http.Error(w, "the server cannot upgrade this connection; see its log", http.StatusInternalServerError)
+		return nil
+	}
+	// The response bypasses w, because a middleware may hold back the status or encode the body.
+	if limit := g.cfg.Timeouts.Handshake; limit > 0 {
+		_ = raw.SetWriteDeadline(time.Now().Add(limit))
+	}
+	if _, err := raw.Write(response); err != nil {
+		_ = raw.Close()
+		return nil
+	}
+	_ = raw.SetWriteDeadline(time.Time{})
+	early, _ := buffered.Reader.Peek(buffered.Reader.Buffered())
+	return &wsConn{
+		Conn: g.takeOver(raw), controlTimeout: g.cfg.Timeouts.Write, linger: g.cfg.Timeouts.Linger, buffers: &g.buffers, early: append([]byte(nil), early...),
+		// One frame may use up a message; several small ones may share it.
+		frames: wsFrames{limits: &g.cfg.Limits, now: time.Now, most: max(g.cfg.Limits.FrameBytes, maxHelloBytes) + frame.HeaderBytes},
+	}
+}
+
+// checkUpgrade validates a client's handshake. If it returns an error, it has already sent a response.
+func checkUpgrade(w http.ResponseWriter, r *http.Request) error {
 	key := r.Header.Get("Sec-Websocket-Key")
 	nonce, err := base64.StdEncoding.DecodeString(strings.TrimSpace(key))
 	status, text := 0, ""
@@ -108,29 +141,43 @@ func (g *Gate) upgrade(w http.ResponseWriter, r *http.Request) (*wsConn, error) 
 	}
 	if status != 0 {
 		http.Error(w, text, status)
-		return nil, errors.New(text)
+		return errors.New(text)
 	}
-	sum := sha1.Sum([]byte(strings.TrimSpace(key) + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11")) //nolint:gosec // the protocol's
-	w.Header().Set("Connection", "Upgrade")
-	w.Header().Set("Upgrade", "websocket")
-	w.Header().Set("Sec-Websocket-Accept", base64.StdEncoding.EncodeToString(sum[:]))
+	return nil
+}
+
+// upgradeResponse returns the response that accepts r. It includes the headers that a middleware has
+// set, such as cookies, except those that describe a body.
+func upgradeResponse(set http.Header, r *http.Request) []byte {
+	header := make(http.Header, len(set)+4)
+	maps.Copy(header, set)
+	for _, name := range []string{"Content-Encoding", "Content-Length", "Transfer-Encoding"} {
+		delete(header, name)
+	}
+	sum := sha1.Sum([]byte(strings.TrimSpace(r.Header.Get("Sec-Websocket-Key")) + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11")) //nolint:gosec // the protocol's
+	header.Set("Connection", "Upgrade")
+	header.Set("Upgrade", "websocket")
+	header.Set("Sec-Websocket-Accept", base64.StdEncoding.EncodeToString(sum[:]))
 	if offers(r.Header, Subprotocol) {
-		w.Header().Set("Sec-Websocket-Protocol", Subprotocol)
+		header.Set("Sec-Websocket-Protocol", Subprotocol)
 	}
-	w.WriteHeader(http.StatusSwitchingProtocols)
-	if late, ok := w.(interface{ WriteHeaderNow() }); ok { // gin delays the header until this call
-		late.WriteHeaderNow()
+	response := bytes.NewBuffer(make([]byte, 0, 256))
+	response.WriteString("HTTP/1.1 101 Switching Protocols\r\n")
+	_ = header.Write(response) // a bytes.Buffer does not fail
+	response.WriteString("\r\n")
+	return response.Bytes()
+}
+
+// lastWrapper returns the ResponseWriter at which the search of http.ResponseController for Hijack ends.
+func lastWrapper(w http.ResponseWriter) http.ResponseWriter {
+	for {
+		_, hijacks := w.(http.Hijacker)
+		wrapper, unwraps := w.(interface{ Unwrap() http.ResponseWriter })
+		if hijacks || !unwraps {
+			return w
+		}
+		w = wrapper.Unwrap()
 	}
-	raw, buffered, err := http.NewResponseController(w).Hijack()
-	if err != nil {
-		return nil, err
-	}
-	early, _ := buffered.Reader.Peek(buffered.Reader.Buffered())
-	return &wsConn{
-		Conn: g.takeOver(raw), controlTimeout: g.cfg.Timeouts.Write, linger: g.cfg.Timeouts.Linger, buffers: &g.buffers, early: append([]byte(nil), early...),
-		// One frame may use up a message; several small ones may share it.
-		frames: wsFrames{limits: &g.cfg.Limits, now: time.Now, most: max(g.cfg.Limits.FrameBytes, maxHelloBytes) + frame.HeaderBytes},
-	}, nil
 }
 
 // lists reports whether a comma-separated header contains word, in any letter

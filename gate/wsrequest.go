@@ -87,12 +87,7 @@ func (a *httpAnswer) Header() http.Header { return a.header }
 
 func (a *httpAnswer) Write(p []byte) (int, error) { return a.body.Write(p) }
 
-// WriteHeader sends the answer to an upgrade at once; others wait for their body.
-func (a *httpAnswer) WriteHeader(status int) {
-	if a.status = status; status == http.StatusSwitchingProtocols {
-		_ = a.send()
-	}
-}
+func (a *httpAnswer) WriteHeader(status int) { a.status = status }
 
 func (a *httpAnswer) send() error {
 	head := bytes.NewBuffer(make([]byte, 0, 256))

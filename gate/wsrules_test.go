@@ -3,12 +3,14 @@
 package gate
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"net/http/httptest"
 	"slices"
 	"strings"
@@ -221,7 +223,7 @@ func (rule wsRule) check(t *testing.T) {
 	hello := frame.Hello{MinVersion: 1, MaxVersion: 1, Token: loginToken(player7)}
 	_, err = conn.Write(ws(aMessage, string(hello.Append(nil))))
 	require.NoError(t, err)
-	heard := wsHeard{r: conn}
+	heard := wsHeard{r: afterUpgrade(t, conn)}
 	require.NoError(t, heard.until(func() bool { return heard.welcome }))
 	synctest.Wait()
 
@@ -252,6 +254,16 @@ func (rule wsRule) check(t *testing.T) {
 	require.Equal(t, rule.end == saysGoodbye, heard.closed)
 	require.Equal(t, rule.echo, heard.echo)
 	require.Equal(t, rule.pongs, heard.pongs)
+}
+
+// afterUpgrade reads the response to an upgrade, and returns the rest of the stream.
+func afterUpgrade(t *testing.T, conn io.Reader) io.Reader {
+	r := bufio.NewReader(conn)
+	response, err := http.ReadResponse(r, nil)
+	require.NoError(t, err)
+	require.NoError(t, response.Body.Close())
+	require.Equal(t, http.StatusSwitchingProtocols, response.StatusCode)
+	return r
 }
 
 // wsHeard is what a client has heard.

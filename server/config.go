@@ -10,6 +10,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"net/http"
 	"net/netip"
 	"net/url"
 	"path/filepath"
@@ -59,6 +60,11 @@ type Config struct {
 	// Server.Handle. Defaults to DefaultHTTP. An address that is not loopback needs TLSCert or
 	// PlainText.
 	HTTP string
+	// Middleware wraps the routes for players: those of the game and of all parts, such as /login and
+	// /gate. It does not see the server's /health and /ready, and sees other requests only while the
+	// server serves, not while it waits for a handover or after one. New calls it once, after Part.Configure.
+	// For WebSockets, a wrapper of the http.ResponseWriter needs a method Unwrap or Hijack. Defaults to none.
+	Middleware func(next http.Handler) http.Handler
 	// URL (-url) is the address under which players reach this node's HTTP listener, such as
 	// "https://game-1.example". Defaults to the listener's address, unless that is all interfaces.
 	URL string

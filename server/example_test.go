@@ -5,7 +5,10 @@ package server_test
 import (
 	"context"
 	"fmt"
+	"log/slog"
+	"net/http"
 	"os"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/orm"
@@ -40,6 +43,27 @@ func miningGame() server.Config {
 // Main is the whole main function of a game. It runs until the process receives a signal.
 func ExampleMain() {
 	server.Main(miningGame())
+}
+
+// Config.Middleware wraps the routes for players, including the login and the gateway.
+func ExampleConfig_middleware() {
+	cfg := miningGame()
+	cfg.Middleware = middleware
+	server.Main(cfg)
+}
+
+// middleware limits the time of each request, and logs it.
+func middleware(next http.Handler) http.Handler {
+	limited := http.TimeoutHandler(next, 30*time.Second, "timeout")
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/gate" { // http.TimeoutHandler does not support WebSockets
+			next.ServeHTTP(w, r)
+			return
+		}
+		begun := time.Now()
+		limited.ServeHTTP(w, r)
+		slog.Info("request", "path", r.URL.Path, "client", r.RemoteAddr, "took", time.Since(begun))
+	})
 }
 
 // The server runs twice on one data directory. Stop saves the actors, so the gold survives.

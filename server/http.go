@@ -38,7 +38,20 @@ func (s *Server) HandleAdmin(pattern string, handler http.Handler) {
 }
 
 // Handler returns the routes for players, for tests and for a program with its own HTTP server.
-func (s *Server) Handler() http.Handler { return s.handlerOf(&s.public) }
+// To wrap the routes, set Config.Middleware instead. A server without any listener for players has
+// no gateway, and therefore neither /login nor /gate.
+func (s *Server) Handler() http.Handler {
+	if gate, ok := Shared[absentGate](s); ok {
+		gate.WarnOfMissingRoutes()
+	}
+	return s.handlerOf(&s.public)
+}
+
+// An absentGate is shared by package gate on a server that gets no gateway.
+type absentGate interface {
+	// WarnOfMissingRoutes logs once why the routes of the gateway do not exist.
+	WarnOfMissingRoutes()
+}
 
 // AdminHandler is Handler for the routes of operators.
 func (s *Server) AdminHandler() http.Handler { return s.handlerOf(&s.private) }
@@ -54,9 +67,9 @@ func (s *Server) handlerOf(t *site) http.Handler {
 			t.mux.ServeHTTP(w, r)
 		case s.servePublicHealth(w, r):
 		case s.handover != nil:
-			s.handover.servePlayer(w, r, http.HandlerFunc(s.servePlayer))
+			s.handover.servePlayer(w, r, s.players)
 		default:
-			s.servePlayer(w, r)
+			s.players.ServeHTTP(w, r)
 		}
 	})
 }
@@ -169,6 +182,17 @@ func (s *Server) addAdminRoutes() {
 	s.HandleAdmin("GET /{$}", http.RedirectHandler("admin/", http.StatusFound))
 	s.HandleAdmin("GET /health", s.healthHandler(s.isAlive))
 	s.HandleAdmin("GET /ready", s.healthHandler(isReady))
+}
+
+func (s *Server) applyMiddleware() error {
+	s.players = http.HandlerFunc(s.servePlayer)
+	if s.cfg.Middleware != nil {
+		s.players = s.cfg.Middleware(s.players)
+	}
+	if s.players == nil {
+		return badConfig("Config.Middleware returned no handler")
+	}
+	return nil
 }
 
 // servePlayer serves the routes for players.

@@ -50,6 +50,7 @@ type Server struct {
 
 	public, private site
 	publicAdmin     http.ServeMux // see Config.AdminPublic
+	players         http.Handler  // servePlayer within Config.Middleware
 	ready           atomic.Bool
 
 	done     chan struct{} // closed by Quit
@@ -118,6 +119,9 @@ func (s *Server) assemble(ctx context.Context) (err error) {
 	}
 	if s.cfg.AdminPublic && s.cfg.Admin.Allow == nil { // behind a proxy, every player looks like a local user
 		return badConfig("-admin-public needs -admin-tokens, or Config.Admin.Allow")
+	}
+	if err := s.applyMiddleware(); err != nil {
+		return err
 	}
 	s.keepErrors()
 	if s.cfg.Node.Cluster == nil {
