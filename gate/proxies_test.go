@@ -143,12 +143,12 @@ func TestSilentWebSocketIsPinged(t *testing.T) {
 		hello := frame.Hello{MinVersion: 1, MaxVersion: 1, Token: loginToken(player7)}
 		_, err := conn.Write(ws(aMessage, string(hello.Append(nil))))
 		require.NoError(t, err)
-		heard := wsHeard{r: conn}
+		heard := wsHeard{r: afterUpgrade(t, conn)}
 		require.NoError(t, heard.until(func() bool { return heard.welcome }))
 		for range 2 {
 			begun := time.Now()
 			var ping uint16
-			require.NoError(t, binary.Read(conn, binary.BigEndian, &ping))
+			require.NoError(t, binary.Read(heard.r, binary.BigEndian, &ping))
 			require.EqualValues(t, aPing<<8, ping)
 			require.Equal(t, 30*time.Second, time.Since(begun))
 		}

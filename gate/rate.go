@@ -158,7 +158,7 @@ func (l *link) delay(pause time.Duration, limit rateLimit, perSecond float64) er
 	s.mu.Unlock()
 	err := l.g.pause(pause)
 	s.mu.Lock()
-	l.paused = false
+	l.full = false
 	s.mu.Unlock()
 	return err
 }
