@@ -144,41 +144,25 @@ func (s *session) pollProbe(args probeArgs) (reply probeReply, dead *link) {
 	case l == nil || s.state != sessionOpen:
 		return probeReply{Client: clientMissing}, nil
 	case args.Seq == 0:
-		return probeReply{Client: clientProbed, Seq: s.sendProbeLocked()}, nil
+		first := s.out.next
+		s.sendEmptyRepliesLocked(probeFrames)
+		return probeReply{Client: clientProbed, Seq: first}, nil
 	case args.Age >= anyFrameAfter && s.isSendingLocked():
 		return probeReply{Client: clientAlive}, nil
 	case args.Age < answerTime:
 		return probeReply{Client: clientProbed}, nil
-	case s.mayBeTransferringLocked():
+	case s.mayBeDownloadingLocked():
 		return probeReply{Client: clientMissing}, nil
 	}
 	return probeReply{Client: clientMissing}, l
 }
 
-// sendProbeLocked queues the frames of a probe, and returns the sequence number of the first.
-func (s *session) sendProbeLocked() (first uint64) {
-	first = s.out.next
-	body := new(frame.Reply).AppendBody(nil)
-	for range probeFrames {
-		s.out.add(frame.KindReply, body, true)
-	}
-	s.measureLocked()
-	s.wakeLocked()
-	return first
-}
-
 // isSendingLocked reports whether a frame of the client, or a part of one, has arrived since the last upkeep.
-func (s *session) isSendingLocked() bool {
-	l := s.link
-	return s.pulse.silent == 0 || l.mobile && l.delayed.Load() // only a mobile link clears delayed
-}
+func (s *session) isSendingLocked() bool { return s.pulse.silent == 0 || s.link.delayed.Load() }
 
-// mayBeTransferringLocked reports whether a full inbox or a download can explain the client's silence. A
-// resume would restart that download, and so would each further probe.
-func (s *session) mayBeTransferringLocked() bool {
-	if s.link.full {
-		return true
-	}
+// mayBeDownloadingLocked reports whether a download can explain the client's silence. A resume would
+// restart that download, and so would each further probe.
+func (s *session) mayBeDownloadingLocked() bool {
 	silence := time.Duration(s.pulse.silent) * time.Second
 	if silence > s.g.cfg.Timeouts.Heartbeat+answerTime { // a download does not hold back pings
 		return false
