@@ -17,7 +17,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
@@ -75,10 +77,10 @@ type Config struct {
 	// Defaults to 10 s.
 	ConnectTimeout time.Duration
 	// SilenceTimeout is the silence after which a client that expects data resumes on a new
-	// connection. The client pings after half of it. The other half is at least four round trips,
-	// and doubles with each such resume, up to three heartbeats. If a dial takes half of
-	// SilenceTimeout, the client also asks Login for another gate. Defaults to 2 s; negative
-	// turns both off.
+	// connection. It expects data after a request or a heartbeat, and during a stream of pushes.
+	// The client pings after half of it. The other half is at least four round trips, and doubles
+	// with each such resume, up to three heartbeats. If a dial takes half of SilenceTimeout, the
+	// client also asks Login for another gate. Defaults to 2 s; negative turns both off.
 	SilenceTimeout time.Duration
 	// BackoffMin and BackoffMax bound the pause between attempts to connect.
 	// Default to 50 ms and 5 s.
@@ -192,6 +194,8 @@ type Client struct {
 	done   chan struct{}
 	begun  time.Time
 	hurry  chan struct{} // skips the pause before the next attempt
+	// leaving is set, under mu, when Close has sent the goodbye. The client then only waits for the gate's.
+	leaving atomic.Bool
 
 	mu    sync.Mutex
 	conn  stream // nil while disconnected
@@ -229,6 +233,7 @@ type Client struct {
 	attempts  int           // since the last connection that lasted; see lasting
 	contact   uint64        // the gate's time in the last pong; 0 before the first session
 	denied    bool          // the gate has denied the last login token
+	greeted   time.Duration // when this connection's hello was sent
 	since     time.Time     // when this connection was welcomed
 }
 
@@ -378,6 +383,9 @@ func (c *Client) submit(r frame.Request, done chan result) error {
 	if c.ended != nil {
 		return c.ended
 	}
+	if c.leaving.Load() {
+		return ErrClosed
+	}
 	if len(c.pending) >= c.cfg.MaxUnanswered {
 		return ErrTooMany
 	}
@@ -400,23 +408,31 @@ func (c *Client) submit(r frame.Request, done chan result) error {
 	return nil
 }
 
-// writeTimeout bounds a write. The deadline is renewed at most once a second, so a write may get 1 s less.
-const writeTimeout = 10 * time.Second
+// writeTimeout bounds the write of each writeBytes. The deadline is renewed at most once a second, so a
+// write may get 1 s less.
+const (
+	writeTimeout = 10 * time.Second
+	writeBytes   = 64 << 10
+)
 
 // writeLocked writes whole frames. It returns no error, because the reader also notices a failed connection.
 func (c *Client) writeLocked(raw []byte) {
 	if c.conn == nil {
 		return
 	}
-	if now := time.Now(); c.writeUntil.Sub(now) < writeTimeout-time.Second {
-		c.writeUntil = now.Add(writeTimeout)
-		_ = c.conn.SetWriteDeadline(c.writeUntil)
-	}
-	if c.written += uint32(len(raw)); c.lane != nil {
+	c.written += uint32(len(raw))
+	if c.lane != nil {
 		c.lane.Copy(raw)
 	}
-	if _, err := c.conn.Write(raw); err != nil {
-		_ = c.conn.Close()
+	for piece := range slices.Chunk(raw, writeBytes) {
+		if now := time.Now(); c.writeUntil.Sub(now) < writeTimeout-time.Second {
+			c.writeUntil = now.Add(writeTimeout)
+			_ = c.conn.SetWriteDeadline(c.writeUntil)
+		}
+		if _, err := c.conn.Write(piece); err != nil {
+			_ = c.conn.Close()
+			return
+		}
 	}
 }
 
@@ -455,20 +471,24 @@ func (c *Client) Err() error {
 // Done is closed when the client has ended, by Close or by the server.
 func (c *Client) Done() <-chan struct{} { return c.done }
 
-// closeTimeout bounds the wait for a gate that does not read the goodbye.
+// closeTimeout bounds the wait for a gate that does not confirm the goodbye.
 const closeTimeout = time.Second
 
-// Close logs out and waits for the client's goroutine. Unanswered requests
-// fail with ErrClosed.
+// Close logs out and waits for the client's goroutine. It waits up to 1 s for the gate's
+// confirmation. Unanswered requests fail with ErrClosed.
 func (c *Client) Close() error {
-	defer time.AfterFunc(closeTimeout, c.cancel).Stop() // closes the connection under a blocked write
+	defer time.AfterFunc(closeTimeout, c.cancel).Stop() // also closes the connection under a blocked write
 	c.mu.Lock()
-	if c.ready {
+	switch {
+	case !c.ready:
+		c.cancel()
+	case !c.leaving.Load():
+		// The connection stays open. A gate whose write fails closes it, and would not read the goodbye.
+		c.leaving.Store(true)
 		bye := frame.Goodbye{Reason: frame.ReasonBye}
 		c.writeLocked(bye.Append(nil))
 	}
 	c.mu.Unlock()
-	c.cancel()
 	<-c.done
 	return nil
 }

@@ -23,6 +23,9 @@ func (c *Client) handle(payload []byte, from *frame.Reader) error {
 	if err != nil {
 		return err
 	}
+	if c.leaving.Load() && kind != frame.KindGoodbye {
+		return nil
+	}
 	switch kind {
 	case frame.KindPush:
 		p, err := frame.ParsePush(body)
@@ -34,6 +37,8 @@ func (c *Client) handle(payload []byte, from *frame.Reader) error {
 		}
 		if p.Seq == 0 {
 			c.watch.streams()
+		} else {
+			c.watch.pushed()
 		}
 		if c.cfg.OnPush != nil {
 			c.mirrors.used = c.mirrors.used || p.Event == liveEvent
@@ -69,6 +74,7 @@ func (c *Client) handle(payload []byte, from *frame.Reader) error {
 			return err
 		}
 		c.pong(p)
+		c.watch.answered(p)
 		c.emptyStaleMirrors()
 		return nil
 	case frame.KindLane:

@@ -29,7 +29,7 @@ func (c *Client) run() {
 			c.attempts = 0
 		}
 		c.lose(err)
-		if c.ctx.Err() != nil {
+		if c.ctx.Err() != nil || c.leaving.Load() {
 			c.end(ErrClosed)
 			return
 		}
@@ -133,6 +133,9 @@ func (c *Client) lose(err error) {
 	}
 	c.conn, c.ready, c.abort = nil, false, nil
 	c.mu.Unlock()
+	if c.leaving.Load() {
+		err = ErrClosed
+	}
 	if was {
 		c.report(Event{State: Disconnected, Err: err})
 	}
@@ -275,6 +278,7 @@ func (c *Client) connect(attempt context.Context) (stream, error) {
 		hello.Resume, hello.Token, hello.LastSeq = true, c.token, c.lastSeq
 	}
 	c.conn, c.writeUntil, c.written = conn, time.Time{}, 0
+	c.greeted = c.now()
 	c.writeLocked(hello.Append(nil))
 	c.mu.Unlock()
 	return conn, nil
@@ -303,7 +307,7 @@ func (c *Client) welcome(payload []byte) error {
 	}
 	c.mu.Lock()
 	c.ready = true
-	c.startWatchLocked(c.conn)
+	c.startWatchLocked(&w)
 	if w.MaxFrameBytes > 0 {
 		c.maxFrame = int(w.MaxFrameBytes)
 	}

@@ -108,6 +108,38 @@ func TestGateFallsSilent(t *testing.T) {
 	}
 }
 
+// TestASlowUploadHasNoTotalDeadline: the gate reads 64 KiB a second.
+func TestASlowUploadHasNoTotalDeadline(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const size = 2 << 20
+		near, far := net.Pipe()
+		arrived := make(chan error, 1)
+		go func() {
+			r := frame.Reader{Src: far, MaxBytes: 1 << 10}
+			_, _ = r.Next()
+			_, _ = far.Write((&frame.Welcome{Version: 1, Token: "r", HeartbeatMillis: 60_000, MaxFrameBytes: 2 * size}).Append(nil))
+			var err error
+			for i := 0; i < size>>16 && err == nil; i++ {
+				_, err = io.CopyN(io.Discard, far, 64<<10)
+				time.Sleep(time.Second)
+			}
+			arrived <- err
+			_, _ = io.Copy(io.Discard, far)
+		}()
+		c, err := Dial(t.Context(), Config{
+			Login: func(context.Context) (Ticket, error) { return Ticket{Addr: "gate", Token: "t"}, nil },
+			Dial:  func(context.Context, string) (net.Conn, error) { return near, nil },
+			// A timer that waits for the mutex of a blocked write would stop virtual time.
+			SilenceTimeout: -1,
+		})
+		require.NoError(t, err)
+		defer c.Close()
+		synctest.Wait()
+		require.NoError(t, c.Send(1, make([]byte, size)))
+		require.NoError(t, <-arrived)
+	})
+}
+
 // fallSilent is a gate that writes at most a welcome.
 func fallSilent(conn net.Conn, welcomes, reads bool) {
 	if welcomes {

@@ -78,8 +78,8 @@ namespace Troupe
                 Drop(default, "silence");
                 return;
             }
-            var timeout = (long)options.SilenceTimeout.TotalMilliseconds;
-            var verdict = silence.Check(now, requests.Count > 0, timeout, transport!.Stalled, 3 * heartbeat);
+            silence.Timeout = (long)options.SilenceTimeout.TotalMilliseconds;
+            var verdict = silence.Check(now, requests.Count > 0, transport!.Stalled);
             if (verdict == Silence.Verdict.Dead)
             {
                 Drop(default, "silence", true);
@@ -91,7 +91,9 @@ namespace Troupe
                 writer.WantLane();
                 Write();
             }
-            if (!slept && verdict == Silence.Verdict.Fine && now - pinged < heartbeat) return;
+            var beats = now - pinged >= heartbeat;
+            if (!slept && !beats && verdict == Silence.Verdict.Fine) return;
+            if (beats) silence.AwaitAnswer(now, heard);
             // After a sleep the gate has usually closed the connection, and the client has missed that.
             if (slept) awakeBy = now + Awake;
             Ping(now);

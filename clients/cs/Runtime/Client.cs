@@ -58,7 +58,7 @@ namespace Troupe
         private readonly List<long> reloads = new List<long>(); // when the client gave its session up
 
         // Milliseconds of clock.
-        private long retryAt, begun, welcomed, heard, pinged, updated, awakeBy = long.MaxValue;
+        private long retryAt, begun, greetedAt, welcomed, heard, pinged, updated, awakeBy = long.MaxValue;
         private long heartbeat = 15000;
         private DateTime date = DateTime.UtcNow;
 
@@ -302,6 +302,7 @@ namespace Troupe
                 if (!greeted && from.IsOpen)
                 {
                     greeted = true;
+                    greetedAt = now;
                     CloseSpares();
                     var resume = token != "";
                     writer.Hello(resume, resume ? token : ticket?.Token ?? "", device, options.Name, resume ? lastSeq : contact, options.ListEdits);
@@ -435,7 +436,7 @@ namespace Troupe
                 case FrameKind.Push:
                     var pushed = frame.Number();
                     var number = (int)frame.Wide();
-                    silence.Streaming |= pushed == 0;
+                    silence.Pushed(now, pushed == 0);
                     hasViews |= number == LiveEvent;
                     if (Fresh(pushed, size) && options.OnPush != null) Deliver(new Push(number, frame.Rest(), pushed == 0));
                     return;
@@ -489,7 +490,7 @@ namespace Troupe
             if (mobile) Ping(now); // for the gate's time
             requests.Resend(last, transport!);
             CloseSilent();
-            silence.Start(now);
+            silence.Start(now, greetedAt, heartbeat, mobile, resumed);
             Report(new ClientEvent(resumed ? ClientState.Resumed : ClientState.Connected, gate));
             if (!resumed) MarkViewsStale();
         }

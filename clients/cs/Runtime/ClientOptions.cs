@@ -47,9 +47,10 @@ namespace Troupe
         public TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
 
         /// <summary>
-        /// The silence after which a client that expects data resumes on a new connection. The client pings after half of
-        /// it. The other half is at least four round trips, and doubles with each such resume, up to three heartbeats.
-        /// If a dial takes half of it, the client also asks Login for another gate. Negative turns both off.
+        /// The silence after which a client that expects data resumes on a new connection. It expects data after a request
+        /// or a heartbeat, and during a stream of pushes. The client pings after half of it. The other half is at least
+        /// four round trips, and doubles with each such resume, up to three heartbeats. If a dial takes half of it, the
+        /// client also asks Login for another gate. Negative turns both off.
         /// </summary>
         public TimeSpan SilenceTimeout = TimeSpan.FromSeconds(2);
 

@@ -69,8 +69,9 @@ namespace Troupe
 
     /// <summary>
     /// Detects a dead connection. While the client expects data, silence for half of the timeout causes a ping. If the
-    /// silence continues, the connection is dead. The wait for the pong doubles with each dead connection, so that the
-    /// clients of a busy gate back off. Times are milliseconds.
+    /// silence continues, or a heartbeat gets no answer, the connection is dead. The wait for the pong doubles with each
+    /// dead connection, so that the clients of a busy gate back off. Times are milliseconds. See "Dead connections" in
+    /// gate/PROTOCOL.md.
     /// </summary>
     internal sealed class Silence
     {
@@ -79,43 +80,91 @@ namespace Troupe
         /// <summary>The age of a connection at which earlier silent ones no longer count.</summary>
         private const long Calm = 60000;
 
-        /// <summary>Whether volatile pushes have arrived since the last probe.</summary>
-        internal bool Streaming;
+        /// <summary>The least interval of a stream's pushes. Closer pushes count as one.</summary>
+        private const long MinTick = 10;
 
-        private long since, welcomed;
+        /// <summary>ClientOptions.SilenceTimeout.</summary>
+        internal long Timeout;
+
+        private long since, welcomed, heartbeat;
         private long? probed;
+        private long? beatDue; // when the client stops waiting for the answer to a heartbeat
+        private long? ticked; // when the last reliable push arrived
+        private long slack; // delays the probe, so that a slow stream needs no ping between its pushes
+        private bool streaming; // pushes of a stream have arrived since the last probe
+        private bool strict; // streams and heartbeats count; before version 3, a busy connection can look silent
         private bool expecting;
         private int deaths;
         private readonly List<long> roundTrips = new List<long>();
-        private long roundTrip;
+        private long fastest, slowest; // of roundTrips
+        private long handshake; // from the hello to the welcome; the round trip until the first pong
 
-        /// <summary>Takes a round trip. The fastest of the last 8 counts, because a pause or a large push delays single pongs.</summary>
+        /// <summary>How long the answer to a probe may take. The fastest round trip counts, because a pause or a large push delays single pongs.</summary>
+        private long PongWait => Math.Min(Math.Max(Timeout / 2, 4 * Math.Max(fastest, handshake)) << Math.Min(deaths, 8), 3 * heartbeat);
+
+        /// <summary>Takes a round trip. The last 8 count.</summary>
         internal void Measured(long millis)
         {
             if (roundTrips.Count == 8) roundTrips.RemoveAt(0);
-            roundTrips.Add(roundTrip = millis);
-            foreach (var r in roundTrips) roundTrip = Math.Min(roundTrip, r);
+            roundTrips.Add(millis);
+            handshake = 0;
+            fastest = slowest = millis;
+            foreach (var r in roundTrips)
+            {
+                fastest = Math.Min(fastest, r);
+                slowest = Math.Max(slowest, r);
+            }
         }
 
-        internal void Start(long now)
+        /// <summary>Begins a connection whose hello was sent at greeted.</summary>
+        internal void Start(long now, long greeted, long heartbeat, bool mobile, bool resumed)
         {
+            this.heartbeat = heartbeat;
             welcomed = now;
-            Streaming = expecting = false;
+            strict = mobile;
+            handshake = strict ? now - greeted : 0;
+            ticked = resumed ? now - MinTick : (long?)null; // the first push may continue a stream
+            slack = 0;
+            streaming = expecting = false;
             Heard(now);
         }
 
         internal void Heard(long now)
         {
             since = now;
-            probed = null;
+            probed = beatDue = null;
         }
 
-        /// <summary>stalled is for how long the connection has been behind its lane. No wait for a pong is longer than longest.</summary>
-        internal Verdict Check(long now, bool unanswered, long timeout, long stalled, long longest)
+        /// <summary>Notes a push. A reliable one is part of a stream if it follows another within the timeout.</summary>
+        internal void Pushed(long now, bool isVolatile)
         {
-            if (timeout <= 0) return Verdict.Fine;
-            var wait = Math.Min(Math.Max(timeout / 2, 4 * roundTrip) << Math.Min(deaths, 8), longest);
-            if (stalled > timeout + wait || now - probed >= wait)
+            streaming |= isVolatile;
+            if (isVolatile || !strict || now - ticked < MinTick) return;
+            var interval = now - ticked ?? long.MaxValue;
+            ticked = now;
+            if (interval > Timeout) return;
+            slack = interval / 4;
+            streaming = true;
+        }
+
+        /// <summary>
+        /// Notes a heartbeat; heard is when data last arrived. The wait covers the slowest recent round trip, because an
+        /// idle radio takes time to wake up. It also covers a heartbeat since heard, because a download on a slow link
+        /// arrives in large TLS records.
+        /// </summary>
+        internal void AwaitAnswer(long now, long heard)
+        {
+            if (!strict || beatDue != null || probed != null) return;
+            beatDue = Math.Max(now + Math.Max(Timeout / 2 + PongWait, 2 * slowest), heard + heartbeat);
+        }
+
+        /// <summary>stalled is for how long the connection has been behind its lane.</summary>
+        internal Verdict Check(long now, bool unanswered, long stalled)
+        {
+            if (Timeout <= 0) return Verdict.Fine;
+            var wait = PongWait;
+            var overdue = now - probed >= wait || now >= beatDue;
+            if (overdue || stalled > Timeout + wait)
             {
                 deaths++;
                 return Verdict.Dead;
@@ -123,9 +172,10 @@ namespace Troupe
             if (probed != null) return Verdict.Fine;
             if (now - welcomed > Calm) deaths = 0;
             if (!expecting) since = now;
-            expecting = unanswered || Streaming;
-            if (!expecting || now - since < timeout / 2) return Verdict.Fine;
-            Streaming = false;
+            expecting = unanswered || streaming;
+            var quiet = Timeout / 2 + (unanswered ? 0 : slack);
+            if (!expecting || now - since < quiet) return Verdict.Fine;
+            streaming = false;
             probed = now;
             return Verdict.Ping;
         }

@@ -70,6 +70,93 @@ namespace Troupe.Tests
             Check.Equal(2, gate.Connections.Count);
         }
 
+        private static int Pings(FakeGate gate) => gate.Last.Sent.Count(frame => frame[4] == (byte)FrameKind.Ping);
+
+        /// <summary>Sends reliable pushes from the number 1 on, each after interval.</summary>
+        private static void Stream(FakeGate gate, int pushes, int interval)
+        {
+            for (var seq = 1; seq <= pushes; seq++)
+            {
+                Play(gate, interval);
+                gate.Hear(FakeGate.Push(seq));
+            }
+        }
+
+        public static void ACutIsNoticedWhileAViewTicks()
+        {
+            foreach (var interval in new[] { 10, 50, 1000 })
+            {
+                var gate = Connected(4);
+                Stream(gate, 10, interval);
+                Check.Equal(1, Pings(gate), "only the ping after the welcome");
+                Play(gate, 2300);
+                Check.Equal(2, gate.Connections.Count);
+            }
+        }
+
+        public static void AViewThatStopsCostsOnePing()
+        {
+            var gate = Connected(4);
+            Stream(gate, 10, 50);
+            Play(gate, 1100);
+            Pong(gate, 1);
+            Play(gate, 14000);
+            Check.Equal((1, 2), (gate.Connections.Count, Pings(gate)));
+        }
+
+        public static void AnIdleClientOnlySendsHeartbeatsAndResumesAfterAnUnansweredOne()
+        {
+            var gate = Connected(4);
+            Pong(gate, 1);
+            for (var i = 0; i < 8; i++)
+            {
+                Play(gate, 5000);
+                gate.Hear(FakeGate.Push(2 * i + 1), FakeGate.Push(2 * i + 2)); // rare changes of two views are no stream
+                Play(gate, 10000);
+                Pong(gate, 1);
+            }
+            Check.Equal(1 + 8, Pings(gate));
+            Play(gate, 16950);
+            Check.True(gate.Client.Connected, "it still waits");
+            Play(gate, 100);
+            Check.Equal(2, gate.Connections.Count);
+        }
+
+        public static void AHeartbeatWaitsForASlowDownload()
+        {
+            var gate = Connected(4);
+            Stream(gate, 20, 7000);
+            Check.Equal(1, gate.Connections.Count);
+        }
+
+        public static void AHeartbeatWaitsForARadioThatWakesUp()
+        {
+            var gate = Connected(4);
+            Pong(gate, 1);
+            Play(gate, 16500);
+            Pong(gate, 1);
+            Play(gate, 16000); // 2.5 s after the next heartbeat
+            Check.Equal(1, gate.Connections.Count);
+        }
+
+        public static void TheHandshakeIsTheFirstRoundTrip()
+        {
+            var gate = new FakeGate();
+            Play(gate, 3000);
+            gate.Hear(Welcome(4));
+            Stream(gate, 2, 50);
+            Play(gate, 4000);
+            Check.Equal(1, gate.Connections.Count);
+        }
+
+        public static void AnOldGateGetsThreeHeartbeats()
+        {
+            var gate = Connected(2);
+            Stream(gate, 10, 50);
+            Play(gate, 44000);
+            Check.Equal(1, gate.Connections.Count);
+        }
+
         public static void OneLatePongDoesNotDelayTheDetection()
         {
             var gate = Connected(4);

@@ -56,10 +56,11 @@ export interface Options {
   /** Milliseconds from opening a connection to the gate's welcome, including all handshakes. Defaults to 15,000. */
   connectTimeout?: number;
   /**
-   * Milliseconds of silence after which a client that expects data resumes on a new connection. The
-   * client pings after half of them. The other half is at least four round trips, and doubles with
-   * each such resume, up to three heartbeats. If a dial takes half of them, the client also asks login
-   * for another gate. Defaults to 2,000; 0 turns both off.
+   * Milliseconds of silence after which a client that expects data resumes on a new connection. It
+   * expects data after a request or a heartbeat, and during a stream of pushes. The client pings after
+   * half of them. The other half is at least four round trips, and doubles with each such resume, up
+   * to three heartbeats. If a dial takes half of them, the client also asks login for another gate.
+   * Defaults to 2,000; 0 turns both off.
    */
   silenceTimeout?: number;
   /** Bounds of the pause between attempts, in milliseconds. Default to 100 and 5,000. */
@@ -175,6 +176,7 @@ export class Client {
   private heard = 0;
   private pinged = 0;
   private ticked = 0;
+  private greeted = 0; // when this connection's hello was sent
   private since = 0; // when this connection was welcomed
   private maxFrame = 64 << 10;
   private beat: ReturnType<typeof setInterval> | undefined;
@@ -345,6 +347,7 @@ export class Client {
   private greet(socket: WebSocket) {
     if (this.socket !== socket) return;
     this.spares?.stop();
+    this.greeted = this.now();
     const resume = this.token !== "";
     socket.send(encodeHello({
       resume, token: resume ? this.token : this.ticket?.token ?? "",
@@ -474,6 +477,7 @@ export class Client {
       case "welcome": return this.welcome(m.welcome);
       case "push":
         if (m.push.seq === 0) this.silence.expect(true);
+        else this.silence.pushed(this.heard);
         this.mirrors.pushed(m.push.event);
         if (this.fresh(m.push.seq, size)) this.deliver(m.push.event, m.push.data, m.push.seq === 0);
         return;
@@ -510,7 +514,7 @@ export class Client {
     if (w.version >= VERSION_MOBILE) this.ping(); // for the gate's time
     for (const p of this.pending) if (p.seq > w.lastRequest) this.write(p.raw);
     this.closeSilent();
-    this.silence.start(3 * this.heartbeat);
+    this.silence.start(w, this.heartbeat, this.greeted);
     if (this.pending.length > 0) this.silence.expect();
     clearInterval(this.beat);
     this.beat = setInterval(() => this.tick(), this.heartbeat);
@@ -528,6 +532,7 @@ export class Client {
     this.ticked = now;
     if (socket && unanswered && now - this.heard > 3 * this.heartbeat) return this.drop(socket, undefined, "silence");
     this.ping();
+    this.silence.awaitAnswer(this.heard);
     if (!socket || !slept) return;
     // The gate has usually closed the connection meanwhile, and the client has missed that.
     clearTimeout(this.awake);

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MIT
 
+import { VERSION_MOBILE, type Welcome } from "./frame.js";
+
 /** Link describes the quality of a client's connection. */
 export interface Link {
   /** The round trip of the last ping in milliseconds, or 0 before the first one. */
@@ -30,6 +32,9 @@ export class ServerClock {
 /** The age of a connection, in milliseconds, at which earlier silent ones no longer count. */
 const CALM = 60_000;
 
+/** The least milliseconds between the pushes of a stream. Closer pushes count as one. */
+const MIN_TICK = 10;
+
 /** What Silence needs of its client. Times are milliseconds. */
 export interface Watched {
   now(): number;
@@ -41,43 +46,94 @@ export interface Watched {
 
 /**
  * Silence detects a dead connection. While the client expects data, silence for half of the
- * timeout causes a ping. If the silence continues, the connection is dead. The wait for the pong
- * doubles with each dead connection, so that the clients of a busy gate back off.
+ * timeout causes a ping. If the silence continues, or a heartbeat gets no answer, the connection is
+ * dead. The wait for the pong doubles with each dead connection, so that the clients of a busy gate
+ * back off. See "Dead connections" in gate/PROTOCOL.md.
  */
 export class Silence {
   private timer: ReturnType<typeof setTimeout> | undefined;
+  private beat: ReturnType<typeof setTimeout> | undefined; // runs while a heartbeat is unanswered
   private since = 0; // of the silence
   private probed: number | undefined;
   private graced = false; // a late timer has extended the wait for this probe's pong
-  private streaming = false; // volatile pushes have arrived since the last probe
+  private streaming = false; // pushes of a stream have arrived since the last probe
+  private ticked = 0; // when the last reliable push arrived
+  private slack = 0; // delays the probe, so that a slow stream needs no ping between its pushes
+  private strict = false; // streams and heartbeats count; before VERSION_MOBILE, a busy connection can look silent
   private welcomed = 0;
-  private longest = 0;
+  private handshake = 0; // from the hello to the welcome; the round trip until the first pong
+  private heartbeat = 0;
   private deaths = 0;
   private roundTrips: number[] = [];
 
   constructor(private readonly timeout: number, private readonly client: Watched) {}
 
-  /** start begins a connection. No wait is longer than longest. */
-  start(longest: number): void { [this.welcomed, this.longest] = [this.client.now(), longest]; }
+  private get enabled(): boolean { return this.timeout > 0 && this.timeout < Infinity; }
+
+  /** No wait is longer. */
+  private get longest(): number { return 3 * this.heartbeat; }
+
+  /** start begins a connection whose hello was sent at greeted. */
+  start(welcome: Welcome, heartbeat: number, greeted: number): void {
+    this.welcomed = this.client.now();
+    this.heartbeat = heartbeat;
+    this.strict = this.enabled && welcome.version >= VERSION_MOBILE;
+    this.handshake = this.strict ? this.welcomed - greeted : 0;
+    this.ticked = welcome.resumed ? this.welcomed - MIN_TICK : -Infinity; // the first push may continue a stream
+    this.slack = 0;
+  }
 
   stop(): void {
     clearTimeout(this.timer);
-    this.timer = this.probed = undefined;
+    clearTimeout(this.beat);
+    this.timer = this.beat = this.probed = undefined;
     this.streaming = false;
   }
 
   /** measured takes a round trip. The fastest of the last 8 counts, because a pause or a large push delays single pongs. */
-  measured(roundTrip: number): void { this.roundTrips = [...this.roundTrips.slice(-7), roundTrip]; }
+  measured(roundTrip: number): void {
+    this.roundTrips = [...this.roundTrips.slice(-7), roundTrip];
+    this.handshake = 0;
+  }
 
   heard(now: number): void {
     this.since = now;
     this.probed = undefined;
+    if (this.beat === undefined) return;
+    clearTimeout(this.beat);
+    this.beat = undefined;
   }
 
-  /** expect notes that the gate should send something: after a request, or after a volatile push. */
-  expect(volatile = false): void {
-    this.streaming ||= volatile;
-    if (this.timer !== undefined || !(this.timeout > 0 && this.timeout < Infinity)) return;
+  /** pushed notes a reliable push. One that follows another within the timeout is part of a stream. */
+  pushed(now: number): void {
+    const interval = now - this.ticked;
+    if (!this.strict || interval < MIN_TICK) return;
+    this.ticked = now;
+    if (interval > this.timeout) return;
+    this.slack = interval / 4;
+    this.expect(true);
+  }
+
+  /**
+   * awaitAnswer notes a heartbeat; heard is when data last arrived. The wait covers the slowest recent round
+   * trip, because an idle radio takes time to wake up. It also covers a heartbeat since heard, because a
+   * download on a slow link arrives in large messages.
+   */
+  awaitAnswer(heard: number): void {
+    if (!this.strict || this.beat !== undefined || this.probed !== undefined) return;
+    const now = this.client.now();
+    this.calm(now);
+    const wait = Math.max(this.timeout / 2 + this.pongWait(), 2 * Math.max(0, ...this.roundTrips), heard + this.heartbeat - now);
+    this.beat = setTimeout(() => {
+      if (this.isLate(now + wait)) this.beat = setTimeout(() => this.die(), this.timeout / 8);
+      else this.die();
+    }, Math.min(wait, this.longest));
+  }
+
+  /** expect notes that the gate should send something: after a request, or after a push of a stream. */
+  expect(streaming = false): void {
+    this.streaming ||= streaming;
+    if (this.timer !== undefined || !this.enabled) return;
     this.since = this.client.now();
     this.checkIn(this.timeout / 2);
   }
@@ -91,24 +147,42 @@ export class Silence {
     const now = this.client.now(), half = this.timeout / 2;
     this.timer = undefined;
     if (this.probed !== undefined) {
-      const roundTrip = this.roundTrips.length > 0 ? Math.min(...this.roundTrips) : 0;
-      const left = this.probed + Math.min(Math.max(half, 4 * roundTrip) * 2 ** this.deaths, this.longest) - now;
+      const left = this.probed + this.pongWait() - now;
       if (left > 0) return this.checkIn(Math.min(left, half));
-      // After a blocked page, the pong may still be in the queue of events. On a hidden page every timer is late.
-      if (now - due > half / 4 && !this.graced) {
+      if (this.isLate(due) && !this.graced) {
         this.graced = true;
         return this.checkIn(half / 4);
       }
-      this.deaths++;
-      return this.client.dead();
+      return this.die();
     }
-    if (now - this.welcomed > CALM) this.deaths = 0;
+    this.calm(now);
     if (!this.streaming && !this.client.unanswered()) return;
-    if (now < this.since + half) return this.checkIn(this.since + half - now);
+    const left = this.since + half + (this.client.unanswered() ? 0 : this.slack) - now;
+    if (left > 0) return this.checkIn(left);
     this.streaming = false;
     this.probed = now;
     this.graced = false;
     this.checkIn(half);
     this.client.ping();
+  }
+
+  /** pongWait returns how long the answer to a probe may take. */
+  private pongWait(): number {
+    const fastest = this.roundTrips.length > 0 ? Math.min(...this.roundTrips) : 0;
+    return Math.min(Math.max(this.timeout / 2, 4 * fastest, 4 * this.handshake) * 2 ** this.deaths, this.longest);
+  }
+
+  /**
+   * isLate reports whether the page was blocked, so that the pong may still be in the queue of events. On a
+   * hidden page every timer is late, so a wait is extended only once.
+   */
+  private isLate(due: number): boolean { return this.client.now() - due > this.timeout / 8; }
+
+  /** calm forgets the earlier silent connections if this one has lasted. */
+  private calm(now: number) { if (now - this.welcomed > CALM) this.deaths = 0; }
+
+  private die() {
+    this.deaths++;
+    this.client.dead();
   }
 }

@@ -8,7 +8,7 @@ import { ACK, fakes, frame, goodbye, PING, push } from "./fakes.mjs";
 const welcome = (version, resumed = 0) => frame(16, version, resumed, 5, "resume-token", 0, 15000, 65536, "g");
 
 /** connected returns a client in virtual time that a gate of that version has welcomed. */
-async function connected(t, version = 1) {
+async function connected(t, version = 1, handshake = 10) {
   t.mock.timers.enable({ apis: ["setTimeout", "setInterval", "Date"] });
   const { sockets, Fake } = fakes();
   const client = new Client({ login: async () => ({ url: "ws://g", token: "t" }), WebSocket: Fake, backoffMin: 10, backoffMax: 10 });
@@ -18,7 +18,7 @@ async function connected(t, version = 1) {
       await new Promise(setImmediate);
     }
   };
-  await pass(10);
+  await pass(handshake);
   sockets[0].hear(welcome(version));
   t.after(() => client.close());
   return { client, sockets, pass };
@@ -103,6 +103,95 @@ test("a space that falls silent costs one ping, and an idle client none", async 
   sockets[0].hear(push(0, 1));
   await pass(2100);
   assert.equal(sockets.length, 2);
+});
+
+/** stream sends reliable pushes from the number 1 on, each after interval. */
+async function stream({ sockets, pass }, pushes, interval) {
+  for (let seq = 1; seq <= pushes; seq++) {
+    await pass(interval);
+    sockets[0].hear(push(seq, 1));
+  }
+}
+
+for (const interval of [10, 50, 1000]) {
+  test(`a cut is noticed while a view ticks every ${interval} ms`, async (t) => {
+    const gate = await connected(t, 4), { sockets, pass } = gate;
+    await stream(gate, 10, interval);
+    assert.equal(pings(sockets[0]).length, 1, "only the ping after the welcome");
+    await pass(2300);
+    assert.equal(sockets.length, 2);
+  });
+}
+
+test("a view that stops costs one ping", async (t) => {
+  const gate = await connected(t, 4), { sockets, pass } = gate;
+  await stream(gate, 10, 50);
+  await pass(1100);
+  pong(sockets[0], 1);
+  await pass(13_000);
+  assert.deepEqual([sockets.length, pings(sockets[0]).length], [1, 2]);
+});
+
+test("an idle client wakes once per heartbeat, and resumes after an unanswered one", async (t) => {
+  const { sockets, pass } = await connected(t, 4);
+  pong(sockets[0], 1);
+  let timeouts = 0;
+  const set = globalThis.setTimeout;
+  globalThis.setTimeout = (callback, ms) => set(() => { timeouts++; callback(); }, ms); // the mock's reset restores it
+  for (let i = 0; i < 4; i++) {
+    await pass(5000);
+    for (const seq of [2 * i + 1, 2 * i + 2]) sockets[0].hear(push(seq, 1)); // rare changes of two views are no stream
+    await pass(10_000);
+    pong(sockets[0], 1);
+  }
+  assert.deepEqual([pings(sockets[0]).length, timeouts], [1 + 4, 0]);
+  await pass(16_950);
+  assert.equal(sockets.length, 1);
+  await pass(100);
+  assert.equal(sockets.length, 2);
+});
+
+test("a heartbeat waits for a slow download", async (t) => {
+  const gate = await connected(t, 4);
+  await stream(gate, 10, 7000);
+  assert.equal(gate.sockets.length, 1);
+});
+
+test("a heartbeat waits for a radio that wakes up", async (t) => {
+  const { sockets, pass } = await connected(t, 4);
+  pong(sockets[0], 1);
+  await pass(16_500);
+  pong(sockets[0], 1);
+  await pass(16_000); // 2.5 s after the next heartbeat
+  assert.equal(sockets.length, 1);
+});
+
+test("a page whose timers are late resumes only if a heartbeat has no pong", async (t) => {
+  const { sockets, pass } = await connected(t, 4);
+  for (let i = 0; i < 3; i++) {
+    wake(t, i === 0 ? 15_000 : 12_000); // the heartbeat
+    wake(t, 3000); // the page was frozen, and the pong is still in its queue
+    pong(sockets[0], 1);
+  }
+  await pass(20);
+  assert.equal(sockets.length, 1);
+  for (const ms of [12_000, 7000, 1000]) wake(t, ms); // the heartbeat, the grace, the end
+  await pass(20);
+  assert.equal(sockets.length, 2);
+});
+
+test("the handshake is the first round trip", async (t) => {
+  const gate = await connected(t, 4, 3000);
+  await stream(gate, 2, 50);
+  await gate.pass(4000);
+  assert.equal(gate.sockets.length, 1);
+});
+
+test("an old gate gets three heartbeats", async (t) => {
+  const gate = await connected(t, 2);
+  await stream(gate, 10, 50);
+  await gate.pass(44_000);
+  assert.equal(gate.sockets.length, 1);
 });
 
 test("networkChanged resumes at once, also during an attempt", async (t) => {
