@@ -22,6 +22,11 @@
 //	other PLAYER            the player logs in on another device
 //	speak N                 the client's next hello offers only protocol version N
 //	wait MILLISECONDS       the test waits; only with real gateways
+//	heartbeat MILLISECONDS  the heartbeat of the gateways
+//	silence MILLISECONDS    the client's SilenceTimeout, which is otherwise off; such a script has no recording and no lane
+//	mute                    the open connections fall silent, and stay open
+//	count, pings N          between these two steps, the client sends N pings on the connections that were open
+//	left                    the session ends; such a script has no recording
 //	connect GATE            recorded: the client connects
 //	c HEX, g HEX            recorded: a frame from the client, or from the gateway
 package conversations

@@ -4,6 +4,7 @@ package conversations
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -52,6 +53,7 @@ type goSession struct {
 	all     sync.WaitGroup
 	answers chan answer
 	dialed  chan struct{} // closed when session is there, or will never be
+	silence time.Duration
 	session *client.Client
 	view    live.Mirror[talk.Sample]
 	space   live.SpaceMirror[talk.Beast]
@@ -63,7 +65,7 @@ type goSession struct {
 func (p *goSession) say(words ...any) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	_, _ = fmt.Fprintln(p.out, words...)
+	_, _ = fmt.Fprintln(p.out, strings.TrimSpace(fmt.Sprintln(words...)))
 }
 
 func (p *goSession) obey(command string, words []string) error {
@@ -75,6 +77,10 @@ func (p *goSession) obey(command string, words []string) error {
 			return err
 		}
 		p.all.Go(func() { p.start(words[0], time.Duration(ms)*time.Millisecond, words[2:]) })
+	case "silence":
+		ms, err := strconv.Atoi(words[0])
+		p.silence = time.Duration(ms) * time.Millisecond
+		return err
 	case "mirror":
 		p.reportSpace()
 	case "ticket":
@@ -104,6 +110,7 @@ func (p *goSession) obey(command string, words []string) error {
 	case "break":
 		p.session.Break()
 	case "close":
+		<-p.dialed
 		return p.session.Close()
 	default:
 		return fmt.Errorf("no command %q", command)
@@ -121,7 +128,7 @@ func (p *goSession) start(device string, callTimeout time.Duration, gates []stri
 	cfg := client.Config{
 		Device: device, Name: "player", CallTimeout: callTimeout, BackoffMin: 5 * time.Millisecond, BackoffMax: 50 * time.Millisecond,
 		Lane:           lane.Dial,
-		SilenceTimeout: -1, // scripts may take any time
+		SilenceTimeout: cmp.Or(p.silence, -1), // other scripts may take any time
 		Login: func(ctx context.Context) (client.Ticket, error) {
 			p.say("login")
 			select {
@@ -170,7 +177,7 @@ func (p *goSession) push(push client.Push) {
 	if err := errors.Join(viewErr, spaceErr); err != nil {
 		p.say("view", err)
 	} else if p.view.State.Text != before {
-		p.say(strings.TrimSpace("view " + p.view.State.Text))
+		p.say("view", p.view.State.Text)
 	}
 }
 

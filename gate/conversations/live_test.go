@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -77,6 +78,8 @@ func (w *world) token(id int64) string {
 // run plays a script and returns it with what happened on the wire.
 func (w *world) run(s script, p *player, web bool) script {
 	t := w.t
+	var counted []*mutable
+	var before int
 	for _, l := range s.lines {
 		if l.recorded() {
 			continue
@@ -92,7 +95,19 @@ func (w *world) run(s script, p *player, web bool) script {
 			w.tape.add(l)
 		}
 		switch l.verb {
-		case "ticket": // above
+		case "ticket", "heartbeat": // above, and in script.configure
+		case "mute":
+			for _, conn := range w.connections() {
+				conn.muted.Store(true)
+			}
+		case "count":
+			counted = w.connections()
+			before = pingsOf(counted)
+		case "pings":
+			pings := func() string { return strconv.Itoa(pingsOf(counted) - before) }
+			require.EventuallyWithT(t, func(t *assert.CollectT) { assert.Equal(t, l.rest[0], pings()) }, patience, time.Millisecond)
+		case "left":
+			require.Eventually(t, func() bool { return w.Gate(0).Sessions()+w.Gate(1).Sessions() == 0 }, patience, time.Millisecond, "the session has not ended")
 		case "see":
 			p.see(l.text(0))
 			w.tape.add(l)
@@ -127,6 +142,17 @@ func (w *world) run(s script, p *player, web bool) script {
 	return s
 }
 
+func (w *world) connections() []*mutable {
+	return append(w.ports[0].connections(), w.ports[1].connections()...)
+}
+
+func pingsOf(conns []*mutable) (n int) {
+	for _, conn := range conns {
+		n += conn.pings()
+	}
+	return n
+}
+
 // replaceSession logs the only player in on another device, and waits until the old session has ended.
 // The gate of that session is told asynchronously, so it could otherwise still accept a resume.
 func (w *world) replaceSession(player troupe.Ref) {
@@ -151,6 +177,8 @@ func (p *player) obey(s script, l line, ports []*port, web bool) {
 	case "send":
 		require.Contains(p.t, number, l.rest[0])
 		p.do("send", strconv.Itoa(int(number[l.rest[0]])), encode(l.text(1)))
+	case "silence":
+		p.do(l.verb, l.rest[0])
 	case "mirror", "break", "close":
 		p.do(l.verb)
 	default:
@@ -231,10 +259,12 @@ func TestWithGates(t *testing.T) {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
 			all := clients(t)
-			if !s.has("answer") && !s.has("mirror") { // which it does not read
+			// Released clients do not empty their mirrors, and wait for three heartbeats.
+			suitsReleased := !s.has("mirror") && !s.has("silence")
+			if suitsReleased && !s.has("answer") { // which it does not read
 				all = append(all, releasedTypeScript(t, &firstBuilt, "4f85915")...)
 			}
-			if !s.has("mirror") { // released clients do not empty their mirrors
+			if suitsReleased {
 				all = append(all, releasedTypeScript(t, &secondBuilt, "b20e2b3")...)
 			}
 			for _, c := range all {
@@ -243,7 +273,7 @@ func TestWithGates(t *testing.T) {
 				}
 				t.Run(c.name, func(t *testing.T) {
 					t.Parallel()
-					newWorld(t, s.resume()).run(s, c.play(t), c.web)
+					newWorld(t, s.resume(), s.configure).run(s, c.play(t), c.web)
 				})
 			}
 		})
@@ -255,7 +285,7 @@ func TestWithVersion1Gates(t *testing.T) {
 	t.Parallel()
 	for _, s := range scripts(t) {
 		for _, c := range clients(t) {
-			if c.web {
+			if c.web || s.has("silence") { // which needs version 3
 				continue
 			}
 			t.Run(s.name+"/"+c.name, func(t *testing.T) {

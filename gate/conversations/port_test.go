@@ -6,8 +6,10 @@ import (
 	"bufio"
 	"context"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -27,7 +29,7 @@ type port struct {
 
 	mu    sync.Mutex
 	down  bool
-	conns map[net.Conn]bool
+	conns map[*mutable]bool
 }
 
 // open listens on the loopback interface. Connections over TCP go to serve, requests of
@@ -36,7 +38,7 @@ func open(t *testing.T, name string, serve func(net.Conn), handler http.Handler)
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
-	p := &port{name: name, addr: listener.Addr().String(), serve: serve, web: make(chan net.Conn), ended: make(chan struct{}), conns: make(map[net.Conn]bool)}
+	p := &port{name: name, addr: listener.Addr().String(), serve: serve, web: make(chan net.Conn), ended: make(chan struct{}), conns: make(map[*mutable]bool)}
 	server := &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second}
 	var all sync.WaitGroup
 	all.Go(func() { _ = server.Serve(webListener{listener, p}) })
@@ -46,7 +48,7 @@ func open(t *testing.T, name string, serve func(net.Conn), handler http.Handler)
 			if err != nil {
 				return
 			}
-			all.Go(func() { p.accept(conn) })
+			all.Go(func() { p.accept(&mutable{Conn: conn}) })
 		}
 	})
 	t.Cleanup(func() {
@@ -59,7 +61,7 @@ func open(t *testing.T, name string, serve func(net.Conn), handler http.Handler)
 }
 
 // accept tells a request for a WebSocket from a frame, whose length begins with 0.
-func (p *port) accept(conn net.Conn) {
+func (p *port) accept(conn *mutable) {
 	p.mu.Lock()
 	down := p.down
 	if !down {
@@ -95,6 +97,13 @@ func (p *port) cut() {
 		_ = conn.Close()
 		delete(p.conns, conn)
 	}
+}
+
+// connections returns those that were accepted and not cut.
+func (p *port) connections() []*mutable {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Collect(maps.Keys(p.conns))
 }
 
 // set says whether the network is down.

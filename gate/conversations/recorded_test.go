@@ -24,8 +24,8 @@ var update = flag.Bool("update", false, "record the conversations anew")
 func TestRecorded(t *testing.T) {
 	t.Parallel()
 	for _, s := range scripts(t) {
-		if s.has("mirror") {
-			continue // its frames depend on clocks
+		if s.has("mirror") || s.has("silence") || s.has("left") {
+			continue // it depends on clocks, or on the state of a gate
 		}
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()

@@ -8,11 +8,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/conversations/internal/talk"
 )
 
@@ -45,7 +47,7 @@ func scripts(t *testing.T) []script {
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	if testing.Short() {
-		files = []string{filepath.Join(folder, "cut.txt"), filepath.Join(folder, "talk.txt")}
+		files = []string{filepath.Join(folder, "cut.txt"), filepath.Join(folder, "talk.txt"), filepath.Join(folder, "silent-view.txt")}
 	}
 	var all []script
 	for _, file := range files {
@@ -85,10 +87,32 @@ func (s script) has(verb string) bool {
 	return false
 }
 
+// millis returns the value of the step with that verb, or 0.
+func (s script) millis(verb string) time.Duration {
+	for _, l := range s.lines {
+		if l.verb == verb {
+			ms, _ := strconv.Atoi(l.rest[0])
+			return time.Duration(ms) * time.Millisecond
+		}
+	}
+	return 0
+}
+
+// configure applies the script's settings to a gate.
+func (s script) configure(_ int, cfg *gate.Config) {
+	cfg.Timeouts.Heartbeat = s.millis("heartbeat")
+	if s.has("silence") {
+		cfg.Lane = nil // it would carry the bytes of a muted connection
+	}
+}
+
 // resume is how long the gates wait for a client that is away, in this script.
 func (s script) resume() time.Duration {
 	if s.name == "reload" || s.name == "mirrors" {
 		return time.Second
+	}
+	if s.has("left") {
+		return time.Hour
 	}
 	return time.Minute
 }

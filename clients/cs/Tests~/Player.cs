@@ -17,6 +17,7 @@ namespace Troupe.Tests
         private Client client;
         private Views views = new Views();
         private TaskCompletionSource<Ticket> login;
+        private int silence = -1; // milliseconds; other scripts may take any time
 
         internal static int Run()
         {
@@ -43,6 +44,9 @@ namespace Troupe.Tests
             {
                 case "start":
                     Start(words);
+                    return;
+                case "silence":
+                    silence = int.Parse(words[1]);
                     return;
                 case "mirror":
                     AddMirrors();
@@ -82,7 +86,7 @@ namespace Troupe.Tests
                 Name = "player",
                 ListEdits = Views.ListEdits,
                 CallTimeout = TimeSpan.FromMilliseconds(int.Parse(words[2])),
-                SilenceTimeout = TimeSpan.FromSeconds(-1), // scripts may take any time
+                SilenceTimeout = TimeSpan.FromMilliseconds(silence),
                 BackoffMin = TimeSpan.FromMilliseconds(5),
                 BackoffMax = TimeSpan.FromMilliseconds(50),
                 Connect = url => Transport.Open(hosts.First(host => url.Contains(host.Key)).Value),
@@ -101,7 +105,12 @@ namespace Troupe.Tests
         {
             var view = new SampleView();
             var space = new BeastSpace();
-            view.Subscribe(() => Say("view", view.State.Text));
+            var text = "";
+            view.Subscribe(() =>
+            {
+                if (view.State.Text != text) Say("view", view.State.Text);
+                text = view.State.Text;
+            });
             space.OnEnter(e => Say("space enter", e.State.Name));
             space.OnChange((e, _) => Say("space change", e.State.Name));
             space.OnLeave(e => Say("space leave", e.State.Name));

@@ -1781,6 +1781,18 @@ namespace TalkClient
             this.caller.Send(7, new PlayerStayArgs { Text = text }.Encode(), this.route);
         }
 
+        /// <summary>Tick shows the view with interval as its text, and changes it at that interval. "0s" stops the changes.</summary>
+        public async Task Tick(string interval)
+        {
+            PlayerTickReply.Decode(await this.caller.Call(8, new PlayerTickArgs { Interval = interval }.Encode(), this.route));
+        }
+
+        /// <summary>The one-way form of Tick. The server sends no reply and no error.</summary>
+        public void SendTick(string interval)
+        {
+            this.caller.Send(8, new PlayerTickArgs { Interval = interval }.Encode(), this.route);
+        }
+
         /// <summary>Say returns the text, and how many there were.</summary>
         public async Task<PlayerSayReply> Say(string text)
         {
@@ -2007,6 +2019,82 @@ namespace TalkClient
         public static PlayerStayReply Decode(byte[] bytes)
         {
             var m = new PlayerStayReply();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    default:
+                        r.Skip(tag);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class PlayerTickArgs : IMessage
+    {
+        public string Interval = "";
+
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static PlayerTickArgs Decode(byte[] bytes)
+        {
+            var m = new PlayerTickArgs();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+            if (!string.IsNullOrEmpty(Interval)) { w.Varint(10); w.String(Interval); }
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    case 10:
+                        Interval = r.String();
+                        break;
+                    default:
+                        r.Skip(tag, 1);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class PlayerTickReply : IMessage
+    {
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static PlayerTickReply Decode(byte[] bytes)
+        {
+            var m = new PlayerTickReply();
             m.Merge(new Reader(bytes));
             return m;
         }

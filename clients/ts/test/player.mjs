@@ -10,7 +10,7 @@ const say = (...words) => console.log(words.join(" ").trimEnd());
 const hex = (b) => Buffer.from(b).toString("hex");
 const bytes = (s) => new Uint8Array(Buffer.from(s ?? "", "hex"));
 
-let client, views, hosts = [], answer;
+let client, views, hosts = [], answer, silenceTimeout = 0;
 
 /** Mapped connects to the host that stands for the name of a gate. */
 class Mapped extends WebSocket {
@@ -25,7 +25,7 @@ function start(device, callTimeout, ...gates) {
   hosts = gates.map((g) => g.split("="));
   client = new Client({
     login: () => new Promise((resolve) => { answer = resolve; say("login"); }),
-    device, client: "player", WebSocket: Mapped, backoffMin: 5, backoffMax: 50, silenceTimeout: 0, callTimeout: Number(callTimeout),
+    device, client: "player", WebSocket: Mapped, backoffMin: 5, backoffMax: 50, silenceTimeout, callTimeout: Number(callTimeout),
     onPush: (p) => views?.take(p) || say("push", p.event, hex(p.data)),
     onState: (s) => say("state", s.state, s.gate ?? s.lost ?? (s.state === "ended" ? s.why : "")),
   });
@@ -34,7 +34,11 @@ function start(device, callTimeout, ...gates) {
 /** mirror reads one field each of Sample and Beast in package talk. */
 function mirror() {
   const view = new View(3, { struct: [[9, "text", "string"]] }), space = new Space(4, { struct: [[3, "name", "string"]] });
-  view.subscribe(() => say("view", view.state.text));
+  let text = "";
+  view.subscribe(() => {
+    if (view.state.text !== text) say("view", view.state.text);
+    text = view.state.text;
+  });
   space.onEnter((e) => say("space enter", e.state.name));
   space.onChange((e) => say("space change", e.state.name));
   space.onLeave((e) => say("space leave", e.state.name));
@@ -52,6 +56,7 @@ async function call(id, method, args) {
 
 const commands = {
   start, mirror, call,
+  silence: (ms) => { silenceTimeout = Number(ms); },
   ticket: (url, token) => answer({ url, token }),
   answer: (status, ...text) => answer({ status: Number(status), text: async () => text.join(" ") }),
   send: (method, args) => client.send(Number(method), bytes(args)),

@@ -63,6 +63,17 @@ export class PlayerClient {
     this.caller.send(7, encodePlayerStayArgs({ text }), this.route);
   }
 
+  /** Tick shows the view with interval as its text, and changes it at that interval. "0s" stops the changes. */
+  async tick(interval: string): Promise<void> {
+    const reply = await this.caller.call(8, encodePlayerTickArgs({ interval }), this.route);
+    decodePlayerTickReply(reply);
+  }
+
+  /** sendTick sends a one-way message. The server sends no reply and no error. */
+  sendTick(interval: string): void {
+    this.caller.send(8, encodePlayerTickArgs({ interval }), this.route);
+  }
+
   /** Say returns the text, and how many there were. */
   async say(text: string): Promise<PlayerSayReply> {
     const reply = await this.caller.call(2, encodePlayerSayArgs({ text }), this.route);
@@ -265,6 +276,64 @@ export function encodePlayerStayReply(m: PlayerStayReply): Uint8Array {
 
 export function decodePlayerStayReply(bytes: Uint8Array): PlayerStayReply {
   return readPlayerStayReply(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface PlayerTickArgs {
+  interval: string;
+}
+
+function writePlayerTickArgs(w: BinaryWriter, m: PlayerTickArgs): BinaryWriter {
+  if (m.interval.length > 0) w.tag(1, 2).string(m.interval);
+  return w;
+}
+
+function readPlayerTickArgs(r: BinaryReader, end: number, m: PlayerTickArgs): PlayerTickArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.interval = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerTickArgs(m: PlayerTickArgs): Uint8Array {
+  return writePlayerTickArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerTickArgs(bytes: Uint8Array): PlayerTickArgs {
+  return readPlayerTickArgs(new BinaryReader(bytes), bytes.length, { interval: "" });
+}
+
+export interface PlayerTickReply {
+}
+
+function writePlayerTickReply(w: BinaryWriter, m: PlayerTickReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerTickReply(r: BinaryReader, end: number, m: PlayerTickReply): PlayerTickReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerTickReply(m: PlayerTickReply): Uint8Array {
+  return writePlayerTickReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerTickReply(bytes: Uint8Array): PlayerTickReply {
+  return readPlayerTickReply(new BinaryReader(bytes), bytes.length, {});
 }
 
 export interface PlayerSayArgs {

@@ -5,7 +5,9 @@ package talk
 import (
 	"context"
 	"errors"
+	"time"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/live"
 )
@@ -14,6 +16,7 @@ import (
 type room struct {
 	sample live.Value[Sample]
 	view   live.View
+	ticker troupe.Timer // changes sample
 	beast  Beast
 	handle int32
 	space  live.Space[Beast]
@@ -65,4 +68,22 @@ func (p *Player) followSession(e gate.SessionEvent) {
 	case r.stays && e.Change.Renews():
 		r.enter(p.client.Viewer(p))
 	}
+}
+
+// Tick shows the view with interval as its text, and changes it at that interval. "0s" stops the changes.
+//
+//troupe:client
+func (p *Player) Tick(_ context.Context, interval string) error {
+	r := &p.room
+	period, err := time.ParseDuration(interval)
+	if err != nil {
+		return err
+	}
+	r.sample.Data.Text = interval
+	r.view.Add(p.client.Viewer(p))
+	r.ticker.Stop()
+	if period > 0 {
+		r.ticker, err = p.Every(period, func(context.Context) { r.sample.Data.I32++ })
+	}
+	return err
 }

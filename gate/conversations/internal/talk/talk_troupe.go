@@ -61,6 +61,19 @@ func (r PlayerRef) SendStay(text string) error {
 	return troupe.Post(r.Handle, &playerStay, playerStayArgs{Text: text})
 }
 
+// Tick calls the handler Player.Tick and waits for its reply.
+//
+// Tick shows the view with interval as its text, and changes it at that interval. "0s" stops the changes.
+func (r PlayerRef) Tick(ctx context.Context, interval string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerTick, playerTickArgs{Interval: interval})
+	return err
+}
+
+// SendTick sends a one-way message to Player.Tick without waiting.
+func (r PlayerRef) SendTick(interval string) error {
+	return troupe.Post(r.Handle, &playerTick, playerTickArgs{Interval: interval})
+}
+
 // Session calls the handler Player.Session and waits for its reply.
 //
 // Session hears of the client.
@@ -131,6 +144,7 @@ func (r PlayerRef) SendSilence() error {
 type playerHandlers interface {
 	Visit(ctx context.Context, text string) error
 	Stay(ctx context.Context, text string) error
+	Tick(ctx context.Context, interval string) error
 	Session(ctx context.Context, e gate.SessionEvent) error
 	Say(ctx context.Context, text string) (string, int32, error)
 	Shout(ctx context.Context, text string) error
@@ -142,7 +156,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerSay, &playerShout, &playerMumble, &playerSilence, &playerVisit, &playerStay}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerSay, &playerShout, &playerMumble, &playerSilence, &playerVisit, &playerStay, &playerTick}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -196,6 +210,32 @@ var playerStay = troupe.Method[playerStayArgs, playerStayReply]{
 
 func playerInvokeStay(ctx context.Context, self any, args *playerStayArgs, _ *playerStayReply) (err error) {
 	err = self.(playerHandlers).Stay(ctx, args.Text)
+	return err
+}
+
+type playerTickArgs struct {
+	Interval string `troupe:"1"`
+}
+
+type playerTickReply struct {
+}
+
+var playerTick = troupe.Method[playerTickArgs, playerTickReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Tick",
+		Number:   8,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"interval"},
+	},
+	Invoke:      playerInvokeTick,
+	AppendArgs:  playerTickAppendArgs,
+	ParseArgs:   playerTickParseArgs,
+	AppendReply: playerTickAppendReply,
+	ParseReply:  playerTickParseReply,
+}
+
+func playerInvokeTick(ctx context.Context, self any, args *playerTickArgs, _ *playerTickReply) (err error) {
+	err = self.(playerHandlers).Tick(ctx, args.Interval)
 	return err
 }
 
@@ -429,6 +469,57 @@ func playerStayParseReply(b []byte, m *playerStayReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerStayReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerTickAppendArgs(b []byte, m *playerTickArgs) []byte {
+	if m.Interval != "" {
+		b = wire.PutString(b, 0xa, m.Interval)
+	}
+	return b
+}
+
+func playerTickParseArgs(b []byte, m *playerTickArgs) error {
+	*m = playerTickArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Interval
+			m.Interval, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerTickArgs 1:Interval", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerTickAppendReply(b []byte, _ *playerTickReply) []byte {
+	return b
+}
+
+func playerTickParseReply(b []byte, m *playerTickReply) error {
+	*m = playerTickReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerTickReply", tag, i)
 		}
 	}
 	return nil
