@@ -168,6 +168,7 @@ test("a heartbeat waits for a radio that wakes up", async (t) => {
 
 test("a page whose timers are late resumes only if a heartbeat has no pong", async (t) => {
   const { sockets, pass } = await connected(t, 4);
+  pong(sockets[0], 1);
   for (let i = 0; i < 3; i++) {
     wake(t, i === 0 ? 15_000 : 12_000); // the heartbeat
     wake(t, 3000); // the page was frozen, and the pong is still in its queue
