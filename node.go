@@ -23,6 +23,7 @@ import (
 	"github.com/troupe-go/troupe/internal/mpsc"
 	"github.com/troupe-go/troupe/internal/overload"
 	"github.com/troupe-go/troupe/internal/serving"
+	"github.com/troupe-go/troupe/internal/shutdown"
 	"github.com/troupe-go/troupe/internal/txn"
 )
 
@@ -583,6 +584,9 @@ func (n *Node) leaveCluster(ctx context.Context) (over bool, err error) {
 		return false, nil
 	}
 	if len(n.cluster.view.Load().members) > 1 {
+		if finisher, ok := Service[shutdown.Finisher](n); ok {
+			finisher.Finish(share)
+		}
 		n.cluster.finishForwarding(share)
 	}
 	return true, nil

@@ -28,10 +28,12 @@ package troupe
 import (
 	"context"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/expiry"
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/internal/metastore/core"
@@ -300,13 +302,18 @@ func (s *saverWatch) thaw() {
 func (c *cell) freeze() {
 	x := c.extra()
 	staysActive := c.state == stateActive && c.owned() && x.moving == nil
-	if staysActive && len(x.attachments) > 0 {
+	if staysActive && slices.ContainsFunc(x.attachments, mayHaveState) {
 		c.kind.unsaved.Store(true)
 		if !c.kind.node.cluster.frozen.Load() {
 			return
 		}
 		c.state = waitsLease
 	}
+}
+
+func mayHaveState(a Attachment) bool {
+	_, stateless := a.(expiry.Stateless)
+	return !stateless
 }
 
 // ask returns the nodes that are able to serve, or none until confirmTime after the first answer.

@@ -31,3 +31,6 @@ type Flusher interface {
 
 // OptionalHook is an attachment of a library actor that loses nothing if its OnDeactivate is skipped.
 type OptionalHook interface{ HookIsOptional() }
+
+// Stateless is an attachment that saves nothing. Its actor keeps running while the node cannot save.
+type Stateless interface{ HasNoState() }

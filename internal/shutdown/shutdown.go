@@ -3,7 +3,17 @@
 // Package shutdown has the state that a clustered node and its server share while they stop.
 package shutdown
 
-import "sync"
+import (
+	"context"
+	"sync"
+)
+
+// Finisher is a service that needs the other nodes at the end of a graceful stop. Package gate provides it.
+type Finisher interface {
+	// Finish is called after the node has handed over all its actors, while it can still send. It is not
+	// called if the hand-over has failed. It returns when ctx ends.
+	Finish(ctx context.Context)
+}
 
 // Losses counts the unsaved actors that Stop reports: those dropped with the node's last lease, and
 // all that are dropped during the shutdown. The node provides it as a service, since a server's
