@@ -5,6 +5,7 @@ package gate
 import (
 	"context"
 	"math/rand/v2"
+	"strings"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
@@ -78,19 +79,20 @@ const (
 	Moved Change = 2
 	// Online means that the client has reconnected.
 	Online Change = 3
-	// Offline means that the connection was lost. The session waits for a resume.
+	// Offline means that the connection was lost. The session waits for a resume, unless it
+	// was interrupted; see SessionEvent.Interrupted.
 	Offline Change = 4
 	// Alive repeats the session's location every Timeouts.Announce, for player actors that
 	// were activated again on another node.
 	Alive Change = 5
 	// Closed means that the event's session has ended. The player may have a newer one; see
-	// Presence.Ended. Closed also follows an Opened that failed other than by a refusal for
+	// Presence.Ended. Closed also follows an Opened that the game has refused, other than for
 	// another session, because the actor may have recorded the session.
 	Closed Change = 6
 	// Settled means that the pushes that the player's actor sent through the session's
 	// previous gate have arrived at the current gate; see Presence.
 	Settled Change = 7
-	// Missed means that a slow client lost pushes and is reading again. The client has
+	// Missed means that the client may have lost pushes, and is reading. The client has
 	// been notified; see Presence.Missed.
 	Missed Change = 8
 	// Skipped means that the client needs a new snapshot of synchronized state. Either the
@@ -107,6 +109,19 @@ type SessionEvent struct {
 	Identity Identity
 	// Reason is set for Offline and Closed, for logs.
 	Reason string
+}
+
+// Interrupted reports whether the server has ended the session, although the player has not left:
+// the gate stops, as in a deploy, or a login or a move has failed because the server was unavailable.
+// The client logs in again by itself.
+//
+// The Change of such an event is Offline. Closed follows only if the player has not logged in again
+// after a minute in which the server could take logins.
+func (e SessionEvent) Interrupted() bool {
+	if e.Change == Closed {
+		return e.Reason == frame.ReasonShutdown.String() // from a gate of 3cb83bd7 or earlier, or from New
+	}
+	return e.Change == Offline && strings.HasPrefix(e.Reason, interruptedPrefix)
 }
 
 // GateCall implements troupe.GateCall, so that nodes with only the gate role may send the

@@ -111,10 +111,11 @@ func (l *Limits) neverTakes(cost int) bool {
 }
 
 // miss is missLocked with locking.
-func (s *session) miss(n uint64) {
+func (s *session) miss(n uint64) (open bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.missLocked(n)
+	return s.state != sessionClosed
 }
 
 // missLocked records that n pushes were lost at this position. A slow client is

@@ -12,6 +12,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/memlimit"
+	"github.com/troupe-go/troupe/internal/shutdown"
 	"github.com/troupe-go/troupe/internal/wire"
 )
 
@@ -45,6 +46,8 @@ type Cluster struct {
 
 	tracker  deliveryTracker
 	arrivals allArrivals
+	losses   pendingLosses
+	leaving  leavingNodes
 
 	// memberSessions maps each member's name to its Member.Session, which
 	// changes when the node joins again. It is nil before the first membership
@@ -92,13 +95,19 @@ func Join(node *troupe.Node) (*Cluster, error) {
 	}
 	troupe.Provide(node, c)
 	troupe.Provide[memlimit.Sessions[troupe.Ref]](node, (*localSessions)(c))
-	node.WatchMembers(func(e troupe.MemberEvent) {
-		c.noteMembers()
-		if g := c.local(); g != nil && e.Left {
-			g.nodeLeft(e.Member)
-		}
-	})
+	c.provideProber()
+	troupe.Provide[shutdown.Finisher](node, (*finisher)(c))
+	node.WatchMembers(c.memberChanged)
 	return c, nil
+}
+
+// memberChanged is called for each membership change, never concurrently.
+func (c *Cluster) memberChanged(e troupe.MemberEvent) {
+	c.noteMembers()
+	c.noteLeaving(e)
+	if g := c.local(); g != nil && e.Left {
+		g.nodeLeft(e.Member)
+	}
 }
 
 // NewGate creates the node's gate. It sets Name, Backend and Peers of cfg. A node has one
@@ -184,8 +193,7 @@ func (c *Cluster) announce(i Info) {
 	}
 }
 
-// noteMembers updates c.memberSessions, which every message to a gate reads. It
-// is called for each membership change, never concurrently.
+// noteMembers updates c.memberSessions, which every message to a gate reads.
 func (c *Cluster) noteMembers() {
 	memberSessions := make(map[string]uint64)
 	for _, m := range c.node.Members() {
@@ -219,6 +227,26 @@ func (c *Cluster) member(name string) bool {
 	return ok
 }
 
+// peers returns the names of the other members.
+func (c *Cluster) peers() (names []string) {
+	for _, m := range c.node.Members() {
+		if m.Name != c.node.Name() {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
+// hasPeers reports whether the cluster has a node other than this one.
+func (c *Cluster) hasPeers() bool {
+	memberSessions := c.memberSessions.Load()
+	if memberSessions == nil {
+		return len(c.peers()) > 0
+	}
+	_, isMember := (*memberSessions)[c.node.Name()]
+	return len(*memberSessions) > 1 || !isMember
+}
+
 // find asks which gate has the session of a player.
 type find struct {
 	Player troupe.Ref `troupe:"1"`
@@ -235,25 +263,25 @@ func (c *Cluster) ask(from troupe.Caller, player troupe.Ref) {
 	}
 }
 
-// found reports whether the player is connected to the local gate, and if so
-// sends Alive to the player's actor.
+// found reports whether the player has a session at the local gate, and if so
+// sends Alive or Offline to the player's actor.
 func (c *Cluster) found(player troupe.Ref) bool {
 	g := c.local()
 	if g == nil {
 		return false
 	}
-	s := g.connected(player)
+	s := g.current(player)
 	if s == nil {
 		return false
 	}
-	g.tell(s, Alive, "")
+	g.tell(s, s.presence(), "")
 	return true
 }
 
-// connected returns the player's session at this gate if its client is connected, or nil.
-func (g *Gate) connected(player troupe.Ref) *session {
-	if s := g.current(player); s != nil && s.online() {
-		return s
+// cluster returns the gate's Cluster, or nil for a gate from New.
+func (g *Gate) cluster() *Cluster {
+	if peers, ok := g.cfg.Peers.(*nodePeers); ok {
+		return peers.c
 	}
 	return nil
 }
@@ -275,6 +303,11 @@ func (c *Cluster) hear(i Info) {
 // goroutine may use it. It also works while the node drains, so that sessions
 // in transit and their forwarded pushes are not lost.
 func (c *Cluster) sender() troupe.Caller { return c.node.WhileDraining() }
+
+// receiverOf returns the receiverActor of a node.
+func (c *Cluster) receiverOf(node string) troupe.Handle {
+	return troupe.HandleOf(c.sender(), troupe.Ref{Kind: kindReceiver, Node: node})
+}
 
 // local returns the node's gate, or nil.
 func (c *Cluster) local() *Gate {

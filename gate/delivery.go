@@ -6,7 +6,6 @@ package gate
 
 import (
 	"context"
-	"errors"
 	"math/rand/v2"
 	"sync"
 	"time"
@@ -18,19 +17,19 @@ import (
 // successfully can be lost. The sender therefore numbers its messages to each
 // gate, remembers their recipients, and periodically asks the gate which
 // numbers are missing. A lost command to end a session is sent again. A lost
-// push is not: its client is told that it has missed a push. Tracking stops if
-// the gate does not respond for deliveryQueryTimeout, and skips messages beyond
-// maxTracked.
+// push is not: its client is told that it has missed a push. If a lost message is
+// older than the last maxTracked, all clients of the gate are told. leaving.go
+// covers the end of the sender's or the gate's node.
 
 // deliveryQueryEvery is the interval between queries while messages to a gate
 // are unconfirmed. A query covers only messages that are at least that old.
 const deliveryQueryEvery = time.Second
 
 // deliveryQueryTimeout is how long the sender keeps querying a gate that does
-// not respond.
+// not respond, and whose node has left the cluster.
 const deliveryQueryTimeout = time.Minute
 
-// maxTracked limits the unconfirmed messages that are tracked per gate.
+// maxTracked limits the unconfirmed messages per gate whose recipients are remembered.
 const maxTracked = 1 << 16
 
 // deliveryTracker tracks the messages from this node to the gates of other
@@ -46,18 +45,20 @@ type deliveryTracker struct {
 type sentLog struct {
 	next    uint64           // number of the next message, from 1 on
 	pending []trackedMessage // the messages that precede next
-	old     uint64           // messages below this number were sent before the last query
-	asking  bool             // a query is scheduled or in progress
-	silent  time.Time        // since when the gate has not responded
-	without map[uint64]bool  // by Member.Session: the gate's release does not support queries
+	// forgotten counts the unconfirmed messages that precede pending.
+	forgotten uint64
+	old       uint64          // messages below this number were sent before the last query
+	asking    bool            // a query is scheduled or in progress
+	silent    time.Time       // since when the gate has not responded
+	without   map[uint64]bool // by Member.Session: the gate's release does not support queries
 }
 
 // trackedMessage describes an unconfirmed message by what must be done if it is
 // lost.
 type trackedMessage struct {
-	sessions []uint64   // whose clients miss a push
-	batch    [][]uint64 // the same, for each push of a batch
-	again    *endArgs   // to be sent again
+	sessions []uint64     // whose clients miss a push
+	batch    [][]uint64   // the same, for each push of a batch
+	again    *gateMessage // to be sent again
 }
 
 func (t *deliveryTracker) init() {
@@ -74,7 +75,9 @@ func remember(m *gateMessage) (u trackedMessage, ok bool) {
 	case m.Missed != nil:
 		u.sessions = []uint64{m.Missed.Session}
 	case m.End != nil:
-		u.again = m.End
+		u.again = &gateMessage{End: m.End}
+	case m.Loss != nil:
+		u.again = &gateMessage{Loss: m.Loss}
 	case m.Batch != nil:
 		for i := range m.Batch.Items {
 			if item := &m.Batch.Items[i]; !item.Volatile {
@@ -100,8 +103,13 @@ func (t *deliveryTracker) number(gate string, nodeSession uint64, m *gateMessage
 		tr = &sentLog{next: 1}
 		t.to[gate] = tr
 	}
-	if len(tr.pending) >= maxTracked || tr.without[nodeSession] {
+	if tr.without[nodeSession] {
 		return false
+	}
+	if len(tr.pending) >= maxTracked {
+		tr.pending[0] = trackedMessage{}
+		tr.pending = tr.pending[1:]
+		tr.forgotten++
 	}
 	m.Sender, m.Number = t.sender, tr.next
 	tr.next++
@@ -119,22 +127,63 @@ func (t *deliveryTracker) refused(gate string, number uint64) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if tr := t.to[gate]; tr != nil && number >= tr.first() {
-		tr.pending[number-tr.first()] = trackedMessage{}
+	if tr := t.to[gate]; tr != nil && number >= tr.firstPending() {
+		tr.pending[number-tr.firstPending()] = trackedMessage{}
 	}
 }
 
-// first is the number of the oldest message.
-func (tr *sentLog) first() uint64 { return tr.next - uint64(len(tr.pending)) }
+// first is the number of the oldest unconfirmed message.
+func (tr *sentLog) first() uint64 { return tr.firstPending() - tr.forgotten }
 
-// question returns the range [first, upTo) of numbers for the next query.
-func (t *deliveryTracker) question(gate string) (first, upTo uint64) {
+func (tr *sentLog) firstPending() uint64 { return tr.next - uint64(len(tr.pending)) }
+
+// unknownLoss stands for a message whose recipients were forgotten.
+func unknownLoss() trackedMessage {
+	return trackedMessage{again: &gateMessage{Loss: &lossReport{All: true}}}
+}
+
+// confirm forgets the messages before upTo, and returns those of them that are missing.
+func (tr *sentLog) confirm(upTo uint64, missing []uint64) (lost []trackedMessage) {
+	first, firstPending := tr.first(), tr.firstPending()
+	upTo = min(upTo, tr.next)
+	if upTo <= first {
+		return nil
+	}
+	unknown := false
+	for _, n := range missing {
+		switch {
+		case n < first || n >= upTo:
+		case n < firstPending:
+			unknown = true
+		default:
+			lost = append(lost, tr.pending[n-firstPending])
+		}
+	}
+	if unknown {
+		lost = append(lost, unknownLoss())
+	}
+	if upTo <= firstPending {
+		tr.forgotten = firstPending - upTo
+		return lost
+	}
+	clear(tr.pending[:upTo-firstPending])
+	tr.pending, tr.forgotten = tr.pending[upTo-firstPending:], 0
+	if len(tr.pending) == 0 {
+		tr.pending = nil
+	}
+	return lost
+}
+
+// question returns the range [first, upTo) of numbers for the next query. more reports whether
+// any message is unconfirmed.
+func (t *deliveryTracker) question(gate string) (first, upTo uint64, more bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	tr := t.to[gate]
 	first, upTo = tr.first(), tr.old
 	tr.old = tr.next
-	return first, upTo
+	tr.asking = len(tr.pending) > 0 // leaving.go also confirms messages
+	return first, upTo, tr.asking
 }
 
 // answered processes the response to a query, and returns the lost messages.
@@ -144,23 +193,13 @@ func (t *deliveryTracker) answered(gate string, upTo uint64, missing []uint64) (
 	defer t.mu.Unlock()
 	tr := t.to[gate]
 	tr.silent = time.Time{}
-	first := tr.first()
-	for _, n := range missing {
-		if n >= first && n < upTo {
-			lost = append(lost, tr.pending[n-first])
-		}
-	}
-	if upTo > first {
-		clear(tr.pending[:upTo-first])
-		if tr.pending = tr.pending[upTo-first:]; len(tr.pending) == 0 {
-			tr.pending = nil
-		}
-	}
+	lost = tr.confirm(upTo, missing)
 	tr.asking = len(tr.pending) > 0
 	return lost, tr.asking
 }
 
-// unanswered processes a failed query, and reports whether to query again.
+// unanswered processes a failed query, and reports whether to query again. nodeSession is 0 if the
+// gate's node is not a member.
 func (t *deliveryTracker) unanswered(gate string, nodeSession uint64, err error) (more bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -169,14 +208,13 @@ func (t *deliveryTracker) unanswered(gate string, nodeSession uint64, err error)
 		tr.silent = time.Now()
 	}
 	switch {
-	// Mixed clusters: for gates of b20e2b3 and earlier. Release 1.1 may delete this case and the field without.
-	case errors.Is(err, troupe.ErrUnknownMethod): // the gate runs an older release
+	case unsupported(err): // the node has not called Join, or runs b20e2b3 or an earlier release
 		tr.without = map[uint64]bool{nodeSession: true}
-	case errors.Is(err, troupe.ErrStopped) || time.Since(tr.silent) > deliveryQueryTimeout:
+	case nodeSession == 0 && time.Since(tr.silent) > deliveryQueryTimeout:
 	default:
 		return true
 	}
-	tr.pending, tr.asking, tr.silent = nil, false, time.Time{}
+	tr.pending, tr.forgotten, tr.asking, tr.silent = nil, 0, false, time.Time{}
 	return false
 }
 
@@ -191,15 +229,17 @@ func (c *Cluster) askLater(gate string) {
 }
 
 func (c *Cluster) askGate(gate string) (more bool) {
-	first, upTo := c.tracker.question(gate)
+	if c.node.Health().State == "stopped" {
+		return false
+	}
+	first, upTo, more := c.tracker.question(gate)
 	if upTo <= first {
-		return true // all messages were sent after the last query
+		return more // all messages were sent after the last query
 	}
 	nodeSession, _ := c.memberSession(gate)
 	ctx, cancel := context.WithTimeout(context.Background(), deliveryQueryEvery)
 	defer cancel()
-	to := troupe.HandleOf(c.sender(), troupe.Ref{Kind: kindReceiver, Node: gate})
-	reply, err := troupe.Invoke(ctx, to, missingMethod, missingArgs{Sender: c.tracker.sender, First: first, UpTo: upTo})
+	reply, err := c.queryMissing(ctx, gate, first, upTo)
 	if err != nil {
 		return c.tracker.unanswered(gate, nodeSession, err)
 	}
@@ -208,13 +248,17 @@ func (c *Cluster) askGate(gate string) (more bool) {
 	return more
 }
 
+func (c *Cluster) queryMissing(ctx context.Context, gate string, first, upTo uint64) (missingReply, error) {
+	return troupe.Invoke(ctx, c.receiverOf(gate), missingMethod, missingArgs{Sender: c.tracker.sender, First: first, UpTo: upTo})
+}
+
 // handleLost repeats the lost commands, and reports the lost pushes to their
 // sessions.
 func (c *Cluster) handleLost(gate string, lost []trackedMessage) {
 	missed := make(map[uint64]uint64)
 	for _, u := range lost {
 		if u.again != nil {
-			_ = c.tell(c.sender(), gate, &gateMessage{End: u.again}) // its error means that the session is gone
+			_ = c.tell(c.sender(), gate, u.again) // its error means that the session is gone
 		}
 		for _, ids := range append(u.batch, u.sessions) {
 			for _, id := range ids {
@@ -223,7 +267,7 @@ func (c *Cluster) handleLost(gate string, lost []trackedMessage) {
 		}
 	}
 	for id, n := range missed {
-		_ = c.tell(c.sender(), gate, &gateMessage{Missed: &missedArgs{Session: id, Count: n}}) // the same
+		_ = c.tell(c.sender(), gate, &gateMessage{Missed: &missedArgs{Session: id, Count: n}}) // a failure causes a loss report
 	}
 }
 

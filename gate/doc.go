@@ -25,7 +25,7 @@
 // Replies and pushes are numbered, buffered until the client acknowledges them, and sent
 // again after a reconnect, even at another gate. The client receives them exactly once and
 // in order, or is told to reload its state. Requests are also numbered, so a request that
-// is sent again does not run twice.
+// is sent again does not run twice. docs/clients.md lists when a client reports lost pushes.
 //
 // On Linux, an idle session of ServeTCP or ServeWebSocket needs no goroutine, with or
 // without TLS. Other sessions need one goroutine each. Writer and worker goroutines run

@@ -41,7 +41,6 @@ func TestEndedInANewActivation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := startCluster(t)
 		playing, gone := troupe.ID("player", 1), troupe.ID("player", 2)
-		w.client(playing, "n2")
 		ended := func(player troupe.Ref, change Change) bool {
 			var p Presence
 			e := SessionEvent{Change: change, Session: SessionRef{Gate: "n0", ID: 99}, Identity: Identity{Player: player}}
@@ -51,6 +50,7 @@ func TestEndedInANewActivation(t *testing.T) {
 			return before
 		}
 		for change := Opened; change <= Skipped; change++ {
+			w.client(playing, "n2") // the previous event may have replaced the previous session
 			require.False(t, ended(playing, change), change)
 			require.Equal(t, change == Closed, ended(gone, change), change)
 		}

@@ -57,17 +57,20 @@ type Gate struct {
 	sessionCap sessionCap
 	fences     fenceTable
 
+	interrupted interruptions
+
 	// mu guards the tables below. It is never held during a call to the backend
 	// or a hook. roomLocked takes a session's lock while it holds mu, so never
 	// take mu while holding a session's lock.
-	mu        sync.RWMutex
-	sessions  map[uint64]*session
-	players   map[troupe.Ref]*session // the current session of each player
-	entered   uint64                  // counts the sessions that were admitted or expected; orders logins
-	moved     map[uint64]movedTo      // where released sessions went
-	arriving  map[uint64]*arrival     // sessions being fetched
-	listeners map[*limitedListener]struct{}
-	conns     map[transport]struct{} // every open connection, for Stop
+	mu           sync.RWMutex
+	sessions     map[uint64]*session
+	players      map[troupe.Ref]*session // the current session of each player
+	entered      uint64                  // counts the sessions that were admitted or expected; orders logins
+	moved        map[uint64]movedTo      // where released sessions went
+	movedPlayers map[troupe.Ref]uint64   // the last of these sessions of each player
+	arriving     map[uint64]*arrival     // sessions being fetched
+	listeners    map[*limitedListener]struct{}
+	conns        map[transport]struct{} // every open connection, for Stop
 }
 
 // New returns a gate that serves nothing yet. It starts one goroutine, which
@@ -77,15 +80,16 @@ func New(cfg Config) (*Gate, error) {
 		return nil, err
 	}
 	g := &Gate{
-		cfg:       cfg,
-		begun:     time.Now(),
-		log:       cfg.Logger.With("gate", cfg.Name),
-		metrics:   cfg.Metrics,
-		sessions:  make(map[uint64]*session),
-		players:   make(map[troupe.Ref]*session),
-		moved:     make(map[uint64]movedTo),
-		listeners: make(map[*limitedListener]struct{}),
-		conns:     make(map[transport]struct{}),
+		cfg:          cfg,
+		begun:        time.Now(),
+		log:          cfg.Logger.With("gate", cfg.Name),
+		metrics:      cfg.Metrics,
+		sessions:     make(map[uint64]*session),
+		players:      make(map[troupe.Ref]*session),
+		moved:        make(map[uint64]movedTo),
+		movedPlayers: make(map[troupe.Ref]uint64),
+		listeners:    make(map[*limitedListener]struct{}),
+		conns:        make(map[transport]struct{}),
 	}
 	g.clients.Proxies, g.clients.Log = cfg.Proxies, g.log
 	g.ips.quota, g.logins.quota, g.httpConns.quota = cfg.Limits.gateQuota(), cfg.Limits.loginQuota(), cfg.Limits.httpQuota()
@@ -129,6 +133,9 @@ func (g *Gate) Sessions() int {
 // Stop ends every session and connection, and waits until all goroutines of the gate have
 // exited or ctx ends. Clients are told to retry later. Call Drain first to move them to
 // other gates instead. Further calls do nothing.
+//
+// For a gate from Cluster.NewGate, the sessions are interrupted; see SessionEvent.Interrupted.
+// Stop it before its node and its database.
 func (g *Gate) Stop(ctx context.Context) error {
 	first := g.stopped.CompareAndSwap(false, true)
 	for _, l := range g.openListeners() {
@@ -146,7 +153,11 @@ func (g *Gate) Stop(ctx context.Context) error {
 			_ = g.cfg.Lane.Close()
 		}
 	}
-	return g.awaitGoroutines(ctx)
+	err := g.awaitGoroutines(ctx)
+	if first {
+		g.handOverInterrupted(ctx) // after the logins that were running have failed
+	}
+	return err
 }
 
 // awaitGoroutines gives connections Linger to flush their goodbyes, then cuts
@@ -225,6 +236,8 @@ func (g *Gate) runUpkeep() {
 			lanes = g.reportLanes(lanes)
 			g.forgetMoved(now)
 			g.checkAlone()
+			g.reportCrash(now)
+			g.watchInterrupted(now)
 			g.sessionCap.note(time.Since(g.begun), g.loginQueue.refusing(), g.Sessions())
 			g.announce()
 			g.ips.forget(now)

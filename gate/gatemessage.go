@@ -25,6 +25,9 @@ type gateMessage struct {
 	Sender  uint64        `troupe:"8"`
 	Number  uint64        `troupe:"9"`
 	Source  *sourceArgs   `troupe:"10"`
+	Loss    *lossReport   `troupe:"11"`
+	// Retried: the sender repeats the message after errNotAnnounced, so that error is no loss.
+	Retried bool `troupe:"-"`
 }
 
 type deliverArgs struct {
@@ -78,11 +81,23 @@ func newGateCodec() (*wire.Codec, error) {
 }
 
 // tell passes a message to a gate: directly if it is on this node, otherwise
-// through its topic. It does not block.
+// through its topic. It does not block. If pushes cannot be sent, their sessions get a loss report.
 func (c *Cluster) tell(from troupe.Caller, gate string, m *gateMessage) error {
 	if gate == c.node.Name() {
 		return c.handle(m)
 	}
+	err := c.send(from, gate, m)
+	if err == nil || errors.Is(err, troupe.ErrTooLarge) {
+		return err
+	}
+	if !m.Retried || !errors.Is(err, errNotAnnounced) {
+		c.reportUndelivered(m)
+	}
+	return err
+}
+
+// send passes a message to the gate of another node.
+func (c *Cluster) send(from troupe.Caller, gate string, m *gateMessage) error {
 	nodeSession, ok := c.memberSession(gate)
 	if !ok {
 		return ErrNoSession
@@ -98,7 +113,7 @@ func (c *Cluster) tell(from troupe.Caller, gate string, m *gateMessage) error {
 			err = errNotAnnounced
 		}
 	}
-	if err != nil {
+	if err != nil && m.Loss == nil { // the tracker repeats a loss report
 		c.tracker.refused(gate, m.Number)
 	}
 	return err
@@ -143,6 +158,7 @@ func (c *Cluster) handle(m *gateMessage) error {
 	case g == nil && m.Release != nil: // the node has restarted, and the other gate waits for a reply
 		return c.tell(c.sender(), m.Release.From, &gateMessage{Reply: &releaseReply{Call: m.Release.Call}})
 	case g == nil:
+		c.reportUndelivered(m)
 		return ErrNoSession
 	case m.Deliver != nil:
 		_, err := g.Deliver(m.Deliver.Push, m.Deliver.Sessions...)
@@ -158,13 +174,24 @@ func (c *Cluster) handle(m *gateMessage) error {
 	case m.Source != nil:
 		return c.noteSource(g, m)
 	case m.Missed != nil:
-		if s := g.find(m.Missed.Session); s != nil {
-			s.miss(m.Missed.Count)
-			return nil
-		}
-		return c.passOn(g, m.Missed.Session, m)
+		return c.missed(g, m)
+	case m.Loss != nil:
+		c.applyLoss(g, m.Loss)
 	}
 	return nil
+}
+
+// missed handles a missedArgs, here or where the session went.
+func (c *Cluster) missed(g *Gate, m *gateMessage) error {
+	to, found := g.miss(m.Missed.Session, m.Missed.Count)
+	switch {
+	case found:
+		return nil
+	case to != "" && to != c.node.Name():
+		return c.tell(c.sender(), to, m)
+	}
+	c.reportUndelivered(m)
+	return ErrNoSession
 }
 
 // end ends a session here or where it went.
@@ -258,6 +285,10 @@ type hasArgs struct {
 	Player troupe.Ref `troupe:"3"`
 	// Offline includes a session of Player that waits for a resume. Older gates ignore it.
 	Offline bool `troupe:"4"`
+	// Login: Player logs in, and so has returned from an interruption. Older gates ignore it.
+	Login bool `troupe:"5"`
+	// Replace ends Session as replaced. Older gates ignore it.
+	Replace bool `troupe:"6"`
 }
 
 type hasReply struct {
@@ -269,6 +300,18 @@ type hasReply struct {
 	Opened      int64      `troupe:"5"`
 	LastContact int64      `troupe:"6"`
 	Grant       string     `troupe:"7"`
+	Issued      int64      `troupe:"8"`
+	Offline     bool       `troupe:"9"`
+	// Moved names the session at the gate that has taken it over: hasArgs.Session, or with
+	// hasArgs.Login the last session of the player that has left this gate.
+	Moved SessionRef `troupe:"10"`
+	// Interrupted is interruptedSession.Ended if the gate waits for the player to return, otherwise 0.
+	Interrupted int64 `troupe:"11"`
+}
+
+// login returns what the reply has of the Identity of its session.
+func (r *hasReply) login() *Identity {
+	return &Identity{Device: r.Device, Issued: r.Issued, Opened: r.Opened, LastContact: r.LastContact}
 }
 
 // GateCall implements troupe.GateCall.
@@ -304,7 +347,7 @@ var packetMethod = &troupe.Method[packet, struct{}]{
 	},
 }
 
-var receiverMethods = []troupe.AnyMethod{wakeMethod, hasMethod, missingMethod, packetMethod}
+var receiverMethods = []troupe.AnyMethod{wakeMethod, hasMethod, missingMethod, packetMethod, leavingMethod, interruptedMethod, probeMethod}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*receiverActor) TroupeMethods() []troupe.AnyMethod { return receiverMethods }

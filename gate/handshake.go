@@ -130,10 +130,7 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 	// The player's actor decides between this session and an existing one.
 	if err := g.notify(ctx, s, Opened, ""); err != nil {
 		s.discard()
-		if !errors.Is(err, ErrDuplicate) && !errors.Is(err, errReplaced) {
-			g.tell(s, Closed, "login failed") // the actor may have recorded the session
-		}
-		return loginError(err)
+		return g.loginFailed(s, err)
 	}
 	g.makeCurrent(s)
 	g.endIfRevoked(ctx, s) // a revocation since the first check may have missed this session
@@ -141,6 +138,22 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 		return s.goodbye() // a later login, or Stop, was faster
 	}
 	return nil
+}
+
+// loginFailed tells the player's actor, which may have recorded the session, that its Opened event has
+// failed with err. It returns the goodbye.
+func (g *Gate) loginFailed(s *session, err error) error {
+	err = loginError(err)
+	var bye *goodbyeError
+	errors.As(err, &bye) // loginError always has one
+	switch bye.Reason {
+	case frame.ReasonDuplicate, frame.ReasonReplaced:
+	case frame.ReasonBusy: // the client tries again
+		g.interrupt(s.ref(), s.who, "login failed")
+	default:
+		g.tell(s, Closed, "login failed")
+	}
+	return err
 }
 
 // authenticate runs the hook and survives its panic.
@@ -224,7 +237,7 @@ func (g *Gate) admit(s *session) error {
 		s.entered = g.entered
 	}
 	g.sessions[s.id] = s
-	delete(g.moved, s.id)
+	g.forgetMoveLocked(s.id)
 	g.metrics.Sessions(len(g.sessions))
 	return nil
 }

@@ -27,6 +27,13 @@ const lookEvery = 10 * time.Second
 // queries the gate, so one lost query does no harm.
 const maxSilence = 3
 
+// interruptedChecks is the number of further checks for an interrupted session, so that the Closed event of
+// the gates comes first.
+const interruptedChecks = int(returnTimeout / lookEvery)
+
+// reasonGateLost is the Reason of the Closed event that check sends.
+const reasonGateLost = "gate lost"
+
 // answerTimeout bounds a query to a gate.
 const answerTimeout = 500 * time.Millisecond
 
@@ -70,7 +77,7 @@ func (p *Presence) check(a timed) {
 	if p.silence < maxSilence {
 		_ = tellGate(a, p.session.Gate, &gateMessage{Follow: &followArgs{Session: p.session.ID, State: true}})
 	} else {
-		e := SessionEvent{Change: Closed, Session: p.session, Identity: Identity{Player: a.Ref(), Issued: p.issued}, Reason: "gate lost"}
+		e := SessionEvent{Change: Closed, Session: p.session, Identity: Identity{Player: a.Ref(), Issued: p.issued}, Reason: reasonGateLost}
 		_ = a.Node().Send(a.Ref(), SessionMethod, e)
 	}
 	p.lookLater(a)
@@ -84,20 +91,6 @@ func gateHas(from troupe.Caller, s SessionRef, probe bool) (reply hasReply, answ
 		return hasReply{Has: true}, true
 	}
 	return c.queryGate(s.Gate, hasArgs{Session: s.ID, Probe: probe})
-}
-
-// connectedSession queries all gates for a connected session of a player.
-func connectedSession(from troupe.Caller, player troupe.Ref) (session SessionRef, device string) {
-	c, ok := troupe.Service[*Cluster](from)
-	if !ok {
-		return SessionRef{}, ""
-	}
-	for _, reply := range c.queryGates(hasArgs{Player: player}) {
-		if !reply.Session.IsZero() {
-			return reply.Session, reply.Device
-		}
-	}
-	return SessionRef{}, ""
 }
 
 // hasOtherSession queries all gates for a session of a player other than id, also one that waits
@@ -118,14 +111,14 @@ func (c *Cluster) queryGates(args hasArgs) []hasReply {
 
 // queryAll is queryGates, and also reports whether every member has responded.
 func (c *Cluster) queryAll(args hasArgs) (replies []hasReply, complete bool) {
-	members := c.node.Members()
-	replies, responded := make([]hasReply, len(members)), make([]bool, len(members))
+	peers := c.peers()
+	replies, responded := make([]hasReply, len(peers)), make([]bool, len(peers))
 	var queries sync.WaitGroup
-	for i, m := range members {
-		queries.Go(func() { replies[i], responded[i] = c.queryGate(m.Name, args) })
+	for i, node := range peers {
+		queries.Go(func() { replies[i], responded[i] = c.queryGate(node, args) })
 	}
 	queries.Wait()
-	return append(replies, c.has(args)), !slices.Contains(responded, false) // a standalone node has no members
+	return append(replies, c.has(args)), !slices.Contains(responded, false)
 }
 
 func (c *Cluster) queryGate(gate string, args hasArgs) (reply hasReply, answers bool) {
@@ -134,27 +127,52 @@ func (c *Cluster) queryGate(gate string, args hasArgs) (reply hasReply, answers 
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
 	defer cancel()
-	to := troupe.HandleOf(c.sender(), troupe.Ref{Kind: kindReceiver, Node: gate})
-	reply, err := troupe.Invoke(ctx, to, hasMethod, args)
-	return reply, err == nil
+	reply, err := troupe.Invoke(ctx, c.receiverOf(gate), hasMethod, args)
+	return reply, err == nil || unsupported(err) // a node that has not called Join has no session
 }
 
 // has answers queryGate for the local gate.
-func (c *Cluster) has(args hasArgs) (reply hasReply) {
-	g := c.local()
-	if g == nil {
+func (c *Cluster) has(args hasArgs) hasReply {
+	switch g := c.local(); {
+	case g == nil:
+		return hasReply{}
+	case args.Player != (troupe.Ref{}):
+		return g.hasPlayer(args)
+	default:
+		return g.hasID(args)
+	}
+}
+
+func (g *Gate) hasPlayer(args hasArgs) (reply hasReply) {
+	if args.Login {
+		g.interrupted.forget(args.Player)
+		reply.Moved = g.movedPlayer(args.Player)
+	}
+	s := g.current(args.Player)
+	if s == nil {
+		reply.Interrupted = g.interrupted.of(args.Player).Ended
 		return reply
 	}
-	if args.Player != (troupe.Ref{}) {
-		if s := g.current(args.Player); s != nil && (args.Offline || s.online()) {
-			reply.Session, reply.Device, reply.Opened, reply.LastContact = s.ref(), s.who.Device, s.who.Opened, s.who.LastContact
-			reply.Grant = s.who.Grant
-		}
+	offline := !s.online()
+	if offline && !args.Offline {
 		return reply
 	}
-	_, moved := g.movedTo(args.Session)
+	reply.Session, reply.Offline, reply.Grant = s.ref(), offline, s.who.Grant
+	reply.Device, reply.Issued, reply.Opened, reply.LastContact = s.who.Device, s.who.Issued, s.who.Opened, s.who.LastContact
+	return reply
+}
+
+func (g *Gate) hasID(args hasArgs) (reply hasReply) {
+	if args.Replace && g.Replace(args.Session) == nil {
+		return reply
+	}
+	to, moved := g.movedTo(args.Session)
+	if moved {
+		reply.Moved = SessionRef{Gate: to, ID: args.Session}
+	}
 	s := g.find(args.Session)
-	if reply.Has = moved || s != nil; s != nil && args.Probe {
+	reply.Has = moved || s != nil
+	if s != nil && args.Probe {
 		reply.Client = s.probe()
 	}
 	return reply

@@ -21,8 +21,9 @@ import (
 // movedTo records where a released session went, so that pushes can be
 // forwarded.
 type movedTo struct {
-	gate  string
-	until time.Time
+	gate   string
+	player troupe.Ref
+	until  time.Time
 }
 
 // forwardFor is how long pushes follow a session that moved.
@@ -33,6 +34,27 @@ func (g *Gate) movedTo(id uint64) (gate string, ok bool) {
 	defer g.mu.RUnlock()
 	to, ok := g.moved[id]
 	return to.gate, ok && g.cfg.Peers != nil
+}
+
+// movedPlayer returns the last session of a player that has left this gate within forwardFor, or the zero value.
+func (g *Gate) movedPlayer(player troupe.Ref) SessionRef {
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	id := g.movedPlayers[player]
+	to, moved := g.moved[id]
+	if !moved {
+		return SessionRef{}
+	}
+	return SessionRef{Gate: to.gate, ID: id}
+}
+
+// forgetMoveLocked ends the forwarding for a session.
+func (g *Gate) forgetMoveLocked(id uint64) {
+	to, moved := g.moved[id]
+	if moved && g.movedPlayers[to.player] == id {
+		delete(g.movedPlayers, to.player)
+	}
+	delete(g.moved, id)
 }
 
 // locate returns the session if it is here, its arrival if it is being fetched,
@@ -51,7 +73,7 @@ func (g *Gate) forgetMoved(now time.Time) {
 	defer g.mu.Unlock()
 	for id, to := range g.moved {
 		if now.After(to.until) {
-			delete(g.moved, id)
+			g.forgetMoveLocked(id)
 		}
 	}
 }
@@ -95,17 +117,13 @@ func (g *Gate) expect(id uint64, player troupe.Ref, device string) (*arrival, er
 	return g.arriving[id], nil
 }
 
-// lose sends Closed to the player's actor for a session that was released but
-// cannot be restored. s must name the former gate, under which the actor knows
-// the session.
+// lose interrupts a session that was released but cannot be restored. s must name the former
+// gate, under which the actor knows the session.
 func (g *Gate) lose(s SessionRef, who Identity) {
 	g.mu.Lock()
-	delete(g.moved, s.ID) // two gates that point to each other would forward pushes in a loop
+	g.forgetMoveLocked(s.ID) // two gates that point to each other would forward pushes in a loop
 	g.mu.Unlock()
-	e := SessionEvent{Change: Closed, Session: s, Identity: who, Reason: "lost on its way"}
-	if err := g.report(g.ctx, e); err != nil {
-		g.log.Debug("gate: session event not delivered", "player", who.Player, "change", e.Change, "error", err)
-	}
+	g.interrupt(s, who, "lost on its way")
 }
 
 // postpone buffers a push for a session that is being fetched, or counts it as
@@ -120,6 +138,9 @@ func (g *Gate) postpone(id uint64, p Push) (expected bool, err error) {
 	if a == nil {
 		return false, nil
 	}
+	if a.bye.Reason == frame.ReasonReplaced {
+		return true, errOffline
+	}
 	if a.lost == 0 && len(a.pushes) < maxArrivalPushes {
 		a.pushes = append(a.pushes, p.kept())
 		return true, nil
@@ -129,6 +150,20 @@ func (g *Gate) postpone(id uint64, p Push) (expected bool, err error) {
 		a.lost++
 	}
 	return true, ErrSlow
+}
+
+// postponeMiss is postpone for n pushes that were lost.
+func (g *Gate) postponeMiss(id, n uint64) bool {
+	if g.expected.Load() == 0 {
+		return false
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	a := g.arriving[id]
+	if a != nil {
+		a.lost += n
+	}
+	return a != nil
 }
 
 // postponeEnd is postpone for the end of a session.
@@ -154,17 +189,22 @@ const returnRounds = 8
 // has failed, s is nil, and the pushes go back to holder. holder is empty if it
 // has already released the session.
 func (g *Gate) arrived(id uint64, s *session, holder string) {
+	failed := false
 	for round := 0; ; round++ {
 		g.mu.Lock()
 		a := g.arriving[id]
 		waiting, lost := a.pushes, a.lost
 		a.pushes, a.lost = nil, 0
+		failed = failed || s == nil && lost > 0
 		drained := len(waiting) == 0 && lost == 0
 		undeliverable := s == nil && (holder == "" || round == returnRounds)
 		if drained || undeliverable {
 			delete(g.arriving, id)
 			g.expected.Add(-1)
 			g.mu.Unlock()
+			if failed || !drained { // the session may still be at its holder
+				g.undelivered(&Push{}, id)
+			}
 			g.arrivedEnd(id, s, holder, a.bye)
 			return
 		}

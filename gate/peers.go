@@ -79,8 +79,7 @@ func (p *nodePeers) Release(ctx context.Context, gate string, r ReleaseRequest) 
 func (c *Cluster) probe(ctx context.Context, gate string) chan bool {
 	result := make(chan bool, 1)
 	go func() {
-		to := troupe.HandleOf(c.sender(), troupe.Ref{Kind: kindReceiver, Node: gate})
-		_, err := troupe.Invoke(ctx, to, wakeMethod, wakeArgs{})
+		_, err := troupe.Invoke(ctx, c.receiverOf(gate), wakeMethod, wakeArgs{})
 		result <- errors.Is(err, troupe.ErrUnreachable)
 	}()
 	return result

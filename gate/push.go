@@ -42,7 +42,8 @@ type Push struct {
 	// pushes reach the client exactly once and in order, or the client is told to reload.
 	Volatile bool
 	// From and Fence identify the activation that pushes. The gate refuses an activation's
-	// pushes after it has received one from a newer activation of the same actor.
+	// pushes after it has received one from a newer activation of the same actor, and tells
+	// the client that a push is missing.
 	From  troupe.Ref
 	Fence Fence
 }
@@ -80,6 +81,7 @@ func (g *Gate) Deliver(p Push, ids ...uint64) (taken int, err error) {
 	}
 	if !g.fences.admit(p.From, p.Fence) {
 		g.metrics.Dropped(p.Event, "stale")
+		g.undelivered(&p, ids...)
 		return 0, ErrStale
 	}
 	body := encodePush(p)
@@ -118,6 +120,7 @@ func (g *Gate) deliver(id uint64, p Push, body []byte) (to string, err error) {
 		s, _, to := g.locate(id)
 		if s == nil {
 			if to == "" {
+				g.undelivered(&p, id)
 				return "", ErrNoSession
 			}
 			return to, nil
@@ -201,8 +204,14 @@ func (s *session) offer(p Push, body []byte) (err error) {
 	if s.state == sessionClosed {
 		return ErrNoSession
 	}
+	if s.bye.Reason == frame.ReasonReplaced { // during a move; the session ends at its new gate
+		return errOffline
+	}
 	if p.From == s.who.Player && p.Fence != (Fence{}) {
 		if p.Fence.Before(s.fence) {
+			if !p.Volatile {
+				s.missLocked(1)
+			}
 			return ErrStale
 		}
 		s.fence = p.Fence
@@ -243,7 +252,7 @@ func (s *session) offer(p Push, body []byte) (err error) {
 }
 
 // errOffline means that a volatile push was dropped because the client is not
-// connected. Deliver does not report it.
+// connected, or any push because the session was replaced. Deliver does not report it.
 var errOffline = errors.New("gate: offline")
 
 func half(limit int) int {

@@ -79,7 +79,7 @@ func (g *Gate) hasSession(player troupe.Ref, match func(id uint64, who *Identity
 	}
 	peers, ok := g.cfg.Peers.(*nodePeers)
 	return ok && slices.ContainsFunc(peers.c.queryGates(hasArgs{Player: player, Offline: true}), func(r hasReply) bool {
-		return !r.Session.IsZero() && match(r.Session.ID, &Identity{Device: r.Device, Opened: r.Opened, LastContact: r.LastContact})
+		return !r.Session.IsZero() && match(r.Session.ID, r.login())
 	})
 }
 

@@ -308,7 +308,8 @@ func (s *session) release(ctx context.Context, to string) (SessionState, error) 
 	// either the session or its new gate. A frozen session still accepts pushes.
 	g := s.g
 	g.mu.Lock()
-	g.moved[s.id] = movedTo{gate: to, until: time.Now().Add(forwardFor)}
+	g.moved[s.id] = movedTo{gate: to, player: s.who.Player, until: time.Now().Add(forwardFor)}
+	g.movedPlayers[s.who.Player] = s.id
 	g.mu.Unlock()
 	s.mu.Lock()
 	state := s.stateLocked()

@@ -204,7 +204,11 @@ func (s *session) end(bye frame.Goodbye) bool {
 	s.emptyLocked() // a stuck connection must not keep the window
 	s.mu.Unlock()
 	s.g.remove(s)
-	s.g.tell(s, Closed, bye.Reason.String())
+	if bye.Reason == frame.ReasonShutdown {
+		s.g.interrupt(s.ref(), s.who, bye.Reason.String())
+	} else {
+		s.g.tell(s, Closed, bye.Reason.String())
+	}
 	return true
 }
 

@@ -30,8 +30,9 @@ var (
 	// These take virtual time, so periodic work makes their allocations vary by a few percent.
 	durableMessage = cost{allocations: 100, requests: 2, frames: 2}
 	visit          = cost{allocations: 480, requests: 3.1, raftEntries: 1.2, frames: 1.4}
-	login          = cost{allocations: 700, requests: 2, raftEntries: 1, frames: 3} // 45 fewer allocations if the player's node is the Raft leader
-	move           = cost{allocations: 33, frames: 2.1}
+	// A login asks the two other nodes for an older session. It needs 45 fewer allocations if the player's node is the Raft leader.
+	login = cost{allocations: 790, requests: 2, raftEntries: 1, frames: 7}
+	move  = cost{allocations: 33, frames: 2.1}
 )
 
 func TestSend(t *testing.T) {

@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: MIT
+
+// Interrupted sessions: the server has ended them, and their clients log in again.
+//
+// The player's actor gets Offline instead of Closed. The actor may stop together with the gate, so it cannot
+// wait for the player itself. A gate keeps the list of these players, and sends Closed for those who do not
+// return. A stopping gate hands its list over; see interrupted_handover.go.
+
+package gate
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/frame"
+)
+
+const (
+	// interruptedPrefix begins the Reason of the Offline event of an interrupted session.
+	interruptedPrefix = "interrupted: "
+	// returnTimeout is the time that a player has to log in again. It counts only while the gate takes logins.
+	returnTimeout = time.Minute
+	// closersAtOnce bounds the actors that a gate activates at a time for their Closed events.
+	closersAtOnce = 8
+	// maxCloseAttempts bounds the attempts to deliver one Closed event, which are returnTimeout apart.
+	maxCloseAttempts = 5
+)
+
+// An interruptedSession is the last session of a player who has not returned yet. The database has it as JSON.
+type interruptedSession struct {
+	Player  troupe.Ref `troupe:"1" json:"player"`
+	Session SessionRef `troupe:"2" json:"session"`
+	// Ended is the gate's time of the interruption, in Unix milliseconds.
+	Ended int64 `troupe:"3" json:"ended"`
+}
+
+// awaited is an entry of interruptions.
+type awaited struct {
+	interruptedSession
+	due      time.Duration // by interruptions.clock
+	attempts int
+}
+
+// interruptions is a gate's list of interrupted sessions. The zero value is ready to use.
+type interruptions struct {
+	mu      sync.Mutex
+	players map[troupe.Ref]awaited
+	clock   time.Duration // the time in which the gate has taken logins
+	busy    bool          // a goroutine loads the stored list, or sends Closed events
+	loaded  bool          // the stored list has been taken over
+	retry   time.Time     // of the next attempt to load it
+	closed  bool          // the list has been handed over
+}
+
+// add reports false if the list has been handed over.
+func (l *interruptions) add(sessions ...interruptedSession) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.closed {
+		return false
+	}
+	if l.players == nil {
+		l.players = make(map[troupe.Ref]awaited)
+	}
+	for _, s := range sessions {
+		if s.Ended >= l.players[s.Player].Ended {
+			l.players[s.Player] = awaited{interruptedSession: s, due: l.clock + returnTimeout}
+		}
+	}
+	return true
+}
+
+// forget removes a player who has returned.
+func (l *interruptions) forget(player troupe.Ref) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.removeLocked(player)
+}
+
+func (l *interruptions) removeLocked(player troupe.Ref) {
+	delete(l.players, player)
+	if len(l.players) == 0 {
+		l.players = nil // a map does not shrink
+	}
+}
+
+// of returns the entry of a player, or the zero value.
+func (l *interruptions) of(player troupe.Ref) interruptedSession {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.players[player].interruptedSession
+}
+
+// attempted records an attempt to deliver the Closed event of s, and reports whether another follows.
+func (l *interruptions) attempted(s interruptedSession, done bool) (again bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	a := l.players[s.Player]
+	if a.interruptedSession != s {
+		return false
+	}
+	a.attempts++
+	if done || a.attempts == maxCloseAttempts {
+		l.removeLocked(s.Player)
+		return false
+	}
+	a.due = l.clock + returnTimeout
+	l.players[s.Player] = a
+	return true
+}
+
+// isIdle reports whether the list needs no upkeep.
+func (l *interruptions) isIdle() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.loaded && len(l.players) == 0
+}
+
+// tick advances the clock by infoInterval. It returns the work that is due. If there is any, the caller must call rest.
+func (l *interruptions) tick(now time.Time) (load bool, due []interruptedSession) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.clock += infoInterval
+	if l.busy {
+		return false, nil
+	}
+	for _, a := range l.players {
+		if a.due <= l.clock {
+			due = append(due, a.interruptedSession)
+		}
+	}
+	load = !l.loaded && !now.Before(l.retry)
+	l.busy = load || len(due) > 0
+	return load, due
+}
+
+func (l *interruptions) rest() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.busy = false
+}
+
+// interrupt tells the player's actor that the server has ended a session. A gate from New cannot
+// wait for the player, and sends Closed.
+func (g *Gate) interrupt(s SessionRef, who Identity, reason string) {
+	e := SessionEvent{Change: Closed, Session: s, Identity: who, Reason: reason}
+	if backend, ok := g.cfg.Backend.(*nodeBackend); ok && g.cluster() != nil {
+		if !backend.hasSession(who.Player.Kind) {
+			return
+		}
+		e.Change, e.Reason = Offline, interruptedPrefix+reason
+		g.interrupted.add(interruptedSession{Player: who.Player, Session: s, Ended: g.clock().UnixMilli()})
+	}
+	if err := g.report(g.ctx, e); err != nil {
+		g.log.Debug("gate: session event not delivered", "player", who.Player, "change", e.Change, "error", err)
+	}
+}
+
+// watchInterrupted starts the work that is due for the list. It is called once a second.
+func (g *Gate) watchInterrupted(now time.Time) {
+	c := g.cluster()
+	if c == nil || g.interrupted.isIdle() || !g.takesLogins(c) {
+		return
+	}
+	load, due := g.interrupted.tick(now)
+	if !load && len(due) == 0 {
+		return
+	}
+	g.goUnlessStopped(func() {
+		defer g.interrupted.rest()
+		if load {
+			g.loadInterrupted(c)
+		}
+		g.closeInterrupted(c, due)
+	})
+}
+
+// takesLogins reports whether a returning player could log in now.
+func (g *Gate) takesLogins(c *Cluster) bool {
+	return !g.closed() && !g.overloaded() && c.node.Health().Ready
+}
+
+// closeInterrupted sends the Closed events of sessions whose players have not returned.
+func (g *Gate) closeInterrupted(c *Cluster, due []interruptedSession) {
+	var closers sync.WaitGroup
+	defer closers.Wait()
+	slots := make(chan struct{}, closersAtOnce)
+	for _, s := range due {
+		slots <- struct{}{}
+		if !g.takesLogins(c) {
+			return
+		}
+		closers.Go(func() {
+			defer func() { <-slots }()
+			err := g.closeUnlessReturned(c, s)
+			if g.ctx.Err() != nil {
+				return // the next gate repeats it
+			}
+			again := g.interrupted.attempted(s, err == nil)
+			if err != nil && !again {
+				g.log.Warn("gate: failed to tell an actor that its player has not returned", "player", s.Player, "error", err)
+			}
+		})
+	}
+}
+
+func (g *Gate) closeUnlessReturned(c *Cluster, s interruptedSession) error {
+	hasReturned := slices.ContainsFunc(c.queryGates(hasArgs{Player: s.Player, Offline: true}), func(r hasReply) bool {
+		return !r.Session.IsZero() || r.Interrupted > s.Ended
+	})
+	if hasReturned || g.interrupted.of(s.Player) != s {
+		return nil
+	}
+	ctx, cancel := within(g.ctx, g.cfg.Timeouts.Call)
+	defer cancel()
+	e := SessionEvent{Change: Closed, Session: s.Session, Identity: Identity{Player: s.Player}, Reason: frame.ReasonTimeout.String()}
+	err := c.node.Call(ctx, s.Player, SessionMethod, nil, e)
+	if err == nil || unsupported(err) {
+		return nil
+	}
+	return err
+}

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: MIT
+
+// Loss reports: a push that cannot reach its session makes the client report Lossy.
+//
+// The sender may have an outdated SessionRef, or know only the player. It cannot tell such a session from
+// one that has ended, so it reports the loss to all gates.
+
+package gate
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+// lossReportDelay collects losses for one message to each node. Most of them concern sessions that have ended.
+const lossReportDelay = 250 * time.Millisecond
+
+// maxReported bounds the sessions and players of one message.
+const maxReported = 4096
+
+// A lossReport names the sessions whose clients may have missed pushes. Older gates ignore it.
+type lossReport struct {
+	Sessions []missedArgs   `troupe:"1"`
+	Players  []missedPlayer `troupe:"2"`
+	// All stands for every session of the gate.
+	All bool `troupe:"3"`
+}
+
+type missedPlayer struct {
+	Player troupe.Ref `troupe:"1"`
+	Count  uint64     `troupe:"2"`
+}
+
+// pendingLosses counts the missed pushes that the next reports will name. The zero value is ready to use.
+type pendingLosses struct {
+	mu        sync.Mutex
+	sessions  map[uint64]uint64
+	players   map[troupe.Ref]uint64
+	scheduled bool
+}
+
+// take returns the reports, and empties l.
+func (l *pendingLosses) take() (reports []*lossReport) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	var sessions []missedArgs
+	for id, n := range l.sessions {
+		sessions = append(sessions, missedArgs{Session: id, Count: n})
+	}
+	for part := range slices.Chunk(sessions, maxReported) {
+		reports = append(reports, &lossReport{Sessions: part})
+	}
+	var players []missedPlayer
+	for player, n := range l.players {
+		players = append(players, missedPlayer{Player: player, Count: n})
+	}
+	for part := range slices.Chunk(players, maxReported) {
+		reports = append(reports, &lossReport{Players: part})
+	}
+	l.sessions, l.players, l.scheduled = nil, nil, false
+	return reports
+}
+
+// reportUndelivered reports the ordinary pushes of a message that has not reached their sessions.
+func (c *Cluster) reportUndelivered(m *gateMessage) {
+	if m.Missed != nil {
+		c.reportSessions(m.Missed.Count, m.Missed.Session)
+		return
+	}
+	tracked, _ := remember(m)
+	c.reportTracked(tracked)
+}
+
+func (c *Cluster) reportTracked(m trackedMessage) {
+	c.reportSessions(1, m.sessions...)
+	for _, ids := range m.batch {
+		c.reportSessions(1, ids...)
+	}
+}
+
+// reportSessions reports that each of the sessions has missed n pushes. It does not block.
+func (c *Cluster) reportSessions(n uint64, ids ...uint64) {
+	if len(ids) == 0 {
+		return
+	}
+	l := &c.losses
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.sessions == nil {
+		l.sessions = make(map[uint64]uint64)
+	}
+	for _, id := range ids {
+		l.sessions[id] += n
+	}
+	c.scheduleLossesLocked()
+}
+
+// reportPlayer reports that the session of a player, if there is one, has missed n pushes. It does not block.
+func (c *Cluster) reportPlayer(player troupe.Ref, n uint64) {
+	if !c.hasPeers() { // at once, so that it does not hit a later login
+		if g := c.local(); g != nil {
+			c.applyLoss(g, &lossReport{Players: []missedPlayer{{Player: player, Count: n}}})
+		}
+		return
+	}
+	l := &c.losses
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.players == nil {
+		l.players = make(map[troupe.Ref]uint64)
+	}
+	l.players[player] += n
+	c.scheduleLossesLocked()
+}
+
+func (c *Cluster) scheduleLossesLocked() {
+	if !c.losses.scheduled {
+		c.losses.scheduled = true
+		time.AfterFunc(lossReportDelay, c.sendLosses)
+	}
+}
+
+// sendLosses sends the pending reports to all gates.
+func (c *Cluster) sendLosses() {
+	for _, report := range c.losses.take() {
+		c.broadcastLoss(report)
+	}
+}
+
+func (c *Cluster) broadcastLoss(report *lossReport) {
+	if g := c.local(); g != nil {
+		c.applyLoss(g, report)
+	}
+	for _, node := range c.peers() {
+		_ = c.tell(c.sender(), node, &gateMessage{Loss: report}) // the tracker repeats it
+	}
+}
+
+// applyLoss tells the clients of g that a report names. It passes the report on for sessions that have
+// moved, because they may have been in transit when their new gate got the report.
+func (c *Cluster) applyLoss(g *Gate, report *lossReport) {
+	sessions := slices.Clone(report.Sessions)
+	for _, p := range report.Players {
+		if s := g.current(p.Player); s != nil {
+			sessions = append(sessions, missedArgs{Session: s.id, Count: p.Count})
+		} else if moved := g.movedPlayer(p.Player); !moved.IsZero() {
+			sessions = append(sessions, missedArgs{Session: moved.ID, Count: p.Count})
+		}
+	}
+	if report.All {
+		for _, id := range g.knownSessions() {
+			sessions = append(sessions, missedArgs{Session: id, Count: 1})
+		}
+	}
+	elsewhere := make(map[string][]missedArgs)
+	for _, m := range sessions {
+		to, _ := g.miss(m.Session, m.Count)
+		if to != "" && to != c.node.Name() {
+			elsewhere[to] = append(elsewhere[to], m)
+		}
+	}
+	for to, moved := range elsewhere {
+		for part := range slices.Chunk(moved, maxReported) {
+			_ = c.tell(c.sender(), to, &gateMessage{Loss: &lossReport{Sessions: part}}) // the tracker repeats it
+		}
+	}
+}
+
+// knownSessions returns the sessions that are at this gate, are being fetched, or have moved within forwardFor.
+func (g *Gate) knownSessions() []uint64 {
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	ids := slices.Collect(maps.Keys(g.sessions))
+	ids = slices.AppendSeq(ids, maps.Keys(g.arriving))
+	ids = slices.AppendSeq(ids, maps.Keys(g.moved))
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
+
+// miss tells the client of a session that n pushes are missing. If the session has moved, miss returns the
+// name of its new gate instead.
+func (g *Gate) miss(id, n uint64) (to string, found bool) {
+	if g.postponeMiss(id, n) {
+		return "", true
+	}
+	s := g.find(id)
+	if s != nil && s.miss(n) {
+		return "", true
+	}
+	to, _ = g.movedTo(id)
+	return to, false
+}
+
+// undelivered handles a push that this gate has not given to the sessions in ids.
+func (g *Gate) undelivered(p *Push, ids ...uint64) {
+	if p.Volatile {
+		return
+	}
+	c := g.cluster()
+	for _, id := range ids {
+		_, found := g.miss(id, 1)
+		if !found && c != nil && c.hasPeers() {
+			c.reportSessions(1, id)
+		}
+	}
+}

@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: MIT
+
+// The pushes of a Presence. Each ordinary push is sent to the player's session, held for it, or counted
+// as dropped. The count reaches the session when the actor learns of it, or when the instance ends.
+
+package gate
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+// Pushes are held back for up to findTimeout while the gates are queried for the session. They are held back
+// for up to settleTimeout while earlier pushes pass through the session's previous gate, which may crash, and
+// while this node does not know the session's gate yet. At most maxWaitingPushes are held back.
+const (
+	findTimeout      = 2 * time.Second
+	settleTimeout    = time.Second
+	maxWaitingPushes = 1024
+)
+
+// Push sends an event to the player; see SessionRef.Push. Without a session it
+// is dropped with ErrNoSession.
+func (p *Presence) Push(from troupe.Caller, event int32, data []byte) error {
+	return p.push(from, newPush(from, event, data, false))
+}
+
+// PushVolatile is like Push, for data that the next push replaces; see Push.Volatile.
+func (p *Presence) PushVolatile(from troupe.Caller, event int32, data []byte) error {
+	return p.push(from, newPush(from, event, data, true))
+}
+
+func (p *Presence) push(from troupe.Caller, w Push) error {
+	if err := w.checkSize(); err != nil {
+		return err
+	}
+	if !p.hasSession() {
+		return p.pushWithoutSession(from, w)
+	}
+	if p.verifying || !p.settles.IsZero() {
+		mustWait := p.verifying || time.Now().Before(p.settles)
+		if mustWait && len(p.waiting) < maxWaitingPushes {
+			p.hold(from, w)
+			return nil
+		}
+		p.sendHeld(from)
+	}
+	err := p.send(from, w, true)
+	if errors.Is(err, errNotAnnounced) {
+		p.holdBack(from, settleTimeout)
+		p.hold(from, w)
+		return nil
+	}
+	return err
+}
+
+// pushWithoutSession holds a push while a gate may still respond to Find.
+func (p *Presence) pushWithoutSession(from troupe.Caller, w Push) error {
+	p.Find(from)
+	expired := time.Since(p.asked) > findTimeout
+	if expired {
+		p.dropped += countOrdinary(p.waiting)
+		p.waiting = nil
+	}
+	if !expired && len(p.waiting) < maxWaitingPushes {
+		if !w.Volatile {
+			p.hold(from, w)
+		}
+		return nil
+	}
+	if !w.Volatile {
+		p.dropped++
+		p.attach(from)
+	}
+	return ErrNoSession
+}
+
+// send passes a push to the session's gate. retried is that of gateMessage.
+func (p *Presence) send(from troupe.Caller, w Push, retried bool) error {
+	if !w.Volatile {
+		p.sent++
+	}
+	if !p.verified {
+		p.attach(from)
+	}
+	m := &gateMessage{Deliver: &deliverArgs{Sessions: []uint64{p.session.ID}, Push: w}, Retried: retried}
+	return tellGate(from, p.session.Gate, m)
+}
+
+func (p *Presence) hold(from troupe.Caller, w Push) {
+	p.waiting = append(p.waiting, w)
+	p.attach(from)
+}
+
+// holdBack delays pushes for at most d. A timer then sends them, even if no further push occurs.
+func (p *Presence) holdBack(from troupe.Caller, d time.Duration) {
+	p.settles = time.Now().Add(d)
+	a, ok := from.(timed)
+	if !ok || p.settling {
+		return
+	}
+	p.settling = true
+	a.After(d, func(context.Context) {
+		p.settling = false
+		switch left := time.Until(p.settles); {
+		case p.settles.IsZero(): // they have been sent
+		case left > 0:
+			p.holdBack(a, left)
+		default:
+			p.settle(a)
+		}
+	})
+}
+
+// settle ends the wait for the previous gate. It sends the held pushes, unless they wait for a session.
+func (p *Presence) settle(from troupe.Caller) {
+	p.settles = time.Time{}
+	if p.hasSession() && !p.verifying {
+		p.sendHeld(from)
+	}
+}
+
+// sendHeld sends the held pushes. Push has already returned nil for them, so the client is notified of those
+// that are refused.
+func (p *Presence) sendHeld(from troupe.Caller) {
+	waiting := p.waiting
+	p.waiting, p.settles = nil, time.Time{}
+	for _, w := range waiting {
+		err := p.send(from, w, false)
+		if errors.Is(err, troupe.ErrTooLarge) && !w.Volatile && !p.local(from) { // other errors cause a loss report
+			_ = tellGate(from, p.session.Gate, &gateMessage{Missed: &missedArgs{Session: p.session.ID, Count: 1}})
+		}
+	}
+}
+
+// local reports whether the session's gate is on this node.
+func (p *Presence) local(from troupe.Caller) bool {
+	c, ok := troupe.Service[*Cluster](from)
+	return ok && p.session.Gate == c.node.Name()
+}
+
+func countOrdinary(pushes []Push) (n uint64) {
+	for i := range pushes {
+		if !pushes[i].Volatile {
+			n++
+		}
+	}
+	return n
+}
+
+// attacher is a Caller with attachments: an actor, not a node.
+type attacher interface {
+	troupe.Caller
+	Ref() troupe.Ref
+	Attach(troupe.Attachment)
+}
+
+// attach makes sure that the end of the actor's instance loses no push silently. Most instances never need it.
+func (p *Presence) attach(from troupe.Caller) {
+	if p.attached {
+		return
+	}
+	if a, ok := from.(attacher); ok {
+		p.attached = true
+		a.Attach(&heldPushes{p, a})
+	}
+}
+
+// heldPushes is the attachment of a Presence that has held or dropped a push.
+type heldPushes struct {
+	presence *Presence
+	actor    attacher
+}
+
+// TurnEnd implements troupe.Attachment.
+func (*heldPushes) TurnEnd() {}
+
+// HasNoState implements expiry.Stateless.
+func (*heldPushes) HasNoState() {}
+
+// Deactivate implements troupe.Attachment.
+func (h *heldPushes) Deactivate(context.Context) error {
+	h.presence.settle(h.actor)
+	return nil
+}
+
+// InstanceEnded implements troupe.Ender. It reports the pushes that the player's session may have missed.
+func (h *heldPushes) InstanceEnded() {
+	p := h.presence
+	if p.verified && !p.hasSession() {
+		return
+	}
+	missed := p.dropped + countOrdinary(p.waiting)
+	if !p.verified {
+		missed += p.sent
+	}
+	c, joined := troupe.Service[*Cluster](h.actor)
+	if joined && missed > 0 {
+		c.reportPlayer(h.actor.Ref(), missed)
+	}
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: MIT
+
+// Messages from any actor or node to a session.
+
+package gate
+
+import "github.com/troupe-go/troupe"
+
+// Push sends an event to a session from any node. from is the pushing actor or a node; an
+// actor's pushes carry its Fence. Push does not block, and a nil error does not mean that
+// the client has received the event. data must not change afterward.
+func (s SessionRef) Push(from troupe.Caller, event int32, data []byte) error {
+	return push(from, s.Gate, []uint64{s.ID}, newPush(from, event, data, false))
+}
+
+// PushVolatile is like Push, for data that the next push replaces; see Push.Volatile.
+func (s SessionRef) PushVolatile(from troupe.Caller, event int32, data []byte) error {
+	return push(from, s.Gate, []uint64{s.ID}, newPush(from, event, data, true))
+}
+
+// Kick ends the session and shows text to the client. Earlier pushes from the same actor
+// are sent first.
+func (s SessionRef) Kick(from troupe.Caller, text string) error {
+	return tellGate(from, s.Gate, &gateMessage{End: &endArgs{Session: s.ID, Text: text}})
+}
+
+func (s SessionRef) replace(from troupe.Caller) error {
+	return tellGate(from, s.Gate, &gateMessage{End: &endArgs{Session: s.ID, Replaced: true}})
+}
+
+// maxHops bounds how many gates replaceNow asks for a session that moves on.
+const maxHops = 3
+
+// replaceNow is replace that waits until the session accepts no more pushes, or until a gate has not
+// responded for answerTimeout.
+func (s SessionRef) replaceNow(from troupe.Caller) {
+	_ = s.replace(from) // if this fails, the session has ended, or its next event repeats it
+	c, joined := troupe.Service[*Cluster](from)
+	if !joined {
+		return
+	}
+	for range maxHops {
+		if s.Gate != c.node.Name() && !c.member(s.Gate) {
+			return
+		}
+		reply, _ := c.queryGate(s.Gate, hasArgs{Session: s.ID, Replace: true})
+		if reply.Moved.IsZero() {
+			return
+		}
+		s = reply.Moved
+	}
+}
+
+// fenced is a Caller with a fence: an actor, not a node.
+type fenced interface {
+	Ref() troupe.Ref
+	Fence() troupe.Fence
+}
+
+func newPush(from troupe.Caller, event int32, data []byte, volatile bool) Push {
+	p := Push{Event: event, Data: data, Volatile: volatile}
+	if a, ok := from.(fenced); ok {
+		f := a.Fence()
+		p.From, p.Fence = a.Ref(), Fence{Generation: f.Generation, Epoch: f.Epoch}
+	}
+	return p
+}
+
+func push(from troupe.Caller, gate string, ids []uint64, p Push) error {
+	if err := p.checkSize(); err != nil {
+		return err
+	}
+	return tellGate(from, gate, &gateMessage{Deliver: &deliverArgs{Sessions: ids, Push: p}})
+}
+
+func tellGate(from troupe.Caller, gate string, m *gateMessage) error {
+	if gate == "" {
+		return ErrNoSession
+	}
+	c, ok := troupe.Service[*Cluster](from)
+	if !ok {
+		return errNotJoined
+	}
+	return c.tell(from, gate, m)
+}
