@@ -44,6 +44,11 @@ func raftNodes() []string {
 	return []string{"./internal/metastore", "-run", "TestSimulation", "-failfast", "-timeout", "200s", "-sim.seeds", "60"}
 }
 
+// sessions is the model of client sessions.
+func sessions() []string {
+	return []string{"./gate/internal/sessionmodel", "-run", "TestModel", "-failfast", "-timeout", "200s"}
+}
+
 // bank is the simulation of transactions across actors.
 func bank() []string {
 	return []string{"./internal/txtest", "-run", "TestBank/memory", "-failfast", "-timeout", "120s", "-seeds", "10"}
@@ -108,6 +113,28 @@ var extra = []mutant{
 	{name: "no-epoch-in-documents", layer: "L2", edits: []edit{
 		{"node.go", "n.cluster.meta.Generation() + 1", "n.cluster.meta.Generation()"},
 	}, check: nodes()},
+	{name: "session-offline-not-found", layer: "L2", edits: []edit{
+		{"gate/cluster.go", "\ts := g.current(player)\n\tif s == nil {", "\ts := g.current(player)\n\tif s == nil || !s.online() {"},
+		{"gate/presence_push.go", "\t\tp.dropped++\n", ""},
+		{"gate/presence_push.go", "\t\tp.dropped += countOrdinary(p.waiting)\n", ""},
+	}, check: sessions()},
+	{name: "session-not-replaced", layer: "L2", edits: []edit{
+		{"gate/presence.go", "if !joined || p.verified && !p.gone {", "if !joined || true {"},
+	}, check: sessions()},
+	{name: "session-restored-unverified", layer: "L2", edits: []edit{
+		{"gate/presence_find.go", "if !isActor || !joined {", "if !isActor || !joined || true {"},
+		{"gate/presence.go", "\t\tmissed += p.sent\n", ""},
+	}, check: sessions()},
+	{name: "session-held-pushes-unreported", layer: "L2", edits: []edit{
+		{"gate/presence_push.go", "if joined && missed > 0 {", "if joined && false {"},
+	}, check: sessions()},
+	{name: "session-deploy-as-departure", layer: "L2", edits: []edit{
+		{"gate/session.go", "if bye.Reason == frame.ReasonShutdown {", "if false {"},
+		{"gate/backend.go", "return e.Reason == frame.ReasonShutdown.String()", "return false && e.Reason == frame.ReasonShutdown.String()"},
+	}, check: sessions()},
+	{name: "session-list-not-kept", layer: "L2", edits: []edit{
+		{"gate/gate.go", "\t\tg.handOverInterrupted(ctx)", "\t\tg.interrupted.close()"},
+	}, check: sessions()},
 	{name: "tx-timeout-as-no", layer: "L2", edits: []edit{
 		{"transaction_participant.go", "result.Committed, p.unresolved = p.resolve()", "result.Committed = false"},
 	}, check: bank(), anyFailure: true},

@@ -55,14 +55,14 @@ func runAll(what string, list []mutant) int {
 		} else {
 			verdict = "SURVIVED: " + err.Error()
 		}
-		fmt.Printf("%-26s %-6s %6.1fs  %s\n", m.name, m.layer, time.Since(begin).Seconds(), verdict)
+		fmt.Printf("%-30s %-6s %6.1fs  %s\n", m.name, m.layer, time.Since(begin).Seconds(), verdict)
 	}
 	fmt.Printf("%s caught: %d/%d\n", what, caught, len(list))
 	return len(list) - caught
 }
 
 // violation is how a check names what it found.
-var violation = regexp.MustCompile(`(?m)\b(I\d+|R\d+|O\d+|X\d+|H\d+): .{0,140}`)
+var violation = regexp.MustCompile(`(?m)\b(I\d+|R\d+|O\d+|X\d+|H\d+|GP\d+): .{0,140}`)
 
 // run reports how the mutant was caught, or why not.
 func (m mutant) run() (string, error) {

@@ -92,6 +92,21 @@ func TestRestart(t *testing.T) {
 	}
 }
 
+// TestRestartKeepsSearch: the page sends nothing after a graceful restart, and gets its seat.
+func TestRestartKeepsSearch(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for a game")
+	}
+	file := filepath.Join(t.TempDir(), "room.db")
+	cmd, url := start(t, "127.0.0.1:0", file)
+	ann := connect(t, url)
+	require.NoError(t, ann.Play(t.Context(), "Ann"))
+	require.NoError(t, cmd.Process.Signal(os.Interrupt))
+	require.NoError(t, cmd.Wait())
+	start(t, strings.TrimPrefix(url, "http://"), file)
+	ann.await("the game", seated)
+}
+
 // login sends the page's login request with the given origin.
 func login(ctx context.Context, url, origin string) (client.Ticket, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, url+"/login", strings.NewReader(`{"secret": "ann's very long secret"}`))

@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: MIT
+
+package sessionmodel
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+var (
+	seeds    = flag.Int("seeds", 0, "number of seeds of TestModel (default 20, with -short 3)")
+	onlySeed = flag.Uint64("seed", 0, "run only this seed of TestModel")
+)
+
+const (
+	players  = 6
+	episodes = 6
+	steps    = 60 // of an episode
+)
+
+func TestModel(t *testing.T) {
+	first, count := uint64(1), *seeds
+	switch {
+	case *onlySeed != 0:
+		first, count = *onlySeed, 1
+	case count == 0 && testing.Short():
+		count = 3
+	case count == 0:
+		count = 20
+	}
+	for _, nodes := range []int{1, 3} {
+		for seed := first; seed < first+uint64(count); seed++ {
+			t.Run(fmt.Sprintf("nodes=%d/seed=%d", nodes, seed), func(t *testing.T) {
+				t.Parallel()
+				synctest.Test(t, func(t *testing.T) {
+					m := &model{world: startWorld(t, nodes, seed), random: rand.New(rand.NewPCG(seed, 0))}
+					m.run()
+				})
+			})
+		}
+	}
+}
+
+// A model applies random steps to a world. A crash makes all clients report Lossy, which would hide other
+// losses, so each episode is checked by itself, and most have no crash.
+type model struct {
+	*world
+	random  *rand.Rand
+	devices [players]*device // the last login of each player; nil after a departure
+	logins  int
+}
+
+func playerRef(i int) troupe.Ref { return troupe.ID("player", int64(i+1)) }
+
+func (m *model) run() {
+	for range episodes {
+		for i, d := range m.devices {
+			if d == nil {
+				m.loginPlayer(i)
+			}
+		}
+		restartAt := m.random.IntN(steps * 3 / 2)
+		for step := range steps {
+			if step == restartAt {
+				m.restart()
+			}
+			m.step(m.random.IntN(players))
+			time.Sleep(m.pause())
+		}
+		m.settle()
+	}
+	for i, d := range m.devices[:players/2] {
+		if d != nil {
+			m.depart(i)
+		}
+	}
+	m.deploy(m.node(), m.pause())
+	time.Sleep(endsWithin)
+	m.settle()
+}
+
+func (m *model) node() int { return m.random.IntN(m.Size()) }
+
+func (m *model) pause() time.Duration {
+	pauses := []time.Duration{0, 0, time.Millisecond, 3 * time.Millisecond, 20 * time.Millisecond, 300 * time.Millisecond, time.Second}
+	return pauses[m.random.IntN(len(pauses))]
+}
+
+// step does something to one player. Calls may fail, as in a game: the ledger has only what has really happened.
+func (m *model) step(i int) {
+	ref, d, via := playerRef(i), m.devices[i], m.node()
+	switch n := m.random.IntN(100); {
+	case n < 25:
+		m.pushLater(i, 0)
+	case n < 35:
+		m.fail(i, "Fail")
+	case n < 40:
+		m.fail(i, "TellAndFail")
+	case n < 52:
+		_ = m.move(ref, via)
+		m.pushLater(i, m.pause())
+	case n < 55:
+		_ = m.move(troupe.ID("herald", 1), via)
+	case d == nil || n < 63:
+		m.loginPlayer(i)
+		m.pushLater(i, 0)
+	case n < 73: // a login between two restarts of the actor
+		m.fail(i, "Fail")
+		m.loginPlayer(i)
+		m.pushLater(i, 0)
+		time.Sleep(m.pause())
+		m.fail(i, "Fail")
+		m.pushLater(i, m.pause())
+	case n < 80:
+		d.Break()
+	case n < 92:
+		m.tunnel(i)
+	case n < 95:
+		m.ledger.record(ref, "the next login fails", func(h *history, _ tick) { h.failedLogins = 1 })
+	default:
+		m.depart(i)
+	}
+}
+
+func (m *model) fail(i int, method string) {
+	m.ledger.record(playerRef(i), method, nil)
+	_ = m.call(m.node(), playerRef(i), method, nil)
+}
+
+func (m *model) loginPlayer(i int) {
+	m.logins++
+	name := fmt.Sprint([]string{"phone", "tablet"}[m.random.IntN(2)], m.logins)
+	m.devices[i] = m.login(playerRef(i), name, m.node())
+}
+
+func (m *model) depart(i int) {
+	if m.random.IntN(2) == 0 {
+		m.devices[i].logout()
+	} else {
+		m.devices[i].vanish()
+	}
+	m.devices[i] = nil
+}
+
+// pushLater makes the player's actor or a herald push, while the model goes on.
+func (m *model) pushLater(i int, delay time.Duration) {
+	ref, d, via, count := playerRef(i), m.devices[i], m.node(), 1+m.random.IntN(3)
+	byHerald := d != nil && m.random.IntN(4) == 0
+	m.background.Go(func() {
+		time.Sleep(delay)
+		if byHerald {
+			_ = m.call(via, troupe.ID("herald", 1), "Announce", nil, ref, d.session())
+		} else {
+			_ = m.call(via, ref, "Tell", nil, count)
+		}
+	})
+}
+
+// tunnel takes a device's network away for up to 12 s, in which the game pushes.
+func (m *model) tunnel(i int) {
+	d, length := m.devices[i], time.Duration(m.random.Int64N(int64(12*time.Second)))
+	if d.offline.Load() {
+		return
+	}
+	d.disconnect()
+	m.pushLater(i, length/4)
+	m.pushLater(i, length*3/4)
+	m.background.Go(func() {
+		time.Sleep(length)
+		if d.Err() == nil {
+			d.reconnect()
+		}
+	})
+}
+
+// restart deploys or crashes nodes, while the game pushes.
+func (m *model) restart() {
+	for i := range 3 * players {
+		m.pushLater(i%players, m.pause()*time.Duration(1+m.random.IntN(6)))
+	}
+	time.Sleep(m.pause())
+	switch downtime := 3 * m.pause(); m.random.IntN(4) {
+	case 0:
+		m.crash(m.node(), downtime)
+	case 1:
+		for node := range m.Size() {
+			m.deploy(node, downtime)
+		}
+	default:
+		m.deploy(m.node(), downtime)
+	}
+}
