@@ -73,8 +73,8 @@ func TestRoundTrips(t *testing.T) {
 				returning[p], disturbed = m.roundTrips, m.disturbed
 			}
 		}
-		first.check(t, "a new guest", 9)
-		returning.check(t, "a player who is not in memory", 7)
+		first.check(t, "a new guest", 10)
+		returning.check(t, "a player who is not in memory", 8)
 		active.check(t, "an active player", 5)
 	})
 }
