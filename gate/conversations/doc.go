@@ -26,6 +26,7 @@
 //	silence MILLISECONDS    the client's SilenceTimeout, which is otherwise off; such a script has no recording and no lane
 //	mute                    the open connections fall silent, and stay open
 //	count, pings N          between these two steps, the client sends N pings on the connections that were open
+//	probe PLAYER            the other node probes the client, which must answer
 //	left                    the session ends; such a script has no recording
 //	connect GATE            recorded: the client connects
 //	c HEX, g HEX            recorded: a frame from the client, or from the gateway

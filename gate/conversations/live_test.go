@@ -21,6 +21,7 @@ import (
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/internal/frame"
 	"github.com/troupe-go/troupe/gate/lane"
+	"github.com/troupe-go/troupe/internal/clientprobe"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -106,6 +107,12 @@ func (w *world) run(s script, p *player, web bool) script {
 		case "pings":
 			pings := func() string { return strconv.Itoa(pingsOf(counted) - before) }
 			require.EventuallyWithT(t, func(t *assert.CollectT) { assert.Equal(t, l.rest[0], pings()) }, patience, time.Millisecond)
+		case "probe":
+			id, err := strconv.ParseInt(l.rest[0], 10, 64)
+			require.NoError(t, err)
+			prober, ok := troupe.Service[clientprobe.Prober](w.Node(1))
+			require.True(t, ok)
+			require.False(t, prober.Silent(t.Context(), troupe.ID("player", id)))
 		case "left":
 			require.Eventually(t, func() bool { return w.Gate(0).Sessions()+w.Gate(1).Sessions() == 0 }, patience, time.Millisecond, "the session has not ended")
 		case "see":
