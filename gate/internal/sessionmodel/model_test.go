@@ -179,15 +179,17 @@ func (m *model) tunnel(i int) {
 	})
 }
 
-// restart deploys or crashes nodes, while the game pushes.
+// restart deploys, crashes or disconnects nodes, while the game pushes.
 func (m *model) restart() {
 	for i := range 3 * players {
 		m.pushLater(i%players, m.pause()*time.Duration(1+m.random.IntN(6)))
 	}
 	time.Sleep(m.pause())
-	switch downtime := 3 * m.pause(); m.random.IntN(4) {
+	switch downtime := 3 * m.pause(); m.random.IntN(5) {
 	case 0:
 		m.crash(m.node(), downtime)
+	case 2:
+		m.breakConnections(downtime)
 	case 1:
 		for node := range m.Size() {
 			m.deploy(node, downtime)
@@ -195,4 +197,28 @@ func (m *model) restart() {
 	default:
 		m.deploy(m.node(), downtime)
 	}
+}
+
+// breakConnections resets the connections between the nodes, or isolates a node for up to twice its lease.
+func (m *model) breakConnections(downtime time.Duration) {
+	c, isCluster := m.servers.(cluster)
+	if !isCluster {
+		return
+	}
+	node := m.node()
+	if m.random.IntN(2) == 0 {
+		m.ledger.noteCrash(node) // a node that loses its lease drops its actors
+		c.Isolate(node + 1)
+		time.Sleep(2 * downtime)
+		c.Heal()
+		time.Sleep(5 * time.Second)
+		return
+	}
+	for range 5 {
+		other := (node + 1 + m.random.IntN(m.Size()-1)) % m.Size()
+		m.ledger.noteCrash(node) // a reset can lose a Closed event
+		c.Network().Reset(nameOf(node), nameOf(other))
+		time.Sleep(m.pause())
+	}
+	time.Sleep(5 * time.Second)
 }
