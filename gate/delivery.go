@@ -239,12 +239,19 @@ func (c *Cluster) askGate(gate string) (more bool) {
 	nodeSession, _ := c.memberSession(gate)
 	ctx, cancel := context.WithTimeout(context.Background(), deliveryQueryEvery)
 	defer cancel()
-	reply, err := c.queryMissing(ctx, gate, first, upTo)
-	if err != nil {
-		return c.tracker.unanswered(gate, nodeSession, err)
+	for first < upTo { // a response covers at most maxTracked messages
+		reply, err := c.queryMissing(ctx, gate, first, upTo)
+		if err != nil {
+			return c.tracker.unanswered(gate, nodeSession, err)
+		}
+		var lost []trackedMessage
+		lost, more = c.tracker.answered(gate, reply.UpTo, reply.Missing)
+		c.handleLost(gate, lost)
+		if !more {
+			break
+		}
+		first = reply.UpTo
 	}
-	lost, more := c.tracker.answered(gate, reply.UpTo, reply.Missing)
-	c.handleLost(gate, lost)
 	return more
 }
 

@@ -27,8 +27,8 @@ const lookEvery = 10 * time.Second
 // queries the gate, so one lost query does no harm.
 const maxSilence = 3
 
-// interruptedChecks is the number of further checks for an interrupted session, so that the Closed event of
-// the gates comes first.
+// interruptedChecks is the number of further checks for an interrupted session, for which no gate may be
+// running.
 const interruptedChecks = int(returnTimeout / lookEvery)
 
 // reasonGateLost is the Reason of the Closed event that check sends.
@@ -76,11 +76,17 @@ func (p *Presence) check(a timed) {
 	p.silence++
 	if p.silence < maxSilence {
 		_ = tellGate(a, p.session.Gate, &gateMessage{Follow: &followArgs{Session: p.session.ID, State: true}})
-	} else {
+	} else if !isAwaited(a) {
 		e := SessionEvent{Change: Closed, Session: p.session, Identity: Identity{Player: a.Ref(), Issued: p.issued}, Reason: reasonGateLost}
 		_ = a.Node().Send(a.Ref(), SessionMethod, e)
 	}
 	p.lookLater(a)
+}
+
+// isAwaited reports whether a gate waits for the actor's player to return from an interruption.
+func isAwaited(a timed) bool {
+	c, ok := troupe.Service[*Cluster](a)
+	return ok && slices.ContainsFunc(c.queryGates(hasArgs{Player: a.Ref(), Offline: true}), func(r hasReply) bool { return r.Interrupted != 0 })
 }
 
 // gateHas asks a gate whether it has a session or knows the session's new gate. With probe, it also asks

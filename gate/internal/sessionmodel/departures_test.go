@@ -68,6 +68,19 @@ func TestDowntimeDoesNotCountAgainstAPlayer(t *testing.T) {
 	})
 }
 
+// The actor is active before its player returns, and may have restored the interrupted session.
+func TestActiveActorWaitsForItsPlayer(t *testing.T) {
+	forEachSize(t, func(t *testing.T, w *world, phone *device) {
+		phone.disconnect()
+		w.deploy(0, time.Second)
+		w.restartActor(phone.player)
+		w.tell(phone.player, 45, time.Second)
+		phone.reconnect()
+		time.Sleep(2 * time.Minute)
+		require.Zero(t, phone.events(looksLikeDeparture))
+	})
+}
+
 func TestPlayerWhoDoesNotReturnHasLeft(t *testing.T) {
 	forEachSize(t, func(t *testing.T, w *world, phone *device) {
 		phone.vanish()
