@@ -21,8 +21,13 @@ const lateReturn = time.Second
 
 // callGame runs a function of Config, and turns its panic into an error. It stops waiting for a function
 // that ignores its context, as smtp.SendMail does, so that the work for other accounts continues. The
-// goroutine then ends with that function.
-func callGame[T any](ctx context.Context, a *Accounts, name string, f func(ctx context.Context) (T, error)) (zero T, _ error) {
+// goroutine then ends with that function. The request has no place in the login queue meanwhile.
+func callGame[T any](ctx context.Context, a *Accounts, name string, f func(ctx context.Context) (T, error)) (value T, err error) {
+	yieldTurn(ctx, func() { value, err = awaitGame(withTurn(ctx, nil), a, name, f) })
+	return value, err
+}
+
+func awaitGame[T any](ctx context.Context, a *Accounts, name string, f func(ctx context.Context) (T, error)) (zero T, _ error) {
 	var value T
 	err, done := errors.New("panic"), make(chan struct{})
 	go func() {

@@ -89,8 +89,12 @@ func (a *Accounts) serve(w http.ResponseWriter, r *http.Request) {
 	defer cancel()
 	var result any
 	q, err := readRequest(r.Body)
+	action := r.PathValue("action")
+	if err == nil && beginsLogin(action, q) {
+		err = awaitTurn(ctx)
+	}
 	if err == nil {
-		result, err = a.act(ctx, r.PathValue("action"), q)
+		result, err = a.act(ctx, action, q)
 	}
 	status := http.StatusOK
 	if err != nil {

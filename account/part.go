@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
-	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -141,7 +140,7 @@ func (routePlanner) PlannedRoutes() []string {
 
 func (a *Accounts) start(ctx context.Context, s *server.Server) error {
 	if g, ok := server.Shared[*gate.Gate](s); ok {
-		handler := g.Guard(http.HandlerFunc(a.serve))
+		handler := g.Guard(routes{a})
 		for _, pattern := range (routePlanner{}).PlannedRoutes() {
 			s.Handle(pattern, handler)
 		}

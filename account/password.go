@@ -67,8 +67,13 @@ func (h *hasher) count(from netip.Prefix, n int) bool {
 	return h.waiting <= maxWaiting && (!from.IsValid() || h.from[from] <= maxWaitingEach)
 }
 
-// run calls work when a slot is free.
-func (h *hasher) run(ctx context.Context, work func()) error {
+// run calls work when a slot is free. The request has no place in the login queue meanwhile.
+func (h *hasher) run(ctx context.Context, work func()) (err error) {
+	yieldTurn(ctx, func() { err = h.runInSlot(ctx, work) })
+	return err
+}
+
+func (h *hasher) runInSlot(ctx context.Context, work func()) error {
 	var from netip.Prefix
 	if addr, known := server.ClientAddr(ctx); known {
 		from = network(addr, 64)

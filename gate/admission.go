@@ -7,6 +7,7 @@ package gate
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"math"
 	"math/rand/v2"
@@ -31,8 +32,18 @@ func (g *Gate) overloaded() bool {
 	return g.cfg.overloaded != nil && !g.closed() && g.cfg.overloaded()
 }
 
-// retryAfter assigns a retry time to a rejected client.
-func (g *Gate) retryAfter() time.Duration { return g.retries.next(time.Since(g.begun), time.Second) }
+// retryAfter assigns a retry time to a rejected login. Returning players do not wait for the schedule,
+// which is slower than most servers.
+func (g *Gate) retryAfter() time.Duration {
+	if g.returning() > 0 && !g.loginQueue.refusing() {
+		return minRetryAfter
+	}
+	return g.scheduleRetry()
+}
+
+func (g *Gate) scheduleRetry() time.Duration {
+	return g.retries.next(time.Since(g.begun), minRetryAfter)
+}
 
 // fullError returns the goodbye for a login that the gate rejects under overload.
 func (g *Gate) fullError() error {
@@ -43,36 +54,45 @@ func (g *Gate) fullError() error {
 // If it reports false, it has responded. Otherwise the caller must call loginQueue.leave. Without
 // this wait, a flood would use the CPU for tokens that the gate then refuses.
 func (g *Gate) queueLogin(w http.ResponseWriter, r *http.Request) bool {
-	return g.admitLogin(w, r) && g.awaitTurn(w, r)
-}
-
-// awaitTurn is queueLogin for a request that admitLogin has accepted.
-func (g *Gate) awaitTurn(w http.ResponseWriter, r *http.Request) bool {
-	if err := bufferBody(r); err != nil {
-		http.Error(w, "incomplete request body", http.StatusBadRequest)
+	if !g.admitLogin(w, r) || !bufferBody(w, r) {
 		return false
 	}
-	if g.loginQueue.wait(r.Context(), atEndpoint) {
+	if g.awaitEndpoint(r.Context()) {
 		return true
 	}
-	w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(g.retryAfter().Seconds()))))
-	w.Header().Set("Connection", "close") // idle connections of rejected clients would fill the memory
+	setRetry(w.Header(), g.retryAfter())
 	http.Error(w, fullText, http.StatusServiceUnavailable)
 	return false
 }
 
+func (g *Gate) awaitEndpoint(ctx context.Context) bool {
+	if g.returning() > 0 {
+		return g.awaitReturn(ctx)
+	}
+	return g.loginQueue.wait(ctx, atEndpoint)
+}
+
+// setRetry sets the headers of a rejection. It returns the delay, rounded up to seconds.
+func setRetry(header http.Header, delay time.Duration) time.Duration {
+	seconds := int(math.Ceil(delay.Seconds()))
+	header.Set("Retry-After", strconv.Itoa(seconds))
+	header.Set("Connection", "close") // idle connections of rejected clients would fill the memory
+	return time.Duration(seconds) * time.Second
+}
+
 // bufferBody reads the body of a login ahead. Only then does net/http cancel the request if the client
-// disconnects. A slow upload also does not count as a running login.
-func bufferBody(r *http.Request) error {
+// disconnects. A slow upload also does not count as a running login. If it reports false, it has responded.
+func bufferBody(w http.ResponseWriter, r *http.Request) bool {
 	start, err := io.ReadAll(io.LimitReader(r.Body, maxHelloBytes+1))
 	if err != nil {
-		return err
+		http.Error(w, "incomplete request body", http.StatusBadRequest)
+		return false
 	}
 	r.Body = struct {
 		io.Reader
 		io.Closer
 	}{io.MultiReader(bytes.NewReader(start), r.Body), r.Body}
-	return nil
+	return true
 }
 
 // retrySchedule assigns retry times to the clients that an overloaded gate has
@@ -84,7 +104,8 @@ type retrySchedule struct {
 }
 
 const (
-	retrySpacing = 10 * time.Millisecond
+	retrySpacing  = 10 * time.Millisecond
+	minRetryAfter = time.Second
 	// maxRetryAfter is the longest retry delay. If all earlier times are
 	// assigned, a client gets a random time in the second half.
 	maxRetryAfter = 30 * time.Second

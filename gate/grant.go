@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/internal/signup"
 )
 
 // An Authenticator supplies the defaults of PartConfig.Authenticate and Config.Verify. A part shares
@@ -68,10 +69,10 @@ func (c *Cluster) Sessions(player troupe.Ref) (grants map[SessionRef]string, com
 
 // Guard gives further routes of a login the protection of /login: only the game's own pages and those of
 // Config.Origins may call them, and they share its limit per IP address. It responds to OPTIONS itself.
-// While the server has no memory for new logins, requests wait for up to 5 s, and then get status 503.
+// Requests wait in the login queue, behind those to /login. After 5 s they get status 503 with Retry-After.
 func (g *Gate) Guard(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		allowOrigin(g.cfg.Origins, w, r)
+		allowOrigin(g.cfg.Origins, w.Header(), r)
 		if r.Method == http.MethodOptions {
 			w.WriteHeader(http.StatusNoContent)
 			return
@@ -83,11 +84,18 @@ func (g *Gate) Guard(next http.Handler) http.Handler {
 		if !g.admitLogin(w, r) {
 			return
 		}
-		if g.cfg.memoryFull != nil && g.cfg.memoryFull() {
-			if !g.awaitTurn(w, r) {
-				return
-			}
-			defer g.loginQueue.leave()
+		turn := &signUpTurn{g: g, header: w.Header()}
+		defer turn.end()
+		if accounts, ok := next.(signup.Handler); ok {
+			accounts.ServeWithTurn(w, r, turn)
+			return
+		}
+		if !bufferBody(w, r) {
+			return
+		}
+		if _, ok := turn.Take(r.Context()); !ok {
+			http.Error(w, fullText, http.StatusServiceUnavailable)
+			return
 		}
 		next.ServeHTTP(w, r)
 	})

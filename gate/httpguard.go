@@ -37,20 +37,28 @@ func (h httpGuard) GuardListener(l net.Listener, web *http.Server) net.Listener 
 			c.slot.leave()
 		}
 	}
-	return &httpListener{l, h}
+	return &httpListener{Listener: l, guard: h, shedder: shedder{g: h.g}}
 }
 
+// An httpListener has one caller of Accept.
 type httpListener struct {
 	net.Listener
-	guard httpGuard
+	guard   httpGuard
+	shedder shedder
 }
 
 func (l *httpListener) Accept() (net.Conn, error) {
-	conn, err := l.Listener.Accept()
-	if err != nil {
-		return nil, err
+	for {
+		begun := time.Now()
+		conn, err := l.Listener.Accept()
+		if err != nil {
+			return nil, err
+		}
+		l.shedder.gather(time.Since(begun))
+		if l.guard.secure || !l.shedder.shed(conn) {
+			return &httpConn{Conn: conn, guard: l.guard}, nil
+		}
 	}
-	return &httpConn{Conn: conn, guard: l.guard}, nil
 }
 
 // An httpConn is admitted at its first RemoteAddr or Read. Package net/http makes that call on the

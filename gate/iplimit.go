@@ -58,9 +58,10 @@ func (q *quota) off() bool { return q.conns < 0 && q.ownPending < 0 && (q.rate <
 type ipTable struct {
 	quota quota // constant
 
-	mu      sync.Mutex
-	m       map[string]*ipEntry
-	pending int
+	mu       sync.Mutex
+	m        map[string]*ipEntry
+	pending  int
+	exempted int // see exempt
 }
 
 type ipEntry struct {
@@ -125,10 +126,27 @@ func (t *ipTable) enterLocked(ip string, now time.Time) (slot *ipSlot, evicted i
 	if oldest.slot != nil {
 		oldest.slot.leaveLocked()
 	}
+	return t.addLocked(e), oldest.conn
+}
+
+func (t *ipTable) addLocked(e *ipEntry) *ipSlot {
 	e.conns++
 	e.pending++
 	t.pending++
-	return &ipSlot{table: t, entry: e, pending: true}, oldest.conn
+	return &ipSlot{table: t, entry: e, pending: true}
+}
+
+// exempt counts a connection that enter has just refused, unless the address has its most connections.
+// All addresses together get allowance exemptions in the life of the table.
+func (t *ipTable) exempt(ip string, allowance int) (slot *ipSlot, ok bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	e := t.m[ip]
+	if e == nil || t.exempted >= allowance || over(e.conns+1, t.quota.conns) {
+		return nil, false
+	}
+	t.exempted++
+	return t.addLocked(e), true
 }
 
 // forget removes the entries of addresses without connections whose bucket is
@@ -213,13 +231,17 @@ func slotOf(conn any) *ipSlot {
 	return nil
 }
 
-// enterAddress is ipTable.enter that also reports a refusal.
+// enterAddress is ipTable.enter that exempts the players who return after a handover, and reports a refusal.
 func (g *Gate) enterAddress(table *ipTable, addr net.Addr) (slot *ipSlot, ok bool) {
 	if table.quota.off() {
 		return nil, true
 	}
 	ip := remoteIP(addr)
-	if slot, ok = table.enter(ip, time.Now()); !ok {
+	slot, ok = table.enter(ip, time.Now())
+	if !ok {
+		slot, ok = table.exempt(ip, requestsPerReturn*g.returning())
+	}
+	if !ok {
 		g.refused("address", "too many connections or logins from one address; add a proxy to -proxies, or see -no-ip-limits, Limits.ConnsPerIP and HandshakesPerIP", "address", ip)
 	}
 	return slot, ok

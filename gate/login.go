@@ -86,7 +86,7 @@ type loginHandler struct {
 
 // ServeHTTP implements http.Handler.
 func (h *loginHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	allowOrigin(h.cfg.Origins, w, r)
+	allowOrigin(h.cfg.Origins, w.Header(), r)
 	switch r.Method {
 	case http.MethodOptions:
 		w.WriteHeader(http.StatusNoContent)
@@ -193,12 +193,12 @@ func (h *loginHandler) refuse(w http.ResponseWriter, r *http.Request, err error)
 	http.Error(w, text, code)
 }
 
-func allowOrigin(origins []string, w http.ResponseWriter, r *http.Request) {
+func allowOrigin(origins []string, header http.Header, r *http.Request) {
 	origin := r.Header.Get("Origin")
-	w.Header().Add("Vary", "Origin")
+	header.Add("Vary", "Origin")
 	if origin != "" && originAllowed(origins, origin) {
-		w.Header().Set("Access-Control-Allow-Origin", origin)
-		w.Header().Set("Access-Control-Allow-Headers", "Content-Type, Authorization")
-		w.Header().Set("Access-Control-Expose-Headers", "Retry-After")
+		header.Set("Access-Control-Allow-Origin", origin)
+		header.Set("Access-Control-Allow-Headers", "Content-Type, Authorization")
+		header.Set("Access-Control-Expose-Headers", "Retry-After")
 	}
 }

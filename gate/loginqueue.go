@@ -8,52 +8,64 @@ import (
 	"math"
 	"sync"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/overload"
 )
 
 // A loginQueue makes logins wait while the node is overloaded. An overload that the logins have
 // caused themselves ends during that pause, so they are refused only if it continues without them.
 //
-// Afterwards the queue releases the oldest logins first. It also limits the running logins to a
-// window, because a flood would build a long backlog before the node notices the overload.
+// A flood would build a long backlog before the node notices the overload. The queue therefore also
+// limits the running logins to a loginWindow, and releases waiting ones at a loginPace.
 type loginQueue struct {
 	overloaded func() bool // called without mu
 	capacity   [loginStages]int
 
-	mu       sync.Mutex
-	waiting  [loginStages]list.List // of chan struct{}, which is closed on release
-	pausedAt time.Time              // start of the overload, or zero
-	due      time.Time              // of the next call of release, or zero if there is none
-	window   int
-	running  int // logins between wait and leave
+	mu         sync.Mutex
+	waiting    [loginStages]list.List // of chan struct{}, which is closed on release
+	pausedAt   time.Time              // start of the overload, or zero
+	releasing  bool                   // a call of release is scheduled
+	emptied    time.Time              // when release last left the queue empty
+	rushEnds   time.Time              // see rushTime; zero before the first login at atReturn
+	window     loginWindow
+	pace       loginPace
+	hasSignUps bool // a request has come to atSignUp, so the server has such routes
 }
 
-// A loginStage is a point at which a login can wait. The queue releases lower stages first.
+// A loginStage is a point at which a login can wait. The queue releases lower stages first, because the
+// node has done more work for them. Within a stage, it releases the oldest login first.
 type loginStage int
 
 const (
-	atHandshake loginStage = iota // the node has already done the work of the endpoint
-	atEndpoint
+	atRejoin    loginStage = iota // a sign-up after its slow work, which an overload does not pause
+	atHandshake                   // the hello at the gate
+	// atReturn is atEndpoint after a handover, with the newest login first. A client whose resume has
+	// just failed logs in again, and would otherwise wait behind all others a second time.
+	atReturn
+	atEndpoint // the request to /login
+	atSignUp   // a request to a route of Gate.Guard
 	loginStages
 )
 
 const (
 	// maxLoginWait limits the wait at each stage. It is half of the clients' shortest timeout.
 	maxLoginWait = 5 * time.Second
-	// The queue releases logins once per releaseEvery. The window grows while releases are punctual,
-	// because the running logins may only be waiting for a database. It halves when a release is
-	// late, which means that the CPU is exhausted.
+	// The queue releases logins once per releaseEvery.
 	releaseEvery = 10 * time.Millisecond
-	minWindow    = 64
-	windowStep   = 4
+	// paceLifetime is how long an empty queue keeps its pace.
+	paceLifetime = time.Second
 )
 
 // init takes Limits.Pending. Waiting handshakes count as pending, and leave half of that to resumes.
 func (q *loginQueue) init(pending int, overloaded func() bool) {
 	if pending < 0 {
-		pending = math.MaxInt
+		pending = math.MaxInt32
 	}
-	q.capacity[atHandshake], q.capacity[atEndpoint] = pending/2, pending
+	q.capacity = [...]int{
+		atRejoin: math.MaxInt, atHandshake: pending / 2, atReturn: max(pending, maxReturning), atEndpoint: pending, atSignUp: pending,
+	}
 	q.overloaded = overloaded
+	q.window.size = minWindow
 }
 
 // wait blocks until a login may proceed, and the caller must then call leave. It reports false after
@@ -63,8 +75,9 @@ func (q *loginQueue) wait(ctx context.Context, stage loginStage) bool {
 	overloaded := q.overloaded()
 	q.mu.Lock()
 	q.noteLocked(overloaded)
-	if !overloaded && q.emptyLocked() && q.running < minWindow {
-		q.running++
+	q.noteStageLocked(stage)
+	if !overloaded && q.lenLocked() == 0 && q.window.running < minWindow {
+		q.window.enter(time.Now())
 		q.mu.Unlock()
 		return true
 	}
@@ -74,9 +87,8 @@ func (q *loginQueue) wait(ctx context.Context, stage loginStage) bool {
 	}
 	released := make(chan struct{})
 	place := q.waiting[stage].PushBack(released)
-	if q.due.IsZero() {
-		q.window = max(q.running, minWindow) // a smaller window would stall a steady stream of slow logins
-		q.scheduleLocked()
+	if !q.releasing {
+		q.beginLocked()
 	}
 	q.mu.Unlock()
 
@@ -100,7 +112,17 @@ func (q *loginQueue) wait(ctx context.Context, stage loginStage) bool {
 func (q *loginQueue) leave() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.running--
+	q.window.leave(time.Now())
+}
+
+// rejoin is wait for a login that has left in the middle of its work, and must not be rejected.
+func (q *loginQueue) rejoin(ctx context.Context) {
+	if q.wait(ctx, atRejoin) {
+		return
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.window.enter(time.Now())
 }
 
 // refusing reports whether the node has been overloaded for maxLoginWait, although logins were paused.
@@ -111,6 +133,22 @@ func (q *loginQueue) refusing() bool {
 	defer q.mu.Unlock()
 	q.noteLocked(overloaded)
 	return q.refusingLocked()
+}
+
+// flooded reports whether so many logins wait that a further delay of milliseconds is of no account.
+func (q *loginQueue) flooded() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.lenLocked() > minWindow || q.refusingLocked()
+}
+
+// rejectsSignUps reports whether a new sign-up has next to no chance. It reserves 1/8 of the capacity for
+// the requests that have been accepted, but do not wait yet.
+func (q *loginQueue) rejectsSignUps() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	nearlyFull := q.waiting[atSignUp].Len() >= q.capacity[atSignUp]-q.capacity[atSignUp]/8
+	return q.hasSignUps && (nearlyFull || q.refusingLocked())
 }
 
 func (q *loginQueue) refusingLocked() bool {
@@ -126,50 +164,74 @@ func (q *loginQueue) noteLocked(overloaded bool) {
 	}
 }
 
-func (q *loginQueue) emptyLocked() bool {
-	return q.waiting[atHandshake].Len()+q.waiting[atEndpoint].Len() == 0
+func (q *loginQueue) noteStageLocked(stage loginStage) {
+	switch {
+	case stage == atSignUp:
+		q.hasSignUps = true
+	case stage == atReturn && q.rushEnds.IsZero():
+		q.rushEnds = time.Now().Add(rushTime)
+	}
 }
 
-func (q *loginQueue) scheduleLocked() {
-	q.due = time.Now().Add(releaseEvery)
+func (q *loginQueue) lenLocked() (count int) {
+	for stage := range q.waiting {
+		count += q.waiting[stage].Len()
+	}
+	return count
+}
+
+// beginLocked starts the releases for the first waiting login.
+func (q *loginQueue) beginLocked() {
+	q.window.beginQueue(time.Now())
+	if time.Since(q.emptied) > paceLifetime {
+		q.pace.reset()
+	}
+	q.releasing = true
 	time.AfterFunc(releaseEvery, q.release)
 }
 
-// release lets logins proceed, unless the node is overloaded. It repeats while logins wait.
+// release lets logins proceed. It repeats while logins wait.
 func (q *loginQueue) release() {
+	latency := overload.Latency()
 	overloaded := q.overloaded()
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.noteLocked(overloaded)
-	q.window = nextWindow(q.window, overloaded, time.Since(q.due))
-	if !overloaded {
-		q.fillWindowLocked()
+	if time.Now().After(q.rushEnds) {
+		q.pace.observe(latency)
 	}
-	if q.emptyLocked() {
-		q.due = time.Time{}
+	ready := q.lenLocked()
+	if overloaded {
+		q.window.shrink()
+		ready = q.waiting[atRejoin].Len()
+	}
+	if ready > 0 {
+		free := q.window.free(time.Now())
+		count := q.pace.grant(min(ready, free))
+		if count == free && ready > free {
+			q.window.noteLimit()
+		}
+		q.startLocked(count)
+	}
+	if q.lenLocked() == 0 {
+		q.releasing, q.emptied = false, time.Now()
 		return
 	}
-	q.scheduleLocked()
+	time.AfterFunc(releaseEvery, q.release)
 }
 
-func nextWindow(window int, overloaded bool, late time.Duration) int {
-	switch {
-	case overloaded:
-		return minWindow
-	case late > releaseEvery:
-		return max(window/2, minWindow)
-	}
-	return window + windowStep
-}
-
-// fillWindowLocked releases at least one login, so that slow clients cannot block the queue.
-func (q *loginQueue) fillWindowLocked() {
-	left := max(q.window-q.running, 1)
-	for stage := range q.waiting {
-		for waiting := &q.waiting[stage]; left > 0 && waiting.Len() > 0; left-- {
-			released, _ := waiting.Remove(waiting.Front()).(chan struct{})
+// startLocked releases the first count logins.
+func (q *loginQueue) startLocked(count int) {
+	now := time.Now()
+	for stage := range loginStages {
+		for waiting := &q.waiting[stage]; count > 0 && waiting.Len() > 0; count-- {
+			next := waiting.Front()
+			if stage == atReturn {
+				next = waiting.Back()
+			}
+			released, _ := waiting.Remove(next).(chan struct{})
 			close(released)
-			q.running++
+			q.window.enter(now)
 		}
 	}
 }

@@ -38,7 +38,7 @@ func testLoginQueue(t *testing.T, test func(*testing.T, *queueTest)) {
 		test(t, q)
 		time.Sleep(maxLoginWait + releaseEvery)
 		synctest.Wait()
-		require.Zero(t, q.due, "an empty queue still has a timer")
+		require.False(t, q.releasing, "an empty queue still has a timer")
 	})
 }
 
@@ -115,14 +115,131 @@ func TestLoginQueueReleasesInOrder(t *testing.T) {
 		q.results.Lock()
 		first := slices.Clone(q.admitted)
 		q.results.Unlock()
-		require.Len(t, first, minWindow+windowStep)
+		require.Len(t, first, minWindow)
 		require.Equal(t, -2, slices.Min(first))
-		require.Equal(t, minWindow+windowStep-3, slices.Max(first))
+		require.Equal(t, minWindow-3, slices.Max(first))
 		require.Equal(t, [2]int{1002, 0}, q.after(time.Second/2))
 	})
-	require.Equal(t, 200, nextWindow(400, false, 2*releaseEvery))
-	require.Equal(t, minWindow, nextWindow(minWindow, false, time.Second))
-	require.Equal(t, minWindow, nextWindow(400, true, 0))
+}
+
+func TestLoginQueueFinishesWhatItHasBegun(t *testing.T) {
+	testLoginQueue(t, func(t *testing.T, q *queueTest) {
+		q.slow = true
+		q.arrive(atEndpoint, -minWindow, minWindow)
+		q.arrive(atSignUp, 5, 2)
+		q.arrive(atEndpoint, 4, 1)
+		q.arrive(atReturn, 3, 1)
+		q.arrive(atReturn, 2, 1)
+		q.arrive(atHandshake, 1, 1)
+		q.arrive(atRejoin, 0, 1)
+		for range 7 {
+			q.leave()
+			q.after(releaseEvery)
+		}
+		require.Equal(t, []int{0, 1, 2, 3, 4, 5, 6}, q.admitted[minWindow:])
+	})
+}
+
+func TestRejoinIsNeitherPausedNorRejected(t *testing.T) {
+	testLoginQueue(t, func(t *testing.T, q *queueTest) {
+		q.full.Store(true)
+		q.arrive(atRejoin, 0, 1)
+		require.Equal(t, [2]int{1, 0}, q.after(releaseEvery))
+		time.Sleep(maxLoginWait)
+		require.True(t, q.refusing())
+		q.rejoin(q.ctx)
+		require.Equal(t, 1, q.window.running)
+	})
+}
+
+// A pool is a database with a fixed number of connections, in virtual time.
+type pool struct {
+	conns     chan struct{}
+	roundTrip time.Duration
+}
+
+func (p pool) query() {
+	p.conns <- struct{}{}
+	time.Sleep(p.roundTrip)
+	<-p.conns
+}
+
+// TestLoginQueueInAFloodOfGuests offers five times the guests that a database can serve. Each step of a guest needs one query.
+func TestLoginQueueInAFloodOfGuests(t *testing.T) {
+	for _, db := range []struct {
+		conns     int
+		roundTrip time.Duration
+	}{{1, 5 * time.Millisecond}, {4, 10 * time.Millisecond}, {16, 80 * time.Millisecond}, {100, 80 * time.Millisecond}} {
+		testLoginQueue(t, func(t *testing.T, q *queueTest) {
+			const flood = 15 * time.Second
+			p := pool{make(chan struct{}, db.conns), db.roundTrip}
+			perGuest := 3 * db.roundTrip / time.Duration(db.conns)
+			var completed, abandoned atomic.Int32
+			var guests sync.WaitGroup
+			visit := func() {
+				for step, stage := range []loginStage{atSignUp, atEndpoint, atHandshake} {
+					if !q.wait(q.ctx, stage) {
+						abandoned.Add(int32(min(step, 1)))
+						return
+					}
+					p.query()
+					q.leave()
+				}
+				completed.Add(1)
+			}
+			var longest time.Duration // of a query for an online player
+			guests.Go(func() {
+				for begun := time.Now(); time.Since(begun) < flood; time.Sleep(time.Second) {
+					asked := time.Now()
+					p.query()
+					longest = max(longest, time.Since(asked))
+				}
+			})
+			for begun := time.Now(); time.Since(begun) < flood; time.Sleep(perGuest / 5) {
+				guests.Go(visit)
+			}
+			share := float64(completed.Load()) / float64(flood/perGuest)
+			guests.Wait()
+			require.Greater(t, share, 0.85, db)
+			require.Zero(t, abandoned.Load(), db)
+			require.Less(t, longest, 1500*time.Millisecond, db)
+		})
+	}
+}
+
+func TestHangingLoginsDoNotBlockAStream(t *testing.T) {
+	testLoginQueue(t, func(t *testing.T, q *queueTest) {
+		q.arrive(atEndpoint, 0, 1000)
+		for range 300 {
+			require.True(t, q.wait(q.ctx, atEndpoint)) // and never leaves
+		}
+		for range 1000 {
+			q.arrive(atEndpoint, 0, 3)
+			time.Sleep(releaseEvery)
+		}
+		require.Equal(t, [2]int{4000, 0}, q.after(2*time.Second))
+	})
+}
+
+// TestLoginPaceFollowsTheCPU models a CPU that serves a fixed number of logins per release.
+func TestLoginPaceFollowsTheCPU(t *testing.T) {
+	for _, capacity := range []float64{3, 20, 300} {
+		const releases = 3000
+		var p loginPace
+		p.reset()
+		var backlog, served, longest float64
+		for i := range releases {
+			p.observe(time.Duration(backlog / capacity * float64(releaseEvery)))
+			backlog += float64(p.grant(1000))
+			served += min(backlog, capacity)
+			backlog = max(backlog-capacity, 0)
+			if i > releases/10 {
+				longest = max(longest, backlog/capacity)
+			}
+		}
+		require.Greater(t, served/(releases*capacity), 0.75, capacity)
+		require.Less(t, longest, 3.0, "the backlog in releases, at a capacity of %v", capacity)
+	}
 }
 
 func TestLoginQueuePacesAFlood(t *testing.T) {
@@ -131,7 +248,7 @@ func TestLoginQueuePacesAFlood(t *testing.T) {
 		q.arrive(atEndpoint, 0, 1000)
 		require.Equal(t, [2]int{minWindow, 0}, q.after(0))
 		require.Equal(t, [2]int{1000, 0}, q.after(3*time.Second), "slow logins do not block others")
-		require.Equal(t, 1000, q.running)
+		require.Equal(t, 1000, q.window.running)
 	})
 }
 
@@ -143,7 +260,7 @@ func TestLoginQueueForgetsCanceledLogins(t *testing.T) {
 		q.arrive(atEndpoint, 0, 10)
 		cancel()
 		require.Equal(t, [2]int{0, 10}, q.after(0))
-		require.True(t, q.emptyLocked())
+		require.Zero(t, q.lenLocked())
 	})
 }
 

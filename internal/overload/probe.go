@@ -28,6 +28,18 @@ func (s Sample) latency() time.Duration {
 	return min(s.Yield, s.CPUAfter-s.CPUBefore)
 }
 
+// Latency yields the CPU once, and returns the scheduler latency.
+func Latency() time.Duration { return yield().latency() }
+
+func yield() Sample {
+	s := Sample{CPUBefore: cputime.Used()}
+	begun := time.Now()
+	runtime.Gosched()
+	s.Yield = time.Since(begun)
+	s.CPUAfter = cputime.Used()
+	return s
+}
+
 // A Probe takes the samples of one goroutine.
 type Probe struct {
 	throttles uint64 // the last result of cputime.Throttles
@@ -35,12 +47,8 @@ type Probe struct {
 
 // Measure yields the CPU once. due is when the calling goroutine should have woken.
 func (p *Probe) Measure(due time.Time) Sample {
-	s := Sample{CPUBefore: cputime.Used()}
-	begun := time.Now()
-	runtime.Gosched()
-	s.Yield = time.Since(begun)
-	s.CPUAfter = cputime.Used()
-	delay := begun.Sub(due) + s.Yield
+	s := yield()
+	delay := time.Since(due)
 	if delay <= SamplePeriod { // not worth reading files
 		return s
 	}
