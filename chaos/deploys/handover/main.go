@@ -10,12 +10,14 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"net/http"
 	"os"
 	"runtime/debug"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -26,11 +28,15 @@ import (
 var (
 	players      = flag.Int("players", 1000, "players online")
 	trafficFirst = flag.Bool("traffic-first", false, "a new player's login starts the handover, and SIGTERM comes after it; otherwise SIGTERM starts it")
+	latency      = flag.Duration("latency", 0, "round trip to the database")
+	oneAddress   = flag.Bool("one-address", false, "the limits per IP address are on, and all players return from one address")
 	printLogs    = flag.Bool("logs", false, "print the logs of both processes")
 )
 
 const (
-	waitLimit = time.Minute
+	waitLimit = 2 * time.Minute
+	// loginsAtOnce is the number of concurrent logins before the deploy.
+	loginsAtOnce = 32
 	// settle is the time for which the players play before and after the handover.
 	settle = 2 * time.Second
 )
@@ -39,6 +45,9 @@ const (
 type result struct {
 	Longest, Median time.Duration
 	FailedCalls     int64
+	// First and Last are the times from the start of the handover to the first and the last new session.
+	// LongestGap is the longest time between two new sessions.
+	First, Last, LongestGap time.Duration
 }
 
 func main() {
@@ -69,6 +78,14 @@ func run(ctx context.Context, database string) (err error) {
 	if err != nil {
 		return err
 	}
+	if *latency > 0 {
+		link, err := deploys.NewLink(database, *latency)
+		if err != nil {
+			return err
+		}
+		defer link.Close()
+		database = link.URL
+	}
 	group := proctest.NewGroup(dir)
 	d := &deploy{
 		group: group, platform: deploys.NewPlatform(group, program, database),
@@ -77,7 +94,8 @@ func run(ctx context.Context, database string) (err error) {
 	defer d.platform.Close()
 	d.web = &http.Client{Transport: &http.Transport{
 		MaxIdleConnsPerHost: *players,
-		DialContext:         func(ctx context.Context, _, _ string) (net.Conn, error) { return d.platform.Dial(ctx) },
+		DisableKeepAlives:   *oneAddress, // a connection would keep its first address
+		DialContext:         func(ctx context.Context, _, _ string) (net.Conn, error) { return d.dial(ctx) },
 	}}
 	r, err := d.measure(ctx)
 	if err != nil || *printLogs {
@@ -94,10 +112,43 @@ type deploy struct {
 	platform  *deploys.Platform
 	old, next *deploys.Instance
 	web       *http.Client // of all players
+	moving    atomic.Bool  // the handover has begun
+}
+
+func (d *deploy) start(ctx context.Context, i *deploys.Instance) error {
+	if *oneAddress {
+		return d.platform.Start(ctx, i, "-proxies", "127.0.0.2") // a named proxy turns the limits on
+	}
+	return d.platform.Start(ctx, i)
+}
+
+// dial bypasses the proxy, which a platform runs on other machines.
+func (d *deploy) dial(ctx context.Context) (net.Conn, error) {
+	if !*oneAddress || d.moving.Load() {
+		return d.platform.Dial(ctx)
+	}
+	// The players of a real game arrive over hours. These avoid the limits by using many addresses.
+	from := &net.TCPAddr{IP: net.IPv4(127, 1, 0, 1+rand.N[byte](250))}
+	return (&net.Dialer{LocalAddr: from}).DialContext(ctx, "tcp", d.old.Addr())
+}
+
+// loginAll connects new guests.
+func (d *deploy) loginAll(ctx context.Context, count int) ([]*player, error) {
+	all, failures := make([]*player, count), make([]error, loginsAtOnce)
+	var logins sync.WaitGroup
+	for first := range loginsAtOnce {
+		logins.Go(func() {
+			for i := first; i < count && failures[first] == nil; i += loginsAtOnce {
+				all[i], failures[first] = d.login(ctx)
+			}
+		})
+	}
+	logins.Wait()
+	return all, errors.Join(failures...)
 }
 
 func (d *deploy) measure(ctx context.Context) (r result, err error) {
-	err = d.platform.Start(ctx, d.old)
+	err = d.start(ctx, d.old)
 	if err != nil {
 		return r, err
 	}
@@ -109,15 +160,14 @@ func (d *deploy) measure(ctx context.Context) (r result, err error) {
 		running.Wait()
 	}
 	defer stop()
-	all := make([]*player, *players)
-	for i := range all {
-		all[i], err = d.login(ctx)
-		if err != nil {
-			return r, err
-		}
-		running.Go(func() { all[i].play(playing) })
+	all, err := d.loginAll(ctx, *players)
+	if err != nil {
+		return r, err
 	}
-	err = d.platform.Start(ctx, d.next)
+	for _, p := range all {
+		running.Go(func() { p.play(playing) })
+	}
+	err = d.start(ctx, d.next)
 	if err != nil {
 		return r, err
 	}
@@ -125,6 +175,7 @@ func (d *deploy) measure(ctx context.Context) (r result, err error) {
 	for _, p := range all {
 		p.beginMeasuring()
 	}
+	began := time.Now()
 	err = d.handOver(ctx, all)
 	if err != nil {
 		return r, err
@@ -132,15 +183,21 @@ func (d *deploy) measure(ctx context.Context) (r result, err error) {
 	time.Sleep(settle)
 	stop()
 
-	var pauses []time.Duration
+	var pauses, returns []time.Duration
 	var digs int64
 	for _, p := range all {
 		pauses = append(pauses, p.longestPause)
+		returns = append(returns, p.returnedAt().Sub(began))
 		digs += p.digs
 		r.FailedCalls += p.failedCalls
 	}
 	slices.Sort(pauses)
 	r.Longest, r.Median = pauses[len(pauses)-1], pauses[len(pauses)/2]
+	slices.Sort(returns)
+	r.First, r.Last = returns[0], returns[len(returns)-1]
+	for i := 1; i < len(returns); i++ {
+		r.LongestGap = max(r.LongestGap, returns[i]-returns[i-1])
+	}
 	return r, d.awaitGold(ctx, digs, digs+r.FailedCalls)
 }
 
@@ -155,6 +212,7 @@ func (d *deploy) handOver(ctx context.Context, all []*player) error {
 		})
 	}
 	d.platform.Route(d.next)
+	d.moving.Store(true)
 	d.web.CloseIdleConnections() // they lead to the old process
 	if !*trafficFirst {
 		return errors.Join(d.group.Shutdown(syscall.SIGTERM, d.old.Name), awaitMoved())

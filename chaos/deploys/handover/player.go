@@ -27,20 +27,21 @@ type player struct {
 	disconnected chan struct{}
 
 	mu                sync.Mutex
-	sessions          int // that it has opened
+	sessions          int       // that it has opened
+	connected         time.Time // when the last one opened
 	moved             bool
 	longestPause      time.Duration
 	digs, failedCalls int64
 }
 
-// login connects a new guest. Its connections bypass the proxy, which a platform runs on other machines.
+// login connects a new guest.
 func (d *deploy) login(ctx context.Context) (*player, error) {
 	ctx, cancel := context.WithTimeout(ctx, waitLimit)
 	defer cancel()
 	p := &player{disconnected: make(chan struct{}, 1)}
 	session, err := client.Dial(ctx, client.Config{
 		Login:   (&client.Account{URL: d.platform.URL(), HTTP: d.web}).Login,
-		Dial:    func(ctx context.Context, _ string) (net.Conn, error) { return d.platform.Dial(ctx) },
+		Dial:    func(ctx context.Context, _ string) (net.Conn, error) { return d.dial(ctx) },
 		OnState: p.onState,
 	})
 	if err != nil {
@@ -56,6 +57,7 @@ func (p *player) onState(e client.Event) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		p.sessions++
+		p.connected = time.Now()
 	case client.Disconnected:
 		select {
 		case p.disconnected <- struct{}{}:
@@ -113,4 +115,10 @@ func (p *player) hasMoved() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.moved
+}
+
+func (p *player) returnedAt() time.Time {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.connected
 }

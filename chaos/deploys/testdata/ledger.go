@@ -35,7 +35,7 @@ type receipt struct {
 	PID, Mails, Reminders int
 }
 
-var addedMethods = []troupe.AnyMethod{placeOrder, receiveMail, receiveReminder}
+var addedMethods = []troupe.AnyMethod{placeOrder, receiveMail, receiveReminder, digAndSave}
 
 // placeOrder records an order with a new ID, and sends a durable message and a reminder for it.
 // Its client sends and receives JSON.
@@ -94,6 +94,16 @@ var receiveReminder = &troupe.Method[Entry, struct{}]{
 		ledger := &self.(*Player).doc.Data.Ledger
 		ledger.Reminders = append(ledger.Reminders, *e)
 		return nil
+	},
+}
+
+// digAndSave is Dig with the change in the database before the reply.
+var digAndSave = &troupe.Method[struct{}, struct{}]{
+	MethodInfo: troupe.MethodInfo{Name: "DigAndSave", Number: 103, Access: troupe.AccessClient},
+	Invoke: func(ctx context.Context, self any, _, _ *struct{}) error {
+		p := self.(*Player)
+		p.doc.Data.Gold++
+		return p.doc.Save(ctx)
 	},
 }
 
