@@ -39,7 +39,8 @@ type Options struct {
 	// Save is the method Save of that document. Required.
 	Save func(ctx context.Context) error
 	// Present reports whether the player can play now, as gate.Presence.Online does. An absent
-	// player gets no match, but keeps its waiting time until Config.Expiry. Required.
+	// player gets no match, but keeps its waiting time until Config.Expiry. Before an offer, the
+	// gateway probes a connected client, and closes the connection if there is no answer. Required.
 	Present func() bool
 	// Changed is called when a search has begun or ended, and when the player has got or left a
 	// seat. Its changes of the document are saved together with State. It must not call the Seeker.
