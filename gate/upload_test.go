@@ -4,9 +4,11 @@ package gate
 
 import (
 	"context"
+	"crypto/tls"
 	"flag"
 	"io"
 	"log/slog"
+	"net"
 	"strings"
 	"sync"
 	"testing"
@@ -78,4 +80,41 @@ func TestRateFlags(t *testing.T) {
 		_, err := parseServer(t, io.Discard, "-gate-byte-rate "+value)
 		require.ErrorContains(t, err, "want a positive whole number")
 	}
+}
+
+// TestUploadOverTLS: the data of TLS records is no overhead, whether or not the pool reads the connection.
+func TestUploadOverTLS(t *testing.T) {
+	for _, scheme := range []string{"tls", "wss"} {
+		for name, wrap := range map[string]func(net.Listener) net.Listener{
+			"watched": func(l net.Listener) net.Listener { return l },
+			"wrapped": func(l net.Listener) net.Listener { return opaqueListener{l} },
+		} {
+			t.Run(scheme+", "+name, func(t *testing.T) {
+				cert, roots := testCertificate(t)
+				log := new(logBuffer)
+				g := newTestGate(t, &uploadBackend{fakeBackend: newFakeBackend()}, func(c *Config) {
+					c.TLS, c.Logger = &tls.Config{Certificates: []tls.Certificate{cert}}, slog.New(slog.NewTextHandler(log, nil))
+					c.Limits.FrameBytes = 4 << 20
+				})
+				l, err := net.Listen("tcp", "127.0.0.1:0")
+				require.NoError(t, err)
+				accept := map[string]func(net.Listener) error{"tls": g.ServeTCP, "wss": g.ServeWebSocket}[scheme]
+				serve(t, g, func() error { return accept(wrap(l)) })
+				c := dialClient(t, scheme+"://"+l.Addr().String(), player7, func(c *client.Config) { c.TLS = &tls.Config{RootCAs: roots} })
+				for _, size := range []int{3_000_000, 1} {
+					_, err := c.Call(t.Context(), methodEcho, make([]byte, size))
+					require.NoError(t, err)
+				}
+				require.Empty(t, log.containing("client delayed"))
+			})
+		}
+	}
+}
+
+// opaqueListener hides the type of its connections.
+type opaqueListener struct{ net.Listener }
+
+func (l opaqueListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	return struct{ net.Conn }{conn}, err
 }
