@@ -208,7 +208,6 @@ func TestDelayedClientStaysConnected(t *testing.T) {
 				require.NoError(t, err)
 				time.Sleep(100 * time.Second)
 				require.Less(t, w.backend.received.Load(), int64(messages*size))
-				require.Equal(t, clientAlive, w.g.snapshot()[0].probe())
 				time.Sleep(20 * time.Second)
 				require.EqualValues(t, messages*size, w.backend.received.Load())
 				require.Equal(t, client.Stats{Connects: 1}, c.Stats())
@@ -246,6 +245,7 @@ func TestGateSpeaksWhileItDoesNotRead(t *testing.T) {
 						c.expect(kind)
 						require.LessOrEqual(t, time.Since(begun), longest)
 					}
+					require.Equal(t, clientAlive, w.g.snapshot()[0].probe(), "the silence is not the client's")
 				})
 			})
 		}
