@@ -24,8 +24,9 @@ const (
 	returnTimeout = time.Minute
 	// closersAtOnce bounds the actors that a gate activates at a time for their Closed events.
 	closersAtOnce = 8
-	// maxCloseAttempts bounds the attempts to deliver one Closed event, which are returnTimeout apart.
-	maxCloseAttempts = 5
+	// maxCloseAttempts bounds the attempts to deliver one Closed event. The pauses double from
+	// returnTimeout on, and add up to 17 hours.
+	maxCloseAttempts = 11
 )
 
 // An interruptedSession is the last session of a player who has not returned yet. The database has it as JSON.
@@ -47,11 +48,13 @@ type awaited struct {
 type interruptions struct {
 	mu      sync.Mutex
 	players map[troupe.Ref]awaited
-	clock   time.Duration // the time in which the gate has taken logins
-	busy    bool          // a goroutine loads the stored list, or sends Closed events
-	loaded  bool          // the stored list has been taken over
-	retry   time.Time     // of the next attempt to load it
-	closed  bool          // the list has been handed over
+	// returned has the players who have logged in while the stored list is not loaded yet.
+	returned map[troupe.Ref]struct{}
+	clock    time.Duration // the time in which the gate has taken logins
+	busy     bool          // a goroutine loads the stored list, or sends Closed events
+	loaded   bool          // the stored list has been taken over
+	retry    time.Time     // of the next attempt to load it
+	closed   bool          // the list has been handed over
 }
 
 // add reports false if the list has been handed over.
@@ -61,15 +64,19 @@ func (l *interruptions) add(sessions ...interruptedSession) bool {
 	if l.closed {
 		return false
 	}
+	for _, s := range sessions {
+		l.addLocked(s)
+	}
+	return true
+}
+
+func (l *interruptions) addLocked(s interruptedSession) {
 	if l.players == nil {
 		l.players = make(map[troupe.Ref]awaited)
 	}
-	for _, s := range sessions {
-		if s.Ended >= l.players[s.Player].Ended {
-			l.players[s.Player] = awaited{interruptedSession: s, due: l.clock + returnTimeout}
-		}
+	if s.Ended >= l.players[s.Player].Ended {
+		l.players[s.Player] = awaited{interruptedSession: s, due: l.clock + returnTimeout}
 	}
-	return true
 }
 
 // forget removes a player who has returned.
@@ -77,6 +84,13 @@ func (l *interruptions) forget(player troupe.Ref) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.removeLocked(player)
+	if l.loaded || len(l.returned) >= maxStoredSessions {
+		return
+	}
+	if l.returned == nil {
+		l.returned = make(map[troupe.Ref]struct{})
+	}
+	l.returned[player] = struct{}{}
 }
 
 func (l *interruptions) removeLocked(player troupe.Ref) {
@@ -106,7 +120,7 @@ func (l *interruptions) attempted(s interruptedSession, done bool) (again bool) 
 		l.removeLocked(s.Player)
 		return false
 	}
-	a.due = l.clock + returnTimeout
+	a.due = l.clock + returnTimeout<<(a.attempts-1)
 	l.players[s.Player] = a
 	return true
 }

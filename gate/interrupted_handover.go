@@ -65,11 +65,19 @@ func (l *interruptions) close() (sessions []interruptedSession) {
 	return sessions
 }
 
-// noteLoad records an attempt to load the stored list.
-func (l *interruptions) noteLoad(succeeded bool) {
+// noteLoad records an attempt to load the stored list, and the sessions that it has taken from the database.
+func (l *interruptions) noteLoad(succeeded bool, stored []interruptedSession) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	for _, s := range stored {
+		if _, returned := l.returned[s.Player]; !returned {
+			l.addLocked(s)
+		}
+	}
 	l.loaded, l.retry = succeeded, time.Now().Add(loadRetry)
+	if succeeded {
+		l.returned = nil
+	}
 }
 
 // handOverInterrupted passes the list of a stopped gate on. Without another gate and without a database, only
@@ -115,7 +123,7 @@ func (g *Gate) sendInterrupted(ctx context.Context, c *Cluster, sessions []inter
 func (g *Gate) loadInterrupted(c *Cluster) {
 	db, hasDB := troupe.Service[*orm.DB](c.node)
 	if !hasDB {
-		g.interrupted.noteLoad(true)
+		g.interrupted.noteLoad(true, nil)
 		return
 	}
 	ctx, cancel := context.WithTimeout(g.ctx, identity.RequestTimeout)
@@ -128,10 +136,11 @@ func (g *Gate) loadInterrupted(c *Cluster) {
 	if err != nil && g.ctx.Err() == nil {
 		g.log.Debug("gate: failed to load the interrupted sessions", "error", err)
 	}
-	g.interrupted.noteLoad(err == nil && (deleted || stored == nil))
-	if deleted || err != nil { // after an error, the row may have been deleted
-		g.interrupted.add(decodeInterrupted(stored)...)
+	succeeded := err == nil && (deleted || stored == nil)
+	if !deleted && err == nil { // another gate has interfered. After an error, the row may have been deleted
+		stored = nil
 	}
+	g.interrupted.noteLoad(succeeded, decodeInterrupted(stored))
 }
 
 // storeInterrupted adds sessions to the stored list.

@@ -37,7 +37,7 @@ type Presence struct {
 
 	online bool
 	edits  bool // Identity.ListEdits of the session
-	// gone: no gate has the session. It was interrupted, or it came from an outdated document or event.
+	// gone: no gate is known to have the session. It was interrupted, or may come from an outdated document or event.
 	gone bool
 	// verified: the player has no other session, as a login or a query of all gates has shown.
 	verified  bool
@@ -55,7 +55,7 @@ type Presence struct {
 	began   int64     // Identity.Opened of the session
 	contact int64     // its Identity.LastContact
 	asked   time.Time // when the gates were asked for the session
-	waiting []Push
+	waiting heldQueue
 	settles time.Time // until when pushes wait for the previous gate; zero if they do not
 	sent    uint64    // ordinary pushes to the last known session
 	dropped uint64    // ordinary pushes that found no session
@@ -100,6 +100,7 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 			p.misses++
 		}
 	}
+	p.assume(from, e)
 	return nil
 }
 
@@ -238,13 +239,23 @@ func (p *Presence) interrupt(from troupe.Caller, e SessionEvent) {
 	p.silence = -interruptedChecks
 }
 
+// assume records the session of the first event of a new instance, until a gate names the player's session.
+// Released games take a zero Session for a player who has left.
+func (p *Presence) assume(from troupe.Caller, e SessionEvent) {
+	if !p.session.IsZero() || p.closed != 0 || e.Session.IsZero() {
+		return
+	}
+	p.session, p.gone, p.edits = e.Session, true, e.Identity.ListEdits
+	p.heard(from)
+	p.Find(from)
+}
+
 // close handles a Closed event.
 func (p *Presence) close(from troupe.Caller, e SessionEvent) {
 	switch {
-	case p.session.IsZero():
 	case p.Ended(from, e):
 		p.session, p.online, p.gone, p.closed = SessionRef{}, false, false, e.Session.ID
-		p.waiting, p.settles = nil, time.Time{}
+		p.waiting, p.settles = heldQueue{}, time.Time{}
 		p.verified = p.verified && e.Reason != reasonGateLost // the session may still exist
 		p.look.Stop()                                         // it would keep the actor in memory
 	case p.session == e.Session: // the player has a session that the actor does not know yet
@@ -335,7 +346,7 @@ func (p *Presence) set(from troupe.Caller, e SessionEvent) {
 
 // Session returns the player's session, or the zero SessionRef if none is known. The zero
 // value does not mean that a session has ended: after a move or a restart, the actor may
-// receive other events before it learns of its session. Use Ended to detect the end.
+// receive other messages before it learns of its session. Use Ended to detect the end.
 // An interrupted session stays the player's session until the next login or its Closed event.
 func (p *Presence) Session() SessionRef { return p.session }
 

@@ -15,12 +15,32 @@ import (
 
 // Pushes are held back for up to findTimeout while the gates are queried for the session. They are held back
 // for up to settleTimeout while earlier pushes pass through the session's previous gate, which may crash, and
-// while this node does not know the session's gate yet. At most maxWaitingPushes are held back.
+// while this node does not know the session's gate yet. At most maxWaitingBytes are held back, which is
+// more than a gate buffers for a client by default. Each push counts waitingOverhead in addition to its data.
 const (
-	findTimeout      = 2 * time.Second
-	settleTimeout    = time.Second
-	maxWaitingPushes = 1024
+	findTimeout     = 2 * time.Second
+	settleTimeout   = time.Second
+	maxWaitingBytes = 8 << 20
+	waitingOverhead = 128
 )
+
+// A heldQueue has the pushes that a Presence holds back.
+type heldQueue struct {
+	pushes []Push
+	bytes  int
+}
+
+func (q *heldQueue) hasRoom() bool { return q.bytes < maxWaitingBytes }
+
+// ordinary returns the number of pushes that are not volatile.
+func (q *heldQueue) ordinary() (n uint64) {
+	for i := range q.pushes {
+		if !q.pushes[i].Volatile {
+			n++
+		}
+	}
+	return n
+}
 
 // Push sends an event to the player; see SessionRef.Push. Without a session it
 // is dropped with ErrNoSession.
@@ -42,7 +62,7 @@ func (p *Presence) push(from troupe.Caller, w Push) error {
 	}
 	if p.verifying || !p.settles.IsZero() {
 		mustWait := p.verifying || time.Now().Before(p.settles)
-		if mustWait && len(p.waiting) < maxWaitingPushes {
+		if mustWait && p.waiting.hasRoom() {
 			p.hold(from, w)
 			return nil
 		}
@@ -62,10 +82,10 @@ func (p *Presence) pushWithoutSession(from troupe.Caller, w Push) error {
 	p.Find(from)
 	expired := time.Since(p.asked) > findTimeout
 	if expired {
-		p.dropped += countOrdinary(p.waiting)
-		p.waiting = nil
+		p.dropped += p.waiting.ordinary()
+		p.waiting = heldQueue{}
 	}
-	if !expired && len(p.waiting) < maxWaitingPushes {
+	if !expired && p.waiting.hasRoom() {
 		if !w.Volatile {
 			p.hold(from, w)
 		}
@@ -91,7 +111,8 @@ func (p *Presence) send(from troupe.Caller, w Push, retried bool) error {
 }
 
 func (p *Presence) hold(from troupe.Caller, w Push) {
-	p.waiting = append(p.waiting, w)
+	p.waiting.pushes = append(p.waiting.pushes, w)
+	p.waiting.bytes += len(w.Data) + waitingOverhead
 	p.attach(from)
 }
 
@@ -126,8 +147,8 @@ func (p *Presence) settle(from troupe.Caller) {
 // sendHeld sends the held pushes. Push has already returned nil for them, so the client is notified of those
 // that are refused.
 func (p *Presence) sendHeld(from troupe.Caller) {
-	waiting := p.waiting
-	p.waiting, p.settles = nil, time.Time{}
+	waiting := p.waiting.pushes
+	p.waiting, p.settles = heldQueue{}, time.Time{}
 	for _, w := range waiting {
 		err := p.send(from, w, false)
 		if errors.Is(err, troupe.ErrTooLarge) && !w.Volatile && !p.local(from) { // other errors cause a loss report
@@ -140,15 +161,6 @@ func (p *Presence) sendHeld(from troupe.Caller) {
 func (p *Presence) local(from troupe.Caller) bool {
 	c, ok := troupe.Service[*Cluster](from)
 	return ok && p.session.Gate == c.node.Name()
-}
-
-func countOrdinary(pushes []Push) (n uint64) {
-	for i := range pushes {
-		if !pushes[i].Volatile {
-			n++
-		}
-	}
-	return n
 }
 
 // attacher is a Caller with attachments: an actor, not a node.
@@ -193,7 +205,7 @@ func (h *heldPushes) InstanceEnded() {
 	if p.verified && !p.hasSession() {
 		return
 	}
-	missed := p.dropped + countOrdinary(p.waiting)
+	missed := p.dropped + p.waiting.ordinary()
 	if !p.verified {
 		missed += p.sent
 	}

@@ -75,8 +75,7 @@ func (v Viewer) Before(w Viewer) bool {
 // synchronizes state to the player: when the player enters, and after each event for which
 // Change.Renews is true.
 //
-// Check IsZero before you use Viewer.Player. Such an event can reach an actor that has just been
-// activated and does not know its session yet; another event follows if the client is connected.
+// Check IsZero before you use Viewer.Player. Such an event can arrive after the session has ended.
 func (p *Presence) Viewer(from troupe.Caller) Viewer {
 	a, ok := from.(fenced)
 	if !ok || p.session.IsZero() {

@@ -116,7 +116,7 @@ var extra = []mutant{
 	{name: "session-offline-not-found", layer: "L2", edits: []edit{
 		{"gate/cluster.go", "\ts := g.current(player)\n\tif s == nil {", "\ts := g.current(player)\n\tif s == nil || !s.online() {"},
 		{"gate/presence_push.go", "\t\tp.dropped++\n", ""},
-		{"gate/presence_push.go", "\t\tp.dropped += countOrdinary(p.waiting)\n", ""},
+		{"gate/presence_push.go", "\t\tp.dropped += p.waiting.ordinary()\n", ""},
 	}, check: sessions()},
 	{name: "session-not-replaced", layer: "L2", edits: []edit{
 		{"gate/presence.go", "if !joined || p.verified && !p.gone {", "if !joined || true {"},

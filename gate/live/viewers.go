@@ -58,7 +58,7 @@ func (r *roster) end() {
 	for player, who := range r.viewers {
 		r.track(who, gate.SourceEnded)
 		if direct {
-			e := gate.SessionEvent{Change: gate.Skipped, Session: who.Session}
+			e := gate.SessionEvent{Change: gate.Skipped, Session: who.Session, Identity: gate.Identity{Player: player, ListEdits: who.ListEdits}}
 			r.check(troupe.SendFrom(r.actor.Node().WhileDraining(), player, gate.SessionMethod, e))
 		}
 	}

@@ -99,6 +99,47 @@ func TestPlayerWhoDoesNotReturnHasLeft(t *testing.T) {
 	})
 }
 
+// The player returns before the new gate has loaded its list.
+func TestPlayerWhoReturnsAndLeavesEndsOnce(t *testing.T) {
+	forEachSize(t, func(t *testing.T, w *world, phone *device) {
+		phone.vanish()
+		w.deploy(0, time.Second)
+		w.login(phone.player, "tablet", 0).logout()
+		time.Sleep(time.Second)
+		w.restartActor(phone.player)
+		time.Sleep(2 * time.Minute)
+		require.Equal(t, 1, phone.events(ended))
+	})
+}
+
+func TestClosedIsRepeatedUntilTheActorTakesIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := startWorld(t, 1, 1)
+		phone := w.login(troupe.ID("player", 1), "phone", 0)
+		phone.vanish()
+		w.ledger.record(phone.player, "events fail", func(h *history, _ tick) { h.failedCloses = 6 })
+		w.deploy(0, time.Second)
+		time.Sleep(70 * time.Minute)
+		require.Equal(t, 1, phone.events(ended))
+	})
+}
+
+// A room that has restarted sends Skipped, which can be the first event of the player's new instance.
+func TestFirstEventOfAnInstanceIsNoDeparture(t *testing.T) {
+	forEachStyle(t, func(t *testing.T, w *world, player troupe.Ref) {
+		phone := w.login(player, "phone", 0)
+		for _, change := range []gate.Change{gate.Skipped, gate.Missed, gate.Settled} {
+			w.restartActor(player)
+			e := gate.SessionEvent{Change: change, Session: phone.session(), Identity: gate.Identity{Player: player}}
+			require.NoError(t, w.call(2, player, gate.SessionMethod, nil, e))
+			w.tell(player, 1, time.Second)
+		}
+		time.Sleep(time.Minute)
+		phone.requireAll(3)
+		require.Zero(t, phone.events(looksLikeDeparture))
+	})
+}
+
 func TestFailedLoginIsNoDeparture(t *testing.T) {
 	forEachSize(t, func(t *testing.T, w *world, phone *device) {
 		w.ledger.record(phone.player, "logins fail", func(h *history, _ tick) { h.failedLogins = 30 })

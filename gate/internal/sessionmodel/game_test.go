@@ -55,10 +55,8 @@ func (p *player) OnActivate(ctx context.Context) error {
 }
 
 func (p *player) Session(_ context.Context, e gate.SessionEvent) error {
-	if e.Change == gate.Opened {
-		if err := p.ledger.nextLoginError(p.Ref()); err != nil {
-			return err
-		}
+	if err := p.ledger.plannedError(e); err != nil {
+		return err
 	}
 	if err := p.client.Handle(p, e); err != nil {
 		return err

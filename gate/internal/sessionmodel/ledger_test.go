@@ -49,11 +49,12 @@ type departure struct {
 
 // A history is what has happened to one player.
 type history struct {
-	pushes       []push
-	events       []event
-	spans        []*span
-	departures   []departure
-	failedLogins int // the number of further logins that the actor fails
+	pushes     []push
+	events     []event
+	spans      []*span
+	departures []departure
+	// The numbers of further Opened and Closed events that the actor fails.
+	failedLogins, failedCloses int
 }
 
 // A ledger records what the game and the clients do, and checks the guarantees. Any goroutine may use it.
@@ -119,10 +120,12 @@ func (l *ledger) noteCrash(node int) {
 	l.record(troupe.Ref{}, "crash of "+nameOf(node), func(*history, tick) { l.crashed = time.Now() })
 }
 
-func (l *ledger) nextLoginError(player troupe.Ref) (err error) {
-	l.read(player, func(h *history) {
-		if h.failedLogins > 0 {
-			h.failedLogins--
+// plannedError returns the error with which the player's actor has to fail an event, or nil.
+func (l *ledger) plannedError(e gate.SessionEvent) (err error) {
+	l.read(e.Identity.Player, func(h *history) {
+		left := map[gate.Change]*int{gate.Opened: &h.failedLogins, gate.Closed: &h.failedCloses}[e.Change]
+		if left != nil && *left > 0 {
+			*left--
 			err = errors.New("the database is down")
 		}
 	})

@@ -117,6 +117,15 @@ func TestOutdatedSessionInTheDocument(t *testing.T) {
 	}
 }
 
+func TestBurstOfANewInstance(t *testing.T) {
+	forEachStyle(t, func(t *testing.T, w *world, player troupe.Ref) {
+		phone := w.login(player, "phone", 0)
+		w.restartActor(player)
+		require.NoError(t, w.call(1, player, "Tell", nil, 2000))
+		phone.requireAll(2000)
+	})
+}
+
 func TestPanicWhilePushesAreHeld(t *testing.T) {
 	forEachStyle(t, func(t *testing.T, w *world, player troupe.Ref) {
 		phone := w.login(player, "phone", 0)

@@ -39,8 +39,8 @@ type servers interface {
 // A world is the servers of a game with their ledger.
 type world struct {
 	servers
-	t       *testing.T
-	ledger  *ledger
+	t      *testing.T
+	ledger *ledger
 	// background has the goroutines that end by themselves.
 	background sync.WaitGroup
 }
