@@ -17,6 +17,7 @@ import (
 	"github.com/troupe-go/troupe/history"
 	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/internal/errorlog"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
@@ -249,6 +250,9 @@ func (a *Accounts) erase(ctx context.Context, r *record) error {
 }
 
 func (a *Accounts) erasePlayer(ctx context.Context, player troupe.Ref) error {
+	if gates, ok := troupe.Service[private.Gates](a.node); ok {
+		gates.CloseInterrupted(ctx, player) // a later event could create the document again
+	}
 	err := a.node.Call(ctx, player, wakeup.EraseMethod, nil)
 	if errors.Is(err, troupe.ErrUnknownMethod) { // the player is on an older node
 		err = a.node.Call(ctx, player, wakeup.EraseHandler, nil)

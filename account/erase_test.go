@@ -5,6 +5,7 @@ package account_test
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"math/big"
 	"net/netip"
 	"strings"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/account"
+	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/leaderboard"
 	"github.com/troupe-go/troupe/server"
 )
@@ -109,6 +111,30 @@ func TestDeletionHasGracePeriod(t *testing.T) {
 		require.NotEqual(t, ann.Account.ID, w.must("signin", fields{"provider": "steam", "ticket": "user:7"}).Account.ID)
 		require.True(t, w.stores(`"Name":"bobby","Story"`))
 		require.Equal(t, 1, w.earn(w.play(w.device(bob.Token))))
+	})
+}
+
+// A later Closed event would activate the player, whose handler may write its document.
+func TestErasureClosesAnInterruptedSession(t *testing.T) {
+	run(t, 1, account.Config{}, func(t *testing.T, w *world) {
+		ann := w.register("annabel")
+		player := troupe.ID("player", ann.Account.ID)
+		session := w.play(w.device(ann.Token))
+		stopped := w.Gate(0)
+		require.NoError(t, stopped.Stop(t.Context()))
+		require.NoError(t, session.Close())
+		gates, _ := server.Shared[*gate.Cluster](w.Server(0))
+		next, err := gates.NewGate(gate.Config{Keys: gate.NewKeys(), Logger: slog.New(slog.DiscardHandler)})
+		require.NoError(t, err)
+		defer func() { require.NoError(t, next.Stop(t.Context())) }()
+
+		require.NoError(t, w.accounts().Delete(t.Context(), ann.Account.ID, 0))
+		time.Sleep(30 * time.Second)
+		require.Equal(t, fmt.Sprintf("[%d]", ann.Account.ID), strings.TrimSpace(w.admin("GET", "erased", nil).Body))
+		_ = w.Node(0).Inspect().Passivate(t.Context(), player) // it may be inactive already
+		time.Sleep(time.Minute)
+		_, err = w.Node(0).Inspect().Status(t.Context(), player)
+		require.ErrorIs(t, err, troupe.ErrNoActor)
 	})
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/memlimit"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/shutdown"
 	"github.com/troupe-go/troupe/internal/wire"
 )
@@ -96,6 +97,7 @@ func Join(node *troupe.Node) (*Cluster, error) {
 	troupe.Provide(node, c)
 	troupe.Provide[memlimit.Sessions[troupe.Ref]](node, (*localSessions)(c))
 	c.provideProber()
+	troupe.Provide[private.Gates](node, (*privateGates)(c))
 	troupe.Provide[shutdown.Finisher](node, (*finisher)(c))
 	node.WatchMembers(c.memberChanged)
 	return c, nil

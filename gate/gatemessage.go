@@ -285,8 +285,8 @@ type hasArgs struct {
 	Player troupe.Ref `troupe:"3"`
 	// Offline includes a session of Player that waits for a resume. Older gates ignore it.
 	Offline bool `troupe:"4"`
-	// Login: Player logs in, and so has returned from an interruption. Older gates ignore it.
-	Login bool `troupe:"5"`
+	// Forget ends the gate's wait for Player to return from an interruption. Older gates ignore it.
+	Forget bool `troupe:"5"`
 	// Replace ends Session as replaced. Older gates ignore it.
 	Replace bool `troupe:"6"`
 }
@@ -302,11 +302,11 @@ type hasReply struct {
 	Grant       string     `troupe:"7"`
 	Issued      int64      `troupe:"8"`
 	Offline     bool       `troupe:"9"`
-	// Moved names the session at the gate that has taken it over: hasArgs.Session, or with
-	// hasArgs.Login the last session of the player that has left this gate.
+	// Moved names the session at the gate that has taken it over: hasArgs.Session, or
+	// the last session of hasArgs.Player that has left this gate.
 	Moved SessionRef `troupe:"10"`
-	// Interrupted is interruptedSession.Ended if the gate waits for the player to return, otherwise 0.
-	Interrupted int64 `troupe:"11"`
+	// Interrupted is set if the gate waits for the player to return.
+	Interrupted interruptedSession `troupe:"11"`
 }
 
 // login returns what the reply has of the Identity of its session.

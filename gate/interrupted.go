@@ -9,6 +9,7 @@
 package gate
 
 import (
+	"context"
 	"slices"
 	"sync"
 	"time"
@@ -53,7 +54,8 @@ type interruptions struct {
 	clock    time.Duration // the time in which the gate has taken logins
 	busy     bool          // a goroutine loads the stored list, or sends Closed events
 	loaded   bool          // the stored list has been taken over
-	retry    time.Time     // of the next attempt to load it
+	stored   bool          // the database has a list of this gate
+	retry    time.Time     // of the next attempt to read or write the stored list
 	closed   bool          // the list has been handed over
 }
 
@@ -125,29 +127,44 @@ func (l *interruptions) attempted(s interruptedSession, done bool) (again bool) 
 	return true
 }
 
+func (l *interruptions) sessionsLocked() (sessions []interruptedSession) {
+	for _, a := range l.players {
+		sessions = append(sessions, a.interruptedSession)
+	}
+	return sessions
+}
+
 // isIdle reports whether the list needs no upkeep.
 func (l *interruptions) isIdle() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.loaded && len(l.players) == 0
+	return l.loaded && !l.stored && len(l.players) == 0
 }
 
-// tick advances the clock by infoInterval. It returns the work that is due. If there is any, the caller must call rest.
-func (l *interruptions) tick(now time.Time) (load bool, due []interruptedSession) {
+// interruptedWork is the upkeep of a list.
+type interruptedWork struct {
+	load bool
+	due  []interruptedSession
+}
+
+// tick advances the clock by infoInterval, and returns the work that is due. If ok is true, the caller must call rest.
+func (l *interruptions) tick(now time.Time) (work interruptedWork, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.clock += infoInterval
 	if l.busy {
-		return false, nil
+		return work, false
 	}
 	for _, a := range l.players {
 		if a.due <= l.clock {
-			due = append(due, a.interruptedSession)
+			work.due = append(work.due, a.interruptedSession)
 		}
 	}
-	load = !l.loaded && !now.Before(l.retry)
-	l.busy = load || len(due) > 0
-	return load, due
+	mayUseDB := !now.Before(l.retry)
+	allReturned := l.stored && len(l.players) == 0
+	work.load = !l.loaded && mayUseDB
+	l.busy = work.load || len(work.due) > 0 || allReturned && mayUseDB
+	return work, l.busy
 }
 
 func (l *interruptions) rest() {
@@ -178,16 +195,18 @@ func (g *Gate) watchInterrupted(now time.Time) {
 	if c == nil || g.interrupted.isIdle() || !g.takesLogins(c) {
 		return
 	}
-	load, due := g.interrupted.tick(now)
-	if !load && len(due) == 0 {
+	work, ok := g.interrupted.tick(now)
+	if !ok {
 		return
 	}
 	g.goUnlessStopped(func() {
 		defer g.interrupted.rest()
-		if load {
+		g.closeInterrupted(c, work.due)
+		if work.load {
 			g.loadInterrupted(c)
+		} else {
+			g.saveInterrupted(c)
 		}
-		g.closeInterrupted(c, due)
 	})
 }
 
@@ -222,17 +241,36 @@ func (g *Gate) closeInterrupted(c *Cluster, due []interruptedSession) {
 
 func (g *Gate) closeUnlessReturned(c *Cluster, s interruptedSession) error {
 	hasReturned := slices.ContainsFunc(c.queryGates(hasArgs{Player: s.Player, Offline: true}), func(r hasReply) bool {
-		return !r.Session.IsZero() || r.Interrupted > s.Ended
+		return !r.Session.IsZero() || r.Interrupted.Ended > s.Ended
 	})
 	if hasReturned || g.interrupted.of(s.Player) != s {
 		return nil
 	}
 	ctx, cancel := within(g.ctx, g.cfg.Timeouts.Call)
 	defer cancel()
+	return c.sendClosed(ctx, s)
+}
+
+func (c *Cluster) sendClosed(ctx context.Context, s interruptedSession) error {
 	e := SessionEvent{Change: Closed, Session: s.Session, Identity: Identity{Player: s.Player}, Reason: frame.ReasonTimeout.String()}
 	err := c.node.Call(ctx, s.Player, SessionMethod, nil, e)
 	if err == nil || unsupported(err) {
 		return nil
 	}
 	return err
+}
+
+// privateGates implements private.Gates without adding a method to Cluster.
+type privateGates Cluster
+
+func (p *privateGates) CloseInterrupted(ctx context.Context, player troupe.Ref) {
+	c := (*Cluster)(p)
+	for _, reply := range c.queryGates(hasArgs{Player: player, Offline: true, Forget: true}) {
+		if reply.Interrupted.Session.IsZero() {
+			continue
+		}
+		if err := c.sendClosed(ctx, reply.Interrupted); err != nil {
+			c.node.Logger().Debug("gate: session event not delivered", "player", player, "change", Closed, "error", err)
+		}
+	}
 }

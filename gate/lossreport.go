@@ -33,13 +33,21 @@ type lossReport struct {
 type missedPlayer struct {
 	Player troupe.Ref `troupe:"1"`
 	Count  uint64     `troupe:"2"`
+	// Age is the time since the last of these pushes. A later login has missed none of them.
+	Age time.Duration `troupe:"3"`
+}
+
+// playerLoss is a missedPlayer that is not sent yet.
+type playerLoss struct {
+	count uint64
+	at    time.Time
 }
 
 // pendingLosses counts the missed pushes that the next reports will name. The zero value is ready to use.
 type pendingLosses struct {
 	mu        sync.Mutex
 	sessions  map[uint64]uint64
-	players   map[troupe.Ref]uint64
+	players   map[troupe.Ref]playerLoss
 	scheduled bool
 }
 
@@ -55,8 +63,8 @@ func (l *pendingLosses) take() (reports []*lossReport) {
 		reports = append(reports, &lossReport{Sessions: part})
 	}
 	var players []missedPlayer
-	for player, n := range l.players {
-		players = append(players, missedPlayer{Player: player, Count: n})
+	for player, loss := range l.players {
+		players = append(players, missedPlayer{Player: player, Count: loss.count, Age: time.Since(loss.at)})
 	}
 	for part := range slices.Chunk(players, maxReported) {
 		reports = append(reports, &lossReport{Players: part})
@@ -101,19 +109,13 @@ func (c *Cluster) reportSessions(n uint64, ids ...uint64) {
 
 // reportPlayer reports that the session of a player, if there is one, has missed n pushes. It does not block.
 func (c *Cluster) reportPlayer(player troupe.Ref, n uint64) {
-	if !c.hasPeers() { // at once, so that it does not hit a later login
-		if g := c.local(); g != nil {
-			c.applyLoss(g, &lossReport{Players: []missedPlayer{{Player: player, Count: n}}})
-		}
-		return
-	}
 	l := &c.losses
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.players == nil {
-		l.players = make(map[troupe.Ref]uint64)
+		l.players = make(map[troupe.Ref]playerLoss)
 	}
-	l.players[player] += n
+	l.players[player] = playerLoss{count: l.players[player].count + n, at: time.Now()}
 	c.scheduleLossesLocked()
 }
 
@@ -145,9 +147,11 @@ func (c *Cluster) broadcastLoss(report *lossReport) {
 func (c *Cluster) applyLoss(g *Gate, report *lossReport) {
 	sessions := slices.Clone(report.Sessions)
 	for _, p := range report.Players {
-		if s := g.current(p.Player); s != nil {
+		s, moved := g.current(p.Player), g.movedPlayer(p.Player)
+		switch {
+		case s != nil && !s.isYoungerThan(p.Age):
 			sessions = append(sessions, missedArgs{Session: s.id, Count: p.Count})
-		} else if moved := g.movedPlayer(p.Player); !moved.IsZero() {
+		case s == nil && !moved.IsZero():
 			sessions = append(sessions, missedArgs{Session: moved.ID, Count: p.Count})
 		}
 	}
@@ -168,6 +172,14 @@ func (c *Cluster) applyLoss(g *Gate, report *lossReport) {
 			_ = c.tell(c.sender(), to, &gateMessage{Loss: &lossReport{Sessions: part}}) // the tracker repeats it
 		}
 	}
+}
+
+// isYoungerThan reports whether the session's login is known to be more recent than age.
+func (s *session) isYoungerThan(age time.Duration) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	openedHere := s.issued <= 1 // the clock of another gate may differ
+	return openedHere && s.g.clock().Sub(time.UnixMilli(s.who.Opened)) < age
 }
 
 // knownSessions returns the sessions that are at this gate, are being fetched, or have moved within forwardFor.

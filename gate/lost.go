@@ -86,7 +86,7 @@ func (p *Presence) check(a timed) {
 // isAwaited reports whether a gate waits for the actor's player to return from an interruption.
 func isAwaited(a timed) bool {
 	c, ok := troupe.Service[*Cluster](a)
-	return ok && slices.ContainsFunc(c.queryGates(hasArgs{Player: a.Ref(), Offline: true}), func(r hasReply) bool { return r.Interrupted != 0 })
+	return ok && slices.ContainsFunc(c.queryGates(hasArgs{Player: a.Ref(), Offline: true}), func(r hasReply) bool { return r.Interrupted.Ended != 0 })
 }
 
 // gateHas asks a gate whether it has a session or knows the session's new gate. With probe, it also asks
@@ -150,13 +150,12 @@ func (c *Cluster) has(args hasArgs) hasReply {
 }
 
 func (g *Gate) hasPlayer(args hasArgs) (reply hasReply) {
-	if args.Login {
+	reply.Interrupted, reply.Moved = g.interrupted.of(args.Player), g.movedPlayer(args.Player)
+	if args.Forget {
 		g.interrupted.forget(args.Player)
-		reply.Moved = g.movedPlayer(args.Player)
 	}
 	s := g.current(args.Player)
 	if s == nil {
-		reply.Interrupted = g.interrupted.of(args.Player).Ended
 		return reply
 	}
 	offline := !s.online()

@@ -171,7 +171,7 @@ func (p *Presence) olderSessions(from troupe.Caller, e SessionEvent) (older []Se
 	if !joined || p.verified && !p.gone {
 		return older, nil
 	}
-	for _, found := range c.queryGates(hasArgs{Player: e.Identity.Player, Offline: true, Login: true}) {
+	for _, found := range c.queryGates(hasArgs{Player: e.Identity.Player, Offline: true, Forget: true}) {
 		if p.RefuseSecond && !found.Session.IsZero() && found.Session.ID != e.Session.ID {
 			first := Presence{RefuseSecond: true, session: found.Session, device: found.Device, online: !found.Offline}
 			if err := first.refuse(from, e); err != nil {

@@ -51,6 +51,13 @@ type Desk interface {
 	MountAPI(name string, api http.Handler)
 }
 
+// Gates is a service of a node that has joined the gateways of its cluster.
+type Gates interface {
+	// CloseInterrupted sends the Closed event of a player's interrupted session now, instead of when the
+	// player has not returned. It waits for the player's actor.
+	CloseInterrupted(ctx context.Context, player troupe.Ref)
+}
+
 // Set belongs to a rollout.Set.
 type Set interface {
 	// AddBaseline records that the applied versions take the built-in files with this rollout.ID into account.

@@ -99,6 +99,36 @@ func TestPlayerWhoDoesNotReturnHasLeft(t *testing.T) {
 	})
 }
 
+func TestCrashAfterADeploy(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := startWorld(t, 1, 1)
+		phone := w.login(troupe.ID("player", 1), "phone", 0)
+		phone.vanish()
+		w.deploy(0, time.Second)
+		time.Sleep(10 * time.Second)
+		w.crash(0, time.Second)
+		time.Sleep(70 * time.Second)
+		require.Equal(t, 1, phone.events(ended))
+		w.crash(0, time.Second)
+		time.Sleep(70 * time.Second)
+		require.Equal(t, 1, phone.events(ended))
+	})
+}
+
+func TestDatabaseOutageDuringTheStop(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := startWorld(t, 1, 1)
+		phone := w.login(troupe.ID("player", 1), "phone", 0)
+		phone.vanish()
+		down := w.servers.(*standalone).store.down
+		down.Store(true)
+		time.AfterFunc(7*time.Second, func() { down.Store(false) })
+		w.deploy(0, time.Second)
+		time.Sleep(70 * time.Second)
+		require.Equal(t, 1, phone.events(ended))
+	})
+}
+
 // The player returns before the new gate has loaded its list.
 func TestPlayerWhoReturnsAndLeavesEndsOnce(t *testing.T) {
 	forEachSize(t, func(t *testing.T, w *world, phone *device) {

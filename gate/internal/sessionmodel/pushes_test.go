@@ -135,6 +135,14 @@ func TestPanicWhilePushesAreHeld(t *testing.T) {
 	})
 }
 
+func TestLossBeforeALoginIsNotReported(t *testing.T) {
+	forEachStyle(t, func(t *testing.T, w *world, player troupe.Ref) {
+		require.ErrorIs(t, w.call(1, player, "TellAndFail", nil), troupe.ErrPanic)
+		time.Sleep(20 * time.Millisecond)
+		w.login(player, "phone", 0).requireAll(0)
+	})
+}
+
 func TestCrashWithAPushInTransit(t *testing.T) {
 	forEachStyle(t, func(t *testing.T, w *world, player troupe.Ref) {
 		phone := w.login(player, "phone", 0)

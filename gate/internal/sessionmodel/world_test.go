@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"net"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,6 +19,7 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/transport/memory"
@@ -49,7 +51,7 @@ type world struct {
 func startWorld(t *testing.T, nodes int, seed uint64) *world {
 	w := &world{t: t, ledger: newLedger()}
 	if nodes == 1 {
-		s := &standalone{t: t, ledger: w.ledger, store: keptStore{ormtest.NewMemory()}, dir: t.TempDir()}
+		s := &standalone{t: t, ledger: w.ledger, store: keptStore{Memory: ormtest.NewMemory(), down: new(atomic.Bool)}, dir: t.TempDir()}
 		s.Restart(0)
 		t.Cleanup(func() { s.Stop(0) })
 		w.servers = s
@@ -146,9 +148,19 @@ func (c cluster) Restart(i int) {
 }
 
 // keptStore outlives the servers that close it.
-type keptStore struct{ *ormtest.Memory }
+type keptStore struct {
+	*ormtest.Memory
+	down *atomic.Bool // saves fail
+}
 
 func (keptStore) Close() error { return nil }
+
+func (s keptStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	if s.down.Load() {
+		return nil, errors.New("connection refused")
+	}
+	return s.Memory.Save(ctx, groups)
+}
 
 // standalone is a server without a cluster, whose processes share a database.
 type standalone struct {
