@@ -314,7 +314,8 @@ func setDefaults(cfg *Config) {
 	}
 	if cfg.Dial == nil {
 		cfg.Dial = func(ctx context.Context, addr string) (net.Conn, error) {
-			return new(net.Dialer).DialContext(ctx, "tcp", addr)
+			dialer := net.Dialer{Control: limitUnsent}
+			return dialer.DialContext(ctx, "tcp", addr)
 		}
 	}
 }
