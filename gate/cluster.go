@@ -128,7 +128,6 @@ func (c *Cluster) NewGate(cfg Config) (*Gate, error) {
 		h := c.node.Health()
 		return h.Full || h.Line > maxQueueWait || memoryFull(c.node)
 	}
-	cfg.memoryFull = func() bool { return memoryFull(c.node) }
 	g, err := New(cfg)
 	if err != nil {
 		return nil, err

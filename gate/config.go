@@ -103,12 +103,8 @@ type Config struct {
 	// overloaded reports whether logins have to wait. It is called every
 	// infoInterval, at each login, and every releaseEvery while logins wait.
 	overloaded func() bool
-	// memoryFull reports whether the node has no memory for new logins, which is one cause of overloaded.
-	memoryFull func() bool
 	// hasSuccessors is set by Part; see the function of that name.
 	hasSuccessors bool
-	// budgets is the state of Limits.BytesPerSecond.
-	budgets *budgetTable
 }
 
 // AuthRequest holds the data that a client sends at login. The strings are untrusted:
@@ -370,6 +366,5 @@ func (c *Config) validate() error {
 		c.Limits = c.Limits.behindProxy()
 	}
 	c.Limits, c.Timeouts = c.Limits.withDefaults(), c.Timeouts.withDefaults()
-	c.budgets = new(budgetTable)
 	return nil
 }

@@ -57,6 +57,7 @@ type Gate struct {
 	sessionCap sessionCap
 	fences     fenceTable
 
+	budgets     budgetTable // of Limits.BytesPerSecond
 	interrupted interruptions
 
 	// mu guards the tables below. It is never held during a call to the backend

@@ -107,8 +107,8 @@ type link struct {
 	lane      *lane.Conn   // may be nil; only the reader sets it
 	written   uint32       // bytes taken for writing, modulo 2^32
 	writing   bool         // a writer is running, or writing has ended permanently
-	full      bool         // the reader waits for a rate limit, or for room in the inbox
-	hasPaused bool         // full was set at the last upkeep, or since
+	paused    bool         // the reader waits for a rate limit, or for room in the inbox
+	hasPaused bool         // paused was set at the last upkeep, or since
 	closing   bool         // the goodbye is queued or sent
 	final     []byte       // the goodbye
 	why       frame.Reason // of the goodbye; constant once closing is set

@@ -76,11 +76,12 @@ func TestClusterSessionThatNoGateHas(t *testing.T) {
 			believe := func() {
 				e := SessionEvent{Change: Alive, Session: SessionRef{Gate: gate, ID: 99}, Identity: Identity{Player: player}}
 				require.NoError(t, w.c.Node(1).Call(t.Context(), player, SessionMethod, nil, e))
-				require.Equal(t, gate, w.gateOf(player))
 			}
 			believe()
+			require.Zero(t, w.ends(player))
+			require.Empty(t, w.gateOf(player), "the actor has asked all gates")
 			time.Sleep(noticed) // virtual
-			require.Empty(t, w.gateOf(player))
+			require.EqualValues(t, 1, w.ends(player))
 			believe()
 			require.NoError(t, w.login(player, "n2"))
 			require.Equal(t, "n2", w.gateOf(player))

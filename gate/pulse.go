@@ -49,13 +49,13 @@ func (l *link) pongLocked(stamp uint64) []byte {
 	return pong.Append(make([]byte, 0, 32))
 }
 
-// pauseLocked records that the reader is about to wait. The reader clears l.full afterward.
+// pauseLocked records that the reader is about to wait. The reader clears l.paused afterward.
 // The first pause sends a pong at once, because the next upkeep may be too late for a ping under way.
 func (l *link) pauseLocked() {
 	if !l.hasPaused && l.s.link == l {
 		l.volunteerPongLocked()
 	}
-	l.full, l.hasPaused = true, true
+	l.paused, l.hasPaused = true, true
 }
 
 // volunteerPongLocked sends an unsolicited pong, unless other frames are about to be written.
@@ -74,12 +74,12 @@ func (s *session) reassureLocked() {
 		return
 	}
 	wasDelayed := l.delayed.Swap(false) || l.hasPaused
-	l.hasPaused = l.full
+	l.hasPaused = l.paused
 	if !wasDelayed {
 		s.pulse.delayed = 0
 		return
 	}
-	if l.full { // the client is neither slow nor silent if the gate does not read
+	if l.paused { // the client is neither slow nor silent if the gate does not read
 		s.behind.restart(time.Now())
 		s.pulse.silent = 0
 	}

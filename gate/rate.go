@@ -107,7 +107,7 @@ func (l *link) chargeUpTo(position uint32) {
 	if !r.limitsBytes {
 		return
 	}
-	pause := g.cfg.budgets.charge(l.s.who.Player, position-r.charged, g.clock(), &g.cfg.Limits)
+	pause := g.budgets.charge(l.s.who.Player, position-r.charged, g.clock(), &g.cfg.Limits)
 	r.charged = position
 	if pause > 0 {
 		r.readAt = time.Since(g.begun) + pause
@@ -158,7 +158,7 @@ func (l *link) delay(pause time.Duration, limit rateLimit, perSecond float64) er
 	s.mu.Unlock()
 	err := l.g.pause(pause)
 	s.mu.Lock()
-	l.full = false
+	l.paused = false
 	s.mu.Unlock()
 	return err
 }

@@ -117,7 +117,7 @@ func (l *link) request(r frame.Request) error {
 		s.g.readers.cover()
 		l.pauseLocked()
 		s.changed.Wait()
-		l.full = false
+		l.paused = false
 	}
 	if s.link != l || s.state != sessionOpen {
 		return errDetached

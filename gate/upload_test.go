@@ -66,9 +66,9 @@ func TestUploadThroughEachListener(t *testing.T) {
 			}
 			calls.Wait()
 			require.Empty(t, log.containing("client delayed"))
-			g.cfg.budgets.mu.Lock()
-			defer g.cfg.budgets.mu.Unlock()
-			require.Contains(t, g.cfg.budgets.buckets, player7, "the byte rate applies")
+			g.budgets.mu.Lock()
+			defer g.budgets.mu.Unlock()
+			require.Contains(t, g.budgets.buckets, player7, "the byte rate applies")
 		})
 	}
 }
