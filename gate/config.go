@@ -105,6 +105,8 @@ type Config struct {
 	overloaded func() bool
 	// hasSuccessors is set by Part; see the function of that name.
 	hasSuccessors bool
+	// storesLate is set by Part, which calls Gate.storeLate.
+	storesLate bool
 }
 
 // AuthRequest holds the data that a client sends at login. The strings are untrusted:

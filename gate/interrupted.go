@@ -51,12 +51,13 @@ type interruptions struct {
 	players map[troupe.Ref]awaited
 	// returned has the players who have logged in while the stored list is not loaded yet.
 	returned map[troupe.Ref]struct{}
-	clock    time.Duration // the time in which the gate has taken logins
-	busy     bool          // a goroutine loads the stored list, or sends Closed events
-	loaded   bool          // the stored list has been taken over
-	stored   bool          // the database has a list of this gate
-	retry    time.Time     // of the next attempt to read or write the stored list
-	closed   bool          // the list has been handed over
+	unstored []interruptedSession // for storeLate
+	clock    time.Duration        // the time in which the gate has taken logins
+	busy     bool                 // a goroutine loads the stored list, or sends Closed events
+	loaded   bool                 // the stored list has been taken over
+	stored   bool                 // the database has a list of this gate
+	retry    time.Time            // of the next attempt to read or write the stored list
+	closed   bool                 // the list has been handed over
 }
 
 // add reports false if the list has been handed over.

@@ -60,9 +60,12 @@ func (g *Gate) handOverInterrupted(ctx context.Context) {
 		return
 	}
 	err := g.storeAtStop(ctx, c, sessions)
-	if err != nil && len(sessions) > 0 {
-		g.log.Warn("gate: failed to store the interrupted sessions; players who do not return get no Closed event",
-			"sessions", len(sessions), "error", err)
+	switch {
+	case err == nil, len(sessions) == 0:
+	case g.cfg.storesLate:
+		g.interrupted.swapUnstored(sessions)
+	default:
+		g.warnUnstored(len(sessions), err)
 	}
 }
 

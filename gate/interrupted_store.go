@@ -26,10 +26,8 @@ const (
 	interruptedKey = "troupe:sessions"
 	// maxStoredSessions keeps the row below 16 MB, the limit of MongoDB and MariaDB.
 	maxStoredSessions = 80_000
-	// A stopping gate tries to store its list for up to storeTimeout, and at most half of the time for the
-	// stop. A member of a cluster makes one attempt, because it needs its lease to save its actors.
-	storeTimeout = 15 * time.Second
-	storeAttempt = 2 * time.Second
+	// storeTimeout bounds an attempt of a stopping gate to store its list, which delays the saving of the actors.
+	storeTimeout = 2 * time.Second
 	storePause   = 250 * time.Millisecond
 	// syncRetry is the pause of a running gate after the row could not be read or written.
 	syncRetry = 30 * time.Second
@@ -111,36 +109,50 @@ func (g *Gate) saveInterrupted(c *Cluster) {
 
 // storeAtStop deletes the list of this gate, and adds sessions to the list without an owner.
 func (g *Gate) storeAtStop(ctx context.Context, c *Cluster, sessions []interruptedSession) error {
-	limit := storeTimeout
-	if deadline, ok := ctx.Deadline(); ok {
-		limit = min(limit, time.Until(deadline)/2)
-	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	omitted := 0
-	add := func(lists storedLists) {
+	err := updateLists(ctx, c, func(lists storedLists) {
 		delete(lists, g.cfg.Name)
 		all := slices.Concat(sessions, lists[""])
 		omitted = max(0, len(all)-maxStoredSessions)
 		lists[""] = all[:len(all)-omitted]
+	})
+	if err == nil && omitted > 0 {
+		g.warnUnstored(omitted, fmt.Errorf("the limit is %d sessions", maxStoredSessions))
 	}
-	for {
-		attempt, cancel := context.WithTimeout(ctx, storeAttempt)
-		err := updateLists(attempt, c, add)
-		cancel()
-		permanent := errors.Is(err, orm.ErrRefused) || errors.Is(err, orm.ErrClosed)
-		switch {
-		case err == nil && omitted > 0:
-			return fmt.Errorf("%d sessions exceed the limit of %d", omitted, maxStoredSessions)
-		case err == nil, permanent, c.node.Inspect().Clustered():
-			return err
+	return err
+}
+
+// storeLate repeats a failed storeAtStop until ctx ends. Part calls it after the node has stopped: the node
+// has waited for the database to save its actors, so an outage may be over.
+func (g *Gate) storeLate(ctx context.Context) {
+	sessions := g.interrupted.swapUnstored(nil)
+	for len(sessions) > 0 {
+		err := g.storeAtStop(ctx, g.cluster(), sessions)
+		if err == nil {
+			return
+		}
+		if ctx.Err() != nil || errors.Is(err, orm.ErrRefused) || errors.Is(err, orm.ErrClosed) {
+			g.warnUnstored(len(sessions), err)
+			return
 		}
 		select {
 		case <-ctx.Done():
-			return err
 		case <-time.After(storePause):
 		}
 	}
+}
+
+func (l *interruptions) swapUnstored(next []interruptedSession) (previous []interruptedSession) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	previous, l.unstored = l.unstored, next
+	return previous
+}
+
+func (g *Gate) warnUnstored(sessions int, err error) {
+	g.log.Warn("gate: failed to store the interrupted sessions; players who do not return get no Closed event", "sessions", sessions, "error", err)
 }
 
 // updateLists applies change to the row, and repeats that if another gate interferes. Without a database, it does

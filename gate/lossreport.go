@@ -109,6 +109,10 @@ func (c *Cluster) reportSessions(n uint64, ids ...uint64) {
 
 // reportPlayer reports that the session of a player, if there is one, has missed n pushes. It does not block.
 func (c *Cluster) reportPlayer(player troupe.Ref, n uint64) {
+	if !c.hasPeers() {
+		c.broadcastLoss(&lossReport{Players: []missedPlayer{{Player: player, Count: n}}})
+		return
+	}
 	l := &c.losses
 	l.mu.Lock()
 	defer l.mu.Unlock()

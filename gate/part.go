@@ -134,6 +134,12 @@ func (p *part) setup(ctx context.Context, s *server.Server) (err error) {
 		return err
 	}
 	s.Share(p.cluster)
+	s.OnStop(func(ctx context.Context) error { // after the node has stopped
+		if g := p.cluster.local(); g != nil {
+			g.storeLate(ctx)
+		}
+		return nil
+	})
 	if p.cfg.Gate.ProxyProtocol {
 		s.Share(successorGuard{s.Config().Proxies})
 	}
@@ -351,6 +357,7 @@ func (p *part) gateConfig(s *server.Server) (Config, error) {
 	cfg.TLS = cmp.Or(cfg.TLS, s.TLS())
 	cfg.PlainText = cfg.PlainText || s.Config().PlainText
 	cfg.Proxies, cfg.hasSuccessors = s.Config().Proxies, hasSuccessors(s)
+	cfg.storesLate = true
 	if s.Config().NoIPLimits {
 		cfg.Limits.ConnsPerIP, cfg.Limits.HandshakesPerIP = -1, -1
 	}

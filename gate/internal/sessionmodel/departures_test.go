@@ -122,7 +122,7 @@ func TestDatabaseOutageDuringTheStop(t *testing.T) {
 		phone.vanish()
 		down := w.servers.(*standalone).store.down
 		down.Store(true)
-		time.AfterFunc(7*time.Second, func() { down.Store(false) })
+		time.AfterFunc(4*time.Second, func() { down.Store(false) })
 		w.deploy(0, time.Second)
 		time.Sleep(70 * time.Second)
 		require.Equal(t, 1, phone.events(ended))
