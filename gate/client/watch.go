@@ -16,8 +16,11 @@ var (
 	errNetworkChanged = errors.New("client: the network has changed")
 )
 
-// calmAfter is the age of a connection at which earlier silent ones no longer count.
-const calmAfter = time.Minute
+// Earlier silent connections no longer count when a connection has lasted calmAfter, or has needed no probe for fluentAfter.
+const (
+	calmAfter   = time.Minute
+	fluentAfter = 5 * time.Second
+)
 
 // lateTimer is the least delay of a timer that indicates a paused process.
 const lateTimer = 50 * time.Millisecond
@@ -210,7 +213,7 @@ func (w *watch) expireLocked(now time.Duration) time.Duration {
 
 // calmLocked forgets the earlier silent connections if this one has lasted.
 func (w *watch) calmLocked(now time.Duration) {
-	if now-w.welcomed > calmAfter {
+	if now-w.welcomed > calmAfter || now-max(w.welcomed, w.probed) > fluentAfter {
 		w.c.silences = 0
 	}
 }

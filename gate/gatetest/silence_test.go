@@ -79,7 +79,7 @@ func TestATickingViewSurvivesASilentCut(t *testing.T) {
 			watchClock(t, gatetest.LinkConfig{RoundTrip: roundTrip}, func(t *testing.T, v *viewer) {
 				v.tick(time.Second / rate)
 				for cuts := 1; cuts <= 6; cuts++ {
-					time.Sleep(61*time.Second + time.Duration(cuts)*1300*time.Millisecond) // each cut has another phase
+					time.Sleep(6*time.Second + time.Duration(cuts)*1300*time.Millisecond) // each cut has another phase
 					v.link.Cut()
 					before := v.pushes.Load()
 					time.Sleep(3 * time.Second)

@@ -80,6 +80,9 @@ namespace Troupe
         /// <summary>The age of a connection at which earlier silent ones no longer count.</summary>
         private const long Calm = 60000;
 
+        /// <summary>The time without a probe that has the same effect.</summary>
+        private const long Fluent = 5000;
+
         /// <summary>The least interval of a stream's pushes. Closer pushes count as one.</summary>
         private const long MinTick = 10;
 
@@ -87,6 +90,7 @@ namespace Troupe
         internal long Timeout;
 
         private long since, welcomed, heartbeat;
+        private long fluent; // since when the connection has needed no probe
         private long? probed;
         private long? beatDue; // when the client stops waiting for the answer to a heartbeat
         private long? ticked; // when the last reliable push arrived
@@ -120,7 +124,7 @@ namespace Troupe
         internal void Start(long now, long greeted, long heartbeat, bool mobile, bool resumed)
         {
             this.heartbeat = heartbeat;
-            welcomed = now;
+            welcomed = fluent = now;
             strict = mobile;
             handshake = strict ? now - greeted : 0;
             ticked = resumed ? now - MinTick : (long?)null; // the first push may continue a stream
@@ -170,13 +174,13 @@ namespace Troupe
                 return Verdict.Dead;
             }
             if (probed != null) return Verdict.Fine;
-            if (now - welcomed > Calm) deaths = 0;
+            if (now - welcomed > Calm || now - fluent > Fluent) deaths = 0;
             if (!expecting) since = now;
             expecting = unanswered || streaming;
             var quiet = Timeout / 2 + (unanswered ? 0 : slack);
             if (!expecting || now - since < quiet) return Verdict.Fine;
             streaming = false;
-            probed = now;
+            probed = fluent = now;
             return Verdict.Ping;
         }
     }

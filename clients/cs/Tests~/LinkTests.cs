@@ -94,6 +94,22 @@ namespace Troupe.Tests
             }
         }
 
+        public static void ASecondCutIsNoticedAsFastAsTheFirstAfterFiveSecondsWithoutASilence()
+        {
+            var gate = Connected(4);
+            Stream(gate, 10, 50);
+            Play(gate, 2100);
+            gate.Hear(FakeGate.Frame(FrameKind.Welcome, 4, 1, 5, "resume-token", 0, 15000, 65536, "g"));
+            Pong(gate, 1);
+            for (var seq = 11; seq <= 140; seq++)
+            {
+                Play(gate, 50);
+                gate.Hear(FakeGate.Push(seq));
+            }
+            Play(gate, 2300);
+            Check.Equal(3, gate.Connections.Count);
+        }
+
         public static void AViewThatStopsCostsOnePing()
         {
             var gate = Connected(4);

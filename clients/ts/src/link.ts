@@ -32,6 +32,9 @@ export class ServerClock {
 /** The age of a connection, in milliseconds, at which earlier silent ones no longer count. */
 const CALM = 60_000;
 
+/** The milliseconds without a probe that have the same effect. */
+const FLUENT = 5000;
+
 /** The least milliseconds between the pushes of a stream. Closer pushes count as one. */
 const MIN_TICK = 10;
 
@@ -61,6 +64,7 @@ export class Silence {
   private slack = 0; // delays the probe, so that a slow stream needs no ping between its pushes
   private strict = false; // streams and heartbeats count; before VERSION_MOBILE, a busy connection can look silent
   private welcomed = 0;
+  private fluent = 0; // since when the connection has needed no probe
   private handshake = 0; // from the hello to the welcome; the round trip until the first pong
   private heartbeat = 0;
   private deaths = 0;
@@ -75,7 +79,7 @@ export class Silence {
 
   /** start begins a connection whose hello was sent at greeted. */
   start(welcome: Welcome, heartbeat: number, greeted: number): void {
-    this.welcomed = this.client.now();
+    this.welcomed = this.fluent = this.client.now();
     this.heartbeat = heartbeat;
     this.strict = this.enabled && welcome.version >= VERSION_MOBILE;
     this.handshake = this.strict ? this.welcomed - greeted : 0;
@@ -160,7 +164,7 @@ export class Silence {
     const left = this.since + half + (this.client.unanswered() ? 0 : this.slack) - now;
     if (left > 0) return this.checkIn(left);
     this.streaming = false;
-    this.probed = now;
+    this.probed = this.fluent = now;
     this.graced = false;
     this.checkIn(half);
     this.client.ping();
@@ -179,7 +183,7 @@ export class Silence {
   private isLate(due: number): boolean { return this.client.now() - due > this.timeout / 8; }
 
   /** calm forgets the earlier silent connections if this one has lasted. */
-  private calm(now: number) { if (now - this.welcomed > CALM) this.deaths = 0; }
+  private calm(now: number) { if (now - this.welcomed > CALM || now - this.fluent > FLUENT) this.deaths = 0; }
 
   private die() {
     this.deaths++;

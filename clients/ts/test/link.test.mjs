@@ -123,6 +123,20 @@ for (const interval of [10, 50, 1000]) {
   });
 }
 
+test("a second cut is noticed as fast as the first, after 5 s without a silence", async (t) => {
+  const gate = await connected(t, 4), { sockets, pass } = gate;
+  await stream(gate, 10, 50);
+  await pass(2050);
+  sockets[1].hear(welcome(4, 1));
+  pong(sockets[1], 1);
+  for (let seq = 11; seq <= 140; seq++) {
+    await pass(50);
+    sockets[1].hear(push(seq, 1));
+  }
+  await pass(2300);
+  assert.equal(sockets.length, 3);
+});
+
 test("a view that stops costs one ping", async (t) => {
   const gate = await connected(t, 4), { sockets, pass } = gate;
   await stream(gate, 10, 50);
