@@ -80,7 +80,8 @@ const (
 	// Online means that the client has reconnected.
 	Online Change = 3
 	// Offline means that the connection was lost. The session waits for a resume, unless it
-	// was interrupted; see SessionEvent.Interrupted.
+	// was interrupted; see SessionEvent.Interrupted. The event has no Session if package matchmaking has
+	// found no connection of the player at any gate.
 	Offline Change = 4
 	// Alive repeats the session's location every Timeouts.Announce, for player actors that
 	// were activated again on another node.

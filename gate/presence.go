@@ -83,6 +83,8 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 		return p.locate(from, e)
 	case Offline:
 		switch {
+		case e.Session.IsZero():
+			p.doubt(from)
 		case !p.hasSession() && e.Session.ID != p.closed:
 			return p.locate(from, e)
 		case known:
@@ -237,6 +239,14 @@ func (p *Presence) interrupt(from troupe.Caller, e SessionEvent) {
 		p.heard(from)
 	}
 	p.silence = -interruptedChecks
+}
+
+// doubt handles the result of a probe that has found no connection. A gate that has one corrects it.
+func (p *Presence) doubt(from troupe.Caller) {
+	if p.online {
+		p.online = false
+		p.askGates(from)
+	}
 }
 
 // assume records the session of the first event of a new instance, until a gate names the player's session.

@@ -39,12 +39,12 @@ func (c *Cluster) provideProber() { troupe.Provide[clientprobe.Prober](c.node, (
 func (p *prober) Silent(ctx context.Context, player troupe.Ref) bool {
 	session := p.find(player)
 	if session.IsZero() {
-		return false
+		return !p.tellUnconnected(ctx, player)
 	}
 	args := probeArgs{Session: session.ID}
 	reply, err := p.ask(ctx, session.Gate, args)
 	if err != nil {
-		return false // the gate may be of an older version
+		return !unsupported(err) // an older gate cannot probe
 	}
 	args.Seq = reply.Seq
 	begun, pause := time.Now(), minPollPause
@@ -61,6 +61,20 @@ func (p *prober) Silent(ctx context.Context, player troupe.Ref) bool {
 		}
 	}
 	return reply.Client != clientAlive
+}
+
+// tellUnconnected sends Offline to the actor of a player without a connection, and reports whether the actor
+// has taken note. The actor may not know yet that the session's gate has crashed, or has sent the client away.
+func (p *prober) tellUnconnected(ctx context.Context, player troupe.Ref) bool {
+	ctx, cancel := context.WithTimeout(ctx, answerTime)
+	defer cancel()
+	e := SessionEvent{Change: Offline, Identity: Identity{Player: player}, Reason: "no gate has a connection"}
+	err := p.node.Call(ctx, player, SessionMethod, nil, e)
+	if err == nil || unsupported(err) {
+		return true
+	}
+	code, _, _ := troupe.EncodeError(err)
+	return code == troupe.CodeUser // the error of the game's handler
 }
 
 // find returns the player's connected session, or the zero SessionRef.
@@ -84,7 +98,7 @@ func (p *prober) ask(ctx context.Context, gate string, args probeArgs) (probeRep
 	}
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
-	return troupe.Invoke(ctx, troupe.HandleOf(c.sender(), troupe.Ref{Kind: kindReceiver, Node: gate}), probeMethod, args)
+	return troupe.Invoke(ctx, c.receiverOf(gate), probeMethod, args)
 }
 
 // probeArgs starts a probe if Seq is 0, and otherwise asks for its result.
@@ -151,14 +165,20 @@ func (s *session) pollProbe(args probeArgs) (reply probeReply, dead *link) {
 		return probeReply{Client: clientAlive}, nil
 	case args.Age < answerTime:
 		return probeReply{Client: clientProbed}, nil
-	case s.mayBeDownloadingLocked():
+	case l.isBacklogged(), s.mayBeDownloadingLocked():
 		return probeReply{Client: clientMissing}, nil
 	}
 	return probeReply{Client: clientMissing}, l
 }
 
 // isSendingLocked reports whether a frame of the client, or a part of one, has arrived since the last upkeep.
-func (s *session) isSendingLocked() bool { return s.pulse.silent == 0 || s.link.delayed.Load() }
+func (s *session) isSendingLocked() bool {
+	return !s.link.isBacklogged() && (s.pulse.silent == 0 || s.link.delayed.Load())
+}
+
+// isBacklogged reports whether the gate has recently delayed the client, whose frames may then be from before
+// a cut. The caller holds the session's lock.
+func (l *link) isBacklogged() bool { return l.paused || l.hasPaused }
 
 // mayBeDownloadingLocked reports whether a download can explain the client's silence. A resume would
 // restart that download, and so would each further probe.

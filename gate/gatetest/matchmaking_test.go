@@ -172,6 +172,53 @@ func TestAPlayerWhoIsCutAtTheOfferGetsNoSeat(t *testing.T) {
 	}
 }
 
+func TestACutPlayerGetsNoSeatWhileItsGateEnds(t *testing.T) {
+	for name, end := range map[string]func(*arena){
+		"drain": func(a *arena) {
+			ctx, cancel := context.WithTimeout(a.t.Context(), time.Second)
+			defer cancel()
+			require.ErrorIs(a.t, a.Gate(2).Drain(ctx), context.DeadlineExceeded)
+		},
+		"crash": func(a *arena) { a.Crash(2) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				a := &arena{t: t}
+				a.Cluster = gatetest.Start(t, troupetest.Config{Store: ormtest.NewMemory(), Server: a.assemble})
+				time.Sleep(2 * time.Second) // the gates announce themselves
+				var links []*gatetest.Link
+				for id := int64(2); id < 20; id += 3 { // at gate 2, with actors on all nodes
+					link, _ := a.connect(id, mobile)
+					links = append(links, link)
+				}
+				for _, link := range links {
+					link.Cut()
+				}
+				end(a)
+				time.Sleep(5 * time.Second)
+				a.play(2, 5, 8, 11, 14, 17)
+				time.Sleep(10 * time.Second)
+				require.Empty(t, a.matches())
+			})
+		})
+	}
+}
+
+func TestDelayedFramesAreNoAnswer(t *testing.T) {
+	inArena(t, func(t *testing.T, a *arena) {
+		link, session := a.connect(1, mobile)
+		a.connect(2, mobile)
+		for range 600 { // 8 s above the burst of the message rate
+			require.NoError(t, session.Send(1, nil))
+		}
+		time.Sleep(roundTrip)
+		link.Cut()
+		a.play(1, 2)
+		time.Sleep(20 * time.Second)
+		require.Empty(t, a.matches())
+	})
+}
+
 func TestAFrameFromBeforeTheCutIsNoAnswer(t *testing.T) {
 	inArena(t, func(t *testing.T, a *arena) {
 		link, session := a.connect(1, gatetest.LinkConfig{RoundTrip: 400 * time.Millisecond})
