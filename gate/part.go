@@ -100,17 +100,23 @@ func (p *part) flags(fs *flag.FlagSet) {
 	fs.StringVar(&c.Gate.WebSocketURL, "gate-ws-url", c.Gate.WebSocketURL, "`URL` under which clients reach the WebSocket listener")
 	fs.BoolVar(&c.Gate.ProxyProtocol, "proxy-protocol", c.Gate.ProxyProtocol, "read the client's address from the PROXY protocol header of connections from -proxies")
 	fs.StringVar(&c.TokenKeys, "token-keys", c.TokenKeys, "`file` with a line ID SECRET for each key of login tokens; the first one signs (default: a key in the database)")
-	fs.Func("gate-message-rate", "`messages` per second from one client above which the gateway delays it, or -1 for no limit (default 50)", setRate(&c.Gate.Limits.MessagesPerSecond))
-	fs.Func("gate-byte-rate", "`bytes` per second from one client above which the gateway delays it, or -1 for no limit (default 16777216)", setRate(&c.Gate.Limits.BytesPerSecond))
+	fs.Func("gate-message-rate", "`messages` per second from one client above which the gateway delays it, or -1 for no limit (default 50)", setRate(&c.Gate.Limits.MessagesPerSecond, 1))
+	fs.Func("gate-byte-rate", "`bytes` per second from one client above which the gateway delays it, or -1 for no limit (default 16777216)", setRate(&c.Gate.Limits.BytesPerSecond, minByteRate))
 	fs.BoolVar(&c.AnyGate, "any-gate", c.AnyGate, "make login tokens valid at every gateway, for gateways behind one address")
 }
 
+// minByteRate is the least value of -gate-byte-rate. A smaller number is probably meant as KiB or MiB.
+const minByteRate = 16 << 10
+
 // setRate returns the parser of a flag for one of the rates in Limits.
-func setRate(rate *float64) func(string) error {
+func setRate(rate *float64, least int64) func(string) error {
 	return func(text string) error {
 		n, err := strconv.ParseInt(text, 10, 64)
 		if err != nil || n == 0 || n < -1 {
 			return errors.New("want a positive whole number, or -1 for no limit")
+		}
+		if n > 0 && n < least {
+			return fmt.Errorf("want at least %d per second", least)
 		}
 		*rate = float64(n)
 		return nil

@@ -80,6 +80,8 @@ func TestRateFlags(t *testing.T) {
 		_, err := parseServer(t, io.Discard, "-gate-byte-rate "+value)
 		require.ErrorContains(t, err, "want a positive whole number")
 	}
+	_, err := parseServer(t, io.Discard, "-gate-byte-rate 16")
+	require.ErrorContains(t, err, "at least 16384")
 }
 
 // TestUploadOverTLS: the data of TLS records is no overhead, whether or not the pool reads the connection.

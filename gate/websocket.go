@@ -168,15 +168,24 @@ func upgradeResponse(set http.Header, r *http.Request) []byte {
 	return response.Bytes()
 }
 
-// lastWrapper returns the ResponseWriter at which the search of http.ResponseController for Hijack ends.
+// lastWrapper returns the innermost ResponseWriter that Unwrap reaches, unless that has a method Hijack. It then
+// returns the outermost one with that method, whose Hijack has failed.
 func lastWrapper(w http.ResponseWriter) http.ResponseWriter {
+	var failed http.ResponseWriter
 	for {
 		_, hijacks := w.(http.Hijacker)
+		if hijacks && failed == nil {
+			failed = w
+		}
 		wrapper, unwraps := w.(interface{ Unwrap() http.ResponseWriter })
-		if hijacks || !unwraps {
+		switch {
+		case unwraps:
+			w = wrapper.Unwrap()
+		case hijacks:
+			return failed
+		default:
 			return w
 		}
-		w = wrapper.Unwrap()
 	}
 }
 
