@@ -25,6 +25,8 @@ type loginQueue struct {
 	waiting    [loginStages]list.List // of chan struct{}, which is closed on release
 	pausedAt   time.Time              // start of the overload, or zero
 	releasing  bool                   // a call of release is scheduled
+	formed     time.Time              // when the first of the waiting logins came
+	signUps    recentCount            // that release has started
 	emptied    time.Time              // when release last left the queue empty
 	rushEnds   time.Time              // see rushTime; zero before the first login at atReturn
 	window     loginWindow
@@ -142,13 +144,16 @@ func (q *loginQueue) flooded() bool {
 	return q.lenLocked() > minWindow || q.refusingLocked()
 }
 
-// rejectsSignUps reports whether a new sign-up has next to no chance. It reserves 1/8 of the capacity for
-// the requests that have been accepted, but do not wait yet.
+// rejectsSignUps reports whether a new sign-up would probably be rejected, at once or after its wait. It
+// reserves 1/8 of the capacity for the requests that have been accepted, but do not wait yet.
 func (q *loginQueue) rejectsSignUps() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	nearlyFull := q.waiting[atSignUp].Len() >= q.capacity[atSignUp]-q.capacity[atSignUp]/8
-	return q.hasSignUps && (nearlyFull || q.refusingLocked())
+	waiting := q.waiting[atSignUp].Len()
+	nearlyFull := waiting >= q.capacity[atSignUp]-q.capacity[atSignUp]/8
+	knowsRate := time.Since(q.formed) > time.Second
+	tooSlow := knowsRate && waiting > minWindow+int(q.signUps.at(time.Now()))
+	return q.hasSignUps && (nearlyFull || tooSlow || q.refusingLocked())
 }
 
 func (q *loginQueue) refusingLocked() bool {
@@ -186,7 +191,7 @@ func (q *loginQueue) beginLocked() {
 	if time.Since(q.emptied) > paceLifetime {
 		q.pace.reset()
 	}
-	q.releasing = true
+	q.releasing, q.formed = true, time.Now()
 	time.AfterFunc(releaseEvery, q.release)
 }
 
@@ -232,6 +237,9 @@ func (q *loginQueue) startLocked(count int) {
 			released, _ := waiting.Remove(next).(chan struct{})
 			close(released)
 			q.window.enter(now)
+			if stage == atSignUp {
+				q.signUps.add(now)
+			}
 		}
 	}
 }

@@ -152,6 +152,24 @@ func TestRejoinIsNeitherPausedNorRejected(t *testing.T) {
 	})
 }
 
+func TestSignUpsAreShedIfTheyWouldWaitInVain(t *testing.T) {
+	for perRelease, shed := range map[int]bool{1: true, 5: false} {
+		testLoginQueue(t, func(t *testing.T, q *queueTest) {
+			q.slow = true
+			q.arrive(atSignUp, 0, 600)
+			require.False(t, q.rejectsSignUps(), "a burst waits")
+			for range 400 {
+				for range perRelease {
+					q.leave()
+				}
+				q.arrive(atSignUp, 0, perRelease)
+				q.after(releaseEvery)
+			}
+			require.Equal(t, shed, q.rejectsSignUps())
+		})
+	}
+}
+
 // A pool is a database with a fixed number of connections, in virtual time.
 type pool struct {
 	conns     chan struct{}
