@@ -43,7 +43,10 @@ func (w *loginWindow) leave(now time.Time) {
 	w.running--
 	w.completed++
 	w.progress = now
-	if w.completed >= w.size {
+	switch {
+	case w.running >= w.size: // the backlog of a larger window must not count as usual
+		w.beginRound()
+	case w.completed >= w.size:
 		w.endRound()
 	}
 }
@@ -66,8 +69,10 @@ func (w *loginWindow) endRound() {
 	case w.limited:
 		w.size *= 2
 	}
-	w.spent, w.completed, w.limited = 0, 0, false
+	w.beginRound()
 }
+
+func (w *loginWindow) beginRound() { w.spent, w.completed, w.limited = 0, 0, false }
 
 // beginQueue drops the places that an earlier queue has needed. It keeps enough for a steady stream of slow logins.
 func (w *loginWindow) beginQueue(now time.Time) {
