@@ -196,16 +196,15 @@ func (p *Presence) locate(from troupe.Caller, e SessionEvent) error {
 	if p.session.IsZero() {
 		last = p.closed
 	}
-	order := compareLogins(&e.Identity, p.login())
 	switch {
 	case e.Session.ID == last:
-	case !p.hasSession() && p.verified && order < 0:
+	case !p.hasSession() && p.verified && compareLogins(&e.Identity, p.login()) < 0:
 		return e.Session.replace(from) // its gate was unreachable at the newer login, whose session has ended since
 	case !p.hasSession():
 	case !hasLoginTime(p.login()) && hasLoginTime(&e.Identity):
 		// The actor has taken its session from a document, which may be outdated, and no gate has confirmed
 		// it. If that session still exists, verify finds it.
-	case order > 0:
+	case compareLogins(&e.Identity, p.login()) > 0:
 		// After a new activation, the actor first learned of an older session, which had not been ended
 		// when the player logged in again. This event is from the newer session.
 		_ = p.session.replace(from)
