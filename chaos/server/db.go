@@ -246,6 +246,9 @@ func (d *remoteDB) ask(ctx context.Context, path string, q any) (answer, error) 
 
 // LoadFence implements orm.Store.
 func (d *remoteDB) LoadFence(ctx context.Context, t *orm.Table, key string, first orm.Token) (orm.Row, error) {
+	if t.Name == identity.Table {
+		return orm.Row{}, orm.ErrSchema // the tables are fixed
+	}
 	a, err := d.ask(ctx, "/load", loadRequest{t.Name, key, first})
 	return a.Row, err
 }
