@@ -164,7 +164,8 @@ func (l *interruptions) tick(now time.Time) (work interruptedWork, ok bool) {
 	mayUseDB := !now.Before(l.retry)
 	allReturned := l.stored && len(l.players) == 0
 	work.load = !l.loaded && mayUseDB
-	l.busy = work.load || len(work.due) > 0 || allReturned && mayUseDB
+	deletesStored := allReturned && mayUseDB
+	l.busy = work.load || len(work.due) > 0 || deletesStored
 	return work, l.busy
 }
 

@@ -153,7 +153,8 @@ func (q *loginQueue) rejectsSignUps() bool {
 	nearlyFull := waiting >= q.capacity[atSignUp]-q.capacity[atSignUp]/8
 	knowsRate := time.Since(q.formed) > time.Second
 	tooSlow := knowsRate && waiting > minWindow+int(q.signUps.at(time.Now()))
-	return q.hasSignUps && (nearlyFull || tooSlow || q.refusingLocked())
+	hasNoPlace := nearlyFull || tooSlow || q.refusingLocked()
+	return q.hasSignUps && hasNoPlace
 }
 
 func (q *loginQueue) refusingLocked() bool {

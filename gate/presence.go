@@ -170,7 +170,8 @@ func (p *Presence) olderSessions(from troupe.Caller, e SessionEvent) (older []Se
 		older = append(older, p.session)
 	}
 	c, joined := troupe.Service[*Cluster](from)
-	if !joined || p.verified && !p.gone {
+	knowsAllSessions := p.verified && !p.gone
+	if !joined || knowsAllSessions {
 		return older, nil
 	}
 	for _, found := range c.queryGates(hasArgs{Player: e.Identity.Player, Offline: true, Forget: true}) {
