@@ -27,7 +27,12 @@ var knownFiles = map[string]string{
 func Proto(s *Surface) []byte {
 	p := &protoPrinter{imports: make(map[string]bool)}
 	for _, k := range s.Kinds {
-		p.printf("// %s has the handlers of kind %q that clients may call.\nservice %s {\n", k.Type, k.Name, k.Type)
+		if k.Room {
+			p.roomService(k)
+		} else {
+			p.printf("// %s has the handlers of kind %q that clients may call.\n", k.Type, k.Name)
+		}
+		p.printf("service %s {\n", k.Type)
 		for i, m := range k.Methods {
 			if i > 0 {
 				p.printf("\n")
@@ -43,6 +48,9 @@ func Proto(s *Surface) []byte {
 	}
 	for _, m := range s.Messages {
 		p.message(m)
+	}
+	if s.hasRooms() {
+		p.carrierMessages()
 	}
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "%s\n\nsyntax = \"proto3\";\n\npackage %s;\n\n", Header, s.Package)

@@ -26,7 +26,7 @@ func (s *Surface) Standalone(name string, declared map[string]bool) *model.Packa
 		p.Messages[i].Fields = c.fields(m.Fields)
 	}
 	for _, k := range s.Kinds {
-		kind := &model.Kind{Name: k.Name, Type: k.Type}
+		kind := &model.Kind{Name: k.Name, Type: k.Type, Room: k.Room}
 		for _, m := range k.Methods {
 			method := *m.Method
 			base := model.Lower(k.Type) + m.Name

@@ -20,6 +20,9 @@ var tsRuntime string
 // codecs per message and a class per kind.
 func TypeScript(s *Surface) []byte {
 	p := &tsPrinter{}
+	if s.hasRooms() {
+		p.printf("\n%s", withCarrierNumbers(tsCommands))
+	}
 	for _, k := range s.Kinds {
 		p.client(k)
 	}
@@ -137,11 +140,22 @@ func jsdoc(indent, text string) string {
 	return indent + "/** " + strings.ReplaceAll(text, "\n", "\n"+indent+" * ") + " */\n"
 }
 
-func (p *tsPrinter) client(k Kind) {
+// constructor prints the start of a kind's class.
+func (p *tsPrinter) constructor(k Kind) {
 	p.printf("\n%sexport class %sClient {\n", jsdoc("", fmt.Sprintf(
 		"%sClient calls actors of kind %q. Without a route, it calls the player's own actor.", k.Type, k.Name)), k.Type)
 	p.printf("  private readonly caller: Caller;\n  private readonly route: Route | undefined;\n\n")
 	p.printf("  constructor(caller: Caller, route?: Route) {\n    this.caller = caller;\n    this.route = route;\n  }\n")
+}
+
+func (p *tsPrinter) client(k Kind) {
+	route := ""
+	if k.Room {
+		p.roomConstructor(k)
+	} else {
+		p.constructor(k)
+		route = ", this.route"
+	}
 	methods := tsMethods(k)
 	for _, m := range k.Methods {
 		p.names = m.Args.names
@@ -165,14 +179,14 @@ func (p *tsPrinter) client(k Kind) {
 		}
 		p.printf("\n%s", jsdoc("  ", m.Doc))
 		p.printf("  async %s(%s): Promise<%s> {\n", methods[m.Name], list, result)
-		p.printf("    const reply = await this.caller.call(%d, encode%s(%s), this.route);\n", m.Number, m.Args.Name, object)
+		p.printf("    const reply = await this.caller.call(%d, encode%s(%s)%s);\n", m.Number, m.Args.Name, object, route)
 		if len(m.Reply.Fields) == 0 {
 			p.printf("    decode%s(reply);\n", m.Reply.Name)
 		} else {
 			p.printf("    return decode%s(reply)%s;\n", m.Reply.Name, unpack)
 		}
 		p.printf("  }\n\n  /** send%s sends a one-way message. The server sends no reply and no error. */\n", m.Name)
-		p.printf("  send%s(%s): void {\n    this.caller.send(%d, encode%s(%s), this.route);\n  }\n", m.Name, list, m.Number, m.Args.Name, object)
+		p.printf("  send%s(%s): void {\n    this.caller.send(%d, encode%s(%s)%s);\n  }\n", m.Name, list, m.Number, m.Args.Name, object, route)
 	}
 	p.printf("}\n")
 }

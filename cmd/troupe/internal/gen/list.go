@@ -26,7 +26,7 @@ func list(w io.Writer, pkgs []*model.Package) error {
 				if m.MaxBytes > 0 {
 					limit = strconv.Itoa(m.MaxBytes)
 				}
-				fmt.Fprintf(table, "%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s\n", k.Name, m.Name, m.Number, m.Access, level, limit, fields(m.Args), fields(m.Reply))
+				fmt.Fprintf(table, "%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s\n", k.Name, m.Name, m.Number, m.Callers(), level, limit, fields(m.Args), fields(m.Reply))
 			}
 		}
 	}

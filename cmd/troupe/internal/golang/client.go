@@ -7,6 +7,7 @@ import (
 	_ "embed"
 	"fmt"
 	"go/format"
+	"slices"
 	"text/template"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/load"
@@ -39,6 +40,9 @@ func Client(p *model.Package) ([]byte, error) {
 			e.topAppend(m.Args, name, "Args")
 			e.topParse(m.Reply, name, "Reply")
 		}
+	}
+	if slices.ContainsFunc(p.Kinds, (*model.Kind).HasCommands) {
+		e.carrier(ctx, client)
 	}
 	for _, m := range p.Messages {
 		what := "is used in messages between clients and the server."

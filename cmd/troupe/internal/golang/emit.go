@@ -34,6 +34,9 @@ func File(p *model.Package) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	if _, err := tmpl.New("commands").Parse(commandsTemplate); err != nil {
+		return nil, err
+	}
 	e := &emitter{im: im}
 	for _, k := range p.Kinds {
 		if err := tmpl.Execute(&body, newKindView(e, k, ctx, troupe)); err != nil {
@@ -71,6 +74,7 @@ type kindView struct {
 	Troupe  string // name of package troupe
 	Time    string // name of package time, empty if no handler takes durable messages
 	Methods []*methodView
+	imports *imports
 }
 
 // methodView is what the template sees of a handler.
@@ -89,10 +93,11 @@ type methodView struct {
 	AccessName           string // "AccessClient"
 	ArgStruct            string
 	ReplyStruct          string
+	Dispatches           bool // it is the handler of a room that receives all commands
 }
 
 func newKindView(e *emitter, k *model.Kind, ctx, troupe string) *kindView {
-	v := &kindView{Kind: k, Lower: model.Lower(k.Type), Ctx: ctx, Troupe: troupe}
+	v := &kindView{Kind: k, Lower: model.Lower(k.Type), Ctx: ctx, Troupe: troupe, imports: e.im}
 	if slices.ContainsFunc(k.Methods, func(m *model.Method) bool { return m.Durable }) {
 		v.Time = e.im.use("time", "time")
 	}
@@ -128,6 +133,7 @@ func newMethodView(e *emitter, k *kindView, m *model.Method) *methodView {
 		AccessName:  "Access" + model.Upper(string(m.Access)),
 		ArgStruct:   e.structBody(m.Args),
 		ReplyStruct: e.structBody(m.Reply),
+		Dispatches:  k.Room && m.Name == model.RoomDispatcher,
 	}
 	taken := map[string]bool{"r": true, "ctx": true, "reply": true, "err": true, k.Ctx: true, k.Troupe: true, k.Time: true}
 	for _, other := range k.Kind.Methods {

@@ -22,6 +22,7 @@ type directives struct {
 	ignore    bool
 	durable   bool
 	step      bool
+	atomic    bool
 	noHistory bool
 	job       bool
 	support   bool
@@ -74,6 +75,11 @@ func (d *directives) apply(name string, args []string) (err error) {
 	case "step":
 		if d.step = true; len(args) > 0 {
 			return fmt.Errorf("//troupe:step takes no arguments")
+		}
+	case "atomic":
+		d.atomic = true
+		if len(args) > 0 {
+			return fmt.Errorf("//troupe:atomic takes no arguments")
 		}
 	case "job", "support":
 		if len(args) > 0 {

@@ -13,7 +13,7 @@ import (
 // method describes a handler, or returns nil and reports why fn is none.
 func (s *scanner) method(k *model.Kind, fn *types.Func) *model.Method {
 	pos := s.position(fn.Pos())
-	d, err := parseDirectives(s.comment(fn), "client", "level", "system", "max", "durable", "step", "nohistory", "secret", "ignore", "job", "support")
+	d, err := parseDirectives(s.comment(fn), "client", "level", "system", "max", "durable", "step", "nohistory", "secret", "ignore", "job", "support", "atomic")
 	if err != nil {
 		s.errs.add(pos, "%s.%s: %v", k.Type, fn.Name(), err)
 		return nil
@@ -37,6 +37,11 @@ func (s *scanner) method(k *model.Kind, fn *types.Func) *model.Method {
 			s.errs.add(pos, "%s.%s: //troupe:step: %s", k.Type, fn.Name(), why)
 		}
 	}
+	if d.atomic {
+		if why := notAtomic(k, &d); why != "" {
+			s.errs.add(pos, "%s.%s: //troupe:atomic: %s", k.Type, fn.Name(), why)
+		}
+	}
 	for _, name := range d.secret {
 		if !hasParameter(sig, name) {
 			s.errs.add(pos, "%s.%s: //troupe:secret %s: there is no such parameter", k.Type, fn.Name(), name)
@@ -46,6 +51,11 @@ func (s *scanner) method(k *model.Kind, fn *types.Func) *model.Method {
 	m := &model.Method{
 		Name: fn.Name(), Access: d.access, MaxBytes: d.max, Level: d.level, Variadic: sig.Variadic(), Durable: d.durable,
 		Step: d.step, NoHistory: d.noHistory, Job: d.job, Support: d.support, Secret: d.secret, Doc: d.doc, Pos: pos,
+		Atomic: d.atomic, Number: carrierNumber(fn),
+	}
+	m.Carrier = m.Number != 0
+	if k.Room && d.access == model.Client {
+		s.makeCommand(k, m, sig)
 	}
 	where := k.Type + "." + fn.Name()
 	m.Args = s.tuple(lower+"Args", where, sig.Params(), 1, sig.Params().Len(), "A", pos)
@@ -101,6 +111,21 @@ func notStep(k *model.Kind, fn *types.Func, access model.Access) string {
 		return fmt.Sprintf("a step cannot be //troupe:%s; mark the handler that calls troupe.Atomically instead", access)
 	case k.Form == model.Pool:
 		return "the members of a pool are interchangeable, so they cannot take part in transactions"
+	}
+	return ""
+}
+
+// notAtomic says why a handler cannot be all-or-nothing.
+func notAtomic(k *model.Kind, d *directives) string {
+	switch {
+	case d.step:
+		return "the transaction already saves or rolls back a step; remove the directive, or call the step from a separate atomic handler"
+	case d.durable:
+		return "a durable message has its own rules for saving and retrying; remove the directive, or move the code to a function that a separate atomic handler calls too"
+	case d.noHistory:
+		return "the changes of an atomic handler are always recorded; remove //troupe:nohistory"
+	case k.Form == model.Pool:
+		return "the members of a pool are interchangeable and have no stored state to roll back; remove the directive"
 	}
 	return ""
 }

@@ -60,6 +60,9 @@ func (s *scanner) checkDeclarations(kinds []*model.Kind) {
 func kindNames(k *model.Kind) []string {
 	lower := model.Lower(k.Type)
 	names := []string{k.Type + "Ref", k.Type + "At", lower + "Methods", lower + "Handlers"}
+	if k.Room {
+		names = append(names, lower+"Commands")
+	}
 	switch k.Form {
 	case model.Virtual:
 		names = append(names, k.Type+"Of", k.Type+"Named")

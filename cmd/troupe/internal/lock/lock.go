@@ -176,13 +176,13 @@ func Of(p *model.Package, old *File) *File {
 				was = new(Method)
 			}
 			kind.Methods[m.Name] = &Method{
-				Number: m.Number, Access: string(m.Access), Durable: m.Durable, Step: m.Step,
+				Number: m.Number, Access: m.Callers(), Durable: m.Durable, Step: m.Step,
 				Args: messageOf(m.Args, was.Args), Reply: messageOf(m.Reply, was.Reply),
 			}
 		}
 		kind.Retired = retired(before.Retired, func(yield func(int32)) {
 			for name, m := range before.Methods {
-				if kind.Methods[name] == nil {
+				if kind.Methods[name] == nil && !model.IsCarrierNumber(m.Number) {
 					yield(m.Number)
 				}
 			}

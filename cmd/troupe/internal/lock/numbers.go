@@ -17,7 +17,8 @@ import (
 )
 
 // Number gives every method of p its number: the one in f, else the one in the package's generated Go file,
-// else the next free one in order of the source. It moves the entries of renamed kinds to their new names.
+// else the next free one in order of the source. Carriers keep their fixed numbers.
+// It moves the entries of renamed kinds to their new names.
 //
 // It fails if a number has two owners, as after a merge, unless renumber names the methods that give it
 // up, such as "player.Burn".
@@ -38,6 +39,9 @@ func (f *File) Number(p *model.Package, generated string, renumber []string) err
 		errs = append(errs, kind.resolveConflicts(k.Name, renumber))
 		next := kind.nextNumber()
 		for _, m := range k.Methods {
+			if m.Carrier {
+				continue
+			}
 			if known, ok := kind.Methods[m.Name]; ok {
 				m.Number = known.Number
 				continue
@@ -56,7 +60,9 @@ func newMethod(number int32) *Method {
 func (k *Kind) nextNumber() int32 {
 	next := int32(1)
 	for _, m := range k.Methods {
-		next = max(next, m.Number+1)
+		if !model.IsCarrierNumber(m.Number) {
+			next = max(next, m.Number+1)
+		}
 	}
 	for _, n := range k.Retired {
 		next = max(next, n+1)

@@ -45,6 +45,7 @@ type Kind struct {
 	Name    string // as registered: "player"
 	Type    string // the Go type: "Player"
 	Form    Form
+	Room    bool      // it embeds room.Room
 	Methods []*Method // in order of the source
 	Pos     token.Position
 }
@@ -67,6 +68,9 @@ type Method struct {
 	MaxBytes  int
 	Level     int32 // the least rank of a client, 0 for any
 	Variadic  bool
+	Command   bool     // clients call it through their players; the first parameter is the seat
+	Carrier   bool     // it takes commands to the player's room; its Number is fixed
+	Atomic    bool     // its changes are saved if it succeeds, and rolled back if it fails
 	Durable   bool     // it takes durable messages
 	Step      bool     // it can be a step of a transaction
 	NoHistory bool     // marked fields are not compared after it
