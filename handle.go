@@ -384,7 +384,7 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 		}
 	}
 	if chain != nil && !c.idleHere() && (c.waitsIn(chain) || h.kind.clustered && chain.contains(h.ref)) {
-		if !h.kind.reentrant {
+		if !c.allowsCallBack() {
 			return h.failed(*e, &CycleError{Chain: append(chain.refs(), h.ref)})
 		}
 		if c.waitsIn(chain) {

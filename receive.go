@@ -364,7 +364,7 @@ func (cl *cluster) checkChain(c *cell, e *envelope) error {
 	if !e.meta.chain.contains(ref) {
 		return nil
 	}
-	if !c.kind.reentrant {
+	if !c.allowsCallBack() {
 		return &CycleError{Chain: append(e.meta.chain.refs(), ref)}
 	}
 	// The target's handler is suspended in the chain, so the call runs on another goroutine.

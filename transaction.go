@@ -36,12 +36,13 @@ const DefaultDeadlockTimeout = 250 * time.Millisecond
 
 var (
 	// ErrNotCommitted: the transaction has changed nothing, and never will. It matches only the error
-	// of Atomically itself, and not the error of a call whose handler returned that error.
+	// of Atomically or RunAtomic itself, and not the error of a call whose handler returned that error.
 	ErrNotCommitted error = &sentinel{code: 36, text: "troupe: transaction not committed"}
 	// ErrConflict: a transaction that an actor began was rolled back, after Config.DeadlockTimeout or to
 	// end a deadlock. Another transaction may be waiting for that actor, so retry in a later turn.
 	ErrConflict error = &sentinel{code: 34, text: "troupe: transaction conflict, try again"}
-	// ErrInStep: a step of a transaction attempted a call, a save or another transaction.
+	// ErrInStep: a step of a transaction attempted a call, a save or another transaction. Or an atomic
+	// handler attempted a step of its own actor, a Release, or a load from a second database.
 	ErrInStep error = &sentinel{code: 35, text: "troupe: not allowed in a step of a transaction"}
 )
 
@@ -108,6 +109,11 @@ func (n *Node) transact(ctx context.Context, from Caller, steps []Step) (txResul
 	waiting := cmp.Or(c, n.inherit(ctx).cell) // the actor whose turn this is
 	if waiting.inStep() {
 		return steps[0].refuse(ErrInStep), nil
+	}
+	if waiting.uncommitted() == byAtomic {
+		if i := slices.IndexFunc(steps, func(s Step) bool { return s.to == waiting.ref() }); i >= 0 {
+			return steps[i].refuse(fmt.Errorf("%w: an atomic handler cannot run a step of its own actor", ErrInStep)), nil
+		}
 	}
 	if s, err := n.checkSteps(steps); err != nil {
 		return s.refuse(err), nil
@@ -301,21 +307,15 @@ type bareContext struct{ context.Context }
 
 func (bareContext) Value(any) any { return nil }
 
-// InStep reports whether from is an actor that is running a step of a transaction. Code that steps
-// share with other handlers can use it to skip effects that cannot be rolled back.
+// InStep reports whether from is an actor that is running a step of a transaction, or an atomic
+// handler. Code that these share with other handlers can use it to skip effects that cannot be rolled back.
 func InStep(from Caller) bool {
 	_, c := callerNode(from)
-	return c.inStep()
+	return c.uncommitted() != byNothing
 }
 
 // inStep may be called on any goroutine, and with a nil cell.
-func (c *cell) inStep() bool {
-	if c == nil || !c.kind.hasSteps {
-		return false
-	}
-	x := c.ext.Load()
-	return x != nil && x.inStep.Load()
-}
+func (c *cell) inStep() bool { return c != nil && c.kind.hasSteps && c.uncommitted() == byStep }
 
 // registerSteps adds the handler of transactions, and refuses steps that could not work.
 func (k *kind) registerSteps() error {

@@ -81,13 +81,13 @@ func participantOf(c *cell) (found txn.Participant, err error) {
 			continue
 		}
 		if p := provider.Participant(); p != nil && found != nil {
-			return nil, fmt.Errorf("%w: %v has documents in two databases, a transaction needs them in one", ErrBadConfig, c.ref())
+			return nil, fmt.Errorf("%w: %v has documents in two databases, a commit needs them in one", ErrBadConfig, c.ref())
 		} else if p != nil {
 			found = p
 		}
 	}
 	if found == nil {
-		return nil, fmt.Errorf("%w: %v has no document, a transaction needs one: load an orm.Doc in OnActivate", ErrBadConfig, c.ref())
+		return nil, fmt.Errorf("%w: %v has no document to commit: load an orm.Doc in OnActivate", ErrBadConfig, c.ref())
 	}
 	return found, nil
 }
@@ -114,9 +114,9 @@ func runStep(ctx context.Context, c *cell, s Step, describe func() cause.Cause) 
 		return err
 	}
 	x := c.extra()
-	x.inStep.Store(true)
+	x.uncommitted.Store(uint32(byStep))
 	defer func() {
-		x.inStep.Store(false)
+		x.uncommitted.Store(uint32(byNothing))
 		if v := recover(); v != nil {
 			p := newPanicError(c, s.method, v)
 			c.pushSystem(func(c *cell) { c.fail(p) })

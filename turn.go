@@ -384,8 +384,15 @@ func (k *kind) endRun(turns int, sampled *runSample) {
 
 // turnEnd runs the attachments, such as documents to be saved.
 func (c *cell) turnEnd() {
-	if x := c.ext.Load(); x != nil && len(x.attachments) > 0 && c.state == stateActive {
+	x := c.ext.Load()
+	if x == nil || c.state != stateActive {
+		return
+	}
+	if len(x.attachments) > 0 {
 		c.endAttachments(x)
+	}
+	if c.kind.checksUnloaded() {
+		checkUnloaded(c)
 	}
 }
 
@@ -775,11 +782,14 @@ func (r *reentry) giveLocked() {
 	r.released.Broadcast()
 }
 
+// allowsCallBack reports whether the actor is Reentrant, and has no uncommitted state that a call back would see.
+func (c *cell) allowsCallBack() bool { return c.kind.reentrant && c.uncommitted() == byNothing }
+
 // releaseTurn releases the turn of a Reentrant actor while a handler waits for a call. chain is the
 // chain with which that handler was called. After the call, the handler must call the returned
 // function, unless it is nil, to take the turn back.
 func (c *cell) releaseTurn(chain *chainLink) func() {
-	if c == nil || !c.kind.reentrant {
+	if c == nil || !c.allowsCallBack() {
 		return nil
 	}
 	r := c.reentry()

@@ -206,6 +206,7 @@ func (c *cell) runActivate() (err error) {
 	if c.init != nil {
 		c.kind.setUp(c.actor, c.init)
 	}
+	watchUnloaded(c)
 	a, ok := c.actor.(Activator)
 	if !ok {
 		return nil
@@ -764,7 +765,7 @@ func (l *lru) countIn(group []*cell) (n int) {
 	return n
 }
 
-// lifeExt holds the lifecycle state of a cell. Only the consumer accesses it, except for inStep.
+// lifeExt holds the lifecycle state of a cell. Only the consumer accesses it, except for uncommitted.
 type lifeExt struct {
 	// wakeup is nil unless the instance began as a provisional visit, or was erased.
 	wakeup *wakeup.Visit
@@ -779,8 +780,8 @@ type lifeExt struct {
 	housekeeping bool
 	// metLock: a row of the actor may be locked; see transaction_locked.go.
 	metLock bool
-	// inStep: a step of a transaction is running. Any goroutine may read it.
-	inStep atomic.Bool
+	// uncommitted is an uncommittedBy. Any goroutine may read it.
+	uncommitted atomic.Uint32
 }
 
 // useExt holds a cell's entry in the kind's lru. The lru's lock guards the first five fields.

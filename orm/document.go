@@ -116,19 +116,12 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 	if err != nil {
 		return fmt.Errorf("load %s %s: %w", typ.name, key, err)
 	}
-	u, err := db.unitOf(owner, ownerKey)
+	u, err := db.adopt(ctx, owner, ownerKey, b)
 	if err != nil {
+		var zero T
+		d.Data = zero
 		return err
 	}
-	if err := u.joinVisit(ctx, b); err != nil {
-		return fmt.Errorf("load %s %s: %w", typ.name, key, err)
-	}
-	if err := u.openOutbox(b); err != nil {
-		return err
-	}
-	u.openHistory(b)
-	u.docs = append(u.docs, b)
-	db.checkSavedTogether(u)
 	d.unit, d.doc = u, b
 	if b.install != nil {
 		b.install.unit.Store(u)
@@ -143,6 +136,24 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 		return u.tx.capture(b)
 	}
 	return u.interruptCleanup(ctx, b)
+}
+
+// adopt adds a loaded document to the unit of its owner.
+func (db *DB) adopt(ctx context.Context, owner Owner, ownerKey string, b *binding) (*unit, error) {
+	u, err := db.unitOf(owner, ownerKey)
+	if err != nil {
+		return nil, err
+	}
+	if err := u.joinVisit(ctx, b); err != nil {
+		return nil, fmt.Errorf("load %s %s: %w", b.typ.name, b.key, err)
+	}
+	if err := u.openOutbox(b); err != nil {
+		return nil, err
+	}
+	u.openHistory(b)
+	u.docs = append(u.docs, b)
+	db.checkSavedTogether(u)
+	return u, nil
 }
 
 // awaitEarlier waits for the writes that must precede a load by owner: the last write of the previous
@@ -285,6 +296,9 @@ func fenceOf(owner Owner) (Fence, error) {
 // continues. ErrTooLarge and ErrValue mean that one document cannot be stored, and that no document
 // was saved. ErrFenced means that a newer owner exists and that this actor is being stopped.
 //
+// In an atomic handler, Save and Delete return nil at once, and the write follows when the handler
+// has succeeded; see "Atomic handlers" in docs/documents.md.
+//
 // Save does not create a deleted actor again that was only activated for a visit; see "Stored
 // and deleted actors" in docs/documents.md.
 func (d *Doc[T]) Save(ctx context.Context) error {
@@ -296,6 +310,9 @@ func (d *Doc[T]) Save(ctx context.Context) error {
 
 // save saves all documents of the owner, in a span that includes the wait for the group commit.
 func (d *Doc[T]) save(ctx context.Context, operation string) error {
+	if d.unit.inAtomic() {
+		return nil
+	}
 	ctx, end := startSpan(ctx, d.unit.owner, operation, d.doc.typ)
 	d.unit.visit.keepIfStored()
 	err := d.unit.save(ctx)
@@ -319,7 +336,7 @@ func (d *Doc[T]) Delete(ctx context.Context) error {
 	if d.unit == nil {
 		return ErrNotLoaded
 	}
-	if d.unit.tx != nil {
+	if d.unit.tx != nil && !d.unit.inAtomic() {
 		return fmt.Errorf("delete %s: %w", d.doc.key, troupe.ErrInStep)
 	}
 	d.unit.history.beforeDelete(d.doc)

@@ -294,17 +294,21 @@ func (j *job) settleHistory() {
 	}
 }
 
-// beginHistory separates the owner's earlier changes from those of a transaction.
+// beginHistory is noteHistory, and saves the earlier entries if they would enlarge the transaction too much.
 func (p *participant) beginHistory(ctx context.Context) error {
-	u := p.unit
-	if u.history == nil {
-		return nil
-	}
-	u.history.capture()
-	if p.notes = u.history.turnNotes; u.anyRecorder((*recorder).crowded) {
-		return u.save(ctx)
+	p.noteHistory()
+	if p.unit.anyRecorder((*recorder).crowded) {
+		return p.unit.save(ctx)
 	}
 	return nil
+}
+
+// noteHistory separates the owner's earlier changes from those that may be rolled back.
+func (p *participant) noteHistory() {
+	if h := p.unit.history; h != nil {
+		h.capture()
+		p.notes = h.turnNotes
+	}
 }
 
 // appendHistory adds the pending entries of a document to the writes of a transaction (H4), and
@@ -336,6 +340,7 @@ func (p *participant) rollBackHistory() {
 			continue
 		}
 		r.pending = slices.Delete(r.pending, was.entries, len(r.pending))
+		r.deleting = false
 		if r.setSent(r.sent); b.absent() {
 			r.reset(b.typ.newShadow())
 		} else {

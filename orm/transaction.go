@@ -26,6 +26,9 @@ type participant struct {
 	// writes are the prepared writes. The first is the anchor: the token of its
 	// row shows whether the transaction has committed.
 	writes []preparedWrite
+	// atomic is true for troupe.RunAtomic, which uses write.
+	atomic bool
+	write  atomicWrite
 	// These are the initial storage of before and writes, because most actors
 	// have one document.
 	firstImage [1]beforeImage
@@ -36,6 +39,8 @@ type beforeImage struct {
 	doc           *binding
 	image         *shadow.Image
 	stale, remove bool
+	absent        bool
+	stored        []byte
 	entries       int // pending in the document's history
 }
 
@@ -62,12 +67,7 @@ func (p *participant) Begin(ctx context.Context) error {
 	if err := u.db.admitTransaction(ctx); err != nil {
 		return err
 	}
-	if !u.settled() {
-		u.db.queue.prioritize(u.sent)
-	}
-	// Wait for the write in flight (O5). If the database has refused it, its
-	// documents are stale, and the commit writes them.
-	if err := u.await(ctx); err != nil && u.sent != nil {
+	if err := p.awaitWrite(ctx); err != nil {
 		return err
 	}
 	if err := p.awaitFences(ctx); err != nil {
@@ -76,6 +76,25 @@ func (p *participant) Begin(ctx context.Context) error {
 	if err := p.beginHistory(ctx); err != nil {
 		return err
 	}
+	return p.captureAll()
+}
+
+// awaitWrite waits for the write in flight (O5). If the database has refused it, its
+// documents are stale, and the commit writes them.
+func (p *participant) awaitWrite(ctx context.Context) error {
+	u := p.unit
+	if !u.settled() {
+		u.db.queue.prioritize(u.sent)
+	}
+	if err := u.await(ctx); err != nil && u.sent != nil {
+		return err
+	}
+	return nil
+}
+
+// captureAll takes the before-image of the owner, which is in the transaction afterward.
+func (p *participant) captureAll() error {
+	u := p.unit
 	if u.mail != nil {
 		u.mail.tidy()
 	}
@@ -88,13 +107,21 @@ func (p *participant) Begin(ctx context.Context) error {
 	return nil
 }
 
+// checkNoOutage refuses a commit whose outcome would probably stay unknown.
+func (db *DB) checkNoOutage() error {
+	if since := db.CannotSaveSince(); !since.IsZero() {
+		return fmt.Errorf("%w: no write was confirmed for %v", ErrBacklog, time.Since(since).Round(time.Second))
+	}
+	return nil
+}
+
 // admitTransaction refuses a transaction that cannot commit, or would probably have to be resolved.
 func (db *DB) admitTransaction(ctx context.Context) error {
 	if db.swapper == nil {
 		return fmt.Errorf("%w: %w", troupe.ErrBadConfig, noTransactionsError{db.store})
 	}
-	if since := db.CannotSaveSince(); !since.IsZero() {
-		return fmt.Errorf("%w: no write was confirmed for %v", ErrBacklog, time.Since(since).Round(time.Second))
+	if err := db.checkNoOutage(); err != nil {
+		return err
 	}
 	if err := ctx.Err(); err != nil {
 		return err
@@ -144,7 +171,7 @@ func (p *participant) capture(b *binding) error {
 		_, err := b.typ.encode(b.live) // it names the field
 		return errors.Join(ErrValue, err)
 	}
-	was := beforeImage{doc: b, image: image, stale: b.stale, remove: b.remove}
+	was := beforeImage{doc: b, image: image, stale: b.stale, remove: b.remove, absent: b.absent(), stored: b.stored}
 	if b.history != nil {
 		was.entries = len(b.history.pending)
 	}
@@ -305,10 +332,18 @@ func (p *participant) End(committed bool) {
 		m.relay.add(m.numbered())
 	}
 	for _, w := range p.writes {
-		w.doc.stale, w.doc.proven = true, true // stale until markSent, in case a watcher panics (O4)
+		w.doc.proven = true
 		if w.entries > 0 {
 			w.doc.history.confirm(w.entries)
 		}
+	}
+	p.markSent()
+}
+
+// markSent shows the prepared writes to shadows and watchers.
+func (p *participant) markSent() {
+	for _, w := range p.writes {
+		w.doc.stale = true // until markSent, in case a watcher panics (O4)
 	}
 	for _, w := range p.writes {
 		w.doc.markSent(w.data)
@@ -319,8 +354,8 @@ func (p *participant) End(committed bool) {
 func (p *participant) rollBack() {
 	for _, was := range p.before {
 		was.image.Restore()
-		was.doc.remove = was.remove
-		if was.doc.watcher == nil { // a watcher sets stale when it moves the shadow
+		was.doc.remove, was.doc.stored = was.remove, was.stored
+		if was.doc.watcher == nil || was.absent { // a watcher sets stale when it moves the shadow
 			was.doc.stale = was.stale
 		}
 	}

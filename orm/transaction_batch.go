@@ -42,7 +42,14 @@ func (b *txBatch) Join(prepared [][]byte, left time.Duration) (rollBack func(), 
 	case b.rows+len(b.unit.docs) > db.cfg.MaxBatchDocs || b.bytes > db.cfg.MaxBatchBytes || b.outboxHalfFull():
 		return nil, txn.ErrBatchFull
 	}
-	return b.savepoint()
+	if b.unit.history != nil {
+		b.unit.history.turnNotes = turnNotes{} // of the previous transaction
+	}
+	rollBack, err = b.savepoint()
+	if err != nil {
+		return nil, txn.ErrBatchFull // an earlier step is at fault, and Prepare will fail
+	}
+	return rollBack, nil
 }
 
 // outboxHalfFull reports whether further steps might find the outbox full only because of the batch:
@@ -54,27 +61,6 @@ func (b *txBatch) outboxHalfFull() bool {
 	}
 	immediate, _ := usageOf(m.box.Out)
 	return immediate.count >= MaxLetters/2 || immediate.bytes >= MaxLetterBytes/2
-}
-
-// savepoint takes a before-image within the transaction, and returns the function that restores it.
-func (b *txBatch) savepoint() (rollBack func(), err error) {
-	u := b.unit
-	if u.history != nil {
-		u.history.turnNotes = turnNotes{} // of the previous transaction
-	}
-	inner, loaded, mail := &participant{unit: u}, len(b.before), u.mail
-	for _, doc := range u.docs {
-		if inner.capture(doc) != nil {
-			return nil, txn.ErrBatchFull // an earlier step is at fault, and Prepare will fail
-		}
-	}
-	return func() {
-		inner.before = append(inner.before, b.before[loaded:]...) // the documents that the steps have loaded
-		if u.mail != mail {
-			inner.outbox = b.outbox
-		}
-		inner.rollBack()
-	}, nil
 }
 
 // Commit implements txn.Batch.

@@ -234,6 +234,19 @@ func (u *unit) tidy() {
 func (u *unit) collect(since time.Time, over *job) (*job, error) {
 	u.tidy()
 	u.history.beforeWrite()
+	j, err := u.encode(since, over)
+	if err != nil || j == nil {
+		return nil, err
+	}
+	for i, b := range j.bindings() {
+		b.markSent(j.group[i].Data)
+	}
+	u.complete(j, over)
+	return j, nil
+}
+
+// encode is the part of collect that can fail. It changes only the tokens, and only if it succeeds.
+func (u *unit) encode(since time.Time, over *job) (*job, error) {
 	var dirty []*binding
 	for _, b := range u.docs {
 		inReplacedJob := over != nil && over.has(b)
@@ -244,12 +257,9 @@ func (u *unit) collect(since time.Time, over *job) (*job, error) {
 	if len(dirty) == 0 {
 		return nil, nil
 	}
-	proofs := u.unproven(dirty)
-	all := append(dirty[:len(dirty):len(dirty)], proofs...)
-	j := &job{
-		unit: u, docs: dirty, proofs: proofs, group: make(Group, len(all)), since: since, alone: u.alone,
-		done: make(chan struct{}),
-	}
+	j := &job{unit: u, docs: dirty, proofs: u.unproven(dirty), since: since, alone: u.alone, done: make(chan struct{})}
+	all := j.bindings()
+	j.group = make(Group, len(all))
 	for i, b := range all {
 		w, err := u.db.prepare(b)
 		if err != nil {
@@ -262,8 +272,15 @@ func (u *unit) collect(since time.Time, over *job) (*job, error) {
 	for i, b := range all {
 		b.token.Seq++
 		j.group[i].Token = b.token
-		b.markSent(j.group[i].Data)
 	}
+	return j, nil
+}
+
+// bindings returns the documents in the order of j.group.
+func (j *job) bindings() []*binding { return append(slices.Clip(j.docs), j.proofs...) }
+
+// complete adds history, durable messages and fences to a job of encode.
+func (u *unit) complete(j, over *job) {
 	j.carryHistory()
 	if u.mail != nil {
 		u.mail.pack(j)
@@ -271,11 +288,10 @@ func (u *unit) collect(since time.Time, over *job) (*job, error) {
 	j.fences = u.takeFences()
 	if over != nil {
 		j.fences = append(j.fences, over.fences...)
-		if over.since.Before(since) {
+		if over.since.Before(j.since) {
 			j.since = over.since
 		}
 	}
-	return j, nil
 }
 
 // markSent makes the present state, whose encoding is data, the basis for detecting changes.
@@ -440,11 +456,16 @@ func (u *unit) await(ctx context.Context) error {
 	case <-u.sent.done:
 		return u.settle()
 	case <-ctx.Done():
-		if why := u.sent.reason(); why != nil {
-			return fmt.Errorf("save %s: %w: %w; last attempt: %w", u.key, ErrUnsaved, ctx.Err(), why)
-		}
-		return fmt.Errorf("save %s: %w: %w", u.key, ErrUnsaved, ctx.Err())
+		return u.unconfirmed(ctx)
 	}
+}
+
+// unconfirmed returns the error for a write that is still in flight when ctx ends.
+func (u *unit) unconfirmed(ctx context.Context) error {
+	if why := u.sent.reason(); why != nil {
+		return fmt.Errorf("save %s: %w: %w; last attempt: %w", u.key, ErrUnsaved, ctx.Err(), why)
+	}
+	return fmt.Errorf("save %s: %w: %w", u.key, ErrUnsaved, ctx.Err())
 }
 
 // Deactivate saves the dirty documents. They stay loaded regardless of the

@@ -51,7 +51,9 @@ type world struct {
 	stores map[int]*store // of the present process of each node
 	dbs    map[int]*orm.DB
 	commit func(ctx context.Context, groups []orm.Group, apply func() ([]orm.Outcome, error)) ([]orm.Outcome, error)
-	swap   func(apply func() (orm.Token, error)) (orm.Token, error)
+	// save intercepts all writes but those of transactions.
+	save func(apply func() ([]orm.Outcome, error)) ([]orm.Outcome, error)
+	swap func(apply func() (orm.Token, error)) (orm.Token, error)
 }
 
 type options struct {
@@ -182,8 +184,11 @@ func (s *store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, er
 	}
 	apply := func() ([]orm.Outcome, error) { return s.Store.Save(context.WithoutCancel(ctx), groups) }
 	s.world.mu.Lock()
-	hook := s.world.commit
+	hook, save := s.world.commit, s.world.save
 	s.world.mu.Unlock()
+	if save != nil && orm.LockLimit(ctx) == 0 {
+		return save(apply)
+	}
 	if hook == nil || orm.LockLimit(ctx) == 0 {
 		return apply()
 	}
@@ -230,6 +235,12 @@ func (w *world) onCommit(hook func(ctx context.Context, groups []orm.Group, appl
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.commit = hook
+}
+
+func (w *world) onSave(hook func(apply func() ([]orm.Outcome, error)) ([]orm.Outcome, error)) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.save = hook
 }
 
 func (w *world) onSwap(hook func(apply func() (orm.Token, error)) (orm.Token, error)) {
