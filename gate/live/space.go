@@ -116,6 +116,24 @@ func (s *Space[T]) Watch(handle int32, who gate.Viewer) {
 	if who.IsZero() || known && who.Before(was) || was == who && s.cast.from[who.Player] == handle || s.area.Get(handle) == nil {
 		return
 	}
+	s.addViewer(who, handle)
+	s.area.Watch(handle, who.Player)
+}
+
+// WatchAt is Watch for a client without a value of its own, such as a spectator. Its area of
+// interest is centered on a fixed position, and it sees no team fields. Each call sends a full snapshot.
+func (s *Space[T]) WatchAt(x, y float32, who gate.Viewer) {
+	was, known := s.cast.viewers[who.Player]
+	if who.IsZero() || known && who.Before(was) {
+		return
+	}
+	s.addViewer(who, 0)
+	s.area.WatchAt(x, y, who.Player)
+}
+
+// addViewer records a viewer, and ends the earlier one of its player.
+func (s *Space[T]) addViewer(who gate.Viewer, handle int32) {
+	was, known := s.cast.viewers[who.Player]
 	if known && was.Slot != who.Slot {
 		s.Unwatch(who.Player)
 	} else if known {
@@ -124,10 +142,9 @@ func (s *Space[T]) Watch(handle int32, who gate.Viewer) {
 	s.cast.add(who)
 	s.cast.from[who.Player] = handle
 	s.hook.tick, s.hook.roster = s.Tick, &s.cast.roster
-	s.area.Watch(handle, who.Player)
 }
 
-// Unwatch ends Watch. The client's mirror becomes empty, unless another space has replaced
+// Unwatch ends Watch and WatchAt. The client's mirror becomes empty, unless another space has replaced
 // this one.
 func (s *Space[T]) Unwatch(player troupe.Ref) {
 	was, known := s.cast.viewers[player]

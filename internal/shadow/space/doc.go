@@ -19,7 +19,7 @@
 //
 // All numbers are uvarints. Fields are encoded by package shadow.
 //
-//	everything  cells in a row | cells seen to each side | handle of the own entity | changes
+//	everything  cells in a row | cells seen to each side | handle of the own entity, or 0 | changes
 //	changes     centre cell | sections
 //	section     cell | length | records
 //	record      (handle - that of the record before) << 2 | what, and then

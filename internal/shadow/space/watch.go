@@ -48,6 +48,16 @@ func (a *Area[T, K]) Watch(handle int32, who K) bool {
 	if e == nil {
 		return false
 	}
+	a.watch(e, who)
+	return true
+}
+
+// WatchAt is Watch for a fixed position. The watcher has no own entity and no team.
+func (a *Area[T, K]) WatchAt(x, y float32, who K) {
+	a.watch(&entity[T, K]{cell: a.grid.cell(x, y)}, who) // it is in no cell's members, so no frame has it
+}
+
+func (a *Area[T, K]) watch(e *entity[T, K], who K) {
 	w := a.watchers[who]
 	if w == nil {
 		w = &watcher[T, K]{key: who, group: -1}
@@ -60,7 +70,6 @@ func (a *Area[T, K]) Watch(handle int32, who K) bool {
 	}
 	w.seen = -1
 	a.markDue(w)
-	return true
 }
 
 // Unwatch removes a watcher, and returns the group that it was in, or -1.
