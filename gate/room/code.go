@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: MIT
+
+// Invitation codes, and the limit on guessing them.
+
+package room
+
+import (
+	"crypto/rand"
+	"strings"
+	"time"
+	"unicode"
+)
+
+const (
+	// codeAlphabet is Crockford's base 32, which lacks the letters that look like digits.
+	codeAlphabet = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
+	// codeLength gives 50 bits.
+	codeLength = 10
+
+	// A player has attemptBurst attempts at once, and then one per attemptEvery.
+	attemptBurst = 10
+	attemptEvery = 6 * time.Second
+)
+
+func newCode() string {
+	var code [codeLength]byte
+	_, _ = rand.Read(code[:]) // it never fails
+	for i, b := range code {
+		code[i] = codeAlphabet[int(b)%len(codeAlphabet)]
+	}
+	return string(code[:])
+}
+
+// parseCode returns the code that a player has typed or pasted, and reports whether it has the right form.
+func parseCode(typed string) (code string, valid bool) {
+	code = strings.Map(codeCharacter, typed)
+	return code, len(code) == codeLength && strings.Trim(code, codeAlphabet) == ""
+}
+
+// codeCharacter returns the character of codeAlphabet that c stands for, or -1 for a separator.
+func codeCharacter(c rune) rune {
+	if c >= '！' && c <= '～' { // the full-width forms of East Asian keyboards
+		c -= '！' - '!'
+	}
+	if unicode.IsSpace(c) || unicode.IsPunct(c) || unicode.Is(unicode.Cf, c) {
+		return -1
+	}
+	c = unicode.ToUpper(c)
+	switch c {
+	case 'O':
+		return '0'
+	case 'I', 'L':
+		return '1'
+	default:
+		return c
+	}
+}
+
+// attemptLimit is a token bucket. The zero value is full.
+type attemptLimit struct {
+	fullAt time.Time
+}
+
+func (l *attemptLimit) allows() bool { return time.Until(l.fullAt) <= (attemptBurst-1)*attemptEvery }
+
+func (l *attemptLimit) count() { l.fullAt = later(l.fullAt, time.Now()).Add(attemptEvery) }

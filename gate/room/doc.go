@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: MIT
+
+// Package room runs multiplayer matches that survive deploys and crashes. The game writes the rules.
+// The package opens the room, stores and synchronizes its state, tracks its members, carries their
+// commands, and gives each player one result. docs/rooms.md is the guide.
+//
+// The game's room embeds [Room], and its player embeds [Player]. Add [Part] to the server, and run
+// "troupe gen".
+//
+// # Design
+//
+// A room has two documents, which are saved together: the game's state, and the package's record of
+// the members. A party has only a record.
+//
+// A room opens in one turn. It asks each player to reserve a seat, and the player saves a random
+// pass. The room then saves its members with their passes. If the room does not open, the players
+// learn that by their heartbeats.
+//
+// A connected member sends a heartbeat every 3 s. It shows the room to the client, proves the
+// player's presence, and repairs every lost message. A player gives a seat up only for a result, or
+// after a call in which the room has written to the database and then denied the pass. That write
+// excludes a late save by an earlier activation.
+//
+// The room saves each result in its record, and repeats it until the player confirms it. The player
+// applies a result only while it holds the pass, and drops the pass in the same save.
+//
+// Each record has an indexed due time. An active room keeps it in the future, and an inactive room
+// has set it to its next deadline. A singleton activates the rooms that are overdue. It also records
+// the outages of the server, by which a room extends its deadlines.
+//
+// Commands pass through the player's actor, which adds the pass. The gateway therefore needs no
+// route, and a client cannot activate a room.
+package room

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: MIT
+
+package cards
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/room"
+)
+
+// Ticket is what a room knows about a player.
+type Ticket struct{ Level int32 }
+
+// Prize is the result of a room.
+type Prize struct{ Gold int64 }
+
+// PlayerData is a player's document.
+//
+//troupe:live 1
+type PlayerData struct {
+	At      room.State `live:"owner"`
+	Gold    int64      `live:"owner"`
+	Results int32      `live:"owner"`
+	Aborted int32      `live:"owner"` // results
+	Level   int32
+	// Fault is "error" or "panic" while results fail.
+	Fault string
+}
+
+// Player is the actor of one player.
+//
+//troupe:kind player
+type Player struct {
+	room.Player[PlayerData, Ticket, Prize]
+}
+
+// OnActivate loads the player.
+func (p *Player) OnActivate(ctx context.Context) error {
+	return p.Start(ctx, room.Options[Ticket, Prize]{
+		Name:   func() string { return fmt.Sprint("name ", p.ID()) },
+		Ticket: func() Ticket { return Ticket{Level: p.Doc.Data.Level} },
+		Result: p.pay,
+	})
+}
+
+func (p *Player) pay(_ context.Context, result room.Result[Prize]) error {
+	d := &p.Doc.Data
+	d.Gold += result.Value.Gold
+	d.Results++
+	if result.Aborted {
+		d.Aborted++
+	}
+	switch d.Fault {
+	case "error":
+		return errors.New("a fault in the result")
+	case "panic":
+		panic("a fault in the result")
+	}
+	return nil
+}
+
+// Play searches in a queue, whose name is the kind of its rooms.
+//
+//troupe:client
+func (p *Player) Play(ctx context.Context, queue string) error { return p.Search(ctx, queue) }
+
+// Private opens a room for the player's party.
+//
+//troupe:client
+func (p *Player) Private(ctx context.Context, kind, mode string) error {
+	return p.PlayPrivately(ctx, kind, mode)
+}
+
+// Challenge opens a table for the player and another one.
+//
+//troupe:client
+func (p *Player) Challenge(ctx context.Context, key string, other int64) error {
+	return room.Open(ctx, p, troupe.Name("table", key), "", p.Ref(), troupe.ID("player", other))
+}
+
+// Look shows a room to the player.
+//
+//troupe:client
+func (p *Player) Look(ctx context.Context, kind, key string) error {
+	return p.Spectate(ctx, troupe.Name(kind, key))
+}
+
+// Set sets the player's level, and the fault of its results.
+func (p *Player) Set(_ context.Context, level int32, fault string) error {
+	p.Doc.Data.Level, p.Doc.Data.Fault = level, fault
+	return nil
+}

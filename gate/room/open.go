@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: MIT
+
+// The functions that ask a room to open.
+
+package room
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/matchmaking"
+)
+
+// Begin returns a function for matchmaking.Config.Begin that opens a room of the given kind for
+// each match. The room's key is the ID of the match. If the room refuses, the players return to the queue.
+func Begin[T any](kind string) func(ctx context.Context, node *troupe.Node, match matchmaking.Match[T]) error {
+	return func(ctx context.Context, node *troupe.Node, match matchmaking.Match[T]) error {
+		m := message{Op: opOpen, Mode: match.Queue, Matched: true}
+		for i, party := range match.Parties {
+			for _, player := range party.Players {
+				m.Entries = append(m.Entries, entry{Player: player.Ref, Party: i})
+			}
+		}
+		err := open(ctx, node, troupe.Name(kind, match.ID), m)
+		var refusal *troupe.UserError
+		unknown := errors.As(err, new(*troupe.CallError))
+		if !unknown && errors.As(err, &refusal) {
+			return fmt.Errorf("%w: %w", matchmaking.ErrAbort, err)
+		}
+		return err
+	}
+}
+
+// Open opens a room for 1 to 256 players, who need not be online. room has a string key of the
+// game's choice, and mode is passed to Rules.Open. from is a node or an actor, which may be one of the players.
+//
+// If Open returns nil, the room is saved with all its players. ErrNotFree, ErrNotOpened and a UserError
+// of Rules.Open mean that the room has not opened, and that the call may be repeated. After any other
+// error, the outcome is unknown: repeat the call. For a room that has opened, Open does nothing and
+// returns nil, until 24 hours after the room's deletion.
+func Open(ctx context.Context, from troupe.Caller, room troupe.Ref, mode string, players ...troupe.Ref) error {
+	return open(ctx, from, room, message{Op: opOpen, Mode: mode, Remember: true, Entries: entriesOf(players)})
+}
+
+func entriesOf(players []troupe.Ref) []entry {
+	entries := make([]entry, len(players))
+	for i, player := range players {
+		entries[i].Player = player
+	}
+	return entries
+}
+
+// host is implemented by the types that embed Player. A player that opens a room holds its own
+// turn, so the room cannot call it.
+type host interface {
+	Ref() troupe.Ref
+	reserve(ctx context.Context, room troupe.Ref, matched bool) (entry, error)
+	checkSeat(ctx context.Context) error
+}
+
+func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) error {
+	err := checkOpening(from, room, m)
+	if err != nil {
+		return err
+	}
+	self, isPlayer := from.(host)
+	reserved := false
+	for i, e := range m.Entries {
+		if isPlayer && e.Player == self.Ref() {
+			m.Entries[i], err = self.reserve(ctx, room, false)
+			reserved = true
+		}
+	}
+	if err != nil {
+		return err
+	}
+	reply, err := call(ctx, from, room, m)
+	if err != nil {
+		return err
+	}
+	if reserved {
+		_ = self.checkSeat(ctx) // or else the player's next heartbeat learns the outcome
+	}
+	if reply.Refusal != nil {
+		return reply.Refusal
+	}
+	return nil
+}
+
+func checkOpening(from troupe.Caller, room troupe.Ref, m message) error {
+	svc, err := serviceOf(from)
+	switch {
+	case err != nil:
+		return err
+	case !svc.rooms[room.Kind]:
+		return fmt.Errorf("%w: no kind %q embeds room.Room", troupe.ErrBadConfig, room.Kind)
+	case !isKey(room.Name):
+		return fmt.Errorf("%w: a room needs a string key of 1 to %d bytes without control characters, as in troupe.Name(%q, key)",
+			troupe.ErrBadArguments, maxNameBytes, room.Kind)
+	case len(m.Mode) > maxNameBytes || !utf8.ValidString(m.Mode):
+		return fmt.Errorf("%w: the mode of a room has at most %d bytes of UTF-8", troupe.ErrBadArguments, maxNameBytes)
+	case len(m.Entries) == 0 || len(m.Entries) > maxPlayers:
+		return fmt.Errorf("%w: a room has 1 to %d players, not %d", troupe.ErrBadArguments, maxPlayers, len(m.Entries))
+	}
+	seen := make(map[troupe.Ref]bool, len(m.Entries))
+	for _, e := range m.Entries {
+		if e.Player.IsZero() || seen[e.Player] {
+			return fmt.Errorf("%w: the player %q of a room is zero or repeated", troupe.ErrBadArguments, e.Player)
+		}
+		seen[e.Player] = true
+	}
+	return nil
+}
+
+func isKey(key string) bool {
+	fits := key != "" && len(key) <= maxNameBytes
+	return fits && utf8.ValidString(key) && !strings.ContainsFunc(key, unicode.IsControl)
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: MIT
+
+package room
+
+import (
+	"fmt"
+	"maps"
+	"runtime/debug"
+	"sync"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+const (
+	// A room is aborted after maxPanics panics of its rules, each within panicWindow of the last.
+	maxPanics   = 5
+	panicWindow = 5 * time.Minute
+)
+
+// panicCounts counts the recent panics of the rooms on one node. A room cannot store its own count,
+// because a panic discards its unsaved changes.
+type panicCounts struct {
+	mu     sync.Mutex
+	rooms  map[troupe.Ref]panicCount
+	pruned time.Time
+}
+
+type panicCount struct {
+	count int
+	last  time.Time
+}
+
+func (p *panicCounts) add(room troupe.Ref) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	now := time.Now()
+	if p.rooms == nil {
+		p.rooms = map[troupe.Ref]panicCount{}
+	}
+	if now.Sub(p.pruned) > panicWindow {
+		p.pruned = now
+		maps.DeleteFunc(p.rooms, func(_ troupe.Ref, c panicCount) bool { return now.Sub(c.last) > panicWindow })
+	}
+	c := p.rooms[room]
+	if now.Sub(c.last) > panicWindow {
+		c.count = 0
+	}
+	p.rooms[room] = panicCount{count: c.count + 1, last: now}
+}
+
+// take reports whether a room has reached maxPanics, and then forgets the room.
+func (p *panicCounts) take(room troupe.Ref) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	reached := p.rooms[room].count >= maxPanics
+	if reached {
+		delete(p.rooms, room)
+	}
+	return reached
+}
+
+// recovered runs a function of the game, and returns its panic as an error with the stack.
+func recovered(fn func() error) (err error) {
+	defer func() {
+		cause := recover()
+		if cause != nil {
+			err = fmt.Errorf("%w: %v\n%s", troupe.ErrPanic, cause, debug.Stack())
+		}
+	}()
+	return fn()
+}

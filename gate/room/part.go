@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: MIT
+
+package room
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"reflect"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/server"
+)
+
+const (
+	partyKind    = "troupe.room.party"
+	watchdogKind = "troupe.room.watchdog"
+)
+
+// Config configures the package. All nodes need the same values.
+type Config struct {
+	// MaxParty is the number of friends that can gather by one invitation code, at most 256.
+	// Defaults to 0: clients cannot create parties.
+	MaxParty int
+	// PartyGrace is how long an absent player stays in a party. Defaults to 30 minutes, and must be at least 10 s.
+	PartyGrace time.Duration
+}
+
+// Part returns the server part "room". A server has one such part, for all its kinds of room. The
+// part checks the types of the game's rooms and players when the server starts.
+func Part(cfg Config) server.Part {
+	cfg.PartyGrace = cmp.Or(cfg.PartyGrace, 30*time.Minute)
+	return server.Part{
+		Name:      "room",
+		Kinds:     []troupe.Kind{troupe.Virtual[party](partyKind), troupe.Singleton[watchdog](watchdogKind)},
+		Documents: []*orm.Type{orm.Document[record]("troupe_room"), orm.Document[availability]("troupe_room_outages")},
+		Setup: func(_ context.Context, s *server.Server) error {
+			err := cfg.check()
+			if err != nil {
+				return err
+			}
+			svc := &service{cfg: cfg, db: s.DB(), fields: map[reflect.Type][]int{}, rooms: map[string]bool{}}
+			troupe.Provide(s.Node(), svc)
+			return svc.addKinds(s.Node().Kinds())
+		},
+	}
+}
+
+func (c Config) check() error {
+	switch {
+	case c.MaxParty < 0 || c.MaxParty > maxPlayers:
+		return fmt.Errorf("%w: room.Config.MaxParty is %d, want 0 to %d", troupe.ErrBadConfig, c.MaxParty, maxPlayers)
+	case c.PartyGrace < minGrace:
+		return fmt.Errorf("%w: room.Config.PartyGrace is %v, want at least %v", troupe.ErrBadConfig, c.PartyGrace, minGrace)
+	}
+	return nil
+}
+
+// service is what the rooms and players of one node share. Only panics changes after the start.
+type service struct {
+	cfg    Config
+	db     *orm.DB
+	fields map[reflect.Type][]int // the index of the State or Info in each type of document
+	rooms  map[string]bool        // the kinds that embed Room
+	panics panicCounts
+}
+
+func serviceOf(from troupe.Caller) (*service, error) {
+	svc, ok := troupe.Service[*service](from)
+	if !ok {
+		return nil, errNoPart
+	}
+	return svc, nil
+}

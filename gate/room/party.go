@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: MIT
+
+package room
+
+import (
+	"context"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// errCodeTaken makes the player draw another code.
+var errCodeTaken = &troupe.UserError{Code: 1_001_000, Text: "room: the invitation code is taken"}
+
+// party is the actor of an invitation code. It never waits for a player, so a player can call it.
+type party struct {
+	troupe.Actor
+	service *service
+	record  orm.Doc[record]
+	clock   serviceClock
+
+	activities map[troupe.Ref]activity
+	version    int64 // of the list that the members see
+	idle       int   // checks since the last message
+}
+
+// activity is what a member has reported in its last heartbeat.
+type activity struct {
+	playing bool
+	queue   string
+}
+
+// OnActivate continues the stored party.
+func (p *party) OnActivate(ctx context.Context) (err error) {
+	p.service, err = serviceOf(p)
+	if err != nil {
+		return err
+	}
+	p.activities, p.version = map[troupe.Ref]activity{}, rand.Int64N(1<<52)
+	p.clock = serviceClock{actor: &p.Actor, answered: p.expireGrace}
+	err = p.record.Load(ctx, p)
+	if err != nil {
+		return err
+	}
+	_, err = p.Every(maintainEvery, p.maintain)
+	return err
+}
+
+// RoomMessage receives the messages of players and of the watchdog.
+func (p *party) RoomMessage(ctx context.Context, data []byte) (reply []byte, err error) {
+	p.idle = 0
+	return serve(ctx, data, p.handle)
+}
+
+func (p *party) handle(ctx context.Context, m message) (*message, error) {
+	d := &p.record.Data
+	if d.exists() {
+		d.renewLease(time.Now())
+	}
+	i := d.indexOf(m.From)
+	switch {
+	case m.Op == opWake:
+		return nil, nil
+	case m.Op == opCreate || m.Op == opJoin:
+		return p.join(ctx, m)
+	case m.Op == opLeave:
+		return nil, p.remove(ctx, i)
+	case i < 0 && (m.Op == opBeat || m.Op == opCancel):
+		send(p, m.From, message{Op: opParty, From: p.Ref()})
+		return nil, nil
+	case i < 0:
+		return nil, ErrNoParty
+	}
+	switch m.Op {
+	case opBeat:
+		p.beat(i, m)
+		return nil, nil
+	case opRemove:
+		return nil, p.removeFor(ctx, i, m.Member)
+	case opPlay:
+		return p.play(m.From)
+	case opSearch:
+		return p.search(m)
+	case opCancel:
+		p.tellPresent(message{Op: opCancel})
+		return nil, nil
+	default:
+		return nil, unknownOperation(m)
+	}
+}
+
+func (p *party) join(ctx context.Context, m message) (*message, error) {
+	d := &p.record.Data
+	switch {
+	case m.Op == opCreate && d.exists():
+		return nil, errCodeTaken
+	case m.Op == opJoin && !d.exists():
+		return nil, ErrNoParty
+	case d.indexOf(m.From) >= 0:
+	case len(d.Members) >= p.service.cfg.MaxParty:
+		return nil, ErrFull
+	default:
+		d.LastNumber++
+		d.Members = append(d.Members, member{Player: m.From, Number: d.LastNumber, Since: time.Now()})
+		d.renewLease(time.Now())
+	}
+	p.update(d.indexOf(m.From), m)
+	p.publish()
+	list := p.listFor(m.From)
+	return &list, p.record.Save(ctx)
+}
+
+// update records a member's heartbeat, and reports whether the list has changed.
+func (p *party) update(i int, m message) bool {
+	member, now := &p.record.Data.Members[i], activity{playing: m.Playing, queue: m.Queue}
+	statusChanged := member.setStatus(presence(m.Present))
+	changed := statusChanged || member.Name != m.Name || p.activities[m.From] != now
+	member.Name, p.activities[m.From] = m.Name, now
+	return changed
+}
+
+func (p *party) beat(i int, m message) {
+	changed := p.update(i, m)
+	switch {
+	case changed:
+		p.publish()
+	case m.Present && m.Version != p.version:
+		send(p, m.From, p.listFor(m.From))
+	}
+}
+
+// publish sends a new version of the list to the members who are present.
+func (p *party) publish() {
+	p.version++
+	for _, m := range p.record.Data.Members {
+		if m.Status == Present {
+			send(p, m.Player, p.listFor(m.Player))
+		}
+	}
+}
+
+func (p *party) listFor(player troupe.Ref) message {
+	list := message{Op: opParty, From: p.Ref(), Version: p.version}
+	for _, m := range p.record.Data.Members {
+		list.Members = append(list.Members, PartyMember{
+			ID: m.Number, Name: m.Name, Self: m.Player == player, Present: m.Status == Present, Busy: p.activities[m.Player] != activity{},
+		})
+	}
+	return list
+}
+
+func (p *party) tellPresent(m message) {
+	m.From = p.Ref()
+	for _, member := range p.record.Data.Members {
+		if member.Status == Present {
+			send(p, member.Player, m)
+		}
+	}
+}
+
+func (p *party) players() (players []troupe.Ref) {
+	for _, m := range p.record.Data.Members {
+		players = append(players, m.Player)
+	}
+	return players
+}
+
+// play lets one member open a room for all. Until that member's next heartbeat, another member cannot do the same.
+func (p *party) play(from troupe.Ref) (*message, error) {
+	for _, m := range p.record.Data.Members {
+		busy := m.Status == Present && p.activities[m.Player] != activity{}
+		if busy && m.Player != from {
+			return nil, ErrPartyNotReady
+		}
+	}
+	p.activities[from] = activity{playing: true}
+	return &message{Players: p.players()}, nil
+}
+
+// search tells all members to enter a queue.
+func (p *party) search(request message) (*message, error) {
+	players := p.players()
+	if len(players) > request.MaxParty {
+		return nil, ErrPartyTooLarge
+	}
+	for _, m := range p.record.Data.Members {
+		a := p.activities[m.Player]
+		free := !a.playing && (a.queue == "" || a.queue == request.Queue)
+		ready := m.Status == Present && free
+		if !ready && m.Player != request.From {
+			return nil, ErrPartyNotReady
+		}
+	}
+	if len(players) > 1 {
+		p.tellPresent(message{Op: opSearch, Queue: request.Queue, Players: players})
+	}
+	return &message{Players: players}, nil
+}
+
+// removeFor removes a member at the request of the member with the index by.
+func (p *party) removeFor(ctx context.Context, by int, number int32) error {
+	if by != 0 {
+		return ErrNotLeader
+	}
+	members := p.record.Data.Members
+	i := slices.IndexFunc(members, func(m member) bool { return m.Number == number })
+	if i >= 0 && members[i].Status == Present {
+		send(p, members[i].Player, message{Op: opParty, From: p.Ref()})
+	}
+	return p.remove(ctx, i)
+}
+
+// remove removes the member with the index i, unless that is -1. It deletes a party without members.
+func (p *party) remove(ctx context.Context, i int) error {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	d := &p.record.Data
+	if i < 0 {
+		return p.record.Save(ctx) // the save of the first call may have failed
+	}
+	player := d.Members[i].Player
+	d.Members = slices.Delete(d.Members, i, i+1)
+	if p.activities[player].queue != "" {
+		p.tellPresent(message{Op: opCancel})
+	}
+	delete(p.activities, player)
+	p.publish()
+	if !d.exists() {
+		return p.record.Delete(ctx)
+	}
+	return p.record.Save(ctx)
+}
+
+// maintain runs once per maintainEvery.
+func (p *party) maintain(ctx context.Context) {
+	p.idle++
+	d, now := &p.record.Data, time.Now()
+	for i := range d.Members {
+		silent := d.Members[i].fallsSilent()
+		if silent {
+			d.Members[i].setStatus(Absent)
+			p.publish()
+		}
+	}
+	p.expireGrace(ctx)
+	var next time.Time
+	for _, m := range d.Members {
+		next = earlier(next, p.clock.end(m.Since, p.service.cfg.PartyGrace))
+	}
+	unused := !d.hasPresent() && !p.clock.asking && p.idle >= restAfter
+	switch {
+	case !d.exists():
+		p.Passivate()
+	case unused && next.Sub(now) > minRest:
+		d.Due = next
+		p.Passivate()
+	default:
+		d.renewLease(now)
+	}
+}
+
+// expireGrace removes the members who have been absent for Config.PartyGrace.
+func (p *party) expireGrace(ctx context.Context) {
+	for i := len(p.record.Data.Members) - 1; i >= 0; i-- {
+		m := p.record.Data.Members[i]
+		if m.Status != Absent || !p.clock.passedWhileAvailable(m.Since, p.service.cfg.PartyGrace) {
+			continue
+		}
+		err := p.remove(ctx, i)
+		if err != nil { // the write continues, and package orm logs the cause
+			return
+		}
+	}
+}

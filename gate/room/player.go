@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: MIT
+
+package room
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/live"
+	"github.com/troupe-go/troupe/matchmaking"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// Options connects a Player to the game. All fields are optional. The functions run on the player's turn.
+type Options[T, R any] struct {
+	// Name returns the name that the other members of a room or a party see. It is cut to 128 bytes.
+	Name func() string
+	// Ticket returns what the matchmaking rule and Rules.Open know about the player.
+	Ticket func() T
+	// Result applies the result of a room to the player's documents, exactly once. It is all or nothing,
+	// like a handler with //troupe:atomic. After an error or a panic, its changes are rolled back, the
+	// seat is free, and the room repeats the result for a week. Its calls to other actors must be idempotent.
+	Result func(ctx context.Context, result Result[R]) error
+	// View has further options for the synchronization of Doc, such as live.On.
+	View []live.Option
+}
+
+// Result is what a player gets from a room.
+type Result[R any] struct {
+	// Room is the room. Its key suits as the ID of a leaderboard score.
+	Room troupe.Ref
+	// Mode is Opening.Mode.
+	Mode string
+	Seat Seat
+	// Aborted reports that the room has ended without a result for this player. Value is then zero.
+	Aborted bool
+	// Value is what Rules.Result has returned.
+	Value R
+}
+
+// Player is embedded in the game's player, in place of troupe.Actor. D is the player's document
+// type, with the directive //troupe:live and a field of type State. T and R are the game's types of
+// tickets and results, which must suit encoding/json.
+//
+// Clients can call Leave and the methods of parties. The game decides whether it offers Search,
+// PlayPrivately and Spectate, and calls them from its own client methods.
+//
+// A game that declares its own Session or Erase must call the method of Player from it.
+//
+//troupe:ignore
+type Player[D, T, R any] struct {
+	troupe.Actor
+	// Doc is the player's document. Its client sees the fields with a live tag.
+	Doc orm.Doc[D]
+	// Client is the player's session.
+	Client gate.Presence
+	// View synchronizes Doc.
+	View live.View
+
+	service *service
+	opts    Options[T, R]
+	state   *State // in Doc.Data; nil until Start has loaded it
+
+	seeker    matchmaking.Seeker[T]
+	queues    *matchmaking.Config[T] // nil without matchmaking
+	deferSave bool                   // the Seeker's change is saved with the next one
+
+	viewer       gate.Viewer // zero until the next heartbeat, if the client needs a snapshot
+	timer        troupe.Timer
+	partyVersion int64 // of State.Party.Members
+	attempts     attemptLimit
+}
+
+// OnActivate fails. The game's player declares its own OnActivate, which calls Start.
+func (p *Player[D, T, R]) OnActivate(context.Context) error { return errPlayerNotStarted }
+
+// Start loads Doc, synchronizes it to the client, and continues the player's search, seat and party.
+// Call it in OnActivate, before any use of Doc.
+//
+//troupe:ignore
+func (p *Player[D, T, R]) Start(ctx context.Context, opts Options[T, R]) (err error) {
+	p.service, err = serviceOf(p)
+	if err != nil {
+		return err
+	}
+	err = p.Doc.Load(ctx, p)
+	if err != nil {
+		return err
+	}
+	p.opts, p.state = opts, fieldOf[State](p.service, &p.Doc.Data)
+	if p.state == nil {
+		return fmt.Errorf("%w: the room.State in %T must not be behind a pointer", troupe.ErrBadConfig, p.Doc.Data)
+	}
+	p.queues, _ = troupe.Service[*matchmaking.Config[T]](p)
+	if p.queues != nil {
+		err = p.seeker.Start(p, matchmaking.Options{State: &p.state.Stored.Search, Save: p.saveSearch, Present: p.acceptsOffers, Changed: p.searchChanged})
+		if err != nil {
+			return err
+		}
+	}
+	p.scheduleBeat()
+	return p.View.Show(p, &p.Doc, append([]live.Option{live.Owner(&p.Client)}, opts.View...)...)
+}
+
+// Session receives the events of the gateway. The end of a session ends neither a search nor a seat.
+// Both expire, so a reload of the page is a short absence like any other.
+func (p *Player[D, T, R]) Session(_ context.Context, e gate.SessionEvent) error {
+	if p.state == nil {
+		return errPlayerNotStarted
+	}
+	wasOnline := p.Client.Online()
+	err := p.Client.Handle(p, e)
+	if err != nil {
+		return err
+	}
+	online := p.Client.Online()
+	if online != wasOnline || online && e.Change.Renews() {
+		p.viewer = gate.Viewer{}
+		p.beat()
+	}
+	return nil
+}
+
+// beat reports to the player's room and party.
+func (p *Player[D, T, R]) beat() {
+	s := p.state
+	if !s.Stored.Room.IsZero() {
+		send(p, s.Stored.Room, message{Op: opBeat, From: p.Ref(), Pass: s.Stored.Pass, Seated: s.Playing, Viewer: p.currentViewer()})
+	}
+	p.beatParty()
+	p.scheduleBeat()
+}
+
+// scheduleBeat repeats the heartbeat while the client is connected, or a reservation is open.
+func (p *Player[D, T, R]) scheduleBeat() {
+	p.timer.Stop()
+	s := p.state
+	belongs := !s.Stored.Room.IsZero() || s.Party.Code != ""
+	if belongs && p.Client.Online() || s.isReserved() {
+		p.timer = p.After(heartbeat, func(context.Context) {
+			p.View.Unchanged()
+			p.beat()
+		})
+	}
+}
+
+// currentViewer returns the zero Viewer while the client is not connected.
+func (p *Player[D, T, R]) currentViewer() gate.Viewer {
+	if !p.Client.Online() {
+		p.viewer = gate.Viewer{}
+	} else if p.viewer.IsZero() {
+		p.viewer = p.Client.Viewer(p)
+	}
+	return p.viewer
+}
+
+// name returns Options.Name as valid UTF-8 of at most maxNameBytes.
+func (p *Player[D, T, R]) name() string {
+	if p.opts.Name == nil {
+		return ""
+	}
+	name := p.opts.Name()
+	return strings.ToValidUTF8(name[:min(len(name), maxNameBytes)], "")
+}
+
+func (p *Player[D, T, R]) ticket() (ticket T) {
+	if p.opts.Ticket == nil {
+		return ticket
+	}
+	return p.opts.Ticket()
+}
+
+// Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
+// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+//
+//troupe:client
+func (p *Player[D, T, R]) Leave(ctx context.Context) error {
+	if p.state == nil {
+		return errPlayerNotStarted
+	}
+	if p.state.Searching {
+		return p.cancelSearch(ctx)
+	}
+	if p.state.Stored.Pass != 0 {
+		err := p.leaveSeat(ctx)
+		if err != nil {
+			return err
+		}
+	}
+	if p.state.Stored.Pass == 0 { // Options.Result may have opened the next room
+		p.setRoom(troupe.Ref{})
+	}
+	return p.Doc.Save(ctx)
+}
+
+// Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
+// it. A game with other data declares its own Erase, and calls this method last.
+func (p *Player[D, T, R]) Erase(ctx context.Context) error {
+	if p.state == nil {
+		return errPlayerNotStarted
+	}
+	if p.state.Searching {
+		err := p.cancelSearch(ctx)
+		if err != nil {
+			return err
+		}
+	}
+	err := errors.Join(p.eraseFromRooms(ctx), p.leaveParty(ctx))
+	if err != nil {
+		return err
+	}
+	p.timer.Stop()
+	return p.Doc.Delete(ctx)
+}
+
+func (p *Player[D, T, R]) eraseFromRooms(ctx context.Context) error {
+	s := &p.state.Stored
+	for _, past := range append([]stay{{Room: s.Room}}, s.Past...) {
+		exists, err := p.service.exists(ctx, past.Room)
+		mayBeOpening := past.Room == s.Room && s.Pass != 0
+		if err == nil && (exists || mayBeOpening) {
+			_, err = call(ctx, p, past.Room, message{Op: opErase, From: p.Ref()})
+		}
+		if err != nil {
+			return fmt.Errorf("room: erasure in %v: %w", past.Room, err)
+		}
+	}
+	return nil
+}
+
+// exists reports whether a room or a party is stored. It reads the database, because an activation would leave rows.
+func (s *service) exists(ctx context.Context, ref troupe.Ref) (bool, error) {
+	if !s.rooms[ref.Kind] && ref.Kind != partyKind {
+		return false, nil
+	}
+	var d record
+	_, err := s.db.Read(ctx, ref, &d)
+	return d.exists(), err
+}
+
+// RoomMessage receives the messages of this package. Games do not call it.
+func (p *Player[D, T, R]) RoomMessage(ctx context.Context, data []byte) (reply []byte, err error) {
+	if p.state == nil {
+		return nil, errPlayerNotStarted
+	}
+	return serve(ctx, data, p.handle)
+}
+
+func (p *Player[D, T, R]) handle(ctx context.Context, m message) (*message, error) {
+	current := m.From == p.state.Stored.Room && m.Pass == p.state.Stored.Pass
+	switch m.Op {
+	case opReserve:
+		e, err := p.reserve(ctx, m.From, m.Matched)
+		return &message{Entries: []entry{e}}, err
+	case opSeated:
+		if current {
+			p.takeSeat(m.Seat)
+		}
+		return nil, nil
+	case opUnknown:
+		if current {
+			return nil, p.doubtRoom(ctx)
+		}
+		return nil, nil
+	case opResult:
+		return nil, p.applyResult(ctx, m.From, m.Pass, m.Outcome)
+	case opParty, opSearch, opCancel:
+		return nil, p.handleParty(ctx, m)
+	default:
+		return nil, unknownOperation(m)
+	}
+}

@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: MIT
+
+// A player's party.
+
+package room
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/matchmaking"
+)
+
+// CreateParty creates a party with the player as its leader, and returns its invitation code. For a
+// player who is in a party, it returns the code of that party. The code is also in State.Party.
+//
+// CreateParty fails with ErrTooManyAttempts.
+//
+//troupe:client
+func (p *Player[D, T, R]) CreateParty(ctx context.Context) (code string, err error) {
+	err = p.requireParties()
+	if err != nil {
+		return "", err
+	}
+	if p.state.Party.Code != "" {
+		return p.state.Party.Code, nil
+	}
+	if !p.attempts.allows() {
+		return "", ErrTooManyAttempts
+	}
+	p.attempts.count()
+	for {
+		code = newCode()
+		err = p.enterParty(ctx, code, opCreate)
+		if !errors.Is(err, errCodeTaken) {
+			return code, err
+		}
+	}
+}
+
+// JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
+// hyphens in the code do not matter.
+//
+// JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+//
+//troupe:client
+//troupe:max 256
+//troupe:secret code
+func (p *Player[D, T, R]) JoinParty(ctx context.Context, code string) error {
+	err := p.requireParties()
+	if err != nil {
+		return err
+	}
+	code, valid := parseCode(code)
+	if p.state.Searching && code != p.state.Party.Code {
+		return ErrNotFree
+	}
+	err = p.lookUp(ctx, troupe.Name(partyKind, code), valid, ErrNoParty)
+	if err != nil {
+		return err
+	}
+	return p.enterParty(ctx, code, opJoin)
+}
+
+// LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
+//
+//troupe:client
+func (p *Player[D, T, R]) LeaveParty(ctx context.Context) error {
+	if p.state == nil {
+		return errPlayerNotStarted
+	}
+	err := p.leaveParty(ctx)
+	if err != nil {
+		return err
+	}
+	return p.Doc.Save(ctx)
+}
+
+// RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+//
+// RemoveFromParty fails with ErrNoParty or ErrNotLeader.
+//
+//troupe:client
+func (p *Player[D, T, R]) RemoveFromParty(ctx context.Context, member int32) error {
+	if p.state == nil || p.state.Party.Code == "" {
+		return ErrNoParty
+	}
+	_, err := call(ctx, p, p.party(), message{Op: opRemove, From: p.Ref(), Member: member})
+	return err
+}
+
+// PlayPrivately opens a room of the given kind for all members of the player's party, also for those
+// who are absent. A player without a party gets a room alone. mode is passed to Rules.Open, which
+// checks the number of players.
+//
+// PlayPrivately fails with ErrPartyNotReady, and with the errors of Open.
+//
+//troupe:ignore
+func (p *Player[D, T, R]) PlayPrivately(ctx context.Context, kind, mode string) error {
+	err := p.requireFree()
+	if err != nil {
+		return err
+	}
+	members, err := p.askParty(ctx, message{Op: opPlay})
+	if err != nil {
+		return err
+	}
+	defer p.beatParty()
+	return open(ctx, p, troupe.Name(kind, rand.Text()), message{Op: opOpen, Mode: mode, Entries: entriesOf(members)})
+}
+
+func (p *Player[D, T, R]) requireParties() error {
+	switch {
+	case p.state == nil:
+		return errPlayerNotStarted
+	case p.service.cfg.MaxParty == 0:
+		return errNoParties
+	}
+	return nil
+}
+
+// lookUp returns missing unless a room or a party is stored, and limits such failures.
+func (p *Player[D, T, R]) lookUp(ctx context.Context, ref troupe.Ref, valid bool, missing error) error {
+	if !p.attempts.allows() {
+		return ErrTooManyAttempts
+	}
+	if !valid {
+		return missing
+	}
+	exists, err := p.service.exists(ctx, ref)
+	if err != nil || exists {
+		return err
+	}
+	p.attempts.count()
+	return missing
+}
+
+func (p *Player[D, T, R]) party() troupe.Ref { return troupe.Name(partyKind, p.state.Party.Code) }
+
+// enterParty creates or joins a party. After an unknown outcome, the party removes the member when its grace time has passed.
+func (p *Player[D, T, R]) enterParty(ctx context.Context, code string, op operation) error {
+	m := p.partyStatus()
+	m.Op = op
+	reply, err := call(ctx, p, troupe.Name(partyKind, code), m)
+	if err != nil {
+		return err
+	}
+	if p.state.Party.Code != code {
+		p.tellParty(message{Op: opLeave})
+	}
+	p.state.Party, p.partyVersion = Party{Code: code, Members: reply.Members}, reply.Version
+	p.scheduleBeat()
+	return p.Doc.Save(ctx)
+}
+
+// leaveParty does not save the player's document.
+func (p *Player[D, T, R]) leaveParty(ctx context.Context) error {
+	if p.state.Party.Code == "" {
+		return nil
+	}
+	exists, err := p.service.exists(ctx, p.party())
+	if err == nil && exists {
+		_, err = call(ctx, p, p.party(), message{Op: opLeave, From: p.Ref()})
+	}
+	if err != nil {
+		return err
+	}
+	p.state.Party = Party{}
+	return p.cancelPartySearch(ctx)
+}
+
+// askParty asks whether the party is ready, and returns its members. A player without a party is the only member.
+func (p *Player[D, T, R]) askParty(ctx context.Context, m message) ([]troupe.Ref, error) {
+	alone := []troupe.Ref{p.Ref()}
+	if p.state.Party.Code == "" {
+		return alone, nil
+	}
+	m.From = p.Ref()
+	reply, err := call(ctx, p, p.party(), m)
+	if errors.Is(err, ErrNoParty) {
+		p.state.Party = Party{}
+		return alone, nil
+	}
+	return reply.Players, err
+}
+
+func (p *Player[D, T, R]) tellParty(m message) {
+	if p.state.Party.Code != "" {
+		m.From = p.Ref()
+		send(p, p.party(), m)
+	}
+}
+
+func (p *Player[D, T, R]) beatParty() {
+	if p.state.Party.Code != "" {
+		p.tellParty(p.partyStatus())
+	}
+}
+
+// partyStatus returns the heartbeat for the party.
+func (p *Player[D, T, R]) partyStatus() message {
+	s := p.state
+	m := message{Op: opBeat, From: p.Ref(), Name: p.name(), Present: p.Client.Online(), Playing: s.Stored.Pass != 0, Version: p.partyVersion}
+	if s.Searching {
+		m.Queue = s.Stored.Search.Queue
+	}
+	return m
+}
+
+// handleParty processes a message of the player's party. All members get its searches and
+// cancellations in the same order, so they agree in the end.
+func (p *Player[D, T, R]) handleParty(ctx context.Context, m message) error {
+	if p.state.Party.Code == "" || m.From != p.party() {
+		return nil
+	}
+	switch {
+	case m.Op == opCancel:
+		return p.cancelPartySearch(ctx)
+	case m.Op == opSearch:
+		return p.joinSearch(ctx, m.Queue, m.Players)
+	case len(m.Members) == 0:
+		p.state.Party = Party{}
+		return p.cancelPartySearch(ctx)
+	}
+	p.state.Party.Members, p.partyVersion = m.Members, m.Version
+	return nil
+}
+
+func (p *Player[D, T, R]) joinSearch(ctx context.Context, queue string, members []troupe.Ref) error {
+	if p.searchesIn(queue) && len(p.state.Stored.Search.Party) == len(members) {
+		return nil
+	}
+	if !p.state.isFree() {
+		p.tellParty(message{Op: opCancel})
+		return nil
+	}
+	return p.search(ctx, queue, members)
+}
+
+// cancelPartySearch ends a search with other players, unless it has found a match.
+func (p *Player[D, T, R]) cancelPartySearch(ctx context.Context) error {
+	if !p.state.Searching || len(p.state.Stored.Search.Party) == 0 {
+		return nil
+	}
+	err := p.seeker.Cancel(ctx)
+	if errors.Is(err, matchmaking.ErrMatched) {
+		return nil
+	}
+	return err
+}

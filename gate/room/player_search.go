@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: MIT
+
+// A player's search for a match.
+
+package room
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/matchmaking"
+)
+
+// Search enters a queue of package matchmaking. If the player is in a party, all its members search
+// together. A repetition of the running search returns nil.
+//
+// Search fails with ErrNotFree, ErrPartyNotReady or ErrPartyTooLarge.
+//
+//troupe:ignore
+func (p *Player[D, T, R]) Search(ctx context.Context, queue string) error {
+	if p.state != nil && p.searchesIn(queue) {
+		return p.Doc.Save(ctx)
+	}
+	err := p.requireFree()
+	if err != nil {
+		return err
+	}
+	if p.queues == nil {
+		return fmt.Errorf("%w: Search needs matchmaking.Part with a %T in server.Config.Parts", troupe.ErrBadConfig, matchmaking.Config[T]{})
+	}
+	members, err := p.askParty(ctx, message{Op: opSearch, Queue: queue, MaxParty: p.queues.MaxParty})
+	if err != nil {
+		return err
+	}
+	return p.search(ctx, queue, members)
+}
+
+func (p *Player[D, T, R]) searchesIn(queue string) bool {
+	search := &p.state.Stored.Search
+	return p.state.Searching && search.Queue == queue && !search.Canceled
+}
+
+func (p *Player[D, T, R]) search(ctx context.Context, queue string, members []troupe.Ref) error {
+	p.endSearch(p.state.Stored.Search.Match) // a free player has no seat in a match
+	return p.seeker.Search(ctx, queue, p.ticket(), members...)
+}
+
+// cancelSearch ends the search of the player and of its party.
+func (p *Player[D, T, R]) cancelSearch(ctx context.Context) error {
+	together := len(p.state.Stored.Search.Party) > 0
+	err := p.seeker.Cancel(ctx)
+	if err == nil && together {
+		p.tellParty(message{Op: opCancel})
+	}
+	return err
+}
+
+// Matchmaking receives the events of package matchmaking.
+func (p *Player[D, T, R]) Matchmaking(ctx context.Context, e matchmaking.Event) error {
+	return p.seeker.Handle(ctx, e)
+}
+
+// acceptsOffers is false while the reservation for an aborted match has not been checked.
+func (p *Player[D, T, R]) acceptsOffers() bool { return p.Client.Online() && p.state.Stored.Pass == 0 }
+
+// searchChanged copies the search to the fields that the client sees.
+func (p *Player[D, T, R]) searchChanged() {
+	s := p.state
+	s.Searching, s.Expired = s.Stored.Search.Waiting() && !s.Playing, s.Stored.Search.Expired
+	if s.Searching && s.Stored.Pass == 0 {
+		p.setRoom(troupe.Ref{})
+	}
+	p.beatParty()
+}
+
+// endSearch ends the search or the seat of a match, without a save of its own.
+func (p *Player[D, T, R]) endSearch(match string) {
+	if p.queues == nil || match == "" {
+		return
+	}
+	p.deferSave = true
+	_ = p.seeker.Leave(context.Background(), match) // only its save could fail
+	p.deferSave = false
+}
+
+// saveSearch is the Save of the Seeker.
+func (p *Player[D, T, R]) saveSearch(ctx context.Context) error {
+	if p.deferSave {
+		return nil
+	}
+	return p.Doc.Save(ctx)
+}

@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: MIT
+
+// A player's seat, from its reservation to its result.
+
+package room
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate"
+)
+
+// Spectate shows a room to a player without a seat in it, until Leave or the room's deletion. The
+// kind and key of a room are in the State of its players. A spectator sees the fields tagged all.
+//
+// Spectate fails with ErrNotFree, ErrNoRoom, ErrFull or ErrTooManyAttempts.
+//
+//troupe:ignore
+func (p *Player[D, T, R]) Spectate(ctx context.Context, room troupe.Ref) error {
+	err := p.requireFree()
+	if err != nil {
+		return err
+	}
+	valid := p.service.rooms[room.Kind] && isKey(room.Name)
+	room = troupe.Name(room.Kind, room.Name)
+	err = p.lookUp(ctx, room, valid, ErrNoRoom)
+	if err != nil {
+		return err
+	}
+	p.viewer = gate.Viewer{}
+	viewer := p.currentViewer()
+	_, err = call(ctx, p, room, message{Op: opWatch, From: p.Ref(), Viewer: viewer})
+	if err != nil {
+		return err
+	}
+	p.setRoom(room)
+	p.viewer = viewer
+	p.state.Kind, p.state.Room, p.state.Seat = room.Kind, room.Name, Spectator
+	p.scheduleBeat()
+	return nil
+}
+
+// requireFree returns ErrNotFree if the player has a seat or a search. It also asks the room about
+// the seat, which an offline player would otherwise not do.
+func (p *Player[D, T, R]) requireFree() error {
+	if p.state == nil {
+		return errPlayerNotStarted
+	}
+	if p.state.isFree() {
+		return nil
+	}
+	p.beat()
+	return ErrNotFree
+}
+
+// setRoom replaces the room of a player without a seat. The client receives the new room after the next heartbeat.
+func (p *Player[D, T, R]) setRoom(room troupe.Ref) {
+	s := p.state
+	if !s.Stored.Room.IsZero() && s.Stored.Room != room && !p.viewer.IsZero() {
+		send(p, s.Stored.Room, message{Op: opHide, From: p.Ref()}) // or else the viewer expires
+	}
+	s.Stored.Room, s.Kind, s.Room, s.Seat = room, "", "", 0
+	p.viewer = gate.Viewer{}
+}
+
+// reserve saves a pass for a room that is about to open. A repetition returns the same pass.
+func (p *Player[D, T, R]) reserve(ctx context.Context, room troupe.Ref, matched bool) (entry, error) {
+	if p.state == nil {
+		return entry{}, errPlayerNotStarted
+	}
+	s := &p.state.Stored
+	repeated := s.Pass != 0 && s.Room == room
+	offered := s.Pass == 0 && s.Search.Offer == room.Name
+	switch {
+	case repeated, matched && offered:
+	case matched:
+		return entry{}, ErrNotFree
+	default:
+		err := p.requireFree()
+		if err != nil {
+			return entry{}, err
+		}
+	}
+	ticket, err := p.encodedTicket(matched)
+	if err != nil {
+		return entry{}, err
+	}
+	if !repeated {
+		p.setRoom(room)
+		s.Pass = 1 + rand.Int64N(math.MaxInt64)
+		p.scheduleBeat()
+	}
+	return entry{Player: p.Ref(), Pass: s.Pass, Name: p.name(), Ticket: ticket}, p.Doc.Save(ctx)
+}
+
+func (p *Player[D, T, R]) encodedTicket(matched bool) (json.RawMessage, error) {
+	searched := p.state.Stored.Search.Ticket
+	if matched && searched != "" {
+		return json.RawMessage(searched), nil
+	}
+	return json.Marshal(p.ticket())
+}
+
+// takeSeat records that the reserved room has opened.
+func (p *Player[D, T, R]) takeSeat(seat Seat) {
+	s := p.state
+	if !s.isReserved() {
+		return
+	}
+	s.Kind, s.Room, s.Seat = s.Stored.Room.Kind, s.Stored.Room.Name, seat
+	s.Playing, s.Searching, s.Expired = true, false, false
+	p.beat()
+}
+
+// doubtRoom handles a room's message that it does not know the player. That message can be outdated,
+// so a player with a seat asks again.
+func (p *Player[D, T, R]) doubtRoom(ctx context.Context) error {
+	if p.state.Stored.Pass != 0 {
+		return p.checkSeat(ctx)
+	}
+	p.forgetRoom()
+	return nil
+}
+
+// forgetRoom is setRoom for a room that has no viewer to remove.
+func (p *Player[D, T, R]) forgetRoom() {
+	p.state.Stored.Room = troupe.Ref{}
+	p.setRoom(troupe.Ref{})
+}
+
+// checkSeat asks the room for the player's seat, and frees a seat that does not exist.
+func (p *Player[D, T, R]) checkSeat(ctx context.Context) error {
+	s := &p.state.Stored
+	reply, err := call(ctx, p, s.Room, message{Op: opCheck, From: p.Ref(), Pass: s.Pass})
+	if err != nil {
+		return err
+	}
+	if reply.Seated {
+		p.takeSeat(reply.Seat)
+		return nil
+	}
+	return p.dropSeat(ctx)
+}
+
+// dropSeat frees a seat for which no result will arrive.
+func (p *Player[D, T, R]) dropSeat(ctx context.Context) error {
+	s := p.state
+	room := s.Stored.Room
+	if s.Playing {
+		p.Logger().Warn("room: seat freed, its room does not know it", "room", room)
+	}
+	s.Stored.Pass, s.Playing = 0, false
+	p.forgetRoom()
+	p.searchChanged()
+	// A player that still holds the offer returns to the queue, or the match opens the room again.
+	if s.Stored.Search.Match == room.Name {
+		p.endSearch(room.Name)
+	}
+	return p.Doc.Save(ctx)
+}
+
+// leaveSeat gives the seat up, and applies its result.
+func (p *Player[D, T, R]) leaveSeat(ctx context.Context) error {
+	room, pass := p.state.Stored.Room, p.state.Stored.Pass
+	reply, err := call(ctx, p, room, message{Op: opLeave, From: p.Ref(), Pass: pass})
+	if err != nil {
+		return err
+	}
+	if reply.Outcome == nil {
+		return p.dropSeat(ctx)
+	}
+	_ = p.applyResult(ctx, room, pass, reply.Outcome) // the seat is free; the room repeats a failed result, and logs it
+	return nil
+}
+
+// applyResult frees the seat and applies its result, in one save. A repetition only saves again.
+func (p *Player[D, T, R]) applyResult(ctx context.Context, room troupe.Ref, pass int64, o *outcome) error {
+	s := &p.state.Stored
+	held := pass != 0 && s.Pass == pass
+	if o == nil || !held && s.owing(pass) < 0 {
+		return p.Doc.Save(ctx)
+	}
+	if held {
+		p.takeSeat(o.Seat) // a short game can end before the player knows its seat
+		p.freeSeat()
+	}
+	defer p.beatParty()
+	return troupe.RunAtomic(ctx, p, func(ctx context.Context) error {
+		s.Past[s.owing(pass)].Pass = 0
+		result := Result[R]{Room: room, Mode: o.Mode, Seat: o.Seat, Aborted: o.Aborted}
+		if !o.Aborted {
+			err := json.Unmarshal([]byte(o.Value), &result.Value)
+			if err != nil {
+				return fmt.Errorf("room: the result does not fit %T: %w", result.Value, err)
+			}
+		}
+		if p.opts.Result == nil {
+			return nil
+		}
+		return recovered(func() error { return p.opts.Result(ctx, result) })
+	})
+}
+
+// freeSeat makes the player free, and keeps its pass for the result. It does not save.
+func (p *Player[D, T, R]) freeSeat() {
+	s := &p.state.Stored
+	for _, lost := range s.remember(stay{Room: s.Room, Pass: s.Pass}) {
+		p.Logger().Error("room: result dropped", "room", lost.Room, "error", "the player has failed to apply too many results")
+	}
+	s.Pass, p.state.Playing = 0, false
+	p.endSearch(s.Room.Name)
+}
+
+// AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
+// room fails, AbortRoom still frees this player's seat, and returns the room's error.
+//
+//troupe:support
+func (p *Player[D, T, R]) AbortRoom(ctx context.Context) error {
+	if p.state == nil {
+		return errPlayerNotStarted
+	}
+	room := p.state.Stored.Room
+	if p.state.Stored.Pass == 0 {
+		return ErrNoSeat
+	}
+	limited, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	err := troupe.CallFrom(limited, p, room, "AbortRoom", nil)
+	if err == nil {
+		return nil
+	}
+	p.freeSeat()
+	p.forgetRoom()
+	p.beatParty()
+	return errors.Join(fmt.Errorf("the player's seat is free, but %v was not aborted: %w", room, err), p.Doc.Save(ctx))
+}

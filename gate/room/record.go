@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: MIT
+
+package room
+
+import (
+	"slices"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+// record is the package's own document of a room or a party.
+type record struct {
+	// Due is when the watchdog activates the actor.
+	Due time.Time `orm:"index"`
+	// Members are in the order of the seats, or of joining the party. A record without members is
+	// that of a deleted room with Remember.
+	Members []member
+	Opened  time.Time
+
+	// LastNumber is the highest member.Number of a party. The other fields are those of a room.
+	LastNumber int32
+
+	Mode     string
+	Remember bool
+	Ended    time.Time
+	Aborted  bool
+	Finished bool // Rules.Finish has run
+	// Rules.Timeout is due Timeout after TimeoutSet, unless Timeout is 0.
+	TimeoutSet time.Time
+	Timeout    time.Duration
+}
+
+// member is a player of a room or a party.
+type member struct {
+	Player troupe.Ref
+	Name   string
+	Status Status
+	Since  time.Time // when Status has changed
+	Number int32     // PartyMember.ID
+
+	Pass    int64
+	Outcome *outcome // nil until the player has left, or the room has ended
+	// Done is set when the player has confirmed its result, or gets none.
+	Done     bool
+	Failures int       // of deliveries
+	Retry    time.Time // the earliest time of the next delivery
+
+	// silence counts the checks since the last heartbeat.
+	silence int `orm:"-"`
+}
+
+func (r *record) exists() bool { return len(r.Members) > 0 }
+
+func (r *record) ended() bool { return !r.Ended.IsZero() }
+
+// indexOf returns the index of a player in Members, or -1.
+func (r *record) indexOf(player troupe.Ref) int {
+	return slices.IndexFunc(r.Members, func(m member) bool { return m.Player == player })
+}
+
+// seatOf returns the seat that has a pass.
+func (r *record) seatOf(pass int64) (seat Seat, ok bool) {
+	for i := range r.Members {
+		if r.Members[i].Pass == pass {
+			return Seat(i), true
+		}
+	}
+	return 0, false
+}
+
+// plays reports whether a seat exists, and its player is still in the game.
+func (r *record) plays(seat Seat) bool {
+	valid := seat >= 0 && int(seat) < len(r.Members)
+	return valid && !r.ended() && r.Members[seat].Status != Gone
+}
+
+// renewLease keeps Due between half a lease and a whole lease ahead, so that it is rarely written.
+func (r *record) renewLease(now time.Time) {
+	ahead := r.Due.Sub(now)
+	if ahead < lease/2 || ahead > lease {
+		r.Due = now.Add(lease)
+	}
+}
+
+// hasPresent reports whether a player is present.
+func (r *record) hasPresent() bool {
+	return slices.ContainsFunc(r.Members, func(m member) bool { return m.Status == Present })
+}
+
+// setStatus reports whether the status has changed.
+func (m *member) setStatus(status Status) bool {
+	m.silence = 0
+	if m.Status == status {
+		return false
+	}
+	m.Status, m.Since = status, time.Now()
+	return true
+}
+
+// fallsSilent counts a check, and reports whether the heartbeats of a present player have stopped.
+func (m *member) fallsSilent() bool {
+	m.silence++
+	return m.Status == Present && m.silence > absentAfter
+}
+
+func presence(connected bool) Status {
+	if connected {
+		return Present
+	}
+	return Absent
+}
+
+// earlier returns the earlier of two times. The zero time stands for none.
+func earlier(a, b time.Time) time.Time {
+	if a.IsZero() || b.Before(a) {
+		return b
+	}
+	return a
+}

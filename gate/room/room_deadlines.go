@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: MIT
+
+// The periodic work of a room, and its rest between deadlines.
+
+package room
+
+import (
+	"context"
+	"slices"
+	"time"
+)
+
+// maintain runs once per maintainEvery while an open room is in memory.
+func (r *Room[S, T, R]) maintain(ctx context.Context) {
+	r.idle++
+	r.countSilence()
+	r.advance(ctx)
+	d, now := &r.record.Data, time.Now()
+	if !d.exists() {
+		return
+	}
+	next := r.nextDeadline()
+	switch {
+	case r.isComplete() && !now.Before(next):
+		err := r.delete(ctx)
+		if err != nil {
+			r.Logger().Warn("room: deletion delayed", "error", err)
+		}
+	case r.mayRest() && next.Sub(now) > minRest:
+		r.rest(next)
+	default:
+		d.renewLease(now)
+	}
+}
+
+// advance takes the steps that the record asks for now.
+func (r *Room[S, T, R]) advance(ctx context.Context) {
+	d := &r.record.Data
+	if !d.exists() {
+		return
+	}
+	if !d.ended() {
+		r.expireGrace()
+		r.expireTimeout()
+	}
+	if !d.ended() && r.clock.passed(d.Opened, r.rules.MaxDuration) {
+		r.abort("it has exceeded Rules.MaxDuration")
+	}
+	r.decide()
+	r.publish()
+	r.deliver(ctx)
+}
+
+// expireTimeout calls Rules.Timeout, or sets a timer if it is due before the next check.
+func (r *Room[S, T, R]) expireTimeout() {
+	d := &r.record.Data
+	r.alarm.Stop()
+	if d.Timeout == 0 {
+		return
+	}
+	if !r.clock.passed(d.TimeoutSet, d.Timeout) {
+		wait := time.Until(r.clock.end(d.TimeoutSet, d.Timeout))
+		if wait > 0 && wait <= maintainEvery {
+			r.alarm = r.After(wait, r.advance)
+		}
+		return
+	}
+	d.Timeout = 0
+	if r.rules.Timeout == nil {
+		r.End()
+		return
+	}
+	r.guard(r.rules.Timeout)
+}
+
+// isComplete reports whether the room has ended, and has nothing left to deliver.
+func (r *Room[S, T, R]) isComplete() bool {
+	d := &r.record.Data
+	unconfirmed := slices.ContainsFunc(d.Members, func(m member) bool { return !m.Done })
+	return d.ended() && !unconfirmed && len(r.delivering) == 0
+}
+
+// nextDeadline returns when the room has to act, if no message arrives.
+func (r *Room[S, T, R]) nextDeadline() (next time.Time) {
+	d := &r.record.Data
+	if r.isComplete() {
+		return d.Ended.Add(r.rules.Keep)
+	}
+	if !d.ended() {
+		next = r.clock.end(d.Opened, r.rules.MaxDuration)
+	}
+	if d.Timeout > 0 {
+		next = earlier(next, r.clock.end(d.TimeoutSet, d.Timeout))
+	}
+	for i, m := range d.Members {
+		switch {
+		case r.awaitsDelivery(Seat(i)):
+			next = earlier(next, later(m.Retry, time.Now()))
+		case m.Status == Absent && !d.ended():
+			next = earlier(next, r.clock.end(m.Since, r.rules.Grace))
+		}
+	}
+	return next
+}
+
+// mayRest reports whether nothing happens in the room before its next deadline.
+func (r *Room[S, T, R]) mayRest() bool {
+	d := &r.record.Data
+	running := !d.ended() && (r.rules.Tick != nil || d.hasPresent())
+	waiting := len(r.delivering) > 0 || r.clock.asking
+	watched := len(r.viewers) > 0
+	return !running && !waiting && !watched && r.idle >= restAfter
+}
+
+// rest removes the room from memory until a message arrives, or the watchdog activates it.
+func (r *Room[S, T, R]) rest(until time.Time) {
+	d := &r.record.Data
+	d.Due = until
+	for i := range d.Members {
+		if d.Members[i].Status == Gone { // the player may be erased without telling this room
+			d.Members[i].Name = ""
+		}
+	}
+	r.Passivate()
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}

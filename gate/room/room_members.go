@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: MIT
+
+// The presence of a room's players, and its viewers.
+
+package room
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate"
+)
+
+var errResultInTransit = errors.New("room: a result is in transit to the player; repeat the erasure")
+
+// viewer is a client that receives the room's state.
+type viewer struct {
+	gate.Viewer
+	silence int // checks since the last heartbeat of the connected client
+}
+
+// beat records the presence of a player or a spectator, and shows the room to its client. It
+// responds only if the player has to correct its state.
+func (r *Room[S, T, R]) beat(m message) {
+	d := &r.record.Data
+	seat, seated := d.seatOf(m.Pass)
+	holdsSeat := seated && !d.Members[seat].Done
+	if m.Pass != 0 && !holdsSeat || r.show(m.From, m.Viewer) != nil {
+		send(r, m.From, message{Op: opUnknown, From: r.Ref(), Pass: m.Pass})
+		return
+	}
+	if !holdsSeat {
+		return
+	}
+	if !m.Seated {
+		send(r, m.From, message{Op: opSeated, From: r.Ref(), Pass: m.Pass, Seat: seat})
+	}
+	r.setStatus(seat, presence(!m.Viewer.IsZero()))
+}
+
+// show makes a client a viewer. A client that is not connected stays one until hideAfter, so that
+// it keeps its picture while it resumes its session.
+func (r *Room[S, T, R]) show(player troupe.Ref, who gate.Viewer) error {
+	v := r.viewers[player]
+	switch {
+	case !r.record.Data.exists():
+		return ErrNoRoom
+	case who.IsZero():
+		return nil
+	case v != nil && v.Viewer == who:
+		v.silence = 0
+		return nil
+	case v == nil && r.record.Data.indexOf(player) < 0 && r.spectators() >= r.rules.MaxSpectators:
+		return ErrFull
+	}
+	r.viewers[player] = &viewer{Viewer: who}
+	r.view.Add(who)
+	for _, s := range r.rules.Spaces {
+		s.watch(who)
+	}
+	if r.record.Data.ended() { // no tick follows
+		r.syncSpaces()
+	}
+	return nil
+}
+
+// spectators returns the number of viewers that have never had a seat.
+func (r *Room[S, T, R]) spectators() int {
+	count := len(r.viewers)
+	for _, m := range r.record.Data.Members {
+		if r.viewers[m.Player] != nil {
+			count--
+		}
+	}
+	return count
+}
+
+func (r *Room[S, T, R]) hide(player troupe.Ref) {
+	delete(r.viewers, player)
+	r.view.Remove(player)
+	for _, s := range r.rules.Spaces {
+		s.unwatch(player)
+	}
+}
+
+// setStatus changes the presence of a player who is still in the game.
+func (r *Room[S, T, R]) setStatus(seat Seat, status Status) {
+	if !r.record.Data.plays(seat) {
+		return
+	}
+	changed := r.record.Data.Members[seat].setStatus(status)
+	if changed {
+		r.reportStatus(seat)
+	}
+}
+
+// reportStatus tells the game of a new status, and ends a room that has no players left.
+func (r *Room[S, T, R]) reportStatus(seat Seat) {
+	d := &r.record.Data
+	r.changed()
+	if r.rules.Status != nil && !d.ended() {
+		r.guard(func() { r.rules.Status(seat, d.Members[seat].Status) })
+	}
+	if !slices.ContainsFunc(d.Members, func(m member) bool { return m.Status != Gone }) {
+		r.End()
+	}
+}
+
+// countSilence counts one check for each player and viewer.
+func (r *Room[S, T, R]) countSilence() {
+	for i := range r.record.Data.Members {
+		silent := r.record.Data.Members[i].fallsSilent()
+		if silent {
+			r.setStatus(Seat(i), Absent)
+		}
+	}
+	for player, v := range r.viewers {
+		v.silence++
+		if v.silence > hideAfter {
+			r.hide(player)
+		}
+	}
+}
+
+// expireGrace makes the players Gone whose grace time has passed. The game learns of the first when
+// all are Gone, so that no player wins by the order of the seats.
+func (r *Room[S, T, R]) expireGrace() {
+	var expired []Seat
+	for i := range r.record.Data.Members {
+		m := &r.record.Data.Members[i]
+		if m.Status == Absent && r.clock.passedWhileAvailable(m.Since, r.rules.Grace) {
+			m.setStatus(Gone)
+			expired = append(expired, Seat(i))
+		}
+	}
+	for _, seat := range expired {
+		r.reportStatus(seat)
+	}
+}
+
+// check returns the seat of a pass. A reply without a seat is final.
+func (r *Room[S, T, R]) check(ctx context.Context, pass int64) (*message, error) {
+	seat, ok := r.record.Data.seatOf(pass)
+	if ok && !r.record.Data.Members[seat].Done {
+		return &message{Seated: true, Seat: seat}, r.save(ctx)
+	}
+	return nil, r.fence(ctx)
+}
+
+// fence makes the lack of a seat final. Only a write excludes a late save by an earlier activation.
+func (r *Room[S, T, R]) fence(ctx context.Context) error {
+	if r.written {
+		return r.save(ctx)
+	}
+	if r.record.Data.Opened.IsZero() {
+		return r.deleteDocuments(ctx)
+	}
+	r.record.MarkDirty()
+	err := r.save(ctx)
+	r.written = err == nil
+	return err
+}
+
+// leave gives a seat up, and returns its saved result. A reply without a result is final.
+func (r *Room[S, T, R]) leave(ctx context.Context, pass int64) (*message, error) {
+	seat, ok := r.record.Data.seatOf(pass)
+	if !ok || r.record.Data.Members[seat].Done {
+		return nil, r.fence(ctx)
+	}
+	r.setStatus(seat, Gone)
+	r.decide()
+	err := r.save(ctx)
+	return &message{Outcome: r.record.Data.Members[seat].Outcome}, err
+}
+
+// erase removes a player and its name. The player gets no result, because a message would create it again.
+func (r *Room[S, T, R]) erase(ctx context.Context, player troupe.Ref) error {
+	r.hide(player)
+	i := r.record.Data.indexOf(player)
+	if i < 0 {
+		return nil
+	}
+	m := &r.record.Data.Members[i]
+	m.Name, m.Outcome, m.Done = "", nil, true
+	r.setStatus(Seat(i), Gone)
+	r.changed()
+	err := r.save(ctx)
+	if err == nil && r.delivering[Seat(i)] {
+		return errResultInTransit
+	}
+	return err
+}

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: MIT
+
+// The opening and the deletion of a room.
+
+package room
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// rememberFor is how long a deleted room refuses to open again, if the game has chosen its key.
+const rememberFor = 24 * time.Hour
+
+// open opens the room once. The reply has a Refusal only if the room is certain not to have opened.
+func (r *Room[S, T, R]) open(ctx context.Context, m message) (*message, error) {
+	if !r.record.Data.Opened.IsZero() {
+		return nil, r.save(ctx) // the save of the first call may have failed
+	}
+	err := r.reserveSeats(ctx, m)
+	if err == nil {
+		err = r.begin(ctx, m)
+	}
+	if err != nil {
+		return r.refuse(ctx, m, err)
+	}
+	err = r.record.Save(ctx)
+	if isRefusedDocument(err) {
+		return r.refuse(ctx, m, err)
+	}
+	err = errors.Join(err, r.run()) // after a failed save, the write continues
+	if err != nil {
+		return nil, err
+	}
+	r.written = true
+	for seat, e := range m.Entries {
+		send(r, e.Player, message{Op: opSeated, From: r.Ref(), Pass: e.Pass, Seat: Seat(seat)})
+	}
+	return nil, nil
+}
+
+// reserveSeats completes the entries that have no pass yet. It calls their players concurrently.
+func (r *Room[S, T, R]) reserveSeats(ctx context.Context, m message) error {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	node, request := r.Node(), message{Op: opReserve, From: r.Ref(), Matched: m.Matched}
+	errs := make([]error, len(m.Entries))
+	var calls sync.WaitGroup
+	for i := range m.Entries {
+		e := &m.Entries[i]
+		if e.Pass != 0 {
+			continue
+		}
+		calls.Go(func() {
+			reply, err := call(ctx, node, e.Player, request)
+			for _, reserved := range reply.Entries {
+				e.Pass, e.Name, e.Ticket = reserved.Pass, reserved.Name, reserved.Ticket
+			}
+			errs[i] = err
+		})
+	}
+	calls.Wait()
+	return errors.Join(errs...)
+}
+
+// begin creates the record, and lets the game set up its state.
+func (r *Room[S, T, R]) begin(ctx context.Context, m message) error {
+	now := time.Now()
+	d := record{Due: now.Add(lease), Opened: now, Mode: m.Mode, Remember: m.Remember}
+	o := Opening[T]{Mode: m.Mode, Matched: m.Matched}
+	for _, e := range m.Entries {
+		entrant := Entrant[T]{Player: e.Player, Name: e.Name, Party: e.Party}
+		err := json.Unmarshal(e.Ticket, &entrant.Ticket)
+		if err != nil {
+			return fmt.Errorf("the ticket of %v: %w", e.Player, err)
+		}
+		o.Players = append(o.Players, entrant)
+		d.Members = append(d.Members, member{Player: e.Player, Name: e.Name, Pass: e.Pass, Status: Absent, Since: now})
+	}
+	r.record.Data = d
+	r.publish()
+	if r.rules.Open == nil {
+		return nil
+	}
+	return recovered(func() error { return r.rules.Open(ctx, o) })
+}
+
+// refuse undoes an opening, and tells the players to check their seats.
+func (r *Room[S, T, R]) refuse(ctx context.Context, m message, cause error) (*message, error) {
+	r.record.Data = record{}
+	err := r.deleteDocuments(ctx)
+	for _, e := range m.Entries {
+		if e.Pass != 0 {
+			send(r, e.Player, message{Op: opUnknown, From: r.Ref(), Pass: e.Pass})
+		}
+	}
+	var coded troupe.Coder
+	if errors.As(cause, &coded) && coded.ErrorCode() != 0 {
+		return &message{Refusal: &troupe.UserError{Code: coded.ErrorCode(), Text: fmt.Sprint(coded)}}, err
+	}
+	if errors.Is(cause, troupe.ErrPanic) || isRefusedDocument(cause) {
+		r.Logger().Error("room: not opened", "error", cause)
+	} else {
+		r.Logger().Warn("room: not opened", "error", cause)
+	}
+	return &message{Refusal: ErrNotOpened}, err
+}
+
+// isRefusedDocument reports whether a save would fail again with the same state.
+func isRefusedDocument(err error) bool {
+	return errors.Is(err, orm.ErrTooLarge) || errors.Is(err, orm.ErrValue)
+}
+
+// delete removes a room that has ended and has delivered its results.
+func (r *Room[S, T, R]) delete(ctx context.Context) error {
+	for player := range r.viewers {
+		r.hide(player)
+		send(r, player, message{Op: opUnknown, From: r.Ref()})
+	}
+	err := r.deleteDocuments(ctx)
+	if !r.record.Data.exists() { // after an error, the write continues
+		r.maintenance.Stop()
+		r.Passivate()
+	}
+	return err
+}
+
+// deleteDocuments removes the record last, so that the watchdog finds a deletion that was interrupted.
+func (r *Room[S, T, R]) deleteDocuments(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
+	defer cancel()
+	if r.Doc.Exists() || r.Doc.Dirty() {
+		err := r.Doc.Delete(ctx)
+		if err != nil {
+			return err
+		}
+	}
+	var err error
+	if d := &r.record.Data; d.exists() && d.Remember {
+		*d = record{Opened: d.Opened, Due: time.Now().Add(rememberFor)}
+		err = r.record.Save(ctx)
+	} else {
+		err = r.record.Delete(ctx)
+	}
+	r.written = r.written || err == nil
+	return err
+}
+
+// wake deletes the record of a deleted room when it is due. For an open room, Start has done the work.
+func (r *Room[S, T, R]) wake(ctx context.Context) error {
+	d := &r.record.Data
+	if d.exists() || time.Now().Before(d.Due) {
+		return nil
+	}
+	return r.deleteDocuments(ctx)
+}
+
+// passivateSoon removes an actor without a room from memory, after the players of a refused opening
+// have checked their seats.
+func (r *Room[S, T, R]) passivateSoon() {
+	r.After(callTimeout, func(context.Context) {
+		if !r.record.Data.exists() {
+			r.Passivate()
+		}
+	})
+}

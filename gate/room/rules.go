@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: MIT
+
+package room
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+// A Seat identifies a player in a room. Seats count from 0 in the order of Opening.Players, and
+// never change, so a seat can index the game's slices.
+type Seat int32
+
+// Spectator is the State.Seat of a client that watches a room.
+const Spectator Seat = -1
+
+// Status is the presence of a player in a room.
+type Status int32
+
+// A player is Absent from the opening until its client receives the room.
+const (
+	Absent  Status = 0 // the client is not connected; the seat is kept for Rules.Grace
+	Present Status = 1 // the client is connected
+	Gone    Status = 2 // the player has left, was removed or erased, or has exceeded Rules.Grace; this is final
+)
+
+// Rules are the game. The functions run on the room's turn, and may change Doc.Data. If they
+// panic, the room restarts from its saved state. After five such restarts, each within five
+// minutes of the last, the room is aborted.
+type Rules[T, R any] struct {
+	// Open sets up the state of a new room, once. If it returns an error, the room does not open,
+	// and the players are free again. A UserError reaches the caller that has asked for the room.
+	Open func(ctx context.Context, o Opening[T]) error
+	// Result returns what a player gets. It is called when the player is Gone, or else after the
+	// room has ended. The value is stored as JSON until the player has applied it.
+	Result func(seat Seat) R
+
+	// Tick is called once per Every until the room ends. Missed ticks are not made up, so count
+	// ticks to measure the time of a match. A room without a tick leaves memory while no client watches it.
+	Tick func()
+	// Every is the interval of Tick and of the updates that clients receive. Defaults to 50 ms.
+	Every time.Duration
+	// Spaces synchronize values that clients interpolate. They need a Tick.
+	Spaces []Space
+	// Timeout is called when the time of Room.SetTimeout has passed.
+	Timeout func()
+	// Status is called when the presence of a player has changed, until the room ends.
+	Status func(seat Seat, status Status)
+	// Finish is called once after the room has ended for any reason, before the remaining calls of Result.
+	Finish func(aborted bool)
+
+	// Grace is how long an absent player keeps the seat. Defaults to 1 minute, and must be at least 10 s.
+	Grace time.Duration
+	// Keep is how long clients see the final state, before the room is deleted. Defaults to 1 minute.
+	Keep time.Duration
+	// MaxDuration is the time after which a room that has not ended is aborted. Defaults to
+	// 24 hours with a Tick, and to 90 days without.
+	MaxDuration time.Duration
+	// MaxSpectators defaults to 100. -1 means none.
+	MaxSpectators int
+}
+
+// Opening describes a new room.
+type Opening[T any] struct {
+	// Mode is the queue of a match, or the argument of Player.PlayPrivately or Open.
+	Mode string
+	// Matched reports that matchmaking has chosen the players.
+	Matched bool
+	// Players has 1 to 256 elements, in the order of the seats.
+	Players []Entrant[T]
+}
+
+// An Entrant is a player of a new room.
+type Entrant[T any] struct {
+	Player troupe.Ref
+	Name   string
+	// Ticket is the result of Options.Ticket. In a match, it is the ticket with which the player has searched.
+	Ticket T
+	// Party is the index of the player's party in a match, counted from 0. It is 0 in other rooms.
+	Party int
+}
+
+// Info is what clients know about a room, in addition to the game's own state. If that state has
+// a field of this type, the package keeps the field up to date. Tag it live:"all", and do not change it.
+type Info struct {
+	// Members are in the order of the seats.
+	Members []Member `orm:"-" live:"all"`
+	Mode    string   `orm:"-" live:"all"`
+	// Over reports that the room has ended. Aborted reports that it has ended without results.
+	Over    bool `orm:"-" live:"all"`
+	Aborted bool `orm:"-" live:"all"`
+	// Deadline is when Rules.Timeout is due, or zero.
+	Deadline time.Time `orm:"-" live:"all"`
+}
+
+// A Member is a player of a room, as clients see it.
+type Member struct {
+	// Name is the result of Options.Name at the opening. It is empty after the player's erasure.
+	Name   string
+	Status Status
+}
+
+// withDefaults checks the rules, and fills in their defaults.
+func (r Rules[T, R]) withDefaults() (Rules[T, R], error) {
+	longest := 90 * 24 * time.Hour
+	if r.Tick != nil {
+		longest = 24 * time.Hour
+	}
+	r.Every, r.Grace, r.Keep = cmp.Or(r.Every, 50*time.Millisecond), cmp.Or(r.Grace, time.Minute), cmp.Or(r.Keep, time.Minute)
+	r.MaxDuration, r.MaxSpectators = cmp.Or(r.MaxDuration, longest), cmp.Or(r.MaxSpectators, 100)
+	switch {
+	case r.Every < time.Millisecond:
+		return r, fmt.Errorf("%w: room.Rules.Every is %v, want at least 1ms", troupe.ErrBadConfig, r.Every)
+	case r.Grace < minGrace:
+		return r, fmt.Errorf("%w: room.Rules.Grace is %v, want at least %v", troupe.ErrBadConfig, r.Grace, minGrace)
+	case r.Keep < time.Second || r.MaxDuration < time.Second:
+		return r, fmt.Errorf("%w: room.Rules.Keep is %v and MaxDuration is %v, want at least 1s each", troupe.ErrBadConfig, r.Keep, r.MaxDuration)
+	case len(r.Spaces) > 0 && r.Tick == nil:
+		return r, fmt.Errorf("%w: room.Rules.Spaces needs a Tick", troupe.ErrBadConfig)
+	}
+	return r, nil
+}

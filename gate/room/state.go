@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: MIT
+
+package room
+
+import (
+	"slices"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/matchmaking"
+)
+
+const (
+	// keptStays is the number of past rooms, in addition to those that owe a result, that a player's erasure visits.
+	keptStays = 3
+	// maxOwed bounds the past rooms whose results a player has failed to apply.
+	maxOwed = 256
+)
+
+// State is where a player is. The player's document needs one field of this type. Tag it
+// live:"owner", so that the client can choose its screen by it. Only the package changes it.
+type State struct {
+	// Searching reports that the player waits for a match.
+	Searching bool
+	// Expired reports that the last search has ended because the player, or a member of its party, was absent.
+	Expired bool
+	// Kind and Room are the kind and the key of the room that the client receives, or empty. They stay
+	// set after the result, until the player leaves or searches, or the room is deleted.
+	Kind string
+	Room string
+	// Seat is the player's seat in that room, or Spectator.
+	Seat Seat
+	// Playing reports that the player holds that seat, and has not received its result.
+	Playing bool
+	Party   Party
+
+	// Stored is exported only to be stored.
+	Stored stored `live:"-" troupe:"-"`
+}
+
+// A Party is a group of friends who have gathered by an invitation code. The zero value is no party.
+type Party struct {
+	// Code is the invitation code.
+	Code string
+	// Members are in the order of joining. The first is the leader. The list is not stored, so it is
+	// empty for a moment after the player's actor has restarted.
+	Members []PartyMember `orm:"-" live:"owner"`
+}
+
+// A PartyMember is a player of a party.
+type PartyMember struct {
+	// ID identifies the member for Player.RemoveFromParty.
+	ID   int32
+	Name string
+	// Self marks the player whose State this is.
+	Self bool
+	// Present reports that the member's client is connected, and Busy that the member is searching or playing.
+	Present bool
+	Busy    bool
+}
+
+// stored is the part of State that clients do not see.
+type stored struct {
+	Search matchmaking.State
+	// Room is the room that the player has reserved a seat in, plays in or watches.
+	Room troupe.Ref
+	// Pass proves the player's seat in Room. It is 0 without a seat.
+	Pass int64
+	Past []stay
+}
+
+// A stay is a seat that the player has held.
+type stay struct {
+	Room troupe.Ref
+	// Pass is 0 once the result is applied.
+	Pass int64
+}
+
+// isFree reports whether the player has neither a seat nor a search.
+func (s *State) isFree() bool { return s.Stored.Pass == 0 && !s.Stored.Search.Waiting() }
+
+// isReserved reports whether the player has reserved a seat, and does not know yet whether the room has opened.
+func (s *State) isReserved() bool { return s.Stored.Pass != 0 && !s.Playing }
+
+// owing returns the index in Past of the stay whose result has not been applied, or -1.
+func (s *stored) owing(pass int64) int {
+	return slices.IndexFunc(s.Past, func(past stay) bool { return past.Pass == pass && pass != 0 })
+}
+
+// remember adds a stay to Past, and removes the oldest that exceed the limits. It returns those that still owed a result.
+func (s *stored) remember(next stay) (dropped []stay) {
+	all := append(s.Past, next)
+	s.Past = nil
+	owed, settled := 0, 0
+	for _, past := range slices.Backward(all) {
+		switch {
+		case past.Pass == 0 && settled < keptStays:
+			settled++
+			s.Past = append(s.Past, past)
+		case past.Pass != 0 && owed < maxOwed:
+			owed++
+			s.Past = append(s.Past, past)
+		case past.Pass != 0:
+			dropped = append(dropped, past)
+		}
+	}
+	slices.Reverse(s.Past)
+	return dropped
+}

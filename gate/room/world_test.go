@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: MIT
+
+package room_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/gate/live"
+	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/gate/room/internal/cards/bots"
+	"github.com/troupe-go/troupe/matchmaking"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/server"
+	"github.com/troupe-go/troupe/troupetest"
+)
+
+const partyGrace = 5 * time.Minute
+
+// assembly has the queues "table" for two players, and "race" for three.
+func assembly(int) server.Config {
+	rule := func(queue string, waiting []matchmaking.Party[cards.Ticket]) [][]matchmaking.Party[cards.Ticket] {
+		size := map[string]int{"table": 2, "race": 3}[queue]
+		return matchmaking.ByRating[cards.Ticket](nil, matchmaking.RatingRule{Size: size})(queue, waiting)
+	}
+	begin := func(ctx context.Context, node *troupe.Node, match matchmaking.Match[cards.Ticket]) error {
+		return room.Begin[cards.Ticket](match.Queue)(ctx, node, match)
+	}
+	return server.Config{
+		Kinds: []troupe.Kind{troupe.Virtual[cards.Player]("player"), troupe.Virtual[cards.Table]("table"), troupe.Virtual[cards.Race]("race")},
+		Documents: []*orm.Type{
+			orm.Document[cards.PlayerData]("player"), orm.Document[cards.TableData]("cards"), orm.Document[cards.RaceData]("race"),
+		},
+		Parts: []server.Part{
+			gate.Part(gate.PartConfig{Authenticate: noLogin}),
+			room.Part(room.Config{MaxParty: 3, PartyGrace: partyGrace}),
+			matchmaking.Part(matchmaking.Config[cards.Ticket]{Rule: rule, Begin: begin, MaxParty: 2}),
+		},
+	}
+}
+
+// A world is a cluster with the games of package cards.
+type world struct {
+	*gatetest.Cluster
+	t     *testing.T
+	store *ormtest.Memory
+	down  atomic.Bool // the database refuses writes
+	log   logBuffer
+}
+
+// inWorld runs a test in virtual time.
+func inWorld(t *testing.T, nodes int, test func(t *testing.T, w *world)) {
+	t.Helper()
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := &world{t: t, store: ormtest.NewMemory()}
+		w.store.Before = w.beforeSave
+		w.Cluster = gatetest.Start(t, troupetest.Config{
+			Nodes: nodes, Server: assembly, Store: w.store, Disk: nodes == 1, TTL: ttlOf(nodes),
+			Logger: slog.New(slog.NewTextHandler(&w.log, &slog.HandlerOptions{Level: slog.LevelWarn})),
+		})
+		t.Cleanup(func() {
+			w.down.Store(false)
+			if t.Failed() {
+				t.Log(w.log.String())
+			}
+		})
+		test(t, w)
+	})
+}
+
+// ttlOf spares a single node the renewals of a short lease, which dominate long tests.
+func ttlOf(nodes int) time.Duration {
+	if nodes == 1 {
+		return time.Minute
+	}
+	return 3 * time.Second
+}
+
+func (w *world) beforeSave(context.Context, []orm.Group) error {
+	if w.down.Load() {
+		return errors.New("the database is down")
+	}
+	return nil
+}
+
+type logBuffer struct {
+	mu   sync.Mutex
+	text bytes.Buffer
+}
+
+func (l *logBuffer) Write(line []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.Write(line)
+}
+
+func (l *logBuffer) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.String()
+}
+
+func (w *world) loggedError(message string) bool {
+	return strings.Contains(w.log.String(), `level=ERROR msg="`+message+`"`)
+}
+
+// within waits until a condition holds.
+func (w *world) within(limit time.Duration, what string, holds func() bool) {
+	w.t.Helper()
+	step := max(limit/200, 10*time.Millisecond)
+	for begun := time.Now(); !holds(); time.Sleep(step) {
+		require.Less(w.t, time.Since(begun), limit, what)
+	}
+}
+
+func (w *world) call(ref troupe.Ref, method string, args ...any) error {
+	return w.Node(0).Call(w.t.Context(), ref, method, nil, args...)
+}
+
+// open opens a room by the game's own call.
+func (w *world) open(kind, key, mode string, players ...int64) error {
+	var refs []troupe.Ref
+	for _, id := range players {
+		refs = append(refs, playerRef(id))
+	}
+	return room.Open(w.t.Context(), w.Node(0), troupe.Name(kind, key), mode, refs...)
+}
+
+// stored returns a player's saved document.
+func (w *world) stored(id int64) (data cards.PlayerData) {
+	_, err := w.Server(0).DB().Read(w.t.Context(), playerRef(id), &data)
+	require.NoError(w.t, err)
+	return data
+}
+
+// rooms returns the number of stored states of rooms.
+func (w *world) rooms() int { return len(w.store.Documents("race")) + len(w.store.Documents("cards")) }
+
+func playerRef(id int64) troupe.Ref { return troupe.ID("player", id) }
+
+// A bot is a player's client.
+type bot struct {
+	bots.PlayerClient
+	id      int64
+	session *client.Client
+	table   bots.TableClient
+	race    bots.RaceClient
+
+	mu      sync.Mutex
+	mirrors struct {
+		player live.Mirror[bots.PlayerDataState]
+		table  live.Mirror[bots.TableDataState]
+		race   live.Mirror[bots.RaceDataState]
+		cars   live.SpaceMirror[bots.CarState]
+	}
+}
+
+func (w *world) connect(id int64) *bot {
+	b := &bot{id: id}
+	b.session = w.Dial(playerRef(id), client.Config{OnPush: func(push client.Push) {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		m := &b.mirrors
+		for _, take := range []func(int32, []byte) (bool, error){m.player.Take, m.table.Take, m.race.Take, m.cars.Take} {
+			_, err := take(push.Event, push.Data)
+			assert.NoError(w.t, err)
+		}
+	}})
+	b.PlayerClient, b.table, b.race = bots.NewPlayerClient(b.session), bots.NewTableClient(b.session), bots.NewRaceClient(b.session)
+	return b
+}
+
+// seat connects players, and opens a room for them.
+func (w *world) seat(kind, mode string, ids ...int64) (players []*bot) {
+	w.t.Helper()
+	for _, id := range ids {
+		players = append(players, w.connect(id))
+	}
+	require.NoError(w.t, w.open(kind, "first", mode, ids...))
+	time.Sleep(500 * time.Millisecond)
+	return players
+}
+
+// copyOf returns a deep copy of a mirror's state, whose collections change in place.
+func copyOf[T any](b *bot, state *T) (out T) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	data, _ := json.Marshal(state) // the states have only plain values
+	_ = json.Unmarshal(data, &out)
+	return out
+}
+
+func (b *bot) me() bots.PlayerDataState       { return copyOf(b, &b.mirrors.player.State) }
+func (b *bot) seesTable() bots.TableDataState { return copyOf(b, &b.mirrors.table.State) }
+func (b *bot) seesRace() bots.RaceDataState   { return copyOf(b, &b.mirrors.race.State) }
+
+// cars returns the positions that the client sees, by seat.
+func (b *bot) cars() map[int32]float32 {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	positions := map[int32]float32{}
+	for car := range b.mirrors.cars.All() {
+		positions[car.State.Seat] = car.State.X
+	}
+	return positions
+}
+
+// status returns the presence of a seat in a race.
+func (b *bot) status(seat int) room.Status {
+	return room.Status(b.seesRace().Room.Members[seat].Status)
+}
+
+// requireRefused checks the code that a client has received.
+func requireRefused(t *testing.T, err error, want *troupe.UserError) {
+	t.Helper()
+	var status *client.StatusError
+	require.ErrorAs(t, err, &status)
+	require.Equal(t, want.Code, status.User, "got %v, want %v", err, want)
+	require.Equal(t, want.Text, status.Text)
+}
+
+func noLogin(context.Context, *http.Request) (gate.Identity, error) {
+	return gate.Identity{}, errors.New("the tests sign their own tokens")
+}
