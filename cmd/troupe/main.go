@@ -41,6 +41,8 @@
 //	//troupe:client            clients may call it through the gateway
 //	//troupe:level 3           with client: only clients of this level or higher
 //	//troupe:system            only gm and system nodes may call it
+//	//troupe:atomic            its changes are saved before the reply, or rolled back if it fails
+//	//troupe:override          it replaces an inherited handler on purpose
 //	//troupe:durable           it also accepts durable messages
 //	//troupe:step              it can be a step of a transaction or a job
 //	//troupe:job               with step: operators can start jobs only with such steps
@@ -181,7 +183,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	if err != nil {
 		return 2
 	}
-	if err := gen.Run(ctx, options, stdout); err != nil {
+	if err := gen.Run(ctx, options, stdout, stderr); err != nil {
 		fmt.Fprintln(stderr, err)
 		return 1
 	}

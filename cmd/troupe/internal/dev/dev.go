@@ -129,11 +129,16 @@ func (d *session) watch(ctx context.Context) {
 func (d *session) update(ctx context.Context, before snapshot, edited []string) snapshot {
 	d.say("building %s", d.pkg)
 	var built snapshot
+	var warnings string // a repeated generation does not print them again
 	changes, editRepeats := changeCounts{}, 0
 	for repeat := 0; ; repeat++ {
 		began := time.Now()
-		output, err := d.goCommand(ctx, "generate", "./...")
+		output, err := d.generate(ctx)
 		generated := d.sources.scan()
+		if err == nil && output != "" && output != warnings {
+			warnings = output
+			fmt.Fprintln(d.stderr, warnings)
+		}
 		switch {
 		case err != nil:
 			// The correction of a failed generator may be in a package that is new.
@@ -232,16 +237,34 @@ func (d *session) listPackages(ctx context.Context) (output string, err error) {
 	return "", nil
 }
 
+// generate runs the generators and returns their warnings, or with an error all of their output.
+func (d *session) generate(ctx context.Context) (string, error) {
+	stdout, stderr, err := d.runGo(ctx, "generate", "./...")
+	if err != nil {
+		return strings.TrimSpace(stdout + stderr), err
+	}
+	return strings.TrimSpace(stderr), nil
+}
+
+// goCommand returns the standard output of the go command, or with an error all of its output.
 func (d *session) goCommand(ctx context.Context, args ...string) (string, error) {
+	stdout, stderr, err := d.runGo(ctx, args...)
+	if err != nil {
+		return strings.TrimSpace(stdout + stderr), err
+	}
+	return strings.TrimSpace(stdout), nil
+}
+
+func (d *session) runGo(ctx context.Context, args ...string) (stdout, stderr string, err error) {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.WaitDelay = d.sources.dir, time.Second
 	var problems strings.Builder
 	cmd.Stderr = &problems
 	output, err := cmd.Output()
 	if err != nil {
-		return strings.TrimSpace(string(output) + problems.String()), fmt.Errorf("go %s: %w", args[0], err)
+		err = fmt.Errorf("go %s: %w", args[0], err)
 	}
-	return strings.TrimSpace(string(output)), nil
+	return string(output), problems.String(), err
 }
 
 // restart replaces the server, unless its program is the same.

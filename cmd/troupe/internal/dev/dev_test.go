@@ -269,3 +269,13 @@ func TestKilledCommandStopsItsServer(t *testing.T) {
 		command.Wait()
 	}
 }
+
+func TestWarningsOfGeneratorsAreShownOnce(t *testing.T) {
+	runs, output := updateWithGenerator(t, t.TempDir(), "echo progress; echo 'a.go:3:1: warning: hidden handler' >&2")
+	if runs < 2 {
+		t.Fatalf("%d runs, want a repeated generation", runs)
+	}
+	if strings.Count(output, "a.go:3:1: warning: hidden handler\n") != 1 || strings.Contains(output, "progress") {
+		t.Errorf("want the warning once, and no standard output:\n%s", output)
+	}
+}

@@ -24,6 +24,13 @@ func TestErrorsPointAtTheSource(t *testing.T) {
 	if !errors.As(err, &errs) {
 		t.Fatalf("got %v, want load.Errors", err)
 	}
+	w.compareWithComments(errs)
+}
+
+// compareWithComments compares the reports with the "want" comments of bad.go.
+func (w workspace) compareWithComments(errs load.Errors) {
+	t := w.T
+	t.Helper()
 	want := make(map[int]string)
 	for i, line := range strings.Split(w.read("bad.go"), "\n") {
 		if m := wantComment.FindStringSubmatch(line); m != nil {

@@ -85,12 +85,12 @@ func appendNames(list *[]string) func(string) error {
 // ErrNothing is returned when no package has an actor.
 var ErrNothing = errors.New("no type of these packages embeds troupe.Actor")
 
-// Run executes the command. Listings go to w.
-func Run(ctx context.Context, o Options, w io.Writer) error {
+// Run executes the command. Listings go to stdout, and warnings to stderr.
+func Run(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 	if len(o.Patterns) == 0 {
 		o.Patterns = []string{"."}
 	}
-	pkgs, err := load.Packages(ctx, o.Dir, o.Patterns...)
+	pkgs, err := load.Packages(ctx, stderr, o.Dir, o.Patterns...)
 	if err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func Run(ctx context.Context, o Options, w io.Writer) error {
 		files = append(files, more...)
 	}
 	if o.List {
-		return list(w, pkgs)
+		return list(stdout, pkgs)
 	}
 	clients, err := clientFiles(pkgs, o)
 	if err != nil {

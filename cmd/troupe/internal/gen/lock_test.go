@@ -58,7 +58,7 @@ func TestSchemaLock(t *testing.T) {
 		}
 		w.replace(filepath.Join(folder(i), file), edit.from, edit.to)
 	}
-	packages, err := load.Packages(context.Background(), w.dir, "./edit...")
+	packages, err := load.Packages(context.Background(), t.Output(), w.dir, "./edit...")
 	check(t, err)
 	if len(packages) != len(edits) { // they come in the order of their paths
 		t.Fatalf("got %d packages, want %d", len(packages), len(edits))

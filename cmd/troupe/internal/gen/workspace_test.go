@@ -102,7 +102,7 @@ func (w workspace) gen(args ...string) (string, error) {
 	var out bytes.Buffer
 	options, err := gen.ParseFlags(append([]string{"-dir", w.dir}, args...), &out)
 	check(w, err)
-	err = gen.Run(context.Background(), options, &out)
+	err = gen.Run(context.Background(), options, &out, &out)
 	return out.String(), err
 }
 

@@ -4,6 +4,7 @@ package load
 
 import (
 	"go/types"
+	"iter"
 	"strings"
 )
 
@@ -20,12 +21,8 @@ var lifecycle = map[string]string{
 // embedsActor reports whether t is a struct that embeds troupe.Actor, by itself or
 // through the structs that it embeds.
 func embedsActor(t types.Type) bool {
-	st, ok := t.Underlying().(*types.Struct)
-	if !ok {
-		return false
-	}
-	for i := range st.NumFields() {
-		if f := st.Field(i); f.Embedded() && (isActor(pointee(f.Type())) || embedsActor(f.Type())) {
+	for _, f := range embeddedFields(t) {
+		if isActor(pointee(f.Type())) || embedsActor(f.Type()) {
 			return true
 		}
 	}
@@ -35,6 +32,18 @@ func embedsActor(t types.Type) bool {
 func isActor(t types.Type) bool {
 	named, ok := types.Unalias(t).(*types.Named)
 	return ok && isTroupe(named.Obj(), "Actor")
+}
+
+// embeddedFields yields the embedded fields of t with their indexes. It yields nothing if t is not a struct.
+func embeddedFields(t types.Type) iter.Seq2[int, *types.Var] {
+	return func(yield func(int, *types.Var) bool) {
+		st, ok := t.Underlying().(*types.Struct)
+		for i := 0; ok && i < st.NumFields(); i++ {
+			if f := st.Field(i); f.Embedded() && !yield(i, f) {
+				return
+			}
+		}
+	}
 }
 
 // pointee returns what t points to, or t.

@@ -26,6 +26,8 @@ type directives struct {
 	noHistory bool
 	job       bool
 	support   bool
+	override  bool
+	without   []string // directives of the overridden handler that the method drops on purpose
 	secret    []string // parameters
 	message   bool
 	view      int32  // number of a view, 0: none
@@ -80,6 +82,16 @@ func (d *directives) apply(name string, args []string) (err error) {
 		d.atomic = true
 		if len(args) > 0 {
 			return fmt.Errorf("//troupe:atomic takes no arguments")
+		}
+	case "override":
+		d.override = true
+		if len(args) == 0 {
+			return nil
+		}
+		d.without = append(d.without, args[1:]...)
+		unknown := slices.ContainsFunc(d.without, func(name string) bool { return !slices.Contains(keptDirectives, name) })
+		if args[0] != "without" || len(args) == 1 || unknown {
+			return fmt.Errorf("//troupe:override takes no arguments, or the word without followed by any of %s", strings.Join(keptDirectives, ", "))
 		}
 	case "job", "support":
 		if len(args) > 0 {

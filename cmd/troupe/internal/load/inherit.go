@@ -34,11 +34,7 @@ func inheritedComments(ctx context.Context, dir string, scanners []*scanner) (ma
 	paths := make(map[string]bool)
 	for _, s := range scanners {
 		for _, obj := range s.actors() {
-			for _, fn := range s.exportedMethods(obj.Type().(*types.Named)) {
-				if fn.Pkg() != s.pkg.Types {
-					paths[fn.Pkg().Path()] = true
-				}
-			}
+			s.addMethodPackages(paths, obj.Type(), make(map[*types.Var]bool))
 		}
 	}
 	if len(paths) == 0 {
@@ -60,6 +56,21 @@ func inheritedComments(ctx context.Context, dir string, scanners []*scanner) (ma
 		}
 	}
 	return comments, nil
+}
+
+// addMethodPackages adds the other packages that declare methods of t, including the methods that t hides.
+func (s *scanner) addMethodPackages(paths map[string]bool, t types.Type, seen map[*types.Var]bool) {
+	for _, fn := range s.exportedMethods(t) {
+		if fn.Pkg() != s.pkg.Types {
+			paths[fn.Pkg().Path()] = true
+		}
+	}
+	for _, f := range embeddedFields(t) {
+		if f.Pkg() == s.pkg.Types && !seen[f.Origin()] { // embedded pointers can form a cycle
+			seen[f.Origin()] = true
+			s.addMethodPackages(paths, pointee(f.Type()), seen)
+		}
+	}
 }
 
 // actors returns the types of the package that embed troupe.Actor.

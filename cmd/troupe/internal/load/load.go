@@ -12,6 +12,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"io"
 	"path/filepath"
 	"sort"
 	"strings"
@@ -77,17 +78,17 @@ const (
 // order of their paths. Generated files are
 // read as if they were empty, so a stale one does no harm. Type errors are
 // ignored unless they hide a handler's signature, for code may use names that
-// are yet to be generated.
-func Packages(ctx context.Context, dir string, patterns ...string) ([]*model.Package, error) {
+// are yet to be generated. Warnings go to w, one per line.
+func Packages(ctx context.Context, w io.Writer, dir string, patterns ...string) ([]*model.Package, error) {
 	loaded, fset, err := loadTypes(ctx, dir, patterns)
 	if err != nil {
 		return nil, err
 	}
-	var errs Errors
+	var errs, warnings Errors
 	var scanners []*scanner
 	for _, pkg := range loaded {
 		if len(pkg.GoFiles) > 0 { // none if there are only tests
-			scanners = append(scanners, &scanner{pkg: pkg, fset: fset, errs: &errs})
+			scanners = append(scanners, &scanner{pkg: pkg, fset: fset, errs: &errs, warnings: &warnings})
 		}
 	}
 	inherited, err := inheritedComments(ctx, dir, scanners)
@@ -116,6 +117,9 @@ func Packages(ctx context.Context, dir string, patterns ...string) ([]*model.Pac
 		if len(p.Kinds)+len(p.Messages)+len(p.Views)+len(p.Documents) > 0 || !p.Palette.Empty() {
 			found = append(found, p)
 		}
+	}
+	if text := warnings.result(); text != nil {
+		fmt.Fprintln(w, text)
 	}
 	if err := errs.result(); err != nil {
 		return nil, err

@@ -10,10 +10,12 @@ import (
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
 )
 
+var methodDirectives = []string{"client", "level", "system", "max", "durable", "step", "nohistory", "secret", "ignore", "job", "support", "atomic", "override"}
+
 // method describes a handler, or returns nil and reports why fn is none.
 func (s *scanner) method(k *model.Kind, fn *types.Func) *model.Method {
 	pos := s.position(fn.Pos())
-	d, err := parseDirectives(s.comment(fn), "client", "level", "system", "max", "durable", "step", "nohistory", "secret", "ignore", "job", "support", "atomic")
+	d, err := parseDirectives(s.comment(fn), methodDirectives...)
 	if err != nil {
 		s.errs.add(pos, "%s.%s: %v", k.Type, fn.Name(), err)
 		return nil

@@ -6,18 +6,15 @@ package load
 
 import (
 	"go/types"
+	"slices"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
 )
 
 // embedsFromRoom reports whether t embeds the named type of package room, directly or through other structs.
 func embedsFromRoom(t types.Type, name string) bool {
-	st, ok := t.Underlying().(*types.Struct)
-	if !ok {
-		return false
-	}
-	for f := range st.Fields() {
-		if f.Embedded() && (isNamed(pointee(f.Type()), model.RoomPath, name) || embedsFromRoom(f.Type(), name)) {
+	for _, f := range embeddedFields(t) {
+		if isNamed(pointee(f.Type()), model.RoomPath, name) || embedsFromRoom(f.Type(), name) {
 			return true
 		}
 	}
@@ -26,13 +23,10 @@ func embedsFromRoom(t types.Type, name string) bool {
 
 // carrierNumber returns the fixed method number of a carrier, and 0 for any other method.
 func carrierNumber(fn *types.Func) int32 {
-	if !isNamed(pointee(fn.Signature().Recv().Type()), model.RoomPath, "Player") {
-		return 0
-	}
-	switch fn.Name() {
-	case "RoomCall":
+	switch {
+	case isMethodOfRoom(fn, "Player", "RoomCall"):
 		return model.RoomCallNumber
-	case "RoomSend":
+	case isMethodOfRoom(fn, "Player", "RoomSend"):
 		return model.RoomSendNumber
 	}
 	return 0
@@ -50,4 +44,46 @@ func (s *scanner) makeCommand(k *model.Kind, m *model.Method, sig *types.Signatu
 			k.Type, m.Name)
 	}
 	m.Command, m.Access = true, model.Server
+}
+
+// roomPlumbing names the handlers of package room that a game must not hide, by the type that declares them.
+var roomPlumbing = map[string][]string{
+	"Room":   {model.RoomDispatcher, "RoomMessage"},
+	"Player": {"RoomCall", "RoomSend", "RoomMessage"},
+}
+
+func isRoomPlumbing(fn *types.Func) bool {
+	return isMethodOfRoom(fn, "Room", roomPlumbing["Room"]...) || isMethodOfRoom(fn, "Player", roomPlumbing["Player"]...)
+}
+
+// isMethodOfRoom reports whether obj is one of the named methods of a type of package room.
+func isMethodOfRoom(obj types.Object, receiver string, names ...string) bool {
+	fn, ok := obj.(*types.Func)
+	if !ok || fn.Signature().Recv() == nil {
+		return false
+	}
+	return slices.Contains(names, fn.Name()) && isNamed(pointee(fn.Signature().Recv().Type()), model.RoomPath, receiver)
+}
+
+// checkRoomWiring checks a kind that embeds room.Room or room.Player.
+func (s *scanner) checkRoomWiring(named *types.Named) {
+	for _, base := range []string{"Room", "Player"} {
+		if embedsFromRoom(named, base) {
+			s.checkRoomPlumbing(named, base)
+		}
+	}
+}
+
+func (s *scanner) checkRoomPlumbing(named *types.Named, base string) {
+	for _, name := range roomPlumbing[base] {
+		found, _, _ := types.LookupFieldOrMethod(named, true, s.pkg.Types, name)
+		if isMethodOfRoom(found, base, name) {
+			continue
+		}
+		pos := named.Obj().Pos()
+		if found != nil && found.Pkg() == s.pkg.Types {
+			pos = found.Pos()
+		}
+		s.errs.add(s.position(pos), "%s.%s hides a handler that room.%s uses internally, and that cannot be overridden; rename it", named.Obj().Name(), name, base)
+	}
 }

@@ -19,9 +19,10 @@ import (
 
 // scanner turns one loaded package into its model.
 type scanner struct {
-	pkg  *packages.Package
-	fset *token.FileSet
-	errs *Errors
+	pkg      *packages.Package
+	fset     *token.FileSet
+	errs     *Errors
+	warnings *Errors
 
 	docs      map[token.Pos]*ast.CommentGroup  // by position of the declared name
 	inherited map[methodName]*ast.CommentGroup // of methods of other packages
@@ -60,6 +61,7 @@ func (s *scanner) scan() *model.Package {
 		}
 	}
 	s.checkDeclarations(p.Kinds)
+	s.checkOverrides()
 	for _, m := range s.messages {
 		p.Messages = append(p.Messages, m)
 	}
@@ -117,6 +119,7 @@ func (s *scanner) kind(obj *types.TypeName) *model.Kind {
 		k.Name = strings.ToLower(k.Type)
 	}
 	s.checkActor(named)
+	s.checkRoomWiring(named)
 	for _, fn := range s.exportedMethods(named) {
 		if m := s.method(k, fn); m != nil {
 			k.Methods = append(k.Methods, m)
@@ -169,16 +172,27 @@ func hasMethod(named *types.Named, name string) bool {
 	return false
 }
 
+// isCandidate reports whether a method could be a handler by its name and package.
+func isCandidate(fn *types.Func) bool {
+	if !fn.Exported() || fn.Pkg() == nil { // the method of an embedded error has no package
+		return false
+	}
+	return fn.Pkg().Path() != model.TroupePath && lifecycle[fn.Name()] == ""
+}
+
 // exportedMethods returns the methods that *T has by itself or from embedded
 // types other than troupe's, in order of the source: by package, name of the
 // file and place in it. Positions in the file set alone would not do, since
 // packages.Load parses files in parallel.
-func (s *scanner) exportedMethods(named *types.Named) []*types.Func {
-	set := types.NewMethodSet(types.NewPointer(named))
+func (s *scanner) exportedMethods(t types.Type) []*types.Func {
+	if !types.IsInterface(t) {
+		t = types.NewPointer(t)
+	}
+	set := types.NewMethodSet(t)
 	var fns []*types.Func
 	for i := range set.Len() {
 		fn := set.At(i).Obj().(*types.Func)
-		if fn.Exported() && fn.Pkg().Path() != model.TroupePath && lifecycle[fn.Name()] == "" {
+		if isCandidate(fn) {
 			fns = append(fns, fn)
 		}
 	}
