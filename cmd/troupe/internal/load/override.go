@@ -92,7 +92,7 @@ func (s *scanner) checkMethodOverride(named *types.Named, method *types.Func, h 
 	}
 	where := named.Obj().Name() + "." + method.Name()
 	decl := s.funcDecl(method)
-	if !d.override && !s.refersTo(decl, h.fn) {
+	if !d.override && !slices.Contains(s.usedFuncs(decl), h.fn.Origin()) {
 		s.wiring(named, method.Pos(), "%s hides the inherited handler %v; rename it, call %s%[2]v in it, or add the line //troupe:override to replace the handler",
 			where, h, receiverPrefix(decl))
 		return
@@ -142,34 +142,23 @@ func directiveLine(group *ast.CommentGroup, name string) string {
 // wiring reports forgotten wiring in a type. It is an error only with package room, because other such
 // code was valid in a release.
 func (s *scanner) wiring(named *types.Named, pos token.Pos, format string, args ...any) {
-	if embedsFromRoom(named, "Room") || embedsFromRoom(named, "Player") {
+	if embeddedFromRoom(named, "Room") != nil || embeddedFromRoom(named, "Player") != nil {
 		s.errs.add(s.position(pos), format, args...)
 		return
 	}
 	s.warnings.add(s.position(pos), "warning: %s", fmt.Sprintf(format, args...))
 }
 
-// funcDecl returns the declaration of a method of the package.
-func (s *scanner) funcDecl(method *types.Func) *ast.FuncDecl {
+// funcDecl returns the declaration of a function or method of the package, or an empty one.
+func (s *scanner) funcDecl(fn *types.Func) *ast.FuncDecl {
 	for _, file := range s.pkg.Syntax {
 		for _, decl := range file.Decls {
-			if fn, ok := decl.(*ast.FuncDecl); ok && fn.Name.Pos() == method.Pos() {
-				return fn
+			if d, ok := decl.(*ast.FuncDecl); ok && d.Name.Pos() == fn.Pos() {
+				return d
 			}
 		}
 	}
-	return &ast.FuncDecl{Name: ast.NewIdent(method.Name()), Type: new(ast.FuncType)}
-}
-
-// refersTo reports whether the code under node uses fn.
-func (s *scanner) refersTo(node ast.Node, fn *types.Func) bool {
-	for n := range ast.Preorder(node) {
-		id, _ := n.(*ast.Ident)
-		if used, ok := s.pkg.TypesInfo.Uses[id].(*types.Func); ok && used.Origin() == fn.Origin() {
-			return true
-		}
-	}
-	return false
+	return &ast.FuncDecl{Name: ast.NewIdent(fn.Name()), Type: new(ast.FuncType)}
 }
 
 // receiverPrefix returns "p." for a method with the receiver p, and "" if the receiver has no name.

@@ -11,14 +11,17 @@ import (
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
 )
 
-// embedsFromRoom reports whether t embeds the named type of package room, directly or through other structs.
-func embedsFromRoom(t types.Type, name string) bool {
+// embeddedFromRoom returns the named type of package room that t embeds, directly or through other structs, or nil.
+func embeddedFromRoom(t types.Type, name string) *types.Named {
 	for _, f := range embeddedFields(t) {
-		if isNamed(pointee(f.Type()), model.RoomPath, name) || embedsFromRoom(f.Type(), name) {
-			return true
+		if target := pointee(f.Type()); isNamed(target, model.RoomPath, name) {
+			return types.Unalias(target).(*types.Named)
+		}
+		if found := embeddedFromRoom(f.Type(), name); found != nil {
+			return found
 		}
 	}
-	return false
+	return nil
 }
 
 // carrierNumber returns the fixed method number of a carrier, and 0 for any other method.
@@ -67,9 +70,10 @@ func isMethodOfRoom(obj types.Object, receiver string, names ...string) bool {
 
 // checkRoomWiring checks a kind that embeds room.Room or room.Player.
 func (s *scanner) checkRoomWiring(named *types.Named) {
-	for _, base := range []string{"Room", "Player"} {
-		if embedsFromRoom(named, base) {
-			s.checkRoomPlumbing(named, base)
+	for _, name := range []string{"Room", "Player"} {
+		if base := embeddedFromRoom(named, name); base != nil {
+			s.checkRoomPlumbing(named, name)
+			s.checkRoomStart(named, base)
 		}
 	}
 }

@@ -113,7 +113,7 @@ func (s *scanner) kind(obj *types.TypeName) *model.Kind {
 		s.errs.add(pos, "%s: generic actor types are not supported; declare a type for each instance, or mark it //troupe:ignore", obj.Name())
 		return nil
 	}
-	k := &model.Kind{Type: obj.Name(), Room: embedsFromRoom(named, "Room"), Pos: pos}
+	k := &model.Kind{Type: obj.Name(), Room: embeddedFromRoom(named, "Room") != nil, Pos: pos}
 	s.nameKind(k, obj, &d, pos)
 	if k.Name == "" {
 		k.Name = strings.ToLower(k.Type)
