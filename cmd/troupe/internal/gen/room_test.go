@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: MIT
+
+package gen_test
+
+import (
+	"errors"
+	"strconv"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/txtar"
+
+	"github.com/troupe-go/troupe/cmd/troupe/internal/load"
+)
+
+// Package gate/conversations runs the generated code of a room with the clients of all languages.
+
+func TestRoomErrorsPointAtTheSource(t *testing.T) {
+	t.Parallel()
+	w := newWorkspace(t, parseArchive(t, "room_errors.txtar").Files)
+	_, err := w.gen(".")
+	var errs load.Errors
+	if !errors.As(err, &errs) {
+		t.Fatalf("got %v, want load.Errors", err)
+	}
+	w.compareWithComments(errs)
+}
+
+const roomGame = `package game
+
+import (
+	"context"
+
+	"github.com/troupe-go/troupe/gate/room"
+)
+
+type Data struct{ At room.State }
+
+type Player struct{ room.Player[Data, int, int] }
+
+func (p *Player) OnActivate(ctx context.Context) error { return p.Start(ctx, room.Options[int, int]{}) }
+
+type Lobby struct{ room.Room[struct{}, int, int] }
+
+func (l *Lobby) OnActivate(ctx context.Context) error { return l.Start(ctx, room.Rules[int, int]{}) }
+`
+
+// TestCarriersKeepTheirNumbers also compiles a room without commands.
+func TestCarriersKeepTheirNumbers(t *testing.T) {
+	long(t)
+	t.Parallel()
+	w := newWorkspace(t, []txtar.File{{Name: "game.go", Data: []byte(roomGame)}})
+	w.mustGen("-ts", "game.ts", ".")
+	w.goVet(".")
+	for _, hidden := range []string{"roomCall", "RoomSend", "LobbyClient", "CommandCaller"} {
+		if strings.Contains(w.read("game.ts"), hidden) {
+			t.Errorf("the client has %s", hidden)
+		}
+	}
+
+	players := strings.Count(w.mustGen("-list", "."), "\nplayer ")
+	w.write("game.go", roomGame+"\nfunc (p *Player) Buy(context.Context) error { return nil }\n")
+	list := strings.Join(strings.Fields(w.mustGen("-list", ".")), " ")
+	next := strconv.Itoa(players - 1) // two of the handlers are carriers
+	for _, want := range []string{"player RoomCall 16382 client", "player RoomSend 16383 client", "player Buy " + next + " server"} {
+		if !strings.Contains(list, want) {
+			t.Errorf("no %q in\n%s", want, list)
+		}
+	}
+
+	// A player that has left package room can return to it.
+	w.write("game.go", "package game\n\nimport \"github.com/troupe-go/troupe\"\n\ntype Player struct{ troupe.Actor }\n")
+	w.mustGen("-accept", ".")
+	w.write("game.go", roomGame)
+	w.mustGen(".")
+	w.mustGen("-check", ".")
+	if lock := w.read("troupe.lock.json"); strings.Contains(lock, "16384") || !strings.Contains(lock, `"number": 16382`) {
+		t.Errorf("the fixed numbers have disturbed the lock:\n%s", lock)
+	}
+}
