@@ -20,7 +20,8 @@ const (
 
 // An outage is a time in which players may have been unable to play.
 type outage struct {
-	End    time.Time
+	Start, End time.Time
+	// Length is less than the time from Start to End if outages were joined.
 	Length time.Duration
 }
 
@@ -33,12 +34,13 @@ func (list outages) with(start, end time.Time) outages {
 	list = slices.Clone(list)
 	for len(list) > 0 && !list[len(list)-1].End.Before(start) {
 		last := list[len(list)-1]
-		start, list = earlier(start, last.End.Add(-last.Length)), list[:len(list)-1]
+		start, list = earlier(start, last.Start), list[:len(list)-1]
 	}
 	if start.Before(end) { // or else the clock was set back
-		list = append(list, outage{End: end, Length: end.Sub(start)})
+		list = append(list, outage{Start: start, End: end, Length: end.Sub(start)})
 	}
 	if len(list) > maxOutages {
+		list[1].Start = list[0].Start
 		list[1].Length += list[0].Length
 		list = list[1:]
 	}
@@ -49,8 +51,7 @@ func (list outages) with(start, end time.Time) outages {
 func (list outages) end(start time.Time, length time.Duration) time.Time {
 	end := start.Add(length)
 	for _, o := range list {
-		within := o.End.After(start) && o.End.Add(-o.Length).Before(end)
-		if within {
+		if o.End.After(start) && o.Start.Before(end) {
 			end = end.Add(min(o.Length, o.End.Sub(start)))
 			end = later(end, o.End.Add(min(length, returnTime)))
 		}

@@ -41,7 +41,7 @@ func Part(cfg Config) server.Part {
 			if err != nil {
 				return err
 			}
-			svc := &service{cfg: cfg, db: s.DB(), fields: map[reflect.Type][]int{}, rooms: map[string]bool{}}
+			svc := newService(cfg, s.DB())
 			troupe.Provide(s.Node(), svc)
 			return svc.addKinds(s.Node().Kinds())
 		},
@@ -65,6 +65,10 @@ type service struct {
 	fields map[reflect.Type][]int // the index of the State or Info in each type of document
 	rooms  map[string]bool        // the kinds that embed Room
 	panics panicCounts
+}
+
+func newService(cfg Config, db *orm.DB) *service {
+	return &service{cfg: cfg, db: db, fields: map[reflect.Type][]int{}, rooms: map[string]bool{}}
 }
 
 func serviceOf(from troupe.Caller) (*service, error) {

@@ -63,7 +63,9 @@ type world struct {
 	t     *testing.T
 	store *ormtest.Memory
 	down  atomic.Bool // the database refuses writes
-	log   logBuffer
+	// brokenKey is the key of a document that cannot be loaded.
+	brokenKey atomic.Pointer[string]
+	log       logBuffer
 }
 
 // inWorld runs a test in virtual time.
@@ -72,7 +74,7 @@ func inWorld(t *testing.T, nodes int, test func(t *testing.T, w *world)) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := &world{t: t, store: ormtest.NewMemory()}
-		w.store.Before = w.beforeSave
+		w.store.Before, w.store.OnLoad = w.beforeSave, w.beforeLoad
 		w.Cluster = gatetest.Start(t, troupetest.Config{
 			Nodes: nodes, Server: assembly, Store: w.store, Disk: nodes == 1, TTL: ttlOf(nodes),
 			Logger: slog.New(slog.NewTextHandler(&w.log, &slog.HandlerOptions{Level: slog.LevelWarn})),
@@ -98,6 +100,13 @@ func ttlOf(nodes int) time.Duration {
 func (w *world) beforeSave(context.Context, []orm.Group) error {
 	if w.down.Load() {
 		return errors.New("the database is down")
+	}
+	return nil
+}
+
+func (w *world) beforeLoad(_ context.Context, key string) error {
+	if broken := w.brokenKey.Load(); broken != nil && *broken == key {
+		return errors.New("the row is damaged")
 	}
 	return nil
 }

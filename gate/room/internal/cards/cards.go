@@ -10,9 +10,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/troupe-go/troupe/gate/room"
-
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/room"
 )
 
 //go:generate go run github.com/troupe-go/troupe/cmd/troupe gen -go bots/game.go
@@ -22,6 +21,9 @@ const (
 	HandSize = 3
 	// MoveTime is the time after which the game lays a player's first card.
 	MoveTime = 48 * time.Hour
+	// RapidMoveTime replaces MoveTime in the mode Rapid.
+	RapidMoveTime = 5 * time.Minute
+	Rapid         = "rapid"
 	// Grace is how long an absent player keeps the seat.
 	Grace = 7 * 24 * time.Hour
 )
@@ -72,8 +74,16 @@ func (t *Table) deal(_ context.Context, o room.Opening[Ticket]) error {
 		}
 		d.Hands[entrant.Player.ID] = hand
 	}
-	t.SetTimeout(MoveTime)
+	t.startMove()
 	return nil
+}
+
+func (t *Table) startMove() {
+	if t.Doc.Data.Room.Mode == Rapid {
+		t.SetTimeout(RapidMoveTime)
+	} else {
+		t.SetTimeout(MoveTime)
+	}
 }
 
 // Lay lays a card, and returns the number of cards that the player has left.
@@ -103,7 +113,7 @@ func (t *Table) lay(card int32) (left int32, err error) {
 	d.Hands[id] = Hand{Cards: slices.Delete(cards, i, i+1)}
 	d.Round = append(d.Round, card)
 	d.Turn = (d.Turn + 1) % room.Seat(t.Seats())
-	t.SetTimeout(MoveTime)
+	t.startMove()
 	if d.Turn == 0 {
 		d.Tricks[slices.Index(d.Round, slices.Max(d.Round))]++
 		d.Round = nil

@@ -12,7 +12,10 @@ import (
 )
 
 // RaceTicks is the length of a race, at 10 ticks a second.
-const RaceTicks = 3000
+const RaceTicks = 1800
+
+// MaxRaceTime ends a race in the mode "endless".
+const MaxRaceTime = 6 * time.Minute
 
 // ErrRefused is returned by Race.Fail.
 var ErrRefused = &troupe.UserError{Code: 4, Text: "refused"}
@@ -59,7 +62,7 @@ func (r *Race) OnActivate(ctx context.Context) error {
 	d := &r.Doc.Data
 	return r.Start(ctx, room.Rules[Ticket, Prize]{
 		Open: r.open, Tick: r.tick, Every: 100 * time.Millisecond, Spaces: []room.Space{room.SpaceOf(&d.Cars)},
-		MaxSpectators: 2, MaxDuration: time.Hour,
+		MaxSpectators: 2, MaxDuration: MaxRaceTime,
 		Status: func(seat room.Seat, status room.Status) {
 			r.panicIn("status")
 			d.Events = append(d.Events, Event{Seat: seat, Status: status})

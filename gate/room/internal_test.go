@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: MIT
+
+package room
+
+import (
+	"context"
+	"math/rand/v2"
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
+)
+
+func TestParseCode(t *testing.T) {
+	for _, typed := range []string{"AB01CDEFGH", "ab01c-defgh", " abOl cdefgh\r\n", "ＡＢｏＩｃ　ＤＥＦＧＨ", "\ufeff“AB01C–DEFGH”."} {
+		code, valid := parseCode(typed)
+		assert.True(t, valid, typed)
+		assert.Equal(t, "AB01CDEFGH", code)
+	}
+	for _, typed := range []string{"", "AB01CDEFG", "AB01CDEFGHJ", "AB01UDEFGH", "AB01é0000", "AB01\xffDEFGH"} {
+		_, valid := parseCode(typed)
+		assert.False(t, valid, typed)
+	}
+	code, valid := parseCode(newCode())
+	assert.True(t, valid, code)
+}
+
+// A period must contain its whole length of available time, however the outages overlap or are joined.
+func TestOutagesNeverShortenAPeriod(t *testing.T) {
+	base := time.Unix(1e9, 0)
+	at := func(second int) time.Time { return base.Add(time.Duration(second) * time.Second) }
+	for seed := range uint64(200) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		var list outages
+		down, now := map[int]bool{}, 0
+		for range random.IntN(2 * maxOutages) {
+			now += 1 + random.IntN(300)
+			start := max(now-1-random.IntN(100), 0)
+			for second := start; second < now; second++ {
+				down[second] = true
+			}
+			list = list.with(at(start), at(now))
+		}
+		require.LessOrEqual(t, len(list), maxOutages)
+
+		start, length := random.IntN(now+1), 1+random.IntN(3000)
+		end := list.end(at(start), time.Duration(length)*time.Second)
+		available := 0
+		for second := start; at(second).Before(end); second++ {
+			if !down[second] {
+				available++
+			}
+		}
+		require.GreaterOrEqual(t, available, length, "seed %d", seed)
+		if len(list) == 0 {
+			require.Equal(t, length, available)
+		}
+	}
+}
+
+func TestOutageOutsideAPeriodDoesNotExtendIt(t *testing.T) {
+	start := time.Unix(1e9, 0)
+	list := outages{}.with(start.Add(-time.Hour), start).with(start.Add(2*time.Hour), start.Add(3*time.Hour))
+	assert.Equal(t, start.Add(time.Hour), list.end(start, time.Hour))
+	assert.Equal(t, start.Add(4*time.Hour), list.end(start, 3*time.Hour))
+}
+
+func TestPastStaysAreBounded(t *testing.T) {
+	var s stored
+	for pass := range int64(maxOwed) {
+		require.Empty(t, s.remember(stay{Pass: pass + 1}))
+		require.Empty(t, s.remember(stay{}))
+	}
+	assert.Len(t, s.Past, maxOwed+keptStays)
+	assert.Equal(t, []stay{{Pass: 1}}, s.remember(stay{Pass: -1}))
+}
+
+type (
+	withState  struct{ At State }
+	goodPlayer struct{ Player[withState, int, int] }
+	noState    struct {
+		Player[struct{ Gold int }, int, int]
+	}
+	otherResult  struct{ Room[struct{}, int, string] }
+	hiddenResult struct {
+		Room[struct{}, int, []struct{ gold int }]
+	}
+)
+
+func TestKindsAreCheckedAtTheStart(t *testing.T) {
+	kind := func(class string, actor any) troupe.KindInfo {
+		return troupe.KindInfo{Name: "kind", Class: class, Type: reflect.TypeOf(actor)}
+	}
+	for want, kinds := range map[string][]troupe.KindInfo{
+		"needs this field: At room.State": {kind("virtual", &noState{})},
+		"need the same ticket and result": {kind("virtual", &goodPlayer{}), kind("virtual", &otherResult{})},
+		"export the field gold":           {kind("virtual", &hiddenResult{})},
+		"register it with troupe.Virtual": {kind("stub", &goodPlayer{})},
+	} {
+		err := newService(Config{}, nil).addKinds(kinds)
+		require.ErrorIs(t, err, troupe.ErrBadConfig)
+		assert.ErrorContains(t, err, want)
+	}
+}
+
+func TestMissingWiringNamesTheLineToAdd(t *testing.T) {
+	var p goodPlayer
+	require.ErrorContains(t, p.OnActivate(context.Background()), "p.Start(ctx")
+	require.ErrorContains(t, p.Search(context.Background(), "duel"), "p.Start(ctx")
+	require.ErrorContains(t, p.Start(context.Background(), Options[int, int]{}), "add room.Part")
+	_, err := Rules[int, int]{Grace: 30}.withDefaults()
+	require.ErrorContains(t, err, "Grace is 30ns, want at least 10s")
+}
