@@ -26,15 +26,22 @@ type Enum struct {
 // globalNames are names of the languages' libraries that generated clients, or their users, refer to.
 var globalNames = wordSet(`Action BigInt Boolean Encoding Error Exception Math Number Object Set String Symbol System Troupe Type Views`)
 
-// addEnums takes the enums of the surface's messages and views.
+// addEnums takes the enums of the surface's messages and views. The game's own enums choose their names first.
 func (s *Surface) addEnums(pkgs []*model.Package, taken map[string]string) {
+	var ofGame, ofRoom []*model.Enum
+	for _, p := range pkgs {
+		ofGame, ofRoom = append(ofGame, p.Enums...), append(ofRoom, p.RoomEnums...)
+	}
+	s.addUsedEnums(ofGame, taken)
+	s.addUsedEnums(ofRoom, taken)
+}
+
+func (s *Surface) addUsedEnums(enums []*model.Enum, taken map[string]string) {
 	used := s.usedEnums()
 	found := make(map[string]Enum)
-	for _, p := range pkgs {
-		for _, e := range p.Enums {
-			if id := model.EnumID(e.Type); used[id] && len(e.Constants) > len(found[id].Constants) {
-				found[id] = Enum{model.Upper(e.Type.Obj().Name()), e.Type.Underlying().(*types.Basic), e.Constants}
-			}
+	for _, e := range enums {
+		if id := model.EnumID(e.Type); used[id] && len(e.Constants) > len(found[id].Constants) {
+			found[id] = Enum{model.Upper(e.Type.Obj().Name()), e.Type.Underlying().(*types.Basic), e.Constants}
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(found)) {

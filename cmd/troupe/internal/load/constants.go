@@ -31,6 +31,19 @@ type enumFinder struct {
 	sources map[string]*packages.Package // by path
 }
 
+// addTo sets the Enums and RoomEnums of p.
+func (f *enumFinder) addTo(ctx context.Context, s *scanner, p *model.Package) error {
+	enums, err := f.find(ctx, s, p)
+	for _, e := range enums {
+		if e.Type.Obj().Pkg().Path() == model.RoomPath {
+			p.RoomEnums = append(p.RoomEnums, e)
+		} else {
+			p.Enums = append(p.Enums, e)
+		}
+	}
+	return err
+}
+
 // find returns the enums of p, in the order of their keys.
 func (f *enumFinder) find(ctx context.Context, s *scanner, p *model.Package) ([]*model.Enum, error) {
 	uses := enumUses{scanner: s, byID: make(map[string]*model.Enum), storedMessages: make(map[*model.Message]bool)}
@@ -153,7 +166,7 @@ func (u *enumUses) add(place string, t types.Type, isStored bool) {
 	for i, named := range model.EnumsIn(t) {
 		home := named.Obj().Pkg()
 		ofTroupe := isLibrary(home) && home.Path() != u.pkg.PkgPath
-		if ofTroupe || home.Path() == "time" {
+		if ofTroupe && home.Path() != model.RoomPath || home.Path() == "time" {
 			continue
 		}
 		id := model.EnumID(named)

@@ -109,7 +109,7 @@ func Packages(ctx context.Context, w io.Writer, dir string, patterns ...string) 
 			p.Events, err = s.events(ctx)
 		}
 		if err == nil && len(errs) == 0 {
-			p.Enums, err = enums.find(ctx, s, p)
+			err = enums.addTo(ctx, s, p)
 		}
 		if err != nil {
 			return nil, errors.Join(errs.result(), err)

@@ -25,6 +25,8 @@ type Package struct {
 	Documents       []*stored.Declaration // in order of their keys
 	Events          stored.Events
 	Enums           []*Enum // in order of their keys
+	// RoomEnums are the enums of package room. Only clients get them: a game does not lock the library's constants.
+	RoomEnums []*Enum
 }
 
 // Form is how actors of a kind are found; it decides which constructors of
