@@ -15,9 +15,10 @@ namespace Troupe.Tests
             if (args.Length == 1 && args[0] == "play") return Player.Run();
             if (args.Length == 1 && args[0] == "mirror") return Mirror.Run();
             if (args.Length == 2 && args[0] == "account") return AccountTests.Play(args[1]);
+            if (args.Length == 3 && args[0] == "duel") return Duel.Run(args[1], args[2]);
             if (args.Length < 1 || args[0] != "test")
             {
-                Console.Error.WriteLine("play, mirror, account URL, or test [name]");
+                Console.Error.WriteLine("play, mirror, account URL, duel URL TOKEN, or test [name]");
                 return 2;
             }
             var failed = 0;

@@ -1741,6 +1741,52 @@ namespace TalkClient
 {
     using Troupe;
 
+    /// <summary>Sends the commands of one kind of room through the player's own actor.</summary>
+    internal sealed class CommandCaller
+    {
+        private readonly ICaller player;
+        private readonly string kind;
+
+        internal CommandCaller(ICaller player, string kind)
+        {
+            this.player = player;
+            this.kind = kind;
+        }
+
+        internal async Task<byte[]> Call(int method, byte[] args)
+        {
+            var r = new Reader(await player.Call(16382, Wrap(method, args), null));
+            var reply = new byte[0];
+            while (r.More)
+            {
+                var tag = r.Varint();
+                if (tag == 10) reply = r.Bytes();
+                else r.Skip(tag, 1);
+            }
+            return reply;
+        }
+
+        internal void Send(int method, byte[] args)
+        {
+            player.Send(16383, Wrap(method, args), null);
+        }
+
+        private byte[] Wrap(int method, byte[] args)
+        {
+            var w = new Writer();
+            w.Varint(10);
+            w.String(kind);
+            w.Varint(16);
+            w.Int32(method);
+            if (args.Length > 0)
+            {
+                w.Varint(26);
+                w.Bytes(args);
+            }
+            return w.Finish();
+        }
+    }
+
     /// <summary>Calls actors of kind "player". Without a route, it calls the player's own actor.</summary>
     public sealed class PlayerClient
     {
@@ -1841,6 +1887,173 @@ namespace TalkClient
         public void SendSilence()
         {
             this.caller.Send(5, new PlayerSilenceArgs {  }.Encode(), this.route);
+        }
+    }
+
+    /// <summary>Sends commands to the player's current room, which must be of kind "duel".</summary>
+    public sealed class DuelClient
+    {
+        private readonly CommandCaller caller;
+
+        public DuelClient(ICaller caller)
+        {
+            this.caller = new CommandCaller(caller, "duel");
+        }
+
+        /// <summary>Uses the methods of a session, as in new DuelClient(session.Call, session.Send).</summary>
+        public DuelClient(Func<int, byte[], string, long, string, Task<byte[]>> call, Action<int, byte[], string, long, string> send)
+            : this(new SessionCaller(call, send)) { }
+
+        /// <summary>Steer has no results.</summary>
+        public async Task Steer(float x, float y)
+        {
+            DuelSteerReply.Decode(await this.caller.Call(1, new DuelSteerArgs { X = x, Y = y }.Encode()));
+        }
+
+        /// <summary>The one-way form of Steer. The server sends no reply and no error.</summary>
+        public void SendSteer(float x, float y)
+        {
+            this.caller.Send(1, new DuelSteerArgs { X = x, Y = y }.Encode());
+        }
+
+        /// <summary>Pick returns the caller's seat and its card.</summary>
+        public async Task<DuelPickReply> Pick(int card)
+        {
+            var reply = DuelPickReply.Decode(await this.caller.Call(2, new DuelPickArgs { Card = card }.Encode()));
+            return reply;
+        }
+
+        /// <summary>The one-way form of Pick. The server sends no reply and no error.</summary>
+        public void SendPick(int card)
+        {
+            this.caller.Send(2, new DuelPickArgs { Card = card }.Encode());
+        }
+
+        /// <summary>Pot has no arguments, and its reply is empty while the pot is.</summary>
+        public async Task<int> Pot()
+        {
+            var reply = DuelPotReply.Decode(await this.caller.Call(3, new DuelPotArgs {  }.Encode()));
+            return reply.R0;
+        }
+
+        /// <summary>The one-way form of Pot. The server sends no reply and no error.</summary>
+        public void SendPot()
+        {
+            this.caller.Send(3, new DuelPotArgs {  }.Encode());
+        }
+
+        /// <summary>Say returns its text.</summary>
+        public async Task<string> Say(string text)
+        {
+            var reply = DuelSayReply.Decode(await this.caller.Call(4, new DuelSayArgs { Text = text }.Encode()));
+            return reply.R0;
+        }
+
+        /// <summary>The one-way form of Say. The server sends no reply and no error.</summary>
+        public void SendSay(string text)
+        {
+            this.caller.Send(4, new DuelSayArgs { Text = text }.Encode());
+        }
+
+        /// <summary>Bid adds to the pot, and then fails if the pot exceeds 10.</summary>
+        public async Task<int> Bid(int amount)
+        {
+            var reply = DuelBidReply.Decode(await this.caller.Call(5, new DuelBidArgs { Amount = amount }.Encode()));
+            return reply.Pot;
+        }
+
+        /// <summary>The one-way form of Bid. The server sends no reply and no error.</summary>
+        public void SendBid(int amount)
+        {
+            this.caller.Send(5, new DuelBidArgs { Amount = amount }.Encode());
+        }
+    }
+
+    /// <summary>Calls actors of kind "duelist". Without a route, it calls the player's own actor.</summary>
+    public sealed class DuelistClient
+    {
+        private readonly ICaller caller;
+        private readonly Route route;
+
+        public DuelistClient(ICaller caller, Route route = null)
+        {
+            this.caller = caller;
+            this.route = route;
+        }
+
+        /// <summary>Uses the methods of a session, as in new DuelistClient(session.Call, session.Send).</summary>
+        public DuelistClient(Func<int, byte[], string, long, string, Task<byte[]>> call, Action<int, byte[], string, long, string> send, Route route = null)
+            : this(new SessionCaller(call, send), route) { }
+
+        /// <summary>Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
+        /// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+        /// If a match has just been found, Leave fails with matchmaking.ErrMatched.</summary>
+        public async Task Leave()
+        {
+            DuelistLeaveReply.Decode(await this.caller.Call(3, new DuelistLeaveArgs {  }.Encode(), this.route));
+        }
+
+        /// <summary>The one-way form of Leave. The server sends no reply and no error.</summary>
+        public void SendLeave()
+        {
+            this.caller.Send(3, new DuelistLeaveArgs {  }.Encode(), this.route);
+        }
+
+        /// <summary>CreateParty creates a party with the player as its leader, and returns its invitation code. For a
+        /// player who is in a party, it returns the code of that party. The code is also in State.Party.
+        /// 
+        /// CreateParty fails with ErrTooManyAttempts.</summary>
+        public async Task<string> CreateParty()
+        {
+            var reply = DuelistCreatePartyReply.Decode(await this.caller.Call(6, new DuelistCreatePartyArgs {  }.Encode(), this.route));
+            return reply.Code;
+        }
+
+        /// <summary>The one-way form of CreateParty. The server sends no reply and no error.</summary>
+        public void SendCreateParty()
+        {
+            this.caller.Send(6, new DuelistCreatePartyArgs {  }.Encode(), this.route);
+        }
+
+        /// <summary>JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
+        /// hyphens in the code do not matter.
+        /// 
+        /// JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.</summary>
+        public async Task JoinParty(string code)
+        {
+            DuelistJoinPartyReply.Decode(await this.caller.Call(7, new DuelistJoinPartyArgs { Code = code }.Encode(), this.route));
+        }
+
+        /// <summary>The one-way form of JoinParty. The server sends no reply and no error.</summary>
+        public void SendJoinParty(string code)
+        {
+            this.caller.Send(7, new DuelistJoinPartyArgs { Code = code }.Encode(), this.route);
+        }
+
+        /// <summary>LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.</summary>
+        public async Task LeaveParty()
+        {
+            DuelistLeavePartyReply.Decode(await this.caller.Call(8, new DuelistLeavePartyArgs {  }.Encode(), this.route));
+        }
+
+        /// <summary>The one-way form of LeaveParty. The server sends no reply and no error.</summary>
+        public void SendLeaveParty()
+        {
+            this.caller.Send(8, new DuelistLeavePartyArgs {  }.Encode(), this.route);
+        }
+
+        /// <summary>RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+        /// 
+        /// RemoveFromParty fails with ErrNoParty or ErrNotLeader.</summary>
+        public async Task RemoveFromParty(int member)
+        {
+            DuelistRemoveFromPartyReply.Decode(await this.caller.Call(9, new DuelistRemoveFromPartyArgs { Member = member }.Encode(), this.route));
+        }
+
+        /// <summary>The one-way form of RemoveFromParty. The server sends no reply and no error.</summary>
+        public void SendRemoveFromParty(int member)
+        {
+            this.caller.Send(9, new DuelistRemoveFromPartyArgs { Member = member }.Encode(), this.route);
         }
     }
 
@@ -2438,6 +2651,782 @@ namespace TalkClient
         }
     }
 
+    public sealed class DuelSteerArgs : IMessage
+    {
+        public float X;
+        public float Y;
+
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelSteerArgs Decode(byte[] bytes)
+        {
+            var m = new DuelSteerArgs();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+            if (Wire.NotZero(X)) { w.Varint(21); w.Float(X); }
+            if (Wire.NotZero(Y)) { w.Varint(29); w.Float(Y); }
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    case 21:
+                        X = r.Float();
+                        break;
+                    case 29:
+                        Y = r.Float();
+                        break;
+                    default:
+                        r.Skip(tag, 2, 3);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelSteerReply : IMessage
+    {
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelSteerReply Decode(byte[] bytes)
+        {
+            var m = new DuelSteerReply();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    default:
+                        r.Skip(tag);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelPickArgs : IMessage
+    {
+        public int Card;
+
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelPickArgs Decode(byte[] bytes)
+        {
+            var m = new DuelPickArgs();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+            if (Card != 0) { w.Varint(16); w.Int32(Card); }
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    case 16:
+                        Card = r.Int32();
+                        break;
+                    default:
+                        r.Skip(tag, 2);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelPickReply : IMessage
+    {
+        public int By;
+        public int Picked;
+
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelPickReply Decode(byte[] bytes)
+        {
+            var m = new DuelPickReply();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+            if (By != 0) { w.Varint(8); w.Int32(By); }
+            if (Picked != 0) { w.Varint(16); w.Int32(Picked); }
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    case 8:
+                        By = r.Int32();
+                        break;
+                    case 16:
+                        Picked = r.Int32();
+                        break;
+                    default:
+                        r.Skip(tag, 1, 2);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelPotArgs : IMessage
+    {
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelPotArgs Decode(byte[] bytes)
+        {
+            var m = new DuelPotArgs();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    default:
+                        r.Skip(tag);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelPotReply : IMessage
+    {
+        public int R0;
+
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelPotReply Decode(byte[] bytes)
+        {
+            var m = new DuelPotReply();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+            if (R0 != 0) { w.Varint(8); w.Int32(R0); }
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    case 8:
+                        R0 = r.Int32();
+                        break;
+                    default:
+                        r.Skip(tag, 1);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelSayArgs : IMessage
+    {
+        public string Text = "";
+
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelSayArgs Decode(byte[] bytes)
+        {
+            var m = new DuelSayArgs();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+            if (!string.IsNullOrEmpty(Text)) { w.Varint(18); w.String(Text); }
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    case 18:
+                        Text = r.String();
+                        break;
+                    default:
+                        r.Skip(tag, 2);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelSayReply : IMessage
+    {
+        public string R0 = "";
+
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelSayReply Decode(byte[] bytes)
+        {
+            var m = new DuelSayReply();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+            if (!string.IsNullOrEmpty(R0)) { w.Varint(10); w.String(R0); }
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    case 10:
+                        R0 = r.String();
+                        break;
+                    default:
+                        r.Skip(tag, 1);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelBidArgs : IMessage
+    {
+        public int Amount;
+
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelBidArgs Decode(byte[] bytes)
+        {
+            var m = new DuelBidArgs();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+            if (Amount != 0) { w.Varint(16); w.Int32(Amount); }
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    case 16:
+                        Amount = r.Int32();
+                        break;
+                    default:
+                        r.Skip(tag, 2);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelBidReply : IMessage
+    {
+        public int Pot;
+
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelBidReply Decode(byte[] bytes)
+        {
+            var m = new DuelBidReply();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+            if (Pot != 0) { w.Varint(8); w.Int32(Pot); }
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    case 8:
+                        Pot = r.Int32();
+                        break;
+                    default:
+                        r.Skip(tag, 1);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelistLeaveArgs : IMessage
+    {
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelistLeaveArgs Decode(byte[] bytes)
+        {
+            var m = new DuelistLeaveArgs();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    default:
+                        r.Skip(tag);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelistLeaveReply : IMessage
+    {
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelistLeaveReply Decode(byte[] bytes)
+        {
+            var m = new DuelistLeaveReply();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    default:
+                        r.Skip(tag);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelistCreatePartyArgs : IMessage
+    {
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelistCreatePartyArgs Decode(byte[] bytes)
+        {
+            var m = new DuelistCreatePartyArgs();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    default:
+                        r.Skip(tag);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelistCreatePartyReply : IMessage
+    {
+        public string Code = "";
+
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelistCreatePartyReply Decode(byte[] bytes)
+        {
+            var m = new DuelistCreatePartyReply();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+            if (!string.IsNullOrEmpty(Code)) { w.Varint(10); w.String(Code); }
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    case 10:
+                        Code = r.String();
+                        break;
+                    default:
+                        r.Skip(tag, 1);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelistJoinPartyArgs : IMessage
+    {
+        public string Code = "";
+
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelistJoinPartyArgs Decode(byte[] bytes)
+        {
+            var m = new DuelistJoinPartyArgs();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+            if (!string.IsNullOrEmpty(Code)) { w.Varint(10); w.String(Code); }
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    case 10:
+                        Code = r.String();
+                        break;
+                    default:
+                        r.Skip(tag, 1);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelistJoinPartyReply : IMessage
+    {
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelistJoinPartyReply Decode(byte[] bytes)
+        {
+            var m = new DuelistJoinPartyReply();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    default:
+                        r.Skip(tag);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelistLeavePartyArgs : IMessage
+    {
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelistLeavePartyArgs Decode(byte[] bytes)
+        {
+            var m = new DuelistLeavePartyArgs();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    default:
+                        r.Skip(tag);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelistLeavePartyReply : IMessage
+    {
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelistLeavePartyReply Decode(byte[] bytes)
+        {
+            var m = new DuelistLeavePartyReply();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    default:
+                        r.Skip(tag);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelistRemoveFromPartyArgs : IMessage
+    {
+        public int Member;
+
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelistRemoveFromPartyArgs Decode(byte[] bytes)
+        {
+            var m = new DuelistRemoveFromPartyArgs();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+            if (Member != 0) { w.Varint(8); w.Int32(Member); }
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    case 8:
+                        Member = r.Int32();
+                        break;
+                    default:
+                        r.Skip(tag, 1);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class DuelistRemoveFromPartyReply : IMessage
+    {
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static DuelistRemoveFromPartyReply Decode(byte[] bytes)
+        {
+            var m = new DuelistRemoveFromPartyReply();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    default:
+                        r.Skip(tag);
+                        break;
+                }
+            }
+        }
+    }
+
     /// <summary>Beast is one of many, as in the recorded pushes of a space.</summary>
     public sealed class BeastState : global::Troupe.ShownStruct
     {
@@ -2689,5 +3678,324 @@ namespace TalkClient
     public sealed class SampleView : View<SampleState>
     {
         public SampleView() : base(3) { }
+    }
+
+    /// <summary>Table is the state of a duel.</summary>
+    public sealed class TableState : global::Troupe.ShownStruct
+    {
+        private static readonly Form<InfoState> form1 = global::Troupe.Forms.Struct<InfoState>();
+        private static readonly Form<int> form2 = global::Troupe.Forms.Int;
+        private static readonly Form<int> form3 = global::Troupe.Forms.Int;
+        private static readonly Form<float> form4 = global::Troupe.Forms.Float;
+        private static readonly Form<float> form5 = global::Troupe.Forms.Float;
+
+        private InfoState value1 = form1.Zero();
+        private int value2 = form2.Zero();
+        private int value3 = form3.Zero();
+        private float value4 = form4.Zero();
+        private float value5 = form5.Zero();
+
+        public InfoState Info { get { return value1; } }
+        public int Pot { get { return value2; } }
+        public int Steered { get { return value3; } }
+        public float X { get { return value4; } }
+        public float Y { get { return value5; } }
+
+        internal override int Field(global::Troupe.Changes from, ulong tag)
+        {
+            switch (tag >> 3)
+            {
+                case 1: return Bit(from.Read(form1, tag, ref value1), 0);
+                case 2: return Bit(from.Read(form2, tag, ref value2), 1);
+                case 3: return Bit(from.Read(form3, tag, ref value3), 2);
+                case 4: return Bit(from.Read(form4, tag, ref value4), 3);
+                case 5: return Bit(from.Read(form5, tag, ref value5), 4);
+                default: return from.Unknown(tag);
+            }
+        }
+
+        internal override int Copy(global::Troupe.ShownStruct other)
+        {
+            var from = (TableState)other;
+            var differs = 0;
+            differs |= Bit(form1.Become(ref value1, from.value1), 0);
+            differs |= Bit(form2.Become(ref value2, from.value2), 1);
+            differs |= Bit(form3.Become(ref value3, from.value3), 2);
+            differs |= Bit(form4.Become(ref value4, from.value4), 3);
+            differs |= Bit(form5.Become(ref value5, from.value5), 4);
+            return differs;
+        }
+
+        public sealed class MemberState : global::Troupe.ShownStruct
+        {
+            private static readonly Form<string> form1 = global::Troupe.Forms.Text;
+            private static readonly Form<int> form2 = global::Troupe.Forms.Int;
+
+            private string value1 = form1.Zero();
+            private int value2 = form2.Zero();
+
+            public string Name { get { return value1; } }
+            public int Status { get { return value2; } }
+
+            internal override int Field(global::Troupe.Changes from, ulong tag)
+            {
+                switch (tag >> 3)
+                {
+                    case 1: return Bit(from.Read(form1, tag, ref value1), 0);
+                    case 2: return Bit(from.Read(form2, tag, ref value2), 1);
+                    default: return from.Unknown(tag);
+                }
+            }
+
+            internal override int Copy(global::Troupe.ShownStruct other)
+            {
+                var from = (MemberState)other;
+                var differs = 0;
+                differs |= Bit(form1.Become(ref value1, from.value1), 0);
+                differs |= Bit(form2.Become(ref value2, from.value2), 1);
+                return differs;
+            }
+        }
+
+        public sealed class InfoState : global::Troupe.ShownStruct
+        {
+            private static readonly Form<ShownList<MemberState>> form1 = global::Troupe.Forms.List(global::Troupe.Forms.Struct<MemberState>(), 0);
+            private static readonly Form<string> form2 = global::Troupe.Forms.Text;
+            private static readonly Form<bool> form3 = global::Troupe.Forms.Bool;
+            private static readonly Form<bool> form4 = global::Troupe.Forms.Bool;
+            private static readonly Form<DateTime?> form5 = global::Troupe.Forms.Time;
+
+            private ShownList<MemberState> value1 = form1.Zero();
+            private string value2 = form2.Zero();
+            private bool value3 = form3.Zero();
+            private bool value4 = form4.Zero();
+            private DateTime? value5 = form5.Zero();
+
+            public ShownList<MemberState> Members { get { return value1; } }
+            public string Mode { get { return value2; } }
+            public bool Over { get { return value3; } }
+            public bool Aborted { get { return value4; } }
+            public DateTime? Deadline { get { return value5; } }
+
+            internal override int Field(global::Troupe.Changes from, ulong tag)
+            {
+                switch (tag >> 3)
+                {
+                    case 1: return Bit(from.Read(form1, tag, ref value1), 0);
+                    case 2: return Bit(from.Read(form2, tag, ref value2), 1);
+                    case 3: return Bit(from.Read(form3, tag, ref value3), 2);
+                    case 4: return Bit(from.Read(form4, tag, ref value4), 3);
+                    case 5: return Bit(from.Read(form5, tag, ref value5), 4);
+                    default: return from.Unknown(tag);
+                }
+            }
+
+            internal override int Copy(global::Troupe.ShownStruct other)
+            {
+                var from = (InfoState)other;
+                var differs = 0;
+                differs |= Bit(form1.Become(ref value1, from.value1), 0);
+                differs |= Bit(form2.Become(ref value2, from.value2), 1);
+                differs |= Bit(form3.Become(ref value3, from.value3), 2);
+                differs |= Bit(form4.Become(ref value4, from.value4), 3);
+                differs |= Bit(form5.Become(ref value5, from.value5), 4);
+                return differs;
+            }
+        }
+    }
+
+    /// <summary>The synchronized state of one Table. Pass it to Views.</summary>
+    public sealed class TableView : View<TableState>
+    {
+        public TableView() : base(12) { }
+    }
+
+    /// <summary>Profile is the document of a player.</summary>
+    public sealed class ProfileState : global::Troupe.ShownStruct
+    {
+        private static readonly Form<StateState> form1 = global::Troupe.Forms.Struct<StateState>();
+        private static readonly Form<int> form2 = global::Troupe.Forms.Int;
+
+        private StateState value1 = form1.Zero();
+        private int value2 = form2.Zero();
+
+        public StateState At { get { return value1; } }
+        public int Debt { get { return value2; } }
+
+        internal override int Field(global::Troupe.Changes from, ulong tag)
+        {
+            switch (tag >> 3)
+            {
+                case 1: return Bit(from.Read(form1, tag, ref value1), 0);
+                case 2: return Bit(from.Read(form2, tag, ref value2), 1);
+                default: return from.Unknown(tag);
+            }
+        }
+
+        internal override int Copy(global::Troupe.ShownStruct other)
+        {
+            var from = (ProfileState)other;
+            var differs = 0;
+            differs |= Bit(form1.Become(ref value1, from.value1), 0);
+            differs |= Bit(form2.Become(ref value2, from.value2), 1);
+            return differs;
+        }
+
+        public sealed class PartyMemberState : global::Troupe.ShownStruct
+        {
+            private static readonly Form<int> form1 = global::Troupe.Forms.Int;
+            private static readonly Form<string> form2 = global::Troupe.Forms.Text;
+            private static readonly Form<bool> form3 = global::Troupe.Forms.Bool;
+            private static readonly Form<bool> form4 = global::Troupe.Forms.Bool;
+            private static readonly Form<bool> form5 = global::Troupe.Forms.Bool;
+
+            private int value1 = form1.Zero();
+            private string value2 = form2.Zero();
+            private bool value3 = form3.Zero();
+            private bool value4 = form4.Zero();
+            private bool value5 = form5.Zero();
+
+            public int Id { get { return value1; } }
+            public string Name { get { return value2; } }
+            public bool Self { get { return value3; } }
+            public bool Present { get { return value4; } }
+            public bool Busy { get { return value5; } }
+
+            internal override int Field(global::Troupe.Changes from, ulong tag)
+            {
+                switch (tag >> 3)
+                {
+                    case 1: return Bit(from.Read(form1, tag, ref value1), 0);
+                    case 2: return Bit(from.Read(form2, tag, ref value2), 1);
+                    case 3: return Bit(from.Read(form3, tag, ref value3), 2);
+                    case 4: return Bit(from.Read(form4, tag, ref value4), 3);
+                    case 5: return Bit(from.Read(form5, tag, ref value5), 4);
+                    default: return from.Unknown(tag);
+                }
+            }
+
+            internal override int Copy(global::Troupe.ShownStruct other)
+            {
+                var from = (PartyMemberState)other;
+                var differs = 0;
+                differs |= Bit(form1.Become(ref value1, from.value1), 0);
+                differs |= Bit(form2.Become(ref value2, from.value2), 1);
+                differs |= Bit(form3.Become(ref value3, from.value3), 2);
+                differs |= Bit(form4.Become(ref value4, from.value4), 3);
+                differs |= Bit(form5.Become(ref value5, from.value5), 4);
+                return differs;
+            }
+        }
+
+        public sealed class PartyState : global::Troupe.ShownStruct
+        {
+            private static readonly Form<string> form1 = global::Troupe.Forms.Text;
+            private static readonly Form<ShownList<PartyMemberState>> form2 = global::Troupe.Forms.List(global::Troupe.Forms.Struct<PartyMemberState>(), 0);
+
+            private string value1 = form1.Zero();
+            private ShownList<PartyMemberState> value2 = form2.Zero();
+
+            public string Code { get { return value1; } }
+            public ShownList<PartyMemberState> Members { get { return value2; } }
+
+            internal override int Field(global::Troupe.Changes from, ulong tag)
+            {
+                switch (tag >> 3)
+                {
+                    case 1: return Bit(from.Read(form1, tag, ref value1), 0);
+                    case 2: return Bit(from.Read(form2, tag, ref value2), 1);
+                    default: return from.Unknown(tag);
+                }
+            }
+
+            internal override int Copy(global::Troupe.ShownStruct other)
+            {
+                var from = (PartyState)other;
+                var differs = 0;
+                differs |= Bit(form1.Become(ref value1, from.value1), 0);
+                differs |= Bit(form2.Become(ref value2, from.value2), 1);
+                return differs;
+            }
+        }
+
+        public sealed class StateState : global::Troupe.ShownStruct
+        {
+            private static readonly Form<bool> form1 = global::Troupe.Forms.Bool;
+            private static readonly Form<bool> form2 = global::Troupe.Forms.Bool;
+            private static readonly Form<string> form3 = global::Troupe.Forms.Text;
+            private static readonly Form<string> form4 = global::Troupe.Forms.Text;
+            private static readonly Form<int> form5 = global::Troupe.Forms.Int;
+            private static readonly Form<bool> form6 = global::Troupe.Forms.Bool;
+            private static readonly Form<PartyState> form7 = global::Troupe.Forms.Struct<PartyState>();
+
+            private bool value1 = form1.Zero();
+            private bool value2 = form2.Zero();
+            private string value3 = form3.Zero();
+            private string value4 = form4.Zero();
+            private int value5 = form5.Zero();
+            private bool value6 = form6.Zero();
+            private PartyState value7 = form7.Zero();
+
+            public bool Searching { get { return value1; } }
+            public bool Expired { get { return value2; } }
+            public string Kind { get { return value3; } }
+            public string Room { get { return value4; } }
+            public int Seat { get { return value5; } }
+            public bool Playing { get { return value6; } }
+            public PartyState Party { get { return value7; } }
+
+            internal override int Field(global::Troupe.Changes from, ulong tag)
+            {
+                switch (tag >> 3)
+                {
+                    case 1: return Bit(from.Read(form1, tag, ref value1), 0);
+                    case 2: return Bit(from.Read(form2, tag, ref value2), 1);
+                    case 3: return Bit(from.Read(form3, tag, ref value3), 2);
+                    case 4: return Bit(from.Read(form4, tag, ref value4), 3);
+                    case 5: return Bit(from.Read(form5, tag, ref value5), 4);
+                    case 6: return Bit(from.Read(form6, tag, ref value6), 5);
+                    case 7: return Bit(from.Read(form7, tag, ref value7), 6);
+                    default: return from.Unknown(tag);
+                }
+            }
+
+            internal override int Copy(global::Troupe.ShownStruct other)
+            {
+                var from = (StateState)other;
+                var differs = 0;
+                differs |= Bit(form1.Become(ref value1, from.value1), 0);
+                differs |= Bit(form2.Become(ref value2, from.value2), 1);
+                differs |= Bit(form3.Become(ref value3, from.value3), 2);
+                differs |= Bit(form4.Become(ref value4, from.value4), 3);
+                differs |= Bit(form5.Become(ref value5, from.value5), 4);
+                differs |= Bit(form6.Become(ref value6, from.value6), 5);
+                differs |= Bit(form7.Become(ref value7, from.value7), 6);
+                return differs;
+            }
+        }
+    }
+
+    /// <summary>The synchronized state of one Profile. Pass it to Views.</summary>
+    public sealed class ProfileView : View<ProfileState>
+    {
+        public ProfileView() : base(11) { }
+    }
+
+    public static class Card
+    {
+        public const int Sword = 1;
+        public const int Shield = 2;
+    }
+
+    public static class Seat
+    {
+        public const int Spectator = -1;
+    }
+
+    public static class Status
+    {
+        public const int Absent = 0;
+        public const int Present = 1;
+        public const int Gone = 2;
     }
 }

@@ -31,6 +31,39 @@ function finish<T>(r: BinaryReader, end: number, m: T): T {
   return m;
 }
 
+/** CommandCaller sends the commands of one kind of room through the player's own actor. */
+class CommandCaller {
+  private readonly player: Caller;
+  private readonly kind: string;
+
+  constructor(player: Caller, kind: string) {
+    this.player = player;
+    this.kind = kind;
+  }
+
+  async call(method: number, args: Uint8Array): Promise<Uint8Array> {
+    const bytes = await this.player.call(16382, this.wrap(method, args));
+    const r = new BinaryReader(bytes);
+    let reply: Uint8Array = new Uint8Array(0);
+    while (r.pos < bytes.length) {
+      const [no, type] = r.tag();
+      if (no === 1 && type === 2) reply = r.bytes();
+      else skip(r, no, type, [1]);
+    }
+    return finish(r, bytes.length, reply);
+  }
+
+  send(method: number, args: Uint8Array): void {
+    this.player.send(16383, this.wrap(method, args));
+  }
+
+  private wrap(method: number, args: Uint8Array): Uint8Array {
+    const w = new BinaryWriter().tag(1, 2).string(this.kind).tag(2, 0).int32(method);
+    if (args.length > 0) w.tag(3, 2).bytes(args);
+    return w.finish();
+  }
+}
+
 /** PlayerClient calls actors of kind "player". Without a route, it calls the player's own actor. */
 export class PlayerClient {
   private readonly caller: Caller;
@@ -116,6 +149,146 @@ export class PlayerClient {
   /** sendSilence sends a one-way message. The server sends no reply and no error. */
   sendSilence(): void {
     this.caller.send(5, encodePlayerSilenceArgs({}), this.route);
+  }
+}
+
+/** DuelClient sends commands to the player's current room, which must be of kind "duel". */
+export class DuelClient {
+  private readonly caller: CommandCaller;
+
+  constructor(caller: Caller) {
+    this.caller = new CommandCaller(caller, "duel");
+  }
+
+  /** Steer has no results. */
+  async steer(x: number, y: number): Promise<void> {
+    const reply = await this.caller.call(1, encodeDuelSteerArgs({ x, y }));
+    decodeDuelSteerReply(reply);
+  }
+
+  /** sendSteer sends a one-way message. The server sends no reply and no error. */
+  sendSteer(x: number, y: number): void {
+    this.caller.send(1, encodeDuelSteerArgs({ x, y }));
+  }
+
+  /** Pick returns the caller's seat and its card. */
+  async pick(card: number): Promise<DuelPickReply> {
+    const reply = await this.caller.call(2, encodeDuelPickArgs({ card }));
+    return decodeDuelPickReply(reply);
+  }
+
+  /** sendPick sends a one-way message. The server sends no reply and no error. */
+  sendPick(card: number): void {
+    this.caller.send(2, encodeDuelPickArgs({ card }));
+  }
+
+  /** Pot has no arguments, and its reply is empty while the pot is. */
+  async pot(): Promise<number> {
+    const reply = await this.caller.call(3, encodeDuelPotArgs({}));
+    return decodeDuelPotReply(reply).r0;
+  }
+
+  /** sendPot sends a one-way message. The server sends no reply and no error. */
+  sendPot(): void {
+    this.caller.send(3, encodeDuelPotArgs({}));
+  }
+
+  /** Say returns its text. */
+  async say(text: string): Promise<string> {
+    const reply = await this.caller.call(4, encodeDuelSayArgs({ text }));
+    return decodeDuelSayReply(reply).r0;
+  }
+
+  /** sendSay sends a one-way message. The server sends no reply and no error. */
+  sendSay(text: string): void {
+    this.caller.send(4, encodeDuelSayArgs({ text }));
+  }
+
+  /** Bid adds to the pot, and then fails if the pot exceeds 10. */
+  async bid(amount: number): Promise<number> {
+    const reply = await this.caller.call(5, encodeDuelBidArgs({ amount }));
+    return decodeDuelBidReply(reply).pot;
+  }
+
+  /** sendBid sends a one-way message. The server sends no reply and no error. */
+  sendBid(amount: number): void {
+    this.caller.send(5, encodeDuelBidArgs({ amount }));
+  }
+}
+
+/** DuelistClient calls actors of kind "duelist". Without a route, it calls the player's own actor. */
+export class DuelistClient {
+  private readonly caller: Caller;
+  private readonly route: Route | undefined;
+
+  constructor(caller: Caller, route?: Route) {
+    this.caller = caller;
+    this.route = route;
+  }
+
+  /** Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
+   * Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+   * If a match has just been found, Leave fails with matchmaking.ErrMatched. */
+  async leave(): Promise<void> {
+    const reply = await this.caller.call(3, encodeDuelistLeaveArgs({}), this.route);
+    decodeDuelistLeaveReply(reply);
+  }
+
+  /** sendLeave sends a one-way message. The server sends no reply and no error. */
+  sendLeave(): void {
+    this.caller.send(3, encodeDuelistLeaveArgs({}), this.route);
+  }
+
+  /** CreateParty creates a party with the player as its leader, and returns its invitation code. For a
+   * player who is in a party, it returns the code of that party. The code is also in State.Party.
+   * 
+   * CreateParty fails with ErrTooManyAttempts. */
+  async createParty(): Promise<string> {
+    const reply = await this.caller.call(6, encodeDuelistCreatePartyArgs({}), this.route);
+    return decodeDuelistCreatePartyReply(reply).code;
+  }
+
+  /** sendCreateParty sends a one-way message. The server sends no reply and no error. */
+  sendCreateParty(): void {
+    this.caller.send(6, encodeDuelistCreatePartyArgs({}), this.route);
+  }
+
+  /** JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
+   * hyphens in the code do not matter.
+   * 
+   * JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search. */
+  async joinParty(code: string): Promise<void> {
+    const reply = await this.caller.call(7, encodeDuelistJoinPartyArgs({ code }), this.route);
+    decodeDuelistJoinPartyReply(reply);
+  }
+
+  /** sendJoinParty sends a one-way message. The server sends no reply and no error. */
+  sendJoinParty(code: string): void {
+    this.caller.send(7, encodeDuelistJoinPartyArgs({ code }), this.route);
+  }
+
+  /** LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat. */
+  async leaveParty(): Promise<void> {
+    const reply = await this.caller.call(8, encodeDuelistLeavePartyArgs({}), this.route);
+    decodeDuelistLeavePartyReply(reply);
+  }
+
+  /** sendLeaveParty sends a one-way message. The server sends no reply and no error. */
+  sendLeaveParty(): void {
+    this.caller.send(8, encodeDuelistLeavePartyArgs({}), this.route);
+  }
+
+  /** RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+   * 
+   * RemoveFromParty fails with ErrNoParty or ErrNotLeader. */
+  async removeFromParty(member: number): Promise<void> {
+    const reply = await this.caller.call(9, encodeDuelistRemoveFromPartyArgs({ member }), this.route);
+    decodeDuelistRemoveFromPartyReply(reply);
+  }
+
+  /** sendRemoveFromParty sends a one-way message. The server sends no reply and no error. */
+  sendRemoveFromParty(member: number): void {
+    this.caller.send(9, encodeDuelistRemoveFromPartyArgs({ member }), this.route);
   }
 }
 
@@ -582,6 +755,600 @@ export function decodePlayerSilenceReply(bytes: Uint8Array): PlayerSilenceReply 
   return readPlayerSilenceReply(new BinaryReader(bytes), bytes.length, {});
 }
 
+export interface DuelSteerArgs {
+  x: number;
+  y: number;
+}
+
+function writeDuelSteerArgs(w: BinaryWriter, m: DuelSteerArgs): BinaryWriter {
+  if (!Object.is(m.x, 0)) w.tag(2, 5).float(m.x);
+  if (!Object.is(m.y, 0)) w.tag(3, 5).float(m.y);
+  return w;
+}
+
+function readDuelSteerArgs(r: BinaryReader, end: number, m: DuelSteerArgs): DuelSteerArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 21:
+        m.x = r.float();
+        break;
+      case 29:
+        m.y = r.float();
+        break;
+      default:
+        skip(r, no, type, [2, 3]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelSteerArgs(m: DuelSteerArgs): Uint8Array {
+  return writeDuelSteerArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelSteerArgs(bytes: Uint8Array): DuelSteerArgs {
+  return readDuelSteerArgs(new BinaryReader(bytes), bytes.length, { x: 0, y: 0 });
+}
+
+export interface DuelSteerReply {
+}
+
+function writeDuelSteerReply(w: BinaryWriter, m: DuelSteerReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readDuelSteerReply(r: BinaryReader, end: number, m: DuelSteerReply): DuelSteerReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelSteerReply(m: DuelSteerReply): Uint8Array {
+  return writeDuelSteerReply(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelSteerReply(bytes: Uint8Array): DuelSteerReply {
+  return readDuelSteerReply(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface DuelPickArgs {
+  card: number;
+}
+
+function writeDuelPickArgs(w: BinaryWriter, m: DuelPickArgs): BinaryWriter {
+  if (m.card !== 0) w.tag(2, 0).int32(m.card);
+  return w;
+}
+
+function readDuelPickArgs(r: BinaryReader, end: number, m: DuelPickArgs): DuelPickArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 16:
+        m.card = r.int32();
+        break;
+      default:
+        skip(r, no, type, [2]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelPickArgs(m: DuelPickArgs): Uint8Array {
+  return writeDuelPickArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelPickArgs(bytes: Uint8Array): DuelPickArgs {
+  return readDuelPickArgs(new BinaryReader(bytes), bytes.length, { card: 0 });
+}
+
+export interface DuelPickReply {
+  by: number;
+  picked: number;
+}
+
+function writeDuelPickReply(w: BinaryWriter, m: DuelPickReply): BinaryWriter {
+  if (m.by !== 0) w.tag(1, 0).int32(m.by);
+  if (m.picked !== 0) w.tag(2, 0).int32(m.picked);
+  return w;
+}
+
+function readDuelPickReply(r: BinaryReader, end: number, m: DuelPickReply): DuelPickReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 8:
+        m.by = r.int32();
+        break;
+      case 16:
+        m.picked = r.int32();
+        break;
+      default:
+        skip(r, no, type, [1, 2]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelPickReply(m: DuelPickReply): Uint8Array {
+  return writeDuelPickReply(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelPickReply(bytes: Uint8Array): DuelPickReply {
+  return readDuelPickReply(new BinaryReader(bytes), bytes.length, { by: 0, picked: 0 });
+}
+
+export interface DuelPotArgs {
+}
+
+function writeDuelPotArgs(w: BinaryWriter, m: DuelPotArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readDuelPotArgs(r: BinaryReader, end: number, m: DuelPotArgs): DuelPotArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelPotArgs(m: DuelPotArgs): Uint8Array {
+  return writeDuelPotArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelPotArgs(bytes: Uint8Array): DuelPotArgs {
+  return readDuelPotArgs(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface DuelPotReply {
+  r0: number;
+}
+
+function writeDuelPotReply(w: BinaryWriter, m: DuelPotReply): BinaryWriter {
+  if (m.r0 !== 0) w.tag(1, 0).int32(m.r0);
+  return w;
+}
+
+function readDuelPotReply(r: BinaryReader, end: number, m: DuelPotReply): DuelPotReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 8:
+        m.r0 = r.int32();
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelPotReply(m: DuelPotReply): Uint8Array {
+  return writeDuelPotReply(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelPotReply(bytes: Uint8Array): DuelPotReply {
+  return readDuelPotReply(new BinaryReader(bytes), bytes.length, { r0: 0 });
+}
+
+export interface DuelSayArgs {
+  text: string;
+}
+
+function writeDuelSayArgs(w: BinaryWriter, m: DuelSayArgs): BinaryWriter {
+  if (m.text.length > 0) w.tag(2, 2).string(m.text);
+  return w;
+}
+
+function readDuelSayArgs(r: BinaryReader, end: number, m: DuelSayArgs): DuelSayArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 18:
+        m.text = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [2]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelSayArgs(m: DuelSayArgs): Uint8Array {
+  return writeDuelSayArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelSayArgs(bytes: Uint8Array): DuelSayArgs {
+  return readDuelSayArgs(new BinaryReader(bytes), bytes.length, { text: "" });
+}
+
+export interface DuelSayReply {
+  r0: string;
+}
+
+function writeDuelSayReply(w: BinaryWriter, m: DuelSayReply): BinaryWriter {
+  if (m.r0.length > 0) w.tag(1, 2).string(m.r0);
+  return w;
+}
+
+function readDuelSayReply(r: BinaryReader, end: number, m: DuelSayReply): DuelSayReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.r0 = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelSayReply(m: DuelSayReply): Uint8Array {
+  return writeDuelSayReply(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelSayReply(bytes: Uint8Array): DuelSayReply {
+  return readDuelSayReply(new BinaryReader(bytes), bytes.length, { r0: "" });
+}
+
+export interface DuelBidArgs {
+  amount: number;
+}
+
+function writeDuelBidArgs(w: BinaryWriter, m: DuelBidArgs): BinaryWriter {
+  if (m.amount !== 0) w.tag(2, 0).int32(m.amount);
+  return w;
+}
+
+function readDuelBidArgs(r: BinaryReader, end: number, m: DuelBidArgs): DuelBidArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 16:
+        m.amount = r.int32();
+        break;
+      default:
+        skip(r, no, type, [2]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelBidArgs(m: DuelBidArgs): Uint8Array {
+  return writeDuelBidArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelBidArgs(bytes: Uint8Array): DuelBidArgs {
+  return readDuelBidArgs(new BinaryReader(bytes), bytes.length, { amount: 0 });
+}
+
+export interface DuelBidReply {
+  pot: number;
+}
+
+function writeDuelBidReply(w: BinaryWriter, m: DuelBidReply): BinaryWriter {
+  if (m.pot !== 0) w.tag(1, 0).int32(m.pot);
+  return w;
+}
+
+function readDuelBidReply(r: BinaryReader, end: number, m: DuelBidReply): DuelBidReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 8:
+        m.pot = r.int32();
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelBidReply(m: DuelBidReply): Uint8Array {
+  return writeDuelBidReply(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelBidReply(bytes: Uint8Array): DuelBidReply {
+  return readDuelBidReply(new BinaryReader(bytes), bytes.length, { pot: 0 });
+}
+
+export interface DuelistLeaveArgs {
+}
+
+function writeDuelistLeaveArgs(w: BinaryWriter, m: DuelistLeaveArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readDuelistLeaveArgs(r: BinaryReader, end: number, m: DuelistLeaveArgs): DuelistLeaveArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelistLeaveArgs(m: DuelistLeaveArgs): Uint8Array {
+  return writeDuelistLeaveArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelistLeaveArgs(bytes: Uint8Array): DuelistLeaveArgs {
+  return readDuelistLeaveArgs(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface DuelistLeaveReply {
+}
+
+function writeDuelistLeaveReply(w: BinaryWriter, m: DuelistLeaveReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readDuelistLeaveReply(r: BinaryReader, end: number, m: DuelistLeaveReply): DuelistLeaveReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelistLeaveReply(m: DuelistLeaveReply): Uint8Array {
+  return writeDuelistLeaveReply(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelistLeaveReply(bytes: Uint8Array): DuelistLeaveReply {
+  return readDuelistLeaveReply(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface DuelistCreatePartyArgs {
+}
+
+function writeDuelistCreatePartyArgs(w: BinaryWriter, m: DuelistCreatePartyArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readDuelistCreatePartyArgs(r: BinaryReader, end: number, m: DuelistCreatePartyArgs): DuelistCreatePartyArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelistCreatePartyArgs(m: DuelistCreatePartyArgs): Uint8Array {
+  return writeDuelistCreatePartyArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelistCreatePartyArgs(bytes: Uint8Array): DuelistCreatePartyArgs {
+  return readDuelistCreatePartyArgs(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface DuelistCreatePartyReply {
+  code: string;
+}
+
+function writeDuelistCreatePartyReply(w: BinaryWriter, m: DuelistCreatePartyReply): BinaryWriter {
+  if (m.code.length > 0) w.tag(1, 2).string(m.code);
+  return w;
+}
+
+function readDuelistCreatePartyReply(r: BinaryReader, end: number, m: DuelistCreatePartyReply): DuelistCreatePartyReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.code = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelistCreatePartyReply(m: DuelistCreatePartyReply): Uint8Array {
+  return writeDuelistCreatePartyReply(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelistCreatePartyReply(bytes: Uint8Array): DuelistCreatePartyReply {
+  return readDuelistCreatePartyReply(new BinaryReader(bytes), bytes.length, { code: "" });
+}
+
+export interface DuelistJoinPartyArgs {
+  code: string;
+}
+
+function writeDuelistJoinPartyArgs(w: BinaryWriter, m: DuelistJoinPartyArgs): BinaryWriter {
+  if (m.code.length > 0) w.tag(1, 2).string(m.code);
+  return w;
+}
+
+function readDuelistJoinPartyArgs(r: BinaryReader, end: number, m: DuelistJoinPartyArgs): DuelistJoinPartyArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.code = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelistJoinPartyArgs(m: DuelistJoinPartyArgs): Uint8Array {
+  return writeDuelistJoinPartyArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelistJoinPartyArgs(bytes: Uint8Array): DuelistJoinPartyArgs {
+  return readDuelistJoinPartyArgs(new BinaryReader(bytes), bytes.length, { code: "" });
+}
+
+export interface DuelistJoinPartyReply {
+}
+
+function writeDuelistJoinPartyReply(w: BinaryWriter, m: DuelistJoinPartyReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readDuelistJoinPartyReply(r: BinaryReader, end: number, m: DuelistJoinPartyReply): DuelistJoinPartyReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelistJoinPartyReply(m: DuelistJoinPartyReply): Uint8Array {
+  return writeDuelistJoinPartyReply(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelistJoinPartyReply(bytes: Uint8Array): DuelistJoinPartyReply {
+  return readDuelistJoinPartyReply(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface DuelistLeavePartyArgs {
+}
+
+function writeDuelistLeavePartyArgs(w: BinaryWriter, m: DuelistLeavePartyArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readDuelistLeavePartyArgs(r: BinaryReader, end: number, m: DuelistLeavePartyArgs): DuelistLeavePartyArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelistLeavePartyArgs(m: DuelistLeavePartyArgs): Uint8Array {
+  return writeDuelistLeavePartyArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelistLeavePartyArgs(bytes: Uint8Array): DuelistLeavePartyArgs {
+  return readDuelistLeavePartyArgs(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface DuelistLeavePartyReply {
+}
+
+function writeDuelistLeavePartyReply(w: BinaryWriter, m: DuelistLeavePartyReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readDuelistLeavePartyReply(r: BinaryReader, end: number, m: DuelistLeavePartyReply): DuelistLeavePartyReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelistLeavePartyReply(m: DuelistLeavePartyReply): Uint8Array {
+  return writeDuelistLeavePartyReply(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelistLeavePartyReply(bytes: Uint8Array): DuelistLeavePartyReply {
+  return readDuelistLeavePartyReply(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface DuelistRemoveFromPartyArgs {
+  member: number;
+}
+
+function writeDuelistRemoveFromPartyArgs(w: BinaryWriter, m: DuelistRemoveFromPartyArgs): BinaryWriter {
+  if (m.member !== 0) w.tag(1, 0).int32(m.member);
+  return w;
+}
+
+function readDuelistRemoveFromPartyArgs(r: BinaryReader, end: number, m: DuelistRemoveFromPartyArgs): DuelistRemoveFromPartyArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 8:
+        m.member = r.int32();
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelistRemoveFromPartyArgs(m: DuelistRemoveFromPartyArgs): Uint8Array {
+  return writeDuelistRemoveFromPartyArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelistRemoveFromPartyArgs(bytes: Uint8Array): DuelistRemoveFromPartyArgs {
+  return readDuelistRemoveFromPartyArgs(new BinaryReader(bytes), bytes.length, { member: 0 });
+}
+
+export interface DuelistRemoveFromPartyReply {
+}
+
+function writeDuelistRemoveFromPartyReply(w: BinaryWriter, m: DuelistRemoveFromPartyReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readDuelistRemoveFromPartyReply(r: BinaryReader, end: number, m: DuelistRemoveFromPartyReply): DuelistRemoveFromPartyReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeDuelistRemoveFromPartyReply(m: DuelistRemoveFromPartyReply): Uint8Array {
+  return writeDuelistRemoveFromPartyReply(new BinaryWriter(), m).finish();
+}
+
+export function decodeDuelistRemoveFromPartyReply(bytes: Uint8Array): DuelistRemoveFromPartyReply {
+  return readDuelistRemoveFromPartyReply(new BinaryReader(bytes), bytes.length, {});
+}
+
 /** Beast is one of many, as in the recorded pushes of a space. */
 export interface BeastState {
   readonly pos: readonly [number, number];
@@ -645,3 +1412,73 @@ export class SampleView extends View<SampleState> {
     super(3, { struct: [[1, "flag", "bool"], [2, "u8", "uint"], [3, "i32", "int"], [4, "u64", "uint64"], [5, "i64", "int64"], [6, "f32", "float"], [7, "f64", "double"], [8, "turn", { steps: 4 }], [9, "text", "string"], [10, "raw", "bytes"], [11, "when", "time"], [12, "wait", "duration"], [13, "place", { struct: [[1, "x", "int"], [2, "y", "int"]] }], [14, "bag", { map: ["int", "int64"] }], [15, "parts", { map: ["string", { struct: [[1, "name", "string"], [2, "power", "float"], [3, "marks", { list: "uint", length: 0 }]] }] }], [40, "list", { list: { struct: [[1, "name", "string"], [2, "power", "float"], [3, "marks", { list: "uint", length: 0 }]] }, length: 0 }], [17, "grid", { list: "int", length: 2 }], [18, "best", { pointer: { struct: [[1, "name", "string"], [2, "power", "float"], [3, "marks", { list: "uint", length: 0 }]] } }], [19, "maybe", { pointer: "int" }]] });
   }
 }
+
+/** Table is the state of a duel. */
+export interface TableState {
+  readonly info: {
+    readonly members: ReadonlyArray<{
+      readonly name: string;
+      readonly status: number;
+    }>;
+    readonly mode: string;
+    readonly over: boolean;
+    readonly aborted: boolean;
+    readonly deadline: Date | undefined;
+  };
+  readonly pot: number;
+  readonly steered: number;
+  readonly x: number;
+  readonly y: number;
+}
+
+/** TableView holds the synchronized state of one Table. Pass it to Views. */
+export class TableView extends View<TableState> {
+  constructor() {
+    super(12, { struct: [[1, "info", { struct: [[1, "members", { list: { struct: [[1, "name", "string"], [2, "status", "int"]] }, length: 0 }], [2, "mode", "string"], [3, "over", "bool"], [4, "aborted", "bool"], [5, "deadline", "time"]] }], [2, "pot", "int"], [3, "steered", "int"], [4, "x", "float"], [5, "y", "float"]] });
+  }
+}
+
+/** Profile is the document of a player. */
+export interface ProfileState {
+  readonly at: {
+    readonly searching: boolean;
+    readonly expired: boolean;
+    readonly kind: string;
+    readonly room: string;
+    readonly seat: number;
+    readonly playing: boolean;
+    readonly party: {
+      readonly code: string;
+      readonly members: ReadonlyArray<{
+        readonly id: number;
+        readonly name: string;
+        readonly self: boolean;
+        readonly present: boolean;
+        readonly busy: boolean;
+      }>;
+    };
+  };
+  readonly debt: number;
+}
+
+/** ProfileView holds the synchronized state of one Profile. Pass it to Views. */
+export class ProfileView extends View<ProfileState> {
+  constructor() {
+    super(11, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }]] }], [2, "debt", "int"]] });
+  }
+}
+
+export const Card = {
+  Sword: 1,
+  Shield: 2,
+} as const;
+
+export const Seat = {
+  Spectator: -1,
+} as const;
+
+export const Status = {
+  Absent: 0,
+  Present: 1,
+  Gone: 2,
+} as const;
