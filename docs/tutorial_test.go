@@ -34,24 +34,51 @@ func TestTutorial(t *testing.T) {
 	text, err := os.ReadFile("tutorial.md")
 	require.NoError(t, err)
 	steps := strings.Split(string(text), "\n## ")
-	require.Greater(t, len(steps), 6)
+	require.Greater(t, len(steps), 7)
 	for i, step := range steps[1:] {
-		for _, p := range part.FindAllStringSubmatch(step, -1) {
-			switch name, code, commands := p[2], p[3], p[4]; {
-			case name != "":
-				require.Equal(t, fmt.Sprint(i+1), p[1], "the number of the step of %s", name)
-				s.write(name, code)
-			case commands == "go tool troupe dev\n": // TestNewFromClone runs it; here, go generate follows each step
-			case strings.Contains(commands, "page/main.js"):
-				s.run(commands + "node --input-type=module --check <page/main.js && grep -q 'donate(' page/game.js")
-			case strings.Contains(commands, "kill"):
-				s.runCluster(commands)
-			default:
-				s.run(commands)
-			}
-		}
-		require.Empty(t, s.run("go generate && gofmt -l ."), "step %d", i+1)
+		s.follow(i+1, step)
 	}
+	s.run("grep -q 'donate(' page/game.js && grep -q 'class ContestClient' page/game.js")
+}
+
+// TestRooms follows the first section of rooms.md.
+func TestRooms(t *testing.T) {
+	s := newShell(t)
+	s.follow(1, section(t, readPage(t, "rooms.md"), "A complete game"))
+	s.run("go vet ./... && grep -q 'class TugClient' page/game.js")
+}
+
+// follow writes the files of a step, types its commands, and then generates code as `troupe dev` does.
+func (s *shell) follow(number int, step string) {
+	s.t.Helper()
+	const checkPage = "node --input-type=module --check <page/main.js"
+	for _, p := range part.FindAllStringSubmatch(step, -1) {
+		name, code, commands := p[2], p[3], p[4]
+		if name != "" {
+			require.Equal(s.t, fmt.Sprint(number), p[1], "the number of the step of %s", name)
+		}
+		switch {
+		case name == "Parts":
+			s.addParts(code)
+		case name != "":
+			s.write(name, code)
+		case commands == "go tool troupe dev\n": // TestNewFromClone runs it
+		case strings.Contains(commands, "kill"):
+			s.runCluster(commands)
+		default:
+			s.run(commands)
+		}
+	}
+	require.Empty(s.t, s.run("go generate && gofmt -l . && "+checkPage), "step %d", number)
+}
+
+// addParts adds a line to the list of parts in main.go.
+func (s *shell) addParts(line string) {
+	s.t.Helper()
+	const list = "Parts: []server.Part{\n"
+	main := s.run("cat main.go")
+	require.Contains(s.t, main, list)
+	s.write("main.go", strings.Replace(main, list, list+"\t\t\t"+line, 1))
 }
 
 // runCluster runs the commands of the cluster on free ports, and waits for the nodes instead of 10 s.
