@@ -36,6 +36,8 @@ type Result[R any] struct {
 	// Mode is Opening.Mode.
 	Mode string
 	Seat Seat
+	// Gone reports that the player has not stayed until the end of the room.
+	Gone bool
 	// Aborted reports that the room has ended without a result for this player. Value is then zero.
 	Aborted bool
 	// Value is what Rules.Result has returned.
@@ -129,7 +131,7 @@ func (p *Player[D, T, R]) Session(_ context.Context, e gate.SessionEvent) error 
 func (p *Player[D, T, R]) beat() {
 	s := p.state
 	if !s.Stored.Room.IsZero() {
-		send(p, s.Stored.Room, message{Op: opBeat, From: p.Ref(), Pass: s.Stored.Pass, Seated: s.Playing, Viewer: p.currentViewer()})
+		send(p, s.Stored.Room, message{Op: opBeat, From: p.Ref(), Pass: s.Stored.Pass, Seated: s.Playing, Name: p.name(), Viewer: p.currentViewer()})
 	}
 	p.beatParty()
 	p.scheduleBeat()

@@ -193,7 +193,7 @@ func (p *Player[D, T, R]) applyResult(ctx context.Context, room troupe.Ref, pass
 	defer p.beatParty()
 	return troupe.RunAtomic(ctx, p, func(ctx context.Context) error {
 		s.Past[s.owing(pass)].Pass = 0
-		result := Result[R]{Room: room, Mode: o.Mode, Seat: o.Seat, Aborted: o.Aborted}
+		result := Result[R]{Room: room, Mode: o.Mode, Seat: o.Seat, Gone: o.Gone, Aborted: o.Aborted}
 		if !o.Aborted {
 			err := json.Unmarshal([]byte(o.Value), &result.Value)
 			if err != nil {

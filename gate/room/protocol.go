@@ -123,6 +123,7 @@ type entry struct {
 type outcome struct {
 	Seat    Seat
 	Mode    string
+	Gone    bool
 	Aborted bool
 	Value   string // the game's result as JSON; empty if Aborted is set
 }

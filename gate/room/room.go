@@ -266,7 +266,7 @@ func (r *Room[S, T, R]) publish() {
 	for _, m := range d.Members {
 		members = append(members, Member{Name: m.Name, Status: m.Status})
 	}
-	*r.info = Info{Members: members, Mode: d.Mode, Over: d.ended(), Aborted: d.Aborted}
+	*r.info = Info{Members: members, Mode: d.Mode, Over: d.ended(), Aborted: d.Aborted, Key: r.Key()}
 	if d.Timeout > 0 {
 		r.info.Deadline = r.clock.end(d.TimeoutSet, d.Timeout)
 	}

@@ -31,6 +31,7 @@ func (r *Room[S, T, R]) beat(m message) {
 		send(r, m.From, message{Op: opUnknown, From: r.Ref(), Pass: m.Pass})
 		return
 	}
+	r.rename(m.From, m.Name)
 	if !holdsSeat {
 		return
 	}
@@ -38,6 +39,16 @@ func (r *Room[S, T, R]) beat(m message) {
 		send(r, m.From, message{Op: opSeated, From: r.Ref(), Pass: m.Pass, Seat: seat})
 	}
 	r.setStatus(seat, presence(!m.Viewer.IsZero()))
+}
+
+// rename updates the name of a player who is not Gone.
+func (r *Room[S, T, R]) rename(player troupe.Ref, name string) {
+	d := &r.record.Data
+	i := d.indexOf(player)
+	if i >= 0 && d.Members[i].Status != Gone && d.Members[i].Name != name {
+		d.Members[i].Name = name
+		r.publish()
+	}
 }
 
 // show makes a client a viewer. A client that is not connected stays one until hideAfter, so that

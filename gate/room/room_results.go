@@ -62,7 +62,7 @@ func (r *Room[S, T, R]) decide() {
 }
 
 func (r *Room[S, T, R]) outcomeOf(seat Seat) *outcome {
-	o := &outcome{Seat: seat, Mode: r.record.Data.Mode, Aborted: r.record.Data.Aborted}
+	o := &outcome{Seat: seat, Mode: r.record.Data.Mode, Gone: r.StatusAt(seat) == Gone, Aborted: r.record.Data.Aborted}
 	if o.Aborted {
 		return o
 	}

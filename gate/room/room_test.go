@@ -116,6 +116,10 @@ func TestOpenSeatsAllPlayersOrNone(t *testing.T) {
 		time.Sleep(time.Second)
 		assert.Equal(t, []int32{0, 7}, second.seesRace().Levels)
 		assert.Equal(t, "name 1", second.seesRace().Room.Members[0].Name)
+		assert.Equal(t, second.me().At.Room, second.seesRace().Room.Key)
+
+		require.NoError(t, w.call(playerRef(2), "Set", 1, ""))
+		w.within(4*time.Second, "the new name", func() bool { return second.seesRace().Room.Members[1].Name == "name 2*" })
 	})
 }
 
@@ -158,6 +162,7 @@ func TestPlayerOpensItsOwnRoom(t *testing.T) {
 		assert.False(t, ann.me().At.Playing)
 		assert.Equal(t, int32(2), ann.me().Results)
 		assert.Equal(t, int64(1), bob.me().Gold)
+		assert.Equal(t, [2]int32{2, 0}, [2]int32{w.stored(1).Left, w.stored(2).Left}, "results with Gone")
 	})
 }
 

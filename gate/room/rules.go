@@ -95,11 +95,14 @@ type Info struct {
 	Aborted bool `orm:"-" live:"all"`
 	// Deadline is when Rules.Timeout is due, or zero.
 	Deadline time.Time `orm:"-" live:"all"`
+	// Key is the room's key. A client has the state of its current room when this equals State.Room.
+	Key string `orm:"-" live:"all"`
 }
 
 // A Member is a player of a room, as clients see it.
 type Member struct {
-	// Name is the result of Options.Name at the opening. It is empty after the player's erasure.
+	// Name is the latest result of Options.Name. It is removed when the player is erased, and when
+	// the room leaves memory after the player has gone.
 	Name   string
 	Status Status
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/room"
@@ -28,6 +29,7 @@ type PlayerData struct {
 	Level   int32
 	// Fault is "error" or "panic" while results fail.
 	Fault string
+	Left  int32 // results with Gone
 }
 
 // Player is the actor of one player.
@@ -40,7 +42,7 @@ type Player struct {
 // OnActivate loads the player.
 func (p *Player) OnActivate(ctx context.Context) error {
 	return p.Start(ctx, room.Options[Ticket, Prize]{
-		Name:   func() string { return fmt.Sprint("name ", p.ID()) },
+		Name:   func() string { return fmt.Sprint("name ", p.ID(), strings.Repeat("*", int(p.Doc.Data.Level))) },
 		Ticket: func() Ticket { return Ticket{Level: p.Doc.Data.Level} },
 		Result: p.pay,
 	})
@@ -52,6 +54,9 @@ func (p *Player) pay(_ context.Context, result room.Result[Prize]) error {
 	d.Results++
 	if result.Aborted {
 		d.Aborted++
+	}
+	if result.Gone {
+		d.Left++
 	}
 	switch d.Fault {
 	case "error":
