@@ -3764,18 +3764,21 @@ namespace TalkClient
             private static readonly Form<bool> form3 = global::Troupe.Forms.Bool;
             private static readonly Form<bool> form4 = global::Troupe.Forms.Bool;
             private static readonly Form<DateTime?> form5 = global::Troupe.Forms.Time;
+            private static readonly Form<string> form6 = global::Troupe.Forms.Text;
 
             private ShownList<MemberState> value1 = form1.Zero();
             private string value2 = form2.Zero();
             private bool value3 = form3.Zero();
             private bool value4 = form4.Zero();
             private DateTime? value5 = form5.Zero();
+            private string value6 = form6.Zero();
 
             public ShownList<MemberState> Members { get { return value1; } }
             public string Mode { get { return value2; } }
             public bool Over { get { return value3; } }
             public bool Aborted { get { return value4; } }
             public DateTime? Deadline { get { return value5; } }
+            public string Key { get { return value6; } }
 
             internal override int Field(global::Troupe.Changes from, ulong tag)
             {
@@ -3786,6 +3789,7 @@ namespace TalkClient
                     case 3: return Bit(from.Read(form3, tag, ref value3), 2);
                     case 4: return Bit(from.Read(form4, tag, ref value4), 3);
                     case 5: return Bit(from.Read(form5, tag, ref value5), 4);
+                    case 6: return Bit(from.Read(form6, tag, ref value6), 5);
                     default: return from.Unknown(tag);
                 }
             }
@@ -3799,6 +3803,7 @@ namespace TalkClient
                 differs |= Bit(form3.Become(ref value3, from.value3), 2);
                 differs |= Bit(form4.Become(ref value4, from.value4), 3);
                 differs |= Bit(form5.Become(ref value5, from.value5), 4);
+                differs |= Bit(form6.Become(ref value6, from.value6), 5);
                 return differs;
             }
         }

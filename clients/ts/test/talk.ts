@@ -1424,6 +1424,7 @@ export interface TableState {
     readonly over: boolean;
     readonly aborted: boolean;
     readonly deadline: Date | undefined;
+    readonly key: string;
   };
   readonly pot: number;
   readonly steered: number;
@@ -1434,7 +1435,7 @@ export interface TableState {
 /** TableView holds the synchronized state of one Table. Pass it to Views. */
 export class TableView extends View<TableState> {
   constructor() {
-    super(12, { struct: [[1, "info", { struct: [[1, "members", { list: { struct: [[1, "name", "string"], [2, "status", "int"]] }, length: 0 }], [2, "mode", "string"], [3, "over", "bool"], [4, "aborted", "bool"], [5, "deadline", "time"]] }], [2, "pot", "int"], [3, "steered", "int"], [4, "x", "float"], [5, "y", "float"]] });
+    super(12, { struct: [[1, "info", { struct: [[1, "members", { list: { struct: [[1, "name", "string"], [2, "status", "int"]] }, length: 0 }], [2, "mode", "string"], [3, "over", "bool"], [4, "aborted", "bool"], [5, "deadline", "time"], [6, "key", "string"]] }], [2, "pot", "int"], [3, "steered", "int"], [4, "x", "float"], [5, "y", "float"]] });
   }
 }
 

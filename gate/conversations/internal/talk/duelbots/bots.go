@@ -260,6 +260,7 @@ type TableState struct {
 		Over     bool      `troupe:"3" live:"all"`
 		Aborted  bool      `troupe:"4" live:"all"`
 		Deadline time.Time `troupe:"5" live:"all"`
+		Key      string    `troupe:"6" live:"all"`
 	} `troupe:"1" live:"all"`
 	Pot     int32   `troupe:"2" live:"all"`
 	Steered int32   `troupe:"3" live:"all"`

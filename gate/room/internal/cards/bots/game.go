@@ -403,6 +403,7 @@ type RaceDataState struct {
 		Over     bool      `troupe:"3" live:"all"`
 		Aborted  bool      `troupe:"4" live:"all"`
 		Deadline time.Time `troupe:"5" live:"all"`
+		Key      string    `troupe:"6" live:"all"`
 	} `troupe:"1" live:"all"`
 	Ticks  int32 `troupe:"2" live:"all"`
 	Events []struct {
@@ -428,6 +429,7 @@ type TableDataState struct {
 		Over     bool      `troupe:"3" live:"all"`
 		Aborted  bool      `troupe:"4" live:"all"`
 		Deadline time.Time `troupe:"5" live:"all"`
+		Key      string    `troupe:"6" live:"all"`
 	} `troupe:"1" live:"all"`
 	Hands map[int64]struct {
 		Cards []int32 `troupe:"1"`
@@ -439,6 +441,19 @@ type TableDataState struct {
 
 // LiveView returns the number that identifies the view.
 func (*TableDataState) LiveView() int32 { return 2 }
+
+// The values of the server's type Seat.
+const (
+	Spectator = -1
+)
+
+// The values of the server's type Status.
+const (
+	Absent  = 0
+	Present = 1
+	Gone    = 2
+)
+
 func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
 	return b
 }
