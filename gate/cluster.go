@@ -55,6 +55,10 @@ type Cluster struct {
 	// change.
 	memberSessions atomic.Pointer[map[string]uint64]
 
+	// kindsChecked and loginKinds limit the reports of presence_check.go to one per kind.
+	kindsChecked atomic.Bool
+	loginKinds   sync.Map // a set of names
+
 	mu    sync.Mutex
 	gate  *Gate
 	heard map[string]heardInfo

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -21,7 +22,8 @@ import (
 //		return p.client.Handle(p, e)
 //	}
 //
-// The handler must not be marked //troupe:client. Types without it receive no events.
+// The handler must not be marked //troupe:client. Types without it receive no events,
+// and the node logs an error if such a type has a Presence.
 const SessionMethod = "Session"
 
 // NewNodeBackend returns a Backend that calls actors through node. Cluster.NewGate uses
@@ -68,6 +70,7 @@ func (b *nodeBackend) SessionChanged(ctx context.Context, e SessionEvent) error 
 	}
 	err := b.node.Call(ctx, player, SessionMethod, nil, e)
 	if err == nil {
+		checkHandled(b.node, player.Kind)
 		return nil
 	}
 	switch cause, inner := outcome(err); {
@@ -86,13 +89,11 @@ func (b *nodeBackend) hasSession(kind string) bool {
 	if known, ok := b.hears.Load(kind); ok {
 		return known.(bool)
 	}
+	checkSessionHandlers(b.node)
 	has := false
 	for _, k := range b.node.Kinds() {
-		if k.Name != kind {
-			continue
-		}
-		for _, m := range k.Methods {
-			has = has || m.Info().Name == SessionMethod
+		if k.Name == kind {
+			has = slices.ContainsFunc(k.Methods, isSessionMethod)
 		}
 	}
 	b.hears.Store(kind, has)

@@ -234,6 +234,7 @@ func (r routePlanner) PlannedRoutes() (patterns []string) {
 }
 
 func (p *part) start(ctx context.Context, s *server.Server) error {
+	checkSessionHandlers(s.Node())
 	if !p.hasGate(s) {
 		s.Node().Logger().Info("gate: not started, because -http is off and the gateway has no listener of its own")
 		return nil

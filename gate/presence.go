@@ -78,6 +78,7 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 	known := p.session == e.Session
 	switch e.Change {
 	case Opened:
+		noteHandled(from, e.Identity.Player)
 		return p.open(from, e)
 	case Moved, Online, Alive:
 		return p.locate(from, e)
