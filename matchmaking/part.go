@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -47,6 +48,12 @@ type Config[T any] struct {
 	// Expiry is how long a search survives the absence of its player, or of a member of its party.
 	// The search can last up to 50% longer. Defaults to 1 minute, and must be at least 5 s.
 	Expiry time.Duration
+	// MaxSeat ends a seat for which the game has not called Seeker.Leave, for example because its room
+	// was lost. Choose more than the longest game. The seat ends at the player's next Search, Cancel or
+	// activation. Defaults to no limit; a seat that refuses a search after 30 minutes is then logged.
+	MaxSeat time.Duration
+
+	log *slog.Logger
 }
 
 // Match is a group whose players have all accepted.
@@ -76,7 +83,9 @@ func Part[T any](cfg Config[T]) server.Part {
 		},
 		Documents: []*orm.Type{orm.Document[matchData]("troupe_match")},
 		Setup: func(_ context.Context, s *server.Server) error {
-			troupe.Provide(s.Node(), &cfg)
+			own := cfg // several servers may share the part
+			own.log = s.Node().Logger()
+			troupe.Provide(s.Node(), &own)
 			return cfg.check()
 		},
 	}
@@ -90,6 +99,8 @@ func (c *Config[T]) check() error {
 		return fmt.Errorf("%w: matchmaking.Config.MaxParty is %d, want 1 to %d", troupe.ErrBadConfig, c.MaxParty, maxPlayers)
 	case c.Expiry < minExpiry:
 		return fmt.Errorf("%w: matchmaking.Config.Expiry is %v, want at least %v", troupe.ErrBadConfig, c.Expiry, minExpiry)
+	case c.MaxSeat < 0:
+		return fmt.Errorf("%w: matchmaking.Config.MaxSeat is %v, want a positive duration, or 0 for no limit", troupe.ErrBadConfig, c.MaxSeat)
 	}
 	return nil
 }

@@ -62,10 +62,11 @@ type Seeker[T any] struct {
 	listedIn, listedID string
 	aborts             int       // the aborted offers of this search
 	pausedUntil        time.Time // after repeated aborts
+	reportedSeat       string    // the match of the last seat that refuseSeated has logged
 }
 
-// Start continues the stored search, or ends it if it has expired. Call it in OnActivate, after
-// the document is loaded. It does not block.
+// Start continues the stored search, and ends a search or a seat that has expired. Call it in
+// OnActivate, after the document is loaded. It does not block.
 func (s *Seeker[T]) Start(player Actor, opts Options) error {
 	complete := opts.State != nil && opts.Save != nil && opts.Present != nil
 	if !complete {
@@ -80,6 +81,7 @@ func (s *Seeker[T]) Start(player Actor, opts Options) error {
 		s.set(State{Expired: true})
 		return nil
 	}
+	s.expireSeat()
 	s.beat()
 	return nil
 }
@@ -98,6 +100,7 @@ func (s *Seeker[T]) Search(ctx context.Context, queue string, ticket T, party ..
 	if err != nil {
 		return err
 	}
+	s.expireSeat()
 	if s.state.Canceled {
 		if err := s.Cancel(ctx); err != nil {
 			return err
@@ -106,7 +109,7 @@ func (s *Seeker[T]) Search(ctx context.Context, queue string, ticket T, party ..
 	repeated := s.state.Queue == next.Queue && s.state.Ticket == next.Ticket && slices.Equal(s.state.Party, next.Party)
 	switch {
 	case s.state.Match != "":
-		return ErrMatched
+		return s.refuseSeated()
 	case !s.state.Waiting():
 		s.set(next)
 	case !repeated:
@@ -175,11 +178,13 @@ func (s *Seeker[T]) members(party []troupe.Ref) ([]string, error) {
 // means that the match came first: the player has its seat, or gets it when Config.Begin has
 // succeeded. If Begin aborts that match, the search ends.
 func (s *Seeker[T]) Cancel(ctx context.Context) error {
-	switch {
-	case s.actor == nil:
+	if s.actor == nil {
 		return errNotStarted
+	}
+	s.expireSeat()
+	switch {
 	case s.state.Match != "":
-		return ErrMatched
+		return s.refuseSeated()
 	case s.state.Offer != "":
 		return s.cancelOffer(ctx)
 	case s.state.Waiting():
@@ -237,7 +242,7 @@ func (s *Seeker[T]) Handle(ctx context.Context, e Event) error {
 		s.state.Offer = e.Match
 	case eventSeated:
 		if offered {
-			s.set(State{Queue: s.state.Queue, Since: s.state.Since, Match: e.Match, Seat: e.Seat})
+			s.set(State{Queue: s.state.Queue, Since: s.state.Since, Match: e.Match, Seat: e.Seat, Seated: time.Now()})
 		}
 	case eventAborted:
 		if offered {
@@ -283,6 +288,9 @@ func (s *Seeker[T]) beat() {
 	s.timer.Stop()
 	if !s.state.Waiting() {
 		s.unlist()
+		if troupe.InStep(s.actor) { // a rollback may restore the search
+			s.scheduleBeat()
+		}
 		return
 	}
 	now, present := time.Now(), s.opts.Present()
@@ -303,6 +311,10 @@ func (s *Seeker[T]) beat() {
 	default:
 		s.unlist()
 	}
+	s.scheduleBeat()
+}
+
+func (s *Seeker[T]) scheduleBeat() {
 	s.timer = s.actor.After(heartbeat, func(context.Context) { s.beat() })
 }
 

@@ -13,7 +13,7 @@ type State struct {
 	Queue string
 	// Since is when the search began.
 	Since time.Time
-	// Match is the ID of the match in which the player has a seat, until Seeker.Leave.
+	// Match is the ID of the match in which the player has a seat, until Seeker.Leave or Config.MaxSeat.
 	Match string
 	// Seat is the player's index in Match.Players.
 	Seat int32
@@ -34,6 +34,8 @@ type State struct {
 	Offer string
 	// Canceled is set if the player does not return to the queue when Offer is aborted.
 	Canceled bool
+	// Seated is when the player got its seat.
+	Seated time.Time `orm:"omitzero"`
 }
 
 // Waiting reports whether the player has a search whose result is still open.
