@@ -63,6 +63,7 @@ func Run(t *testing.T, open Open, skip ...string) {
 		{"GroupOfTwoOwners", testGroupOfTwoOwners},
 		{"SwapRace", testSwapRace},
 		{"Transactions", testTransactions},
+		{"AtomicHandlers", testAtomicHandlers},
 		{"Batch", testBatch},
 		{"Refused", testRefused},
 		{"Bytes", testBytes},
