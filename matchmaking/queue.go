@@ -157,12 +157,21 @@ func (q *queue[T]) available(now time.Time) []party[T] {
 			}
 		}
 		if complete {
-			slices.SortFunc(p, func(a, b *entry[T]) int { return a.Since.Compare(b.Since) })
+			slices.SortFunc(p, compareMembers[T])
 			all = append(all, p)
 		}
 	}
 	slices.SortFunc(all, func(a, b party[T]) int { return a.since().Compare(b.since()) })
 	return all
+}
+
+// compareMembers orders a party by the start of the searches. Ties are common in virtual time, and must
+// not depend on the order of a map.
+func compareMembers[T any](a, b *entry[T]) int {
+	if order := a.Since.Compare(b.Since); order != 0 {
+		return order
+	}
+	return strings.Compare(a.Player.String(), b.Player.String())
 }
 
 // propose starts the actor of a match, and returns the number of its players. It removes the
