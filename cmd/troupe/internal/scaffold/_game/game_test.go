@@ -46,8 +46,8 @@ func TestHire(t *testing.T) {
 		if got := ann.sees(); got.Miners != 1 || got.Gold < 59 || got.Gold > 61 {
 			t.Errorf("after a minute: ann sees %+v, want 1 miner and about 60 gold", got)
 		}
-		if got, want := bob.sees(), (bots.PlayerDataState{Price: 10}); got != want {
-			t.Errorf("bob sees %+v, want %+v", got, want)
+		if got := bob.sees(); got.Gold != 0 || got.Miners != 0 || got.Price != 10 {
+			t.Errorf("bob sees %+v, want no gold, no miner and a price of 10", got)
 		}
 
 		cluster.RestartAll() // the clients reconnect, and the players are loaded from the database

@@ -40,7 +40,7 @@ func (r PlayerClient) SendDig() error {
 
 // Hire calls the handler Player.Hire and waits for its reply.
 //
-// Hire buys a miner. The purchase is in the database before the client gets the reply.
+// Hire buys a miner. It is atomic: its changes are saved before the reply, or rolled back after an error.
 func (r PlayerClient) Hire(ctx context.Context) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 3, playerHireAppendArgs, playerHireParseReply, playerHireArgs{})
 	return err

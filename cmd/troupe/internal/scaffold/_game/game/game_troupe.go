@@ -63,7 +63,7 @@ func (r PlayerRef) SendDig() error {
 
 // Hire calls the handler Player.Hire and waits for its reply.
 //
-// Hire buys a miner. The purchase is in the database before the client gets the reply.
+// Hire buys a miner. It is atomic: its changes are saved before the reply, or rolled back after an error.
 func (r PlayerRef) Hire(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerHire, playerHireArgs{})
 	return err
@@ -175,8 +175,10 @@ var playerHire = troupe.Method[playerHireArgs, playerHireReply]{
 }
 
 func playerInvokeHire(ctx context.Context, self any, _ *playerHireArgs, _ *playerHireReply) (err error) {
-	err = self.(playerHandlers).Hire(ctx)
-	return err
+	return troupe.RunAtomic(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).Hire(ctx)
+		return err
+	})
 }
 
 type playerEraseArgs struct {

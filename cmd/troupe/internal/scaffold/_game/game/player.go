@@ -61,10 +61,11 @@ func (p *Player) Dig(context.Context) error {
 	return nil
 }
 
-// Hire buys a miner. The purchase is in the database before the client gets the reply.
+// Hire buys a miner. It is atomic: its changes are saved before the reply, or rolled back after an error.
 //
 //troupe:client
-func (p *Player) Hire(ctx context.Context) error {
+//troupe:atomic
+func (p *Player) Hire(context.Context) error {
 	d := &p.doc.Data
 	if d.Gold < d.Price {
 		return ErrNotEnoughGold
@@ -72,7 +73,7 @@ func (p *Player) Hire(ctx context.Context) error {
 	d.Gold -= d.Price
 	d.Miners++
 	d.Price = price(d.Miners)
-	return p.doc.Save(ctx)
+	return nil
 }
 
 // Erase is called when the player's account is deleted. Also remove the player from other actors here.

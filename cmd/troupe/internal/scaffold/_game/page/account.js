@@ -5,8 +5,8 @@ import { Account } from "@troupe/client";
 /** @type {(id: string) => HTMLElement} */
 const $ = (id) => document.getElementById(id);
 
-/** This browser's account. Its first login creates a guest. */
-export const account = new Account();
+/** This browser's account. Its first login creates a guest. With ?guest in its address, a window has an account of its own. */
+export const account = new Account(new URLSearchParams(location.search).has("guest") ? { storage: sessionStorage } : {});
 
 /**
  * The providers that this page can sign in with, by name. Each function asks the player to sign in there.
