@@ -68,6 +68,20 @@ func TestOutageOutsideAPeriodDoesNotExtendIt(t *testing.T) {
 	assert.Equal(t, start.Add(4*time.Hour), list.end(start, 3*time.Hour))
 }
 
+func TestClockThatWasAheadDoesNotStopDeadlines(t *testing.T) {
+	now := time.Unix(1e9, 0)
+	wrong := now.Add(40 * 24 * time.Hour)
+	w := watchdog{checked: wrong}
+	w.doc.Data.Outages = outages{}.with(now.Add(-time.Minute), wrong)
+	d := record{Opened: now.Add(-time.Hour), TimeoutSet: wrong, Members: []member{{Since: wrong}}}
+
+	w.correctTimes(now)
+	d.correctTimes(now)
+	assert.True(t, w.interrupted && w.checked.Before(now))
+	assert.Equal(t, record{Opened: now.Add(-time.Hour), TimeoutSet: now, Members: []member{{Since: now}}}, d)
+	assert.Equal(t, now.Add(time.Minute), w.doc.Data.Outages.end(d.TimeoutSet, time.Minute))
+}
+
 func TestPastStaysAreBounded(t *testing.T) {
 	var s stored
 	for pass := range int64(maxOwed) {

@@ -16,6 +16,8 @@ const (
 	returnTime = time.Minute
 	// maxOutages bounds the watchdog's document, which is written once a minute.
 	maxOutages = 64
+	// maxClockSkew is how far a stored time may lie in the future before it is corrected.
+	maxClockSkew = 10 * time.Second
 )
 
 // An outage is a time in which players may have been unable to play.
@@ -43,6 +45,14 @@ func (list outages) with(start, end time.Time) outages {
 		list[1].Start = list[0].Start
 		list[1].Length += list[0].Length
 		list = list[1:]
+	}
+	return list
+}
+
+// until returns the list without the outages that end after now. A clock that was ahead has recorded them.
+func (list outages) until(now time.Time) outages {
+	for len(list) > 0 && list[len(list)-1].End.After(now.Add(maxClockSkew)) {
+		list = list[:len(list)-1]
 	}
 	return list
 }
@@ -76,7 +86,7 @@ type serviceClock struct {
 }
 
 func (c *serviceClock) end(start time.Time, length time.Duration) time.Time {
-	return c.outages.end(start, length)
+	return c.outages.until(time.Now()).end(start, length)
 }
 
 // passed reports whether a period is over. It does not wait for the watchdog's next check, so it can

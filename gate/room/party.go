@@ -238,6 +238,7 @@ func (p *party) remove(ctx context.Context, i int) error {
 func (p *party) maintain(ctx context.Context) {
 	p.idle++
 	d, now := &p.record.Data, time.Now()
+	d.correctTimes(now)
 	for i := range d.Members {
 		silent := d.Members[i].fallsSilent()
 		if silent {

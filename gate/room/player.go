@@ -206,8 +206,8 @@ func (p *Player[D, T, R]) Erase(ctx context.Context) error {
 	if p.state == nil {
 		return errPlayerNotStarted
 	}
-	if p.state.Searching {
-		err := p.cancelSearch(ctx)
+	if p.state.Stored.Search.Waiting() {
+		err := p.cancelSearch(ctx) // it fails until a match that has begun has sent its last message
 		if err != nil {
 			return err
 		}

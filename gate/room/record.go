@@ -83,6 +83,22 @@ func (r *record) renewLease(now time.Time) {
 	}
 }
 
+// correctTimes moves the times that a clock has recorded while it was ahead to the present. Their
+// periods would otherwise last until the clock has caught up.
+func (r *record) correctTimes(now time.Time) {
+	correct := func(t *time.Time) {
+		if t.Round(0).After(now.Add(maxClockSkew)) {
+			*t = now
+		}
+	}
+	correct(&r.Opened)
+	correct(&r.Ended)
+	correct(&r.TimeoutSet)
+	for i := range r.Members {
+		correct(&r.Members[i].Since)
+	}
+}
+
 // hasPresent reports whether a player is present.
 func (r *record) hasPresent() bool {
 	return slices.ContainsFunc(r.Members, func(m member) bool { return m.Status == Present })

@@ -85,6 +85,7 @@ func (w *watchdog) OnDeactivate(context.Context) error {
 // Outages returns the recorded outages.
 func (w *watchdog) Outages(context.Context) (outageReport, error) {
 	now := wallClock()
+	w.correctTimes(now)
 	w.checkMembers(now)
 	report := outageReport{Outages: slices.Clone(w.doc.Data.Outages), SinceCheck: max(now.Sub(w.checked), 0)}
 	if w.inOutage(now) {
@@ -95,6 +96,14 @@ func (w *watchdog) Outages(context.Context) (outageReport, error) {
 
 func (w *watchdog) inOutage(now time.Time) bool {
 	return w.interrupted || now.Sub(w.checked) > maxCheckGap || !w.service.db.CannotSaveSince().IsZero()
+}
+
+// correctTimes removes what a clock that was ahead has recorded. The correction counts as an outage.
+func (w *watchdog) correctTimes(now time.Time) {
+	w.doc.Data.Outages = w.doc.Data.Outages.until(now)
+	if w.checked.After(now.Add(maxClockSkew)) {
+		w.checked, w.interrupted = now.Add(-watchEvery), true
+	}
 }
 
 // checkMembers records an outage if a node has left the cluster, or has restarted.
@@ -150,6 +159,7 @@ func (w *watchdog) queried(page orm.Page[record], err error) {
 
 func (w *watchdog) recordCheck(now time.Time) {
 	d := &w.doc.Data
+	w.correctTimes(now)
 	w.checkMembers(now)
 	ended := w.inOutage(now)
 	if ended {
