@@ -14,6 +14,8 @@ func gameCases() []compare.Case {
 	all := []compare.Case{
 		{Name: "echo", N: 200, About: "a call that returns a small struct, 4,000 a second"},
 		{Name: "room", N: 200, About: "one player for one second, in a room of 10 that ticks and gets each player's move 20 times a second"},
+		{Name: "arena/keys", N: 200, About: "one room for one second, in which 4 players chase coins at 20 Hz and steer 5 times a second"},
+		{Name: "arena/stick", N: 200, About: "one such room for one second, whose players steer 20 times a second"},
 		{Name: "guest/new", N: 1000, About: "a new guest signs in, connects and receives the starting goods, 32 at a time"},
 		{Name: "guest/returning", N: 1000, About: "a guest signs in after a restart of the server, 32 at a time"},
 		{Name: "purchase/steady", N: 200, About: "a purchase that is stored with a ledger entry before the reply, 400 a second"},

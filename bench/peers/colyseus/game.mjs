@@ -7,6 +7,8 @@ import { schema, t } from "@colyseus/schema";
 import { defineRoom, defineServer, Room } from "colyseus";
 import pg from "pg";
 
+import { Arena } from "./arena.mjs";
+
 const SHOP_PRICE = 10;
 const TRADE_PRICE = 7;
 const TICK_MS = 50; // also the default interval of patches
@@ -65,7 +67,7 @@ async function trade(buyer, seller) {
   }
 }
 
-/** Every connection belongs to a room. Players outside of an arena wait in hubs, which have no state. */
+/** Every connection belongs to a room. Players outside of a game wait in hubs, which have no state. */
 class Hub extends Room {
   maxClients = 100;
 
@@ -81,11 +83,12 @@ class Hub extends Room {
 }
 
 const Avatar = schema({ x: t.float32(), y: t.float32() }, "Avatar");
-const ArenaState = schema({ tick: t.uint32(), players: t.map(Avatar) }, "ArenaState");
+const PlazaState = schema({ tick: t.uint32(), players: t.map(Avatar) }, "PlazaState");
 
-class Arena extends Room {
+/** Plaza is the room of the case game/room. */
+class Plaza extends Room {
   maxClients = 10;
-  state = new ArenaState({ tick: 0 });
+  state = new PlazaState({ tick: 0 });
 
   messages = {
     move: (client, { x, y }) => {
@@ -109,7 +112,11 @@ class Arena extends Room {
 }
 
 const server = defineServer({
-  rooms: { hub: defineRoom(Hub), arena: defineRoom(Arena).filterBy(["number"]) },
+  rooms: {
+    hub: defineRoom(Hub),
+    plaza: defineRoom(Plaza).filterBy(["number"]),
+    arena: defineRoom(Arena).filterBy(["number"]),
+  },
   auth: { oauth: false, settings: { onRegisterAnonymously: createGuest } },
 });
 await server.listen(Number(process.env.PORT), "127.0.0.1");

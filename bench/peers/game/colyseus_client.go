@@ -20,6 +20,12 @@ const (
 	colyseusResponse = 22
 )
 
+// An operation in a patch of a schema either selects an object, or has a field's number in its low bits.
+const (
+	schemaSwitchObject = 255
+	schemaFieldMask    = 63
+)
+
 // colyseusPlayer is a minimal client. Its socket belongs to one room.
 type colyseusPlayer struct {
 	*socket
@@ -49,15 +55,15 @@ func (colyseusServer) signIn(ctx context.Context, at site, d *device) (player, w
 	return p, w, err
 }
 
-// enter reserves a seat, connects, and waits until the room has accepted the player. arena is nil for a hub.
-func (p *colyseusPlayer) enter(ctx context.Context, web *http.Client, room string, options any, arena *arenaMirror) error {
+// enter reserves a seat, connects, and waits until the room has accepted the player. onState is nil for a hub.
+func (p *colyseusPlayer) enter(ctx context.Context, web *http.Client, room string, options any, onState func(*reader)) error {
 	var seat struct{ ProcessID, RoomID, SessionID string }
 	err := post(ctx, web, "http://"+p.addr+"/matchmake/joinOrCreate/"+room, "Bearer "+p.token, options, &seat)
 	if err != nil {
 		return err
 	}
 	url := fmt.Sprintf("ws://%s/%s/%s?sessionId=%s&_authToken=%s", p.addr, seat.ProcessID, seat.RoomID, seat.SessionID, p.token)
-	p.socket, err = openSocket(ctx, url, func(s *socket, message []byte) { receiveColyseus(s, message, arena) })
+	p.socket, err = openSocket(ctx, url, func(s *socket, message []byte) { receiveColyseus(s, message, onState) })
 	if err != nil {
 		return err
 	}
@@ -65,7 +71,7 @@ func (p *colyseusPlayer) enter(ctx context.Context, web *http.Client, room strin
 	return err
 }
 
-func receiveColyseus(s *socket, message []byte, arena *arenaMirror) {
+func receiveColyseus(s *socket, message []byte, onState func(*reader)) {
 	r := &reader{message}
 	switch r.byte() {
 	case colyseusJoin:
@@ -85,8 +91,8 @@ func receiveColyseus(s *socket, message []byte, arena *arenaMirror) {
 		}
 		s.replies <- reply{data: r.rest}
 	case colyseusState, colyseusPatch:
-		if arena != nil {
-			arena.apply(r)
+		if onState != nil {
+			onState(r)
 		}
 	}
 }
@@ -126,45 +132,50 @@ func (p *colyseusPlayer) trade(ctx context.Context, seller string) (wallet, erro
 }
 
 func (p *colyseusPlayer) join(ctx context.Context, room, _ int, see func(position)) error {
-	p.close() // leaves the hub
+	return p.switchTo(ctx, "plaza", room, newPlazaMirror(see).apply)
+}
+
+// switchTo leaves the hub for a numbered room. onState gets the room's state and patches, one at a time.
+func (p *colyseusPlayer) switchTo(ctx context.Context, name string, room int, onState func(*reader)) error {
+	p.close()
 	web := newHTTP()
 	defer web.CloseIdleConnections()
-	return p.enter(ctx, web, "arena", map[string]int{"number": room}, newArenaMirror(see))
+	return p.enter(ctx, web, name, map[string]int{"number": room}, onState)
 }
 
-func (p *colyseusPlayer) move(to position) error {
-	message := pack([]byte{colyseusData}, "move")
-	return p.send(packObject(message, "x", to.x, "y", to.y))
+func (p *colyseusPlayer) move(to position) error { return p.sendPosition("move", to) }
+
+func (p *colyseusPlayer) sendPosition(handler string, v position) error {
+	message := pack([]byte{colyseusData}, handler)
+	return p.send(packObject(message, "x", v.x, "y", v.y))
 }
 
-// arenaMirror decodes the one schema of the game: {tick: uint32, players: map of {x, y: float32}}.
+// plazaMirror decodes the schema of game/room: {tick: uint32, players: map of {x, y: float32}}.
 // Objects are known by their references.
-type arenaMirror struct {
+type plazaMirror struct {
 	players int // the reference of the map
 	avatars map[int]*[2]float32
 	see     func(position)
 }
 
-func newArenaMirror(see func(position)) *arenaMirror {
-	return &arenaMirror{players: -1, avatars: map[int]*[2]float32{}, see: see}
+func newPlazaMirror(see func(position)) *plazaMirror {
+	return &plazaMirror{players: -1, avatars: map[int]*[2]float32{}, see: see}
 }
 
-func (m *arenaMirror) apply(r *reader) {
+func (m *plazaMirror) apply(r *reader) {
 	const (
-		switchObject = 255
-		opAdd        = 128
-		opDelete     = 64
-		fieldMask    = 63
-		root         = 0
-		tickField    = 0
+		opAdd     = 128
+		opDelete  = 64
+		root      = 0
+		tickField = 0
 	)
 	object := root
 	for len(r.rest) > 0 {
 		op := r.byte()
 		switch {
-		case op == switchObject:
+		case op == schemaSwitchObject:
 			object = r.index()
-		case object == root && op&fieldMask == tickField:
+		case object == root && op&schemaFieldMask == tickField:
 			r.take(4)
 		case object == root:
 			m.players = r.index()
@@ -177,7 +188,7 @@ func (m *arenaMirror) apply(r *reader) {
 				m.addAvatar(r.index())
 			}
 		default:
-			m.avatars[object][op&fieldMask] = r.float32()
+			m.avatars[object][op&schemaFieldMask] = r.float32()
 		}
 	}
 	for _, avatar := range m.avatars {
@@ -185,7 +196,7 @@ func (m *arenaMirror) apply(r *reader) {
 	}
 }
 
-func (m *arenaMirror) addAvatar(reference int) {
+func (m *plazaMirror) addAvatar(reference int) {
 	if m.avatars[reference] == nil {
 		m.avatars[reference] = new([2]float32)
 	}

@@ -12,6 +12,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/troupe-go/troupe/bench/compare"
 )
@@ -22,6 +23,8 @@ type scenario func(ctx context.Context, w *world, players int) error
 var scenarios = map[string]scenario{
 	"echo":            echo,
 	"room":            room,
+	"arena/keys":      arenas(200 * time.Millisecond),
+	"arena/stick":     arenas(tick),
 	"guest/new":       newGuests,
 	"guest/returning": returningGuests,
 	"purchase/steady": purchases(400),

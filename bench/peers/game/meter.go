@@ -7,52 +7,81 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
-	"regexp"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"golang.org/x/sys/unix"
+
+	"github.com/troupe-go/troupe/bench/compare"
 )
 
 // A reading has the counters of the server and of PostgreSQL at one moment.
 type reading struct {
 	serverCPU, databaseCPU time.Duration
-	requests               map[string]int // to PostgreSQL, by connection
+	walBytes               int64
+	database, players      connections // of PostgreSQL, and of the server's port for clients
+}
+
+// A cost is what the server and PostgreSQL have used for a number of operations.
+type cost struct {
+	operations             float64
+	serverCPU, databaseCPU time.Duration
+	walBytes               int64
+	database, players      traffic
 }
 
 // measure runs work, which returns its number of operations, and reports the costs of one.
 // The case's result is the CPU time of the server and PostgreSQL together.
 func (w *world) measure(ctx context.Context, work func() (operations float64, err error)) error {
+	_, err := w.measureCost(ctx, work)
+	return err
+}
+
+// measureCost is measure for a scenario that reports more of the cost.
+func (w *world) measureCost(ctx context.Context, work func() (operations float64, err error)) (cost, error) {
 	time.Sleep(time.Until(w.started.Add(w.scaled(settleTime))))
+	w.toggleProfile()
 	before, err := w.read(ctx)
 	if err != nil {
-		return err
+		return cost{}, err
 	}
-	w.toggleProfile()
 	operations, err := work()
 	if err != nil {
-		return err
+		return cost{}, err
 	}
 	after, err := w.read(ctx)
 	if err != nil {
-		return err
+		return cost{}, err
 	}
 	w.toggleProfile()
-	server, database := after.serverCPU-before.serverCPU, after.databaseCPU-before.databaseCPU
-	w.b.Elapsed(time.Duration(float64(server+database) / operations * float64(w.b.N))) // the harness divides by N
-	w.b.Report("database_us", float64(database.Microseconds())/operations)
-	requests := 0
-	for connection, count := range after.requests {
-		requests += count - before.requests[connection]
+	c := cost{
+		operations:  operations,
+		serverCPU:   after.serverCPU - before.serverCPU,
+		databaseCPU: after.databaseCPU - before.databaseCPU,
+		walBytes:    after.walBytes - before.walBytes,
+		database:    after.database.since(before.database),
+		players:     after.players.since(before.players),
 	}
-	w.b.Report("round_trips", float64(requests)/operations)
-	return nil
+	w.b.Elapsed(time.Duration(float64(c.serverCPU+c.databaseCPU) / operations * float64(w.b.N))) // the harness divides by N
+	w.b.Report("database_us", float64(c.databaseCPU.Microseconds())/operations)
+	w.b.Report("round_trips", float64(c.database.segmentsIn)/operations)
+	return c, nil
+}
+
+// reportDetails adds the server's part of the CPU time, and the bytes of one operation.
+func (c cost) reportDetails(b *compare.B) {
+	b.Report("server_us", float64(c.serverCPU.Microseconds())/c.operations)
+	b.Report("database_bytes", float64(c.database.bytesIn)/c.operations)
+	b.Report("wal_bytes", float64(c.walBytes)/c.operations)
+	b.Report("client_bytes", float64(c.players.bytesOut)/c.operations)
 }
 
 func (w *world) read(ctx context.Context) (r reading, err error) {
+	err = w.db.conn.QueryRow(ctx, "SELECT (pg_current_wal_insert_lsn() - '0/0')::bigint").Scan(&r.walBytes)
+	if err != nil {
+		return r, err
+	}
 	r.databaseCPU, err = w.db.cpuTime(ctx)
 	if err != nil {
 		return r, err
@@ -61,7 +90,12 @@ func (w *world) read(ctx context.Context) (r reading, err error) {
 	if err != nil {
 		return r, err
 	}
-	r.requests, err = w.db.requests(ctx)
+	r.database, err = connectionsOf(ctx, w.db.port)
+	if err != nil {
+		return r, err
+	}
+	delete(r.database, w.db.conn.PgConn().Conn().LocalAddr().String())
+	r.players, err = connectionsOf(ctx, w.site.playersPort())
 	return r, err
 }
 
@@ -107,27 +141,6 @@ func endedChildrenTime(pid int) (time.Duration, error) {
 	var user, system int
 	_, err = fmt.Sscan(strings.Join(strings.Fields(afterName)[cutimeAfterName:], " "), &user, &system)
 	return time.Duration(user+system) * clockTick, err
-}
-
-var receivedSegments = regexp.MustCompile(`(?m)^\S+\s+\S+\s+\S+\s+(\S+)\s.*\bdata_segs_in:(\d+)`)
-
-// requests counts the TCP segments with data that PostgreSQL has received on each open connection.
-// On loopback, that is one for each write of a driver, and so one for each round trip.
-func (db *database) requests(ctx context.Context) (map[string]int, error) {
-	filter := fmt.Sprintf("sport = :%d", db.port)
-	out, err := exec.CommandContext(ctx, "ss", "--tcp", "--info", "--numeric", "--no-header", "--oneline", "state", "established", filter).Output()
-	if err != nil {
-		return nil, fmt.Errorf("ss: %w", err)
-	}
-	counts := map[string]int{}
-	for _, match := range receivedSegments.FindAllStringSubmatch(string(out), -1) {
-		counts[match[1]], err = strconv.Atoi(match[2])
-		if err != nil {
-			return nil, err
-		}
-	}
-	delete(counts, db.conn.PgConn().Conn().LocalAddr().String())
-	return counts, nil
 }
 
 func residentKiB(pid int) (kib float64, err error) {

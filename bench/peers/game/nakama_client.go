@@ -48,9 +48,9 @@ const (
 // nakamaPlayer is a minimal client, with a socket in the protobuf format.
 type nakamaPlayer struct {
 	*socket
-	calls int
-	match string
-	see   atomic.Pointer[func(position)]
+	calls   int
+	match   string
+	onState atomic.Pointer[func(*reader)]
 }
 
 func (nakamaServer) signIn(ctx context.Context, at site, d *device) (player, wallet, error) {
@@ -95,11 +95,7 @@ func (p *nakamaPlayer) receive(s *socket, envelope []byte) {
 	state, failure := field(field(envelope, envelopeMatchData), matchDataBytes), field(envelope, envelopeError)
 	switch {
 	case state != nil:
-		const tickSize = 4
-		see, r := *p.see.Load(), reader{state[tickSize:]}
-		for range seats {
-			see(position{x: r.float32(), y: r.float32()})
-		}
+		(*p.onState.Load())(&reader{state})
 	case failure != nil:
 		s.replies <- reply{err: errors.New(string(field(failure, errorMessage)))}
 	case field(envelope, envelopeCallID) != nil:
@@ -155,9 +151,20 @@ func (p *nakamaPlayer) rank(ctx context.Context) (standing, error) {
 	return nakamaRPC[standing](ctx, p, "rank", nil)
 }
 
-func (p *nakamaPlayer) join(ctx context.Context, room, seat int, see func(position)) (err error) {
-	p.see.Store(&see)
-	p.match, err = nakamaRPC[string](ctx, p, "room", room)
+func (p *nakamaPlayer) join(ctx context.Context, room, seat int, see func(position)) error {
+	return p.joinMatch(ctx, "room", room, seat, func(r *reader) {
+		const tickSize = 4
+		r.take(tickSize)
+		for range seats {
+			see(position{x: r.float32(), y: r.float32()})
+		}
+	})
+}
+
+// joinMatch joins a numbered match of a handler. onState gets the match's messages, one at a time.
+func (p *nakamaPlayer) joinMatch(ctx context.Context, handler string, room, seat int, onState func(*reader)) (err error) {
+	p.onState.Store(&onState)
+	p.match, err = nakamaRPC[string](ctx, p, handler, room)
 	if err != nil {
 		return err
 	}

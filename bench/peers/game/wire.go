@@ -64,6 +64,9 @@ func (r *reader) float32() float32 {
 	return math.Float32frombits(binary.LittleEndian.Uint32(r.take(4)))
 }
 
+// uint16 reads a number in little-endian order.
+func (r *reader) uint16() int { return int(binary.LittleEndian.Uint16(r.take(2))) }
+
 // index reads a reference or an index of a Colyseus schema. Unlike MessagePack, it is little-endian.
 func (r *reader) index() int {
 	first := r.byte()
@@ -71,7 +74,7 @@ func (r *reader) index() int {
 	case packUint8:
 		return int(r.byte())
 	case packUint16:
-		return int(binary.LittleEndian.Uint16(r.take(2)))
+		return r.uint16()
 	}
 	return int(first)
 }

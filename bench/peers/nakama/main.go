@@ -30,7 +30,9 @@ func InitModule(ctx context.Context, _ runtime.Logger, _ *sql.DB, nk runtime.Nak
 		register(in, "rank", rank),
 
 		in.RegisterMatch("room", newRoom),
-		register(in, "room", new(rooms).find),
+		register(in, "room", (&rooms{handler: "room"}).find),
+		in.RegisterMatch("arena", newArena),
+		register(in, "arena", (&rooms{handler: "arena"}).find),
 	)
 }
 

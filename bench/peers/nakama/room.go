@@ -21,6 +21,7 @@ const (
 
 // rooms has the ID of each room's match.
 type rooms struct {
+	handler string // the name in RegisterMatch
 	mu      sync.Mutex
 	matches map[int]string
 }
@@ -32,7 +33,7 @@ func (r *rooms) find(ctx context.Context, nk runtime.NakamaModule, number int) (
 	if match, ok := r.matches[number]; ok {
 		return match, nil
 	}
-	match, err := nk.MatchCreate(ctx, "room", nil)
+	match, err := nk.MatchCreate(ctx, r.handler, nil)
 	if err != nil {
 		return "", err
 	}
