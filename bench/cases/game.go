@@ -36,7 +36,14 @@ func gameCases() []compare.Case {
 		c.Name = "game/" + c.Name
 		c.About = "CPU time of the server and PostgreSQL for " + c.About
 		c.Long, c.SmokeN, c.Runs = true, 20, 1
+		if c.Name == "game/arena/stick" {
+			c.SmokeN = 0 // it has the code of arena/keys
+		}
 		c.Timeout = 10 * time.Minute // the first sample of Nakama compiles its plugin
 	}
-	return all
+	return append(all, compare.Case{
+		Name: "game/resting", N: 2000, Long: true, Runs: 1, Timeout: 10 * time.Minute,
+		About:      "CPU time of the server and PostgreSQL for one second, with 1,000 rooms without a tick whose players are offline",
+		Contenders: []compare.Contender{{Name: compare.Ours, Program: "game"}},
+	})
 }

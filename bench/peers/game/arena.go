@@ -92,10 +92,16 @@ func arenas(interval time.Duration) scenario {
 		if err != nil {
 			return err
 		}
-		cost.reportDetails(w.b)
+		cost.report(w.b, "")
 		w.b.Report("updates_per_second", float64(after.updates-before.updates)/cost.operations/arenaSeats)
 		w.b.Report("coins_per_second", float64(after.coins-before.coins)/cost.operations)
-		return all.check(ctx, w, interval, before)
+		if err := all.check(ctx, w, interval, before); err != nil {
+			return err
+		}
+		if _, stores := w.server.(troupeServer); !stores {
+			return nil
+		}
+		return w.processes.Await(ctx, serverLog, callTimeout, func() error { return checkStoredArenas(ctx, w, all.progress()) })
 	}
 }
 

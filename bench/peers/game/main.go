@@ -2,7 +2,7 @@
 
 // Game measures the cases game/*: one game on troupe, Nakama and Colyseus. Each sample starts
 // PostgreSQL and one server, plays as that server's clients, and checks all results.
-// With the argument "serve", this program is troupe's server.
+// With the arguments "serve" and a game, this program is troupe's server.
 package main
 
 import (
@@ -25,6 +25,7 @@ var scenarios = map[string]scenario{
 	"room":            room,
 	"arena/keys":      arenas(200 * time.Millisecond),
 	"arena/stick":     arenas(tick),
+	"resting":         resting,
 	"guest/new":       newGuests,
 	"guest/returning": returningGuests,
 	"purchase/steady": purchases(400),
@@ -37,16 +38,24 @@ var scenarios = map[string]scenario{
 	"board/rank":      onBoard(200, (*board).checkRank),
 }
 
-var contenders = map[string]func(context.Context) (contender, error){
-	compare.Ours: newTroupeServer,
-	"nakama":     newNakamaServer,
-	"colyseus":   newColyseusServer,
+// contendersOf returns the functions that prepare the servers of a scenario, by name.
+func contendersOf(scenario string) map[string]func(context.Context) (contender, error) {
+	game := "actors"
+	if strings.HasPrefix(scenario, "arena/") || scenario == "resting" {
+		game = "arena"
+	}
+	return map[string]func(context.Context) (contender, error){
+		compare.Ours: func(context.Context) (contender, error) { return newTroupeServer(game) },
+		"nakama":     newNakamaServer,
+		"colyseus":   newColyseusServer,
+	}
 }
 
 func main() {
-	if len(os.Args) > 1 && os.Args[1] == "serve" {
-		os.Args = slices.Delete(os.Args, 1, 2)
-		serve()
+	if len(os.Args) > 2 && os.Args[1] == "serve" {
+		game := os.Args[2]
+		os.Args = slices.Delete(os.Args, 1, 3)
+		serve(games[game]())
 		return
 	}
 	child := flag.String("child", "", "CASE,CONTENDER")
@@ -54,7 +63,8 @@ func main() {
 	runs := flag.Int("runs", 1, "runs")
 	flag.Parse()
 	name, who, _ := strings.Cut(*child, ",")
-	play, prepare := scenarios[strings.TrimPrefix(name, "game/")], contenders[who]
+	short := strings.TrimPrefix(name, "game/")
+	play, prepare := scenarios[short], contendersOf(short)[who]
 	var known []compare.Case
 	if play != nil && prepare != nil {
 		known = []compare.Case{{Name: name, Contenders: []compare.Contender{{Name: who, New: func(b *compare.B) func(n int) {

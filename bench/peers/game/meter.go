@@ -69,12 +69,15 @@ func (w *world) measureCost(ctx context.Context, work func() (operations float64
 	return c, nil
 }
 
-// reportDetails adds the server's part of the CPU time, and the bytes of one operation.
-func (c cost) reportDetails(b *compare.B) {
-	b.Report("server_us", float64(c.serverCPU.Microseconds())/c.operations)
-	b.Report("database_bytes", float64(c.database.bytesIn)/c.operations)
-	b.Report("wal_bytes", float64(c.walBytes)/c.operations)
-	b.Report("client_bytes", float64(c.players.bytesOut)/c.operations)
+// report adds all parts of the cost of one operation, with a prefix to their names.
+func (c cost) report(b *compare.B, prefix string) {
+	b.Report(prefix+"server_us", float64(c.serverCPU.Microseconds())/c.operations)
+	b.Report(prefix+"database_us", float64(c.databaseCPU.Microseconds())/c.operations)
+	b.Report(prefix+"round_trips", float64(c.database.segmentsIn)/c.operations)
+	b.Report(prefix+"database_bytes", float64(c.database.bytesIn)/c.operations)
+	b.Report(prefix+"wal_bytes", float64(c.walBytes)/c.operations)
+	b.Report(prefix+"client_writes", float64(c.players.segmentsOut)/c.operations)
+	b.Report(prefix+"client_bytes", float64(c.players.bytesOut)/c.operations)
 }
 
 func (w *world) read(ctx context.Context) (r reading, err error) {

@@ -12,8 +12,10 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/account"
 	"github.com/troupe-go/troupe/bench/peers/game/actors"
+	"github.com/troupe-go/troupe/bench/peers/game/arena"
 	"github.com/troupe-go/troupe/console"
 	"github.com/troupe-go/troupe/gate"
+	rooms "github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/history"
 	"github.com/troupe-go/troupe/leaderboard"
 	"github.com/troupe-go/troupe/orm/postgres"
@@ -21,31 +23,45 @@ import (
 )
 
 //go:generate ../../../bin/troupe gen -go bots/game.go ./actors
+//go:generate ../../../bin/troupe gen -go arena/bots/game.go ./arena
 
-// serve is troupe's server: the assembly of `troupe new`, with history and a leaderboard.
-// It must not set an option that the starter leaves at its default.
-func serve() {
+// games has the assemblies of troupe's server, by the name of their package. They must not set an
+// option that `troupe new` leaves at its default.
+var games = map[string]func() server.Config{"actors": actorsGame, "arena": arenaGame}
+
+// serve is troupe's server. It adds the parts of `troupe new` to a game.
+func serve(game server.Config) {
 	if file := os.Getenv(profileVariable); file != "" {
 		go profileOnRequest(file) // ends with the process
 	}
 	noMail := func(context.Context, account.Account, string) error { return nil }
-	server.Main(server.Config{
-		Name:      "game",
+	game.Name = "game"
+	game.Parts = append([]server.Part{
+		gate.Part(gate.PartConfig{}),
+		account.Part(account.Config{
+			Passwords:   account.StrongPasswords,
+			SendConfirm: noMail, SendReset: noMail, SendNotice: noMail,
+		}),
+		console.Part(console.Config{}),
+		postgres.Part(postgres.Options{}),
+	}, game.Parts...)
+	server.Main(game)
+}
+
+func actorsGame() server.Config {
+	return server.Config{
 		Kinds:     actors.Kinds(),
 		Documents: actors.Documents(),
 		Parts: []server.Part{
-			gate.Part(gate.PartConfig{}),
-			account.Part(account.Config{
-				Passwords:   account.StrongPasswords,
-				SendConfirm: noMail, SendReset: noMail, SendNotice: noMail,
-			}),
-			console.Part(console.Config{}),
-			postgres.Part(postgres.Options{}),
 			history.Part(history.Config{Keep: 30 * 24 * time.Hour}),
 			leaderboard.Part(leaderboard.Config{Boards: map[leaderboard.Board]leaderboard.Rules{actors.Board: {}}}),
 			{Name: "fill", Start: serveFill},
 		},
-	})
+	}
+}
+
+func arenaGame() server.Config {
+	return server.Config{Kinds: arena.Kinds(), Documents: arena.Documents(), Parts: []server.Part{rooms.Part(rooms.Config{})}}
 }
 
 // serveFill adds the route behind troupeServer.fillBoard.

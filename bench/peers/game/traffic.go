@@ -12,10 +12,9 @@ import (
 
 // traffic is the TCP payload that a server has received and sent.
 type traffic struct {
-	// segmentsIn counts the segments with data. On loopback, that is one for each write of a database driver,
-	// and so one for each round trip.
-	segmentsIn        int
-	bytesIn, bytesOut int
+	// The segments are those with data. On loopback, each write is one segment, and so is each round trip of a database driver.
+	segmentsIn, segmentsOut int
+	bytesIn, bytesOut       int
 }
 
 // connections has the traffic of a server's open connections, by the client's address.
@@ -42,7 +41,9 @@ func connectionsOf(ctx context.Context, port int) (connections, error) {
 
 // parseTraffic reads columns of the form name:value. ss omits a counter that is 0.
 func parseTraffic(columns []string) (t traffic, err error) {
-	counters := map[string]*int{"data_segs_in": &t.segmentsIn, "bytes_received": &t.bytesIn, "bytes_acked": &t.bytesOut}
+	counters := map[string]*int{
+		"data_segs_in": &t.segmentsIn, "data_segs_out": &t.segmentsOut, "bytes_received": &t.bytesIn, "bytes_acked": &t.bytesOut,
+	}
 	for _, column := range columns {
 		name, value, _ := strings.Cut(column, ":")
 		if counter := counters[name]; counter != nil {
@@ -60,6 +61,7 @@ func (c connections) since(earlier connections) (sum traffic) {
 	for client, now := range c {
 		was := earlier[client]
 		sum.segmentsIn += now.segmentsIn - was.segmentsIn
+		sum.segmentsOut += now.segmentsOut - was.segmentsOut
 		sum.bytesIn += now.bytesIn - was.bytesIn
 		sum.bytesOut += now.bytesOut - was.bytesOut
 	}

@@ -22,15 +22,16 @@ import (
 // troupeServer runs serve in another process of this program.
 type troupeServer struct {
 	program string
+	game    string // a key of games
 	profile string // an absolute path, or empty
 }
 
-func newTroupeServer(context.Context) (contender, error) {
+func newTroupeServer(game string) (contender, error) {
 	program, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
-	s := troupeServer{program: program}
+	s := troupeServer{program: program, game: game}
 	if file := os.Getenv(profileVariable); file != "" {
 		s.profile, err = filepath.Abs(file)
 	}
@@ -41,7 +42,7 @@ func (troupeServer) migrate(context.Context, site) error { return nil }
 
 func (s troupeServer) command(at site) *exec.Cmd {
 	return serverCommand([]string{profileVariable + "=" + s.profile},
-		s.program, "serve", "-db", at.database, "-http", at.players(), "-admin", proctest.Addr(at.consolePort()))
+		s.program, "serve", s.game, "-db", at.database, "-http", at.players(), "-admin", proctest.Addr(at.consolePort()))
 }
 
 func (troupeServer) queries() (wallets, ledger string) {
