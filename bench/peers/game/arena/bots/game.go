@@ -280,6 +280,19 @@ type TableDataState struct {
 
 // LiveView returns the number that identifies the view.
 func (*TableDataState) LiveView() int32 { return 4 }
+
+// The values of the server's type Seat.
+const (
+	Spectator = -1
+)
+
+// The values of the server's type Status.
+const (
+	Absent  = 0
+	Present = 1
+	Gone    = 2
+)
+
 func arenaSteerAppendArgs(b []byte, m *arenaSteerArgs) []byte {
 	if v := math.Float32bits(m.X); v != 0 {
 		b = wire.PutFixed32(b, 0x15, v)
