@@ -76,6 +76,9 @@ func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) e
 			reserved = true
 		}
 	}
+	if errors.Is(err, ErrNotFree) && m.Remember {
+		return refuseUnlessOpened(ctx, from, room)
+	}
 	if err != nil {
 		return err
 	}
@@ -90,6 +93,21 @@ func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) e
 		return reply.Refusal
 	}
 	return nil
+}
+
+// refuseUnlessOpened ends the Open of a player who is not free. That player may repeat the call after
+// it has left the room for another one.
+func refuseUnlessOpened(ctx context.Context, from troupe.Caller, room troupe.Ref) error {
+	svc, err := serviceOf(from)
+	if err != nil {
+		return err
+	}
+	var d record
+	_, err = svc.db.Read(ctx, room, &d)
+	if err == nil && d.Opened.IsZero() {
+		return ErrNotFree
+	}
+	return err
 }
 
 func checkOpening(from troupe.Caller, room troupe.Ref, m message) error {

@@ -78,6 +78,8 @@ func (p *party) handle(ctx context.Context, m message) (*message, error) {
 	case opBeat:
 		p.beat(i, m)
 		return nil, nil
+	case opCheck:
+		return nil, nil
 	case opRemove:
 		return nil, p.removeFor(ctx, i, m.Member)
 	case opPlay:

@@ -257,6 +257,9 @@ func (p *Player[D, T, R]) handle(ctx context.Context, m message) (*message, erro
 	current := m.From == p.state.Stored.Room && m.Pass == p.state.Stored.Pass
 	switch m.Op {
 	case opReserve:
+		if m.Party != "" && m.Party != p.state.Party.Code {
+			return nil, p.denyParty(m.Party)
+		}
 		e, err := p.reserve(ctx, m.From, m.Matched)
 		return &message{Entries: []entry{e}}, err
 	case opSeated:

@@ -108,7 +108,14 @@ func (p *Player[D, T, R]) PlayPrivately(ctx context.Context, kind, mode string) 
 		return err
 	}
 	defer p.beatParty()
-	return open(ctx, p, troupe.Name(kind, rand.Text()), message{Op: opOpen, Mode: mode, Entries: entriesOf(members)})
+	return open(ctx, p, troupe.Name(kind, rand.Text()), message{Op: opOpen, Mode: mode, Party: p.state.Party.Code, Entries: entriesOf(members)})
+}
+
+// denyParty refuses a seat for a party that lists the player by mistake: the player has just left or
+// was erased, or a message between the two was lost.
+func (p *Player[D, T, R]) denyParty(code string) error {
+	send(p, troupe.Name(partyKind, code), message{Op: opLeave, From: p.Ref()})
+	return ErrPartyNotReady
 }
 
 func (p *Player[D, T, R]) requireParties() error {
@@ -171,7 +178,7 @@ func (p *Player[D, T, R]) leaveParty(ctx context.Context) error {
 	return p.cancelPartySearch(ctx)
 }
 
-// askParty asks whether the party is ready, and returns its members. A player without a party is the only member.
+// askParty calls the party, and returns the players of its reply. A player without a party is the only member.
 func (p *Player[D, T, R]) askParty(ctx context.Context, m message) ([]troupe.Ref, error) {
 	alone := []troupe.Ref{p.Ref()}
 	if p.state.Party.Code == "" {
@@ -221,11 +228,20 @@ func (p *Player[D, T, R]) handleParty(ctx context.Context, m message) error {
 	case m.Op == opSearch:
 		return p.joinSearch(ctx, m.Queue, m.Players)
 	case len(m.Members) == 0:
-		p.state.Party = Party{}
-		return p.cancelPartySearch(ctx)
+		return p.doubtParty(ctx)
 	}
 	p.state.Party.Members, p.partyVersion = m.Members, m.Version
 	return nil
+}
+
+// doubtParty handles a party's message that it does not know the player. The player may have joined
+// again since, so it asks.
+func (p *Player[D, T, R]) doubtParty(ctx context.Context) error {
+	_, err := p.askParty(ctx, message{Op: opCheck})
+	if err != nil || p.state.Party.Code != "" {
+		return err
+	}
+	return p.cancelPartySearch(ctx)
 }
 
 func (p *Player[D, T, R]) joinSearch(ctx context.Context, queue string, members []troupe.Ref) error {

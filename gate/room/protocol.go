@@ -48,7 +48,7 @@ const (
 // An operation says what a message asks for. Nodes of different versions exchange the values.
 type operation string
 
-// The operations of a room. A party has opWake, opBeat and opLeave too.
+// The operations of a room. A party has opWake, opBeat, opCheck and opLeave too.
 const (
 	opWake  operation = "wake"
 	opOpen  operation = "open"
@@ -94,6 +94,8 @@ type message struct {
 	Mode    string  `json:",omitzero"`
 	Matched bool    `json:",omitzero"`
 	Entries []entry `json:",omitzero"`
+	// Party is the code of the party for which a private room opens.
+	Party string `json:",omitzero"`
 	// Remember makes a room refuse a second opening after its deletion; see rememberFor.
 	Remember bool              `json:",omitzero"`
 	Refusal  *troupe.UserError `json:",omitzero"`
