@@ -120,7 +120,7 @@ func TestDatabaseOutageDuringTheStop(t *testing.T) {
 		w := startWorld(t, 1, 1)
 		phone := w.login(troupe.ID("player", 1), "phone", 0)
 		phone.vanish()
-		down := w.servers.(*standalone).store.down
+		down := w.store.down
 		down.Store(true)
 		time.AfterFunc(4*time.Second, func() { down.Store(false) })
 		w.deploy(0, time.Second)
@@ -202,7 +202,7 @@ func TestRestartOfTheWholeCluster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLedger()
 		c := gatetest.Start(t, troupetest.Config{Disk: true, Store: ormtest.NewMemory(), Server: func(int) server.Config { return assembly(l) }})
-		w := &world{servers: c, t: t, ledger: l}
+		w := &world{Servers: c, t: t, ledger: l}
 		var returning, vanished []*device
 		for i := range 6 {
 			returning = append(returning, w.login(playerRef(i), "phone", i%2))

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/modelservers"
 )
 
 var (
@@ -201,7 +202,7 @@ func (m *model) restart() {
 
 // breakConnections resets the connections between the nodes, or isolates a node for up to twice its lease.
 func (m *model) breakConnections(downtime time.Duration) {
-	c, isCluster := m.servers.(cluster)
+	c, isCluster := m.Servers.(modelservers.Cluster)
 	if !isCluster {
 		return
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/modelservers"
 )
 
 // forEachStyle runs a test on three nodes for a player of each style, whose actor is on node 2.
@@ -86,7 +87,7 @@ func TestLoginReplacesASessionThatTheActorDoesNotKnow(t *testing.T) {
 // The older session's gate misses the login, and the actor's next instance finds that session first.
 func TestPushesGoToTheNewerOfTwoSessions(t *testing.T) {
 	forEachStyle(t, func(t *testing.T, w *world, player troupe.Ref) {
-		network := w.servers.(cluster).Network()
+		network := w.Servers.(modelservers.Cluster).Network()
 		phone := w.login(player, "phone", 0)
 		time.Sleep(time.Second)
 		w.restartActor(player)
@@ -154,7 +155,7 @@ func TestCrashWithAPushInTransit(t *testing.T) {
 
 func TestPushWhileTheGateIsOutOfTheCluster(t *testing.T) {
 	forEachStyle(t, func(_ *testing.T, w *world, player troupe.Ref) {
-		phone, c := w.login(player, "phone", 0), w.servers.(cluster)
+		phone, c := w.login(player, "phone", 0), w.Servers.(modelservers.Cluster)
 		c.Isolate(1) // the gate's node
 		time.Sleep(5 * time.Second)
 		w.tell(player, 1, 0)
@@ -168,7 +169,7 @@ func TestPushIsLostJustBeforeItsNodeStops(t *testing.T) {
 		phone := w.login(player, "phone", 0)
 		require.NoError(t, w.call(2, player, "Tell", nil, 1))
 		synctest.Wait() // the push is on the connection
-		w.servers.(cluster).Network().Reset(nameOf(2), nameOf(0))
+		w.Servers.(modelservers.Cluster).Network().Reset(nameOf(2), nameOf(0))
 		w.Stop(2)
 		phone.requireLossy()
 	})
