@@ -159,7 +159,10 @@ func testDeploys(t *testing.T, program, database string, s scenario) {
 	group := proctest.ForTest(t)
 	r := &run{
 		t: t, group: group, platform: NewPlatform(group, program, database),
-		random: rand.New(rand.NewPCG(*seed, 0)), checked: map[string]int{}, admitsAll: s.admitsAll,
+		random: rand.New(rand.NewPCG(*seed, 0)), checked: map[string]int{},
+	}
+	r.flags = func(i *Instance) []string {
+		return []string{fmt.Sprint("-admit-all=", s.admitsAll), "-id-file", r.idFile(i)}
 	}
 	t.Cleanup(r.platform.Close)
 	r.route(r.start(""))
@@ -223,7 +226,7 @@ type run struct {
 	group     *proctest.Group
 	platform  *Platform
 	random    *rand.Rand
-	admitsAll bool
+	flags     func(*Instance) []string // of the program
 	steady    []*player
 	instances []*Instance
 	serving   *Instance      // has the traffic
@@ -235,7 +238,7 @@ type run struct {
 func (r *run) start(disk string) *Instance {
 	i := &Instance{Name: fmt.Sprintf("game%02d", len(r.instances)), Port: proctest.ReservePorts(r.t, 1), Disk: disk}
 	r.instances = append(r.instances, i)
-	require.NoError(r.t, r.platform.Start(r.t.Context(), i, fmt.Sprint("-admit-all=", r.admitsAll), "-id-file", r.idFile(i)))
+	require.NoError(r.t, r.platform.Start(r.t.Context(), i, r.flags(i)...))
 	return i
 }
 

@@ -42,7 +42,8 @@ type Instance struct {
 // Addr returns the address of the instance's port for players.
 func (i *Instance) Addr() string { return proctest.Addr(i.Port) }
 
-// NewPlatform starts the proxy on loopback. program is the result of BuildStarter. The caller must call Close.
+// NewPlatform starts the proxy on loopback. program is a game server, such as the result of BuildStarter. An empty
+// database selects the embedded store. The caller must call Close.
 func NewPlatform(group *proctest.Group, program, database string) *Platform {
 	p := &Platform{group: group, program: program, database: database, transport: &http.Transport{MaxIdleConnsPerHost: 64}}
 	p.proxy = httptest.NewServer(&httputil.ReverseProxy{
@@ -77,7 +78,10 @@ func (p *Platform) Start(ctx context.Context, i *Instance, flags ...string) erro
 	// The default admin port may be in use, because the instances share one machine.
 	cmd := exec.Command(p.program, "-data", filepath.Join(p.group.Dir, i.Disk), "-admin", "127.0.0.1:0")
 	cmd.Args = append(cmd.Args, flags...)
-	cmd.Env = []string{fmt.Sprint("PORT=", i.Port), "DATABASE_URL=" + p.database, "PUBLIC_URL=" + p.URL()}
+	cmd.Env = []string{fmt.Sprint("PORT=", i.Port), "PUBLIC_URL=" + p.URL()}
+	if p.database != "" {
+		cmd.Env = append(cmd.Env, "DATABASE_URL="+p.database)
+	}
 	_, err := p.group.Start(cmd, i.Name)
 	if err != nil {
 		return err

@@ -2,7 +2,8 @@
 
 // Package deploys imitates a hosting platform: it runs processes of the game of "troupe new" behind a
 // reverse proxy. Its test deploys that game under load, and needs TROUPE_TEST_POSTGRES and
-// TROUPE_TEST_MYSQL. The commands in its folders are the programs of the benchmark cases standalone/* and idle/*.
+// TROUPE_TEST_MYSQL. A second test deploys the game in the folder matches during its matches.
+// The other commands in its folders are the programs of the benchmark cases standalone/* and idle/*.
 package deploys
 
 import (
