@@ -49,6 +49,11 @@ func sessions() []string {
 	return []string{"./gate/internal/sessionmodel", "-run", "TestModel", "-failfast", "-timeout", "200s"}
 }
 
+// rooms is the model of package room.
+func rooms() []string {
+	return []string{"./gate/room/internal/roommodel", "-run", "TestModel", "-failfast", "-timeout", "200s"}
+}
+
 // bank is the simulation of transactions across actors.
 func bank() []string {
 	return []string{"./internal/txtest", "-run", "TestBank/memory", "-failfast", "-timeout", "120s", "-seeds", "10"}
@@ -135,6 +140,27 @@ var extra = []mutant{
 	{name: "session-list-not-kept", layer: "L2", edits: []edit{
 		{"gate/gate.go", "\t\tg.handOverInterrupted(ctx)", "\t\tg.interrupted.close()"},
 	}, check: sessions()},
+	{name: "room-opens-again", layer: "L2", edits: []edit{
+		{"gate/room/room_open.go", "if !r.record.Data.Opened.IsZero() {", "if r.record.Data.exists() && !r.record.Data.ended() {"},
+	}, check: rooms()},
+	{name: "room-second-seat", layer: "L2", edits: []edit{
+		{"gate/room/player_seat.go", "case repeated, matched && offered:", "case repeated, matched && offered, !matched:"},
+	}, check: rooms()},
+	{name: "room-result-before-save", layer: "L2", edits: []edit{
+		{"gate/room/room_results.go", "err := r.save(ctx)", "err := ctx.Err()"},
+	}, check: rooms()},
+	{name: "room-result-repeated", layer: "L2", edits: []edit{
+		{"gate/room/player_seat.go", "\t\ts.Past[s.owing(pass)].Pass = 0\n", ""},
+	}, check: rooms()},
+	{name: "room-keeps-erased-player", layer: "L2", edits: []edit{
+		{"gate/room/player.go", "p.eraseFromRooms(ctx), ", ""},
+	}, check: rooms()},
+	{name: "room-outage-counts", layer: "L2", edits: []edit{
+		{"gate/room/outages.go", "return c.outages.end(start, length)", "return start.Add(length)"},
+	}, check: rooms()},
+	{name: "room-not-woken", layer: "L2", edits: []edit{
+		{"gate/room/watchdog.go", "range page.Items {", "range page.Items[:0] {"},
+	}, check: rooms()},
 	{name: "tx-timeout-as-no", layer: "L2", edits: []edit{
 		{"transaction_participant.go", "result.Committed, p.unresolved = p.resolve()", "result.Committed = false"},
 	}, check: bank(), anyFailure: true},

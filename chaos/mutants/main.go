@@ -62,7 +62,7 @@ func runAll(what string, list []mutant) int {
 }
 
 // violation is how a check names what it found.
-var violation = regexp.MustCompile(`(?m)\b(I\d+|R\d+|O\d+|X\d+|H\d+|GP\d+): .{0,140}`)
+var violation = regexp.MustCompile(`(?m)\b(I\d+|R\d+|O\d+|X\d+|H\d+|GP\d+|RM\d+): .{0,140}`)
 
 // run reports how the mutant was caught, or why not.
 func (m mutant) run() (string, error) {
