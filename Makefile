@@ -11,8 +11,9 @@ LIBRARY    := . ./mq ./gate ./account ./orm/postgres ./orm/mysql ./cmd/troupe ./
 WORKSPACE  := $(shell sed -n 's/^\t\(\.[^ ]*\)$$/\1/p' go.work)
 SEPARATE   := $(filter-out $(WORKSPACE),$(patsubst %/go.mod,%,$(sort $(shell find . -name go.mod \
 	-not -path '*/node_modules/*' -not -path '*/testdata/*' -not -path './tmp/*' -not -path './bin/*'))))
-# The packages of the game that `troupe new` writes. Patterns with ... skip their folder.
-STARTER    := $(addprefix ./cmd/troupe/internal/scaffold/,_game _game/game _game/bots _game/cmd/bots)
+# The games that `troupe new` writes, and their packages. Patterns with ... skip their folders.
+TEMPLATES  := $(addprefix ./cmd/troupe/internal/scaffold/,_game _arena)
+STARTER    := $(foreach t,$(TEMPLATES),$(t) $(t)/game $(t)/bots $(t)/cmd/bots)
 # The npm packages that tests use. The examples import the first.
 NPM        := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
 # The commits that count as released, the newest first.
@@ -266,8 +267,8 @@ fmt: $(GOLANGCI) ## format the Go code; lint checks the format
 	@$(call each,$(WORKSPACE) $(SEPARATE),$(GOLANGCI) fmt --config $(CURDIR)/.golangci.yml ./...)
 
 .PHONY: starter
-starter: bin/troupe web/node_modules ## update the generated files of the game that `troupe new` writes
-	@cd $(firstword $(STARTER)) && $(CURDIR)/bin/troupe $$(sed -n 's|^//go:generate go tool troupe ||p' main.go)
+starter: bin/troupe web/node_modules ## update the generated files of the games that `troupe new` writes
+	@$(call each,$(TEMPLATES),$(CURDIR)/bin/troupe $$(sed -n 's|^//go:generate go tool troupe ||p' main.go))
 	@npm --prefix web run --silent build
 
 .PHONY: work

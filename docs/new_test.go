@@ -32,6 +32,27 @@ func (s *shell) requireVersion(clone string) {
 	}
 }
 
+// checkUpToDate prints what the tools change in a new game.
+const checkUpToDate = `git init --quiet && git add --all
+	go mod tidy && go generate && gofmt -l . && git diff`
+
+// addFeature appends the README's handler to a file while troupe dev runs, and then starts the bots.
+// It returns the served game.js and the output of the bots.
+func (s *shell) addFeature(file, botFlags string) string {
+	s.t.Helper()
+	readme, err := os.ReadFile(filepath.Join(s.dir, "README.md"))
+	require.NoError(s.t, err)
+	s.write("handler.txt", goBlock.FindStringSubmatch(string(readme))[1])
+	address := freeAddress(s.t)
+	s.env = append(s.env, "PORT=stray", "DATABASE_URL=stray") // troupe dev ignores them
+	return s.beside("go tool troupe dev -admin off -http "+address, `started() { for i in {1..3000}; do [ "$(grep -c HTTP: beside.log)" = $1 ] && break; sleep 0.2; done; }
+		started 1
+		cat handler.txt >>`+file+`
+		started 2
+		node -e 'fetch("http://`+address+`/game.js").then((r) => r.text()).then(console.log)'
+		go run ./cmd/bots `+botFlags+` -url http://`+address)
+}
+
 // TestNewFromClone creates a game without any git or Go settings, and follows the game's README.
 func TestNewFromClone(t *testing.T) {
 	s := newShell(t)
@@ -39,23 +60,25 @@ func TestNewFromClone(t *testing.T) {
 	commands, _ := newGameCommands(t)
 	s.run(commands)
 	s.requireVersion(clone)
-	require.Empty(t, s.run(`git init --quiet && git add --all
-		go mod tidy && go generate && gofmt -l . && git diff`), "the template is up to date")
+	require.Empty(t, s.run(checkUpToDate), "the template is up to date")
 
-	readme, err := os.ReadFile(filepath.Join(s.dir, "README.md"))
-	require.NoError(t, err)
-	s.write("handler.txt", goBlock.FindStringSubmatch(string(readme))[1])
-	address := freeAddress(t)
-	s.env = append(s.env, "PORT=stray", "DATABASE_URL=stray") // troupe dev ignores them
-	printed := s.beside("go tool troupe dev -admin off -http "+address, `started() { for i in {1..3000}; do [ "$(grep -c HTTP: beside.log)" = $1 ] && break; sleep 0.2; done; }
-		started 1
-		cat handler.txt >>game/player.go
-		started 2
-		node -e 'fetch("http://`+address+`/game.js").then((r) => r.text()).then(console.log)'
-		go run ./cmd/bots -n 5 -for 3s -url http://`+address)
+	printed := s.addFeature("game/player.go", "-n 5 -for 3s")
 	require.Contains(t, printed, "fire(")
 	require.Regexp(t, `(?m)^login +5 `, printed)
 	require.Regexp(t, `(?m)^dig +[1-9]`, printed)
+}
+
+// TestNewArena follows the README of the arena, and lets bots play a whole match.
+func TestNewArena(t *testing.T) {
+	s := newShell(t)
+	commands, _ := newGameCommands(t)
+	s.run(strings.Replace(commands, "troupe new", "troupe new -arena", 1))
+	require.Empty(t, s.run(checkUpToDate), "the template is up to date")
+
+	printed := s.addFeature("game/arena.go", "-n 4 -for 5s")
+	require.Contains(t, printed, "teleport(")
+	require.Regexp(t, `(?m)^leave +4 `, printed)
+	require.Regexp(t, `(?m)^steer +[1-9]`, printed)
 }
 
 // TestNewFromPackage installs the command from the folder of `make package`. The game has an

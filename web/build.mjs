@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Builds the pages of pages.json into the Go packages that embed them, and the scripts of the game
+// Builds the pages of pages.json into the Go packages that embed them, and the scripts of the games
 // that `troupe new` writes.
 //
 //	node build.mjs            writes what has changed
@@ -11,7 +11,7 @@ import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { gzipSync } from "node:zlib";
-import { starterFiles, starterPage } from "./starter.mjs";
+import { scaffold, starterFiles } from "./starter.mjs";
 
 const most = 60 << 10; // bytes of a whole page, compressed
 const check = process.argv.includes("--check");
@@ -92,5 +92,5 @@ for (const [name, page] of Object.entries(pages)) {
   }
   await write(page.to, files);
 }
-await write(starterPage, await starterFiles());
+await write(scaffold, await starterFiles());
 process.exitCode = failed ? 1 : 0;

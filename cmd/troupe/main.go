@@ -6,9 +6,9 @@
 //
 // # A new game
 //
-//	troupe new mygame
+//	troupe new [-arena] mygame
 //
-// writes a small working game into a new or empty folder. See docs/codegen.md.
+// writes a small working game into a new or empty folder. With -arena, it is a real-time multiplayer game. See docs/codegen.md.
 //
 //	troupe dev [PACKAGE] [flags of the server]
 //
@@ -127,7 +127,7 @@ import (
 )
 
 const usage = `usage: troupe gen [flags] [packages]  generate code for actors and clients
-       troupe new FOLDER              write a small working game
+       troupe new [-arena] FOLDER     write a small working game; -arena: a real-time multiplayer game
        troupe dev [PACKAGE] [flags]   run the game, and restart it when a file changes
        troupe fix COMMAND             build, sign, apply or roll back a hot fix
        troupe tables COMMAND          check, export, compare or apply game tables

@@ -39,8 +39,9 @@ export class Game {
   /** @returns {Promise<string>} */
   url() { return this.prints(/^HTTP: +(\S+)\s/m); }
 
-  async stop() {
-    this.process.kill("SIGKILL");
+  /** @param {NodeJS.Signals} [signal] SIGTERM lets the server save */
+  async stop(signal = "SIGKILL") {
+    this.process.kill(signal);
     await this.closed;
   }
 }

@@ -15,11 +15,12 @@ import (
 	"golang.org/x/mod/module"
 )
 
-// game holds the names of a new game.
+// game describes a new game.
 type game struct {
 	dir    string
 	module string
 	name   string // of the server and the page; needs no escaping in Go, HTML or file names
+	arena  bool   // selects the template
 }
 
 var (

@@ -2,18 +2,16 @@
 
 // Package scaffold is the command "troupe new", which writes a small working game.
 //
-// The template in _game is a real program. The underscore keeps its imports out of this module's
-// requirements, so the Makefile names it for tests and lint. "make starter" updates its generated files.
+// The templates in _game and _arena are real programs. The underscore keeps their imports out of this module's
+// requirements, so the Makefile names them for tests and lint. "make starter" updates their generated files.
 // The game runs esbuild as a Go tool, so that go generate updates the page without npm.
 package scaffold
 
 import (
 	"context"
-	"embed"
 	"errors"
 	"flag"
 	"fmt"
-	"go/format"
 	"io"
 	"io/fs"
 	"os"
@@ -23,17 +21,10 @@ import (
 	"time"
 )
 
-//go:embed _game/*.go _game/README.md _game/.gitignore _game/Dockerfile _game/.dockerignore _game/bots _game/cmd _game/game _game/page
-var template embed.FS
-
 const (
 	rootModule = "github.com/troupe-go/troupe"
 	toolModule = rootModule + "/cmd/troupe"
-	// Each new game replaces the template's import path and name with its own.
-	templatePath = toolModule + "/internal/scaffold/_game"
-	templateName = "mygame"
-	licenseLine  = "// SPDX-License-Identifier: MIT\n\n" // users choose the license of their game
-	goVersion    = "1.26.0"
+	goVersion  = "1.26.0"
 )
 
 // goMod is completed by go mod tidy. web/build.mjs checks that it uses the same esbuild.
@@ -69,6 +60,7 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags := flag.NewFlagSet("troupe new", flag.ContinueOnError)
 	flags.SetOutput(stderr)
 	modulePath := flags.String("module", "", "the game's module `path` (default: example.com/ and the folder's name)")
+	arena := flags.Bool("arena", false, "write a real-time multiplayer game with rooms, matchmaking and parties")
 	version := flags.String("version", "", "require this `version` of troupe (default: the version of this command)")
 	flags.Usage = func() {
 		fmt.Fprint(stderr, usage)
@@ -93,6 +85,7 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintln(stderr, "troupe new:", err)
 		return 2
 	}
+	g.arena = *arena
 	if err := g.create(ctx, *version, stderr); err != nil {
 		fmt.Fprintln(stderr, "troupe new:", err)
 		return 1
@@ -136,35 +129,6 @@ func (g game) create(ctx context.Context, version string, progress io.Writer) (e
 		}
 	}
 	return install(os.DirFS(stage), g.dir)
-}
-
-// write writes the template and go.mod into dir.
-func (g game) write(dir, version string) error {
-	rename := strings.NewReplacer(templatePath, g.module, templateName, g.name, licenseLine, "")
-	err := fs.WalkDir(template, "_game", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		to := filepath.Join(dir, strings.TrimPrefix(name, "_game"))
-		if entry.IsDir() {
-			return os.MkdirAll(to, 0o755)
-		}
-		data, err := template.ReadFile(name)
-		if err != nil {
-			return err
-		}
-		data = []byte(rename.Replace(strings.ReplaceAll(string(data), "\r\n", "\n"))) // git on Windows
-		if strings.HasSuffix(name, ".go") {
-			if data, err = format.Source(data); err != nil { // sorts the game's own import
-				return fmt.Errorf("%s: %w", name, err)
-			}
-		}
-		return os.WriteFile(to, data, 0o644)
-	})
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(filepath.Join(dir, "go.mod"), fmt.Appendf(nil, goMod, g.module, version), 0o644)
 }
 
 // checkEmpty returns an error unless dir is an empty folder or does not exist.

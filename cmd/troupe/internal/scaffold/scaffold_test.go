@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -19,15 +20,15 @@ func TestNames(t *testing.T) {
 		arg, flag string
 		want      game
 	}{
-		{"mygame/", "", game{"mygame", "example.com/mygame", "mygame"}},
-		{"My <Game>!", "", game{"My <Game>!", "example.com/my-game", "my-game"}},
-		{"func", "", game{"func", "example.com/func", "func"}},
-		{"游戏", "", game{"游戏", "example.com/game", "game"}},
-		{"vendor", "", game{"vendor", "example.com/vendor-game", "vendor-game"}},
-		{"v1", "", game{"v1", "example.com/v1-game", "v1-game"}},
-		{"github.com/You/Rpg/v2", "", game{"Rpg", "github.com/You/Rpg/v2", "rpg"}},
-		{"my.games/rpg", "", game{filepath.Join("my.games", "rpg"), "example.com/rpg", "rpg"}},
-		{"here", "git.example/x", game{"here", "git.example/x", "here"}},
+		{"mygame/", "", game{dir: "mygame", module: "example.com/mygame", name: "mygame"}},
+		{"My <Game>!", "", game{dir: "My <Game>!", module: "example.com/my-game", name: "my-game"}},
+		{"func", "", game{dir: "func", module: "example.com/func", name: "func"}},
+		{"游戏", "", game{dir: "游戏", module: "example.com/game", name: "game"}},
+		{"vendor", "", game{dir: "vendor", module: "example.com/vendor-game", name: "vendor-game"}},
+		{"v1", "", game{dir: "v1", module: "example.com/v1-game", name: "v1-game"}},
+		{"github.com/You/Rpg/v2", "", game{dir: "Rpg", module: "github.com/You/Rpg/v2", name: "rpg"}},
+		{"my.games/rpg", "", game{dir: filepath.Join("my.games", "rpg"), module: "example.com/rpg", name: "rpg"}},
+		{"here", "git.example/x", game{dir: "here", module: "git.example/x", name: "here"}},
 		{"here", "has space", game{}},
 		{"here", "fmt", game{}},
 		{"here", rootModule + "/gate", game{}},
@@ -37,30 +38,75 @@ func TestNames(t *testing.T) {
 		}
 	}
 	t.Chdir("my.games/Space Race")
-	if got, err := newGame(".", ""); err != nil || got != (game{".", "example.com/space-race", "space-race"}) {
+	if got, err := newGame(".", ""); err != nil || got != (game{dir: ".", module: "example.com/space-race", name: "space-race"}) {
 		t.Errorf("the working directory: got %+v, %v", got, err)
 	}
 }
 
-// TestWrite also fails if the template gets a file that is not embedded.
-func TestWrite(t *testing.T) {
-	dir := t.TempDir()
-	must(t, game{module: "git.example/rpg", name: "rpg"}.write(dir, "v0.1.0"))
-	must(t, fs.WalkDir(os.DirFS("_game"), ".", func(name string, entry fs.DirEntry, err error) error {
-		if name == "data" { // from running the template
-			return fs.SkipDir
-		}
+// written returns the files of a new game, by name.
+func written(t *testing.T, arena bool) map[string]string {
+	t.Helper()
+	dir, files := t.TempDir(), map[string]string{}
+	must(t, game{module: "git.example/rpg", name: "rpg", arena: arena}.write(dir, "v0.1.0"))
+	must(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
 		}
 		data, err := os.ReadFile(filepath.Join(dir, name))
-		for _, word := range []string{"scaffold", templateName, "SPDX"} {
-			if bytes.Contains(data, []byte(word)) {
-				t.Errorf("%s contains %q", name, word)
-			}
-		}
+		files[name] = string(data)
 		return err
 	}))
+	return files
+}
+
+// TestWrite also fails if a template gets a file that is not embedded.
+func TestWrite(t *testing.T) {
+	for _, folder := range []string{starterFolder, arenaFolder} {
+		files := written(t, folder == arenaFolder)
+		must(t, fs.WalkDir(os.DirFS(folder), ".", func(name string, entry fs.DirEntry, err error) error {
+			if name == "data" { // from running the template
+				return fs.SkipDir
+			}
+			if err == nil && !entry.IsDir() && files[name] == "" {
+				t.Errorf("%s/%s is not written", folder, name)
+			}
+			return err
+		}))
+		for name, text := range files {
+			for _, word := range []string{"scaffold", templateName, "SPDX", "<!-- starter"} {
+				if strings.Contains(text, word) {
+					t.Errorf("%s/%s contains %q", folder, name, word)
+				}
+			}
+		}
+	}
+}
+
+func TestArenaSharesTheStarter(t *testing.T) {
+	starter, arena := written(t, false), written(t, true)
+	for _, name := range []string{"Dockerfile", ".gitignore", "mail.go", "cmd/bots/main.go", "page/account.js", "page/lib/client.js"} {
+		if arena[name] == "" || arena[name] != starter[name] {
+			t.Errorf("%s differs from the starter's", name)
+		}
+	}
+	for _, id := range regexp.MustCompile(`\$\("(\w+)"\)`).FindAllStringSubmatch(arena["page/account.js"], -1) {
+		if n := strings.Count(arena["page/index.html"], ` id="`+id[1]+`"`); n != 1 {
+			t.Errorf("the page has %d elements with the ID %s, which account.js uses", n, id[1])
+		}
+	}
+	if readme := arena["README.md"]; !strings.Contains(readme, "\n## Running in a container\n") || strings.Contains(readme, "miner") {
+		t.Errorf("README.md must have the starter's sections on operation, but not its game:\n%s", readme)
+	}
+}
+
+func TestArenaHasOnlyRules(t *testing.T) {
+	plumbing := regexp.MustCompile(`Renews|Viewer|Ended`)
+	for name, text := range written(t, true) {
+		generated := strings.HasPrefix(text, "// Code generated") || name == "page/game.js" || name == "game/troupe.lock.json"
+		if word := plumbing.FindString(text); word != "" && !generated && !strings.HasPrefix(name, "page/lib/") {
+			t.Errorf("%s mentions %s, which is the task of package room", name, word)
+		}
+	}
 }
 
 func TestFailureWritesNothing(t *testing.T) {
@@ -78,6 +124,8 @@ func TestFailureWritesNothing(t *testing.T) {
 		{"full", 1, `is not empty: it contains ".hidden"`},
 		{"file", 1, `cannot use "file"`},
 		{"my game", 2, "usage:"},
+		{"-arena full", 1, "is not empty"},
+		{"full -arena", 1, "is not empty"},
 		{"a/b -module x!y", 2, "want a module path"},
 		{"a/b -version (", 1, "is not a version"},
 		{"a/b -version v0.999.0", 1, "Nothing was written"},

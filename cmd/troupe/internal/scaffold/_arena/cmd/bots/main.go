@@ -1,0 +1,1 @@
+../../../_game/cmd/bots/main.go

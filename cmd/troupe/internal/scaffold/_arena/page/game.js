@@ -1,0 +1,685 @@
+import { Space, View } from "@troupe/client";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+function skip(r, no, type, known) {
+  if (known.includes(no)) throw new Error(`field ${no} has wire type ${type}`);
+  r.skip(type, no);
+}
+function finish(r, end, m) {
+  if (r.pos !== end) throw new Error("message is truncated");
+  return m;
+}
+class CommandCaller {
+  player;
+  kind;
+  constructor(player, kind) {
+    this.player = player;
+    this.kind = kind;
+  }
+  async call(method, args) {
+    const bytes = await this.player.call(16382, this.wrap(method, args));
+    const r = new BinaryReader(bytes);
+    let reply = new Uint8Array(0);
+    while (r.pos < bytes.length) {
+      const [no, type] = r.tag();
+      if (no === 1 && type === 2) reply = r.bytes();
+      else skip(r, no, type, [1]);
+    }
+    return finish(r, bytes.length, reply);
+  }
+  send(method, args) {
+    this.player.send(16383, this.wrap(method, args));
+  }
+  wrap(method, args) {
+    const w = new BinaryWriter().tag(1, 2).string(this.kind).tag(2, 0).int32(method);
+    if (args.length > 0) w.tag(3, 2).bytes(args);
+    return w.finish();
+  }
+}
+export class ArenaClient {
+  caller;
+  constructor(caller) {
+    this.caller = new CommandCaller(caller, "arena");
+  }
+  /** Steer sets the direction of the caller's runner. A length of 1 or more is full speed.
+   * The server fills in seat, but a client can send any x and y. */
+  async steer(x, y) {
+    const reply = await this.caller.call(1, encodeArenaSteerArgs({ x, y }));
+    decodeArenaSteerReply(reply);
+  }
+  /** sendSteer sends a one-way message. The server sends no reply and no error. */
+  sendSteer(x, y) {
+    this.caller.send(1, encodeArenaSteerArgs({ x, y }));
+  }
+}
+export class PlayerClient {
+  caller;
+  route;
+  constructor(caller, route) {
+    this.caller = caller;
+    this.route = route;
+  }
+  /** Rename sets the name that other players see. The directive allows clients to call it. */
+  async rename(name) {
+    const reply = await this.caller.call(1, encodePlayerRenameArgs({ name }), this.route);
+    decodePlayerRenameReply(reply);
+  }
+  /** sendRename sends a one-way message. The server sends no reply and no error. */
+  sendRename(name) {
+    this.caller.send(1, encodePlayerRenameArgs({ name }), this.route);
+  }
+  /** PlayRanked searches for a match, together with the player's party. */
+  async playRanked() {
+    const reply = await this.caller.call(2, encodePlayerPlayRankedArgs({}), this.route);
+    decodePlayerPlayRankedReply(reply);
+  }
+  /** sendPlayRanked sends a one-way message. The server sends no reply and no error. */
+  sendPlayRanked() {
+    this.caller.send(2, encodePlayerPlayRankedArgs({}), this.route);
+  }
+  /** PlayPrivate opens an arena for the player's party, or for the player alone. */
+  async playPrivate() {
+    const reply = await this.caller.call(3, encodePlayerPlayPrivateArgs({}), this.route);
+    decodePlayerPlayPrivateReply(reply);
+  }
+  /** sendPlayPrivate sends a one-way message. The server sends no reply and no error. */
+  sendPlayPrivate() {
+    this.caller.send(3, encodePlayerPlayPrivateArgs({}), this.route);
+  }
+  /** Watch shows the arena with a key. Anyone with the link to a match may watch it. */
+  async watch(key) {
+    const reply = await this.caller.call(4, encodePlayerWatchArgs({ key }), this.route);
+    decodePlayerWatchReply(reply);
+  }
+  /** sendWatch sends a one-way message. The server sends no reply and no error. */
+  sendWatch(key) {
+    this.caller.send(4, encodePlayerWatchArgs({ key }), this.route);
+  }
+  /** Top returns the best five players of the week. */
+  async top() {
+    const reply = await this.caller.call(5, encodePlayerTopArgs({}), this.route);
+    return decodePlayerTopReply(reply).lines;
+  }
+  /** sendTop sends a one-way message. The server sends no reply and no error. */
+  sendTop() {
+    this.caller.send(5, encodePlayerTopArgs({}), this.route);
+  }
+  /** Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
+   * Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+   * If a match has just been found, Leave fails with matchmaking.ErrMatched. */
+  async leave() {
+    const reply = await this.caller.call(7, encodePlayerLeaveArgs({}), this.route);
+    decodePlayerLeaveReply(reply);
+  }
+  /** sendLeave sends a one-way message. The server sends no reply and no error. */
+  sendLeave() {
+    this.caller.send(7, encodePlayerLeaveArgs({}), this.route);
+  }
+  /** CreateParty creates a party with the player as its leader, and returns its invitation code. For a
+   * player who is in a party, it returns the code of that party. The code is also in State.Party.
+   * 
+   * CreateParty fails with ErrTooManyAttempts. */
+  async createParty() {
+    const reply = await this.caller.call(10, encodePlayerCreatePartyArgs({}), this.route);
+    return decodePlayerCreatePartyReply(reply).code;
+  }
+  /** sendCreateParty sends a one-way message. The server sends no reply and no error. */
+  sendCreateParty() {
+    this.caller.send(10, encodePlayerCreatePartyArgs({}), this.route);
+  }
+  /** JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
+   * hyphens in the code do not matter.
+   * 
+   * JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search. */
+  async joinParty(code) {
+    const reply = await this.caller.call(11, encodePlayerJoinPartyArgs({ code }), this.route);
+    decodePlayerJoinPartyReply(reply);
+  }
+  /** sendJoinParty sends a one-way message. The server sends no reply and no error. */
+  sendJoinParty(code) {
+    this.caller.send(11, encodePlayerJoinPartyArgs({ code }), this.route);
+  }
+  /** LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat. */
+  async leaveParty() {
+    const reply = await this.caller.call(12, encodePlayerLeavePartyArgs({}), this.route);
+    decodePlayerLeavePartyReply(reply);
+  }
+  /** sendLeaveParty sends a one-way message. The server sends no reply and no error. */
+  sendLeaveParty() {
+    this.caller.send(12, encodePlayerLeavePartyArgs({}), this.route);
+  }
+  /** RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+   * 
+   * RemoveFromParty fails with ErrNoParty or ErrNotLeader. */
+  async removeFromParty(member) {
+    const reply = await this.caller.call(13, encodePlayerRemoveFromPartyArgs({ member }), this.route);
+    decodePlayerRemoveFromPartyReply(reply);
+  }
+  /** sendRemoveFromParty sends a one-way message. The server sends no reply and no error. */
+  sendRemoveFromParty(member) {
+    this.caller.send(13, encodePlayerRemoveFromPartyArgs({ member }), this.route);
+  }
+}
+export function newStanding() {
+  return {
+    name: "",
+    coins: 0n
+  };
+}
+function writeStanding(w, m) {
+  if (m.name.length > 0) w.tag(1, 2).string(m.name);
+  if (m.coins !== 0n) w.tag(2, 0).int64(m.coins);
+  return w;
+}
+function readStanding(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.name = r.string(true);
+        break;
+      case 16:
+        m.coins = BigInt(r.int64());
+        break;
+      default:
+        skip(r, no, type, [1, 2]);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodeStanding(m) {
+  return writeStanding(new BinaryWriter(), m).finish();
+}
+export function decodeStanding(bytes) {
+  return readStanding(new BinaryReader(bytes), bytes.length, newStanding());
+}
+function writeArenaSteerArgs(w, m) {
+  if (!Object.is(m.x, 0)) w.tag(2, 5).float(m.x);
+  if (!Object.is(m.y, 0)) w.tag(3, 5).float(m.y);
+  return w;
+}
+function readArenaSteerArgs(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 21:
+        m.x = r.float();
+        break;
+      case 29:
+        m.y = r.float();
+        break;
+      default:
+        skip(r, no, type, [2, 3]);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodeArenaSteerArgs(m) {
+  return writeArenaSteerArgs(new BinaryWriter(), m).finish();
+}
+export function decodeArenaSteerArgs(bytes) {
+  return readArenaSteerArgs(new BinaryReader(bytes), bytes.length, { x: 0, y: 0 });
+}
+function writeArenaSteerReply(w, m) {
+  void m;
+  return w;
+}
+function readArenaSteerReply(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodeArenaSteerReply(m) {
+  return writeArenaSteerReply(new BinaryWriter(), m).finish();
+}
+export function decodeArenaSteerReply(bytes) {
+  return readArenaSteerReply(new BinaryReader(bytes), bytes.length, {});
+}
+function writePlayerRenameArgs(w, m) {
+  if (m.name.length > 0) w.tag(1, 2).string(m.name);
+  return w;
+}
+function readPlayerRenameArgs(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.name = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerRenameArgs(m) {
+  return writePlayerRenameArgs(new BinaryWriter(), m).finish();
+}
+export function decodePlayerRenameArgs(bytes) {
+  return readPlayerRenameArgs(new BinaryReader(bytes), bytes.length, { name: "" });
+}
+function writePlayerRenameReply(w, m) {
+  void m;
+  return w;
+}
+function readPlayerRenameReply(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerRenameReply(m) {
+  return writePlayerRenameReply(new BinaryWriter(), m).finish();
+}
+export function decodePlayerRenameReply(bytes) {
+  return readPlayerRenameReply(new BinaryReader(bytes), bytes.length, {});
+}
+function writePlayerPlayRankedArgs(w, m) {
+  void m;
+  return w;
+}
+function readPlayerPlayRankedArgs(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerPlayRankedArgs(m) {
+  return writePlayerPlayRankedArgs(new BinaryWriter(), m).finish();
+}
+export function decodePlayerPlayRankedArgs(bytes) {
+  return readPlayerPlayRankedArgs(new BinaryReader(bytes), bytes.length, {});
+}
+function writePlayerPlayRankedReply(w, m) {
+  void m;
+  return w;
+}
+function readPlayerPlayRankedReply(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerPlayRankedReply(m) {
+  return writePlayerPlayRankedReply(new BinaryWriter(), m).finish();
+}
+export function decodePlayerPlayRankedReply(bytes) {
+  return readPlayerPlayRankedReply(new BinaryReader(bytes), bytes.length, {});
+}
+function writePlayerPlayPrivateArgs(w, m) {
+  void m;
+  return w;
+}
+function readPlayerPlayPrivateArgs(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerPlayPrivateArgs(m) {
+  return writePlayerPlayPrivateArgs(new BinaryWriter(), m).finish();
+}
+export function decodePlayerPlayPrivateArgs(bytes) {
+  return readPlayerPlayPrivateArgs(new BinaryReader(bytes), bytes.length, {});
+}
+function writePlayerPlayPrivateReply(w, m) {
+  void m;
+  return w;
+}
+function readPlayerPlayPrivateReply(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerPlayPrivateReply(m) {
+  return writePlayerPlayPrivateReply(new BinaryWriter(), m).finish();
+}
+export function decodePlayerPlayPrivateReply(bytes) {
+  return readPlayerPlayPrivateReply(new BinaryReader(bytes), bytes.length, {});
+}
+function writePlayerWatchArgs(w, m) {
+  if (m.key.length > 0) w.tag(1, 2).string(m.key);
+  return w;
+}
+function readPlayerWatchArgs(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.key = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerWatchArgs(m) {
+  return writePlayerWatchArgs(new BinaryWriter(), m).finish();
+}
+export function decodePlayerWatchArgs(bytes) {
+  return readPlayerWatchArgs(new BinaryReader(bytes), bytes.length, { key: "" });
+}
+function writePlayerWatchReply(w, m) {
+  void m;
+  return w;
+}
+function readPlayerWatchReply(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerWatchReply(m) {
+  return writePlayerWatchReply(new BinaryWriter(), m).finish();
+}
+export function decodePlayerWatchReply(bytes) {
+  return readPlayerWatchReply(new BinaryReader(bytes), bytes.length, {});
+}
+function writePlayerTopArgs(w, m) {
+  void m;
+  return w;
+}
+function readPlayerTopArgs(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerTopArgs(m) {
+  return writePlayerTopArgs(new BinaryWriter(), m).finish();
+}
+export function decodePlayerTopArgs(bytes) {
+  return readPlayerTopArgs(new BinaryReader(bytes), bytes.length, {});
+}
+function writePlayerTopReply(w, m) {
+  for (const v of m.lines) {
+    writeStanding(w.tag(1, 2).fork(), v).join();
+  }
+  return w;
+}
+function readPlayerTopReply(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.lines.push(readStanding(r, r.uint32() + r.pos, newStanding()));
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerTopReply(m) {
+  return writePlayerTopReply(new BinaryWriter(), m).finish();
+}
+export function decodePlayerTopReply(bytes) {
+  return readPlayerTopReply(new BinaryReader(bytes), bytes.length, { lines: [] });
+}
+function writePlayerLeaveArgs(w, m) {
+  void m;
+  return w;
+}
+function readPlayerLeaveArgs(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerLeaveArgs(m) {
+  return writePlayerLeaveArgs(new BinaryWriter(), m).finish();
+}
+export function decodePlayerLeaveArgs(bytes) {
+  return readPlayerLeaveArgs(new BinaryReader(bytes), bytes.length, {});
+}
+function writePlayerLeaveReply(w, m) {
+  void m;
+  return w;
+}
+function readPlayerLeaveReply(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerLeaveReply(m) {
+  return writePlayerLeaveReply(new BinaryWriter(), m).finish();
+}
+export function decodePlayerLeaveReply(bytes) {
+  return readPlayerLeaveReply(new BinaryReader(bytes), bytes.length, {});
+}
+function writePlayerCreatePartyArgs(w, m) {
+  void m;
+  return w;
+}
+function readPlayerCreatePartyArgs(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerCreatePartyArgs(m) {
+  return writePlayerCreatePartyArgs(new BinaryWriter(), m).finish();
+}
+export function decodePlayerCreatePartyArgs(bytes) {
+  return readPlayerCreatePartyArgs(new BinaryReader(bytes), bytes.length, {});
+}
+function writePlayerCreatePartyReply(w, m) {
+  if (m.code.length > 0) w.tag(1, 2).string(m.code);
+  return w;
+}
+function readPlayerCreatePartyReply(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.code = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerCreatePartyReply(m) {
+  return writePlayerCreatePartyReply(new BinaryWriter(), m).finish();
+}
+export function decodePlayerCreatePartyReply(bytes) {
+  return readPlayerCreatePartyReply(new BinaryReader(bytes), bytes.length, { code: "" });
+}
+function writePlayerJoinPartyArgs(w, m) {
+  if (m.code.length > 0) w.tag(1, 2).string(m.code);
+  return w;
+}
+function readPlayerJoinPartyArgs(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.code = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerJoinPartyArgs(m) {
+  return writePlayerJoinPartyArgs(new BinaryWriter(), m).finish();
+}
+export function decodePlayerJoinPartyArgs(bytes) {
+  return readPlayerJoinPartyArgs(new BinaryReader(bytes), bytes.length, { code: "" });
+}
+function writePlayerJoinPartyReply(w, m) {
+  void m;
+  return w;
+}
+function readPlayerJoinPartyReply(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerJoinPartyReply(m) {
+  return writePlayerJoinPartyReply(new BinaryWriter(), m).finish();
+}
+export function decodePlayerJoinPartyReply(bytes) {
+  return readPlayerJoinPartyReply(new BinaryReader(bytes), bytes.length, {});
+}
+function writePlayerLeavePartyArgs(w, m) {
+  void m;
+  return w;
+}
+function readPlayerLeavePartyArgs(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerLeavePartyArgs(m) {
+  return writePlayerLeavePartyArgs(new BinaryWriter(), m).finish();
+}
+export function decodePlayerLeavePartyArgs(bytes) {
+  return readPlayerLeavePartyArgs(new BinaryReader(bytes), bytes.length, {});
+}
+function writePlayerLeavePartyReply(w, m) {
+  void m;
+  return w;
+}
+function readPlayerLeavePartyReply(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerLeavePartyReply(m) {
+  return writePlayerLeavePartyReply(new BinaryWriter(), m).finish();
+}
+export function decodePlayerLeavePartyReply(bytes) {
+  return readPlayerLeavePartyReply(new BinaryReader(bytes), bytes.length, {});
+}
+function writePlayerRemoveFromPartyArgs(w, m) {
+  if (m.member !== 0) w.tag(1, 0).int32(m.member);
+  return w;
+}
+function readPlayerRemoveFromPartyArgs(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 8:
+        m.member = r.int32();
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerRemoveFromPartyArgs(m) {
+  return writePlayerRemoveFromPartyArgs(new BinaryWriter(), m).finish();
+}
+export function decodePlayerRemoveFromPartyArgs(bytes) {
+  return readPlayerRemoveFromPartyArgs(new BinaryReader(bytes), bytes.length, { member: 0 });
+}
+function writePlayerRemoveFromPartyReply(w, m) {
+  void m;
+  return w;
+}
+function readPlayerRemoveFromPartyReply(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerRemoveFromPartyReply(m) {
+  return writePlayerRemoveFromPartyReply(new BinaryWriter(), m).finish();
+}
+export function decodePlayerRemoveFromPartyReply(bytes) {
+  return readPlayerRemoveFromPartyReply(new BinaryReader(bytes), bytes.length, {});
+}
+export class ArenaDataView extends View {
+  constructor() {
+    super(2, { struct: [[1, "room", { struct: [[1, "members", { list: { struct: [[1, "name", "string"], [2, "status", "int"]] }, length: 0 }], [2, "mode", "string"], [3, "over", "bool"], [4, "aborted", "bool"], [5, "deadline", "time"], [6, "key", "string"]] }], [2, "scores", { list: "int", length: 0 }], [3, "coins", { list: { struct: [[1, "x", "float"], [2, "y", "float"]] }, length: 8 }], [4, "countdown", "int"], [5, "seconds", "int"]] });
+  }
+}
+export class PlayerDataView extends View {
+  constructor() {
+    super(1, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }]] }], [2, "name", "string"], [3, "gold", "int64"], [4, "rating", "int"], [5, "lastArena", "string"], [6, "lastPrize", { struct: [[1, "gold", "int64"], [2, "rating", "int"]] }]] });
+  }
+}
+export const RunnerField = { pos: 1, seat: 2 };
+export class RunnerSpace extends Space {
+  constructor() {
+    super(3, { struct: [[1, "pos", { pack: 2, per: 32 }], [2, "seat", "int"]] });
+  }
+}
+export const Seat = {
+  Spectator: -1
+};
+export const Status = {
+  Absent: 0,
+  Present: 1,
+  Gone: 2
+};

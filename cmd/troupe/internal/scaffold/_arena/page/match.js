@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: MIT
+
+// The screen of a match: the clock, the scoreboard and the result.
+
+import { $, copyLink, element, report } from "./dom.js";
+import { COLORS } from "./floor.js";
+import { Seat, Status } from "./game.js";
+import { joined, match, me, player } from "./session.js";
+import "./steering.js";
+
+/** @typedef {{ seat: number, name: string, status: number, coins: number, score: number }} Line */
+
+export function drawMatch() {
+  const { at, lastArena, lastPrize } = me.state, { room, countdown, seconds } = match.state;
+  const watching = at.seat === Seat.Spectator, paid = !watching && !at.playing && lastArena === at.room, lines = standings();
+  $("mode").textContent = watching ? "Watching" : `${room.mode} match`;
+  $("clock").textContent = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;
+  $("clock").classList.toggle("urgent", seconds <= 5 && !room.over);
+  $("scores").replaceChildren(...lines.map(scoreRow));
+
+  $("result").hidden = !room.over && !paid;
+  $("countdown").hidden = countdown === 0 || !$("result").hidden;
+  $("countdown").textContent = countdown;
+  $("controls").classList.toggle("invisible", !$("result").hidden);
+  $("help").hidden = $("again").hidden = watching;
+  $("leave").textContent = watching ? "Leave" : "Give up";
+
+  $("verdict").textContent = room.aborted ? "Match canceled" : verdict(lines, at.seat);
+  $("prize").hidden = !paid;
+  $("prizeGold").textContent = signed(lastPrize.gold);
+  $("prizeRating").textContent = signed(lastPrize.rating);
+  $("prizeRating").parentElement.hidden = room.mode !== "ranked";
+  $("again").disabled = $("back").disabled = at.playing; // until the result has freed the seat
+}
+
+/** Returns the players, the best first. @returns {Line[]} */
+function standings() {
+  const { room, scores } = match.state;
+  const lines = room.members.map(({ name, status }, seat) => ({ seat, name, status, coins: scores[seat], score: status === Status.Gone ? -1 : scores[seat] }));
+  return lines.sort((a, b) => b.score - a.score);
+}
+
+/** @type {(line: Line) => HTMLElement} */
+function scoreRow({ seat, name, status, coins }) {
+  const absence = { [Status.Absent]: "away", [Status.Gone]: "left" }[status] ?? "", own = seat === me.state.at.seat;
+  const row = element("li", absence, element("i", "dot"), element("span", "who", name), element("small", "", absence || (own ? "you" : "")), element("b", "", String(coins)));
+  row.style.setProperty("--color", COLORS[seat]);
+  row.classList.toggle("own", own);
+  return row;
+}
+
+/** @type {(lines: Line[], seat: number) => string} */
+function verdict(lines, seat) {
+  if (lines.some((line) => line.seat === seat && line.status === Status.Gone)) return "You left the match";
+  if (lines.length < 2) return "Time is up";
+  if (lines[0].score === lines[1].score) return "Draw";
+  return lines[0].seat === seat ? "You win!" : `${lines[0].name} wins`;
+}
+
+/** @type {(n: number | bigint) => string} */
+const signed = (n) => (n < 0 ? `−${-n}` : `+${n}`);
+
+$("share").onclick = () => copyLink("watch", me.state.at.room);
+$("leave").onclick = $("back").onclick = () => report(player.leave());
+$("again").onclick = () => report(match.state.room.mode === "ranked" ? player.playRanked() : player.playPrivate());

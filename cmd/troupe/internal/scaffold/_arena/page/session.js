@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: MIT
+
+// The connection to the server, and the state that it synchronizes.
+
+import { Client, Views } from "@troupe/client";
+import { account, showAccount } from "./account.js";
+import { ArenaClient, ArenaDataView, PlayerClient, PlayerDataView, RunnerSpace } from "./game.js";
+
+/** Mirror PlayerData, ArenaData and ArenaData.Runners of the server. */
+export const me = new PlayerDataView(), match = new ArenaDataView(), runners = new RunnerSpace();
+const views = new Views(me, match, runners);
+
+/** Reports whether match has the player's current arena. The two states arrive separately. @type {() => boolean} */
+export const joined = () => match.shown && match.state.room.key === me.state.at.room;
+
+const client = new Client({ login: account.login, onPush: (push) => views.take(push), onState: showConnection });
+
+/** Call the methods of Player and Arena. */
+export const player = new PlayerClient(client), arena = new ArenaClient(client);
+
+/** @param {import("@troupe/client").State} event */
+function showConnection({ state, why }) {
+  const banner = document.getElementById("connection");
+  // In a deploy, "reload" follows "disconnected" at once, and the client is offline until "connected".
+  banner.hidden = ["connected", "resumed", "lossy"].includes(state);
+  banner.textContent = "Reconnecting…";
+  if (state === "ended") {
+    banner.replaceChildren(`Session ended (${why}). `, link("Play here", location.pathname + location.search), " or ", link("as a second player", "?guest"));
+    document.body.classList.add("offline");
+  }
+  if (state === "connected" || state === "ended") showAccount();
+}
+
+/** @type {(text: string, href: string) => HTMLAnchorElement} */
+const link = (text, href) => Object.assign(document.createElement("a"), { text, href });
