@@ -4,6 +4,7 @@
 
 import { Client, Views } from "@troupe/client";
 import { account, showAccount } from "./account.js";
+import { $ } from "./dom.js";
 import { ArenaClient, ArenaDataView, PlayerClient, PlayerDataView, RunnerSpace } from "./game.js";
 
 /** Mirror PlayerData, ArenaData and ArenaData.Runners of the server. */
@@ -20,13 +21,14 @@ export const player = new PlayerClient(client), arena = new ArenaClient(client);
 
 /** @param {import("@troupe/client").State} event */
 function showConnection({ state, why }) {
-  const banner = document.getElementById("connection");
+  const banner = $("connection");
   // In a deploy, "reload" follows "disconnected" at once, and the client is offline until "connected".
   banner.hidden = ["connected", "resumed", "lossy"].includes(state);
   banner.textContent = "Reconnecting…";
   if (state === "ended") {
     banner.replaceChildren(`Session ended (${why}). `, link("Play here", location.pathname + location.search), " or ", link("as a second player", "?guest"));
-    document.body.classList.add("offline");
+    $("match").hidden = true;
+    Object.assign($("lobby"), { hidden: false, className: "offline" }); // it has the form for signing in
   }
   if (state === "connected" || state === "ended") showAccount();
 }
