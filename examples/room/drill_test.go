@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -21,7 +20,7 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/lane"
-	"github.com/troupe-go/troupe/matchmaking"
+	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -45,7 +44,7 @@ func TestDrill(t *testing.T) {
 				}
 				troupetest.Drill{
 					Seed: seed, Rounds: 2,
-					Within: 8 * time.Second, // after a restart, clients reconnect and rooms invite their players again
+					Within: 8 * time.Second, // after a restart, clients reconnect, and their players send the next heartbeat
 					Workload: func(ctx context.Context) error {
 						var all sync.WaitGroup
 						for name, p := range players {
@@ -56,16 +55,16 @@ func TestDrill(t *testing.T) {
 					},
 					Actors: func() (refs []troupe.Ref) {
 						for _, name := range names {
-							if me, _ := players[name].sees(); me.Room != "" {
-								refs = append(refs, troupe.Name("room", me.Room))
+							if me, _ := players[name].sees(); me.At.Room != "" {
+								refs = append(refs, troupe.Name("game", me.At.Room))
 							}
 						}
-						return append(refs, troupe.Name("player", "ann"), troupe.Name("player", "eve"), WatchdogOf(w.Node(0)).Ref(),
+						return append(refs, players["ann"].ref, players["eve"].ref, watchdog,
 							troupe.Name("troupe.matchmaking.queue", "casual"), troupe.Name("troupe_leaderboard", string(allTime)))
 					},
 					Check: func(ctx context.Context) (err error) {
 						for _, name := range names {
-							err = errors.Join(err, w.compare(ctx, name, players[name]))
+							err = errors.Join(err, w.compare(ctx, players[name]))
 						}
 						return errors.Join(err, w.countSeats(players))
 					},
@@ -88,19 +87,19 @@ func (p *pupil) playUntilMove(name string) {
 	defer cancel()
 	_, before := p.sees()
 	play.Go(func() { p.keepPlaying(ctx, name) })
-	p.await("another move", func(_ PlayerData, room RoomData) bool { return room.Moves > 0 && room.Moves != before.Moves })
+	p.await("another move", func(_ PlayerData, game GameData) bool { return game.Moves > 0 && game.Moves != before.Moves })
 }
 
 // keepPlaying acts on what the page shows, until ctx ends.
 func (p *pupil) keepPlaying(ctx context.Context, name string) {
 	for ; ctx.Err() == nil; time.Sleep(700 * time.Millisecond) {
 		var err error
-		switch me, room := p.sees(); {
-		case me.Waiting:
-		case me.Room == "" || room.Over:
-			err = p.Play(ctx, name)
-		case len(room.Seats) > 0 && room.Turn == me.Seat:
-			err = p.Pick(ctx, room.Moves, int32(room.Board.best(int(me.Seat), len(room.Seats))))
+		switch me, game := p.sees(); {
+		case me.At.Searching:
+		case !me.At.Playing:
+			err = p.Play(ctx)
+		case myTurn(me, game):
+			err = p.Pick(ctx, game.Moves, bestColour(game))
 		}
 		if ctx.Err() == nil && internal(err) {
 			p.t.Errorf("%s gets an internal error: %v", name, err)
@@ -118,52 +117,43 @@ func internal(err error) bool {
 }
 
 // compare returns how the page of a player differs from the player, and from its room.
-func (w *world) compare(ctx context.Context, name string, p *pupil) error {
-	seen, seenRoom := p.sees()
-	me, err := stateOf[PlayerData](ctx, w, troupe.Name("player", name))
+func (w *world) compare(ctx context.Context, p *pupil) error {
+	seen, seenGame := p.sees()
+	me, err := w.playerState(ctx, p.ref)
 	if err != nil {
 		return err
 	}
-	me.Paid, me.Search, me.Ranked = nil, matchmaking.State{}, false
-	if !reflect.DeepEqual(seen, me) {
-		return fmt.Errorf("%s sees the player %+v, the server has %+v", name, seen, me)
+	if fmt.Sprint(seen) != fmt.Sprint(me) { // an empty list equals nil
+		return fmt.Errorf("%s sees the player %+v, the server has %+v", me.Name, seen, me)
 	}
-	if me.Waiting {
+	if me.At.Searching {
 		return nil
 	}
-	room, err := w.roomState(ctx, me.Room)
-	if err == nil && !reflect.DeepEqual(seenRoom, room) {
-		return fmt.Errorf("%s sees the room %v, the server has %v", name, seenRoom, room)
+	game, err := w.gameState(ctx, me.At.Room)
+	if err != nil {
+		return err
 	}
-	return err
-}
-
-// rooms returns the stored rooms by name.
-func (w *world) rooms() map[string]RoomData {
-	rooms := map[string]RoomData{}
-	for key, text := range w.store.Documents("room") {
-		var room RoomData
-		if err := json.Unmarshal([]byte(text), &room); err != nil {
-			w.t.Errorf("%s: %v", key, err)
-		}
-		rooms[strings.TrimPrefix(key, "room/@")] = room
+	if seenGame.Room.Deadline.Sub(game.Room.Deadline).Abs() < time.Millisecond {
+		game.Room.Deadline = seenGame.Room.Deadline
 	}
-	return rooms
+	if !reflect.DeepEqual(seenGame, game) {
+		return fmt.Errorf("%s sees the game %v, the server has %v", me.Name, seenGame, game)
+	}
+	return nil
 }
 
 // countSeats compares the stored rooms with the seats that the pages have shown. It is for players
 // who never give up, and for less than keepTime.
 func (w *world) countSeats(players map[string]*pupil) error {
-	seats, running := map[string][]string{}, map[string]int{}
-	for name, room := range w.rooms() {
-		humans := slices.DeleteFunc(slices.Clone(room.Guests), func(g Guest) bool { return g.Player == "" })
-		if len(humans) == 0 || len(room.Guests) != max(len(humans), 2) {
-			return fmt.Errorf("the computer has taken a player's seat in the room %s: %v", name, room.Guests)
-		}
-		for _, g := range humans {
-			seats[g.Player] = append(seats[g.Player], name)
-			if !room.Over {
-				running[g.Player]++
+	seats, running := map[troupe.Ref][]string{}, map[troupe.Ref]int{}
+	for key, r := range w.rooms() {
+		for _, m := range r.Members {
+			if m.Status == room.Gone {
+				return fmt.Errorf("the computer has taken the seat of %v in the room %s", m.Player, key)
+			}
+			seats[m.Player] = append(seats[m.Player], key)
+			if !r.Finished {
+				running[m.Player]++
 			}
 		}
 	}
@@ -171,31 +161,41 @@ func (w *world) countSeats(players map[string]*pupil) error {
 		p.mu.Lock()
 		shown := slices.Sorted(slices.Values(p.rooms))
 		p.mu.Unlock()
-		slices.Sort(seats[name])
-		if running[name] > 1 || !slices.Equal(seats[name], shown) {
-			return fmt.Errorf("%s has seats in the rooms %v, of which %d are running, and was shown %v", name, seats[name], running[name], shown)
+		slices.Sort(seats[p.ref])
+		if running[p.ref] > 1 || !slices.Equal(seats[p.ref], shown) {
+			return fmt.Errorf("%s has seats in the rooms %v, of which %d are running, and was shown %v", name, seats[p.ref], running[p.ref], shown)
 		}
 	}
 	return nil
 }
 
-// roomState returns the fields of a room that pages show. The Inspector abbreviates byte slices, so
-// the board comes from the database, where each move saves it.
-func (w *world) roomState(ctx context.Context, name string) (RoomData, error) {
-	ref := troupe.Name("room", name)
-	room, err := stateOf[struct {
-		RoomData
-		Board json.RawMessage
+// playerState returns the fields of a player that its page shows.
+func (w *world) playerState(ctx context.Context, ref troupe.Ref) (PlayerData, error) {
+	state, err := stateOf[struct {
+		PlayerData
+		At struct {
+			room.State
+			Stored json.RawMessage
+		}
 	}](ctx, w, ref)
-	if err != nil {
-		return RoomData{}, err
-	}
-	var saved RoomData
-	err = json.Unmarshal([]byte(w.store.Documents("room")["room/@"+name]), &saved)
-	return RoomData{Board: saved.Board, Seats: room.Seats, Turn: room.Turn, Moves: room.Moves, Over: room.Over, Left: room.Left}, err
+	me := state.PlayerData
+	me.At = state.At.State
+	return me, err
 }
 
-// stateOf reads the document of an actor without activating the actor.
+// gameState returns the fields of a game that pages show. The Inspector abbreviates byte slices, so
+// the board comes from the database.
+func (w *world) gameState(ctx context.Context, key string) (GameData, error) {
+	state, err := stateOf[struct {
+		GameData
+		Board json.RawMessage
+	}](ctx, w, troupe.Name("game", key))
+	game := state.GameData
+	game.Board, game.Idle = stored[GameData](w, "game", "game/@")[key].Board, 0
+	return game, err
+}
+
+// stateOf reads the field Doc of an actor without activating the actor.
 func stateOf[T any](ctx context.Context, w *world, ref troupe.Ref) (state T, err error) {
 	for i := range w.Size() {
 		if info, err := w.Node(i).Inspect().Actor(ctx, ref); err == nil && info.State == "active" {

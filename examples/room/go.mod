@@ -5,6 +5,8 @@ go 1.26.0
 require (
 	github.com/stretchr/testify v1.12.1
 	github.com/troupe-go/troupe v0.0.0-20261231113810-793b3fa105c7
+	github.com/troupe-go/troupe/account v0.0.0-20261231113810-793b3fa105c7
+	github.com/troupe-go/troupe/console v0.0.0-20261231113810-793b3fa105c7
 	github.com/troupe-go/troupe/gate v0.0.0-20261231113810-793b3fa105c7
 )
 
@@ -13,7 +15,9 @@ require (
 	github.com/boltdb/bolt v1.3.1 // indirect
 	github.com/bwmarrin/snowflake v0.3.0 // indirect
 	github.com/coder/websocket v1.8.15 // indirect
+	github.com/coreos/go-oidc/v3 v3.22.0 // indirect
 	github.com/fatih/color v1.13.0 // indirect
+	github.com/go-jose/go-jose/v4 v4.1.8 // indirect
 	github.com/hashicorp/go-hclog v1.6.2 // indirect
 	github.com/hashicorp/go-immutable-radix v1.0.0 // indirect
 	github.com/hashicorp/go-metrics v0.5.4 // indirect
@@ -26,12 +30,17 @@ require (
 	github.com/pires/go-proxyproto v0.15.0 // indirect
 	go.etcd.io/bbolt v1.5.0 // indirect
 	go.yaml.in/yaml/v3 v3.0.6 // indirect
+	golang.org/x/crypto v0.58.0 // indirect
+	golang.org/x/oauth2 v0.37.0 // indirect
 	golang.org/x/sys v0.50.0 // indirect
+	golang.org/x/text v0.43.0 // indirect
 	google.golang.org/protobuf v1.36.12 // indirect
 	pgregory.net/rapid v1.3.0 // indirect
 )
 
 replace (
 	github.com/troupe-go/troupe => ../..
+	github.com/troupe-go/troupe/account => ../../account
+	github.com/troupe-go/troupe/console => ../../console
 	github.com/troupe-go/troupe/gate => ../../gate
 )

@@ -1,79 +1,58 @@
 // SPDX-License-Identifier: MIT
 
-// Command room is a board game for 2 to 4 players, with matchmaking and rooms.
+// Command room is Spill, a board game for 2 to 4 players. It shows a game with turns on package
+// gate/room, with guest accounts, matchmaking, invitation codes and a leaderboard.
 //
 //	go run ./examples/room
 //
 // Open the address that it prints, in one or more browsers. The source files:
 //
-//	data.go      the persistent state, and the fields that clients see
-//	player.go    the player actor: its session, and its calls to the room
-//	search.go    finding a game, with package matchmaking
-//	ranking.go   points and ranks, with package leaderboard
-//	room.go      one game and its turn timer
-//	board.go     the rules
-//	watchdog.go  reactivation of rooms whose node has stopped or crashed
-//	upgrade.go   the import of points that earlier versions have stored
-//	web/         the web client
+//	main.go    the parts of the server
+//	data.go    the persistent state, and the fields that clients see
+//	game.go    the room: commands, turns and points
+//	board.go   the board, and the computer's choice of a colour
+//	player.go  the player: the name, the start of a game, and the ranking
+//	bots/      the generated Go client, which the tests use
+//	web/       the web client
 package main
 
 import (
-	"cmp"
-	"context"
-	"crypto/rand"
-	"crypto/sha256"
-	"crypto/subtle"
-	"encoding/hex"
-	"encoding/json"
-	"net/http"
-	"os"
-	"path/filepath"
+	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/account"
+	"github.com/troupe-go/troupe/console"
 	"github.com/troupe-go/troupe/examples/room/web"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/leaderboard"
+	"github.com/troupe-go/troupe/matchmaking"
+	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
 
-func main() { server.Main(assembly(rand.Text())) }
+const (
+	maxSeats = 4
+	waitTime = 10 * time.Second // until a game begins with fewer players
+)
 
-// assembly returns the server, for main and for the tests. master is the secret of game masters.
-func assembly(master string) server.Config {
+func main() { server.Main(assembly()) }
+
+// assembly returns the server, for main and for the tests.
+func assembly() server.Config {
+	byArrival := matchmaking.ByRating[Ticket](nil, matchmaking.RatingRule{Size: maxSeats, MinSize: 1, FewerAfter: waitTime})
 	return server.Config{
-		Name: "room", Kinds: kinds(), Documents: documents(),
-		Node: troupe.Config{Name: "room"},
-		HTTP: "127.0.0.1:8090", Database: filepath.Join(os.TempDir(), "troupe-room.db"),
-		PlainText: true, // with -http :8090, phones in your network can play without a certificate
+		Name:      "spill",
+		Kinds:     []troupe.Kind{troupe.Virtual[Player]("player"), troupe.Virtual[Game]("game")},
+		Documents: []*orm.Type{orm.Document[PlayerData]("player"), orm.Document[GameData]("game")},
 		Parts: []server.Part{
-			matchmaker(), leaderboards(),
-			gate.Part(gate.PartConfig{
-				Authenticate: authenticate(master),
-				Gate:         gate.Config{Origins: []string{"127.0.0.1:*", "localhost:*"}}, // the page may come from another port
-			}),
-			{Name: "page", Setup: func(_ context.Context, s *server.Server) error {
-				s.Handle("/", web.Page())
-				url := cmp.Or(s.URL(), s.ListenURL())
-				s.Announce("Play", url)
-				s.Announce("Game master", url+"/#master="+master)
-				return nil
-			}},
+			gate.Part(gate.PartConfig{}),
+			account.Part(account.Config{Passwords: account.StrongPasswords}),
+			room.Part(room.Config{MaxParty: maxSeats}),
+			matchmaking.Part(matchmaking.Config[Ticket]{Rule: byArrival, Begin: room.Begin[Ticket]("game"), MaxParty: maxSeats}),
+			leaderboard.Part(leaderboard.Config{Boards: map[leaderboard.Board]leaderboard.Rules{allTime: {Scoring: leaderboard.Sum}}}),
+			console.Part(console.Config{}),
+			server.Route("GET /", web.Page()),
 		},
-	}
-}
-
-// authenticate returns the login function. A page generates a long secret on its first visit, and the hash of that
-// secret identifies the player. A game master also sends the master secret.
-func authenticate(master string) func(context.Context, *http.Request) (gate.Identity, error) {
-	return func(_ context.Context, r *http.Request) (gate.Identity, error) {
-		var who struct{ Secret, Master string }
-		if err := json.NewDecoder(r.Body).Decode(&who); err != nil || len(who.Secret) < 20 {
-			return gate.Identity{}, &gate.StatusError{Code: gate.CodeDenied, Text: `want {"secret": "20 characters or more"}`}
-		}
-		hash := sha256.Sum256([]byte(who.Secret))
-		id := gate.Identity{Player: troupe.Name("player", hex.EncodeToString(hash[:12]))}
-		if subtle.ConstantTimeCompare([]byte(who.Master), []byte(master)) == 1 {
-			id.Level = 1
-		}
-		return id, nil
 	}
 }

@@ -4,12 +4,287 @@ package main
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	room2 "github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/wire"
 )
+
+// GameRef is a typed reference to one actor of kind "game".
+type GameRef struct {
+	troupe.Handle
+}
+
+// GameAt returns a typed reference to the actor that ref identifies.
+func GameAt(from troupe.Caller, ref troupe.Ref) GameRef {
+	return GameRef{troupe.HandleOf(from, ref)}
+}
+
+// GameOf returns a reference to the game with the given id.
+func GameOf(from troupe.Caller, id int64) GameRef {
+	return GameRef{troupe.HandleOf(from, troupe.ID("game", id))}
+}
+
+// GameNamed returns a reference to the game with the given name.
+func GameNamed(from troupe.Caller, name string) GameRef {
+	return GameRef{troupe.HandleNamed(from, "game", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r GameRef) With(ctx context.Context) GameRef {
+	return GameRef{r.Handle.With(ctx)}
+}
+
+// Pick calls the handler Game.Pick and waits for its reply.
+//
+// Pick chooses a colour for the move with that number. The number prevents a delayed request, such as one from a
+// phone that has slept, from counting for a later turn. The move is saved before the reply.
+func (r GameRef) Pick(ctx context.Context, seat room2.Seat, move int32, colour int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &gamePick, gamePickArgs{Seat: seat, Move: move, Colour: colour})
+	return err
+}
+
+// SendPick sends a one-way message to Game.Pick without waiting.
+func (r GameRef) SendPick(seat room2.Seat, move int32, colour int32) error {
+	return troupe.Post(r.Handle, &gamePick, gamePickArgs{Seat: seat, Move: move, Colour: colour})
+}
+
+// Back calls the handler Game.Back and waits for its reply.
+//
+// Back ends the computer's moves for a player who has missed turns.
+func (r GameRef) Back(ctx context.Context, seat room2.Seat) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &gameBack, gameBackArgs{Seat: seat})
+	return err
+}
+
+// SendBack sends a one-way message to Game.Back without waiting.
+func (r GameRef) SendBack(seat room2.Seat) error {
+	return troupe.Post(r.Handle, &gameBack, gameBackArgs{Seat: seat})
+}
+
+// RoomCommand calls the handler Game.RoomCommand and waits for its reply.
+//
+// RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
+// place if the room has commands. Games do not call it.
+func (r GameRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &gameRoomCommand, gameRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return reply.Reply, err
+}
+
+// SendRoomCommand sends a one-way message to Game.RoomCommand without waiting.
+func (r GameRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
+	return troupe.Post(r.Handle, &gameRoomCommand, gameRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+}
+
+// AbortRoom calls the handler Game.AbortRoom and waits for its reply.
+//
+// AbortRoom ends the game without results: each player that has none yet gets a Result with
+// Aborted. Operators call it in the console, and the game may call it too. It does nothing after
+// the room has ended.
+func (r GameRef) AbortRoom(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &gameAbortRoom, gameAbortRoomArgs{})
+	return err
+}
+
+// SendAbortRoom sends a one-way message to Game.AbortRoom without waiting.
+func (r GameRef) SendAbortRoom() error {
+	return troupe.Post(r.Handle, &gameAbortRoom, gameAbortRoomArgs{})
+}
+
+// RoomMessage calls the handler Game.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r GameRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &gameRoomMessage, gameRoomMessageArgs{Data: data})
+	return reply.Reply, err
+}
+
+// SendRoomMessage sends a one-way message to Game.RoomMessage without waiting.
+func (r GameRef) SendRoomMessage(data []byte) error {
+	return troupe.Post(r.Handle, &gameRoomMessage, gameRoomMessageArgs{Data: data})
+}
+
+// gameHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type gameHandlers interface {
+	Pick(ctx context.Context, seat room2.Seat, move int32, colour int32) error
+	Back(ctx context.Context, seat room2.Seat) error
+	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
+	AbortRoom(ctx context.Context) error
+	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ gameHandlers = (*Game)(nil)
+
+// gameMethods lists the handlers in order of their numbers.
+var gameMethods = []troupe.AnyMethod{&gamePick, &gameBack, &gameRoomCommand, &gameAbortRoom, &gameRoomMessage}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Game) TroupeMethods() []troupe.AnyMethod { return gameMethods }
+
+type gamePickArgs struct {
+	Seat   room2.Seat `troupe:"1"`
+	Move   int32      `troupe:"2"`
+	Colour int32      `troupe:"3"`
+}
+
+type gamePickReply struct {
+}
+
+var gamePick = troupe.Method[gamePickArgs, gamePickReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Pick",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"seat", "move", "colour"},
+	},
+	Invoke:      gameInvokePick,
+	AppendArgs:  gamePickAppendArgs,
+	ParseArgs:   gamePickParseArgs,
+	AppendReply: gamePickAppendReply,
+	ParseReply:  gamePickParseReply,
+}
+
+func gameInvokePick(ctx context.Context, self any, args *gamePickArgs, _ *gamePickReply) (err error) {
+	return troupe.RunAtomic(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(gameHandlers).Pick(ctx, args.Seat, args.Move, args.Colour)
+		return err
+	})
+}
+
+type gameBackArgs struct {
+	Seat room2.Seat `troupe:"1"`
+}
+
+type gameBackReply struct {
+}
+
+var gameBack = troupe.Method[gameBackArgs, gameBackReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Back",
+		Number:   2,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"seat"},
+	},
+	Invoke:      gameInvokeBack,
+	AppendArgs:  gameBackAppendArgs,
+	ParseArgs:   gameBackParseArgs,
+	AppendReply: gameBackAppendReply,
+	ParseReply:  gameBackParseReply,
+}
+
+func gameInvokeBack(ctx context.Context, self any, args *gameBackArgs, _ *gameBackReply) (err error) {
+	err = self.(gameHandlers).Back(ctx, args.Seat)
+	return err
+}
+
+type gameRoomCommandArgs struct {
+	Pass   int64  `troupe:"1"`
+	Method int32  `troupe:"2"`
+	Args   []byte `troupe:"3"`
+	OneWay bool   `troupe:"4"`
+}
+
+type gameRoomCommandReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+var gameRoomCommand = troupe.Method[gameRoomCommandArgs, gameRoomCommandReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "RoomCommand",
+		Number:   3,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"pass", "method", "args", "oneWay"},
+		Secret:   []string{"args"},
+	},
+	Invoke:      gameInvokeRoomCommand,
+	AppendArgs:  gameRoomCommandAppendArgs,
+	ParseArgs:   gameRoomCommandParseArgs,
+	AppendReply: gameRoomCommandAppendReply,
+	ParseReply:  gameRoomCommandParseReply,
+}
+
+func gameInvokeRoomCommand(ctx context.Context, self any, args *gameRoomCommandArgs, reply *gameRoomCommandReply) (err error) {
+	reply.Reply, err = room2.Dispatch(ctx, self, gameCommands, args.Pass, args.Method, args.Args, args.OneWay)
+	return err
+}
+
+type gameAbortRoomArgs struct {
+}
+
+type gameAbortRoomReply struct {
+}
+
+var gameAbortRoom = troupe.Method[gameAbortRoomArgs, gameAbortRoomReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:    "AbortRoom",
+		Number:  4,
+		Access:  troupe.AccessServer,
+		Support: true,
+	},
+	Invoke:      gameInvokeAbortRoom,
+	AppendArgs:  gameAbortRoomAppendArgs,
+	ParseArgs:   gameAbortRoomParseArgs,
+	AppendReply: gameAbortRoomAppendReply,
+	ParseReply:  gameAbortRoomParseReply,
+}
+
+func gameInvokeAbortRoom(ctx context.Context, self any, _ *gameAbortRoomArgs, _ *gameAbortRoomReply) (err error) {
+	err = self.(gameHandlers).AbortRoom(ctx)
+	return err
+}
+
+type gameRoomMessageArgs struct {
+	Data []byte `troupe:"1"`
+}
+
+type gameRoomMessageReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+var gameRoomMessage = troupe.Method[gameRoomMessageArgs, gameRoomMessageReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "RoomMessage",
+		Number:   5,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"data"},
+	},
+	Invoke:      gameInvokeRoomMessage,
+	AppendArgs:  gameRoomMessageAppendArgs,
+	ParseArgs:   gameRoomMessageParseArgs,
+	AppendReply: gameRoomMessageAppendReply,
+	ParseReply:  gameRoomMessageParseReply,
+}
+
+func gameInvokeRoomMessage(ctx context.Context, self any, args *gameRoomMessageArgs, reply *gameRoomMessageReply) (err error) {
+	reply.Reply, err = self.(gameHandlers).RoomMessage(ctx, args.Data)
+	return err
+}
+
+// gameCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
+func gameCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
+	switch method {
+	case 1:
+		var parsed gamePickArgs
+		if err := gamePickParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Pick: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.Seat = seat
+		return nil, gameInvokePick(ctx, self, &parsed, nil)
+	case 2:
+		var parsed gameBackArgs
+		if err := gameBackParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Back: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.Seat = seat
+		return nil, gameInvokeBack(ctx, self, &parsed, nil)
+	}
+	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "game", method)
+}
 
 // PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
@@ -36,83 +311,43 @@ func (r PlayerRef) With(ctx context.Context) PlayerRef {
 	return PlayerRef{r.Handle.With(ctx)}
 }
 
-// Session calls the handler Player.Session and waits for its reply.
+// Play calls the handler Player.Play and waits for its reply.
 //
-// Session is called by the gate when the page connects, reconnects or disconnects.
-func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerSession, playerSessionArgs{E: e})
+// Play searches for a game, together with the player's party.
+func (r PlayerRef) Play(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerPlay, playerPlayArgs{})
 	return err
 }
 
-// SendSession sends a one-way message to Player.Session without waiting.
-func (r PlayerRef) SendSession(e gate.SessionEvent) error {
-	return troupe.Post(r.Handle, &playerSession, playerSessionArgs{E: e})
+// SendPlay sends a one-way message to Player.Play without waiting.
+func (r PlayerRef) SendPlay() error {
+	return troupe.Post(r.Handle, &playerPlay, playerPlayArgs{})
 }
 
-// Invite calls the handler Player.Invite and waits for its reply.
+// PlayWithFriends calls the handler Player.PlayWithFriends and waits for its reply.
 //
-// Invite asks for the player's viewer. A room repeats it until the player's page is a viewer.
-func (r PlayerRef) Invite(ctx context.Context, room string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerInvite, playerInviteArgs{Room: room})
+// PlayWithFriends begins a game for only the player's party.
+func (r PlayerRef) PlayWithFriends(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerPlayWithFriends, playerPlayWithFriendsArgs{})
 	return err
 }
 
-// SendInvite sends a one-way message to Player.Invite without waiting.
-func (r PlayerRef) SendInvite(room string) error {
-	return troupe.Post(r.Handle, &playerInvite, playerInviteArgs{Room: room})
+// SendPlayWithFriends sends a one-way message to Player.PlayWithFriends without waiting.
+func (r PlayerRef) SendPlayWithFriends() error {
+	return troupe.Post(r.Handle, &playerPlayWithFriends, playerPlayWithFriendsArgs{})
 }
 
-// Back calls the handler Player.Back and waits for its reply.
+// Rename calls the handler Player.Rename and waits for its reply.
 //
-// Back ends the computer's moves for a player who has missed two turns.
-func (r PlayerRef) Back(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerBack, playerBackArgs{})
+// Rename sets the name that games, the party and the ranking show. Moderators call it in the console.
+func (r PlayerRef) Rename(ctx context.Context, name string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerRename, playerRenameArgs{Name: name})
 	return err
 }
 
-// SendBack sends a one-way message to Player.Back without waiting.
-func (r PlayerRef) SendBack() error {
-	return troupe.Post(r.Handle, &playerBack, playerBackArgs{})
-}
-
-// Leave calls the handler Player.Leave and waits for its reply.
-//
-// Leave leaves the room. In a running game, the computer takes the seat.
-func (r PlayerRef) Leave(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerLeave, playerLeaveArgs{})
-	return err
-}
-
-// SendLeave sends a one-way message to Player.Leave without waiting.
-func (r PlayerRef) SendLeave() error {
-	return troupe.Post(r.Handle, &playerLeave, playerLeaveArgs{})
-}
-
-// Pick calls the handler Player.Pick and waits for its reply.
-//
-// Pick chooses a colour for the move with that number. The number prevents a delayed request, such as one from a
-// phone that has slept, from counting for a later turn.
-func (r PlayerRef) Pick(ctx context.Context, move int32, colour int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerPick, playerPickArgs{Move: move, Colour: colour})
-	return err
-}
-
-// SendPick sends a one-way message to Player.Pick without waiting.
-func (r PlayerRef) SendPick(move int32, colour int32) error {
-	return troupe.Post(r.Handle, &playerPick, playerPickArgs{Move: move, Colour: colour})
-}
-
-// Pay calls the handler Player.Pay and waits for its reply.
-//
-// Pay adds the points of a game, once. The room repeats it until it receives Paid.
-func (r PlayerRef) Pay(ctx context.Context, room string, points int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerPay, playerPayArgs{Room: room, Points: points})
-	return err
-}
-
-// SendPay sends a one-way message to Player.Pay without waiting.
-func (r PlayerRef) SendPay(room string, points int32) error {
-	return troupe.Post(r.Handle, &playerPay, playerPayArgs{Room: room, Points: points})
+// SendRename sends a one-way message to Player.Rename without waiting.
+func (r PlayerRef) SendRename(name string) error {
+	return troupe.Post(r.Handle, &playerRename, playerRenameArgs{Name: name})
 }
 
 // Ranking calls the handler Player.Ranking and waits for its reply.
@@ -128,56 +363,146 @@ func (r PlayerRef) SendRanking() error {
 	return troupe.Post(r.Handle, &playerRanking, playerRankingArgs{})
 }
 
-// Rename calls the handler Player.Rename and waits for its reply.
+// RoomCall calls the handler Player.RoomCall and waits for its reply.
 //
-// Rename gives a player in the ranking another name. Only game masters may call it.
-func (r PlayerRef) Rename(ctx context.Context, player string, name string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerRename, playerRenameArgs{Player: player, Name: name})
+// RoomCall passes a command to the player's room, and returns its reply. Generated clients call it.
+func (r PlayerRef) RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerRoomCall, playerRoomCallArgs{Kind: kind, Method: method, Args: args})
+	return reply.Reply, err
+}
+
+// SendRoomCall sends a one-way message to Player.RoomCall without waiting.
+func (r PlayerRef) SendRoomCall(kind string, method int32, args []byte) error {
+	return troupe.Post(r.Handle, &playerRoomCall, playerRoomCallArgs{Kind: kind, Method: method, Args: args})
+}
+
+// RoomSend calls the handler Player.RoomSend and waits for its reply.
+//
+// RoomSend passes a command to the player's room without waiting. Generated clients call it.
+func (r PlayerRef) RoomSend(ctx context.Context, kind string, method int32, args []byte) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerRoomSend, playerRoomSendArgs{Kind: kind, Method: method, Args: args})
 	return err
 }
 
-// SendRename sends a one-way message to Player.Rename without waiting.
-func (r PlayerRef) SendRename(player string, name string) error {
-	return troupe.Post(r.Handle, &playerRename, playerRenameArgs{Player: player, Name: name})
+// SendRoomSend sends a one-way message to Player.RoomSend without waiting.
+func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
+	return troupe.Post(r.Handle, &playerRoomSend, playerRoomSendArgs{Kind: kind, Method: method, Args: args})
 }
 
-// Renamed calls the handler Player.Renamed and waits for its reply.
+// Session calls the handler Player.Session and waits for its reply.
 //
-// Renamed is the part of Rename that runs in the renamed player.
-func (r PlayerRef) Renamed(ctx context.Context, name string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerRenamed, playerRenamedArgs{Name: name})
+// Session receives the events of the gateway. The end of a session ends neither a search nor a seat.
+// Both expire, so a reload of the page is a short absence like any other.
+func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerSession, playerSessionArgs{E: e})
 	return err
 }
 
-// SendRenamed sends a one-way message to Player.Renamed without waiting.
-func (r PlayerRef) SendRenamed(name string) error {
-	return troupe.Post(r.Handle, &playerRenamed, playerRenamedArgs{Name: name})
+// SendSession sends a one-way message to Player.Session without waiting.
+func (r PlayerRef) SendSession(e gate.SessionEvent) error {
+	return troupe.Post(r.Handle, &playerSession, playerSessionArgs{E: e})
 }
 
-// Play calls the handler Player.Play and waits for its reply.
+// Leave calls the handler Player.Leave and waits for its reply.
 //
-// Play searches for a game. While the player's game is running, it fails with matchmaking.ErrMatched.
-func (r PlayerRef) Play(ctx context.Context, name string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerPlay, playerPlayArgs{Name: name})
+// Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
+// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+func (r PlayerRef) Leave(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerLeave, playerLeaveArgs{})
 	return err
 }
 
-// SendPlay sends a one-way message to Player.Play without waiting.
-func (r PlayerRef) SendPlay(name string) error {
-	return troupe.Post(r.Handle, &playerPlay, playerPlayArgs{Name: name})
+// SendLeave sends a one-way message to Player.Leave without waiting.
+func (r PlayerRef) SendLeave() error {
+	return troupe.Post(r.Handle, &playerLeave, playerLeaveArgs{})
 }
 
-// Cancel calls the handler Player.Cancel and waits for its reply.
+// Erase calls the handler Player.Erase and waits for its reply.
 //
-// Cancel ends the search. If a match came first, it fails with matchmaking.ErrMatched, and the page shows that game.
-func (r PlayerRef) Cancel(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerCancel, playerCancelArgs{})
+// Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
+// it. A game with other data declares its own Erase, and calls this method last.
+func (r PlayerRef) Erase(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
 	return err
 }
 
-// SendCancel sends a one-way message to Player.Cancel without waiting.
-func (r PlayerRef) SendCancel() error {
-	return troupe.Post(r.Handle, &playerCancel, playerCancelArgs{})
+// SendErase sends a one-way message to Player.Erase without waiting.
+func (r PlayerRef) SendErase() error {
+	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
+}
+
+// RoomMessage calls the handler Player.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r PlayerRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerRoomMessage, playerRoomMessageArgs{Data: data})
+	return reply.Reply, err
+}
+
+// SendRoomMessage sends a one-way message to Player.RoomMessage without waiting.
+func (r PlayerRef) SendRoomMessage(data []byte) error {
+	return troupe.Post(r.Handle, &playerRoomMessage, playerRoomMessageArgs{Data: data})
+}
+
+// CreateParty calls the handler Player.CreateParty and waits for its reply.
+//
+// CreateParty creates a party with the player as its leader, and returns its invitation code. For a
+// player who is in a party, it returns the code of that party. The code is also in State.Party.
+//
+// CreateParty fails with ErrTooManyAttempts.
+func (r PlayerRef) CreateParty(ctx context.Context) (string, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerCreateParty, playerCreatePartyArgs{})
+	return reply.Code, err
+}
+
+// SendCreateParty sends a one-way message to Player.CreateParty without waiting.
+func (r PlayerRef) SendCreateParty() error {
+	return troupe.Post(r.Handle, &playerCreateParty, playerCreatePartyArgs{})
+}
+
+// JoinParty calls the handler Player.JoinParty and waits for its reply.
+//
+// JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
+// hyphens in the code do not matter.
+//
+// JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+func (r PlayerRef) JoinParty(ctx context.Context, code string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerJoinParty, playerJoinPartyArgs{Code: code})
+	return err
+}
+
+// SendJoinParty sends a one-way message to Player.JoinParty without waiting.
+func (r PlayerRef) SendJoinParty(code string) error {
+	return troupe.Post(r.Handle, &playerJoinParty, playerJoinPartyArgs{Code: code})
+}
+
+// LeaveParty calls the handler Player.LeaveParty and waits for its reply.
+//
+// LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
+func (r PlayerRef) LeaveParty(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerLeaveParty, playerLeavePartyArgs{})
+	return err
+}
+
+// SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
+func (r PlayerRef) SendLeaveParty() error {
+	return troupe.Post(r.Handle, &playerLeaveParty, playerLeavePartyArgs{})
+}
+
+// RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
+//
+// RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+//
+// RemoveFromParty fails with ErrNoParty or ErrNotLeader.
+func (r PlayerRef) RemoveFromParty(ctx context.Context, member int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerRemoveFromParty, playerRemoveFromPartyArgs{Member: member})
+	return err
+}
+
+// SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
+func (r PlayerRef) SendRemoveFromParty(member int32) error {
+	return troupe.Post(r.Handle, &playerRemoveFromParty, playerRemoveFromPartyArgs{Member: member})
 }
 
 // Matchmaking calls the handler Player.Matchmaking and waits for its reply.
@@ -193,45 +518,212 @@ func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
 	return troupe.Post(r.Handle, &playerMatchmaking, playerMatchmakingArgs{E: e})
 }
 
-// Import calls the handler Player.Import and waits for its reply.
+// AbortRoom calls the handler Player.AbortRoom and waits for its reply.
 //
-// Import submits the player's earlier points, once.
-func (r PlayerRef) Import(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerImport, playerImportArgs{})
+// AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
+// room fails, AbortRoom still frees this player's seat, and returns the room's error.
+func (r PlayerRef) AbortRoom(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
 	return err
 }
 
-// SendImport sends a one-way message to Player.Import without waiting.
-func (r PlayerRef) SendImport() error {
-	return troupe.Post(r.Handle, &playerImport, playerImportArgs{})
+// SendAbortRoom sends a one-way message to Player.AbortRoom without waiting.
+func (r PlayerRef) SendAbortRoom() error {
+	return troupe.Post(r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
 }
 
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
-	Session(ctx context.Context, e gate.SessionEvent) error
-	Invite(ctx context.Context, room string) error
-	Back(ctx context.Context) error
-	Leave(ctx context.Context) error
-	Pick(ctx context.Context, move int32, colour int32) error
-	Pay(ctx context.Context, room string, points int32) error
+	Play(ctx context.Context) error
+	PlayWithFriends(ctx context.Context) error
+	Rename(ctx context.Context, name string) error
 	Ranking(ctx context.Context) (Ranking, error)
-	Rename(ctx context.Context, player string, name string) error
-	Renamed(ctx context.Context, name string) error
-	Play(ctx context.Context, name string) error
-	Cancel(ctx context.Context) error
+	RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error)
+	RoomSend(ctx context.Context, kind string, method int32, args []byte) error
+	Session(ctx context.Context, e gate.SessionEvent) error
+	Leave(ctx context.Context) error
+	Erase(ctx context.Context) error
+	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	CreateParty(ctx context.Context) (string, error)
+	JoinParty(ctx context.Context, code string) error
+	LeaveParty(ctx context.Context) error
+	RemoveFromParty(ctx context.Context, member int32) error
 	Matchmaking(ctx context.Context, e matchmaking.Event) error
-	Import(ctx context.Context) error
+	AbortRoom(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerPlay, &playerBack, &playerLeave, &playerInvite, &playerPick, &playerPay, &playerRanking, &playerRename, &playerRenamed, &playerCancel, &playerMatchmaking, &playerImport}
+var playerMethods = []troupe.AnyMethod{&playerPlay, &playerPlayWithFriends, &playerRename, &playerRanking, &playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerRoomCall, &playerRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
+
+type playerPlayArgs struct {
+}
+
+type playerPlayReply struct {
+}
+
+var playerPlay = troupe.Method[playerPlayArgs, playerPlayReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Play",
+		Number: 1,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokePlay,
+	AppendArgs:  playerPlayAppendArgs,
+	ParseArgs:   playerPlayParseArgs,
+	AppendReply: playerPlayAppendReply,
+	ParseReply:  playerPlayParseReply,
+}
+
+func playerInvokePlay(ctx context.Context, self any, _ *playerPlayArgs, _ *playerPlayReply) (err error) {
+	err = self.(playerHandlers).Play(ctx)
+	return err
+}
+
+type playerPlayWithFriendsArgs struct {
+}
+
+type playerPlayWithFriendsReply struct {
+}
+
+var playerPlayWithFriends = troupe.Method[playerPlayWithFriendsArgs, playerPlayWithFriendsReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "PlayWithFriends",
+		Number: 2,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokePlayWithFriends,
+	AppendArgs:  playerPlayWithFriendsAppendArgs,
+	ParseArgs:   playerPlayWithFriendsParseArgs,
+	AppendReply: playerPlayWithFriendsAppendReply,
+	ParseReply:  playerPlayWithFriendsParseReply,
+}
+
+func playerInvokePlayWithFriends(ctx context.Context, self any, _ *playerPlayWithFriendsArgs, _ *playerPlayWithFriendsReply) (err error) {
+	err = self.(playerHandlers).PlayWithFriends(ctx)
+	return err
+}
+
+type playerRenameArgs struct {
+	Name string `troupe:"1"`
+}
+
+type playerRenameReply struct {
+}
+
+var playerRename = troupe.Method[playerRenameArgs, playerRenameReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Rename",
+		Number:   3,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"name"},
+		Support:  true,
+	},
+	Invoke:      playerInvokeRename,
+	AppendArgs:  playerRenameAppendArgs,
+	ParseArgs:   playerRenameParseArgs,
+	AppendReply: playerRenameAppendReply,
+	ParseReply:  playerRenameParseReply,
+}
+
+func playerInvokeRename(ctx context.Context, self any, args *playerRenameArgs, _ *playerRenameReply) (err error) {
+	return troupe.RunAtomic(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).Rename(ctx, args.Name)
+		return err
+	})
+}
+
+type playerRankingArgs struct {
+}
+
+type playerRankingReply struct {
+	R0 Ranking `troupe:"1"`
+}
+
+var playerRanking = troupe.Method[playerRankingArgs, playerRankingReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Ranking",
+		Number: 4,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeRanking,
+	AppendArgs:  playerRankingAppendArgs,
+	ParseArgs:   playerRankingParseArgs,
+	AppendReply: playerRankingAppendReply,
+	ParseReply:  playerRankingParseReply,
+}
+
+func playerInvokeRanking(ctx context.Context, self any, _ *playerRankingArgs, reply *playerRankingReply) (err error) {
+	reply.R0, err = self.(playerHandlers).Ranking(ctx)
+	return err
+}
+
+type playerRoomCallArgs struct {
+	Kind   string `troupe:"1"`
+	Method int32  `troupe:"2"`
+	Args   []byte `troupe:"3"`
+}
+
+type playerRoomCallReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+var playerRoomCall = troupe.Method[playerRoomCallArgs, playerRoomCallReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:      "RoomCall",
+		Number:    16382,
+		Access:    troupe.AccessClient,
+		ArgNames:  []string{"kind", "method", "args"},
+		Secret:    []string{"args"},
+		NoHistory: true,
+	},
+	Invoke:      playerInvokeRoomCall,
+	AppendArgs:  playerRoomCallAppendArgs,
+	ParseArgs:   playerRoomCallParseArgs,
+	AppendReply: playerRoomCallAppendReply,
+	ParseReply:  playerRoomCallParseReply,
+}
+
+func playerInvokeRoomCall(ctx context.Context, self any, args *playerRoomCallArgs, reply *playerRoomCallReply) (err error) {
+	reply.Reply, err = self.(playerHandlers).RoomCall(ctx, args.Kind, args.Method, args.Args)
+	return err
+}
+
+type playerRoomSendArgs struct {
+	Kind   string `troupe:"1"`
+	Method int32  `troupe:"2"`
+	Args   []byte `troupe:"3"`
+}
+
+type playerRoomSendReply struct {
+}
+
+var playerRoomSend = troupe.Method[playerRoomSendArgs, playerRoomSendReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:      "RoomSend",
+		Number:    16383,
+		Access:    troupe.AccessClient,
+		ArgNames:  []string{"kind", "method", "args"},
+		Secret:    []string{"args"},
+		NoHistory: true,
+	},
+	Invoke:      playerInvokeRoomSend,
+	AppendArgs:  playerRoomSendAppendArgs,
+	ParseArgs:   playerRoomSendParseArgs,
+	AppendReply: playerRoomSendAppendReply,
+	ParseReply:  playerRoomSendParseReply,
+}
+
+func playerInvokeRoomSend(ctx context.Context, self any, args *playerRoomSendArgs, _ *playerRoomSendReply) (err error) {
+	err = self.(playerHandlers).RoomSend(ctx, args.Kind, args.Method, args.Args)
+	return err
+}
 
 type playerSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
@@ -243,7 +735,7 @@ type playerSessionReply struct {
 var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
-		Number:   1,
+		Number:   5,
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"e"},
 	},
@@ -259,56 +751,6 @@ func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs,
 	return err
 }
 
-type playerInviteArgs struct {
-	Room string `troupe:"1"`
-}
-
-type playerInviteReply struct {
-}
-
-var playerInvite = troupe.Method[playerInviteArgs, playerInviteReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Invite",
-		Number:   5,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"room"},
-	},
-	Invoke:      playerInvokeInvite,
-	AppendArgs:  playerInviteAppendArgs,
-	ParseArgs:   playerInviteParseArgs,
-	AppendReply: playerInviteAppendReply,
-	ParseReply:  playerInviteParseReply,
-}
-
-func playerInvokeInvite(ctx context.Context, self any, args *playerInviteArgs, _ *playerInviteReply) (err error) {
-	err = self.(playerHandlers).Invite(ctx, args.Room)
-	return err
-}
-
-type playerBackArgs struct {
-}
-
-type playerBackReply struct {
-}
-
-var playerBack = troupe.Method[playerBackArgs, playerBackReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Back",
-		Number: 3,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeBack,
-	AppendArgs:  playerBackAppendArgs,
-	ParseArgs:   playerBackParseArgs,
-	AppendReply: playerBackAppendReply,
-	ParseReply:  playerBackParseReply,
-}
-
-func playerInvokeBack(ctx context.Context, self any, _ *playerBackArgs, _ *playerBackReply) (err error) {
-	err = self.(playerHandlers).Back(ctx)
-	return err
-}
-
 type playerLeaveArgs struct {
 }
 
@@ -318,7 +760,7 @@ type playerLeaveReply struct {
 var playerLeave = troupe.Method[playerLeaveArgs, playerLeaveReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Leave",
-		Number: 4,
+		Number: 6,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeLeave,
@@ -333,186 +775,157 @@ func playerInvokeLeave(ctx context.Context, self any, _ *playerLeaveArgs, _ *pla
 	return err
 }
 
-type playerPickArgs struct {
-	Move   int32 `troupe:"1"`
-	Colour int32 `troupe:"2"`
+type playerEraseArgs struct {
 }
 
-type playerPickReply struct {
+type playerEraseReply struct {
 }
 
-var playerPick = troupe.Method[playerPickArgs, playerPickReply]{
+var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Pick",
-		Number:   6,
-		Access:   troupe.AccessClient,
-		ArgNames: []string{"move", "colour"},
+		Name:   "Erase",
+		Number: 7,
+		Access: troupe.AccessServer,
 	},
-	Invoke:      playerInvokePick,
-	AppendArgs:  playerPickAppendArgs,
-	ParseArgs:   playerPickParseArgs,
-	AppendReply: playerPickAppendReply,
-	ParseReply:  playerPickParseReply,
+	Invoke:      playerInvokeErase,
+	AppendArgs:  playerEraseAppendArgs,
+	ParseArgs:   playerEraseParseArgs,
+	AppendReply: playerEraseAppendReply,
+	ParseReply:  playerEraseParseReply,
 }
 
-func playerInvokePick(ctx context.Context, self any, args *playerPickArgs, _ *playerPickReply) (err error) {
-	err = self.(playerHandlers).Pick(ctx, args.Move, args.Colour)
+func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
+	err = self.(playerHandlers).Erase(ctx)
 	return err
 }
 
-type playerPayArgs struct {
-	Room   string `troupe:"1"`
-	Points int32  `troupe:"2"`
+type playerRoomMessageArgs struct {
+	Data []byte `troupe:"1"`
 }
 
-type playerPayReply struct {
+type playerRoomMessageReply struct {
+	Reply []byte `troupe:"1"`
 }
 
-var playerPay = troupe.Method[playerPayArgs, playerPayReply]{
+var playerRoomMessage = troupe.Method[playerRoomMessageArgs, playerRoomMessageReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Pay",
-		Number:   7,
+		Name:     "RoomMessage",
+		Number:   8,
 		Access:   troupe.AccessServer,
-		ArgNames: []string{"room", "points"},
+		ArgNames: []string{"data"},
 	},
-	Invoke:      playerInvokePay,
-	AppendArgs:  playerPayAppendArgs,
-	ParseArgs:   playerPayParseArgs,
-	AppendReply: playerPayAppendReply,
-	ParseReply:  playerPayParseReply,
+	Invoke:      playerInvokeRoomMessage,
+	AppendArgs:  playerRoomMessageAppendArgs,
+	ParseArgs:   playerRoomMessageParseArgs,
+	AppendReply: playerRoomMessageAppendReply,
+	ParseReply:  playerRoomMessageParseReply,
 }
 
-func playerInvokePay(ctx context.Context, self any, args *playerPayArgs, _ *playerPayReply) (err error) {
-	err = self.(playerHandlers).Pay(ctx, args.Room, args.Points)
+func playerInvokeRoomMessage(ctx context.Context, self any, args *playerRoomMessageArgs, reply *playerRoomMessageReply) (err error) {
+	reply.Reply, err = self.(playerHandlers).RoomMessage(ctx, args.Data)
 	return err
 }
 
-type playerRankingArgs struct {
+type playerCreatePartyArgs struct {
 }
 
-type playerRankingReply struct {
-	R0 Ranking `troupe:"1"`
+type playerCreatePartyReply struct {
+	Code string `troupe:"1"`
 }
 
-var playerRanking = troupe.Method[playerRankingArgs, playerRankingReply]{
+var playerCreateParty = troupe.Method[playerCreatePartyArgs, playerCreatePartyReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:   "Ranking",
-		Number: 8,
+		Name:   "CreateParty",
+		Number: 9,
 		Access: troupe.AccessClient,
 	},
-	Invoke:      playerInvokeRanking,
-	AppendArgs:  playerRankingAppendArgs,
-	ParseArgs:   playerRankingParseArgs,
-	AppendReply: playerRankingAppendReply,
-	ParseReply:  playerRankingParseReply,
+	Invoke:      playerInvokeCreateParty,
+	AppendArgs:  playerCreatePartyAppendArgs,
+	ParseArgs:   playerCreatePartyParseArgs,
+	AppendReply: playerCreatePartyAppendReply,
+	ParseReply:  playerCreatePartyParseReply,
 }
 
-func playerInvokeRanking(ctx context.Context, self any, _ *playerRankingArgs, reply *playerRankingReply) (err error) {
-	reply.R0, err = self.(playerHandlers).Ranking(ctx)
+func playerInvokeCreateParty(ctx context.Context, self any, _ *playerCreatePartyArgs, reply *playerCreatePartyReply) (err error) {
+	reply.Code, err = self.(playerHandlers).CreateParty(ctx)
 	return err
 }
 
-type playerRenameArgs struct {
-	Player string `troupe:"1"`
-	Name   string `troupe:"2"`
+type playerJoinPartyArgs struct {
+	Code string `troupe:"1"`
 }
 
-type playerRenameReply struct {
+type playerJoinPartyReply struct {
 }
 
-var playerRename = troupe.Method[playerRenameArgs, playerRenameReply]{
+var playerJoinParty = troupe.Method[playerJoinPartyArgs, playerJoinPartyReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Rename",
-		Number:   9,
-		Access:   troupe.AccessClient,
-		Level:    1,
-		ArgNames: []string{"player", "name"},
-	},
-	Invoke:      playerInvokeRename,
-	AppendArgs:  playerRenameAppendArgs,
-	ParseArgs:   playerRenameParseArgs,
-	AppendReply: playerRenameAppendReply,
-	ParseReply:  playerRenameParseReply,
-}
-
-func playerInvokeRename(ctx context.Context, self any, args *playerRenameArgs, _ *playerRenameReply) (err error) {
-	err = self.(playerHandlers).Rename(ctx, args.Player, args.Name)
-	return err
-}
-
-type playerRenamedArgs struct {
-	Name string `troupe:"1"`
-}
-
-type playerRenamedReply struct {
-}
-
-var playerRenamed = troupe.Method[playerRenamedArgs, playerRenamedReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Renamed",
+		Name:     "JoinParty",
 		Number:   10,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"name"},
-	},
-	Invoke:      playerInvokeRenamed,
-	AppendArgs:  playerRenamedAppendArgs,
-	ParseArgs:   playerRenamedParseArgs,
-	AppendReply: playerRenamedAppendReply,
-	ParseReply:  playerRenamedParseReply,
-}
-
-func playerInvokeRenamed(ctx context.Context, self any, args *playerRenamedArgs, _ *playerRenamedReply) (err error) {
-	err = self.(playerHandlers).Renamed(ctx, args.Name)
-	return err
-}
-
-type playerPlayArgs struct {
-	Name string `troupe:"1"`
-}
-
-type playerPlayReply struct {
-}
-
-var playerPlay = troupe.Method[playerPlayArgs, playerPlayReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Play",
-		Number:   2,
 		Access:   troupe.AccessClient,
-		ArgNames: []string{"name"},
+		MaxBytes: 256,
+		ArgNames: []string{"code"},
+		Secret:   []string{"code"},
 	},
-	Invoke:      playerInvokePlay,
-	AppendArgs:  playerPlayAppendArgs,
-	ParseArgs:   playerPlayParseArgs,
-	AppendReply: playerPlayAppendReply,
-	ParseReply:  playerPlayParseReply,
+	Invoke:      playerInvokeJoinParty,
+	AppendArgs:  playerJoinPartyAppendArgs,
+	ParseArgs:   playerJoinPartyParseArgs,
+	AppendReply: playerJoinPartyAppendReply,
+	ParseReply:  playerJoinPartyParseReply,
 }
 
-func playerInvokePlay(ctx context.Context, self any, args *playerPlayArgs, _ *playerPlayReply) (err error) {
-	err = self.(playerHandlers).Play(ctx, args.Name)
+func playerInvokeJoinParty(ctx context.Context, self any, args *playerJoinPartyArgs, _ *playerJoinPartyReply) (err error) {
+	err = self.(playerHandlers).JoinParty(ctx, args.Code)
 	return err
 }
 
-type playerCancelArgs struct {
+type playerLeavePartyArgs struct {
 }
 
-type playerCancelReply struct {
+type playerLeavePartyReply struct {
 }
 
-var playerCancel = troupe.Method[playerCancelArgs, playerCancelReply]{
+var playerLeaveParty = troupe.Method[playerLeavePartyArgs, playerLeavePartyReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:   "Cancel",
+		Name:   "LeaveParty",
 		Number: 11,
 		Access: troupe.AccessClient,
 	},
-	Invoke:      playerInvokeCancel,
-	AppendArgs:  playerCancelAppendArgs,
-	ParseArgs:   playerCancelParseArgs,
-	AppendReply: playerCancelAppendReply,
-	ParseReply:  playerCancelParseReply,
+	Invoke:      playerInvokeLeaveParty,
+	AppendArgs:  playerLeavePartyAppendArgs,
+	ParseArgs:   playerLeavePartyParseArgs,
+	AppendReply: playerLeavePartyAppendReply,
+	ParseReply:  playerLeavePartyParseReply,
 }
 
-func playerInvokeCancel(ctx context.Context, self any, _ *playerCancelArgs, _ *playerCancelReply) (err error) {
-	err = self.(playerHandlers).Cancel(ctx)
+func playerInvokeLeaveParty(ctx context.Context, self any, _ *playerLeavePartyArgs, _ *playerLeavePartyReply) (err error) {
+	err = self.(playerHandlers).LeaveParty(ctx)
+	return err
+}
+
+type playerRemoveFromPartyArgs struct {
+	Member int32 `troupe:"1"`
+}
+
+type playerRemoveFromPartyReply struct {
+}
+
+var playerRemoveFromParty = troupe.Method[playerRemoveFromPartyArgs, playerRemoveFromPartyReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "RemoveFromParty",
+		Number:   12,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"member"},
+	},
+	Invoke:      playerInvokeRemoveFromParty,
+	AppendArgs:  playerRemoveFromPartyAppendArgs,
+	ParseArgs:   playerRemoveFromPartyParseArgs,
+	AppendReply: playerRemoveFromPartyAppendReply,
+	ParseReply:  playerRemoveFromPartyParseReply,
+}
+
+func playerInvokeRemoveFromParty(ctx context.Context, self any, args *playerRemoveFromPartyArgs, _ *playerRemoveFromPartyReply) (err error) {
+	err = self.(playerHandlers).RemoveFromParty(ctx, args.Member)
 	return err
 }
 
@@ -526,7 +939,7 @@ type playerMatchmakingReply struct {
 var playerMatchmaking = troupe.Method[playerMatchmakingArgs, playerMatchmakingReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Matchmaking",
-		Number:   12,
+		Number:   13,
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"e"},
 	},
@@ -542,600 +955,46 @@ func playerInvokeMatchmaking(ctx context.Context, self any, args *playerMatchmak
 	return err
 }
 
-type playerImportArgs struct {
+type playerAbortRoomArgs struct {
 }
 
-type playerImportReply struct {
+type playerAbortRoomReply struct {
 }
 
-var playerImport = troupe.Method[playerImportArgs, playerImportReply]{
+var playerAbortRoom = troupe.Method[playerAbortRoomArgs, playerAbortRoomReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:   "Import",
-		Number: 13,
-		Access: troupe.AccessServer,
+		Name:    "AbortRoom",
+		Number:  14,
+		Access:  troupe.AccessServer,
+		Support: true,
 	},
-	Invoke:      playerInvokeImport,
-	AppendArgs:  playerImportAppendArgs,
-	ParseArgs:   playerImportParseArgs,
-	AppendReply: playerImportAppendReply,
-	ParseReply:  playerImportParseReply,
+	Invoke:      playerInvokeAbortRoom,
+	AppendArgs:  playerAbortRoomAppendArgs,
+	ParseArgs:   playerAbortRoomParseArgs,
+	AppendReply: playerAbortRoomAppendReply,
+	ParseReply:  playerAbortRoomParseReply,
 }
 
-func playerInvokeImport(ctx context.Context, self any, _ *playerImportArgs, _ *playerImportReply) (err error) {
-	err = self.(playerHandlers).Import(ctx)
+func playerInvokeAbortRoom(ctx context.Context, self any, _ *playerAbortRoomArgs, _ *playerAbortRoomReply) (err error) {
+	err = self.(playerHandlers).AbortRoom(ctx)
 	return err
 }
 
-// RoomRef is a typed reference to one actor of kind "room".
-type RoomRef struct {
-	troupe.Handle
-}
-
-// RoomAt returns a typed reference to the actor that ref identifies.
-func RoomAt(from troupe.Caller, ref troupe.Ref) RoomRef {
-	return RoomRef{troupe.HandleOf(from, ref)}
-}
-
-// RoomOf returns a reference to the room with the given id.
-func RoomOf(from troupe.Caller, id int64) RoomRef {
-	return RoomRef{troupe.HandleOf(from, troupe.ID("room", id))}
-}
-
-// RoomNamed returns a reference to the room with the given name.
-func RoomNamed(from troupe.Caller, name string) RoomRef {
-	return RoomRef{troupe.HandleNamed(from, "room", name)}
-}
-
-// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
-func (r RoomRef) With(ctx context.Context) RoomRef {
-	return RoomRef{r.Handle.With(ctx)}
-}
-
-// Wake calls the handler Room.Wake and waits for its reply.
-//
-// Wake activates the room, which starts its timer.
-func (r RoomRef) Wake(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &roomWake, roomWakeArgs{})
-	return err
-}
-
-// SendWake sends a one-way message to Room.Wake without waiting.
-func (r RoomRef) SendWake() error {
-	return troupe.Post(r.Handle, &roomWake, roomWakeArgs{})
-}
-
-// Open calls the handler Room.Open and waits for its reply.
-//
-// Open begins the game. A repeated call changes nothing.
-func (r RoomRef) Open(ctx context.Context, guests []Guest) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &roomOpen, roomOpenArgs{Guests: guests})
-	return err
-}
-
-// SendOpen sends a one-way message to Room.Open without waiting.
-func (r RoomRef) SendOpen(guests []Guest) error {
-	return troupe.Post(r.Handle, &roomOpen, roomOpenArgs{Guests: guests})
-}
-
-// Look calls the handler Room.Look and waits for its reply.
-//
-// Look adds a player's page to the viewers of the room. client is zero if the player is offline.
-func (r RoomRef) Look(ctx context.Context, player string, client gate.Viewer) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &roomLook, roomLookArgs{Player: player, Client: client})
-	return err
-}
-
-// SendLook sends a one-way message to Room.Look without waiting.
-func (r RoomRef) SendLook(player string, client gate.Viewer) error {
-	return troupe.Post(r.Handle, &roomLook, roomLookArgs{Player: player, Client: client})
-}
-
-// Plays calls the handler Room.Plays and waits for its reply.
-//
-// Plays reports whether a player has a seat in a running game. The response is saved, so a crash
-// does not continue a game that the player has left.
-func (r RoomRef) Plays(ctx context.Context, player string) (bool, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &roomPlays, roomPlaysArgs{Player: player})
-	return reply.R0, err
-}
-
-// SendPlays sends a one-way message to Room.Plays without waiting.
-func (r RoomRef) SendPlays(player string) error {
-	return troupe.Post(r.Handle, &roomPlays, roomPlaysArgs{Player: player})
-}
-
-// Leave calls the handler Room.Leave and waits for its reply.
-//
-// Leave gives a player's seat to the computer.
-func (r RoomRef) Leave(ctx context.Context, player string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &roomLeave, roomLeaveArgs{Player: player})
-	return err
-}
-
-// SendLeave sends a one-way message to Room.Leave without waiting.
-func (r RoomRef) SendLeave(player string) error {
-	return troupe.Post(r.Handle, &roomLeave, roomLeaveArgs{Player: player})
-}
-
-// Paid calls the handler Room.Paid and waits for its reply.
-//
-// Paid records that a player has saved the points.
-func (r RoomRef) Paid(ctx context.Context, player string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &roomPaid, roomPaidArgs{Player: player})
-	return err
-}
-
-// SendPaid sends a one-way message to Room.Paid without waiting.
-func (r RoomRef) SendPaid(player string) error {
-	return troupe.Post(r.Handle, &roomPaid, roomPaidArgs{Player: player})
-}
-
-// Pick calls the handler Room.Pick and waits for its reply.
-//
-// Pick makes a player's move.
-func (r RoomRef) Pick(ctx context.Context, player string, move int32, colour int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &roomPick, roomPickArgs{Player: player, Move: move, Colour: colour})
-	return err
-}
-
-// SendPick sends a one-way message to Room.Pick without waiting.
-func (r RoomRef) SendPick(player string, move int32, colour int32) error {
-	return troupe.Post(r.Handle, &roomPick, roomPickArgs{Player: player, Move: move, Colour: colour})
-}
-
-// roomHandlers lists the handlers that the dispatcher calls. The interface avoids
-// an initialization cycle between the method variables and the handlers that use them.
-type roomHandlers interface {
-	Wake(ctx context.Context) error
-	Open(ctx context.Context, guests []Guest) error
-	Look(ctx context.Context, player string, client gate.Viewer) error
-	Plays(ctx context.Context, player string) (bool, error)
-	Leave(ctx context.Context, player string) error
-	Paid(ctx context.Context, player string) error
-	Pick(ctx context.Context, player string, move int32, colour int32) error
-}
-
-// If this does not compile, the handlers have changed: run "troupe gen".
-var _ roomHandlers = (*Room)(nil)
-
-// roomMethods lists the handlers in order of their numbers.
-var roomMethods = []troupe.AnyMethod{&roomWake, &roomOpen, &roomLook, &roomLeave, &roomPaid, &roomPick, &roomPlays}
-
-// TroupeMethods implements troupe.Dispatcher.
-func (*Room) TroupeMethods() []troupe.AnyMethod { return roomMethods }
-
-type roomWakeArgs struct {
-}
-
-type roomWakeReply struct {
-}
-
-var roomWake = troupe.Method[roomWakeArgs, roomWakeReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Wake",
-		Number: 1,
-		Access: troupe.AccessServer,
-	},
-	Invoke:      roomInvokeWake,
-	AppendArgs:  roomWakeAppendArgs,
-	ParseArgs:   roomWakeParseArgs,
-	AppendReply: roomWakeAppendReply,
-	ParseReply:  roomWakeParseReply,
-}
-
-func roomInvokeWake(ctx context.Context, self any, _ *roomWakeArgs, _ *roomWakeReply) (err error) {
-	err = self.(roomHandlers).Wake(ctx)
-	return err
-}
-
-type roomOpenArgs struct {
-	Guests []Guest `troupe:"1"`
-}
-
-type roomOpenReply struct {
-}
-
-var roomOpen = troupe.Method[roomOpenArgs, roomOpenReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Open",
-		Number:   2,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"guests"},
-	},
-	Invoke:      roomInvokeOpen,
-	AppendArgs:  roomOpenAppendArgs,
-	ParseArgs:   roomOpenParseArgs,
-	AppendReply: roomOpenAppendReply,
-	ParseReply:  roomOpenParseReply,
-}
-
-func roomInvokeOpen(ctx context.Context, self any, args *roomOpenArgs, _ *roomOpenReply) (err error) {
-	err = self.(roomHandlers).Open(ctx, args.Guests)
-	return err
-}
-
-type roomLookArgs struct {
-	Player string      `troupe:"1"`
-	Client gate.Viewer `troupe:"2"`
-}
-
-type roomLookReply struct {
-}
-
-var roomLook = troupe.Method[roomLookArgs, roomLookReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Look",
-		Number:   3,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"player", "client"},
-	},
-	Invoke:      roomInvokeLook,
-	AppendArgs:  roomLookAppendArgs,
-	ParseArgs:   roomLookParseArgs,
-	AppendReply: roomLookAppendReply,
-	ParseReply:  roomLookParseReply,
-}
-
-func roomInvokeLook(ctx context.Context, self any, args *roomLookArgs, _ *roomLookReply) (err error) {
-	err = self.(roomHandlers).Look(ctx, args.Player, args.Client)
-	return err
-}
-
-type roomPlaysArgs struct {
-	Player string `troupe:"1"`
-}
-
-type roomPlaysReply struct {
-	R0 bool `troupe:"1"`
-}
-
-var roomPlays = troupe.Method[roomPlaysArgs, roomPlaysReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Plays",
-		Number:   7,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"player"},
-	},
-	Invoke:      roomInvokePlays,
-	AppendArgs:  roomPlaysAppendArgs,
-	ParseArgs:   roomPlaysParseArgs,
-	AppendReply: roomPlaysAppendReply,
-	ParseReply:  roomPlaysParseReply,
-}
-
-func roomInvokePlays(ctx context.Context, self any, args *roomPlaysArgs, reply *roomPlaysReply) (err error) {
-	reply.R0, err = self.(roomHandlers).Plays(ctx, args.Player)
-	return err
-}
-
-type roomLeaveArgs struct {
-	Player string `troupe:"1"`
-}
-
-type roomLeaveReply struct {
-}
-
-var roomLeave = troupe.Method[roomLeaveArgs, roomLeaveReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Leave",
-		Number:   4,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"player"},
-	},
-	Invoke:      roomInvokeLeave,
-	AppendArgs:  roomLeaveAppendArgs,
-	ParseArgs:   roomLeaveParseArgs,
-	AppendReply: roomLeaveAppendReply,
-	ParseReply:  roomLeaveParseReply,
-}
-
-func roomInvokeLeave(ctx context.Context, self any, args *roomLeaveArgs, _ *roomLeaveReply) (err error) {
-	err = self.(roomHandlers).Leave(ctx, args.Player)
-	return err
-}
-
-type roomPaidArgs struct {
-	Player string `troupe:"1"`
-}
-
-type roomPaidReply struct {
-}
-
-var roomPaid = troupe.Method[roomPaidArgs, roomPaidReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Paid",
-		Number:   5,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"player"},
-	},
-	Invoke:      roomInvokePaid,
-	AppendArgs:  roomPaidAppendArgs,
-	ParseArgs:   roomPaidParseArgs,
-	AppendReply: roomPaidAppendReply,
-	ParseReply:  roomPaidParseReply,
-}
-
-func roomInvokePaid(ctx context.Context, self any, args *roomPaidArgs, _ *roomPaidReply) (err error) {
-	err = self.(roomHandlers).Paid(ctx, args.Player)
-	return err
-}
-
-type roomPickArgs struct {
-	Player string `troupe:"1"`
-	Move   int32  `troupe:"2"`
-	Colour int32  `troupe:"3"`
-}
-
-type roomPickReply struct {
-}
-
-var roomPick = troupe.Method[roomPickArgs, roomPickReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Pick",
-		Number:   6,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"player", "move", "colour"},
-	},
-	Invoke:      roomInvokePick,
-	AppendArgs:  roomPickAppendArgs,
-	ParseArgs:   roomPickParseArgs,
-	AppendReply: roomPickAppendReply,
-	ParseReply:  roomPickParseReply,
-}
-
-func roomInvokePick(ctx context.Context, self any, args *roomPickArgs, _ *roomPickReply) (err error) {
-	err = self.(roomHandlers).Pick(ctx, args.Player, args.Move, args.Colour)
-	return err
-}
-
-// WatchdogRef is a typed reference to one actor of kind "watchdog".
-type WatchdogRef struct {
-	troupe.Handle
-}
-
-// WatchdogAt returns a typed reference to the actor that ref identifies.
-func WatchdogAt(from troupe.Caller, ref troupe.Ref) WatchdogRef {
-	return WatchdogRef{troupe.HandleOf(from, ref)}
-}
-
-// WatchdogOf returns a reference to the only actor of the kind.
-func WatchdogOf(from troupe.Caller) WatchdogRef {
-	return WatchdogRef{troupe.HandleOf(from, troupe.ID("watchdog", 0))}
-}
-
-// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
-func (r WatchdogRef) With(ctx context.Context) WatchdogRef {
-	return WatchdogRef{r.Handle.With(ctx)}
-}
-
-// watchdogHandlers lists the handlers that the dispatcher calls. The interface avoids
-// an initialization cycle between the method variables and the handlers that use them.
-type watchdogHandlers interface {
-}
-
-// If this does not compile, the handlers have changed: run "troupe gen".
-var _ watchdogHandlers = (*Watchdog)(nil)
-
-// watchdogMethods lists the handlers in order of their numbers.
-var watchdogMethods = []troupe.AnyMethod{}
-
-// TroupeMethods implements troupe.Dispatcher.
-func (*Watchdog) TroupeMethods() []troupe.AnyMethod { return watchdogMethods }
-
-func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
-		b = wire.PutClose(b, start)
+func gamePickAppendArgs(b []byte, m *gamePickArgs) []byte {
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
 	}
-	return b
-}
-
-func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
-	*m = playerSessionArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // E
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
-					return wire.InField("playerSessionArgs.E", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerInviteAppendArgs(b []byte, m *playerInviteArgs) []byte {
-	if m.Room != "" {
-		b = wire.PutString(b, 0xa, m.Room)
-	}
-	return b
-}
-
-func playerInviteParseArgs(b []byte, m *playerInviteArgs) error {
-	*m = playerInviteArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Room
-			m.Room, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerInviteArgs 1:Room", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerInviteAppendReply(b []byte, _ *playerInviteReply) []byte {
-	return b
-}
-
-func playerInviteParseReply(b []byte, m *playerInviteReply) error {
-	*m = playerInviteReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerInviteReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerBackAppendArgs(b []byte, _ *playerBackArgs) []byte {
-	return b
-}
-
-func playerBackParseArgs(b []byte, m *playerBackArgs) error {
-	*m = playerBackArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBackArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerBackAppendReply(b []byte, _ *playerBackReply) []byte {
-	return b
-}
-
-func playerBackParseReply(b []byte, m *playerBackReply) error {
-	*m = playerBackReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBackReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseArgs(b []byte, m *playerLeaveArgs) error {
-	*m = playerLeaveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendReply(b []byte, _ *playerLeaveReply) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPickAppendArgs(b []byte, m *playerPickArgs) []byte {
 	if m.Move != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Move))
+		b = wire.PutVarint(b, 0x10, uint64(m.Move))
 	}
 	if m.Colour != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Colour))
+		b = wire.PutVarint(b, 0x18, uint64(m.Colour))
 	}
 	return b
 }
 
-func playerPickParseArgs(b []byte, m *playerPickArgs) error {
-	*m = playerPickArgs{}
+func gamePickParseArgs(b []byte, m *gamePickArgs) error {
+	*m = gamePickArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1143,32 +1002,37 @@ func playerPickParseArgs(b []byte, m *playerPickArgs) error {
 		tag, v, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0x8: // Move
+		case 0x8: // Seat
+			m.Seat = room2.Seat(v)
+			if uint64(m.Seat) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // Move
 			m.Move = int32(v)
 			if uint64(m.Move) != v {
 				i = wire.BadRange
 			}
-		case 0x10: // Colour
+		case 0x18: // Colour
 			m.Colour = int32(v)
 			if uint64(m.Colour) != v {
 				i = wire.BadRange
 			}
 		default:
-			i = wire.SkipAt(b, i, tag, 2)
+			i = wire.SkipAt(b, i, tag, 3)
 		}
 		if i < 0 {
-			return wire.Refused("playerPickArgs 1:Move 2:Colour", tag, i)
+			return wire.Refused("gamePickArgs 1:Seat 2:Move 3:Colour", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerPickAppendReply(b []byte, _ *playerPickReply) []byte {
+func gamePickAppendReply(b []byte, _ *gamePickReply) []byte {
 	return b
 }
 
-func playerPickParseReply(b []byte, m *playerPickReply) error {
-	*m = playerPickReply{}
+func gamePickParseReply(b []byte, m *gamePickReply) error {
+	*m = gamePickReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1180,24 +1044,21 @@ func playerPickParseReply(b []byte, m *playerPickReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerPickReply", tag, i)
+			return wire.Refused("gamePickReply", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerPayAppendArgs(b []byte, m *playerPayArgs) []byte {
-	if m.Room != "" {
-		b = wire.PutString(b, 0xa, m.Room)
-	}
-	if m.Points != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Points))
+func gameBackAppendArgs(b []byte, m *gameBackArgs) []byte {
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
 	}
 	return b
 }
 
-func playerPayParseArgs(b []byte, m *playerPayArgs) error {
-	*m = playerPayArgs{}
+func gameBackParseArgs(b []byte, m *gameBackArgs) error {
+	*m = gameBackArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1205,29 +1066,27 @@ func playerPayParseArgs(b []byte, m *playerPayArgs) error {
 		tag, v, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0xa: // Room
-			m.Room, i = wire.StringAt(b, i)
-		case 0x10: // Points
-			m.Points = int32(v)
-			if uint64(m.Points) != v {
+		case 0x8: // Seat
+			m.Seat = room2.Seat(v)
+			if uint64(m.Seat) != v {
 				i = wire.BadRange
 			}
 		default:
-			i = wire.SkipAt(b, i, tag, 2)
+			i = wire.SkipAt(b, i, tag, 1)
 		}
 		if i < 0 {
-			return wire.Refused("playerPayArgs 1:Room 2:Points", tag, i)
+			return wire.Refused("gameBackArgs 1:Seat", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerPayAppendReply(b []byte, _ *playerPayReply) []byte {
+func gameBackAppendReply(b []byte, _ *gameBackReply) []byte {
 	return b
 }
 
-func playerPayParseReply(b []byte, m *playerPayReply) error {
-	*m = playerPayReply{}
+func gameBackParseReply(b []byte, m *gameBackReply) error {
+	*m = gameBackReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1239,7 +1098,326 @@ func playerPayParseReply(b []byte, m *playerPayReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerPayReply", tag, i)
+			return wire.Refused("gameBackReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func gameRoomCommandAppendArgs(b []byte, m *gameRoomCommandArgs) []byte {
+	if m.Pass != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
+	}
+	if m.Method != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Method))
+	}
+	if len(m.Args) > 0 {
+		b = wire.PutBytes(b, 0x1a, m.Args)
+	}
+	if m.OneWay {
+		b = append(b, 0x20, 1)
+	}
+	return b
+}
+
+func gameRoomCommandParseArgs(b []byte, m *gameRoomCommandArgs) error {
+	*m = gameRoomCommandArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Pass
+			m.Pass = int64(v)
+		case 0x10: // Method
+			m.Method = int32(v)
+			if uint64(m.Method) != v {
+				i = wire.BadRange
+			}
+		case 0x1a: // Args
+			m.Args, i = wire.CloneAt(b, i)
+		case 0x20: // OneWay
+			m.OneWay = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("gameRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
+		}
+	}
+	return nil
+}
+
+func gameRoomCommandAppendReply(b []byte, m *gameRoomCommandReply) []byte {
+	if len(m.Reply) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Reply)
+	}
+	return b
+}
+
+func gameRoomCommandParseReply(b []byte, m *gameRoomCommandReply) error {
+	*m = gameRoomCommandReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("gameRoomCommandReply 1:Reply", tag, i)
+		}
+	}
+	return nil
+}
+
+func gameAbortRoomAppendArgs(b []byte, _ *gameAbortRoomArgs) []byte {
+	return b
+}
+
+func gameAbortRoomParseArgs(b []byte, m *gameAbortRoomArgs) error {
+	*m = gameAbortRoomArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("gameAbortRoomArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func gameAbortRoomAppendReply(b []byte, _ *gameAbortRoomReply) []byte {
+	return b
+}
+
+func gameAbortRoomParseReply(b []byte, m *gameAbortRoomReply) error {
+	*m = gameAbortRoomReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("gameAbortRoomReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func gameRoomMessageAppendArgs(b []byte, m *gameRoomMessageArgs) []byte {
+	if len(m.Data) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Data)
+	}
+	return b
+}
+
+func gameRoomMessageParseArgs(b []byte, m *gameRoomMessageArgs) error {
+	*m = gameRoomMessageArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Data
+			m.Data, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("gameRoomMessageArgs 1:Data", tag, i)
+		}
+	}
+	return nil
+}
+
+func gameRoomMessageAppendReply(b []byte, m *gameRoomMessageReply) []byte {
+	if len(m.Reply) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Reply)
+	}
+	return b
+}
+
+func gameRoomMessageParseReply(b []byte, m *gameRoomMessageReply) error {
+	*m = gameRoomMessageReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("gameRoomMessageReply 1:Reply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerPlayAppendArgs(b []byte, _ *playerPlayArgs) []byte {
+	return b
+}
+
+func playerPlayParseArgs(b []byte, m *playerPlayArgs) error {
+	*m = playerPlayArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerPlayArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerPlayAppendReply(b []byte, _ *playerPlayReply) []byte {
+	return b
+}
+
+func playerPlayParseReply(b []byte, m *playerPlayReply) error {
+	*m = playerPlayReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerPlayReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerPlayWithFriendsAppendArgs(b []byte, _ *playerPlayWithFriendsArgs) []byte {
+	return b
+}
+
+func playerPlayWithFriendsParseArgs(b []byte, m *playerPlayWithFriendsArgs) error {
+	*m = playerPlayWithFriendsArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerPlayWithFriendsArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerPlayWithFriendsAppendReply(b []byte, _ *playerPlayWithFriendsReply) []byte {
+	return b
+}
+
+func playerPlayWithFriendsParseReply(b []byte, m *playerPlayWithFriendsReply) error {
+	*m = playerPlayWithFriendsReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerPlayWithFriendsReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRenameAppendArgs(b []byte, m *playerRenameArgs) []byte {
+	if m.Name != "" {
+		b = wire.PutString(b, 0xa, m.Name)
+	}
+	return b
+}
+
+func playerRenameParseArgs(b []byte, m *playerRenameArgs) error {
+	*m = playerRenameArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Name
+			m.Name, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerRenameArgs 1:Name", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRenameAppendReply(b []byte, _ *playerRenameReply) []byte {
+	return b
+}
+
+func playerRenameParseReply(b []byte, m *playerRenameReply) error {
+	*m = playerRenameReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerRenameReply", tag, i)
 		}
 	}
 	return nil
@@ -1304,45 +1482,56 @@ func playerRankingParseReply(b []byte, m *playerRankingReply) error {
 	return nil
 }
 
-func playerRenameAppendArgs(b []byte, m *playerRenameArgs) []byte {
-	if m.Player != "" {
-		b = wire.PutString(b, 0xa, m.Player)
+func playerRoomCallAppendArgs(b []byte, m *playerRoomCallArgs) []byte {
+	if m.Kind != "" {
+		b = wire.PutString(b, 0xa, m.Kind)
 	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x12, m.Name)
+	if m.Method != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Method))
+	}
+	if len(m.Args) > 0 {
+		b = wire.PutBytes(b, 0x1a, m.Args)
 	}
 	return b
 }
 
-func playerRenameParseArgs(b []byte, m *playerRenameArgs) error {
-	*m = playerRenameArgs{}
+func playerRoomCallParseArgs(b []byte, m *playerRoomCallArgs) error {
+	*m = playerRoomCallArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
 	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
+		tag, v, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0xa: // Player
-			m.Player, i = wire.StringAt(b, i)
-		case 0x12: // Name
-			m.Name, i = wire.StringAt(b, i)
+		case 0xa: // Kind
+			m.Kind, i = wire.StringAt(b, i)
+		case 0x10: // Method
+			m.Method = int32(v)
+			if uint64(m.Method) != v {
+				i = wire.BadRange
+			}
+		case 0x1a: // Args
+			m.Args, i = wire.CloneAt(b, i)
 		default:
-			i = wire.SkipAt(b, i, tag, 2)
+			i = wire.SkipAt(b, i, tag, 3)
 		}
 		if i < 0 {
-			return wire.Refused("playerRenameArgs 1:Player 2:Name", tag, i)
+			return wire.Refused("playerRoomCallArgs 1:Kind 2:Method 3:Args", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerRenameAppendReply(b []byte, _ *playerRenameReply) []byte {
+func playerRoomCallAppendReply(b []byte, m *playerRoomCallReply) []byte {
+	if len(m.Reply) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Reply)
+	}
 	return b
 }
 
-func playerRenameParseReply(b []byte, m *playerRenameReply) error {
-	*m = playerRenameReply{}
+func playerRoomCallParseReply(b []byte, m *playerRoomCallReply) error {
+	*m = playerRoomCallReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1350,50 +1539,65 @@ func playerRenameParseReply(b []byte, m *playerRenameReply) error {
 		tag, _, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRenameReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRenamedAppendArgs(b []byte, m *playerRenamedArgs) []byte {
-	if m.Name != "" {
-		b = wire.PutString(b, 0xa, m.Name)
-	}
-	return b
-}
-
-func playerRenamedParseArgs(b []byte, m *playerRenamedArgs) error {
-	*m = playerRenamedArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Name
-			m.Name, i = wire.StringAt(b, i)
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}
 		if i < 0 {
-			return wire.Refused("playerRenamedArgs 1:Name", tag, i)
+			return wire.Refused("playerRoomCallReply 1:Reply", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerRenamedAppendReply(b []byte, _ *playerRenamedReply) []byte {
+func playerRoomSendAppendArgs(b []byte, m *playerRoomSendArgs) []byte {
+	if m.Kind != "" {
+		b = wire.PutString(b, 0xa, m.Kind)
+	}
+	if m.Method != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Method))
+	}
+	if len(m.Args) > 0 {
+		b = wire.PutBytes(b, 0x1a, m.Args)
+	}
 	return b
 }
 
-func playerRenamedParseReply(b []byte, m *playerRenamedReply) error {
-	*m = playerRenamedReply{}
+func playerRoomSendParseArgs(b []byte, m *playerRoomSendArgs) error {
+	*m = playerRoomSendArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Kind
+			m.Kind, i = wire.StringAt(b, i)
+		case 0x10: // Method
+			m.Method = int32(v)
+			if uint64(m.Method) != v {
+				i = wire.BadRange
+			}
+		case 0x1a: // Args
+			m.Args, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("playerRoomSendArgs 1:Kind 2:Method 3:Args", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRoomSendAppendReply(b []byte, _ *playerRoomSendReply) []byte {
+	return b
+}
+
+func playerRoomSendParseReply(b []byte, m *playerRoomSendReply) error {
+	*m = playerRoomSendReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1405,21 +1609,24 @@ func playerRenamedParseReply(b []byte, m *playerRenamedReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerRenamedReply", tag, i)
+			return wire.Refused("playerRoomSendReply", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
-	if m.Name != "" {
-		b = wire.PutString(b, 0xa, m.Name)
+func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendgateSessionEvent(b, &m.E, 2)
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
 
-func playerPlayParseArgs(b []byte, m *playerPlayArgs) error {
-	*m = playerPlayArgs{}
+func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
+	*m = playerSessionArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1427,24 +1634,29 @@ func playerPlayParseArgs(b []byte, m *playerPlayArgs) error {
 		tag, _, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0xa: // Name
-			m.Name, i = wire.StringAt(b, i)
+		case 0xa: // E
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+					return wire.InField("playerSessionArgs.E", err)
+				}
+			}
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}
 		if i < 0 {
-			return wire.Refused("playerPlayArgs 1:Name", tag, i)
+			return wire.Refused("playerSessionArgs 1:E", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerPlayAppendReply(b []byte, _ *playerPlayReply) []byte {
+func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
 	return b
 }
 
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
+func playerSessionParseReply(b []byte, m *playerSessionReply) error {
+	*m = playerSessionReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1456,18 +1668,18 @@ func playerPlayParseReply(b []byte, m *playerPlayReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
+			return wire.Refused("playerSessionReply", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerCancelAppendArgs(b []byte, _ *playerCancelArgs) []byte {
+func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
 	return b
 }
 
-func playerCancelParseArgs(b []byte, m *playerCancelArgs) error {
-	*m = playerCancelArgs{}
+func playerLeaveParseArgs(b []byte, m *playerLeaveArgs) error {
+	*m = playerLeaveArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1479,18 +1691,18 @@ func playerCancelParseArgs(b []byte, m *playerCancelArgs) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerCancelArgs", tag, i)
+			return wire.Refused("playerLeaveArgs", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerCancelAppendReply(b []byte, _ *playerCancelReply) []byte {
+func playerLeaveAppendReply(b []byte, _ *playerLeaveReply) []byte {
 	return b
 }
 
-func playerCancelParseReply(b []byte, m *playerCancelReply) error {
-	*m = playerCancelReply{}
+func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
+	*m = playerLeaveReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1502,7 +1714,311 @@ func playerCancelParseReply(b []byte, m *playerCancelReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerCancelReply", tag, i)
+			return wire.Refused("playerLeaveReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
+	return b
+}
+
+func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
+	*m = playerEraseArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerEraseArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
+	return b
+}
+
+func playerEraseParseReply(b []byte, m *playerEraseReply) error {
+	*m = playerEraseReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerEraseReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRoomMessageAppendArgs(b []byte, m *playerRoomMessageArgs) []byte {
+	if len(m.Data) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Data)
+	}
+	return b
+}
+
+func playerRoomMessageParseArgs(b []byte, m *playerRoomMessageArgs) error {
+	*m = playerRoomMessageArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Data
+			m.Data, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerRoomMessageArgs 1:Data", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRoomMessageAppendReply(b []byte, m *playerRoomMessageReply) []byte {
+	if len(m.Reply) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Reply)
+	}
+	return b
+}
+
+func playerRoomMessageParseReply(b []byte, m *playerRoomMessageReply) error {
+	*m = playerRoomMessageReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerRoomMessageReply 1:Reply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
+	return b
+}
+
+func playerCreatePartyParseArgs(b []byte, m *playerCreatePartyArgs) error {
+	*m = playerCreatePartyArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerCreatePartyArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCreatePartyAppendReply(b []byte, m *playerCreatePartyReply) []byte {
+	if m.Code != "" {
+		b = wire.PutString(b, 0xa, m.Code)
+	}
+	return b
+}
+
+func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
+	*m = playerCreatePartyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Code
+			m.Code, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerCreatePartyReply 1:Code", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
+	if m.Code != "" {
+		b = wire.PutString(b, 0xa, m.Code)
+	}
+	return b
+}
+
+func playerJoinPartyParseArgs(b []byte, m *playerJoinPartyArgs) error {
+	*m = playerJoinPartyArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Code
+			m.Code, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerJoinPartyArgs 1:Code", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerJoinPartyAppendReply(b []byte, _ *playerJoinPartyReply) []byte {
+	return b
+}
+
+func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
+	*m = playerJoinPartyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerJoinPartyReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
+	return b
+}
+
+func playerLeavePartyParseArgs(b []byte, m *playerLeavePartyArgs) error {
+	*m = playerLeavePartyArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerLeavePartyArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerLeavePartyAppendReply(b []byte, _ *playerLeavePartyReply) []byte {
+	return b
+}
+
+func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
+	*m = playerLeavePartyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerLeavePartyReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
+	if m.Member != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Member))
+	}
+	return b
+}
+
+func playerRemoveFromPartyParseArgs(b []byte, m *playerRemoveFromPartyArgs) error {
+	*m = playerRemoveFromPartyArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Member
+			m.Member = int32(v)
+			if uint64(m.Member) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerRemoveFromPartyArgs 1:Member", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRemoveFromPartyAppendReply(b []byte, _ *playerRemoveFromPartyReply) []byte {
+	return b
+}
+
+func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
+	*m = playerRemoveFromPartyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerRemoveFromPartyReply", tag, i)
 		}
 	}
 	return nil
@@ -1567,12 +2083,12 @@ func playerMatchmakingParseReply(b []byte, m *playerMatchmakingReply) error {
 	return nil
 }
 
-func playerImportAppendArgs(b []byte, _ *playerImportArgs) []byte {
+func playerAbortRoomAppendArgs(b []byte, _ *playerAbortRoomArgs) []byte {
 	return b
 }
 
-func playerImportParseArgs(b []byte, m *playerImportArgs) error {
-	*m = playerImportArgs{}
+func playerAbortRoomParseArgs(b []byte, m *playerAbortRoomArgs) error {
+	*m = playerAbortRoomArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1584,18 +2100,18 @@ func playerImportParseArgs(b []byte, m *playerImportArgs) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerImportArgs", tag, i)
+			return wire.Refused("playerAbortRoomArgs", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerImportAppendReply(b []byte, _ *playerImportReply) []byte {
+func playerAbortRoomAppendReply(b []byte, _ *playerAbortRoomReply) []byte {
 	return b
 }
 
-func playerImportParseReply(b []byte, m *playerImportReply) error {
-	*m = playerImportReply{}
+func playerAbortRoomParseReply(b []byte, m *playerAbortRoomReply) error {
+	*m = playerAbortRoomReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1607,448 +2123,7 @@ func playerImportParseReply(b []byte, m *playerImportReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerImportReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomWakeAppendArgs(b []byte, _ *roomWakeArgs) []byte {
-	return b
-}
-
-func roomWakeParseArgs(b []byte, m *roomWakeArgs) error {
-	*m = roomWakeArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomWakeArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomWakeAppendReply(b []byte, _ *roomWakeReply) []byte {
-	return b
-}
-
-func roomWakeParseReply(b []byte, m *roomWakeReply) error {
-	*m = roomWakeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomWakeReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomOpenAppendArgs(b []byte, m *roomOpenArgs) []byte {
-	for i := range m.Guests {
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendGuest(b, &m.Guests[i], 2)
-		b = wire.Close(b, start)
-	}
-	return b
-}
-
-func roomOpenParseArgs(b []byte, m *roomOpenArgs) error {
-	*m = roomOpenArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Guests
-			n := len(m.Guests)
-			if n == cap(m.Guests) {
-				m.Guests = append(m.Guests, make([]Guest, wire.CountAt(b, i, tag))...)
-			}
-			m.Guests = m.Guests[:n+1]
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParseGuest(content, &m.Guests[n], 2); err != nil {
-					return wire.InField("roomOpenArgs.Guests", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("roomOpenArgs 1:Guests", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomOpenAppendReply(b []byte, _ *roomOpenReply) []byte {
-	return b
-}
-
-func roomOpenParseReply(b []byte, m *roomOpenReply) error {
-	*m = roomOpenReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomOpenReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomLookAppendArgs(b []byte, m *roomLookArgs) []byte {
-	if m.Player != "" {
-		b = wire.PutString(b, 0xa, m.Player)
-	}
-	{
-		start := len(b) + 1
-		b = append(b, 0x12, 0)
-		b = troupeAppendgateViewer(b, &m.Client, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func roomLookParseArgs(b []byte, m *roomLookArgs) error {
-	*m = roomLookArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			m.Player, i = wire.StringAt(b, i)
-		case 0x12: // Client
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateViewer(content, &m.Client, 2); err != nil {
-					return wire.InField("roomLookArgs.Client", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("roomLookArgs 1:Player 2:Client", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomLookAppendReply(b []byte, _ *roomLookReply) []byte {
-	return b
-}
-
-func roomLookParseReply(b []byte, m *roomLookReply) error {
-	*m = roomLookReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomLookReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomPlaysAppendArgs(b []byte, m *roomPlaysArgs) []byte {
-	if m.Player != "" {
-		b = wire.PutString(b, 0xa, m.Player)
-	}
-	return b
-}
-
-func roomPlaysParseArgs(b []byte, m *roomPlaysArgs) error {
-	*m = roomPlaysArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			m.Player, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("roomPlaysArgs 1:Player", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomPlaysAppendReply(b []byte, m *roomPlaysReply) []byte {
-	if m.R0 {
-		b = append(b, 0x8, 1)
-	}
-	return b
-}
-
-func roomPlaysParseReply(b []byte, m *roomPlaysReply) error {
-	*m = roomPlaysReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // R0
-			m.R0 = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("roomPlaysReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomLeaveAppendArgs(b []byte, m *roomLeaveArgs) []byte {
-	if m.Player != "" {
-		b = wire.PutString(b, 0xa, m.Player)
-	}
-	return b
-}
-
-func roomLeaveParseArgs(b []byte, m *roomLeaveArgs) error {
-	*m = roomLeaveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			m.Player, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("roomLeaveArgs 1:Player", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomLeaveAppendReply(b []byte, _ *roomLeaveReply) []byte {
-	return b
-}
-
-func roomLeaveParseReply(b []byte, m *roomLeaveReply) error {
-	*m = roomLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomPaidAppendArgs(b []byte, m *roomPaidArgs) []byte {
-	if m.Player != "" {
-		b = wire.PutString(b, 0xa, m.Player)
-	}
-	return b
-}
-
-func roomPaidParseArgs(b []byte, m *roomPaidArgs) error {
-	*m = roomPaidArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			m.Player, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("roomPaidArgs 1:Player", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomPaidAppendReply(b []byte, _ *roomPaidReply) []byte {
-	return b
-}
-
-func roomPaidParseReply(b []byte, m *roomPaidReply) error {
-	*m = roomPaidReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomPaidReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomPickAppendArgs(b []byte, m *roomPickArgs) []byte {
-	if m.Player != "" {
-		b = wire.PutString(b, 0xa, m.Player)
-	}
-	if m.Move != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Move))
-	}
-	if m.Colour != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Colour))
-	}
-	return b
-}
-
-func roomPickParseArgs(b []byte, m *roomPickArgs) error {
-	*m = roomPickArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			m.Player, i = wire.StringAt(b, i)
-		case 0x10: // Move
-			m.Move = int32(v)
-			if uint64(m.Move) != v {
-				i = wire.BadRange
-			}
-		case 0x18: // Colour
-			m.Colour = int32(v)
-			if uint64(m.Colour) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("roomPickArgs 1:Player 2:Move 3:Colour", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomPickAppendReply(b []byte, _ *roomPickReply) []byte {
-	return b
-}
-
-func roomPickParseReply(b []byte, m *roomPickReply) error {
-	*m = roomPickReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomPickReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendGuest(b []byte, m *Guest, _ int) []byte {
-	if m.Player != "" {
-		b = wire.PutString(b, 0xa, m.Player)
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x12, m.Name)
-	}
-	if m.Here {
-		b = append(b, 0x18, 1)
-	}
-	if m.Paid {
-		b = append(b, 0x20, 1)
-	}
-	return b
-}
-
-func troupeParseGuest(b []byte, m *Guest, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			m.Player, i = wire.StringAt(b, i)
-		case 0x12: // Name
-			m.Name, i = wire.StringAt(b, i)
-		case 0x18: // Here
-			m.Here = v != 0
-		case 0x20: // Paid
-			m.Paid = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("Guest 1:Player 2:Name 3:Here 4:Paid", tag, i)
+			return wire.Refused("playerAbortRoomReply", tag, i)
 		}
 	}
 	return nil
@@ -2109,14 +2184,11 @@ func troupeParseRanking(b []byte, m *Ranking, depth int) error {
 }
 
 func troupeAppendStanding(b []byte, m *Standing, _ int) []byte {
-	if m.Player != "" {
-		b = wire.PutString(b, 0xa, m.Player)
-	}
 	if m.Name != "" {
-		b = wire.PutString(b, 0x12, m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	if m.Points != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Points))
+		b = wire.PutVarint(b, 0x10, uint64(m.Points))
 	}
 	return b
 }
@@ -2129,49 +2201,15 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 		tag, v, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0xa: // Player
-			m.Player, i = wire.StringAt(b, i)
-		case 0x12: // Name
+		case 0xa: // Name
 			m.Name, i = wire.StringAt(b, i)
-		case 0x18: // Points
+		case 0x10: // Points
 			m.Points = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("Standing 1:Player 2:Name 3:Points", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateFence(b []byte, m *gate.Fence, _ int) []byte {
-	if m.Generation != 0 {
-		b = wire.PutVarint(b, 0x8, m.Generation)
-	}
-	if m.Epoch != 0 {
-		b = wire.PutVarint(b, 0x10, m.Epoch)
-	}
-	return b
-}
-
-func troupeParsegateFence(b []byte, m *gate.Fence, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Generation
-			m.Generation = v
-		case 0x10: // Epoch
-			m.Epoch = v
 		default:
 			i = wire.SkipAt(b, i, tag, 2)
 		}
 		if i < 0 {
-			return wire.Refused("gateFence 1:Generation 2:Epoch", tag, i)
+			return wire.Refused("Standing 1:Name 2:Points", tag, i)
 		}
 	}
 	return nil
@@ -2350,102 +2388,6 @@ func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
 	return nil
 }
 
-func troupeAppendgateViewer(b []byte, m *gate.Viewer, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateFence(b, &m.Fence, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Number != 0 {
-		b = wire.PutVarint(b, 0x20, m.Number)
-	}
-	if m.Slot != 0 {
-		b = wire.PutVarint(b, 0x28, uint64(m.Slot))
-	}
-	if m.ListEdits {
-		b = append(b, 0x30, 1)
-	}
-	if m.Owned != "" {
-		b = wire.PutString(b, 0x3a, m.Owned)
-	}
-	return b
-}
-
-func troupeParsegateViewer(b []byte, m *gate.Viewer, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateViewer.Player", err)
-				}
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateViewer.Session", err)
-				}
-			}
-		case 0x1a: // Fence
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateFence(content, &m.Fence, depth+1); err != nil {
-					return wire.InField("gateViewer.Fence", err)
-				}
-			}
-		case 0x20: // Number
-			m.Number = v
-		case 0x28: // Slot
-			m.Slot = uint8(v)
-			if uint64(m.Slot) != v {
-				i = wire.BadRange
-			}
-		case 0x30: // ListEdits
-			m.ListEdits = v != 0
-		case 0x3a: // Owned
-			m.Owned, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateViewer 1:Player 2:Session 3:Fence 4:Number 5:Slot 6:ListEdits 7:Owned", tag, i)
-		}
-	}
-	return nil
-}
-
 func troupeAppendmatchmakingEvent(b []byte, m *matchmaking.Event, _ int) []byte {
 	if m.Kind != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Kind))
@@ -2537,7 +2479,7 @@ func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
 }
 
 // LiveView returns the number that identifies the view to clients.
-func (*PlayerData) LiveView() int32 { return 1 }
+func (*GameData) LiveView() int32 { return 2 }
 
 // LiveView returns the number that identifies the view to clients.
-func (*RoomData) LiveView() int32 { return 2 }
+func (*PlayerData) LiveView() int32 { return 1 }

@@ -4,111 +4,91 @@ package main
 
 import (
 	"context"
-	"errors"
+	"crypto/rand"
 	"strings"
 	"unicode/utf8"
 
-	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/gate"
-	"github.com/troupe-go/troupe/gate/live"
-	"github.com/troupe-go/troupe/matchmaking"
-	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/leaderboard"
 )
 
-// Player is the actor of one player. Clients call the methods marked troupe:client of their own
-// player, and nothing else. search.go and ranking.go have further methods.
+// allTime has the sum of each player's points.
+const allTime leaderboard.Board = "points"
+
+// Player is the actor of one player. Its client can also call the inherited methods Leave,
+// CreateParty, JoinParty, LeaveParty and RemoveFromParty.
 type Player struct {
-	troupe.Actor
-	doc    orm.Doc[PlayerData]
-	client gate.Presence // the current session of the player's page
-	view   live.View     // synchronizes the document to that page
-	seeker matchmaking.Seeker[Ticket]
+	room.Player[PlayerData, Ticket, Prize]
 }
 
-// OnActivate is called before the first message, also after a crash.
+// OnActivate runs before the first message, and again after a deploy or a crash.
 func (p *Player) OnActivate(ctx context.Context) error {
-	if err := p.doc.Load(ctx, p); err != nil {
-		return err
-	}
-	d := &p.doc.Data
-	d.Waiting = d.Search.Waiting()
-	err := p.seeker.Start(p, matchmaking.Options{State: &d.Search, Save: p.doc.Save, Present: p.client.Online, Changed: p.searchChanged})
-	if err != nil {
-		return err
-	}
-	return p.view.Show(p, &p.doc, live.Owner(&p.client))
+	return p.Start(ctx, room.Options[Ticket, Prize]{
+		Name:   func() string { return p.Doc.Data.Name },
+		Result: p.addPrize,
+	})
 }
 
-// Session is called by the gate when the page connects, reconnects or disconnects.
-func (p *Player) Session(ctx context.Context, e gate.SessionEvent) error {
-	if err := p.client.Handle(p, e); err != nil {
-		return err
-	}
-	if e.Change.Renews() {
-		p.sendViewer()
-	}
-	if p.doc.Data.Waiting && p.client.Ended(p, e) {
-		if err := p.seeker.Cancel(ctx); !errors.Is(err, matchmaking.ErrMatched) {
-			return err
-		}
-	}
-	return nil
-}
-
-// sendViewer asks the player's room, if there is one, to synchronize its state to the player's page.
-func (p *Player) sendViewer() {
-	if room := p.doc.Data.Room; room != "" {
-		_ = RoomNamed(p, room).SendLook(p.Key(), p.client.Viewer(p)) // if this is lost, the room repeats Invite
-	}
-}
-
-// Invite asks for the player's viewer. A room repeats it until the player's page is a viewer.
-func (p *Player) Invite(_ context.Context, room string) error {
-	if room == p.doc.Data.Room {
-		p.sendViewer()
-	}
-	return nil
-}
-
-// Back ends the computer's moves for a player who has missed two turns.
+// Play searches for a game, together with the player's party.
 //
 //troupe:client
-func (p *Player) Back(context.Context) error {
-	p.sendViewer()
-	return nil
-}
+func (p *Player) Play(ctx context.Context) error { return p.Search(ctx, "casual") }
 
-// Leave leaves the room. In a running game, the computer takes the seat.
+// PlayWithFriends begins a game for only the player's party.
 //
 //troupe:client
-func (p *Player) Leave(ctx context.Context) error {
-	room := p.doc.Data.Room
-	if room == "" {
-		return nil
-	}
-	// The room goes first, so that no failure leaves the player with two seats.
-	if err := RoomNamed(p, room).Leave(ctx, p.Key()); err != nil {
-		return err
-	}
-	p.doc.Data.Room = ""
-	return p.seeker.Leave(ctx, room)
+func (p *Player) PlayWithFriends(ctx context.Context) error {
+	return p.PlayPrivately(ctx, "game", "friends")
 }
 
-// Pick chooses a colour for the move with that number. The number prevents a delayed request, such as one from a
-// phone that has slept, from counting for a later turn.
+// Rename sets the name that games, the party and the ranking show. Moderators call it in the console.
 //
 //troupe:client
-func (p *Player) Pick(ctx context.Context, move, colour int32) error {
-	if p.doc.Data.Room == "" {
-		return ErrNoRoom
-	}
-	return RoomNamed(p, p.doc.Data.Room).Pick(ctx, p.Key(), move, colour)
-}
-
-func cleanName(name string) (string, error) {
+//troupe:support
+//troupe:atomic
+func (p *Player) Rename(ctx context.Context, name string) error {
 	name = strings.Join(strings.Fields(name), " ")
 	if n := utf8.RuneCountInString(name); n < 1 || n > 16 {
-		return "", ErrName
+		return ErrName
 	}
-	return name, nil
+	d := &p.Doc.Data
+	d.Name = name
+	if d.Games == 0 {
+		return nil
+	}
+	return p.submit(ctx, rand.Text(), 0) // changes only the label
+}
+
+// Ranking returns the best players and the player's own place.
+//
+//troupe:client
+func (p *Player) Ranking(ctx context.Context) (Ranking, error) {
+	top, err := allTime.Top(ctx, p, 10)
+	if err != nil {
+		return Ranking{}, err
+	}
+	own, err := allTime.Rank(ctx, p, p.Ref(), 0)
+	r := Ranking{Place: own.Own.Rank, Players: own.Total}
+	for _, e := range top.Entries {
+		if e.Score > 0 {
+			r.Top = append(r.Top, Standing{Name: e.Label, Points: e.Score})
+		}
+	}
+	return r, err
+}
+
+// addPrize counts a game that the player has finished. After an error, its changes are rolled back, and the room repeats it.
+func (p *Player) addPrize(ctx context.Context, r room.Result[Prize]) error {
+	if r.Gone || r.Aborted {
+		return nil
+	}
+	p.Doc.Data.Games++
+	p.Doc.Data.Points += r.Value.Points
+	return p.submit(ctx, r.Room.Name, r.Value.Points)
+}
+
+// submit adds points to the leaderboard, which counts each id once.
+func (p *Player) submit(ctx context.Context, id string, points int64) error {
+	_, err := allTime.Submit(ctx, p, leaderboard.Score{Player: p.Ref(), ID: id, Value: points, Label: p.Doc.Data.Name})
+	return err
 }

@@ -63,9 +63,9 @@ function start(program, args, env) {
 function build(name, source) {
   const main = join(root, source, "main.go"), edited = join(dir, `${name}.go`), overlay = join(dir, `${name}.json`);
   writeFileSync(edited, readFileSync(main, "utf8")
-    .replace("import (", `import ("fmt"; "github.com/troupe-go/troupe/orm/sqlite"`)
+    .replace("import (", `import ("fmt"; nethttp "net/http"; "github.com/troupe-go/troupe/orm/sqlite"`)
     .replace("[]server.Part{", `[]server.Part{sqlite.Part(sqlite.Options{}),
-      server.Route("GET /address", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+      server.Route("GET /address", nethttp.HandlerFunc(func(w nethttp.ResponseWriter, r *nethttp.Request) {
         addr, known := server.ClientAddr(r.Context())
         fmt.Fprintln(w, addr, known)
       })),`));

@@ -5,10 +5,61 @@ package bots
 
 import (
 	"context"
+	"time"
 
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/wire"
 )
+
+// GameClient sends commands to the player's current room, which must be of kind "game".
+// Its methods return the errors of client.Client.Call.
+type GameClient struct {
+	session *client.Client
+}
+
+// NewGameClient returns a client for the player's current room.
+func NewGameClient(session *client.Client) GameClient { return GameClient{session: session} }
+
+// Pick calls the handler Game.Pick and waits for its reply.
+//
+// Pick chooses a colour for the move with that number. The number prevents a delayed request, such as one from a
+// phone that has slept, from counting for a later turn. The move is saved before the reply.
+func (r GameClient) Pick(ctx context.Context, move int32, colour int32) error {
+	_, err := troupeCallCommand(ctx, r.session, "game", 1, gamePickAppendArgs(nil, &gamePickArgs{Move: move, Colour: colour}), gamePickParseReply)
+	return err
+}
+
+// SendPick sends a one-way message to Game.Pick without waiting.
+func (r GameClient) SendPick(move int32, colour int32) error {
+	return troupeSendCommand(r.session, "game", 1, gamePickAppendArgs(nil, &gamePickArgs{Move: move, Colour: colour}))
+}
+
+// Back calls the handler Game.Back and waits for its reply.
+//
+// Back ends the computer's moves for a player who has missed turns.
+func (r GameClient) Back(ctx context.Context) error {
+	_, err := troupeCallCommand(ctx, r.session, "game", 2, gameBackAppendArgs(nil, &gameBackArgs{}), gameBackParseReply)
+	return err
+}
+
+// SendBack sends a one-way message to Game.Back without waiting.
+func (r GameClient) SendBack() error {
+	return troupeSendCommand(r.session, "game", 2, gameBackAppendArgs(nil, &gameBackArgs{}))
+}
+
+type gamePickArgs struct {
+	Move   int32 `troupe:"2"`
+	Colour int32 `troupe:"3"`
+}
+
+type gamePickReply struct {
+}
+
+type gameBackArgs struct {
+}
+
+type gameBackReply struct {
+}
 
 // PlayerClient calls actors of kind "player". Its methods return the
 // errors of client.Client.Call.
@@ -25,116 +76,150 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 	return PlayerClient{session: session, route: route}
 }
 
-// Back calls the handler Player.Back and waits for its reply.
+// Play calls the handler Player.Play and waits for its reply.
 //
-// Back ends the computer's moves for a player who has missed two turns.
-func (r PlayerClient) Back(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 3, playerBackAppendArgs, playerBackParseReply, playerBackArgs{})
+// Play searches for a game, together with the player's party.
+func (r PlayerClient) Play(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 1, playerPlayAppendArgs, playerPlayParseReply, playerPlayArgs{})
 	return err
 }
 
-// SendBack sends a one-way message to Player.Back without waiting.
-func (r PlayerClient) SendBack() error {
-	return r.session.SendRoute(r.route, 3, playerBackAppendArgs(nil, &playerBackArgs{}))
+// SendPlay sends a one-way message to Player.Play without waiting.
+func (r PlayerClient) SendPlay() error {
+	return r.session.SendRoute(r.route, 1, playerPlayAppendArgs(nil, &playerPlayArgs{}))
 }
 
-// Leave calls the handler Player.Leave and waits for its reply.
+// PlayWithFriends calls the handler Player.PlayWithFriends and waits for its reply.
 //
-// Leave leaves the room. In a running game, the computer takes the seat.
-func (r PlayerClient) Leave(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 4, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
+// PlayWithFriends begins a game for only the player's party.
+func (r PlayerClient) PlayWithFriends(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 2, playerPlayWithFriendsAppendArgs, playerPlayWithFriendsParseReply, playerPlayWithFriendsArgs{})
 	return err
 }
 
-// SendLeave sends a one-way message to Player.Leave without waiting.
-func (r PlayerClient) SendLeave() error {
-	return r.session.SendRoute(r.route, 4, playerLeaveAppendArgs(nil, &playerLeaveArgs{}))
+// SendPlayWithFriends sends a one-way message to Player.PlayWithFriends without waiting.
+func (r PlayerClient) SendPlayWithFriends() error {
+	return r.session.SendRoute(r.route, 2, playerPlayWithFriendsAppendArgs(nil, &playerPlayWithFriendsArgs{}))
 }
 
-// Pick calls the handler Player.Pick and waits for its reply.
+// Rename calls the handler Player.Rename and waits for its reply.
 //
-// Pick chooses a colour for the move with that number. The number prevents a delayed request, such as one from a
-// phone that has slept, from counting for a later turn.
-func (r PlayerClient) Pick(ctx context.Context, move int32, colour int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 6, playerPickAppendArgs, playerPickParseReply, playerPickArgs{Move: move, Colour: colour})
+// Rename sets the name that games, the party and the ranking show. Moderators call it in the console.
+func (r PlayerClient) Rename(ctx context.Context, name string) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 3, playerRenameAppendArgs, playerRenameParseReply, playerRenameArgs{Name: name})
 	return err
 }
 
-// SendPick sends a one-way message to Player.Pick without waiting.
-func (r PlayerClient) SendPick(move int32, colour int32) error {
-	return r.session.SendRoute(r.route, 6, playerPickAppendArgs(nil, &playerPickArgs{Move: move, Colour: colour}))
+// SendRename sends a one-way message to Player.Rename without waiting.
+func (r PlayerClient) SendRename(name string) error {
+	return r.session.SendRoute(r.route, 3, playerRenameAppendArgs(nil, &playerRenameArgs{Name: name}))
 }
 
 // Ranking calls the handler Player.Ranking and waits for its reply.
 //
 // Ranking returns the best players and the player's own place.
 func (r PlayerClient) Ranking(ctx context.Context) (Ranking, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 8, playerRankingAppendArgs, playerRankingParseReply, playerRankingArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 4, playerRankingAppendArgs, playerRankingParseReply, playerRankingArgs{})
 	return reply.R0, err
 }
 
 // SendRanking sends a one-way message to Player.Ranking without waiting.
 func (r PlayerClient) SendRanking() error {
-	return r.session.SendRoute(r.route, 8, playerRankingAppendArgs(nil, &playerRankingArgs{}))
+	return r.session.SendRoute(r.route, 4, playerRankingAppendArgs(nil, &playerRankingArgs{}))
 }
 
-// Rename calls the handler Player.Rename and waits for its reply.
+// Leave calls the handler Player.Leave and waits for its reply.
 //
-// Rename gives a player in the ranking another name. Only game masters may call it.
-func (r PlayerClient) Rename(ctx context.Context, player string, name string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 9, playerRenameAppendArgs, playerRenameParseReply, playerRenameArgs{Player: player, Name: name})
+// Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
+// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+func (r PlayerClient) Leave(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 6, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
 	return err
 }
 
-// SendRename sends a one-way message to Player.Rename without waiting.
-func (r PlayerClient) SendRename(player string, name string) error {
-	return r.session.SendRoute(r.route, 9, playerRenameAppendArgs(nil, &playerRenameArgs{Player: player, Name: name}))
+// SendLeave sends a one-way message to Player.Leave without waiting.
+func (r PlayerClient) SendLeave() error {
+	return r.session.SendRoute(r.route, 6, playerLeaveAppendArgs(nil, &playerLeaveArgs{}))
 }
 
-// Play calls the handler Player.Play and waits for its reply.
+// CreateParty calls the handler Player.CreateParty and waits for its reply.
 //
-// Play searches for a game. While the player's game is running, it fails with matchmaking.ErrMatched.
-func (r PlayerClient) Play(ctx context.Context, name string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 2, playerPlayAppendArgs, playerPlayParseReply, playerPlayArgs{Name: name})
+// CreateParty creates a party with the player as its leader, and returns its invitation code. For a
+// player who is in a party, it returns the code of that party. The code is also in State.Party.
+//
+// CreateParty fails with ErrTooManyAttempts.
+func (r PlayerClient) CreateParty(ctx context.Context) (string, error) {
+	reply, err := client.Invoke(ctx, r.session, r.route, 9, playerCreatePartyAppendArgs, playerCreatePartyParseReply, playerCreatePartyArgs{})
+	return reply.Code, err
+}
+
+// SendCreateParty sends a one-way message to Player.CreateParty without waiting.
+func (r PlayerClient) SendCreateParty() error {
+	return r.session.SendRoute(r.route, 9, playerCreatePartyAppendArgs(nil, &playerCreatePartyArgs{}))
+}
+
+// JoinParty calls the handler Player.JoinParty and waits for its reply.
+//
+// JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
+// hyphens in the code do not matter.
+//
+// JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+func (r PlayerClient) JoinParty(ctx context.Context, code string) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 10, playerJoinPartyAppendArgs, playerJoinPartyParseReply, playerJoinPartyArgs{Code: code})
 	return err
 }
 
-// SendPlay sends a one-way message to Player.Play without waiting.
-func (r PlayerClient) SendPlay(name string) error {
-	return r.session.SendRoute(r.route, 2, playerPlayAppendArgs(nil, &playerPlayArgs{Name: name}))
+// SendJoinParty sends a one-way message to Player.JoinParty without waiting.
+func (r PlayerClient) SendJoinParty(code string) error {
+	return r.session.SendRoute(r.route, 10, playerJoinPartyAppendArgs(nil, &playerJoinPartyArgs{Code: code}))
 }
 
-// Cancel calls the handler Player.Cancel and waits for its reply.
+// LeaveParty calls the handler Player.LeaveParty and waits for its reply.
 //
-// Cancel ends the search. If a match came first, it fails with matchmaking.ErrMatched, and the page shows that game.
-func (r PlayerClient) Cancel(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 11, playerCancelAppendArgs, playerCancelParseReply, playerCancelArgs{})
+// LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
+func (r PlayerClient) LeaveParty(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 11, playerLeavePartyAppendArgs, playerLeavePartyParseReply, playerLeavePartyArgs{})
 	return err
 }
 
-// SendCancel sends a one-way message to Player.Cancel without waiting.
-func (r PlayerClient) SendCancel() error {
-	return r.session.SendRoute(r.route, 11, playerCancelAppendArgs(nil, &playerCancelArgs{}))
+// SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
+func (r PlayerClient) SendLeaveParty() error {
+	return r.session.SendRoute(r.route, 11, playerLeavePartyAppendArgs(nil, &playerLeavePartyArgs{}))
 }
 
-type playerBackArgs struct {
+// RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
+//
+// RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+//
+// RemoveFromParty fails with ErrNoParty or ErrNotLeader.
+func (r PlayerClient) RemoveFromParty(ctx context.Context, member int32) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 12, playerRemoveFromPartyAppendArgs, playerRemoveFromPartyParseReply, playerRemoveFromPartyArgs{Member: member})
+	return err
 }
 
-type playerBackReply struct {
+// SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
+func (r PlayerClient) SendRemoveFromParty(member int32) error {
+	return r.session.SendRoute(r.route, 12, playerRemoveFromPartyAppendArgs(nil, &playerRemoveFromPartyArgs{Member: member}))
 }
 
-type playerLeaveArgs struct {
+type playerPlayArgs struct {
 }
 
-type playerLeaveReply struct {
+type playerPlayReply struct {
 }
 
-type playerPickArgs struct {
-	Move   int32 `troupe:"1"`
-	Colour int32 `troupe:"2"`
+type playerPlayWithFriendsArgs struct {
 }
 
-type playerPickReply struct {
+type playerPlayWithFriendsReply struct {
+}
+
+type playerRenameArgs struct {
+	Name string `troupe:"1"`
+}
+
+type playerRenameReply struct {
 }
 
 type playerRankingArgs struct {
@@ -144,25 +229,37 @@ type playerRankingReply struct {
 	R0 Ranking `troupe:"1"`
 }
 
-type playerRenameArgs struct {
-	Player string `troupe:"1"`
-	Name   string `troupe:"2"`
+type playerLeaveArgs struct {
 }
 
-type playerRenameReply struct {
+type playerLeaveReply struct {
 }
 
-type playerPlayArgs struct {
-	Name string `troupe:"1"`
+type playerCreatePartyArgs struct {
 }
 
-type playerPlayReply struct {
+type playerCreatePartyReply struct {
+	Code string `troupe:"1"`
 }
 
-type playerCancelArgs struct {
+type playerJoinPartyArgs struct {
+	Code string `troupe:"1"`
 }
 
-type playerCancelReply struct {
+type playerJoinPartyReply struct {
+}
+
+type playerLeavePartyArgs struct {
+}
+
+type playerLeavePartyReply struct {
+}
+
+type playerRemoveFromPartyArgs struct {
+	Member int32 `troupe:"1"`
+}
+
+type playerRemoveFromPartyReply struct {
 }
 
 // Ranking is used in messages between clients and the server.
@@ -174,102 +271,91 @@ type Ranking struct {
 
 // Standing is used in messages between clients and the server.
 type Standing struct {
-	Player string `troupe:"1"`
-	Name   string `troupe:"2"`
-	Points int64  `troupe:"3"`
+	Name   string `troupe:"1"`
+	Points int64  `troupe:"2"`
 }
+
+// GameDataState is what clients see of GameData. Receive it with a live.Mirror[GameDataState].
+type GameDataState struct {
+	Room struct {
+		Members []struct {
+			Name   string `troupe:"1"`
+			Status int32  `troupe:"2"`
+		} `troupe:"1" live:"all"`
+		Mode     string    `troupe:"2" live:"all"`
+		Over     bool      `troupe:"3" live:"all"`
+		Aborted  bool      `troupe:"4" live:"all"`
+		Deadline time.Time `troupe:"5" live:"all"`
+		Key      string    `troupe:"6" live:"all"`
+	} `troupe:"1" live:"all"`
+	Board struct {
+		Colours []byte `troupe:"1" live:"all"`
+		Owners  []byte `troupe:"2" live:"all"`
+	} `troupe:"2" live:"all"`
+	Sides []struct {
+		Fields int32 `troupe:"1"`
+		Points int32 `troupe:"2"`
+		Missed int32 `troupe:"3"`
+	} `troupe:"3" live:"all"`
+	Turn  int32 `troupe:"4" live:"all"`
+	Moves int32 `troupe:"5" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*GameDataState) LiveView() int32 { return 2 }
 
 // PlayerDataState is what clients see of PlayerData. Receive it with a live.Mirror[PlayerDataState].
 type PlayerDataState struct {
-	Name    string `troupe:"1" live:"all"`
-	Points  int64  `troupe:"2" live:"all"`
-	Games   int32  `troupe:"3" live:"all"`
-	Waiting bool   `troupe:"4" live:"all"`
-	Room    string `troupe:"5" live:"all"`
-	Seat    int32  `troupe:"6" live:"all"`
+	At struct {
+		Searching bool   `troupe:"1" live:"all"`
+		Expired   bool   `troupe:"2" live:"all"`
+		Kind      string `troupe:"3" live:"all"`
+		Room      string `troupe:"4" live:"all"`
+		Seat      int32  `troupe:"5" live:"all"`
+		Playing   bool   `troupe:"6" live:"all"`
+		Party     struct {
+			Code    string `troupe:"1" live:"all"`
+			Members []struct {
+				ID      int32  `troupe:"1"`
+				Name    string `troupe:"2"`
+				Self    bool   `troupe:"3"`
+				Present bool   `troupe:"4"`
+				Busy    bool   `troupe:"5"`
+			} `troupe:"2" live:"all"`
+		} `troupe:"7" live:"all"`
+	} `troupe:"1" live:"all"`
+	Name   string `troupe:"2" live:"all"`
+	Points int64  `troupe:"3" live:"all"`
+	Games  int32  `troupe:"4" live:"all"`
 }
 
 // LiveView returns the number that identifies the view.
 func (*PlayerDataState) LiveView() int32 { return 1 }
 
-// RoomDataState is what clients see of RoomData. Receive it with a live.Mirror[RoomDataState].
-type RoomDataState struct {
-	Board struct {
-		Colours []byte `troupe:"1" live:"all"`
-		Owners  []byte `troupe:"2" live:"all"`
-	} `troupe:"1" live:"all"`
-	Seats []struct {
-		Name   string `troupe:"1"`
-		Fields int32  `troupe:"2"`
-		Points int32  `troupe:"3"`
-		Missed int32  `troupe:"4"`
-	} `troupe:"2" live:"all"`
-	Turn  int32 `troupe:"3" live:"all"`
-	Moves int32 `troupe:"4" live:"all"`
-	Over  bool  `troupe:"5" live:"all"`
-	Left  int32 `troupe:"6" live:"all"`
-}
+// The values of the server's type Seat.
+const (
+	Spectator = -1
+)
 
-// LiveView returns the number that identifies the view.
-func (*RoomDataState) LiveView() int32 { return 2 }
-func playerBackAppendArgs(b []byte, _ *playerBackArgs) []byte {
-	return b
-}
+// The values of the server's type Status.
+const (
+	Absent  = 0
+	Present = 1
+	Gone    = 2
+)
 
-func playerBackParseReply(b []byte, m *playerBackReply) error {
-	*m = playerBackReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBackReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPickAppendArgs(b []byte, m *playerPickArgs) []byte {
+func gamePickAppendArgs(b []byte, m *gamePickArgs) []byte {
 	if m.Move != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Move))
+		b = wire.PutVarint(b, 0x10, uint64(m.Move))
 	}
 	if m.Colour != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Colour))
+		b = wire.PutVarint(b, 0x18, uint64(m.Colour))
 	}
 	return b
 }
 
-func playerPickParseReply(b []byte, m *playerPickReply) error {
-	*m = playerPickReply{}
+func gamePickParseReply(b []byte, m *gamePickReply) error {
+	*m = gamePickReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -281,7 +367,102 @@ func playerPickParseReply(b []byte, m *playerPickReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerPickReply", tag, i)
+			return wire.Refused("gamePickReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func gameBackAppendArgs(b []byte, _ *gameBackArgs) []byte {
+	return b
+}
+
+func gameBackParseReply(b []byte, m *gameBackReply) error {
+	*m = gameBackReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("gameBackReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerPlayAppendArgs(b []byte, _ *playerPlayArgs) []byte {
+	return b
+}
+
+func playerPlayParseReply(b []byte, m *playerPlayReply) error {
+	*m = playerPlayReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerPlayReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerPlayWithFriendsAppendArgs(b []byte, _ *playerPlayWithFriendsArgs) []byte {
+	return b
+}
+
+func playerPlayWithFriendsParseReply(b []byte, m *playerPlayWithFriendsReply) error {
+	*m = playerPlayWithFriendsReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerPlayWithFriendsReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRenameAppendArgs(b []byte, m *playerRenameArgs) []byte {
+	if m.Name != "" {
+		b = wire.PutString(b, 0xa, m.Name)
+	}
+	return b
+}
+
+func playerRenameParseReply(b []byte, m *playerRenameReply) error {
+	*m = playerRenameReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerRenameReply", tag, i)
 		}
 	}
 	return nil
@@ -317,18 +498,12 @@ func playerRankingParseReply(b []byte, m *playerRankingReply) error {
 	return nil
 }
 
-func playerRenameAppendArgs(b []byte, m *playerRenameArgs) []byte {
-	if m.Player != "" {
-		b = wire.PutString(b, 0xa, m.Player)
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x12, m.Name)
-	}
+func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
 	return b
 }
 
-func playerRenameParseReply(b []byte, m *playerRenameReply) error {
-	*m = playerRenameReply{}
+func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
+	*m = playerLeaveReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -340,21 +515,18 @@ func playerRenameParseReply(b []byte, m *playerRenameReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerRenameReply", tag, i)
+			return wire.Refused("playerLeaveReply", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
-	if m.Name != "" {
-		b = wire.PutString(b, 0xa, m.Name)
-	}
+func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
 	return b
 }
 
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
+func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
+	*m = playerCreatePartyReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -362,22 +534,27 @@ func playerPlayParseReply(b []byte, m *playerPlayReply) error {
 		tag, _, next := wire.Next(b, i)
 		i = next
 		switch tag {
+		case 0xa: // Code
+			m.Code, i = wire.StringAt(b, i)
 		default:
-			i = wire.SkipAt(b, i, tag, 0)
+			i = wire.SkipAt(b, i, tag, 1)
 		}
 		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
+			return wire.Refused("playerCreatePartyReply 1:Code", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerCancelAppendArgs(b []byte, _ *playerCancelArgs) []byte {
+func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
+	if m.Code != "" {
+		b = wire.PutString(b, 0xa, m.Code)
+	}
 	return b
 }
 
-func playerCancelParseReply(b []byte, m *playerCancelReply) error {
-	*m = playerCancelReply{}
+func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
+	*m = playerJoinPartyReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -389,7 +566,114 @@ func playerCancelParseReply(b []byte, m *playerCancelReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerCancelReply", tag, i)
+			return wire.Refused("playerJoinPartyReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
+	return b
+}
+
+func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
+	*m = playerLeavePartyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerLeavePartyReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
+	if m.Member != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Member))
+	}
+	return b
+}
+
+func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
+	*m = playerRemoveFromPartyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerRemoveFromPartyReply", tag, i)
+		}
+	}
+	return nil
+}
+
+// troupeCallCommand calls a command through the player's own actor.
+func troupeCallCommand[R any](ctx context.Context, session *client.Client, kind string, method int32, args []byte, parseReply func([]byte, *R) error) (reply R, err error) {
+	wrapped, err := client.Invoke(ctx, session, client.Route{}, 16382, troupeCommandAppendArgs, troupeCommandParseReply, troupeCommandArgs{kind, method, args})
+	if err == nil {
+		err = parseReply(wrapped.Reply, &reply)
+	}
+	return reply, err
+}
+
+// troupeSendCommand sends a one-way command through the player's own actor.
+func troupeSendCommand(session *client.Client, kind string, method int32, args []byte) error {
+	return session.SendRoute(client.Route{}, 16383, troupeCommandAppendArgs(nil, &troupeCommandArgs{kind, method, args}))
+}
+
+type troupeCommandArgs struct {
+	Kind   string `troupe:"1"`
+	Method int32  `troupe:"2"`
+	Args   []byte `troupe:"3"`
+}
+
+type troupeCommandReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+func troupeCommandAppendArgs(b []byte, m *troupeCommandArgs) []byte {
+	if m.Kind != "" {
+		b = wire.PutString(b, 0xa, m.Kind)
+	}
+	if m.Method != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Method))
+	}
+	if len(m.Args) > 0 {
+		b = wire.PutBytes(b, 0x1a, m.Args)
+	}
+	return b
+}
+
+func troupeCommandParseReply(b []byte, m *troupeCommandReply) error {
+	*m = troupeCommandReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("troupeCommandReply 1:Reply", tag, i)
 		}
 	}
 	return nil
@@ -450,14 +734,11 @@ func troupeParseRanking(b []byte, m *Ranking, depth int) error {
 }
 
 func troupeAppendStanding(b []byte, m *Standing, _ int) []byte {
-	if m.Player != "" {
-		b = wire.PutString(b, 0xa, m.Player)
-	}
 	if m.Name != "" {
-		b = wire.PutString(b, 0x12, m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	if m.Points != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Points))
+		b = wire.PutVarint(b, 0x10, uint64(m.Points))
 	}
 	return b
 }
@@ -470,17 +751,15 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 		tag, v, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0xa: // Player
-			m.Player, i = wire.StringAt(b, i)
-		case 0x12: // Name
+		case 0xa: // Name
 			m.Name, i = wire.StringAt(b, i)
-		case 0x18: // Points
+		case 0x10: // Points
 			m.Points = int64(v)
 		default:
-			i = wire.SkipAt(b, i, tag, 3)
+			i = wire.SkipAt(b, i, tag, 2)
 		}
 		if i < 0 {
-			return wire.Refused("Standing 1:Player 2:Name 3:Points", tag, i)
+			return wire.Refused("Standing 1:Name 2:Points", tag, i)
 		}
 	}
 	return nil

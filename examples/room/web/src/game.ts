@@ -31,6 +31,71 @@ function finish<T>(r: BinaryReader, end: number, m: T): T {
   return m;
 }
 
+/** CommandCaller sends the commands of one kind of room through the player's own actor. */
+class CommandCaller {
+  private readonly player: Caller;
+  private readonly kind: string;
+
+  constructor(player: Caller, kind: string) {
+    this.player = player;
+    this.kind = kind;
+  }
+
+  async call(method: number, args: Uint8Array): Promise<Uint8Array> {
+    const bytes = await this.player.call(16382, this.wrap(method, args));
+    const r = new BinaryReader(bytes);
+    let reply: Uint8Array = new Uint8Array(0);
+    while (r.pos < bytes.length) {
+      const [no, type] = r.tag();
+      if (no === 1 && type === 2) reply = r.bytes();
+      else skip(r, no, type, [1]);
+    }
+    return finish(r, bytes.length, reply);
+  }
+
+  send(method: number, args: Uint8Array): void {
+    this.player.send(16383, this.wrap(method, args));
+  }
+
+  private wrap(method: number, args: Uint8Array): Uint8Array {
+    const w = new BinaryWriter().tag(1, 2).string(this.kind).tag(2, 0).int32(method);
+    if (args.length > 0) w.tag(3, 2).bytes(args);
+    return w.finish();
+  }
+}
+
+/** GameClient sends commands to the player's current room, which must be of kind "game". */
+export class GameClient {
+  private readonly caller: CommandCaller;
+
+  constructor(caller: Caller) {
+    this.caller = new CommandCaller(caller, "game");
+  }
+
+  /** Pick chooses a colour for the move with that number. The number prevents a delayed request, such as one from a
+   * phone that has slept, from counting for a later turn. The move is saved before the reply. */
+  async pick(move: number, colour: number): Promise<void> {
+    const reply = await this.caller.call(1, encodeGamePickArgs({ move, colour }));
+    decodeGamePickReply(reply);
+  }
+
+  /** sendPick sends a one-way message. The server sends no reply and no error. */
+  sendPick(move: number, colour: number): void {
+    this.caller.send(1, encodeGamePickArgs({ move, colour }));
+  }
+
+  /** Back ends the computer's moves for a player who has missed turns. */
+  async back(): Promise<void> {
+    const reply = await this.caller.call(2, encodeGameBackArgs({}));
+    decodeGameBackReply(reply);
+  }
+
+  /** sendBack sends a one-way message. The server sends no reply and no error. */
+  sendBack(): void {
+    this.caller.send(2, encodeGameBackArgs({}));
+  }
+}
+
 /** PlayerClient calls actors of kind "player". Without a route, it calls the player's own actor. */
 export class PlayerClient {
   private readonly caller: Caller;
@@ -41,82 +106,113 @@ export class PlayerClient {
     this.route = route;
   }
 
-  /** Back ends the computer's moves for a player who has missed two turns. */
-  async back(): Promise<void> {
-    const reply = await this.caller.call(3, encodePlayerBackArgs({}), this.route);
-    decodePlayerBackReply(reply);
+  /** Play searches for a game, together with the player's party. */
+  async play(): Promise<void> {
+    const reply = await this.caller.call(1, encodePlayerPlayArgs({}), this.route);
+    decodePlayerPlayReply(reply);
   }
 
-  /** sendBack sends a one-way message. The server sends no reply and no error. */
-  sendBack(): void {
-    this.caller.send(3, encodePlayerBackArgs({}), this.route);
+  /** sendPlay sends a one-way message. The server sends no reply and no error. */
+  sendPlay(): void {
+    this.caller.send(1, encodePlayerPlayArgs({}), this.route);
   }
 
-  /** Leave leaves the room. In a running game, the computer takes the seat. */
-  async leave(): Promise<void> {
-    const reply = await this.caller.call(4, encodePlayerLeaveArgs({}), this.route);
-    decodePlayerLeaveReply(reply);
+  /** PlayWithFriends begins a game for only the player's party. */
+  async playWithFriends(): Promise<void> {
+    const reply = await this.caller.call(2, encodePlayerPlayWithFriendsArgs({}), this.route);
+    decodePlayerPlayWithFriendsReply(reply);
   }
 
-  /** sendLeave sends a one-way message. The server sends no reply and no error. */
-  sendLeave(): void {
-    this.caller.send(4, encodePlayerLeaveArgs({}), this.route);
+  /** sendPlayWithFriends sends a one-way message. The server sends no reply and no error. */
+  sendPlayWithFriends(): void {
+    this.caller.send(2, encodePlayerPlayWithFriendsArgs({}), this.route);
   }
 
-  /** Pick chooses a colour for the move with that number. The number prevents a delayed request, such as one from a
-   * phone that has slept, from counting for a later turn. */
-  async pick(move: number, colour: number): Promise<void> {
-    const reply = await this.caller.call(6, encodePlayerPickArgs({ move, colour }), this.route);
-    decodePlayerPickReply(reply);
+  /** Rename sets the name that games, the party and the ranking show. Moderators call it in the console. */
+  async rename(name: string): Promise<void> {
+    const reply = await this.caller.call(3, encodePlayerRenameArgs({ name }), this.route);
+    decodePlayerRenameReply(reply);
   }
 
-  /** sendPick sends a one-way message. The server sends no reply and no error. */
-  sendPick(move: number, colour: number): void {
-    this.caller.send(6, encodePlayerPickArgs({ move, colour }), this.route);
+  /** sendRename sends a one-way message. The server sends no reply and no error. */
+  sendRename(name: string): void {
+    this.caller.send(3, encodePlayerRenameArgs({ name }), this.route);
   }
 
   /** Ranking returns the best players and the player's own place. */
   async ranking(): Promise<Ranking> {
-    const reply = await this.caller.call(8, encodePlayerRankingArgs({}), this.route);
+    const reply = await this.caller.call(4, encodePlayerRankingArgs({}), this.route);
     return decodePlayerRankingReply(reply).r0;
   }
 
   /** sendRanking sends a one-way message. The server sends no reply and no error. */
   sendRanking(): void {
-    this.caller.send(8, encodePlayerRankingArgs({}), this.route);
+    this.caller.send(4, encodePlayerRankingArgs({}), this.route);
   }
 
-  /** Rename gives a player in the ranking another name. Only game masters may call it. */
-  async rename(player: string, name: string): Promise<void> {
-    const reply = await this.caller.call(9, encodePlayerRenameArgs({ player, name }), this.route);
-    decodePlayerRenameReply(reply);
+  /** Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
+   * Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+   * If a match has just been found, Leave fails with matchmaking.ErrMatched. */
+  async leave(): Promise<void> {
+    const reply = await this.caller.call(6, encodePlayerLeaveArgs({}), this.route);
+    decodePlayerLeaveReply(reply);
   }
 
-  /** sendRename sends a one-way message. The server sends no reply and no error. */
-  sendRename(player: string, name: string): void {
-    this.caller.send(9, encodePlayerRenameArgs({ player, name }), this.route);
+  /** sendLeave sends a one-way message. The server sends no reply and no error. */
+  sendLeave(): void {
+    this.caller.send(6, encodePlayerLeaveArgs({}), this.route);
   }
 
-  /** Play searches for a game. While the player's game is running, it fails with matchmaking.ErrMatched. */
-  async play(name: string): Promise<void> {
-    const reply = await this.caller.call(2, encodePlayerPlayArgs({ name }), this.route);
-    decodePlayerPlayReply(reply);
+  /** CreateParty creates a party with the player as its leader, and returns its invitation code. For a
+   * player who is in a party, it returns the code of that party. The code is also in State.Party.
+   * 
+   * CreateParty fails with ErrTooManyAttempts. */
+  async createParty(): Promise<string> {
+    const reply = await this.caller.call(9, encodePlayerCreatePartyArgs({}), this.route);
+    return decodePlayerCreatePartyReply(reply).code;
   }
 
-  /** sendPlay sends a one-way message. The server sends no reply and no error. */
-  sendPlay(name: string): void {
-    this.caller.send(2, encodePlayerPlayArgs({ name }), this.route);
+  /** sendCreateParty sends a one-way message. The server sends no reply and no error. */
+  sendCreateParty(): void {
+    this.caller.send(9, encodePlayerCreatePartyArgs({}), this.route);
   }
 
-  /** Cancel ends the search. If a match came first, it fails with matchmaking.ErrMatched, and the page shows that game. */
-  async cancel(): Promise<void> {
-    const reply = await this.caller.call(11, encodePlayerCancelArgs({}), this.route);
-    decodePlayerCancelReply(reply);
+  /** JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
+   * hyphens in the code do not matter.
+   * 
+   * JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search. */
+  async joinParty(code: string): Promise<void> {
+    const reply = await this.caller.call(10, encodePlayerJoinPartyArgs({ code }), this.route);
+    decodePlayerJoinPartyReply(reply);
   }
 
-  /** sendCancel sends a one-way message. The server sends no reply and no error. */
-  sendCancel(): void {
-    this.caller.send(11, encodePlayerCancelArgs({}), this.route);
+  /** sendJoinParty sends a one-way message. The server sends no reply and no error. */
+  sendJoinParty(code: string): void {
+    this.caller.send(10, encodePlayerJoinPartyArgs({ code }), this.route);
+  }
+
+  /** LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat. */
+  async leaveParty(): Promise<void> {
+    const reply = await this.caller.call(11, encodePlayerLeavePartyArgs({}), this.route);
+    decodePlayerLeavePartyReply(reply);
+  }
+
+  /** sendLeaveParty sends a one-way message. The server sends no reply and no error. */
+  sendLeaveParty(): void {
+    this.caller.send(11, encodePlayerLeavePartyArgs({}), this.route);
+  }
+
+  /** RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+   * 
+   * RemoveFromParty fails with ErrNoParty or ErrNotLeader. */
+  async removeFromParty(member: number): Promise<void> {
+    const reply = await this.caller.call(12, encodePlayerRemoveFromPartyArgs({ member }), this.route);
+    decodePlayerRemoveFromPartyReply(reply);
+  }
+
+  /** sendRemoveFromParty sends a one-way message. The server sends no reply and no error. */
+  sendRemoveFromParty(member: number): void {
+    this.caller.send(12, encodePlayerRemoveFromPartyArgs({ member }), this.route);
   }
 }
 
@@ -172,23 +268,20 @@ export function decodeRanking(bytes: Uint8Array): Ranking {
 }
 
 export interface Standing {
-  player: string;
   name: string;
   points: bigint;
 }
 
 export function newStanding(): Standing {
   return {
-    player: "",
     name: "",
     points: 0n,
   };
 }
 
 function writeStanding(w: BinaryWriter, m: Standing): BinaryWriter {
-  if (m.player.length > 0) w.tag(1, 2).string(m.player);
-  if (m.name.length > 0) w.tag(2, 2).string(m.name);
-  if (m.points !== 0n) w.tag(3, 0).int64(m.points);
+  if (m.name.length > 0) w.tag(1, 2).string(m.name);
+  if (m.points !== 0n) w.tag(2, 0).int64(m.points);
   return w;
 }
 
@@ -197,16 +290,13 @@ function readStanding(r: BinaryReader, end: number, m: Standing): Standing {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
       case 10:
-        m.player = r.string(true);
-        break;
-      case 18:
         m.name = r.string(true);
         break;
-      case 24:
+      case 16:
         m.points = BigInt(r.int64());
         break;
       default:
-        skip(r, no, type, [1, 2, 3]);
+        skip(r, no, type, [1, 2]);
     }
   }
   return finish(r, end, m);
@@ -220,159 +310,51 @@ export function decodeStanding(bytes: Uint8Array): Standing {
   return readStanding(new BinaryReader(bytes), bytes.length, newStanding());
 }
 
-export interface PlayerBackArgs {
-}
-
-function writePlayerBackArgs(w: BinaryWriter, m: PlayerBackArgs): BinaryWriter {
-  void m;
-  return w;
-}
-
-function readPlayerBackArgs(r: BinaryReader, end: number, m: PlayerBackArgs): PlayerBackArgs {
-  while (r.pos < end) {
-    const [no, type] = r.tag();
-    switch (no * 8 + type) {
-      default:
-        skip(r, no, type, []);
-    }
-  }
-  return finish(r, end, m);
-}
-
-export function encodePlayerBackArgs(m: PlayerBackArgs): Uint8Array {
-  return writePlayerBackArgs(new BinaryWriter(), m).finish();
-}
-
-export function decodePlayerBackArgs(bytes: Uint8Array): PlayerBackArgs {
-  return readPlayerBackArgs(new BinaryReader(bytes), bytes.length, {});
-}
-
-export interface PlayerBackReply {
-}
-
-function writePlayerBackReply(w: BinaryWriter, m: PlayerBackReply): BinaryWriter {
-  void m;
-  return w;
-}
-
-function readPlayerBackReply(r: BinaryReader, end: number, m: PlayerBackReply): PlayerBackReply {
-  while (r.pos < end) {
-    const [no, type] = r.tag();
-    switch (no * 8 + type) {
-      default:
-        skip(r, no, type, []);
-    }
-  }
-  return finish(r, end, m);
-}
-
-export function encodePlayerBackReply(m: PlayerBackReply): Uint8Array {
-  return writePlayerBackReply(new BinaryWriter(), m).finish();
-}
-
-export function decodePlayerBackReply(bytes: Uint8Array): PlayerBackReply {
-  return readPlayerBackReply(new BinaryReader(bytes), bytes.length, {});
-}
-
-export interface PlayerLeaveArgs {
-}
-
-function writePlayerLeaveArgs(w: BinaryWriter, m: PlayerLeaveArgs): BinaryWriter {
-  void m;
-  return w;
-}
-
-function readPlayerLeaveArgs(r: BinaryReader, end: number, m: PlayerLeaveArgs): PlayerLeaveArgs {
-  while (r.pos < end) {
-    const [no, type] = r.tag();
-    switch (no * 8 + type) {
-      default:
-        skip(r, no, type, []);
-    }
-  }
-  return finish(r, end, m);
-}
-
-export function encodePlayerLeaveArgs(m: PlayerLeaveArgs): Uint8Array {
-  return writePlayerLeaveArgs(new BinaryWriter(), m).finish();
-}
-
-export function decodePlayerLeaveArgs(bytes: Uint8Array): PlayerLeaveArgs {
-  return readPlayerLeaveArgs(new BinaryReader(bytes), bytes.length, {});
-}
-
-export interface PlayerLeaveReply {
-}
-
-function writePlayerLeaveReply(w: BinaryWriter, m: PlayerLeaveReply): BinaryWriter {
-  void m;
-  return w;
-}
-
-function readPlayerLeaveReply(r: BinaryReader, end: number, m: PlayerLeaveReply): PlayerLeaveReply {
-  while (r.pos < end) {
-    const [no, type] = r.tag();
-    switch (no * 8 + type) {
-      default:
-        skip(r, no, type, []);
-    }
-  }
-  return finish(r, end, m);
-}
-
-export function encodePlayerLeaveReply(m: PlayerLeaveReply): Uint8Array {
-  return writePlayerLeaveReply(new BinaryWriter(), m).finish();
-}
-
-export function decodePlayerLeaveReply(bytes: Uint8Array): PlayerLeaveReply {
-  return readPlayerLeaveReply(new BinaryReader(bytes), bytes.length, {});
-}
-
-export interface PlayerPickArgs {
+export interface GamePickArgs {
   move: number;
   colour: number;
 }
 
-function writePlayerPickArgs(w: BinaryWriter, m: PlayerPickArgs): BinaryWriter {
-  if (m.move !== 0) w.tag(1, 0).int32(m.move);
-  if (m.colour !== 0) w.tag(2, 0).int32(m.colour);
+function writeGamePickArgs(w: BinaryWriter, m: GamePickArgs): BinaryWriter {
+  if (m.move !== 0) w.tag(2, 0).int32(m.move);
+  if (m.colour !== 0) w.tag(3, 0).int32(m.colour);
   return w;
 }
 
-function readPlayerPickArgs(r: BinaryReader, end: number, m: PlayerPickArgs): PlayerPickArgs {
+function readGamePickArgs(r: BinaryReader, end: number, m: GamePickArgs): GamePickArgs {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
-      case 8:
+      case 16:
         m.move = r.int32();
         break;
-      case 16:
+      case 24:
         m.colour = r.int32();
         break;
       default:
-        skip(r, no, type, [1, 2]);
+        skip(r, no, type, [2, 3]);
     }
   }
   return finish(r, end, m);
 }
 
-export function encodePlayerPickArgs(m: PlayerPickArgs): Uint8Array {
-  return writePlayerPickArgs(new BinaryWriter(), m).finish();
+export function encodeGamePickArgs(m: GamePickArgs): Uint8Array {
+  return writeGamePickArgs(new BinaryWriter(), m).finish();
 }
 
-export function decodePlayerPickArgs(bytes: Uint8Array): PlayerPickArgs {
-  return readPlayerPickArgs(new BinaryReader(bytes), bytes.length, { move: 0, colour: 0 });
+export function decodeGamePickArgs(bytes: Uint8Array): GamePickArgs {
+  return readGamePickArgs(new BinaryReader(bytes), bytes.length, { move: 0, colour: 0 });
 }
 
-export interface PlayerPickReply {
+export interface GamePickReply {
 }
 
-function writePlayerPickReply(w: BinaryWriter, m: PlayerPickReply): BinaryWriter {
+function writeGamePickReply(w: BinaryWriter, m: GamePickReply): BinaryWriter {
   void m;
   return w;
 }
 
-function readPlayerPickReply(r: BinaryReader, end: number, m: PlayerPickReply): PlayerPickReply {
+function readGamePickReply(r: BinaryReader, end: number, m: GamePickReply): GamePickReply {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
@@ -383,12 +365,232 @@ function readPlayerPickReply(r: BinaryReader, end: number, m: PlayerPickReply): 
   return finish(r, end, m);
 }
 
-export function encodePlayerPickReply(m: PlayerPickReply): Uint8Array {
-  return writePlayerPickReply(new BinaryWriter(), m).finish();
+export function encodeGamePickReply(m: GamePickReply): Uint8Array {
+  return writeGamePickReply(new BinaryWriter(), m).finish();
 }
 
-export function decodePlayerPickReply(bytes: Uint8Array): PlayerPickReply {
-  return readPlayerPickReply(new BinaryReader(bytes), bytes.length, {});
+export function decodeGamePickReply(bytes: Uint8Array): GamePickReply {
+  return readGamePickReply(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface GameBackArgs {
+}
+
+function writeGameBackArgs(w: BinaryWriter, m: GameBackArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readGameBackArgs(r: BinaryReader, end: number, m: GameBackArgs): GameBackArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeGameBackArgs(m: GameBackArgs): Uint8Array {
+  return writeGameBackArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodeGameBackArgs(bytes: Uint8Array): GameBackArgs {
+  return readGameBackArgs(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface GameBackReply {
+}
+
+function writeGameBackReply(w: BinaryWriter, m: GameBackReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readGameBackReply(r: BinaryReader, end: number, m: GameBackReply): GameBackReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeGameBackReply(m: GameBackReply): Uint8Array {
+  return writeGameBackReply(new BinaryWriter(), m).finish();
+}
+
+export function decodeGameBackReply(bytes: Uint8Array): GameBackReply {
+  return readGameBackReply(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface PlayerPlayArgs {
+}
+
+function writePlayerPlayArgs(w: BinaryWriter, m: PlayerPlayArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerPlayArgs(r: BinaryReader, end: number, m: PlayerPlayArgs): PlayerPlayArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerPlayArgs(m: PlayerPlayArgs): Uint8Array {
+  return writePlayerPlayArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerPlayArgs(bytes: Uint8Array): PlayerPlayArgs {
+  return readPlayerPlayArgs(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface PlayerPlayReply {
+}
+
+function writePlayerPlayReply(w: BinaryWriter, m: PlayerPlayReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerPlayReply(r: BinaryReader, end: number, m: PlayerPlayReply): PlayerPlayReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerPlayReply(m: PlayerPlayReply): Uint8Array {
+  return writePlayerPlayReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerPlayReply(bytes: Uint8Array): PlayerPlayReply {
+  return readPlayerPlayReply(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface PlayerPlayWithFriendsArgs {
+}
+
+function writePlayerPlayWithFriendsArgs(w: BinaryWriter, m: PlayerPlayWithFriendsArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerPlayWithFriendsArgs(r: BinaryReader, end: number, m: PlayerPlayWithFriendsArgs): PlayerPlayWithFriendsArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerPlayWithFriendsArgs(m: PlayerPlayWithFriendsArgs): Uint8Array {
+  return writePlayerPlayWithFriendsArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerPlayWithFriendsArgs(bytes: Uint8Array): PlayerPlayWithFriendsArgs {
+  return readPlayerPlayWithFriendsArgs(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface PlayerPlayWithFriendsReply {
+}
+
+function writePlayerPlayWithFriendsReply(w: BinaryWriter, m: PlayerPlayWithFriendsReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerPlayWithFriendsReply(r: BinaryReader, end: number, m: PlayerPlayWithFriendsReply): PlayerPlayWithFriendsReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerPlayWithFriendsReply(m: PlayerPlayWithFriendsReply): Uint8Array {
+  return writePlayerPlayWithFriendsReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerPlayWithFriendsReply(bytes: Uint8Array): PlayerPlayWithFriendsReply {
+  return readPlayerPlayWithFriendsReply(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface PlayerRenameArgs {
+  name: string;
+}
+
+function writePlayerRenameArgs(w: BinaryWriter, m: PlayerRenameArgs): BinaryWriter {
+  if (m.name.length > 0) w.tag(1, 2).string(m.name);
+  return w;
+}
+
+function readPlayerRenameArgs(r: BinaryReader, end: number, m: PlayerRenameArgs): PlayerRenameArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.name = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerRenameArgs(m: PlayerRenameArgs): Uint8Array {
+  return writePlayerRenameArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerRenameArgs(bytes: Uint8Array): PlayerRenameArgs {
+  return readPlayerRenameArgs(new BinaryReader(bytes), bytes.length, { name: "" });
+}
+
+export interface PlayerRenameReply {
+}
+
+function writePlayerRenameReply(w: BinaryWriter, m: PlayerRenameReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerRenameReply(r: BinaryReader, end: number, m: PlayerRenameReply): PlayerRenameReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerRenameReply(m: PlayerRenameReply): Uint8Array {
+  return writePlayerRenameReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerRenameReply(bytes: Uint8Array): PlayerRenameReply {
+  return readPlayerRenameReply(new BinaryReader(bytes), bytes.length, {});
 }
 
 export interface PlayerRankingArgs {
@@ -452,51 +654,15 @@ export function decodePlayerRankingReply(bytes: Uint8Array): PlayerRankingReply 
   return readPlayerRankingReply(new BinaryReader(bytes), bytes.length, { r0: newRanking() });
 }
 
-export interface PlayerRenameArgs {
-  player: string;
-  name: string;
+export interface PlayerLeaveArgs {
 }
 
-function writePlayerRenameArgs(w: BinaryWriter, m: PlayerRenameArgs): BinaryWriter {
-  if (m.player.length > 0) w.tag(1, 2).string(m.player);
-  if (m.name.length > 0) w.tag(2, 2).string(m.name);
-  return w;
-}
-
-function readPlayerRenameArgs(r: BinaryReader, end: number, m: PlayerRenameArgs): PlayerRenameArgs {
-  while (r.pos < end) {
-    const [no, type] = r.tag();
-    switch (no * 8 + type) {
-      case 10:
-        m.player = r.string(true);
-        break;
-      case 18:
-        m.name = r.string(true);
-        break;
-      default:
-        skip(r, no, type, [1, 2]);
-    }
-  }
-  return finish(r, end, m);
-}
-
-export function encodePlayerRenameArgs(m: PlayerRenameArgs): Uint8Array {
-  return writePlayerRenameArgs(new BinaryWriter(), m).finish();
-}
-
-export function decodePlayerRenameArgs(bytes: Uint8Array): PlayerRenameArgs {
-  return readPlayerRenameArgs(new BinaryReader(bytes), bytes.length, { player: "", name: "" });
-}
-
-export interface PlayerRenameReply {
-}
-
-function writePlayerRenameReply(w: BinaryWriter, m: PlayerRenameReply): BinaryWriter {
+function writePlayerLeaveArgs(w: BinaryWriter, m: PlayerLeaveArgs): BinaryWriter {
   void m;
   return w;
 }
 
-function readPlayerRenameReply(r: BinaryReader, end: number, m: PlayerRenameReply): PlayerRenameReply {
+function readPlayerLeaveArgs(r: BinaryReader, end: number, m: PlayerLeaveArgs): PlayerLeaveArgs {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
@@ -507,29 +673,83 @@ function readPlayerRenameReply(r: BinaryReader, end: number, m: PlayerRenameRepl
   return finish(r, end, m);
 }
 
-export function encodePlayerRenameReply(m: PlayerRenameReply): Uint8Array {
-  return writePlayerRenameReply(new BinaryWriter(), m).finish();
+export function encodePlayerLeaveArgs(m: PlayerLeaveArgs): Uint8Array {
+  return writePlayerLeaveArgs(new BinaryWriter(), m).finish();
 }
 
-export function decodePlayerRenameReply(bytes: Uint8Array): PlayerRenameReply {
-  return readPlayerRenameReply(new BinaryReader(bytes), bytes.length, {});
+export function decodePlayerLeaveArgs(bytes: Uint8Array): PlayerLeaveArgs {
+  return readPlayerLeaveArgs(new BinaryReader(bytes), bytes.length, {});
 }
 
-export interface PlayerPlayArgs {
-  name: string;
+export interface PlayerLeaveReply {
 }
 
-function writePlayerPlayArgs(w: BinaryWriter, m: PlayerPlayArgs): BinaryWriter {
-  if (m.name.length > 0) w.tag(1, 2).string(m.name);
+function writePlayerLeaveReply(w: BinaryWriter, m: PlayerLeaveReply): BinaryWriter {
+  void m;
   return w;
 }
 
-function readPlayerPlayArgs(r: BinaryReader, end: number, m: PlayerPlayArgs): PlayerPlayArgs {
+function readPlayerLeaveReply(r: BinaryReader, end: number, m: PlayerLeaveReply): PlayerLeaveReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerLeaveReply(m: PlayerLeaveReply): Uint8Array {
+  return writePlayerLeaveReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerLeaveReply(bytes: Uint8Array): PlayerLeaveReply {
+  return readPlayerLeaveReply(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface PlayerCreatePartyArgs {
+}
+
+function writePlayerCreatePartyArgs(w: BinaryWriter, m: PlayerCreatePartyArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerCreatePartyArgs(r: BinaryReader, end: number, m: PlayerCreatePartyArgs): PlayerCreatePartyArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerCreatePartyArgs(m: PlayerCreatePartyArgs): Uint8Array {
+  return writePlayerCreatePartyArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerCreatePartyArgs(bytes: Uint8Array): PlayerCreatePartyArgs {
+  return readPlayerCreatePartyArgs(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface PlayerCreatePartyReply {
+  code: string;
+}
+
+function writePlayerCreatePartyReply(w: BinaryWriter, m: PlayerCreatePartyReply): BinaryWriter {
+  if (m.code.length > 0) w.tag(1, 2).string(m.code);
+  return w;
+}
+
+function readPlayerCreatePartyReply(r: BinaryReader, end: number, m: PlayerCreatePartyReply): PlayerCreatePartyReply {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
       case 10:
-        m.name = r.string(true);
+        m.code = r.string(true);
         break;
       default:
         skip(r, no, type, [1]);
@@ -538,23 +758,54 @@ function readPlayerPlayArgs(r: BinaryReader, end: number, m: PlayerPlayArgs): Pl
   return finish(r, end, m);
 }
 
-export function encodePlayerPlayArgs(m: PlayerPlayArgs): Uint8Array {
-  return writePlayerPlayArgs(new BinaryWriter(), m).finish();
+export function encodePlayerCreatePartyReply(m: PlayerCreatePartyReply): Uint8Array {
+  return writePlayerCreatePartyReply(new BinaryWriter(), m).finish();
 }
 
-export function decodePlayerPlayArgs(bytes: Uint8Array): PlayerPlayArgs {
-  return readPlayerPlayArgs(new BinaryReader(bytes), bytes.length, { name: "" });
+export function decodePlayerCreatePartyReply(bytes: Uint8Array): PlayerCreatePartyReply {
+  return readPlayerCreatePartyReply(new BinaryReader(bytes), bytes.length, { code: "" });
 }
 
-export interface PlayerPlayReply {
+export interface PlayerJoinPartyArgs {
+  code: string;
 }
 
-function writePlayerPlayReply(w: BinaryWriter, m: PlayerPlayReply): BinaryWriter {
+function writePlayerJoinPartyArgs(w: BinaryWriter, m: PlayerJoinPartyArgs): BinaryWriter {
+  if (m.code.length > 0) w.tag(1, 2).string(m.code);
+  return w;
+}
+
+function readPlayerJoinPartyArgs(r: BinaryReader, end: number, m: PlayerJoinPartyArgs): PlayerJoinPartyArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.code = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerJoinPartyArgs(m: PlayerJoinPartyArgs): Uint8Array {
+  return writePlayerJoinPartyArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerJoinPartyArgs(bytes: Uint8Array): PlayerJoinPartyArgs {
+  return readPlayerJoinPartyArgs(new BinaryReader(bytes), bytes.length, { code: "" });
+}
+
+export interface PlayerJoinPartyReply {
+}
+
+function writePlayerJoinPartyReply(w: BinaryWriter, m: PlayerJoinPartyReply): BinaryWriter {
   void m;
   return w;
 }
 
-function readPlayerPlayReply(r: BinaryReader, end: number, m: PlayerPlayReply): PlayerPlayReply {
+function readPlayerJoinPartyReply(r: BinaryReader, end: number, m: PlayerJoinPartyReply): PlayerJoinPartyReply {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
@@ -565,23 +816,23 @@ function readPlayerPlayReply(r: BinaryReader, end: number, m: PlayerPlayReply): 
   return finish(r, end, m);
 }
 
-export function encodePlayerPlayReply(m: PlayerPlayReply): Uint8Array {
-  return writePlayerPlayReply(new BinaryWriter(), m).finish();
+export function encodePlayerJoinPartyReply(m: PlayerJoinPartyReply): Uint8Array {
+  return writePlayerJoinPartyReply(new BinaryWriter(), m).finish();
 }
 
-export function decodePlayerPlayReply(bytes: Uint8Array): PlayerPlayReply {
-  return readPlayerPlayReply(new BinaryReader(bytes), bytes.length, {});
+export function decodePlayerJoinPartyReply(bytes: Uint8Array): PlayerJoinPartyReply {
+  return readPlayerJoinPartyReply(new BinaryReader(bytes), bytes.length, {});
 }
 
-export interface PlayerCancelArgs {
+export interface PlayerLeavePartyArgs {
 }
 
-function writePlayerCancelArgs(w: BinaryWriter, m: PlayerCancelArgs): BinaryWriter {
+function writePlayerLeavePartyArgs(w: BinaryWriter, m: PlayerLeavePartyArgs): BinaryWriter {
   void m;
   return w;
 }
 
-function readPlayerCancelArgs(r: BinaryReader, end: number, m: PlayerCancelArgs): PlayerCancelArgs {
+function readPlayerLeavePartyArgs(r: BinaryReader, end: number, m: PlayerLeavePartyArgs): PlayerLeavePartyArgs {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
@@ -592,23 +843,23 @@ function readPlayerCancelArgs(r: BinaryReader, end: number, m: PlayerCancelArgs)
   return finish(r, end, m);
 }
 
-export function encodePlayerCancelArgs(m: PlayerCancelArgs): Uint8Array {
-  return writePlayerCancelArgs(new BinaryWriter(), m).finish();
+export function encodePlayerLeavePartyArgs(m: PlayerLeavePartyArgs): Uint8Array {
+  return writePlayerLeavePartyArgs(new BinaryWriter(), m).finish();
 }
 
-export function decodePlayerCancelArgs(bytes: Uint8Array): PlayerCancelArgs {
-  return readPlayerCancelArgs(new BinaryReader(bytes), bytes.length, {});
+export function decodePlayerLeavePartyArgs(bytes: Uint8Array): PlayerLeavePartyArgs {
+  return readPlayerLeavePartyArgs(new BinaryReader(bytes), bytes.length, {});
 }
 
-export interface PlayerCancelReply {
+export interface PlayerLeavePartyReply {
 }
 
-function writePlayerCancelReply(w: BinaryWriter, m: PlayerCancelReply): BinaryWriter {
+function writePlayerLeavePartyReply(w: BinaryWriter, m: PlayerLeavePartyReply): BinaryWriter {
   void m;
   return w;
 }
 
-function readPlayerCancelReply(r: BinaryReader, end: number, m: PlayerCancelReply): PlayerCancelReply {
+function readPlayerLeavePartyReply(r: BinaryReader, end: number, m: PlayerLeavePartyReply): PlayerLeavePartyReply {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
@@ -619,52 +870,143 @@ function readPlayerCancelReply(r: BinaryReader, end: number, m: PlayerCancelRepl
   return finish(r, end, m);
 }
 
-export function encodePlayerCancelReply(m: PlayerCancelReply): Uint8Array {
-  return writePlayerCancelReply(new BinaryWriter(), m).finish();
+export function encodePlayerLeavePartyReply(m: PlayerLeavePartyReply): Uint8Array {
+  return writePlayerLeavePartyReply(new BinaryWriter(), m).finish();
 }
 
-export function decodePlayerCancelReply(bytes: Uint8Array): PlayerCancelReply {
-  return readPlayerCancelReply(new BinaryReader(bytes), bytes.length, {});
+export function decodePlayerLeavePartyReply(bytes: Uint8Array): PlayerLeavePartyReply {
+  return readPlayerLeavePartyReply(new BinaryReader(bytes), bytes.length, {});
 }
 
-/** PlayerData is the persistent state of a player. The player's own page receives the fields tagged live. */
-export interface PlayerDataState {
-  readonly name: string;
-  readonly points: bigint;
-  readonly games: number;
-  readonly waiting: boolean;
-  readonly room: string;
-  readonly seat: number;
+export interface PlayerRemoveFromPartyArgs {
+  member: number;
 }
 
-/** PlayerDataView holds the synchronized state of one PlayerData. Pass it to Views. */
-export class PlayerDataView extends View<PlayerDataState> {
-  constructor() {
-    super(1, { struct: [[1, "name", "string"], [2, "points", "int64"], [3, "games", "int"], [4, "waiting", "bool"], [5, "room", "string"], [6, "seat", "int"]] });
+function writePlayerRemoveFromPartyArgs(w: BinaryWriter, m: PlayerRemoveFromPartyArgs): BinaryWriter {
+  if (m.member !== 0) w.tag(1, 0).int32(m.member);
+  return w;
+}
+
+function readPlayerRemoveFromPartyArgs(r: BinaryReader, end: number, m: PlayerRemoveFromPartyArgs): PlayerRemoveFromPartyArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 8:
+        m.member = r.int32();
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
   }
+  return finish(r, end, m);
 }
 
-/** RoomData is the persistent state of a game. The pages of its players receive the fields tagged live. */
-export interface RoomDataState {
+export function encodePlayerRemoveFromPartyArgs(m: PlayerRemoveFromPartyArgs): Uint8Array {
+  return writePlayerRemoveFromPartyArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerRemoveFromPartyArgs(bytes: Uint8Array): PlayerRemoveFromPartyArgs {
+  return readPlayerRemoveFromPartyArgs(new BinaryReader(bytes), bytes.length, { member: 0 });
+}
+
+export interface PlayerRemoveFromPartyReply {
+}
+
+function writePlayerRemoveFromPartyReply(w: BinaryWriter, m: PlayerRemoveFromPartyReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerRemoveFromPartyReply(r: BinaryReader, end: number, m: PlayerRemoveFromPartyReply): PlayerRemoveFromPartyReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerRemoveFromPartyReply(m: PlayerRemoveFromPartyReply): Uint8Array {
+  return writePlayerRemoveFromPartyReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerRemoveFromPartyReply(bytes: Uint8Array): PlayerRemoveFromPartyReply {
+  return readPlayerRemoveFromPartyReply(new BinaryReader(bytes), bytes.length, {});
+}
+
+/** GameData is the persistent state of a game. The pages of its players receive the fields tagged live. */
+export interface GameDataState {
+  readonly room: {
+    readonly members: ReadonlyArray<{
+      readonly name: string;
+      readonly status: number;
+    }>;
+    readonly mode: string;
+    readonly over: boolean;
+    readonly aborted: boolean;
+    readonly deadline: Date | undefined;
+    readonly key: string;
+  };
   readonly board: {
     readonly colours: Uint8Array;
     readonly owners: Uint8Array;
   };
-  readonly seats: ReadonlyArray<{
-    readonly name: string;
+  readonly sides: ReadonlyArray<{
     readonly fields: number;
     readonly points: number;
     readonly missed: number;
   }>;
   readonly turn: number;
   readonly moves: number;
-  readonly over: boolean;
-  readonly left: number;
 }
 
-/** RoomDataView holds the synchronized state of one RoomData. Pass it to Views. */
-export class RoomDataView extends View<RoomDataState> {
+/** GameDataView holds the synchronized state of one GameData. Pass it to Views. */
+export class GameDataView extends View<GameDataState> {
   constructor() {
-    super(2, { struct: [[1, "board", { struct: [[1, "colours", "bytes"], [2, "owners", "bytes"]] }], [2, "seats", { list: { struct: [[1, "name", "string"], [2, "fields", "int"], [3, "points", "int"], [4, "missed", "int"]] }, length: 0 }], [3, "turn", "int"], [4, "moves", "int"], [5, "over", "bool"], [6, "left", "int"]] });
+    super(2, { struct: [[1, "room", { struct: [[1, "members", { list: { struct: [[1, "name", "string"], [2, "status", "int"]] }, length: 0 }], [2, "mode", "string"], [3, "over", "bool"], [4, "aborted", "bool"], [5, "deadline", "time"], [6, "key", "string"]] }], [2, "board", { struct: [[1, "colours", "bytes"], [2, "owners", "bytes"]] }], [3, "sides", { list: { struct: [[1, "fields", "int"], [2, "points", "int"], [3, "missed", "int"]] }, length: 0 }], [4, "turn", "int"], [5, "moves", "int"]] });
   }
 }
+
+/** PlayerData is the persistent state of a player. The player's own page receives it. */
+export interface PlayerDataState {
+  readonly at: {
+    readonly searching: boolean;
+    readonly expired: boolean;
+    readonly kind: string;
+    readonly room: string;
+    readonly seat: number;
+    readonly playing: boolean;
+    readonly party: {
+      readonly code: string;
+      readonly members: ReadonlyArray<{
+        readonly id: number;
+        readonly name: string;
+        readonly self: boolean;
+        readonly present: boolean;
+        readonly busy: boolean;
+      }>;
+    };
+  };
+  readonly name: string;
+  readonly points: bigint;
+  readonly games: number;
+}
+
+/** PlayerDataView holds the synchronized state of one PlayerData. Pass it to Views. */
+export class PlayerDataView extends View<PlayerDataState> {
+  constructor() {
+    super(1, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }]] }], [2, "name", "string"], [3, "points", "int64"], [4, "games", "int"]] });
+  }
+}
+
+export const Seat = {
+  Spectator: -1,
+} as const;
+
+export const Status = {
+  Absent: 0,
+  Present: 1,
+  Gone: 2,
+} as const;

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// The game in a real browser: two players find each other, one of them on a phone that loses
-// its network in the middle of a turn; the server is killed and comes back; the second tab of a
-// player takes over.
+// The game in a real browser: two players, one of them on a phone, play through a reload, a lost
+// network, a deploy, a crash and a takeover by a second tab. They then play again by an invitation code.
 //
 //   node test/browser.mjs
 //
@@ -23,7 +22,7 @@ const { SHOTS: shots, CHROMIUM: executablePath = "/usr/bin/chromium" } = process
 const dir = mkdtempSync(join(tmpdir(), "room-")), program = join(dir, "room");
 execFileSync("go", ["build", "-ldflags=-s -w", "-o", program, "."], { cwd: fileURLToPath(new URL("../..", import.meta.url)), stdio: "inherit" });
 
-let game, gamePort, master;
+let game, gamePort, adminURL;
 
 function cleanUp() {
   game?.removeAllListeners("exit");
@@ -38,23 +37,23 @@ process.on("SIGINT", () => {
 
 /** serve starts the game on a new port. */
 async function serve() {
-  game = spawn(program, ["-http", "127.0.0.1:0", "-admin", "off", "-db", join(dir, "room.db")], { stdio: ["ignore", "pipe", "inherit"] });
+  game = spawn(program, ["-http", "127.0.0.1:0", "-admin", "127.0.0.1:0"], { cwd: dir, stdio: ["ignore", "pipe", "inherit"] });
   gamePort = await new Promise((resolve, reject) => {
     let text = "";
     game.stdout.on("data", (chunk) => {
       text += chunk;
-      master = text.match(/#master=\w+/)?.[0];
-      if (master) resolve(Number(text.match(/http:\/\/[\d.]+:(\d+)/)[1]));
+      adminURL = text.match(/http:\S+\/admin\//)?.[0];
+      if (text.includes("Database:")) resolve(Number(text.match(/HTTP: +http:\/\/[\d.]+:(\d+)/)[1]));
     });
     game.on("exit", (code) => reject(new Error(`the game ended: ${code} ${text}`)));
   });
 }
 
-/** kill ends the game without a shutdown, and waits until the process has exited. */
-async function kill() {
+/** stop sends a signal to the game, and waits until the process has exited. */
+async function stop(signal) {
   gamePort = undefined;
   game.removeAllListeners("exit");
-  game.kill("SIGKILL");
+  game.kill(signal);
   await once(game, "exit");
 }
 
@@ -103,7 +102,8 @@ async function step(name, fn) {
   console.log(`ok  ${name}  (${Date.now() - begin} ms)`);
 }
 
-const shot = async (page, name) => { if (shots) { await page.waitForTimeout(900); await page.screenshot({ path: join(shots, `room-${name}.png`) }); } };
+const shot = async (page, name) => { if (shots) { await page.waitForTimeout(900); await page.screenshot({ path: join(shots, `spill-${name}.png`) }); } };
+const texts = (page, selector) => page.$$eval(selector, (all) => all.map((e) => e.textContent));
 const fields = (page) => page.$$eval("#seats b", (all) => all.map((b) => Number(b.textContent)));
 
 /** agreedFields waits until both pages show the same number of fields for each seat, and returns those numbers. */
@@ -131,62 +131,93 @@ async function move(page, well = true) {
   assert.equal(enabled, 0, "a click disables the colours");
 }
 
+const titled = (page, text) => page.waitForSelector(`${card}:text-is("${text}")`);
+
+/** both takes a screenshot of a screen on the desktop and on the phone. */
+const both = (name, onDesktop, onPhone) => Promise.all([shot(onDesktop, name), shot(onPhone, `${name}-phone`)]);
+
+async function post(url, body) {
+  const answer = await fetch(url, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) });
+  const text = await answer.text();
+  assert.ok(answer.ok, text);
+  return JSON.parse(text);
+}
+
+/** abort aborts the game of a page's player, as an operator does in the console. */
+async function abort(page) {
+  const token = await page.evaluate(() => localStorage.getItem(`spill troupe.account ${location.href}`));
+  const { account } = await post(`${page.url()}account/info`, { token });
+  await post(`${adminURL}api/call`, { ref: `player/${account.characters[0].player}`, method: "AbortRoom", why: "a test" });
+}
+
 async function run(browser) {
   await serve();
   const mobile = new Network(), url = await new Network().listen();
   const ann = await open(browser, url, desktop), bob = await open(browser, await mobile.listen(), phone);
   await step("find each other", async () => {
-    await shot(ann, "home");
-    await shot(bob, "home-phone");
+    await both("home", ann, bob);
     await ann.fill("#name", "Ann");
     await bob.fill("#name", "<b>小明</b>");
     // The matchmaker waits 10 s for the second player. A tap waits for several frames, so it comes first.
-    await bob.tap("#card button");
+    await bob.tap("#card > button");
     await ann.press("#name", "Enter");
     for (const page of [ann, bob]) await page.waitForSelector("#starts");
-    await shot(ann, "waiting");
-    await shot(bob, "waiting-phone");
+    await both("waiting", ann, bob);
     for (const page of [ann, bob]) await page.waitForSelector(".playing");
-    assert.deepEqual((await ann.$$eval("#seats .name", (all) => all.map((e) => e.textContent))).sort(), ["<b>小明</b>", "You"]);
+    await ann.waitForSelector("#seats .absent", { state: "detached" });
+    assert.deepEqual((await texts(ann, "#seats .name")).sort(), ["<b>小明</b>", "You"]);
   });
 
   await step("both see each move", async () => {
-    for (let i = 0; i < 5; i++) await Promise.all([move(ann), move(bob)]);
+    for (let i = 0; i < 4; i++) await Promise.all([move(ann), move(bob)]);
     const here = await agreedFields(ann, bob);
     assert.ok(here[0] > 1 && here[1] > 1, String(here));
     const shapes = await ann.$$eval("#colours button", (all) => all.map((b) => getComputedStyle(b, "::before").clipPath));
     assert.equal(new Set(shapes).size, shapes.length, "each colour has its own shape");
-    await shot(ann, "game");
-    await shot(bob, "game-phone");
+    await ann.waitForFunction(() => { // the clock of the turn runs
+      const left = parseFloat(document.querySelector(".turn .left").style.width);
+      return left > 0 && left < 98;
+    });
+    await both("game", ann, bob);
+  });
+
+  await step("a reload", async () => {
+    await bob.reload();
+    await bob.waitForSelector(".playing");
+    await agreedFields(ann, bob);
+    await Promise.all([move(ann), move(bob)]);
   });
 
   await step("a phone without a network", async () => {
     mobile.disconnect();
     await bob.waitForSelector("#trouble:not([hidden])");
+    await ann.waitForSelector("#seats .absent");
+    await both("offline", ann, bob);
     mobile.online = true;
     await bob.waitForSelector("#trouble", { state: "hidden" });
     await Promise.all([move(ann), move(bob)]);
   });
 
-  await step("the server is killed and comes back", async () => {
-    const before = await fields(ann);
-    await kill();
-    await ann.waitForSelector("#trouble:not([hidden])");
-    await shot(ann, "trouble");
-    await serve();
-    await ann.waitForSelector("#trouble", { state: "hidden" });
-    await Promise.all([move(ann), move(bob)]);
-    const after = await fields(ann);
-    assert.ok(after[0] + after[1] >= before[0] + before[1], `${before} ${after}`);
-  });
+  for (const [name, signal] of [["a deploy", "SIGTERM"], ["a crash", "SIGKILL"]]) {
+    await step(name, async () => {
+      const before = await agreedFields(ann, bob);
+      await stop(signal);
+      for (const page of [ann, bob]) await page.waitForSelector("#trouble:not([hidden])");
+      await serve();
+      for (const page of [ann, bob]) await page.waitForSelector("#trouble", { state: "hidden" });
+      await Promise.all([move(ann), move(bob)]);
+      const after = await agreedFields(ann, bob);
+      assert.ok(after[0] >= before[0] && after[1] >= before[1], `${before} ${after}`);
+    });
+  }
 
   let second;
   await step("the second tab of a player takes over", async () => {
     second = await ann.context().newPage();
     await second.goto(url);
     await second.waitForSelector(".playing");
-    await ann.waitForFunction(() => document.querySelector("#card:not([hidden]) h2")?.textContent === "You play in another window");
-    await shot(ann, "second");
+    await titled(ann, "You play in another window");
+    await shot(ann, "second-tab");
   });
 
   await step("play to the end", async () => {
@@ -194,19 +225,69 @@ async function run(browser) {
     while (!await over(second) || !await over(bob)) {
       await Promise.all([second, bob].map(async (page) => { if (!await over(page)) await move(page, page === bob); })); // a draw has no points
     }
-    await shot(second, "over");
-    await shot(bob, "over-phone");
     await second.waitForSelector("#side li");
+    await both("over", second, bob);
+    for (const page of [second, bob]) await page.click("#card nav button");
   });
 
-  await step("in Chinese, by a game master", async () => {
-    const page = await open(browser, url + "/" + master, { ...desktop, locale: "zh-CN" });
-    assert.equal(await page.textContent("h1"), "漫色");
-    page.on("dialog", (d) => d.accept("小红"));
-    await page.click("#side li button");
-    await page.waitForFunction(() => document.querySelector("#side li .name").textContent === "小红");
-    await shot(page, "chinese");
-    assert.deepEqual(page.problems, []);
+  await step("friends gather by a code", async () => {
+    await second.click("text=Invite friends");
+    const code = await second.textContent("#invitation");
+    await bob.tap("text=Enter a code");
+    await bob.fill("#code", "22222-22222");
+    await bob.press("#code", "Enter");
+    await bob.waitForSelector('#problem:text-is("No group has this code.")');
+
+    const [cid] = await Promise.all([second.context().waitForEvent("page"), second.click("text=Second player in this browser")]);
+    await cid.click("text=Enter a code");
+    await cid.fill("#name", "Cid");
+    await both("join", cid, bob);
+    for (const page of [bob, cid]) {
+      await page.fill("#code", code.toLowerCase());
+      await page.press("#code", "Enter");
+      await page.waitForSelector("#invitation");
+    }
+    await second.waitForSelector("#members li:nth-child(3)");
+    assert.deepEqual(await texts(second, "#members .name"), ["Ann", "<b>小明</b>", "Cid"]);
+    await both("party", second, bob);
+    await second.click("#members li:nth-child(3) button");
+    await cid.waitForSelector("#name");
+    await cid.close();
+    await bob.tap("#card > button");
+    for (const page of [second, bob]) await page.waitForSelector(".playing");
+    assert.equal((await fields(bob)).length, 2);
+  });
+
+  await step("an operator aborts the game", async () => {
+    await abort(second);
+    for (const page of [second, bob]) await titled(page, "The game was stopped");
+    await both("aborted", second, bob);
+  });
+
+  await step("the computer replaces a player who gives up", async () => {
+    await second.click("#card > button");
+    await bob.tap("#leave");
+    await bob.waitForSelector("#invitation");
+    await second.waitForSelector('#seats .name:text-is("Computer")');
+  });
+
+  await step("in Chinese", async () => {
+    const [large, small] = await Promise.all([desktop, phone].map((size) => open(browser, url, { ...size, locale: "zh-CN" })));
+    assert.equal(await large.textContent("h1"), "漫色");
+    await large.waitForSelector("#side li");
+    await both("chinese", large, small);
+    assert.deepEqual(large.problems, []);
+  });
+
+  await step("a new database", async () => {
+    await stop("SIGKILL");
+    rmSync(join(dir, "data"), { recursive: true });
+    await serve();
+    await Promise.all([second.reload(), bob.reload()]);
+    for (const page of [second, bob]) await page.waitForSelector("text=Play as a new guest");
+    await both("refused", second, bob);
+    await bob.tap("#card > button");
+    await bob.waitForSelector("#name");
   });
   for (const page of [ann, bob]) assert.deepEqual(page.problems, []);
 }

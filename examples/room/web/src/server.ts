@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: MIT
+
+// The connection to the server, and the state that it synchronizes.
+
+import { Account, Client, Views } from "@troupe/client";
+import { GameClient, GameDataView, PlayerClient, PlayerDataView, Status } from "./game.js";
+import { words } from "./words.js";
+
+// State synchronization updates these views when the server changes a field. The page does not poll them.
+export const playerView = new PlayerDataView(), gameView = new GameDataView();
+const views = new Views(playerView, gameView);
+
+/** ?as=2 selects a second account in the same browser. */
+export const as = new URLSearchParams(location.search).get("as") ?? "";
+
+/** The first login creates a guest. */
+export const account = new Account({
+  storage: {
+    getItem: (key) => localStorage.getItem(`spill${as} ${key}`),
+    setItem: (key, value) => localStorage.setItem(`spill${as} ${key}`, value),
+  },
+});
+
+/** The state is "refused" if the client has ended without a session, for example after the deletion of the database. */
+export const connection: { state: "online" | "offline" | "ended" | "refused"; onChange?: () => void } = { state: "online" };
+let hadSession = false;
+
+export const client = new Client({
+  login: account.login,
+  onPush: (push) => { views.take(push); },
+  onState: ({ state }) => {
+    hadSession ||= state === "connected";
+    if (state === "ended") connection.state = hadSession ? "ended" : "refused";
+    else connection.state = state === "disconnected" ? "offline" : "online";
+    connection.onChange?.();
+  },
+});
+
+export const player = new PlayerClient(client), game = new GameClient(client);
+
+/** inGame reports whether the page has a game to show, running or over. The two views arrive separately. */
+export const inGame = (): boolean => gameView.shown && gameView.state.room.key === playerView.state.at.room;
+
+/** isComputer reports whether a side has no player, or its player has left. */
+export const isComputer = (side: number): boolean => (gameView.state.room.members[side]?.status ?? Status.Gone) === Status.Gone;
+
+export function nameOf(side: number): string {
+  if (side === playerView.state.at.seat) return words.you;
+  return isComputer(side) ? words.computer : gameView.state.room.members[side]!.name || words.guest;
+}
