@@ -162,7 +162,7 @@ func TestAtomicKeepsAllChangesIfTheOutcomeIsUnknown(t *testing.T) {
 		require.ErrorContains(t, err, "unknown")
 		require.ErrorIs(t, next, troupe.ErrNotCommitted, "during the outage")
 		w.onSave(nil)
-		w.recovery = time.Minute
+		w.recovery = 15 * time.Second
 		w.requireGold(3)
 	})
 }
@@ -239,7 +239,7 @@ func TestAtomicDurableHandlerTakesEffectOnce(t *testing.T) {
 			return nil
 		})))
 		require.NoError(t, w.runAtomic(1, func(_ context.Context, a *Account) error { return AccountOf(a, 0).DurableDeliver(script) }))
-		time.Sleep(time.Minute)
+		time.Sleep(15 * time.Second)
 		require.EqualValues(t, 3, attempts.Load())
 		w.requireGold(5)
 	})
