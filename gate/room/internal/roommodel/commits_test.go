@@ -18,6 +18,11 @@ func (l *ledger) committed(group orm.Group) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, w := range group {
+		if w.Table.Name == "troupe_room" {
+			l.records[w.Key] = string(w.Data)
+		}
+	}
+	for _, w := range group {
 		kind, key, _ := strings.Cut(w.Key, "/")
 		switch w.Table.Name {
 		case "state":
@@ -29,8 +34,6 @@ func (l *ledger) committed(group orm.Group) {
 			if err == nil {
 				l.savedPlayer(id, decode[PlayerData](l, w.Data))
 			}
-		case "troupe_room":
-			l.records[w.Key] = string(w.Data)
 		}
 	}
 }
@@ -54,7 +57,9 @@ func (l *ledger) savedRoom(ref troupe.Ref, next *State) {
 	case next == nil && last != nil && !h.deleted:
 		h.deleted = true
 		l.log("%v is deleted", ref)
-		if !last.Finished {
+		// After an outage, one commit can have both the end of a room and the deletion of its state.
+		finishesNow := strings.Contains(l.records[ref.Kind+"/@"+ref.Name], `"Finished":true`)
+		if !last.Finished && !finishesNow {
 			l.violate("RM3: %v is deleted before its end", ref)
 		}
 	case next == nil:

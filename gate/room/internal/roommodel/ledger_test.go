@@ -129,7 +129,7 @@ func (l *ledger) text() (text string) {
 
 // seats reports whether a player is still in the game, in the room's saved state.
 func (h *roomHistory) seats(player int64) bool {
-	running := h.saved != nil && !h.saved.Finished
+	running := h.saved != nil && !h.saved.Finished && !h.deleted
 	return running && slices.ContainsFunc(h.saved.Seats, func(s SeatState) bool { return s.Player == player && !s.Gone })
 }
 
