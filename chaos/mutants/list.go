@@ -156,7 +156,7 @@ var extra = []mutant{
 		{"gate/room/player.go", "p.eraseFromRooms(ctx), ", ""},
 	}, check: rooms()},
 	{name: "room-outage-counts", layer: "L2", edits: []edit{
-		{"gate/room/outages.go", "return c.outages.end(start, length)", "return start.Add(length)"},
+		{"gate/room/outages.go", "for _, o := range list {", "for _, o := range list[:0] {"},
 	}, check: rooms()},
 	{name: "room-not-woken", layer: "L2", edits: []edit{
 		{"gate/room/watchdog.go", "range page.Items {", "range page.Items[:0] {"},
