@@ -144,7 +144,7 @@ var extra = []mutant{
 		{"gate/room/room_open.go", "if !r.record.Data.Opened.IsZero() {", "if r.record.Data.exists() && !r.record.Data.ended() {"},
 	}, check: rooms()},
 	{name: "room-second-seat", layer: "L2", edits: []edit{
-		{"gate/room/player_seat.go", "case repeated, matched && offered:", "case repeated, matched && offered, !matched:"},
+		{"gate/room/player_seat.go", "case repeated, e.Matched && offered:", "case repeated, e.Matched && offered, !e.Matched:"},
 	}, check: rooms()},
 	{name: "room-result-before-save", layer: "L2", edits: []edit{
 		{"gate/room/room_results.go", "err := r.save(ctx)", "err := ctx.Err()"},

@@ -59,7 +59,7 @@ func entriesOf(players []troupe.Ref) []entry {
 // turn, so the room cannot call it.
 type host interface {
 	Ref() troupe.Ref
-	reserve(ctx context.Context, room troupe.Ref, matched bool) (entry, error)
+	reserve(ctx context.Context, e Entry) (entry, error)
 	checkSeat(ctx context.Context) error
 }
 
@@ -72,7 +72,7 @@ func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) e
 	reserved := false
 	for i, e := range m.Entries {
 		if isPlayer && e.Player == self.Ref() {
-			m.Entries[i], err = self.reserve(ctx, room, false)
+			m.Entries[i], err = self.reserve(ctx, Entry{Room: room, Mode: m.Mode})
 			reserved = true
 		}
 	}

@@ -21,12 +21,24 @@ type Options[T, R any] struct {
 	Name func() string
 	// Ticket returns what the matchmaking rule and Rules.Open know about the player.
 	Ticket func() T
+	// Enter is called before the player gets a seat, for example to charge an entry fee. It is all or
+	// nothing, and is saved together with the seat. After an error, the room does not open, and the
+	// player's search ends. After nil, exactly one Result follows: an aborted one if the room does not open.
+	Enter func(ctx context.Context, e Entry) error
 	// Result applies the result of a room to the player's documents, exactly once. It is all or nothing,
 	// like a handler with //troupe:atomic. After an error or a panic, its changes are rolled back, the
 	// seat is free, and the room repeats the result for a week. Its calls to other actors must be idempotent.
 	Result func(ctx context.Context, result Result[R]) error
 	// View has further options for the synchronization of Doc, such as live.On.
 	View []live.Option
+}
+
+// Entry describes the room in which a player is about to get a seat.
+type Entry struct {
+	Room troupe.Ref
+	// Mode and Matched are those of the Opening.
+	Mode    string
+	Matched bool
 }
 
 // Result is what a player gets from a room.
@@ -260,7 +272,7 @@ func (p *Player[D, T, R]) handle(ctx context.Context, m message) (*message, erro
 		if m.Party != "" && m.Party != p.state.Party.Code {
 			return nil, p.denyParty(m.Party)
 		}
-		e, err := p.reserve(ctx, m.From, m.Matched)
+		e, err := p.reserve(ctx, Entry{Room: m.From, Mode: m.Mode, Matched: m.Matched})
 		return &message{Entries: []entry{e}}, err
 	case opSeated:
 		if current {

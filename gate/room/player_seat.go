@@ -70,16 +70,16 @@ func (p *Player[D, T, R]) setRoom(room troupe.Ref) {
 }
 
 // reserve saves a pass for a room that is about to open. A repetition returns the same pass.
-func (p *Player[D, T, R]) reserve(ctx context.Context, room troupe.Ref, matched bool) (entry, error) {
+func (p *Player[D, T, R]) reserve(ctx context.Context, e Entry) (entry, error) {
 	if p.state == nil {
 		return entry{}, errPlayerNotStarted
 	}
 	s := &p.state.Stored
-	repeated := s.Pass != 0 && s.Room == room
-	offered := s.Pass == 0 && s.Search.Offer == room.Name
+	repeated := s.Pass != 0 && s.Room == e.Room
+	offered := s.Pass == 0 && s.Search.Offer == e.Room.Name
 	switch {
-	case repeated, matched && offered:
-	case matched:
+	case repeated, e.Matched && offered:
+	case e.Matched:
 		return entry{}, ErrNotFree
 	default:
 		err := p.requireFree()
@@ -87,16 +87,39 @@ func (p *Player[D, T, R]) reserve(ctx context.Context, room troupe.Ref, matched 
 			return entry{}, err
 		}
 	}
-	ticket, err := p.encodedTicket(matched)
+	ticket, err := p.encodedTicket(e.Matched)
 	if err != nil {
 		return entry{}, err
 	}
-	if !repeated {
-		p.setRoom(room)
-		s.Pass = 1 + rand.Int64N(math.MaxInt64)
-		p.scheduleBeat()
+	if repeated {
+		err = p.Doc.Save(ctx)
+	} else {
+		err = p.enter(ctx, e)
 	}
-	return entry{Player: p.Ref(), Pass: s.Pass, Name: p.name(), Ticket: ticket}, p.Doc.Save(ctx)
+	return entry{Player: p.Ref(), Pass: s.Pass, Name: p.name(), Ticket: ticket}, err
+}
+
+// enter calls Options.Enter, and saves its changes together with a new pass.
+func (p *Player[D, T, R]) enter(ctx context.Context, e Entry) error {
+	defer p.scheduleBeat()
+	refused := false
+	err := troupe.RunAtomic(ctx, p, func(ctx context.Context) error {
+		if p.opts.Enter != nil {
+			err := recovered(func() error { return p.opts.Enter(ctx, e) })
+			refused = err != nil
+			if refused {
+				return err
+			}
+		}
+		p.setRoom(e.Room)
+		s := &p.state.Stored
+		s.Pass, s.Entered, s.Mode = 1+rand.Int64N(math.MaxInt64), p.opts.Enter != nil, e.Mode
+		return nil
+	})
+	if refused && e.Matched {
+		p.leaveQueueAfterOffer(ctx)
+	}
+	return err
 }
 
 func (p *Player[D, T, R]) encodedTicket(matched bool) (json.RawMessage, error) {
@@ -148,21 +171,33 @@ func (p *Player[D, T, R]) checkSeat(ctx context.Context) error {
 	return p.dropSeat(ctx)
 }
 
-// dropSeat frees a seat for which no result will arrive.
+// dropSeat frees a seat for which no room will send a result. If the aborted result for
+// Options.Enter fails, the seat stays, and the next heartbeat leads here again.
 func (p *Player[D, T, R]) dropSeat(ctx context.Context) error {
 	s := p.state
 	room := s.Stored.Room
 	if s.Playing {
 		p.Logger().Warn("room: seat freed, its room does not know it", "room", room)
 	}
-	s.Stored.Pass, s.Playing = 0, false
-	p.forgetRoom()
-	p.searchChanged()
-	// A player that still holds the offer returns to the queue, or the match opens the room again.
-	if s.Stored.Search.Match == room.Name {
-		p.endSearch(room.Name)
-	}
-	return p.Doc.Save(ctx)
+	defer p.beatParty()
+	return troupe.RunAtomic(ctx, p, func(ctx context.Context) error {
+		entered, aborted := s.Stored.Entered, outcome{Seat: s.Seat, Mode: s.Stored.Mode, Aborted: true}
+		s.Stored.Pass, s.Playing = 0, false
+		p.forgetRoom()
+		p.searchChanged()
+		// A player that still holds the offer returns to the queue, or the match opens the room again.
+		if s.Stored.Search.Match == room.Name {
+			p.endSearch(room.Name)
+		}
+		if !entered {
+			return nil
+		}
+		err := p.callResult(ctx, room, &aborted)
+		if err != nil {
+			p.Logger().Error("room: result keeps failing, retrying", "room", room, "error", err)
+		}
+		return err
+	})
 }
 
 // leaveSeat gives the seat up, and applies its result.
@@ -193,18 +228,22 @@ func (p *Player[D, T, R]) applyResult(ctx context.Context, room troupe.Ref, pass
 	defer p.beatParty()
 	return troupe.RunAtomic(ctx, p, func(ctx context.Context) error {
 		s.Past[s.owing(pass)].Pass = 0
-		result := Result[R]{Room: room, Mode: o.Mode, Seat: o.Seat, Gone: o.Gone, Aborted: o.Aborted}
-		if !o.Aborted {
-			err := json.Unmarshal([]byte(o.Value), &result.Value)
-			if err != nil {
-				return fmt.Errorf("room: the result does not fit %T: %w", result.Value, err)
-			}
-		}
-		if p.opts.Result == nil {
-			return nil
-		}
-		return recovered(func() error { return p.opts.Result(ctx, result) })
+		return p.callResult(ctx, room, o)
 	})
+}
+
+func (p *Player[D, T, R]) callResult(ctx context.Context, room troupe.Ref, o *outcome) error {
+	result := Result[R]{Room: room, Mode: o.Mode, Seat: o.Seat, Gone: o.Gone, Aborted: o.Aborted}
+	if !o.Aborted {
+		err := json.Unmarshal([]byte(o.Value), &result.Value)
+		if err != nil {
+			return fmt.Errorf("room: the result does not fit %T: %w", result.Value, err)
+		}
+	}
+	if p.opts.Result == nil {
+		return nil
+	}
+	return recovered(func() error { return p.opts.Result(ctx, result) })
 }
 
 // freeSeat makes the player free, and keeps its pass for the result. It does not save.

@@ -50,7 +50,7 @@ func (r *Room[S, T, R]) open(ctx context.Context, m message) (*message, error) {
 func (r *Room[S, T, R]) reserveSeats(ctx context.Context, m message) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	node, request := r.Node(), message{Op: opReserve, From: r.Ref(), Matched: m.Matched, Party: m.Party}
+	node, request := r.Node(), message{Op: opReserve, From: r.Ref(), Mode: m.Mode, Matched: m.Matched, Party: m.Party}
 	errs := make([]error, len(m.Entries))
 	var calls sync.WaitGroup
 	for i := range m.Entries {

@@ -210,3 +210,30 @@ func TestSpectatorsAreLimited(t *testing.T) {
 		assert.Len(t, w.store.Tokens("troupe_room"), 1, "a wrong key leaves no row")
 	})
 }
+
+func TestEntryFeeIsPaidOnceOrReturned(t *testing.T) {
+	inWorld(t, 1, func(t *testing.T, w *world) {
+		ctx := t.Context()
+		rich, poor := w.connect(cards.FirstPayingPlayer), w.connect(cards.FirstPayingPlayer+1)
+		require.NoError(t, w.call(playerRef(rich.id), "SetPurse", 100, 30))
+		require.NoError(t, w.call(playerRef(poor.id), "SetPurse", 20, 30))
+		requireRefused(t, rich.Challenge(ctx, "duel", poor.id), cards.ErrRefused)
+		time.Sleep(time.Second)
+		assert.Equal(t, [2]int64{100, 20}, [2]int64{rich.me().Gold, poor.me().Gold})
+		assert.Equal(t, [2]int32{1, 0}, [2]int32{rich.me().Aborted, poor.me().Aborted})
+
+		require.NoError(t, rich.Play(ctx, "table"))
+		require.NoError(t, poor.Play(ctx, "table"))
+		time.Sleep(10 * time.Second)
+		assert.False(t, poor.me().At.Searching, "the player who has refused leaves the queue")
+		assert.True(t, rich.me().At.Searching)
+		assert.Equal(t, int64(100), w.stored(rich.id).Gold)
+
+		require.NoError(t, w.connect(1).Play(ctx, "table"))
+		w.within(5*time.Second, "the match", func() bool { return rich.me().At.Playing })
+		assert.Equal(t, int64(70), w.stored(rich.id).Gold)
+		require.NoError(t, w.call(playerRef(1), "AbortRoom"))
+		time.Sleep(time.Second)
+		assert.Equal(t, int64(100), w.stored(rich.id).Gold)
+	})
+}

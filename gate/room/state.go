@@ -65,7 +65,10 @@ type stored struct {
 	Room troupe.Ref
 	// Pass proves the player's seat in Room. It is 0 without a seat.
 	Pass int64
-	Past []stay
+	// Entered reports that Options.Enter has run for Pass, with Mode.
+	Entered bool
+	Mode    string
+	Past    []stay
 }
 
 // A stay is a seat that the player has held.

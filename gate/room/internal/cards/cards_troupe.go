@@ -273,6 +273,19 @@ func (r PlayerRef) SendSet(level int32, fault string) error {
 	return troupe.Post(r.Handle, &playerSet, playerSetArgs{Level: level, Fault: fault})
 }
 
+// SetPurse calls the handler Player.SetPurse and waits for its reply.
+//
+// SetPurse sets the player's gold and entry fee.
+func (r PlayerRef) SetPurse(ctx context.Context, gold int64, fee int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerSetPurse, playerSetPurseArgs{Gold: gold, Fee: fee})
+	return err
+}
+
+// SendSetPurse sends a one-way message to Player.SetPurse without waiting.
+func (r PlayerRef) SendSetPurse(gold int64, fee int64) error {
+	return troupe.Post(r.Handle, &playerSetPurse, playerSetPurseArgs{Gold: gold, Fee: fee})
+}
+
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
@@ -293,13 +306,14 @@ type playerHandlers interface {
 	Challenge(ctx context.Context, key string, other int64) error
 	Look(ctx context.Context, kind string, key string) error
 	Set(ctx context.Context, level int32, fault string) error
+	SetPurse(ctx context.Context, gold int64, fee int64) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerPlay, &playerPrivate, &playerChallenge, &playerLook, &playerSet, &playerRoomCall, &playerRoomSend}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerPlay, &playerPrivate, &playerChallenge, &playerLook, &playerSet, &playerSetPurse, &playerRoomCall, &playerRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -751,6 +765,33 @@ var playerSet = troupe.Method[playerSetArgs, playerSetReply]{
 
 func playerInvokeSet(ctx context.Context, self any, args *playerSetArgs, _ *playerSetReply) (err error) {
 	err = self.(playerHandlers).Set(ctx, args.Level, args.Fault)
+	return err
+}
+
+type playerSetPurseArgs struct {
+	Gold int64 `troupe:"1"`
+	Fee  int64 `troupe:"2"`
+}
+
+type playerSetPurseReply struct {
+}
+
+var playerSetPurse = troupe.Method[playerSetPurseArgs, playerSetPurseReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "SetPurse",
+		Number:   16,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"gold", "fee"},
+	},
+	Invoke:      playerInvokeSetPurse,
+	AppendArgs:  playerSetPurseAppendArgs,
+	ParseArgs:   playerSetPurseParseArgs,
+	AppendReply: playerSetPurseAppendReply,
+	ParseReply:  playerSetPurseParseReply,
+}
+
+func playerInvokeSetPurse(ctx context.Context, self any, args *playerSetPurseArgs, _ *playerSetPurseReply) (err error) {
+	err = self.(playerHandlers).SetPurse(ctx, args.Gold, args.Fee)
 	return err
 }
 
@@ -2317,6 +2358,62 @@ func playerSetParseReply(b []byte, m *playerSetReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSetReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSetPurseAppendArgs(b []byte, m *playerSetPurseArgs) []byte {
+	if m.Gold != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
+	}
+	if m.Fee != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Fee))
+	}
+	return b
+}
+
+func playerSetPurseParseArgs(b []byte, m *playerSetPurseArgs) error {
+	*m = playerSetPurseArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Gold
+			m.Gold = int64(v)
+		case 0x10: // Fee
+			m.Fee = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerSetPurseArgs 1:Gold 2:Fee", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSetPurseAppendReply(b []byte, _ *playerSetPurseReply) []byte {
+	return b
+}
+
+func playerSetPurseParseReply(b []byte, m *playerSetPurseReply) error {
+	*m = playerSetPurseReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerSetPurseReply", tag, i)
 		}
 	}
 	return nil

@@ -12,6 +12,9 @@ import (
 	"github.com/troupe-go/troupe/gate/room"
 )
 
+// FirstPayingPlayer is the lowest ID of the players who pay an entry fee.
+const FirstPayingPlayer = 1000
+
 // Ticket is what a room knows about a player.
 type Ticket struct{ Level int32 }
 
@@ -30,6 +33,7 @@ type PlayerData struct {
 	// Fault is "error" or "panic" while results fail.
 	Fault string
 	Left  int32 // results with Gone
+	Fee   int64
 }
 
 // Player is the actor of one player.
@@ -41,11 +45,24 @@ type Player struct {
 
 // OnActivate loads the player.
 func (p *Player) OnActivate(ctx context.Context) error {
-	return p.Start(ctx, room.Options[Ticket, Prize]{
+	opts := room.Options[Ticket, Prize]{
 		Name:   func() string { return fmt.Sprint("name ", p.ID(), strings.Repeat("*", int(p.Doc.Data.Level))) },
 		Ticket: func() Ticket { return Ticket{Level: p.Doc.Data.Level} },
 		Result: p.pay,
-	})
+	}
+	if p.ID() >= FirstPayingPlayer {
+		opts.Enter = p.charge
+	}
+	return p.Start(ctx, opts)
+}
+
+func (p *Player) charge(context.Context, room.Entry) error {
+	d := &p.Doc.Data
+	d.Gold -= d.Fee
+	if d.Gold < 0 {
+		return ErrRefused
+	}
+	return nil
 }
 
 func (p *Player) pay(_ context.Context, result room.Result[Prize]) error {
@@ -54,6 +71,7 @@ func (p *Player) pay(_ context.Context, result room.Result[Prize]) error {
 	d.Results++
 	if result.Aborted {
 		d.Aborted++
+		d.Gold += d.Fee
 	}
 	if result.Gone {
 		d.Left++
@@ -96,5 +114,11 @@ func (p *Player) Look(ctx context.Context, kind, key string) error {
 // Set sets the player's level, and the fault of its results.
 func (p *Player) Set(_ context.Context, level int32, fault string) error {
 	p.Doc.Data.Level, p.Doc.Data.Fault = level, fault
+	return nil
+}
+
+// SetPurse sets the player's gold and entry fee.
+func (p *Player) SetPurse(_ context.Context, gold, fee int64) error {
+	p.Doc.Data.Gold, p.Doc.Data.Fee = gold, fee
 	return nil
 }
