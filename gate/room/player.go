@@ -19,8 +19,9 @@ import (
 type Options[T, R any] struct {
 	// Name returns the name that the other members of a room or a party see. It is cut to 128 bytes.
 	Name func() string
-	// Ticket returns what the matchmaking rule and Rules.Open know about the player.
-	Ticket func() T
+	// Ticket returns what the matchmaking rule and Rules.Open know about the player. mode is the
+	// queue of a search, or the mode of another room. Ticket must change nothing.
+	Ticket func(mode string) T
 	// Enter is called before the player gets a seat, for example to charge an entry fee. It is all or
 	// nothing, and is saved together with the seat. After an error, the room does not open, and the
 	// player's search ends. After nil, exactly one Result follows: an aborted one if the room does not open.
@@ -181,11 +182,11 @@ func (p *Player[D, T, R]) name() string {
 	return strings.ToValidUTF8(name[:min(len(name), maxNameBytes)], "")
 }
 
-func (p *Player[D, T, R]) ticket() (ticket T) {
+func (p *Player[D, T, R]) ticket(mode string) (ticket T) {
 	if p.opts.Ticket == nil {
 		return ticket
 	}
-	return p.opts.Ticket()
+	return p.opts.Ticket(mode)
 }
 
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is

@@ -43,7 +43,7 @@ func (p *Player[D, T, R]) searchesIn(queue string) bool {
 
 func (p *Player[D, T, R]) search(ctx context.Context, queue string, members []troupe.Ref) error {
 	p.endSearch(p.state.Stored.Search.Match) // a free player has no seat in a match
-	return p.seeker.Search(ctx, queue, p.ticket(), members...)
+	return p.seeker.Search(ctx, queue, p.ticket(queue), members...)
 }
 
 // cancelSearch ends the search of the player and of its party.

@@ -87,7 +87,7 @@ func (p *Player[D, T, R]) reserve(ctx context.Context, e Entry) (entry, error) {
 			return entry{}, err
 		}
 	}
-	ticket, err := p.encodedTicket(e.Matched)
+	ticket, err := p.encodedTicket(e)
 	if err != nil {
 		return entry{}, err
 	}
@@ -122,12 +122,12 @@ func (p *Player[D, T, R]) enter(ctx context.Context, e Entry) error {
 	return err
 }
 
-func (p *Player[D, T, R]) encodedTicket(matched bool) (json.RawMessage, error) {
+func (p *Player[D, T, R]) encodedTicket(e Entry) (json.RawMessage, error) {
 	searched := p.state.Stored.Search.Ticket
-	if matched && searched != "" {
+	if e.Matched && searched != "" {
 		return json.RawMessage(searched), nil
 	}
-	return json.Marshal(p.ticket())
+	return json.Marshal(p.ticket(e.Mode))
 }
 
 // takeSeat records that the reserved room has opened.

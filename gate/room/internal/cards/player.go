@@ -47,7 +47,7 @@ type Player struct {
 func (p *Player) OnActivate(ctx context.Context) error {
 	opts := room.Options[Ticket, Prize]{
 		Name:   func() string { return fmt.Sprint("name ", p.ID(), strings.Repeat("*", int(p.Doc.Data.Level))) },
-		Ticket: func() Ticket { return Ticket{Level: p.Doc.Data.Level} },
+		Ticket: func(string) Ticket { return Ticket{Level: p.Doc.Data.Level} },
 		Result: p.pay,
 	}
 	if p.ID() >= FirstPayingPlayer {

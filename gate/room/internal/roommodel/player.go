@@ -62,7 +62,7 @@ func NameOf(player int64) string { return fmt.Sprintf("(player %d)", player) }
 func (p *Player) OnActivate(ctx context.Context) error {
 	return p.Start(ctx, room.Options[Ticket, Prize]{
 		Name:   func() string { return NameOf(p.ID()) },
-		Ticket: func() Ticket { return Ticket{Player: p.ID()} },
+		Ticket: func(string) Ticket { return Ticket{Player: p.ID()} },
 		Result: p.pay,
 	})
 }

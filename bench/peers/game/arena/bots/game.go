@@ -226,6 +226,7 @@ type ArenaDataState struct {
 		Over     bool      `troupe:"3" live:"all"`
 		Aborted  bool      `troupe:"4" live:"all"`
 		Deadline time.Time `troupe:"5" live:"all"`
+		Key      string    `troupe:"6" live:"all"`
 	} `troupe:"1" live:"all"`
 	Scores []int32 `troupe:"2" live:"all"`
 	Coins  []struct {

@@ -51,7 +51,7 @@ func (p *Player) OnActivate(ctx context.Context) error {
 	d := &p.Doc.Data
 	err := p.Start(ctx, room.Options[Ticket, Prize]{
 		Name:   func() string { return d.Name },
-		Ticket: func() Ticket { return Ticket{Rating: d.Rating} },
+		Ticket: func(string) Ticket { return Ticket{Rating: d.Rating} },
 		Result: p.collect,
 	})
 	if err == nil && d.Name == "" { // a new player
