@@ -5,12 +5,16 @@
 package room
 
 import (
+	"context"
 	"encoding"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"reflect"
+	"strings"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
 )
 
 // embedded describes the Room or Player that a kind embeds.
@@ -73,6 +77,18 @@ func (s *service) addKind(kind troupe.KindInfo, e embedded) error {
 	s.fields[e.data] = fieldOfType(e.data, reflect.TypeFor[State]())
 	if s.fields[e.data] == nil {
 		return fmt.Errorf("%v needs this field: At room.State `live:\"owner\"`", e.data)
+	}
+	return nil
+}
+
+// checkDocuments reports a document type that the server lacks. The check reads a key that no actor has.
+func (s *service) checkDocuments(ctx context.Context) error {
+	for data := range s.fields {
+		_, err := s.db.Read(ctx, troupe.ID(watchdogKind, 0), reflect.New(data).Interface())
+		if errors.Is(err, orm.ErrUnknownType) { // the first load reports any other error
+			return fmt.Errorf("%w: room: add orm.Document[%s](%q) to server.Config.Documents",
+				troupe.ErrBadConfig, data.Name(), strings.ToLower(data.Name()))
+		}
 	}
 	return nil
 }

@@ -26,11 +26,15 @@ func Begin[T any](kind string) func(ctx context.Context, node *troupe.Node, matc
 				m.Entries = append(m.Entries, entry{Player: player.Ref, Party: i})
 			}
 		}
-		err := open(ctx, node, troupe.Name(kind, match.ID), m)
-		var refusal *troupe.UserError
-		unknown := errors.As(err, new(*troupe.CallError))
-		if !unknown && errors.As(err, &refusal) {
+		room := troupe.Name(kind, match.ID)
+		err := checkOpening(node, room, m)
+		if err != nil { // a repetition would fail too, and its players could not cancel
+			node.Logger().Error("room: not opened", "queue", match.Queue, "error", err)
 			return fmt.Errorf("%w: %w", matchmaking.ErrAbort, err)
+		}
+		reply, err := call(ctx, node, room, m)
+		if err == nil && reply.Refusal != nil {
+			return fmt.Errorf("%w: %w", matchmaking.ErrAbort, reply.Refusal)
 		}
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+	"sync"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -36,14 +37,18 @@ func Part(cfg Config) server.Part {
 		Name:      "room",
 		Kinds:     []troupe.Kind{troupe.Virtual[party](partyKind), troupe.Singleton[watchdog](watchdogKind)},
 		Documents: []*orm.Type{orm.Document[record]("troupe_room"), orm.Document[availability]("troupe_room_outages")},
-		Setup: func(_ context.Context, s *server.Server) error {
+		Setup: func(ctx context.Context, s *server.Server) error {
 			err := cfg.check()
 			if err != nil {
 				return err
 			}
 			svc := newService(cfg, s.DB())
 			troupe.Provide(s.Node(), svc)
-			return svc.addKinds(s.Node().Kinds())
+			err = svc.addKinds(s.Node().Kinds())
+			if err != nil {
+				return err
+			}
+			return svc.checkDocuments(ctx)
 		},
 	}
 }
@@ -58,13 +63,15 @@ func (c Config) check() error {
 	return nil
 }
 
-// service is what the rooms and players of one node share. Only panics changes after the start.
+// service is what the rooms and players of one node share. Its maps do not change after the start.
 type service struct {
 	cfg    Config
 	db     *orm.DB
 	fields map[reflect.Type][]int // the index of the State or Info in each type of document
 	rooms  map[string]bool        // the kinds that embed Room
 	panics panicCounts
+	// soloQueues logs that matchmaking takes no parties.
+	soloQueues sync.Once
 }
 
 func newService(cfg Config, db *orm.DB) *service {

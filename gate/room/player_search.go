@@ -6,6 +6,7 @@ package room
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/troupe-go/troupe"
@@ -30,6 +31,9 @@ func (p *Player[D, T, R]) Search(ctx context.Context, queue string) error {
 		return fmt.Errorf("%w: Search needs matchmaking.Part with a %T in server.Config.Parts", troupe.ErrBadConfig, matchmaking.Config[T]{})
 	}
 	members, err := p.askParty(ctx, message{Op: opSearch, Queue: queue, MaxParty: p.queues.MaxParty})
+	if errors.Is(err, ErrPartyTooLarge) && p.queues.MaxParty == 1 {
+		p.service.soloQueues.Do(func() { p.Logger().Warn("room: parties cannot search; set MaxParty in matchmaking.Config too") })
+	}
 	if err != nil {
 		return err
 	}

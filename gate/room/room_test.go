@@ -11,6 +11,8 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/server"
 )
 
 func TestCardGameFromSearchToDeletion(t *testing.T) {
@@ -236,4 +238,21 @@ func TestEntryFeeIsPaidOnceOrReturned(t *testing.T) {
 		time.Sleep(time.Second)
 		assert.Equal(t, int64(100), w.stored(rich.id).Gold)
 	})
+}
+
+func TestWrongKindOfMatchIsLoggedAndTrapsNoPlayer(t *testing.T) {
+	inWorld(t, 1, func(t *testing.T, w *world) {
+		ann := w.connect(1)
+		require.NoError(t, ann.Play(t.Context(), "misspelled"))
+		time.Sleep(10*time.Second + 100*time.Millisecond)
+		assert.Contains(t, w.log.String(), `no kind \"misspelled\" embeds room.Room`)
+		require.NoError(t, ann.Leave(t.Context()))
+	})
+}
+
+func TestServerDoesNotStartWithoutTheDocumentOfARoom(t *testing.T) {
+	cfg := assembly(0)
+	cfg.Documents, cfg.Parts = cfg.Documents[:2], []server.Part{room.Part(room.Config{})}
+	cfg.Store, cfg.HTTP, cfg.AdminAddr, cfg.DataDir = ormtest.NewMemory(), server.Off, server.Off, t.TempDir()
+	require.ErrorContains(t, server.Run(t.Context(), cfg), `add orm.Document[RaceData]("racedata")`)
 }

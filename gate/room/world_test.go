@@ -35,10 +35,10 @@ import (
 
 const partyGrace = 5 * time.Minute
 
-// assembly has the queues "table" for two players, and "race" for three.
+// assembly has the queues "table" for two players, and "race" for three. The queue "misspelled" has no kind of room.
 func assembly(int) server.Config {
 	rule := func(queue string, waiting []matchmaking.Party[cards.Ticket]) [][]matchmaking.Party[cards.Ticket] {
-		size := map[string]int{"table": 2, "race": 3}[queue]
+		size := map[string]int{"table": 2, "race": 3, "misspelled": 1}[queue]
 		return matchmaking.ByRating[cards.Ticket](nil, matchmaking.RatingRule{Size: size})(queue, waiting)
 	}
 	begin := func(ctx context.Context, node *troupe.Node, match matchmaking.Match[cards.Ticket]) error {
