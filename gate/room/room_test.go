@@ -253,6 +253,6 @@ func TestWrongKindOfMatchIsLoggedAndTrapsNoPlayer(t *testing.T) {
 func TestServerDoesNotStartWithoutTheDocumentOfARoom(t *testing.T) {
 	cfg := assembly(0)
 	cfg.Documents, cfg.Parts = cfg.Documents[:2], []server.Part{room.Part(room.Config{})}
-	cfg.Store, cfg.HTTP, cfg.AdminAddr, cfg.DataDir = ormtest.NewMemory(), server.Off, server.Off, t.TempDir()
+	cfg.Store, cfg.HTTP, cfg.AdminHTTP, cfg.DataDir = ormtest.NewMemory(), server.Off, server.Off, t.TempDir()
 	require.ErrorContains(t, server.Run(t.Context(), cfg), `add orm.Document[RaceData]("racedata")`)
 }
