@@ -78,6 +78,9 @@ func newService(cfg Config, db *orm.DB) *service {
 	return &service{cfg: cfg, db: db, fields: map[reflect.Type][]int{}, rooms: map[string]bool{}}
 }
 
+// canSave is false while the writes of this node have been failing for some seconds.
+func (s *service) canSave() bool { return s.db.CannotSaveSince().IsZero() }
+
 func serviceOf(from troupe.Caller) (*service, error) {
 	svc, ok := troupe.Service[*service](from)
 	if !ok {

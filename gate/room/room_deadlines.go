@@ -21,8 +21,9 @@ func (r *Room[S, T, R]) maintain(ctx context.Context) {
 		return
 	}
 	next := r.nextDeadline()
+	deletionDue := r.isComplete() && !now.Before(next)
 	switch {
-	case r.isComplete() && !now.Before(next):
+	case deletionDue && r.service.canSave():
 		err := r.delete(ctx)
 		if err != nil {
 			r.Logger().Warn("room: deletion delayed", "error", err)

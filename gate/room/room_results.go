@@ -96,7 +96,7 @@ func (r *Room[S, T, R]) deliver(ctx context.Context) {
 		}
 	}
 	// A save during an outage would only block the turn. The next check tries again.
-	if len(due) == 0 || !r.service.db.CannotSaveSince().IsZero() {
+	if len(due) == 0 || !r.service.canSave() {
 		return
 	}
 	err := r.save(ctx)

@@ -95,7 +95,7 @@ func (w *watchdog) Outages(context.Context) (outageReport, error) {
 }
 
 func (w *watchdog) inOutage(now time.Time) bool {
-	return w.interrupted || now.Sub(w.checked) > maxCheckGap || !w.service.db.CannotSaveSince().IsZero()
+	return w.interrupted || now.Sub(w.checked) > maxCheckGap || !w.service.canSave()
 }
 
 // correctTimes removes what a clock that was ahead has recorded. The correction counts as an outage.
@@ -141,7 +141,7 @@ func (w *watchdog) query(context.Context) {
 
 func (w *watchdog) queried(page orm.Page[record], err error) {
 	w.querying, w.position = false, page.Next
-	if err == nil && !w.service.db.CannotSaveSince().IsZero() {
+	if err == nil && !w.service.canSave() {
 		err = errCannotSave
 	}
 	if err != nil {
