@@ -185,3 +185,15 @@ func TestTimeoutWakesRestingRoom(t *testing.T) {
 		assert.Equal(t, int32(0), ann.seesTable().Turn, "an active room is on time")
 	})
 }
+
+func TestGameLearnsOfAllPlayersWhoAreGoneAtOnce(t *testing.T) {
+	inWorld(t, 1, func(t *testing.T, w *world) {
+		require.NoError(t, w.open("race", "first", "", 1, 2))
+		spectator := w.connect(3)
+		require.NoError(t, spectator.Look(t.Context(), "race", "first"))
+		w.within(70*time.Second, "the end", func() bool { return spectator.seesRace().Room.Over })
+		for seat := range int32(2) {
+			assert.Equal(t, []room.Status{room.Gone}, statusesOf(spectator.seesRace(), seat))
+		}
+	})
+}

@@ -107,12 +107,14 @@ func (r *Room[S, T, R]) setStatus(seat Seat, status Status) {
 	}
 }
 
-// reportStatus tells the game of a new status, and ends a room that has no players left.
-func (r *Room[S, T, R]) reportStatus(seat Seat) {
+// reportStatus tells the game of the new status of seats, and then ends a room that has no players left.
+func (r *Room[S, T, R]) reportStatus(seats ...Seat) {
 	d := &r.record.Data
 	r.changed()
-	if r.rules.Status != nil && !d.ended() {
-		r.guard(func() { r.rules.Status(seat, d.Members[seat].Status) })
+	for _, seat := range seats {
+		if r.rules.Status != nil && !d.ended() {
+			r.guard(func() { r.rules.Status(seat, d.Members[seat].Status) })
+		}
 	}
 	if !slices.ContainsFunc(d.Members, func(m member) bool { return m.Status != Gone }) {
 		r.End()
@@ -146,8 +148,8 @@ func (r *Room[S, T, R]) expireGrace() {
 			expired = append(expired, Seat(i))
 		}
 	}
-	for _, seat := range expired {
-		r.reportStatus(seat)
+	if len(expired) > 0 {
+		r.reportStatus(expired...)
 	}
 }
 
