@@ -103,12 +103,27 @@ func (db *DB) countRows(ctx context.Context, table *Table, where []Condition) (i
 
 // checkForCounts is a background.Runner.
 func (db *DB) checkForCounts(check func(context.Context) error) {
+	db.runForStore(check, "orm: failed to prepare a table for faster counts")
+}
+
+// cleanIndexes is a background.Runner.
+func (db *DB) cleanIndexes(pass func(context.Context) error) {
+	db.runForStore(pass, "orm: failed to remove deleted documents from an index, queries stay slower")
+}
+
+// runForStore runs work of the store in the background, and logs its error with that message.
+func (db *DB) runForStore(work func(context.Context) error, failure string) {
 	db.goUnlessClosed(func() {
-		err := check(db.ctx)
+		err := work(db.ctx)
 		if err != nil && db.ctx.Err() == nil {
-			db.repeats.Warn(db.log, "orm: failed to prepare a table for faster counts", "err", err)
+			db.repeats.Warn(db.log, failure, "err", err)
 		}
 	})
+}
+
+// findRows is Store.Find. The store may start to remove the deleted documents that it meets from its indexes.
+func (db *DB) findRows(ctx context.Context, table *Table, q Query) ([]Row, error) {
+	return db.store.Find(background.With(ctx, db.cleanIndexes), table, q)
 }
 
 func count(ctx context.Context, store Store, table *Table, where []Condition) (n int64, err error) {

@@ -51,6 +51,8 @@ type DB struct {
 	txTables tableCache
 	// installCreates is Capabilities.InstallCreates, unless a wrapper may rely on LoadFence to create each row.
 	installCreates bool
+	// shortLived has the types whose empty rows are purged. It is read-only after the node has started.
+	shortLived map[*Type]bool
 	// backgroundQueue has the groups of backgroundParticipant.
 	backgroundQueue txQueue
 
@@ -98,6 +100,8 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 		types: make(map[reflect.Type]*Type),
 		quit:  make(chan struct{}),
 		units: make(map[string]*unit),
+
+		shortLived: make(map[*Type]bool),
 	}
 	tables, err := db.addTypes(cfg.Types)
 	if err != nil {
@@ -148,6 +152,8 @@ func (db *DB) addTypes(types []*Type) ([]*Table, error) {
 			return nil, t.err
 		case t.name == identity.Table:
 			return nil, fmt.Errorf("%w: the name %q is reserved for the owner of the database", ErrConfig, t.name)
+		case t.name == purgeTable:
+			return nil, fmt.Errorf("%w: the name %q is reserved for the purge of deleted documents", ErrConfig, t.name)
 		case names[t.name]:
 			return nil, fmt.Errorf("%w: two document types are named %q", ErrConfig, t.name)
 		case db.types[t.goType] != nil:
@@ -155,6 +161,9 @@ func (db *DB) addTypes(types []*Type) ([]*Table, error) {
 		}
 		names[t.name] = true
 		db.types[t.goType] = t
+		if t.shortLived {
+			db.shortLived[t] = true
+		}
 		tables = append(tables, t.table)
 	}
 	history, err := db.historyTables(types)
@@ -292,12 +301,16 @@ func (db *DB) runFlusher() {
 	defer db.done.Done()
 	tick := time.NewTicker(max(db.cfg.FlushEvery/4, time.Millisecond))
 	defer tick.Stop()
+	renew := time.NewTicker(renewEvery)
+	defer renew.Stop()
 	for {
 		select {
 		case <-db.quit:
 			return
 		case now := <-tick.C:
 			db.flushDue(now)
+		case <-renew.C:
+			db.renewEmptyRows()
 		}
 	}
 }

@@ -53,6 +53,9 @@
 //   - O6: A deleted document keeps its token, so a stale owner cannot restore it.
 //   - O7: A value that cannot be stored unchanged is refused with the path of its field. It is
 //     never altered silently. Stored members that the type has no field for are written back.
+//   - O8: The exception to O2 and O6 is the purge of a ShortLived type. It removes a row that has had no
+//     document and the same token for a day. No write and no deferred fence creates a row of such a type, and
+//     a new row gets a fence and load number that the old row never had.
 //
 // Change detection uses a plan that is compiled at startup, so any struct works without generated
 // code, and adjacent plain fields cost one memory comparison.

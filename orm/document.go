@@ -152,6 +152,9 @@ func (db *DB) adopt(ctx context.Context, owner Owner, ownerKey string, b *bindin
 	}
 	u.openHistory(b)
 	u.docs = append(u.docs, b)
+	if db.shortLived[b.typ] {
+		u.hasShortLived.Store(true)
+	}
 	db.checkSavedTogether(u)
 	return u, nil
 }
@@ -231,7 +234,7 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 	}
 	defer pacer.End(memlimit.Load)
 	start := time.Now()
-	row, in, err := db.readFence(ctx, owner, typ.table, key, FirstToken(fence, db.loads.next(key)))
+	row, in, err := db.readFence(ctx, owner, typ, key, FirstToken(fence, db.loadNumber(typ, fence, key)))
 	if err != nil {
 		db.trouble.loadFailed(err)
 		return nil, err

@@ -245,7 +245,8 @@ func (f *fencer) awaitRow(ctx context.Context, table *Table, key string) error {
 
 // readFence reads a row, and installs or schedules its fence. The returned
 // install is nil if the fence is already in the database.
-func (db *DB) readFence(ctx context.Context, owner Owner, table *Table, key string, first Token) (Row, *install, error) {
+func (db *DB) readFence(ctx context.Context, owner Owner, typ *Type, key string, first Token) (Row, *install, error) {
+	table := typ.table
 	if db.later == nil {
 		row, err := db.store.LoadFence(ctx, table, key, first)
 		return row, nil, err
@@ -254,10 +255,11 @@ func (db *DB) readFence(ctx context.Context, owner Owner, table *Table, key stri
 		return Row{}, nil, err
 	}
 	row, err := db.later.Read(ctx, table, key)
+	mayBePurged := row.Data == nil && db.shortLived[typ] // before a later fence arrives (O8)
 	switch {
 	case err != nil:
 		return Row{}, nil, err
-	case row.Token == Token{} && !db.createsLater(row, first):
+	case mayBePurged, row.Token == Token{} && !db.createsLater(row, first):
 		row, err = db.store.LoadFence(ctx, table, key, first)
 		return row, nil, err
 	case !CanLoad(row.Token, first.Fence()):

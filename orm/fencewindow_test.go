@@ -85,6 +85,11 @@ type windowWorld struct {
 	notes   []string
 	acked   []string
 	count   int
+
+	// shortLived adds deletions and the purge. listed is the result of its last listing, at the version listedAt.
+	shortLived bool
+	listed     []orm.Row
+	listedAt   int
 }
 
 // note returns a new one.
@@ -98,7 +103,13 @@ func (w *windowWorld) note() string {
 // outcome with the model: a fence succeeds only over what was read, a save only
 // behind its fence and for the last one to have set it, and whatever was
 // acknowledged is in the row for good.
-func TestFenceWindow(t *testing.T) {
+func TestFenceWindow(t *testing.T) { windowRuns(t, false) }
+
+// TestFenceWindowWithPurge adds deletions, and a purge that does not wait. That is the view of an owner
+// that was frozen for days: it must neither restore the deleted document nor overwrite a new one.
+func TestFenceWindowWithPurge(t *testing.T) { windowRuns(t, true) }
+
+func windowRuns(t *testing.T, shortLived bool) {
 	runs := uint64(2000)
 	if testing.Short() {
 		runs = 200
@@ -106,7 +117,7 @@ func TestFenceWindow(t *testing.T) {
 	for _, single := range []bool{false, true} {
 		for seed := range runs {
 			synctest.Test(t, func(t *testing.T) {
-				windowRun(t, rand.New(rand.NewPCG(seed, 0)), single)
+				windowRun(t, rand.New(rand.NewPCG(seed, 0)), single, shortLived)
 			})
 			if t.Failed() {
 				t.Fatalf("single=%t, seed %d", single, seed)
@@ -115,8 +126,8 @@ func TestFenceWindow(t *testing.T) {
 	}
 }
 
-func windowRun(t *testing.T, random *rand.Rand, single bool) {
-	w := &windowWorld{t: t, rand: random, memory: ormtest.NewMemory(), single: single}
+func windowRun(t *testing.T, random *rand.Rand, single, shortLived bool) {
+	w := &windowWorld{t: t, rand: random, memory: ormtest.NewMemory(), single: single, shortLived: shortLived}
 	defer func() {
 		for _, o := range w.owners {
 			w.close(o)
@@ -127,10 +138,14 @@ func windowRun(t *testing.T, random *rand.Rand, single bool) {
 		first.pending, w.owner = false, first
 		w.save(first)
 	}
-	for range 4 + random.IntN(25) {
+	steps, kinds := 4+random.IntN(25), 9
+	if shortLived {
+		steps, kinds = 2*steps, 16
+	}
+	for range steps {
 		o := w.owners[len(w.owners)-1-random.IntN(min(3, len(w.owners)))]
-		switch random.IntN(9) {
-		case 0:
+		switch random.IntN(kinds) {
+		case 0, 9:
 			w.load()
 		case 1, 2:
 			if !o.idle {
@@ -144,6 +159,12 @@ func windowRun(t *testing.T, random *rand.Rand, single bool) {
 			w.crashInSave(o)
 		case 8:
 			w.deliver(o)
+		case 10, 11:
+			w.write(o, nil)
+		case 12, 13:
+			w.list()
+		case 14, 15:
+			w.purge()
 		}
 		w.check()
 	}
@@ -152,9 +173,13 @@ func windowRun(t *testing.T, random *rand.Rand, single bool) {
 func (w *windowWorld) load() *windowOwner {
 	o := &windowOwner{was: w.version, pending: true, view: slices.Clone(w.notes), idle: !w.single && w.rand.IntN(2) == 0}
 	o.store = &windowStore{FenceLater: w.memory.Late(), allow: make(chan struct{})}
+	typ := playerType
+	if w.shortLived {
+		typ = shortLivedType
+	}
 	var err error
 	o.db, err = orm.Open(context.Background(), o.store, orm.Config{
-		Types: []*orm.Type{playerType}, FlushEvery: 1 << 50, FenceDelay: 1,
+		Types: []*orm.Type{typ}, FlushEvery: 1 << 50, FenceDelay: 1,
 	})
 	if err != nil {
 		w.t.Fatal(err)
@@ -169,6 +194,10 @@ func (w *windowWorld) load() *windowOwner {
 	o.run(func() { err = o.doc.Load(context.Background(), o) })
 	if err != nil || !slices.Equal(o.doc.Data.Notes, w.notes) {
 		w.t.Fatalf("load: got %v, %v, want %v", o.doc.Data.Notes, err, w.notes)
+	}
+	if w.shortLived && len(w.notes) == 0 { // the load has written its fence
+		o.pending, w.owner = false, o
+		w.version++
 	}
 	time.Sleep(time.Microsecond) // its fence is at the store now
 	synctest.Wait()
@@ -199,16 +228,22 @@ func (o *windowOwner) allow() {
 	synctest.Wait()
 }
 
-// save adds a note and makes it durable. If the fence is still on its way, the
-// save must wait for it, and another owner may write meanwhile.
-func (w *windowWorld) save(o *windowOwner) {
+// save adds a note and makes it durable.
+func (w *windowWorld) save(o *windowOwner) { w.write(o, append(slices.Clone(o.view), w.note())) }
+
+// write saves the notes, or deletes the document if there are none. If the fence is still on its
+// way, the write must wait for it, and another owner may write meanwhile.
+func (w *windowWorld) write(o *windowOwner, view []string) {
 	if o.over {
 		return
 	}
-	note := w.note()
 	done := make(chan error, 1)
 	go o.run(func() {
-		o.doc.Data.Notes = append(o.doc.Data.Notes, note)
+		if view == nil {
+			done <- o.doc.Delete(context.Background())
+			return
+		}
+		o.doc.Data.Notes = slices.Clone(view)
 		done <- o.doc.Save(context.Background())
 	})
 	synctest.Wait()
@@ -221,7 +256,6 @@ func (w *windowWorld) save(o *windowOwner) {
 		}
 		w.fence(o)
 	}
-	view := append(slices.Clone(o.view), note)
 	switch err := <-done; {
 	case w.owner != o && !errors.Is(err, orm.ErrFenced):
 		w.t.Fatalf("save of an owner that does not have the row: got %v, want ErrFenced", err)
@@ -229,8 +263,11 @@ func (w *windowWorld) save(o *windowOwner) {
 		o.over = true
 	case err != nil:
 		w.t.Fatalf("save of the owner: %v", err)
+	case view == nil:
+		o.view, w.notes, w.acked = nil, nil, nil
+		w.version++
 	default:
-		o.view, w.notes, w.acked = view, view, append(w.acked, note)
+		o.view, w.notes, w.acked = view, view, append(w.acked, view[len(view)-1])
 		w.version++
 	}
 }
@@ -270,6 +307,28 @@ func (w *windowWorld) deliver(o *windowOwner) {
 	}
 	if err != nil || out[0] != want {
 		w.t.Fatalf("a late write: got %v, %v, want outcome %d", out, err, want)
+	}
+}
+
+// list is the first phase of the purge.
+func (w *windowWorld) list() {
+	listed, _, err := w.memory.EmptyRows(context.Background(), playerType.Table(), "", 2)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	w.listed, w.listedAt = listed, w.version
+}
+
+// purge is the second phase. It must remove the row exactly if that was empty and has not been used since.
+func (w *windowWorld) purge() {
+	want := len(w.memory.Tokens("player"))
+	if len(w.listed) > 0 && w.version == w.listedAt {
+		w.owner, want = nil, 0
+		w.version++
+	}
+	err := w.memory.Purge(context.Background(), playerType.Table(), w.listed)
+	if rows := len(w.memory.Tokens("player")); err != nil || rows != want {
+		w.t.Fatalf("%d rows after the purge, want %d: %v", rows, want, err)
 	}
 }
 

@@ -150,7 +150,7 @@ func Find[T any](ctx context.Context, db *DB, options ...FindOption) (Page[T], e
 	limit, taken := r.q.Limit, 0
 	page.Items = []Found[T]{}
 	for more := true; more && taken < limit; r.q.Limit = max(limit, defaultFindLimit) { // again after tombstones
-		rows, err := db.store.Find(ctx, typ.table, r.q)
+		rows, err := db.findRows(ctx, typ.table, r.q)
 		if err != nil {
 			return Page[T]{}, fmt.Errorf("find %s: %w", typ.name, err)
 		}

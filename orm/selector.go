@@ -171,7 +171,7 @@ func (s selector) ranges(sel txn.Selection) ([]keyRange, error) {
 
 // rows returns up to limit rows of the range after a key without its prefix.
 func (r keyRange) rows(ctx context.Context, after string, limit int) ([]Row, error) {
-	rows, err := r.db.store.Find(ctx, r.typ.table, Query{Where: r.where, Limit: limit, After: &Position{Key: r.prefix + after}})
+	rows, err := r.db.findRows(ctx, r.typ.table, Query{Where: r.where, Limit: limit, After: &Position{Key: r.prefix + after}})
 	if err != nil {
 		return nil, fmt.Errorf("find %s: %w", r.typ.name, err)
 	}

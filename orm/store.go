@@ -112,8 +112,8 @@ type Column struct {
 // ColumnKind is the type of a column's values.
 type ColumnKind uint8
 
-// The kinds of columns. Columns never hold NULL: a row without data has zero
-// values and is never found.
+// The kinds of columns. A row without data is never found. A store should
+// keep that row out of the index ranges that queries read, for example with NULL.
 const (
 	// ColumnInt holds an int64: integers, booleans (0, 1), durations
 	// (nanoseconds) and times (microseconds since 1970 UTC).

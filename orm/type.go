@@ -21,6 +21,8 @@ type Type struct {
 	goType   reflect.Type
 	version  int
 	upgrades map[int]upgrade
+	// shortLived is set by ShortLived. DB.shortLived also has the types that parts have marked.
+	shortLived bool
 
 	plan    *shadow.Plan
 	codec   *codec.Codec
@@ -127,6 +129,7 @@ func Document[T any](name string, options ...TypeOption) *Type {
 	t.fail(t.validate())
 	t.fail(t.makeTable())
 	t.fail(t.findMarked())
+	t.fail(t.checkShortLived())
 	return t
 }
 

@@ -81,6 +81,8 @@ type unit struct {
 	pending atomic.Pointer[job]
 	// lettersInFlight has the durable messages of the last write. Any goroutine.
 	lettersInFlight atomic.Pointer[inFlightLetters]
+	// hasShortLived: the owner has loaded a document of a short-lived type. Any goroutine.
+	hasShortLived atomic.Bool
 	// listed: in DB.touched or taken from it to be flushed. Any goroutine.
 	listed    atomic.Bool
 	touchedAt time.Time // guarded by DB.touched

@@ -14,7 +14,7 @@ import (
 )
 
 // overrides lists the methods that a wrapper has replaced.
-type overrides struct{ loadFence, install, save, find, read bool }
+type overrides struct{ loadFence, install, save, find, read, purge bool }
 
 func overridesOf(store Store) overrides {
 	v := reflect.ValueOf(store)
@@ -24,6 +24,7 @@ func overridesOf(store Store) overrides {
 		save:      isOverridden(v, "Save"),
 		find:      isOverridden(v, "Find"),
 		read:      isOverridden(v, "Read"),
+		purge:     isOverridden(v, "Purge"),
 	}
 }
 

@@ -142,6 +142,7 @@ func (s *Server) assemble(ctx context.Context) (err error) {
 	if err := s.runPhase(ctx, func(p Part) phase { return p.Setup }); err != nil {
 		return err
 	}
+	s.preparePurge()
 	return s.checkPlannedRoutes()
 }
 
@@ -264,6 +265,7 @@ func (s *Server) start(ctx context.Context) error {
 		s.handover.inherit()
 	}
 	s.clock.start(ctx)
+	s.startPurge()
 	// Players are served last, but until the gateway has drained: its clients log in again.
 	begin := s.serveSite(&s.public)
 	if err := s.runPhase(ctx, func(p Part) phase { return p.Start }); err != nil {

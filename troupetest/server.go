@@ -90,6 +90,41 @@ func processOf(n *troupe.Node) process {
 
 // shareStore returns a view of store that a node's database can close without closing the store.
 func shareStore(store orm.Store) orm.Store {
+	shared := withoutClose(store)
+	purges, ok := store.(purger)
+	if !ok {
+		return shared
+	}
+	switch s := shared.(type) {
+	case sharedLaterSwapStore:
+		return struct {
+			sharedLaterSwapStore
+			purger
+		}{s, purges}
+	case sharedLaterStore:
+		return struct {
+			sharedLaterStore
+			purger
+		}{s, purges}
+	case sharedSwapStore:
+		return struct {
+			sharedSwapStore
+			purger
+		}{s, purges}
+	}
+	return struct {
+		sharedStore
+		purger
+	}{sharedStore{store}, purges}
+}
+
+// purger has the methods that orm.PurgeStore adds to a store.
+type purger interface {
+	EmptyRows(ctx context.Context, table *orm.Table, after string, limit int) (empty []orm.Row, next string, err error)
+	Purge(ctx context.Context, table *orm.Table, rows []orm.Row) error
+}
+
+func withoutClose(store orm.Store) orm.Store {
 	if both, ok := store.(laterSwapper); ok {
 		return sharedLaterSwapStore{both}
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/internal/journal"
 	"github.com/troupe-go/troupe/internal/txn"
 )
@@ -86,6 +87,13 @@ type DB[Store, Table, Row, Condition, FindOption any] interface {
 	// actor. It does nothing if the actor has a row, so the caller must read the result. The document gets
 	// no history entry.
 	Insert(ctx context.Context, ref troupe.Ref, doc any) error
+	// MarkShortLived applies orm.ShortLived to a document type, unless the type is unknown or has history.
+	// Call it before the node starts.
+	MarkShortLived(document reflect.Type)
+	// Purges reports whether the DB has short-lived types, and a store that can remove their rows.
+	Purges() bool
+	// RunPurge removes these rows until ctx ends. It requires Purges. All nodes can run it.
+	RunPurge(ctx context.Context, clock *clustertime.Clock)
 	Journal() Journal[Table, Row]
 	Selector() txn.Selector[troupe.KindInfo, FindOption]
 }

@@ -114,6 +114,13 @@ var withData = bson.E{Key: "data", Value: bson.D{{Key: "$exists", Value: true}}}
 
 // Find implements orm.Store.
 func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
+	return s.cleaner(t).Find(ctx, cleanedTable{s, t}, q, func(withEmpty bool) ([]orm.Row, error) {
+		return s.find(ctx, t, q, withEmpty, options.Find())
+	})
+}
+
+// find runs q. With withEmpty, it also returns the rows without a document whose fields match.
+func (s *Store) find(ctx context.Context, t *orm.Table, q orm.Query, withEmpty bool, opts *options.FindOptionsBuilder) ([]orm.Row, error) {
 	class := share.Find(t, q)
 	if err := s.share.Enter(ctx, class); err != nil {
 		return nil, err
@@ -127,7 +134,7 @@ func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row,
 	if err != nil {
 		return nil, err
 	}
-	filter, err := filterOf(t, q)
+	filter, err := filterOf(t, q, withEmpty)
 	if err != nil {
 		return nil, err
 	}
@@ -139,7 +146,7 @@ func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row,
 	if q.OrderBy != "" {
 		sort = bson.D{{Key: q.OrderBy, Value: dir}, {Key: "_id", Value: dir}}
 	}
-	cur, err := c.Find(ctx, filter, options.Find().SetSort(sort).SetLimit(int64(q.Limit)))
+	cur, err := c.Find(ctx, filter, opts.SetSort(sort).SetLimit(int64(q.Limit)))
 	if err != nil {
 		return nil, err
 	}
@@ -173,16 +180,26 @@ func valueOf(v bson.RawValue, kind orm.ColumnKind) any {
 	return n
 }
 
-func filterOf(t *orm.Table, q orm.Query) (bson.D, error) {
-	all := bson.A{bson.D{withData}}
+func filterOf(t *orm.Table, q orm.Query, withEmpty bool) (bson.D, error) {
+	var all bson.A
+	if !withEmpty {
+		all = append(all, bson.D{withData})
+	}
+	if by, _, ok := t.Column(q.OrderBy); ok {
+		all = append(all, hasValue(by))
+	}
 	for _, c := range q.Where {
-		if _, _, ok := t.Column(c.Column); !ok {
+		column, _, ok := t.Column(c.Column)
+		if !ok {
 			return nil, fmt.Errorf("%w: no field %s.%s: open the DB with its type", orm.ErrSchema, t.Name, c.Column)
 		}
 		op := map[orm.Op]string{
 			orm.Eq: "$eq", orm.Ne: "$ne", orm.Lt: "$lt", orm.Le: "$lte", orm.Gt: "$gt", orm.Ge: "$gte",
 		}[c.Op]
 		all = append(all, compare(c.Column, op, c.Value))
+		if c.Op == orm.Ne {
+			all = append(all, hasValue(column))
+		}
 	}
 	if q.After != nil {
 		op := "$gt"

@@ -7,7 +7,7 @@
 //	{_id: key, g: generation, e: epoch, s: seq, v: schema version,
 //	 data: the document as JSON text, absent if there is none,
 //	 c: a marker of the last save whose first response was lost,
-//	 ix_...: one field per indexed field}
+//	 ix_...: one field per indexed field, MinKey after a deletion}
 //
 // On a replica set, the documents of one owner are written in one transaction. A standalone server
 // has no transactions, so it can save them in part. See docs/mongodb.md.
@@ -60,6 +60,7 @@ type Store struct {
 	// migrated has "table" and "table.column" of all that Migrate has made:
 	// MongoDB itself knows no missing collection.
 	migrated sync.Map
+	cleaners sync.Map // the name of a table -> *emptyrows.Cleaner
 }
 
 // Open returns a store on the server that uri names. It does not wait for the connection.

@@ -186,11 +186,12 @@ func hasCode(err error, codes ...int) bool {
 
 func update(w *orm.Write) bson.D {
 	set := bson.D{{Key: "s", Value: int64(w.Token.Seq)}, {Key: "v", Value: w.Schema}}
+	if w.Data == nil {
+		set = append(set, blankFields(w.Table)...)
+		return bson.D{{Key: "$set", Value: set}, {Key: "$unset", Value: bson.D{{Key: "data", Value: ""}}}}
+	}
 	for i, c := range w.Table.Columns {
 		set = append(set, bson.E{Key: c.Name, Value: w.Index[i]})
-	}
-	if w.Data == nil {
-		return bson.D{{Key: "$set", Value: set}, {Key: "$unset", Value: bson.D{{Key: "data", Value: ""}}}}
 	}
 	return bson.D{{Key: "$set", Value: append(set, bson.E{Key: "data", Value: string(w.Data)})}}
 }

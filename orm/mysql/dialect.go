@@ -41,12 +41,15 @@ func dialect(l *loader) *sqldoc.Dialect {
 		Indexed: func(ctx context.Context, q sqldoc.Querier, table string) (map[string]bool, error) {
 			return sqldoc.Set(ctx, q, indexedColumns, table, table)
 		},
-		Load:     l.load,
-		Install:  l.install,
-		Update:   (&saver{backend: l.backend}).update,
-		Touch:    touch,
-		Classify: classify,
-		Retry:    retry,
+		NotNull:   "SELECT column_name FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = ? AND is_nullable = 'NO'",
+		AllowNull: allowNull,
+		KeyHint:   " FORCE INDEX (PRIMARY)",
+		Load:      l.load,
+		Install:   l.install,
+		Update:    (&saver{backend: l.backend}).update,
+		Touch:     touch,
+		Classify:  classify,
+		Retry:     retry,
 	}
 }
 

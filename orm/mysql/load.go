@@ -85,19 +85,34 @@ func loadWithoutLock(ctx context.Context, db *sql.DB, s *sqldoc.Statements, key 
 // loadOnce creates the row with its fence, or fences an existing row in a transaction. It tries the INSERT
 // first, because orm.DB normally calls it after it has found no row.
 func loadOnce(ctx context.Context, db *sql.DB, s *sqldoc.Statements, key string, first orm.Token) (orm.Row, error) {
-	created, err := createRow(ctx, db, s, key, first)
-	if err != nil {
-		return orm.Row{}, err
+	for {
+		created, err := createRow(ctx, db, s, key, first)
+		if err != nil {
+			return orm.Row{}, err
+		}
+		if created {
+			return orm.Row{Key: key, Token: orm.LoadToken(orm.Token{}, first)}, nil
+		}
+		row, err := fenceRow(ctx, db, s, key, first)
+		if !errors.Is(err, errPurged) {
+			return row, err
+		}
 	}
-	if created {
-		return orm.Row{Key: key, Token: orm.LoadToken(orm.Token{}, first)}, nil
-	}
+}
+
+var errPurged = errors.New("the row was removed during the load")
+
+// fenceRow installs the fence in an existing row.
+func fenceRow(ctx context.Context, db *sql.DB, s *sqldoc.Statements, key string, first orm.Token) (orm.Row, error) {
 	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {
 		return orm.Row{}, err
 	}
 	defer func() { _ = tx.Rollback() }() // after Commit it does nothing
 	row, err := sqldoc.ReadRow(tx.QueryRowContext(ctx, s.Read()+" FOR UPDATE", key).Scan)
+	if errors.Is(err, sql.ErrNoRows) {
+		return orm.Row{}, errPurged
+	}
 	if err != nil {
 		return orm.Row{}, err
 	}

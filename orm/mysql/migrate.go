@@ -86,3 +86,23 @@ func addIndex(ctx context.Context, q sqldoc.Querier, s *sqldoc.Statements, c orm
 	_, err := q.ExecContext(ctx, s.CreateIndex(c)+" ALGORITHM=INPLACE LOCK=NONE")
 	return err
 }
+
+// allowNull is the Dialect.AllowNull. The server copies the table while loads and saves continue. The columns
+// keep their types, which an operator may have changed.
+func allowNull(ctx context.Context, q sqldoc.Querier, s *sqldoc.Statements) error {
+	types, err := sqldoc.Pairs(ctx, q,
+		"SELECT column_name, column_type FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = ?", s.Name)
+	if err != nil {
+		return err
+	}
+	var changes []string
+	for _, c := range s.Table.Columns {
+		zero := "0"
+		if c.Kind == orm.ColumnText {
+			zero = "''"
+		}
+		changes = append(changes, fmt.Sprintf("MODIFY %s %s NULL DEFAULT %s", s.Dialect.Quote(c.Name), types[c.Name], zero))
+	}
+	_, err = q.ExecContext(ctx, "ALTER TABLE "+s.Quoted()+" "+strings.Join(changes, ", ")+", ALGORITHM=INPLACE, LOCK=NONE")
+	return err
+}

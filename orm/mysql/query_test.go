@@ -4,6 +4,8 @@ package mysql
 
 import (
 	"database/sql"
+	"errors"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -56,4 +58,28 @@ func TestCountAfterAnUpgrade(t *testing.T) {
 	db := emptyDatabase(t, 2)
 	db.Fill(t)
 	db.Upgrade(t, "ALTER TABLE %s COMMENT=''")
+}
+
+func TestQueriesSkipDeletedDocuments(t *testing.T) {
+	db := emptyDatabase(t, 2)
+	db.DB.SetMaxOpenConns(1) // the counters belong to the session
+	steps := func() (sum int) {
+		counters, err := sqldoc.Pairs(t.Context(), db.DB, "SHOW SESSION STATUS WHERE Variable_name IN ('Handler_read_next', 'Handler_read_prev')")
+		require.NoError(t, err)
+		for _, text := range counters {
+			n, err := strconv.Atoi(text)
+			require.NoError(t, err)
+			sum += n
+		}
+		return sum
+	}
+	db.Deleted(t, func(query string, args []any) int {
+		before := steps()
+		rows, err := db.DB.QueryContext(t.Context(), query, args...)
+		require.NoError(t, err)
+		require.NoError(t, errors.Join(rows.Close(), rows.Err())) //nolint:sqlclosecheck // the next query needs the connection
+		read := steps() - before
+		require.Positive(t, read, "the query uses no index")
+		return read
+	})
 }

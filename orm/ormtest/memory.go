@@ -315,3 +315,35 @@ func (m *Memory) Tokens(name string) map[string]orm.Token {
 	}
 	return tokens
 }
+
+var _ orm.PurgeStore = (*Memory)(nil)
+
+// EmptyRows implements orm.PurgeStore.
+func (m *Memory) EmptyRows(_ context.Context, t *orm.Table, after string, limit int) (empty []orm.Row, next string, err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	rows, err := m.table(t)
+	keys := slices.DeleteFunc(slices.Sorted(maps.Keys(rows)), func(key string) bool { return key <= after })
+	if len(keys) >= limit {
+		keys, next = keys[:limit], keys[limit-1]
+	}
+	for _, key := range keys {
+		if row := rows[key].row; row.Data == nil {
+			empty = append(empty, row)
+		}
+	}
+	return empty, next, err
+}
+
+// Purge implements orm.PurgeStore.
+func (m *Memory) Purge(_ context.Context, t *orm.Table, empty []orm.Row) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	rows, err := m.table(t)
+	for _, was := range empty {
+		if r := rows[was.Key]; r != nil && r.row.Data == nil && r.row.Token == was.Token {
+			delete(rows, was.Key)
+		}
+	}
+	return err
+}

@@ -20,6 +20,7 @@ func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) 
 	if err != nil {
 		return 0, err
 	}
+	st.empty.Counted(ctx, where)
 	n, err := s.counter.Count(ctx, counts.Table{Table: t, Name: st.Name}, where, query, args)
 	return n, fail(st, err)
 }
@@ -38,12 +39,12 @@ func (s *Store) countsDatabase() counts.Database {
 				return err
 			})
 		},
-		Alter: s.setComment,
+		Alter: s.alterPatiently,
 	}
 }
 
-// setComment runs a COMMENT statement. Its lock does not block loads and saves, but waits for a vacuum.
-func (s *Store) setComment(ctx context.Context, sql string) error {
+// alterPatiently runs a schema change on a connection of its own, and repeats it while the table is in use.
+func (s *Store) alterPatiently(ctx context.Context, sql string) error {
 	conn, err := s.connect(ctx, "")
 	if err != nil {
 		return err

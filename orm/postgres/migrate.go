@@ -27,6 +27,7 @@ func dialect() *sqldoc.Dialect {
 		Param: func(n int) string { return "$" + strconv.Itoa(n) },
 		Key:   `text COLLATE "C"`, Int: "bigint", Float: "double precision", Text: `text COLLATE "C"`, Data: "text",
 		CompareRows: true,
+		NotNull:     "SELECT attname::text FROM pg_attribute WHERE attrelid = " + resolved + " AND attnum > 0 AND attnotnull",
 		Comment:     "SELECT coalesce(obj_description(" + resolved + ", 'pg_class'), '')",
 		SetComment:  func(table, text string) string { return `COMMENT ON TABLE "` + table + `" IS '` + text + `'` },
 	}
@@ -117,7 +118,16 @@ func (s *Store) migrate(ctx context.Context, tables []*orm.Table) error {
 		return err
 	}
 	m := migrator(conn)
-	if list, err = m.Outdated(ctx, list); err != nil || len(list) == 0 {
+	if err := s.changeTables(ctx, conn, m, list); err != nil {
+		return err
+	}
+	return s.inspect(ctx, m, tables)
+}
+
+// changeTables creates what the tables lack. m uses conn.
+func (s *Store) changeTables(ctx context.Context, conn *pgx.Conn, m *sqldoc.Migrator, list []*sqldoc.Statements) error {
+	list, err := m.Outdated(ctx, list)
+	if err != nil || len(list) == 0 {
 		return err
 	}
 	if err := checkEncoding(conn); err != nil {

@@ -57,6 +57,11 @@ func (a *params) encodeRow(w *orm.Write) [][]byte {
 	}
 	values := a.cut()
 	values[data] = w.Data // nil is NULL
+	for i, v := range w.Index {
+		if v == nil {
+			values[data+1+i] = nil
+		}
+	}
 	return values
 }
 
@@ -84,21 +89,35 @@ func (a *params) encodeArrays(writes []*orm.Write) [][]byte {
 	a.ints(writes, func(w *orm.Write) uint64 { return uint64(w.Schema) })
 	a.text(writes, func(w *orm.Write) (string, bool) { return sqldoc.Text(w.Data), w.Data != nil })
 	for i, c := range writes[0].Table.Columns {
-		switch c.Kind {
-		case orm.ColumnText:
-			a.text(writes, func(w *orm.Write) (string, bool) { s, _ := w.Index[i].(string); return s, true })
-		case orm.ColumnFloat:
-			a.begin(writes, pgtype.Float8OID)
-			for _, w := range writes {
-				f, _ := w.Index[i].(float64)
-				a.int64(math.Float64bits(f))
-			}
-		default:
-			a.ints(writes, func(w *orm.Write) uint64 { n, _ := w.Index[i].(int64); return uint64(n) })
-		}
+		a.column(writes, i, c.Kind)
 	}
 	return a.cut()
 }
+
+// column appends the array of the index column i. An element is NULL if the write has nil.
+func (a *params) column(writes []*orm.Write, i int, kind orm.ColumnKind) {
+	switch kind {
+	case orm.ColumnText:
+		a.text(writes, func(w *orm.Write) (string, bool) { s, _ := w.Index[i].(string); return s, w.Index[i] != nil })
+		return
+	case orm.ColumnFloat:
+		a.begin(writes, pgtype.Float8OID)
+	default:
+		a.begin(writes, pgtype.Int8OID)
+	}
+	for _, w := range writes {
+		switch v := w.Index[i].(type) {
+		case float64:
+			a.int64(math.Float64bits(v))
+		case int64:
+			a.int64(uint64(v))
+		default:
+			a.null()
+		}
+	}
+}
+
+func (a *params) null() { a.buf = binary.BigEndian.AppendUint32(a.buf, math.MaxUint32) } // the length -1
 
 // release returns a to the pool.
 func (a *params) release() {
@@ -134,7 +153,7 @@ func (a *params) text(writes []*orm.Write, of func(*orm.Write) (s string, ok boo
 	for _, w := range writes {
 		s, ok := of(w)
 		if !ok {
-			a.buf = binary.BigEndian.AppendUint32(a.buf, math.MaxUint32) // -1
+			a.null()
 			continue
 		}
 		a.buf = binary.BigEndian.AppendUint32(a.buf, uint32(len(s)))

@@ -171,24 +171,7 @@ const durably = ", set_config('synchronous_commit', 'on', true)"
 
 // Find implements orm.Store.
 func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
-	st := s.statements(t)
-	query, args, err := st.Find(q)
-	if err != nil {
-		return nil, err
-	}
-	var found []orm.Row
-	err = s.query(ctx, share.Find(t, q), func(conn *pgx.Conn) error {
-		found = nil
-		rows, err := conn.Query(ctx, query, args...)
-		if err != nil {
-			return err
-		}
-		found, err = pgx.CollectRows(rows, func(r pgx.CollectableRow) (orm.Row, error) {
-			return st.ReadFound(q, r.Scan)
-		})
-		return err
-	})
-	return found, fail(st, err)
+	return s.emptyRows(t).Find(ctx, q)
 }
 
 // query runs fn within the queries' share of the connections. If loads have a single connection, a

@@ -4,6 +4,8 @@ package postgres
 
 import (
 	"context"
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -36,6 +38,12 @@ func TestLoadsPassQueries(t *testing.T) {
 
 // filled returns a table with players. Its stores connect to dsn.
 func filled(t *testing.T, dsn string) querytest.SQL {
+	db := emptyDatabase(t, dsn)
+	db.Fill(t)
+	return db
+}
+
+func emptyDatabase(t *testing.T, dsn string) querytest.SQL {
 	s := open(t, dsn)
 	db := querytest.SQL{DB: stdlib.OpenDBFromPool(s.saves), Dialect: dialect(), Prefix: s.opts.Prefix}
 	t.Cleanup(func() { _ = db.DB.Close() })
@@ -44,7 +52,6 @@ func filled(t *testing.T, dsn string) querytest.SQL {
 		require.NoError(t, err)
 		return next
 	}
-	db.Fill(t)
 	return db
 }
 
@@ -88,4 +95,20 @@ func TestCountWithoutOwningTheTable(t *testing.T) {
 		return s
 	}
 	db.Unprivileged(t)
+}
+
+func TestQueriesSkipDeletedDocuments(t *testing.T) {
+	db := emptyDatabase(t, dsn(t))
+	counts := regexp.MustCompile(`Scan .*actual rows=(\d+)|Rows Removed by Filter: (\d+)`)
+	db.Deleted(t, func(query string, args []any) (read int) {
+		plan, err := sqldoc.Strings(t.Context(), db.DB, "EXPLAIN (ANALYZE, TIMING OFF) "+query, args...)
+		require.NoError(t, err)
+		for _, match := range counts.FindAllStringSubmatch(strings.Join(plan, "\n"), -1) {
+			n, err := strconv.Atoi(match[1] + match[2])
+			require.NoError(t, err)
+			read += n
+		}
+		require.Positive(t, read, plan)
+		return read
+	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/conns"
+	"github.com/troupe-go/troupe/orm/internal/emptyrows"
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
@@ -19,6 +20,7 @@ type statements struct {
 	read, load          string
 	fences              fenceStatements
 	saveRow, saveArrays saveSQL
+	empty               *emptyrows.SQL
 }
 
 func (s *Store) statements(t *orm.Table) *statements {
@@ -33,6 +35,7 @@ func (s *Store) statements(t *orm.Table) *statements {
 	st.fences = newFenceStatements(st.Quoted())
 	st.load = st.UpsertLoad()
 	st.saveRow, st.saveArrays = st.rowSQL(), st.arraysSQL()
+	st.empty = s.newEmptyRows(st)
 	got, _ := s.tables.LoadOrStore(t, st)
 	return got.(*statements)
 }
@@ -40,7 +43,7 @@ func (s *Store) statements(t *orm.Table) *statements {
 // Save implements orm.Store. It writes all groups that are not fenced in one transaction.
 func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
 	s.requirePrimary()
-	plan := sqldoc.PlanSave(groups)
+	plan := sqldoc.PlanSave(emptyrows.WithNulls(groups, s.emptyRows))
 	if conns.IsReserved(ctx) && len(groups) == 1 && len(groups[0]) == 1 {
 		ctx = orm.WithLockLimit(ctx, 0) // a single statement commits without a further request
 	}

@@ -15,10 +15,7 @@ var _ orm.CountStore = (*Store)(nil)
 // Count returns the SELECT statement that counts the matching rows, and its parameters. The statement
 // checks the data of each of them.
 func (s *Statements) Count(where []orm.Condition) (string, []any, error) {
-	f := finder{s: s}
-	f.sql.WriteString("SELECT COUNT(*)")
-	err := f.from(where)
-	return f.sql.String(), f.args, err
+	return s.queries().Count(where)
 }
 
 // Count implements orm.CountStore.
@@ -28,6 +25,7 @@ func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) 
 	if err != nil {
 		return 0, err
 	}
+	st.empty.Counted(ctx, where)
 	n, err := s.counter.Count(ctx, st.counted(), where, query, args)
 	return n, s.fail(st, err)
 }

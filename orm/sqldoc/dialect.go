@@ -10,9 +10,9 @@
 //	generation, epoch, seq  the token of the row
 //	schema_version          version of the type that wrote data
 //	data                    the document as JSON, NULL if there is none
-//	ix_...                  one column per indexed field, each with an index
+//	ix_...                  one column per indexed field, each with an index; NULL after a deletion
 //
-// Missing columns are created. Columns are never dropped or altered. All values are bound
+// Missing columns are created. Columns are never dropped or narrowed. All values are bound
 // parameters.
 package sqldoc
 
@@ -26,6 +26,7 @@ import (
 	"unsafe"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/emptyrows"
 )
 
 // Dialect contains the SQL syntax and operations that are specific to one database.
@@ -73,6 +74,15 @@ type Dialect struct {
 	// that counts can rely on the table's indexes. Without them, each process reads a table once.
 	Comment    string
 	SetComment func(table, text string) string
+	// NotNull is the query for the names of the NOT NULL columns of the table that its parameter names.
+	// AllowNull removes that constraint from the table's index columns, without blocking loads and saves.
+	// Set both or neither. Without them, deleted documents have zero in these columns, and queries read their rows.
+	// With them, Update gets writes whose Index holds nil.
+	NotNull   string
+	AllowNull func(ctx context.Context, q Querier, s *Statements) error
+	// KeyHint follows the table's name in an UPDATE or DELETE of many keys, for a database of the MySQL family
+	// that would otherwise scan and lock a small table.
+	KeyHint string
 	// MaxName is the maximum length of a table name, in characters. Zero means no limit.
 	MaxName int
 
@@ -117,6 +127,7 @@ type Statements struct {
 	Name string
 
 	db       *sql.DB
+	empty    *emptyrows.SQL
 	mu       sync.Mutex
 	prepared map[int]*sql.Stmt
 }

@@ -32,12 +32,18 @@ func (s *Statements) AddColumn(c orm.Column) string {
 	return fmt.Sprintf("ALTER TABLE %s ADD COLUMN %s", s.Quoted(), s.column(c))
 }
 
+// column returns the definition of an index column. Its default is not NULL, because a node that does not
+// know the column would then create documents that no query finds.
 func (s *Statements) column(c orm.Column) string {
 	zero := "0"
 	if c.Kind == orm.ColumnText {
 		zero = "''"
 	}
-	return fmt.Sprintf("%s %s NOT NULL DEFAULT %s", s.Dialect.Quote(c.Name), s.Dialect.typeOf(c.Kind), zero)
+	constraint := ""
+	if s.Dialect.NotNull == "" {
+		constraint = " NOT NULL"
+	}
+	return fmt.Sprintf("%s %s%s DEFAULT %s", s.Dialect.Quote(c.Name), s.Dialect.typeOf(c.Kind), constraint, zero)
 }
 
 func (d *Dialect) typeOf(kind orm.ColumnKind) string {

@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/counts"
+	"github.com/troupe-go/troupe/orm/internal/emptyrows"
 	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
@@ -105,6 +106,7 @@ func (s *Store) statements(t *orm.Table) *Statements {
 	}
 	st := s.d.Statements(t, s.opts.Prefix)
 	st.db = s.db
+	st.empty = s.newEmptyRows(st)
 	got, _ := s.tables.LoadOrStore(t, st)
 	return got.(*Statements)
 }
@@ -144,12 +146,17 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 		refill, err = m.onlyRefill(ctx, list)
 	}
 	switch {
-	case err != nil || len(list) == 0:
+	case err != nil:
+	case len(list) == 0:
+		refill = false
 	case refill:
 		_ = conn.Close() // release the pool's only connection, which refill and saves need
 		err = s.refill(ctx, list)
 	default:
 		err = s.migrate(ctx, conn, m, list)
+	}
+	if err == nil && !refill {
+		err = s.inspect(ctx, m, tables)
 	}
 	if err == nil {
 		return nil
@@ -359,18 +366,7 @@ func (s *Store) refused(ctx context.Context, st *Statements, key string, first o
 
 // Find implements orm.Store.
 func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
-	st := s.statements(t)
-	query, args, err := st.Find(q)
-	if err != nil {
-		return nil, err
-	}
-	var found []orm.Row
-	err = s.query(ctx, share.Find(t, q), func(read func(...any) error) error {
-		row, err := st.ReadFound(q, read)
-		found = append(found, row)
-		return err
-	}, query, args...)
-	return found, s.fail(st, err)
+	return s.emptyRows(t).Find(ctx, q)
 }
 
 // maxRetries is how often a transaction that the database rolled back (a
@@ -421,7 +417,7 @@ type beginner interface {
 }
 
 func (s *Store) save(ctx context.Context, db beginner, groups []orm.Group) ([]orm.Outcome, error) {
-	plan := PlanSave(groups)
+	plan := PlanSave(emptyrows.WithNulls(groups, s.emptyRows))
 	for attempt := 0; ; {
 		fenced, err := s.try(ctx, db, plan)
 		switch {

@@ -8,19 +8,16 @@ import (
 
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/share"
+	"github.com/troupe-go/troupe/orm/internal/sqlquery"
 )
 
 var _ orm.TokenStore = (*Store)(nil)
-
-// tokenColumns selects the key and the token. MySQL describes each column of a result with the names of its database and
-// table, but not a computed column. These descriptions are most of what an idle node receives.
-const tokenColumns = "doc_key, generation + 0 AS g, epoch + 0 AS e, seq + 0 AS s"
 
 // TokenPage returns the statement of orm.TokenStore.Tokens. Its parameter is the preceding key,
 // and ReadToken reads its rows.
 func (s *Statements) TokenPage(limit int) string {
 	return fmt.Sprintf("SELECT %s FROM %s AS d WHERE doc_key > %s ORDER BY doc_key LIMIT %d",
-		tokenColumns, s.Quoted(), s.Dialect.Param(1), limit)
+		sqlquery.TokenColumns, s.Quoted(), s.Dialect.Param(1), limit)
 }
 
 // ClearTokens returns the statement of orm.TokenStore.ClearTokens. Its parameters are the two keys.

@@ -5,12 +5,14 @@ package sqlite
 import (
 	"database/sql"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/querytest"
+	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
 func emptyDatabase(t *testing.T) querytest.SQL {
@@ -64,4 +66,20 @@ func TestCountAfterAnUpgrade(t *testing.T) {
 	db := emptyDatabase(t)
 	db.Fill(t)
 	db.Upgrade(t, "DROP TRIGGER `%s:comment`")
+}
+
+// SQLite reports no number of rows that it has read. The test counts the entries in the range that the plan searches.
+func TestQueriesSkipDeletedDocuments(t *testing.T) {
+	db := emptyDatabase(t)
+	db.Deleted(t, func(query string, args []any) (read int) {
+		var plan string
+		require.NoError(t, db.DB.QueryRowContext(t.Context(), "EXPLAIN QUERY PLAN "+query, args...).Scan(new(int), new(int), new(int), &plan))
+		require.Regexp(t, `^SEARCH d USING INDEX`, plan)
+		entries := strings.Replace(query, "data IS NOT NULL AND", "", 1)
+		require.NoError(t, db.DB.QueryRowContext(t.Context(), "SELECT COUNT(*) FROM ("+entries+")", args...).Scan(&read))
+		return read
+	})
+	problems, err := sqldoc.Strings(t.Context(), db.DB, "PRAGMA integrity_check")
+	require.NoError(t, err)
+	require.Equal(t, []string{"ok"}, problems)
 }

@@ -126,11 +126,13 @@ func Dialect() *sqldoc.Dialect {
 		SetComment: func(table, text string) string {
 			return fmt.Sprintf("CREATE TRIGGER IF NOT EXISTS `%[1]s:comment` AFTER UPDATE OF doc_key ON `%[1]s` WHEN 0 BEGIN SELECT '%[2]s'; END", table, text)
 		},
-		Load:     sqldoc.LoadByUpsert,
-		Install:  sqldoc.InstallRowByRow,
-		Update:   sqldoc.UpdateRowByRow,
-		Classify: classify,
-		Retry:    func(error) bool { return false }, // the busy timeout has waited already
+		NotNull:   "SELECT name FROM pragma_table_info(?) WHERE `notnull`",
+		AllowNull: allowNull,
+		Load:      sqldoc.LoadByUpsert,
+		Install:   sqldoc.InstallRowByRow,
+		Update:    sqldoc.UpdateRowByRow,
+		Classify:  classify,
+		Retry:     func(error) bool { return false }, // the busy timeout has waited already
 	}
 }
 

@@ -2,9 +2,8 @@
 
 // Package counts lets the SQL stores count documents by reading only an index.
 //
-// An index also has the rows without a document. Their columns hold zero, so only a count that
-// includes zero has to look at rows. An index that omits such rows would be simpler, but PostgreSQL
-// would then update all indexes of a table at every save, because that index depends on the data.
+// An index also has the rows without a document. Their columns hold NULL or zero (see package emptyrows),
+// so only a count that includes zero has to look at rows.
 //
 // A node that does not know a column leaves its value in place when it deletes a document.
 // orm.DB.Reindex resets these values, but did not in 977a3622 and earlier. A table is therefore
@@ -115,7 +114,7 @@ func (d *Database) indexOnly(t Table, where []orm.Condition) (query string, ok b
 	count := "SELECT COUNT(*) FROM " + d.Quote(t.Name) + " WHERE "
 	entries := count + strings.Join(terms, " AND ")
 	switch {
-	case slices.ContainsFunc(where, excludesZero):
+	case slices.ContainsFunc(where, ExcludesZero):
 		return entries, true
 	case slices.ContainsFunc(where, func(c orm.Condition) bool { return c.Op == orm.Eq }):
 		return "", false
@@ -124,8 +123,8 @@ func (d *Database) indexOnly(t Table, where []orm.Condition) (query string, ok b
 	return "SELECT (" + entries + ") - (" + withoutData + ")", true // one statement has one snapshot
 }
 
-// excludesZero reports whether the zero value of the condition's column fails it.
-func excludesZero(c orm.Condition) bool {
+// ExcludesZero reports whether the zero value of the condition's column fails it.
+func ExcludesZero(c orm.Condition) bool {
 	var above, below bool // the condition's value, compared with zero
 	switch v := c.Value.(type) {
 	case int64:

@@ -23,7 +23,7 @@ func TestExcludesZero(t *testing.T) {
 	} {
 		for i, values := range [][]any{{int64(-1), -0.5}, {int64(0), 0.0, ""}, {int64(1), 0.5, " "}} {
 			for _, v := range values {
-				require.Equal(t, want[i], excludesZero(orm.Condition{Op: op, Value: v}), "%v %#v", op, v)
+				require.Equal(t, want[i], ExcludesZero(orm.Condition{Op: op, Value: v}), "%v %#v", op, v)
 			}
 		}
 	}

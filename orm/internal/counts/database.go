@@ -11,7 +11,7 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
-// Mark is the comment of a table whose rows without a document have zero in all columns. It is stored
+// Mark is the comment of a table whose rows without a document have zero or NULL in all columns. It is stored
 // data, so it must not change.
 const Mark = "troupe: rows without data have zero in the ix_ columns"
 

@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: MIT
+
+// The purge of the rows of short-lived types that have no document (O8).
+//
+// A row has no time, and older versions could not maintain one. The purge therefore has two phases. One
+// lists the keys and tokens of the empty rows, in pages that it stores in purgeTable. The other follows
+// purgeAfter later, and removes the listed rows whose token is unchanged. The next listing starts at once.
+//
+// Each table has a row with its purgeState. A node claims the work by loading that row, and each of its steps
+// saves the row together with the page. A node that has lost the claim can therefore change neither.
+
+package orm
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"time"
+
+	"github.com/troupe-go/troupe/internal/clustertime"
+	"github.com/troupe-go/troupe/internal/sleep"
+)
+
+// PurgeStore is a Store that can remove rows without a document, for the types that are ShortLived. With
+// any other store, or without Capabilities.Inserts, these rows stay.
+type PurgeStore interface {
+	Store
+	// EmptyRows examines up to limit rows whose keys follow after, in the order of their keys. It returns
+	// Key and Token of those without data. next is the last examined key, or "" if there were fewer than limit.
+	EmptyRows(ctx context.Context, table *Table, after string, limit int) (empty []Row, next string, err error)
+	// Purge removes each of the rows that still has its Token and no data. The check and the removal of
+	// a row are atomic with respect to loads and saves.
+	Purge(ctx context.Context, table *Table, rows []Row) error
+}
+
+const (
+	// purgeAfter is the shortest time between the last load or write of a row and its removal.
+	purgeAfter = 24 * time.Hour
+	// purgeCheckEvery is how often a node compares the time with that of the next step. That needs no request.
+	purgeCheckEvery = time.Minute
+	// purgeClaim is how long other nodes wait after the last step of a node.
+	purgeClaim = 10 * time.Minute
+	// purgeTimeout limits one step, which handles up to purgePage rows and is followed by purgePause.
+	purgeTimeout = time.Minute
+	purgePage    = 500
+	purgePause   = 100 * time.Millisecond
+	// purgeTable has the key "TYPE/" for each purgeState, and "TYPE/NUMBER" for each page.
+	purgeTable = "troupe_purge"
+)
+
+// purgeState is the progress of one table.
+type purgeState struct {
+	// Next is the reference time at which a node may take the next step.
+	Next time.Time
+	// Listing is false while the stored pages wait or are processed.
+	Listing bool
+	// After is the last key that the listing has examined. Pages is the number of pages that it has stored.
+	After string
+	Pages int
+}
+
+// listedRow is an element of a page.
+type listedRow struct {
+	Key   string
+	Token [3]uint64
+}
+
+var errPurgeClaimed = errors.New("another node continues the purge")
+
+// purger purges one table.
+type purger struct {
+	db      *DB
+	store   PurgeStore
+	clock   *clustertime.Clock
+	table   *Table
+	journal *Table // purgeTable
+
+	state purgeState
+	token Token // of the row of state, while this node has the claim
+}
+
+// purgeStore returns the store if it can purge. A wrapper that overrides loads or saves may give
+// a missing row a meaning, such as "import it", so it must also override Purge.
+func (db *DB) purgeStore() (PurgeStore, bool) {
+	store, ok := db.store.(PurgeStore)
+	wrapped := db.overrides.loadFence || db.overrides.install || db.overrides.save
+	supported := ok && db.store.Capabilities().Inserts
+	return store, supported && (!wrapped || db.overrides.purge)
+}
+
+// Purges implements private.DB.
+func (p privateDB) Purges() bool {
+	_, ok := p.db.purgeStore()
+	return ok && len(p.db.shortLived) > 0
+}
+
+// RunPurge implements private.DB.
+func (p privateDB) RunPurge(ctx context.Context, clock *clustertime.Clock) {
+	store, _ := p.db.purgeStore()
+	journal := &Table{Name: purgeTable}
+	var purgers []*purger
+	for _, typ := range p.db.cfg.Types {
+		if p.db.shortLived[typ] {
+			purgers = append(purgers, &purger{db: p.db, store: store, clock: clock, table: typ.table, journal: journal})
+		}
+	}
+	// The random part keeps nodes from claiming at the same moment.
+	for sleep.Unless(ctx.Done(), purgeCheckEvery+rand.N(purgeCheckEvery/4)) {
+		for _, one := range purgers {
+			one.runIfDue(ctx)
+		}
+	}
+}
+
+func (p *purger) runIfDue(ctx context.Context) {
+	if p.clock.Confirmed().IsZero() || !p.mustLook() {
+		return
+	}
+	err := p.run(ctx)
+	if err == nil || ctx.Err() != nil {
+		return
+	}
+	p.state.Next = p.clock.Confirmed().Add(purgeClaim)
+	if !errors.Is(err, errPurgeClaimed) {
+		p.db.log.Warn("orm: failed to purge the rows of deleted documents", "type", p.table.Name, "err", err)
+	}
+}
+
+func (p *purger) isDue() bool { return !p.clock.Confirmed().Before(p.state.Next) }
+
+// isMisdated reports whether a clock that was ahead has set the time of the next step.
+func (p *purger) isMisdated() bool {
+	return p.state.Next.After(p.clock.Now().Add(purgeAfter + clustertime.Tolerance))
+}
+
+func (p *purger) mustLook() bool { return p.isDue() || p.isMisdated() }
+
+// run takes all steps that are due.
+func (p *purger) run(ctx context.Context) error {
+	claimed, err := p.claim(ctx)
+	if !claimed {
+		return err
+	}
+	for {
+		done, err := p.step(ctx)
+		if err != nil || done || !sleep.Unless(ctx.Done(), purgePause) {
+			return err
+		}
+	}
+}
+
+// claim reads the state, and reports whether this node may take the next step. It reads before it loads,
+// because a load interrupts the node that has the claim.
+func (p *purger) claim(ctx context.Context) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, purgeTimeout)
+	defer cancel()
+	row, err := findRow(privateDB{p.db}.Reserve(ctx), p.store, p.journal, p.stateKey())
+	if err != nil && !errors.Is(err, ErrSchema) {
+		return false, err
+	}
+	if err := p.setState(row); err != nil || !p.mustLook() {
+		return false, err
+	}
+	row, err = p.db.loadUnowned(ctx, p.journal, p.stateKey())
+	if err != nil {
+		return false, err
+	}
+	if err := p.setState(row); err != nil || !p.mustLook() {
+		return false, err
+	}
+	if p.isDue() {
+		err = p.save(ctx, p.clock.Confirmed().Add(purgeClaim))
+		return err == nil, err
+	}
+	return false, p.save(ctx, p.clock.Now().Add(purgeAfter)) // misdated: the period starts again
+}
+
+func (p *purger) stateKey() string { return p.table.Name + "/" }
+
+func (p *purger) setState(row Row) error {
+	p.state, p.token = purgeState{}, row.Token
+	if row.Data == nil {
+		return nil
+	}
+	if err := json.Unmarshal(row.Data, &p.state); err != nil {
+		return fmt.Errorf("%w: row %s of %s: %w", ErrData, row.Key, purgeTable, err)
+	}
+	return nil
+}
+
+// save writes the state with the time of the next step, together with changes of pages.
+func (p *purger) save(ctx context.Context, next time.Time, pages ...Write) error {
+	p.state.Next = next
+	data, err := json.Marshal(p.state)
+	if err != nil {
+		return err
+	}
+	p.token.Seq++
+	group := append(Group{{Table: p.journal, Key: p.stateKey(), Token: p.token, Schema: 1, Data: data}}, pages...)
+	outcomes, err := p.store.Save(WithLockLimit(ctx, transactionLockLimit), []Group{group})
+	if err == nil && outcomes[0] != Saved {
+		return errPurgeClaimed
+	}
+	return err
+}
+
+// step handles one page. It reports whether the listing has ended.
+func (p *purger) step(ctx context.Context) (done bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, purgeTimeout)
+	defer cancel()
+	if p.state.Listing {
+		return p.listPage(ctx)
+	}
+	return false, p.removePage(ctx)
+}
+
+func (p *purger) listPage(ctx context.Context) (done bool, err error) {
+	empty, after, err := p.store.EmptyRows(ctx, p.table, p.state.After, purgePage)
+	if err != nil {
+		return false, err
+	}
+	var listed []listedRow
+	for _, row := range empty {
+		if row.Key != generationKey {
+			listed = append(listed, listedRow{row.Key, [3]uint64{row.Token.Generation, row.Token.Epoch, row.Token.Seq}})
+		}
+	}
+	var pages []Write
+	if len(listed) > 0 {
+		data, err := json.Marshal(listed)
+		if err != nil {
+			return false, err
+		}
+		p.state.Pages++
+		key := fmt.Sprintf("%s%09d", p.stateKey(), p.state.Pages)
+		pages = append(pages, Write{Table: p.journal, Key: key, Token: Token{Seq: 1}, Schema: 1, Data: data, Mode: Insert})
+	}
+	if after == "" {
+		p.state = purgeState{}
+		return true, p.save(ctx, p.clock.Now().Add(purgeAfter), pages...)
+	}
+	p.state.After = after
+	return false, p.save(ctx, p.clock.Confirmed().Add(purgeClaim), pages...)
+}
+
+// removePage removes the rows of the first stored page, or starts the listing if there is none.
+func (p *purger) removePage(ctx context.Context) error {
+	found, err := p.store.Find(ctx, p.journal, Query{After: &Position{Key: p.stateKey()}, Limit: 1})
+	if err != nil {
+		return err
+	}
+	next := p.clock.Confirmed().Add(purgeClaim)
+	if len(found) == 0 || !strings.HasPrefix(found[0].Key, p.stateKey()) {
+		p.state.Listing = true
+		return p.save(ctx, next)
+	}
+	// The save comes first, and proves that the page is not from a later listing. After a failure below,
+	// the next listing finds the rows again.
+	if err := p.save(ctx, next, Write{Table: p.journal, Key: found[0].Key, Mode: Remove}); err != nil {
+		return err
+	}
+	var listed []listedRow
+	if err := json.Unmarshal(found[0].Data, &listed); err != nil {
+		return fmt.Errorf("%w: row %s of %s: %w", ErrData, found[0].Key, purgeTable, err)
+	}
+	rows := make([]Row, len(listed))
+	for i, row := range listed {
+		rows[i] = Row{Key: row.Key, Token: Token{Generation: row.Token[0], Epoch: row.Token[1], Seq: row.Token[2]}}
+	}
+	return p.store.Purge(ctx, p.table, rows)
+}

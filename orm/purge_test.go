@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: MIT
+
+package orm_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"reflect"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/clustertime"
+	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/ormtest"
+)
+
+const day = 24 * time.Hour
+
+var shortLivedType = orm.Document[player]("player", orm.ShortLived())
+
+// purgeCounter counts the requests of the purge, and can fail them.
+type purgeCounter struct {
+	_ private.Transparent
+	*ormtest.Memory
+	finds, listings atomic.Int64
+	// failAt is the number of the listing that fails.
+	failAt atomic.Int64
+}
+
+func (s *purgeCounter) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
+	s.finds.Add(1)
+	return s.Memory.Find(ctx, t, q)
+}
+
+func (s *purgeCounter) EmptyRows(ctx context.Context, t *orm.Table, after string, limit int) ([]orm.Row, string, error) {
+	if s.listings.Add(1) == s.failAt.Load() {
+		return nil, "", errors.New("connection lost")
+	}
+	return s.Memory.EmptyRows(ctx, t, after, limit)
+}
+
+// purgingNode is a DB that runs the purge.
+type purgingNode struct {
+	db    *orm.DB
+	clock *clustertime.Clock
+	stop  func()
+}
+
+func startPurge(t *testing.T, store orm.Store) purgingNode {
+	db := openDB(t, store, orm.Config{
+		Types: []*orm.Type{shortLivedType, itemsType}, FlushEvery: time.Hour, MaxUnsavedAge: -1, Logger: slog.New(slog.DiscardHandler),
+	})
+	require.True(t, private.Of(db).Purges())
+	ctx, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	node := purgingNode{db: db, clock: clustertime.New(nil), stop: func() { cancel(); running.Wait() }}
+	running.Go(func() { private.Of(db).RunPurge(ctx, node.clock) })
+	t.Cleanup(node.stop)
+	return node
+}
+
+// addEmptyRows creates rows as the loads of any version do.
+func addEmptyRows(t *testing.T, store orm.Store, typ *orm.Type, n int) {
+	for i := range n {
+		_, err := store.LoadFence(t.Context(), typ.Table(), fmt.Sprint("old/", i), orm.FirstToken(orm.Fence{}, 1))
+		require.NoError(t, err)
+	}
+}
+
+func TestPurgeRemovesOnlyEmptyRowsOfShortLivedTypes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		store := &purgeCounter{Memory: ormtest.NewMemory()}
+		node := startPurge(t, store)
+		addEmptyRows(t, store, shortLivedType, 1200)
+		addEmptyRows(t, store, itemsType, 3)
+		_, err := store.LoadFence(t.Context(), shortLivedType.Table(), "troupe:generation", orm.Token{Generation: 2})
+		require.NoError(t, err)
+		h := newHero(t, node.db, 1, 0, 0)
+		h.run(func() { h.doc.Data.Gold = 5 })
+		require.NoError(t, h.deactivate(t.Context()))
+
+		time.Sleep(day)
+		require.Len(t, store.Tokens("player"), 1202)
+		time.Sleep(10 * time.Minute)
+		require.Len(t, store.Tokens("player"), 2)
+		require.Contains(t, store.Tokens("player"), "troupe:generation")
+		require.Len(t, store.Documents("player"), 1)
+		require.Len(t, store.Tokens("items"), 4)
+		require.Len(t, store.Tokens("troupe_purge"), 1, "the pages are removed")
+
+		before := store.finds.Load() + store.listings.Load()
+		time.Sleep(day)
+		require.EqualValues(t, 3, store.finds.Load()+store.listings.Load()-before, "the reads of a day at rest")
+	})
+}
+
+func TestActiveOwnerKeepsItsEmptyRow(t *testing.T) {
+	for _, generation := range []uint64{0, 1} {
+		synctest.Test(t, func(t *testing.T) {
+			memory := ormtest.NewMemory()
+			node := startPurge(t, memory.Late())
+			deleted, unsaved := newHero(t, node.db, 1, generation, 1), newHero(t, node.db, 2, generation, 1)
+			deleted.run(func() { require.NoError(t, deleted.doc.Delete(t.Context())) })
+			time.Sleep(4 * day)
+			require.Empty(t, memory.Documents("player"))
+			for _, h := range []*hero{deleted, unsaved} {
+				h.run(func() {
+					require.False(t, h.doc.Exists())
+					h.doc.Data.Gold = 7
+					require.NoError(t, h.doc.Save(t.Context()))
+				})
+			}
+			require.Len(t, memory.Documents("player"), 2)
+		})
+	}
+}
+
+func TestPurgeContinuesAfterFailuresOnSeveralNodes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		store := &purgeCounter{Memory: ormtest.NewMemory()}
+		store.failAt.Store(2)
+		nodes := []purgingNode{startPurge(t, store), startPurge(t, store), startPurge(t, store)}
+		addEmptyRows(t, store, shortLivedType, 1200)
+		time.Sleep(2 * time.Hour)
+		require.EqualValues(t, 4, store.listings.Load(), "three pages and one failure")
+		for _, node := range nodes {
+			node.stop()
+		}
+		startPurge(t, store)
+		time.Sleep(22 * time.Hour)
+		require.EqualValues(t, 4, store.listings.Load(), "a start repeats no listing")
+		require.Len(t, store.Tokens("player"), 1200)
+		time.Sleep(3 * time.Hour)
+		require.Empty(t, store.Tokens("player"))
+	})
+}
+
+func TestPurgeFollowsTheReferenceTime(t *testing.T) {
+	// jump sets the clock ahead, and leaves the reference.
+	jump := func(clock *clustertime.Clock, d time.Duration) {
+		clock.Skew(d)
+		bounds, _ := clustertime.Compare([]time.Time{clock.Own()}, time.Now().UTC(), 0)
+		clock.Update(bounds)
+	}
+	for name, right := range map[string]time.Duration{"during the listing": 0, "after the listing": time.Hour} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				memory := ormtest.NewMemory()
+				node := startPurge(t, memory)
+				addEmptyRows(t, memory, shortLivedType, 3)
+				time.Sleep(right)
+				jump(node.clock, 40*day)
+				time.Sleep(time.Hour)
+				jump(node.clock, 0)
+				time.Sleep(20 * time.Hour)
+				require.Len(t, memory.Tokens("player"), 3)
+				time.Sleep(5 * time.Hour)
+				require.Empty(t, memory.Tokens("player"))
+			})
+		})
+	}
+}
+
+// importingStore stands for a wrapper that fills missing rows from another database.
+type importingStore struct{ *ormtest.Memory }
+
+func (s importingStore) LoadFence(ctx context.Context, t *orm.Table, key string, first orm.Token) (orm.Row, error) {
+	return s.Memory.LoadFence(ctx, t, key, first)
+}
+
+func TestPurgeNeedsTypesAndAStoreThatAllowIt(t *testing.T) {
+	purges := func(store orm.Store, typ *orm.Type) bool {
+		return private.Of(openDB(t, store, orm.Config{Types: []*orm.Type{typ}, Logger: slog.New(slog.DiscardHandler)})).Purges()
+	}
+	require.False(t, purges(ormtest.NewMemory(), playerType))
+	require.False(t, purges(struct{ orm.Store }{ormtest.NewMemory()}, shortLivedType))
+	require.False(t, purges(importingStore{ormtest.NewMemory()}, shortLivedType))
+	require.True(t, purges(struct{ *ormtest.Memory }{ormtest.NewMemory()}, shortLivedType))
+}
+
+func TestTypeWithHistoryIsNeverShortLived(t *testing.T) {
+	type purse struct {
+		Gold int64 `orm:"history"`
+	}
+	_, err := orm.Open(t.Context(), ormtest.NewMemory(), orm.Config{Types: []*orm.Type{orm.Document[purse]("purse", orm.ShortLived())}})
+	require.ErrorIs(t, err, orm.ErrConfig)
+
+	db := private.Of(openDB(t, ormtest.NewMemory(), orm.Config{Types: []*orm.Type{orm.Document[purse]("purse"), playerType}}))
+	db.MarkShortLived(reflect.TypeFor[purse]())
+	require.False(t, db.Purges())
+	db.MarkShortLived(reflect.TypeFor[player]())
+	require.True(t, db.Purges())
+}
