@@ -74,7 +74,7 @@ func Part[T any](cfg Config[T]) server.Part {
 		Kinds: []troupe.Kind{
 			troupe.Virtual[queue[T]](queueKind), troupe.Virtual[match[T]](matchKind), troupe.Singleton[watchdog](watchdogKind),
 		},
-		Documents: []*orm.Type{orm.Document[matchData]("troupe_match")},
+		Documents: []*orm.Type{orm.Document[matchData]("troupe_match", orm.ShortLived())},
 		Setup: func(_ context.Context, s *server.Server) error {
 			troupe.Provide(s.Node(), &cfg)
 			return cfg.check()

@@ -11,6 +11,7 @@ import (
 	"reflect"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 // embedded describes the Room or Player that a kind embeds.
@@ -67,6 +68,7 @@ func (s *service) addKind(kind troupe.KindInfo, e embedded) error {
 	}
 	if e.isRoom {
 		s.rooms[kind.Name] = true
+		private.Of(s.db).MarkShortLived(e.data)
 		s.fields[e.data] = fieldOfType(e.data, reflect.TypeFor[Info]())
 		return nil
 	}

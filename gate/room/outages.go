@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/clustertime"
 )
 
 const (
@@ -81,12 +82,19 @@ func (c *serviceClock) end(start time.Time, length time.Duration) time.Time {
 // passed reports whether a period is over. It does not wait for the watchdog's next check, so it can
 // miss an outage that has begun in the last watchEvery.
 func (c *serviceClock) passed(start time.Time, length time.Duration) bool {
-	return c.reached(c.end(start, length), c.knownUntil)
+	return !c.isAhead(start, length) && c.reached(c.end(start, length), c.knownUntil)
 }
 
 // passedWhileAvailable is passed, but waits until the watchdog has checked the database after the period.
 func (c *serviceClock) passedWhileAvailable(start time.Time, length time.Duration) bool {
-	return c.reached(c.end(start, length), c.availableUntil)
+	return !c.isAhead(start, length) && c.reached(c.end(start, length), c.availableUntil)
+}
+
+// isAhead reports whether a period is still running by the time of the other nodes. A period whose start
+// is in their future was begun by this node's wrong clock, so that clock can end it.
+func (c *serviceClock) isAhead(start time.Time, length time.Duration) bool {
+	now := clustertime.Of(c.actor).Due()
+	return !start.After(now.Add(clustertime.Tolerance)) && now.Before(c.end(start, length))
 }
 
 func (c *serviceClock) reached(end, confirmed time.Time) bool {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -35,7 +36,7 @@ func Part(cfg Config) server.Part {
 	return server.Part{
 		Name:      "room",
 		Kinds:     []troupe.Kind{troupe.Virtual[party](partyKind), troupe.Singleton[watchdog](watchdogKind)},
-		Documents: []*orm.Type{orm.Document[record]("troupe_room"), orm.Document[availability]("troupe_room_outages")},
+		Documents: []*orm.Type{orm.Document[record]("troupe_room", orm.ShortLived()), orm.Document[availability]("troupe_room_outages")},
 		Setup: func(_ context.Context, s *server.Server) error {
 			err := cfg.check()
 			if err != nil {
@@ -43,6 +44,7 @@ func Part(cfg Config) server.Part {
 			}
 			svc := &service{cfg: cfg, db: s.DB(), fields: map[reflect.Type][]int{}, rooms: map[string]bool{}}
 			troupe.Provide(s.Node(), svc)
+			clustertime.Require(s.Node())
 			return svc.addKinds(s.Node().Kinds())
 		},
 	}

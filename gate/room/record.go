@@ -23,6 +23,7 @@ type record struct {
 
 	Mode     string
 	Remember bool
+	Forget   time.Time `orm:"omitzero"` // the reference time at which a deleted room stops remembering
 	Ended    time.Time
 	Aborted  bool
 	Finished bool // Rules.Finish has run

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -144,7 +145,7 @@ func (r *Room[S, T, R]) deleteDocuments(ctx context.Context) error {
 	}
 	var err error
 	if d := &r.record.Data; d.exists() && d.Remember {
-		*d = record{Opened: d.Opened, Due: time.Now().Add(rememberFor)}
+		*d = record{Opened: d.Opened, Due: time.Now().Add(rememberFor), Forget: clustertime.Of(r).Now().Add(rememberFor)}
 		err = r.record.Save(ctx)
 	} else {
 		err = r.record.Delete(ctx)
@@ -158,6 +159,11 @@ func (r *Room[S, T, R]) wake(ctx context.Context) error {
 	d := &r.record.Data
 	if d.exists() || time.Now().Before(d.Due) {
 		return nil
+	}
+	left := d.Forget.Sub(clustertime.Of(r).Confirmed())
+	if left > 0 { // the node's clock is ahead of the reference time
+		d.Due = time.Now().Add(min(left, time.Hour))
+		return r.save(ctx)
 	}
 	return r.deleteDocuments(ctx)
 }

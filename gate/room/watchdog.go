@@ -114,10 +114,7 @@ func (w *watchdog) query(context.Context) {
 	if w.querying {
 		return
 	}
-	// The row of a deleted room has 0 in the index. The lower bound skips those rows.
-	options := []orm.FindOption{
-		orm.Where("Due", orm.Gt, time.Unix(0, 0)), orm.Where("Due", orm.Le, time.Now()), orm.OrderBy("Due"), orm.Limit(wakeLimit),
-	}
+	options := []orm.FindOption{orm.Where("Due", orm.Le, time.Now()), orm.OrderBy("Due"), orm.Limit(wakeLimit)}
 	if w.position != nil {
 		options = append(options, orm.After(w.position))
 	}
