@@ -34,6 +34,9 @@ func (vs visitService) ParseStep(kind, method string, args ...any) Step {
 	return s
 }
 
+// ActorOf implements txn.Visitor.
+func (visitService) ActorOf(s Step) Ref { return s.to }
+
 // DescribeStep implements txn.Visitor.
 func (vs visitService) DescribeStep(s Step) (txn.Call, error) {
 	if s.err != nil {

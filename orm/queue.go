@@ -28,7 +28,7 @@ type job struct {
 	proofs []*binding // unchanged documents that are written to verify their fences; see unit.unproven
 	fences []*install // to be installed first
 	group  Group
-	// inserts counts the writes of history; see writes.
+	// inserts counts the writes of history and of SaveLater; see writes.
 	inserts int
 	history []carried
 	bytes   int
@@ -36,6 +36,8 @@ type job struct {
 	// alone gives the job a transaction of its own, because the database has
 	// refused the owner's last group.
 	alone bool
+	// notify is the function done of SaveLater, or nil.
+	notify func(error)
 
 	retried time.Time // when runAside first tried it
 
@@ -80,9 +82,15 @@ func (j *job) finish(err error) {
 			j.unit.db.fences.finish(in, cause)
 		}
 	}
+	if j.notify != nil && err != nil {
+		j.unit.abandon(err) // before the owner can see the outcome, and save again
+	}
 	j.err = err
 	close(j.done)
 	j.unit.written(j)
+	if j.notify != nil {
+		j.notify(err)
+	}
 }
 
 // failed records the error of an attempt, which Save reports if it times out.

@@ -436,7 +436,8 @@ func (u *unit) overtake() (replaced bool, err error) {
 	if u.settled() || u.ended.Load() || !u.db.queue.isWaiting(u.sent) {
 		return false, nil
 	}
-	if u.fencing() || !u.changed() || u.anyRecorder((*recorder).stuck) {
+	irreplaceable := u.sent.notify != nil || u.anyRecorder((*recorder).stuck)
+	if u.fencing() || !u.changed() || irreplaceable {
 		u.db.queue.prioritize(u.sent)
 		return false, nil
 	}
@@ -486,7 +487,8 @@ func (u *unit) Deactivate(ctx context.Context) error {
 	if err == nil || errors.Is(err, ErrFenced) {
 		return nil
 	}
-	if !u.settled() && !u.fencing() && u.changed() {
+	replaceable := !u.settled() && u.sent.notify == nil
+	if replaceable && !u.fencing() && u.changed() {
 		if j, _ := u.collect(time.Now(), u.sent); j != nil { // the caller gets err in any case
 			u.sendInstead(j)
 		}

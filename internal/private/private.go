@@ -94,8 +94,29 @@ type DB[Store, Table, Row, Condition, FindOption any] interface {
 	Purges() bool
 	// RunPurge removes these rows until ctx ends. It requires Purges. All nodes can run it.
 	RunPurge(ctx context.Context, clock *clustertime.Clock)
+	// SaveLater starts a save of an actor's changed documents, and adds rows to the same commit. It needs
+	// Capabilities.Inserts, and a changed document, whose fence covers the rows. Call it on the actor's turn.
+	// It blocks only while an earlier write is in flight.
+	//
+	// done is called once, on any goroutine, and must not block. After an error the activation writes
+	// nothing more and ends, so that its documents are never saved without the rows.
+	SaveLater(ctx context.Context, owner Owner, rows []RowWrite, done func(error))
 	Journal() Journal[Table, Row]
 	Selector() txn.Selector[troupe.KindInfo, FindOption]
+}
+
+// Owner is the part of orm.Owner that SaveLater needs.
+type Owner interface {
+	Ref() troupe.Ref
+	Fenced()
+}
+
+// RowWrite inserts or removes a row that no actor loads.
+type RowWrite struct {
+	Key string
+	// Doc points to a value of a registered document type. For a removal, it only selects the table.
+	Doc    any
+	Remove bool
 }
 
 // UnownedRow is the new content of a row that no actor owns.

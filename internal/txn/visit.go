@@ -61,6 +61,8 @@ type Visited struct {
 type Visitor[Ref, Step any] interface {
 	// ParseStep returns the step of a kind that has a name. The arguments are those of Node.Call.
 	ParseStep(kind, method string, args ...any) Step
+	// ActorOf returns the actor of a step. It is zero for the zero step.
+	ActorOf(s Step) Ref
 	// DescribeStep checks a step of a virtual kind, and returns it without its actor.
 	DescribeStep(s Step) (Call, error)
 	// Visit runs a step on an actor and stores a job's receipt in the same commit. After an error the
