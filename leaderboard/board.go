@@ -5,6 +5,7 @@ package leaderboard
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -15,7 +16,7 @@ import (
 var (
 	// ErrInvalid reports an argument outside of its limits, or a sum that would overflow. Nothing has changed.
 	ErrInvalid = &troupe.UserError{Code: 1_820_001, Text: "leaderboard: invalid request"}
-	// ErrNotFound reports a board that is not in Config.Boards, or a season that has not begun or has expired.
+	// ErrNotFound reports a board that is not in the Config, or a season that has not begun or has expired.
 	ErrNotFound = &troupe.UserError{Code: 1_820_002, Text: "leaderboard: not found"}
 )
 
@@ -23,11 +24,20 @@ const (
 	maxEntries     = 1000 // of one read
 	maxLabelBytes  = 64
 	maxIDBytes     = 255
+	maxKeyBytes    = 128 // of a board in a family
 	maxPlayerBytes = 255 // kind and name together
 )
 
-// A Board is the name of a leaderboard in Config.Boards. Its methods use the current season.
+// A Board is the name of a leaderboard: a key of Config.Boards, or a result of Family.Board. Its methods use
+// the current season.
 type Board string
+
+// A Family is a key of Config.Families. It has any number of boards with the same rules.
+type Family string
+
+// Board returns the board of a level, guild or league, whose name is "family:key". The key has 1 to 128 bytes of
+// UTF-8 without control characters. The first score creates the board; until then it reads as empty.
+func (f Family) Board(key string) Board { return Board(string(f) + familyMark + key) }
 
 // A Score is one submission.
 type Score struct {
@@ -37,8 +47,8 @@ type Score struct {
 	// ID of a player once. It remembers an ID for at least 24 hours, unless a million submissions follow sooner.
 	ID    string
 	Value int64
-	// Label is shown with the entry, such as the player's name, and has at most 64 bytes. An empty Label
-	// keeps the previous one.
+	// Label is shown with the entry, such as the player's name. It is cut to 64 bytes, and loses bytes
+	// that are not UTF-8. An empty Label keeps the previous one.
 	Label string
 }
 
@@ -67,21 +77,26 @@ type Season struct {
 	Board Board
 	// Number counts the seasons of the board from 1. In a request, 0 selects the current season.
 	Number int64
-	// End is zero if the board has no Rules.Reset.
+	// End is zero for the current season of a board without Rules.Reset.
 	Start, End time.Time
 }
 
-// Submit records a score, and returns the player's entry. If the error is nil, the score survives any crash.
-// After any error other than ErrInvalid and ErrNotFound, the score may have been recorded: submit it again.
+// Submit records a score, and returns the player's entry in the season that has counted it. If the error is nil, the
+// score survives any crash. After any error other than ErrInvalid and ErrNotFound, the score may have been
+// recorded: submit it again.
 func (b Board) Submit(ctx context.Context, from troupe.Caller, score Score) (Entry, error) {
 	if err := score.check(); err != nil {
 		return Entry{}, err
 	}
-	// The scores of all callers that are between the two calls share one save.
-	if _, err := call(ctx, from, b, submitMethod, submitArgs{Score: score}); err != nil {
+	score.Label = cleanLabel(score.Label)
+	reply, err := call(ctx, from, b, submitMethod, submitArgs{Score: score})
+	if err == nil && !reply.Ticket.redeem(ctx, from) {
+		reply, err = call(ctx, from, b, submitMethod, submitArgs{Score: score, Save: true})
+	}
+	if err != nil {
 		return Entry{}, err
 	}
-	return call(ctx, from, b, submitMethod, submitArgs{Score: score, Save: true})
+	return Entry{Rank: reply.Rank, Player: reply.Player, Score: reply.Score, Label: reply.Label}, nil
 }
 
 // Top returns the best count entries, at most 1,000.
@@ -110,6 +125,12 @@ func (b Board) Remove(ctx context.Context, from troupe.Caller, player troupe.Ref
 	return b.Season(0).Remove(ctx, from, player)
 }
 
+// SetLabel changes the label of a player's entry durably, and reports whether there is an entry. The score and
+// the rank stay. The label is cut like Score.Label, and may be empty.
+func (b Board) SetLabel(ctx context.Context, from troupe.Caller, player troupe.Ref, label string) (bool, error) {
+	return b.Season(0).SetLabel(ctx, from, player, label)
+}
+
 // Seasons returns the current season, and then the past seasons that can be read, newest first.
 func (b Board) Seasons(ctx context.Context, from troupe.Caller) ([]Season, error) {
 	reply, err := call(ctx, from, b, seasonsMethod, struct{}{})
@@ -126,7 +147,7 @@ func (s Season) Top(ctx context.Context, from troupe.Caller, count int) (Ranking
 
 // Page is Board.Page for this season.
 func (s Season) Page(ctx context.Context, from troupe.Caller, first int64, count int) (Ranking, error) {
-	return call(ctx, from, s.Board, pageMethod, pageArgs{s.Number, first, count})
+	return call(ctx, from, s.Board, pageMethod, pageArgs{s.Number, first, count, s.purposeOf(ctx)})
 }
 
 // Rank is Board.Rank for this season.
@@ -134,7 +155,7 @@ func (s Season) Rank(ctx context.Context, from troupe.Caller, player troupe.Ref,
 	if err := checkPlayer(player); err != nil {
 		return Ranking{}, err
 	}
-	return call(ctx, from, s.Board, rankMethod, rankArgs{s.Number, player, neighbors})
+	return call(ctx, from, s.Board, rankMethod, rankArgs{s.Number, player, neighbors, s.purposeOf(ctx)})
 }
 
 // Ranks is Board.Ranks for this season.
@@ -147,7 +168,7 @@ func (s Season) Ranks(ctx context.Context, from troupe.Caller, players []troupe.
 			return Ranking{}, err
 		}
 	}
-	return call(ctx, from, s.Board, ranksMethod, ranksArgs{s.Number, players})
+	return call(ctx, from, s.Board, ranksMethod, ranksArgs{s.Number, players, s.purposeOf(ctx)})
 }
 
 // Remove is Board.Remove for this season.
@@ -155,8 +176,42 @@ func (s Season) Remove(ctx context.Context, from troupe.Caller, player troupe.Re
 	if err := checkPlayer(player); err != nil {
 		return false, err
 	}
-	reply, err := call(ctx, from, s.Board, deleteMethod, deleteArgs{s.Number, player})
-	return reply.Removed, err
+	args := deleteArgs{Season: s.Number, Player: player, Later: true, Purpose: s.purposeOf(ctx)}
+	reply, err := call(ctx, from, s.Board, deleteMethod, args)
+	if err != nil || reply.Season == 0 { // a node of 3cb83bd7 has finished already
+		return reply.Removed, err
+	}
+	args.Season = reply.Season
+	if reply.Ticket.redeem(ctx, from) {
+		_, err = call(ctx, from, s.Board, scrubbedMethod, scrubbedArgs{args.Season, args.Purpose})
+		return reply.Removed, err
+	}
+	args.Later = false
+	again, err := call(ctx, from, s.Board, deleteMethod, args)
+	return reply.Removed || again.Removed, err
+}
+
+// SetLabel is Board.SetLabel for this season.
+func (s Season) SetLabel(ctx context.Context, from troupe.Caller, player troupe.Ref, label string) (bool, error) {
+	if err := checkPlayer(player); err != nil {
+		return false, err
+	}
+	args := labelArgs{Season: s.Number, Player: player, Label: cleanLabel(label), Purpose: s.purposeOf(ctx)}
+	reply, err := call(ctx, from, s.Board, labelMethod, args)
+	if err == nil && !reply.Ticket.redeem(ctx, from) {
+		args.Save = true
+		reply, err = call(ctx, from, s.Board, labelMethod, args)
+	}
+	return reply.Found, err
+}
+
+// cleanLabel returns at most maxLabelBytes of whole characters.
+func cleanLabel(label string) string {
+	label = strings.ToValidUTF8(label, "")
+	if len(label) <= maxLabelBytes {
+		return label
+	}
+	return strings.ToValidUTF8(label[:maxLabelBytes], "")
 }
 
 func (s *Score) check() error {
@@ -164,9 +219,6 @@ func (s *Score) check() error {
 		return fmt.Errorf("%w: Score.ID is empty; name the event that earned the score, so that a retry counts once", ErrInvalid)
 	}
 	if err := checkText("Score.ID", s.ID, maxIDBytes); err != nil {
-		return err
-	}
-	if err := checkText("Score.Label", s.Label, maxLabelBytes); err != nil {
 		return err
 	}
 	return checkPlayer(s.Player)

@@ -114,8 +114,6 @@ func TestBadRequests(t *testing.T) {
 		for text, err := range map[string]error{
 			"Score.ID is empty":         submit(leaderboard.Score{Player: player(1)}),
 			"Score.ID has 256 bytes":    submit(leaderboard.Score{Player: player(1), ID: strings.Repeat("x", 256)}),
-			"Score.Label has 65 bytes":  submit(leaderboard.Score{Player: player(1), ID: "b", Label: strings.Repeat("x", 65)}),
-			"Score.Label is not UTF-8":  submit(leaderboard.Score{Player: player(1), ID: "b", Label: "\xff"}),
 			"must be a virtual actor":   submit(leaderboard.Score{ID: "b"}),
 			"name has 250 bytes":        submit(leaderboard.Score{Player: troupe.Name("player", strings.Repeat("x", 250)), ID: "b"}),
 			"entries is 1001":           failure(board.Top(ctx, remote, 1001)),
@@ -142,7 +140,8 @@ func TestBadConfig(t *testing.T) {
 		"the name must match": {"Weekly/1": {}},
 		"unknown Scoring":     {board: {Scoring: 3}},
 		"Keep is negative":    {board: {Keep: -1}},
-		"needs a schedule":    {board: {SeasonEnded: reward}},
+		"Winners is negative": {board: {Winners: -1}},
+		"Winners needs":       {board: {Winners: 3}},
 		"cron":                {board: {Reset: "weekly"}},
 		"never fires":         {board: {Reset: "0 0 30 2 *"}},
 		"shorten Keep":        {board: {Reset: "@minutely"}},

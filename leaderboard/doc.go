@@ -16,7 +16,9 @@
 //
 // # Design
 //
-// One virtual actor owns each board, and is the only writer of its documents. A document for each entry
-// would load too slowly, and one for each board would be too large. Entries are therefore stored in pages
-// of 1,024, and a submission rewrites only a short list of recent changes. storage.go has the invariants.
+// One virtual actor owns each board, and is the only writer of its rows. A submission rewrites a head of a few
+// hundred bytes, without holding the actor's turn. Older records move into pages, which are merged in the
+// background, because a row for each entry would load too slowly. An index leads from a player to the seasons with
+// an entry. An idle board is not in memory: a singleton wakes it when a season ends or expires. documents.go has
+// the invariants.
 package leaderboard

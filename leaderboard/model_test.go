@@ -50,6 +50,14 @@ func (m *model) remove(player troupe.Ref) {
 	*m = slices.DeleteFunc(*m, func(e leaderboard.Entry) bool { return e.Player == player })
 }
 
+func (m *model) setLabel(player troupe.Ref, label string) (found bool) {
+	i := slices.IndexFunc(*m, func(e leaderboard.Entry) bool { return e.Player == player })
+	if i >= 0 {
+		(*m)[i].Label = label
+	}
+	return i >= 0
+}
+
 func (m *model) ranked(rules leaderboard.Rules) []leaderboard.Entry {
 	entries := append([]leaderboard.Entry{}, *m...)
 	slices.SortStableFunc(entries, func(a, b leaderboard.Entry) int {
@@ -72,10 +80,13 @@ type trial struct {
 	seasons map[int64]*model
 	current int64
 	sent    []leaderboard.Score
+	// winners has the rewards that are due, by season.
+	winners map[int64][]int64
 }
 
 // TestModel compares a board with a model, while its node crashes, it moves, and the database fails in
-// the middle of submissions and erasures. The first season has several pages.
+// the middle of submissions, labels and erasures. Seasons end by time and by request. At last the board is deleted.
+// Odd seeds use a board of a family.
 func TestModel(t *testing.T) {
 	runs, rounds := *seeds, 16
 	if testing.Short() {
@@ -84,36 +95,93 @@ func TestModel(t *testing.T) {
 	for seed := range runs {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			rules := leaderboard.Rules{
-				Scoring: leaderboard.Scoring((seed + 2) % 3), LowerWins: seed%2 == 1, Reset: "*/5 * * * *", Keep: time.Hour, SeasonEnded: reward,
+				Scoring: leaderboard.Scoring((seed + 2) % 3), LowerWins: seed%2 == 1, Reset: "*/5 * * * *", Keep: time.Hour,
+				SeasonEnded: reward, Reward: rewardInSeasonWallet, Winners: modelWinners,
 			}
 			run(t, 3, rules, func(t *testing.T, w *world) {
+				if seed%2 == 1 {
+					w.board = level(1)
+				}
 				r := &trial{world: w, rng: rand.New(rand.NewPCG(seed, 0)), rules: rules, seasons: map[int64]*model{1: {}}, current: 1}
+				r.winners = make(map[int64][]int64)
 				for round := range rounds {
-					r.endSeasonIf(round == 12)
 					for range 300 {
 						r.submit()
 					}
 					r.disturb()
 					r.check()
+					switch left := time.Until(r.world.seasons()[0].End); {
+					case round == 12 || left < time.Minute:
+						r.endSeason(func() { time.Sleep(left) })
+					case round%5 == 4:
+						r.endSeason(r.requestEnd)
+					}
 				}
 				r.checkPayments()
+				r.deleteBoard()
 			})
 		})
 	}
 }
 
-// endSeasonIf also ends a season that has too little time for a round, and crashes during its payment.
-func (r *trial) endSeasonIf(wanted bool) {
-	left := time.Until(r.world.seasons()[0].End)
-	if !wanted && left > time.Minute {
-		return
+const modelWinners = 40
+
+// rewardInSeasonWallet records each rank with its score in wallet 100 + season.
+func rewardInSeasonWallet(from troupe.Caller, s leaderboard.Season, winner leaderboard.Entry) troupe.Step {
+	return troupe.StepOf(troupe.HandleOf(from, walletOf(100+int(s.Number))), rewardMethod, rewardArgs{rankAndScore(winner)})
+}
+
+func rankAndScore(e leaderboard.Entry) int64 { return e.Rank*1_000_000 + e.Score }
+
+func (r *trial) requestEnd() {
+	must(r.world, func(ctx context.Context, from troupe.Caller) (any, error) {
+		return nil, r.board.EndSeason(ctx, from, r.current)
+	})
+}
+
+// endSeason crashes during the payment.
+func (r *trial) endSeason(end func()) {
+	for _, winner := range r.seasons[r.current].ranked(r.rules)[:modelWinners] {
+		r.winners[r.current] = append(r.winners[r.current], rankAndScore(winner))
 	}
 	r.store.commitTime.Store(int64(500 * time.Millisecond))
-	time.Sleep(left + time.Duration(r.rng.Int64N(int64(6*time.Second))))
+	end()
+	time.Sleep(time.Duration(r.rng.Int64N(int64(4 * time.Second))))
 	r.crash(time.Second)
 	r.store.commitTime.Store(0)
 	r.current++
 	r.seasons[r.current] = new(model)
+	for start := time.Now(); len(r.paid()) < len(r.winners); time.Sleep(time.Second) { // an erasure would skip a winner
+		require.Less(r.t, time.Since(start), 3*time.Minute, "the payment")
+	}
+	if left := time.Until(r.world.seasons()[0].End); left < time.Minute { // too little for a round
+		for range 100 {
+			r.submit()
+		}
+		r.endSeason(func() { time.Sleep(left) })
+	}
+}
+
+// deleteBoard crashes during the deletion.
+func (r *trial) deleteBoard() {
+	r.store.commitTime.Store(int64(20 * time.Millisecond))
+	var work sync.WaitGroup
+	work.Go(func() {
+		must(r.world, func(ctx context.Context, from troupe.Caller) (any, error) { return nil, r.board.Delete(ctx, from) })
+	})
+	time.Sleep(time.Duration(r.rng.IntN(200)) * time.Millisecond)
+	r.crash(time.Second)
+	work.Wait()
+	require.Zero(r.t, r.store.rows("_page", "_player", "_receipts"))
+	require.Empty(r.t, r.all(0))
+}
+
+func (r *trial) setLabel() {
+	player, label, season := r.anyPlayer(), fmt.Sprint("label", r.rng.IntN(3)), 1+r.rng.Int64N(r.current)
+	found := must(r.world, func(ctx context.Context, from troupe.Caller) (bool, error) {
+		return r.board.Season(season).SetLabel(ctx, from, player, label)
+	})
+	assert.Equal(r.t, r.seasons[season].setLabel(player, label), found)
 }
 
 func (r *trial) anyPlayer() troupe.Ref {
@@ -156,6 +224,7 @@ func (r *trial) disturb() {
 		}
 		for range 20 {
 			r.submit()
+			r.setLabel()
 		}
 	})
 	time.Sleep(after)
@@ -180,31 +249,32 @@ func (r *trial) disturb() {
 }
 
 func (r *trial) checkPayments() {
-	if r.current > 1 {
-		time.Sleep(70 * time.Second) // a failed payment is retried
-	}
 	paid := r.paid()
-	require.GreaterOrEqual(r.t, int64(len(paid)), r.current-1)
+	require.Len(r.t, paid, len(r.winners))
 	for i, season := range paid {
 		require.EqualValues(r.t, i+1, season, "paid seasons: %v", paid)
+		require.ElementsMatch(r.t, r.winners[season], r.rewardsOf(100+int(season)), "season %d", season)
 	}
 }
 
 func (r *trial) check() {
+	entries := 0
+	defer func() { assert.Equal(r.t, entries, r.store.rows("_player"), "rows of the index") }()
 	for number, m := range r.seasons {
 		want := m.ranked(r.rules)
+		entries += len(want)
 		require.Equal(r.t, want, r.all(number), "season %d", number)
 		if len(want) == 0 {
 			continue
 		}
 		i, j := r.rng.IntN(len(want)), len(want)-1
 		around := must(r.world, func(ctx context.Context, from troupe.Caller) (leaderboard.Ranking, error) {
-			return board.Season(number).Rank(ctx, from, want[i].Player, 3)
+			return r.board.Season(number).Rank(ctx, from, want[i].Player, 3)
 		})
 		require.Equal(r.t, want[i], around.Own)
 		require.Equal(r.t, want[max(0, i-3):min(len(want), i+4)], around.Entries)
 		friends := must(r.world, func(ctx context.Context, from troupe.Caller) (leaderboard.Ranking, error) {
-			return board.Season(number).Ranks(ctx, from, []troupe.Ref{want[j].Player, player(-1), want[i].Player, want[j].Player})
+			return r.board.Season(number).Ranks(ctx, from, []troupe.Ref{want[j].Player, player(-1), want[i].Player, want[j].Player})
 		})
 		require.Equal(r.t, slices.Compact([]leaderboard.Entry{want[i], want[j]}), friends.Entries)
 	}

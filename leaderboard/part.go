@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/clustertime"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -20,7 +22,8 @@ const (
 	kindName    = "troupe_leaderboard"
 	defaultKeep = 30 * 24 * time.Hour
 	maxSeasons  = 1000 // within Rules.Keep; one document lists them
-	wakeEvery   = 5 * time.Second
+	// familyMark separates a family from a key. No declared name contains it.
+	familyMark = ":"
 )
 
 // Config configures Part. Give all nodes the same Config.
@@ -28,6 +31,8 @@ type Config struct {
 	// Boards has the rules by name. A name has up to 64 lower-case letters, digits, '_', '-' and '.', and
 	// begins with a letter. The stored entries are found by that name.
 	Boards map[Board]Rules
+	// Families has the rules of the boards that a game creates at run time. The names are like those of Boards.
+	Families map[Family]Rules
 }
 
 // Scoring is how a submitted score changes a player's entry.
@@ -46,16 +51,28 @@ type Rules struct {
 	// LowerWins ranks lower scores first, as for lap times.
 	LowerWins bool
 	// Reset is the schedule on which seasons end, in the syntax of troupe.ParseCron. The time zone is UTC
-	// unless the schedule names one. Without Reset, the first season never ends.
+	// unless the schedule names one. Without Reset, only Board.EndSeason ends a season.
 	Reset string
 	// Keep is how long a season stays readable after its end. It may span at most 1,000 seasons. Defaults to 30 days.
 	Keep time.Duration
-	// SeasonEnded returns the steps that pay the rewards of a season, on up to 15 actors, or none. The board
-	// commits them in one transaction with its record that the season is paid, so they take effect exactly once.
+	// Reward returns the step that pays one winner of a season, or the zero Step for no reward. Each step takes
+	// effect exactly once. The ranks are those at the end of the season: a winner who is removed later is
+	// skipped, and no other winner moves up.
+	//
+	// Reward runs outside of any turn, and may run several times for a winner. A step that fails is retried every
+	// minute, while the other winners are paid. The season does not expire until all are paid.
+	Reward func(from troupe.Caller, season Season, winner Entry) troupe.Step
+	// Winners is the number of ranks that Reward pays. Defaults to all.
+	Winners int64
+	// SeasonEnded returns steps on up to 15 actors, or none. The board commits them in one transaction with its
+	// record that the season is paid, so they take effect exactly once.
 	//
 	// It runs on one node, outside of any turn, within about 5 s of the end, and has a minute. It runs again
 	// after an error or a crash before that commit, so its other effects must be idempotent. The season does
 	// not expire until then, and later seasons wait.
+	//
+	// Reads with its ctx show the season as it was at its end, in every run. They include players who were
+	// removed since, without labels. The board drops the steps of those players.
 	SeasonEnded func(ctx context.Context, from troupe.Caller, season Season) ([]troupe.Step, error)
 }
 
@@ -63,25 +80,28 @@ type Rules struct {
 // the part, and includes the entries in its erasures and exports.
 func Part(cfg Config) server.Part {
 	return server.Part{
-		Name: "leaderboard",
+		Name:   "leaderboard",
+		Before: []string{"metrics"},
 		// Gateway-only nodes serve the exports of accounts. Players call a board from their handlers, so a
 		// transaction must not hold the board while it waits for a player.
-		Kinds: []troupe.Kind{troupe.Virtual[keeper](kindName, troupe.Callers("gate"), troupe.StepsLast())},
-		Documents: []*orm.Type{
-			orm.Document[head](kindName), orm.Document[archive](kindName + "_seasons"),
-			orm.Document[page](kindName + "_page"), orm.Document[receiptBatch](kindName + "_receipts"),
+		Kinds: []troupe.Kind{
+			troupe.Virtual[keeper](kindName, troupe.Callers("gate"), troupe.StepsLast()),
+			troupe.Local[waiter](waiterKind, troupe.Callers("gate")),
+			troupe.Singleton[scheduler](schedulerKind),
 		},
+		Documents: documents(),
 		Setup: func(_ context.Context, s *server.Server) error {
-			if strings.HasPrefix(s.Config().Database, "mongodb") {
-				return fmt.Errorf("%w: leaderboards need transactions; use the embedded store, SQLite, PostgreSQL or MySQL", server.ErrConfig)
+			isMongo := strings.HasPrefix(s.Config().Database, "mongodb")
+			if isMongo || !private.Of(s.DB()).Store().Capabilities().Inserts {
+				return fmt.Errorf("%w: leaderboards need transactions and inserts; use the embedded store, SQLite, PostgreSQL or MySQL", server.ErrConfig)
 			}
-			v := &service{node: s.Node(), db: s.DB(), boards: make(map[Board]*definition)}
-			for board, rules := range cfg.Boards {
-				d, err := define(board, rules)
-				if err != nil {
-					return fmt.Errorf("%w: leaderboard %q: %w", server.ErrConfig, board, err)
-				}
-				v.boards[board] = d
+			v := &service{node: s.Node(), db: s.DB(), clock: clustertime.Require(s.Node())}
+			var err error
+			if v.boards, err = defineAll(cfg.Boards, true); err != nil {
+				return err
+			}
+			if v.families, err = defineAll(cfg.Families, false); err != nil {
+				return err
 			}
 			troupe.Provide(s.Node(), v)
 			s.Share(v)
@@ -90,7 +110,7 @@ func Part(cfg Config) server.Part {
 		},
 		Start: func(_ context.Context, s *server.Server) error {
 			v, _ := server.Shared[*service](s)
-			s.Go(v.wakeUntilStop)
+			s.Go(v.wakeDeclared)
 			return nil
 		},
 	}
@@ -100,20 +120,36 @@ func Part(cfg Config) server.Part {
 type definition struct {
 	Rules
 	schedule troupe.CronSchedule // never fires without Reset
+	declared bool                // in Config.Boards
 }
 
 var boardName = regexp.MustCompile(`^[a-z][a-z0-9_.-]{0,63}$`)
 
-func define(board Board, rules Rules) (*definition, error) {
+func defineAll[Name ~string](all map[Name]Rules, declared bool) (map[Name]*definition, error) {
+	definitions := make(map[Name]*definition)
+	for name, rules := range all {
+		d, err := define(string(name), rules)
+		if err != nil {
+			return nil, fmt.Errorf("%w: leaderboard %q: %w", server.ErrConfig, name, err)
+		}
+		d.declared = declared
+		definitions[name] = d
+	}
+	return definitions, nil
+}
+
+func define(name string, rules Rules) (*definition, error) {
 	switch {
-	case !boardName.MatchString(string(board)):
+	case !boardName.MatchString(name):
 		return nil, fmt.Errorf("the name must match %v", boardName)
 	case rules.Scoring > Sum:
 		return nil, fmt.Errorf("unknown Scoring %d", rules.Scoring)
 	case rules.Keep < 0:
 		return nil, errors.New("the duration Keep is negative")
-	case rules.Reset == "" && rules.SeasonEnded != nil:
-		return nil, errors.New("SeasonEnded needs a schedule in Reset")
+	case rules.Winners < 0:
+		return nil, errors.New("the number of Winners is negative")
+	case rules.Winners > 0 && rules.Reward == nil:
+		return nil, errors.New("the field Winners needs a function in Reward")
 	}
 	rules.Keep = cmp.Or(rules.Keep, defaultKeep)
 	if rules.Reset == "" {
@@ -123,7 +159,7 @@ func define(board Board, rules Rules) (*definition, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &definition{rules, schedule}
+	d := &definition{Rules: rules, schedule: schedule}
 	first := d.endAfter(time.Now())
 	if first.IsZero() {
 		return nil, fmt.Errorf("the schedule %q never fires", rules.Reset)
@@ -146,11 +182,28 @@ func (d *definition) endAfter(t time.Time) time.Time {
 	return time.Time{}
 }
 
+// skipsReset reports whether a reset lies between two times.
+func (d *definition) skipsReset(from, to time.Time) bool {
+	next := d.endAfter(from)
+	return !next.IsZero() && next.Before(to)
+}
+
 // service is the part on one node.
 type service struct {
-	node   *troupe.Node
-	db     *orm.DB
-	boards map[Board]*definition // constant
+	node     *troupe.Node
+	db       *orm.DB
+	clock    *clustertime.Clock
+	boards   map[Board]*definition  // constant
+	families map[Family]*definition // constant
+	stats    stats
+}
+
+// rulesOf returns nil for a board that is not in the Config.
+func (v *service) rulesOf(b Board) *definition {
+	if family, _, ok := strings.Cut(string(b), familyMark); ok {
+		return v.families[Family(family)]
+	}
+	return v.boards[b]
 }
 
 func serviceOf(from troupe.Caller) (*service, error) {
@@ -158,19 +211,4 @@ func serviceOf(from troupe.Caller) (*service, error) {
 		return v, nil
 	}
 	return nil, fmt.Errorf("%w: the node has no leaderboards: add leaderboard.Part to server.Config.Parts", troupe.ErrBadConfig)
-}
-
-// wakeUntilStop keeps the boards in memory, and makes their seasons end without requests. Every node
-// does so, because any node may fail.
-func (v *service) wakeUntilStop(ctx context.Context) error {
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(wakeEvery):
-		}
-		for board := range v.boards {
-			_ = troupe.Post(board.handle(v.node), wakeMethod, struct{}{}) // the next round repeats it
-		}
-	}
 }

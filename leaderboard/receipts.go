@@ -7,18 +7,20 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
-	"fmt"
 	"slices"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/orm"
 )
 
 const (
 	receiptBytes  = 8
-	batchReceipts = 256
-	maxBatches    = 4096
+	batchReceipts = 32 // the head has fewer
+	maxReceipts   = 1 << 20
 	keepReceipts  = 24 * time.Hour
+	// forgetBatches bounds the batches that one commit removes.
+	forgetBatches = 256
 )
 
 // receiptOf returns the hash by which a board recognizes a submission.
@@ -28,37 +30,45 @@ func receiptOf(player playerKey, id string) uint64 {
 	return binary.BigEndian.Uint64(sum[:])
 }
 
-// receiptBatch is a document with receipts. A new batch overwrites the oldest one when that may be forgotten.
-type receiptBatch struct {
-	Group    string `orm:"index"` // the board
-	Number   int
-	Written  uint64 // head.Sequence
-	Time     time.Time
-	Receipts []byte
-}
-
 // receipts are the recent submissions of a board. They span seasons, because a retry can.
 type receipts struct {
-	all     sortedList[uint64]
-	unsaved map[uint64]bool
-	batches []receiptBatch // oldest first, without Receipts
-	batch   scratch[receiptBatch]
+	// current has those of the current season, and earlier all others.
+	current, earlier sortedList[uint64]
+	tail             []byte      // those that are in no batch
+	batches          []batchInfo // oldest first
+	// forgotten has the keys of batches that are still stored.
+	forgotten []string
 }
 
-func (r *receipts) load(ctx context.Context, db *orm.DB, h *head) (err error) {
-	r.batches, err = findGroup[receiptBatch](ctx, db, string(h.Season.Board))
-	if err != nil {
-		return err
+type batchInfo struct {
+	key      string
+	time     time.Time
+	receipts []byte
+}
+
+func loadReceipts(ctx context.Context, db *orm.DB, h *head, hasBatches bool) (r receipts, err error) {
+	var stored []orm.Found[receiptBatch]
+	if hasBatches {
+		if stored, err = findAll[receiptBatch](ctx, db, inGroup(string(h.Season.Board))...); err != nil {
+			return r, err
+		}
 	}
-	slices.SortFunc(r.batches, func(a, b receiptBatch) int { return cmp.Compare(a.Written, b.Written) })
-	all := appendReceipts(nil, h.Receipts)
-	for i := range r.batches {
-		all = appendReceipts(all, r.batches[i].Receipts)
-		r.batches[i].Receipts = nil
+	slices.SortFunc(stored, func(a, b orm.Found[receiptBatch]) int { return cmp.Compare(a.Data.Written, b.Data.Written) })
+	current, earlier := appendReceipts(nil, h.Receipts), []uint64(nil)
+	for _, found := range stored {
+		switch b := &found.Data; {
+		case b.Written <= h.Cleared:
+			r.forgotten = append(r.forgotten, found.Key)
+			continue
+		case b.Written <= h.Began:
+			earlier = appendReceipts(earlier, b.Receipts)
+		default:
+			current = appendReceipts(current, b.Receipts)
+		}
+		r.batches = append(r.batches, batchInfo{found.Key, found.Data.Time, found.Data.Receipts})
 	}
-	slices.Sort(all)
-	r.all, r.unsaved = newSortedList(cmp.Compare[uint64], all), make(map[uint64]bool)
-	return nil
+	r.current, r.earlier, r.tail = sortReceipts(current), sortReceipts(earlier), slices.Clone(h.Receipts)
+	return r, nil
 }
 
 func appendReceipts(to []uint64, stored []byte) []uint64 {
@@ -68,41 +78,64 @@ func appendReceipts(to []uint64, stored []byte) []uint64 {
 	return to
 }
 
-func (r *receipts) has(receipt uint64) bool {
-	_, _, found := r.all.locate(receipt)
-	return found
+func sortReceipts(all []uint64) sortedList[uint64] {
+	slices.Sort(all)
+	return newSortedList(cmp.Compare[uint64], all)
 }
 
-func (r *receipts) add(h *head, receipt uint64) {
-	r.all.insert(receipt)
-	r.unsaved[receipt] = true
-	h.Receipts = binary.BigEndian.AppendUint64(h.Receipts, receipt)
+func (r *receipts) add(receipt uint64) {
+	r.current.insert(receipt)
+	r.tail = binary.BigEndian.AppendUint64(r.tail, receipt)
 }
 
-// flushIfFull moves the receipts of the head into a batch.
-func (r *receipts) flushIfFull(ctx context.Context, owner orm.Owner, h *head) error {
-	if len(h.Receipts) < batchReceipts*receiptBytes {
-		return nil
+// collect adds the next rows to a commit, and returns the receipts for the head.
+func (r *receipts) collect(w *writes, board Board, clock *clustertime.Clock) []byte {
+	if len(r.tail) >= batchReceipts*receiptBytes {
+		r.writeBatch(w, board, clock)
 	}
-	number := len(r.batches)
-	reuse := number > 0 && time.Since(r.batches[0].Time) > keepReceipts
-	reuse = reuse || number >= maxBatches
-	if reuse {
-		number = r.batches[0].Number
+	count := min(len(r.forgotten), forgetBatches)
+	for _, key := range r.forgotten[:count] {
+		w.rows = append(w.rows, removal[receiptBatch](key))
 	}
-	if err := r.batch.open(ctx, owner, fmt.Sprintf("%s/%d", h.Season.Board, number)); err != nil {
-		return err
+	r.forgotten = r.forgotten[count:]
+	return slices.Clone(r.tail)
+}
+
+// writeBatch moves the tail into a batch, and forgets old batches.
+func (r *receipts) writeBatch(w *writes, board Board, clock *clustertime.Clock) {
+	if len(r.tail) == 0 {
+		return
 	}
-	if reuse {
-		r.batches = r.batches[1:]
+	expired := clock.Confirmed().Add(-keepReceipts)
+	for len(r.batches) > 0 && len(r.forgotten) < forgetBatches {
+		oldest := r.batches[0]
+		following := r.current.size + r.earlier.size - len(oldest.receipts)/receiptBytes
+		if following < maxReceipts && !oldest.time.Before(expired) {
+			break
+		}
+		for _, receipt := range appendReceipts(nil, oldest.receipts) {
+			r.current.remove(receipt)
+			r.earlier.remove(receipt)
+		}
+		r.batches[0] = batchInfo{}
+		r.batches, r.forgotten = r.batches[1:], append(r.forgotten, oldest.key)
 	}
-	stored := &r.batch.doc.Data
-	for _, old := range appendReceipts(nil, stored.Receipts) {
-		r.all.remove(old)
+	key, written := w.newKey(string(board))
+	batch := &receiptBatch{Group: string(board), Written: written, Time: clock.Now(), Receipts: slices.Clone(r.tail)}
+	w.insert(key, batch)
+	r.batches, r.tail = append(r.batches, batchInfo{key, batch.Time, batch.Receipts}), r.tail[:0]
+}
+
+// endSeason turns the receipts of the current season into earlier ones.
+func (r *receipts) endSeason() {
+	all := slices.AppendSeq(slices.Collect(r.earlier.from(0, 0)), r.current.from(0, 0))
+	r.current, r.earlier = sortReceipts(nil), sortReceipts(all)
+}
+
+// clear forgets all receipts.
+func (r *receipts) clear() {
+	for _, b := range r.batches {
+		r.forgotten = append(r.forgotten, b.key)
 	}
-	h.Sequence++ // LB1
-	*stored = receiptBatch{Group: string(h.Season.Board), Number: number, Written: h.Sequence, Time: time.Now().UTC()}
-	r.batches = append(r.batches, *stored)
-	stored.Receipts, h.Receipts = h.Receipts, nil
-	return r.batch.close(ctx)
+	*r = receipts{current: sortReceipts(nil), earlier: sortReceipts(nil), forgotten: r.forgotten}
 }

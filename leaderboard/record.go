@@ -25,6 +25,20 @@ func keyOf(player troupe.Ref) playerKey {
 	return playerKey(player.Kind + idMark + strconv.FormatInt(player.ID, 10))
 }
 
+// currentKey is keyOf after orm.Config.FormerKinds.
+func currentKey(db *orm.DB, player troupe.Ref) playerKey {
+	player.Kind, _ = db.KindNames(player.Kind)
+	return keyOf(player)
+}
+
+func (k playerKey) kind() string {
+	end := 0
+	for end < len(k) && k[end] < idMark[0] {
+		end++
+	}
+	return string(k[:end])
+}
+
 func (k playerKey) ref() troupe.Ref {
 	if kind, name, ok := strings.Cut(string(k), nameMark); ok {
 		return troupe.Name(kind, name)
@@ -46,7 +60,7 @@ type row struct {
 func (r *row) isFree() bool { return r.player == "" }
 
 // A stored record has the slot (4 bytes), the score (8), the order (8), the lengths of the player (2) and of
-// the label (1), and then these two texts. Numbers are big-endian.
+// the label (1), and then these two texts. Numbers are big-endian. A record without a player is a tombstone.
 const recordHeaderBytes = 23
 
 // maxSlots keeps a damaged record from allocating without a bound.
@@ -72,7 +86,7 @@ func cutRecord(b []byte) (slot uint32, r row, rest []byte, err error) {
 	r.score, r.order = int64(binary.BigEndian.Uint64(b[4:])), binary.BigEndian.Uint64(b[12:])
 	playerBytes, labelBytes := int(binary.BigEndian.Uint16(b[20:])), int(b[22])
 	b = b[recordHeaderBytes:]
-	if slot >= maxSlots || playerBytes == 0 || len(b) < playerBytes+labelBytes {
+	if slot >= maxSlots || len(b) < playerBytes+labelBytes {
 		return 0, r, nil, errRecord
 	}
 	texts := string(b[:playerBytes+labelBytes]) // one allocation for both

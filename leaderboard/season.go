@@ -1,224 +1,188 @@
 // SPDX-License-Identifier: MIT
 
-// The life of a season: it ends, is paid, is read on demand, and expires.
+// The end of a season, and the times at which a board has work.
 
 package leaderboard
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"maps"
-	"slices"
+	"math"
 	"time"
 
-	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/clustertime"
 )
+
+const clockTolerance = clustertime.Tolerance
+
+// A moment is a time in milliseconds since 1970.
+type moment int64
 
 const (
-	loadTimeout = time.Minute      // of a past season
-	unloadAfter = 30 * time.Second // without a request for a past season
-	// keepRemovals exceeds the time between two attempts of an erasure.
-	keepRemovals = 5 * time.Minute
-	payTimeout   = time.Minute
-	payRetry     = time.Minute
-	// deletesPerWake bounds the time for which the expiry of a season delays requests.
-	deletesPerWake = 16
+	atOnce moment = 1
+	never  moment = math.MaxInt64
 )
 
-// archive is the document with the past seasons, oldest first.
-type archive struct{ Seasons []pastSeason }
-
-type pastSeason struct {
-	Season    Season
-	LowerWins bool // as at the end of the season
-	Pages     int  // the pages below this number may be stored
-	Paid      bool
-	// Expired means that the pages are being deleted.
-	Expired bool
+// momentOf rounds up, and returns never for the zero time.
+func momentOf(t time.Time) moment {
+	if t.IsZero() {
+		return never
+	}
+	return moment(t.Add(time.Millisecond - 1).UnixMilli())
 }
 
-// find returns a past season that can be read, or nil.
-func (a *archive) find(number int64) *pastSeason {
-	i := slices.IndexFunc(a.Seasons, func(s pastSeason) bool { return s.Season.Number == number && !s.Expired })
-	if i < 0 {
-		return nil
+// after returns how long after t the moment is. The result saturates.
+func (m moment) after(t time.Time) time.Duration {
+	if m == never {
+		return math.MaxInt64
 	}
-	return &a.Seasons[i]
-}
-
-// pastTable is a past season in memory. Its error is errLoading during the load.
-type pastTable struct {
-	table *table
-	err   error
-	used  time.Time
-}
-
-// applyRules begins the first season, and applies rules that have changed since the last activation.
-// A season that is over keeps its rules.
-func (h *head) applyRules(board Board, rules *definition, now time.Time) {
-	if h.Season.Number == 0 {
-		h.Season = Season{Board: board, Number: 1, Start: now}
-	}
-	if h.Season.isOver(now) {
-		return
-	}
-	if h.Reset != rules.Reset {
-		h.Season.End, h.Reset = rules.endAfter(now), rules.Reset
-	}
-	h.LowerWins = rules.LowerWins
+	return time.UnixMilli(int64(m)).Sub(t)
 }
 
 func (s *Season) isOver(now time.Time) bool { return !s.End.IsZero() && !now.Before(s.End) }
 
-// resetIfDue ends the current season if its time is over. Resets that the board has missed count as one.
-func (k *keeper) resetIfDue(ctx context.Context) error {
-	h, now := &k.head.Data, time.Now().UTC()
-	if k.rules == nil || !h.Season.isOver(now) {
-		return nil
+// applyRules applies rules that have changed since the last activation. A season that is over keeps its order and its end.
+func (k *keeper) applyRules() {
+	h := &k.head.Data
+	if k.rules == nil {
+		return
 	}
-	if err := k.flushChanges(ctx); err != nil {
-		return err
+	h.Keep, h.Pays = k.rules.Keep, k.rules.Reward != nil || k.rules.SeasonEnded != nil
+	if h.Season.isOver(k.clock.Due()) {
+		return
 	}
-	ended, lowerWon := h.Season, h.LowerWins
-	h.Season = Season{Board: ended.Board, Number: ended.Number + 1, Start: ended.End, End: k.rules.endAfter(ended.End)}
-	if h.Season.isOver(now) {
+	if h.Reset != k.rules.Reset {
+		h.Season.End, h.Reset = k.rules.endAfter(k.clock.Now()), k.rules.Reset
+	}
+	h.LowerWins = k.rules.LowerWins
+	k.correctTimes()
+}
+
+// correctTimes replaces the times that a clock has left while it was ahead.
+func (k *keeper) correctTimes() {
+	h, now := &k.head.Data, k.clock.Now()
+	latest := now.Add(clockTolerance)
+	if k.rules != nil && k.rules.skipsReset(latest, h.Season.End) {
 		h.Season.End = k.rules.endAfter(now)
 	}
-	h.Reset, h.LowerWins, h.Cursor = k.rules.Reset, k.rules.LowerWins, 0
-	seasons := &k.archive.Data.Seasons
-	*seasons = append(*seasons, pastSeason{Season: ended, LowerWins: lowerWon, Pages: len(k.current.pages), Paid: k.rules.SeasonEnded == nil})
-	k.past[ended.Number] = &pastTable{table: k.current, used: now}
-	k.current = newTable(h.Season, h.LowerWins)
-	return k.head.Save(ctx)
+	if h.Season.Start.After(latest) {
+		h.Season.Start = now
+	}
+	if h.Planned <= momentOf(k.clock.Due().Add(clockTolerance)) {
+		return
+	}
+	h.Planned, k.changed = momentOf(k.clock.Due()), true
+	for i := range k.archive.Data.Seasons {
+		k.archive.Data.Seasons[i].RetryAt = 0
+	}
 }
 
-func (k *keeper) listSeasons(context.Context, struct{}) (seasonsReply, error) {
-	seasons := []Season{k.head.Data.Season}
-	for _, s := range slices.Backward(k.archive.Data.Seasons) {
-		if !s.Expired {
-			seasons = append(seasons, s.Season)
-		}
+// reset ends a season whose time is over. Resets that the board has missed count as one.
+func (k *keeper) reset(ctx context.Context) error {
+	if err := k.awaitIdle(ctx); err != nil {
+		return err
 	}
-	return seasonsReply{seasons}, nil
-}
-
-// tableOf returns the table of a season. It loads a past season in the background, so that the current
-// one stays available, and returns errLoading meanwhile.
-func (k *keeper) tableOf(number int64) (*table, error) {
-	if number == 0 || number == k.head.Data.Season.Number {
-		return k.current, nil
+	h, w := &k.head.Data, k.newWrites()
+	start := h.Season.End
+	if k.isDormant() {
+		k.beginSeason(h.Season.Number, start)
+	} else {
+		k.archiveSeason(w, start)
 	}
-	s := k.archive.Data.find(number)
-	if s == nil {
-		return nil, fmt.Errorf("%w: season %d of the board %s has not begun or has expired", ErrNotFound, number, k.Key())
-	}
-	p := k.past[number]
-	if p == nil {
-		p = &pastTable{err: errLoading}
-		if err := k.startLoad(*s, p); err != nil {
-			return nil, err
-		}
-		k.past[number] = p
-	}
-	p.used = time.Now()
-	if p.err != nil && !errors.Is(p.err, errLoading) {
-		delete(k.past, number) // the next request loads again
-	}
-	return p.table, p.err
-}
-
-func (k *keeper) startLoad(s pastSeason, into *pastTable) error {
-	db := k.db
-	return troupe.Go(k, func(ctx context.Context) (*table, error) {
-		ctx, cancel := context.WithTimeout(ctx, loadTimeout)
-		defer cancel()
-		t, _, err := loadTable(ctx, db, s.Season, s.LowerWins, nil)
-		return t, err
-	}, func(t *table, err error) {
-		into.table, into.err = t, err
-	})
-}
-
-// wake does the work that no request starts.
-func (k *keeper) wake(ctx context.Context, _ struct{}) (none struct{}, err error) {
-	// The end of a season must be durable before the game learns of it, and a removal before its table is unloaded.
-	if err := k.head.Save(ctx); err != nil {
-		return none, err
-	}
-	maps.DeleteFunc(k.past, func(_ int64, p *pastTable) bool { return time.Since(p.used) > unloadAfter })
-	maps.DeleteFunc(k.removed, func(_ removal, used time.Time) bool { return time.Since(used) > keepRemovals })
-	if k.rules == nil {
-		return none, nil
-	}
-	return none, errors.Join(k.payOldest(), k.expireOldest(ctx))
-}
-
-// payOldest starts Rules.SeasonEnded for the oldest season that is not paid.
-func (k *keeper) payOldest() error {
-	i := slices.IndexFunc(k.archive.Data.Seasons, k.awaitsPayment)
-	if i < 0 || k.paying || time.Now().Before(k.payAgain) {
-		return nil
-	}
-	season, node, seasonEnded := k.archive.Data.Seasons[i].Season, k.Node(), k.rules.SeasonEnded
-	paid := troupe.StepOf(season.Board.handle(node), paidMethod, paidArgs{season.Number})
-	err := troupe.Go(k, func(ctx context.Context) (none struct{}, err error) {
-		ctx, cancel := context.WithTimeout(ctx, payTimeout)
-		defer cancel()
-		steps, err := seasonEnded(ctx, node, season)
-		if err != nil {
-			return none, err
-		}
-		return none, troupe.Atomically(ctx, node, append(slices.Clip(steps), paid)...)
-	}, func(_ struct{}, err error) {
-		k.paying = false
-		if s := k.archive.Data.find(season.Number); s != nil && !s.Paid {
-			k.payAgain = time.Now().Add(payRetry)
-			k.Logger().Error("leaderboard: SeasonEnded failed, will retry", "board", season.Board, "season", season.Number, "err", err)
-		}
-	})
-	k.paying = err == nil
-	return err
-}
-
-func (k *keeper) awaitsPayment(s pastSeason) bool {
-	return k.rules.SeasonEnded != nil && !s.Paid && !s.Expired
-}
-
-// markPaid is the step that lets only one transaction pay a season.
-func (k *keeper) markPaid(number int64) error {
-	s := k.archive.Data.find(number)
-	if s == nil || s.Paid {
-		return errPaid
-	}
-	s.Paid = true
+	k.commit(ctx, w)
 	return nil
 }
 
-// expireOldest marks the seasons that have expired, and deletes some of their pages.
-func (k *keeper) expireOldest(ctx context.Context) error {
-	a := &k.archive.Data
-	for i, s := range a.Seasons {
-		if time.Since(s.Season.End) >= k.rules.Keep && !k.awaitsPayment(s) {
-			a.Seasons[i].Expired = true
-		}
+// isDormant reports whether the current season passes without an end, so that the board needs no periodic work.
+func (k *keeper) isDormant() bool { return !k.isDeclared() && k.current.isUnused() }
+
+// endSeason ends a season now, unless it has ended already.
+func (k *keeper) endSeason(ctx context.Context, args endArgs) (none struct{}, err error) {
+	if k.rules == nil {
+		return none, unknownBoard(k.board)
 	}
-	for range deletesPerWake {
-		if len(a.Seasons) == 0 || !a.Seasons[0].Expired {
-			break
-		}
-		oldest := &a.Seasons[0]
-		if oldest.Pages == 0 {
-			a.Seasons = slices.Delete(a.Seasons, 0, 1)
-			continue
-		}
-		if err := k.page.open(ctx, k, oldest.Season.pageKey(oldest.Pages-1)); err != nil {
-			return err
-		}
-		oldest.Pages--
-		if err := k.page.doc.Delete(ctx); err != nil {
-			return err
-		}
+	current := max(k.head.Data.Season.Number, 1)
+	number := cmp.Or(args.Season, current)
+	switch {
+	case number < 0 || number > current:
+		return none, fmt.Errorf("%w: season %d of the board %s has not begun", ErrNotFound, number, k.board)
+	case number < current:
+		return none, k.flush(ctx)
+	case len(k.archive.Data.Seasons) >= 2*maxSeasons:
+		return none, fmt.Errorf("%w: the board %s keeps %d seasons; shorten Keep", ErrInvalid, k.board, len(k.archive.Data.Seasons))
 	}
-	return k.page.close(ctx)
+	if err := k.create(ctx); err != nil {
+		return none, err
+	}
+	if err := k.awaitIdle(ctx); err != nil {
+		return none, err
+	}
+	w := k.newWrites()
+	k.head.Data.Deleted = false
+	k.archiveSeason(w, k.clock.Now())
+	k.commit(ctx, w)
+	return none, k.awaitIdle(ctx)
+}
+
+// archiveSeason ends the current season, and begins the next one. The commit of w must follow (LB5).
+func (k *keeper) archiveSeason(w *writes, end time.Time) {
+	h, t := &k.head.Data, k.current
+	t.season.End = end
+	ended := pastSeason{Season: t.season, LowerWins: t.lowerWins, Paid: k.rules == nil || k.rules.SeasonEnded == nil}
+	if entries := int64(t.byRank.size); k.rules != nil && k.rules.Reward != nil && entries > 0 {
+		ended.NextRank, ended.LastRank = 1, min(entries, cmp.Or(k.rules.Winners, entries))
+	}
+	k.archive.Data.Seasons = append(k.archive.Data.Seasons, ended)
+	p := &pastTable{table: t}
+	p.keepFor(forVisit)
+	if time.Since(k.used) < shortStay {
+		p.keepFor(forGame)
+	}
+	k.past[t.season.Number] = p
+	k.tidyAfter(tidyEvery)
+
+	k.receipts.writeBatch(w, k.board, k.clock)
+	k.receipts.endSeason()
+	h.Began = k.sequence
+	k.beginSeason(t.season.Number+1, end)
+	k.stats.seasons.Add(1)
+}
+
+func (k *keeper) beginSeason(number int64, start time.Time) {
+	h := &k.head.Data
+	h.Season = Season{Board: k.board, Number: number, Start: start}
+	if k.rules != nil {
+		h.Season.End = k.rules.endAfter(start)
+		if now := k.clock.Due(); h.Season.isOver(now) {
+			h.Season.End = k.rules.endAfter(now)
+		}
+		h.Reset, h.LowerWins = k.rules.Reset, k.rules.LowerWins
+	}
+	h.Planned = momentOf(k.clock.Due())
+	k.current = newStoredTable(h.Season, h.LowerWins)
+}
+
+// nextDue returns the value for head.Due.
+func (k *keeper) nextDue() moment {
+	if !k.isIndexed() {
+		return 0
+	}
+	h, due := &k.head.Data, never
+	if !k.isDormant() {
+		due = momentOf(h.Season.End)
+	}
+	for s := range k.payable() {
+		due = min(due, max(s.RetryAt, atOnce))
+	}
+	now := k.clock.Due()
+	switch {
+	case k.rules != nil || due.after(now) > 0:
+		return due
+	case h.Due.after(now) > 0:
+		return h.Due
+	}
+	// Only a node with the rules can do the work. The pauses double, because the rules may be gone for good.
+	waited := -max(due, h.Planned).after(now)
+	return momentOf(now.Add(max(2*waited, retryEvery)))
 }

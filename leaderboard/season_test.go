@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
@@ -88,21 +89,65 @@ func TestMissedAndChangedResets(t *testing.T) {
 }
 
 func TestReceiptsAreForgottenAfterADay(t *testing.T) {
-	run(t, 1, leaderboard.Rules{Scoring: leaderboard.Sum}, func(t *testing.T, w *world) {
+	runStandalone(t, leaderboard.Rules{Scoring: leaderboard.Sum}, func(t *testing.T, s *standalone) {
 		submit := func(from, to int) (score int64) {
 			for id := from; id < to; id++ {
-				score = w.submit(leaderboard.Score{Player: player(1), ID: fmt.Sprint(id), Value: 1}).Score
+				score = s.submit(board, leaderboard.Score{Player: player(1), ID: fmt.Sprint(id), Value: 1}).Score
 			}
 			return score
 		}
-		submit(0, 600)
-		w.crash(23 * time.Hour)
-		require.EqualValues(t, 900, submit(0, 900))
-		w.crash(2 * time.Hour)
-		submit(900, 1500)
-		require.Len(t, w.store.Documents("troupe_leaderboard_receipts"), 3, "two old batches are overwritten")
-		require.EqualValues(t, 1500, submit(600, 1500))
-		require.EqualValues(t, 1501, submit(0, 1))
+		submit(0, 64)
+		s.restart(40 * day) // the reference time does not advance
+		require.EqualValues(t, 96, submit(64, 96))
+		require.EqualValues(t, 96, submit(0, 96))
+		time.Sleep(day + time.Minute)
+		submit(96, 160)
+		require.Equal(t, 3, s.store.rows("_receipts"), "two old batches are removed")
+		require.EqualValues(t, 160, submit(64, 160))
+		require.EqualValues(t, 161, submit(0, 1))
+	})
+}
+
+func TestWrongClockDeletesNothing(t *testing.T) {
+	s, boards := newStandalone(t, leaderboard.Rules{Reset: "@daily", Reward: rewardRank}), []leaderboard.Board{board, level(1)}
+	play := func(id int) {
+		for _, b := range boards {
+			s.submit(b, leaderboard.Score{Player: walletOf(id), ID: "a"})
+		}
+	}
+	s.runAt(t, day-2*time.Minute, func(*testing.T) {
+		play(1)
+		time.Sleep(3 * time.Minute)
+		play(2)
+	})
+	s.runAt(t, 41*day, func(*testing.T) {
+		time.Sleep(time.Minute)
+		play(3)
+	})
+	s.runAt(t, 2*day-time.Hour, func(t *testing.T) {
+		sleepUntil(2*day + 5*time.Second)
+		require.Equal(t, []int64{1, 1}, s.rewardsOf(3), "idle boards end at the next reset")
+		for _, b := range boards {
+			for season := int64(1); season <= 3; season++ {
+				require.EqualValues(t, 1, s.top(b.Season(season)).Total)
+			}
+		}
+	})
+	s.runAt(t, 0, func(t *testing.T) { // the clock is two days behind
+		require.Equal(t, midnight.Add(2*day), s.top(board.Season(3)).Season.End)
+		require.False(t, s.top(board.Season(0)).Season.End.Before(midnight.Add(2*day)))
+	})
+}
+
+func TestSubmitReturnsEntryOfTheSeasonThatCounted(t *testing.T) {
+	runStandalone(t, leaderboard.Rules{Reset: "@minutely", Keep: time.Hour}, func(t *testing.T, s *standalone) {
+		sleepUntil(time.Minute - time.Second)
+		s.store.commitTime.Store(int64(300 * time.Millisecond))
+		score := func(i int) leaderboard.Score { return leaderboard.Score{Player: player(i), ID: "a", Value: int64(i)} }
+		inParallel(400, func(i int) { assert.NotZero(t, s.submit(board, score(i)).Rank) })
+		require.NotZero(t, s.top(board.Season(2)).Total)
+		s.restart(0)
+		require.EqualValues(t, s.top(board.Season(1)).Total, s.submit(board, score(1)).Rank, "a retry")
 	})
 }
 

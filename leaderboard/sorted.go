@@ -37,6 +37,11 @@ func (l *sortedList[T]) locate(item T) (block, offset int, found bool) {
 	return block, offset, found
 }
 
+func (l *sortedList[T]) has(item T) bool {
+	_, _, found := l.locate(item)
+	return found
+}
+
 // at returns the place of the item with an index below size.
 func (l *sortedList[T]) at(index int) (block, offset int) {
 	for index >= len(l.blocks[block]) {

@@ -1,15 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// A season is stored as pages. Each entry has a slot, and page n has the records of the slots from
-// n*pageSlots on. A submission only appends a record to the head. When the head is full, its slots become
-// the guests of the next page in turn, which is rewritten from memory.
-//
-//	LB1  Every write of a page or of receipts also changes the head, and an activation saves the head
-//	     before it reads them. The head's fence therefore covers documents that the activation has not loaded.
-//	LB2  A document has the state that its slots had when it was written. A load applies the pages in the
-//	     order of their writing, and the head last.
-//	LB3  A page loses its guests only when its turn comes again. All other pages have been written since.
-//	LB4  A slot is free only when no document has a record of it.
+// A season is stored as a log. A commit puts the changed entries into the head. A full head becomes a page, and
+// small or outdated pages are merged. Each entry has a slot, and the newest record of a slot counts.
 
 package leaderboard
 
@@ -19,205 +11,279 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/orm"
 )
 
 const (
-	pageSlots  = 1024
-	maxChanges = 128 // records in the head
+	// maxChangeBytes bounds head.Changes, which is about five records.
+	maxChangeBytes = 320
+	// pageRecords is the size of a full page, and about what one commit merges.
+	pageRecords = 1024
+	// A page is merged if it has fewer than smallPage records, or if half of them are outdated.
+	smallPage = 256
+	// mergeAfter is the number of new pages between two merges.
+	mergeAfter = 64
 )
 
-// head is the document that each submission writes.
-type head struct {
-	Season Season
-	// Reset is the schedule from which Season.End was computed.
-	Reset     string
-	LowerWins bool
-	// Sequence numbers the submissions and the writes of other documents.
-	Sequence uint64
-	// Cursor is the page whose turn is next.
-	Cursor int
-	// Changes has the records that are in no page yet.
-	Changes []byte
-	// Receipts has the receipts that are in no receiptBatch yet.
-	Receipts []byte
+// storedTable is a table that knows where its entries are stored.
+type storedTable struct {
+	*table
+	pages []*pageInfo // oldest first
+	// tail has the slots whose newest record is in the head, or is not written yet.
+	tail pageInfo
+	// homes has, for each slot, the page with the entry's newest record, or tail, or nil.
+	homes []*pageInfo
+	// tainted is the number of pages that have a record of a removed entry.
+	tainted int
+	// unmerged is the number of new pages since the last complete merge.
+	unmerged int
+	// reindex has the players whose index row must be inserted or removed.
+	reindex map[playerKey]struct{}
+	// written is the last commit with rows of the season, and scrubbed the last one that has removed a tainted page.
+	written, scrubbed uint64
 }
 
-type page struct {
-	Group   string `orm:"index"` // see Season.group
-	Number  int
-	Written uint64 // head.Sequence
-	Records []byte
+type pageInfo struct {
+	key     string
+	slots   []uint32 // of all its records
+	live    int      // the number of slots whose home it is
+	tainted bool
 }
 
-// group identifies the pages of the season.
-func (s *Season) group() string { return fmt.Sprintf("%s/%d", s.Board, s.Number) }
+func (p *pageInfo) isWasteful() bool { return len(p.slots) < smallPage || 2*p.live <= len(p.slots) }
 
-func (s *Season) pageKey(number int) string { return fmt.Sprintf("%s/%d", s.group(), number) }
-
-// scratch holds one document at a time, for as long as a write takes. After a failed save the document stays
-// loaded, so that the next save of the actor includes it.
-type scratch[T any] struct {
-	doc    orm.Doc[T]
-	loaded bool
+func newStoredTable(season Season, lowerWins bool) *storedTable {
+	return &storedTable{table: newTable(season, lowerWins), reindex: make(map[playerKey]struct{})}
 }
 
-func (s *scratch[T]) open(ctx context.Context, owner orm.Owner, key string) error {
-	if err := s.close(ctx); err != nil {
-		return err
+// isUnused reports whether the season has never had an entry.
+func (t *storedTable) isUnused() bool { return t.slots == 0 && len(t.pages) == 0 }
+
+func (t *storedTable) add(r row) (slot uint32) {
+	slot = t.insert(r)
+	t.touch(slot)
+	t.reindex[r.player] = struct{}{}
+	return slot
+}
+
+func (t *storedTable) update(slot uint32, r row) {
+	if r != *t.row(slot) {
+		t.replace(slot, r)
+		t.touch(slot)
 	}
-	err := s.doc.LoadKey(ctx, owner, key)
-	s.loaded = err == nil
-	return err
 }
 
-// close saves all documents of the actor, if this one is loaded.
-func (s *scratch[T]) close(ctx context.Context) error {
-	if !s.loaded {
-		return nil
-	}
-	err := s.doc.Release(ctx)
-	s.loaded = err != nil
-	return err
-}
-
-// makeRoom keeps the head small.
-func (k *keeper) makeRoom(ctx context.Context) error {
-	if len(k.changed) >= maxChanges {
-		if err := k.flushChanges(ctx); err != nil {
-			return err
+// erase removes an entry. The next commit writes a tombstone, and it and later commits replace the tainted pages.
+func (t *storedTable) erase(slot uint32) {
+	t.reindex[t.row(slot).player] = struct{}{}
+	t.remove(slot)
+	t.touch(slot)
+	for _, p := range t.pages {
+		if slices.Contains(p.slots, slot) {
+			t.taint(p)
 		}
 	}
-	return k.receipts.flushIfFull(ctx, k, &k.head.Data)
 }
 
-// flushChanges moves the records of the head into the next page.
-func (k *keeper) flushChanges(ctx context.Context) error {
-	if len(k.changed) == 0 {
-		return nil
+func (t *storedTable) taint(p *pageInfo) {
+	if !p.tainted {
+		p.tainted = true
+		t.tainted++
 	}
-	h, t := &k.head.Data, k.current
-	number := h.Cursor
-	if number >= len(t.pages) {
-		number = 0
-	}
-	return k.writePage(ctx, t, number, func() {
-		t.pages[number].guests = guestsOf(number, k.changed)
-		h.Cursor, h.Changes, k.changed = number+1, nil, nil
-	})
 }
 
-// guestsOf returns the slots that belong to other pages, without repeats.
-func guestsOf(number int, slots []uint32) []uint32 {
-	guests := slices.DeleteFunc(slots, func(slot uint32) bool { return pageOf(slot) == number })
-	slices.Sort(guests)
-	return slices.Clone(slices.Compact(guests))
+// touch makes the next commit write a slot.
+func (t *storedTable) touch(slot uint32) {
+	if int(slot) >= len(t.homes) || t.homes[slot] != &t.tail {
+		t.tail.slots = append(t.tail.slots, slot)
+		t.setHome(slot, &t.tail)
+	}
 }
 
-// writePage calls change, and saves a page as it then is in memory. If the page cannot be loaded, it does not call change.
-func (k *keeper) writePage(ctx context.Context, t *table, number int, change func()) error {
-	if err := k.page.open(ctx, k, t.season.pageKey(number)); err != nil {
-		return err
+func (t *storedTable) setHome(slot uint32, home *pageInfo) {
+	for int(slot) >= len(t.homes) {
+		t.homes = append(t.homes, nil)
 	}
-	change()
-	var records []byte
-	for i := range t.pages[number].rows {
-		if r := &t.pages[number].rows[i]; !r.isFree() {
-			records = appendRecord(records, slotAt(number, i), r)
+	if old := t.homes[slot]; old != nil {
+		old.live--
+	}
+	if home != nil {
+		home.live++
+	}
+	t.homes[slot] = home
+}
+
+// hasWork reports whether the table needs a commit, apart from its tail.
+func (t *storedTable) hasWork() bool {
+	return t.tainted > 0 || t.unmerged >= mergeAfter || len(t.reindex) > 0
+}
+
+// collect adds the next rows of the season to a commit. It returns the records for the head, at most limit bytes.
+func (t *storedTable) collect(w *writes, db *orm.DB, limit int) (changes []byte) {
+	switch {
+	case t.tainted > 0: // LB3
+		t.merge(w, func(p *pageInfo) bool { return p.tainted })
+	case t.unmerged >= mergeAfter:
+		if complete := t.merge(w, (*pageInfo).isWasteful); complete {
+			t.unmerged = 0
 		}
 	}
-	for _, slot := range t.pages[number].guests {
+	changes = t.records(t.tail.slots)
+	if len(changes) > limit {
+		t.writePages(w, t.tail.slots)
+		t.tail.slots, changes = nil, nil
+	}
+	t.collectIndex(w, db)
+	return changes
+}
+
+func (t *storedTable) records(slots []uint32) []byte {
+	records := make([]byte, 0, 64*len(slots))
+	for _, slot := range slots {
 		records = appendRecord(records, slot, t.row(slot))
 	}
-	k.head.Data.Sequence++ // LB1
-	k.page.doc.Data = page{Group: t.season.group(), Number: number, Written: k.head.Data.Sequence, Records: records}
-	return k.page.close(ctx)
+	return records
 }
 
-// scrub deletes an entry and all its records (LB4). The entry is intact until the last write.
-func (k *keeper) scrub(ctx context.Context, t *table, slot uint32) error {
-	if t == k.current {
-		if err := k.flushChanges(ctx); err != nil {
-			return err
+// writePages inserts pages with the present state of slots.
+func (t *storedTable) writePages(w *writes, slots []uint32) {
+	for part := range slices.Chunk(slots, 2*pageRecords) { // a merge ends with less than that
+		group := t.season.group()
+		key, written := w.newKey(group)
+		w.insert(key, &page{Group: group, Written: written, Records: t.records(part)})
+		p := &pageInfo{key: key, slots: slices.Clone(part)}
+		for _, slot := range part {
+			t.settle(slot, p)
 		}
-	}
-	if err := k.writePage(ctx, t, pageOf(slot), func() {}); err != nil { // the newest record may be a guest
-		return err
-	}
-	for number := range t.pages {
-		p := &t.pages[number]
-		i := slices.Index(p.guests, slot)
-		if i < 0 {
-			continue
-		}
-		if err := k.writePage(ctx, t, number, func() { p.guests = slices.Delete(p.guests, i, i+1) }); err != nil {
-			return err
-		}
-	}
-	return k.writePage(ctx, t, pageOf(slot), func() { t.remove(slot) })
-}
-
-// loadTable reads a season, and applies the changes of the head. It also returns the slots of those changes.
-func loadTable(ctx context.Context, db *orm.DB, season Season, lowerWins bool, changes []byte) (*table, []uint32, error) {
-	pages, err := findGroup[page](ctx, db, season.group())
-	if err != nil {
-		return nil, nil, err
-	}
-	slices.SortFunc(pages, func(a, b page) int { return cmp.Compare(a.Written, b.Written) }) // LB2
-	t := newTable(season, lowerWins)
-	for _, p := range pages {
-		slots, err := t.restore(p.Records)
-		if err != nil {
-			return nil, nil, fmt.Errorf("leaderboard: page %s: %w", season.pageKey(p.Number), err)
-		}
-		t.grow(p.Number)
-		t.pages[p.Number].guests = guestsOf(p.Number, slots)
-	}
-	changed, err := t.restore(changes)
-	if err != nil {
-		return nil, nil, fmt.Errorf("leaderboard: head of %s: %w", season.Board, err)
-	}
-	t.renameKinds(db)
-	t.index()
-	return t, changed, nil
-}
-
-// renameKinds applies orm.Config.FormerKinds to the players.
-func (t *table) renameKinds(db *orm.DB) {
-	var stored, current string
-	for _, r := range t.rows() {
-		if r.isFree() {
-			continue
-		}
-		player := r.player.ref()
-		if player.Kind != stored {
-			stored = player.Kind
-			current, _ = db.KindNames(stored)
-		}
-		if current != stored {
-			r.player = keyOf(troupe.Ref{Kind: current, ID: player.ID, Name: player.Name})
-		}
+		t.pages = append(t.pages, p)
+		t.unmerged++
 	}
 }
 
-func findGroup[T any](ctx context.Context, db *orm.DB, group string) ([]T, error) {
-	return findAll[T](ctx, db, orm.Where("Group", orm.Eq, group), orm.OrderBy("Group"))
+// settle records that a page has the newest record of a slot. A tombstone has no home, so a merge drops it.
+func (t *storedTable) settle(slot uint32, p *pageInfo) {
+	if t.row(slot).isFree() {
+		p = nil
+	}
+	t.setHome(slot, p)
 }
 
-func findAll[T any](ctx context.Context, db *orm.DB, options ...orm.FindOption) (all []T, err error) {
-	var after *orm.Position
-	for {
-		found, err := orm.Find[T](ctx, db, append(options, orm.After(after))...)
-		if err != nil {
+// merge replaces the oldest selected pages by one page with their live records. It reports whether it took all.
+func (t *storedTable) merge(w *writes, selected func(*pageInfo) bool) (complete bool) {
+	const maxPages = 4 * mergeAfter
+	var moved []uint32
+	complete, removed := true, 0
+	t.pages = slices.DeleteFunc(t.pages, func(p *pageInfo) bool {
+		if !selected(p) {
+			return false
+		}
+		if len(moved) >= pageRecords || removed >= maxPages {
+			complete = false
+			return false
+		}
+		for _, slot := range p.slots {
+			if t.homes[slot] == p {
+				moved = append(moved, slot)
+				t.setHome(slot, nil)
+			}
+		}
+		if p.tainted {
+			t.tainted--
+		}
+		removed++
+		w.rows = append(w.rows, removal[page](p.key))
+		return true
+	})
+	t.writePages(w, moved)
+	return complete
+}
+
+// loadTable reads a season, and applies the records of the head.
+func loadTable(ctx context.Context, db *orm.DB, season Season, lowerWins, hasPages bool, changes []byte) (*storedTable, error) {
+	var pages []orm.Found[page]
+	if hasPages {
+		var err error
+		if pages, err = findAll[page](ctx, db, inGroup(season.group())...); err != nil {
 			return nil, err
 		}
-		for _, item := range found.Items {
-			all = append(all, item.Data)
-		}
-		if found.Next == nil {
-			return all, nil
-		}
-		after = found.Next
 	}
+	slices.SortFunc(pages, func(a, b orm.Found[page]) int { return cmp.Compare(a.Data.Written, b.Data.Written) }) // LB2
+	l := loader{storedTable: newStoredTable(season, lowerWins), renamer: renamer{db: db}, vacated: make(map[uint32]int)}
+	for _, found := range pages {
+		p := &pageInfo{key: found.Key}
+		if err := l.apply(found.Data.Records, p); err != nil {
+			return nil, fmt.Errorf("leaderboard: page %s: %w", found.Key, err)
+		}
+		l.pages = append(l.pages, p)
+		if p.isWasteful() {
+			l.unmerged++
+		}
+	}
+	if err := l.apply(changes, &l.tail); err != nil {
+		return nil, fmt.Errorf("leaderboard: head of %s: %w", season.Board, err)
+	}
+	l.taintPages()
+	l.index()
+	return l.storedTable, nil
+}
+
+// loader builds a storedTable from records.
+type loader struct {
+	*storedTable
+	renamer
+	// vacated has the slots of removed entries that still have a record, with the number of pages before the removal.
+	vacated map[uint32]int
+}
+
+// apply sets rows from the records of the next page, or of the tail.
+func (l *loader) apply(records []byte, p *pageInfo) error {
+	for len(records) > 0 {
+		slot, r, rest, err := cutRecord(records)
+		if err != nil {
+			return err
+		}
+		records, r.player = rest, l.current(r.player)
+		l.grow(slot)
+		if old := l.row(slot); !old.isFree() && old.player != r.player {
+			l.vacated[slot] = len(l.pages)
+			l.reindex[old.player] = struct{}{}
+		}
+		*l.row(slot) = r
+		if p == &l.tail {
+			l.touch(slot)
+			continue
+		}
+		p.slots = append(p.slots, slot)
+		l.settle(slot, p)
+	}
+	return nil
+}
+
+// taintPages resumes the removals that a crash has interrupted.
+func (l *loader) taintPages() {
+	if len(l.vacated) == 0 {
+		return
+	}
+	for i, p := range l.pages {
+		if slices.ContainsFunc(p.slots, func(slot uint32) bool { return i < l.vacated[slot] }) {
+			l.taint(p)
+		}
+	}
+}
+
+// renamer applies orm.Config.FormerKinds to stored players.
+type renamer struct {
+	db             *orm.DB
+	stored, active string // the kind of the last player
+}
+
+func (r *renamer) current(player playerKey) playerKey {
+	if kind := player.kind(); kind != r.stored {
+		r.stored = kind
+		r.active, _ = r.db.KindNames(kind)
+	}
+	if r.active == r.stored {
+		return player
+	}
+	return playerKey(r.active) + player[len(r.stored):]
 }

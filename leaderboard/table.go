@@ -5,17 +5,15 @@ package leaderboard
 import (
 	"cmp"
 	"hash/maphash"
-	"iter"
 	"slices"
-
-	"github.com/troupe-go/troupe"
 )
 
 // table is a season in memory. An entry keeps its slot until it is removed.
 type table struct {
 	season    Season
 	lowerWins bool
-	pages     []tablePage
+	blocks    [][]row
+	slots     uint32   // the number of rows
 	free      []uint32 // slots
 
 	byRank sortedList[uint32] // slots
@@ -24,15 +22,8 @@ type table struct {
 	seed     maphash.Seed
 }
 
-type tablePage struct {
-	rows []row
-	// guests are the slots of other pages of which the stored page has a record.
-	guests []uint32
-}
-
-func pageOf(slot uint32) int { return int(slot / pageSlots) }
-
-func slotAt(page, index int) uint32 { return uint32(page*pageSlots + index) }
+// blockSlots bounds the rows that are copied when a table grows.
+const blockSlots = 1024
 
 func newTable(season Season, lowerWins bool) *table {
 	t := &table{season: season, lowerWins: lowerWins, seed: maphash.MakeSeed()}
@@ -40,43 +31,20 @@ func newTable(season Season, lowerWins bool) *table {
 	return t
 }
 
-func (t *table) row(slot uint32) *row { return &t.pages[pageOf(slot)].rows[slot%pageSlots] }
+func (t *table) row(slot uint32) *row { return &t.blocks[slot/blockSlots][slot%blockSlots] }
 
-// rows yields all slots, including the free ones.
-func (t *table) rows() iter.Seq2[uint32, *row] {
-	return func(yield func(uint32, *row) bool) {
-		for number, p := range t.pages {
-			for i := range p.rows {
-				if !yield(slotAt(number, i), &p.rows[i]) {
-					return
-				}
-			}
+// grow adds free rows up to a slot. It does not list them in t.free.
+func (t *table) grow(slot uint32) {
+	for ; t.slots <= slot; t.slots++ {
+		if t.slots%blockSlots == 0 {
+			t.blocks = append(t.blocks, nil)
 		}
-	}
-}
-
-// grow adds pages with free rows, up to the page with the given number.
-func (t *table) grow(number int) {
-	for len(t.pages) <= number {
-		for i := pageSlots - 1; i >= 0; i-- {
-			t.free = append(t.free, slotAt(len(t.pages), i))
+		last := &t.blocks[len(t.blocks)-1]
+		if len(*last) == cap(*last) {
+			*last = append(make([]row, 0, max(4, 4*len(*last))), *last...) // ends at blockSlots
 		}
-		t.pages = append(t.pages, tablePage{rows: make([]row, pageSlots)})
+		*last = append(*last, row{})
 	}
-}
-
-// restore sets rows from stored records, and returns their slots. Call index after the last restore.
-func (t *table) restore(records []byte) (slots []uint32, err error) {
-	for len(records) > 0 {
-		slot, r, rest, err := cutRecord(records)
-		if err != nil {
-			return nil, err
-		}
-		t.grow(pageOf(slot))
-		*t.row(slot) = r
-		slots, records = append(slots, slot), rest
-	}
-	return slots, nil
 }
 
 // standing is what determines a rank.
@@ -103,10 +71,11 @@ func compareStandings(a, b standing) int {
 
 // index derives the lists from the rows.
 func (t *table) index() {
-	standings := make([]standing, 0, len(t.pages)*pageSlots) // sorting copies avoids a cache miss for each comparison
+	standings := make([]standing, 0, t.slots) // sorting copies avoids a cache miss for each comparison
 	players := make([]uint64, 0, cap(standings))
 	t.free = nil
-	for slot, r := range t.rows() {
+	for slot := range t.slots {
+		r := t.row(slot)
 		if r.isFree() {
 			t.free = append(t.free, slot)
 			continue
@@ -143,7 +112,8 @@ func (t *table) find(player playerKey) (slot uint32, found bool) {
 
 func (t *table) insert(r row) (slot uint32) {
 	if len(t.free) == 0 {
-		t.grow(len(t.pages))
+		t.free = append(t.free, t.slots)
+		t.grow(t.slots)
 	}
 	last := len(t.free) - 1
 	slot, t.free = t.free[last], t.free[:last]
@@ -172,13 +142,15 @@ func (t *table) entry(slot uint32, rank int64) Entry {
 	return Entry{Rank: rank, Player: r.player.ref(), Score: r.score, Label: r.label}
 }
 
-func (t *table) entryOf(player troupe.Ref) Entry {
-	slot, found := t.find(keyOf(player))
+func (t *table) entryOf(player playerKey) Entry {
+	slot, found := t.find(player)
 	if !found {
-		return Entry{Player: player}
+		return Entry{Player: player.ref()}
 	}
-	return t.entry(slot, int64(t.byRank.indexOf(slot))+1)
+	return t.entry(slot, t.rankOf(slot))
 }
+
+func (t *table) rankOf(slot uint32) int64 { return int64(t.byRank.indexOf(slot)) + 1 }
 
 // entries returns up to count entries, beginning at the rank first.
 func (t *table) entries(first int64, count int) []Entry {

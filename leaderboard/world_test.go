@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -31,12 +32,11 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const board leaderboard.Board = "board"
 
-var (
-	boardRef = troupe.Name("troupe_leaderboard", string(board))
-	errDown  = errors.New("the database is down")
-)
+var errDown = errors.New("the database is down")
 
 func player(id int) troupe.Ref { return troupe.ID("player", int64(id)) }
+
+func walletOf(id int) troupe.Ref { return troupe.ID("wallet", int64(id)) }
 
 // wallet is an actor that receives rewards.
 type wallet struct {
@@ -52,9 +52,15 @@ func (*wallet) TroupeMethods() []troupe.AnyMethod { return walletMethods }
 
 type rewardArgs struct{ Season int64 }
 
+// refusedReward makes the step fail.
+const refusedReward = -1
+
 var rewardMethod = &troupe.Method[rewardArgs, struct{}]{
 	MethodInfo: troupe.MethodInfo{Name: "Reward", Number: 1, Step: true},
 	Invoke: func(_ context.Context, self any, args *rewardArgs, _ *struct{}) error {
+		if args.Season == refusedReward {
+			return errors.New("the wallet is full")
+		}
 		d := &self.(*wallet).doc.Data
 		d.Seasons = append(d.Seasons, args.Season)
 		return nil
@@ -73,6 +79,8 @@ func reward(ctx context.Context, from troupe.Caller, s leaderboard.Season) ([]tr
 type store struct {
 	*ormtest.Memory
 	requests, saves atomic.Int64
+	// These count the rows of the package's tables.
+	rowsRead, boardWrites, boardBytes atomic.Int64
 	// The next saves fail before they apply, or lose their response.
 	refuse, loseResponse atomic.Int64
 	findsFail            atomic.Bool
@@ -92,7 +100,13 @@ func newStore() *store {
 		s.requests.Add(1)
 		return nil
 	}
-	s.Before = func(context.Context, []orm.Group) error {
+	s.Before = func(_ context.Context, groups []orm.Group) error {
+		for _, w := range slices.Concat(groups...) {
+			if strings.HasPrefix(w.Table.Name, "troupe_leaderboard") {
+				s.boardWrites.Add(1)
+				s.boardBytes.Add(int64(len(w.Data)))
+			}
+		}
 		s.requests.Add(1)
 		s.saves.Add(1)
 		time.Sleep(time.Duration(s.commitTime.Load()))
@@ -103,14 +117,29 @@ func newStore() *store {
 }
 
 func (s *store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
-	if strings.HasPrefix(t.Name, "troupe_leaderboard") {
-		s.requests.Add(1)
+	if !strings.HasPrefix(t.Name, "troupe_leaderboard") {
+		return s.Memory.Find(ctx, t, q)
+	}
+	s.requests.Add(1)
+	if t.Name == "troupe_leaderboard_page" {
 		time.Sleep(time.Duration(s.findTime.Load()))
 		if s.findsFail.Load() {
 			return nil, errDown
 		}
 	}
-	return s.Memory.Find(ctx, t, q)
+	rows, err := s.Memory.Find(ctx, t, q)
+	s.rowsRead.Add(int64(len(rows)))
+	return rows, err
+}
+
+// rows counts the rows of tables, with those that have no data.
+func (s *store) rows(suffixes ...string) (count int) {
+	for _, suffix := range suffixes {
+		tokens := s.Tokens("troupe_leaderboard" + suffix)
+		delete(tokens, "troupe:CheckSave") // the node's probe after an outage
+		count += len(tokens)
+	}
+	return count
 }
 
 // has reports whether a stored record contains a text.
@@ -132,17 +161,16 @@ type world struct {
 	*troupetest.Cluster
 	t     *testing.T
 	store *store
+	board leaderboard.Board // of the requests
 	// boards and formerKinds apply at the next start of a node.
 	boards      map[leaderboard.Board]leaderboard.Rules
 	formerKinds map[string]string
-
-	mu  sync.Mutex
-	log strings.Builder
+	logBuffer
 }
 
 func run(t *testing.T, nodes int, rules leaderboard.Rules, test func(t *testing.T, w *world)) {
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{t: t, store: newStore(), boards: map[leaderboard.Board]leaderboard.Rules{board: rules}}
+		w := &world{t: t, store: newStore(), board: board, boards: map[leaderboard.Board]leaderboard.Rules{board: rules}}
 		w.Cluster = troupetest.Start(t, troupetest.Config{
 			Nodes: nodes, Disk: true, Store: w.store, Logger: slog.New(slog.NewTextHandler(w, nil)),
 			Server: func(int) server.Config {
@@ -151,7 +179,7 @@ func run(t *testing.T, nodes int, rules leaderboard.Rules, test func(t *testing.
 					Documents: []*orm.Type{orm.Document[walletData]("wallet")},
 					Admin:     admin.Config{Dev: true},
 					DB:        orm.Config{FormerKinds: w.formerKinds},
-					Parts:     []server.Part{leaderboard.Part(leaderboard.Config{Boards: w.boards})},
+					Parts:     []server.Part{leaderboard.Part(leaderboard.Config{Boards: w.boards, Families: withRules(rules).Families})},
 				}
 			},
 		})
@@ -159,13 +187,18 @@ func run(t *testing.T, nodes int, rules leaderboard.Rules, test func(t *testing.
 	})
 }
 
-func (w *world) Write(b []byte) (int, error) {
+type logBuffer struct {
+	mu  sync.Mutex
+	log strings.Builder
+}
+
+func (w *logBuffer) Write(b []byte) (int, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.log.Write(b)
 }
 
-func (w *world) logged() string {
+func (w *logBuffer) logged() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.log.String()
@@ -181,9 +214,11 @@ func (w *world) node() *troupe.Node {
 	}
 }
 
+func (w *world) boardRef() troupe.Ref { return troupe.Name("troupe_leaderboard", string(w.board)) }
+
 // host returns the index of the board's node, or 0.
 func (w *world) host() int {
-	name, _ := w.node().Inspect().Where(boardRef)
+	name, _ := w.node().Inspect().Where(w.boardRef())
 	for i := range w.Size() {
 		if w.Name(i) == name {
 			return i
@@ -205,11 +240,11 @@ func (w *world) crash(down time.Duration) {
 func (w *world) injectPanic() {
 	w.t.Helper()
 	must(w, func(ctx context.Context, from troupe.Caller) (any, error) {
-		_, err := board.Seasons(ctx, from) // activates the board
+		_, err := w.board.Seasons(ctx, from) // activates the board
 		if err != nil {
 			return nil, err
 		}
-		return nil, w.Node(w.host()).Inspect().Panic(ctx, boardRef)
+		return nil, w.Node(w.host()).Inspect().Panic(ctx, w.boardRef())
 	})
 }
 
@@ -233,7 +268,7 @@ func must[T any](w *world, request func(context.Context, troupe.Caller) (T, erro
 func (w *world) submit(score leaderboard.Score) leaderboard.Entry {
 	w.t.Helper()
 	return must(w, func(ctx context.Context, from troupe.Caller) (leaderboard.Entry, error) {
-		return board.Submit(ctx, from, score)
+		return w.board.Submit(ctx, from, score)
 	})
 }
 
@@ -243,7 +278,7 @@ func (w *world) all(season int64) []leaderboard.Entry {
 	entries := []leaderboard.Entry{}
 	for {
 		page := must(w, func(ctx context.Context, from troupe.Caller) (leaderboard.Ranking, error) {
-			return board.Season(season).Page(ctx, from, int64(len(entries))+1, 1000)
+			return w.board.Season(season).Page(ctx, from, int64(len(entries))+1, 1000)
 		})
 		entries = append(entries, page.Entries...)
 		if len(page.Entries) == 0 {
@@ -255,13 +290,15 @@ func (w *world) all(season int64) []leaderboard.Entry {
 
 func (w *world) seasons() []leaderboard.Season {
 	w.t.Helper()
-	return must(w, board.Seasons)
+	return must(w, w.board.Seasons)
 }
 
 // paid returns the seasons that reward has recorded.
-func (w *world) paid() []int64 {
+func (w *world) paid() []int64 { return w.rewardsOf(1) }
+
+func (w *world) rewardsOf(id int) []int64 {
 	var d walletData
-	_, err := w.Server(0).DB().Read(w.t.Context(), troupe.ID("wallet", 1), &d)
+	_, err := w.Server(0).DB().Read(w.t.Context(), walletOf(id), &d)
 	require.NoError(w.t, err)
 	return d.Seasons
 }

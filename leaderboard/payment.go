@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: MIT
+
+package leaderboard
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/txn"
+)
+
+const (
+	// transactionWinners and the board are the 16 actors that a transaction can have.
+	transactionWinners = 15
+	// runWinners keeps a payment short, because a board does not move while one runs.
+	runWinners = 10 * transactionWinners
+)
+
+// payment is a part of a season's rewards. It runs outside of the board's turn.
+type payment struct {
+	*service
+	rules     *definition
+	season    Season
+	withdrawn map[playerKey]bool
+	version   int // the length of pastSeason.Withdrawn
+
+	winners     []Entry // consecutive ranks, for their first attempt
+	failed      []Entry // for another attempt
+	seasonEnded bool
+}
+
+// run returns errPaid if the board's record has changed meanwhile.
+func (p *payment) run(ctx context.Context) error {
+	for winners := range slices.Chunk(p.winners, transactionWinners) {
+		if err := p.payOrSkip(ctx, winners); err != nil {
+			return err
+		}
+	}
+	var first error
+	for _, winner := range p.failed {
+		if err := p.pay(ctx, winner); err != nil {
+			first = cmp.Or(first, fmt.Errorf("rank %d, %v: %w", winner.Rank, winner.Player, err))
+		}
+	}
+	if !p.seasonEnded {
+		return first
+	}
+	return errors.Join(first, p.endSeason(ctx))
+}
+
+// payOrSkip pays winners together, or else one by one. It records those that fail for a later attempt.
+func (p *payment) payOrSkip(ctx context.Context, winners []Entry) error {
+	err := p.pay(ctx, winners...)
+	switch {
+	case err == nil || errors.Is(err, errPaid):
+		return err
+	case len(winners) == 1:
+		skip := rewardedArgs{Season: p.season.Number, Version: p.version, First: winners[0].Rank, Count: 1, Failed: true}
+		return troupe.Atomically(ctx, p.node, troupe.StepOf(p.season.Board.handle(p.node), rewardedMethod, skip))
+	}
+	for i := range winners {
+		if err := p.payOrSkip(ctx, winners[i:i+1]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// pay pays consecutive ranks in one transaction.
+func (p *payment) pay(ctx context.Context, winners ...Entry) error {
+	var steps []troupe.Step
+	for _, winner := range winners {
+		if winner.Player.IsZero() || p.withdrawn[keyOf(winner.Player)] {
+			continue
+		}
+		if step := p.rules.Reward(p.node, p.season, winner); !p.actorOf(step).IsZero() {
+			steps = append(steps, step)
+		}
+	}
+	paid := rewardedArgs{Season: p.season.Number, Version: p.version, First: winners[0].Rank, Count: int64(len(winners))}
+	err := troupe.Atomically(ctx, p.node, append(steps, troupe.StepOf(p.season.Board.handle(p.node), rewardedMethod, paid))...)
+	if err == nil {
+		p.stats.rewards.Add(int64(len(steps)))
+	}
+	return err
+}
+
+// endSeason runs Rules.SeasonEnded. A step for a removed player could create an erased actor again.
+func (p *payment) endSeason(ctx context.Context) error {
+	steps, err := p.rules.SeasonEnded(context.WithValue(ctx, paymentKey{}, p.season), p.node, p.season)
+	if err != nil {
+		return err
+	}
+	steps = slices.DeleteFunc(slices.Clone(steps), func(s troupe.Step) bool { return p.withdrawn[keyOf(p.actorOf(s))] })
+	paid := troupe.StepOf(p.season.Board.handle(p.node), paidMethod, paidArgs{p.season.Number, p.version})
+	return troupe.Atomically(ctx, p.node, append(steps, paid)...)
+}
+
+func (p *payment) actorOf(step troupe.Step) troupe.Ref {
+	visitor, _ := troupe.Service[txn.Visitor[troupe.Ref, troupe.Step]](p.node) // every node has it
+	return visitor.ActorOf(step)
+}
