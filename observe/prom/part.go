@@ -63,6 +63,9 @@ func Part(o Options, own ...prometheus.Collector) server.Part {
 			if s.DB() != nil {
 				all = append(all, Unsaved(s.DB(), o))
 			}
+			if source, ok := server.Shared[boardSource](s); ok {
+				all = append(all, newBoards(s.Node(), source))
+			}
 			if source, ok := server.Shared[JobSource](s); ok {
 				all = append(all, Jobs(s.Node(), source))
 			}
