@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"crypto/rand"
 	"slices"
 
 	"github.com/troupe-go/troupe/leaderboard"
@@ -83,5 +82,6 @@ func (p *Player) Renamed(ctx context.Context, name string) error {
 	if err := p.doc.Save(ctx); err != nil || p.doc.Data.Games == 0 {
 		return err
 	}
-	return p.submit(ctx, rand.Text(), 0) // changes only the label
+	_, err = allTime.SetLabel(ctx, p, p.Ref(), name)
+	return err
 }
