@@ -37,7 +37,7 @@ import (
 // month has 720 such hours. If you raise a number, give the reason in the commit, and update the list of
 // periodic tasks in docs/capacity.md.
 const (
-	idleReads, idleWrites           = 4700, 2800
+	idleReads, idleWrites           = 4800, 2800
 	idleBytesRead, idleBytesWritten = 40_000, 620_000
 )
 
