@@ -100,7 +100,8 @@ func TestModel(t *testing.T) {
 			}
 			run(t, 3, rules, func(t *testing.T, w *world) {
 				if seed%2 == 1 {
-					w.board = level(1)
+					w.board, w.boards = level(1), nil
+					w.RestartAll()
 				}
 				r := &trial{world: w, rng: rand.New(rand.NewPCG(seed, 0)), rules: rules, seasons: map[int64]*model{1: {}}, current: 1}
 				r.winners = make(map[int64][]int64)
