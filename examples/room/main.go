@@ -44,7 +44,7 @@ func assembly() server.Config {
 	return server.Config{
 		Name:      "spill",
 		Kinds:     []troupe.Kind{troupe.Virtual[Player]("player"), troupe.Virtual[Game]("game")},
-		Documents: []*orm.Type{orm.Document[PlayerData]("player"), orm.Document[GameData]("game")},
+		Documents: []*orm.Type{orm.Document[PlayerData]("player"), orm.Document[GameData]("game", orm.ShortLived())},
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{}),
 			account.Part(account.Config{Passwords: account.StrongPasswords}),

@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"crypto/rand"
 	"strings"
 	"unicode/utf8"
 
@@ -56,7 +55,8 @@ func (p *Player) Rename(ctx context.Context, name string) error {
 	if d.Games == 0 {
 		return nil
 	}
-	return p.submit(ctx, rand.Text(), 0) // changes only the label
+	_, err := allTime.SetLabel(ctx, p, p.Ref(), name)
+	return err
 }
 
 // Ranking returns the best players and the player's own place.
@@ -84,11 +84,7 @@ func (p *Player) addPrize(ctx context.Context, r room.Result[Prize]) error {
 	}
 	p.Doc.Data.Games++
 	p.Doc.Data.Points += r.Value.Points
-	return p.submit(ctx, r.Room.Name, r.Value.Points)
-}
-
-// submit adds points to the leaderboard, which counts each id once.
-func (p *Player) submit(ctx context.Context, id string, points int64) error {
-	_, err := allTime.Submit(ctx, p, leaderboard.Score{Player: p.Ref(), ID: id, Value: points, Label: p.Doc.Data.Name})
+	score := leaderboard.Score{Player: p.Ref(), ID: r.Room.Name, Value: r.Value.Points, Label: p.Doc.Data.Name}
+	_, err := allTime.Submit(ctx, p, score) // the leaderboard counts each ID once
 	return err
 }

@@ -36,7 +36,7 @@ func Part(cfg Config) server.Part {
 	return server.Part{
 		Name:      "room",
 		Kinds:     []troupe.Kind{troupe.Virtual[party](partyKind), troupe.Singleton[watchdog](watchdogKind)},
-		Documents: []*orm.Type{orm.Document[record]("troupe_room"), orm.Document[availability]("troupe_room_outages")},
+		Documents: []*orm.Type{orm.Document[record]("troupe_room", orm.ShortLived()), orm.Document[availability]("troupe_room_outages")},
 		Setup: func(ctx context.Context, s *server.Server) error {
 			err := cfg.check()
 			if err != nil {

@@ -47,7 +47,7 @@ func assembly(int) server.Config {
 	return server.Config{
 		Kinds: []troupe.Kind{troupe.Virtual[cards.Player]("player"), troupe.Virtual[cards.Table]("table"), troupe.Virtual[cards.Race]("race")},
 		Documents: []*orm.Type{
-			orm.Document[cards.PlayerData]("player"), orm.Document[cards.TableData]("cards"), orm.Document[cards.RaceData]("race"),
+			orm.Document[cards.PlayerData]("player"), orm.Document[cards.TableData]("cards"), orm.Document[cards.RaceData]("race", orm.ShortLived()),
 		},
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{Authenticate: noLogin}),

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/internal/journal"
 	"github.com/troupe-go/troupe/internal/txn"
 )
@@ -86,8 +87,33 @@ type DB[Store, Table, Row, Condition, FindOption any] interface {
 	// actor. It does nothing if the actor has a row, so the caller must read the result. The document gets
 	// no history entry.
 	Insert(ctx context.Context, ref troupe.Ref, doc any) error
+	// Purges reports whether the DB has short-lived types, and a store that can remove their rows.
+	Purges() bool
+	// RunPurge removes these rows until ctx ends. It requires Purges. All nodes can run it.
+	RunPurge(ctx context.Context, clock *clustertime.Clock)
+	// SaveLater starts a save of an actor's changed documents, and adds rows to the same commit. It needs
+	// Capabilities.Inserts, and a changed document, whose fence covers the rows. Call it on the actor's turn.
+	// It blocks only while an earlier write is in flight.
+	//
+	// done is called once, on any goroutine, and must not block. After an error the activation writes
+	// nothing more and ends, so that its documents are never saved without the rows.
+	SaveLater(ctx context.Context, owner Owner, rows []RowWrite, done func(error))
 	Journal() Journal[Table, Row]
 	Selector() txn.Selector[troupe.KindInfo, FindOption]
+}
+
+// Owner is the part of orm.Owner that SaveLater needs.
+type Owner interface {
+	Ref() troupe.Ref
+	Fenced()
+}
+
+// RowWrite inserts or removes a row that no actor loads.
+type RowWrite struct {
+	Key string
+	// Doc points to a value of a registered document type. For a removal, it only selects the table.
+	Doc    any
+	Remove bool
 }
 
 // UnownedRow is the new content of a row that no actor owns.

@@ -19,7 +19,7 @@ func Kinds() []troupe.Kind {
 
 // Documents returns the types that are saved in the database.
 func Documents() []*orm.Type {
-	return []*orm.Type{orm.Document[PlayerData]("player"), orm.Document[ArenaData]("arena"), orm.Document[TableData]("table")}
+	return []*orm.Type{orm.Document[PlayerData]("player"), orm.Document[ArenaData]("arena", orm.ShortLived()), orm.Document[TableData]("table")}
 }
 
 // Ticket is empty, because the game has no matchmaking.

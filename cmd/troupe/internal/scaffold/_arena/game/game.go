@@ -27,7 +27,7 @@ func Kinds() []troupe.Kind {
 
 // Documents returns the types that are saved in the database.
 func Documents() []*orm.Type {
-	return []*orm.Type{orm.Document[PlayerData]("player"), orm.Document[ArenaData]("arena")}
+	return []*orm.Type{orm.Document[PlayerData]("player"), orm.Document[ArenaData]("arena", orm.ShortLived())}
 }
 
 // Rooms runs the arenas, and lets friends gather by a code.
