@@ -35,4 +35,3 @@ func TestRowsOfDeletedRoomsArePurged(t *testing.T) {
 		require.Empty(t, w.store.Tokens("race"))
 	})
 }
-
