@@ -33,8 +33,11 @@ var (
 )
 
 var (
-	errNoPart         = fmt.Errorf("%w: add room.Part(room.Config{}) to server.Config.Parts", troupe.ErrBadConfig)
-	errNoParties      = fmt.Errorf("%w: parties are off; set MaxParty in room.Config", troupe.ErrBadConfig)
+	errNoPart        = fmt.Errorf("%w: add room.Part(room.Config{}) to server.Config.Parts", troupe.ErrBadConfig)
+	errNoParties     = fmt.Errorf("%w: parties are off; set MaxParty in room.Config", troupe.ErrBadConfig)
+	errNoPartySearch = fmt.Errorf("%w: parties cannot search; set MaxParty in matchmaking.Config too", troupe.ErrBadConfig)
+	errInHook        = fmt.Errorf("%w: a player cannot take a seat in Options.Enter or Options.Result, which can be rolled back; "+
+		"open the next room in a client method", troupe.ErrBadConfig)
 	errRoomNotStarted = fmt.Errorf("%w: a room must call Start in its OnActivate: return r.Start(ctx, room.Rules[Ticket, Prize]{...})",
 		troupe.ErrBadConfig)
 	errPlayerNotStarted = fmt.Errorf("%w: a player must call Start in its OnActivate: return p.Start(ctx, room.Options[Ticket, Prize]{...})",

@@ -82,6 +82,16 @@ func TestClockThatWasAheadDoesNotStopDeadlines(t *testing.T) {
 	assert.Equal(t, now.Add(time.Minute), w.doc.Data.Outages.end(d.TimeoutSet, time.Minute))
 }
 
+func TestPeriodEndsOnlyByBothClocks(t *testing.T) {
+	now := time.Now()
+	start, behind := now.Add(-time.Hour), now.Add(-time.Hour+time.Second)
+	c := serviceClock{asking: true}
+	c.learn(outageReport{Now: behind, Checked: behind}, now)
+	assert.False(t, c.passed(start, time.Minute) || c.passedWhileAvailable(start, time.Minute))
+	c.learn(outageReport{Now: now, Checked: now}, now)
+	assert.True(t, c.passed(start, time.Minute) && c.passedWhileAvailable(start, time.Minute))
+}
+
 func TestPastStaysAreBounded(t *testing.T) {
 	var s stored
 	for pass := range int64(maxOwed) {

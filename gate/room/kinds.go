@@ -69,14 +69,18 @@ func (s *service) addKind(kind troupe.KindInfo, e embedded) error {
 			return fmt.Errorf("%v cannot be stored as JSON: %w", t, err)
 		}
 	}
+	want, tag := reflect.TypeFor[State](), "owner"
 	if e.isRoom {
 		s.rooms[kind.Name] = true
-		s.fields[e.data] = fieldOfType(e.data, reflect.TypeFor[Info]())
-		return nil
+		want, tag = reflect.TypeFor[Info](), "all"
 	}
-	s.fields[e.data] = fieldOfType(e.data, reflect.TypeFor[State]())
-	if s.fields[e.data] == nil {
+	field, found := fieldOfType(e.data, want)
+	s.fields[e.data] = field.Index
+	switch {
+	case !found && !e.isRoom:
 		return fmt.Errorf("%v needs this field: At room.State `live:\"owner\"`", e.data)
+	case found && len(field.Index) == 1 && field.Tag.Get("live") == "":
+		return fmt.Errorf("add the tag `live:%q` to %v.%s", tag, e.data, field.Name)
 	}
 	return nil
 }
@@ -93,17 +97,17 @@ func (s *service) checkDocuments(ctx context.Context) error {
 	return nil
 }
 
-// fieldOfType returns the index of the first exported field of a struct that has the type want, or nil.
-func fieldOfType(in, want reflect.Type) []int {
+// fieldOfType returns the first exported field of a struct that has the type want.
+func fieldOfType(in, want reflect.Type) (field reflect.StructField, found bool) {
 	if in.Kind() != reflect.Struct {
-		return nil
+		return field, false
 	}
 	for _, f := range reflect.VisibleFields(in) {
 		if f.Type == want && f.IsExported() {
-			return f.Index
+			return f, true
 		}
 	}
-	return nil
+	return field, false
 }
 
 // fieldOf returns the State or the Info in a document, or nil.

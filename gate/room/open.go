@@ -6,8 +6,8 @@ package room
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -73,24 +73,23 @@ func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) e
 		return err
 	}
 	self, isPlayer := from.(host)
-	reserved := false
-	for i, e := range m.Entries {
-		if isPlayer && e.Player == self.Ref() {
-			m.Entries[i], err = self.reserve(ctx, Entry{Room: room, Mode: m.Mode})
-			reserved = true
+	own := slices.IndexFunc(m.Entries, func(e entry) bool { return isPlayer && e.Player == self.Ref() })
+	if own >= 0 {
+		// A repetition must not call Options.Enter again, nor fail because the player has gone on to another room.
+		opened, err := hasOpened(ctx, from, room, m)
+		if err != nil || opened {
+			return err
 		}
-	}
-	if errors.Is(err, ErrNotFree) && m.Remember {
-		return refuseUnlessOpened(ctx, from, room)
-	}
-	if err != nil {
-		return err
+		m.Entries[own], err = self.reserve(ctx, Entry{Room: room, Mode: m.Mode})
+		if err != nil {
+			return err
+		}
 	}
 	reply, err := call(ctx, from, room, m)
 	if err != nil {
 		return err
 	}
-	if reserved {
+	if own >= 0 {
 		_ = self.checkSeat(ctx) // or else the player's next heartbeat learns the outcome
 	}
 	if reply.Refusal != nil {
@@ -99,19 +98,15 @@ func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) e
 	return nil
 }
 
-// refuseUnlessOpened ends the Open of a player who is not free. That player may repeat the call after
-// it has left the room for another one.
-func refuseUnlessOpened(ctx context.Context, from troupe.Caller, room troupe.Ref) error {
+// hasOpened reports whether the database has the opening of a room. A random key is always new.
+func hasOpened(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) (bool, error) {
 	svc, err := serviceOf(from)
-	if err != nil {
-		return err
+	if err != nil || !m.Remember {
+		return false, err
 	}
 	var d record
 	_, err = svc.db.Read(ctx, room, &d)
-	if err == nil && d.Opened.IsZero() {
-		return ErrNotFree
-	}
-	return err
+	return !d.Opened.IsZero(), err
 }
 
 func checkOpening(from troupe.Caller, room troupe.Ref, m message) error {

@@ -77,7 +77,7 @@ type serviceClock struct {
 	answered func(ctx context.Context)
 
 	outages outages
-	// knownUntil is when the last successful query was sent. availableUntil is the watchdog's last
+	// knownUntil is the time of the last successful query. availableUntil is the watchdog's last
 	// successful check before that.
 	knownUntil, availableUntil time.Time
 
@@ -131,8 +131,14 @@ func (c *serviceClock) ask() {
 		if err != nil { // the next check asks again
 			return
 		}
-		c.outages, c.knownUntil, c.availableUntil = report.Outages, asked, asked.Add(-report.SinceCheck)
+		c.learn(report, asked)
 		_ = c.actor.Do(c.answered) // or else the next instance asks
 	})
 	c.asking, c.asked = err == nil, asked
+}
+
+// learn records the watchdog's report. A time counts as reached only if both clocks have reached it,
+// so one node whose clock is ahead ends no period.
+func (c *serviceClock) learn(report outageReport, asked time.Time) {
+	c.outages, c.knownUntil, c.availableUntil = report.Outages, earlier(asked, report.Now), earlier(asked, report.Checked)
 }

@@ -5,9 +5,11 @@ package room
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"log/slog"
 	"reflect"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -70,12 +72,23 @@ type service struct {
 	fields map[reflect.Type][]int // the index of the State or Info in each type of document
 	rooms  map[string]bool        // the kinds that embed Room
 	panics panicCounts
-	// soloQueues logs that matchmaking takes no parties.
-	soloQueues sync.Once
+	// misconfigured is when reportConfig has last logged, in Unix seconds.
+	misconfigured atomic.Int64
 }
 
 func newService(cfg Config, db *orm.DB) *service {
 	return &service{cfg: cfg, db: db, fields: map[reflect.Type][]int{}, rooms: map[string]bool{}}
+}
+
+// reportConfig returns err. It logs a mistake in the game's setup once a minute, because a client
+// receives no details.
+func (s *service) reportConfig(log *slog.Logger, err error) error {
+	last, now := s.misconfigured.Load(), time.Now().Unix()
+	due := errors.Is(err, troupe.ErrBadConfig) && now-last >= 60
+	if due && s.misconfigured.CompareAndSwap(last, now) {
+		log.Error("room: bad configuration", "error", err)
+	}
+	return err
 }
 
 // canSave is false while the writes of this node have been failing for some seconds.

@@ -86,6 +86,8 @@ type Player[D, T, R any] struct {
 
 	viewer       gate.Viewer // zero until the next heartbeat, if the client needs a snapshot
 	timer        troupe.Timer
+	attempt      int64 // of the opening that has last reserved the seat, or 0
+	inHook       bool  // Options.Enter or Options.Result is running
 	partyVersion int64 // of State.Party.Members
 	attempts     attemptLimit
 }
@@ -207,9 +209,7 @@ func (p *Player[D, T, R]) Leave(ctx context.Context) error {
 			return err
 		}
 	}
-	if p.state.Stored.Pass == 0 { // Options.Result may have opened the next room
-		p.setRoom(troupe.Ref{})
-	}
+	p.setRoom(troupe.Ref{})
 	return p.Doc.Save(ctx)
 }
 
@@ -274,6 +274,9 @@ func (p *Player[D, T, R]) handle(ctx context.Context, m message) (*message, erro
 			return nil, p.denyParty(m.Party)
 		}
 		e, err := p.reserve(ctx, Entry{Room: m.From, Mode: m.Mode, Matched: m.Matched})
+		if m.From == p.state.Stored.Room {
+			p.attempt = m.Attempt
+		}
 		return &message{Entries: []entry{e}}, err
 	case opSeated:
 		if current {
@@ -282,7 +285,7 @@ func (p *Player[D, T, R]) handle(ctx context.Context, m message) (*message, erro
 		return nil, nil
 	case opUnknown:
 		if current {
-			return nil, p.doubtRoom(ctx)
+			return nil, p.doubtRoom(ctx, m.Attempt)
 		}
 		return nil, nil
 	case opResult:

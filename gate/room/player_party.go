@@ -108,7 +108,8 @@ func (p *Player[D, T, R]) PlayPrivately(ctx context.Context, kind, mode string) 
 		return err
 	}
 	defer p.beatParty()
-	return open(ctx, p, troupe.Name(kind, rand.Text()), message{Op: opOpen, Mode: mode, Party: p.state.Party.Code, Entries: entriesOf(members)})
+	err = open(ctx, p, troupe.Name(kind, rand.Text()), message{Op: opOpen, Mode: mode, Party: p.state.Party.Code, Entries: entriesOf(members)})
+	return p.service.reportConfig(p.Logger(), err)
 }
 
 // denyParty refuses a seat for a party that lists the player by mistake: the player has just left or
@@ -123,7 +124,7 @@ func (p *Player[D, T, R]) requireParties() error {
 	case p.state == nil:
 		return errPlayerNotStarted
 	case p.service.cfg.MaxParty == 0:
-		return errNoParties
+		return p.service.reportConfig(p.Logger(), errNoParties)
 	}
 	return nil
 }

@@ -28,11 +28,12 @@ func (p *Player[D, T, R]) Search(ctx context.Context, queue string) error {
 		return err
 	}
 	if p.queues == nil {
-		return fmt.Errorf("%w: Search needs matchmaking.Part with a %T in server.Config.Parts", troupe.ErrBadConfig, matchmaking.Config[T]{})
+		err = fmt.Errorf("%w: Search needs matchmaking.Part with a %T in server.Config.Parts", troupe.ErrBadConfig, matchmaking.Config[T]{})
+		return p.service.reportConfig(p.Logger(), err)
 	}
 	members, err := p.askParty(ctx, message{Op: opSearch, Queue: queue, MaxParty: p.queues.MaxParty})
 	if errors.Is(err, ErrPartyTooLarge) && p.queues.MaxParty == 1 {
-		p.service.soloQueues.Do(func() { p.Logger().Warn("room: parties cannot search; set MaxParty in matchmaking.Config too") })
+		_ = p.service.reportConfig(p.Logger(), errNoPartySearch) // the client gets ErrPartyTooLarge
 	}
 	if err != nil {
 		return err

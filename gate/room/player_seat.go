@@ -74,6 +74,9 @@ func (p *Player[D, T, R]) reserve(ctx context.Context, e Entry) (entry, error) {
 	if p.state == nil {
 		return entry{}, errPlayerNotStarted
 	}
+	if p.inHook {
+		return entry{}, errInHook
+	}
 	s := &p.state.Stored
 	repeated := s.Pass != 0 && s.Room == e.Room
 	offered := s.Pass == 0 && s.Search.Offer == e.Room.Name
@@ -91,6 +94,7 @@ func (p *Player[D, T, R]) reserve(ctx context.Context, e Entry) (entry, error) {
 	if err != nil {
 		return entry{}, err
 	}
+	p.attempt = 0
 	if repeated {
 		err = p.Doc.Save(ctx)
 	} else {
@@ -105,7 +109,7 @@ func (p *Player[D, T, R]) enter(ctx context.Context, e Entry) error {
 	refused := false
 	err := troupe.RunAtomic(ctx, p, func(ctx context.Context) error {
 		if p.opts.Enter != nil {
-			err := recovered(func() error { return p.opts.Enter(ctx, e) })
+			err := p.runHook(func() error { return p.opts.Enter(ctx, e) })
 			refused = err != nil
 			if refused {
 				return err
@@ -141,14 +145,19 @@ func (p *Player[D, T, R]) takeSeat(seat Seat) {
 	p.beat()
 }
 
-// doubtRoom handles a room's message that it does not know the player. That message can be outdated,
-// so a player with a seat asks again.
-func (p *Player[D, T, R]) doubtRoom(ctx context.Context) error {
-	if p.state.Stored.Pass != 0 {
+// doubtRoom handles a room's message that it does not know the player. The refusal of an attempt to
+// open is final for that attempt. Another message can be outdated, so a player with a seat asks again.
+func (p *Player[D, T, R]) doubtRoom(ctx context.Context, attempt int64) error {
+	switch {
+	case p.state.Stored.Pass == 0:
+		p.forgetRoom()
+		return nil
+	case attempt == 0 || p.attempt == 0:
 		return p.checkSeat(ctx)
+	case attempt == p.attempt:
+		return p.dropSeat(ctx)
 	}
-	p.forgetRoom()
-	return nil
+	return nil // a later attempt has reserved the seat again
 }
 
 // forgetRoom is setRoom for a room that has no viewer to remove.
@@ -243,7 +252,16 @@ func (p *Player[D, T, R]) callResult(ctx context.Context, room troupe.Ref, o *ou
 	if p.opts.Result == nil {
 		return nil
 	}
-	return recovered(func() error { return p.opts.Result(ctx, result) })
+	return p.runHook(func() error { return p.opts.Result(ctx, result) })
+}
+
+// runHook runs Options.Enter or Options.Result, and returns its panic as an error.
+func (p *Player[D, T, R]) runHook(hook func() error) error {
+	was := p.inHook
+	p.inHook = true
+	err := recovered(hook)
+	p.inHook = was
+	return err
 }
 
 // freeSeat makes the player free, and keeps its pass for the result. It does not save.
@@ -274,8 +292,16 @@ func (p *Player[D, T, R]) AbortRoom(ctx context.Context) error {
 	if err == nil {
 		return nil
 	}
+	return errors.Join(fmt.Errorf("the player's seat is free, but %v was not aborted: %w", room, err), p.abandonSeat(ctx))
+}
+
+// abandonSeat frees a seat without its room. A room that has opened can still send the result later.
+func (p *Player[D, T, R]) abandonSeat(ctx context.Context) error {
+	if p.state.isReserved() {
+		return p.dropSeat(ctx)
+	}
 	p.freeSeat()
 	p.forgetRoom()
 	p.beatParty()
-	return errors.Join(fmt.Errorf("the player's seat is free, but %v was not aborted: %w", room, err), p.Doc.Save(ctx))
+	return p.Doc.Save(ctx)
 }

@@ -96,6 +96,8 @@ type message struct {
 	Entries []entry `json:",omitzero"`
 	// Party is the code of the party for which a private room opens.
 	Party string `json:",omitzero"`
+	// Attempt tells the openings of one room apart.
+	Attempt int64 `json:",omitzero"`
 	// Remember makes a room refuse a second opening after its deletion; see rememberFor.
 	Remember bool              `json:",omitzero"`
 	Refusal  *troupe.UserError `json:",omitzero"`

@@ -41,6 +41,7 @@ type Room[S, T, R any] struct {
 	delivering map[Seat]bool // the results that are in transit
 	idle       int           // checks since the last message
 	written    bool          // this instance has written to the database, which has fenced all earlier ones
+	discarded  bool          // the database has refused the state
 	lastPanic  time.Time     // of a command that was logged
 }
 
@@ -165,7 +166,7 @@ func (r *Room[S, T, R]) End() {
 func (r *Room[S, T, R]) RemovePlayer(seat Seat) { r.setStatus(seat, Gone) }
 
 // SetTimeout calls Rules.Timeout after d, for example to limit the time of a move. It replaces the
-// previous timeout, and 0 cancels it. Unlike a timer, the timeout is stored with the state, and an
+// previous timeout, and 0 cancels it. A negative d is due at once. Unlike a timer, the timeout is stored with the state, and an
 // outage extends it. Without Rules.Timeout, the timeout ends the room.
 //
 //troupe:ignore
@@ -174,7 +175,10 @@ func (r *Room[S, T, R]) SetTimeout(d time.Duration) {
 	if !data.exists() || data.ended() {
 		return
 	}
-	data.TimeoutSet, data.Timeout = time.Now(), max(d, 0)
+	if d < 0 {
+		d = time.Nanosecond
+	}
+	data.TimeoutSet, data.Timeout = time.Now(), d
 	r.changed()
 }
 
@@ -289,11 +293,25 @@ func (r *Room[S, T, R]) save(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	err := r.record.Save(ctx)
-	if isRefusedDocument(err) {
-		r.abort(fmt.Sprintf("its state cannot be saved: %v", err))
-		r.finish() // while the state exists
-		err = r.Doc.Delete(ctx)
-		r.publish()
+	if isRefusedDocument(err) && !r.discarded {
+		return r.discardState(ctx, err)
 	}
+	return err
+}
+
+// discardState aborts the room, and drops all that may be too large: the game's state, and the
+// results that no player has been sent.
+func (r *Room[S, T, R]) discardState(ctx context.Context, cause error) error {
+	r.discarded = true
+	r.abort(fmt.Sprintf("its state or its results cannot be saved: %v", cause))
+	for i := range r.record.Data.Members {
+		m := &r.record.Data.Members[i]
+		if m.Failures == 0 && !r.delivering[Seat(i)] {
+			m.Outcome = nil
+		}
+	}
+	r.decide()
+	err := r.Doc.Delete(ctx)
+	r.publish()
 	return err
 }

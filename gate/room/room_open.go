@@ -9,6 +9,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
+	"math/rand/v2"
 	"sync"
 	"time"
 
@@ -24,6 +26,7 @@ func (r *Room[S, T, R]) open(ctx context.Context, m message) (*message, error) {
 	if !r.record.Data.Opened.IsZero() {
 		return nil, r.save(ctx) // the save of the first call may have failed
 	}
+	m.Attempt = 1 + rand.Int64N(math.MaxInt64)
 	err := r.reserveSeats(ctx, m)
 	if err == nil {
 		err = r.begin(ctx, m)
@@ -50,7 +53,7 @@ func (r *Room[S, T, R]) open(ctx context.Context, m message) (*message, error) {
 func (r *Room[S, T, R]) reserveSeats(ctx context.Context, m message) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	node, request := r.Node(), message{Op: opReserve, From: r.Ref(), Mode: m.Mode, Matched: m.Matched, Party: m.Party}
+	node, request := r.Node(), message{Op: opReserve, From: r.Ref(), Attempt: m.Attempt, Mode: m.Mode, Matched: m.Matched, Party: m.Party}
 	errs := make([]error, len(m.Entries))
 	var calls sync.WaitGroup
 	for i := range m.Entries {
@@ -92,13 +95,16 @@ func (r *Room[S, T, R]) begin(ctx context.Context, m message) error {
 	return recovered(func() error { return r.rules.Open(ctx, o) })
 }
 
-// refuse undoes an opening, and tells the players to check their seats.
+// refuse undoes an opening, and frees the seats.
 func (r *Room[S, T, R]) refuse(ctx context.Context, m message, cause error) (*message, error) {
 	r.record.Data = record{}
 	err := r.deleteDocuments(ctx)
+	if err != nil { // an earlier activation may still open the room
+		m.Attempt = 0
+	}
 	for _, e := range m.Entries {
 		if e.Pass != 0 {
-			send(r, e.Player, message{Op: opUnknown, From: r.Ref(), Pass: e.Pass})
+			send(r, e.Player, message{Op: opUnknown, From: r.Ref(), Pass: e.Pass, Attempt: m.Attempt})
 		}
 	}
 	var coded troupe.Coder

@@ -38,8 +38,8 @@ type availability struct {
 type outageReport struct {
 	// Outages includes one that has not ended yet, up to the present.
 	Outages []outage
-	// SinceCheck is the time since the last successful check.
-	SinceCheck time.Duration
+	// Now is the watchdog's time, and Checked that of its last successful check.
+	Now, Checked time.Time
 }
 
 // watchdog activates the rooms and parties that are overdue, and records the outages of the server.
@@ -87,7 +87,7 @@ func (w *watchdog) Outages(context.Context) (outageReport, error) {
 	now := wallClock()
 	w.correctTimes(now)
 	w.checkMembers(now)
-	report := outageReport{Outages: slices.Clone(w.doc.Data.Outages), SinceCheck: max(now.Sub(w.checked), 0)}
+	report := outageReport{Outages: slices.Clone(w.doc.Data.Outages), Now: now, Checked: w.checked}
 	if w.inOutage(now) {
 		report.Outages = w.doc.Data.Outages.with(w.checked, now)
 	}
