@@ -47,14 +47,28 @@ func TestRoomIsAbortedAfterMaxDuration(t *testing.T) {
 	})
 }
 
-func TestStateThatCannotBeSavedAbortsTheRoom(t *testing.T) {
+func TestWhatCannotBeSavedAbortsTheRoom(t *testing.T) {
+	for name, bytes := range map[string]int32{"state": 2 << 20, "results": 400 << 10} {
+		t.Run(name, func(t *testing.T) {
+			inWorld(t, 1, func(t *testing.T, w *world) {
+				ann := w.seat("race", "", 1, 2, 3)[0]
+				require.NoError(t, ann.race.Load(t.Context(), bytes))
+				require.NoError(t, ann.race.Quit(t.Context()))
+				w.requireAborted(1, 2, 3)
+			})
+		})
+	}
+}
+
+func TestOperatorReturnsFeeOfRoomThatCannotOpen(t *testing.T) {
 	inWorld(t, 1, func(t *testing.T, w *world) {
-		ann := w.seat("race", "", 1, 2)[0]
-		require.NoError(t, ann.race.Load(t.Context(), 2<<20))
-		require.NoError(t, ann.Leave(t.Context()))
-		time.Sleep(time.Second)
-		assert.Equal(t, int32(1), ann.me().Results)
-		w.requireAborted(2)
+		ann := w.connect(cards.FirstPayingPlayer)
+		require.NoError(t, w.call(playerRef(ann.id), "SetPurse", 100, 30))
+		w.brokenKey.Store(new("table/@duel"))
+		require.Error(t, ann.Challenge(t.Context(), "duel", 1))
+		require.Equal(t, int64(70), w.stored(ann.id).Gold)
+		require.ErrorContains(t, w.call(playerRef(ann.id), "AbortRoom"), "seat is free")
+		assert.Equal(t, int64(100), w.stored(ann.id).Gold)
 	})
 }
 
@@ -89,7 +103,7 @@ func TestOperatorFreesSeatOfRoomThatCannotLoad(t *testing.T) {
 }
 
 func TestFailingResultFreesTheSeatAndIsRepeated(t *testing.T) {
-	for _, fault := range []string{"error", "panic"} {
+	for _, fault := range []string{"error", "panic", "rematch"} {
 		t.Run(fault, func(t *testing.T) {
 			inWorld(t, 1, func(t *testing.T, w *world) {
 				players := w.seat("race", "", 1, 2)

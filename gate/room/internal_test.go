@@ -103,7 +103,12 @@ func TestPastStaysAreBounded(t *testing.T) {
 }
 
 type (
-	withState  struct{ At State }
+	withState struct {
+		At State `live:"owner"`
+	}
+	untagged struct {
+		Room[struct{ Room Info }, int, int]
+	}
 	goodPlayer struct{ Player[withState, int, int] }
 	noState    struct {
 		Player[struct{ Gold int }, int, int]
@@ -121,6 +126,7 @@ func TestKindsAreCheckedAtTheStart(t *testing.T) {
 	for want, kinds := range map[string][]troupe.KindInfo{
 		"needs this field: At room.State": {kind("virtual", &noState{})},
 		"need the same ticket and result": {kind("virtual", &goodPlayer{}), kind("virtual", &otherResult{})},
+		"add the tag `live:\"all\"`":      {kind("virtual", &untagged{})},
 		"export the field gold":           {kind("virtual", &hiddenResult{})},
 		"register it with troupe.Virtual": {kind("stub", &goodPlayer{})},
 	} {

@@ -3,6 +3,7 @@
 package room_test
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -255,4 +256,32 @@ func TestServerDoesNotStartWithoutTheDocumentOfARoom(t *testing.T) {
 	cfg.Documents, cfg.Parts = cfg.Documents[:2], []server.Part{room.Part(room.Config{})}
 	cfg.Store, cfg.HTTP, cfg.AdminHTTP, cfg.DataDir = ormtest.NewMemory(), server.Off, server.Off, t.TempDir()
 	require.ErrorContains(t, server.Run(t.Context(), cfg), `add orm.Document[RaceData]("racedata")`)
+}
+
+func TestOpenCanBeRepeatedAtOnceAfterARefusal(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world) {
+		require.NoError(t, w.open("race", "busy", "", 1))
+		begun := time.Now()
+		for id := int64(2); id < 12; id++ {
+			key := fmt.Sprint("game ", id)
+			require.ErrorIs(t, w.open("race", key, "", id, 1), room.ErrNotFree)
+			require.NoError(t, w.open("race", key, "", id))
+		}
+		assert.Less(t, time.Since(begun), 3*time.Second)
+		time.Sleep(5 * time.Second)
+		for id := int64(2); id < 12; id++ {
+			assert.True(t, w.stored(id).At.Playing)
+		}
+	})
+}
+
+func TestRepeatedOpenChargesNoSecondFee(t *testing.T) {
+	inWorld(t, 1, func(t *testing.T, w *world) {
+		ann := w.connect(cards.FirstPayingPlayer)
+		require.NoError(t, w.call(playerRef(ann.id), "SetPurse", 30, 30))
+		require.NoError(t, ann.Challenge(t.Context(), "duel", 1))
+		require.NoError(t, ann.Leave(t.Context()))
+		require.NoError(t, ann.Challenge(t.Context(), "duel", 1))
+		assert.Equal(t, int32(1), w.stored(ann.id).Results)
+	})
 }

@@ -19,7 +19,10 @@ const FirstPayingPlayer = 1000
 type Ticket struct{ Level int32 }
 
 // Prize is the result of a room.
-type Prize struct{ Gold int64 }
+type Prize struct {
+	Gold    int64
+	Ballast []byte
+}
 
 // PlayerData is a player's document.
 //
@@ -30,7 +33,7 @@ type PlayerData struct {
 	Results int32      `live:"owner"`
 	Aborted int32      `live:"owner"` // results
 	Level   int32
-	// Fault is "error" or "panic" while results fail.
+	// Fault is "error", "panic" or "rematch" while results fail.
 	Fault string
 	Left  int32 // results with Gone
 	Fee   int64
@@ -65,7 +68,7 @@ func (p *Player) charge(context.Context, room.Entry) error {
 	return nil
 }
 
-func (p *Player) pay(_ context.Context, result room.Result[Prize]) error {
+func (p *Player) pay(ctx context.Context, result room.Result[Prize]) error {
 	d := &p.Doc.Data
 	d.Gold += result.Value.Gold
 	d.Results++
@@ -79,6 +82,8 @@ func (p *Player) pay(_ context.Context, result room.Result[Prize]) error {
 	switch d.Fault {
 	case "error":
 		return errors.New("a fault in the result")
+	case "rematch":
+		return p.PlayPrivately(ctx, "table", "")
 	case "panic":
 		panic("a fault in the result")
 	}

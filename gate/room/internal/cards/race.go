@@ -76,7 +76,7 @@ func (r *Race) OnActivate(ctx context.Context) error {
 		},
 		Result: func(room.Seat) Prize {
 			r.panicIn("result")
-			return Prize{Gold: 5}
+			return Prize{Gold: 5, Ballast: d.Ballast}
 		},
 	})
 }
