@@ -78,7 +78,12 @@ func Online() []Command {
 		action("stub enable", "KIND", "make this node host a stub that it has registered as Disabled, until it restarts"),
 		action("charts apply", "", "apply this node's chart files, replacing the active version"),
 		action("charts add-new", "", "add the charts of this build that the active version lacks"),
-		action("leaderboard remove", "BOARD SEASON PLAYER", "delete a player's entry; the season 0 is the current one"),
+		{"leaderboard list", "", "list the boards", listBoards},
+		{"leaderboard show", "BOARD SEASON", "list the entries with their players; the season 0 is the current one", showBoard},
+		boardAction("remove", "BOARD SEASON PLAYER", "delete a player's entry"),
+		boardAction("label", "BOARD SEASON PLAYER LABEL", "change the label of a player's entry"),
+		boardAction("end", "BOARD SEASON", "end a season now, and pay its rewards"),
+		boardAction("delete", "BOARD", "delete all seasons of a board; cannot be undone"),
 		action("queue partitions", "NUMBER", "raise the number of partitions for durable messages; cannot be undone"),
 		action("queue remove-group", "GROUP EVENT", "delete a consumer group's subscription and its waiting events"),
 	}
