@@ -1,37 +1,147 @@
 // SPDX-License-Identifier: MIT
 
+// The audited actions of the admin page and of the commands.
+
 package leaderboard
 
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"strconv"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
-	"github.com/troupe-go/troupe/server"
+	"github.com/troupe-go/troupe/internal/commands"
 )
 
-// addCommand implements the operator's command "leaderboard remove BOARD SEASON PLAYER".
-//
-//nolint:staticcheck // HandleCommand is deprecated for games, because it accepts only the library's commands
-func addCommand(s *server.Server) {
-	s.HandleCommand("leaderboard remove", func(ctx context.Context, c server.Command) (string, error) {
-		number, err := strconv.ParseInt(c.Args[1], 10, 64)
-		if err != nil {
-			return "", fmt.Errorf("%w: the season must be a number, or 0 for the current season", ErrInvalid)
-		}
-		player, err := admin.ParseRef(c.Args[2])
-		if err != nil {
-			return "", err
-		}
-		board := Board(c.Args[0])
-		removed, err := board.Season(number).Remove(ctx, s.Node(), player)
-		if err != nil {
-			return "", err
-		}
-		if !removed {
-			return "", fmt.Errorf("nothing was removed: %v has no entry in this season of %s", player, board)
-		}
-		return fmt.Sprintf("Removed the entry of %v from %s.", player, board), nil
+const maxRequestBytes = 4 << 10
+
+// action is what an operator can do to a board.
+type action struct {
+	verb string
+	// onEntry is set for an action on one player, which the support role may do too. All actions need Operate.
+	onEntry bool
+	run     func(ctx context.Context, from troupe.Caller, t target) (outcome string, err error)
+}
+
+var actions = []action{
+	{"remove", true, removeEntry}, {"label", true, relabelEntry}, {"end", false, endSeasonNow}, {"delete", false, deleteWholeBoard},
+}
+
+// target has the parsed arguments of an action.
+type target struct {
+	Season
+	player troupe.Ref
+	label  string
+}
+
+func (a action) parse(r commands.BoardRequest) (t target, err error) {
+	t.Board, t.label = Board(r.Board), cleanLabel(r.Label)
+	if r.Board == "" {
+		return t, fmt.Errorf("%w: the name of the board is missing", troupe.ErrBadArguments)
+	}
+	if a.verb != "delete" {
+		t.Number, err = parseSeason(r.Season)
+	}
+	if err == nil && a.onEntry {
+		t.player, err = admin.ParseRef(r.Player)
+	}
+	return t, err
+}
+
+func parseSeason(text string) (int64, error) {
+	number, err := strconv.ParseInt(text, 10, 64)
+	if err != nil || number < 0 {
+		return 0, fmt.Errorf("%w: the season must be a number, or 0 for the current season", ErrInvalid)
+	}
+	return number, nil
+}
+
+// act describes the action for the permission check and the audit log. It omits the label, which is
+// personal data.
+func (a action) act(t target, why string) admin.Act {
+	act := admin.Act{Right: admin.Operate, Do: "leaderboard " + a.verb, Ref: troupe.Name(kindName, string(t.Board)), Detail: string(t.Board), Why: why}
+	if a.verb != "delete" {
+		act.Detail += fmt.Sprint(" ", t.Number)
+	}
+	if a.onEntry {
+		act.Support, act.Ref = true, t.player
+	}
+	return act
+}
+
+func (a action) serve(desk *admin.Desk, r *http.Request) (any, error) {
+	var request commands.BoardRequest
+	err := admin.ReadJSON(r, maxRequestBytes, &request)
+	if err != nil {
+		return nil, err
+	}
+	t, err := a.parse(request)
+	if err != nil {
+		return nil, err
+	}
+	var done commands.Outcome
+	err = desk.Do(r, a.act(t, request.Why), func(ctx context.Context) (_ string, err error) {
+		done.Text, err = a.run(ctx, desk.Node(), t)
+		return done.Text, err
 	})
+	return done, err
+}
+
+// removeCommand serves "leaderboard remove BOARD SEASON PLAYER" for the troupe command of 3cb83bd7.
+func (v *service) removeCommand(ctx context.Context, c commands.Call) (string, error) {
+	t, err := action{onEntry: true}.parse(commands.BoardRequest{Board: c.Args[0], Season: c.Args[1], Player: c.Args[2]})
+	if err != nil {
+		return "", err
+	}
+	return removeEntry(ctx, v.node, t)
+}
+
+func removeEntry(ctx context.Context, from troupe.Caller, t target) (string, error) {
+	removed, err := t.Remove(ctx, from, t.player)
+	if err != nil {
+		return "", err
+	}
+	if !removed {
+		return "", fmt.Errorf("nothing was removed: %v has no entry in this season of %s", t.player, t.Board)
+	}
+	return fmt.Sprintf("Removed the entry of %v from %s.", t.player, t.Board), nil
+}
+
+func relabelEntry(ctx context.Context, from troupe.Caller, t target) (string, error) {
+	found, err := t.SetLabel(ctx, from, t.player, t.label)
+	if err != nil {
+		return "", err
+	}
+	if !found {
+		return "", fmt.Errorf("nothing was changed: %v has no entry in this season of %s", t.player, t.Board)
+	}
+	return fmt.Sprintf("Changed the label of %v on %s.", t.player, t.Board), nil
+}
+
+func endSeasonNow(ctx context.Context, from troupe.Caller, t target) (string, error) {
+	current, err := t.Board.Top(ctx, from, 0)
+	if err != nil {
+		return "", err
+	}
+	if t.Number == 0 {
+		t.Number = current.Season.Number
+	}
+	if t.Number < current.Season.Number {
+		return fmt.Sprintf("Nothing was changed: season %d of %s has already ended.", t.Number, t.Board), nil
+	}
+	err = t.Board.EndSeason(ctx, from, t.Number)
+	if err != nil {
+		return "", err
+	}
+	return fmt.Sprintf("Ended season %d of %s.", t.Number, t.Board), nil
+}
+
+func deleteWholeBoard(ctx context.Context, from troupe.Caller, t target) (string, error) {
+	err := t.Board.Delete(ctx, from)
+	if err != nil {
+		return "", err
+	}
+	return fmt.Sprintf("Deleted all seasons of %s.", t.Board), nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/clustertime"
+	"github.com/troupe-go/troupe/internal/commands"
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
@@ -77,7 +78,7 @@ type Rules struct {
 }
 
 // Part returns the server part "leaderboard". It needs a store with transactions. Package account finds
-// the part, and includes the entries in its erasures and exports.
+// the part, and includes the entries in its erasures and exports. The part mounts the admin page "leaderboards".
 func Part(cfg Config) server.Part {
 	return server.Part{
 		Name:   "leaderboard",
@@ -105,11 +106,12 @@ func Part(cfg Config) server.Part {
 			}
 			troupe.Provide(s.Node(), v)
 			s.Share(v)
-			addCommand(s)
+			commands.Handle(s, "leaderboard remove", v.removeCommand)
 			return nil
 		},
 		Start: func(_ context.Context, s *server.Server) error {
 			v, _ := server.Shared[*service](s)
+			mountPage(s.Admin())
 			s.Go(v.wakeDeclared)
 			return nil
 		},

@@ -39,9 +39,9 @@ function Target({ nodes, into }: { nodes: string[]; into: { node: string } }): J
   return <label>{t("to")}<select value={node} onChange={(e) => setNode(into.node = e.currentTarget.value)}>{nodes.map((n) => <option key={n} value={n}>{n}</option>)}</select></label>;
 }
 
-interface Props { of: string; about: About; all: Cluster | undefined; place: Pick<Place, "actor">; account: JSX.Element | false; history: JSX.Element | false }
+interface Props { of: string; about: About; all: Cluster | undefined; place: Pick<Place, "actor">; account: JSX.Element | false; boards: JSX.Element | false; history: JSX.Element | false }
 
-export function ActorScreen({ of, about, all, place, account, history }: Props): JSX.Element {
+export function ActorScreen({ of, about, all, place, account, boards, history }: Props): JSX.Element {
   const [actor, trouble] = useWatched<Actor>(here, `api/actor/${encodeURIComponent(of)}`);
   const [dialogue, ask] = useAsk(about);
   const [calling, setCalling] = useState(false);
@@ -110,7 +110,7 @@ export function ActorScreen({ of, about, all, place, account, history }: Props):
         ))}
         {actor.documents.length === 0 && (actor.active || actor.personal) && <Panel title={t("document")}><p class="empty">{actor.personal ? t("personal") : t("noState")}</p></Panel>}
       </div>}
-      {may("read") && <>{history}<AuditEntries filter={{ actor: of }} place={place} /></>}
+      {may("read") && <>{boards}{history}<AuditEntries filter={{ actor: of }} place={place} /></>}
       {actor && <details class="technical" open={technical} onToggle={(e) => setExpanded(e.currentTarget.open)}>
         <summary>{t("technical")}</summary>
         <p>{actor.active ? <>{t("lives")} <b>{actor.node}</b>{actor.since && <> {say(`since ${clock(actor.since, true)}`, `，自 ${clock(actor.since, true)}`)}</>}</> : t(actor.stored === "found" ? "stored" : "inactive")}</p>

@@ -90,7 +90,7 @@ function App(): JSX.Element {
     if (isStart) return <section class="start"><h1>{t("findPlayer")}</h1><p class="dim">{t("findNote")}</p><Search shortcut focused go={openActor} /></section>;
     if (screen === "actor") {
       const part = (page: string): JSX.Element | false => about.pages.includes(page) && <Module name={page} path={`actor/${of}`} about={about} lang={lang} />;
-      return <ActorScreen key={of} of={of} about={about} all={all} place={links} account={part("accounts")} history={part("history")} />;
+      return <ActorScreen key={of} of={of} about={about} all={all} place={links} account={part("accounts")} boards={part("leaderboards")} history={part("history")} />;
     }
     if (screen === "audit") return <AuditScreen place={links} />;
     if (screen === "faults") return <FaultsScreen place={links} />;

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: MIT
+
+import type { JSX } from "preact";
+import { quoted } from "../kit/ask";
+import { post } from "../kit/desk";
+import type { Place, Plan } from "../kit/screen";
+import { t } from "./words";
+
+/** BoardEntry in internal/commands/boards.go. */
+export interface Entry { board: string; season: number; rank: number; player: string; score: string; label: string }
+
+const command = (...args: (string | number)[]): string => `troupe leaderboard ${args.map((a) => quoted(String(a))).join(" ")}`;
+
+const bodyOf = (e: Entry): object => ({ board: e.board, season: String(e.season), player: e.player });
+
+const Which = ({ of }: { of: Entry }): JSX.Element => (
+  <p><bdi>{of.board}</bdi> · {t("season")} {of.season} · {t("score")} {of.score} · <bdi>{of.label}</bdi></p>
+);
+
+const removal = (place: Place, e: Entry): Plan => ({
+  title: `${t("remove")}: ${e.player}`, button: t("remove"), children: <><Which of={e} /><p>{t("removeNote")}</p></>,
+  command: () => command("remove", e.board, e.season, e.player),
+  run: async (why) => { await post(`${place.base}remove`, { ...bodyOf(e), why }); },
+});
+
+function relabeling(place: Place, e: Entry): Plan {
+  let label = e.label;
+  return {
+    title: `${t("relabel")}: ${e.player}`, button: t("relabel"),
+    children: <>
+      <Which of={e} /><p>{t("relabelNote")}</p>
+      <label>{t("label")}<input defaultValue={e.label} autocomplete="off" onInput={(event) => { label = event.currentTarget.value; }} /></label>
+    </>,
+    command: () => command("label", e.board, e.season, e.player, ...(label.startsWith("-") ? ["--", label] : [label])),
+    run: async (why) => { await post(`${place.base}label`, { ...bodyOf(e), label, why }); },
+  };
+}
+
+export const ending = (place: Place, board: string, season: number): Plan => ({
+  title: `${t("end")}: ${board} ${season}`, button: t("end"), children: <p>{t("endNote")}</p>, command: () => command("end", board, season),
+  run: async (why) => { await post(`${place.base}end`, { board, season: String(season), why }); },
+});
+
+export const deletion = (place: Place, board: string): Plan => ({
+  title: `${t("delete")}: ${board}`, button: t("delete"), children: <p>{t("deleteNote")}</p>, type: board.trim(), command: () => command("delete", board),
+  run: async (why) => {
+    await post(`${place.base}delete`, { board, why });
+    place.go("");
+  },
+});
+
+/** The last cell of an entry's row. */
+export function EntryButtons({ of, place, ask }: { of: Entry; place: Place; ask: (plan: Plan) => void }): JSX.Element {
+  return (
+    <td class="buttons">{place.about.support && <>
+      <button class="plain" onClick={() => ask(relabeling(place, of))}>{t("relabel")}…</button>
+      <button class="plain" onClick={() => ask(removal(place, of))}>{t("remove")}…</button>
+    </>}</td>
+  );
+}

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: MIT
+
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { ACTED } from "../kit/desk";
+import { moment, zone } from "../kit/format";
+import { Panel, Ref, screen, Table, Trouble, useAsk, useWatched, type Place } from "../kit/screen";
+import { styled } from "../kit/styled";
+import { deletion, ending, EntryButtons, type Entry } from "./actions";
+import "./leaderboards.css";
+import { t } from "./words";
+
+/** pageRows in leaderboard/page.go. */
+const ROWS = 50;
+const HOUR = 3_600_000;
+
+interface Season { number: number; start: string; end?: string }
+
+/** BoardPage in internal/commands/boards.go. */
+interface Page { seasons: Season[]; season: Season; total: number; entries: Entry[] }
+
+/** Like useWatched, but also loads the value again after each action. */
+function useCurrent<T>(place: Place, route: string, query: Record<string, string>, every: number): [T | undefined, Error | undefined] {
+  const [actions, setActions] = useState(0);
+  useEffect(() => {
+    const acted = (): void => setActions((n) => n + 1);
+    addEventListener(ACTED, acted);
+    return () => removeEventListener(ACTED, acted);
+  }, []);
+  return useWatched<T>(place, `${route}?${new URLSearchParams({ ...query, actions: String(actions) })}`, every);
+}
+
+const pathOf = (board: string, season = 0, rank = 1): string => `board/${season}/${rank}/${board}`;
+
+function Boards({ after, place }: { after: string; place: Place }): JSX.Element {
+  const [list, trouble] = useCurrent<{ boards: string[]; more: boolean }>(place, "list", { after }, 15_000);
+  const [typed, setTyped] = useState(""), name = typed.trim();
+  const find = (e: Event): void => {
+    e.preventDefault();
+    place.go(list?.boards.includes(name) ? pathOf(name) : `after/${name}`);
+  };
+  return (
+    <>
+      <form class="line" onSubmit={find}>
+        <label>{t("name")}<input value={typed} autocomplete="off" onInput={(e) => setTyped(e.currentTarget.value)} /></label>
+        <button>{t("find")}</button>
+        <button type="button" disabled={!name} onClick={() => place.go(pathOf(name))}>{t("open")}</button>
+      </form>
+      <Trouble why={trouble} />
+      {list && <Panel title={t("boards")}>
+        {list.boards.length === 0 && <p class="empty">{t("noBoards")}</p>}
+        <ul>{list.boards.map((b) => <li key={b}><button class="link ref" onClick={() => place.go(pathOf(b))}><bdi>{b}</bdi></button></li>)}</ul>
+        {(after !== "" || list.more) && <p class="line pages">
+          <button disabled={after === ""} onClick={() => place.go("")}>{t("first")}</button>
+          <button disabled={!list.more} onClick={() => place.go(`after/${list.boards.at(-1)}`)}>{t("next")}</button>
+        </p>}
+      </Panel>}
+    </>
+  );
+}
+
+function Pages({ rank, total, go }: { rank: number; total: number; go: (rank: number) => void }): JSX.Element {
+  const [typed, setTyped] = useState("");
+  const jump = (e: Event): void => {
+    e.preventDefault();
+    go(Number(typed));
+  };
+  return (
+    <form class="line pages" onSubmit={jump}>
+      <button type="button" disabled={rank === 1} onClick={() => go(Math.max(1, rank - ROWS))}>{t("previous")}</button>
+      <button type="button" disabled={rank + ROWS > total} onClick={() => go(rank + ROWS)}>{t("next")}</button>
+      <input type="number" required min={1} max={total} aria-label={t("goToRank")} placeholder={t("rank")} value={typed} onInput={(e) => setTyped(e.currentTarget.value)} />
+      <button>{t("go")}</button>
+    </form>
+  );
+}
+
+function Board({ board, season, rank, place }: { board: string; season: number; rank: number; place: Place }): JSX.Element {
+  const [page, trouble] = useCurrent<Page>(place, "show", { board, season: String(season), rank: String(rank) }, 5000);
+  const [dialog, ask] = useAsk(place.about);
+  const isCurrent = page?.season.number === page?.seasons[0]?.number;
+  return (
+    <>
+      {dialog}
+      <h1><button class="link" onClick={() => place.go("")}>{t("boards")}</button> / <bdi>{board}</bdi></h1>
+      <Trouble why={trouble} />
+      {page && <>
+        <div class="line">
+          <label>{t("season")}<select value={isCurrent ? 0 : page.season.number} onChange={(e) => place.go(pathOf(board, Number(e.currentTarget.value)))}>
+            {page.seasons.map((s, i) => <option key={s.number} value={i === 0 ? 0 : s.number}>{s.number} · {i === 0 ? t("current") : moment(s.start)}</option>)}
+          </select></label>
+          {place.about.may?.includes("operate") && <>
+            {isCurrent && <button onClick={() => ask(ending(place, board, page.season.number))}>{t("end")}…</button>}
+            <button onClick={() => ask(deletion(place, board))}>{t("delete")}…</button>
+          </>}
+        </div>
+        <Panel title={`${t("entries")}: ${page.total.toLocaleString("en")}`} note={`${moment(page.season.start)} – ${page.season.end ? moment(page.season.end) : ""} ${zone()}`}>
+          {page.entries.length === 0 ? <p class="empty">{t("noEntries")}</p> : (
+            <Table head={[`#${t("rank")}`, t("player"), t("label"), `#${t("score")}`, ""]}>{page.entries.map((e) => (
+              <tr key={e.player}>
+                <td class="n rank">{e.rank}</td><td><Ref of={e.player} place={place} /></td><td><bdi>{e.label}</bdi></td><td class="n">{e.score}</td>
+                <EntryButtons of={e} place={place} ask={ask} />
+              </tr>
+            ))}</Table>
+          )}
+          {(page.total > ROWS || rank > 1) && <Pages rank={rank} total={page.total} go={(to) => place.go(pathOf(board, season, to))} />}
+        </Panel>
+      </>}
+    </>
+  );
+}
+
+function PlayerEntries({ player, place }: { player: string; place: Place }): JSX.Element {
+  const [entries, trouble] = useCurrent<Entry[]>(place, "player", { ref: player }, HOUR), [dialog, ask] = useAsk(place.about);
+  return (
+    <>
+      {dialog}<Trouble why={trouble} />
+      {entries?.length === 0 && <p class="empty">{t("noEntries")}</p>}
+      {!!entries?.length && <Table head={[`#${t("rank")}`, t("board"), t("label"), `#${t("score")}`, ""]}>{entries.map((e) => (
+        <tr key={pathOf(e.board, e.season)}>
+          <td class="n rank">{e.rank}</td>
+          <td><button class="link ref" onClick={() => place.go(pathOf(e.board, e.season, e.rank))}><bdi>{e.board}</bdi></button><small>{t("season")} {e.season}</small></td>
+          <td><bdi>{e.label}</bdi></td><td class="n">{e.score}</td><EntryButtons of={e} place={place} ask={ask} />
+        </tr>
+      ))}</Table>}
+    </>
+  );
+}
+
+/** Loads the entries only on demand, because that loads each of the player's seasons into the server's memory. */
+function Player({ player, place }: { player: string; place: Place }): JSX.Element {
+  const [open, setOpen] = useState(false);
+  return (
+    <details class="panel" onToggle={(e) => setOpen(e.currentTarget.open)}>
+      <summary>{t("boards")}</summary>{open && <PlayerEntries player={player} place={place} />}
+    </details>
+  );
+}
+
+/** The path is "actor/REF", which the console shows on the actor's page, "board/SEASON/RANK/NAME", "after/NAME", or empty. */
+function Leaderboards({ place }: { place: Place }): JSX.Element {
+  const [, season, rank, board] = /^board\/(\d+)\/(\d+)\/(.+)$/s.exec(place.path) ?? [];
+  const [, what, name = ""] = /^(actor|after)\/(.+)$/s.exec(place.path) ?? [];
+  const content = (): JSX.Element => {
+    if (board) return <Board board={board} season={Number(season)} rank={Number(rank)} place={place} />;
+    return what === "actor" ? <Player player={name} place={place} /> : <Boards after={name} place={place} />;
+  };
+  return <div class="leaderboards">{content()}</div>;
+}
+
+export const mount = styled(screen(Leaderboards));
