@@ -52,7 +52,7 @@ export const deletion = (place: Place, board: string): Plan => ({
 /** The last cell of an entry's row. */
 export function EntryButtons({ of, place, ask }: { of: Entry; place: Place; ask: (plan: Plan) => void }): JSX.Element {
   return (
-    <td class="buttons">{place.about.support && <>
+    <td class="entry-actions">{place.about.support && <>
       <button class="plain" onClick={() => ask(relabeling(place, of))}>{t("relabel")}…</button>
       <button class="plain" onClick={() => ask(removal(place, of))}>{t("remove")}…</button>
     </>}</td>
