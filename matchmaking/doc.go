@@ -28,8 +28,9 @@
 //   - MM1: A player has at most one ticket and one seat.
 //   - MM2: A search that Cancel has ended is in no match that begins.
 //   - MM3: Either all players of a match get their seats, or none does. In the second case, the
-//     players who have not canceled keep their waiting time.
+//     players who have not canceled keep their waiting time, unless an AbortError names their party.
 //   - MM4: The members of a party get seats in the same match.
 //   - MM5: A player accepts an offer only while present. An absent player's search expires.
 //   - MM6: A player who has a connection to a gateway gets an offer only after its client has answered a probe.
+//   - MM7: The teams of ByRating have equal sizes, and the members of a party are in one team.
 package matchmaking

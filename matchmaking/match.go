@@ -27,6 +27,17 @@ type matchData struct {
 	Decided time.Time `orm:"index"`
 	// Result is 0 until Config.Begin has ended, and then eventSeated or eventAborted.
 	Result int32
+	// Refused has the seats whose searches an AbortError ends.
+	Refused []int32 `orm:"omitzero"`
+}
+
+// event returns the message about a match for one seat.
+func event(kind int32, match string, seat int, refused []int32) Event {
+	e := Event{Kind: kind, Match: match, Seat: int32(seat)}
+	if slices.Contains(refused, e.Seat) {
+		e.Seat = seatRefused
+	}
+	return e
 }
 
 // match is the actor that commits or aborts one proposal. Its turns wait only for the database,
@@ -57,7 +68,7 @@ func (m *match[T]) decided() bool { return len(m.doc.Data.Parties) > 0 }
 // Form offers the match to its players. The queue sends it once, so only this activation can decide the match.
 func (m *match[T]) Form(_ context.Context, queue string, parties []proposedParty) error {
 	members := membersOf(parties)
-	err := offTurn(m, func(ctx context.Context) ([]error, error) { return m.notify(ctx, members, eventOffer), nil },
+	err := offTurn(m, func(ctx context.Context) ([]error, error) { return m.notify(ctx, members, eventOffer, nil), nil },
 		func(ctx context.Context, responses []error, err error) {
 			m.offering = false
 			if err != nil || m.withdrawn || errors.Join(responses...) != nil {
@@ -126,36 +137,39 @@ func (m *match[T]) retry(err error) {
 func (m *match[T]) begin() error {
 	public := Match[T]{ID: m.Key(), Queue: m.doc.Data.Queue}
 	for _, p := range m.doc.Data.Parties {
-		party := Party[T]{Waited: p.Waited}
+		party := Party[T]{Waited: p.Waited, Team: int(p.Team)}
 		for _, member := range p.Members {
 			party.Players = append(party.Players, Player[T]{Ref: member.Player, Ticket: decodeTicket[T](&m.Actor, member.Player, member.Data)})
 		}
 		public.Parties = append(public.Parties, party)
 	}
-	return offTurn(m, func(ctx context.Context) (int32, error) {
+	return offTurn(m, func(ctx context.Context) (struct{}, error) {
 		ctx, cancel := context.WithTimeout(ctx, beginTimeout)
 		defer cancel()
-		err := m.cfg.Begin(ctx, m.Node(), public)
-		if errors.Is(err, ErrAbort) {
+		return struct{}{}, m.cfg.Begin(ctx, m.Node(), public)
+	}, func(ctx context.Context, _ struct{}, err error) {
+		d := &m.doc.Data
+		switch {
+		case errors.Is(err, ErrAbort):
 			m.Logger().Warn("matchmaking: Begin aborted a match", "queue", public.Queue, "error", err)
-			return eventAborted, nil
-		}
-		return eventSeated, err
-	}, func(ctx context.Context, result int32, err error) {
-		if err != nil {
+			d.Result, d.Refused = eventAborted, refusedSeats(d.Parties, err)
+		case err != nil:
 			m.retry(err)
 			return
+		default:
+			d.Result = eventSeated
 		}
-		m.doc.Data.Result, m.pause = result, 0
+		m.pause = 0
+		m.cfg.stats.countMatch(d)
 		m.advance(ctx)
 	})
 }
 
 // finish notifies the players of the result, and deletes the match when all have saved it.
 func (m *match[T]) finish() error {
-	members, result := membersOf(m.doc.Data.Parties), m.doc.Data.Result
+	members, result, refused := membersOf(m.doc.Data.Parties), m.doc.Data.Result, m.doc.Data.Refused
 	return offTurn(m, func(ctx context.Context) (struct{}, error) {
-		return struct{}{}, errors.Join(m.notify(ctx, members, result)...)
+		return struct{}{}, errors.Join(m.notify(ctx, members, result, refused)...)
 	}, func(ctx context.Context, _ struct{}, err error) {
 		if err != nil {
 			m.retry(err)
@@ -187,7 +201,7 @@ func (m *match[T]) Remind(ctx context.Context, player troupe.Ref) error {
 		return err
 	}
 	seat := slices.IndexFunc(membersOf(m.doc.Data.Parties), func(other member) bool { return other.Player == player })
-	return troupe.SendFrom(m, player, playerHandler, Event{Kind: result, Match: m.Key(), Seat: int32(seat)})
+	return troupe.SendFrom(m, player, playerHandler, event(result, m.Key(), seat, m.doc.Data.Refused))
 }
 
 // result returns the durable value of matchData.Result. A match without a document is aborted: a
@@ -207,11 +221,12 @@ func (m *match[T]) result(ctx context.Context) (int32, error) {
 func (m *match[T]) Wake(context.Context) error { return nil }
 
 // notify calls all players concurrently, and returns the error of each. It runs off the turn.
-func (m *match[T]) notify(ctx context.Context, members []member, kind int32) []error {
+func (m *match[T]) notify(ctx context.Context, members []member, kind int32, refused []int32) []error {
 	responses := make([]error, len(members))
 	var calls sync.WaitGroup
 	for i, to := range members {
-		e := Event{Kind: kind, Ticket: to.Ticket, Match: m.Key(), Seat: int32(i)}
+		e := event(kind, m.Key(), i, refused)
+		e.Ticket = to.Ticket
 		calls.Go(func() { responses[i] = m.call(ctx, to.Player, e) })
 	}
 	calls.Wait()

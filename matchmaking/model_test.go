@@ -26,10 +26,14 @@ import (
 
 var seeds = flag.Uint64("seeds", 1, "number of seeds for TestDrill")
 
-const modelPlayers = 12
+const (
+	modelPlayers = 12
+	// modelMaxWait exceeds expiry, so that searches end in both ways.
+	modelMaxWait = 2 * expiry
+)
 
 // TestDrill is the model test. Players search, cancel, disconnect and leave at random, while actors
-// move, nodes crash, and the database and Begin fail. The model checks MM1 to MM5.
+// move, nodes crash, and the database and Begin fail. The model checks MM1 to MM5, MM7 and Waiting.
 func TestDrill(t *testing.T) {
 	for seed := uint64(1); seed <= *seeds; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
@@ -52,6 +56,7 @@ type model struct {
 	mu       sync.Mutex
 	begun    map[searchID]string // the match of a search
 	aborted  map[searchID]bool   // a match of the search was aborted by Begin
+	refused  map[searchID]bool   // Begin has named the party of the search
 	canceled map[searchID]bool
 	seats    map[int64]string // the match that a player has not left
 	since    map[searchID]time.Time
@@ -61,11 +66,12 @@ type model struct {
 func runModel(t *testing.T, seed uint64) {
 	m := &model{
 		t: t, begun: map[searchID]string{}, aborted: map[searchID]bool{}, canceled: map[searchID]bool{},
-		seats: map[int64]string{}, since: map[searchID]time.Time{},
+		refused: map[searchID]bool{}, seats: map[int64]string{}, since: map[searchID]time.Time{},
 	}
 	w := startWorld(t, setup{
 		cluster: troupetest.Config{Nodes: 3, Seed: seed, Disk: true},
-		rule:    byRating(matchmaking.RatingRule{Size: 3, MinSize: 1, FewerAfter: 8 * time.Second}),
+		rule:    byRating(matchmaking.RatingRule{Size: 4, Teams: 2, MinSize: 2, FewerAfter: 2 * time.Second}),
+		limits:  matchmaking.Limits{MaxWait: modelMaxWait},
 		begin:   m.begin,
 		save:    func(context.Context, []string) error { return m.fault(150 * time.Millisecond) },
 		saved:   func() error { return m.fault(50 * time.Millisecond) },
@@ -99,7 +105,7 @@ func runModel(t *testing.T, seed uint64) {
 		}}},
 	}.Run(t, w)
 
-	// Without faults, every search ends: with a seat, or by the expiry of an incomplete party.
+	// Without faults, every search ends: with a seat, by the expiry of an incomplete party, or by its time limit.
 	m.faulty.Store(false)
 	w.absent.Clear()
 	for _, u := range users {
@@ -111,10 +117,11 @@ func runModel(t *testing.T, seed uint64) {
 		require.False(t, state.Waiting(), "hero %d", u.search.player)
 		require.Equal(t, m.seats[u.search.player], state.Match, "MM3: hero %d", u.search.player)
 	}
+	require.Zero(t, w.waiting())
 	require.Empty(t, w.store.Documents("troupe_match"))
 	require.Greater(t, len(w.matches()), 10)
 	require.NotEmpty(t, m.canceled)
-	t.Logf("%d matches, %d seats, %d cancellations, %d aborted seats", len(w.matches()), len(m.begun), len(m.canceled), len(m.aborted))
+	t.Logf("%d matches, %d seats, %d cancellations, %d aborted seats, %d refused", len(w.matches()), len(m.begun), len(m.canceled), len(m.aborted), len(m.refused))
 }
 
 // fault takes a random time, which widens the races, and fails now and then.
@@ -135,17 +142,32 @@ func (m *model) actors() []troupe.Ref {
 	return []troupe.Ref{heroRef(0), heroRef(5), troupe.Name("troupe.matchmaking.queue", "duel"), troupe.Name("troupe.matchmaking.match", m.latest)}
 }
 
-// begin aborts 1/8 of the matches. It can fail before and after its effect.
+// begin aborts 1/4 of the matches, and names a player in half of those. It can fail before and after its effect.
 func (m *model) begin(_ context.Context, game match) error {
 	if err := m.fault(500 * time.Millisecond); err != nil {
 		return err
 	}
-	abort := crc32.ChecksumIEEE([]byte(game.ID))%8 == 0
-	m.record(game, abort)
-	if abort {
+	sizes := teamSizes(game.Parties, 2)
+	assert.Equal(m.t, sizes[0], sizes[1], "MM7: %+v", game)
+	dice := crc32.ChecksumIEEE([]byte(game.ID)) % 8
+	m.record(game, dice < 2)
+	switch dice {
+	case 0:
 		return matchmaking.ErrAbort
+	case 1:
+		return m.refuse(game.Parties[1])
 	}
 	return m.fault(100 * time.Millisecond)
+}
+
+// refuse names one member of a party.
+func (m *model) refuse(atFault party) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, p := range atFault.Players {
+		m.refused[searchID{p.Ref.ID, p.Ticket.Serial}] = true
+	}
+	return &matchmaking.AbortError{Players: []troupe.Ref{atFault.Players[0].Ref}}
 }
 
 func (m *model) record(game match, abort bool) {
@@ -194,6 +216,8 @@ func (u *user) play(ctx context.Context) {
 			u.w.absent.Delete(id)
 		case dice < 30:
 			u.cancel()
+		case dice < 35:
+			u.count()
 		case state.Match != "" && dice < 70:
 			u.leave(state.Match)
 		case u.open:
@@ -234,7 +258,7 @@ func (u *user) searchAgain() {
 		return // the search may end before the request arrives
 	}
 	other := ticket{Serial: -1, Partner: u.search.player}
-	assert.Error(u.t, u.w.search(u.search.player, other), "%v", u.search)
+	assert.Error(u.t, u.w.call(u.search.player, "SearchUnlessRefused", nil, other), "%v", u.search)
 }
 
 func (u *user) cancel() {
@@ -248,6 +272,12 @@ func (u *user) cancel() {
 		assert.Empty(u.t, u.model.begun[u.search], "MM2: %v is canceled although its match has begun", u.search)
 		u.canceled[u.search], u.open = true, false
 	}
+}
+
+func (u *user) count() {
+	var players int
+	assert.NoError(u.t, u.request(func() error { return u.w.call(u.search.player, "Waiting", &players) }))
+	assert.True(u.t, 0 <= players && players <= modelPlayers, "%d players wait", players)
 }
 
 func (u *user) leave(match string) {
@@ -277,6 +307,12 @@ func (u *user) observe() (state matchmaking.State) {
 		assert.WithinDuration(u.t, u.since[u.search], state.Since, 0, "MM3: %v has lost its waiting time", u.search)
 	default:
 		expired := state.Expired && time.Since(u.begin) >= expiry
+		if state.TimedOut {
+			expired = time.Since(u.begin) >= modelMaxWait
+		}
+		if state.Refused {
+			expired = u.refused[u.search]
+		}
 		abortedAfterCancel := u.tooLate && u.aborted[u.search]
 		assert.True(u.t, expired || abortedAfterCancel, "MM3: %v is lost: %+v", u.search, state)
 		u.canceled[u.search], u.open = true, false
@@ -294,6 +330,16 @@ func (u *user) seatIn(id string) int {
 	}
 	return -1
 }
+
+// SearchUnlessRefused fails if Begin has ended the search, which it can do at any time.
+func (h *hero) SearchUnlessRefused(ctx context.Context, t ticket) error {
+	if h.doc.Data.Search.Refused {
+		return errInjected
+	}
+	return h.Search(ctx, "duel", t, nil)
+}
+
+func (h *hero) Waiting(ctx context.Context) (int, error) { return matchmaking.Waiting(ctx, h, "duel") }
 
 // SavedState returns a state that no crash can undo.
 func (h *hero) SavedState(ctx context.Context) (matchmaking.State, error) {

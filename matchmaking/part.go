@@ -5,7 +5,6 @@ package matchmaking
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"time"
@@ -28,10 +27,6 @@ const (
 	maxMemberBytes = 512
 )
 
-// ErrAbort is returned by Config.Begin if the match has not begun and never will. The players
-// return to the queue, and the error is logged as a warning.
-var ErrAbort = errors.New("matchmaking: match aborted")
-
 // Config configures matchmaking. T is the game's ticket type, which encoding/json must be able to
 // encode and decode. All nodes need the same values.
 type Config[T any] struct {
@@ -52,8 +47,33 @@ type Config[T any] struct {
 	// was lost. Choose more than the longest game. The seat ends at the player's next Search, Cancel or
 	// activation. Defaults to no limit; a seat that refuses a search after 30 minutes is then logged.
 	MaxSeat time.Duration
+	// Limits returns the limits of a queue. Players call it concurrently, once a second while they
+	// wait, so it must not block. Defaults to the zero Limits for all queues.
+	Limits func(queue string) Limits
 
-	log *slog.Logger
+	log   *slog.Logger
+	stats *stats
+}
+
+// Limits are the limits of one queue. A value that is not positive selects the default.
+type Limits struct {
+	// MaxParty is the size of the largest party that may search in the queue. It defaults to
+	// Config.MaxParty, and cannot exceed that.
+	MaxParty int
+	// MaxWait ends a search with State.TimedOut, up to 1 s after that time. A player who holds an
+	// offer first gets its result. Defaults to no limit.
+	MaxWait time.Duration
+}
+
+// LimitsOf returns the limits of a queue, with their defaults.
+func (c *Config[T]) LimitsOf(queue string) (limits Limits) {
+	if c.Limits != nil {
+		limits = c.Limits(queue)
+	}
+	if limits.MaxParty <= 0 || limits.MaxParty > c.MaxParty {
+		limits.MaxParty = max(c.MaxParty, 1)
+	}
+	return limits
 }
 
 // Match is a group whose players have all accepted.
@@ -77,14 +97,16 @@ func (m Match[T]) Players() (all []Player[T]) {
 func Part[T any](cfg Config[T]) server.Part {
 	cfg.MaxParty, cfg.Expiry = cmp.Or(cfg.MaxParty, 1), cmp.Or(cfg.Expiry, time.Minute)
 	return server.Part{
-		Name: "matchmaking",
+		Name:   "matchmaking",
+		Before: []string{"metrics"},
 		Kinds: []troupe.Kind{
 			troupe.Virtual[queue[T]](queueKind), troupe.Virtual[match[T]](matchKind), troupe.Singleton[watchdog](watchdogKind),
 		},
 		Documents: []*orm.Type{orm.Document[matchData]("troupe_match", orm.ShortLived())},
 		Setup: func(_ context.Context, s *server.Server) error {
 			own := cfg // several servers may share the part
-			own.log = s.Node().Logger()
+			own.log, own.stats = s.Node().Logger(), newStats()
+			s.Share(own.stats)
 			troupe.Provide(s.Node(), &own)
 			return cfg.check()
 		},

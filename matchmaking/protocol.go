@@ -25,7 +25,7 @@ const (
 	proposalLimit = callTimeout + 2*heartbeat
 	beginTimeout  = 10 * time.Second
 	minExpiry     = 5 * time.Second
-	// abortsWithoutPause is how often a search returns to its queue at once.
+	// abortsWithoutPause is how often a player returns to its queue at once, between two seats.
 	abortsWithoutPause = 3
 )
 
@@ -49,6 +49,10 @@ const (
 	eventPartyBroken = 4
 )
 
+// seatRefused is the Event.Seat of an eventAborted that ends the search. It is no kind of its own, so that
+// a player on an older node still returns to its queue.
+const seatRefused = -2
+
 // errDeclined is the response to an offer that the player does not accept.
 var errDeclined = &troupe.UserError{Code: 1_000_000, Text: "matchmaking: offer declined"}
 
@@ -65,6 +69,7 @@ type ticket struct {
 type proposedParty struct {
 	Members []member
 	Waited  time.Duration
+	Team    int32 `orm:"omitzero"`
 }
 
 type member struct {

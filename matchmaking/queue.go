@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/troupe-go/troupe"
 )
@@ -20,13 +21,36 @@ import (
 // would only make each other time out.
 const maxProposed = 2000
 
+// longWait is the time after which a party without a match is logged, at most once in that time for each queue.
+const longWait = 10 * time.Minute
+
+// Waiting returns the number of players who wait in a queue. It omits players who are absent, who are
+// offered a match, or who pause after aborted matches. For 1 s after a move of the queue, the number can be too low.
+func Waiting(ctx context.Context, from troupe.Caller, queue string) (players int, err error) {
+	if err := checkQueueName(queue); err != nil {
+		return 0, err
+	}
+	err = troupe.CallFrom(ctx, from, troupe.Name(queueKind, queue), "Count", &players)
+	return players, err
+}
+
+func checkQueueName(queue string) error {
+	valid := queue != "" && len(queue) <= maxQueueBytes && utf8.ValidString(queue)
+	if !valid {
+		return fmt.Errorf("%w: the queue name %.40q must have 1 to %d bytes of UTF-8", troupe.ErrBadArguments, queue, maxQueueBytes)
+	}
+	return nil
+}
+
 // queue is the actor that runs the rule for one queue name. Its state is only in memory.
 type queue[T any] struct {
 	troupe.Actor
-	cfg     *Config[T]
-	entries map[troupe.Ref]*entry[T]
-	warm    time.Time // no round runs before this time
-	ticking bool
+	cfg      *Config[T]
+	entries  map[troupe.Ref]*entry[T]
+	warm     time.Time // no round runs before this time
+	ticking  bool
+	proposed int       // the entries that are proposed
+	reported time.Time // when a long wait was last logged
 }
 
 // entry is a ticket in a queue.
@@ -58,6 +82,7 @@ func (q *queue[T]) Add(_ context.Context, t ticket) error {
 	}
 	e := &entry[T]{ticket: t, partyKey: strings.Join(t.Party, "\x00"), seen: now, complete: now}
 	e.value = decodeTicket[T](&q.Actor, t.Player, t.Data)
+	q.drop(t.Player)
 	q.entries[t.Player] = e
 	if !q.ticking {
 		q.ticking = true
@@ -77,15 +102,26 @@ func decodeTicket[T any](a *troupe.Actor, player troupe.Ref, data string) (value
 // Remove removes a ticket, unless the player already has a newer one.
 func (q *queue[T]) Remove(_ context.Context, player troupe.Ref, id string) error {
 	if e := q.entries[player]; e != nil && e.ID == id {
-		delete(q.entries, player)
+		q.drop(player)
 	}
 	return nil
 }
 
+func (q *queue[T]) drop(player troupe.Ref) {
+	if e := q.entries[player]; e != nil && !e.proposed.IsZero() {
+		q.proposed--
+	}
+	delete(q.entries, player)
+}
+
+// Count returns the number of players who wait.
+func (q *queue[T]) Count(context.Context) (int, error) { return len(q.entries) - q.proposed, nil }
+
 // round runs the rule and proposes its groups.
 func (q *queue[T]) round(context.Context) {
 	now := time.Now()
-	proposed := q.dropStale(now)
+	q.dropStale(now)
+	q.cfg.stats.setWaiting(q.Key(), len(q.entries)-q.proposed)
 	q.ticking = len(q.entries) > 0
 	if !q.ticking {
 		return
@@ -103,34 +139,44 @@ func (q *queue[T]) round(context.Context) {
 	}
 	var refused error
 	for _, group := range q.cfg.Rule(q.Key(), waiting) {
-		if proposed >= maxProposed {
+		if q.proposed >= maxProposed {
 			break
 		}
-		players, err := q.propose(group, byFirst, now)
-		proposed += players
+		err := q.propose(group, byFirst, now)
 		refused = cmp.Or(refused, err)
 	}
 	if refused != nil {
 		q.Logger().Error("matchmaking: the rule returned an invalid group", "error", refused)
 	}
+	q.reportLongWait(available, now)
 }
 
-// dropStale removes silent tickets and proposals without a result. It returns the number of players
-// who are still proposed. The next heartbeat restores the ticket of a player who still waits.
-func (q *queue[T]) dropStale(now time.Time) (proposed int) {
-	for player, e := range q.entries {
-		switch {
-		case e.proposed.IsZero():
-			if now.Sub(e.seen) > silenceLimit {
-				delete(q.entries, player)
-			}
-		case now.Sub(e.proposed) > proposalLimit:
-			delete(q.entries, player)
-		default:
-			proposed++
+// reportLongWait logs a party that the rule may never be able to seat.
+func (q *queue[T]) reportLongWait(available []party[T], now time.Time) {
+	for _, p := range available {
+		if p.waited(now) < longWait || now.Sub(q.reported) < longWait {
+			return
+		}
+		if len(p) > 1 && p[0].proposed.IsZero() {
+			q.reported = now
+			q.Logger().Warn("matchmaking: a party finds no match", "players", len(p), "waited", p.waited(now).Round(time.Second),
+				"remedy", "if the party is too large for this queue, set MaxParty in matchmaking.Config.Limits")
 		}
 	}
-	return proposed
+}
+
+// dropStale removes silent tickets and proposals without a result. The next heartbeat restores
+// the ticket of a player who still waits.
+func (q *queue[T]) dropStale(now time.Time) {
+	for player, e := range q.entries {
+		stale := now.Sub(e.proposed) > proposalLimit
+		if e.proposed.IsZero() {
+			stale = now.Sub(e.seen) > silenceLimit
+		}
+		if stale {
+			q.drop(player)
+		}
+	}
 }
 
 // available returns the complete parties that are not proposed, longest wait first. It ends the
@@ -174,31 +220,34 @@ func compareMembers[T any](a, b *entry[T]) int {
 	return strings.Compare(a.Player.String(), b.Player.String())
 }
 
-// propose starts the actor of a match, and returns the number of its players. It removes the
-// group's parties from available.
-func (q *queue[T]) propose(group []Party[T], available map[troupe.Ref]party[T], now time.Time) (players int, err error) {
+// propose starts the actor of a match. It removes the group's parties from available.
+func (q *queue[T]) propose(group []Party[T], available map[troupe.Ref]party[T], now time.Time) error {
 	var entries []*entry[T]
 	var parties []proposedParty
 	for _, chosen := range group {
 		if len(chosen.Players) == 0 {
-			return 0, errors.New("a party has no players")
+			return errors.New("a party has no players")
 		}
 		first := chosen.Players[0].Ref
 		p := available[first]
 		if len(p) != len(chosen.Players) {
-			return 0, fmt.Errorf("the party of %v was changed, is used twice, or is not waiting", first)
+			return fmt.Errorf("the party of %v was changed, is used twice, or is not waiting", first)
+		}
+		if chosen.Team < 0 || chosen.Team >= maxPlayers {
+			return fmt.Errorf("a party has the team %d, want 0 to %d", chosen.Team, maxPlayers-1)
 		}
 		delete(available, first)
-		entries, parties = append(entries, p...), append(parties, p.proposal(now))
+		entries, parties = append(entries, p...), append(parties, p.proposal(now, chosen.Team))
 	}
 	if len(entries) == 0 || len(entries) > maxPlayers {
-		return 0, fmt.Errorf("a group has %d players, want 1 to %d", len(entries), maxPlayers)
+		return fmt.Errorf("a group has %d players, want 1 to %d", len(entries), maxPlayers)
 	}
 	for _, e := range entries {
 		e.proposed = now
 	}
+	q.proposed += len(entries)
 	_ = troupe.SendFrom(q, troupe.Name(matchKind, rand.Text()), "Form", q.Key(), parties) // if it is lost, proposalLimit applies
-	return len(entries), nil
+	return nil
 }
 
 // party has the entries of a party's members, in the order of their searches.
@@ -217,10 +266,10 @@ func (p party[T]) public(now time.Time) Party[T] {
 	return Party[T]{Players: players, Waited: p.waited(now)}
 }
 
-func (p party[T]) proposal(now time.Time) proposedParty {
+func (p party[T]) proposal(now time.Time, team int) proposedParty {
 	members := make([]member, len(p))
 	for i, e := range p {
 		members[i] = member{Player: e.Player, Ticket: e.ID, Data: e.Data}
 	}
-	return proposedParty{Members: members, Waited: p.waited(now)}
+	return proposedParty{Members: members, Waited: p.waited(now), Team: int32(team)}
 }

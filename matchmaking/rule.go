@@ -5,6 +5,7 @@ package matchmaking
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"math"
 	"slices"
 	"time"
@@ -23,11 +24,13 @@ type Party[T any] struct {
 	Players []Player[T]
 	// Waited is the time since the last member began to search.
 	Waited time.Duration
+	// Team is the party's team in its match, from 0 to 255. The Rule sets it.
+	Team int
 }
 
 // A Rule chooses groups among the parties that wait in a queue, and each group becomes a match.
-// waiting is sorted by Waited, longest first. The rule may reorder it, but must not change a party
-// or a ticket. A party can be in one group, and a group has at most 256 players.
+// waiting is sorted by Waited, longest first. The rule may reorder it, and set Party.Team, but must
+// change nothing else. A party can be in one group, and a group has at most 256 players.
 //
 // A rule runs twice a second on the turn of each queue that has players, and must not block.
 // Different queues call it concurrently. Under load, the first groups of the result go first.
@@ -44,6 +47,12 @@ type RatingRule struct {
 	// Spread is the difference in rating that a party accepts at first. It grows by WidenPerSecond,
 	// up to MaxSpread. MaxSpread defaults to no limit.
 	Spread, WidenPerSecond, MaxSpread float64
+	// Teams divides each match into that many teams of equal size, without splitting a party. Size must
+	// be a multiple of it. Match.Parties is then in the order of Party.Team. Defaults to no teams.
+	Teams int
+	// NeedOpponent keeps a party, or a single player, from being a whole match. Set it for ranked
+	// matches. Two or more Teams imply it.
+	NeedOpponent bool
 }
 
 // candidatesPerSeat bounds the parties that ByRating considers for one group.
@@ -59,6 +68,9 @@ func ByRating[T any](rating func(ticket T) int, r RatingRule) Rule[T] {
 	if !validSizes || !validSpread {
 		panic(fmt.Sprintf("matchmaking: invalid RatingRule %+v: want 1 <= MinSize <= Size <= %d, 0 <= Spread <= MaxSpread and WidenPerSecond >= 0", r, maxPlayers))
 	}
+	if r.Teams < 0 || r.Size%max(r.Teams, 1) != 0 {
+		panic(fmt.Sprintf("matchmaking: invalid RatingRule %+v: want a Size that is a multiple of Teams", r))
+	}
 	return func(_ string, waiting []Party[T]) (groups [][]Party[T]) {
 		all := linkByRating(waiting, rating)
 		fitting := make([]*rated, r.Size+1)
@@ -69,7 +81,9 @@ func ByRating[T any](rating func(ticket T) int, r RatingRule) Rule[T] {
 			var group []Party[T]
 			for _, chosen := range r.choose(&all[i], fitting) {
 				chosen.take()
-				group = append(group, waiting[chosen.index])
+				party := waiting[chosen.index]
+				party.Team = chosen.team
+				group = append(group, party)
 			}
 			if group != nil {
 				groups = append(groups, group)
@@ -81,11 +95,11 @@ func ByRating[T any](rating func(ticket T) int, r RatingRule) Rule[T] {
 
 // rated is a party in a list that is sorted by rating.
 type rated struct {
-	index, size   int
-	rating        float64
-	waited        time.Duration
-	lower, higher *rated
-	taken         bool
+	index, size, team int
+	rating            float64
+	waited            time.Duration
+	lower, higher     *rated
+	taken             bool
 }
 
 // linkByRating returns the parties in their given order, each linked to its neighbors by rating.
@@ -142,21 +156,35 @@ func (p *rated) distance(other *rated) float64 {
 	return math.Abs(p.rating - other.rating)
 }
 
+// candidates yields the nearest parties within the spread of first.
+func (r RatingRule) candidates(first *rated) iter.Seq[*rated] {
+	return func(yield func(*rated) bool) {
+		spread := min(r.Spread+r.WidenPerSecond*first.waited.Seconds(), r.MaxSpread)
+		left := candidatesPerSeat * r.Size
+		for other := range first.neighbors {
+			if left == 0 || first.distance(other) > spread || !yield(other) {
+				return
+			}
+			left--
+		}
+	}
+}
+
 // choose returns the group of first, or nil. Parties differ in size, so this is a subset sum:
 // last[n] is the party that completes the nearest group of n players.
 func (r RatingRule) choose(first *rated, last []*rated) (group []*rated) {
+	if r.Teams > 1 {
+		return r.chooseTeams(first)
+	}
 	if first.size > r.Size {
 		return nil
 	}
 	clear(last)
 	last[first.size] = first
-	spread := min(r.Spread+r.WidenPerSecond*first.waited.Seconds(), r.MaxSpread)
-	candidates := candidatesPerSeat * r.Size
-	for other := range first.neighbors {
-		if last[r.Size] != nil || candidates == 0 || first.distance(other) > spread {
+	for other := range r.candidates(first) {
+		if last[r.Size] != nil {
 			break
 		}
-		candidates--
 		for n := r.Size; n > other.size; n-- {
 			if last[n] == nil && last[n-other.size] != nil {
 				last[n] = other
@@ -169,6 +197,9 @@ func (r RatingRule) choose(first *rated, last []*rated) (group []*rated) {
 	}
 	fewerSuffice := size >= r.MinSize && first.waited >= r.FewerAfter
 	if size < r.Size && !fewerSuffice {
+		return nil
+	}
+	if r.NeedOpponent && size == first.size {
 		return nil
 	}
 	for ; size > 0; size -= last[size].size {

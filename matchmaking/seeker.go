@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 	"time"
-	"unicode/utf8"
 
 	"github.com/troupe-go/troupe"
 )
@@ -60,7 +59,7 @@ type Seeker[T any] struct {
 	timer troupe.Timer
 	// The queue listedIn may have the ticket listedID. State can change without the Seeker, by Doc.Delete.
 	listedIn, listedID string
-	aborts             int       // the aborted offers of this search
+	aborts             int       // the aborted offers since the last seat; a new search does not escape the pause
 	pausedUntil        time.Time // after repeated aborts
 	reportedSeat       string    // the match of the last seat that refuseSeated has logged
 }
@@ -119,9 +118,8 @@ func (s *Seeker[T]) Search(ctx context.Context, queue string, ticket T, party ..
 }
 
 func (s *Seeker[T]) newSearch(queue string, ticket T, party []troupe.Ref) (State, error) {
-	validName := queue != "" && len(queue) <= maxQueueBytes && utf8.ValidString(queue)
-	if !validName {
-		return State{}, fmt.Errorf("%w: the queue name %.40q must have 1 to %d bytes of UTF-8", troupe.ErrBadArguments, queue, maxQueueBytes)
+	if err := checkQueueName(queue); err != nil {
+		return State{}, err
 	}
 	data, err := encodeTicket(ticket)
 	if err != nil {
@@ -130,6 +128,9 @@ func (s *Seeker[T]) newSearch(queue string, ticket T, party []troupe.Ref) (State
 	members, err := s.members(party)
 	if err != nil {
 		return State{}, err
+	}
+	if limit := s.cfg.LimitsOf(queue).MaxParty; len(members) > limit {
+		return State{}, fmt.Errorf("%w: the party exceeds Limits.MaxParty of the queue %q, which is %d", troupe.ErrBadArguments, queue, limit)
 	}
 	now := time.Now()
 	return State{Queue: queue, Since: now, TicketID: rand.Text(), Ticket: data, Party: members, Expires: now.Add(s.cfg.Expiry)}, nil
@@ -218,6 +219,7 @@ func (s *Seeker[T]) Leave(ctx context.Context, match string) error {
 	// A short game can end before the player is notified of its seat.
 	seated := s.state.Match == match || s.state.Offer == match
 	if seated && match != "" {
+		s.aborts = 0
 		s.set(State{})
 	}
 	return s.opts.Save(ctx)
@@ -242,11 +244,12 @@ func (s *Seeker[T]) Handle(ctx context.Context, e Event) error {
 		s.state.Offer = e.Match
 	case eventSeated:
 		if offered {
+			s.aborts = 0
 			s.set(State{Queue: s.state.Queue, Since: s.state.Since, Match: e.Match, Seat: e.Seat, Seated: time.Now()})
 		}
 	case eventAborted:
 		if offered {
-			s.requeue()
+			s.requeue(e.Seat == seatRefused)
 		}
 	case eventPartyBroken:
 		if queued {
@@ -259,24 +262,9 @@ func (s *Seeker[T]) Handle(ctx context.Context, e Event) error {
 	return s.opts.Save(ctx)
 }
 
-// requeue continues the search after an aborted offer. The rule may propose the same group at once,
-// and each attempt writes to the database, so repeated aborts cause a growing pause.
-func (s *Seeker[T]) requeue() {
-	if s.state.Canceled {
-		s.set(State{})
-		return
-	}
-	s.state.Offer, s.state.TicketID = "", rand.Text()
-	s.aborts++
-	pause := time.Duration(s.aborts-abortsWithoutPause) * heartbeat
-	s.pausedUntil = time.Now().Add(min(pause, s.cfg.Expiry/4)) // a longer pause could expire the party
-	s.beat()
-}
-
 // set begins or ends a search or a seat.
 func (s *Seeker[T]) set(next State) {
 	*s.state = next
-	s.aborts, s.pausedUntil = 0, time.Time{}
 	s.beat()
 	if s.opts.Changed != nil {
 		s.opts.Changed()
@@ -297,6 +285,11 @@ func (s *Seeker[T]) beat() {
 	// A present player is overdue after a long offer, or after its node has paused for a database outage.
 	if !present && s.overdue(now) {
 		s.set(State{Expired: true})
+		return
+	}
+	if s.timedOut(now) {
+		s.cfg.stats.countTimeout(s.state.Queue)
+		s.set(State{Expired: true, TimedOut: true})
 		return
 	}
 	if present && s.state.Expires.Sub(now) < s.cfg.Expiry {
@@ -321,6 +314,12 @@ func (s *Seeker[T]) scheduleBeat() {
 // overdue reports whether a search without an offer has passed State.Expires.
 func (s *Seeker[T]) overdue(now time.Time) bool {
 	return s.state.Waiting() && s.state.Offer == "" && now.After(s.state.Expires)
+}
+
+// timedOut reports whether a search without an offer has reached Limits.MaxWait.
+func (s *Seeker[T]) timedOut(now time.Time) bool {
+	limit := s.cfg.LimitsOf(s.state.Queue).MaxWait
+	return limit > 0 && s.state.Offer == "" && now.Sub(s.state.Since) >= limit
 }
 
 func (s *Seeker[T]) list() {

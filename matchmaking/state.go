@@ -17,10 +17,11 @@ type State struct {
 	Match string
 	// Seat is the player's index in Match.Players.
 	Seat int32
-	// Expired reports that the last search has ended because the player, or a member of its party, was absent.
+	// Expired reports that the last search has ended without a match or a Cancel. Unless TimedOut or
+	// Refused is set too, the player or a member of its party was absent.
 	Expired bool
 
-	// The remaining fields are exported only to be stored.
+	// The fields from TicketID to Seated are exported only to be stored.
 
 	// TicketID changes when the player returns to the queue, which invalidates earlier proposals.
 	TicketID string
@@ -36,6 +37,11 @@ type State struct {
 	Canceled bool
 	// Seated is when the player got its seat.
 	Seated time.Time `orm:"omitzero"`
+
+	// TimedOut reports that the last search has reached Limits.MaxWait.
+	TimedOut bool `orm:"omitzero"`
+	// Refused reports that the last search has ended because an AbortError named the player or a member of its party.
+	Refused bool `orm:"omitzero"`
 }
 
 // Waiting reports whether the player has a search whose result is still open.

@@ -84,6 +84,7 @@ type setup struct {
 	cluster troupetest.Config
 	rule    matchmaking.Rule[ticket] // defaults to pairs with equal ratings
 	maxSeat time.Duration
+	limits  matchmaking.Limits // of the queue "duel"
 	// begin runs before a match counts as begun.
 	begin func(ctx context.Context, m match) error
 	// save runs before each write of the database, with the keys of its documents.
@@ -136,7 +137,10 @@ func startWorld(t *testing.T, s setup) *world {
 	s.cluster.Server = func(int) server.Config {
 		return server.Config{
 			Kinds: []troupe.Kind{troupe.Virtual[hero]("hero")}, Documents: []*orm.Type{orm.Document[heroData]("hero")},
-			Parts: []server.Part{matchmaking.Part(matchmaking.Config[ticket]{Rule: s.rule, Begin: begin, MaxParty: 3, Expiry: expiry, MaxSeat: s.maxSeat})},
+			Parts: []server.Part{matchmaking.Part(matchmaking.Config[ticket]{
+				Rule: s.rule, Begin: begin, MaxParty: 3, Expiry: expiry, MaxSeat: s.maxSeat,
+				Limits: func(queue string) matchmaking.Limits { return map[string]matchmaking.Limits{"duel": s.limits}[queue] },
+			})},
 		}
 	}
 	w.Cluster = troupetest.Start(t, s.cluster)
