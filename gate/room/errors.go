@@ -24,7 +24,7 @@ var (
 	ErrFull = &troupe.UserError{Code: 1_001_006, Text: "no place is free"}
 	// ErrPartyNotReady means that a member of the party is absent, searching or playing.
 	ErrPartyNotReady = &troupe.UserError{Code: 1_001_007, Text: "a member of the party is not ready"}
-	// ErrPartyTooLarge means that the party exceeds matchmaking.Config.MaxParty.
+	// ErrPartyTooLarge means that the party exceeds the MaxParty of matchmaking.Config, or of its queue.
 	ErrPartyTooLarge = &troupe.UserError{Code: 1_001_008, Text: "the party is too large to search together"}
 	// ErrNotLeader means that only the leader of the party may do that.
 	ErrNotLeader = &troupe.UserError{Code: 1_001_009, Text: "you are not the leader of the party"}

@@ -71,7 +71,7 @@ func (s *service) addKind(kind troupe.KindInfo, e embedded) error {
 	}
 	want, tag := reflect.TypeFor[State](), "owner"
 	if e.isRoom {
-		s.rooms[kind.Name] = true
+		s.rooms[kind.Name], s.stats[kind.Name] = true, &stats{}
 		want, tag = reflect.TypeFor[Info](), "all"
 	}
 	field, found := fieldOfType(e.data, want)

@@ -23,7 +23,7 @@ func Begin[T any](kind string) func(ctx context.Context, node *troupe.Node, matc
 		m := message{Op: opOpen, Mode: match.Queue, Matched: true}
 		for i, party := range match.Parties {
 			for _, player := range party.Players {
-				m.Entries = append(m.Entries, entry{Player: player.Ref, Party: i})
+				m.Entries = append(m.Entries, entry{Player: player.Ref, Party: i, Team: party.Team})
 			}
 		}
 		room := troupe.Name(kind, match.ID)
@@ -34,7 +34,11 @@ func Begin[T any](kind string) func(ctx context.Context, node *troupe.Node, matc
 		}
 		reply, err := call(ctx, node, room, m)
 		if err == nil && reply.Refusal != nil {
-			return fmt.Errorf("%w: %w", matchmaking.ErrAbort, reply.Refusal)
+			var abort error = &matchmaking.AbortError{Players: reply.Players}
+			if len(reply.Players) == 0 {
+				abort = matchmaking.ErrAbort
+			}
+			return fmt.Errorf("%w: %w", abort, reply.Refusal)
 		}
 		return err
 	}

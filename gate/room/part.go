@@ -37,6 +37,7 @@ func Part(cfg Config) server.Part {
 	cfg.PartyGrace = cmp.Or(cfg.PartyGrace, 30*time.Minute)
 	return server.Part{
 		Name:      "room",
+		Before:    []string{"metrics"},
 		Kinds:     []troupe.Kind{troupe.Virtual[party](partyKind), troupe.Singleton[watchdog](watchdogKind)},
 		Documents: []*orm.Type{orm.Document[record]("troupe_room", orm.ShortLived()), orm.Document[availability]("troupe_room_outages")},
 		Setup: func(ctx context.Context, s *server.Server) error {
@@ -46,6 +47,7 @@ func Part(cfg Config) server.Part {
 			}
 			svc := newService(cfg, s.DB())
 			troupe.Provide(s.Node(), svc)
+			s.Share(svc)
 			err = svc.addKinds(s.Node().Kinds())
 			if err != nil {
 				return err
@@ -71,13 +73,14 @@ type service struct {
 	db     *orm.DB
 	fields map[reflect.Type][]int // the index of the State or Info in each type of document
 	rooms  map[string]bool        // the kinds that embed Room
+	stats  map[string]*stats      // by those kinds
 	panics panicCounts
 	// misconfigured is when reportConfig has last logged, in Unix seconds.
 	misconfigured atomic.Int64
 }
 
 func newService(cfg Config, db *orm.DB) *service {
-	return &service{cfg: cfg, db: db, fields: map[reflect.Type][]int{}, rooms: map[string]bool{}}
+	return &service{cfg: cfg, db: db, fields: map[reflect.Type][]int{}, rooms: map[string]bool{}, stats: map[string]*stats{}}
 }
 
 // reportConfig returns err. It logs a mistake in the game's setup once a minute, because a client

@@ -31,7 +31,7 @@ func (p *Player[D, T, R]) Search(ctx context.Context, queue string) error {
 		err = fmt.Errorf("%w: Search needs matchmaking.Part with a %T in server.Config.Parts", troupe.ErrBadConfig, matchmaking.Config[T]{})
 		return p.service.reportConfig(p.Logger(), err)
 	}
-	members, err := p.askParty(ctx, message{Op: opSearch, Queue: queue, MaxParty: p.queues.MaxParty})
+	members, err := p.askParty(ctx, message{Op: opSearch, Queue: queue, MaxParty: p.queues.LimitsOf(queue).MaxParty})
 	if errors.Is(err, ErrPartyTooLarge) && p.queues.MaxParty == 1 {
 		_ = p.service.reportConfig(p.Logger(), errNoPartySearch) // the client gets ErrPartyTooLarge
 	}

@@ -118,6 +118,7 @@ type message struct {
 type entry struct {
 	Player troupe.Ref
 	Party  int
+	Team   int `json:",omitzero"`
 	Pass   int64
 	Name   string
 	Ticket json.RawMessage `json:",omitzero"`

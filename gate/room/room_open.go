@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -38,6 +39,7 @@ func (r *Room[S, T, R]) open(ctx context.Context, m message) (*message, error) {
 	if isRefusedDocument(err) {
 		return r.refuse(ctx, m, err)
 	}
+	r.service.stats[r.Ref().Kind].opened.Add(1)
 	err = errors.Join(err, r.run()) // after a failed save, the write continues
 	if err != nil {
 		return nil, err
@@ -79,7 +81,7 @@ func (r *Room[S, T, R]) begin(ctx context.Context, m message) error {
 	d := record{Due: now.Add(lease), Opened: now, Mode: m.Mode, Remember: m.Remember}
 	o := Opening[T]{Mode: m.Mode, Matched: m.Matched}
 	for _, e := range m.Entries {
-		entrant := Entrant[T]{Player: e.Player, Name: e.Name, Party: e.Party}
+		entrant := Entrant[T]{Player: e.Player, Name: e.Name, Party: e.Party, Team: e.Team}
 		err := json.Unmarshal(e.Ticket, &entrant.Ticket)
 		if err != nil {
 			return fmt.Errorf("the ticket of %v: %w", e.Player, err)
@@ -107,16 +109,23 @@ func (r *Room[S, T, R]) refuse(ctx context.Context, m message, cause error) (*me
 			send(r, e.Player, message{Op: opUnknown, From: r.Ref(), Pass: e.Pass, Attempt: m.Attempt})
 		}
 	}
+	r.service.stats[r.Ref().Kind].refused.Add(1)
+	reply := &message{Refusal: ErrNotOpened}
+	var named *matchmaking.AbortError
+	if errors.As(cause, &named) {
+		reply.Players = named.Players
+	}
 	var coded troupe.Coder
 	if errors.As(cause, &coded) && coded.ErrorCode() != 0 {
-		return &message{Refusal: &troupe.UserError{Code: coded.ErrorCode(), Text: fmt.Sprint(coded)}}, err
+		reply.Refusal = &troupe.UserError{Code: coded.ErrorCode(), Text: fmt.Sprint(coded)}
+		return reply, err
 	}
 	if errors.Is(cause, troupe.ErrPanic) || isRefusedDocument(cause) {
 		r.Logger().Error("room: not opened", "error", cause)
 	} else {
 		r.Logger().Warn("room: not opened", "error", cause)
 	}
-	return &message{Refusal: ErrNotOpened}, err
+	return reply, err
 }
 
 // isRefusedDocument reports whether a save would fail again with the same state.

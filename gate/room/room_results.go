@@ -30,6 +30,7 @@ func (r *Room[S, T, R]) finish() {
 		return
 	}
 	d.Finished = true
+	r.service.stats[r.Ref().Kind].countEnd(d.Aborted)
 	r.ticker.Stop()
 	switch {
 	case r.rules.Finish == nil:

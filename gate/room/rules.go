@@ -34,6 +34,7 @@ const (
 type Rules[T, R any] struct {
 	// Open sets up the state of a new room, once. If it returns an error, the room does not open,
 	// and the players are free again. A UserError reaches the caller that has asked for the room.
+	// In a match, a *matchmaking.AbortError ends the searches of the players that it names.
 	Open func(ctx context.Context, o Opening[T]) error
 	// Result returns what a player gets. It is called when the player is Gone, or else after the
 	// room has ended. The value is stored as JSON until the player has applied it.
@@ -82,6 +83,8 @@ type Entrant[T any] struct {
 	Ticket T
 	// Party is the index of the player's party in a match, counted from 0. It is 0 in other rooms.
 	Party int
+	// Team is the team that the rule of a match has chosen, counted from 0. It is 0 in other rooms.
+	Team int
 }
 
 // Info is what clients know about a room, in addition to the game's own state. If that state has

@@ -21,7 +21,8 @@ const (
 type State struct {
 	// Searching reports that the player waits for a match.
 	Searching bool
-	// Expired reports that the last search has ended because the player, or a member of its party, was absent.
+	// Expired reports that the last search has ended without a match: a member of the party was
+	// absent or refused, or the search has reached its time limit.
 	Expired bool
 	// Kind and Room are the kind and the key of the room that the client receives, or empty. They stay
 	// set after the result, until the player leaves or searches, or the room is deleted.

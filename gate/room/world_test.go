@@ -36,13 +36,23 @@ import (
 const partyGrace = 5 * time.Minute
 
 // assembly has the queues "table" for two players, and "race" for three. The queue "misspelled" has no kind of room.
+// The queue "relay" has races of two teams with one player each.
 func assembly(int) server.Config {
 	rule := func(queue string, waiting []matchmaking.Party[cards.Ticket]) [][]matchmaking.Party[cards.Ticket] {
+		if queue == "relay" {
+			return matchmaking.ByRating[cards.Ticket](nil, matchmaking.RatingRule{Size: 2, Teams: 2})(queue, waiting)
+		}
 		size := map[string]int{"table": 2, "race": 3, "misspelled": 1}[queue]
 		return matchmaking.ByRating[cards.Ticket](nil, matchmaking.RatingRule{Size: size})(queue, waiting)
 	}
 	begin := func(ctx context.Context, node *troupe.Node, match matchmaking.Match[cards.Ticket]) error {
+		if match.Queue == "relay" {
+			return room.Begin[cards.Ticket]("race")(ctx, node, match)
+		}
 		return room.Begin[cards.Ticket](match.Queue)(ctx, node, match)
+	}
+	limits := func(queue string) matchmaking.Limits {
+		return map[string]matchmaking.Limits{"relay": {MaxParty: 1}}[queue]
 	}
 	return server.Config{
 		Kinds: []troupe.Kind{troupe.Virtual[cards.Player]("player"), troupe.Virtual[cards.Table]("table"), troupe.Virtual[cards.Race]("race")},
@@ -52,7 +62,7 @@ func assembly(int) server.Config {
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{Authenticate: noLogin}),
 			room.Part(room.Config{MaxParty: 3, PartyGrace: partyGrace}),
-			matchmaking.Part(matchmaking.Config[cards.Ticket]{Rule: rule, Begin: begin, MaxParty: 2}),
+			matchmaking.Part(matchmaking.Config[cards.Ticket]{Rule: rule, Begin: begin, MaxParty: 2, Limits: limits}),
 		},
 	}
 }

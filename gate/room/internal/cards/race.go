@@ -9,6 +9,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/matchmaking"
 )
 
 // RaceTicks is the length of a race, at 10 ticks a second.
@@ -87,10 +88,23 @@ func (r *Race) panicIn(rule string) {
 	}
 }
 
+// A race in the mode "relay" refuses the players with these IDs. It names only the first.
+const (
+	Disqualified = 13
+	Unlucky      = 14
+)
+
 func (r *Race) open(_ context.Context, o room.Opening[Ticket]) error {
 	d := &r.Doc.Data
 	for seat, entrant := range o.Players {
-		d.Cars = append(d.Cars, &Car{Seat: room.Seat(seat)})
+		switch {
+		case o.Mode != "relay":
+		case entrant.Player.ID == Disqualified:
+			return &matchmaking.AbortError{Players: []troupe.Ref{entrant.Player}}
+		case entrant.Player.ID == Unlucky:
+			return ErrRefused
+		}
+		d.Cars = append(d.Cars, &Car{Seat: room.Seat(seat), X: float32(entrant.Team)})
 		d.Levels, d.Parties = append(d.Levels, entrant.Ticket.Level), append(d.Parties, int32(entrant.Party))
 	}
 	r.panicIn("open")

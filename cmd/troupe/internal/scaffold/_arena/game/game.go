@@ -4,7 +4,6 @@
 package game
 
 import (
-	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -38,12 +37,9 @@ func Matchmaker() server.Part {
 	byRating := matchmaking.ByRating(func(t Ticket) int { return int(t.Rating) }, matchmaking.RatingRule{
 		Size: maxPlayers, MinSize: 2, FewerAfter: 2 * time.Second, // wait longer when your game has many players
 		Spread: 100, WidenPerSecond: 50,
+		NeedOpponent: true, // a party does not play a ranked match against itself
 	})
-	type group = []matchmaking.Party[Ticket]
-	rule := func(queue string, waiting group) []group {
-		return slices.DeleteFunc(byRating(queue, waiting), func(g group) bool { return len(g) == 1 }) // a party needs opponents
-	}
-	return matchmaking.Part(matchmaking.Config[Ticket]{Rule: rule, MaxParty: 2, Begin: room.Begin[Ticket](arenaKind)})
+	return matchmaking.Part(matchmaking.Config[Ticket]{Rule: byRating, MaxParty: 2, Begin: room.Begin[Ticket](arenaKind)})
 }
 
 // Leaderboards has the weekly board, which is reset on Monday at 00:00 UTC.

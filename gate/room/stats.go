@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: MIT
+
+package room
+
+import "sync/atomic"
+
+// stats count the rooms of one kind on one node, since its start.
+type stats struct{ opened, refused, completed, aborted atomic.Int64 }
+
+func (s *stats) countEnd(aborted bool) {
+	if aborted {
+		s.aborted.Add(1)
+	} else {
+		s.completed.Add(1)
+	}
+}
+
+// RoomStats is for package observe/prom, which finds the service with server.Shared.
+func (s *service) RoomStats(visit func(kind string, opened, refused, completed, aborted int64)) {
+	for kind, n := range s.stats {
+		visit(kind, n.opened.Load(), n.refused.Load(), n.completed.Load(), n.aborted.Load())
+	}
+}
