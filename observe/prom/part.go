@@ -16,8 +16,8 @@ import (
 var errMetricsSet = errors.New("Config.Node.Metrics or Config.DB.Metrics is already set; remove it, or this part")
 
 // Part returns the server part "metrics", which serves /metrics on the admin address. It exports
-// the node, the database, the parts "gate", "queue" and "jobs", the Go runtime, the process, and the
-// game's own collectors. The part shares its *prometheus.Registry; see server.Shared.
+// the node, the database, the parts "gate", "queue", "jobs", "leaderboard", "matchmaking" and "room",
+// the Go runtime, the process, and the game's own collectors. The part shares its *prometheus.Registry; see server.Shared.
 func Part(o Options, own ...prometheus.Collector) server.Part {
 	registry, node := prometheus.NewRegistry(), New(o)
 	register := func(all ...prometheus.Collector) (err error) {
@@ -65,6 +65,12 @@ func Part(o Options, own ...prometheus.Collector) server.Part {
 			}
 			if source, ok := server.Shared[boardSource](s); ok {
 				all = append(all, newBoards(s.Node(), source))
+			}
+			if source, ok := server.Shared[matchSource](s); ok {
+				all = append(all, newMatches(s.Node(), source))
+			}
+			if source, ok := server.Shared[roomSource](s); ok {
+				all = append(all, newRooms(s.Node(), source))
 			}
 			if source, ok := server.Shared[JobSource](s); ok {
 				all = append(all, Jobs(s.Node(), source))
