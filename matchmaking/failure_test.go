@@ -53,7 +53,7 @@ func TestRepeatedAbortsSlowDown(t *testing.T) {
 	run(t, setup{begin: begin}, func(t *testing.T, w *world) {
 		require.NoError(t, w.search(1, ticket{}, 2))
 		require.NoError(t, w.search(2, ticket{}, 1))
-		time.Sleep(time.Minute)
+		time.Sleep(time.Minute + time.Millisecond) // not at the instant of a round
 		require.Less(t, calls.Load(), int32(20))
 		fixed.Store(true)
 		time.Sleep(expiry / 2)
