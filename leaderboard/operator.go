@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
@@ -120,10 +121,18 @@ func relabelEntry(ctx context.Context, from troupe.Caller, t target) (string, er
 	return fmt.Sprintf("Changed the label of %v on %s.", t.player, t.Board), nil
 }
 
+// isUnused reports whether a board of a family reads like one that does not exist, as after a typo in its key.
+func isUnused(current Ranking) bool {
+	return current.Total == 0 && current.Season.Number == 1 && strings.Contains(string(current.Season.Board), familyMark)
+}
+
 func endSeasonNow(ctx context.Context, from troupe.Caller, t target) (string, error) {
 	current, err := t.Board.Top(ctx, from, 0)
 	if err != nil {
 		return "", err
+	}
+	if isUnused(current) {
+		return "", fmt.Errorf("nothing was changed: %s has no entries; check its name", t.Board)
 	}
 	if t.Number == 0 {
 		t.Number = current.Season.Number
@@ -139,9 +148,13 @@ func endSeasonNow(ctx context.Context, from troupe.Caller, t target) (string, er
 }
 
 func deleteWholeBoard(ctx context.Context, from troupe.Caller, t target) (string, error) {
+	current, readErr := t.Board.Top(ctx, from, 0) // a board that cannot be read can still be deleted
 	err := t.Board.Delete(ctx, from)
 	if err != nil {
 		return "", err
+	}
+	if readErr == nil && isUnused(current) {
+		return fmt.Sprintf("No entry was deleted: %s had none.", t.Board), nil
 	}
 	return fmt.Sprintf("Deleted all seasons of %s.", t.Board), nil
 }

@@ -136,6 +136,21 @@ func TestOperatorChangesBoard(t *testing.T) {
 	require.Contains(t, o.command(admin.Operate, "label", "board", "0", "player/1", "x"), "has no entry")
 	require.Contains(t, o.command(admin.Operate, "end", "board", "-1"), "the season must be")
 	require.Contains(t, o.command(admin.Operate, "end", "board", "99"), "not found")
+	require.Contains(t, o.command(admin.Operate, "end", string(levels.Board("typo")), "0"), "check its name")
+	require.Contains(t, o.command(admin.Operate, "delete", string(levels.Board("typo"))), "had none")
+}
+
+// TestRemoveOnServerWithoutPage: a server of 3cb83bd7 has only the route of all commands.
+func TestRemoveOnServerWithoutPage(t *testing.T) {
+	o := startOperated(t)
+	o.submit(board, 1, "")
+	mux := http.NewServeMux()
+	mux.Handle("/_commands/", o.Admin())
+	old := httptest.NewServer(mux)
+	defer old.Close()
+	o.url = old.URL
+	require.Contains(t, o.command(admin.Operate, "remove", "board", "0", "player/1"), "Removed the entry")
+	require.Contains(t, o.command(admin.Operate, "list"), "older version")
 }
 
 func TestGameKeepsItsOwnPage(t *testing.T) {
