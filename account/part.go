@@ -139,6 +139,7 @@ func (routePlanner) PlannedRoutes() []string {
 }
 
 func (a *Accounts) start(ctx context.Context, s *server.Server) error {
+	a.index.start(ctx, s)
 	if g, ok := server.Shared[*gate.Gate](s); ok {
 		handler := g.Guard(routes{a})
 		for _, pattern := range (routePlanner{}).PlannedRoutes() {
@@ -151,7 +152,6 @@ func (a *Accounts) start(ctx context.Context, s *server.Server) error {
 		}
 	}
 	a.watchForRestore(ctx)
-	s.Go(a.index.scanUntilStop)
 	if !isGatewayOnly(s) { // such a node may not call Erase
 		s.Go(a.sweepUntilStop)
 	}

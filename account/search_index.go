@@ -7,7 +7,7 @@
 //	1arkknight <id>    another place in a name
 //
 // The index is derived from the records, and a search checks each hit against its record. Its rows are
-// removed with their keys, so AC2 holds. A scan after each start repairs what older versions and crashes have left.
+// removed with their keys, so AC2 holds. A scan repairs what older versions and crashes have left; see search_runs.go.
 
 package account
 
@@ -31,6 +31,7 @@ import (
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/server"
 )
 
 const (
@@ -134,6 +135,11 @@ type searchIndex struct {
 	store orm.Store // nil if the store cannot remove rows; the index is then empty
 	// stale is set if a write has failed, and building while a scan adds or removes rows.
 	stale, building atomic.Bool
+	// repairing is set from a failed write until the end of its scan.
+	repairing atomic.Bool
+	// changes counts the changes of records that are under way.
+	changes atomic.Int64
+	run     atomic.Pointer[indexRun]
 }
 
 func (x *searchIndex) open(ctx context.Context, node *troupe.Node, db *orm.DB) error {
@@ -240,36 +246,57 @@ func (x *searchIndex) difference(ctx context.Context, wanted map[string]int64, a
 	return writes, err
 }
 
-// scanUntilStop repairs the whole index after a failed write, and whenever the members have changed. In the
-// second case only the youngest member scans, which after a rolling upgrade has outlived all older versions.
-func (x *searchIndex) scanUntilStop(ctx context.Context) error {
+// start must precede the first change of a record.
+func (x *searchIndex) start(ctx context.Context, s *server.Server) {
 	if x.store == nil {
-		return nil
+		return
 	}
-	var scanned []uint64
+	if err := x.beginRun(ctx); err != nil {
+		x.stale.Store(true) // the scan logs the cause if it lasts
+	}
+	s.OnStop(x.endRun)
+	s.Go(x.checkUntilStop)
+}
+
+// checkUntilStop repairs the whole index after a failed write, and checks it whenever the members have changed.
+// In the second case only the youngest member works, which after a rolling upgrade has outlived all older versions.
+func (x *searchIndex) checkUntilStop(ctx context.Context) error {
+	var checked []uint64
+	var wasYoungest bool
 	for wait := scanDelay; sleep(ctx, wait); wait = scanRetry {
-		members, youngest := x.members()
-		stale := x.stale.Swap(false)
-		if !stale && (!youngest || slices.Equal(members, scanned)) {
-			continue
+		members, own := x.members()
+		isYoungest := own == slices.Max(members)
+		if x.stale.Load() {
+			x.repairing.Store(true)
 		}
-		err := x.scan(ctx, stale)
-		if err != nil && ctx.Err() == nil {
+		stale := x.stale.Swap(false)
+		err := x.beginRun(ctx)
+		switch {
+		case err != nil:
+		case stale || isYoungest && !slices.Equal(members, checked):
+			err = x.check(ctx, stale)
+		case wasYoungest && !isYoungest:
+			err = x.noteOlder(ctx)
+		}
+		if ctx.Err() != nil {
+			break
+		}
+		if err != nil {
 			x.stale.Store(true)
 			x.node.Logger().Warn("account: failed to update the search index, will retry", "err", err)
 		}
-		scanned = members
+		x.repairing.Store(false)
+		checked, wasYoungest = members, isYoungest
 		if now, _ := x.members(); !slices.Equal(now, members) {
-			scanned = nil
+			checked = nil
 		}
 	}
 	return nil
 }
 
-// members returns the sorted node leases of the members after a 0, and whether this node has the last one.
-func (x *searchIndex) members() (sessions []uint64, youngest bool) {
+// members returns the sorted node leases of the members after a 0, and that of this node.
+func (x *searchIndex) members() (sessions []uint64, own uint64) {
 	sessions = []uint64{0}
-	var own uint64
 	for _, m := range x.node.Members() {
 		sessions = append(sessions, m.Session)
 		if m.Name == x.node.Name() {
@@ -277,24 +304,47 @@ func (x *searchIndex) members() (sessions []uint64, youngest bool) {
 		}
 	}
 	slices.Sort(sessions)
-	return sessions, own == slices.Max(sessions)
+	return sessions, own
+}
+
+// check scans if it is forced, or if the index may be incomplete.
+func (x *searchIndex) check(ctx context.Context, forced bool) error {
+	state, err := x.readState(ctx)
+	if err != nil {
+		return err
+	}
+	if state.isComplete && !forced {
+		return x.writeState(ctx, nil, state.ended)
+	}
+	if err := x.writeState(ctx, nil, []string{completeKey}); err != nil {
+		return err
+	}
+	hasEnded, err := x.scan(ctx, forced)
+	if !hasEnded {
+		return err
+	}
+	if state.hasOlder {
+		return x.writeState(ctx, nil, state.ended)
+	}
+	return x.writeState(ctx, []string{completeKey}, state.ended)
 }
 
 // scan works half of the time. Unless it is forced, it leaves the work to a node that joins.
-func (x *searchIndex) scan(ctx context.Context, forced bool) error {
+func (x *searchIndex) scan(ctx context.Context, forced bool) (hasEnded bool, err error) {
 	defer x.building.Store(false)
-	for after := int64(0); ; {
+	for after := stateAccount; ; {
 		began := time.Now()
 		page, cancel := context.WithTimeout(ctx, sweepTimeout)
 		last, changed, err := x.repair(page, after, scanPage)
 		cancel()
 		if err != nil {
-			return fmt.Errorf("table %s: %w", searchTable.Name, err)
+			return false, fmt.Errorf("table %s: %w", searchTable.Name, err)
 		}
 		x.building.Store(changed)
-		_, youngest := x.members()
-		if last == math.MaxInt64 || !forced && !youngest || !sleep(ctx, time.Since(began)+time.Millisecond) {
-			return nil
+		members, own := x.members()
+		isRelieved := !forced && own != slices.Max(members)
+		if last == math.MaxInt64 || isRelieved || !sleep(ctx, time.Since(began)+time.Millisecond) {
+			return last == math.MaxInt64, nil
 		}
 		after = last
 	}

@@ -6,6 +6,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -14,6 +16,8 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/account"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/server"
+	"github.com/troupe-go/troupe/troupetest"
 )
 
 var searchTable = &orm.Table{Name: "troupe_account_search", Columns: []orm.Column{{Name: "ix_account", Path: "account", Kind: orm.ColumnInt}}}
@@ -24,8 +28,15 @@ func (w *world) search(text string) (names []string) {
 	return names
 }
 
-func (w *world) searchKeys() (keys []string) {
-	rows, err := w.store.Find(w.t.Context(), searchTable, orm.Query{Limit: 10_000})
+// searchKeys returns the keys of the terms.
+func (w *world) searchKeys() []string { return w.indexKeys(orm.Gt) }
+
+// stateKeys returns the keys of the rows that say whether the index is complete.
+func (w *world) stateKeys() []string { return w.indexKeys(orm.Eq) }
+
+func (w *world) indexKeys(op orm.Op) (keys []string) {
+	where := []orm.Condition{{Column: "ix_account", Op: op, Value: int64(1)}}
+	rows, err := w.store.Find(w.t.Context(), searchTable, orm.Query{Where: where, Limit: 10_000})
 	require.NoError(w.t, err)
 	for _, row := range rows {
 		keys = append(keys, row.Key)
@@ -82,7 +93,7 @@ func TestScanRepairsSearchIndex(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		want := w.searchKeys()
 		damage := orm.Group{{Table: searchTable, Key: fmt.Sprint("0erased ", id), Data: []byte("{}"), Index: []any{id}, Mode: orm.Insert}}
-		for _, key := range want {
+		for _, key := range append(w.stateKeys(), want...) {
 			damage = append(damage, orm.Write{Table: searchTable, Key: key, Mode: orm.Remove})
 		}
 		_, err := w.store.Save(t.Context(), []orm.Group{damage})
@@ -100,6 +111,65 @@ func TestScanRepairsSearchIndex(t *testing.T) {
 		require.Len(t, w.search("ook"), 20)
 		require.NotContains(t, fmt.Sprint(w.Server(3).Admin().Findings()), "account-search")
 	})
+}
+
+func TestStartScansOnlyAfterGap(t *testing.T) {
+	const guests = 30
+	deploy := func(w *world) {
+		for node := range w.Size() {
+			w.Stop(node)
+			w.Restart(node)
+		}
+	}
+	crash := func(w *world) {
+		w.Crash(0)
+		w.Restart(0)
+	}
+	for name, c := range map[string]struct {
+		nodes int
+		event func(w *world)
+		scans bool
+	}{
+		"deploy":         {1, deploy, false},
+		"rolling deploy": {3, deploy, false},
+		"crash":          {1, crash, true},
+		"long pause": {1, func(w *world) {
+			w.Stop(0)
+			time.Sleep(3 * time.Minute)
+			w.Restart(0)
+		}, true},
+		"failed write": {1, func(w *world) {
+			id := w.must("guest", fields{}).Account.ID
+			w.store.indexDown.Store(true)
+			require.Equal(w.t, 200, w.admin("POST", "act", fields{"do": "repair", "id": id, "name": "jackdaw"}).Status)
+			w.store.indexDown.Store(false)
+			deploy(w)
+		}, true},
+		"older member": {3, func(w *world) {
+			w.Stop(2)
+			w.Restart(2)
+			keys := w.stateKeys()
+			first := keys[slices.IndexFunc(keys, func(key string) bool { return strings.HasPrefix(key, "2run") })]
+			_, err := w.store.Save(w.t.Context(), []orm.Group{{{Table: searchTable, Key: first, Mode: orm.Remove}}})
+			require.NoError(w.t, err)
+		}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			runCluster(t, troupetest.Config{Nodes: c.nodes, Disk: true}, account.Config{}, func(*server.Config) {}, func(t *testing.T, w *world) {
+				for range guests {
+					w.must("guest", fields{})
+				}
+				time.Sleep(5 * time.Second)
+				w.store.accountsFound.Store(0)
+				c.event(w)
+				time.Sleep(70 * time.Second)
+				require.Equal(t, c.scans, w.store.accountsFound.Load() >= guests, "%d accounts were read", w.store.accountsFound.Load())
+				if !c.scans {
+					require.Len(t, w.stateKeys(), 1+c.nodes, "the rows of stopped nodes are removed")
+				}
+			})
+		})
+	}
 }
 
 func TestRepairCanBeRepeated(t *testing.T) {

@@ -248,6 +248,8 @@ func (a *Accounts) update(ctx context.Context, id int64, edit func(r *record) er
 // change applies edit to the newest record, and stores the result. It calls edit again after a collision.
 func (a *Accounts) change(ctx context.Context, id int64, edit func(r *record) error) (*record, error) {
 	defer a.recent.drop(id) // AC3; also after an error, because the outcome can be unknown
+	a.index.changes.Add(1)
+	defer a.index.changes.Add(-1)
 	for attempt := range maxAttempts {
 		r, err := a.read(ctx, id)
 		if err != nil {

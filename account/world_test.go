@@ -56,13 +56,21 @@ type store struct {
 	_ private.Transparent
 	*ormtest.Memory
 	down atomic.Bool
+	// indexDown fails only the queries of the search index.
+	indexDown atomic.Bool
+	// accountsFound counts the records that queries have returned.
+	accountsFound atomic.Int64
 }
 
 func (s *store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
-	if s.down.Load() {
+	if s.down.Load() || s.indexDown.Load() && t.Name == searchTable.Name {
 		return nil, errors.New("the database is down")
 	}
-	return s.Memory.Find(ctx, t, q)
+	rows, err := s.Memory.Find(ctx, t, q)
+	if t.Name == "troupe_account" {
+		s.accountsFound.Add(int64(len(rows)))
+	}
+	return rows, err
 }
 
 // platform accepts the tickets "user:NAME".
@@ -82,13 +90,19 @@ func run(t *testing.T, nodes int, cfg account.Config, test func(t *testing.T, w 
 // runGame is run with changes to the game.
 func runGame(t *testing.T, nodes int, cfg account.Config, change func(*server.Config), test func(t *testing.T, w *world)) {
 	t.Helper()
+	runCluster(t, troupetest.Config{Nodes: nodes}, cfg, change, test)
+}
+
+// runCluster is runGame with the Nodes and the Disk of a cluster.
+func runCluster(t *testing.T, cluster troupetest.Config, cfg account.Config, change func(*server.Config), test func(t *testing.T, w *world)) {
+	t.Helper()
 	if cfg.Tickets == nil {
 		cfg.Tickets = map[string]account.TicketFunc{"steam": platform}
 	}
 	synctest.Test(t, func(t *testing.T) {
 		w := &world{t: t, store: &store{Memory: ormtest.NewMemory()}}
 		w.Cluster = gatetest.Start(t, troupetest.Config{
-			Nodes: nodes, Store: w.store, Logger: slog.New(slog.NewTextHandler(w, nil)),
+			Nodes: cluster.Nodes, Disk: cluster.Disk, Store: w.store, Logger: slog.New(slog.NewTextHandler(w, nil)),
 			Roles: func(node int) []string { return map[int][]string{3: {"gate"}}[node] },
 			Setup: func(_ int, n *troupe.Node) { troupe.Provide(n, &w.faults) },
 			Server: func(int) server.Config {
