@@ -71,7 +71,7 @@ func All(linked ...Library) []compare.Case {
 	} {
 		all = append(all, group...)
 	}
-	return append(all, slices.Concat(gameCases(), offerCases(), ownCases(), clusterCases(), timerCases(), codecCases(), liveCases(), ormCases(), mqCases(), standaloneCases(), idleCases(), gateCases(), accountCases(), matchmakingCases(), mmoCases(), mobileCases(), overloadCases(), scaleCases())...)
+	return append(all, slices.Concat(gameCases(), offerCases(), ownCases(), clusterCases(), timerCases(), codecCases(), liveCases(), ormCases(), mqCases(), standaloneCases(), idleCases(), yearCases(), gateCases(), accountCases(), matchmakingCases(), mmoCases(), mobileCases(), overloadCases(), scaleCases())...)
 }
 
 // Plain are the contenders that the main program links: ourselves, and what one

@@ -32,7 +32,8 @@ type database struct {
 }
 
 // startDatabase uses PostgreSQL's defaults, except that it allows more than Nakama's 100 connections.
-func startDatabase(ctx context.Context, processes *proctest.Group, port int) (*database, error) {
+// options are further arguments of the server.
+func startDatabase(ctx context.Context, processes *proctest.Group, port int, options []string) (*database, error) {
 	programs, err := findPostgres()
 	if err != nil {
 		return nil, err
@@ -53,7 +54,8 @@ func startDatabase(ctx context.Context, processes *proctest.Group, port int) (*d
 		return nil, err
 	}
 	db := &database{url: "postgres://postgres@" + proctest.Addr(port) + "/postgres?sslmode=disable", port: port}
-	db.process, err = processes.Start(command("postgres", "-h", "127.0.0.1", "-p", strconv.Itoa(port), "-k", "", "-c", "max_connections=200"), databaseLog)
+	args := append([]string{"-h", "127.0.0.1", "-p", strconv.Itoa(port), "-k", "", "-c", "max_connections=200"}, options...)
+	db.process, err = processes.Start(command("postgres", args...), databaseLog)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@
 
 // Game measures the cases game/*: one game on troupe, Nakama and Colyseus. Each sample starts
 // PostgreSQL and one server, plays as that server's clients, and checks all results.
+// It also measures the cases year/*.
 // With the arguments "serve" and a game, this program is troupe's server.
 package main
 
@@ -72,6 +73,9 @@ func main() {
 			compare.Must(err)
 			return func(int) { compare.Must(playInNewWorld(b, server, play)) }
 		}}}}}
+	}
+	if strings.HasPrefix(name, "year/") {
+		known = []compare.Case{yearCase(name, who)}
 	}
 	if err := compare.RunChild(os.Stdout, known, name, who, *n, *runs); err != nil {
 		fmt.Fprintln(os.Stderr, err)

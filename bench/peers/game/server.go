@@ -13,6 +13,7 @@ import (
 	"github.com/troupe-go/troupe/account"
 	"github.com/troupe-go/troupe/bench/peers/game/actors"
 	"github.com/troupe-go/troupe/bench/peers/game/arena"
+	"github.com/troupe-go/troupe/bench/peers/game/year"
 	"github.com/troupe-go/troupe/console"
 	"github.com/troupe-go/troupe/gate"
 	rooms "github.com/troupe-go/troupe/gate/room"
@@ -24,10 +25,11 @@ import (
 
 //go:generate ../../../bin/troupe gen -go bots/game.go ./actors
 //go:generate ../../../bin/troupe gen -go arena/bots/game.go ./arena
+//go:generate ../../../bin/troupe gen -go year/bots/game.go ./year
 
 // games has the assemblies of troupe's server, by the name of their package. They must not set an
 // option that `troupe new` leaves at its default.
-var games = map[string]func() server.Config{"actors": actorsGame, "arena": arenaGame}
+var games = map[string]func() server.Config{"actors": actorsGame, "arena": arenaGame, "year": year.Game}
 
 // serve is troupe's server. It adds the parts of `troupe new` to a game.
 func serve(game server.Config) {

@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -19,7 +20,7 @@ import (
 
 const (
 	serverLog = "server"
-	// settleTime keeps the work after a start out of the results: troupe reads all accounts after 2 s.
+	// settleTime keeps the work after a start out of the results: troupe checks its search index after 2 s.
 	settleTime = 2300 * time.Millisecond
 	// smokePlayers is the SmokeN of the cases. A smoke run is ten times shorter, at a tenth of the rates.
 	smokePlayers = 20
@@ -33,12 +34,13 @@ type world struct {
 	processes *proctest.Group
 	db        *database
 	started   time.Time // of the server
+	dataDir   string    // the server's working directory, below that of the processes
 
 	guests        []*guest
 	ledgerEntries atomic.Int64 // that the acknowledged calls must have written
 }
 
-func playInNewWorld(b *compare.B, server contender, play scenario) (err error) {
+func playInNewWorld(b *compare.B, server contender, play scenario, databaseOptions ...string) (err error) {
 	ctx, stop := signal.NotifyContext(b.Context, os.Interrupt)
 	defer stop()
 	dir, err := os.MkdirTemp("", "bench-game")
@@ -53,7 +55,7 @@ func playInNewWorld(b *compare.B, server contender, play scenario) (err error) {
 	if err != nil {
 		return err
 	}
-	w.db, err = startDatabase(ctx, w.processes, port)
+	w.db, err = startDatabase(ctx, w.processes, port, databaseOptions)
 	if err != nil {
 		return err
 	}
@@ -74,7 +76,10 @@ func playInNewWorld(b *compare.B, server contender, play scenario) (err error) {
 
 func (w *world) startServer(ctx context.Context) error {
 	cmd := w.server.command(w.site)
-	cmd.Dir = w.processes.Dir
+	cmd.Dir = filepath.Join(w.processes.Dir, w.dataDir)
+	if err := os.MkdirAll(cmd.Dir, 0o700); err != nil {
+		return err
+	}
 	_, err := w.processes.Start(cmd, serverLog)
 	if err != nil {
 		return err
