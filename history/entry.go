@@ -122,17 +122,30 @@ func parseLink(row orm.Row) (link journal.Link, err error) {
 
 // newest returns the last rows whose keys are prefix and a suffix that is less than before, in
 // descending order. It reads one range of the primary key.
-func (b *book) newest(ctx context.Context, table *orm.Table, prefix, before string, limit int) ([]orm.Row, error) {
-	rows, err := b.store.Find(ctx, table, orm.Query{Desc: true, After: &orm.Position{Key: prefix + before}, Limit: limit})
-	if err != nil {
-		return nil, fmt.Errorf("history: read %s: %w", table.Name, err)
+func (b *book) newest(ctx context.Context, table *orm.Table, prefix, before string, limit int) (found []orm.Row, err error) {
+	// A query has no lower bound, so it fills its limit with rows of other prefixes. Most prefixes have few rows.
+	const firstPage, growth = 8, 8
+	page := limit
+	if before == journal.End {
+		page = firstPage
 	}
-	for i := range rows {
-		if !strings.HasPrefix(rows[i].Key, prefix) {
-			return rows[:i], nil
+	for after := prefix + before; len(found) < limit; page *= growth {
+		q := orm.Query{Desc: true, After: &orm.Position{Key: after}, Limit: min(page, limit-len(found))}
+		rows, err := b.store.Find(ctx, table, q)
+		if err != nil {
+			return nil, fmt.Errorf("history: read %s: %w", table.Name, err)
+		}
+		for _, row := range rows {
+			if !strings.HasPrefix(row.Key, prefix) {
+				return found, nil
+			}
+			found, after = append(found, row), row.Key
+		}
+		if len(rows) < q.Limit {
+			break
 		}
 	}
-	return rows, nil
+	return found, nil
 }
 
 // row returns the row of a key. It has no data if there is none.
