@@ -31,12 +31,12 @@ type heirPlayer struct{ wiredPlayer }
 // pointingRoom refers to the Presence of another actor.
 type pointingRoom struct {
 	troupe.Actor
-	owner *Presence //nolint:unused // only its type matters
+	owner *Presence // only its type matters
 }
 
 type unwiredPlayer struct {
 	troupe.Actor
-	net connection //nolint:unused // only its type matters
+	net connection // only its type matters
 }
 
 type mistypedPlayer struct {
@@ -81,8 +81,10 @@ func TestUnwiredPresenceIsReportedOnce(t *testing.T) {
 		{kind: troupe.Virtual[wiredPlayer]("wired")},
 		{kind: troupe.Virtual[heirPlayer]("heir")},
 		{kind: troupe.Virtual[pointingRoom]("pointing")},
-		{troupe.Virtual[unwiredPlayer]("unwired"), slog.LevelError,
-			"func (p *unwiredPlayer) Session(_ context.Context, e gate.SessionEvent) error { return p.net.client.Handle(p, e) }"},
+		{
+			troupe.Virtual[unwiredPlayer]("unwired"), slog.LevelError,
+			"func (p *unwiredPlayer) Session(_ context.Context, e gate.SessionEvent) error { return p.net.client.Handle(p, e) }",
+		},
 		{troupe.Virtual[mistypedPlayer]("mistyped"), slog.LevelError, "change the handler to: func (p *mistypedPlayer) Session("},
 		{troupe.Virtual[outdatedPlayer]("outdated"), slog.LevelError, "the generated code lacks the method Session"},
 		{troupe.Virtual[deafPlayer]("deaf"), slog.LevelWarn, "p.Client.Handle(p, e)"},

@@ -128,7 +128,8 @@ func TestAtomicHandlerWithOptionsOfItsKind(t *testing.T) {
 
 func TestAtomicHandlerIsNotCalledBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := troupetest.Start(t, troupetest.Config{Nodes: 2,
+		c := troupetest.Start(t, troupetest.Config{
+			Nodes: 2,
 			Kinds: func(int) []troupe.Kind { return []troupe.Kind{troupe.Virtual[buyer]("buyer", troupe.Reentrant())} },
 			Setup: func(_ int, n *troupe.Node) {
 				db := provideDB(t, n, ormtest.NewMemory())

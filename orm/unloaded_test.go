@@ -16,14 +16,14 @@ import (
 )
 
 type pouch struct {
-	currency string //nolint:unused // it gives doc an offset
+	currency string // it gives doc an offset
 	doc      orm.Doc[player]
 }
 
 type embeddedPouch struct{ inherited orm.Doc[player] }
 
 type satchel struct {
-	size int //nolint:unused // it gives doc an offset
+	size int // it gives doc an offset
 	doc  orm.Doc[items]
 }
 

@@ -103,14 +103,15 @@ func TestPastStaysAreBounded(t *testing.T) {
 }
 
 type (
-	withState struct {
-		At State `live:"owner"`
-	}
 	untagged struct {
 		Room[struct{ Room Info }, int, int]
 	}
-	goodPlayer struct{ Player[withState, int, int] }
-	noState    struct {
+	goodPlayer struct {
+		Player[struct {
+			At State `live:"owner"`
+		}, int, int]
+	}
+	noState struct {
 		Player[struct{ Gold int }, int, int]
 	}
 	otherResult  struct{ Room[struct{}, int, string] }

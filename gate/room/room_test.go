@@ -82,7 +82,7 @@ func TestSpaceFollowsItsSlice(t *testing.T) {
 			assert.InDeltaMapValues(t, map[int32]float32{0: 0, 1: 10}, p.cars(), 1)
 		}
 
-		require.NoError(t, players[1].race.Ram(ctx, 0))
+		require.NoError(t, players[1].race.Bump(ctx, 0))
 		time.Sleep(time.Second)
 		for _, p := range append(players, spectator) {
 			assert.InDeltaMapValues(t, map[int32]float32{1: 20}, p.cars(), 1, "a removed player keeps watching")
@@ -188,7 +188,7 @@ func TestPanicOfCommandFailsOnlyThatCommand(t *testing.T) {
 		players := w.seat("race", "", 1, 2)
 		before := players[1].seesRace().Ticks
 		for range 20 {
-			require.Error(t, players[0].race.Ram(t.Context(), 99))
+			require.Error(t, players[0].race.Bump(t.Context(), 99))
 			time.Sleep(100 * time.Millisecond)
 		}
 		assert.InDelta(t, before+20, players[1].seesRace().Ticks, 1)

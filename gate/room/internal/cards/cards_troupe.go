@@ -875,17 +875,17 @@ func (r RaceRef) SendDrive(seat room2.Seat, speed float32) error {
 	return troupe.Post(r.Handle, &raceDrive, raceDriveArgs{Seat: seat, Speed: speed})
 }
 
-// Ram calls the handler Race.Ram and waits for its reply.
+// Bump calls the handler Race.Bump and waits for its reply.
 //
-// Ram removes a player. It panics for a seat that does not exist.
-func (r RaceRef) Ram(ctx context.Context, a0 room2.Seat, other room2.Seat) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &raceRam, raceRamArgs{A0: a0, Other: other})
+// Bump removes a player. It panics for a seat that does not exist.
+func (r RaceRef) Bump(ctx context.Context, a0 room2.Seat, other room2.Seat) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &raceBump, raceBumpArgs{A0: a0, Other: other})
 	return err
 }
 
-// SendRam sends a one-way message to Race.Ram without waiting.
-func (r RaceRef) SendRam(a0 room2.Seat, other room2.Seat) error {
-	return troupe.Post(r.Handle, &raceRam, raceRamArgs{A0: a0, Other: other})
+// SendBump sends a one-way message to Race.Bump without waiting.
+func (r RaceRef) SendBump(a0 room2.Seat, other room2.Seat) error {
+	return troupe.Post(r.Handle, &raceBump, raceBumpArgs{A0: a0, Other: other})
 }
 
 // Quit calls the handler Race.Quit and waits for its reply.
@@ -934,7 +934,7 @@ type raceHandlers interface {
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
 	Drive(ctx context.Context, seat room2.Seat, speed float32) error
-	Ram(ctx context.Context, a0 room2.Seat, other room2.Seat) error
+	Bump(ctx context.Context, a0 room2.Seat, other room2.Seat) error
 	Quit(ctx context.Context, a0 room2.Seat) error
 	Fail(ctx context.Context, seat room2.Seat) error
 	Load(ctx context.Context, a0 room2.Seat, bytes int32) error
@@ -944,7 +944,7 @@ type raceHandlers interface {
 var _ raceHandlers = (*Race)(nil)
 
 // raceMethods lists the handlers in order of their numbers.
-var raceMethods = []troupe.AnyMethod{&raceRoomCommand, &raceAbortRoom, &raceRoomMessage, &raceDrive, &raceRam, &raceQuit, &raceFail, &raceLoad}
+var raceMethods = []troupe.AnyMethod{&raceRoomCommand, &raceAbortRoom, &raceRoomMessage, &raceDrive, &raceBump, &raceQuit, &raceFail, &raceLoad}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Race) TroupeMethods() []troupe.AnyMethod { return raceMethods }
@@ -1059,30 +1059,30 @@ func raceInvokeDrive(ctx context.Context, self any, args *raceDriveArgs, _ *race
 	return err
 }
 
-type raceRamArgs struct {
+type raceBumpArgs struct {
 	A0    room2.Seat `troupe:"1"`
 	Other room2.Seat `troupe:"2"`
 }
 
-type raceRamReply struct {
+type raceBumpReply struct {
 }
 
-var raceRam = troupe.Method[raceRamArgs, raceRamReply]{
+var raceBump = troupe.Method[raceBumpArgs, raceBumpReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Ram",
+		Name:     "Bump",
 		Number:   5,
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0", "other"},
 	},
-	Invoke:      raceInvokeRam,
-	AppendArgs:  raceRamAppendArgs,
-	ParseArgs:   raceRamParseArgs,
-	AppendReply: raceRamAppendReply,
-	ParseReply:  raceRamParseReply,
+	Invoke:      raceInvokeBump,
+	AppendArgs:  raceBumpAppendArgs,
+	ParseArgs:   raceBumpParseArgs,
+	AppendReply: raceBumpAppendReply,
+	ParseReply:  raceBumpParseReply,
 }
 
-func raceInvokeRam(ctx context.Context, self any, args *raceRamArgs, _ *raceRamReply) (err error) {
-	err = self.(raceHandlers).Ram(ctx, args.A0, args.Other)
+func raceInvokeBump(ctx context.Context, self any, args *raceBumpArgs, _ *raceBumpReply) (err error) {
+	err = self.(raceHandlers).Bump(ctx, args.A0, args.Other)
 	return err
 }
 
@@ -1178,12 +1178,12 @@ func raceCommands(ctx context.Context, self any, seat room2.Seat, method int32, 
 		parsed.Seat = seat
 		return nil, raceInvokeDrive(ctx, self, &parsed, nil)
 	case 5:
-		var parsed raceRamArgs
-		if err := raceRamParseArgs(args, &parsed); err != nil {
-			return nil, fmt.Errorf("%w: Ram: %w", troupe.ErrBadArguments, err)
+		var parsed raceBumpArgs
+		if err := raceBumpParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Bump: %w", troupe.ErrBadArguments, err)
 		}
 		parsed.A0 = seat
-		return nil, raceInvokeRam(ctx, self, &parsed, nil)
+		return nil, raceInvokeBump(ctx, self, &parsed, nil)
 	case 6:
 		var parsed raceQuitArgs
 		if err := raceQuitParseArgs(args, &parsed); err != nil {
@@ -2654,7 +2654,7 @@ func raceDriveParseReply(b []byte, m *raceDriveReply) error {
 	return nil
 }
 
-func raceRamAppendArgs(b []byte, m *raceRamArgs) []byte {
+func raceBumpAppendArgs(b []byte, m *raceBumpArgs) []byte {
 	if m.A0 != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.A0))
 	}
@@ -2664,8 +2664,8 @@ func raceRamAppendArgs(b []byte, m *raceRamArgs) []byte {
 	return b
 }
 
-func raceRamParseArgs(b []byte, m *raceRamArgs) error {
-	*m = raceRamArgs{}
+func raceBumpParseArgs(b []byte, m *raceBumpArgs) error {
+	*m = raceBumpArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -2687,18 +2687,18 @@ func raceRamParseArgs(b []byte, m *raceRamArgs) error {
 			i = wire.SkipAt(b, i, tag, 2)
 		}
 		if i < 0 {
-			return wire.Refused("raceRamArgs 1:A0 2:Other", tag, i)
+			return wire.Refused("raceBumpArgs 1:A0 2:Other", tag, i)
 		}
 	}
 	return nil
 }
 
-func raceRamAppendReply(b []byte, _ *raceRamReply) []byte {
+func raceBumpAppendReply(b []byte, _ *raceBumpReply) []byte {
 	return b
 }
 
-func raceRamParseReply(b []byte, m *raceRamReply) error {
-	*m = raceRamReply{}
+func raceBumpParseReply(b []byte, m *raceBumpReply) error {
+	*m = raceBumpReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -2710,7 +2710,7 @@ func raceRamParseReply(b []byte, m *raceRamReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("raceRamReply", tag, i)
+			return wire.Refused("raceBumpReply", tag, i)
 		}
 	}
 	return nil

@@ -121,10 +121,10 @@ func (r *Race) Drive(_ context.Context, seat room.Seat, speed float32) error {
 	return nil
 }
 
-// Ram removes a player. It panics for a seat that does not exist.
+// Bump removes a player. It panics for a seat that does not exist.
 //
 //troupe:client
-func (r *Race) Ram(_ context.Context, _ room.Seat, other room.Seat) error {
+func (r *Race) Bump(_ context.Context, _ room.Seat, other room.Seat) error {
 	r.Doc.Data.Levels[other] = 0
 	r.RemovePlayer(other)
 	return nil

@@ -44,9 +44,20 @@ var (
 	whileSearching = []choice{{8, action.leave}, {30, func(action) {}}}
 	whilePlaying   = []choice{{22, action.move}, {22, action.step}, {6, action.leave}, {2, action.ram}, {2, action.abort}, {12, action.disturbRoom}}
 	always         = []choice{
-		{4, action.open}, {2, action.leave}, {1, action.search}, {1, action.move}, {1, action.leaveParty}, {2, action.removeFromParty},
-		{2, action.joinParty}, {4, action.login}, {4, action.tunnel}, {3, action.depart}, {6, action.disturbPlayer}, {3, action.disturbParty},
-		{2, action.failResults}, {2, action.erase},
+		{4, action.open},
+		{2, action.leave},
+		{1, action.search},
+		{1, action.move},
+		{1, action.leaveParty},
+		{2, action.removeFromParty},
+		{2, action.joinParty},
+		{4, action.login},
+		{4, action.tunnel},
+		{3, action.depart},
+		{6, action.disturbPlayer},
+		{3, action.disturbParty},
+		{2, action.failResults},
+		{2, action.erase},
 	}
 )
 
@@ -234,7 +245,7 @@ func (a action) step() {
 	}
 }
 
-func (a action) ram() { a.report("ram", bots.NewRaceClient(a.device.session).Ram(a.ctx)) }
+func (a action) ram() { a.report("ram", bots.NewRaceClient(a.device.session).Bump(a.ctx)) }
 
 // move calls an atomic command. The rules refuse every third one.
 func (a action) move() {

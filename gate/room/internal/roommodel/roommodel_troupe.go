@@ -806,17 +806,17 @@ func (r RaceRef) SendMove(a0 room2.Seat, number int64) error {
 	return troupe.Post(r.Handle, &raceMove, raceMoveArgs{A0: a0, Number: number})
 }
 
-// Ram calls the handler Race.Ram and waits for its reply.
+// Bump calls the handler Race.Bump and waits for its reply.
 //
-// Ram removes the player of the next seat.
-func (r RaceRef) Ram(ctx context.Context, seat room2.Seat) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &raceRam, raceRamArgs{Seat: seat})
+// Bump removes the player of the next seat.
+func (r RaceRef) Bump(ctx context.Context, seat room2.Seat) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &raceBump, raceBumpArgs{Seat: seat})
 	return err
 }
 
-// SendRam sends a one-way message to Race.Ram without waiting.
-func (r RaceRef) SendRam(seat room2.Seat) error {
-	return troupe.Post(r.Handle, &raceRam, raceRamArgs{Seat: seat})
+// SendBump sends a one-way message to Race.Bump without waiting.
+func (r RaceRef) SendBump(seat room2.Seat) error {
+	return troupe.Post(r.Handle, &raceBump, raceBumpArgs{Seat: seat})
 }
 
 // raceHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -827,14 +827,14 @@ type raceHandlers interface {
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
 	Step(ctx context.Context, a0 room2.Seat) error
 	Move(ctx context.Context, a0 room2.Seat, number int64) (int64, error)
-	Ram(ctx context.Context, seat room2.Seat) error
+	Bump(ctx context.Context, seat room2.Seat) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ raceHandlers = (*Race)(nil)
 
 // raceMethods lists the handlers in order of their numbers.
-var raceMethods = []troupe.AnyMethod{&raceRoomCommand, &raceAbortRoom, &raceRoomMessage, &raceStep, &raceMove, &raceRam}
+var raceMethods = []troupe.AnyMethod{&raceRoomCommand, &raceAbortRoom, &raceRoomMessage, &raceStep, &raceMove, &raceBump}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Race) TroupeMethods() []troupe.AnyMethod { return raceMethods }
@@ -978,29 +978,29 @@ func raceInvokeMove(ctx context.Context, self any, args *raceMoveArgs, reply *ra
 	})
 }
 
-type raceRamArgs struct {
+type raceBumpArgs struct {
 	Seat room2.Seat `troupe:"1"`
 }
 
-type raceRamReply struct {
+type raceBumpReply struct {
 }
 
-var raceRam = troupe.Method[raceRamArgs, raceRamReply]{
+var raceBump = troupe.Method[raceBumpArgs, raceBumpReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Ram",
+		Name:     "Bump",
 		Number:   6,
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat"},
 	},
-	Invoke:      raceInvokeRam,
-	AppendArgs:  raceRamAppendArgs,
-	ParseArgs:   raceRamParseArgs,
-	AppendReply: raceRamAppendReply,
-	ParseReply:  raceRamParseReply,
+	Invoke:      raceInvokeBump,
+	AppendArgs:  raceBumpAppendArgs,
+	ParseArgs:   raceBumpParseArgs,
+	AppendReply: raceBumpAppendReply,
+	ParseReply:  raceBumpParseReply,
 }
 
-func raceInvokeRam(ctx context.Context, self any, args *raceRamArgs, _ *raceRamReply) (err error) {
-	err = self.(raceHandlers).Ram(ctx, args.Seat)
+func raceInvokeBump(ctx context.Context, self any, args *raceBumpArgs, _ *raceBumpReply) (err error) {
+	err = self.(raceHandlers).Bump(ctx, args.Seat)
 	return err
 }
 
@@ -1026,12 +1026,12 @@ func raceCommands(ctx context.Context, self any, seat room2.Seat, method int32, 
 		}
 		return raceMoveAppendReply(nil, &reply), nil
 	case 6:
-		var parsed raceRamArgs
-		if err := raceRamParseArgs(args, &parsed); err != nil {
-			return nil, fmt.Errorf("%w: Ram: %w", troupe.ErrBadArguments, err)
+		var parsed raceBumpArgs
+		if err := raceBumpParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Bump: %w", troupe.ErrBadArguments, err)
 		}
 		parsed.Seat = seat
-		return nil, raceInvokeRam(ctx, self, &parsed, nil)
+		return nil, raceInvokeBump(ctx, self, &parsed, nil)
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "race", method)
 }
@@ -2477,15 +2477,15 @@ func raceMoveParseReply(b []byte, m *raceMoveReply) error {
 	return nil
 }
 
-func raceRamAppendArgs(b []byte, m *raceRamArgs) []byte {
+func raceBumpAppendArgs(b []byte, m *raceBumpArgs) []byte {
 	if m.Seat != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
 	}
 	return b
 }
 
-func raceRamParseArgs(b []byte, m *raceRamArgs) error {
-	*m = raceRamArgs{}
+func raceBumpParseArgs(b []byte, m *raceBumpArgs) error {
+	*m = raceBumpArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -2502,18 +2502,18 @@ func raceRamParseArgs(b []byte, m *raceRamArgs) error {
 			i = wire.SkipAt(b, i, tag, 1)
 		}
 		if i < 0 {
-			return wire.Refused("raceRamArgs 1:Seat", tag, i)
+			return wire.Refused("raceBumpArgs 1:Seat", tag, i)
 		}
 	}
 	return nil
 }
 
-func raceRamAppendReply(b []byte, _ *raceRamReply) []byte {
+func raceBumpAppendReply(b []byte, _ *raceBumpReply) []byte {
 	return b
 }
 
-func raceRamParseReply(b []byte, m *raceRamReply) error {
-	*m = raceRamReply{}
+func raceBumpParseReply(b []byte, m *raceBumpReply) error {
+	*m = raceBumpReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -2525,7 +2525,7 @@ func raceRamParseReply(b []byte, m *raceRamReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("raceRamReply", tag, i)
+			return wire.Refused("raceBumpReply", tag, i)
 		}
 	}
 	return nil

@@ -199,10 +199,10 @@ func (r *Race) Move(_ context.Context, _ room.Seat, number int64) (opening int64
 	return r.Doc.Data.Opening, rulesOf(&r.Room).move(number)
 }
 
-// Ram removes the player of the next seat.
+// Bump removes the player of the next seat.
 //
 //troupe:client
-func (r *Race) Ram(_ context.Context, seat room.Seat) error {
+func (r *Race) Bump(_ context.Context, seat room.Seat) error {
 	rulesOf(&r.Room).removeNext(seat)
 	return nil
 }

@@ -240,17 +240,17 @@ func (r RaceClient) SendDrive(speed float32) error {
 	return troupeSendCommand(r.session, "race", 4, raceDriveAppendArgs(nil, &raceDriveArgs{Speed: speed}))
 }
 
-// Ram calls the handler Race.Ram and waits for its reply.
+// Bump calls the handler Race.Bump and waits for its reply.
 //
-// Ram removes a player. It panics for a seat that does not exist.
-func (r RaceClient) Ram(ctx context.Context, other int32) error {
-	_, err := troupeCallCommand(ctx, r.session, "race", 5, raceRamAppendArgs(nil, &raceRamArgs{Other: other}), raceRamParseReply)
+// Bump removes a player. It panics for a seat that does not exist.
+func (r RaceClient) Bump(ctx context.Context, other int32) error {
+	_, err := troupeCallCommand(ctx, r.session, "race", 5, raceBumpAppendArgs(nil, &raceBumpArgs{Other: other}), raceBumpParseReply)
 	return err
 }
 
-// SendRam sends a one-way message to Race.Ram without waiting.
-func (r RaceClient) SendRam(other int32) error {
-	return troupeSendCommand(r.session, "race", 5, raceRamAppendArgs(nil, &raceRamArgs{Other: other}))
+// SendBump sends a one-way message to Race.Bump without waiting.
+func (r RaceClient) SendBump(other int32) error {
+	return troupeSendCommand(r.session, "race", 5, raceBumpAppendArgs(nil, &raceBumpArgs{Other: other}))
 }
 
 // Quit calls the handler Race.Quit and waits for its reply.
@@ -299,11 +299,11 @@ type raceDriveArgs struct {
 type raceDriveReply struct {
 }
 
-type raceRamArgs struct {
+type raceBumpArgs struct {
 	Other int32 `troupe:"2"`
 }
 
-type raceRamReply struct {
+type raceBumpReply struct {
 }
 
 type raceQuitArgs struct {
@@ -716,15 +716,15 @@ func raceDriveParseReply(b []byte, m *raceDriveReply) error {
 	return nil
 }
 
-func raceRamAppendArgs(b []byte, m *raceRamArgs) []byte {
+func raceBumpAppendArgs(b []byte, m *raceBumpArgs) []byte {
 	if m.Other != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Other))
 	}
 	return b
 }
 
-func raceRamParseReply(b []byte, m *raceRamReply) error {
-	*m = raceRamReply{}
+func raceBumpParseReply(b []byte, m *raceBumpReply) error {
+	*m = raceBumpReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -736,7 +736,7 @@ func raceRamParseReply(b []byte, m *raceRamReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("raceRamReply", tag, i)
+			return wire.Refused("raceBumpReply", tag, i)
 		}
 	}
 	return nil

@@ -253,17 +253,17 @@ func (r RaceClient) SendMove(number int64) error {
 	return troupeSendCommand(r.session, "race", 5, raceMoveAppendArgs(nil, &raceMoveArgs{Number: number}))
 }
 
-// Ram calls the handler Race.Ram and waits for its reply.
+// Bump calls the handler Race.Bump and waits for its reply.
 //
-// Ram removes the player of the next seat.
-func (r RaceClient) Ram(ctx context.Context) error {
-	_, err := troupeCallCommand(ctx, r.session, "race", 6, raceRamAppendArgs(nil, &raceRamArgs{}), raceRamParseReply)
+// Bump removes the player of the next seat.
+func (r RaceClient) Bump(ctx context.Context) error {
+	_, err := troupeCallCommand(ctx, r.session, "race", 6, raceBumpAppendArgs(nil, &raceBumpArgs{}), raceBumpParseReply)
 	return err
 }
 
-// SendRam sends a one-way message to Race.Ram without waiting.
-func (r RaceClient) SendRam() error {
-	return troupeSendCommand(r.session, "race", 6, raceRamAppendArgs(nil, &raceRamArgs{}))
+// SendBump sends a one-way message to Race.Bump without waiting.
+func (r RaceClient) SendBump() error {
+	return troupeSendCommand(r.session, "race", 6, raceBumpAppendArgs(nil, &raceBumpArgs{}))
 }
 
 type raceStepArgs struct {
@@ -280,10 +280,10 @@ type raceMoveReply struct {
 	Opening int64 `troupe:"1"`
 }
 
-type raceRamArgs struct {
+type raceBumpArgs struct {
 }
 
-type raceRamReply struct {
+type raceBumpReply struct {
 }
 
 // TableClient sends commands to the player's current room, which must be of kind "table".
@@ -685,12 +685,12 @@ func raceMoveParseReply(b []byte, m *raceMoveReply) error {
 	return nil
 }
 
-func raceRamAppendArgs(b []byte, _ *raceRamArgs) []byte {
+func raceBumpAppendArgs(b []byte, _ *raceBumpArgs) []byte {
 	return b
 }
 
-func raceRamParseReply(b []byte, m *raceRamReply) error {
-	*m = raceRamReply{}
+func raceBumpParseReply(b []byte, m *raceBumpReply) error {
+	*m = raceBumpReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -702,7 +702,7 @@ func raceRamParseReply(b []byte, m *raceRamReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("raceRamReply", tag, i)
+			return wire.Refused("raceBumpReply", tag, i)
 		}
 	}
 	return nil

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 
+// Package bots also has a Bot that plays the arena, for the tests and for cmd/bots.
 package bots
 
 import (
