@@ -89,9 +89,15 @@ func save(ctx context.Context, db *orm.DB, e Entry) error {
 	return nil
 }
 
-// read returns the last entries whose IDs are less than before, in descending order.
+// read returns the last entries whose IDs are less than before, in descending order. All conditions are Eq.
 func read(ctx context.Context, db *orm.DB, where []orm.Condition, before string, limit int) ([]Entry, error) {
 	store, q := private.Of(db).Store(), orm.Query{Where: where, Desc: true, After: &orm.Position{Key: before}, Limit: limit}
+	if len(where) > 0 {
+		// A range forces the column's index. With Eq, PostgreSQL may read the whole table for a rare operator.
+		first := where[0]
+		q.Where = append([]orm.Condition{{Column: first.Column, Op: orm.Ge, Value: first.Value}}, where[1:]...)
+		q.OrderBy, q.After.Value = first.Column, first.Value
+	}
 	rows, err := store.Find(ctx, table, q)
 	if errors.Is(err, orm.ErrSchema) { // some stores also report an existing table that this process has not opened
 		if err := createTable(ctx, db); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
+	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
 // The embedded store knows only the tables that the process has migrated.
@@ -36,4 +37,25 @@ func TestEntriesAfterRestart(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, Entry{ID: e.ID, User: "agent", Actor: "player/1"}, got)
 	})
+}
+
+// A filter is a range of an index, which must not reach into the entries of other operators.
+func TestFindByUser(t *testing.T) {
+	ctx, users := t.Context(), []string{"ann", "bob", "eve"}
+	db, err := orm.Open(ctx, ormtest.NewMemory(), orm.Config{Types: []*orm.Type{orm.Document[struct{ Gold int }]("player")}})
+	require.NoError(t, err)
+	defer func() { require.NoError(t, db.Close(ctx)) }()
+	require.NoError(t, createTable(ctx, db))
+	ids := make(map[string][]string)
+	for i := range 9 {
+		e := Entry{ID: timeKey(time.Unix(int64(100-i), 0)) + "0123456789abcdef", User: users[i%3]}
+		require.NoError(t, save(ctx, db, e))
+		ids[e.User] = append(ids[e.User], e.ID)
+	}
+	for _, user := range users {
+		where := []orm.Condition{{Column: userColumn, Op: orm.Eq, Value: hashUser(user)}}
+		got, err := read(ctx, db, where, ids[user][0], 9)
+		require.NoError(t, err)
+		require.Equal(t, []Entry{{ID: ids[user][1], User: user}, {ID: ids[user][2], User: user}}, got)
+	}
 }
