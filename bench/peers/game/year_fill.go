@@ -21,7 +21,7 @@ const (
 		(NOT EXISTS (SELECT FROM doc_troupe_match WHERE ix_decided = 0 AND data IS NULL))::int`
 	// purgeProgress counts the tables whose rows without data are listed for the purge of the next day.
 	purgeProgress = `SELECT count(*) FROM doc_troupe_purge
-		WHERE doc_key IN ('troupe_match/', 'troupe_room/', 'duel/') AND data::jsonb->>'Listing' = 'false'`
+		WHERE doc_key IN ('troupe_match/', 'troupe_room/', 'duel/') AND (data::jsonb->>'Next')::timestamptz > now() + interval '1 hour'`
 )
 
 // guestStep is the even distance between the IDs of two guests.
