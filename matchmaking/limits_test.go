@@ -4,6 +4,7 @@ package matchmaking_test
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -20,6 +21,26 @@ func TestPartyTooLargeForItsQueue(t *testing.T) {
 		require.ErrorContains(t, err, `queue "duel", which is 2`)
 		require.NoError(t, w.search(1, ticket{}, 2))
 		require.NoError(t, w.call(4, "Search", nil, "squad", ticket{}, []troupe.Ref{heroRef(5), heroRef(6)}))
+	})
+}
+
+func TestPartyWithoutMatchIsReported(t *testing.T) {
+	run(t, seatSetup(t, 0), func(t *testing.T, w *world) {
+		reported := func() bool {
+			for _, f := range w.Node(0).Inspect().Faults() {
+				if strings.Contains(f.Text, "a party finds no match") {
+					return true
+				}
+			}
+			return false
+		}
+		for id := range int64(3) {
+			require.NoError(t, w.search(id, ticket{}, 0, 1, 2))
+		}
+		time.Sleep(9 * time.Minute)
+		require.False(t, reported())
+		time.Sleep(time.Minute + settle)
+		require.True(t, reported())
 	})
 }
 
