@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/private"
 )
 
 func (k *keeper) isSaving() bool { return !k.progress.reached(k.sent) }
@@ -55,7 +54,11 @@ func (k *keeper) newWrites() *writes { return &writes{sequence: &k.sequence} }
 func (k *keeper) commit(ctx context.Context, w *writes) {
 	k.sent++
 	h := &k.head.Data
-	h.Changes = k.collect(w, k.current, maxChangeBytes)
+	limit := maxChangeBytes
+	if k.plain {
+		limit = plainChangeBytes
+	}
+	h.Changes = k.collect(w, k.current, limit)
 	for number, p := range k.past {
 		if p.table != nil {
 			k.collect(w, p.table, 0)
@@ -74,7 +77,7 @@ func (k *keeper) commit(ctx context.Context, w *writes) {
 
 	number, progress, node := k.sent, k.progress, k.Node()
 	k.stats.commits.Add(1)
-	private.Of(k.db).SaveLater(ctx, k, rows, func(err error) {
+	k.save(ctx, rows, func(err error) {
 		if err != nil {
 			progress.fail(err)
 			return
@@ -121,7 +124,11 @@ func (k *keeper) pending(ctx context.Context) uint64 {
 		return k.sent
 	}
 	number := k.sent + 1
-	k.advance(ctx)
+	if k.plain {
+		k.After(plainDelay, k.advance)
+	} else {
+		k.advance(ctx)
+	}
 	return number
 }
 

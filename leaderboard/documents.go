@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // The stored documents. A board's actor loads only its head and its archive. It inserts and removes all other
-// rows, and never changes them.
+// rows, and never changes them. plain.go has the exception.
 //
 //	LB1  Every commit changes the head, and an activation has fenced the head before it reads other rows. The
 //	     head's fence therefore covers them.

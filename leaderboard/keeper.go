@@ -107,6 +107,9 @@ func (k *keeper) restore(ctx context.Context, stored bool) (err error) {
 	if !k.archive.Exists() {
 		k.archive.MarkDirty()
 	}
+	if err := k.skipPartialKeys(ctx); err != nil {
+		return err
+	}
 	if k.receipts, err = loadReceipts(ctx, k.db, h, stored && !h.NoBatches); err != nil {
 		return err
 	}

@@ -86,7 +86,7 @@ type trial struct {
 
 // TestModel compares a board with a model, while its node crashes, it moves, and the database fails in
 // the middle of submissions, labels and erasures. Seasons end by time and by request. At last the board is deleted.
-// Odd seeds use a board of a family.
+// Odd seeds use a board of a family, and every third seed a store without inserts.
 func TestModel(t *testing.T) {
 	runs, rounds := *seeds, 16
 	if testing.Short() {
@@ -98,7 +98,9 @@ func TestModel(t *testing.T) {
 				Scoring: leaderboard.Scoring((seed + 2) % 3), LowerWins: seed%2 == 1, Reset: "*/5 * * * *", Keep: time.Hour,
 				SeasonEnded: reward, Reward: rewardInSeasonWallet, Winners: modelWinners,
 			}
-			run(t, 3, rules, func(t *testing.T, w *world) {
+			db := newStore()
+			db.noInserts = seed%3 == 2
+			runOn(t, db, 3, rules, func(t *testing.T, w *world) {
 				if seed%2 == 1 {
 					w.board, w.boards = level(1), nil
 					w.RestartAll()

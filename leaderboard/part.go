@@ -60,8 +60,8 @@ type Rules struct {
 	// effect exactly once. The ranks are those at the end of the season: a winner who is removed later is
 	// skipped, and no other winner moves up.
 	//
-	// Reward runs outside of any turn, and may run several times for a winner. A step that fails is retried every
-	// minute, while the other winners are paid. The season does not expire until all are paid.
+	// Reward runs outside of any turn, may run several times for a winner, and must not block. A failed step or a
+	// panic is retried every minute, while the other winners are paid. The season does not expire until all are paid.
 	Reward func(from troupe.Caller, season Season, winner Entry) troupe.Step
 	// Winners is the number of ranks that Reward pays. Defaults to all.
 	Winners int64
@@ -77,7 +77,7 @@ type Rules struct {
 	SeasonEnded func(ctx context.Context, from troupe.Caller, season Season) ([]troupe.Step, error)
 }
 
-// Part returns the server part "leaderboard". It needs a store with transactions. Package account finds
+// Part returns the server part "leaderboard". Rewards need a store with transactions. Package account finds
 // the part, and includes the entries in its erasures and exports. The part mounts the admin page "leaderboards".
 func Part(cfg Config) server.Part {
 	return server.Part{
@@ -92,11 +92,12 @@ func Part(cfg Config) server.Part {
 		},
 		Documents: documents(),
 		Setup: func(_ context.Context, s *server.Server) error {
-			isMongo := strings.HasPrefix(s.Config().Database, "mongodb")
-			if isMongo || !private.Of(s.DB()).Store().Capabilities().Inserts {
-				return fmt.Errorf("%w: leaderboards need transactions and inserts; use the embedded store, SQLite, PostgreSQL or MySQL", server.ErrConfig)
+			if strings.HasPrefix(s.Config().Database, "mongodb") {
+				return fmt.Errorf("%w: leaderboards need transactions; use the embedded store, SQLite, PostgreSQL or MySQL", server.ErrConfig)
 			}
 			v := &service{node: s.Node(), db: s.DB(), clock: clustertime.Require(s.Node())}
+			can := private.Of(s.DB()).Store().Capabilities()
+			v.plain, v.atomicGroups = !can.Inserts || !can.AtomicGroups, can.AtomicGroups
 			var err error
 			if v.boards, err = defineAll(cfg.Boards, true); err != nil {
 				return err
@@ -198,6 +199,9 @@ type service struct {
 	boards   map[Board]*definition  // constant
 	families map[Family]*definition // constant
 	stats    stats
+
+	plain        bool // see plain.go
+	atomicGroups bool
 }
 
 // rulesOf returns nil for a board that is not in the Config.

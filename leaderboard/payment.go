@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime/debug"
 	"slices"
 
 	"github.com/troupe-go/troupe"
@@ -77,7 +78,11 @@ func (p *payment) pay(ctx context.Context, winners ...Entry) error {
 		if winner.Player.IsZero() || p.withdrawn[keyOf(winner.Player)] {
 			continue
 		}
-		if step := p.rules.Reward(p.node, p.season, winner); !p.actorOf(step).IsZero() {
+		step, err := p.rewardOf(winner)
+		if err != nil {
+			return err
+		}
+		if !p.actorOf(step).IsZero() {
 			steps = append(steps, step)
 		}
 	}
@@ -87,6 +92,16 @@ func (p *payment) pay(ctx context.Context, winners ...Entry) error {
 		p.stats.rewards.Add(int64(len(steps)))
 	}
 	return err
+}
+
+// rewardOf turns a panic of Rules.Reward into the failure of one winner.
+func (p *payment) rewardOf(winner Entry) (step troupe.Step, err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("%w: Rules.Reward: %v\n%s", troupe.ErrPanic, cause, debug.Stack())
+		}
+	}()
+	return p.rules.Reward(p.node, p.season, winner), nil
 }
 
 // endSeason runs Rules.SeasonEnded. A step for a removed player could create an erased actor again.

@@ -112,3 +112,21 @@ func TestSeasonEndedSeesOneList(t *testing.T) {
 		}
 	})
 }
+
+func TestPanicOfRewardDelaysNoOtherWinner(t *testing.T) {
+	rules := leaderboard.Rules{Reward: func(from troupe.Caller, season leaderboard.Season, winner leaderboard.Entry) troupe.Step {
+		if winner.Rank == 2 {
+			panic("no prize")
+		}
+		return rewardRank(from, season, winner)
+	}}
+	runStandalone(t, rules, func(t *testing.T, s *standalone) {
+		s.rankWallets(20, "a")
+		require.NoError(t, board.EndSeason(t.Context(), s.Node(), 1))
+		time.Sleep(10 * time.Second)
+		for _, id := range []int{1, 3, 20} {
+			require.Equal(t, []int64{int64(id)}, s.rewardsOf(id))
+		}
+		require.Regexp(t, "rank 2, wallet/2: .*no prize", s.logged())
+	})
+}

@@ -3,6 +3,7 @@
 package leaderboard_test
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync"
@@ -30,8 +31,10 @@ type standalone struct {
 	logBuffer
 	t     *testing.T
 	store *store
-	dir   string
-	cfg   leaderboard.Config // applies at the next start
+	// wrapper, if set, is given to the server instead of store.
+	wrapper orm.Store
+	dir     string
+	cfg     leaderboard.Config // applies at the next start
 }
 
 // withRules returns a Config with board and levels.
@@ -64,7 +67,7 @@ func (s *standalone) runAt(t *testing.T, clock time.Duration, test func(t *testi
 func (s *standalone) start() {
 	var err error
 	s.Server, err = server.New(s.t.Context(), server.Config{
-		Offline: true, Store: s.store, DataDir: s.dir, Parts: []server.Part{leaderboard.Part(s.cfg)},
+		Offline: true, Store: cmp.Or(s.wrapper, orm.Store(s.store)), DataDir: s.dir, Parts: []server.Part{leaderboard.Part(s.cfg)},
 		Node:      troupe.Config{Logger: slog.New(slog.NewTextHandler(s, nil))},
 		Kinds:     []troupe.Kind{troupe.Virtual[wallet]("wallet")},
 		Documents: []*orm.Type{orm.Document[walletData]("wallet")},

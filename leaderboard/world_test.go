@@ -7,6 +7,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -85,6 +86,14 @@ type store struct {
 	refuse, loseResponse atomic.Int64
 	findsFail            atomic.Bool
 	commitTime, findTime atomic.Int64
+	// noInserts makes the store a custom one that knows only the mode Update. Set it before the start.
+	noInserts bool
+}
+
+func (s *store) Capabilities() orm.Capabilities {
+	can := s.Memory.Capabilities()
+	can.Inserts = !s.noInserts
+	return can
 }
 
 func newStore() *store {
@@ -102,6 +111,9 @@ func newStore() *store {
 	}
 	s.Before = func(_ context.Context, groups []orm.Group) error {
 		for _, w := range slices.Concat(groups...) {
+			if s.noInserts && w.Mode != orm.Update {
+				return fmt.Errorf("%w: the mode %d", orm.ErrRefused, w.Mode)
+			}
 			if strings.HasPrefix(w.Table.Name, "troupe_leaderboard") {
 				s.boardWrites.Add(1)
 				s.boardBytes.Add(int64(len(w.Data)))
@@ -169,8 +181,12 @@ type world struct {
 }
 
 func run(t *testing.T, nodes int, rules leaderboard.Rules, test func(t *testing.T, w *world)) {
+	runOn(t, newStore(), nodes, rules, test)
+}
+
+func runOn(t *testing.T, db *store, nodes int, rules leaderboard.Rules, test func(t *testing.T, w *world)) {
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{t: t, store: newStore(), board: board, boards: map[leaderboard.Board]leaderboard.Rules{board: rules}}
+		w := &world{t: t, store: db, board: board, boards: map[leaderboard.Board]leaderboard.Rules{board: rules}}
 		w.Cluster = troupetest.Start(t, troupetest.Config{
 			Nodes: nodes, Disk: true, Store: w.store, Logger: slog.New(slog.NewTextHandler(w, nil)),
 			Server: func(int) server.Config {

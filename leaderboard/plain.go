@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: MIT
+
+// A plain store cannot insert and remove rows atomically with the head. The board then loads each row of a commit
+// as a document, and holds its turn until the commit is durable.
+
+package leaderboard
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/orm"
+)
+
+const (
+	// plainChangeBytes replaces maxChangeBytes, so that few commits have a page.
+	plainChangeBytes = 8192
+	// plainDelay precedes a commit, so that the scores in the mailbox share it.
+	plainDelay = time.Millisecond
+	// partialKeys exceeds the number of keys that one commit takes from head.Sequence, with its scores.
+	partialKeys = 1 << 20
+)
+
+// skipPartialKeys keeps new keys apart from those of a commit that a crash has saved without the head.
+func (k *keeper) skipPartialKeys(ctx context.Context) error {
+	if k.atomicGroups {
+		return nil
+	}
+	k.head.Data.Sequence += partialKeys
+	return k.head.Save(ctx)
+}
+
+// save is private.DB.SaveLater for any store.
+func (k *keeper) save(ctx context.Context, rows []private.RowWrite, done func(error)) {
+	if !k.plain || len(rows) == 0 {
+		private.Of(k.db).SaveLater(ctx, k, rows, done)
+		return
+	}
+	err := k.saveAsDocuments(context.WithoutCancel(ctx), rows) // the commit is not only that of the present caller
+	if err != nil {
+		k.Logger().Warn("leaderboard: failed to save a board, will reload", "board", k.board, "err", err)
+		k.Fenced() // the head must not be saved without the rows
+	}
+	done(err)
+}
+
+func (k *keeper) saveAsDocuments(ctx context.Context, rows []private.RowWrite) error {
+	var all, removed []rowDocument
+	for _, row := range rows {
+		doc, err := k.loadRow(ctx, row)
+		if err != nil {
+			return err
+		}
+		all = append(all, doc)
+		if row.Remove {
+			removed = append(removed, doc)
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
+	defer cancel()
+	if !k.atomicGroups { // a merged page must not go before its replacement is durable
+		if err := k.head.Save(ctx); err != nil {
+			return err
+		}
+	}
+	err := troupe.RunAtomic(ctx, k, func(ctx context.Context) error { return forEach(ctx, removed, rowDocument.Delete) })
+	if err != nil {
+		return err
+	}
+	return forEach(ctx, all, rowDocument.Release)
+}
+
+// rowDocument is an *orm.Doc of any type.
+type rowDocument interface {
+	Delete(context.Context) error
+	Release(context.Context) error
+}
+
+func forEach(ctx context.Context, docs []rowDocument, f func(rowDocument, context.Context) error) error {
+	for _, doc := range docs {
+		if err := f(doc, ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// loadRow loads the document of a row, and assigns the data of an insertion.
+func (k *keeper) loadRow(ctx context.Context, row private.RowWrite) (rowDocument, error) {
+	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
+	defer cancel()
+	switch data := row.Doc.(type) {
+	case *page:
+		return loadAs(ctx, k, row.Key, data)
+	case *receiptBatch:
+		return loadAs(ctx, k, row.Key, data)
+	case *indexRow:
+		return loadAs(ctx, k, row.Key, data)
+	}
+	return nil, fmt.Errorf("leaderboard: the row %s has the unknown type %T", row.Key, row.Doc)
+}
+
+func loadAs[T any](ctx context.Context, owner orm.Owner, key string, data *T) (rowDocument, error) {
+	doc := new(orm.Doc[T])
+	if err := doc.LoadKey(ctx, owner, key); err != nil {
+		return nil, err
+	}
+	if data != nil {
+		doc.Data = *data
+	}
+	return doc, nil
+}
