@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 func (k *keeper) isSaving() bool { return !k.progress.reached(k.sent) }
@@ -90,6 +91,18 @@ func (k *keeper) commit(ctx context.Context, w *writes) {
 			k.advance(ctx)
 		})
 	})
+}
+
+// save starts a commit. A failure ends the activation, so the deadline of the present request does not apply.
+func (k *keeper) save(ctx context.Context, rows []private.RowWrite, done func(error)) {
+	ctx = context.WithoutCancel(ctx)
+	if k.plain && len(rows) > 0 {
+		done(k.savePlain(ctx, rows))
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
+	defer cancel()
+	private.Of(k.db).SaveLater(ctx, k, rows, done)
 }
 
 func (k *keeper) collect(w *writes, t *storedTable, limit int) (changes []byte) {

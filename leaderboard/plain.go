@@ -33,18 +33,14 @@ func (k *keeper) skipPartialKeys(ctx context.Context) error {
 	return k.head.Save(ctx)
 }
 
-// save is private.DB.SaveLater for any store.
-func (k *keeper) save(ctx context.Context, rows []private.RowWrite, done func(error)) {
-	if !k.plain || len(rows) == 0 {
-		private.Of(k.db).SaveLater(ctx, k, rows, done)
-		return
-	}
-	err := k.saveAsDocuments(context.WithoutCancel(ctx), rows) // the commit is not only that of the present caller
+// savePlain ends the activation after an error, because the head must not be saved without the rows.
+func (k *keeper) savePlain(ctx context.Context, rows []private.RowWrite) error {
+	err := k.saveAsDocuments(ctx, rows)
 	if err != nil {
 		k.Logger().Warn("leaderboard: failed to save a board, will reload", "board", k.board, "err", err)
-		k.Fenced() // the head must not be saved without the rows
+		k.Fenced()
 	}
-	done(err)
+	return err
 }
 
 func (k *keeper) saveAsDocuments(ctx context.Context, rows []private.RowWrite) error {

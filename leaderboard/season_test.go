@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/leaderboard"
+	"github.com/troupe-go/troupe/orm"
 )
 
 var midnight = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -199,5 +200,29 @@ func TestErasureContinuesAfterTimeout(t *testing.T) {
 		}
 		require.NoError(t, err)
 		require.False(t, w.store.has(t, "annabel"))
+	})
+}
+
+// slowFences installs the fences of loads late, as a busy database does.
+type slowFences struct{ orm.FenceLater }
+
+func (s slowFences) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcome, error) {
+	time.Sleep(time.Second)
+	return s.FenceLater.Install(ctx, fences)
+}
+
+func TestDeadlineOfOneRequestDoesNotStopTheBoard(t *testing.T) {
+	s := newStandalone(t, leaderboard.Rules{})
+	s.wrapper = slowFences{s.store.Late()}
+	s.runAt(t, 0, func(t *testing.T) {
+		s.submit(level(1), leaderboard.Score{Player: player(1), ID: "a"})
+		for patience := 100 * time.Millisecond; patience < 3*time.Second; patience += 400 * time.Millisecond {
+			s.restart(0)
+			ctx, cancel := context.WithTimeout(t.Context(), patience)
+			_, err := level(1).Submit(ctx, s.Node(), leaderboard.Score{Player: player(1), ID: patience.String()})
+			cancel()
+			time.Sleep(5 * time.Second)
+			require.NotContains(t, s.logged(), "stopping an activation", "after %v, with the result %v", patience, err)
+		}
 	})
 }
