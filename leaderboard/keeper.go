@@ -36,7 +36,7 @@ type keeper struct {
 	paying, purging bool               // a background task is running
 	purged          []private.RowWrite // for the next commit
 	backfilled      uint32             // the next slot of the season before head.IndexedFrom
-	pausedUntil     time.Time          // of background tasks, after a failed read
+	pausedUntil     time.Time          // of background tasks, after a failed read, or while a node stops
 
 	used  time.Time // of the game's last request
 	timer troupe.Timer

@@ -121,6 +121,10 @@ func (k *keeper) run(p *payment) {
 		if err == nil || outdated {
 			return
 		}
+		if errors.Is(err, troupe.ErrStopped) { // a deploy is no failure; the next activation continues
+			k.pausedUntil = time.Now().Add(readPause)
+			return
+		}
 		s.RetryAt, k.changed = momentOf(k.clock.Due().Add(payRetry)), true
 		k.head.Data.Planned = momentOf(k.clock.Due())
 		k.stats.failures.Add(1)

@@ -130,3 +130,20 @@ func TestPanicOfRewardDelaysNoOtherWinner(t *testing.T) {
 		require.Regexp(t, "rank 2, wallet/2: .*no prize", s.logged())
 	})
 }
+
+func TestRestartDuringPaymentIsNoFailure(t *testing.T) {
+	const winners = 200
+	runStandalone(t, leaderboard.Rules{Reward: rewardRank}, func(t *testing.T, s *standalone) {
+		s.rankWallets(winners, "a")
+		s.store.commitTime.Store(int64(100 * time.Millisecond))
+		require.NoError(t, board.EndSeason(t.Context(), s.Node(), 1))
+		time.Sleep(450 * time.Millisecond)
+		s.restart(0)
+		require.Empty(t, s.rewardsOf(winners))
+		time.Sleep(15 * time.Second)
+		for id := 1; id <= winners; id++ {
+			require.Equal(t, []int64{int64(id)}, s.rewardsOf(id))
+		}
+		require.NotContains(t, s.logged(), "rewards failed")
+	})
+}
