@@ -21,6 +21,8 @@ const (
 	keepReceipts  = 24 * time.Hour
 	// forgetBatches bounds the batches that one commit removes.
 	forgetBatches = 256
+	// loadBatches is the number of batches in one query. PostgreSQL may sort all remaining batches for each query.
+	loadBatches = 2000
 )
 
 // receiptOf returns the hash by which a board recognizes a submission.
@@ -49,7 +51,8 @@ type batchInfo struct {
 func loadReceipts(ctx context.Context, db *orm.DB, h *head, hasBatches bool) (r receipts, err error) {
 	var stored []orm.Found[receiptBatch]
 	if hasBatches {
-		if stored, err = findAll[receiptBatch](ctx, db, inGroup(string(h.Season.Board))...); err != nil {
+		query := append(inGroup(string(h.Season.Board)), orm.Limit(loadBatches))
+		if stored, err = findAll[receiptBatch](ctx, db, query...); err != nil {
 			return r, err
 		}
 	}
