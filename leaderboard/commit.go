@@ -55,11 +55,11 @@ func (k *keeper) newWrites() *writes { return &writes{sequence: &k.sequence} }
 func (k *keeper) commit(ctx context.Context, w *writes) {
 	k.sent++
 	h := &k.head.Data
-	limit := maxChangeBytes
+	changeBytes, forget := maxChangeBytes, forgetBatches
 	if k.plain {
-		limit = plainChangeBytes
+		changeBytes, forget = plainChangeBytes, plainForgetBatches
 	}
-	h.Changes = k.collect(w, k.current, limit)
+	h.Changes = k.collect(w, k.current, changeBytes)
 	for number, p := range k.past {
 		if p.table != nil {
 			k.collect(w, p.table, 0)
@@ -68,7 +68,7 @@ func (k *keeper) commit(ctx context.Context, w *writes) {
 			delete(k.past, number)
 		}
 	}
-	h.Receipts = k.receipts.collect(w, k.board, k.clock)
+	h.Receipts = k.receipts.collect(w, k.board, k.clock, forget)
 	h.NoPages, h.NoBatches = len(k.current.pages) == 0, len(k.receipts.batches)+len(k.receipts.forgotten) == 0
 	rows := append(w.rows, k.purged...)
 	k.purged, k.changed = nil, false
@@ -88,7 +88,7 @@ func (k *keeper) commit(ctx context.Context, w *writes) {
 			if wakeIn < pollEvery {
 				remindScheduler(node, wakeIn)
 			}
-			k.advance(ctx)
+			k.advanceSoon(ctx)
 		})
 	})
 }
@@ -108,6 +108,9 @@ func (k *keeper) save(ctx context.Context, rows []private.RowWrite, done func(er
 func (k *keeper) collect(w *writes, t *storedTable, limit int) (changes []byte) {
 	if t.tainted > 0 {
 		t.scrubbed = k.sent
+	}
+	if k.plain {
+		clear(t.reindex)
 	}
 	before := len(w.rows)
 	changes = t.collect(w, k.db, limit)
@@ -137,11 +140,7 @@ func (k *keeper) pending(ctx context.Context) uint64 {
 		return k.sent
 	}
 	number := k.sent + 1
-	if k.plain {
-		k.After(plainDelay, k.advance)
-	} else {
-		k.advance(ctx)
-	}
+	k.advanceSoon(ctx)
 	return number
 }
 

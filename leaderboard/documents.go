@@ -8,7 +8,7 @@
 //	LB2  A load applies the pages of a season in the order of their writing, and the head's records last.
 //	LB3  While a page has a record of a removed entry, no later page is removed. The record that supersedes it
 //	     therefore outlives it.
-//	LB4  The index has a row for each player of whom a season has a record, from head.IndexedFrom on.
+//	LB4  The index has a row for each player of whom a season has a record, from head.IndexedFrom on, unless head.Unindexed.
 //	LB5  A change of the head that needs other rows is made in the turn that sends these rows.
 
 package leaderboard
@@ -59,6 +59,8 @@ type head struct {
 	Deleted bool `orm:"omitzero"`
 	// IndexedFrom is the oldest season whose players are in the index. It is 0 in version 1.
 	IndexedFrom int64
+	// Unindexed means that a plain store has written the board last, so that IndexedFrom does not apply.
+	Unindexed bool `orm:"index,omitzero"`
 
 	// Reset is the schedule from which Season.End was computed.
 	Reset     string `orm:"omitzero"`

@@ -13,7 +13,6 @@ import (
 	"sync"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/orm"
 )
 
 // visitAtOnce is the number of boards that one call visits concurrently. Each may load one past season.
@@ -91,12 +90,8 @@ func eachSeason(ctx context.Context, from troupe.Caller, player troupe.Ref, visi
 
 // seasonsOf returns a player's seasons by board. They are nil for a board whose index is incomplete.
 func (v *service) seasonsOf(ctx context.Context, player troupe.Ref) (map[Board][]Season, error) {
-	var incomplete []orm.FindOption // without atomic groups, a crash can lose an index row of any board
-	if v.atomicGroups {
-		incomplete = []orm.FindOption{orm.Where("Due", orm.Eq, moment(0)), orm.OrderBy("Due")}
-	}
 	// This query comes first, because the index of a board may become complete in between.
-	unindexed, err := findAll[head](ctx, v.db, incomplete...)
+	unindexed, err := v.unindexedBoards(ctx)
 	if err != nil {
 		return nil, err
 	}

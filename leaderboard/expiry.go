@@ -75,7 +75,7 @@ func (k *keeper) startPurge() {
 	if i < 0 || k.purging || k.isPaused() {
 		return
 	}
-	db, season := k.db, k.archive.Data.Seasons[i].Season
+	v, season := k.service, k.archive.Data.Seasons[i].Season
 	if k.purged != nil || k.past[season.Number] != nil { // a commit must come first
 		k.changed = true
 		return
@@ -83,7 +83,7 @@ func (k *keeper) startPurge() {
 	err := troupe.Go(k, func(ctx context.Context) ([]private.RowWrite, error) {
 		ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 		defer cancel()
-		return nextRemovals(ctx, db, &season)
+		return v.nextRemovals(ctx, &season)
 	}, func(rows []private.RowWrite, err error) {
 		k.purging = false
 		if err != nil {
@@ -101,8 +101,8 @@ func (k *keeper) startPurge() {
 }
 
 // nextRemovals returns some pages of a season with the index rows of their players, or nil if none is left.
-func nextRemovals(ctx context.Context, db *orm.DB, season *Season) (rows []private.RowWrite, err error) {
-	found, err := orm.Find[page](ctx, db, append(inGroup(season.group()), orm.Limit(purgePages))...)
+func (v *service) nextRemovals(ctx context.Context, season *Season) (rows []private.RowWrite, err error) {
+	found, err := orm.Find[page](ctx, v.db, append(inGroup(season.group()), orm.Limit(purgePages))...)
 	if err != nil {
 		return nil, err
 	}
@@ -113,8 +113,8 @@ func nextRemovals(ctx context.Context, db *orm.DB, season *Season) (rows []priva
 			if _, r, records, err = cutRecord(records); err != nil {
 				return nil, fmt.Errorf("leaderboard: page %s: %w", p.Key, err)
 			}
-			if !r.isFree() {
-				keys[indexKey(db, r.player, season)] = true
+			if !r.isFree() && !v.plain {
+				keys[indexKey(v.db, r.player, season)] = true
 			}
 		}
 		rows = append(rows, removal[page](p.Key))

@@ -68,19 +68,29 @@ func indexedSeasons(ctx context.Context, db *orm.DB, player troupe.Ref) (seasons
 	return seasons, nil
 }
 
-// isIndexed reports whether the index covers all seasons. Expired seasons count until their rows are gone.
-func (k *keeper) isIndexed() bool {
+// unindexedBoards returns the boards whose index is incomplete. An activation turns the first kind into the second.
+func (v *service) unindexedBoards(ctx context.Context) ([]orm.Found[head], error) {
+	plain, err := findAll[head](ctx, v.db, orm.Where("Unindexed", orm.Eq, true), orm.OrderBy("Unindexed"))
+	if err != nil {
+		return nil, err
+	}
+	upgrading, err := findAll[head](ctx, v.db, orm.Where("Due", orm.Eq, moment(0)), orm.OrderBy("Due"))
+	return append(plain, upgrading...), err
+}
+
+// awaitsIndex reports whether backfill has work. Expired seasons count until their rows are gone.
+func (k *keeper) awaitsIndex() bool {
 	oldest := k.head.Data.Season
 	if seasons := k.archive.Data.Seasons; len(seasons) > 0 {
 		oldest = seasons[0].Season
 	}
-	return k.head.Data.IndexedFrom <= oldest.Number
+	return !k.plain && k.head.Data.IndexedFrom > oldest.Number
 }
 
 // backfill prepares the next index rows of the seasons of version 1, newest first. A commit must follow (LB5).
 // After a crash, a season begins again.
 func (k *keeper) backfill() {
-	if k.isIndexed() || k.isPaused() {
+	if !k.awaitsIndex() || k.isPaused() {
 		return
 	}
 	h := &k.head.Data

@@ -100,9 +100,10 @@ func (k *keeper) load(ctx context.Context) error {
 // restore builds the board in memory from its head.
 func (k *keeper) restore(ctx context.Context, stored bool) (err error) {
 	h := &k.head.Data
-	if h.IndexedFrom == 0 {
-		h.IndexedFrom, h.Planned = h.Season.Number+1, momentOf(k.clock.Due())
+	if h.IndexedFrom == 0 || h.Unindexed && !k.plain {
+		h.IndexedFrom, h.Due, h.Planned = h.Season.Number+1, 0, momentOf(k.clock.Due())
 	}
+	h.Unindexed = k.plain
 	k.applyRules()
 	if !k.archive.Exists() {
 		k.archive.MarkDirty()

@@ -262,7 +262,9 @@ func (r *trial) checkPayments() {
 
 func (r *trial) check() {
 	entries := 0
-	defer func() { assert.Equal(r.t, entries, r.store.rows("_player"), "rows of the index") }()
+	if !r.store.noInserts {
+		defer func() { assert.Equal(r.t, entries, r.store.rows("_player"), "rows of the index") }()
+	}
 	for number, m := range r.seasons {
 		want := m.ranked(r.rules)
 		entries += len(want)

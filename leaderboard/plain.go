@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // A plain store cannot insert and remove rows atomically with the head. The board then loads each row of a commit
-// as a document, and holds its turn until the commit is durable.
+// as a document, and holds its turn until the commit is durable. It writes no index, which would cost a load for each player.
 
 package leaderboard
 
@@ -18,11 +18,21 @@ import (
 const (
 	// plainChangeBytes replaces maxChangeBytes, so that few commits have a page.
 	plainChangeBytes = 8192
-	// plainDelay precedes a commit, so that the scores in the mailbox share it.
-	plainDelay = time.Millisecond
+	// plainForgetBatches replaces forgetBatches, so that a commit is short.
+	plainForgetBatches = 16
+	plainDelay         = time.Millisecond
 	// partialKeys exceeds the number of keys that one commit takes from head.Sequence, with its scores.
 	partialKeys = 1 << 20
 )
+
+// advanceSoon is advance, but lets the requests in the mailbox precede a commit that holds the turn.
+func (k *keeper) advanceSoon(ctx context.Context) {
+	if k.plain {
+		k.After(plainDelay, k.advance)
+		return
+	}
+	k.advance(ctx)
+}
 
 // skipPartialKeys keeps new keys apart from those of a commit that a crash has saved without the head.
 func (k *keeper) skipPartialKeys(ctx context.Context) error {
@@ -92,8 +102,6 @@ func (k *keeper) loadRow(ctx context.Context, row private.RowWrite) (rowDocument
 	case *page:
 		return loadAs(ctx, k, row.Key, data)
 	case *receiptBatch:
-		return loadAs(ctx, k, row.Key, data)
-	case *indexRow:
 		return loadAs(ctx, k, row.Key, data)
 	}
 	return nil, fmt.Errorf("leaderboard: the row %s has the unknown type %T", row.Key, row.Doc)

@@ -76,23 +76,25 @@ func TestBoardsWorkOnPlainStores(t *testing.T) {
 				require.NoError(t, level(1).Delete(t.Context(), s.Node()))
 				time.Sleep(5 * time.Minute)
 				require.False(t, s.store.has(t, "<8>"), "the season has expired")
-				require.Empty(t, s.store.Documents("troupe_leaderboard_player"))
 				require.EqualValues(t, 3, s.submit(level(1), leaderboard.Score{Player: player(1), ID: "a", Value: 3}).Score)
 			})
 		})
 	}
 }
 
-func TestErasureDoesNotTrustIndexWithoutAtomicGroups(t *testing.T) {
-	runPlain(t, orm.Capabilities{}, func(t *testing.T, s *standalone, plain *plainStore) {
-		plain.lost.Store("troupe_leaderboard_player")
-		s.submit(board, leaderboard.Score{Player: player(1), ID: "a"})
-		s.Abort()
-		plain.lost.Store("")
+func TestErasureCoversBoardsFromPlainStore(t *testing.T) {
+	runPlain(t, orm.Capabilities{}, func(t *testing.T, s *standalone, _ *plainStore) {
+		for id := 1; id <= 3; id++ {
+			s.submit(level(1), leaderboard.Score{Player: player(id), ID: "a"})
+		}
+		require.Zero(t, s.store.rows("_player"))
+		s.stop()
+		s.wrapper, s.store.noInserts = nil, false
 		s.start()
-		require.EqualValues(t, 1, s.top(board.Season(0)).Total)
 		require.NoError(t, leaderboard.Erase(t.Context(), s.Node(), player(1)))
-		require.Zero(t, s.top(board.Season(0)).Total)
+		time.Sleep(10 * time.Second)
+		require.EqualValues(t, 2, s.top(level(1).Season(0)).Total)
+		require.Equal(t, 2, s.store.rows("_player"), "the board has built its index")
 	})
 }
 
@@ -103,16 +105,16 @@ func TestPageWithoutItsHeadIsNotOverwritten(t *testing.T) {
 				s.submit(board, leaderboard.Score{Player: player(i), ID: "a", Label: fmt.Sprintf("%064d", i)})
 			}
 		}
-		time.Sleep(10 * time.Second)
+		s.submit(board, leaderboard.Score{Player: player(1), ID: "a"})
 		plain.lost.Store("troupe_leaderboard")
-		for i := 1; len(s.store.Documents("troupe_leaderboard_page")) == 0; i++ {
+		for i := 1000; len(s.store.Documents("troupe_leaderboard_page")) == 0; i++ {
 			s.submit(board, leaderboard.Score{Player: player(i), ID: "a", Label: fmt.Sprintf("%064d", i)})
 		}
 		before := s.store.Documents("troupe_leaderboard_page")
 		s.Abort()
 		plain.lost.Store("")
 		s.start()
-		play(1000)
+		play(2000)
 		after := s.store.Documents("troupe_leaderboard_page")
 		require.Greater(t, len(after), len(before))
 		require.Subset(t, after, before)

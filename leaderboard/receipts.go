@@ -91,12 +91,12 @@ func (r *receipts) add(receipt uint64) {
 	r.tail = binary.BigEndian.AppendUint64(r.tail, receipt)
 }
 
-// collect adds the next rows to a commit, and returns the receipts for the head.
-func (r *receipts) collect(w *writes, board Board, clock *clustertime.Clock) []byte {
+// collect adds the next rows to a commit, with at most forget removals. It returns the receipts for the head.
+func (r *receipts) collect(w *writes, board Board, clock *clustertime.Clock, forget int) []byte {
 	if len(r.tail) >= batchReceipts*receiptBytes {
 		r.writeBatch(w, board, clock)
 	}
-	count := min(len(r.forgotten), forgetBatches)
+	count := min(len(r.forgotten), forget)
 	for _, key := range r.forgotten[:count] {
 		w.rows = append(w.rows, removal[receiptBatch](key))
 	}

@@ -132,17 +132,15 @@ func TestPanicOfRewardDelaysNoOtherWinner(t *testing.T) {
 }
 
 func TestRestartDuringPaymentIsNoFailure(t *testing.T) {
-	const winners = 200
-	runStandalone(t, leaderboard.Rules{Reward: rewardRank}, func(t *testing.T, s *standalone) {
-		s.rankWallets(winners, "a")
+	const boards = 200
+	runStandalone(t, leaderboard.Rules{Reset: "@minutely", Keep: time.Hour, Reward: rewardRank}, func(t *testing.T, s *standalone) {
+		inParallel(boards, func(i int) { s.submit(level(i), leaderboard.Score{Player: walletOf(i), ID: "a"}) })
 		s.store.commitTime.Store(int64(100 * time.Millisecond))
-		require.NoError(t, board.EndSeason(t.Context(), s.Node(), 1))
-		time.Sleep(450 * time.Millisecond)
+		sleepUntil(time.Minute + 50*time.Millisecond)
 		s.restart(0)
-		require.Empty(t, s.rewardsOf(winners))
 		time.Sleep(15 * time.Second)
-		for id := 1; id <= winners; id++ {
-			require.Equal(t, []int64{int64(id)}, s.rewardsOf(id))
+		for id := 1; id <= boards; id++ {
+			require.Equal(t, []int64{1}, s.rewardsOf(id))
 		}
 		require.NotContains(t, s.logged(), "rewards failed")
 	})

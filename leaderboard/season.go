@@ -165,7 +165,7 @@ func (k *keeper) beginSeason(number int64, start time.Time) {
 
 // nextDue returns the value for head.Due.
 func (k *keeper) nextDue() moment {
-	if !k.isIndexed() {
+	if k.awaitsIndex() {
 		return 0
 	}
 	h, due := &k.head.Data, never

@@ -144,9 +144,13 @@ func (s *store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row,
 	return rows, err
 }
 
-// rows counts the rows of tables, with those that have no data.
+// rows counts the rows of tables, with those that have no data if the store can remove rows.
 func (s *store) rows(suffixes ...string) (count int) {
 	for _, suffix := range suffixes {
+		if s.noInserts {
+			count += len(s.Documents("troupe_leaderboard" + suffix))
+			continue
+		}
 		tokens := s.Tokens("troupe_leaderboard" + suffix)
 		delete(tokens, "troupe:CheckSave") // the node's probe after an outage
 		count += len(tokens)
