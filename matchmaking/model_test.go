@@ -70,7 +70,7 @@ func runModel(t *testing.T, seed uint64) {
 	}
 	w := startWorld(t, setup{
 		cluster: troupetest.Config{Nodes: 3, Seed: seed, Disk: true},
-		rule:    byRating(matchmaking.RatingRule{Size: 4, Teams: 2, MinSize: 2, FewerAfter: 2 * time.Second}),
+		rule:    byRating(matchmaking.RatingRule{Size: 4, Teams: 2, MinSize: 2, FewerAfter: time.Second}),
 		limits:  matchmaking.Limits{MaxWait: modelMaxWait},
 		begin:   m.begin,
 		save:    func(context.Context, []string) error { return m.fault(150 * time.Millisecond) },
