@@ -129,6 +129,9 @@ func (db *DB) watchRenamed(typ *Type, owner Owner) {
 	if _, declared := db.cfg.FormerKinds[ref.Kind]; !ok || declared || ref.Node != "" {
 		return
 	}
+	if db.shortLived[typ] { // the check would pass over all its rows without a document, and its keys are rarely used twice
+		return
+	}
 	pair := rowKey{typ.table.Name, ref.Kind}
 	if !db.renames.begin(pair, time.Now()) {
 		return

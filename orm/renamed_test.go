@@ -3,15 +3,19 @@
 package orm_test
 
 import (
+	"context"
 	"errors"
 	"log/slog"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -178,4 +182,40 @@ func TestKindsShareKeys(t *testing.T) {
 	if !errors.Is(err, orm.ErrKey) || !strings.Contains(err.Error(), `"game/@vip"`) {
 		t.Errorf("got %v, want ErrKey and the other kind", err)
 	}
+}
+
+// queryCounter counts the queries of a store.
+type queryCounter struct {
+	*ormtest.Memory
+	_       private.Transparent
+	queries atomic.Int64
+}
+
+func (c *queryCounter) Find(ctx context.Context, table *orm.Table, q orm.Query) ([]orm.Row, error) {
+	c.queries.Add(1)
+	return c.Memory.Find(ctx, table, q)
+}
+
+func TestShortLivedTypesAreNotCheckedForRenamedKinds(t *testing.T) {
+	queriesOfNewActor := func(options ...orm.TypeOption) (count int64) {
+		synctest.Test(t, func(t *testing.T) {
+			store := &queryCounter{Memory: ormtest.NewMemory()}
+			types := []*orm.Type{orm.Document[player]("player", options...), orm.Document[items]("items", options...)}
+			db := openDB(t, store, orm.Config{Types: types, Logger: quiet()})
+			node, err := troupe.New(troupe.Config{Logger: quiet()})
+			require.NoError(t, err)
+			troupe.Provide(node, db)
+			require.NoError(t, node.Register(troupe.Virtual[keeper]("player")))
+			require.NoError(t, node.Start(t.Context()))
+			t.Cleanup(node.Abort)
+			synctest.Wait()
+			before := store.queries.Load()
+			require.NoError(t, node.Call(t.Context(), troupe.ID("player", 1), "Buy", nil, 1, 0))
+			synctest.Wait()
+			count = store.queries.Load() - before
+		})
+		return count
+	}
+	require.Positive(t, queriesOfNewActor())
+	require.Zero(t, queriesOfNewActor(orm.ShortLived()))
 }
