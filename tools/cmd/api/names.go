@@ -85,12 +85,14 @@ var standardMethods = []string{"Error", "Is", "Unwrap", "String", "MarshalJSON",
 
 // unusedNames returns the added names that the manual does not use, sorted. CONTRIBUTING.md has the rules.
 func unusedNames(added names, m manual) (list []string) {
-	used := make(objectSet)
+	used, promoted := make(objectSet), make(map[name]bool)
 	for n, d := range added {
 		_, isOwnerNew := added[name{n.path, "", n.owner}]
 		switch {
 		case d.isField && isOwnerNew: // the type is reported instead
 			used[d.object] = true
+		case isOwnerNew && isPromotedFromPublicPackage(n, d):
+			promoted[n] = true
 		case d.isJSON, n.owner != "" && !d.isField && slices.Contains(standardMethods, n.ident), m.uses(n, d.object.Pkg().Name()):
 			used[d.object] = true
 			used.addTypes(d.object.Type())
@@ -98,12 +100,19 @@ func unusedNames(added names, m manual) (list []string) {
 		}
 	}
 	for n, d := range added {
-		if !used[d.object] {
+		if !used[d.object] && !promoted[n] {
 			list = append(list, n.String())
 		}
 	}
 	slices.Sort(list)
 	return list
+}
+
+// isPromotedFromPublicPackage reports whether a member comes from an embedded type of another public
+// package. That package's own name for it is checked instead.
+func isPromotedFromPublicPackage(n name, d declaration) bool {
+	origin := d.object.Pkg().Path()
+	return n.owner != "" && origin != n.path && !strings.Contains(origin+"/", "/internal/")
 }
 
 type objectSet map[types.Object]bool
