@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261231131629-5048a0be8b13
+	github.com/troupe-go/troupe v0.0.0-20261231135549-c277c629b080
 	go.uber.org/goleak v1.3.0
 )
 
