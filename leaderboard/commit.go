@@ -170,7 +170,8 @@ func (k *keeper) confirm(ctx context.Context, wait bool) (ticket, error) {
 	if k.waiter.IsZero() {
 		progress := k.progress
 		var err error
-		if k.waiter, err = troupe.Spawn(k, waiterKind, func(w *waiter) { w.progress = progress }); err != nil {
+		k.waiter, err = troupe.Spawn(k, waiterKind, func(w *waiter) { w.progress = progress })
+		if err != nil {
 			return ticket{Durable: true}, k.flush(ctx) // a node that is stopping spawns no actors
 		}
 	}

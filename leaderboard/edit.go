@@ -43,7 +43,8 @@ func (k *keeper) deleteEntry(ctx context.Context, args deleteArgs) (reply remove
 	}
 	reply = removeReply{Removed: found, Season: t.season.Number}
 	reply.Ticket, err = k.confirm(ctx, !args.Later)
-	for !args.Later && err == nil && t.tainted > 0 && k.holds(t) {
+	needsRewrite := func() bool { return t.tainted > 0 && k.holds(t) }
+	for !args.Later && err == nil && needsRewrite() {
 		k.changed = true
 		err = k.flush(ctx)
 	}

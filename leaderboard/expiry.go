@@ -110,7 +110,8 @@ func (v *service) nextRemovals(ctx context.Context, season *Season) (rows []priv
 	for _, p := range found.Items {
 		for records := p.Data.Records; len(records) > 0; {
 			var r row
-			if _, r, records, err = cutRecord(records); err != nil {
+			_, r, records, err = cutRecord(records)
+			if err != nil {
 				return nil, fmt.Errorf("leaderboard: page %s: %w", p.Key, err)
 			}
 			if !r.isFree() && !v.plain {

@@ -44,7 +44,8 @@ type keeper struct {
 
 // OnActivate implements troupe.Activator.
 func (k *keeper) OnActivate(ctx context.Context) (err error) {
-	if k.service, err = serviceOf(k); err != nil {
+	k.service, err = serviceOf(k)
+	if err != nil {
 		return err
 	}
 	k.board = Board(k.Key())
@@ -111,10 +112,12 @@ func (k *keeper) restore(ctx context.Context, stored bool) (err error) {
 	if err := k.skipPartialKeys(ctx); err != nil {
 		return err
 	}
-	if k.receipts, err = loadReceipts(ctx, k.db, h, stored && !h.NoBatches); err != nil {
+	k.receipts, err = loadReceipts(ctx, k.db, h, stored && !h.NoBatches)
+	if err != nil {
 		return err
 	}
-	if k.current, err = loadTable(ctx, k.db, h.Season, h.LowerWins, stored && !h.NoPages, h.Changes); err != nil {
+	k.current, err = loadTable(ctx, k.db, h.Season, h.LowerWins, stored && !h.NoPages, h.Changes)
+	if err != nil {
 		return err
 	}
 	k.sequence, k.changed = h.Sequence, k.head.Dirty()
@@ -165,5 +168,6 @@ func (k *keeper) isBusy() bool {
 			return true
 		}
 	}
-	return k.changed || k.paying || k.purging || k.isSaving()
+	unsaved := k.changed || k.isSaving()
+	return unsaved || k.paying || k.purging
 }

@@ -59,7 +59,8 @@ func (k *keeper) tableOf(number int64, why purpose) (*storedTable, error) {
 	p := k.past[number]
 	if p == nil {
 		var err error
-		if p, err = k.startLoad(s.Season, s.LowerWins); err != nil {
+		p, err = k.startLoad(s.Season, s.LowerWins)
+		if err != nil {
 			return nil, err
 		}
 	}

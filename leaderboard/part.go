@@ -99,10 +99,12 @@ func Part(cfg Config) server.Part {
 			can := private.Of(s.DB()).Store().Capabilities()
 			v.plain, v.atomicGroups = !can.Inserts || !can.AtomicGroups, can.AtomicGroups
 			var err error
-			if v.boards, err = defineAll(cfg.Boards, true); err != nil {
+			v.boards, err = defineAll(cfg.Boards, true)
+			if err != nil {
 				return err
 			}
-			if v.families, err = defineAll(cfg.Families, false); err != nil {
+			v.families, err = defineAll(cfg.Families, false)
+			if err != nil {
 				return err
 			}
 			troupe.Provide(s.Node(), v)

@@ -52,7 +52,8 @@ func loadReceipts(ctx context.Context, db *orm.DB, h *head, hasBatches bool) (r 
 	var stored []orm.Found[receiptBatch]
 	if hasBatches {
 		query := append(inGroup(string(h.Season.Board)), orm.Limit(loadBatches))
-		if stored, err = findAll[receiptBatch](ctx, db, query...); err != nil {
+		stored, err = findAll[receiptBatch](ctx, db, query...)
+		if err != nil {
 			return r, err
 		}
 	}

@@ -61,7 +61,8 @@ func remindScheduler(from troupe.Caller, wait time.Duration) {
 
 // OnActivate implements troupe.Activator.
 func (s *scheduler) OnActivate(context.Context) (err error) {
-	if s.service, err = serviceOf(s); err != nil {
+	s.service, err = serviceOf(s)
+	if err != nil {
 		return err
 	}
 	s.runWithin(minPause)
@@ -120,7 +121,8 @@ func (r *round) run(ctx context.Context) (pause time.Duration, err error) {
 	}
 	if r.findsPlanned {
 		ahead := orm.Where("Planned", orm.Gt, momentOf(r.clock.Due().Add(clockTolerance)))
-		if r.misplanned, err = r.wakeAll(ctx, "Planned", ahead, func(*head) bool { return true }); err != nil {
+		r.misplanned, err = r.wakeAll(ctx, "Planned", ahead, func(*head) bool { return true })
+		if err != nil {
 			return 0, err
 		}
 	}

@@ -216,13 +216,13 @@ func TestDeadlineOfOneRequestDoesNotStopTheBoard(t *testing.T) {
 	s.wrapper = slowFences{s.store.Late()}
 	s.runAt(t, 0, func(t *testing.T) {
 		s.submit(level(1), leaderboard.Score{Player: player(1), ID: "a"})
-		for patience := 100 * time.Millisecond; patience < 3*time.Second; patience += 400 * time.Millisecond {
+		for timeout := 100 * time.Millisecond; timeout < 3*time.Second; timeout += 400 * time.Millisecond {
 			s.restart(0)
-			ctx, cancel := context.WithTimeout(t.Context(), patience)
-			_, err := level(1).Submit(ctx, s.Node(), leaderboard.Score{Player: player(1), ID: patience.String()})
+			ctx, cancel := context.WithTimeout(t.Context(), timeout)
+			_, err := level(1).Submit(ctx, s.Node(), leaderboard.Score{Player: player(1), ID: timeout.String()})
 			cancel()
 			time.Sleep(5 * time.Second)
-			require.NotContains(t, s.logged(), "stopping an activation", "after %v, with the result %v", patience, err)
+			require.NotContains(t, s.logged(), "stopping an activation", "after %v, with the result %v", timeout, err)
 		}
 	})
 }

@@ -203,7 +203,8 @@ func loadTable(ctx context.Context, db *orm.DB, season Season, lowerWins, hasPag
 	var pages []orm.Found[page]
 	if hasPages {
 		var err error
-		if pages, err = findAll[page](ctx, db, inGroup(season.group())...); err != nil {
+		pages, err = findAll[page](ctx, db, inGroup(season.group())...)
+		if err != nil {
 			return nil, err
 		}
 	}

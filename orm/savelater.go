@@ -62,7 +62,8 @@ func (u *unit) collectWith(ctx context.Context, rows []private.RowWrite) (*job, 
 	writes := make(Group, len(rows))
 	for i, row := range rows {
 		var err error
-		if writes[i], err = u.db.prepareRow(row); err != nil {
+		writes[i], err = u.db.prepareRow(row)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -111,7 +111,8 @@ func (r *Room[S, T, R]) mayRest() bool {
 	running := !d.ended() && (r.rules.Tick != nil || d.hasPresent())
 	waiting := len(r.delivering) > 0 || r.clock.asking
 	watched := len(r.viewers) > 0
-	return !running && !waiting && !watched && r.idle >= restAfter
+	used := watched || r.idle < restAfter
+	return !running && !waiting && !used
 }
 
 // rest removes the room from memory until a message arrives, or the watchdog activates it.

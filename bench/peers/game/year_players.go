@@ -122,7 +122,7 @@ func (y *yearRun) viewConsole(ctx context.Context, p *yearPlayer) error {
 	ref := fmt.Sprint("player/", p.id())
 	for _, path := range []string{
 		"api/cluster", "api/documents", "api/actor/" + ref, "api/find?q=guest",
-		"api/audit", "api/audit?actor=" + ref, "api/audit?user=nobody",
+		"api/audit", "api/audit?actor=" + ref, "api/audit?user=unknown",
 		"history/overview", "history/entries?ref=" + ref, "jobs/list", "jobs/show?name=gift",
 	} {
 		if _, err := proctest.Request(ctx, "GET", strings.TrimPrefix(y.admin(path), "http://")); err != nil {

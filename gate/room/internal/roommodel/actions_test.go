@@ -212,7 +212,8 @@ func (a action) repeatOpening(ref troupe.Ref, open func() error) {
 		a.report(fmt.Sprint("open ", ref), err)
 		l.with(func() {
 			opened := l.room(ref).saved != nil
-			if err == nil && !opened || codeOf(err) != 0 && opened {
+			falseSuccess, falseRefusal := err == nil && !opened, codeOf(err) != 0 && opened
+	if falseSuccess || falseRefusal {
 				l.violate("RM1: the opening of %v has returned %v, but the room's being saved is %t", ref, err, opened)
 			}
 		})

@@ -206,7 +206,8 @@ func (l *ledger) checkRoomScreen(id int64, s screen) error {
 		return nil
 	}
 	h := l.room(s.at)
-	if h.saved == nil || h.deleted || s.playing && !h.seats(id) {
+	missing := h.saved == nil || h.deleted
+	if missing || s.playing && !h.seats(id) {
 		return fmt.Errorf("RM9: player %d sees %+v, but the room does not have that player", id, s)
 	}
 	current := s.opening == h.saved.Opening && s.steps >= int64(h.saved.Steps)-1 && s.over == h.saved.Finished
