@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/gate/room/internal/cards"
 )
 
 func TestPrivateRoomDoesNotCreateErasedMemberAgain(t *testing.T) {
@@ -73,5 +74,21 @@ func TestBusyPlayerRepeatsItsOpening(t *testing.T) {
 		require.NoError(t, ann.Private(ctx, "race", ""))
 		require.NoError(t, ann.Challenge(ctx, "duel", 2), "ErrNotFree would mean that the room has not opened")
 		requireRefused(t, ann.Challenge(ctx, "second duel", 2), room.ErrNotFree)
+	})
+}
+
+// The watchdog's node has nothing to save here: the only room is at rest, and its timeout is soon due.
+func TestReadOnlyDatabaseIsAnOutageAlsoWithoutFailingSaves(t *testing.T) {
+	inWorld(t, 1, func(t *testing.T, w *world) {
+		require.NoError(t, w.open("table", "first", cards.Rapid, 1, 2))
+		deadline := time.Now().Add(cards.RapidMoveTime)
+		time.Sleep(cards.RapidMoveTime - 50*time.Second) // 10 s after the watchdog's own save
+		w.down.Store(true)
+		time.Sleep(30 * time.Second)
+		w.down.Store(false)
+
+		ann := w.connect(1)
+		time.Sleep(time.Until(deadline) + 20*time.Second)
+		assert.Len(t, ann.seesTable().Hands[1].Cards, cards.HandSize, "the timeout has not waited for the outage")
 	})
 }

@@ -118,22 +118,37 @@ func (w *watchdog) checkMembers(now time.Time) {
 	w.members = members
 }
 
-// query finds overdue rooms off the turn.
+// query checks the database and finds overdue rooms, off the turn.
 func (w *watchdog) query(context.Context) {
 	if w.querying {
 		return
 	}
-	options := []orm.FindOption{orm.Where("Due", orm.Le, time.Now()), orm.OrderBy("Due"), orm.Limit(wakeLimit)}
-	if w.position != nil {
-		options = append(options, orm.After(w.position))
-	}
-	db := w.service.db
+	db, position := w.service.db, w.position
 	err := troupe.Go(w, func(ctx context.Context) (orm.Page[record], error) {
 		ctx, cancel := context.WithTimeout(ctx, watchEvery)
 		defer cancel()
-		return orm.Find[record](ctx, db, options...)
+		return findOverdue(ctx, db, position)
 	}, w.queried)
 	w.querying = err == nil
+}
+
+// findOverdue makes one query while no room is active or soon due. Otherwise it also checks that the
+// database accepts writes, because the watchdog's node may have nothing else to save.
+func findOverdue(ctx context.Context, db *orm.DB, position *orm.Position) (overdue orm.Page[record], err error) {
+	now := time.Now()
+	next, err := orm.Find[record](ctx, db, orm.Where("Due", orm.Le, now.Add(lease+maxClockSkew)), orm.OrderBy("Due"), orm.Limit(1))
+	if err != nil || len(next.Items) == 0 {
+		return overdue, err
+	}
+	err = db.CheckSave(ctx)
+	if err != nil || next.Items[0].Data.Due.After(now) {
+		return overdue, err
+	}
+	options := []orm.FindOption{orm.Where("Due", orm.Le, now), orm.OrderBy("Due"), orm.Limit(wakeLimit)}
+	if position != nil {
+		options = append(options, orm.After(position))
+	}
+	return orm.Find[record](ctx, db, options...)
 }
 
 func (w *watchdog) queried(page orm.Page[record], err error) {

@@ -213,7 +213,7 @@ func (a action) repeatOpening(ref troupe.Ref, open func() error) {
 		l.with(func() {
 			opened := l.room(ref).saved != nil
 			falseSuccess, falseRefusal := err == nil && !opened, codeOf(err) != 0 && opened
-	if falseSuccess || falseRefusal {
+			if falseSuccess || falseRefusal {
 				l.violate("RM1: the opening of %v has returned %v, but the room's being saved is %t", ref, err, opened)
 			}
 		})
@@ -275,7 +275,7 @@ func (a action) createParty() {
 		a.ledger.with(func() { a.codes = append(a.codes, code) })
 	}
 	// CreateParty also returns the code of a party that has just removed the player.
-	if a.screen.party == "" && a.ledger.partyOf(a.id) == noParty {
+	if a.ledger.partyOf(a.id) == noParty {
 		a.ledger.noteParty(a.id, code, err, time.Now())
 	}
 }
