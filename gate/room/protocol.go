@@ -22,6 +22,8 @@ const (
 	// absentAfter is the number of those checks without a heartbeat after which a player is absent.
 	// Checks are counted, because a node pauses its actors during an outage.
 	absentAfter = 10
+	// reportWithin is the number of checks in which a new instance hears from all connected players.
+	reportWithin = 4
 	// hideAfter is the number of checks without a heartbeat after which a client is no longer a viewer.
 	// It exceeds the default time in which a client can resume its session.
 	hideAfter = 70

@@ -39,6 +39,7 @@ type Room[S, T, R any] struct {
 
 	advancing  bool          // a turn for advance is queued
 	delivering map[Seat]bool // the results that are in transit
+	checks     int           // of this instance
 	idle       int           // checks since the last message
 	written    bool          // this instance has written to the database, which has fenced all earlier ones
 	discarded  bool          // the database has refused the state

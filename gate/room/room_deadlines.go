@@ -13,6 +13,7 @@ import (
 // maintain runs once per maintainEvery while an open room is in memory.
 func (r *Room[S, T, R]) maintain(ctx context.Context) {
 	r.idle++
+	r.checks++
 	r.record.Data.correctTimes(time.Now())
 	r.countSilence()
 	r.advance(ctx)

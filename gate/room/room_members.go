@@ -140,6 +140,9 @@ func (r *Room[S, T, R]) countSilence() {
 // expireGrace makes the players Gone whose grace time has passed. The game learns of the first when
 // all are Gone, so that no player wins by the order of the seats.
 func (r *Room[S, T, R]) expireGrace() {
+	if r.checks < reportWithin { // a panic may have undone the return of a player, who reports again
+		return
+	}
 	var expired []Seat
 	for i := range r.record.Data.Members {
 		m := &r.record.Data.Members[i]
