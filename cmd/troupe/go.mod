@@ -28,8 +28,8 @@ require (
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261231141149-d37a8d6f63e1
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261231141149-d37a8d6f63e1
+	github.com/troupe-go/troupe v0.0.0-20261231144515-d8bada49f40f
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261231144515-d8bada49f40f
 	golang.org/x/mod v0.41.0
 )
 
