@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/leaderboard"
 )
 
@@ -20,7 +21,8 @@ func TestScoreIsOneSmallWrite(t *testing.T) {
 	const players, scores = 2000, 5000
 	runStandalone(t, leaderboard.Rules{Reset: "0 0 * * MON"}, func(t *testing.T, s *standalone) {
 		submit := func(i, value int) {
-			s.submit(board, leaderboard.Score{Player: player(1<<60 + i), ID: fmt.Sprint(value), Value: int64(value), Label: fmt.Sprint("player", i)})
+			withLongID := troupe.ID("player", 1<<60+int64(i))
+			s.submit(board, leaderboard.Score{Player: withLongID, ID: fmt.Sprint(value), Value: int64(value), Label: fmt.Sprint("player", i)})
 		}
 		inParallel(players, func(i int) { submit(i, 0) })
 		bytes, writes := s.store.boardBytes.Load(), s.store.boardWrites.Load()
