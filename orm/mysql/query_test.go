@@ -5,10 +5,13 @@ package mysql
 import (
 	"database/sql"
 	"errors"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/orm"
@@ -74,6 +77,7 @@ func TestQueriesSkipDeletedDocuments(t *testing.T) {
 		return sum
 	}
 	db.Deleted(t, func(query string, args []any) int {
+		awaitPurge(t, db)
 		before := steps()
 		rows, err := db.DB.QueryContext(t.Context(), query, args...)
 		require.NoError(t, err)
@@ -82,4 +86,18 @@ func TestQueriesSkipDeletedDocuments(t *testing.T) {
 		require.Positive(t, read, "the query uses no index")
 		return read
 	})
+}
+
+// awaitPurge waits until InnoDB has removed the former index entries of deleted documents. Until then,
+// the optimizer counts them, and can prefer a full scan to a range.
+func awaitPurge(t *testing.T, db querytest.SQL) {
+	// The names are those of MariaDB, MySQL 8 and MySQL 9. An empty range has an estimate of 1.
+	empty := regexp.MustCompile(`"(rows|rows_examined_per_scan|estimated_rows)": 1\b`)
+	for _, where := range []string{"ix_score = 0", "ix_guild = ''"} {
+		require.EventuallyWithT(t, func(c *assert.CollectT) {
+			plan, err := sqldoc.Strings(t.Context(), db.DB, "EXPLAIN FORMAT=JSON SELECT doc_key FROM "+db.Table()+" WHERE "+where)
+			require.NoError(c, err)
+			require.Regexp(c, empty, strings.Join(plan, ""))
+		}, 2*time.Minute, 20*time.Millisecond)
+	}
 }
