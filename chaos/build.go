@@ -4,10 +4,14 @@ package main
 
 import (
 	"context"
+	"os"
+	"os/exec"
 	"slices"
 
 	"github.com/troupe-go/troupe/chaos/internal/overlay"
 )
+
+const serverPackage = "github.com/troupe-go/troupe/chaos/server"
 
 // edits are what no option of the library can do: snapshots so often that voters that come back are sent
 // one under load (F12), and ways that open with the first message (D5). Package overlay adds the clock (F9).
@@ -40,7 +44,15 @@ var broken = map[string][]overlay.Edit{
 	"recovery": {{Package: "github.com/troupe-go/troupe/internal/metastore/core", File: "apply_worker.go", Old: "s.cluster = s.cluster.Successor()", New: "s.cluster = ClusterID(s.cluster[:])"}},
 }
 
+// downloadModules adds the test server's dependencies to the module cache. Call it before
+// testbed.Enter, because build cannot reach a module proxy from the run's network namespace.
+func downloadModules() error {
+	cmd := exec.Command("go", "list", "-deps", "-tags", overlay.Tag, serverPackage)
+	cmd.Stderr = os.Stderr
+	return cmd.Run()
+}
+
 // build compiles the test server to bin, with the edits, and those that break it.
 func build(ctx context.Context, dir, bin, breaks string) error {
-	return overlay.Build(ctx, dir, bin, "github.com/troupe-go/troupe/chaos/server", slices.Concat(edits, broken[breaks]))
+	return overlay.Build(ctx, dir, bin, serverPackage, slices.Concat(edits, broken[breaks]))
 }

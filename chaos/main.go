@@ -52,6 +52,13 @@ func main() {
 		fmt.Fprintf(os.Stderr, "chaos: there are no faults of class %q\n", class)
 		os.Exit(2)
 	}
+	if !testbed.Isolated() {
+		err := downloadModules()
+		if err != nil {
+			fmt.Fprintln(os.Stderr, "chaos: download the server's modules:", err)
+			os.Exit(2)
+		}
+	}
 	testbed.Enter()
 	o.namespaces = testbed.Isolated()
 	if missing := o.impossible(); len(missing) > 0 {

@@ -17,6 +17,9 @@ import (
 	"github.com/troupe-go/troupe/internal/proctest"
 )
 
+// Tag is the build tag that Build sets.
+const Tag = "troupe_chaos"
+
 // Edit replaces the only occurrence of Old in a file. The compiler gets the changed copy.
 type Edit struct{ Package, File, Old, New string }
 
@@ -39,7 +42,7 @@ func Build(ctx context.Context, dir, bin, pkg string, edits []Edit) error {
 	if err := os.WriteFile(path, list, 0o600); err != nil {
 		return err
 	}
-	return proctest.Build(ctx, bin, pkg, "-tags", "troupe_chaos", "-overlay", path)
+	return proctest.Build(ctx, bin, pkg, "-tags", Tag, "-overlay", path)
 }
 
 // Write writes the edited files, including the clock, to dir and returns which files they replace.
