@@ -63,6 +63,7 @@ func FuzzArgsDecode(f *testing.F) {
 	}
 	require.GreaterOrEqual(f, len(targets), 5+3+1)
 	for i := range targets {
+		f.Add(uint8(i), []byte{}) // valid for every method, so that its handler runs
 		f.Add(uint8(i), encodedText("hello"))
 		f.Add(uint8(i), []byte{0x0a, 0xff, 0xff, 0xff, 0xff, 0x0f})                               // a length of 4 GiB
 		f.Add(uint8(i), []byte{0x0a, 0x0c, 0x0a, 0x01, 'n', 0x1a, 0x02, 0x08, 0x01, 0x22, 0, 42}) // nested
@@ -76,7 +77,10 @@ func FuzzArgsDecode(f *testing.F) {
 		runtime.ReadMemStats(&before)
 		_, err := node.CallEncoded(t.Context(), to.to, to.method, args, troupe.AccessSystem)
 		runtime.ReadMemStats(&after)
-		if err != nil && !errors.Is(err, troupe.ErrEncoding) && !errors.Is(err, troupe.ErrBadArguments) {
+		malformed := errors.Is(err, troupe.ErrEncoding) || errors.Is(err, troupe.ErrBadArguments)
+		// The node has no gate, so it refuses a valid list of interrupted sessions.
+		listRefused := to.method == interruptedMethod.Number && errors.Is(err, ErrStopped)
+		if err != nil && !malformed && !listRefused {
 			t.Fatalf("%v method %d: %v", to.to, to.method, err)
 		}
 		if got, limit := after.TotalAlloc-before.TotalAlloc, uint64(len(args))*bytesPerByte+bytesBeside; got > limit {
