@@ -30,6 +30,7 @@ func TestGenerateAgain(t *testing.T) {
 		{"47e34258", "47e34258", []string{"*.go", "bots/*.go"}, []string{"-go", "bots/bots.go"}},
 		{"977a3622", "977a3622", []string{"*.go", "bots/*.go"}, []string{"-go", "bots/bots.go"}},
 		{"3cb83bd7", "3cb83bd7", []string{"*.go", "bots/*.go"}, []string{"-go", "bots/game.go"}},
+		{"af935beb", "af935beb", []string{"*.go", "bots/*.go"}, []string{"-go", "bots/game.go"}},
 	} {
 		t.Run(p.commit, func(t *testing.T) {
 			dir, err := os.MkdirTemp(".", "_again") //nolint:usetesting // in the module, where no pattern finds it

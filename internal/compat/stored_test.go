@@ -33,9 +33,9 @@ import (
 // of that version. Each program has its own test and its own folders. The folder must not
 // exist:
 //
-//	go test -run 'TestStored$' -write testdata/v7 .
-//	go test -run 'TestStored3cb83bd7$' -write 3cb83bd7/testdata/v7 .
-//	go test -run 'TestStored3cb83bd7Standalone$' -write 3cb83bd7/testdata/standalone/v7 .
+//	go test -run 'TestStored$' -write testdata/v8 .
+//	go test -run 'TestStoredAf935beb$' -write af935beb/testdata/v8 .
+//	go test -run 'TestStoredAf935bebStandalone$' -write af935beb/testdata/standalone/v8 .
 var write = flag.String("write", "", "store a new world in this `folder`")
 
 // prefix is what the names of tables begin with in the dumps.
