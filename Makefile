@@ -15,7 +15,7 @@ STARTER    := $(foreach t,$(TEMPLATES),$(t) $(t)/game $(t)/bots $(t)/cmd/bots)
 # The npm packages that tests use. The examples import the first.
 NPM        := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
 # The commits that count as released, the newest first.
-RELEASES   := 3cb83bd7 977a3622 47e34258 595afab b20e2b3 4f85915
+RELEASES   := af935beb 3cb83bd7 977a3622 47e34258 595afab b20e2b3 4f85915
 # One version of each supported Go release. The go command downloads those that are not installed.
 TOOLCHAINS := go1.26.8 go1.27.3
 
