@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"reflect"
 
 	"github.com/troupe-go/troupe/internal/undelivered"
 )
@@ -65,7 +64,7 @@ func Check(ctx context.Context, store Store, cfg Config, progress func(typ strin
 	if err != nil {
 		return nil, err
 	}
-	db := &DB{store: store, cfg: cfg, types: make(map[reflect.Type]*Type)} // not opened: Open migrates the tables
+	db := newDB(store, cfg) // not opened: Open migrates the tables
 	if _, err := db.addTypes(cfg.Types); err != nil {
 		return nil, err
 	}

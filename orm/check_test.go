@@ -172,6 +172,15 @@ func TestCheckReportsVersionsThatDoNotLoad(t *testing.T) {
 	}
 }
 
+func TestCheckReadsShortLivedDocuments(t *testing.T) {
+	type match struct{ Round int }
+	store := rowSource{count: 3, version: 1, data: func(int) string { return `{"Round":1}` }}
+	reports, err := orm.Check(t.Context(), store, orm.Config{Types: []*orm.Type{orm.Document[match]("match", orm.ShortLived())}}, nil)
+	require.NoError(t, err)
+	require.EqualValues(t, 3, reports[0].Documents)
+	require.Empty(t, reports[0].Problems)
+}
+
 func TestCheckFailsIfIncomplete(t *testing.T) {
 	store := rowSource{count: 100, failAt: 50, version: 1, data: func(int) string { return "{}" }}
 	_, err := orm.Check(t.Context(), store, orm.Config{Types: []*orm.Type{playerType}}, nil)

@@ -94,15 +94,7 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	db := &DB{
-		store: store, cfg: cfg, log: cfg.Logger, volatile: can.VolatileLoads, overrides: overridesOf(store),
-		begun: time.Now(),
-		types: make(map[reflect.Type]*Type),
-		quit:  make(chan struct{}),
-		units: make(map[string]*unit),
-
-		shortLived: make(map[*Type]bool),
-	}
+	db := newDB(store, cfg)
 	tables, err := db.addTypes(cfg.Types)
 	if err != nil {
 		return nil, err
@@ -141,6 +133,19 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	db.startTransactionWriters(&db.txQueue, cfg.Writers)
 	db.startTransactionWriters(&db.backgroundQueue, 1)
 	return db, nil
+}
+
+// newDB returns a DB that has made no request and runs no goroutine. cfg must have its defaults.
+func newDB(store Store, cfg Config) *DB {
+	return &DB{
+		store: store, cfg: cfg, log: cfg.Logger, volatile: store.Capabilities().VolatileLoads, overrides: overridesOf(store),
+		begun: time.Now(),
+		types: make(map[reflect.Type]*Type),
+		quit:  make(chan struct{}),
+		units: make(map[string]*unit),
+
+		shortLived: make(map[*Type]bool),
+	}
 }
 
 func (db *DB) addTypes(types []*Type) ([]*Table, error) {
