@@ -135,6 +135,18 @@ func TestBadRequests(t *testing.T) {
 	})
 }
 
+func TestLongSeasons(t *testing.T) {
+	for _, length := range []time.Duration{9 * 365 * day, 20 * 365 * day, 100 * 365 * day} {
+		runStandalone(t, leaderboard.Rules{Reset: fmt.Sprint("@every ", length)}, func(t *testing.T, s *standalone) {
+			s.submit(board, leaderboard.Score{Player: player(1), ID: "a"})
+			s.restart(day)
+			top := s.top(board.Season(0))
+			require.EqualValues(t, 1, top.Total)
+			require.Equal(t, length, top.Season.End.Sub(top.Season.Start))
+		})
+	}
+}
+
 func TestBadConfig(t *testing.T) {
 	for text, boards := range map[string]map[leaderboard.Board]leaderboard.Rules{
 		"the name must match": {"Weekly/1": {}},

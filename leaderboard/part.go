@@ -172,11 +172,11 @@ func define(name string, rules Rules) (*definition, error) {
 	end := first
 	for range maxSeasons {
 		end = d.endAfter(end)
+		if end.IsZero() || end.Sub(first) >= rules.Keep {
+			return d, nil
+		}
 	}
-	if !end.IsZero() && end.Sub(first) < rules.Keep {
-		return nil, fmt.Errorf("more than %d seasons end within Keep, %v; shorten Keep", maxSeasons, rules.Keep)
-	}
-	return d, nil
+	return nil, fmt.Errorf("more than %d seasons end within Keep, %v; shorten Keep", maxSeasons, rules.Keep)
 }
 
 // endAfter returns the first reset after a time, or zero if there is none.
