@@ -80,6 +80,7 @@ func (k *keeper) commit(ctx context.Context, w *writes) {
 	k.stats.commits.Add(1)
 	k.save(ctx, rows, func(err error) {
 		if err != nil {
+			k.store.noteFailure()
 			progress.fail(err)
 			return
 		}

@@ -19,6 +19,7 @@ type keeper struct {
 	board Board
 	// rules is nil for a board that is not in this node's Config. It gains no scores and no seasons.
 	rules *definition
+	plain bool // see plain.go
 
 	// head and archive are not loaded while a board of a family has never had a score.
 	head     orm.Doc[head]
@@ -86,6 +87,11 @@ func (k *keeper) firstSeason() Season {
 
 // load reads the board, if it is stored. It can be repeated after an error.
 func (k *keeper) load(ctx context.Context) error {
+	plain, err := k.store.isPlain(ctx, k.Logger())
+	if err != nil {
+		return err
+	}
+	k.plain = plain
 	if err := k.head.Load(ctx, k); err != nil && !errors.Is(err, orm.ErrLoaded) {
 		return err
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/internal/commands"
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -80,6 +79,7 @@ type Rules struct {
 // Part returns the server part "leaderboard". Rewards need a store with transactions. Package account finds
 // the part, and includes the entries in its erasures and exports. The part mounts the admin page "leaderboards".
 func Part(cfg Config) server.Part {
+	types := documents()
 	return server.Part{
 		Name:   "leaderboard",
 		Before: []string{"metrics"},
@@ -90,14 +90,13 @@ func Part(cfg Config) server.Part {
 			troupe.Local[waiter](waiterKind, troupe.Callers("gate")),
 			troupe.Singleton[scheduler](schedulerKind),
 		},
-		Documents: documents(),
+		Documents: types,
 		Setup: func(_ context.Context, s *server.Server) error {
 			if strings.HasPrefix(s.Config().Database, "mongodb") {
 				return fmt.Errorf("%w: leaderboards need transactions; use the embedded store, SQLite, PostgreSQL or MySQL", server.ErrConfig)
 			}
 			v := &service{node: s.Node(), db: s.DB(), clock: clustertime.Require(s.Node())}
-			can := private.Of(s.DB()).Store().Capabilities()
-			v.plain, v.atomicGroups = !can.Inserts || !can.AtomicGroups, can.AtomicGroups
+			v.store = newStoreAccess(s.DB(), types)
 			var err error
 			v.boards, err = defineAll(cfg.Boards, true)
 			if err != nil {
@@ -201,9 +200,7 @@ type service struct {
 	boards   map[Board]*definition  // constant
 	families map[Family]*definition // constant
 	stats    stats
-
-	plain        bool // see plain.go
-	atomicGroups bool
+	store    *storeAccess
 }
 
 // rulesOf returns nil for a board that is not in the Config.

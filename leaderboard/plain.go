@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 
-// A plain store cannot insert and remove rows atomically with the head. The board then loads each row of a commit
-// as a document, and holds its turn until the commit is durable. It writes no index, which would cost a load for each player.
+// A plain store cannot insert and remove rows atomically with the head, or its user may not remove rows. The board then
+// loads each row of a commit as a document, and holds its turn until the commit is durable. It writes no index, which
+// would cost a load for each player.
 
 package leaderboard
 
@@ -36,7 +37,7 @@ func (k *keeper) advanceSoon(ctx context.Context) {
 
 // skipPartialKeys keeps new keys apart from those of a commit that a crash has saved without the head.
 func (k *keeper) skipPartialKeys(ctx context.Context) error {
-	if k.atomicGroups {
+	if k.store.AtomicGroups {
 		return nil
 	}
 	k.head.Data.Sequence += partialKeys
@@ -67,7 +68,7 @@ func (k *keeper) saveAsDocuments(ctx context.Context, rows []private.RowWrite) e
 	}
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
-	if !k.atomicGroups { // a merged page must not go before its replacement is durable
+	if !k.store.AtomicGroups { // a merged page must not go before its replacement is durable
 		if err := k.head.Save(ctx); err != nil {
 			return err
 		}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -119,4 +120,31 @@ func TestPageWithoutItsHeadIsNotOverwritten(t *testing.T) {
 		require.Greater(t, len(after), len(before))
 		require.Subset(t, after, before)
 	})
+}
+
+func TestBoardsWorkWithoutDelete(t *testing.T) {
+	const players = 700 // enough for a merge
+	for name, revokedAt := range map[string]int{"never granted": 0, "revoked": 100} {
+		t.Run(name, func(t *testing.T) {
+			runStandalone(t, leaderboard.Rules{Scoring: leaderboard.Sum, Keep: time.Minute}, func(t *testing.T, s *standalone) {
+				for i := range players {
+					s.store.noDelete.Store(i >= revokedAt)
+					score := leaderboard.Score{Player: player(i + 1), ID: "a", Value: 1, Label: fmt.Sprintf("%060d<%d>", 0, i%10)}
+					_, err := board.Submit(t.Context(), s.Node(), score)
+					if err != nil {
+						require.NotZero(t, revokedAt, "%v", err)
+						time.Sleep(2 * time.Second)
+						s.submit(board, score)
+					}
+				}
+				require.NoError(t, leaderboard.Erase(t.Context(), s.Node(), player(1)))
+				require.Equal(t, 1, strings.Count(s.logged(), "lacks DELETE"))
+				s.restart(0)
+				require.EqualValues(t, players-1, s.top(board.Season(0)).Total)
+				require.NoError(t, board.EndSeason(t.Context(), s.Node(), 1))
+				time.Sleep(5 * time.Minute)
+				require.False(t, s.store.has(t, "<8>"), "the season has expired")
+			})
+		})
+	}
 }

@@ -22,6 +22,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/leaderboard"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -88,6 +89,8 @@ type store struct {
 	commitTime, findTime atomic.Int64
 	// noInserts makes the store a custom one that knows only the mode Update. Set it before the start.
 	noInserts bool
+	// noDelete makes the store refuse the mode Remove, like a database whose user lacks that privilege.
+	noDelete atomic.Bool
 }
 
 func (s *store) Capabilities() orm.Capabilities {
@@ -113,6 +116,9 @@ func newStore() *store {
 		for _, w := range slices.Concat(groups...) {
 			if s.noInserts && w.Mode != orm.Update {
 				return fmt.Errorf("%w: the mode %d", orm.ErrRefused, w.Mode)
+			}
+			if s.noDelete.Load() && w.Mode == orm.Remove {
+				return fmt.Errorf("%w; %w", orm.ErrRefused, identity.ErrForbidden)
 			}
 			if strings.HasPrefix(w.Table.Name, "troupe_leaderboard") {
 				s.boardWrites.Add(1)
