@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // The stored documents. A board's actor loads only its head and its archive. It inserts and removes all other
-// rows, and never changes them. plain.go has the exception.
+// rows, and never changes them. plain.go and version1.go have the exceptions.
 //
 //	LB1  Every commit changes the head, and an activation has fenced the head before it reads other rows. The
 //	     head's fence therefore covers them.
@@ -76,7 +76,8 @@ type head struct {
 	// Planned is when Due was computed. A value in the future reveals a clock that was wrong.
 	Planned moment `orm:"index"`
 
-	_ struct{} `orm:"removed=Cursor"`
+	// Cursor is the page whose turn is next, in version 1.
+	Cursor int `orm:"omitzero"`
 }
 
 // archive is the document with the past seasons, oldest first.
@@ -98,7 +99,8 @@ type pastSeason struct {
 	// Expired means that the rows are being deleted.
 	Expired bool
 
-	_ struct{} `orm:"removed=Pages"`
+	// Pages bounds the numbers of the stored pages, in version 1.
+	Pages int `orm:"omitzero"`
 }
 
 type withdrawnEntry struct {
@@ -122,7 +124,7 @@ type page struct {
 	Written uint64 // head.Sequence
 	Records []byte
 
-	_ struct{} `orm:"removed=Number"`
+	Number int `orm:"omitzero"` // in version 1
 }
 
 // receiptBatch has receipts of one board.
@@ -132,7 +134,7 @@ type receiptBatch struct {
 	Time     time.Time
 	Receipts []byte
 
-	_ struct{} `orm:"removed=Number"`
+	Number int `orm:"omitzero"` // in version 1
 }
 
 // indexRow states that a season has records of a player. Its key begins with the player's indexPrefix.
@@ -154,6 +156,12 @@ type writes struct {
 func (w *writes) newKey(group string) (key string, written uint64) {
 	*w.sequence++
 	return fmt.Sprintf("%s/w%d", group, *w.sequence), *w.sequence
+}
+
+// fixedKey is newKey for the numbered rows of version 1, which are overwritten.
+func (w *writes) fixedKey(group string, number int) (key string, written uint64) {
+	*w.sequence++
+	return fmt.Sprintf("%s/%d", group, number), *w.sequence
 }
 
 func (w *writes) insert(key string, doc any) {

@@ -20,6 +20,7 @@ type keeper struct {
 	// rules is nil for a board that is not in this node's Config. It gains no scores and no seasons.
 	rules *definition
 	plain bool // see plain.go
+	held  bool // the board keeps version 1; see version1.go
 
 	// head and archive are not loaded while a board of a family has never had a score.
 	head     orm.Doc[head]
@@ -107,10 +108,7 @@ func (k *keeper) load(ctx context.Context) error {
 // restore builds the board in memory from its head.
 func (k *keeper) restore(ctx context.Context, stored bool) (err error) {
 	h := &k.head.Data
-	if h.IndexedFrom == 0 || h.Unindexed && !k.plain {
-		h.IndexedFrom, h.Due, h.Planned = h.Season.Number+1, 0, momentOf(k.clock.Due())
-	}
-	h.Unindexed = k.plain
+	k.chooseFormat()
 	k.applyRules()
 	if !k.archive.Exists() {
 		k.archive.MarkDirty()
@@ -132,6 +130,20 @@ func (k *keeper) restore(ctx context.Context, stored bool) (err error) {
 	}
 	k.resume()
 	return nil
+}
+
+// chooseFormat upgrades a board of version 1 unless the upgrade is held, and starts a missing index.
+func (k *keeper) chooseFormat() {
+	h := &k.head.Data
+	k.held = h.isVersion1() && k.holdsUpgrade()
+	if k.held {
+		k.plain = true
+		return
+	}
+	if h.isVersion1() || h.Unindexed && !k.plain {
+		h.IndexedFrom, h.Due, h.Planned = h.Season.Number+1, 0, momentOf(k.clock.Due())
+	}
+	h.Unindexed, h.Cursor = k.plain, 0
 }
 
 // prepare precedes each request, which therefore never sees a current season that is over.
@@ -162,6 +174,9 @@ func (k *keeper) wake(ctx context.Context, args wakeArgs) (none struct{}, err er
 		}
 	}
 	k.advance(ctx)
+	if err := k.stopAfterHold(ctx); err != nil {
+		return none, err
+	}
 	if args.Await && k.isBusy() {
 		return none, errLoading
 	}

@@ -82,6 +82,8 @@ type trial struct {
 	sent    []leaderboard.Score
 	// winners has the rewards that are due, by season.
 	winners map[int64][]int64
+	// held means that the board has format version 1, and therefore no index.
+	held bool
 }
 
 // TestModel compares a board with a model, while its node crashes, it moves, and the database fails in
@@ -108,22 +110,26 @@ func TestModel(t *testing.T) {
 				r := &trial{world: w, rng: rand.New(rand.NewPCG(seed, 0)), rules: rules, seasons: map[int64]*model{1: {}}, current: 1}
 				r.winners = make(map[int64][]int64)
 				for round := range rounds {
-					for range 300 {
-						r.submit()
-					}
-					r.disturb()
-					r.check()
-					switch left := time.Until(r.world.seasons()[0].End); {
-					case round == 12 || left < time.Minute:
-						r.endSeason(func() { time.Sleep(left) })
-					case round%5 == 4:
-						r.endSeason(r.requestEnd)
-					}
+					r.play(round)
 				}
 				r.checkPayments()
 				r.deleteBoard()
 			})
 		})
+	}
+}
+
+func (r *trial) play(round int) {
+	for range 300 {
+		r.submit()
+	}
+	r.disturb()
+	r.check()
+	switch left := time.Until(r.world.seasons()[0].End); {
+	case round == 12 || left < time.Minute:
+		r.endSeason(func() { time.Sleep(left) })
+	case round%5 == 4:
+		r.endSeason(r.requestEnd)
 	}
 }
 
@@ -287,7 +293,7 @@ func (r *trial) checkPayments() {
 
 func (r *trial) check() {
 	entries := 0
-	if !r.store.noInserts {
+	if !r.store.noInserts && !r.held {
 		defer func() { assert.Equal(r.t, entries, r.store.rows("_player"), "rows of the index") }()
 	}
 	for number, m := range r.seasons {

@@ -96,7 +96,7 @@ func Part(cfg Config) server.Part {
 				return fmt.Errorf("%w: leaderboards need transactions; use the embedded store, SQLite, PostgreSQL or MySQL", server.ErrConfig)
 			}
 			v := &service{node: s.Node(), db: s.DB(), clock: clustertime.Require(s.Node())}
-			v.store = newStoreAccess(s.DB(), types)
+			v.store, v.clustered = newStoreAccess(s.DB(), types), s.Config().Node.Cluster != nil
 			var err error
 			v.boards, err = defineAll(cfg.Boards, true)
 			if err != nil {
@@ -201,6 +201,8 @@ type service struct {
 	families map[Family]*definition // constant
 	stats    stats
 	store    *storeAccess
+
+	clustered bool
 }
 
 // rulesOf returns nil for a board that is not in the Config.

@@ -40,12 +40,14 @@ type receipts struct {
 	batches          []batchInfo // oldest first
 	// forgotten has the keys of batches that are still stored.
 	forgotten []string
+	fixed     bool // the board has version 1
 }
 
 type batchInfo struct {
 	key      string
 	time     time.Time
 	receipts []byte
+	number   int // in version 1
 }
 
 func loadReceipts(ctx context.Context, db *orm.DB, h *head, hasBatches bool) (r receipts, err error) {
@@ -69,9 +71,10 @@ func loadReceipts(ctx context.Context, db *orm.DB, h *head, hasBatches bool) (r 
 		default:
 			current = appendReceipts(current, b.Receipts)
 		}
-		r.batches = append(r.batches, batchInfo{found.Key, found.Data.Time, found.Data.Receipts})
+		r.batches = append(r.batches, batchInfo{found.Key, found.Data.Time, found.Data.Receipts, found.Data.Number})
 	}
 	r.current, r.earlier, r.tail = sortReceipts(current), sortReceipts(earlier), slices.Clone(h.Receipts)
+	r.fixed = h.isVersion1()
 	return r, nil
 }
 
@@ -94,7 +97,11 @@ func (r *receipts) add(receipt uint64) {
 
 // collect adds the next rows to a commit, with at most forget removals. It returns the receipts for the head.
 func (r *receipts) collect(w *writes, board Board, clock *clustertime.Clock, forget int) []byte {
-	if len(r.tail) >= batchReceipts*receiptBytes {
+	full := batchReceipts
+	if r.fixed {
+		full = fixedBatchReceipts
+	}
+	if len(r.tail) >= full*receiptBytes {
 		r.writeBatch(w, board, clock)
 	}
 	count := min(len(r.forgotten), forget)
@@ -110,24 +117,43 @@ func (r *receipts) writeBatch(w *writes, board Board, clock *clustertime.Clock) 
 	if len(r.tail) == 0 {
 		return
 	}
-	expired := clock.Confirmed().Add(-keepReceipts)
-	for len(r.batches) > 0 && len(r.forgotten) < forgetBatches {
-		oldest := r.batches[0]
-		following := r.current.size + r.earlier.size - len(oldest.receipts)/receiptBytes
-		if following < maxReceipts && !oldest.time.Before(expired) {
-			break
-		}
-		for _, receipt := range appendReceipts(nil, oldest.receipts) {
-			r.current.remove(receipt)
-			r.earlier.remove(receipt)
-		}
-		r.batches[0] = batchInfo{}
-		r.batches, r.forgotten = r.batches[1:], append(r.forgotten, oldest.key)
+	if r.fixed {
+		r.writeFixedBatch(w, board, clock)
+		return
+	}
+	for len(r.forgotten) < forgetBatches && r.mayForgetOldest(clock) {
+		oldest := r.forgetOldest()
+		r.forgotten = append(r.forgotten, oldest.key)
 	}
 	key, written := w.newKey(string(board))
-	batch := &receiptBatch{Group: string(board), Written: written, Time: clock.Now(), Receipts: slices.Clone(r.tail)}
+	r.insertBatch(w, key, &receiptBatch{Group: string(board), Written: written, Time: clock.Now()})
+}
+
+func (r *receipts) mayForgetOldest(clock *clustertime.Clock) bool {
+	if len(r.batches) == 0 {
+		return false
+	}
+	oldest := r.batches[0]
+	following := r.current.size + r.earlier.size - len(oldest.receipts)/receiptBytes
+	return following >= maxReceipts || oldest.time.Before(clock.Confirmed().Add(-keepReceipts))
+}
+
+func (r *receipts) forgetOldest() batchInfo {
+	oldest := r.batches[0]
+	for _, receipt := range appendReceipts(nil, oldest.receipts) {
+		r.current.remove(receipt)
+		r.earlier.remove(receipt)
+	}
+	r.batches[0] = batchInfo{}
+	r.batches = r.batches[1:]
+	return oldest
+}
+
+// insertBatch moves the tail into batch, and adds that to a commit.
+func (r *receipts) insertBatch(w *writes, key string, batch *receiptBatch) {
+	batch.Receipts = slices.Clone(r.tail)
 	w.insert(key, batch)
-	r.batches, r.tail = append(r.batches, batchInfo{key, batch.Time, batch.Receipts}), r.tail[:0]
+	r.batches, r.tail = append(r.batches, batchInfo{key, batch.Time, batch.Receipts, batch.Number}), r.tail[:0]
 }
 
 // endSeason turns the receipts of the current season into earlier ones.

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"unsafe"
 
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/shadow"
 	"github.com/troupe-go/troupe/orm/internal/codec"
 )
@@ -23,6 +24,8 @@ type Type struct {
 	upgrades map[int]upgrade
 	// shortLived is set by ShortLived. DB.shortLived also has the types that parts have marked.
 	shortLived bool
+	// versioned means that the documents implement private.Versioned.
+	versioned bool
 
 	plan    *shadow.Plan
 	codec   *codec.Codec
@@ -119,6 +122,7 @@ func Document[T any](name string, options ...TypeOption) *Type {
 		t.fail(err)
 		return t
 	}
+	_, t.versioned = any((*T)(nil)).(private.Versioned)
 	t.compare = t.plan
 	t.outboxPath = outboxPathOf(t.plan)
 	t.outboxPlan, err = compilePlan(name, reflect.TypeFor[Outbox]())
@@ -160,6 +164,14 @@ func (t *Type) validate() error {
 		}
 	}
 	return nil
+}
+
+// versionOf returns the version with which the document at ptr is saved.
+func (t *Type) versionOf(ptr unsafe.Pointer) int {
+	if !t.versioned {
+		return t.version
+	}
+	return int(reflect.NewAt(t.goType, ptr).Interface().(private.Versioned).StoredVersion())
 }
 
 // encode returns the document at ptr in its stored form.

@@ -22,7 +22,7 @@ import (
 var release = flag.String("release", "", "the `commit` or tag from which TestUpgrade upgrades")
 
 const (
-	// firstBoardFormat is the release that refuses a leaderboard after a later one has hosted it.
+	// firstBoardFormat is the release that refuses a leaderboard after a later one has hosted it without a hold.
 	firstBoardFormat = "3cb83bd7"
 	// newerVersion is a part of the text of orm.ErrNewer.
 	newerVersion = "newer version"
@@ -139,15 +139,13 @@ func upgradeCluster(u *upgrade) {
 	u.startLoad()
 	operate("upgrade", "hold", "-why", "test")
 	for _, p := range u.phases {
+		p.refusesBoards = false // the hold keeps their format
 		u.begin(p)
 		for _, i := range u.instances { // the traffic is at the node before i
 			u.terminate(i)
 			launch(i)
 			admit(i)
-			u.awaitLoad(func(before, now rivalCounts) bool {
-				mayRefuse := u.expectedError != nil // an old node can host the upgraded board
-				return scored(before, now) || (mayRefuse && refused(before, now))
-			})
+			u.awaitLoad(scored)
 		}
 		u.finish(p)
 	}

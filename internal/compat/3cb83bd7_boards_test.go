@@ -41,7 +41,8 @@ type boardFleet struct {
 }
 
 // TestBoardsUpgrade runs the leaderboards of 3cb83bd7 itself. Scores arrive on all nodes and seasons end, while
-// one node after the other is upgraded. A rollback then refuses the boards, and harms none.
+// one node after the other is upgraded, rolled back and upgraded again during a hold. After the confirmation,
+// a rollback refuses the boards, and harms none.
 func TestBoardsUpgrade(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds 3cb83bd7, and runs real processes")
@@ -65,20 +66,31 @@ func TestBoardsUpgrade(t *testing.T) {
 	for player := range 12 {
 		players.Go(func() {
 			for id := 0; ctx.Err() == nil && !t.Failed(); id++ {
-				f.submit(player%boardCount, fmt.Sprint("p", rand.N(300)), fmt.Sprint(player, "-", id))
+				f.submit(player%boardCount, fmt.Sprint("p", rand.N(3000)), fmt.Sprint(player, "-", id))
 			}
 		})
 	}
 	f.awaitScores(2000)
-	for node, signal := range []os.Signal{syscall.SIGTERM, syscall.SIGKILL, syscall.SIGTERM} {
-		f.check(f.Stop(signal, boardNode(node)))
-		f.start(current, node)
-		f.awaitScores(500)
+	run(t, f.Dir, old, "upgrade", "hold", "-why", "test", "-to", f.socket(0))
+	for _, program := range []string{current, old, current} {
+		for node, signal := range []os.Signal{syscall.SIGTERM, syscall.SIGKILL, syscall.SIGTERM} {
+			f.check(f.Stop(signal, boardNode(node)))
+			f.start(program, node)
+			f.awaitScores(500)
+		}
+		for board := range boardCount {
+			f.insist(nil, "submit", board, "early", "once")
+			f.insist(nil, "submit", board, "visitor", fmt.Sprint(rand.Int()))
+		}
+		f.insist(nil, "erase", 0, "visitor", "-")
 	}
+	run(t, f.Dir, current, "check-restart", "-to", f.socket(0))
+	run(t, f.Dir, current, "upgrade", "confirm", "-why", "test", "-to", f.socket(0))
+	f.expectIndex()
+	f.awaitScores(500)
 	stop()
 	players.Wait()
 	f.expectSums()
-	f.expectIndex()
 
 	f.check(f.Stop(syscall.SIGTERM, "n0", "n1", "n2"))
 	f.start(old, 0, 1, 2)
@@ -132,6 +144,8 @@ func (f *boardFleet) check(err error) {
 
 func (f *boardFleet) address(node int) string { return proctest.Addr(f.port + boardNodes + node) }
 
+func (f *boardFleet) socket(node int) string { return filepath.Join(f.Dir, boardNode(node)+".sock") }
+
 func (f *boardFleet) start(program string, nodes ...int) {
 	var peers []string
 	for i := range boardNodes {
@@ -140,7 +154,7 @@ func (f *boardFleet) start(program string, nodes ...int) {
 	for _, i := range nodes {
 		name := boardNode(i)
 		_, err := f.Start(exec.Command(program, "-name", name, "-peers", strings.Join(peers, ","), "-db", f.database,
-			"-data", filepath.Join(f.Dir, name), "-http", f.address(i), "-admin", "off"), name)
+			"-data", filepath.Join(f.Dir, name), "-http", f.address(i), "-admin", "off", "-admin-socket", f.socket(i)), name)
 		f.check(err)
 	}
 	for _, i := range nodes {
@@ -223,9 +237,11 @@ func (f *boardFleet) expectIndex() {
 		f.t.Errorf("the export has %d points, want %d", sum, boardCount)
 	}
 	f.insist(nil, "erase", 0, "erased", "-")
+	f.mu.Lock()
 	for _, sums := range f.sums {
 		delete(sums, "erased")
 	}
+	f.mu.Unlock()
 	f.check(expectNone("pages have the erased player",
 		"doc_troupe_leaderboard_page WHERE position('erased'::bytea IN decode(data::json->>'Records', 'base64')) > 0"))
 }

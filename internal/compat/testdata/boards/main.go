@@ -22,6 +22,7 @@ func main() {
 	for i := range 6 {
 		boards[leaderboard.Board("b"+strconv.Itoa(i))] = leaderboard.Rules{Scoring: leaderboard.Sum, Reset: "@every 15s", Keep: 4 * time.Hour}
 	}
+	boards["b0"] = leaderboard.Rules{Scoring: leaderboard.Sum} // its only season fills several pages
 	server.Main(server.Config{Parts: []server.Part{
 		postgres.Part(postgres.Options{}),
 		leaderboard.Part(leaderboard.Config{Boards: boards}),
@@ -69,12 +70,14 @@ func sums(ctx context.Context, node *troupe.Node, board leaderboard.Board) (map[
 	}
 	all := make(map[string]int64)
 	for _, season := range seasons {
-		top, err := season.Top(ctx, node, 1000)
-		if err != nil {
-			return nil, err
-		}
-		for _, e := range top.Entries {
-			all[e.Label] += e.Score
+		for first := int64(1); first <= 4000; first += 1000 {
+			page, err := season.Page(ctx, node, first, 1000)
+			if err != nil {
+				return nil, err
+			}
+			for _, e := range page.Entries {
+				all[e.Label] += e.Score
+			}
 		}
 	}
 	return all, nil
