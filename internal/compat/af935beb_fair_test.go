@@ -92,9 +92,10 @@ func (s site) runFair(t *testing.T, node fairNode, notes *fairNotes, visit func(
 func (w fair) resume() {
 	w.await("the undelivered result", func() bool { return w.profile(unpaid).LastArena == w.Ended.Key })
 	w.await("the failed reward", func() bool { return w.goldOf(unpaidWinner) > 0 })
-	w.expectInterruptedSession()
+	w.awaitInterruptedSessions()
 	w.finishArena()
 	w.finishPuzzle()
+	w.closeInterruptedSession()
 	w.reopen()
 }
 
@@ -180,8 +181,17 @@ func (w fair) outages() []outage {
 	return row.Outages
 }
 
-// expectInterruptedSession saves the minute that the gateway would wait for the player. Only a player in its list gets the event.
-func (w fair) expectInterruptedSession() {
+// awaitInterruptedSessions waits until the gateway has taken the stored list over.
+func (w fair) awaitInterruptedSessions() {
+	w.await("the list of interrupted sessions", func() bool {
+		var lists map[string][]struct{ Player troupe.Ref }
+		w.decodeRow("troupe_cluster", "troupe:sessions", &lists)
+		return len(lists[w.Node().Name()]) == 5
+	})
+}
+
+// closeInterruptedSession saves the minute that the gateway would wait for a player. Only a player in its list gets the event.
+func (w fair) closeInterruptedSession() {
 	gates, _ := troupe.Service[private.Gates](w.Node())
 	w.await("the end of the interrupted session", func() bool {
 		gates.CloseInterrupted(w.ctx, w.refOf(absent))
