@@ -332,6 +332,8 @@ func (i Inspector) Move(ctx context.Context, ref Ref, node string) error {
 	switch {
 	case k == nil:
 		return i.node.unknownKind(ref.Kind)
+	case i.node.cluster == nil:
+		return fmt.Errorf("%w: this node is standalone, so %v cannot move", ErrBadArguments, ref)
 	case !k.clustered || k.class != classVirtual:
 		return fmt.Errorf("%w: %v is of a %s kind, which does not support this operation", ErrBadArguments, ref, classNames[k.class])
 	case k.placement == nil:
