@@ -168,11 +168,11 @@ func byDefault(r *http.Request, right Right, dev bool) error {
 	case forwardedBy(r.Header) != "":
 		why = "the request was forwarded by a proxy (" + forwardedBy(r.Header) + ")"
 	case right > Look && !dev:
-		why = "local requests have only the permission look"
+		why = "local requests have only the permission look, unless admin.Config.Dev is set on a development machine"
 	default:
 		return nil
 	}
-	return fmt.Errorf("%w: %s; set admin.Config.Allow to grant permissions, or Dev on a development machine", ErrDenied, why)
+	return fmt.Errorf("%w: %s; set admin.Config.Allow to grant permissions", ErrDenied, why)
 }
 
 func isLocalAddr(remote string) bool {
