@@ -169,6 +169,7 @@ func (e *editor) watch(r *http.Request) (any, error) {
 	of := query{Chart: q.Get("chart"), Run: q.Get("run"), After: after}
 	ask := func(answer any) error { return e.ask(r.Context(), ref, q.Get("node"), of, answer) }
 	if of.Run == "" {
+		of.Chart = "" // with a chart, the node would respond with a census
 		var sights []flow.Sight
 		if err := ask(&sights); err != nil {
 			return nil, err
