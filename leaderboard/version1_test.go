@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -56,21 +57,27 @@ func TestHeldUpgradeKeepsVersion1(t *testing.T) {
 	}
 }
 
-func headTable() *orm.Table { return leaderboard.Part(leaderboard.Config{}).Documents[0].Table() }
+func tableOf(suffix string) *orm.Table {
+	types := leaderboard.Part(leaderboard.Config{}).Documents
+	return types[slices.IndexFunc(types, func(t *orm.Type) bool { return t.Name() == "troupe_leaderboard"+suffix })].Table()
+}
 
 func (w *world) addVersion1Board(rules leaderboard.Rules) {
 	w.board = "old"
 	w.boards[w.board] = rules
 	_, err := w.store.Save(w.t.Context(), []orm.Group{{{
-		Table: headTable(), Key: "troupe_leaderboard/@old", Token: orm.Token{Seq: 1}, Schema: 1, Mode: orm.Insert, Index: headTable().ZeroIndex(),
+		Table: tableOf(""), Key: "troupe_leaderboard/@old", Token: orm.Token{Seq: 1}, Schema: 1, Mode: orm.Insert, Index: tableOf("").ZeroIndex(),
 		Data: []byte(`{"Season":{"Board":"old","Number":1,"Start":"2000-01-01T00:00:00Z"},"Sequence":1,"Cursor":0}`),
+	}, { // old enough to be overwritten
+		Table: tableOf("_receipts"), Key: "old/0", Token: orm.Token{Seq: 1}, Schema: 1, Mode: orm.Insert, Index: []any{"old"},
+		Data: []byte(`{"Group":"old","Number":0,"Written":1,"Time":"1999-01-01T00:00:00Z","Receipts":"AAAAAAAAAAE="}`),
 	}}})
 	require.NoError(w.t, err)
 	w.RestartAll()
 }
 
 func (w *world) storedHead() orm.Row {
-	rows, err := w.store.Find(w.t.Context(), headTable(), orm.Query{After: &orm.Position{Key: "troupe_leaderboard/@o"}, Limit: 1})
+	rows, err := w.store.Find(w.t.Context(), tableOf(""), orm.Query{After: &orm.Position{Key: "troupe_leaderboard/@o"}, Limit: 1})
 	require.NoError(w.t, err)
 	return rows[0]
 }
@@ -78,6 +85,11 @@ func (w *world) storedHead() orm.Row {
 // expectVersion1 checks the places of the rows, and that no record is a tombstone.
 func (w *world) expectVersion1() {
 	require.Equal(w.t, 1, w.storedHead().Schema)
+	batches := w.store.Documents("troupe_leaderboard_receipts")
+	require.NotContains(w.t, batches["old/0"], "1999-")
+	for number := range len(batches) {
+		require.Contains(w.t, batches, fmt.Sprint("old/", number))
+	}
 	for _, suffix := range []string{"", "_page", "_receipts"} {
 		documents := w.store.Documents("troupe_leaderboard" + suffix)
 		require.NotEmpty(w.t, documents)
