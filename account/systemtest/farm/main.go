@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // Farm is the game of web/test/support.mjs. Its players trade tools, and support can return a tool or pay coins.
+// Its own test adds all other parts, and runs every command and every request of the pages.
 package main
 
 import (
@@ -22,17 +23,23 @@ import (
 //go:generate go run github.com/troupe-go/troupe/cmd/troupe gen
 
 func main() {
+	cfg := assembly()
+	cfg.Parts = append(cfg.Parts, server.Part{Name: "test", Setup: setup})
+	server.Main(cfg)
+}
+
+// assembly has the parts that the browser test needs.
+func assembly() server.Config {
 	anyTicket := func(_ context.Context, ticket string) (string, error) { return ticket, nil }
-	server.Main(server.Config{
+	return server.Config{
 		Name:      "farm",
 		Kinds:     []troupe.Kind{troupe.Virtual[Player]("player")},
 		Documents: []*orm.Type{orm.Document[Farm]("farm")},
 		Parts: []server.Part{
 			account.Part(account.Config{Passwords: account.AnyPassword, Tickets: map[string]account.TicketFunc{"steam": anyTicket}}),
 			gate.Part(gate.PartConfig{}), console.Part(console.Config{}), history.Part(history.Config{}), jobs.Part(jobs.Config{}),
-			{Name: "test", Setup: setup},
 		},
-	})
+	}
 }
 
 // setup adds the players' routes to the admin listener, because the test learns only one address.

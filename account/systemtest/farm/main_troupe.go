@@ -4,12 +4,987 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	room2 "github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/wire"
 )
+
+// ContestRef is a typed reference to one actor of kind "contest".
+type ContestRef struct {
+	troupe.Handle
+}
+
+// ContestAt returns a typed reference to the actor that ref identifies.
+func ContestAt(from troupe.Caller, ref troupe.Ref) ContestRef {
+	return ContestRef{troupe.HandleOf(from, ref)}
+}
+
+// ContestOf returns a reference to the contest with the given id.
+func ContestOf(from troupe.Caller, id int64) ContestRef {
+	return ContestRef{troupe.HandleOf(from, troupe.ID("contest", id))}
+}
+
+// ContestNamed returns a reference to the contest with the given name.
+func ContestNamed(from troupe.Caller, name string) ContestRef {
+	return ContestRef{troupe.HandleNamed(from, "contest", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r ContestRef) With(ctx context.Context) ContestRef {
+	return ContestRef{r.Handle.With(ctx)}
+}
+
+// Judge calls the handler Contest.Judge and waits for its reply.
+//
+// Judge ends the contest.
+func (r ContestRef) Judge(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &contestJudge, contestJudgeArgs{})
+	return err
+}
+
+// SendJudge sends a one-way message to Contest.Judge without waiting.
+func (r ContestRef) SendJudge() error {
+	return troupe.Post(r.Handle, &contestJudge, contestJudgeArgs{})
+}
+
+// RoomCommand calls the handler Contest.RoomCommand and waits for its reply.
+//
+// RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
+// place if the room has commands. Games do not call it.
+func (r ContestRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &contestRoomCommand, contestRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return reply.Reply, err
+}
+
+// SendRoomCommand sends a one-way message to Contest.RoomCommand without waiting.
+func (r ContestRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
+	return troupe.Post(r.Handle, &contestRoomCommand, contestRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+}
+
+// AbortRoom calls the handler Contest.AbortRoom and waits for its reply.
+//
+// AbortRoom ends the game without results: each player that has none yet gets a Result with
+// Aborted. Operators call it in the console, and the game may call it too. It does nothing after
+// the room has ended.
+func (r ContestRef) AbortRoom(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &contestAbortRoom, contestAbortRoomArgs{})
+	return err
+}
+
+// SendAbortRoom sends a one-way message to Contest.AbortRoom without waiting.
+func (r ContestRef) SendAbortRoom() error {
+	return troupe.Post(r.Handle, &contestAbortRoom, contestAbortRoomArgs{})
+}
+
+// RoomMessage calls the handler Contest.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r ContestRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &contestRoomMessage, contestRoomMessageArgs{Data: data})
+	return reply.Reply, err
+}
+
+// SendRoomMessage sends a one-way message to Contest.RoomMessage without waiting.
+func (r ContestRef) SendRoomMessage(data []byte) error {
+	return troupe.Post(r.Handle, &contestRoomMessage, contestRoomMessageArgs{Data: data})
+}
+
+// contestHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type contestHandlers interface {
+	Judge(ctx context.Context) error
+	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
+	AbortRoom(ctx context.Context) error
+	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ contestHandlers = (*Contest)(nil)
+
+// contestMethods lists the handlers in order of their numbers.
+var contestMethods = []troupe.AnyMethod{&contestJudge, &contestRoomCommand, &contestAbortRoom, &contestRoomMessage}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Contest) TroupeMethods() []troupe.AnyMethod { return contestMethods }
+
+type contestJudgeArgs struct {
+}
+
+type contestJudgeReply struct {
+}
+
+var contestJudge = troupe.Method[contestJudgeArgs, contestJudgeReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Judge",
+		Number: 1,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      contestInvokeJudge,
+	AppendArgs:  contestJudgeAppendArgs,
+	ParseArgs:   contestJudgeParseArgs,
+	AppendReply: contestJudgeAppendReply,
+	ParseReply:  contestJudgeParseReply,
+}
+
+func contestInvokeJudge(ctx context.Context, self any, _ *contestJudgeArgs, _ *contestJudgeReply) (err error) {
+	err = self.(contestHandlers).Judge(ctx)
+	return err
+}
+
+type contestRoomCommandArgs struct {
+	Pass   int64  `troupe:"1"`
+	Method int32  `troupe:"2"`
+	Args   []byte `troupe:"3"`
+	OneWay bool   `troupe:"4"`
+}
+
+type contestRoomCommandReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+var contestRoomCommand = troupe.Method[contestRoomCommandArgs, contestRoomCommandReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "RoomCommand",
+		Number:   2,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"pass", "method", "args", "oneWay"},
+		Secret:   []string{"args"},
+	},
+	Invoke:      contestInvokeRoomCommand,
+	AppendArgs:  contestRoomCommandAppendArgs,
+	ParseArgs:   contestRoomCommandParseArgs,
+	AppendReply: contestRoomCommandAppendReply,
+	ParseReply:  contestRoomCommandParseReply,
+}
+
+func contestInvokeRoomCommand(ctx context.Context, self any, args *contestRoomCommandArgs, reply *contestRoomCommandReply) (err error) {
+	reply.Reply, err = room2.Dispatch(ctx, self, contestCommands, args.Pass, args.Method, args.Args, args.OneWay)
+	return err
+}
+
+type contestAbortRoomArgs struct {
+}
+
+type contestAbortRoomReply struct {
+}
+
+var contestAbortRoom = troupe.Method[contestAbortRoomArgs, contestAbortRoomReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:    "AbortRoom",
+		Number:  3,
+		Access:  troupe.AccessServer,
+		Support: true,
+	},
+	Invoke:      contestInvokeAbortRoom,
+	AppendArgs:  contestAbortRoomAppendArgs,
+	ParseArgs:   contestAbortRoomParseArgs,
+	AppendReply: contestAbortRoomAppendReply,
+	ParseReply:  contestAbortRoomParseReply,
+}
+
+func contestInvokeAbortRoom(ctx context.Context, self any, _ *contestAbortRoomArgs, _ *contestAbortRoomReply) (err error) {
+	err = self.(contestHandlers).AbortRoom(ctx)
+	return err
+}
+
+type contestRoomMessageArgs struct {
+	Data []byte `troupe:"1"`
+}
+
+type contestRoomMessageReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+var contestRoomMessage = troupe.Method[contestRoomMessageArgs, contestRoomMessageReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "RoomMessage",
+		Number:   4,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"data"},
+	},
+	Invoke:      contestInvokeRoomMessage,
+	AppendArgs:  contestRoomMessageAppendArgs,
+	ParseArgs:   contestRoomMessageParseArgs,
+	AppendReply: contestRoomMessageAppendReply,
+	ParseReply:  contestRoomMessageParseReply,
+}
+
+func contestInvokeRoomMessage(ctx context.Context, self any, args *contestRoomMessageArgs, reply *contestRoomMessageReply) (err error) {
+	reply.Reply, err = self.(contestHandlers).RoomMessage(ctx, args.Data)
+	return err
+}
+
+// contestCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
+func contestCommands(_ context.Context, _ any, _ room2.Seat, method int32, _ []byte) ([]byte, error) {
+	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "contest", method)
+}
+
+// ExhibitorRef is a typed reference to one actor of kind "exhibitor".
+type ExhibitorRef struct {
+	troupe.Handle
+}
+
+// ExhibitorAt returns a typed reference to the actor that ref identifies.
+func ExhibitorAt(from troupe.Caller, ref troupe.Ref) ExhibitorRef {
+	return ExhibitorRef{troupe.HandleOf(from, ref)}
+}
+
+// ExhibitorOf returns a reference to the exhibitor with the given id.
+func ExhibitorOf(from troupe.Caller, id int64) ExhibitorRef {
+	return ExhibitorRef{troupe.HandleOf(from, troupe.ID("exhibitor", id))}
+}
+
+// ExhibitorNamed returns a reference to the exhibitor with the given name.
+func ExhibitorNamed(from troupe.Caller, name string) ExhibitorRef {
+	return ExhibitorRef{troupe.HandleNamed(from, "exhibitor", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r ExhibitorRef) With(ctx context.Context) ExhibitorRef {
+	return ExhibitorRef{r.Handle.With(ctx)}
+}
+
+// Sweep calls the handler Exhibitor.Sweep and waits for its reply.
+//
+// Sweep starts a chart.
+func (r ExhibitorRef) Sweep(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorSweep, exhibitorSweepArgs{})
+	return err
+}
+
+// SendSweep sends a one-way message to Exhibitor.Sweep without waiting.
+func (r ExhibitorRef) SendSweep() error {
+	return troupe.Post(r.Handle, &exhibitorSweep, exhibitorSweepArgs{})
+}
+
+// Compete calls the handler Exhibitor.Compete and waits for its reply.
+//
+// Compete searches for a contest.
+func (r ExhibitorRef) Compete(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorCompete, exhibitorCompeteArgs{})
+	return err
+}
+
+// SendCompete sends a one-way message to Exhibitor.Compete without waiting.
+func (r ExhibitorRef) SendCompete() error {
+	return troupe.Post(r.Handle, &exhibitorCompete, exhibitorCompeteArgs{})
+}
+
+// Promise calls the handler Exhibitor.Promise and waits for its reply.
+//
+// Promise sends ribbons to another exhibitor, now and again in two days.
+func (r ExhibitorRef) Promise(ctx context.Context, to int64, ribbons int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorPromise, exhibitorPromiseArgs{To: to, Ribbons: ribbons})
+	return err
+}
+
+// SendPromise sends a one-way message to Exhibitor.Promise without waiting.
+func (r ExhibitorRef) SendPromise(to int64, ribbons int64) error {
+	return troupe.Post(r.Handle, &exhibitorPromise, exhibitorPromiseArgs{To: to, Ribbons: ribbons})
+}
+
+// Accept calls the handler Exhibitor.Accept and waits for its reply.
+//
+// Accept fails if the exhibitor would have a negative number of ribbons.
+func (r ExhibitorRef) Accept(ctx context.Context, ribbons int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorAccept, exhibitorAcceptArgs{Ribbons: ribbons})
+	return err
+}
+
+// SendAccept sends a one-way message to Exhibitor.Accept without waiting.
+func (r ExhibitorRef) SendAccept(ribbons int64) error {
+	return troupe.Post(r.Handle, &exhibitorAccept, exhibitorAcceptArgs{Ribbons: ribbons})
+}
+
+// DurableAccept sends a durable message to Exhibitor.Accept. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
+func (r ExhibitorRef) DurableAccept(ribbons int64) error {
+	return troupe.PostDurable(r.Handle, &exhibitorAccept, time.Time{}, exhibitorAcceptArgs{Ribbons: ribbons})
+}
+
+// DurableAccept is like ExhibitorRef.DurableAccept, but sends at the scheduled time.
+func (r ExhibitorLater) DurableAccept(ribbons int64) error {
+	return troupe.PostDurable(r.handle, &exhibitorAccept, r.at, exhibitorAcceptArgs{Ribbons: ribbons})
+}
+
+// WithdrawAccept cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
+func (r ExhibitorRef) WithdrawAccept(ribbons int64) int {
+	return troupe.WithdrawDurable(r.Handle, &exhibitorAccept, exhibitorAcceptArgs{Ribbons: ribbons})
+}
+
+// ReadScale calls the handler Exhibitor.ReadScale and waits for its reply.
+//
+// ReadScale makes a call that times out.
+func (r ExhibitorRef) ReadScale(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorReadScale, exhibitorReadScaleArgs{})
+	return err
+}
+
+// SendReadScale sends a one-way message to Exhibitor.ReadScale without waiting.
+func (r ExhibitorRef) SendReadScale() error {
+	return troupe.Post(r.Handle, &exhibitorReadScale, exhibitorReadScaleArgs{})
+}
+
+// RoomCall calls the handler Exhibitor.RoomCall and waits for its reply.
+//
+// RoomCall passes a command to the player's room, and returns its reply. Generated clients call it.
+func (r ExhibitorRef) RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &exhibitorRoomCall, exhibitorRoomCallArgs{Kind: kind, Method: method, Args: args})
+	return reply.Reply, err
+}
+
+// SendRoomCall sends a one-way message to Exhibitor.RoomCall without waiting.
+func (r ExhibitorRef) SendRoomCall(kind string, method int32, args []byte) error {
+	return troupe.Post(r.Handle, &exhibitorRoomCall, exhibitorRoomCallArgs{Kind: kind, Method: method, Args: args})
+}
+
+// RoomSend calls the handler Exhibitor.RoomSend and waits for its reply.
+//
+// RoomSend passes a command to the player's room without waiting. Generated clients call it.
+func (r ExhibitorRef) RoomSend(ctx context.Context, kind string, method int32, args []byte) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorRoomSend, exhibitorRoomSendArgs{Kind: kind, Method: method, Args: args})
+	return err
+}
+
+// SendRoomSend sends a one-way message to Exhibitor.RoomSend without waiting.
+func (r ExhibitorRef) SendRoomSend(kind string, method int32, args []byte) error {
+	return troupe.Post(r.Handle, &exhibitorRoomSend, exhibitorRoomSendArgs{Kind: kind, Method: method, Args: args})
+}
+
+// Session calls the handler Exhibitor.Session and waits for its reply.
+//
+// Session receives the events of the gateway. The end of a session ends neither a search nor a seat.
+// Both expire, so a reload of the page is a short absence like any other.
+func (r ExhibitorRef) Session(ctx context.Context, e gate.SessionEvent) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorSession, exhibitorSessionArgs{E: e})
+	return err
+}
+
+// SendSession sends a one-way message to Exhibitor.Session without waiting.
+func (r ExhibitorRef) SendSession(e gate.SessionEvent) error {
+	return troupe.Post(r.Handle, &exhibitorSession, exhibitorSessionArgs{E: e})
+}
+
+// Leave calls the handler Exhibitor.Leave and waits for its reply.
+//
+// Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
+// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+func (r ExhibitorRef) Leave(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorLeave, exhibitorLeaveArgs{})
+	return err
+}
+
+// SendLeave sends a one-way message to Exhibitor.Leave without waiting.
+func (r ExhibitorRef) SendLeave() error {
+	return troupe.Post(r.Handle, &exhibitorLeave, exhibitorLeaveArgs{})
+}
+
+// Erase calls the handler Exhibitor.Erase and waits for its reply.
+//
+// Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
+// it. A game with other data declares its own Erase, and calls this method last.
+func (r ExhibitorRef) Erase(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorErase, exhibitorEraseArgs{})
+	return err
+}
+
+// SendErase sends a one-way message to Exhibitor.Erase without waiting.
+func (r ExhibitorRef) SendErase() error {
+	return troupe.Post(r.Handle, &exhibitorErase, exhibitorEraseArgs{})
+}
+
+// RoomMessage calls the handler Exhibitor.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r ExhibitorRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &exhibitorRoomMessage, exhibitorRoomMessageArgs{Data: data})
+	return reply.Reply, err
+}
+
+// SendRoomMessage sends a one-way message to Exhibitor.RoomMessage without waiting.
+func (r ExhibitorRef) SendRoomMessage(data []byte) error {
+	return troupe.Post(r.Handle, &exhibitorRoomMessage, exhibitorRoomMessageArgs{Data: data})
+}
+
+// CreateParty calls the handler Exhibitor.CreateParty and waits for its reply.
+//
+// CreateParty creates a party with the player as its leader, and returns its invitation code. For a
+// player who is in a party, it returns the code of that party. The code is also in State.Party.
+//
+// CreateParty fails with ErrTooManyAttempts.
+func (r ExhibitorRef) CreateParty(ctx context.Context) (string, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &exhibitorCreateParty, exhibitorCreatePartyArgs{})
+	return reply.Code, err
+}
+
+// SendCreateParty sends a one-way message to Exhibitor.CreateParty without waiting.
+func (r ExhibitorRef) SendCreateParty() error {
+	return troupe.Post(r.Handle, &exhibitorCreateParty, exhibitorCreatePartyArgs{})
+}
+
+// JoinParty calls the handler Exhibitor.JoinParty and waits for its reply.
+//
+// JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
+// hyphens in the code do not matter.
+//
+// JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+func (r ExhibitorRef) JoinParty(ctx context.Context, code string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorJoinParty, exhibitorJoinPartyArgs{Code: code})
+	return err
+}
+
+// SendJoinParty sends a one-way message to Exhibitor.JoinParty without waiting.
+func (r ExhibitorRef) SendJoinParty(code string) error {
+	return troupe.Post(r.Handle, &exhibitorJoinParty, exhibitorJoinPartyArgs{Code: code})
+}
+
+// LeaveParty calls the handler Exhibitor.LeaveParty and waits for its reply.
+//
+// LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
+func (r ExhibitorRef) LeaveParty(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorLeaveParty, exhibitorLeavePartyArgs{})
+	return err
+}
+
+// SendLeaveParty sends a one-way message to Exhibitor.LeaveParty without waiting.
+func (r ExhibitorRef) SendLeaveParty() error {
+	return troupe.Post(r.Handle, &exhibitorLeaveParty, exhibitorLeavePartyArgs{})
+}
+
+// RemoveFromParty calls the handler Exhibitor.RemoveFromParty and waits for its reply.
+//
+// RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+//
+// RemoveFromParty fails with ErrNoParty or ErrNotLeader.
+func (r ExhibitorRef) RemoveFromParty(ctx context.Context, member int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorRemoveFromParty, exhibitorRemoveFromPartyArgs{Member: member})
+	return err
+}
+
+// SendRemoveFromParty sends a one-way message to Exhibitor.RemoveFromParty without waiting.
+func (r ExhibitorRef) SendRemoveFromParty(member int32) error {
+	return troupe.Post(r.Handle, &exhibitorRemoveFromParty, exhibitorRemoveFromPartyArgs{Member: member})
+}
+
+// Matchmaking calls the handler Exhibitor.Matchmaking and waits for its reply.
+//
+// Matchmaking receives the events of package matchmaking.
+func (r ExhibitorRef) Matchmaking(ctx context.Context, e matchmaking.Event) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorMatchmaking, exhibitorMatchmakingArgs{E: e})
+	return err
+}
+
+// SendMatchmaking sends a one-way message to Exhibitor.Matchmaking without waiting.
+func (r ExhibitorRef) SendMatchmaking(e matchmaking.Event) error {
+	return troupe.Post(r.Handle, &exhibitorMatchmaking, exhibitorMatchmakingArgs{E: e})
+}
+
+// AbortRoom calls the handler Exhibitor.AbortRoom and waits for its reply.
+//
+// AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
+// room fails, AbortRoom still frees this player's seat, and returns the room's error.
+func (r ExhibitorRef) AbortRoom(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorAbortRoom, exhibitorAbortRoomArgs{})
+	return err
+}
+
+// SendAbortRoom sends a one-way message to Exhibitor.AbortRoom without waiting.
+func (r ExhibitorRef) SendAbortRoom() error {
+	return troupe.Post(r.Handle, &exhibitorAbortRoom, exhibitorAbortRoomArgs{})
+}
+
+// ExhibitorLater schedules durable messages for a future time.
+type ExhibitorLater struct {
+	handle troupe.Handle
+	at     time.Time
+}
+
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
+func (r ExhibitorRef) At(at time.Time) ExhibitorLater {
+	return ExhibitorLater{r.Handle, at}
+}
+
+// exhibitorHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type exhibitorHandlers interface {
+	Sweep(ctx context.Context) error
+	Compete(ctx context.Context) error
+	Promise(ctx context.Context, to int64, ribbons int64) error
+	Accept(ctx context.Context, ribbons int64) error
+	ReadScale(ctx context.Context) error
+	RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error)
+	RoomSend(ctx context.Context, kind string, method int32, args []byte) error
+	Session(ctx context.Context, e gate.SessionEvent) error
+	Leave(ctx context.Context) error
+	Erase(ctx context.Context) error
+	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	CreateParty(ctx context.Context) (string, error)
+	JoinParty(ctx context.Context, code string) error
+	LeaveParty(ctx context.Context) error
+	RemoveFromParty(ctx context.Context, member int32) error
+	Matchmaking(ctx context.Context, e matchmaking.Event) error
+	AbortRoom(ctx context.Context) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ exhibitorHandlers = (*Exhibitor)(nil)
+
+// exhibitorMethods lists the handlers in order of their numbers.
+var exhibitorMethods = []troupe.AnyMethod{&exhibitorSweep, &exhibitorCompete, &exhibitorPromise, &exhibitorAccept, &exhibitorSession, &exhibitorLeave, &exhibitorErase, &exhibitorRoomMessage, &exhibitorCreateParty, &exhibitorJoinParty, &exhibitorLeaveParty, &exhibitorRemoveFromParty, &exhibitorMatchmaking, &exhibitorAbortRoom, &exhibitorReadScale, &exhibitorRoomCall, &exhibitorRoomSend}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Exhibitor) TroupeMethods() []troupe.AnyMethod { return exhibitorMethods }
+
+type exhibitorSweepArgs struct {
+}
+
+type exhibitorSweepReply struct {
+}
+
+var exhibitorSweep = troupe.Method[exhibitorSweepArgs, exhibitorSweepReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Sweep",
+		Number: 1,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      exhibitorInvokeSweep,
+	AppendArgs:  exhibitorSweepAppendArgs,
+	ParseArgs:   exhibitorSweepParseArgs,
+	AppendReply: exhibitorSweepAppendReply,
+	ParseReply:  exhibitorSweepParseReply,
+}
+
+func exhibitorInvokeSweep(ctx context.Context, self any, _ *exhibitorSweepArgs, _ *exhibitorSweepReply) (err error) {
+	err = self.(exhibitorHandlers).Sweep(ctx)
+	return err
+}
+
+type exhibitorCompeteArgs struct {
+}
+
+type exhibitorCompeteReply struct {
+}
+
+var exhibitorCompete = troupe.Method[exhibitorCompeteArgs, exhibitorCompeteReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Compete",
+		Number: 2,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      exhibitorInvokeCompete,
+	AppendArgs:  exhibitorCompeteAppendArgs,
+	ParseArgs:   exhibitorCompeteParseArgs,
+	AppendReply: exhibitorCompeteAppendReply,
+	ParseReply:  exhibitorCompeteParseReply,
+}
+
+func exhibitorInvokeCompete(ctx context.Context, self any, _ *exhibitorCompeteArgs, _ *exhibitorCompeteReply) (err error) {
+	err = self.(exhibitorHandlers).Compete(ctx)
+	return err
+}
+
+type exhibitorPromiseArgs struct {
+	To      int64 `troupe:"1"`
+	Ribbons int64 `troupe:"2"`
+}
+
+type exhibitorPromiseReply struct {
+}
+
+var exhibitorPromise = troupe.Method[exhibitorPromiseArgs, exhibitorPromiseReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Promise",
+		Number:   3,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"to", "ribbons"},
+	},
+	Invoke:      exhibitorInvokePromise,
+	AppendArgs:  exhibitorPromiseAppendArgs,
+	ParseArgs:   exhibitorPromiseParseArgs,
+	AppendReply: exhibitorPromiseAppendReply,
+	ParseReply:  exhibitorPromiseParseReply,
+}
+
+func exhibitorInvokePromise(ctx context.Context, self any, args *exhibitorPromiseArgs, _ *exhibitorPromiseReply) (err error) {
+	err = self.(exhibitorHandlers).Promise(ctx, args.To, args.Ribbons)
+	return err
+}
+
+type exhibitorAcceptArgs struct {
+	Ribbons int64 `troupe:"1"`
+}
+
+type exhibitorAcceptReply struct {
+}
+
+var exhibitorAccept = troupe.Method[exhibitorAcceptArgs, exhibitorAcceptReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Accept",
+		Number:   4,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"ribbons"},
+		Durable:  true,
+	},
+	Invoke:      exhibitorInvokeAccept,
+	AppendArgs:  exhibitorAcceptAppendArgs,
+	ParseArgs:   exhibitorAcceptParseArgs,
+	AppendReply: exhibitorAcceptAppendReply,
+	ParseReply:  exhibitorAcceptParseReply,
+}
+
+func exhibitorInvokeAccept(ctx context.Context, self any, args *exhibitorAcceptArgs, _ *exhibitorAcceptReply) (err error) {
+	err = self.(exhibitorHandlers).Accept(ctx, args.Ribbons)
+	return err
+}
+
+type exhibitorReadScaleArgs struct {
+}
+
+type exhibitorReadScaleReply struct {
+}
+
+var exhibitorReadScale = troupe.Method[exhibitorReadScaleArgs, exhibitorReadScaleReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "ReadScale",
+		Number: 15,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      exhibitorInvokeReadScale,
+	AppendArgs:  exhibitorReadScaleAppendArgs,
+	ParseArgs:   exhibitorReadScaleParseArgs,
+	AppendReply: exhibitorReadScaleAppendReply,
+	ParseReply:  exhibitorReadScaleParseReply,
+}
+
+func exhibitorInvokeReadScale(ctx context.Context, self any, _ *exhibitorReadScaleArgs, _ *exhibitorReadScaleReply) (err error) {
+	err = self.(exhibitorHandlers).ReadScale(ctx)
+	return err
+}
+
+type exhibitorRoomCallArgs struct {
+	Kind   string `troupe:"1"`
+	Method int32  `troupe:"2"`
+	Args   []byte `troupe:"3"`
+}
+
+type exhibitorRoomCallReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+var exhibitorRoomCall = troupe.Method[exhibitorRoomCallArgs, exhibitorRoomCallReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:      "RoomCall",
+		Number:    16382,
+		Access:    troupe.AccessClient,
+		ArgNames:  []string{"kind", "method", "args"},
+		Secret:    []string{"args"},
+		NoHistory: true,
+	},
+	Invoke:      exhibitorInvokeRoomCall,
+	AppendArgs:  exhibitorRoomCallAppendArgs,
+	ParseArgs:   exhibitorRoomCallParseArgs,
+	AppendReply: exhibitorRoomCallAppendReply,
+	ParseReply:  exhibitorRoomCallParseReply,
+}
+
+func exhibitorInvokeRoomCall(ctx context.Context, self any, args *exhibitorRoomCallArgs, reply *exhibitorRoomCallReply) (err error) {
+	reply.Reply, err = self.(exhibitorHandlers).RoomCall(ctx, args.Kind, args.Method, args.Args)
+	return err
+}
+
+type exhibitorRoomSendArgs struct {
+	Kind   string `troupe:"1"`
+	Method int32  `troupe:"2"`
+	Args   []byte `troupe:"3"`
+}
+
+type exhibitorRoomSendReply struct {
+}
+
+var exhibitorRoomSend = troupe.Method[exhibitorRoomSendArgs, exhibitorRoomSendReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:      "RoomSend",
+		Number:    16383,
+		Access:    troupe.AccessClient,
+		ArgNames:  []string{"kind", "method", "args"},
+		Secret:    []string{"args"},
+		NoHistory: true,
+	},
+	Invoke:      exhibitorInvokeRoomSend,
+	AppendArgs:  exhibitorRoomSendAppendArgs,
+	ParseArgs:   exhibitorRoomSendParseArgs,
+	AppendReply: exhibitorRoomSendAppendReply,
+	ParseReply:  exhibitorRoomSendParseReply,
+}
+
+func exhibitorInvokeRoomSend(ctx context.Context, self any, args *exhibitorRoomSendArgs, _ *exhibitorRoomSendReply) (err error) {
+	err = self.(exhibitorHandlers).RoomSend(ctx, args.Kind, args.Method, args.Args)
+	return err
+}
+
+type exhibitorSessionArgs struct {
+	E gate.SessionEvent `troupe:"1"`
+}
+
+type exhibitorSessionReply struct {
+}
+
+var exhibitorSession = troupe.Method[exhibitorSessionArgs, exhibitorSessionReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Session",
+		Number:   5,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"e"},
+	},
+	Invoke:      exhibitorInvokeSession,
+	AppendArgs:  exhibitorSessionAppendArgs,
+	ParseArgs:   exhibitorSessionParseArgs,
+	AppendReply: exhibitorSessionAppendReply,
+	ParseReply:  exhibitorSessionParseReply,
+}
+
+func exhibitorInvokeSession(ctx context.Context, self any, args *exhibitorSessionArgs, _ *exhibitorSessionReply) (err error) {
+	err = self.(exhibitorHandlers).Session(ctx, args.E)
+	return err
+}
+
+type exhibitorLeaveArgs struct {
+}
+
+type exhibitorLeaveReply struct {
+}
+
+var exhibitorLeave = troupe.Method[exhibitorLeaveArgs, exhibitorLeaveReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Leave",
+		Number: 6,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      exhibitorInvokeLeave,
+	AppendArgs:  exhibitorLeaveAppendArgs,
+	ParseArgs:   exhibitorLeaveParseArgs,
+	AppendReply: exhibitorLeaveAppendReply,
+	ParseReply:  exhibitorLeaveParseReply,
+}
+
+func exhibitorInvokeLeave(ctx context.Context, self any, _ *exhibitorLeaveArgs, _ *exhibitorLeaveReply) (err error) {
+	err = self.(exhibitorHandlers).Leave(ctx)
+	return err
+}
+
+type exhibitorEraseArgs struct {
+}
+
+type exhibitorEraseReply struct {
+}
+
+var exhibitorErase = troupe.Method[exhibitorEraseArgs, exhibitorEraseReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Erase",
+		Number: 7,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      exhibitorInvokeErase,
+	AppendArgs:  exhibitorEraseAppendArgs,
+	ParseArgs:   exhibitorEraseParseArgs,
+	AppendReply: exhibitorEraseAppendReply,
+	ParseReply:  exhibitorEraseParseReply,
+}
+
+func exhibitorInvokeErase(ctx context.Context, self any, _ *exhibitorEraseArgs, _ *exhibitorEraseReply) (err error) {
+	err = self.(exhibitorHandlers).Erase(ctx)
+	return err
+}
+
+type exhibitorRoomMessageArgs struct {
+	Data []byte `troupe:"1"`
+}
+
+type exhibitorRoomMessageReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+var exhibitorRoomMessage = troupe.Method[exhibitorRoomMessageArgs, exhibitorRoomMessageReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "RoomMessage",
+		Number:   8,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"data"},
+	},
+	Invoke:      exhibitorInvokeRoomMessage,
+	AppendArgs:  exhibitorRoomMessageAppendArgs,
+	ParseArgs:   exhibitorRoomMessageParseArgs,
+	AppendReply: exhibitorRoomMessageAppendReply,
+	ParseReply:  exhibitorRoomMessageParseReply,
+}
+
+func exhibitorInvokeRoomMessage(ctx context.Context, self any, args *exhibitorRoomMessageArgs, reply *exhibitorRoomMessageReply) (err error) {
+	reply.Reply, err = self.(exhibitorHandlers).RoomMessage(ctx, args.Data)
+	return err
+}
+
+type exhibitorCreatePartyArgs struct {
+}
+
+type exhibitorCreatePartyReply struct {
+	Code string `troupe:"1"`
+}
+
+var exhibitorCreateParty = troupe.Method[exhibitorCreatePartyArgs, exhibitorCreatePartyReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "CreateParty",
+		Number: 9,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      exhibitorInvokeCreateParty,
+	AppendArgs:  exhibitorCreatePartyAppendArgs,
+	ParseArgs:   exhibitorCreatePartyParseArgs,
+	AppendReply: exhibitorCreatePartyAppendReply,
+	ParseReply:  exhibitorCreatePartyParseReply,
+}
+
+func exhibitorInvokeCreateParty(ctx context.Context, self any, _ *exhibitorCreatePartyArgs, reply *exhibitorCreatePartyReply) (err error) {
+	reply.Code, err = self.(exhibitorHandlers).CreateParty(ctx)
+	return err
+}
+
+type exhibitorJoinPartyArgs struct {
+	Code string `troupe:"1"`
+}
+
+type exhibitorJoinPartyReply struct {
+}
+
+var exhibitorJoinParty = troupe.Method[exhibitorJoinPartyArgs, exhibitorJoinPartyReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "JoinParty",
+		Number:   10,
+		Access:   troupe.AccessClient,
+		MaxBytes: 256,
+		ArgNames: []string{"code"},
+		Secret:   []string{"code"},
+	},
+	Invoke:      exhibitorInvokeJoinParty,
+	AppendArgs:  exhibitorJoinPartyAppendArgs,
+	ParseArgs:   exhibitorJoinPartyParseArgs,
+	AppendReply: exhibitorJoinPartyAppendReply,
+	ParseReply:  exhibitorJoinPartyParseReply,
+}
+
+func exhibitorInvokeJoinParty(ctx context.Context, self any, args *exhibitorJoinPartyArgs, _ *exhibitorJoinPartyReply) (err error) {
+	err = self.(exhibitorHandlers).JoinParty(ctx, args.Code)
+	return err
+}
+
+type exhibitorLeavePartyArgs struct {
+}
+
+type exhibitorLeavePartyReply struct {
+}
+
+var exhibitorLeaveParty = troupe.Method[exhibitorLeavePartyArgs, exhibitorLeavePartyReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "LeaveParty",
+		Number: 11,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      exhibitorInvokeLeaveParty,
+	AppendArgs:  exhibitorLeavePartyAppendArgs,
+	ParseArgs:   exhibitorLeavePartyParseArgs,
+	AppendReply: exhibitorLeavePartyAppendReply,
+	ParseReply:  exhibitorLeavePartyParseReply,
+}
+
+func exhibitorInvokeLeaveParty(ctx context.Context, self any, _ *exhibitorLeavePartyArgs, _ *exhibitorLeavePartyReply) (err error) {
+	err = self.(exhibitorHandlers).LeaveParty(ctx)
+	return err
+}
+
+type exhibitorRemoveFromPartyArgs struct {
+	Member int32 `troupe:"1"`
+}
+
+type exhibitorRemoveFromPartyReply struct {
+}
+
+var exhibitorRemoveFromParty = troupe.Method[exhibitorRemoveFromPartyArgs, exhibitorRemoveFromPartyReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "RemoveFromParty",
+		Number:   12,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"member"},
+	},
+	Invoke:      exhibitorInvokeRemoveFromParty,
+	AppendArgs:  exhibitorRemoveFromPartyAppendArgs,
+	ParseArgs:   exhibitorRemoveFromPartyParseArgs,
+	AppendReply: exhibitorRemoveFromPartyAppendReply,
+	ParseReply:  exhibitorRemoveFromPartyParseReply,
+}
+
+func exhibitorInvokeRemoveFromParty(ctx context.Context, self any, args *exhibitorRemoveFromPartyArgs, _ *exhibitorRemoveFromPartyReply) (err error) {
+	err = self.(exhibitorHandlers).RemoveFromParty(ctx, args.Member)
+	return err
+}
+
+type exhibitorMatchmakingArgs struct {
+	E matchmaking.Event `troupe:"1"`
+}
+
+type exhibitorMatchmakingReply struct {
+}
+
+var exhibitorMatchmaking = troupe.Method[exhibitorMatchmakingArgs, exhibitorMatchmakingReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Matchmaking",
+		Number:   13,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"e"},
+	},
+	Invoke:      exhibitorInvokeMatchmaking,
+	AppendArgs:  exhibitorMatchmakingAppendArgs,
+	ParseArgs:   exhibitorMatchmakingParseArgs,
+	AppendReply: exhibitorMatchmakingAppendReply,
+	ParseReply:  exhibitorMatchmakingParseReply,
+}
+
+func exhibitorInvokeMatchmaking(ctx context.Context, self any, args *exhibitorMatchmakingArgs, _ *exhibitorMatchmakingReply) (err error) {
+	err = self.(exhibitorHandlers).Matchmaking(ctx, args.E)
+	return err
+}
+
+type exhibitorAbortRoomArgs struct {
+}
+
+type exhibitorAbortRoomReply struct {
+}
+
+var exhibitorAbortRoom = troupe.Method[exhibitorAbortRoomArgs, exhibitorAbortRoomReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:    "AbortRoom",
+		Number:  14,
+		Access:  troupe.AccessServer,
+		Support: true,
+	},
+	Invoke:      exhibitorInvokeAbortRoom,
+	AppendArgs:  exhibitorAbortRoomAppendArgs,
+	ParseArgs:   exhibitorAbortRoomParseArgs,
+	AppendReply: exhibitorAbortRoomAppendReply,
+	ParseReply:  exhibitorAbortRoomParseReply,
+}
+
+func exhibitorInvokeAbortRoom(ctx context.Context, self any, _ *exhibitorAbortRoomArgs, _ *exhibitorAbortRoomReply) (err error) {
+	err = self.(exhibitorHandlers).AbortRoom(ctx)
+	return err
+}
 
 // PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
@@ -462,6 +1437,1310 @@ var playerCompensate = troupe.Method[playerCompensateArgs, playerCompensateReply
 func playerInvokeCompensate(ctx context.Context, self any, args *playerCompensateArgs, _ *playerCompensateReply) (err error) {
 	err = self.(playerHandlers).Compensate(ctx, args.Coins)
 	return err
+}
+
+// ScaleRef is a typed reference to one actor of kind "scale".
+type ScaleRef struct {
+	troupe.Handle
+}
+
+// ScaleAt returns a typed reference to the actor that ref identifies.
+func ScaleAt(from troupe.Caller, ref troupe.Ref) ScaleRef {
+	return ScaleRef{troupe.HandleOf(from, ref)}
+}
+
+// ScaleFor returns a reference to the shard that is responsible for key.
+func ScaleFor(from troupe.Caller, key int64) ScaleRef {
+	return ScaleRef{troupe.StubFor(from, "scale", key)}
+}
+
+// ScaleForName is like ScaleFor, with a string key.
+func ScaleForName(from troupe.Caller, key string) ScaleRef {
+	return ScaleRef{troupe.StubForName(from, "scale", key)}
+}
+
+// ScaleShard returns a reference to one shard, counted from 0.
+func ScaleShard(from troupe.Caller, shard int) ScaleRef {
+	return ScaleRef{troupe.HandleOf(from, troupe.ID("scale", int64(shard)))}
+}
+
+// ScaleBroadcast sends to all actors of kind "scale": every shard of a
+// stub, or every member of this node's pool.
+type ScaleBroadcast struct {
+	from troupe.Caller
+}
+
+// ScaleAll returns a reference to all actors of the kind.
+func ScaleAll(from troupe.Caller) ScaleBroadcast {
+	return ScaleBroadcast{from}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r ScaleRef) With(ctx context.Context) ScaleRef {
+	return ScaleRef{r.Handle.With(ctx)}
+}
+
+// Weigh calls the handler Scale.Weigh and waits for its reply.
+//
+// Weigh gives each of the players from 1 to count its ID as a score.
+func (r ScaleRef) Weigh(ctx context.Context, board string, count int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &scaleWeigh, scaleWeighArgs{Board: board, Count: count})
+	return err
+}
+
+// SendWeigh sends a one-way message to Scale.Weigh without waiting.
+func (r ScaleRef) SendWeigh(board string, count int64) error {
+	return troupe.Post(r.Handle, &scaleWeigh, scaleWeighArgs{Board: board, Count: count})
+}
+
+// SendWeigh sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
+func (r ScaleBroadcast) SendWeigh(board string, count int64) error {
+	return troupe.Broadcast(r.from, "scale", &scaleWeigh, scaleWeighArgs{Board: board, Count: count})
+}
+
+// Settle calls the handler Scale.Settle and waits for its reply.
+//
+// Settle takes as long as its caller waits.
+func (r ScaleRef) Settle(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &scaleSettle, scaleSettleArgs{})
+	return err
+}
+
+// SendSettle sends a one-way message to Scale.Settle without waiting.
+func (r ScaleRef) SendSettle() error {
+	return troupe.Post(r.Handle, &scaleSettle, scaleSettleArgs{})
+}
+
+// SendSettle sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
+func (r ScaleBroadcast) SendSettle() error {
+	return troupe.Broadcast(r.from, "scale", &scaleSettle, scaleSettleArgs{})
+}
+
+// Jam calls the handler Scale.Jam and waits for its reply.
+//
+// Jam logs an error.
+func (r ScaleRef) Jam(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &scaleJam, scaleJamArgs{})
+	return err
+}
+
+// SendJam sends a one-way message to Scale.Jam without waiting.
+func (r ScaleRef) SendJam() error {
+	return troupe.Post(r.Handle, &scaleJam, scaleJamArgs{})
+}
+
+// SendJam sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
+func (r ScaleBroadcast) SendJam() error {
+	return troupe.Broadcast(r.from, "scale", &scaleJam, scaleJamArgs{})
+}
+
+// scaleHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type scaleHandlers interface {
+	Weigh(ctx context.Context, board string, count int64) error
+	Settle(ctx context.Context) error
+	Jam(ctx context.Context) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ scaleHandlers = (*Scale)(nil)
+
+// scaleMethods lists the handlers in order of their numbers.
+var scaleMethods = []troupe.AnyMethod{&scaleWeigh, &scaleJam, &scaleSettle}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Scale) TroupeMethods() []troupe.AnyMethod { return scaleMethods }
+
+type scaleWeighArgs struct {
+	Board string `troupe:"1"`
+	Count int64  `troupe:"2"`
+}
+
+type scaleWeighReply struct {
+}
+
+var scaleWeigh = troupe.Method[scaleWeighArgs, scaleWeighReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Weigh",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"board", "count"},
+	},
+	Invoke:      scaleInvokeWeigh,
+	AppendArgs:  scaleWeighAppendArgs,
+	ParseArgs:   scaleWeighParseArgs,
+	AppendReply: scaleWeighAppendReply,
+	ParseReply:  scaleWeighParseReply,
+}
+
+func scaleInvokeWeigh(ctx context.Context, self any, args *scaleWeighArgs, _ *scaleWeighReply) (err error) {
+	err = self.(scaleHandlers).Weigh(ctx, args.Board, args.Count)
+	return err
+}
+
+type scaleSettleArgs struct {
+}
+
+type scaleSettleReply struct {
+}
+
+var scaleSettle = troupe.Method[scaleSettleArgs, scaleSettleReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Settle",
+		Number: 3,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      scaleInvokeSettle,
+	AppendArgs:  scaleSettleAppendArgs,
+	ParseArgs:   scaleSettleParseArgs,
+	AppendReply: scaleSettleAppendReply,
+	ParseReply:  scaleSettleParseReply,
+}
+
+func scaleInvokeSettle(ctx context.Context, self any, _ *scaleSettleArgs, _ *scaleSettleReply) (err error) {
+	err = self.(scaleHandlers).Settle(ctx)
+	return err
+}
+
+type scaleJamArgs struct {
+}
+
+type scaleJamReply struct {
+}
+
+var scaleJam = troupe.Method[scaleJamArgs, scaleJamReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Jam",
+		Number: 2,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      scaleInvokeJam,
+	AppendArgs:  scaleJamAppendArgs,
+	ParseArgs:   scaleJamParseArgs,
+	AppendReply: scaleJamAppendReply,
+	ParseReply:  scaleJamParseReply,
+}
+
+func scaleInvokeJam(ctx context.Context, self any, _ *scaleJamArgs, _ *scaleJamReply) (err error) {
+	err = self.(scaleHandlers).Jam(ctx)
+	return err
+}
+
+func contestJudgeAppendArgs(b []byte, _ *contestJudgeArgs) []byte {
+	return b
+}
+
+func contestJudgeParseArgs(b []byte, m *contestJudgeArgs) error {
+	*m = contestJudgeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("contestJudgeArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func contestJudgeAppendReply(b []byte, _ *contestJudgeReply) []byte {
+	return b
+}
+
+func contestJudgeParseReply(b []byte, m *contestJudgeReply) error {
+	*m = contestJudgeReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("contestJudgeReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func contestRoomCommandAppendArgs(b []byte, m *contestRoomCommandArgs) []byte {
+	if m.Pass != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
+	}
+	if m.Method != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Method))
+	}
+	if len(m.Args) > 0 {
+		b = wire.PutBytes(b, 0x1a, m.Args)
+	}
+	if m.OneWay {
+		b = append(b, 0x20, 1)
+	}
+	return b
+}
+
+func contestRoomCommandParseArgs(b []byte, m *contestRoomCommandArgs) error {
+	*m = contestRoomCommandArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Pass
+			m.Pass = int64(v)
+		case 0x10: // Method
+			m.Method = int32(v)
+			if uint64(m.Method) != v {
+				i = wire.BadRange
+			}
+		case 0x1a: // Args
+			m.Args, i = wire.CloneAt(b, i)
+		case 0x20: // OneWay
+			m.OneWay = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("contestRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
+		}
+	}
+	return nil
+}
+
+func contestRoomCommandAppendReply(b []byte, m *contestRoomCommandReply) []byte {
+	if len(m.Reply) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Reply)
+	}
+	return b
+}
+
+func contestRoomCommandParseReply(b []byte, m *contestRoomCommandReply) error {
+	*m = contestRoomCommandReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("contestRoomCommandReply 1:Reply", tag, i)
+		}
+	}
+	return nil
+}
+
+func contestAbortRoomAppendArgs(b []byte, _ *contestAbortRoomArgs) []byte {
+	return b
+}
+
+func contestAbortRoomParseArgs(b []byte, m *contestAbortRoomArgs) error {
+	*m = contestAbortRoomArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("contestAbortRoomArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func contestAbortRoomAppendReply(b []byte, _ *contestAbortRoomReply) []byte {
+	return b
+}
+
+func contestAbortRoomParseReply(b []byte, m *contestAbortRoomReply) error {
+	*m = contestAbortRoomReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("contestAbortRoomReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func contestRoomMessageAppendArgs(b []byte, m *contestRoomMessageArgs) []byte {
+	if len(m.Data) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Data)
+	}
+	return b
+}
+
+func contestRoomMessageParseArgs(b []byte, m *contestRoomMessageArgs) error {
+	*m = contestRoomMessageArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Data
+			m.Data, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("contestRoomMessageArgs 1:Data", tag, i)
+		}
+	}
+	return nil
+}
+
+func contestRoomMessageAppendReply(b []byte, m *contestRoomMessageReply) []byte {
+	if len(m.Reply) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Reply)
+	}
+	return b
+}
+
+func contestRoomMessageParseReply(b []byte, m *contestRoomMessageReply) error {
+	*m = contestRoomMessageReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("contestRoomMessageReply 1:Reply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorSweepAppendArgs(b []byte, _ *exhibitorSweepArgs) []byte {
+	return b
+}
+
+func exhibitorSweepParseArgs(b []byte, m *exhibitorSweepArgs) error {
+	*m = exhibitorSweepArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorSweepArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorSweepAppendReply(b []byte, _ *exhibitorSweepReply) []byte {
+	return b
+}
+
+func exhibitorSweepParseReply(b []byte, m *exhibitorSweepReply) error {
+	*m = exhibitorSweepReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorSweepReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorCompeteAppendArgs(b []byte, _ *exhibitorCompeteArgs) []byte {
+	return b
+}
+
+func exhibitorCompeteParseArgs(b []byte, m *exhibitorCompeteArgs) error {
+	*m = exhibitorCompeteArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorCompeteArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorCompeteAppendReply(b []byte, _ *exhibitorCompeteReply) []byte {
+	return b
+}
+
+func exhibitorCompeteParseReply(b []byte, m *exhibitorCompeteReply) error {
+	*m = exhibitorCompeteReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorCompeteReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorPromiseAppendArgs(b []byte, m *exhibitorPromiseArgs) []byte {
+	if m.To != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.To))
+	}
+	if m.Ribbons != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Ribbons))
+	}
+	return b
+}
+
+func exhibitorPromiseParseArgs(b []byte, m *exhibitorPromiseArgs) error {
+	*m = exhibitorPromiseArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // To
+			m.To = int64(v)
+		case 0x10: // Ribbons
+			m.Ribbons = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorPromiseArgs 1:To 2:Ribbons", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorPromiseAppendReply(b []byte, _ *exhibitorPromiseReply) []byte {
+	return b
+}
+
+func exhibitorPromiseParseReply(b []byte, m *exhibitorPromiseReply) error {
+	*m = exhibitorPromiseReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorPromiseReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorAcceptAppendArgs(b []byte, m *exhibitorAcceptArgs) []byte {
+	if m.Ribbons != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Ribbons))
+	}
+	return b
+}
+
+func exhibitorAcceptParseArgs(b []byte, m *exhibitorAcceptArgs) error {
+	*m = exhibitorAcceptArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Ribbons
+			m.Ribbons = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorAcceptArgs 1:Ribbons", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorAcceptAppendReply(b []byte, _ *exhibitorAcceptReply) []byte {
+	return b
+}
+
+func exhibitorAcceptParseReply(b []byte, m *exhibitorAcceptReply) error {
+	*m = exhibitorAcceptReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorAcceptReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorReadScaleAppendArgs(b []byte, _ *exhibitorReadScaleArgs) []byte {
+	return b
+}
+
+func exhibitorReadScaleParseArgs(b []byte, m *exhibitorReadScaleArgs) error {
+	*m = exhibitorReadScaleArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorReadScaleArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorReadScaleAppendReply(b []byte, _ *exhibitorReadScaleReply) []byte {
+	return b
+}
+
+func exhibitorReadScaleParseReply(b []byte, m *exhibitorReadScaleReply) error {
+	*m = exhibitorReadScaleReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorReadScaleReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorRoomCallAppendArgs(b []byte, m *exhibitorRoomCallArgs) []byte {
+	if m.Kind != "" {
+		b = wire.PutString(b, 0xa, m.Kind)
+	}
+	if m.Method != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Method))
+	}
+	if len(m.Args) > 0 {
+		b = wire.PutBytes(b, 0x1a, m.Args)
+	}
+	return b
+}
+
+func exhibitorRoomCallParseArgs(b []byte, m *exhibitorRoomCallArgs) error {
+	*m = exhibitorRoomCallArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Kind
+			m.Kind, i = wire.StringAt(b, i)
+		case 0x10: // Method
+			m.Method = int32(v)
+			if uint64(m.Method) != v {
+				i = wire.BadRange
+			}
+		case 0x1a: // Args
+			m.Args, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorRoomCallArgs 1:Kind 2:Method 3:Args", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorRoomCallAppendReply(b []byte, m *exhibitorRoomCallReply) []byte {
+	if len(m.Reply) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Reply)
+	}
+	return b
+}
+
+func exhibitorRoomCallParseReply(b []byte, m *exhibitorRoomCallReply) error {
+	*m = exhibitorRoomCallReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorRoomCallReply 1:Reply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorRoomSendAppendArgs(b []byte, m *exhibitorRoomSendArgs) []byte {
+	if m.Kind != "" {
+		b = wire.PutString(b, 0xa, m.Kind)
+	}
+	if m.Method != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Method))
+	}
+	if len(m.Args) > 0 {
+		b = wire.PutBytes(b, 0x1a, m.Args)
+	}
+	return b
+}
+
+func exhibitorRoomSendParseArgs(b []byte, m *exhibitorRoomSendArgs) error {
+	*m = exhibitorRoomSendArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Kind
+			m.Kind, i = wire.StringAt(b, i)
+		case 0x10: // Method
+			m.Method = int32(v)
+			if uint64(m.Method) != v {
+				i = wire.BadRange
+			}
+		case 0x1a: // Args
+			m.Args, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorRoomSendArgs 1:Kind 2:Method 3:Args", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorRoomSendAppendReply(b []byte, _ *exhibitorRoomSendReply) []byte {
+	return b
+}
+
+func exhibitorRoomSendParseReply(b []byte, m *exhibitorRoomSendReply) error {
+	*m = exhibitorRoomSendReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorRoomSendReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorSessionAppendArgs(b []byte, m *exhibitorSessionArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendgateSessionEvent(b, &m.E, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func exhibitorSessionParseArgs(b []byte, m *exhibitorSessionArgs) error {
+	*m = exhibitorSessionArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // E
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+					return wire.InField("exhibitorSessionArgs.E", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorSessionArgs 1:E", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorSessionAppendReply(b []byte, _ *exhibitorSessionReply) []byte {
+	return b
+}
+
+func exhibitorSessionParseReply(b []byte, m *exhibitorSessionReply) error {
+	*m = exhibitorSessionReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorSessionReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorLeaveAppendArgs(b []byte, _ *exhibitorLeaveArgs) []byte {
+	return b
+}
+
+func exhibitorLeaveParseArgs(b []byte, m *exhibitorLeaveArgs) error {
+	*m = exhibitorLeaveArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorLeaveArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorLeaveAppendReply(b []byte, _ *exhibitorLeaveReply) []byte {
+	return b
+}
+
+func exhibitorLeaveParseReply(b []byte, m *exhibitorLeaveReply) error {
+	*m = exhibitorLeaveReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorLeaveReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorEraseAppendArgs(b []byte, _ *exhibitorEraseArgs) []byte {
+	return b
+}
+
+func exhibitorEraseParseArgs(b []byte, m *exhibitorEraseArgs) error {
+	*m = exhibitorEraseArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorEraseArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorEraseAppendReply(b []byte, _ *exhibitorEraseReply) []byte {
+	return b
+}
+
+func exhibitorEraseParseReply(b []byte, m *exhibitorEraseReply) error {
+	*m = exhibitorEraseReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorEraseReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorRoomMessageAppendArgs(b []byte, m *exhibitorRoomMessageArgs) []byte {
+	if len(m.Data) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Data)
+	}
+	return b
+}
+
+func exhibitorRoomMessageParseArgs(b []byte, m *exhibitorRoomMessageArgs) error {
+	*m = exhibitorRoomMessageArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Data
+			m.Data, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorRoomMessageArgs 1:Data", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorRoomMessageAppendReply(b []byte, m *exhibitorRoomMessageReply) []byte {
+	if len(m.Reply) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Reply)
+	}
+	return b
+}
+
+func exhibitorRoomMessageParseReply(b []byte, m *exhibitorRoomMessageReply) error {
+	*m = exhibitorRoomMessageReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorRoomMessageReply 1:Reply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorCreatePartyAppendArgs(b []byte, _ *exhibitorCreatePartyArgs) []byte {
+	return b
+}
+
+func exhibitorCreatePartyParseArgs(b []byte, m *exhibitorCreatePartyArgs) error {
+	*m = exhibitorCreatePartyArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorCreatePartyArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorCreatePartyAppendReply(b []byte, m *exhibitorCreatePartyReply) []byte {
+	if m.Code != "" {
+		b = wire.PutString(b, 0xa, m.Code)
+	}
+	return b
+}
+
+func exhibitorCreatePartyParseReply(b []byte, m *exhibitorCreatePartyReply) error {
+	*m = exhibitorCreatePartyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Code
+			m.Code, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorCreatePartyReply 1:Code", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorJoinPartyAppendArgs(b []byte, m *exhibitorJoinPartyArgs) []byte {
+	if m.Code != "" {
+		b = wire.PutString(b, 0xa, m.Code)
+	}
+	return b
+}
+
+func exhibitorJoinPartyParseArgs(b []byte, m *exhibitorJoinPartyArgs) error {
+	*m = exhibitorJoinPartyArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Code
+			m.Code, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorJoinPartyArgs 1:Code", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorJoinPartyAppendReply(b []byte, _ *exhibitorJoinPartyReply) []byte {
+	return b
+}
+
+func exhibitorJoinPartyParseReply(b []byte, m *exhibitorJoinPartyReply) error {
+	*m = exhibitorJoinPartyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorJoinPartyReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorLeavePartyAppendArgs(b []byte, _ *exhibitorLeavePartyArgs) []byte {
+	return b
+}
+
+func exhibitorLeavePartyParseArgs(b []byte, m *exhibitorLeavePartyArgs) error {
+	*m = exhibitorLeavePartyArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorLeavePartyArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorLeavePartyAppendReply(b []byte, _ *exhibitorLeavePartyReply) []byte {
+	return b
+}
+
+func exhibitorLeavePartyParseReply(b []byte, m *exhibitorLeavePartyReply) error {
+	*m = exhibitorLeavePartyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorLeavePartyReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorRemoveFromPartyAppendArgs(b []byte, m *exhibitorRemoveFromPartyArgs) []byte {
+	if m.Member != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Member))
+	}
+	return b
+}
+
+func exhibitorRemoveFromPartyParseArgs(b []byte, m *exhibitorRemoveFromPartyArgs) error {
+	*m = exhibitorRemoveFromPartyArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Member
+			m.Member = int32(v)
+			if uint64(m.Member) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorRemoveFromPartyArgs 1:Member", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorRemoveFromPartyAppendReply(b []byte, _ *exhibitorRemoveFromPartyReply) []byte {
+	return b
+}
+
+func exhibitorRemoveFromPartyParseReply(b []byte, m *exhibitorRemoveFromPartyReply) error {
+	*m = exhibitorRemoveFromPartyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorRemoveFromPartyReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorMatchmakingAppendArgs(b []byte, m *exhibitorMatchmakingArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendmatchmakingEvent(b, &m.E, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func exhibitorMatchmakingParseArgs(b []byte, m *exhibitorMatchmakingArgs) error {
+	*m = exhibitorMatchmakingArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // E
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsematchmakingEvent(content, &m.E, 2); err != nil {
+					return wire.InField("exhibitorMatchmakingArgs.E", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorMatchmakingArgs 1:E", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorMatchmakingAppendReply(b []byte, _ *exhibitorMatchmakingReply) []byte {
+	return b
+}
+
+func exhibitorMatchmakingParseReply(b []byte, m *exhibitorMatchmakingReply) error {
+	*m = exhibitorMatchmakingReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorMatchmakingReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorAbortRoomAppendArgs(b []byte, _ *exhibitorAbortRoomArgs) []byte {
+	return b
+}
+
+func exhibitorAbortRoomParseArgs(b []byte, m *exhibitorAbortRoomArgs) error {
+	*m = exhibitorAbortRoomArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorAbortRoomArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorAbortRoomAppendReply(b []byte, _ *exhibitorAbortRoomReply) []byte {
+	return b
+}
+
+func exhibitorAbortRoomParseReply(b []byte, m *exhibitorAbortRoomReply) error {
+	*m = exhibitorAbortRoomReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorAbortRoomReply", tag, i)
+		}
+	}
+	return nil
 }
 
 func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
@@ -939,6 +3218,154 @@ func playerCompensateParseReply(b []byte, m *playerCompensateReply) error {
 	return nil
 }
 
+func scaleWeighAppendArgs(b []byte, m *scaleWeighArgs) []byte {
+	if m.Board != "" {
+		b = wire.PutString(b, 0xa, m.Board)
+	}
+	if m.Count != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
+	}
+	return b
+}
+
+func scaleWeighParseArgs(b []byte, m *scaleWeighArgs) error {
+	*m = scaleWeighArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Board
+			m.Board, i = wire.StringAt(b, i)
+		case 0x10: // Count
+			m.Count = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("scaleWeighArgs 1:Board 2:Count", tag, i)
+		}
+	}
+	return nil
+}
+
+func scaleWeighAppendReply(b []byte, _ *scaleWeighReply) []byte {
+	return b
+}
+
+func scaleWeighParseReply(b []byte, m *scaleWeighReply) error {
+	*m = scaleWeighReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("scaleWeighReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func scaleSettleAppendArgs(b []byte, _ *scaleSettleArgs) []byte {
+	return b
+}
+
+func scaleSettleParseArgs(b []byte, m *scaleSettleArgs) error {
+	*m = scaleSettleArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("scaleSettleArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func scaleSettleAppendReply(b []byte, _ *scaleSettleReply) []byte {
+	return b
+}
+
+func scaleSettleParseReply(b []byte, m *scaleSettleReply) error {
+	*m = scaleSettleReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("scaleSettleReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func scaleJamAppendArgs(b []byte, _ *scaleJamArgs) []byte {
+	return b
+}
+
+func scaleJamParseArgs(b []byte, m *scaleJamArgs) error {
+	*m = scaleJamArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("scaleJamArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func scaleJamAppendReply(b []byte, _ *scaleJamReply) []byte {
+	return b
+}
+
+func scaleJamParseReply(b []byte, m *scaleJamReply) error {
+	*m = scaleJamReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("scaleJamReply", tag, i)
+		}
+	}
+	return nil
+}
+
 func troupeAppendTool(b []byte, m *Tool, _ int) []byte {
 	if m.UID != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.UID))
@@ -1144,6 +3571,54 @@ func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
 	return nil
 }
 
+func troupeAppendmatchmakingEvent(b []byte, m *matchmaking.Event, _ int) []byte {
+	if m.Kind != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Kind))
+	}
+	if m.Ticket != "" {
+		b = wire.PutString(b, 0x12, m.Ticket)
+	}
+	if m.Match != "" {
+		b = wire.PutString(b, 0x1a, m.Match)
+	}
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x20, uint64(m.Seat))
+	}
+	return b
+}
+
+func troupeParsematchmakingEvent(b []byte, m *matchmaking.Event, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Kind
+			m.Kind = int32(v)
+			if uint64(m.Kind) != v {
+				i = wire.BadRange
+			}
+		case 0x12: // Ticket
+			m.Ticket, i = wire.StringAt(b, i)
+		case 0x1a: // Match
+			m.Match, i = wire.StringAt(b, i)
+		case 0x20: // Seat
+			m.Seat = int32(v)
+			if uint64(m.Seat) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("matchmakingEvent 1:Kind 2:Ticket 3:Match 4:Seat", tag, i)
+		}
+	}
+	return nil
+}
+
 func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
 	if m.Kind != "" {
 		b = wire.PutString(b, 0xa, m.Kind)
@@ -1186,6 +3661,12 @@ func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
 	return nil
 }
 
+// LiveView returns the number that identifies the view to clients.
+func (*Ring) LiveView() int32 { return 2 }
+
+// LiveView returns the number that identifies the view to clients.
+func (*Stall) LiveView() int32 { return 1 }
+
 // troupeConstants has the names of constants, by type and value.
 var troupeConstants = map[string]map[string]string{
 	"main.Soil": {
@@ -1195,4 +3676,13 @@ var troupeConstants = map[string]map[string]string{
 }
 
 // TroupeConstants lets the console show the names of constants.
+func (*Contest) TroupeConstants() map[string]map[string]string { return troupeConstants }
+
+// TroupeConstants lets the console show the names of constants.
+func (*Exhibitor) TroupeConstants() map[string]map[string]string { return troupeConstants }
+
+// TroupeConstants lets the console show the names of constants.
 func (*Player) TroupeConstants() map[string]map[string]string { return troupeConstants }
+
+// TroupeConstants lets the console show the names of constants.
+func (*Scale) TroupeConstants() map[string]map[string]string { return troupeConstants }
