@@ -11,6 +11,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/expiry"
+	"github.com/troupe-go/troupe/internal/running"
 )
 
 // Actor is embedded by value in every actor type, directly or through an embedded struct:
@@ -250,7 +251,7 @@ type offTurnWork struct {
 
 	mu     sync.Mutex
 	closed bool
-	wg     sync.WaitGroup
+	work   running.Group
 }
 
 func (o *offTurnWork) enter() bool {
@@ -259,13 +260,13 @@ func (o *offTurnWork) enter() bool {
 	if o.closed {
 		return false
 	}
-	o.wg.Add(1)
+	o.work.Add()
 	return true
 }
 
 // run is the body of a goroutine that enter has accepted.
 func (o *offTurnWork) run(work func()) {
-	defer o.wg.Done()
+	defer o.work.Done()
 	work()
 }
 
@@ -275,12 +276,7 @@ func (o *offTurnWork) close(ctx context.Context) error {
 	o.mu.Lock()
 	o.closed = true
 	o.mu.Unlock()
-	if waitGroup(ctx, &o.wg) {
-		return nil
-	}
-	grace, cancel := context.WithTimeout(context.Background(), stopGrace)
-	defer cancel()
-	if waitGroup(grace, &o.wg) {
+	if waitWithGrace(ctx, &o.work) {
 		return nil
 	}
 	return fmt.Errorf("off-turn work is still running: %w", ctx.Err())
@@ -297,19 +293,14 @@ func protect[T any](ctx context.Context, n *Node, ref Ref, work func(ctx context
 	return work(ctx)
 }
 
-// waitGroup waits for wg until ctx ends, and reports whether it was done.
-func waitGroup(ctx context.Context, wg *sync.WaitGroup) bool {
-	done := make(chan struct{})
-	go func() {
-		wg.Wait()
-		close(done)
-	}()
-	select {
-	case <-done:
+// waitWithGrace waits until ctx ends, and then for another stopGrace. It reports whether the group became empty.
+func waitWithGrace(ctx context.Context, group *running.Group) bool {
+	if group.Wait(ctx) {
 		return true
-	case <-ctx.Done():
-		return false
 	}
+	grace, cancel := context.WithTimeout(context.Background(), stopGrace)
+	defer cancel()
+	return group.Wait(grace)
 }
 
 // Activator is implemented by actors that need setup before their first message. An error fails

@@ -18,6 +18,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/running"
 )
 
 // scheduler manages the workers of a node. Workers without a job are parked for reuse. The most
@@ -43,7 +45,8 @@ type scheduler struct {
 	// checkPeriod is that of checkTimer while it is armed or checkSlots is running, and otherwise 0.
 	checkPeriod time.Duration
 
-	workers sync.WaitGroup
+	// workers can grow after close: a sender or a timer may still hold a cell that it has to pass on.
+	workers running.Group
 }
 
 // worker is one parked or running goroutine. Its job is a cell, whose consumer it becomes, or a
@@ -137,7 +140,7 @@ func newWorker() *worker { return &worker{wake: make(chan struct{}, 1)} }
 // wake starts the job of a worker that is parked or new.
 func (s *scheduler) wake(w *worker, made bool) {
 	if made {
-		s.workers.Add(1)
+		s.workers.Add()
 		go s.work(w)
 		return
 	}
@@ -301,7 +304,7 @@ func (s *scheduler) replace(w *worker) {
 			s.give(c, nil) // the batch goes on without this cell
 		}
 	}
-	s.workers.Add(1)
+	s.workers.Add()
 	go s.work(next)
 }
 
@@ -341,12 +344,7 @@ func (s *scheduler) close() {
 // wait waits for the workers to end, until ctx ends and then for another stopGrace. A worker whose
 // handler does not return is abandoned.
 func (s *scheduler) wait(ctx context.Context) error {
-	if waitGroup(ctx, &s.workers) {
-		return nil
-	}
-	grace, cancel := context.WithTimeout(context.Background(), stopGrace)
-	defer cancel()
-	if waitGroup(grace, &s.workers) {
+	if waitWithGrace(ctx, &s.workers) {
 		return nil
 	}
 	return fmt.Errorf("stop node %q: a handler does not return: %w", s.node.name, ctx.Err())
