@@ -42,6 +42,20 @@ func (u *unloader) Unload(ctx context.Context, share float64) (unloaded int) {
 	return unloaded
 }
 
+func (u *unloader) Holders() (holders int) {
+	n := (*Node)(u)
+	for _, k := range n.sortedKinds() {
+		_, isPlayer := k.byName["Session"]
+		if k.class == classVirtual && k.idleAfter > 0 || isPlayer {
+			holders += n.Active(k.name)
+		}
+	}
+	if gate, ok := Service[memlimit.SessionCounter](n); ok {
+		holders += gate.CountSessions()
+	}
+	return holders
+}
+
 // idleActors returns the idle actors of the kinds that have an IdleAfter, the least recently used first,
 // and the number of all actors of those kinds. It omits the players of this node's gateway.
 func (n *Node) idleActors() (candidates []idleActor, active int) {

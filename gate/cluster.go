@@ -100,6 +100,7 @@ func Join(node *troupe.Node) (*Cluster, error) {
 	}
 	troupe.Provide(node, c)
 	troupe.Provide[memlimit.Sessions[troupe.Ref]](node, (*localSessions)(c))
+	troupe.Provide[memlimit.SessionCounter](node, (*localSessions)(c))
 	c.provideProber()
 	troupe.Provide[private.Gates](node, (*privateGates)(c))
 	troupe.Provide[shutdown.Finisher](node, (*finisher)(c))

@@ -15,10 +15,18 @@ func memoryFull(from troupe.Caller) bool {
 	return limited && memory.Full()
 }
 
-// localSessions implements memlimit.Sessions without adding a method to Cluster.
+// localSessions implements memlimit.Sessions and memlimit.SessionCounter without adding methods to Cluster.
 type localSessions Cluster
 
 func (s *localSessions) HasSession(player troupe.Ref) bool {
 	g := (*Cluster)(s).local()
 	return g != nil && g.current(player) != nil
+}
+
+func (s *localSessions) CountSessions() int {
+	g := (*Cluster)(s).local()
+	if g == nil {
+		return 0
+	}
+	return g.Sessions()
 }

@@ -133,6 +133,10 @@ type Config struct {
 	// StopTimeout (-stop-timeout) bounds the draining of clients and the saving of actors in Run.
 	// Defaults to DefaultStopTimeout.
 	StopTimeout time.Duration
+	// MemoryLimit (-memory-limit) is the memory in bytes that the process may use. Near the limit, the server
+	// passivates idle actors and refuses logins; -1 turns that off. A lower limit of the cgroup still applies.
+	// Defaults to the limit of the cgroup, or else to the machine's memory.
+	MemoryLimit int64
 	// Output receives the addresses that Run prints. Defaults to os.Stdout.
 	Output io.Writer
 
@@ -181,6 +185,9 @@ func (c *Config) complete() error {
 		return badConfig("-proxies %w", err)
 	}
 	if err := cmp.Or(checkURL("url", &c.URL), checkURL("former-url", &c.FormerURL)); err != nil {
+		return err
+	}
+	if err := c.checkMemoryLimit(); err != nil {
 		return err
 	}
 	return c.completeCluster()

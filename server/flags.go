@@ -26,6 +26,7 @@ func (c *Config) RegisterFlags(fs *flag.FlagSet) {
 			addFlags(fs, p.Flags)
 		}
 	}
+	addFlags(fs, c.defineMemoryFlag) // last, because a part of a released game may have this name
 }
 
 // addFlags copies the flags that define creates to fs, except those whose names fs has.
@@ -95,6 +96,13 @@ func (c *Config) defineFlags(fs *flag.FlagSet) {
 	list(&c.Cluster.Roles, "roles", "`roles` of this node, separated by commas")
 	text(&c.Certs, "certs", "`directory` with ca.pem, NAME.pem and NAME.key, for mutual TLS between nodes")
 	fs.DurationVar(&c.Cluster.StartTimeout, "join-timeout", c.Cluster.StartTimeout, "time to wait for a majority of the voters at startup (default 30s)")
+}
+
+func (c *Config) defineMemoryFlag(fs *flag.FlagSet) {
+	fs.Func("memory-limit", "memory that this process may use: a `size` such as 512MiB, or off (default: that of the container or machine)", func(v string) (err error) {
+		c.MemoryLimit, err = parseMemoryLimit(v)
+		return err
+	})
 }
 
 func splitList(text string) []string {

@@ -32,16 +32,16 @@ type memoryReport struct {
 	lowAt, fullAt time.Time // of the last check with that result
 }
 
-// guardMemory keeps the server within the limits of the cgroups in root, until the node has stopped.
-// Without a limit it starts nothing.
-func (s *Server) guardMemory(root fs.FS) {
-	if s.cfg.Offline {
-		return // the nodes of a test share their process
+// guardMemory keeps the server within Config.MemoryLimit and the limits in root, until the node has stopped.
+// Without a limit it starts nothing, and returns nil.
+func (s *Server) guardMemory(root fs.FS) *memlimit.Guard {
+	if s.cfg.Offline || s.cfg.MemoryLimit == memoryGuardOff { // the offline nodes of a test share their process
+		return nil
 	}
 	unloader, _ := troupe.Service[memlimit.Unloader](s.node) // every node has it
-	guard := memlimit.NewGuard(root, unloader, s.ownsProcess)
+	guard := memlimit.NewGuard(root, s.cfg.MemoryLimit, unloader, s.ownsProcess)
 	if guard == nil {
-		return
+		return nil
 	}
 	troupe.Provide[memlimit.Admission](s.node, guard)
 	troupe.Provide(s.node, guard.Pacer())
@@ -56,6 +56,7 @@ func (s *Server) guardMemory(root fs.FS) {
 			}
 		}
 	})
+	return guard
 }
 
 func (r *memoryReport) note(status memlimit.Status) {

@@ -5,6 +5,7 @@ package server
 import (
 	"bytes"
 	"context"
+	"flag"
 	"fmt"
 	"io"
 	"log/slog"
@@ -67,7 +68,9 @@ func TestMemoryLimit(t *testing.T) {
 	}
 	t.Setenv("GOMEMLIMIT", "")
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
-	s, err := New(t.Context(), visitorGame(t))
+	cfg := visitorGame(t)
+	cfg.MemoryLimit = memoryGuardOff // until the test knows the size of its heap
+	s, err := New(t.Context(), cfg)
 	require.NoError(t, err)
 	require.NoError(t, s.Start(t.Context()))
 	defer func() { require.NoError(t, s.Stop(context.Background())) }()
@@ -75,7 +78,7 @@ func TestMemoryLimit(t *testing.T) {
 	debug.FreeOSMemory()
 	runtime.ReadMemStats(&before)
 	limit := 2*int64(before.Sys-before.HeapReleased) + 128<<20
-	s.ownsProcess = true
+	s.ownsProcess, s.cfg.MemoryLimit = true, 0
 	s.guardMemory(fstest.MapFS{"proc/self/cgroup": {Data: []byte("0::/\n")}, "sys/fs/cgroup/memory.max": {Data: fmt.Appendln(nil, limit)}})
 	await := func(condition func() bool) {
 		t.Helper()
@@ -104,4 +107,34 @@ func TestMemoryLimit(t *testing.T) {
 		await(func() bool { return !memory.Full() })
 	}
 	require.Positive(t, s.node.Count("visitor", troupe.CountPassivations))
+}
+
+func TestMemoryLimitFlag(t *testing.T) {
+	const refused = 0
+	for text, want := range map[string]int64{
+		"512MiB": 512 << 20, "512m": 512 << 20, "512Mi": 512 << 20, " 512 MB ": 512 << 20, `"1.5G"`: 1536 << 20, "536870912": 512 << 20, "OFF": -1,
+		"512": refused, "": refused, "0": refused, "-1G": refused, "80%": refused, "1,5G": refused, "99999999999T": refused,
+	} {
+		var cfg Config
+		flags := flag.NewFlagSet("", flag.ContinueOnError)
+		cfg.RegisterFlags(flags)
+		err := flags.Set("memory-limit", text)
+		require.Equal(t, want == refused, err != nil, text)
+		require.Equal(t, want, cfg.MemoryLimit, text)
+	}
+}
+
+func TestStatedMemoryLimit(t *testing.T) {
+	for limit, guarded := range map[int64]bool{-1: false, 1 << 40: true} {
+		cfg := visitorGame(t)
+		cfg.MemoryLimit = limit
+		s, err := New(t.Context(), cfg)
+		require.NoError(t, err)
+		require.NoError(t, s.Start(t.Context()))
+		_, hasGuard := troupe.Service[memlimit.Admission](s.node)
+		require.NoError(t, s.Stop(t.Context()))
+		require.Equal(t, guarded, hasGuard)
+	}
+	_, err := New(t.Context(), Config{MemoryLimit: 512})
+	require.ErrorContains(t, err, "MemoryLimit is 512 bytes")
 }

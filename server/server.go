@@ -250,7 +250,7 @@ func (s *Server) start(ctx context.Context) error {
 			return err
 		}
 	}
-	s.guardMemory(os.DirFS("/"))
+	memory := s.guardMemory(os.DirFS("/"))
 	if err := s.clock.load(ctx); err != nil {
 		return err
 	}
@@ -273,6 +273,9 @@ func (s *Server) start(ctx context.Context) error {
 			return fmt.Errorf("%w; this successor had already passed the health check, so move checks from Part.Start to Part.Setup", err)
 		}
 		return err
+	}
+	if memory != nil {
+		memory.Started()
 	}
 	begin()
 	s.announceOwn()

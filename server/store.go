@@ -15,7 +15,6 @@ import (
 	"strings"
 
 	"github.com/troupe-go/troupe/internal/identity"
-	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/internal/readonly"
 	"github.com/troupe-go/troupe/internal/storefile"
 	"github.com/troupe-go/troupe/orm"
@@ -169,7 +168,7 @@ func (s *Server) dbConfig() (orm.Config, error) {
 	cfg.Types = orm.Distinct(cfg.Types)
 	cfg.Logger = cmp.Or(cfg.Logger, s.cfg.Node.Logger)
 	if !s.cfg.Offline { // a test must not depend on its machine
-		fitBuffers(&cfg, memlimit.System())
+		fitBuffers(&cfg, s.cfg.memory())
 	}
 	return cfg, nil
 }

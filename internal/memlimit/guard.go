@@ -6,12 +6,11 @@ import (
 	"context"
 	"io/fs"
 	"math"
-	"slices"
 	"sync/atomic"
 	"time"
 )
 
-// The thresholds are percentages of the budget. The rest is left for garbage, so that the collector
+// The thresholds are percentages of scale.room. The rest is left for garbage, so that the collector
 // does not run continuously, and for an outage of the database, in which each player can add a stack and an encoded document.
 const (
 	unloadAbove = 60
@@ -28,8 +27,8 @@ const (
 	// minPause applies while the collector knows the limit, and minPacingPause otherwise.
 	minPause       = 100 * time.Millisecond
 	minPacingPause = 20 * time.Millisecond
-	// cgroupEvery is how often the limits and the usage of the cgroups are read.
-	cgroupEvery = 5 * time.Second
+	// sourcesEvery is how often the limits and their usage are read.
+	sourcesEvery = 5 * time.Second
 	// maxCollectPause is the longest pause between collections while logins are refused.
 	maxCollectPause = 5 * time.Second
 	// minSearchPause follows a search that has found no actor to unload.
@@ -38,20 +37,20 @@ const (
 	restFactor = 10
 )
 
-// A Guard keeps a process within the memory limits of its cgroups.
+// A Guard keeps a process within its memory limits.
 //
 // Its budget is the memory that the Go runtime may use: the limit, without a reserve and without the
 // memory of other processes, of C code and of tmpfs files. The Guard compares the budget with the live
 // heap, which only a collection measures, and never with the usage, which includes garbage.
 type Guard struct {
 	root     fs.FS
-	groups   []cgroup // those with a limit
+	sources  []source
 	runtime  goRuntime
 	unloader Unloader
 	pacer    *Pacer
 
 	limit, budget, reserve int64
-	cgroupAt               time.Time
+	sourcesAt              time.Time
 	// ownLimit is the limit of the runtime while the Guard may change it, and otherwise 0.
 	ownLimit int64
 	// unloadedIn is the number of collections after the last unloading, which the live heap does not show
@@ -62,40 +61,53 @@ type Guard struct {
 	fullSince           time.Time
 	recheckAt           time.Time // of the next collection while logins are refused
 
+	fixed fixedEstimate
+	// started passes the reading of Started to the next check.
+	started chan reading
+
 	full atomic.Bool
 }
 
 // Status is the result of a check.
 type Status struct {
-	// Limit is that of the cgroup. Used is the part that is not available for more actors.
+	// Limit is the one that leaves the least memory. Used is the part that is not available for more actors.
 	Limit, Used int64
 	// Low reports that idle actors are being unloaded, and Full that logins are refused.
 	Low, Full bool
 }
 
-// NewGuard returns a Guard for the cgroups in root, which is the file system's root. It returns nil if
-// none of them has a limit below the machine's memory.
+// NewGuard returns a Guard for the limits in root, which is the file system's root. stated is the operator's limit
+// in bytes, or 0. NewGuard returns nil if no limit is known.
 //
 // With ownsProcess, the Guard sets the memory limit of the runtime, unless the user sets that before or later.
-func NewGuard(root fs.FS, unloader Unloader, ownsProcess bool) *Guard {
-	return newGuard(root, unloader, ownsProcess, thisRuntime{})
+func NewGuard(root fs.FS, stated int64, unloader Unloader, ownsProcess bool) *Guard {
+	return newGuard(root, stated, unloader, ownsProcess, thisRuntime{})
 }
 
-func newGuard(root fs.FS, unloader Unloader, ownsProcess bool, runtime goRuntime) *Guard {
-	const unlimited = 1 << 62 // cgroup v1 shows a number close to math.MaxInt64
-	machine := min(machineMemory(root), unlimited)
-	groups := slices.DeleteFunc(cgroups(root), func(g cgroup) bool { return g.limit(root) >= machine })
-	if len(groups) == 0 {
+func newGuard(root fs.FS, stated int64, unloader Unloader, ownsProcess bool, runtime goRuntime) *Guard {
+	limits := sources(root, stated)
+	if len(limits) == 0 {
 		return nil
 	}
-	g := &Guard{root: root, groups: groups, runtime: runtime, unloader: unloader}
+	g := &Guard{root: root, sources: limits, runtime: runtime, unloader: unloader, started: make(chan reading, 1)}
 	if ownsProcess && !runtime.limitInEnvironment() {
 		g.ownLimit = math.MaxInt64
 	}
 	m := runtime.read()
-	g.readCgroups(m) // documents may be loaded before the first check
+	g.readSources(m) // documents may be loaded before the first check
 	g.pacer = NewPacer(g.budget, m.needed())
+	g.fixed.reset(m)
+	g.measure(m)
 	return g
+}
+
+// Started counts the live memory as fixed. Any goroutine may call it, but only once: after the game has loaded its
+// data, and before players arrive. It may wait for a garbage collection.
+func (g *Guard) Started() {
+	if g.runtime.read().objects > g.pacer.budget()/stepDivisor {
+		g.runtime.collect()
+	}
+	g.started <- g.runtime.read()
 }
 
 // Pacer returns the Pacer that follows the Guard's measurements.
@@ -106,37 +118,49 @@ func (g *Guard) Full() bool { return g.full.Load() }
 
 // Check measures the memory, and frees some if necessary. The caller repeats it after the pause.
 func (g *Guard) Check(ctx context.Context) (status Status, pause time.Duration) {
+	select {
+	case m := <-g.started:
+		g.fixed.reset(m)
+	default:
+	}
 	m := g.runtime.read()
-	if time.Since(g.cgroupAt) >= cgroupEvery {
-		g.readCgroups(m)
+	if time.Since(g.sourcesAt) >= sourcesEvery {
+		g.readSources(m)
 	}
-	g.noteFull(m)
-	g.pacer.measured(g.budget, m)
+	g.measure(m)
 	g.limitGarbage(m)
-	target := g.budget
+	target := g.scale()
 	if g.ownLimit == 0 {
-		target = min(target, m.limit) // the collector would run continuously at the user's limit
+		target.budget = min(target.budget, m.limit) // the collector would run continuously at the user's limit
 	}
-	low := m.needed() > target/100*unloadAbove
+	low := m.needed() > target.at(unloadAbove)
 	if low {
-		g.unload(ctx, m, target/100*unloadTo)
+		g.unload(ctx, m, target.at(unloadTo))
 	}
 	if g.mustCollect(m) {
 		g.collect()
 		m = g.runtime.read()
-		g.noteFull(m)
-		g.pacer.measured(g.budget, m)
+		g.measure(m)
 	}
 	status = Status{Limit: g.limit, Used: g.limit - g.budget + m.needed(), Low: low, Full: g.Full()}
 	return status, g.pause(m)
 }
 
-// readCgroups sets the budget from the group that leaves the least memory.
-func (g *Guard) readCgroups(m reading) {
-	g.cgroupAt, g.budget = time.Now(), math.MaxInt64
-	for _, group := range g.groups {
-		limit := group.limit(g.root)
-		available := max(limit-max(group.usage(g.root)-m.resident, 0), 0)
+func (g *Guard) scale() scale { return scale{budget: g.budget, fixed: g.fixed.bytes} }
+
+// measure applies a reading to the estimate of the fixed memory, to logins and to the Pacer.
+func (g *Guard) measure(m reading) {
+	g.fixed.update(g.budget, m, census{holders: int64(g.unloader.Holders()), loads: g.pacer.loads.Load()})
+	g.noteFull(m)
+	g.pacer.measured(g.scale(), m)
+}
+
+// readSources sets the budget from the source that leaves the least memory.
+func (g *Guard) readSources(m reading) {
+	g.sourcesAt, g.budget = time.Now(), math.MaxInt64
+	for _, s := range g.sources {
+		limit := s.limit(g.root)
+		available := max(limit-max(s.usage(g.root)-m.resident, 0), 0)
 		// The reserve is for the program's code, for files, and for growth during a collection.
 		reserve := min(available/10+16<<20, available/4)
 		if budget := available - reserve; budget < g.budget {
@@ -147,10 +171,10 @@ func (g *Guard) readCgroups(m reading) {
 
 func (g *Guard) noteFull(m reading) {
 	switch {
-	case !g.Full() && m.needed() > g.budget/100*refuseAbove:
+	case !g.Full() && m.needed() > g.scale().at(refuseAbove):
 		g.fullSince, g.recheckAt = time.Now(), time.Now()
 		g.full.Store(true)
-	case m.needed() < g.budget/100*admitBelow:
+	case m.needed() < g.scale().at(admitBelow):
 		g.full.Store(false)
 	}
 }
@@ -185,7 +209,7 @@ func (g *Guard) unload(ctx context.Context, m reading, target int64) {
 		return
 	}
 	began := time.Now()
-	share := float64(m.needed()-target) / float64(max(m.live, 1))
+	share := float64(m.needed()-target) / float64(max(m.needed()-g.fixed.bytes, 1))
 	if g.unloader.Unload(ctx, min(share, 1)) == 0 {
 		g.unloadAt = time.Now().Add(min(max(restFactor*time.Since(began), minSearchPause), maxPause))
 		return

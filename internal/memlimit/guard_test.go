@@ -34,6 +34,8 @@ func filesOf(texts map[string]string) fstest.MapFS {
 type process struct {
 	reading
 	idle, online int64 // the memory of actors that can be unloaded, and of the others
+	fixed        int64 // the memory of no actor
+	small        int   // actors whose memory is negligible
 	environment  bool
 	searches     int
 	guard        *Guard
@@ -45,7 +47,7 @@ func (p *process) limitInEnvironment() bool { return p.environment }
 func (p *process) setLimit(bytes int64)     { p.limit = bytes }
 
 func (p *process) collect() {
-	p.live = p.idle + p.online
+	p.live = p.idle + p.online + p.fixed
 	p.free += p.objects - p.live
 	p.objects = p.live
 	p.collections++
@@ -74,6 +76,8 @@ func (p *process) Unload(_ context.Context, share float64) int {
 	return int((bytes + mib - 1) / mib)
 }
 
+func (p *process) Holders() int { return p.small + int((p.idle+p.online)/mib) }
+
 // inContainer runs test in virtual time, while a Guard watches the process.
 func inContainer(t *testing.T, p *process, ownsProcess bool, test func(t *testing.T, run func(time.Duration))) {
 	synctest.Test(t, func(t *testing.T) {
@@ -82,7 +86,7 @@ func inContainer(t *testing.T, p *process, ownsProcess bool, test func(t *testin
 			p.limit = math.MaxInt64
 		}
 		root := filesOf(map[string]string{"proc/self/cgroup": "0::/\n", "sys/fs/cgroup/memory.max": fmt.Sprintln(container)})
-		p.guard = newGuard(root, p, ownsProcess, p)
+		p.guard = newGuard(root, 0, p, ownsProcess, p)
 		next := time.Now()
 		test(t, func(d time.Duration) {
 			end := time.Now().Add(d)
@@ -117,7 +121,7 @@ func TestVisitorsAreUnloaded(t *testing.T) {
 		p := new(process)
 		inContainer(t, p, ownsProcess, func(t *testing.T, run func(time.Duration)) {
 			require.Less(t, p.arrive(t, run, &p.idle), 100)
-			require.Greater(t, p.idle, int64(budget/2), "it unloads no more than necessary")
+			require.Greater(t, p.idle, (budget-p.overhead)/2, "it unloads no more than necessary")
 			require.Equal(t, ownsProcess, p.limit != math.MaxInt64)
 		})
 	}
@@ -199,7 +203,9 @@ func TestBudget(t *testing.T) {
 		"no cgroup":       {none, nil},
 		"v2 without":      {none, map[string]string{groups: "0::/\n", v2 + "memory.max": "max\n", v2 + "memory.high": "max\n"}},
 		"v1 without":      {none, map[string]string{groups: "4:memory:/\n", v1 + "memory.limit_in_bytes": "9223372036854771712\n"}},
-		"above a machine": {none, map[string]string{groups: "0::/\n", v2 + "memory.max": size(256), "proc/meminfo": "MemTotal: 1024 kB\n"}},
+		"above a machine": {200, map[string]string{groups: "0::/\n", v2 + "memory.max": size(256), "proc/meminfo": "MemTotal: 204800 kB\n"}},
+		"shared machine":  {250, map[string]string{"proc/meminfo": "MemTotal: 1024000 kB\nMemAvailable: 204800 kB\nSwapTotal: 0 kB\nSwapFree: 0 kB\n"}},
+		"swap":            {350, map[string]string{"proc/meminfo": "MemTotal: 1024000 kB\nMemAvailable: 204800 kB\nSwapTotal: 204800 kB\nSwapFree: 102400 kB\n"}},
 		"memory.high":     {200, map[string]string{groups: "0::/\n", v2 + "memory.max": size(256), v2 + "memory.high": size(200)}},
 		"v2 page cache": {256, map[string]string{
 			groups: "0::/\n", v2 + "memory.max": size(256), v2 + "memory.current": size(250),
@@ -223,7 +229,7 @@ func TestBudget(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := &process{reading: reading{limit: math.MaxInt64, resident: resident * mib}}
-			guard := newGuard(filesOf(test.files), p, true, p)
+			guard := newGuard(filesOf(test.files), 0, p, true, p)
 			if test.available == none {
 				require.Nil(t, guard)
 				return
@@ -231,6 +237,17 @@ func TestBudget(t *testing.T) {
 			guard.Check(t.Context())
 			require.Equal(t, test.available*mib-test.available*mib/10-16*mib, p.limit)
 		})
+	}
+}
+
+func TestStatedLimit(t *testing.T) {
+	for want, files := range map[int64]map[string]string{
+		300 * mib: {"proc/meminfo": "MemTotal: 1024000 kB\nMemAvailable: 1024 kB\n"},
+		container: {"proc/self/cgroup": "0::/\n", "sys/fs/cgroup/memory.max": fmt.Sprintln(container)},
+	} {
+		p := new(process)
+		status, _ := newGuard(filesOf(files), 300*mib, p, true, p).Check(t.Context())
+		require.Equal(t, want, status.Limit)
 	}
 }
 
@@ -251,7 +268,7 @@ func TestReadingOfThisRuntime(t *testing.T) {
 
 func BenchmarkCheck(b *testing.B) {
 	root := filesOf(map[string]string{"proc/self/cgroup": "0::/\n", "sys/fs/cgroup/memory.max": fmt.Sprintln(container)})
-	guard := NewGuard(root, new(process), false)
+	guard := NewGuard(root, 0, new(process), false)
 	for b.Loop() {
 		guard.Check(b.Context())
 	}

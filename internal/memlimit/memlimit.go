@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // Package memlimit finds out how much more memory the process may use, and keeps a server within
-// the limit of its cgroup.
+// its limit.
 package memlimit
 
 import (

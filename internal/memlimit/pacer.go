@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -25,12 +26,12 @@ const (
 )
 
 var rules = [classes]struct {
-	// waitAbove is a percentage of the budget. Wakeups wait after unloading has begun and before logins are
+	// waitAbove is a percentage of scale.room. Wakeups wait after unloading has begun and before logins are
 	// refused.
 	waitAbove int64
 	// minReserved is the least memory that running work may need. The size of a document is unknown before its load.
 	minReserved int64
-	// fillTime is the time in which the work would fill the whole budget at its minimum rate.
+	// fillTime is the time in which the work would fill the whole room at its minimum rate.
 	fillTime time.Duration
 	// minRunning is how many may run at once without room.
 	minRunning int64
@@ -59,12 +60,14 @@ const (
 // its methods.
 type Pacer struct {
 	queues [classes]queue
+	loads  atomic.Int64 // the calls of Loaded
 
-	mu             sync.Mutex
-	budget, needed int64
-	added          int64 // the estimate for the loads that needed does not include
-	typical        int64 // a decaying maximum of the estimates for recent loads
-	delayed        bool  // work has found no room since the last call of awaitsCollection
+	mu      sync.Mutex
+	scale   scale
+	needed  int64
+	added   int64 // the estimate for the loads that needed does not include
+	typical int64 // a decaying maximum of the estimates for recent loads
+	delayed bool  // work has found no room since the last call of awaitsCollection
 }
 
 // queue has the state of one class.
@@ -79,7 +82,7 @@ type queue struct {
 
 // NewPacer returns a Pacer for a budget in bytes, of which needed are in use.
 func NewPacer(budget, needed int64) *Pacer {
-	p := &Pacer{budget: budget, needed: needed, typical: actorBytes}
+	p := &Pacer{scale: scale{budget: budget}, needed: needed, typical: actorBytes}
 	for i := range p.queues {
 		p.queues[i] = queue{first: make(chan struct{}, 1), changed: make(chan struct{}, 1)}
 	}
@@ -130,7 +133,7 @@ func (p *Pacer) tryBegin(work Work) time.Duration {
 		if wait := time.Until(q.startAt); wait > 0 {
 			return wait
 		}
-		share := min(float64(p.typical)/float64(max(p.budget, 1)), 1)
+		share := min(float64(p.typical)/float64(max(p.scale.room(), 1)), 1)
 		q.startAt = time.Now().Add(min(time.Duration(share*float64(rules[work].fillTime)), maxGap))
 	}
 	q.running++
@@ -142,7 +145,7 @@ func (p *Pacer) hasRoomLocked(work Work) bool {
 	for w := range work + 1 {
 		expected += p.queues[w].running * max(runningFactor*p.typical, rules[w].minReserved)
 	}
-	return expected <= p.budget/100*rules[work].waitAbove
+	return expected <= p.scale.at(rules[work].waitAbove)
 }
 
 // Loaded records a document that stays in memory, with its stored size in bytes. It precedes End.
@@ -153,6 +156,7 @@ func (p *Pacer) Loaded(size int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	estimate := actorBytes + decodedFactor*int64(size)
+	p.loads.Add(1)
 	p.added += estimate
 	p.typical = max(estimate, p.typical-p.typical/8)
 }
@@ -168,11 +172,17 @@ func (p *Pacer) End(work Work) {
 	p.wake()
 }
 
-// measured records a reading of the Guard.
-func (p *Pacer) measured(budget int64, m reading) {
+func (p *Pacer) budget() int64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.budget, p.needed = budget, m.needed()
+	return p.scale.budget
+}
+
+// measured records a reading of the Guard.
+func (p *Pacer) measured(s scale, m reading) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.scale, p.needed = s, m.needed()
 	p.added = min(p.added, m.garbage()) // no more than that was allocated since the collection
 	p.wake()
 }
@@ -183,7 +193,7 @@ func (p *Pacer) awaitsCollection() bool {
 	defer p.mu.Unlock()
 	delayed := p.delayed
 	p.delayed = false
-	return delayed && p.added > p.budget/64
+	return delayed && p.added > p.scale.room()/64
 }
 
 func (p *Pacer) wake() {

@@ -9,6 +9,9 @@ type Unloader interface {
 	// Unload passivates idle actors whose state is saved, the least recently used first. It stops at a
 	// share of all actors that can become idle, and returns how many it has passivated.
 	Unload(ctx context.Context, share float64) int
+	// Holders returns the number of actors and sessions whose memory is freed when they become idle, or when
+	// their players leave.
+	Holders() int
 }
 
 // Wakeups is a service of every node. Ref is troupe.Ref.
@@ -24,6 +27,9 @@ type Sessions[Ref any] interface {
 	// for a resume.
 	HasSession(player Ref) bool
 }
+
+// SessionCounter is a service of a node with a gateway.
+type SessionCounter interface{ CountSessions() int }
 
 // Admission is a service of a node whose server has a memory limit.
 type Admission interface {
