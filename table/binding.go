@@ -196,11 +196,23 @@ func (s *sheet) bind(columns []column) bool {
 	missing := s.root.missing("", false)
 	for _, name := range missing {
 		if !explained[name] && !s.incomplete {
-			s.fail(problemf("the column %s is missing; add it to this row", "缺少 %s 列；请在此行添加", name), len(s.header), s.headerRow)
+			s.failMissing(name)
 		}
 	}
 	s.incomplete = s.incomplete || len(missing) > 0
 	return s.firstColumn != noColumn && !slices.Contains(s.keyColumns, noColumn)
+}
+
+// failMissing reports a required column that the header lacks.
+func (s *sheet) failMissing(name string) {
+	note := slices.IndexFunc(s.header, func(cell string) bool {
+		return tablefile.IsNote(cell) && fold(tablefile.Trim(strings.TrimLeft(tablefile.Trim(cell), "#＃"))) == fold(name)
+	})
+	if note != noColumn {
+		s.fail(problemf("the # has made the column %s a note; remove the #", "# 使 %s 列成为备注；请删除 #", name), note, s.headerRow)
+		return
+	}
+	s.fail(problemf("the column %s is missing; add it to this row", "缺少 %s 列；请在此行添加", name), len(s.header), s.headerRow)
 }
 
 // checkIgnored notes the columns that ignore=* leaves out. It refuses one that resembles a missing

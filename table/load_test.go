@@ -342,3 +342,20 @@ func FuzzLoad(f *testing.F) {
 		}
 	})
 }
+
+func TestHeaderAfterHash(t *testing.T) {
+	type weapon struct {
+		ID         int32 `table:"key"`
+		WeaponType string
+		Damage     int32
+	}
+	type tables struct{ Weapons table.Of[int32, weapon] }
+	for text, column := range map[string]string{
+		"# WeaponType, id, Damage\nsword,1,5\n": "WeaponType",
+		"#id,WeaponType,Damage\n1,sword,5\n":    "ID",
+		"id,＃weapon_type,Damage\n1,sword,5\n":   "WeaponType",
+	} {
+		_, err := table.Load[tables](fstest.MapFS{"Weapons.csv": {Data: []byte(text)}})
+		require.ErrorContains(t, err, "the # has made the column "+column+" a note")
+	}
+}
