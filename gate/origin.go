@@ -6,6 +6,7 @@ package gate
 
 import (
 	"cmp"
+	"net"
 	"net/http"
 	"net/url"
 	"path"
@@ -28,7 +29,7 @@ func (g *Gate) allowsPage(r *http.Request) bool {
 	}
 	_, host, _ := strings.Cut(origin, "://")
 	own := parseSite(g.cfg.pageURL)
-	if strings.EqualFold(host, r.Host) || page == own {
+	if strings.EqualFold(host, r.Host) || page == own || g.isDialedAddress(r, page) {
 		return true
 	}
 	if own.host == "" && page == own.at(parseSite("//"+r.Host).host) {
@@ -41,6 +42,20 @@ func (g *Gate) allowsPage(r *http.Request) bool {
 		gates = append(gates, all...)
 	}
 	return servesPage(gates, own, page)
+}
+
+// isDialedAddress reports whether page is the host and port that the client has dialed, although the Host header
+// has no port. Native Cocos builds send such headers, with the scheme http also for TLS.
+func (g *Gate) isDialedAddress(r *http.Request, page site) bool {
+	if page.port == "" || !strings.EqualFold(page.host, strings.Trim(r.Host, "[]")) {
+		return false
+	}
+	if page.port == parseSite(g.cfg.pageURL).port || page.port == parseSite(g.cfg.WebSocketURL).port {
+		return true
+	}
+	listener, known := r.Context().Value(http.LocalAddrContextKey).(net.Addr)
+	isDirect := known && r.Header.Get("X-Forwarded-For") == ""
+	return isDirect && strings.HasSuffix(listener.String(), ":"+page.port)
 }
 
 // fromForeignPage reports whether a page that is not allowed has sent a POST. A browser sends that without

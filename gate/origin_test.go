@@ -3,7 +3,9 @@
 package gate
 
 import (
+	"context"
 	"log/slog"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -46,4 +48,24 @@ func TestRefusedPreflightIsLogged(t *testing.T) {
 	_, line := log.lines("origin")
 	require.Contains(t, line, "https://html.itch.zone")
 	require.Contains(t, line, "-origins")
+}
+
+func TestOriginWithPortAndHostWithout(t *testing.T) {
+	for name, test := range map[string]struct {
+		origin, pageURL, forwardedFor string
+		allowed                       bool
+	}{
+		"port of the listener": {origin: "http://game.example:8443", allowed: true},
+		"port of the proxy":    {origin: "http://game.example:9443", pageURL: "https://game.example:9443", forwardedFor: "192.0.2.1", allowed: true},
+		"other port":           {origin: "http://game.example:3000"},
+		"other host":           {origin: "http://other.example:8443"},
+		"port behind a proxy":  {origin: "http://game.example:8443", forwardedFor: "192.0.2.1"},
+	} {
+		g := newTestGate(t, newFakeBackend(), func(c *Config) { c.pageURL = test.pageURL })
+		ctx := context.WithValue(t.Context(), http.LocalAddrContextKey, &net.TCPAddr{Port: 8443})
+		r := httptest.NewRequestWithContext(ctx, http.MethodGet, "https://game.example/gate", nil)
+		r.Header.Set("Origin", test.origin)
+		r.Header.Set("X-Forwarded-For", test.forwardedFor)
+		require.Equal(t, test.allowed, g.allowsPage(r), name)
+	}
 }

@@ -55,6 +55,7 @@ func (g *Gate) readRequest(plain net.Conn) (ws *wsConn) {
 	request, err := http.ReadRequest(r)
 	switch {
 	case err == nil:
+		request = request.WithContext(context.WithValue(request.Context(), http.LocalAddrContextKey, conn.LocalAddr()))
 		request.RemoteAddr = conn.RemoteAddr().String()
 		ws = g.openWebSocket(a, request, true)
 	case limited.N <= 0:
