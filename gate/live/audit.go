@@ -40,7 +40,7 @@ func (v *View) Audit(fn func(Change)) {
 	if v.subject.Live == nil {
 		return // Show has failed, or was not called
 	}
-	v.trace(time.Now()).audit = fn
+	v.trace().audit = fn
 }
 
 const (
@@ -57,10 +57,11 @@ type trace struct {
 	kept   []Change  // the newest last
 }
 
-// trace returns the view's trace. A new trace starts from the current values.
-func (v *View) trace(now time.Time) *trace {
+// trace returns the view's trace. A new trace starts from the current values, or in a step or an
+// atomic handler from the values that the clients have.
+func (v *View) trace() *trace {
 	if v.traced == nil {
-		v.run(now)
+		v.Now()
 		tagged := slices.ContainsFunc(v.typ.sight.Details(), func(d shadow.Detail) bool { return d.Audited })
 		v.traced = &trace{tagged: tagged}
 	}
@@ -151,7 +152,7 @@ func (v *View) picture() Picture {
 		return p
 	}
 	now := time.Now()
-	t := v.trace(now)
+	t := v.trace()
 	t.until = now.Add(traceFor)
 	p.Type, p.Stats = v.subject.Type.String(), v.Stats()
 	p.Bytes = v.typ.sight.Sizes(v.subject.Live, reflect.New(v.subject.Type).UnsafePointer(), shadow.Owner, "")

@@ -35,6 +35,13 @@ var traderSet = &troupe.Method[struct{ Gold int64 }, struct{}]{
 		a := self.(*trader)
 		a.doc.Data.Gold = args.Gold
 		a.view.Now()
+		if a.ID() == lateAuditor {
+			diffs := a.view.Stats().Looks
+			a.audit()
+			if a.view.Stats().Looks != diffs {
+				return errors.New("the view has sent uncommitted state")
+			}
+		}
 		if args.Gold < 0 {
 			return errors.New("refused")
 		}
@@ -48,13 +55,26 @@ func (a *trader) OnActivate(ctx context.Context) error {
 	if err := errors.Join(a.doc.Load(ctx, a), a.view.Show(a, &a.doc)); err != nil {
 		return err
 	}
-	seen, _ := troupe.Service[chan int64](a)
-	a.view.Audit(func(live.Change) { seen <- a.doc.Data.Gold })
+	if a.ID() != lateAuditor {
+		a.audit()
+	}
 	return nil
 }
 
+// lateAuditor is the trader that first calls Audit in a step.
+const lateAuditor = 2
+
+func (a *trader) audit() {
+	seen, _ := troupe.Service[chan int64](a)
+	a.view.Audit(func(live.Change) { seen <- a.doc.Data.Gold })
+}
+
 // X3: a view shows only committed state, even if a step calls Now.
-func TestNowInAStep(t *testing.T) {
+func TestNowInAStep(t *testing.T) { requireOnlyCommittedState(t, 1) }
+
+func TestFirstAuditInAStep(t *testing.T) { requireOnlyCommittedState(t, lateAuditor) }
+
+func requireOnlyCommittedState(t *testing.T, id int64) {
 	synctest.Test(t, func(t *testing.T) {
 		db, err := orm.Open(t.Context(), ormtest.NewMemory(), orm.Config{Types: []*orm.Type{orm.Document[traderData]("trader")}})
 		require.NoError(t, err)
@@ -67,10 +87,12 @@ func TestNowInAStep(t *testing.T) {
 		require.NoError(t, errors.Join(node.Register(troupe.Virtual[trader]("trader")), node.Start(t.Context())))
 		defer node.Stop(t.Context())
 		set := func(gold int64) error {
-			h := troupe.HandleOf(node, troupe.ID("trader", 1))
+			h := troupe.HandleOf(node, troupe.ID("trader", id))
 			return troupe.Atomically(t.Context(), node, troupe.StepOf(h, traderSet, struct{ Gold int64 }{gold}))
 		}
-		require.ErrorIs(t, set(-1), troupe.ErrNotCommitted)
+		err = set(-1)
+		require.ErrorIs(t, err, troupe.ErrNotCommitted)
+		require.ErrorContains(t, err, "refused")
 		require.NoError(t, set(5))
 		time.Sleep(time.Second)
 		require.Len(t, seen, 1)
