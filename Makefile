@@ -30,13 +30,18 @@ ACTIONLINT := $(CURDIR)/bin/actionlint-1.7.12
 # would not match the exclusions.
 export GOLANGCI_LINT_CACHE := $(CURDIR)/tmp/lint-cache
 
+# All targets use the same flags, so each package is compiled once, also for another checkout. Some tests
+# need -trimpath. Leaving out debugger tables saves 1/6 of the time; stack traces stay complete.
+BUILDFLAGS := -trimpath -gcflags=all=-dwarf=false
+export GOFLAGS := $(filter-out $(BUILDFLAGS),$(shell go env GOFLAGS)) $(BUILDFLAGS)
+
 # `make lint` runs go vet.
 TEST  := go test -vet=off -timeout 30m
 # Short tests spend much of their time waiting, so two packages run per CPU.
 SHORT := go test -vet=off -timeout 30m -short -p $$((2 * $$(getconf _NPROCESSORS_ONLN)))
 
 # Compiling is half of the time of these targets. With fewer garbage collections it is 12 % faster.
-test static compat web race-core ci-static: export GOGC ?= 400
+test test-programs static compat web race-core ci-static: export GOGC ?= 400
 
 # packages turns modules into package patterns.
 packages = $(patsubst %,%/...,$(1))
@@ -54,6 +59,11 @@ help: ## list the targets
 .PHONY: test
 test: ## short tests of the library's modules
 	@go -C tools run ./cmd/test -- $(TESTFLAGS)
+
+.PHONY: test-programs
+test-programs: ## short tests of the example games, account/systemtest, chaos and tools
+	@$(SHORT) $(TESTFLAGS) $(call packages,./account/systemtest ./examples/mmo ./examples/room ./chaos)
+	@cd tools && $(SHORT) $(TESTFLAGS) ./...
 
 .PHONY: compat
 compat: api ## compatibility with the released commits: API, modules, generated code, stored data
@@ -87,22 +97,21 @@ bin/troupe:
 
 # staticcheck and unparam analyze all dependencies of a module. They are left out where those
 # are a whole database or framework, and our own code is a few files.
-LIGHT := ./bench/peers/%
-# The OpenTelemetry Collector takes two minutes to compile, so only the full suite lints its test.
-SLOW  := ./observe/otel/collectortest
+LIGHT := ./bench/peers/% ./observe/otel/collectortest
+# The benchmarks' peers and the OpenTelemetry Collector take minutes to compile, so only the full suite lints these modules.
+SLOW  := ./bench $(LIGHT)
 # With -trimpath, all checkouts share the cached output of cgo, whose line directives name the
 # checkout that built it first. A flag with this checkout's path gives the package its own entry.
 OWN_CGO := -gcflags=github.com/troupe-go/troupe/hotfix/live=-trimpath=$(CURDIR)
 # Fewer garbage collections make the linter about 25 % faster.
 LINT  := GOFLAGS="$$(go env GOFLAGS) $(OWN_CGO)" GOGC=400 GOMEMLIMIT=6GiB $(GOLANGCI) run --config $(CURDIR)/.golangci.yml
 .PHONY: lint
-lint: $(GOLANGCI) $(ACTIONLINT) web/node_modules ## lint all Go, TypeScript, JavaScript, shell scripts and workflows
+lint: $(GOLANGCI) $(ACTIONLINT) web/node_modules ## lint Go, TypeScript, JavaScript, shell scripts and workflows
 	@$(ACTIONLINT)
 	@shellcheck --external-sources .ci/run .ci/setup .ci/databases .ci/starter
 	@npm --prefix web run --silent lint
 	@$(LINT) $(call packages,$(WORKSPACE)) $(STARTER)
-	@$(call each,$(filter-out $(LIGHT) $(SLOW),$(SEPARATE)),$(LINT) ./...)
-	@$(call each,$(filter $(LIGHT),$(SEPARATE)),$(LINT) --disable staticcheck --disable unparam ./...)
+	@$(call each,$(filter-out $(SLOW),$(SEPARATE)),$(LINT) ./...)
 
 .PHONY: web
 web: node-modules ## npm packages: type checks, client tests, and each page in a browser
@@ -142,7 +151,8 @@ old-modules: ## compile the modules of all released commits against the current 
 
 .PHONY: lint-slow
 lint-slow: $(GOLANGCI) ## lint the modules that take minutes to compile
-	@$(call each,$(SLOW),$(LINT) --disable staticcheck --disable unparam ./...)
+	@$(call each,$(filter-out $(LIGHT),$(SLOW)),$(LINT) ./...)
+	@$(call each,$(filter $(LIGHT),$(SEPARATE)),$(LINT) --disable staticcheck --disable unparam ./...)
 
 # The root module is tested outside the workspace, with the versions that its users get.
 .PHONY: test-all

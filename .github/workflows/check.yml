@@ -24,7 +24,7 @@ jobs:
       fail-fast: false
       matrix:
         # The first three jobs are .ci/run. The others add the hot fix tests, and the other Go release.
-        targets: ${{ fromJSON(inputs.targets || '["test", "static compat", "web race-core", "test-hotfix", "test-go1.27"]') }}
+        targets: ${{ fromJSON(inputs.targets || '["test test-programs", "static compat", "web race-core", "test-hotfix", "test-go1.27"]') }}
     runs-on: ${{ inputs.runner || 'ubuntu-latest' }}
     timeout-minutes: ${{ inputs.targets && 180 || 60 }}
     # .ci/setup installs Debian packages as root. Tests of full disks mount small file systems.
@@ -39,7 +39,7 @@ jobs:
           fetch-depth: 0 # the compatibility checks read the released commits
           persist-credentials: false
       - run: git config --system --add safe.directory '*'
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: |
             /go/cache
