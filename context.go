@@ -7,6 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 	"unsafe"
+
+	"github.com/troupe-go/troupe/internal/instance"
 )
 
 // turnContext is the context of a handler whose message has a deadline or a caller. It comes from a
@@ -82,10 +84,13 @@ func (t *turnContext) Err() error {
 	return t.cell.kind.node.base.Err()
 }
 
-// Value returns the cell for troupe's own key, and forwards others.
+// Value returns the cell or its actor for troupe's own keys, and forwards others.
 func (t *turnContext) Value(key any) any {
-	if _, ok := key.(turnKey); ok {
+	switch key.(type) {
+	case turnKey:
 		return t
+	case instance.ActorKey:
+		return currentActor(t.cell)
 	}
 	if inner := t.inner.Load(); inner != nil {
 		return inner.Value(key)
@@ -133,10 +138,13 @@ func (c *cellContext) Done() <-chan struct{} { return c.kind.node.base.Done() }
 // Err returns an error when the node stops.
 func (c *cellContext) Err() error { return c.kind.node.base.Err() }
 
-// Value returns the cell for troupe's own key.
+// Value returns the cell or its actor for troupe's own keys.
 func (c *cellContext) Value(key any) any {
-	if _, ok := key.(turnKey); ok {
+	switch key.(type) {
+	case turnKey:
 		return c
+	case instance.ActorKey:
+		return currentActor((*cell)(c))
 	}
 	return c.kind.node.base.Value(key)
 }

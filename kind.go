@@ -222,8 +222,6 @@ type kind struct {
 	noOutboxLogged atomic.Bool
 	// emptyNameLogged limits the warning of HandleNamed to one per kind.
 	emptyNameLogged atomic.Bool
-	// unloadedLogged limits the error of checkUnloaded to one per kind.
-	unloadedLogged atomic.Bool
 	// direct is true unless the overflow policy is DropOldest. A send can then push straight into the
 	// mailbox.
 	direct   bool
@@ -233,9 +231,9 @@ type kind struct {
 	measured bool // StateBytes is implemented and needed
 	hasSteps bool // some of its handlers are steps of transactions
 
-	documents      []docfield.Field
-	documentTypes  []reflect.Type // of the persistent documents
-	documentProbes []docfield.Probe
+	documents     []docfield.Field
+	documentTypes []reflect.Type // of the persistent documents
+	documentCheck *docfield.Checker
 
 	restarting []atomic.Bool // per shard of a standalone node: restartShard is under way
 
@@ -286,7 +284,7 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 	kd.byNumber[visitAllMethod.Number] = visitAllMethod.untyped()
 	kd.documents = docfield.Of(k.typ)
 	kd.documentTypes = docfield.PersistentTypes(kd.documents)
-	kd.documentProbes = docfield.Probes(k.typ, kd.documents)
+	kd.documentCheck = docfield.NewChecker(k.typ, kd.documents)
 	if err := registerErasure(kd); err != nil {
 		return nil, err
 	}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"reflect"
 	"unsafe"
+
+	"github.com/troupe-go/troupe/internal/instance"
 )
 
 // Local declares actors that Spawn creates. They stay on the node that created them until they
@@ -90,6 +92,7 @@ func (c *cell) activateSpawned(cause *error) bool {
 	if err := c.runActivate(); err != nil {
 		*cause = &activationError{err}
 		c.kind.count(CountActivationErrors, 1)
+		announceFailure(c, instance.FailedActivation)
 		c.endInstance()
 		for _, child := range c.takeChildren() {
 			child.stop(ErrActorStopped)

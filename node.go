@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/identity"
+	"github.com/troupe-go/troupe/internal/instance"
 	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/internal/metastore/core"
@@ -113,6 +114,7 @@ func New(cfg Config) (*Node, error) {
 	}
 	n.services.Store(&map[reflect.Type]any{})
 	Provide[txn.Visitor[Ref, Step]](n, visitService{n})
+	Provide[instance.Resolver[Caller, Actor]](n, instanceResolver{})
 	Provide[memlimit.Unloader](n, (*unloader)(n))
 	Provide[memlimit.Wakeups[Ref]](n, (*wakeups)(n))
 	// IDs of Local actors start at the current time, so a Ref from before a restart matches no

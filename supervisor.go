@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/instance"
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
@@ -160,6 +161,9 @@ func (c *cell) fail(cause error) {
 	n := c.kind.node
 	x := c.extra()
 	directive, delay := c.kind.supervision.decide(&x.restarts, time.Duration(n.now()))
+	if directive != Resume {
+		announceFailure(c, instance.Panic)
+	}
 	switch directive {
 	case Resume:
 		observePanic(c)
@@ -252,6 +256,9 @@ func (c *cell) endInstance() {
 		s.cancel()
 	}
 	c.endInterests(x)
+	if c.kind.node.aborted.Load() {
+		announceFailure(c, instance.Abort)
+	}
 	for _, a := range x.attachments {
 		if e, ok := a.(Ender); ok {
 			c.kind.node.guard("InstanceEnded", e.InstanceEnded, "actor", c.ref())

@@ -391,7 +391,7 @@ func (c *cell) turnEnd() {
 	if len(x.attachments) > 0 {
 		c.endAttachments(x)
 	}
-	if c.kind.checksUnloaded() {
+	if c.kind.documentCheck.HasFields() {
 		checkUnloaded(c)
 	}
 }

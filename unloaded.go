@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: MIT
 
-// The report of changes to an orm.Doc that is not loaded. Package orm knows only loaded documents.
+// The report of changes to an orm.Doc that is not loaded, or is a copy. Package orm knows only loaded documents.
 
 package troupe
 
 import (
 	"fmt"
+	"math"
 	"unsafe"
+
+	"github.com/troupe-go/troupe/internal/docfield"
 )
+
+// scannedPerFlush bounds the elements of each map and slice that a background save checks.
+const scannedPerFlush = 64
 
 // actorStruct returns the address of the actor's struct.
 func actorStruct(actor ActorHolder) unsafe.Pointer {
@@ -17,25 +23,47 @@ func actorStruct(actor ActorHolder) unsafe.Pointer {
 // watchUnloaded is called when an instance starts. The fast path for a cell without a cellExt does
 // not call turnEnd, so an actor with documents gets a cellExt, as a load would give it.
 func watchUnloaded(c *cell) {
-	if c.kind.checksUnloaded() {
+	if c.kind.documentCheck.HasFields() {
 		c.extra()
 	}
 }
 
-// checksUnloaded reports whether the kind has documents, and nothing was reported yet.
-func (k *kind) checksUnloaded() bool { return len(k.documentProbes) > 0 && !k.unloadedLogged.Load() }
-
-// checkUnloaded logs an error, once per kind, if the actor has changed a document that is not loaded.
+// checkUnloaded checks the documents in the actor's fields.
 func checkUnloaded(c *cell) {
-	k, actor := c.kind, actorStruct(c.actor)
-	for i := range k.documentProbes {
-		probe := &k.documentProbes[i]
-		if !probe.ChangedWithoutLoad(actor) || k.unloadedLogged.Swap(true) {
-			continue
-		}
-		k.node.log.Error("troupe: an actor changed a document that is not loaded, the changes are not saved",
-			"actor", c.ref(), "field", probe.Name, "remedy", fmt.Sprintf(
-				"in func (a *%s) OnActivate(ctx context.Context) error, add: if err := a.%s.Load(ctx, a); err != nil { return err }",
-				k.typ.Elem().Name(), probe.Name))
+	for _, problem := range c.kind.documentCheck.CheckFields(actorStruct(c.actor)) {
+		logUnsaved(c, problem)
 	}
+}
+
+// scanDocuments checks the documents in the actor's interfaces, and in up to limit elements of each map and slice.
+func scanDocuments(c *cell, limit int) {
+	if x := c.ext.Load(); x != nil && x.pending > 0 {
+		return // the actor may have lent a map to the work of Go
+	}
+	for _, problem := range c.kind.documentCheck.Scan(actorStruct(c.actor), limit) {
+		logUnsaved(c, problem)
+	}
+}
+
+// checkAllDocuments is called after OnDeactivate.
+func checkAllDocuments(c *cell) {
+	checkUnloaded(c)
+	scanDocuments(c, math.MaxInt)
+}
+
+func logUnsaved(c *cell, problem docfield.Problem) {
+	log := c.kind.node.log
+	if problem.Copied {
+		log.Error("troupe: an actor changed a copy of a document, the changes are not saved",
+			"actor", c.ref(), "field", problem.Field, "type", problem.Data.String(),
+			"remedy", "do not copy or move a loaded orm.Doc; keep a pointer to the struct that contains it")
+		return
+	}
+	remedy := fmt.Sprintf("in func (a *%s) OnActivate(ctx context.Context) error, add: if err := a.%s.Load(ctx, a); err != nil { return err }",
+		c.kind.typ.Elem().Name(), problem.Field)
+	if problem.Nested {
+		remedy = "call Load or LoadKey of the orm.Doc before its first change"
+	}
+	log.Error("troupe: an actor changed a document that is not loaded, the changes are not saved",
+		"actor", c.ref(), "field", problem.Field, "type", problem.Data.String(), "remedy", remedy)
 }

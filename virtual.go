@@ -25,6 +25,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/cause"
+	"github.com/troupe-go/troupe/internal/instance"
 	"github.com/troupe-go/troupe/internal/wakeup"
 )
 
@@ -76,6 +77,7 @@ func (c *cell) activate(t *runner) bool {
 	if err != nil {
 		c.kind.count(CountActivationErrors, 1)
 		k.node.repeats.Log(k.node.log, slog.LevelWarn, "activation of "+k.name, "troupe: activation failed", "actor", c.ref(), "err", err)
+		announceFailure(c, instance.FailedActivation)
 		c.dropInstance()
 		t.failure = &activationError{err}
 		c.refuseFresh(t, CountDropActivation, t.failure)
@@ -416,6 +418,7 @@ func (c *cell) runDeactivate(mayStay bool) (err error) {
 			err = errors.Join(err, a.Deactivate(ctx))
 		}
 	}
+	checkAllDocuments(c)
 	return err
 }
 

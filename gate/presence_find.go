@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 // Find queries the gates for the player's session, unless the session is known or a query
@@ -24,7 +25,7 @@ func (p *Presence) Find(from troupe.Caller) {
 }
 
 func (p *Presence) askGates(from troupe.Caller) {
-	a, ok := from.(fenced)
+	a, ok := private.ActorAs[fenced](from)
 	if !ok {
 		return
 	}
@@ -52,7 +53,7 @@ func (p *Presence) verify(from troupe.Caller) {
 	if p.verified || p.verifying {
 		return
 	}
-	a, isActor := from.(background)
+	a, isActor := private.ActorAs[background](from)
 	c, joined := troupe.Service[*Cluster](from)
 	if !isActor || !joined {
 		p.verified = true

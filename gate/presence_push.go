@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 // Pushes are held back for up to findTimeout while the gates are queried for the session. They are held back
@@ -175,7 +176,7 @@ func (p *Presence) attach(from troupe.Caller) {
 	if p.attached {
 		return
 	}
-	if a, ok := from.(attacher); ok {
+	if a, ok := private.ActorAs[attacher](from); ok {
 		p.attached = true
 		a.Attach(&heldPushes{p, a})
 	}

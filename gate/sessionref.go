@@ -4,7 +4,10 @@
 
 package gate
 
-import "github.com/troupe-go/troupe"
+import (
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
+)
 
 // Push sends an event to a session from any node. from is the pushing actor or a node; an
 // actor's pushes carry its Fence. Push does not block, and a nil error does not mean that
@@ -59,7 +62,7 @@ type fenced interface {
 
 func newPush(from troupe.Caller, event int32, data []byte, volatile bool) Push {
 	p := Push{Event: event, Data: data, Volatile: volatile}
-	if a, ok := from.(fenced); ok {
+	if a, ok := private.ActorAs[fenced](from); ok {
 		f := a.Fence()
 		p.From, p.Fence = a.Ref(), Fence{Generation: f.Generation, Epoch: f.Epoch}
 	}

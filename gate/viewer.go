@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 // A Viewer identifies a client that receives synchronized state from package live. Each
@@ -77,7 +78,7 @@ func (v Viewer) Before(w Viewer) bool {
 //
 // Check IsZero before you use Viewer.Player. Such an event can arrive after the session has ended.
 func (p *Presence) Viewer(from troupe.Caller) Viewer {
-	a, ok := from.(fenced)
+	a, ok := private.ActorAs[fenced](from)
 	if !ok || p.session.IsZero() {
 		return Viewer{}
 	}

@@ -74,6 +74,8 @@ type DB struct {
 	renames renames
 	// hasUnknown holds each *Type whose unknown members have been logged.
 	hasUnknown syncmap.Map
+	// overwritten holds each *Type that checkOverwritten has logged.
+	overwritten syncmap.Map
 	// links is the table of links of history. It is nil unless a type has marked fields.
 	links *Table
 	// era counts the calls of ClearFences on this database before Open, if it has history.
@@ -271,7 +273,7 @@ func (db *DB) unitOf(owner Owner, key string) (*unit, error) {
 		return nil, ErrClosed
 	}
 	if u := db.units[key]; u != nil {
-		if u.owner == owner {
+		if u.belongsTo(owner) {
 			if u.ended.Load() {
 				return nil, errReplaced
 			}
@@ -280,7 +282,7 @@ func (db *DB) unitOf(owner Owner, key string) (*unit, error) {
 		u.superseded.Store(true)
 		u.ended.Store(true)
 	}
-	u := &unit{db: db, owner: owner, key: key, turns: owner}
+	u := &unit{db: db, owner: owner, actor: actorOf(owner), key: key, turns: owner}
 	u.flush = u.runFlush
 	db.units[key] = u
 	owner.Attach(u)

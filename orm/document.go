@@ -38,6 +38,8 @@ type Doc[T any] struct {
 	unit *unit
 	doc  *binding
 	db   *DB
+	// loadedAt is the address that Data had at the load, or nil. Package docfield reads it.
+	loadedAt unsafe.Pointer
 }
 
 // noCopy makes go vet report copies.
@@ -60,6 +62,7 @@ func (d *Doc[T]) Use(db *DB) { d.db = db }
 // database is behind, with ErrNewer, ErrUpgrade or ErrData if the stored document does not match T,
 // or with an error of the database.
 func (d *Doc[T]) Load(ctx context.Context, owner Owner) error {
+	owner = resolveOwner(ctx, owner)
 	db, err := d.database(owner)
 	if err != nil {
 		return err
@@ -89,6 +92,10 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 	if d.unit != nil && !d.unit.ended.Load() {
 		return fmt.Errorf("load %s: %w", key, ErrLoaded)
 	}
+	owner = resolveOwner(ctx, owner)
+	if hasEnded(owner) { // the load would take the document from the actor's current instance
+		return fmt.Errorf("load %s: %w", key, errReplaced)
+	}
 	db, err := d.database(owner)
 	if err != nil {
 		return err
@@ -110,6 +117,9 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 	if err := db.awaitEarlier(ctx, owner, ownerKey, typ, key); err != nil {
 		return fmt.Errorf("load %s %s: %w", typ.name, key, err)
 	}
+	if d.unit == nil {
+		db.checkOverwritten(typ, ownerKey, unsafe.Pointer(&d.Data))
+	}
 	spanned, end := startSpan(ctx, owner, "load", typ)
 	b, err := db.load(spanned, typ, owner, key, unsafe.Pointer(&d.Data))
 	end(err)
@@ -122,7 +132,7 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 		d.Data = zero
 		return err
 	}
-	d.unit, d.doc = u, b
+	d.unit, d.doc, d.loadedAt = u, b, b.live
 	if b.install != nil {
 		b.install.unit.Store(u)
 		if b.install.lost() { // the fence was refused before the store above, so u was not notified
@@ -168,7 +178,7 @@ func (db *DB) awaitEarlier(ctx context.Context, owner Owner, ownerKey string, ty
 	switch {
 	case u == nil:
 		return nil
-	case u.owner != owner:
+	case !u.belongsTo(owner):
 		return u.awaitLast(ctx)
 	case u.ended.Load(): // an owner that has lost its unit must not load or save only some of its documents
 		return errReplaced
@@ -297,7 +307,8 @@ func fenceOf(owner Owner) (Fence, error) {
 //
 // If Save fails, the documents stay dirty. ErrUnsaved means that ctx ended first; the write
 // continues. ErrTooLarge and ErrValue mean that one document cannot be stored, and that no document
-// was saved. ErrFenced means that a newer owner exists and that this actor is being stopped.
+// was saved. ErrFenced means that a newer owner exists and that this actor is being stopped. ErrNotLoaded
+// means that the Doc is not loaded, or is a copy that differs from the loaded Doc.
 //
 // In an atomic handler, Save and Delete return nil at once, and the write follows when the handler
 // has succeeded; see "Atomic handlers" in docs/documents.md.
@@ -313,6 +324,9 @@ func (d *Doc[T]) Save(ctx context.Context) error {
 
 // save saves all documents of the owner, in a span that includes the wait for the group commit.
 func (d *Doc[T]) save(ctx context.Context, operation string) error {
+	if err := d.doc.checkCopy(unsafe.Pointer(&d.Data)); err != nil {
+		return err
+	}
 	if d.unit.inAtomic() {
 		return nil
 	}
@@ -361,6 +375,9 @@ func (d *Doc[T]) Release(ctx context.Context) error {
 	if d.unit == nil {
 		return ErrNotLoaded
 	}
+	if err := d.doc.checkCopy(unsafe.Pointer(&d.Data)); err != nil {
+		return err
+	}
 	if err := d.unit.release(ctx, d.doc); err != nil {
 		return err
 	}
@@ -368,7 +385,8 @@ func (d *Doc[T]) Release(ctx context.Context) error {
 		d.doc.watcher.Gone()
 	}
 	var zero T
-	d.Data, d.unit, d.doc = zero, nil, nil
+	d.Data = zero
+	d.unit, d.doc, d.loadedAt = nil, nil, nil
 	return nil
 }
 

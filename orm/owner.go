@@ -10,12 +10,17 @@ import (
 	"unicode/utf8"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/instance"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 // Fence is the fencing token of an activation.
 type Fence = troupe.Fence
 
 // Owner is an actor that owns documents. Every type that embeds troupe.Actor implements it.
+//
+// The owner is the activation, not the Go value: the actor's struct, its troupe.Actor, an embedded base and a
+// module that embeds one of these are the same owner.
 type Owner interface {
 	// Ref identifies the owner. Document keys are derived from it.
 	Ref() troupe.Ref
@@ -29,6 +34,42 @@ type Owner interface {
 	// Fenced ends the owner without saving, because a newer owner exists. Any goroutine may call
 	// it.
 	Fenced()
+}
+
+// actorOf returns the instance that an owner names, or nil for an owner that no node hosts.
+func actorOf(owner any) *troupe.Actor {
+	caller, _ := owner.(troupe.Caller)
+	return private.ActorOf(caller)
+}
+
+// resolveOwner replaces a wrapper that has only some methods of its actor, such as a module that embeds an
+// interface, by that actor. ctx is the context of the owner's turn.
+func resolveOwner(ctx context.Context, owner Owner) Owner {
+	if _, isActor := owner.(troupe.ActorHolder); isActor {
+		return owner
+	}
+	actor := actorOf(owner)
+	if actor == nil {
+		actor, _ = ctx.Value(instance.ActorKey{}).(*troupe.Actor)
+	}
+	if actor != nil && actor.Ref() == owner.Ref() && actor.Fence() == owner.Fence() {
+		return actor
+	}
+	return owner
+}
+
+// hasEnded reports whether owner is an instance that its node has discarded.
+func hasEnded(owner Owner) bool {
+	actor := actorOf(owner)
+	return actor != nil && private.StructOf(actor) == nil
+}
+
+// belongsTo reports whether owner names the activation of u. Any goroutine may call it for its own owner.
+func (u *unit) belongsTo(owner any) bool {
+	if u.actor != nil {
+		return u.actor == actorOf(owner)
+	}
+	return any(u.owner) == owner
 }
 
 // undisturbed is an optional method of an Owner; see troupe.Actor.Undisturbed.

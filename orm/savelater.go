@@ -42,7 +42,7 @@ func (db *DB) loadedUnit(owner private.Owner) *unit {
 	}
 	db.mu.Lock()
 	defer db.mu.Unlock()
-	if u := db.units[key]; u != nil && private.Owner(u.owner) == owner {
+	if u := db.units[key]; u != nil && u.belongsTo(owner) {
 		return u
 	}
 	return nil
@@ -102,6 +102,7 @@ func (u *unit) abandon(cause error) {
 	if u.ended.Swap(true) {
 		return
 	}
+	u.lossLogged.Store(true) // no change was acknowledged, because the callers of SaveLater get the error
 	u.db.log.Warn("orm: stopping an activation whose save has failed", "owner", u.key, "err", cause)
 	u.owner.Fenced()
 }

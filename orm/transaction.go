@@ -189,7 +189,7 @@ func (db *DB) checkLoadInStep(owner Owner, ownerKey string) error {
 	}
 	db.mu.Lock()
 	defer db.mu.Unlock()
-	if u := db.units[ownerKey]; u == nil || u.owner != owner || u.tx == nil {
+	if u := db.units[ownerKey]; u == nil || !u.belongsTo(owner) || u.tx == nil {
 		return fmt.Errorf("%w: a load from a second database", troupe.ErrInStep)
 	}
 	return nil
@@ -326,6 +326,7 @@ func (p *participant) End(committed bool) {
 		p.rollBack()
 		return
 	}
+	u.failed = nil
 	if m := u.mail; m != nil {
 		m.saves++ // a durable message that is being handled has had its effect
 		m.packed = m.box.Sent

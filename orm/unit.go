@@ -24,6 +24,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/internal/expiry"
+	"github.com/troupe-go/troupe/internal/instance"
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
@@ -35,7 +36,8 @@ import (
 // any goroutine.
 type unit struct {
 	db    *DB
-	owner Owner // constant
+	owner Owner         // constant
+	actor *troupe.Actor // constant; nil unless a node hosts the owner
 	key   string
 	flush func(context.Context) // runFlush, stored to avoid an allocation per flush
 	turns expiry.Turns          // runs flush; constant after Attach
@@ -51,7 +53,9 @@ type unit struct {
 	flushed bool
 	// alone is true if the database has refused the last group; see job.alone.
 	alone bool
-	// failed is the error of the last Deactivate, or nil.
+	// failure is 0 unless the runtime is discarding the owner on purpose.
+	failure instance.Failure
+	// failed is the error of the last Deactivate, until a save succeeds.
 	failed error
 	// mail sends and processes durable messages. It is nil if no document has an
 	// Outbox.
@@ -68,6 +72,8 @@ type unit struct {
 	reportedAt atomic.Int64
 	// lost is true if DB.lost has counted this unit. Any goroutine.
 	lost atomic.Bool
+	// lossLogged is true if a loss of this unit needs no further log line. Any goroutine.
+	lossLogged atomic.Bool
 
 	// ended is true if the unit sends no more writes. Any goroutine.
 	ended atomic.Bool
@@ -131,7 +137,11 @@ func (b *binding) absent() bool { return !b.exists && !b.changed() }
 func (u *unit) TurnEnd() {
 	flushed := u.flushed
 	u.flushed = false
-	if u.listed.Load() || u.ended.Load() {
+	if u.ended.Load() {
+		u.checkSuperseded()
+		return
+	}
+	if u.listed.Load() {
 		return
 	}
 	if flushed && !u.changed() {
@@ -181,6 +191,7 @@ func (u *unit) runFlush(context.Context) {
 	if err := u.settle(); err != nil && u.ended.Load() {
 		return
 	}
+	u.checkOtherDocuments()
 	j, err := u.collect(since, nil)
 	if err != nil {
 		u.db.stats.add(CountRefused, 1)
@@ -188,9 +199,11 @@ func (u *unit) runFlush(context.Context) {
 		u.list(time.Now())
 		return
 	}
-	if j != nil {
-		u.send(j, false)
+	if j == nil {
+		u.failed = nil // the database has all changes
+		return
 	}
+	u.send(j, false)
 }
 
 // settled reports whether no write is in flight.
@@ -206,6 +219,7 @@ func (u *unit) settle() error {
 	u.sent = nil
 	u.alone = permanent(j.err)
 	if j.err == nil {
+		u.failed = nil
 		u.reportedAt.Store(0)
 	}
 	for _, b := range j.docs {
@@ -499,12 +513,7 @@ func (u *unit) Deactivate(ctx context.Context) error {
 
 // InstanceEnded releases the documents, and records unsaved changes as lost.
 func (u *unit) InstanceEnded() {
-	if u.failed != nil && !u.ended.Load() {
-		lastWriteFailed := u.settled() && u.settle() != nil
-		if lastWriteFailed || u.changed() {
-			u.db.lost.add(u, u.failed)
-		}
-	}
+	u.reportEnd()
 	if u.mail != nil {
 		u.mail.close()
 	}
@@ -534,6 +543,8 @@ func (u *unit) written(j *job) {
 		refused := j.err != nil && !errors.Is(j.err, ErrFenced) && !errors.Is(j.err, ErrClosed)
 		if last && refused {
 			u.db.lost.add(u, j.err)
+		} else if last && errors.Is(j.err, ErrFenced) {
+			u.logLoss(j.err)
 		}
 		u.end()
 	}

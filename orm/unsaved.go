@@ -3,9 +3,16 @@
 package orm
 
 import (
+	"errors"
 	"fmt"
 	"sync"
 	"time"
+	"unsafe"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/docfield"
+	"github.com/troupe-go/troupe/internal/instance"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 // reportEvery is the minimum interval between two reports about one owner that
@@ -50,6 +57,87 @@ func (u *unit) checkSize(b *binding, size int) {
 	u.db.onTrouble(u, err)
 }
 
+// checkOverwritten reports the changes that a load is about to replace.
+func (db *DB) checkOverwritten(typ *Type, owner string, data unsafe.Pointer) {
+	if docfield.IsZero(typ.goType, data) {
+		return
+	}
+	_, wasLogged := db.overwritten.LoadOrStore(typ, true)
+	if !wasLogged {
+		db.log.Error("orm: a document was changed before its load, the changes are not saved", "owner", owner, "type", typ.name,
+			"remedy", "assign to Data only after Load")
+	}
+}
+
+// checkCopy returns an error if data belongs to a copy of the loaded Doc, and a save would not write its value.
+func (b *binding) checkCopy(data unsafe.Pointer) error {
+	if data == b.live || !docfield.Differ(b.typ.goType, data, b.live) {
+		return nil
+	}
+	return fmt.Errorf("save %s %s: %w: the Doc was copied or moved after its load; keep a pointer to it", b.typ.name, b.key, ErrNotLoaded)
+}
+
+// checkOtherDocuments makes the node search the owner for changed documents that are in no unit.
+func (u *unit) checkOtherDocuments() {
+	if instances, hosted := troupe.Service[private.Instances](u.actor); hosted {
+		instances.CheckDocuments(u.actor)
+	}
+}
+
+// checkSuperseded reports an owner that keeps running and changing, although another owner has taken its key.
+func (u *unit) checkSuperseded() {
+	if u.superseded.Load() && !u.lossLogged.Load() && u.changed() {
+		u.logLoss(errReplaced)
+	}
+}
+
+// InstanceFailed implements instance.FailureObserver.
+func (u *unit) InstanceFailed(failure instance.Failure) {
+	u.failure = failure
+	if failure == instance.Abort {
+		u.lossLogged.Store(true) // a crashed process logs nothing
+	}
+}
+
+var errNoFinalSave = errors.New("the activation has ended without a save of these changes")
+
+// reportEnd reports the changes that an ending owner has not sent, or that the database has refused. A write
+// that is still in flight is left to written.
+func (u *unit) reportEnd() {
+	deactivationErr := u.failed
+	var writeErr error
+	if u.settled() {
+		writeErr = u.settle()
+	}
+	if u.failure == instance.Panic {
+		deactivationErr = u.failed // the owner has continued since, and its last write may have succeeded
+		if deactivationErr == nil {
+			return
+		}
+	}
+	switch {
+	case writeErr == nil && !u.changed():
+	case deactivationErr != nil && !u.ended.Load():
+		u.db.lost.add(u, deactivationErr)
+	case u.failure == instance.FailedActivation: // no caller has seen the changes, and the next activation repeats them
+		u.db.repeats.Warn(u.db.log, "orm: OnActivate failed, its changes are not saved", "owner", u.key)
+	case writeErr != nil:
+		u.logLoss(writeErr)
+	case u.ended.Load():
+		u.logLoss(ErrFenced)
+	default:
+		u.logLoss(errNoFinalSave)
+	}
+}
+
+// logLoss logs at most one error for a unit. Unlike losses.add, it does not fail Close. Any goroutine may call it.
+func (u *unit) logLoss(err error) {
+	wasLogged := u.lossLogged.Swap(true)
+	if !wasLogged {
+		u.db.log.Error("orm: an actor has ended, and its last changes are lost", "owner", u.key, "err", err)
+	}
+}
+
 // losses counts the actors that ended with changes that could not be saved.
 type losses struct {
 	mu     sync.Mutex
@@ -61,7 +149,7 @@ func (l *losses) add(u *unit, err error) {
 	if u.lost.Swap(true) {
 		return
 	}
-	u.db.log.Error("orm: an actor has ended, and its last changes are lost", "owner", u.key, "err", err)
+	u.logLoss(err)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.owners++; l.first == nil {

@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/matchmaking"
 )
 
@@ -76,7 +77,7 @@ func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) e
 	if err != nil {
 		return err
 	}
-	self, isPlayer := from.(host)
+	self, isPlayer := private.ActorAs[host](from)
 	own := slices.IndexFunc(m.Entries, func(e entry) bool { return isPlayer && e.Player == self.Ref() })
 	if own >= 0 {
 		// A repetition must not call Options.Enter again, nor fail because the player has gone on to another room.

@@ -74,7 +74,7 @@ func (s *search) walk(t reflect.Type, outer Field) {
 			}
 			s.entered[f.Type] = true
 		}
-		f.Persistent = f.Type.PkgPath() == rootPackage+"/orm" && strings.HasPrefix(f.Type.Name(), "Doc[")
+		f.Persistent = isDoc(f.Type)
 		data, hasData := f.Type.FieldByName("Data")
 		switch {
 		case f.Persistent, hasData && len(data.Index) == 1 && !f.Indirect():
@@ -91,6 +91,10 @@ func (s *search) walk(t reflect.Type, outer Field) {
 		}
 		s.walk(f.Type, f)
 	}
+}
+
+func isDoc(t reflect.Type) bool {
+	return t.PkgPath() == rootPackage+"/orm" && strings.HasPrefix(t.Name(), "Doc[")
 }
 
 // isRuntime reports whether a type of the root package leads to the whole node.

@@ -106,7 +106,7 @@ func (p *Player) Private(ctx context.Context, kind, mode string) error {
 //
 //troupe:client
 func (p *Player) Challenge(ctx context.Context, key string, other int64) error {
-	return room.Open(ctx, p, troupe.Name("table", key), "", p.Ref(), troupe.ID("player", other))
+	return room.Open(ctx, &p.Actor, troupe.Name("table", key), "", p.Ref(), troupe.ID("player", other))
 }
 
 // Look shows a room to the player.

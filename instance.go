@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: MIT
+
+// The identity of an actor's instance, for the packages that attach state to it.
+
+package troupe
+
+import "github.com/troupe-go/troupe/internal/instance"
+
+// instanceResolver implements instance.Resolver.
+type instanceResolver struct{}
+
+func (instanceResolver) ActorOf(from Caller) *Actor {
+	if holder, ok := from.(ActorHolder); ok {
+		return holder.actorBase()
+	}
+	_, c := callerNode(from)
+	return currentActor(c)
+}
+
+func (instanceResolver) StructOf(a *Actor) any {
+	if a.ended.Load() || a.cell == nil {
+		return nil
+	}
+	return a.cell.actor
+}
+
+func (instanceResolver) CheckDocuments(a *Actor) { scanDocuments(a.cell, scannedPerFlush) }
+
+// currentActor returns nil if c is nil or has no instance.
+func currentActor(c *cell) *Actor {
+	if c == nil || c.actor == nil {
+		return nil
+	}
+	return c.actor.actorBase()
+}
+
+// announceFailure tells the attachments why their instance is about to end.
+func announceFailure(c *cell, failure instance.Failure) {
+	x := c.ext.Load()
+	if x == nil {
+		return
+	}
+	for _, a := range x.attachments {
+		if observer, ok := a.(instance.FailureObserver); ok {
+			observer.InstanceFailed(failure)
+		}
+	}
+}

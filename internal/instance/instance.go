@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: MIT
+
+// Package instance lets other packages identify the instance of an actor, whichever Go value names it: the
+// actor's struct, its troupe.Actor, an embedded base, or a module that embeds one of these.
+package instance
+
+// Resolver is a service of every node. Caller is troupe.Caller, and Actor is troupe.Actor. Call its methods on
+// the actor's turn.
+type Resolver[Caller, Actor any] interface {
+	// ActorOf returns nil if from is a node.
+	ActorOf(from Caller) *Actor
+	// StructOf returns a pointer to the struct that embeds a, or nil if that instance has ended.
+	StructOf(a *Actor) any
+	// CheckDocuments reports the documents in the maps, slices and interfaces of a whose changes will not be saved.
+	CheckDocuments(a *Actor)
+}
+
+// ActorKey is the key of the *troupe.Actor in the context of a handler or hook. Use it only on that turn.
+type ActorKey struct{}
+
+// Failure is a reason for which the runtime discards an instance on purpose, without saving it.
+type Failure uint8
+
+// The failures. The zero value means none.
+const (
+	Panic Failure = iota + 1
+	FailedActivation
+	// Abort is troupe.Node.Abort, which imitates a crash.
+	Abort
+)
+
+// FailureObserver is an attachment that distinguishes a Failure from other ends of its instance.
+type FailureObserver interface {
+	// InstanceFailed precedes InstanceEnded, on the same turn.
+	InstanceFailed(Failure)
+}

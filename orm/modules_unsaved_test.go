@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: MIT
+
+package orm_test
+
+import (
+	"context"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+)
+
+const lossMessage = "its last changes are lost"
+
+func loadField(ctx context.Context, p *modular) error { return p.field.doc.Load(ctx, p) }
+
+func TestUnloadedModuleIsReported(t *testing.T) {
+	for field, add := range map[string]func(*modular, *goldModule){
+		"pointer": func(p *modular, m *goldModule) { p.pointer = m },
+		"single":  func(p *modular, m *goldModule) { p.single = m },
+		"list":    func(p *modular, m *goldModule) { p.list = []module{nil, m} },
+		"named":   func(p *modular, m *goldModule) { p.named = map[string]module{"gold": m} },
+		"values":  func(p *modular, m *goldModule) { p.values = []goldModule{{peer: m}} },
+		"byID":    func(p *modular, m *goldModule) { p.byID = map[int]*goldModule{1: m, 2: nil} },
+	} {
+		inModularWorld(t, field, func(t *testing.T, w *modularWorld) {
+			m := new(goldModule)
+			m.peer = m
+			w.change(func(p *modular) { add(p, m) })
+			require.Empty(t, w.logged())
+			for range 2 {
+				w.change(func(*modular) { m.earn() })
+				require.Equal(t, 1, strings.Count(w.logged(), "a document that is not loaded"))
+			}
+			require.Contains(t, w.logged(), "field="+field)
+		})
+	}
+	inModularWorld(t, "end of a long slice", func(t *testing.T, w *modularWorld) {
+		w.change(func(p *modular) {
+			p.values = make([]goldModule, 1000)
+			p.values[999].earn()
+			p.Passivate()
+		})
+		require.Contains(t, w.logged(), "field=values")
+	})
+	inModularWorld(t, "a map with a mutex is not read", func(t *testing.T, w *modularWorld) {
+		w.change(func(p *modular) {
+			p.guarded.named = map[string]module{"gold": new(goldModule)}
+			p.guarded.named["gold"].earn()
+		})
+		require.Empty(t, w.logged())
+	})
+}
+
+func TestLostChangesAreReported(t *testing.T) {
+	inModularWorld(t, "moved by append", func(t *testing.T, w *modularWorld) {
+		require.NoError(t, w.run(1, func(ctx context.Context, p *modular) error {
+			p.values = make([]goldModule, 1)
+			return p.values[0].doc.Load(ctx, p)
+		}))
+		w.change(func(p *modular) { p.values = append(p.values, goldModule{}) })
+		require.Empty(t, w.logged())
+		w.change(func(p *modular) { p.values[0].earn() })
+		require.Contains(t, w.logged(), "changed a copy of a document")
+		require.ErrorIs(t, w.run(1, func(ctx context.Context, p *modular) error { return p.values[0].doc.Save(ctx) }), orm.ErrNotLoaded)
+	})
+	inModularWorld(t, "changed before the load", func(t *testing.T, w *modularWorld) {
+		require.NoError(t, w.run(1, func(ctx context.Context, p *modular) error {
+			p.field.earn()
+			return loadField(ctx, p)
+		}))
+		require.Contains(t, w.logged(), "changed before its load")
+	})
+	inModularWorld(t, "loaded by another actor", func(t *testing.T, w *modularWorld) {
+		w.activate = func(ctx context.Context, p *modular) error { return p.field.doc.LoadKey(ctx, p, "treasury") }
+		for id := range int64(2) {
+			require.NoError(t, w.run(id+1, func(ctx context.Context, p *modular) error {
+				p.field.earn()
+				return p.field.doc.Save(ctx)
+			}))
+		}
+		w.change(func(p *modular) { p.field.earn() })
+		require.Equal(t, 1, strings.Count(w.logged(), lossMessage))
+	})
+	inModularWorld(t, "fenced in another database", func(t *testing.T, w *modularWorld) {
+		w.activate = loadField
+		w.change(func(p *modular) { p.Fenced() })
+		require.Empty(t, w.logged())
+		w.change(func(p *modular) {
+			p.field.earn()
+			p.Fenced()
+		})
+		require.Contains(t, w.logged(), lossMessage)
+	})
+	inModularWorld(t, "failed activation", func(t *testing.T, w *modularWorld) {
+		w.activate = func(_ context.Context, p *modular) error {
+			p.bag.Data.Bag = map[int32]int64{1: 1}
+			return errDown
+		}
+		require.ErrorIs(t, w.run(1, nil), troupe.ErrActivation)
+		require.Contains(t, w.logged(), "OnActivate failed, its changes are not saved")
+		require.NotContains(t, w.logged(), lossMessage)
+	})
+}
+
+func TestPanicIsNoLoss(t *testing.T) {
+	inModularWorld(t, "after a failed passivation", func(t *testing.T, w *modularWorld) {
+		var down atomic.Bool
+		w.store.Before = func(context.Context, []orm.Group) error {
+			if down.Load() {
+				return errDown
+			}
+			return nil
+		}
+		w.activate = loadField
+		w.change(func(p *modular) {
+			down.Store(true)
+			p.field.earn()
+			p.Passivate()
+		})
+		time.Sleep(time.Minute)
+		require.Contains(t, w.logged(), "actor stays in memory")
+		down.Store(false)
+		time.Sleep(time.Minute)
+		require.ErrorIs(t, w.run(1, func(_ context.Context, p *modular) error { p.field.earn(); panic("bug") }), troupe.ErrPanic)
+		require.NotContains(t, w.logged(), lossMessage)
+		wantDoc(t, w.store, "player", "player/1", goldDoc(1))
+	})
+}
