@@ -9,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"unsafe"
+
+	"github.com/troupe-go/troupe/internal/wire"
 )
 
 // Access is the access class of a method: which callers may call it.
@@ -166,6 +168,8 @@ type erased interface {
 
 	// unencodable returns an error if the method cannot be called from other nodes.
 	unencodable() error
+	// omitted returns the fields that the encoding of the arguments and results lacks, or nil.
+	omitted() error
 	// prepare refuses a method that cannot be invoked.
 	prepare() error
 	// invoke runs the handler with e's arguments, and releases them. reply is a *R, which must be passed to
@@ -252,6 +256,7 @@ func (m *typeless) know(toArgs, toReply any) erased {
 		m.replySize, m.replyPtrs = reply.Size(), hasPointers(reply)
 		m.small = m.replySize <= unsafe.Sizeof(scratch{}) && !m.replyPtrs
 		m.codecs.compile(args, reply)
+		m.useReflectionForWrappers()
 		switch {
 		case pointerFirst(args):
 			m.inlineAt.Store(unsafe.Offsetof(envelope{}.ptr))
@@ -261,6 +266,32 @@ func (m *typeless) know(toArgs, toReply any) erased {
 	})
 	return m
 }
+
+// useReflectionForWrappers replaces the codecs of types that contain a struct with an embedded proto message.
+// Generated codecs encode only that message.
+func (m *typeless) useReflectionForWrappers() {
+	w := m.whole()
+	if c := m.codecs.args.wire; c != nil && c.HasWrapper {
+		w.AppendArgs, w.ParseArgs = untypedCodec(c)
+	}
+	if c := m.codecs.reply.wire; c != nil && c.HasWrapper {
+		w.AppendReply, w.ParseReply = untypedCodec(c)
+	}
+}
+
+func untypedCodec(c *wire.Codec) (encode func([]byte, unsafe.Pointer) []byte, parse func([]byte, unsafe.Pointer) error) {
+	encode = func(b []byte, p unsafe.Pointer) []byte { return c.Append(b, reflect.NewAt(c.Type(), p).Elem()) }
+	parse = func(b []byte, p unsafe.Pointer) error { return c.Parse(b, reflect.NewAt(c.Type(), p).Elem()) }
+	return encode, parse
+}
+
+// parseGuarded calls the ParseArgs or ParseReply of a Method, and returns its panic as an error.
+func parseGuarded(parse func([]byte, unsafe.Pointer) error, b []byte, p unsafe.Pointer) (err error) {
+	defer wire.Recover(&err)
+	return parse(b, p)
+}
+
+func (m *typeless) omitted() error { return m.codecs.omitted() }
 
 func (m *typeless) prepare() error {
 	if w := m.whole(); w.Invoke == nil {
@@ -461,7 +492,7 @@ func (m *typeless) decodeNext(b []byte, e *envelope, s *argSlab) error {
 func (m *typeless) parseArgs(b []byte, a unsafe.Pointer) (err error) {
 	w := m.whole()
 	if w.ParseArgs != nil {
-		err = w.ParseArgs(b, a)
+		err = parseGuarded(w.ParseArgs, b, a)
 	} else {
 		err = m.codecs.args.parse(b, reflect.NewAt(m.argsType, a).Elem())
 	}
@@ -481,7 +512,7 @@ func (m *typeless) encodeReply(b []byte, reply unsafe.Pointer) ([]byte, error) {
 func (m *typeless) decodeReply(b []byte) (unsafe.Pointer, error) {
 	r := m.newReply()
 	if w := m.whole(); w.ParseReply != nil {
-		return r, w.ParseReply(b, r)
+		return r, parseGuarded(w.ParseReply, b, r)
 	}
 	return r, m.codecs.reply.parse(b, reflect.NewAt(m.replyType, r).Elem())
 }

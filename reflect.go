@@ -145,6 +145,8 @@ func newHandler(rm reflect.Method) (erased, error) {
 
 func (m *handlerTypes) unencodable() error { return m.codecs.unencodable() }
 
+func (m *handlerTypes) omitted() error { return m.codecs.omitted() }
+
 func (m *handlerTypes) Info() *MethodInfo { return &m.info }
 
 func (m *handlerTypes) ArgsType() reflect.Type { return m.args }
@@ -179,6 +181,13 @@ func (p *codecPair) unencodable() error {
 		return p.args.err
 	}
 	return p.reply.err
+}
+
+func (p *codecPair) omitted() error {
+	if p.unencodable() != nil {
+		return nil
+	}
+	return errors.Join(p.args.wire.Omitted, p.reply.wire.Omitted)
 }
 
 func (c *codec) append(b []byte, v reflect.Value) ([]byte, error) {

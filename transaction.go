@@ -61,11 +61,11 @@ type Step struct {
 // Used by generated code; applications rarely need it.
 func StepOf[A, R any](h Handle, m *Method[A, R], args A) Step {
 	s := Step{to: h.ref, method: m.Name}
+	m.untyped()
 	if m.AppendArgs != nil {
 		s.args = m.AppendArgs(nil, &args)
 		return s
 	}
-	m.untyped()
 	s.args, s.err = m.core.codecs.args.append(nil, reflect.ValueOf(&args).Elem())
 	return s
 }

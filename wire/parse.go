@@ -4,6 +4,7 @@ package wire
 
 import (
 	"encoding/binary"
+	"fmt"
 	"math"
 	"time"
 	"unicode/utf8"
@@ -231,8 +232,13 @@ func secondsNanos(b []byte, seconds, nanos int64) (int64, int64, error) {
 	return seconds, nanos, nil
 }
 
-// Message merges b into m. The depth is that of the message around m.
-func Message(b []byte, m proto.Message, depth int) error {
+// Message merges b into m. The depth is that of the message around m. A panic in m is an error.
+func Message(b []byte, m proto.Message, depth int) (err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = fmt.Errorf("wire: panic in decoding %T: %v", m, v)
+		}
+	}()
 	if depth >= MaxDepth {
 		return ErrDepth
 	}

@@ -122,6 +122,9 @@ func appendStruct(b []byte, before int, f *field, v reflect.Value, depth int) []
 // appendElement appends one present value with its tag.
 func appendElement(b []byte, f *field, v reflect.Value, depth int) []byte {
 	before := len(b)
+	if f.elem.wrapper != nil {
+		return appendWrapper(b, f, v, depth)
+	}
 	if f.elem.kind == kindProto {
 		return prim.AppendMessage(b, int32(f.num), v.Interface().(proto.Message))
 	}

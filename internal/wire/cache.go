@@ -3,6 +3,9 @@
 package wire
 
 import (
+	"errors"
+	"fmt"
+	"maps"
 	"reflect"
 	"sync"
 
@@ -28,6 +31,11 @@ type Codec struct {
 	// bare is set when typ is not an ordinary struct: the message has it as
 	// its only field, number 1, as in google.protobuf.Int64Value.
 	bare bool
+
+	// HasWrapper is true if the type contains a struct that embeds a proto message.
+	HasWrapper bool
+	// Omitted names the fields of such structs that have no encoding, or is nil.
+	Omitted error
 }
 
 // For returns the codec of t. A struct (other than time.Time) is a message
@@ -39,7 +47,7 @@ func (c *Cache) For(t reflect.Type) (*Codec, error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	compiler := compiler{done: c.messages, pending: make(map[reflect.Type]*message)}
+	compiler := compiler{done: c.messages, pending: make(map[reflect.Type]*message), wrappers: make(map[reflect.Type]*wrapper)}
 	codec := &Codec{typ: t}
 	var err error
 	if isMessageStruct(t) {
@@ -54,8 +62,9 @@ func (c *Cache) For(t reflect.Type) (*Codec, error) {
 	if c.messages == nil {
 		c.messages = make(map[reflect.Type]*message)
 	}
-	for typ, plan := range compiler.pending {
-		c.messages[typ] = plan
+	codec.HasWrapper, codec.Omitted = len(compiler.wrappers) > 0, errors.Join(compiler.omitted...)
+	if !codec.HasWrapper { // a shared plan would hide its wrappers from the next compiler
+		maps.Copy(c.messages, compiler.pending)
 	}
 	stored, _ := c.codecs.LoadOrStore(t, codec)
 	return stored.(*Codec), nil
@@ -75,10 +84,18 @@ func (c *Codec) Append(b []byte, v reflect.Value) []byte {
 
 // Parse decodes b into v, which must be settable and of type c.Type. The old
 // value of v is lost, also when Parse fails. Nothing in v refers to b.
-func (c *Codec) Parse(b []byte, v reflect.Value) error {
+func (c *Codec) Parse(b []byte, v reflect.Value) (err error) {
+	defer Recover(&err)
 	v.SetZero()
 	if len(b) > prim.MaxBytes {
 		return prim.ErrTooLarge
 	}
 	return parseMessage(b, c.plan, v, c.bare, 1)
+}
+
+// Recover turns the panic of a decoder into its error. Defer it directly.
+func Recover(err *error) {
+	if v := recover(); v != nil {
+		*err = fmt.Errorf("wire: panic in decoding: %v", v)
+	}
 }

@@ -4,6 +4,7 @@ package wire
 
 import (
 	"fmt"
+	"iter"
 	"reflect"
 	"slices"
 	"sort"
@@ -36,8 +37,10 @@ const maxNesting = 1000
 // compiler turns types into plans. Plans enter pending before their fields are
 // known, so that a type may refer to itself through a pointer, slice or map.
 type compiler struct {
-	done    map[reflect.Type]*message // read-only
-	pending map[reflect.Type]*message
+	done     map[reflect.Type]*message // read-only
+	pending  map[reflect.Type]*message
+	wrappers map[reflect.Type]*wrapper
+	omitted  []error // the fields of wrappers that have no encoding
 }
 
 // bare returns the message whose only field, number 1, is of type t.
@@ -67,45 +70,59 @@ func (c *compiler) message(t reflect.Type, path string) (*message, error) {
 	}
 	m := &message{typ: t, name: strings.ReplaceAll(typeName(t), ".", "_")}
 	c.pending[t] = m
-	place := 0
-	for i := range t.NumField() {
-		sf := t.Field(i)
-		tag := sf.Tag.Get("troupe")
-		if tag == "-" || sf.Name == "_" {
-			continue
-		}
-		place++
-		at := path + "." + sf.Name
-		if !sf.IsExported() {
-			return nil, &TypeError{at, sf.Type, "unexported fields have no encoding; export the field or tag it `troupe:\"-\"`"}
-		}
-		num, option, err := parseTag(tag, place)
-		if err != nil {
-			return nil, &TypeError{at, sf.Type, err.Error()}
-		}
-		f, err := c.field(sf.Type, num, option, at)
-		if err != nil {
+	for place, sf := range encodedFields(t) {
+		if err := c.addField(m, sf, place, path); err != nil {
 			return nil, err
-		}
-		f.name, f.index = sf.Name, i
-		if f.shape == array {
-			f.slot = m.arrays
-			m.arrays++
-		}
-		m.fields = append(m.fields, f)
-	}
-	sort.SliceStable(m.fields, func(i, j int) bool { return m.fields[i].num < m.fields[j].num })
-	for i := 1; i < len(m.fields); i++ {
-		if a, b := &m.fields[i-1], &m.fields[i]; a.num == b.num {
-			return nil, &TypeError{path, t, fmt.Sprintf("fields %s and %s have the same number %d", a.name, b.name, a.num)}
 		}
 	}
 	m.index()
 	return m, nil
 }
 
-// index fills the tables behind find.
+// encodedFields yields the fields of a struct with their places, which are their default numbers.
+func encodedFields(t reflect.Type) iter.Seq2[int, reflect.StructField] {
+	return func(yield func(int, reflect.StructField) bool) {
+		place := 0
+		for sf := range t.Fields() {
+			if sf.Tag.Get("troupe") == "-" || sf.Name == "_" {
+				continue
+			}
+			place++
+			if !yield(place, sf) {
+				return
+			}
+		}
+	}
+}
+
+func (c *compiler) addField(m *message, sf reflect.StructField, place int, path string) error {
+	at := path + "." + sf.Name
+	if !sf.IsExported() {
+		return &TypeError{at, sf.Type, "unexported fields have no encoding; export the field or tag it `troupe:\"-\"`"}
+	}
+	num, option, err := parseTag(sf.Tag.Get("troupe"), place)
+	if err != nil {
+		return &TypeError{at, sf.Type, err.Error()}
+	}
+	f, err := c.field(sf.Type, num, option, at)
+	if err != nil {
+		return err
+	}
+	if i := slices.IndexFunc(m.fields, func(other field) bool { return other.num == num }); i >= 0 {
+		return &TypeError{path, m.typ, fmt.Sprintf("fields %s and %s have the same number %d", m.fields[i].name, sf.Name, num)}
+	}
+	f.name, f.index = sf.Name, sf.Index[0]
+	if f.shape == array {
+		f.slot = m.arrays
+		m.arrays++
+	}
+	m.fields = append(m.fields, f)
+	return nil
+}
+
+// index sorts the fields, and fills the tables behind find.
 func (m *message) index() {
+	sort.Slice(m.fields, func(i, j int) bool { return m.fields[i].num < m.fields[j].num })
 	for i := range m.fields {
 		num := int(m.fields[i].num)
 		if num >= maxDense {
@@ -191,7 +208,7 @@ func (c *compiler) value(t reflect.Type, option, path string) (v value, err erro
 	case t == durationType:
 		v.kind = kindDuration
 	case isProto(t):
-		v.kind = kindProto
+		v.kind, v.wrapper = kindProto, c.wrapper(t.Elem(), path)
 	default:
 		switch t.Kind() {
 		case reflect.Bool:

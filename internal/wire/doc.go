@@ -36,6 +36,9 @@
 // `troupe:",zigzag"`. An embedded struct is a field like any other. Fields are
 // written in order of their numbers.
 //
+// A pointer to a struct that embeds a proto message is that message, with the
+// struct's other fields under a reserved number; see wrapper.
+//
 // # What is not kept
 //
 // Zero numbers, empty strings and structs whose fields are all absent are not

@@ -178,6 +178,9 @@ func parseElement(b []byte, e *value, v reflect.Value, depth int) (int, error) {
 		if v.IsNil() {
 			v.Set(reflect.New(e.typ.Elem()))
 		}
+		if e.wrapper != nil {
+			return n, e.wrapper.parse(content, v.Elem(), depth)
+		}
 		return n, prim.Message(content, v.Interface().(proto.Message), depth)
 	}
 	return n, nil

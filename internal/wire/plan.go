@@ -87,10 +87,11 @@ const (
 
 // value is how one value is encoded, without a field number.
 type value struct {
-	kind kind
-	bits int // of a number's Go type
-	typ  reflect.Type
-	plan *message // of kindStruct and kindPointer
+	kind    kind
+	bits    int // of a number's Go type
+	typ     reflect.Type
+	plan    *message // of kindStruct and kindPointer
+	wrapper *wrapper // of a kindProto that only embeds a message
 }
 
 // numeric reports whether lists of the value are packed.
