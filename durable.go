@@ -5,7 +5,6 @@ package troupe
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/cause"
+	"github.com/troupe-go/troupe/internal/userjson"
 )
 
 // Durable messages survive crashes of their sender, their receiver and the whole cluster, and take
@@ -182,6 +182,8 @@ const MaxEventName = 1024
 // event is any value that encoding/json accepts. Like a durable message, it is sent when the documents
 // of the actor from are saved, and never without them. name has at most MaxEventName characters from
 // a-z, A-Z, 0-9, '-' and '_'. See mq.Work.
+//
+// A struct keeps its own fields even if it embeds a type with MarshalJSON, such as time.Time.
 func PublishDurable(from ActorHolder, name string, event any) error {
 	if len(name) > MaxEventName {
 		return fmt.Errorf("publish %.40q: %w: the name has %d bytes, the limit is %d", name, ErrBadArguments, len(name), MaxEventName)
@@ -194,7 +196,7 @@ func PublishDurable(from ActorHolder, name string, event any) error {
 	if name == "" || strings.Trim(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_") != "" {
 		return fmt.Errorf("publish %q: %w: a name has letters, digits, '-' and '_'", name, ErrBadArguments)
 	}
-	data, err := json.Marshal(event)
+	data, err := userjson.Marshal(event)
 	if err != nil {
 		return fmt.Errorf("publish %s: %w: %w", name, ErrEncoding, err)
 	}

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -15,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/userjson"
 )
 
 // maxProposed bounds the players of a queue whose matches are being formed. In a rush, more offers
@@ -98,7 +98,7 @@ func (q *queue[T]) Add(_ context.Context, t ticket) error {
 
 // decodeTicket keeps the fields that fit. Others exist only if a release has changed the ticket's type.
 func decodeTicket[T any](a *troupe.Actor, player troupe.Ref, data string) (value T) {
-	if err := json.Unmarshal([]byte(data), &value); err != nil {
+	if err := userjson.Unmarshal([]byte(data), &value); err != nil {
 		a.Logger().Warn("matchmaking: ticket decoded in part", "player", player, "error", err)
 	}
 	return value

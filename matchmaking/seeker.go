@@ -5,12 +5,12 @@ package matchmaking
 import (
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/userjson"
 )
 
 // These errors have codes, so they match on other nodes, and a client method can return them.
@@ -137,12 +137,12 @@ func (s *Seeker[T]) newSearch(queue string, ticket T, party []troupe.Ref) (State
 }
 
 func encodeTicket[T any](ticket T) (string, error) {
-	data, err := json.Marshal(ticket)
+	data, err := userjson.Marshal(ticket)
 	if len(data) > maxTicketBytes {
 		return "", fmt.Errorf("%w: the ticket has %d bytes as JSON, the limit is %d", troupe.ErrTooLarge, len(data), maxTicketBytes)
 	}
 	if err == nil {
-		err = json.Unmarshal(data, new(T))
+		err = userjson.Unmarshal(data, new(T))
 	}
 	if err != nil {
 		return "", fmt.Errorf("%w: the ticket cannot be stored as JSON: %w", troupe.ErrBadArguments, err)

@@ -89,6 +89,12 @@ type entry struct {
 	Padding  []byte
 	Event    bool
 	Delay    time.Duration // of a reminder
+	Stamp    *serialTime   `json:",omitempty"`
+}
+
+type serialTime struct {
+	time.Time
+	Serial int
 }
 
 var ledgerSend = &troupe.Method[entry, nothing]{

@@ -19,6 +19,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/errorlog"
 	"github.com/troupe-go/troupe/internal/show"
+	"github.com/troupe-go/troupe/internal/userjson"
 )
 
 // The limits of consumer groups.
@@ -59,7 +60,7 @@ func Work[T any](q *Queue, group, name string, do func(ctx context.Context, even
 			}
 		}()
 		var event T
-		if err := json.Unmarshal(data, &event); err != nil {
+		if err := userjson.Unmarshal(data, &event); err != nil {
 			return withoutSecrets(err, reflect.TypeFor[T]())
 		}
 		return do(ctx, event)

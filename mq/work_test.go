@@ -233,3 +233,18 @@ func TestDecodingErrorsHaveNoSecrets(t *testing.T) {
 		require.NotContains(t, withoutSecrets(err, reflect.TypeFor[reset]()).Error(), "4711")
 	}
 }
+
+func TestEventWithEmbeddedTimeArrivesWhole(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{})
+		w.start()
+		got := make(chan serialTime, 1)
+		require.NoError(t, Work(w.queue, "stamps", "tick", func(_ context.Context, e entry) error {
+			got <- *e.Stamp
+			return nil
+		}))
+		sent := serialTime{time.Now().UTC(), 7}
+		require.NoError(t, w.try("a", entry{Event: true, To: "tick", Stamp: &sent}))
+		require.Equal(t, sent, <-got)
+	})
+}

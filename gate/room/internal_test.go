@@ -145,3 +145,22 @@ func TestMissingWiringNamesTheLineToAdd(t *testing.T) {
 	_, err := Rules[int, int]{Grace: 30}.withDefaults()
 	require.ErrorContains(t, err, "Grace is 30ns, want at least 10s")
 }
+
+func TestResultWithEmbeddedTimeStaysWhole(t *testing.T) {
+	type finish struct {
+		time.Time
+		Place int
+	}
+	want := finish{time.Unix(1e9, 0).UTC(), 2}
+	var r Room[struct{}, struct{}, finish]
+	r.record.Data.Members = make([]member, 1)
+	r.rules.Result = func(Seat) finish { return want }
+	var got finish
+	var p Player[struct{}, struct{}, finish]
+	p.opts.Result = func(_ context.Context, result Result[finish]) error {
+		got = result.Value
+		return nil
+	}
+	require.NoError(t, p.callResult(t.Context(), troupe.Ref{}, r.outcomeOf(0)))
+	assert.Equal(t, want, got)
+}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/internal/userjson"
 )
 
 // Spectate shows a room to a player without a seat in it, until Leave or the room's deletion. The
@@ -134,7 +135,7 @@ func (p *Player[D, T, R]) encodedTicket(e Entry) (json.RawMessage, error) {
 	if e.Matched && searched != "" {
 		return json.RawMessage(searched), nil
 	}
-	return json.Marshal(p.ticket(e.Mode))
+	return userjson.Marshal(p.ticket(e.Mode))
 }
 
 // takeSeat records that the reserved room has opened.
@@ -247,7 +248,7 @@ func (p *Player[D, T, R]) applyResult(ctx context.Context, room troupe.Ref, pass
 func (p *Player[D, T, R]) callResult(ctx context.Context, room troupe.Ref, o *outcome) error {
 	result := Result[R]{Room: room, Mode: o.Mode, Seat: o.Seat, Gone: o.Gone, Aborted: o.Aborted}
 	if !o.Aborted {
-		err := json.Unmarshal([]byte(o.Value), &result.Value)
+		err := userjson.Unmarshal([]byte(o.Value), &result.Value)
 		if err != nil {
 			return fmt.Errorf("room: the result does not fit %T: %w", result.Value, err)
 		}

@@ -6,7 +6,6 @@ package room
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -15,6 +14,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/userjson"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -92,7 +92,7 @@ func (r *Room[S, T, R]) begin(ctx context.Context, m message) error {
 	o := Opening[T]{Mode: m.Mode, Matched: m.Matched}
 	for _, e := range m.Entries {
 		entrant := Entrant[T]{Player: e.Player, Name: e.Name, Party: e.Party, Team: e.Team}
-		err := json.Unmarshal(e.Ticket, &entrant.Ticket)
+		err := userjson.Unmarshal(e.Ticket, &entrant.Ticket)
 		if err != nil {
 			return fmt.Errorf("the ticket of %v: %w", e.Player, err)
 		}

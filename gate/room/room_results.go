@@ -6,10 +6,10 @@ package room
 
 import (
 	"context"
-	"encoding/json"
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/userjson"
 )
 
 const (
@@ -71,7 +71,7 @@ func (r *Room[S, T, R]) outcomeOf(seat Seat) *outcome {
 	if r.rules.Result != nil {
 		r.guard(func() { value = r.rules.Result(seat) })
 	}
-	data, err := json.Marshal(value)
+	data, err := userjson.Marshal(value)
 	if err != nil {
 		r.Logger().Error("room: result cannot be stored, the player gets an aborted result", "player", r.PlayerAt(seat), "error", err)
 	}

@@ -18,6 +18,8 @@ import (
 	"time"
 	"unicode/utf8"
 	"unsafe"
+
+	"github.com/troupe-go/troupe/internal/userjson"
 )
 
 const (
@@ -168,7 +170,7 @@ func (w *writer) known(v reflect.Value) bool {
 		w.text(x.String())
 		return true
 	case encoding.TextMarshaler:
-		if HasSecrets(reflect.TypeOf(x)) {
+		if t := reflect.TypeOf(x); HasSecrets(t) || userjson.OmitsFields(t) {
 			return false
 		}
 		if b, err := x.MarshalText(); err == nil {

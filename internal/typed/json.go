@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/troupe-go/troupe/internal/userjson"
 )
 
 // maxDepth bounds the nesting of recursive types, and with it the length of an error.
@@ -142,7 +144,7 @@ func (d *decoder) leaf(dst reflect.Value, raw []byte, depth int) error {
 	case isScalar(t) && !hasOwnForm(t):
 		return setScalar(dst, text)
 	}
-	if json.Unmarshal(raw, dst.Addr().Interface()) == nil {
+	if userjson.UnmarshalStrictly(raw, dst.Addr().Interface()) == nil {
 		return nil
 	}
 	if t == timeType && !d.person {
@@ -203,7 +205,7 @@ func Key(dst reflect.Value, name string) error {
 	own, ok := dst.Addr().Interface().(encoding.TextUnmarshaler)
 	switch t := dst.Type(); {
 	case ok:
-		if own.UnmarshalText([]byte(name)) != nil {
+		if userjson.UnmarshalKey(name, own) != nil {
 			return want(t)
 		}
 	case t.Kind() == reflect.String:

@@ -161,3 +161,26 @@ func TestOddValues(t *testing.T) {
 		t.Errorf("NaN became %v: %v, %v", out.Float, err, bad)
 	}
 }
+
+func TestPromotedMarshalersDoNotApply(t *testing.T) {
+	type Stamp struct {
+		time.Time
+		N int
+	}
+	type doc struct {
+		Stamp
+		Others map[int]*Stamp
+	}
+	day := time.Date(2026, 1, 31, 0, 0, 0, 0, time.UTC)
+	c, live := codecOf[doc](t), doc{Stamp{day, 1}, map[int]*Stamp{1: {day, 2}}}
+	data, bad := c.encode(&live)
+	var got, saved doc
+	if _, unread := c.decode(data, &got); bad != nil || unread != nil || !reflect.DeepEqual(live, got) {
+		t.Errorf("%s decodes to %#v: %v, %v", data, got, bad, unread)
+	}
+	c.plan.Copy(unsafe.Pointer(&saved), unsafe.Pointer(&live))
+	live.Others[1].N++
+	if c.plan.Equal(unsafe.Pointer(&live), unsafe.Pointer(&saved)) {
+		t.Error("a change beside the embedded time is not detected")
+	}
+}

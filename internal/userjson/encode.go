@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: MIT
+
+package userjson
+
+import (
+	"encoding"
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+var rawType = reflect.TypeFor[json.RawMessage]()
+
+// An encoder has the position of a value. All values that it gets are addressable, because of unexported embedded types.
+type encoder struct {
+	depth int
+	// isAddressable is true where encoding/json would call a method with a pointer receiver.
+	isAddressable bool
+}
+
+func (e encoder) value(v reflect.Value) ([]byte, error) {
+	if !holdsWrapper(v, 0) {
+		return e.standard(v)
+	}
+	e.depth++
+	if e.depth > maxDepth {
+		return nil, fmt.Errorf("%v is cyclic, or nested more than %d levels deep", v.Type(), maxDepth)
+	}
+	switch kind := v.Kind(); {
+	case kind == reflect.Struct:
+		return e.structure(v)
+	case kind == reflect.Array:
+		return e.list(v)
+	case v.IsNil():
+		return []byte("null"), nil
+	case kind == reflect.Slice:
+		return encoder{e.depth, true}.list(v)
+	case kind == reflect.Pointer:
+		return encoder{e.depth, true}.value(v.Elem())
+	case kind == reflect.Map:
+		return encoder{e.depth, false}.entries(v)
+	}
+	return encoder{e.depth, false}.value(copyOf(v.Elem()))
+}
+
+func (e encoder) standard(v reflect.Value) ([]byte, error) {
+	if e.isAddressable {
+		v = v.Addr()
+	}
+	return json.Marshal(v.Interface())
+}
+
+func (e encoder) list(v reflect.Value) (_ []byte, err error) {
+	elems := make([]json.RawMessage, v.Len())
+	for i := range elems {
+		elems[i], err = e.value(v.Index(i))
+		if err != nil {
+			return nil, err
+		}
+	}
+	return json.Marshal(elems)
+}
+
+func (e encoder) entries(v reflect.Value) ([]byte, error) {
+	keyType := v.Type().Key()
+	isKeyWrapper := layoutOf(keyType).written != nil && keyType.Implements(reflect.TypeFor[encoding.TextMarshaler]())
+	if isKeyWrapper {
+		keyType = reflect.TypeFor[string]()
+	}
+	entries := reflect.MakeMap(reflect.MapOf(keyType, rawType))
+	for key, elem := range v.Seq2() {
+		data, err := e.value(copyOf(elem))
+		if err == nil && isKeyWrapper {
+			key, err = e.key(key)
+		}
+		if err != nil {
+			return nil, err
+		}
+		entries.SetMapIndex(key, reflect.ValueOf(data))
+	}
+	return json.Marshal(entries.Interface())
+}
+
+// key returns a wrapper as a string.
+func (e encoder) key(v reflect.Value) (reflect.Value, error) {
+	data, err := e.value(copyOf(v))
+	if err == nil && !isObject(data) {
+		data, err = v.Interface().(encoding.TextMarshaler).MarshalText()
+	}
+	return reflect.ValueOf(string(data)), err
+}
+
+func (e encoder) structure(v reflect.Value) ([]byte, error) {
+	l := layoutOf(v.Type())
+	hasMethod := e.isAddressable || slices.ContainsFunc(marshalers, v.Type().Implements)
+	if l.written != nil && hasMethod {
+		return e.wrapper(v, l.written)
+	}
+	return e.object(v, l.members)
+}
+
+func (e encoder) wrapper(v reflect.Value, w *wrapper) ([]byte, error) {
+	embedded, err := e.value(w.embedded.in(v, false))
+	isSet := func(m member) bool {
+		field := m.in(v, false)
+		return field.IsValid() && !field.IsZero()
+	}
+	if err != nil || !slices.ContainsFunc(w.own, isSet) {
+		return embedded, err
+	}
+	own, err := e.object(v, w.own)
+	if err != nil || string(own) == "{}" {
+		return embedded, err
+	}
+	if !w.canMerge(embedded) {
+		embedded, err = json.Marshal(map[string]json.RawMessage{w.embedded.name: embedded})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return slices.Concat(embedded[:len(embedded)-1], []byte(","), own[1:]), nil
+}
+
+// canMerge reports whether the embedded value is an object whose members a decoder can tell from the wrapper's own.
+func (w *wrapper) canMerge(embedded []byte) bool {
+	var members map[string]json.RawMessage
+	if json.Unmarshal(embedded, &members) != nil || len(members) == 0 {
+		return false
+	}
+	for name := range members {
+		if hasMember(w.own, name) || strings.EqualFold(name, w.embedded.name) {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(w.own, func(m member) bool { return w.embeddedHas(m.name) })
+}
+
+func (e encoder) object(v reflect.Value, members []member) ([]byte, error) {
+	var fields []reflect.StructField
+	var values []reflect.Value
+	for _, m := range members {
+		value := m.in(v, false)
+		if !value.IsValid() {
+			continue
+		}
+		if m.isOpaque || holdsWrapper(value, 0) {
+			if m.omits(value) {
+				continue
+			}
+			data, err := encoder{e.depth, e.isAddressable || m.isOpaque}.value(value)
+			if err != nil {
+				return nil, err
+			}
+			value = reflect.ValueOf(json.RawMessage(data))
+		}
+		fields = append(fields, m.field(len(fields), value.Type()))
+		values = append(values, value)
+	}
+	flat := reflect.New(reflect.StructOf(fields)).Elem()
+	for i, value := range values {
+		flat.Field(i).Set(value)
+	}
+	return e.standard(flat)
+}
+
+// omits applies the options omitzero and omitempty. It does not call IsZero, which a wrapper may also inherit.
+func (m member) omits(v reflect.Value) bool {
+	options := strings.Split(m.options, ",")
+	isEmpty := v.Kind() == reflect.Pointer && v.IsNil()
+	if v.Kind() == reflect.Slice || v.Kind() == reflect.Map {
+		isEmpty = v.Len() == 0
+	}
+	return slices.Contains(options, "omitzero") && v.IsZero() || slices.Contains(options, "omitempty") && isEmpty
+}

@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: MIT
+
+package userjson
+
+import (
+	"cmp"
+	"encoding"
+	"encoding/json"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/troupe-go/troupe/internal/promoted"
+	"github.com/troupe-go/troupe/internal/syncmap"
+)
+
+// methods lists interfaces of one method, in the order in which encoding/json prefers them.
+type methods []reflect.Type
+
+var (
+	marshalers   = methods{reflect.TypeFor[json.Marshaler](), reflect.TypeFor[encoding.TextMarshaler]()}
+	unmarshalers = methods{reflect.TypeFor[json.Unmarshaler](), reflect.TypeFor[encoding.TextUnmarshaler]()}
+)
+
+// of returns the name of the preferred method that *t has, or "".
+func (all methods) of(t reflect.Type) string {
+	i := slices.IndexFunc(all, reflect.PointerTo(t).Implements)
+	if i < 0 {
+		return ""
+	}
+	return all[i].Method(0).Name
+}
+
+// A layout describes the JSON of a type. It is immutable.
+type layout struct {
+	members       []member // of a struct
+	written, read *wrapper // nil unless that method is promoted, and omits fields or has a pointer to allocate
+	// losesFields is true if encoding/json loses a field of this struct. reachesWrapper also covers the types in it.
+	losesFields, reachesWrapper bool
+	reachesInterface            bool
+}
+
+// A wrapper divides the members of a struct.
+type wrapper struct {
+	embedded member
+	own      []member
+}
+
+// A member is a field of a struct, or of a struct that it embeds.
+type member struct {
+	name, options string
+	index         []int
+	typ           reflect.Type
+	// isOpaque is true for an embedded struct that only its methods can encode, such as time.Time.
+	isOpaque bool
+}
+
+// layouts maps reflect.Type to *layout. Like the types, it belongs to the process.
+var layouts syncmap.Map
+
+func layoutOf(t reflect.Type) *layout {
+	if l, ok := layouts.Load(t); ok {
+		return l.(*layout)
+	}
+	l := shallowLayout(t)
+	l.search(t, make(map[reflect.Type]bool))
+	layouts.Store(t, l)
+	return l
+}
+
+// search sets reachesWrapper and reachesInterface for the types at and below t.
+func (l *layout) search(t reflect.Type, seen map[reflect.Type]bool) {
+	if seen[t] || declaresMethod(t) {
+		return
+	}
+	seen[t] = true
+	switch t.Kind() {
+	case reflect.Interface:
+		l.reachesInterface = true
+	case reflect.Map:
+		l.search(t.Key(), seen)
+		l.search(t.Elem(), seen)
+	case reflect.Pointer, reflect.Slice, reflect.Array:
+		l.search(t.Elem(), seen)
+	case reflect.Struct:
+		inner := shallowLayout(t)
+		l.reachesWrapper = l.reachesWrapper || inner.losesFields
+		for _, m := range inner.members {
+			l.search(m.typ, seen)
+		}
+	}
+}
+
+// declaresMethod reports whether t has its own method for either direction, which then defines the format.
+func declaresMethod(t reflect.Type) bool {
+	return slices.ContainsFunc([]string{marshalers.of(t), unmarshalers.of(t)}, func(method string) bool {
+		_, isPromoted := promoted.From(t, method)
+		return method != "" && !isPromoted
+	})
+}
+
+func shallowLayout(t reflect.Type) *layout {
+	l := new(layout)
+	if t.Kind() != reflect.Struct || declaresMethod(t) {
+		return l
+	}
+	l.written, l.read = wrapperOf(t, marshalers), wrapperOf(t, unmarshalers)
+	isWrapper := l.written != nil || l.read != nil
+	if isWrapper || marshalers.of(t)+unmarshalers.of(t) == "" {
+		l.members = membersOf(t, -1)
+	}
+	l.losesFields = isWrapper || slices.ContainsFunc(l.members, func(m member) bool { return m.isOpaque })
+	return l
+}
+
+func wrapperOf(t reflect.Type, direction methods) *wrapper {
+	f, isPromoted := promoted.From(t, direction.of(t))
+	if !isPromoted {
+		return nil
+	}
+	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+	w := &wrapper{embedded: member{name: cmp.Or(name, f.Name), index: f.Index, typ: f.Type}}
+	w.own = slices.DeleteFunc(membersOf(t, f.Index[0]), func(m member) bool {
+		return m.typ.Kind() == reflect.Func || m.typ.Kind() == reflect.Chan
+	})
+	needsAllocation := f.Type.Kind() == reflect.Pointer // encoding/json would call the method on nil
+	if len(w.own) == 0 && !needsAllocation && wrapperOf(f.Type, direction) == nil {
+		return nil
+	}
+	return w
+}
+
+// membersOf lists the members of a struct, without its field of the index except. An outer name hides an inner one.
+func membersOf(t reflect.Type, except int) (all []member) {
+	structs := []member{{typ: t}}
+	for i := 0; i < len(structs); i++ { // the loop appends the embedded structs
+		for f := range promoted.Pointee(structs[i].typ).Fields() {
+			tag, inner := f.Tag.Get("json"), promoted.Pointee(f.Type)
+			name, options, _ := strings.Cut(tag, ",")
+			m := member{name: cmp.Or(name, f.Name), options: options, index: slices.Concat(structs[i].index, f.Index), typ: f.Type}
+			embedsStruct := f.Anonymous && inner.Kind() == reflect.Struct
+			m.isOpaque = embedsStruct && name == "" && isOpaque(inner)
+			switch {
+			case tag == "-", m.index[0] == except, !f.IsExported() && !embedsStruct:
+			case embedsStruct && name == "" && !m.isOpaque:
+				if !slices.ContainsFunc(structs, func(s member) bool { return s.typ == f.Type }) {
+					structs = append(structs, m)
+				}
+			case !slices.ContainsFunc(all, func(outer member) bool { return outer.name == m.name }):
+				all = append(all, m)
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b member) int { return slices.Compare(a.index, b.index) })
+	return all
+}
+
+func isOpaque(t reflect.Type) bool {
+	isMember := func(f reflect.StructField) bool { return f.IsExported() && !f.Anonymous }
+	return marshalers.of(t) != "" && !slices.ContainsFunc(reflect.VisibleFields(t), isMember)
+}
+
+func hasMember(members []member, name string) bool {
+	return slices.ContainsFunc(members, func(m member) bool { return strings.EqualFold(m.name, name) })
+}
+
+// embeddedHas reports whether the embedded type has a field with the name of a member.
+func (w *wrapper) embeddedHas(name string) bool {
+	t := promoted.Pointee(w.embedded.typ)
+	return t.Kind() == reflect.Struct && hasMember(membersOf(t, -1), name)
+}
+
+// in returns the member in the addressable struct v. Behind a nil pointer, it is invalid unless allocate is true.
+func (m member) in(v reflect.Value, allocate bool) reflect.Value {
+	for _, i := range m.index {
+		if v.Kind() == reflect.Pointer && v.IsNil() {
+			if !allocate {
+				return reflect.Value{}
+			}
+			v.Set(reflect.New(v.Type().Elem()))
+		}
+		v = promoted.Field(reflect.Indirect(v), i)
+	}
+	return v
+}
+
+// field returns field number i of a struct without embedding, in which encoding/json applies the member's tag.
+func (m member) field(i int, t reflect.Type) reflect.StructField {
+	tag := m.name
+	if m.options != "" || m.name == "-" {
+		tag += "," + m.options
+	}
+	return reflect.StructField{Name: "F" + strconv.Itoa(i), Type: t, Tag: reflect.StructTag("json:" + strconv.Quote(tag))}
+}
+
+// holdsWrapper is layout.reachesWrapper, but also searches the values of interfaces. It is true for a cycle.
+func holdsWrapper(v reflect.Value, depth int) bool {
+	if !v.IsValid() {
+		return false
+	}
+	l := layoutOf(v.Type())
+	if l.reachesWrapper || depth > maxDepth {
+		return true
+	}
+	if !l.reachesInterface {
+		return false
+	}
+	switch v.Kind() {
+	case reflect.Interface, reflect.Pointer:
+		return holdsWrapper(v.Elem(), depth+1)
+	case reflect.Struct:
+		return slices.ContainsFunc(l.members, func(m member) bool {
+			field, err := v.FieldByIndexErr(m.index) // fails behind a nil pointer
+			return err == nil && holdsWrapper(field, depth+1)
+		})
+	}
+	for _, elem := range v.Seq2() {
+		if holdsWrapper(elem, depth+1) {
+			return true
+		}
+	}
+	return false
+}

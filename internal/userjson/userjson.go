@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: MIT
+
+// Package userjson is encoding/json for a game's values, such as events, tickets and room results. It differs in two ways:
+// a panic in a method of the value is an error, and embedding loses no field.
+//
+// A wrapper is a struct that has its JSON or text methods only from an embedded field, such as struct{ time.Time; N int }.
+// encoding/json writes and reads only that field. This package has three forms:
+//
+//	"2026-01-31T00:00:00Z"                 the other fields are zero; this is also the form that releases stored
+//	{"Time":"2026-01-31T00:00:00Z","N":1}  the embedded value is a member
+//	{"X":1,"Y":2,"N":1}                    the embedded value is an object, and the names do not collide
+//
+// As the key of a map, an object is quoted. Values without a wrapper go to encoding/json unchanged.
+package userjson
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+
+	"github.com/troupe-go/troupe/internal/promoted"
+)
+
+// maxDepth bounds the nesting of pointers, lists and objects around a wrapper, and ends cycles.
+const maxDepth = 1000
+
+// Marshal returns the JSON of value.
+func Marshal(value any) (data []byte, err error) {
+	defer catch(&err)
+	v := reflect.ValueOf(value)
+	if !holdsWrapper(v, 0) {
+		return json.Marshal(value)
+	}
+	return encoder{}.value(copyOf(v))
+}
+
+// Unmarshal decodes data into the zero value that target points to. It ignores unknown members.
+func Unmarshal(data []byte, target any) (err error) {
+	defer catch(&err)
+	return decoder{}.value(data, reflect.ValueOf(target).Elem())
+}
+
+// UnmarshalStrictly is Unmarshal, but refuses an unknown member beside the embedded value of a wrapper.
+func UnmarshalStrictly(data []byte, target any) (err error) {
+	defer catch(&err)
+	return decoder{isStrict: true}.value(data, reflect.ValueOf(target).Elem())
+}
+
+// UnmarshalKey decodes the key of a map into target, which has the method UnmarshalText.
+func UnmarshalKey(name string, target any) (err error) {
+	defer catch(&err)
+	return decoder{isStrict: true}.key(name, reflect.ValueOf(target).Elem())
+}
+
+// OmitsFields reports whether t, or the type that it points to, has a promoted marshal method that omits fields.
+func OmitsFields(t reflect.Type) bool {
+	w := layoutOf(promoted.Pointee(t)).written
+	return w != nil && (len(w.own) > 0 || OmitsFields(w.embedded.typ))
+}
+
+func catch(err *error) {
+	if v := recover(); v != nil {
+		*err = fmt.Errorf("panic: %v", v)
+	}
+}
+
+// copyOf returns an addressable copy of v.
+func copyOf(v reflect.Value) reflect.Value {
+	c := reflect.New(v.Type()).Elem()
+	c.Set(v)
+	return c
+}
