@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/cause"
+	"github.com/troupe-go/troupe/internal/promoted"
 	"github.com/troupe-go/troupe/internal/show"
 	"github.com/troupe-go/troupe/internal/typed"
 )
@@ -193,6 +194,9 @@ func findField(k *kind, actor reflect.Value, field string) (*docField, error) {
 func (f *docField) check(value reflect.Value) error {
 	data := f.doc.data()
 	present, next := reflect.New(data.Type()), reflect.New(data.Type())
+	if lost := promoted.Lost(data.Type(), "CheckEdit"); len(lost) > 0 {
+		return fmt.Errorf("%w: %v.CheckEdit would not run: declare CheckEdit on %v, and call it there", ErrBadHandler, lost[0], data.Type())
+	}
 	check := present.MethodByName("CheckEdit")
 	if !check.IsValid() {
 		return nil

@@ -4,13 +4,16 @@ package troupe
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 	"unsafe"
 
 	"github.com/troupe-go/troupe/internal/docfield"
+	"github.com/troupe-go/troupe/internal/promoted"
 	"github.com/troupe-go/troupe/internal/syncmap"
 )
 
@@ -260,6 +263,7 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 	if err := checkType(k.typ, k.create); err != nil {
 		return nil, err
 	}
+	warnOfLostHooks(kd)
 	methods, err := findMethods(k.typ)
 	if err != nil {
 		return nil, err
@@ -268,6 +272,9 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 		info := m.Info()
 		if err := m.prepare(); err != nil {
 			return nil, err
+		}
+		if err := m.omitted(); err != nil {
+			n.log.Warn("troupe: field beside an embedded proto message is not serialized", "kind", k.name, "method", info.Name, "err", err)
 		}
 		if other, ok := kd.byNumber[info.Number]; ok {
 			return nil, fmt.Errorf("%w: %s: %s and %s have the same number %d", ErrBadHandler, k.typ.Elem(), other.Info().Name, info.Name, info.Number)
@@ -466,6 +473,19 @@ func checkType(t reflect.Type, create func() ActorHolder) error {
 		}
 	}
 	return nil
+}
+
+// warnOfLostHooks logs the hooks of embedded types that Go does not promote. Releases accepted such kinds.
+func warnOfLostHooks(k *kind) {
+	for _, hook := range slices.Sorted(maps.Keys(hooks)) {
+		for _, path := range promoted.Lost(k.typ.Elem(), hook) {
+			isPlaceholder := path[len(path)-1].Type.PkgPath() == reflect.TypeFor[Actor]().PkgPath()+"/gate/room"
+			if !isPlaceholder {
+				k.node.log.Warn("troupe: hook of an embedded type never runs", "kind", k.name, "hook", path.String()+"."+hook,
+					"remedy", fmt.Sprintf("declare %s on %v, and call the hook of each embedded type in it", hook, k.typ))
+			}
+		}
+	}
 }
 
 // embedsByValue reports whether the actor's struct embeds Actor, and not a pointer to it.

@@ -66,6 +66,7 @@ func (s *scanner) scan() *model.Package {
 	}
 	s.checkDeclarations(p.Kinds)
 	s.checkOverrides()
+	s.checkPromotedCodecs()
 	for _, m := range s.messages {
 		p.Messages = append(p.Messages, m)
 	}
@@ -125,6 +126,7 @@ func (s *scanner) kind(obj *types.TypeName) *model.Kind {
 		k.Name = strings.ToLower(k.Type)
 	}
 	s.checkActor(named)
+	s.checkHooks(named)
 	s.checkRoomWiring(named)
 	for _, fn := range s.exportedMethods(named) {
 		if m := s.method(k, fn); m != nil {

@@ -73,6 +73,7 @@ func (s *scanner) value(t types.Type, option, path string, pos token.Position) (
 		v.Kind = model.Duration
 	case isProto(t):
 		v.Kind = model.Proto
+		s.checkProtoWrapper(t, path, pos)
 	default:
 		switch u := t.Underlying().(type) {
 		case *types.Basic:

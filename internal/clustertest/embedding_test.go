@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: MIT
+
+package clustertest
+
+import (
+	"bytes"
+	"context"
+	"log/slog"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/troupetest"
+	"github.com/troupe-go/troupe/wire"
+)
+
+type (
+	itemStack struct {
+		*wrapperspb.StringValue
+		Count int32
+	}
+	stackArgs struct{ Stack *itemStack }
+	stacker   struct{ troupe.Actor }
+)
+
+func echoMethod[A any](name string, number int32, parseArgs, parseReply func([]byte, *A) error) *troupe.Method[A, A] {
+	return &troupe.Method[A, A]{
+		MethodInfo: troupe.MethodInfo{Name: name, Number: number},
+		Invoke:     func(_ context.Context, _ any, args, reply *A) error { *reply = *args; return nil },
+		ParseArgs:  parseArgs, ParseReply: parseReply,
+	}
+}
+
+// parseStack knows only the embedded message, like generated code.
+func parseStack(b []byte, args *stackArgs) error {
+	args.Stack = new(itemStack)
+	return wire.Message(b[2:], args.Stack, 1)
+}
+
+func parsePanics([]byte, *struct{}) error { panic("faulty decoder") }
+
+var (
+	stackerEcho     = echoMethod("Echo", 1, parseStack, parseStack)
+	stackerBadArgs  = echoMethod("BadArgs", 2, parsePanics, nil)
+	stackerBadReply = echoMethod("BadReply", 3, nil, parsePanics)
+)
+
+func (*stacker) TroupeMethods() []troupe.AnyMethod {
+	return []troupe.AnyMethod{stackerEcho, stackerBadArgs, stackerBadReply}
+}
+
+func TestDecodingBetweenNodes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := troupetest.Start(t, troupetest.Config{Nodes: 2, Kinds: func(int) []troupe.Kind {
+			return []troupe.Kind{troupe.Virtual[stacker]("stacker", OnNode("n0"))}
+		}})
+		h := troupe.HandleOf(c.Node(1), troupe.ID("stacker", 1))
+		for _, m := range []*troupe.Method[struct{}, struct{}]{stackerBadArgs, stackerBadReply} {
+			_, err := troupe.Invoke(bg, h, m, struct{}{})
+			require.ErrorIs(t, err, troupe.ErrBadArguments)
+			require.ErrorContains(t, err, "faulty decoder")
+		}
+		got, err := troupe.Invoke(bg, h, stackerEcho, stackArgs{&itemStack{wrapperspb.String("axe"), 3}})
+		require.NoError(t, err)
+		require.Equal(t, []any{"axe", int32(3)}, []any{got.Stack.Value, got.Stack.Count})
+	})
+}
+
+type (
+	petModule   struct{}
+	mountModule struct{}
+	petLimits   struct{}
+	mountLimits struct{}
+	feeding     struct {
+		time.Time
+		Portions int
+	}
+	tamerData struct {
+		petLimits
+		mountLimits
+		Gold int
+		Fed  feeding
+	}
+	tamer struct {
+		troupe.Actor
+		petModule
+		mountModule
+		doc struct{ Data tamerData }
+	}
+)
+
+func (*petModule) OnActivate(context.Context) error     { return nil }
+func (*petModule) OnDeactivate(context.Context) error   { return nil }
+func (*mountModule) OnActivate(context.Context) error   { return nil }
+func (*mountModule) OnDeactivate(context.Context) error { return nil }
+func (*petLimits) CheckEdit(*tamerData) error           { return nil }
+func (*mountLimits) CheckEdit(*tamerData) error         { return nil }
+func (*tamer) OnActivate(context.Context) error         { return nil }
+
+func (a *tamer) Feed(_ context.Context, f feeding) error {
+	a.doc.Data.Fed = f
+	return nil
+}
+
+func TestActorWithModules(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log bytes.Buffer
+		n, err := troupe.New(troupe.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))})
+		require.NoError(t, err)
+		require.NoError(t, n.Register(troupe.Virtual[tamer]("tamer")))
+		require.Contains(t, log.String(), "petModule.OnDeactivate")
+		require.Contains(t, log.String(), "mountModule.OnDeactivate")
+		require.NotContains(t, log.String(), "OnActivate")
+		require.NoError(t, n.Start(bg))
+		defer n.Stop(bg)
+
+		const fed = `{"Time":"2026-01-31T00:00:00Z","Portions":2}`
+		ref := troupe.ID("tamer", 1)
+		require.NoError(t, n.Call(bg, ref, "Feed", nil, troupe.Text(fed)))
+		portions, err := n.Inspect().Field(bg, ref, "Fed.Portions")
+		require.NoError(t, err)
+		require.Equal(t, "2", string(portions))
+		require.ErrorContains(t, n.Inspect().Edit(bg, ref, "Gold", []byte("0"), "1"), "petLimits.CheckEdit would not run")
+	})
+}
