@@ -73,6 +73,17 @@ func TestLockedDocuments(t *testing.T) {
 		{"raised in a function", []string{"Copper", "Gold", version, "v#(), orm.Upgrade(2, nil)", "func from", "func v#() orm.TypeOption { o := orm.Version(1+2); return o }\nfunc from"}, ""},
 		{"raised without an upgrade", []string{version, "orm.Version(3)"}, "no upgrade from version 2"},
 		{"version is no constant", []string{"Copper", "Gold", version, "orm.Version(time.Now().Day())"}, "cannot find this document's version"},
+		{"short-lived, raised", []string{version, "orm.ShortLived(), orm.Version(3)"}, "no upgrade from version 2"},
+		{"short-lived, lowered", []string{version, "orm.ShortLived()"}, "from 2 back to 1"},
+		{"raised beside an unknown option", []string{version, "unknown, orm.Version(3)"}, "no upgrade from version 2"},
+		{"unknown option", []string{version, "unknown, " + version}, ""},
+		{"raised in a variable", []string{version, "orm.Version(three)"}, "no upgrade from version 2"},
+		{"lowered in a spread slice", []string{version + ", orm.UpgradeFrom(1, from#)", "with(orm.ShortLived())..."}, "from 2 back to 1"},
+		{"option of another package", []string{version, "options.Brief"}, "from 2 back to 1"},
+		{"kept in another package", []string{version, "options.At(2)"}, ""},
+		{"raised in another package", []string{version, "options.At(3)"}, "no upgrade from version 2"},
+		{"lowered in another package", []string{version, "options.At(1)"}, "from 2 back to 1"},
+		{"upgrades of another package", []string{version, "orm.Version(4), options.From(2), options.From(3)"}, ""},
 		{"lowered", []string{version + ", orm.UpgradeFrom(1, from#)", ""}, "from 2 back to 1"},
 		{"upgrade deleted", []string{", orm.UpgradeFrom(1, from#)", ""}, "no upgrade from version 1"},
 		{"frozen struct edited", []string{"Tin int", "Tin int8"}, "Tin is int8 instead of int"},
@@ -81,7 +92,11 @@ func TestLockedDocuments(t *testing.T) {
 		{"Outbox renamed", []string{"Outbox orm", "Mail orm"}, `orm:"was=Outbox"`},
 		{"table renamed", []string{`"farm#"`, `"ranch#"`}, "name of the table"},
 	}
-	before, after := farmHeader, farmHeader
+	before := farmHeader
+	after := strings.Replace(farmHeader, `"time"`, `"time"; "example.com/game/options"`, 1) + `
+var unknown orm.TypeOption
+var three = 3
+func with(more ...orm.TypeOption) []orm.TypeOption { return append(more, orm.ShortLived()) }`
 	for i, c := range cases {
 		before += farm(i)
 		after += farm(i, c.edits...)
@@ -92,7 +107,16 @@ func TestLockedDocuments(t *testing.T) {
 	w.mustGen()
 	locked := w.read("troupe.lock.json")
 	w.write("game.go", after)
-	_, err := w.gen("-accept")
+	w.write("options/options.go", `package options
+import "github.com/troupe-go/troupe/orm"
+type Option = orm.TypeOption
+var Brief = orm.ShortLived()
+func At(version int) Option { return orm.Version(version) }
+func From(version int) Option { return orm.Upgrade(version, nil) }`)
+	warnings, err := w.gen("-accept")
+	if !strings.Contains(warnings, "cannot record all options") {
+		t.Errorf("got %q, want a warning", warnings)
+	}
 	texts := refusals(err)
 	for i, c := range cases {
 		if got := texts[fmt.Sprint("farm", i)]; !strings.Contains(got, c.want) || c.want == "" && got != "" {

@@ -24,7 +24,8 @@ import (
 
 // documentFinder finds the document types of packages. It searches each module at most once.
 type documentFinder struct {
-	modules map[string][]declaration // by directory
+	modules map[string][]declaration     // by directory
+	sources map[string]*packages.Package // by path
 }
 
 // find returns the document types of the scanner's package, in the order of their keys. A package
@@ -62,13 +63,29 @@ func (f *documentFinder) find(ctx context.Context, s *scanner) ([]*stored.Declar
 	}
 	var found []*stored.Declaration
 	for _, d := range all {
-		described, err := d.describe()
+		described, err := d.describe(func(path string) (*packages.Package, error) { return f.source(ctx, d.pkg.Dir, path) })
 		if err != nil {
 			return nil, err
+		}
+		if d.call != nil && (described.Incomplete || described.IndirectVersion > 0) {
+			s.warnings.add(d.pkg.Fset.Position(d.call.Pos()), "warning: the lock file cannot record all options of document %s; "+
+				"pass orm.Version and the upgrades with constants directly to orm.Document", described.Key())
 		}
 		found = append(found, described)
 	}
 	return newestOfEach(found), nil
+}
+
+// source returns a package that creates options of a document, with its syntax.
+func (f *documentFinder) source(ctx context.Context, dir, path string) (*packages.Package, error) {
+	if f.sources[path] == nil {
+		loaded, _, err := loadTypes(ctx, dir, []string{path})
+		if err != nil {
+			return nil, err
+		}
+		f.sources[path] = loaded[0]
+	}
+	return f.sources[path], nil
 }
 
 // newestOfEach keeps the highest version of each name, because tools may also declare earlier

@@ -104,7 +104,7 @@ func Packages(ctx context.Context, w io.Writer, dir string, patterns ...string) 
 		return nil, err
 	}
 	var found []*model.Package
-	documents := documentFinder{modules: make(map[string][]declaration)}
+	documents := documentFinder{modules: make(map[string][]declaration), sources: make(map[string]*packages.Package)}
 	enums := enumFinder{sources: make(map[string]*packages.Package)}
 	for _, s := range scanners {
 		enums.sources[s.pkg.PkgPath] = s.pkg

@@ -27,6 +27,8 @@ type Declaration struct {
 	Shape  *Shape
 	// Version is 0 if the source has no constant for it.
 	Version int
+	// IndirectVersion is a version from a variable or another package, or 0. Only a new entry records it.
+	IndirectVersion int
 	// Upgrades are keyed by the version that they read.
 	Upgrades map[int]Upgrade
 	// Incomplete is true if the declaration may have options that the generator cannot evaluate.
@@ -35,6 +37,10 @@ type Declaration struct {
 
 // Key identifies the declaration in a Lock.
 func (d *Declaration) Key() string { return cmp.Or(d.Name, d.GoType) }
+
+func (d *Declaration) hidesVersion() bool {
+	return d.Version == 0 && (d.Incomplete || d.IndirectVersion > 0)
+}
 
 // Upgrade has the types of an upgrade function. They are nil if it works on JSON.
 type Upgrade struct{ Old, New *Shape }
@@ -147,8 +153,8 @@ func (l Lock) keyInFormerPackage(d *Declaration, all []*Declaration) string {
 
 // update compares a declaration with its entry, which may be nil, and returns the new entry.
 func update(old *Entry, d *Declaration) (next *Entry, problems []string) {
-	version := cmp.Or(d.Version, 1)
-	if old != nil && d.Version == 0 && d.Incomplete {
+	version := cmp.Or(d.Version, d.IndirectVersion, 1)
+	if old != nil && d.hidesVersion() {
 		_, version = old.versions()
 	}
 	next = &Entry{GoType: d.GoType, Versions: make(map[int]*Shape), Columns: make(map[string]string)}
@@ -175,13 +181,19 @@ func (e *Entry) changedColumns(columns map[string]string) (problems []string) {
 	return problems
 }
 
+const noUpgrade = "There is no upgrade from version %d, so stored documents would fail to load."
+
 // problems lists why d, which has the given version, may not load the documents that e describes.
 func (e *Entry) problems(d *Declaration, version int) []string {
 	oldest, newest := e.versions()
 	last := e.Versions[newest]
+	actual := cmp.Or(d.Version, d.IndirectVersion, version)
+	_, hasLastUpgrade := d.Upgrades[actual-1]
 	switch {
-	case version < newest:
-		return []string{fmt.Sprintf("The version went from %d back to %d, so documents of version %[1]d would fail to load. Restore orm.Version(%[1]d).", newest, version)}
+	case actual > version && !hasLastUpgrade && !d.Incomplete:
+		return []string{fmt.Sprintf(noUpgrade, actual-1)}
+	case actual < newest:
+		return []string{fmt.Sprintf("The version went from %d back to %d, so documents of version %[1]d would fail to load. Restore orm.Version(%[1]d).", newest, actual)}
 	case last.hasOutbox() && !d.Shape.hasOutbox():
 		return []string{"The orm.Outbox was removed. It holds pending messages and reminders, and the receipts that prevent repeats. Keep the field in this document."}
 	}
@@ -194,8 +206,12 @@ func (e *Entry) problems(d *Declaration, version int) []string {
 	}
 	changed := version != newest || !reflect.DeepEqual(last.Structs, d.Shape.Structs)
 	for from := oldest; from < version; from++ {
-		if _, declared := d.Upgrades[from]; !declared && !d.Incomplete {
-			text := fmt.Sprintf("There is no upgrade from version %d, so stored documents would fail to load.", from)
+		mayBeHidden := d.Incomplete && from < newest // the upgrade to a new version must be visible
+		if _, declared := d.Upgrades[from]; !declared && !mayBeHidden {
+			text := fmt.Sprintf(noUpgrade, from)
+			if d.Incomplete {
+				text += " If an option has that upgrade, pass the upgrade directly to orm.Document."
+			}
 			if from == newest && from+1 == version {
 				text += "\n" + compare(last, d.Shape, false).upgradeAdvice(from)
 			}
@@ -219,7 +235,7 @@ func changesWithinVersion(locked *Shape, d *Declaration, version int) (problems 
 	if needsUpgrade {
 		problems = append(problems, c.upgradeAdvice(version))
 	}
-	if len(problems) > 0 && d.Version == 0 && d.Incomplete {
+	if len(problems) > 0 && d.hidesVersion() {
 		problems = append(problems, "The generator cannot find this document's version. If you have raised it, pass orm.Version with a constant directly to orm.Document.")
 	}
 	return problems
