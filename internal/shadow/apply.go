@@ -267,14 +267,14 @@ func (r *reader) elems(v *value, end uint64, x unsafe.Pointer) {
 			} else {
 				insertElems(list, i, int(n))
 			}
+		case tag == fieldIndex && v.kind == kindArray:
+			i = int(min(r.uvarint(), uint64(list.Len())))
+		case v.kind == kindArray && i == list.Len(): // the server's array is longer
+			r.skip(tag, 0)
 		case tag == fieldIndex:
 			i = r.index(list.Len())
 		case tag>>3 == fieldValue>>3 && v.elem.takes(tag):
 			if i == list.Len() {
-				if v.kind == kindArray {
-					r.fail("more than %d elements", i)
-					return
-				}
 				list.Set(reflect.Append(list, reflect.Zero(list.Type().Elem())))
 			}
 			r.value(v.elem, tag, list.Index(i).Addr().UnsafePointer())

@@ -334,3 +334,14 @@ func BenchmarkLook(b *testing.B) {
 		b.ReportMetric(float64(len(l.For(Owner))), "B/push")
 	})
 }
+
+func TestElementsBeyondAnArrayAreSkipped(t *testing.T) {
+	type belt struct {
+		Slots [2]int32 `live:"all"`
+	}
+	var got belt
+	changes := []byte{1<<3 | 3, fieldIndex, 1, 3 << 3, 2, 3 << 3, 4, fieldIndex, 5, 3 << 3, 6, 1<<3 | 4}
+	if err := sightOf[belt](t).Apply(unsafe.Pointer(&got), changes); err != nil || got.Slots != [2]int32{0, 1} {
+		t.Errorf("got %v, %v", got, err)
+	}
+}

@@ -35,6 +35,14 @@ namespace Troupe.Tests
             Check.Equal("a b", own.State.Text + " " + friend.State.Text);
         }
 
+        public static void ElementsBeyondAnArrayAreSkipped()
+        {
+            var view = new SampleView();
+            // Indexes 1, 2 and 5 of field 17, the grid.
+            new Views(view).Take(Event, Push(Everything, 1, 1, 5, 0x8b, 1, 2 << 3, 1, 3 << 3, 2, 3 << 3, 4, 2 << 3, 5, 3 << 3, 6, 0x8c, 1));
+            Check.Equal("0 1", string.Join(" ", view.State.Grid));
+        }
+
         public static void ListenersHearOfRealDifferencesOnly()
         {
             var view = new SampleView();

@@ -245,6 +245,7 @@ export class Changes {
     for (let tag; (tag = this.next(end)) !== 0;) {
       if (tag === 1 << 3) now.length = Math.min(now.length, this.number());
       else if (tag === 2 << 3) at = Math.min(now.length, this.number());
+      else if (length > 0 && at >= length) this.skip(tag); // the server's array is longer
       else if (tag === 5 << 3 && length === 0) now.splice(at, this.number());
       else if (tag === 6 << 3 && length === 0) {
         const count = this.number();

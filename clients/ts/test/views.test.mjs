@@ -128,3 +128,9 @@ test("mirrors of one type are told apart by their slots", () => {
   assert.throws(() => new Views(own, new View(3, sample)), /use inSlot/);
   assert.throws(() => own.inSlot(256), RangeError);
 });
+
+test("elements beyond an array are skipped", () => {
+  const view = new View(3, sample);
+  new Views(view).take(push("0d0101010105" + "8b01" + "100118021804" + "10051806" + "8c01")); // indexes 1, 2 and 5 of the grid
+  assert.deepEqual(view.state.grid, [0, 1]);
+});

@@ -69,6 +69,7 @@ namespace Troupe
             {
                 if (tag == 1 << 3) differs |= Cut(from.AtMost(items.Count));
                 else if (tag == 2 << 3) at = from.AtMost(items.Count);
+                else if (!isSlice && at >= items.Count) from.Skip(tag); // the server's array is longer
                 else if (tag == 5 << 3 && isSlice) differs |= Remove(Math.Min(at, items.Count), from);
                 else if (tag == 6 << 3 && isSlice) differs |= Insert(Math.Min(at, items.Count), from);
                 else if (tag >> 3 != 3 || !form.Takes(tag)) from.Skip(tag);
