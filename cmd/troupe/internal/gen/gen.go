@@ -213,14 +213,24 @@ func lockFile(u *unit, now *lock.File, o Options, warnings io.Writer) (output, e
 	if err != nil {
 		return f, err
 	}
+	withoutLists, err := now.BytesWithoutLists()
+	if err != nil {
+		return f, err
+	}
 	f.content, err = now.Bytes()
 	switch {
-	case bytes.Equal(existing, f.content):
+	case err != nil, bytes.Equal(existing, f.content):
+	case o.Check && bytes.Equal(existing, withoutLists):
+		f.content = withoutLists
 	case o.Check && bytes.Equal(existing, earlier):
 		fmt.Fprintf(warnings, "%s: warning: tickets, room results and levels are not recorded yet. Run:\n\t%s\n", f.name, o.command())
 		f.content = earlier
-	case u.isShallow:
-		fmt.Fprintf(warnings, "%s: warning: a shallow clone cannot show whether a new number belonged to a reverted feature. Run:\n\tgit fetch --unshallow\n", f.name)
+	case u.hasHistory:
+		if u.isShallow {
+			fmt.Fprintf(warnings, "%s: warning: a shallow clone cannot show whether a new number belonged to a reverted feature. Run:\n\tgit fetch --unshallow\n", f.name)
+		}
+		now.HistoryChecked = true // only with another change, so that the file of a release stays up to date
+		f.content, err = now.Bytes()
 	}
 	return f, err
 }

@@ -59,7 +59,8 @@ func revertedInn(t *testing.T, edits ...string) workspace {
 	w := newInn(t)
 	w.commit()
 	w.release(append(edits, "// more", clientMethod("Claim"))...)
-	w.git("revert", "--no-edit", "HEAD")
+	w.git("revert", "--no-commit", "HEAD")
+	w.commit()
 	return w
 }
 
@@ -105,8 +106,38 @@ func TestAfterARevert(t *testing.T) {
 			w.edit(innFile, "Founder", "Pioneer")
 			w.mustGen("-renamed", "Rarity.Founder", "./inn")
 		},
-		"the commit has another message": func(w workspace) {
-			w.git("commit", "--amend", "-m", "take it back")
+		"an older branch is squashed": func(w workspace) {
+			w.git("switch", "-c", "feature", "HEAD~2")
+			w.release("; Rare", "; Rare; Banned")
+			w.git("switch", "main")
+			w.git("merge", "--squash", "feature")
+			w.commit()
+			w.override(w.refused("meant Founder", "-check", "./inn"))
+			w.commit()
+			w.mustGen("-check", "./inn")
+		},
+		"a branch of an earlier generator is merged": func(w workspace) {
+			w.git("switch", "-c", "feature", "HEAD~2")
+			w.release("// more", clientMethod("Destroy"))
+			w.replace(innLock, "  \"historyChecked\": true,\n", "")
+			w.git("commit", "-a", "--amend", "--no-edit")
+			w.git("switch", "main")
+			w.git("merge", "--no-edit", "feature")
+			_ = w.refused("-renumber guest.Destroy", "-check", "./inn")
+		},
+		"a branch with a renamed kind is merged": func(w workspace) {
+			w.git("switch", "-c", "feature", "HEAD~2")
+			w.edit(innFile, "type Guest", "//troupe:kind visitor\ntype Guest", "// more", clientMethod("Destroy"))
+			w.mustGen("-accept", "./inn")
+			w.commit()
+			w.git("merge", "--no-edit", "main")
+			_ = w.refused("-renumber visitor.Destroy", "-check", "./inn")
+		},
+		"many commits follow": func(w workspace) {
+			for range 210 {
+				w.write(innLock, w.read(innLock)+"\n")
+				w.git("commit", "-am", "change")
+			}
 			w.release("// more", clientMethod("Destroy"))
 			w.wantNumber("inn", "Destroy", 6)
 		},
@@ -133,8 +164,7 @@ func TestAfterARevert(t *testing.T) {
 		"an older branch is rebased": func(w workspace) {
 			w.git("switch", "-c", "feature", "HEAD~2")
 			w.release("// more", clientMethod("Destroy"))
-			w.git("commit", "--amend", "--no-edit", "--date=2020-01-01T00:00:00Z")
-			w.git("rebase", "main")
+			w.git("rebase", "--committer-date-is-author-date", "main")
 			_ = w.refused("-renumber guest.Destroy", "-check", "./inn")
 		},
 		"an earlier generator has reused the number": func(w workspace) {
@@ -143,6 +173,7 @@ func TestAfterARevert(t *testing.T) {
 			w.mustGen("./inn")
 			w.rename(".hidden", ".git")
 			w.commit()
+			w.git("commit", "--amend", "--no-edit", "--date=2020-01-01T00:00:00Z")
 			w.override(errors.New(w.mustGen("-check", "./inn")))
 			w.wantNumber("inn", "Destroy", 5)
 			if out := w.mustGen("-check", "./inn"); out != "" {
@@ -271,4 +302,24 @@ func TestActorIsCopiedAndDeletedLater(t *testing.T) {
 	w.write(innFile, "package inn")
 	w.override(w.refused(`kind "guest" was removed`, "./..."))
 	w.goVet("./inn") // the generated file is gone
+}
+
+func TestIntendedLossIsNoRevert(t *testing.T) {
+	long(t)
+	t.Parallel()
+	w := newInn(t)
+	w.commit()
+	for _, edit := range [][]string{{"; Gold int64", "; Silver int64"}, {"; Silver int64", "; Silver int64; Gold string"}} {
+		w.edit(innFile, edit...)
+		w.override(w.refused("Gold", "./inn"))
+		w.git("commit", "-am", "Revert the gold")
+		if out := w.mustGen("-check", "./inn"); out != "" {
+			t.Errorf("got %q, want no warning", out)
+		}
+	}
+	w.write(innLock, regexp.MustCompile(`(?s)  "historyChecked": true,\n|,\s+"reused": \[.*\]`).ReplaceAllString(w.read(innLock), ""))
+	w.git("commit", "-a", "--amend", "-m", "the file of an earlier generator")
+	if out := w.mustGen("-check", "./inn"); out != "" {
+		t.Errorf("got %q, want no warning", out)
+	}
 }

@@ -18,11 +18,12 @@ import (
 
 // A unit is a package with the records of its earlier releases.
 type unit struct {
-	pkg       *model.Package
-	old       *lock.File
-	origins   []string // the directories from which entries have moved into old
-	lost      lock.Losses
-	isShallow bool // lost comes from a shallow clone
+	pkg        *model.Package
+	old        *lock.File
+	origins    []string // the directories from which entries have moved into old
+	lost       lock.Losses
+	hasHistory bool // git has earlier versions of the lock file
+	isShallow  bool // lost comes from a shallow clone
 }
 
 func (u *unit) lockName() string { return filepath.Join(u.pkg.Dir, lock.FileName) }

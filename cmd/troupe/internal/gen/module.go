@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -225,13 +226,15 @@ func (m *module) mayHaveKind(name string) bool {
 // addLosses also warns if the newest commit of the lock file is a revert.
 func (m *module) addLosses(ctx context.Context, u *unit) {
 	edits := m.history.Edits(append([]string{u.pkg.Dir}, u.origins...)...)
-	u.lost = lock.LossesOf(edits, func(commit, earlier string) bool { return m.history.WasWrittenOn(ctx, commit, earlier) })
-	u.isShallow = m.history.IsShallow && len(edits) > 1
+	u.lost = lock.LossesOf(edits, func(commit, earlier string) bool { return m.history.Descends(ctx, commit, earlier) })
 	edits = slices.DeleteFunc(edits, func(e lock.Edit) bool { return e.Commit == "" })
+	u.hasHistory, u.isShallow = len(edits) > 0, m.history.IsShallow
 	if len(edits) == 0 || len(u.origins) > 0 {
 		return
 	}
-	if last := edits[len(edits)-1]; last.IsRevert && u.lost.Includes(last.Commit) {
+	last := edits[len(edits)-1]
+	hasMoved := func(kind string) bool { return last.Removes(kind) && m.mayHaveKind(kind) }
+	if u.lost.IncludesRevert(last.Commit) && !slices.ContainsFunc(slices.Collect(maps.Keys(last.Before.Kinds)), hasMoved) {
 		fmt.Fprintf(m.warnings, "%s: warning: commit %s has reverted entries of this file. If they were released, restore the file, and generate again to check their removal:\n"+
 			"\tgit restore --source=%[2]s~1 %s\n", u.lockName(), last.Commit, quote(u.lockName()))
 	}

@@ -5,6 +5,7 @@ package gen_test
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -153,5 +154,20 @@ type base struct {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
+	}
+}
+
+func TestLengthsOfSynchronizedListsAreLocked(t *testing.T) {
+	long(t)
+	t.Parallel()
+	w := newInn(t)
+	w.edit(innFile, "Mood int32", "Mood [][2]int32")
+	w.mustGen("-accept", "./inn")
+	w.write(innLock, regexp.MustCompile(`,\s+"lists": {[^}]*}`).ReplaceAllString(w.read(innLock), "")) // as a release has written it
+	w.mustGen("-check", "./inn")
+	w.mustGen("./inn")
+	for _, change := range [][]string{{"[][2]", "[][6]"}, {"[][6]", "[3][6]"}, {"[3][6]", "[3][]"}} {
+		w.edit(innFile, change...)
+		w.override(w.refused("from "+change[0]+" to "+change[1], "./inn"))
 	}
 }

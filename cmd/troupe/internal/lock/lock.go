@@ -29,6 +29,9 @@ const FileName = "troupe.lock.json"
 type File struct {
 	// Version is that of this format: 1.
 	Version int `json:"version"`
+	// HistoryChecked is true once a generator has compared a change with the file's history. From then on, Reused is
+	// complete, so any other reuse comes from a parallel branch. Earlier releases did not write it.
+	HistoryChecked bool `json:"historyChecked,omitempty"`
 	// Kinds maps registered names to handlers.
 	Kinds map[string]*Kind `json:"kinds"`
 	// Messages maps the keys of structs to their fields.
@@ -43,7 +46,7 @@ type File struct {
 	Constants map[string]*Enum `json:"constants,omitempty"`
 	// Payloads records the JSON of tickets and room results. Earlier releases did not write it.
 	Payloads stored.Payloads `json:"payloads,omitempty"`
-	// Reused lists the reverted entries whose new meanings were accepted.
+	// Reused lists the lost entries whose new meanings were accepted.
 	Reused []string `json:"reused,omitempty"`
 }
 
@@ -198,6 +201,18 @@ func (f *File) Clone() (*File, error) {
 	return Parse(FileName, data)
 }
 
+// BytesWithoutLists returns the content that the releases without View.Lists write.
+func (f *File) BytesWithoutLists() ([]byte, error) {
+	earlier, err := f.Clone()
+	if err != nil {
+		return nil, err
+	}
+	for _, v := range earlier.Views {
+		v.Lists = nil
+	}
+	return earlier.Bytes()
+}
+
 // EarlierBytes returns the content that the releases without payloads and levels write.
 func (f *File) EarlierBytes() ([]byte, error) {
 	earlier, err := f.Clone()
@@ -216,13 +231,13 @@ func (f *File) EarlierBytes() ([]byte, error) {
 			delete(earlier.Constants, key)
 		}
 	}
-	return earlier.Bytes()
+	return earlier.BytesWithoutLists()
 }
 
 // Of returns the lock of p, whose methods have numbers. It remembers the
 // numbers that old had and p has not.
 func Of(p *model.Package, old *File) *File {
-	f := &File{Version: version, Kinds: make(map[string]*Kind), Messages: make(map[string]*Message), Events: p.Events, Payloads: p.Payloads}
+	f := &File{Version: version, HistoryChecked: old.HistoryChecked, Kinds: make(map[string]*Kind), Messages: make(map[string]*Message), Events: p.Events, Payloads: p.Payloads}
 	for _, k := range p.Kinds {
 		kind := &Kind{Type: k.Type, Methods: make(map[string]*Method)}
 		f.Kinds[k.Name] = kind

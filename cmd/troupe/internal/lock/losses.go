@@ -12,77 +12,15 @@ import (
 	"strings"
 )
 
-// An Edit is one change of a lock file in version control.
-type Edit struct {
-	// Commit is empty for the changes of the working tree.
-	Commit        string
-	IsRevert      bool
-	Before, After *File
-}
-
-// Removes reports whether the edit takes a kind out of the file.
-func (e Edit) Removes(kind string) bool {
-	return e.Before.Kinds[kind] != nil && e.After.Kinds[kind] == nil
-}
-
 // Losses has the slots that earlier versions of a lock file used, and that may be released.
 type Losses map[owner]map[string]loss
 
 type loss struct {
 	text, commit string
-	byRevert     bool
-	// isReuseCommitted is true if a commit that was written on top of the revert uses the slot. Earlier releases of
-	// the generator allowed that.
-	isReuseCommitted bool
-}
-
-// LossesOf returns the losses of edits, which begin with the oldest. wasWrittenOn reports whether
-// the working tree in which a commit was written had an earlier commit.
-func LossesOf(edits []Edit, wasWrittenOn func(commit, earlier string) bool) Losses {
-	lost := make(Losses)
-	var last *File
-	var after meanings
-	for _, edit := range edits {
-		before := after
-		if edit.Before != last {
-			before = edit.Before.meanings()
-		}
-		last, after = edit.After, edit.After.meanings()
-		lost.followRenames(before, after)
-		lost.add(edit, before, after)
-		for o, slots := range lost {
-			maps.DeleteFunc(slots, func(slot string, l loss) bool {
-				text := after[o][slot].text
-				isRestored := text == l.text || text == retiredText
-				return isRestored && before[o][slot].text != text // a parallel branch has never lost the slot
-			})
-			for slot, l := range slots {
-				isReused := l.byRevert && before[o][slot].text == "" && after[o][slot].text != ""
-				if isReused && wasWrittenOn(edit.Commit, l.commit) {
-					l.isReuseCommitted = true
-					slots[slot] = l
-				}
-			}
-		}
-	}
-	return lost
-}
-
-func (lost Losses) add(edit Edit, before, after meanings) {
-	for o, slots := range before {
-		if o.class == structClass && after[o] == nil && !edit.IsRevert {
-			continue // a struct that is no longer used frees its name
-		}
-		for slot, was := range slots {
-			if _, remains := after[o][slot]; remains {
-				continue
-			}
-			if lost[o] == nil {
-				lost[o] = make(map[string]loss)
-			}
-			lost[o][slot] = loss{text: was.text, commit: edit.Commit, byRevert: edit.IsRevert}
-		}
-	}
+	// byRevert is false if the generator may have caused the loss, as with -accept-loss.
+	byRevert bool
+	// isReusedUnseen is true if an edit that was generated without this loss in its history uses the slot.
+	isReusedUnseen bool
 }
 
 func (lost Losses) followRenames(before, after meanings) {
@@ -107,11 +45,11 @@ func (lost Losses) methods(kind string) map[int32]string {
 	return names
 }
 
-// Includes reports whether a loss of that commit remains.
-func (lost Losses) Includes(commit string) bool {
+// IncludesRevert reports whether a commit is a revert of which a loss remains.
+func (lost Losses) IncludesRevert(commit string) bool {
 	for _, slots := range lost {
 		for _, l := range slots {
-			if l.commit == commit {
+			if l.commit == commit && l.byRevert {
 				return true
 			}
 		}
@@ -124,15 +62,15 @@ type Reuse struct {
 	Problem string
 	// LossKey is the name for -accept-loss. It is empty if -accept overrides the refusal.
 	LossKey string
-	// IsCommitted is true if the new meaning was committed on top of the revert, so that it may be released too.
+	// IsCommitted is true if an earlier generator has allowed the new meaning after a revert, so that it may be released too.
 	IsCommitted bool
 }
 
 // RecordReuses returns the lost slots to which f gives a new meaning, and notes them in f as accepted.
 // It notes a committed reuse only with acceptCommitted.
 //
-// A slot that old has too is reported only after a revert, and only once: it can come from a parallel branch
-// or a shallow clone. Other losses can be intended, as with -accept-loss.
+// A slot that old has too is reported only once: it can come from a parallel branch or a shallow clone. Earlier
+// generators noted no reuse after an intended loss, so theirs are reported only after a revert.
 func (f *File) RecordReuses(old *File, lost Losses, acceptCommitted bool) (reuses []Reuse) {
 	before, now := old.meanings(), f.meanings()
 	lost = maps.Clone(lost)
@@ -141,20 +79,25 @@ func (f *File) RecordReuses(old *File, lost Losses, acceptCommitted bool) (reuse
 	for o, slots := range lost {
 		for slot, l := range slots {
 			is, isUsed := now[o][slot]
-			if !isUsed || is.text == l.text || is.text == retiredText || f.ignores(o, l.text) {
+			if !isUsed || is.text == l.text || is.text == retiredText {
 				continue
 			}
 			note := fmt.Sprintf("%s was %s", slot, l.text)
-			isAccepted := !l.byRevert || slices.Contains(old.Reused, note)
-			if isAccepted && before.had(o, slot, now) {
+			isRecorded := before.had(o, slot, now)
+			isAccepted := slices.Contains(old.Reused, note) || !l.byRevert && !l.isReusedUnseen
+			if isRecorded && (isAccepted || f.ignores(o, l.text)) {
+				continue
+			}
+			if f.ignores(o, l.text) {
+				f.Reused = append(f.Reused, note)
 				continue
 			}
 			reuse := Reuse{Problem: l.explain(o, slot, is.text), LossKey: is.lossKey}
-			if l.isReuseCommitted && before.had(o, slot, now) {
+			if isRecorded && !l.isReusedUnseen {
 				reuse.IsCommitted = true
 				reuse.Problem = fmt.Sprintf("%s %s: %s means %s, but meant %s until commit %s reverted that", o.class, o.name, slot, is.text, l.text, l.commit)
 			}
-			if l.byRevert && (acceptCommitted || !reuse.IsCommitted) {
+			if acceptCommitted || !reuse.IsCommitted {
 				f.Reused = append(f.Reused, note)
 			}
 			reuses = append(reuses, reuse)

@@ -20,10 +20,12 @@ type View struct {
 	Fields map[string]Field `json:"fields"`
 	// Retired lists the fields that were removed. Their numbers are not given away again.
 	Retired []string `json:"retired,omitempty"`
+	// Lists has the lengths of the lists in a field, from the outside in, such as "[][6]". Earlier releases did not write it.
+	Lists map[string]string `json:"lists,omitempty"`
 }
 
 func viewOf(v *model.View, old *View) *View {
-	out := &View{Number: v.Number, Space: v.Space, Fields: make(map[string]Field)}
+	out := &View{Number: v.Number, Space: v.Space, Fields: make(map[string]Field), Lists: make(map[string]string)}
 	out.add("", v.Members)
 	if old != nil {
 		out.Retired = slices.DeleteFunc(slices.Clone(old.Retired), func(path string) bool { return out.Fields[path] != Field{} })
@@ -42,8 +44,23 @@ func (v *View) add(prefix string, members []*model.Member) {
 	for _, m := range members {
 		path := fmt.Sprint(prefix, m.Num)
 		v.Fields[path] = Field{Name: m.Name, Type: typeOf(m.Shape)}
+		if lengths := lengthsOf(m.Shape); lengths != "" {
+			v.Lists[path] = lengths
+		}
 		v.add(path+".", m.Shape.InnerMembers())
 	}
+}
+
+func lengthsOf(s *model.Shown) string {
+	switch {
+	case s == nil:
+		return ""
+	case s.Kind != model.ShownList:
+		return lengthsOf(s.Elem)
+	case s.Len == 0:
+		return "[]" + lengthsOf(s.Elem)
+	}
+	return fmt.Sprintf("[%d]%s", s.Len, lengthsOf(s.Elem))
 }
 
 func typeOf(s *model.Shown) string {
@@ -83,6 +100,9 @@ func (c *comparer) view(name string, old, now *View) {
 			c.add("view %s: field %s moved from number %s to %s: old clients would read the wrong value; restore the order, or keep the number with a tag", name, was.Name, path, elsewhere)
 		} else if ok && was.Type != is.Type {
 			c.add("view %s: field %s (number %s) was retyped from %s to %s; add a new field instead", name, was.Name, path, was.Type, is.Type)
+		} else if lengths := old.Lists[path]; ok && lengths != "" && lengths != now.Lists[path] {
+			c.add("view %s: field %s (number %s) changed its length from %s to %s: old clients would miss or misplace elements; add a new field instead",
+				name, was.Name, path, lengths, now.Lists[path])
 		}
 	}
 	for _, path := range old.Retired {

@@ -44,12 +44,9 @@ func output(cmd *exec.Cmd) (string, error) {
 	return string(out), err
 }
 
-var (
-	rawChange     = regexp.MustCompile(`:\d+ \d+ (\w+) (\w+) \w\x00([^\x00]+)\x00`)
-	revertMessage = regexp.MustCompile(`(?i)^revert\b|This reverts commit`)
-)
+var rawChange = regexp.MustCompile(`:\d+ \d+ (\w+) (\w+) \w\x00([^\x00]+)\x00`)
 
-// committedChanges returns the changes of the lock files below root in all ancestors of HEAD, newest first.
+// committedChanges returns the changes of the lock files below root in all ancestors of HEAD, each before its ancestors.
 // If root may have moved, it includes the rest of the repository, which is slower to search.
 func committedChanges(ctx context.Context, root string) ([]change, error) {
 	const below, anywhere = ":(glob)**/" + lock.FileName, ":(top,glob)**/" + lock.FileName
@@ -81,23 +78,40 @@ func committedChanges(ctx context.Context, root string) ([]change, error) {
 // logChanges returns the changes of the files in pathspec. prefix is the path of root in its repository.
 func logChanges(ctx context.Context, root, prefix, pathspec string) (changes []change, err error) {
 	text, err := output(git(ctx, root, "-c", "log.follow=false", "-c", "diff.relative=false", "log", "--no-show-signature", "--no-color",
-		"--full-history", "--date-order", "--no-merges", "--root", "--raw", "--no-abbrev", "--no-renames", "-z",
-		"--format=%x01%H %B%x02", "--ignore-missing", "HEAD", "--", pathspec))
+		"--full-history", "--topo-order", "--no-merges", "--root", "--raw", "--no-abbrev", "--no-renames", "-z",
+		"--format=%x01%H%x02", "--ignore-missing", "HEAD", "--", pathspec))
 	for entry := range strings.SplitSeq(text, "\x01") {
-		header, files, _ := strings.Cut(entry, "\x02")
-		commit, message, _ := strings.Cut(header, " ")
+		commit, files, _ := strings.Cut(entry, "\x02")
 		for _, match := range rawChange.FindAllStringSubmatch(files, -1) {
 			name, err := filepath.Rel(prefix, match[3])
 			if err != nil {
 				return nil, err
 			}
 			changes = append(changes, change{
-				commit: fmt.Sprintf("%.12s", commit), isRevert: revertMessage.MatchString(message),
-				dir: filepath.Dir(filepath.Join(root, name)), before: match[1], after: match[2],
+				commit: fmt.Sprintf("%.12s", commit),
+				dir:    filepath.Dir(filepath.Join(root, name)), before: match[1], after: match[2],
 			})
 		}
 	}
 	return changes, err
+}
+
+// markShrinking sets change.shrinks.
+func markShrinking(ctx context.Context, root string, changes []change) error {
+	var objects strings.Builder
+	for _, c := range changes {
+		fmt.Fprintf(&objects, "%s\n%s\n", c.before, c.after)
+	}
+	cmd := git(ctx, root, "cat-file", "--batch-check=%(objectsize)")
+	cmd.Stdin = strings.NewReader(objects.String())
+	text, err := output(cmd)
+	sizes := strings.Split(text, "\n")
+	for i := range min(len(changes), len(sizes)/2) {
+		before, _ := strconv.Atoi(sizes[2*i]) // 0 for a missing object
+		after, _ := strconv.Atoi(sizes[2*i+1])
+		changes[i].shrinks = after < before
+	}
+	return err
 }
 
 // An objectReader reads files from one "git cat-file" process.

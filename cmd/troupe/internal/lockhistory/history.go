@@ -3,7 +3,8 @@
 // Package lockhistory reads the earlier versions of a module's lock files from git. They have the released
 // entries that a revert or a deleted package has taken out of the working tree.
 //
-// Only the ancestors of HEAD count, so the result does not depend on which other branches a clone has.
+// Only the ancestors of HEAD count, so the result does not depend on which other branches a clone has. It does not depend on
+// the messages or dates of commits either.
 package lockhistory
 
 import (
@@ -21,13 +22,13 @@ import (
 	"github.com/troupe-go/troupe/internal/userfile"
 )
 
-// maxEdits bounds the time of a search. Older edits are read only from the oldest revert on.
+// maxEdits bounds the time of a search. It counts from the oldest edit that may be a revert.
 const maxEdits = 200
 
 // A change is an edit whose files have not been read. before and after name git objects.
 type change struct {
 	commit, dir, before, after string
-	isRevert                   bool
+	shrinks                    bool // the file becomes smaller
 }
 
 // History is the history of one module. It is empty outside of a git repository. After an error it is
@@ -36,16 +37,17 @@ type History struct {
 	// IsShallow is true in a shallow clone.
 	IsShallow bool
 
-	root    string
-	changes []change // newest first, beginning with those of the working tree
-	objects *objectReader
-	files   map[string]*lock.File // by object; nil for a damaged version
-	err     error
+	root     string
+	changes  []change // newest first, beginning with those of the working tree
+	objects  *objectReader
+	files    map[string]*lock.File // by object; nil for a damaged version
+	descends map[string]bool       // by range of commits
+	err      error
 }
 
 // Open returns the history of the lock files below root. dirs has the directories that have one now.
 func Open(ctx context.Context, root string, dirs []string) *History {
-	h := &History{root: root, files: make(map[string]*lock.File)}
+	h := &History{root: root, files: make(map[string]*lock.File), descends: make(map[string]bool)}
 	var target string
 	target, h.err = filepath.EvalSymlinks(root)
 	if h.err == nil && isInRepository(target) {
@@ -64,6 +66,10 @@ func (h *History) open(ctx context.Context, root string, dirs []string) error {
 		return err
 	}
 	h.IsShallow = strings.TrimSpace(shallow) == "true"
+	err = markShrinking(ctx, root, committed)
+	if err != nil {
+		return err
+	}
 	h.objects, err = startObjectReader(ctx, root)
 	if err != nil {
 		return err
@@ -95,10 +101,20 @@ func (h *History) Close() error {
 // from which a kind has moved into them.
 func (h *History) Edits(dirs ...string) (edits []lock.Edit) {
 	dirs = slices.Clone(dirs)
+	mayRevert := func(c change) bool {
+		if !c.shrinks || !slices.Contains(dirs, c.dir) {
+			return false
+		}
+		edit, ok := h.edit(c)
+		return ok && edit.MayRevert()
+	}
+	limit := maxEdits
 	for rest := h.changes; len(rest) > 0; {
-		hasRevert := func(c change) bool { return c.isRevert && slices.Contains(dirs, c.dir) }
-		if len(edits) >= maxEdits && !slices.ContainsFunc(rest, hasRevert) {
-			break
+		if len(edits) >= limit {
+			if !slices.ContainsFunc(rest, mayRevert) {
+				break
+			}
+			limit = len(edits) + maxEdits
 		}
 		size := 1
 		for size < len(rest) && rest[size].commit == rest[0].commit {
@@ -106,6 +122,9 @@ func (h *History) Edits(dirs ...string) (edits []lock.Edit) {
 		}
 		commit := rest[:size]
 		rest = rest[size:]
+		if slices.ContainsFunc(commit, mayRevert) {
+			limit = len(edits) + maxEdits
+		}
 		for i := 0; i < len(dirs); i++ { // the loop appends to dirs
 			at := slices.IndexFunc(commit, func(c change) bool { return c.dir == dirs[i] })
 			if at < 0 {
@@ -150,20 +169,23 @@ func (h *History) Removals() iter.Seq2[string, lock.Edit] {
 	}
 }
 
-// WasWrittenOn reports whether commit descends from earlier, and has not been rewritten, as by a rebase.
-func (h *History) WasWrittenOn(ctx context.Context, commit, earlier string) bool {
-	if commit == "" {
-		return false
+// Descends reports whether earlier is an ancestor of commit. An empty name is the working tree.
+func (h *History) Descends(ctx context.Context, commit, earlier string) bool {
+	if commit == "" || earlier == "" {
+		return earlier != ""
 	}
-	dates, err := output(git(ctx, h.root, "rev-list", "-1", "--ancestry-path", "--format=%at %ct", earlier+".."+commit, "--"))
-	h.err = cmp.Or(h.err, err)
-	words := strings.Fields(dates) // "commit", the hash, and the dates of the author and the committer
-	return len(words) == 4 && words[2] == words[3]
+	span := earlier + ".." + commit
+	if _, isKnown := h.descends[span]; !isKnown {
+		path, err := output(git(ctx, h.root, "rev-list", "-1", "--ancestry-path", span, "--"))
+		h.err = cmp.Or(h.err, err)
+		h.descends[span] = path != ""
+	}
+	return h.descends[span]
 }
 
 // edit reads both versions of a change. It fails for a damaged version, such as one with merge conflicts.
 func (h *History) edit(c change) (edit lock.Edit, ok bool) {
-	edit = lock.Edit{Commit: c.commit, IsRevert: c.isRevert, Before: h.file(c.before)}
+	edit = lock.Edit{Commit: c.commit, Before: h.file(c.before)}
 	var err error
 	if c.commit == "" {
 		edit.After, err = lock.Read(c.dir)
