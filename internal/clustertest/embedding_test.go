@@ -71,34 +71,34 @@ func TestDecodingBetweenNodes(t *testing.T) {
 }
 
 type (
-	petModule   struct{}
-	mountModule struct{}
-	petLimits   struct{}
-	mountLimits struct{}
+	PetModule   struct{}
+	MountModule struct{}
+	PetLimits   struct{}
+	MountLimits struct{}
 	feeding     struct {
 		time.Time
 		Portions int
 	}
 	tamerData struct {
-		petLimits
-		mountLimits
+		PetLimits
+		MountLimits
 		Gold int
 		Fed  feeding
 	}
 	tamer struct {
 		troupe.Actor
-		petModule
-		mountModule
+		PetModule
+		MountModule
 		doc struct{ Data tamerData }
 	}
 )
 
-func (*petModule) OnActivate(context.Context) error     { return nil }
-func (*petModule) OnDeactivate(context.Context) error   { return nil }
-func (*mountModule) OnActivate(context.Context) error   { return nil }
-func (*mountModule) OnDeactivate(context.Context) error { return nil }
-func (*petLimits) CheckEdit(*tamerData) error           { return nil }
-func (*mountLimits) CheckEdit(*tamerData) error         { return nil }
+func (*PetModule) OnActivate(context.Context) error     { return nil }
+func (*PetModule) OnDeactivate(context.Context) error   { return nil }
+func (*MountModule) OnActivate(context.Context) error   { return nil }
+func (*MountModule) OnDeactivate(context.Context) error { return nil }
+func (*PetLimits) CheckEdit(*tamerData) error           { return nil }
+func (*MountLimits) CheckEdit(*tamerData) error         { return nil }
 func (*tamer) OnActivate(context.Context) error         { return nil }
 
 func (a *tamer) Feed(_ context.Context, f feeding) error {
@@ -112,8 +112,8 @@ func TestActorWithModules(t *testing.T) {
 		n, err := troupe.New(troupe.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))})
 		require.NoError(t, err)
 		require.NoError(t, n.Register(troupe.Virtual[tamer]("tamer")))
-		require.Contains(t, log.String(), "petModule.OnDeactivate")
-		require.Contains(t, log.String(), "mountModule.OnDeactivate")
+		require.Contains(t, log.String(), "PetModule.OnDeactivate")
+		require.Contains(t, log.String(), "MountModule.OnDeactivate")
 		require.NotContains(t, log.String(), "OnActivate")
 		require.NoError(t, n.Start(bg))
 		defer n.Stop(bg)
@@ -124,6 +124,6 @@ func TestActorWithModules(t *testing.T) {
 		portions, err := n.Inspect().Field(bg, ref, "Fed.Portions")
 		require.NoError(t, err)
 		require.Equal(t, "2", string(portions))
-		require.ErrorContains(t, n.Inspect().Edit(bg, ref, "Gold", []byte("0"), "1"), "petLimits.CheckEdit would not run")
+		require.ErrorContains(t, n.Inspect().Edit(bg, ref, "Gold", []byte("0"), "1"), "PetLimits.CheckEdit would not run")
 	})
 }
