@@ -15,7 +15,7 @@ import (
 // refillPage and refillBytes limit the documents that one transaction of refill
 // reads.
 const (
-	refillPage  = 200
+	refillPage  = 1000
 	refillBytes = 1 << 20
 )
 
@@ -24,7 +24,7 @@ const (
 // release that lacks the index.
 func (s *Store) refill(ctx context.Context, tab *table, t *orm.Table) error {
 	bound, err := tab.bind(t)
-	if err != nil || t.Extract == nil {
+	if err != nil || t.Extract == nil || len(t.Columns) == 0 {
 		return err
 	}
 	err = s.byPage(ctx, func(tx *bbolt.Tx, after []byte) ([]byte, error) { return bound.refillPage(tx, t, after) })
@@ -45,16 +45,32 @@ func (s *Store) byPage(ctx context.Context, step func(tx *bbolt.Tx, after []byte
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		s.saving.Lock()
-		err := s.db.Update(func(tx *bbolt.Tx) (err error) {
+		err := s.updateIfChanged(func(tx *bbolt.Tx) (err error) {
 			after, err = step(tx, after)
 			return err
 		})
-		s.saving.Unlock()
 		if err != nil || after == nil {
 			return err
 		}
 	}
+}
+
+// updateIfChanged runs a write transaction. It commits only a change, because each commit waits for the disk.
+func (s *Store) updateIfChanged(change func(*bbolt.Tx) error) error {
+	s.saving.Lock()
+	defer s.saving.Unlock()
+	tx, err := s.db.Begin(true)
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback() // after Commit it does nothing
+	if err := change(tx); err != nil {
+		return err
+	}
+	if stats := tx.Stats(); stats.GetNodeCount() == 0 { // bbolt makes a node of each page that it changes
+		return nil
+	}
+	return tx.Commit()
 }
 
 // behind returns the entry that follows after, or the first entry if after is

@@ -18,7 +18,7 @@ import (
 //
 //	doc:<table>           key -> record
 //	cols:<table>          column name -> column id, one byte: its orm.ColumnKind, and
-//	                      another one while the table is used without the column
+//	                      incompleteMark while the column is unused or being filled
 //	ix:<table>:<column>   sortable value + key -> nothing
 type table struct {
 	name    string
@@ -53,28 +53,33 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 
 func (s *Store) migrate(ctx context.Context, t *orm.Table) error {
 	tab := &table{name: t.Name, rows: rowsBucket(t.Name), ids: make(map[string]uint64)}
-	filled := false
-	s.saving.Lock()
-	err := s.db.Update(func(tx *bbolt.Tx) (err error) {
-		filled, err = tab.create(tx, t)
+	incomplete := false
+	err := s.updateIfChanged(func(tx *bbolt.Tx) (err error) {
+		incomplete, err = tab.create(tx, t)
 		return err
 	})
-	s.saving.Unlock()
 	if err != nil {
 		return err
 	}
-	s.mu.Lock()
-	s.names[t.Name] = tab
-	s.mu.Unlock()
-	if !t.Refill || filled {
-		return nil
+	if incomplete || t.Refill {
+		if err := s.refill(ctx, tab, t); err != nil {
+			return err
+		}
 	}
-	return s.refill(ctx, tab, t)
+	if incomplete {
+		if err := s.updateIfChanged(func(tx *bbolt.Tx) error { return tab.markComplete(tx, t) }); err != nil {
+			return err
+		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.names[t.Name] = tab
+	return nil
 }
 
-// create makes the missing buckets and fills new indexes. It reports whether it has filled
-// all of them.
-func (tab *table) create(tx *bbolt.Tx, t *orm.Table) (filled bool, err error) {
+// create makes the missing buckets. It reports whether an index is incomplete.
+func (tab *table) create(tx *bbolt.Tx, t *orm.Table) (incomplete bool, err error) {
+	isNew := tx.Bucket(tab.rows) == nil
 	if _, err := tx.CreateBucketIfNotExists(tab.rows); err != nil {
 		return false, err
 	}
@@ -82,12 +87,10 @@ func (tab *table) create(tx *bbolt.Tx, t *orm.Table) (filled bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	missing := false
 	for _, c := range t.Columns {
 		is := cols.Get([]byte(c.Name))
 		id, n := binary.Uvarint(is)
 		if is == nil {
-			missing = true
 			if id, err = cols.NextSequence(); err != nil {
 				return false, err
 			}
@@ -103,22 +106,33 @@ func (tab *table) create(tx *bbolt.Tx, t *orm.Table) (filled bool, err error) {
 			if n+1 == len(is) {
 				continue
 			}
-			missing = true // documents were saved without updating this index
 		}
-		// The column is new, is used again, or was stored before the file
-		// recorded kinds.
-		if err := cols.Put([]byte(c.Name), append(binary.AppendUvarint(nil, id), byte(c.Kind))); err != nil {
+		// The column is new, is used again, or was stored before the file recorded kinds.
+		entry := tab.columnEntry(c)
+		if !isNew {
+			entry, incomplete = append(entry, incompleteMark), true
+		}
+		if err := cols.Put([]byte(c.Name), entry); err != nil {
 			return false, err
 		}
 	}
-	if err := markUnused(cols, t); err != nil {
-		return false, err
+	return incomplete, markUnused(cols, t)
+}
+
+// incompleteMark follows the columnEntry of an index that must be filled before its next use.
+const incompleteMark = 1
+
+func (tab *table) columnEntry(c orm.Column) []byte {
+	return append(binary.AppendUvarint(nil, tab.ids[c.Name]), byte(c.Kind))
+}
+
+func (tab *table) markComplete(tx *bbolt.Tx, t *orm.Table) error {
+	for _, c := range t.Columns {
+		if err := tx.Bucket(columnsBucket(t.Name)).Put([]byte(c.Name), tab.columnEntry(c)); err != nil {
+			return err
+		}
 	}
-	bound, err := tab.bind(t)
-	if err != nil || !missing {
-		return false, err
-	}
-	return true, bound.reindex(tx, t)
+	return nil
 }
 
 // markUnused marks the stored columns that t lacks. Saves do not maintain their
@@ -128,7 +142,7 @@ func markUnused(cols *bbolt.Bucket, t *orm.Table) error {
 	err := cols.ForEach(func(name, is []byte) error {
 		_, _, used := t.Column(string(name))
 		if _, n := binary.Uvarint(is); !used && n+1 == len(is) {
-			unused[string(name)] = append(bytes.Clone(is), 1)
+			unused[string(name)] = append(bytes.Clone(is), incompleteMark)
 		}
 		return nil
 	})
@@ -149,54 +163,6 @@ func (tab *table) bind(t *orm.Table) (*table, error) {
 		bound.columns = append(bound.columns, column{id, c.Name, c.Kind, indexBucket(t.Name, c.Name)})
 	}
 	return bound, nil
-}
-
-// reindex recomputes the index values of all documents. It starts with empty
-// indexes, because the old ones may have stale entries.
-func (tab *table) reindex(tx *bbolt.Tx, t *orm.Table) error {
-	if t.Extract == nil {
-		return nil
-	}
-	for _, c := range tab.columns {
-		if err := tx.DeleteBucket(c.bucket); err != nil {
-			return err
-		}
-		if _, err := tx.CreateBucket(c.bucket); err != nil {
-			return err
-		}
-	}
-	var keys [][]byte
-	rows := tx.Bucket(tab.rows)
-	err := rows.ForEach(func(k, _ []byte) error {
-		keys = append(keys, bytes.Clone(k))
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	for _, k := range keys {
-		rec, err := parseRecord(rows.Get(k))
-		if err != nil {
-			return fmt.Errorf("%q: %w", k, err)
-		}
-		if rec.data == nil {
-			continue
-		}
-		values, err := t.Extract(rec.schema, rec.data)
-		if err != nil {
-			return fmt.Errorf("%s: %w", k, err)
-		}
-		fresh := record{token: rec.token, schema: rec.schema, data: bytes.Clone(rec.data)}
-		if values != nil {
-			fresh.values = tab.values(values)
-		} else {
-			fresh.values = tab.keep(&rec, t.ZeroIndex())
-		}
-		if err := tab.put(tx, userKey(k), &record{}, &fresh); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // values pairs index values with column ids.

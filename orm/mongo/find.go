@@ -35,10 +35,10 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 				return fmt.Errorf("orm/mongo: %w", err)
 			}
 		}
+		if err := fill(ctx, c, t); err != nil {
+			return fmt.Errorf("orm/mongo: fill the indexed fields of %s: %w", t.Name, err)
+		}
 		for _, col := range t.Columns {
-			if err := s.fill(ctx, c, t, col); err != nil {
-				return fmt.Errorf("orm/mongo: fill %s.%s: %w", t.Name, col.Name, err)
-			}
 			_, err := c.Indexes().CreateOne(ctx, mongo.IndexModel{
 				Keys: bson.D{{Key: col.Name, Value: 1}, {Key: "_id", Value: 1}},
 			})
@@ -68,46 +68,6 @@ func (s *Store) checkKind(ctx context.Context, c *mongo.Collection, col orm.Colu
 		return fmt.Errorf("%w (or $unset it in all documents: Open fills it again)", col.OtherKind(c.Name(), there))
 	}
 	return nil
-}
-
-// fill computes the index fields of documents that lack col, or of all.
-func (s *Store) fill(ctx context.Context, c *mongo.Collection, t *orm.Table, col orm.Column) error {
-	if t.Extract == nil {
-		return nil
-	}
-	which := bson.D{withData}
-	if !t.Refill {
-		which = append(which, bson.E{Key: col.Name, Value: bson.D{{Key: "$exists", Value: false}}})
-	}
-	cur, err := c.Find(ctx, which)
-	if err != nil {
-		return err
-	}
-	defer cur.Close(ctx) // reading reports errors
-	for cur.Next(ctx) {
-		var doc stored
-		if err := cur.Decode(&doc); err != nil {
-			return err
-		}
-		values, err := t.Extract(doc.Schema, []byte(*doc.Data))
-		if err != nil {
-			return fmt.Errorf("%s: %w", doc.Key, err)
-		}
-		if values == nil {
-			continue
-		}
-		set := bson.D{}
-		for i, col := range t.Columns {
-			set = append(set, bson.E{Key: col.Name, Value: values[i]})
-		}
-		// What was saved meanwhile has its fields from that save. A load changes the
-		// token, and not the data.
-		same := bson.D{{Key: "_id", Value: doc.Key}, {Key: "v", Value: doc.Schema}, {Key: "data", Value: *doc.Data}}
-		if _, err := c.UpdateOne(ctx, same, bson.D{{Key: "$set", Value: set}}); err != nil {
-			return err
-		}
-	}
-	return cur.Err()
 }
 
 var withData = bson.E{Key: "data", Value: bson.D{{Key: "$exists", Value: true}}}

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/bulk"
 	"github.com/troupe-go/troupe/orm/internal/counts"
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
@@ -18,7 +19,7 @@ import (
 // VARBINARY, because the text collations that both servers have ignore trailing
 // spaces.
 func dialect(l *loader) *sqldoc.Dialect {
-	return &sqldoc.Dialect{
+	d := &sqldoc.Dialect{
 		Name:  "mysql",
 		Quote: func(ident string) string { return "`" + ident + "`" },
 		Param: func(int) string { return "?" },
@@ -51,6 +52,8 @@ func dialect(l *loader) *sqldoc.Dialect {
 		Classify:  classify,
 		Retry:     retry,
 	}
+	*bulk.Of(d) = bulk.Statements{Digest: digest, Fill: fillSQL, MustSplit: mustSplit}
+	return d
 }
 
 // indexedColumns selects the first column of each index whose second column is doc_key. Both

@@ -208,3 +208,32 @@ func TestManyColumns(t *testing.T) {
 		require.NoError(t, alter(t.Context(), conn, fmt.Sprintf("ALTER TABLE %st ADD COLUMN c%d INT", prefix, i)))
 	}
 }
+
+func TestRefillByPage(t *testing.T) {
+	cfg, err := configOf(dsn(t))
+	require.NoError(t, err)
+	cfg.Params["innodb_lock_wait_timeout"] = "3600"
+	pool, err := sql.Open("mysql", cfg.FormatDSN())
+	require.NoError(t, err)
+	defer pool.Close()
+	db := emptyDatabase(t, 2)
+	db.Fill(t)
+	db.Refill(t, &sqldoc.Migrator{
+		Exec: func(ctx context.Context, query string, args ...any) (int64, error) {
+			result, err := pool.ExecContext(ctx, query, args...)
+			if err != nil {
+				return 0, err
+			}
+			return result.RowsAffected()
+		},
+		Scan: func(ctx context.Context, each func(func(...any) error) error, query string, args ...any) error {
+			rows, err := pool.QueryContext(ctx, query, args...)
+			require.NoError(t, err)
+			defer rows.Close()
+			for err == nil && rows.Next() {
+				err = each(rows.Scan)
+			}
+			return errors.Join(err, rows.Err())
+		},
+	})
+}

@@ -41,6 +41,8 @@ func Run(t *testing.T, open Open, skip ...string) {
 		{"OtherKind", testOtherKind},
 		{"FillMany", testFillMany},
 		{"FillLoaded", testFillLoaded},
+		{"FillValues", testFillValues},
+		{"FillSaved", testFillSaved},
 		{"MissingTable", testMissingTable},
 		{"MissingColumn", testMissingColumn},
 		{"Load", testLoad},

@@ -15,13 +15,14 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/bulk"
 	"github.com/troupe-go/troupe/orm/internal/conns"
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
 // dialect returns the SQL syntax of PostgreSQL.
 func dialect() *sqldoc.Dialect {
-	return &sqldoc.Dialect{
+	d := &sqldoc.Dialect{
 		Name:  "postgres",
 		Quote: func(ident string) string { return `"` + ident + `"` },
 		Param: func(n int) string { return "$" + strconv.Itoa(n) },
@@ -31,6 +32,8 @@ func dialect() *sqldoc.Dialect {
 		Comment:     "SELECT coalesce(obj_description(" + resolved + ", 'pg_class'), '')",
 		SetComment:  func(table, text string) string { return `COMMENT ON TABLE "` + table + `" IS '` + text + `'` },
 	}
+	*bulk.Of(d) = bulk.Statements{Digest: digest, Fill: fillSQL, MustSplit: busy}
+	return d
 }
 
 // maxName is the length, in bytes, to which PostgreSQL truncates identifiers.
@@ -209,9 +212,7 @@ func migrator(conn *pgx.Conn) *sqldoc.Migrator {
 		AddIndex: func(ctx context.Context, s *sqldoc.Statements, c orm.Column) error {
 			return addIndex(ctx, conn, s, c)
 		},
-		Busy:  busy,
-		Retry: deadlocked,
-		Begin: "BEGIN; SET LOCAL lock_timeout = '" + lockTimeout + "'",
+		Busy: busy,
 	}
 }
 
@@ -235,8 +236,7 @@ func scan(ctx context.Context, q querier, each func(func(...any) error) error, q
 func busy(err error) bool { return code(err) == "55P03" || deadlocked(err) }
 
 // lockTimeout limits the wait of a schema change for its table lock. Loads and
-// saves queue behind that wait. It also limits the wait for a row while columns
-// are filled.
+// saves queue behind that wait.
 const lockTimeout = "200ms"
 
 // alter runs a schema change. It takes migrateLock, which nodes of the first

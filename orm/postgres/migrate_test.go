@@ -225,3 +225,14 @@ func TestSharedTable(t *testing.T) {
 		t.Errorf("Migrate: got %v, want ErrConfig", err)
 	}
 }
+
+func TestRefillByPage(t *testing.T) {
+	for _, pooler := range []bool{false, true} {
+		conn, err := openWith(t, dsn(t), Options{PgBouncer: pooler}).connect(t.Context(), "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close(context.Background())
+		filled(t, dsn(t)).Refill(t, migrator(conn))
+	}
+}

@@ -40,18 +40,12 @@ func (s *Store) countsDatabase() counts.Database {
 	}
 }
 
-// countsDatabase returns the migrator's connection for package counts.
+// countsDatabase returns the migrator's connection for counts.Database.Mark.
 func (m *Migrator) countsDatabase(d *Dialect) *counts.Database {
 	return &counts.Database{
 		Quote: d.Quote, Param: d.Param, Comment: d.Comment, SetComment: d.SetComment,
 		Scan: func(ctx context.Context, _ share.Class, each func(func(...any) error) error, sql string, args ...any) error {
 			return m.Scan(ctx, each, sql, args...)
-		},
-		Exec: func(ctx context.Context, sql string, args ...any) error {
-			return Patiently(ctx, m.Busy, func() error {
-				_, err := m.Exec(ctx, sql, args...)
-				return err
-			})
 		},
 		Alter: m.alter,
 	}

@@ -26,11 +26,14 @@ import (
 	"unsafe"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/bulk"
 	"github.com/troupe-go/troupe/orm/internal/emptyrows"
 )
 
 // Dialect contains the SQL syntax and operations that are specific to one database.
 type Dialect struct {
+	bulkHolder
+
 	// Name is used in error texts.
 	Name string
 	// Quote quotes an identifier. Identifiers here are made of a-z, 0-9 and _.
@@ -112,6 +115,8 @@ type Dialect struct {
 	Classify func(error) error
 	Retry    func(error) bool
 }
+
+type bulkHolder = bulk.Holder
 
 // Querier is *sql.DB, *sql.Conn or *sql.Tx.
 type Querier interface {

@@ -5,8 +5,6 @@ package sqldoc
 import (
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe/orm"
@@ -23,8 +21,8 @@ import (
 //   - A statement that needs an exclusive table lock times out quickly and is retried after a delay
 //     (Patiently), because loads and saves queue behind it while it waits.
 //   - Indexes are built without blocking traffic. An incomplete index is replaced.
-//   - Documents are read and written in pages, one transaction per page. A transaction that holds
-//     row locks times out instead of waiting for another row.
+//   - Documents are read in pages, and only the rows with wrong columns are written. A write that
+//     holds row locks does not keep waiting for another row.
 //   - Every step reads from the database what remains to be done, and can be repeated. A column
 //     counts as filled when it has its index, so the index is created last.
 //   - Nothing is dropped or narrowed, because older nodes still use it.
@@ -95,12 +93,15 @@ func (m *Migrator) look(ctx context.Context, s *Statements) (todo changes, err e
 		return todo, err
 	}
 	todo.table, todo.refill = len(types) == 0, s.Table.Refill
+	if todo.table || len(s.Table.Columns) == 0 {
+		return todo, nil
+	}
 	indexed, err := m.indexed(ctx, s)
 	if err != nil {
 		return todo, fmt.Errorf("list indexes of %s: %w", s.Name, err)
 	}
 	for _, c := range s.Table.Columns {
-		if _, ok := types[c.Name]; !ok && !todo.table {
+		if _, ok := types[c.Name]; !ok {
 			todo.columns = append(todo.columns, c)
 		}
 		if !indexed[c.Name] {
@@ -200,101 +201,4 @@ func Patiently(ctx context.Context, busy func(error) bool, try func() error) err
 			return fmt.Errorf("%w while another transaction, such as a dump, used the table: %w", ctx.Err(), err)
 		}
 	}
-}
-
-// fillPage is how many documents are read at a time while filling columns.
-const fillPage = 200
-
-// fill computes the index columns of all documents. It skips a document that is
-// saved meanwhile, because that save has set the columns. It detects such a
-// save by comparing the data, because the token also changes with every load.
-func (m *Migrator) fill(ctx context.Context, s *Statements) error {
-	if s.Table.Extract == nil {
-		return nil
-	}
-	if s.Table.Refill { // a new column is zero in the rows without a document
-		if err := m.countsDatabase(s.Dialect).Zero(ctx, s.counted(), new(string)); err != nil {
-			return err
-		}
-	}
-	q := orm.Query{Limit: fillPage}
-	for {
-		if more, err := m.fillPage(ctx, s, &q); err != nil || !more {
-			return err
-		}
-	}
-}
-
-// fillPage fills the columns of the documents that q finds, and advances q past
-// them.
-func (m *Migrator) fillPage(ctx context.Context, s *Statements, q *orm.Query) (more bool, err error) {
-	query, args, err := s.Find(*q)
-	if err != nil {
-		return false, err
-	}
-	var rows []orm.Row
-	err = m.Scan(ctx, func(read func(...any) error) error {
-		row, err := ReadRow(read)
-		rows = append(rows, row)
-		return err
-	}, query, args...)
-	if err != nil {
-		return false, err
-	}
-	if err := m.fillRows(ctx, s, rows); err != nil || len(rows) < q.Limit {
-		return false, err
-	}
-	q.After = &orm.Position{Key: rows[len(rows)-1].Key}
-	return true, nil
-}
-
-func (m *Migrator) fillRows(ctx context.Context, s *Statements, rows []orm.Row) error {
-	all := func() error {
-		for _, row := range rows {
-			if err := m.fillRow(ctx, s, row); err != nil {
-				return err
-			}
-		}
-		return nil
-	}
-	if m.Retry == nil {
-		return all()
-	}
-	begin := "START TRANSACTION"
-	if m.Begin != "" {
-		begin = m.Begin
-	}
-	again := func(err error) bool { return m.Retry(err) || m.Busy != nil && m.Busy(err) }
-	return Patiently(ctx, again, func() error {
-		if _, err := m.Exec(ctx, begin); err != nil {
-			return err
-		}
-		err := all()
-		if err == nil {
-			_, err = m.Exec(ctx, "COMMIT")
-		} else {
-			_, _ = m.Exec(context.WithoutCancel(ctx), "ROLLBACK") // err is the reason
-		}
-		return err
-	})
-}
-
-func (m *Migrator) fillRow(ctx context.Context, s *Statements, row orm.Row) error {
-	values, err := s.Table.Extract(row.Schema, row.Data)
-	if err != nil {
-		return fmt.Errorf("%s: %w", row.Key, err)
-	}
-	if values == nil {
-		return nil
-	}
-	var sets []string
-	for i, c := range s.Table.Columns {
-		sets = append(sets, s.Dialect.Quote(c.Name)+" = "+s.Dialect.Param(i+1))
-	}
-	n := len(values)
-	query := fmt.Sprintf("UPDATE %s SET %s WHERE doc_key = %s AND schema_version = %s AND data = %s",
-		s.Quoted(), strings.Join(sets, ", "), s.Dialect.Param(n+1), s.Dialect.Param(n+2), s.Dialect.Param(n+3))
-	args := append(slices.Clone(values), row.Key, row.Schema, Text(row.Data))
-	_, err = m.Exec(ctx, query, args...)
-	return err
 }

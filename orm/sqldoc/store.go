@@ -179,21 +179,15 @@ func (s *Store) schemaConn(ctx context.Context) (*sql.Conn, error) {
 // connection after each page, so that loads and saves can continue.
 func (s *Store) refill(ctx context.Context, list []*Statements) error {
 	for _, st := range list {
-		if st.Table.Extract == nil {
-			continue
-		}
-		if err := s.counter.DB.Zero(ctx, st.counted(), new(string)); err != nil {
-			return fmt.Errorf("fill columns of %s: %w", st.Name, err)
-		}
-		q := orm.Query{Limit: fillPage}
-		for more := true; more; {
+		var cursor fillCursor
+		for more := st.canFill(); more; {
 			conn, err := s.db.Conn(ctx)
 			if err != nil {
 				return err
 			}
 			m := s.migrator(conn)
 			m.Retry, m.Begin = s.d.Retry, "BEGIN IMMEDIATE"
-			more, err = m.fillPage(ctx, st, &q)
+			more, err = m.fillPage(ctx, st, &cursor)
 			_ = conn.Close()
 			if err != nil {
 				return fmt.Errorf("fill columns of %s: %w", st.Name, err)

@@ -138,9 +138,8 @@ func (s SQL) Upgrade(t *testing.T, unmark string) {
 
 	s.forget(t, "7")
 	wantCount(t, db, "from the index alone", players-4)
-	s.Exec(t, "DELETE FROM %s WHERE ix_score > 20") // Reindex writes each row
 	check(t, "Reindex", db.Reindex(t.Context()))
-	wantCount(t, db, "after Reindex", 18)
+	wantCount(t, db, "after Reindex", players-5)
 }
 
 // Unprivileged checks a filled table without the comment, on stores that may not set it.
