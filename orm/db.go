@@ -170,29 +170,6 @@ func (db *DB) addTypes(types []*Type) ([]*Table, error) {
 	return append(tables, history...), err
 }
 
-// Reindex recomputes the columns of all indexed fields from the documents. Open does this only for
-// a newly indexed field.
-//
-// Call Reindex once, after the last node of the previous release has stopped, if a rolling upgrade
-// has added an index or if an upgrade function changes the value of an indexed field. Until then,
-// Find and Count use stale column values for documents that have not been saved since, and Count can
-// include deleted ones. Reindex reads every document and blocks. Actors continue to run.
-func (db *DB) Reindex(ctx context.Context) error {
-	if db.isClosed() {
-		return ErrClosed
-	}
-	var tables []*Table
-	for _, t := range db.types {
-		table := *t.table
-		table.Refill = true
-		tables = append(tables, &table)
-	}
-	if err := db.store.Migrate(ctx, tables); err != nil {
-		return fmt.Errorf("orm: reindex: %w", err)
-	}
-	return nil
-}
-
 func (db *DB) isClosed() bool {
 	db.mu.Lock()
 	defer db.mu.Unlock()

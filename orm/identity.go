@@ -4,8 +4,6 @@ package orm
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 
@@ -138,14 +136,4 @@ func (s *identityStore) Scan(ctx context.Context) (map[string]identity.Page, err
 		pages[t.Name] = page
 	}
 	return pages, nil
-}
-
-func (s *identityStore) Indexes() string {
-	sum := sha256.New()
-	for _, t := range s.db.sortedTables() {
-		for _, c := range t.Columns {
-			fmt.Fprintln(sum, t.Name, c.Name)
-		}
-	}
-	return hex.EncodeToString(sum.Sum(nil)[:8])
 }

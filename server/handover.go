@@ -7,6 +7,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -125,6 +126,7 @@ func (h *handover) inherit() {
 	if h.waitingSince.Load() != 0 {
 		log.Info("server: took over the database", "waited", time.Since(time.Unix(0, h.waitingSince.Load())).Round(time.Millisecond))
 	}
+	s.Go(h.fillIndexes)
 	if before.Holder == "" {
 		return
 	}
@@ -136,15 +138,17 @@ func (h *handover) inherit() {
 		log.Warn("server: the previous server has crashed, and this one does not have its -data",
 			"lost", "unsaved changes of its last second, its unacknowledged errors, and the queue's history; see docs/deploy.md")
 	}
-	if before.Indexes != identity.Of(s.db).Indexes() { // the predecessor has saved documents without the new columns
-		s.Go(func(ctx context.Context) error {
-			err := s.db.Reindex(ctx)
-			if err != nil {
-				log.Warn("server: failed to fill the new indexes; run the command reindex", "err", err)
-			}
-			return nil
-		})
+}
+
+// fillIndexes corrects the documents that the predecessor has saved without the new columns.
+func (h *handover) fillIndexes(ctx context.Context) error {
+	db := identity.Of(h.server.db)
+	err := db.FillIndexes(ctx, cmp.Or(h.process.Predecessor().Indexes, db.Indexes()))
+	isStopping := ctx.Err() != nil // the next start repeats the work
+	if err != nil && !isStopping && !errors.Is(err, identity.ErrNoTable) {
+		h.server.node.Logger().Warn("server: failed to fill the new indexes; run the command reindex", "err", err)
 	}
+	return nil
 }
 
 // finishStart ends the wait of the held requests, and starts the goroutine that hands the database over.

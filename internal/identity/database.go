@@ -8,6 +8,8 @@ import (
 	"errors"
 	"reflect"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // Table and Key locate the Record in a database.
@@ -28,13 +30,13 @@ const FullRemedy = "close other clients, raise the server's limit, or lower pool
 // ErrFull is in the error of a request for which the database server has had no connection.
 var ErrFull = errors.New("the database server has no free connection; " + FullRemedy)
 
-// RequestTimeout limits each request of a Database to its store, except in Create.
+// RequestTimeout limits each request of a Database to its store, except in Create and FillIndexes.
 const RequestTimeout = 10 * time.Second
 
 // ErrClosed reports that the Database has been closed.
 var ErrClosed = errors.New("the database is closed")
 
-// Database is implemented by package orm. Any goroutine may call the methods. Except for Create and Scan, they
+// Database is implemented by package orm. Any goroutine may call the methods. Except for Create, Scan and FillIndexes, they
 // use a connection of their own, and so do not wait for the loads and saves of actors.
 type Database interface {
 	// Shared reports whether the store is made for several processes. Other stores get no heartbeats.
@@ -61,6 +63,25 @@ type Database interface {
 	Scan(ctx context.Context) (map[string]Page, error)
 	// Indexes returns a text that changes with the indexed fields of the documents.
 	Indexes() string
+	// FillIndexes refills the tables with an index that the previous holder of the Lease lacked, or has not finished
+	// filling. predecessor is its Lease.Indexes, and not empty. It can block for minutes.
+	FillIndexes(ctx context.Context, predecessor string) error
+}
+
+// requestGrace is enough for a few round trips to a distant database.
+const requestGrace = 500 * time.Millisecond
+
+// WithGrace returns a context that ends shortly after ctx, so that the requests in progress can finish.
+func WithGrace(ctx context.Context) (context.Context, context.CancelFunc) {
+	longer, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	stop := context.AfterFunc(ctx, func() {
+		sleep.For(longer, requestGrace)
+		cancel()
+	})
+	return longer, func() {
+		stop()
+		cancel()
+	}
 }
 
 // Holder is embedded in orm.DB, which thereby offers its Database without an exported method. It cannot be a
