@@ -5,6 +5,7 @@ package mysql
 import (
 	"context"
 	"crypto/md5" //nolint:gosec // see lockSchema
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -103,6 +104,21 @@ func allowNull(ctx context.Context, q sqldoc.Querier, s *sqldoc.Statements) erro
 		}
 		changes = append(changes, fmt.Sprintf("MODIFY %s %s NULL DEFAULT %s", s.Dialect.Quote(c.Name), types[c.Name], zero))
 	}
-	_, err = q.ExecContext(ctx, "ALTER TABLE "+s.Quoted()+" "+strings.Join(changes, ", ")+", ALGORITHM=INPLACE, LOCK=NONE")
+	statement := "ALTER TABLE " + s.Quoted() + " " + strings.Join(changes, ", ") + ", ALGORITHM=INPLACE, LOCK=NONE"
+	galera, err := isGalera(ctx, q)
+	if err != nil {
+		return err
+	}
+	if galera {
+		return fmt.Errorf("%w: %s", errGalera, statement)
+	}
+	_, err = q.ExecContext(ctx, statement)
 	return err
+}
+
+var errGalera = errors.New("a Galera cluster commits nothing during a schema change, so run this statement at a quiet time")
+
+func isGalera(ctx context.Context, q sqldoc.Querier) (bool, error) {
+	variables, err := sqldoc.Pairs(ctx, q, "SHOW VARIABLES LIKE 'wsrep_on'")
+	return variables["wsrep_on"] == "ON", err
 }

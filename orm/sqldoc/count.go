@@ -36,7 +36,7 @@ func (s *Statements) counted() counts.Table { return counts.Table{Table: s.Table
 func (s *Store) countsDatabase() counts.Database {
 	return counts.Database{
 		Quote: s.d.Quote, Param: s.d.Param, Comment: s.d.Comment, SetComment: s.d.SetComment,
-		Scan: s.query, Exec: s.exec, Alter: s.alterOnce,
+		Scan: s.query, Exec: s.exec, Alter: s.alter,
 	}
 }
 
@@ -60,15 +60,9 @@ func (s *Store) exec(ctx context.Context, sql string, args ...any) error {
 	return err
 }
 
-// alterOnce runs a schema change without retries, because saves may queue behind each attempt.
-func (s *Store) alterOnce(ctx context.Context, sql string) error {
+func (s *Store) alter(ctx context.Context, sql string) error {
 	if s.d.Alter == nil {
 		return s.exec(ctx, sql)
 	}
-	conn, err := s.schemaConn(ctx)
-	if err != nil {
-		return err
-	}
-	defer conn.Close() // it goes back to the pool
-	return s.d.Alter(ctx, conn, sql)
+	return s.changeSchema(ctx, func(conn Querier) error { return s.d.Alter(ctx, conn, sql) })
 }

@@ -17,12 +17,7 @@ func (s *Store) newEmptyRows(st *Statements) *emptyrows.SQL {
 	return &emptyrows.SQL{
 		Table: *st.queries(), DB: &s.counter.DB, NotNull: s.d.NotNull, KeyHint: s.d.KeyHint,
 		AllowNull: func(ctx context.Context) error {
-			conn, err := s.schemaConn(ctx)
-			if err != nil {
-				return err
-			}
-			defer conn.Close() // it goes back to the pool
-			return s.d.AllowNull(ctx, conn, st)
+			return s.changeSchema(ctx, func(conn Querier) error { return s.d.AllowNull(ctx, conn, st) })
 		},
 		Query: func(ctx context.Context, q orm.Query, sql string, args []any) (found []orm.Row, err error) {
 			err = s.query(ctx, share.Find(st.Table, q), func(read func(...any) error) error {

@@ -175,6 +175,25 @@ func (s *Store) schemaConn(ctx context.Context) (*sql.Conn, error) {
 	return s.db.Conn(ctx)
 }
 
+// maxSchemaAttempts ends changeSchema after about two minutes of pauses, because saves may queue behind each attempt.
+const maxSchemaAttempts = 12
+
+// changeSchema runs an optional schema change, and repeats it while the table is in use. Migrate can use
+// the connection between the attempts.
+func (s *Store) changeSchema(ctx context.Context, change func(Querier) error) error {
+	attempts := 0
+	again := func(err error) bool { return attempts < maxSchemaAttempts && s.d.Busy != nil && s.d.Busy(err) }
+	return Patiently(ctx, again, func() error {
+		attempts++
+		conn, err := s.schemaConn(ctx)
+		if err != nil {
+			return err
+		}
+		defer conn.Close() // it goes back to the pool
+		return change(conn)
+	})
+}
+
 // refill fills the columns of tables in an in-process database. It releases the
 // connection after each page, so that loads and saves can continue.
 func (s *Store) refill(ctx context.Context, list []*Statements) error {

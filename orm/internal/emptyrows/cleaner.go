@@ -70,7 +70,7 @@ func (c *Cleaner) Find(ctx context.Context, t Table, q orm.Query, find func(with
 	if first > 0 {
 		q.After = positionOf(rows[first-1])
 	}
-	c.start(ctx, t, q)
+	defer c.start(ctx, t, q) // a schema change would wait for the next query, and saves behind it
 	if len(rows) == q.Limit {
 		return find(false)
 	}
