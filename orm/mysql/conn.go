@@ -95,6 +95,13 @@ func gone(err error) bool {
 	return number(err) == errUnknownStatement || number(err) == errNeedReprepare
 }
 
+type unpreparedKey struct{}
+
+// unprepared returns a context whose statements are sent as text.
+func unprepared(ctx context.Context) context.Context {
+	return context.WithValue(ctx, unpreparedKey{}, true)
+}
+
 // run executes a query as a prepared statement. It falls back to text, into
 // which the driver interpolates the parameters, if there are no parameters or
 // no prepared statement is available.
@@ -102,7 +109,7 @@ func run[T any](
 	ctx context.Context, c *conn, query string, args []driver.NamedValue,
 	prepared func(driver.Stmt) (T, error), text func(context.Context, string, []driver.NamedValue) (T, error),
 ) (result T, err error) {
-	if len(args) == 0 {
+	if len(args) == 0 || ctx.Value(unpreparedKey{}) != nil {
 		return text(ctx, query, args)
 	}
 	s, err := c.statement(ctx, query)

@@ -12,7 +12,6 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/emptyrows"
 	"github.com/troupe-go/troupe/orm/internal/share"
 	"github.com/troupe-go/troupe/orm/internal/sqlquery"
-	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
 var _ orm.PurgeStore = (*Store)(nil)
@@ -50,16 +49,6 @@ func allowNull(st *statements) string {
 		changes = append(changes, "ALTER COLUMN "+st.Dialect.Quote(c.Name)+" DROP NOT NULL")
 	}
 	return "ALTER TABLE " + st.Quoted() + " " + strings.Join(changes, ", ")
-}
-
-// inspect reads which tables allow NULL in their index columns.
-func (s *Store) inspect(ctx context.Context, m *sqldoc.Migrator, tables []*orm.Table) error {
-	for _, t := range tables {
-		if err := s.emptyRows(t).Inspect(ctx, m.Scan); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // EmptyRows implements orm.PurgeStore.

@@ -106,33 +106,27 @@ func (s *Store) migrate(ctx context.Context, tables []*orm.Table) error {
 		byName[st.Name] = t.Name
 		list = append(list, st)
 	}
+	if s.areCurrent(ctx, list) {
+		return nil
+	}
 	conn, err := s.connect(ctx, "")
 	if err != nil {
 		return err
 	}
 	defer conn.Close(context.WithoutCancel(ctx)) // end of the migration
-	if err := s.checkTimeline(ctx, conn); err != nil {
-		return err
-	}
-	if err := s.schema.check(ctx, conn, list); err != nil {
-		return err
-	}
-	if err := s.checkDatabase(ctx, conn, list); err != nil {
-		return err
-	}
-	m := migrator(conn)
-	if err := s.changeTables(ctx, conn, m, list); err != nil {
-		return err
-	}
-	return s.inspect(ctx, m, tables)
-}
-
-// changeTables creates what the tables lack. m uses conn.
-func (s *Store) changeTables(ctx context.Context, conn *pgx.Conn, m *sqldoc.Migrator, list []*sqldoc.Statements) error {
-	list, err := m.Outdated(ctx, list)
+	list, err = s.outdated(ctx, conn, list)
 	if err != nil || len(list) == 0 {
 		return err
 	}
+	if err := s.changeTables(ctx, conn, list); err != nil {
+		return err
+	}
+	_, err = s.inspect(ctx, conn, list)
+	return err
+}
+
+// changeTables creates what the tables lack.
+func (s *Store) changeTables(ctx context.Context, conn *pgx.Conn, list []*sqldoc.Statements) error {
 	if err := checkEncoding(conn); err != nil {
 		return err
 	}
@@ -142,7 +136,7 @@ func (s *Store) changeTables(ctx context.Context, conn *pgx.Conn, m *sqldoc.Migr
 	}
 	return withSchemaLock(ctx, lock, func(ctx context.Context) error {
 		for _, st := range list {
-			if err := m.Migrate(ctx, st); err != nil {
+			if err := migrator(conn).Migrate(ctx, st); err != nil {
 				return err
 			}
 		}
@@ -240,18 +234,10 @@ func busy(err error) bool { return code(err) == "55P03" || deadlocked(err) }
 const lockTimeout = "200ms"
 
 // alter runs a schema change. It takes migrateLock, which nodes of the first
-// release hold during their schema changes.
+// release hold during their schema changes. The statements of one request form a transaction.
 func alter(ctx context.Context, conn *pgx.Conn, sql string) error {
-	return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, "SET LOCAL lock_timeout = '"+lockTimeout+"'"); err != nil {
-			return err
-		}
-		if _, err := tx.Exec(ctx, "SELECT pg_advisory_xact_lock($1)", int64(migrateLock)); err != nil {
-			return err
-		}
-		_, err := tx.Exec(ctx, sql)
-		return err
-	})
+	_, err := conn.Exec(ctx, fmt.Sprintf("SET LOCAL lock_timeout = '%s'; SELECT pg_advisory_xact_lock(%d); %s", lockTimeout, int64(migrateLock), sql))
+	return err
 }
 
 // index describes an index on a column and doc_key. name is quoted and

@@ -33,9 +33,9 @@ func (s *Store) newEmptyRows(st *Statements) *emptyrows.SQL {
 func (s *Store) emptyRows(t *orm.Table) *emptyrows.SQL { return s.statements(t).empty }
 
 // inspect reads which tables allow NULL in their index columns.
-func (s *Store) inspect(ctx context.Context, m *Migrator, tables []*orm.Table) error {
-	for _, t := range tables {
-		if err := s.emptyRows(t).Inspect(ctx, m.Scan); err != nil {
+func inspect(ctx context.Context, m *Migrator, list []*Statements) error {
+	for _, st := range list {
+		if err := st.empty.Inspect(ctx, m.Scan); err != nil {
 			return err
 		}
 	}

@@ -135,6 +135,10 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 		}
 		list = append(list, st)
 	}
+	unchecked := s.withoutCurrent(ctx, list)
+	if len(list) > 0 && len(unchecked) == 0 {
+		return nil
+	}
 	conn, err := s.schemaConn(ctx)
 	if err != nil {
 		return err
@@ -142,7 +146,7 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 	defer conn.Close() // it goes back to the pool
 	m := s.migrator(conn)
 	refill := false
-	if list, err = m.Outdated(ctx, list); err == nil && s.d.LockBegins {
+	if list, err = m.Outdated(ctx, unchecked); err == nil && s.d.LockBegins {
 		refill, err = m.onlyRefill(ctx, list)
 	}
 	switch {
@@ -156,7 +160,7 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 		err = s.migrate(ctx, conn, m, list)
 	}
 	if err == nil && !refill {
-		err = s.inspect(ctx, m, tables)
+		err = inspect(ctx, m, unchecked)
 	}
 	if err == nil {
 		return nil

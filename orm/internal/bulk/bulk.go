@@ -4,6 +4,9 @@
 package bulk
 
 import (
+	"context"
+	"database/sql"
+
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -17,6 +20,8 @@ type Statements struct {
 	Fill func(table string, columns []orm.Column, rows []Row) (query string, args []any)
 	// MustSplit reports whether Fill has failed for a reason that an ordinary UPDATE of one row avoids.
 	MustSplit func(error) bool
+	// Catalog reads the Catalog of tables, by their unquoted names.
+	Catalog func(ctx context.Context, db *sql.DB, tables []string) (Catalog, error)
 }
 
 // Row has the index values of a row.

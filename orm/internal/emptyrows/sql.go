@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/bulk"
 	"github.com/troupe-go/troupe/orm/internal/counts"
 	"github.com/troupe-go/troupe/orm/internal/share"
 	"github.com/troupe-go/troupe/orm/internal/sqlquery"
@@ -52,6 +53,16 @@ func (s *SQL) Inspect(ctx context.Context, scan Scanner) error {
 	}
 	s.nullable.Store(nullable)
 	return nil
+}
+
+// InspectCatalog is Inspect without a request.
+func (s *SQL) InspectCatalog(catalog bulk.Catalog) {
+	refusesNull := func(c bulk.Column) bool {
+		_, _, indexed := s.Table.Column(c.Name)
+		return indexed && c.NotNull
+	}
+	columns, exists := catalog[s.Table.Name]
+	s.nullable.Store(exists && !slices.ContainsFunc(columns, refusesNull))
 }
 
 // WithNulls returns groups in which deletions have nil for each column, if their table allows NULL.

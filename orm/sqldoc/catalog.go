@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: MIT
+
+package sqldoc
+
+import (
+	"context"
+
+	"github.com/troupe-go/troupe/orm/internal/bulk"
+)
+
+// withoutCurrent removes the tables that need no migration from list, with one request on the open connection of the
+// heartbeats. Without that connection, or after an error, it returns list: the migration repeats the checks, and reports the error.
+func (s *Store) withoutCurrent(ctx context.Context, list []*Statements) []*Statements {
+	read, pool := bulk.Of(s.d).Catalog, s.opts.Heartbeats
+	if read == nil || pool == nil || pool.Stats().OpenConnections == 0 {
+		return list
+	}
+	names := make([]string, len(list))
+	for i, st := range list {
+		names[i] = st.Name
+	}
+	catalog, err := read(ctx, pool, names)
+	if err != nil {
+		return list
+	}
+	m := Migrator{Columns: catalog.Columns, Indexed: catalog.Indexed}
+	outdated, err := m.Outdated(ctx, list)
+	if err != nil {
+		return list
+	}
+	for _, st := range list {
+		st.empty.InspectCatalog(catalog)
+	}
+	return outdated
+}
