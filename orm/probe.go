@@ -13,6 +13,7 @@ import (
 	"hash/fnv"
 
 	"github.com/troupe-go/troupe/internal/identity"
+	"github.com/troupe-go/troupe/orm/internal/conns"
 )
 
 const (
@@ -37,8 +38,31 @@ func (s *identityStore) save(ctx context.Context, w Write) error {
 	return err
 }
 
+// probeTogether sends the fencedWrite of each table in one request. It reports false if the caller must save each write
+// by itself: to name a refused table, to check those after a locked one, or because a proxy refuses such a request.
+func (s *identityStore) probeTogether(ctx context.Context, tables ...*Table) (decided bool, err error) {
+	mayAddWrites := s.db.overrides.save
+	if mayAddWrites || len(tables) == 0 {
+		return false, nil
+	}
+	groups := make([]Group, len(tables))
+	for i, t := range tables {
+		groups[i] = Group{fencedWrite(t)}
+	}
+	ctx, cancel := s.request(ctx)
+	defer cancel()
+	_, err = s.db.store.Save(conns.AsProbe(ctx), groups)
+	if permanent(err) || locked(err) {
+		return false, nil
+	}
+	return true, err
+}
+
 func (s *identityStore) CheckWritable(ctx context.Context) error {
-	err := s.save(ctx, fencedWrite(s.table))
+	decided, err := s.probeTogether(ctx, s.table)
+	if !decided {
+		err = s.save(ctx, fencedWrite(s.table))
+	}
 	if errors.Is(err, ErrSchema) { // a store may need Migrate in each process before it writes
 		return nil
 	}
@@ -49,8 +73,16 @@ func (s *identityStore) CheckTables(ctx context.Context) error {
 	if !s.Shared() {
 		return nil
 	}
-	for _, t := range s.db.sortedTables() {
-		err := s.save(WithNoLockWait(ctx), fencedWrite(t))
+	ctx, tables := WithNoLockWait(ctx), s.db.sortedTables()
+	decided, err := s.probeTogether(ctx, tables...)
+	if err != nil {
+		return fmt.Errorf("this node cannot write the documents: %w", err)
+	}
+	if decided {
+		return nil
+	}
+	for _, t := range tables {
+		err := s.save(ctx, fencedWrite(t))
 		if errors.Is(err, ErrRefused) && !errors.Is(err, identity.ErrForbidden) {
 			err = fmt.Errorf("%w; %w", err, identity.ErrForbidden)
 		}

@@ -52,7 +52,7 @@ func dialect(l *loader) *sqldoc.Dialect {
 		Classify:  classify,
 		Retry:     retry,
 	}
-	*bulk.Of(d) = bulk.Statements{Digest: digest, Fill: fillSQL, MustSplit: mustSplit, Catalog: readCatalog}
+	*bulk.Of(d) = bulk.Statements{Digest: digest, Fill: fillSQL, MustSplit: mustSplit, Catalog: readCatalog, Probe: prober{d}.probe}
 	return d
 }
 

@@ -67,12 +67,14 @@ func newPools(cfg *mysql.Config, opts Options, fits bool) *pools {
 	usual := sessions{b, cfg}
 	fences := cfg.Clone()
 	fences.Params["innodb_lock_wait_timeout"] = lockTimeout // see loader.load
+	heartbeats := cfg.Clone()
+	heartbeats.MultiStatements = true // see prober
 
 	readConns := max(opts.MaxConns, minReadConns)
 	p.reads = pool(connector{limited{usual, p, conns.ForLoad}}, readConns)
 	p.saves = pool(connector{limited{writers{usual}, p, conns.ForOther}}, opts.Writers)
 	p.schema = pool(limited{migrations{sessions{b, schema}}, p, conns.ForOther}, 1)
-	p.heartbeats = pool(connector{limited{writers{usual}, p, conns.ForHeartbeat}}, heartbeatConns)
+	p.heartbeats = pool(connector{limited{writers{sessions{b, heartbeats}}, p, conns.ForHeartbeat}}, heartbeatConns)
 	p.heartbeats.SetMaxIdleConns(1)
 	p.loader = newLoader(pool(limited{writers{sessions{b, fences}}, p, conns.ForLoad}, opts.MaxConns), b, opts.MaxConns)
 	p.limit = conns.New(conns.Config{

@@ -44,6 +44,9 @@ func (s *Store) statements(t *orm.Table) *statements {
 func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
 	s.requirePrimary()
 	plan := sqldoc.PlanSave(emptyrows.WithNulls(groups, s.emptyRows))
+	if conns.IsProbe(ctx) {
+		return s.probe(ctx, plan)
+	}
 	if conns.IsReserved(ctx) && len(groups) == 1 && len(groups[0]) == 1 {
 		ctx = orm.WithLockLimit(ctx, 0) // a single statement commits without a further request
 	}

@@ -7,8 +7,11 @@ package sqldoc
 import (
 	"context"
 	"database/sql"
+	"fmt"
+	"slices"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/bulk"
 	"github.com/troupe-go/troupe/orm/internal/conns"
 )
 
@@ -28,6 +31,9 @@ func (s *Store) poolFor(ctx context.Context, usual *sql.DB) *sql.DB {
 // saveHeartbeat tries to apply a single update with one statement, which is its own transaction. That is also the
 // shortest entry in a binary log. If it returns no outcome and no error, the caller must save the groups.
 func (s *Store) saveHeartbeat(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	if conns.IsProbe(ctx) && bulk.Of(s.d).Probe != nil {
+		return s.probe(ctx, groups)
+	}
 	if len(groups) != 1 || len(groups[0]) != 1 {
 		return nil, nil
 	}
@@ -52,4 +58,16 @@ func (s *Store) saveHeartbeat(ctx context.Context, groups []orm.Group) ([]orm.Ou
 		return nil, s.fail(st, err)
 	}
 	return []orm.Outcome{orm.Fenced}, nil
+}
+
+// probe is saveHeartbeat for conns.AsProbe.
+func (s *Store) probe(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	err := bulk.Of(s.d).Probe(ctx, s.opts.Heartbeats, s.opts.Prefix, groups)
+	if err != nil && s.d.Retry(err) { // a deadlock with the probe of another node
+		return nil, fmt.Errorf("%w: %w", orm.ErrLocked, err)
+	}
+	if err != nil {
+		return nil, s.d.Classify(err)
+	}
+	return slices.Repeat([]orm.Outcome{orm.Fenced}, len(groups)), nil
 }

@@ -22,6 +22,9 @@ type Statements struct {
 	MustSplit func(error) bool
 	// Catalog reads the Catalog of tables, by their unquoted names.
 	Catalog func(ctx context.Context, db *sql.DB, tables []string) (Catalog, error)
+	// Probe runs the statements of a Save for conns.AsProbe, and changes nothing. prefix precedes the names of
+	// the tables.
+	Probe func(ctx context.Context, db *sql.DB, prefix string, groups []orm.Group) error
 }
 
 // Row has the index values of a row.

@@ -25,6 +25,7 @@ type Owner struct {
 type (
 	ownerKey    struct{}
 	reservedKey struct{}
+	probeKey    struct{}
 )
 
 // Introduce returns a context that makes the Owner known to the store that receives it.
@@ -40,6 +41,13 @@ func (o *Owner) Reserve(ctx context.Context) context.Context {
 
 // IsReserved reports whether a request has a context of Owner.Reserve.
 func IsReserved(ctx context.Context) bool { return ctx.Value(reservedKey{}) != nil }
+
+// AsProbe marks a reserved Save whose groups each have one update of a row that does not exist. The store must run
+// its statements, but need not find out that they are fenced.
+func AsProbe(ctx context.Context) context.Context { return context.WithValue(ctx, probeKey{}, true) }
+
+// IsProbe reports whether a request has a context of AsProbe.
+func IsProbe(ctx context.Context) bool { return ctx.Value(probeKey{}) != nil }
 
 // CloseIdle closes the store's unused connections, except the reserved one. A later request opens a new connection.
 func (o *Owner) CloseIdle() {
