@@ -151,9 +151,16 @@ func (a *Accounts) start(ctx context.Context, s *server.Server) error {
 			s.Go(a.deliverUntilStop)
 		}
 	}
-	a.watchForRestore(ctx)
+	compared := a.watchForRestore()
 	if !isGatewayOnly(s) { // such a node may not call Erase
-		s.Go(a.sweepUntilStop)
+		s.Go(func(ctx context.Context) error {
+			select {
+			case <-compared:
+				return a.sweepUntilStop(ctx)
+			case <-ctx.Done():
+				return nil
+			}
+		})
 	}
 	return nil
 }

@@ -36,12 +36,14 @@ type erasureCount struct {
 }
 
 // watchForRestore compares the number of erased accounts now, and then until the shutdown. Call it in
-// Part.Start, before this node erases accounts.
-func (a *Accounts) watchForRestore(ctx context.Context) {
+// Part.Start, which does not wait for it. The node must not erase accounts before the result is closed.
+func (a *Accounts) watchForRestore() <-chan struct{} {
 	c := &erasureCount{a: a, path: filepath.Join(a.server.Config().DataDir, "erased-accounts.count")}
 	c.warn(c.load())
-	c.warn(c.compare(ctx, countTimeout))
+	compared := make(chan struct{})
 	a.server.Go(func(ctx context.Context) error {
+		c.compareUnlessStopped(ctx)
+		close(compared)
 		for round := 1; ; round++ {
 			select {
 			case <-ctx.Done():
@@ -53,12 +55,17 @@ func (a *Accounts) watchForRestore(ctx context.Context) {
 			if !isIdleRound && !a.hasRecentSweeps() {
 				continue
 			}
-			err := c.compare(ctx, countTimeout)
-			if ctx.Err() == nil {
-				c.warn(err)
-			}
+			c.compareUnlessStopped(ctx)
 		}
 	})
+	return compared
+}
+
+func (c *erasureCount) compareUnlessStopped(ctx context.Context) {
+	err := c.compare(ctx, countTimeout)
+	if ctx.Err() == nil {
+		c.warn(err)
+	}
 }
 
 func (c *erasureCount) warn(err error) {

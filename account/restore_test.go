@@ -31,6 +31,7 @@ func TestRestoreIsAFinding(t *testing.T) {
 	})
 	for range 2 {
 		runGame(t, 1, account.Config{}, keepDir, func(t *testing.T, w *world) {
+			time.Sleep(time.Second) // the start does not wait for the count
 			found := w.Server(0).Admin().Findings()
 			require.Len(t, found, 1)
 			require.Regexp(t, "on n0: 1,.*from 1 to 0.*Erase again", found[0].Why)

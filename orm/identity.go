@@ -41,6 +41,8 @@ func (s *identityStore) Shared() bool {
 
 func (s *identityStore) CloseIdle() { s.conns.CloseIdle() }
 
+func (s *identityStore) Preconnect() { s.conns.Preconnect() }
+
 func (s *identityStore) Create(ctx context.Context) error {
 	return s.db.store.Migrate(ctx, []*Table{s.table})
 }

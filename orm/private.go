@@ -4,6 +4,7 @@ package orm
 
 import (
 	"context"
+	"reflect"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -20,6 +21,8 @@ type (
 type privateDB struct{ db *DB }
 
 func (p privateDB) Store() Store { return p.db.store }
+
+func (p privateDB) HasType(t reflect.Type) bool { return p.db.types[t] != nil }
 
 func (p privateDB) CheckTransactions() error {
 	if p.db.swapper == nil {

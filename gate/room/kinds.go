@@ -5,16 +5,14 @@
 package room
 
 import (
-	"context"
 	"encoding"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"reflect"
 	"strings"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 // embedded describes the Room or Player that a kind embeds.
@@ -85,11 +83,10 @@ func (s *service) addKind(kind troupe.KindInfo, e embedded) error {
 	return nil
 }
 
-// checkDocuments reports a document type that the server lacks. The check reads a key that no actor has.
-func (s *service) checkDocuments(ctx context.Context) error {
+// checkDocuments reports a document type that the server lacks.
+func (s *service) checkDocuments() error {
 	for data := range s.fields {
-		_, err := s.db.Read(ctx, troupe.ID(watchdogKind, 0), reflect.New(data).Interface())
-		if errors.Is(err, orm.ErrUnknownType) { // the first load reports any other error
+		if !private.Of(s.db).HasType(data) {
 			return fmt.Errorf("%w: room: add orm.Document[%s](%q) to server.Config.Documents",
 				troupe.ErrBadConfig, data.Name(), strings.ToLower(data.Name()))
 		}

@@ -40,7 +40,7 @@ func Part(cfg Config) server.Part {
 		Before:    []string{"metrics"},
 		Kinds:     []troupe.Kind{troupe.Virtual[party](partyKind), troupe.Singleton[watchdog](watchdogKind)},
 		Documents: []*orm.Type{orm.Document[record]("troupe_room", orm.ShortLived()), orm.Document[availability]("troupe_room_outages")},
-		Setup: func(ctx context.Context, s *server.Server) error {
+		Setup: func(_ context.Context, s *server.Server) error {
 			err := cfg.check()
 			if err != nil {
 				return err
@@ -52,7 +52,7 @@ func Part(cfg Config) server.Part {
 			if err != nil {
 				return err
 			}
-			return svc.checkDocuments(ctx)
+			return svc.checkDocuments()
 		},
 	}
 }

@@ -176,3 +176,40 @@ func TestRelease(t *testing.T) {
 		require.Equal(t, []string{"write", "close", "write"}, db.calls, "the successor needs the connections")
 	})
 }
+
+// distantDatabase counts what costs a handover its connections.
+type distantDatabase struct {
+	identity.Database
+	canceled, preconnects atomic.Int64
+}
+
+func (d *distantDatabase) Preconnect() { d.preconnects.Add(1) }
+
+func (d *distantDatabase) Read(ctx context.Context) (identity.Record, error) {
+	time.Sleep(80 * time.Millisecond)
+	if ctx.Err() != nil {
+		d.canceled.Add(1)
+	}
+	return d.Database.Read(ctx)
+}
+
+func TestHandoverWaitsForNoConnection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		live, log := newDatabase(), slog.New(slog.DiscardHandler)
+		old, next := identity.NewProcess(), identity.NewProcess()
+		oldDB, nextDB := &distantDatabase{Database: openOn(t, live)}, &distantDatabase{Database: openOn(t, live)}
+		require.NoError(t, old.Acquire(t.Context(), oldDB, log))
+		old.Renew(log, func(error) {})
+		acquired := make(chan error)
+		go func() { acquired <- next.Acquire(t.Context(), nextDB, log) }()
+		time.Sleep(time.Second)
+		require.Zero(t, nextDB.preconnects.Load(), "a waiting replica")
+
+		require.NoError(t, next.Ask(""))
+		time.Sleep(time.Second + 40*time.Millisecond) // the holder is reading
+		require.NotZero(t, nextDB.preconnects.Load())
+		require.NoError(t, old.Release(t.Context()))
+		require.Zero(t, oldDB.canceled.Load())
+		require.NoError(t, <-acquired)
+	})
+}

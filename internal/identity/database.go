@@ -59,6 +59,8 @@ type Database interface {
 	ProbeThoroughly(ctx context.Context, node string) error
 	// CloseIdle closes the unused connections for loads and saves.
 	CloseIdle()
+	// Preconnect opens a few such connections in the background, if the server has room for them.
+	Preconnect()
 	// Scan returns the first page of each document table, by name.
 	Scan(ctx context.Context) (map[string]Page, error)
 	// Indexes returns a text that changes with the indexed fields of the documents.

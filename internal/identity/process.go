@@ -139,8 +139,11 @@ func (p *Process) Renew(log *slog.Logger, lost func(error)) {
 func (p *Process) renew(ctx context.Context, db Database, log *slog.Logger) error {
 	tick := time.NewTicker(checkEvery)
 	defer tick.Stop()
+	// A canceled request closes its connection, and the release would have to open another while players wait.
+	requests, cancel := WithGrace(ctx)
+	defer cancel()
 	h := &holder{Process: p, db: db, log: log, disturbed: time.Now()}
-	for written := time.Now(); ; {
+	for written := time.Now(); ctx.Err() == nil; {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
@@ -155,9 +158,9 @@ func (p *Process) renew(ctx context.Context, db Database, log *slog.Logger) erro
 		if resting && !due {
 			continue
 		}
-		err := h.check(ctx, due)
+		err := h.check(requests, due)
 		if errors.Is(err, errChanged) { // a successor has written, and counts the silence meanwhile
-			err = h.check(ctx, due)
+			err = h.check(requests, due)
 		}
 		switch {
 		case IsRefusal(err), errors.Is(err, ErrReplaced):
@@ -171,6 +174,7 @@ func (p *Process) renew(ctx context.Context, db Database, log *slog.Logger) erro
 			written = began
 		}
 	}
+	return nil
 }
 
 // holder is one call of renew.

@@ -47,6 +47,9 @@ func (p *Process) Check(ctx context.Context, db Database, r Record) error {
 		decided, err := p.judge(r, w.alive, silence)
 		if decided {
 			p.suspended.Store(r.Lease.isHeld() && !p.hasEnded(r.Lease))
+			if err == nil && r.Lease != nil && !p.Suspended() { // a restart
+				db.Preconnect()
+			}
 			return err
 		}
 		if !sleep.For(ctx, pollEvery) {
@@ -169,6 +172,9 @@ func (s *successor) step(ctx context.Context) (done bool, err error) {
 	probed := s.probed.After(s.watcher.since)
 	switch {
 	case l.Released && silence >= delay:
+		if s.waiting && l.Successor != s.id { // a signal has stopped the holder
+			s.db.Preconnect()
+		}
 		return s.take(ctx, r, Lease{})
 	case l.Released:
 	case s.hasEnded(l), probed && time.Since(s.probed) >= probeWait+delay:
@@ -181,6 +187,7 @@ func (s *successor) step(ctx context.Context) (done bool, err error) {
 	case s.asked.Load() && l.Successor == "":
 		next := *l
 		next.Successor = s.id
+		s.db.Preconnect()
 		err = write(ctx, s.db, r, &next)
 	case s.mustAnnounce(l):
 		err = write(ctx, s.db, r, new(*l))

@@ -68,6 +68,8 @@ type Set interface {
 // DB belongs to an orm.DB.
 type DB[Store, Table, Row, Condition, FindOption any] interface {
 	Store() Store
+	// HasType reports whether a Go type is registered as a document.
+	HasType(t reflect.Type) bool
 	// Count is orm.CountStore.Count for any store.
 	Count(ctx context.Context, table *Table, where []Condition) (int64, error)
 	// Reserve returns a context for short periodic requests, which then use the connection of the node's heartbeats.

@@ -237,3 +237,5 @@ func TestRefillByPage(t *testing.T) {
 		},
 	})
 }
+
+func TestCheckTables(t *testing.T) { emptyDatabase(t, 2).CheckTables(t) }

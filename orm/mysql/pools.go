@@ -81,6 +81,7 @@ func newPools(cfg *mysql.Config, opts Options, fits bool) *pools {
 		Loads: readConns + opts.MaxConns, Others: opts.otherConns(), Fits: fits, IsRefusal: b.isRefusal,
 		Open:   func() int { return p.reads.Stats().OpenConnections + p.loader.db.Stats().OpenConnections },
 		Resize: p.resize, CloseIdle: p.closeIdle,
+		Preconnect: []func(context.Context) error{p.reads.PingContext, p.loader.db.PingContext, p.saves.PingContext},
 	})
 	return p
 }

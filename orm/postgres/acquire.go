@@ -49,6 +49,7 @@ func (s *Store) newLimit(fits bool) *conns.Limit {
 			closeIdle(s.loads, max(s.slots.Peak(), keptLoads))
 			closeIdle(s.reserved, 1)
 		},
+		Preconnect: []func(context.Context) error{s.loads.Ping, s.loads.Ping, s.saves.Ping},
 	})
 }
 

@@ -236,3 +236,5 @@ func TestRefillByPage(t *testing.T) {
 		filled(t, dsn(t)).Refill(t, migrator(conn))
 	}
 }
+
+func TestCheckTables(t *testing.T) { emptyDatabase(t, dsn(t)).CheckTables(t) }

@@ -55,6 +55,8 @@ type Config struct {
 	CloseIdle func()
 	// Tick, unless it is nil, is called every 5 s.
 	Tick func()
+	// Preconnect has a function for each connection of Owner.Preconnect. They run concurrently.
+	Preconnect []func(context.Context) error
 }
 
 // Limit sizes the pools of one store. It runs one goroutine from New to Close, and is safe for concurrent use.
@@ -64,11 +66,14 @@ type Limit struct {
 	repeats loglimit.Limiter
 	cancel  context.CancelFunc
 	done    chan struct{}
+	// wantsConns holds a token after Owner.Preconnect.
+	wantsConns chan struct{}
 
 	mu sync.Mutex
 	// fitted is the number of loads that the server's limit allows, as read at fittedAt. size is lower after a refusal.
 	fitted, size int
 	fittedAt     time.Time
+	hasHeadroom  bool
 	// The size stays low for hold after refusedAt.
 	refusedAt time.Time
 	hold      time.Duration
@@ -78,13 +83,48 @@ type Limit struct {
 func New(cfg Config) *Limit {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &Limit{cfg: cfg, cancel: cancel, done: make(chan struct{}), fitted: cfg.Loads, size: cfg.Loads}
-	go func() {
-		defer close(l.done)
-		for sleep.For(ctx, tickEvery) {
-			l.tick()
-		}
-	}()
+	l.wantsConns = make(chan struct{}, 1)
+	go l.run(ctx)
 	return l
+}
+
+func (l *Limit) run(ctx context.Context) {
+	defer close(l.done)
+	ticker := time.NewTicker(tickEvery)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ticker.C:
+			l.tick()
+		case <-l.wantsConns:
+			l.preconnect(ctx)
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// optionalKey marks a connection that no request needs yet. Its refusal does not shrink the store.
+type optionalKey struct{}
+
+func (l *Limit) preconnect(ctx context.Context) {
+	l.mu.Lock()
+	hasRoom := l.hasHeadroom && l.size == l.fitted
+	l.mu.Unlock()
+	if !hasRoom {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.WithValue(ctx, optionalKey{}, true), tickEvery)
+	defer cancel()
+	var all sync.WaitGroup
+	for _, connect := range l.cfg.Preconnect {
+		all.Go(func() {
+			if err := connect(ctx); err != nil {
+				l.log(slog.LevelDebug, "orm: failed to open a connection in advance", "err", err)
+			}
+		})
+	}
+	all.Wait()
 }
 
 // Close stops the Limit. It closes no connection.
@@ -135,6 +175,7 @@ func (l *Limit) Fit(allowed int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.fittedAt = time.Now()
+	l.hasHeadroom = allowed-loads-l.cfg.Others >= headroom
 	if loads == l.fitted {
 		return
 	}
@@ -163,7 +204,7 @@ const (
 // that an attempt can succeed while the server stays full. An attempt that takes an open connection is allowed.
 func (l *Limit) Connect(ctx context.Context, need Need, attempt func() error) error {
 	refusal := attempt()
-	if refusal == nil || !l.cfg.IsRefusal(ctx, refusal) {
+	if refusal == nil || ctx.Value(optionalKey{}) != nil || !l.cfg.IsRefusal(ctx, refusal) {
 		return refusal
 	}
 	began := time.Now()

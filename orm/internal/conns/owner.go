@@ -51,12 +51,26 @@ func IsProbe(ctx context.Context) bool { return ctx.Value(probeKey{}) != nil }
 
 // CloseIdle closes the store's unused connections, except the reserved one. A later request opens a new connection.
 func (o *Owner) CloseIdle() {
-	o.mu.Lock()
-	limits := o.limits
-	o.mu.Unlock()
-	for _, l := range limits {
+	for _, l := range o.allLimits() {
 		l.closeIdle()
 	}
+}
+
+// Preconnect makes the store open the first connections for loads, fences and saves in the background. It does nothing
+// unless the server is known to have the whole headroom, because a predecessor must still be able to save.
+func (o *Owner) Preconnect() {
+	for _, l := range o.allLimits() {
+		select {
+		case l.wantsConns <- struct{}{}:
+		default:
+		}
+	}
+}
+
+func (o *Owner) allLimits() []*Limit {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.limits
 }
 
 func (o *Owner) add(l *Limit) {
