@@ -90,6 +90,13 @@ func (tab *table) create(tx *bbolt.Tx, t *orm.Table) (incomplete bool, err error
 	for _, c := range t.Columns {
 		is := cols.Get([]byte(c.Name))
 		id, n := binary.Uvarint(is)
+		isMarked := n+1 < len(is)
+		if isMarked && orm.ColumnKind(is[n]) != c.Kind { // for example, the field's type was corrected after a failed fill
+			if err := tx.DeleteBucket(indexBucket(t.Name, c.Name)); err != nil {
+				return false, err
+			}
+			is = nil
+		}
 		if is == nil {
 			if id, err = cols.NextSequence(); err != nil {
 				return false, err
