@@ -17,7 +17,9 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/errorlog"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/storetest"
+	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -125,6 +127,29 @@ func TestHandoverWhenPlayersArrive(t *testing.T) {
 	entries := errorlog.Of(next.Node().Logger()).Entries()
 	require.Len(t, entries, 1)
 	require.Equal(t, "shop: payments fail", entries[0].Message)
+}
+
+func TestSuccessorFillsANewIndex(t *testing.T) {
+	t.Parallel()
+	type (
+		plain   struct{ Level int64 }
+		indexed struct {
+			Level int64 `orm:"index"`
+		}
+	)
+	db := storetest.New()
+	before, after := hostedGame(t, db), hostedGame(t, db)
+	before.Documents = append(before.Documents, orm.Document[plain]("hero"))
+	after.Documents = append(after.Documents, orm.Document[indexed]("hero"))
+	old, next := deploy(t, before), deploy(t, after)
+	require.NoError(t, private.Of(old.DB()).Insert(t.Context(), troupe.ID("hero", 1), &plain{Level: 7}))
+	require.NoError(t, old.terminate())
+	require.Eventually(t, func() bool {
+		return strings.Contains(db.Documents("troupe_cluster")["troupe:indexes"], "hero ix_level")
+	}, time.Minute, 10*time.Millisecond)
+	found, err := orm.Find[indexed](t.Context(), next.DB(), orm.Where("Level", orm.Eq, 7))
+	require.NoError(t, err)
+	require.Len(t, found.Items, 1)
 }
 
 func TestHandoverAtTheSignal(t *testing.T) {
