@@ -32,7 +32,7 @@ import (
 
 // Dialect contains the SQL syntax and operations that are specific to one database.
 type Dialect struct {
-	bulkHolder
+	bulkHolder //nolint:unused // bulk.Of reads it
 
 	// Name is used in error texts.
 	Name string
@@ -116,7 +116,7 @@ type Dialect struct {
 	Retry    func(error) bool
 }
 
-type bulkHolder = bulk.Holder
+type bulkHolder = bulk.Holder //nolint:unused // see Dialect
 
 // Querier is *sql.DB, *sql.Conn or *sql.Tx.
 type Querier interface {
