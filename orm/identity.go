@@ -4,8 +4,6 @@ package orm
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 
@@ -42,6 +40,8 @@ func (s *identityStore) Shared() bool {
 }
 
 func (s *identityStore) CloseIdle() { s.conns.CloseIdle() }
+
+func (s *identityStore) Preconnect() { s.conns.Preconnect() }
 
 func (s *identityStore) Create(ctx context.Context) error {
 	return s.db.store.Migrate(ctx, []*Table{s.table})
@@ -138,14 +138,4 @@ func (s *identityStore) Scan(ctx context.Context) (map[string]identity.Page, err
 		pages[t.Name] = page
 	}
 	return pages, nil
-}
-
-func (s *identityStore) Indexes() string {
-	sum := sha256.New()
-	for _, t := range s.db.sortedTables() {
-		for _, c := range t.Columns {
-			fmt.Fprintln(sum, t.Name, c.Name)
-		}
-	}
-	return hex.EncodeToString(sum.Sum(nil)[:8])
 }

@@ -36,22 +36,16 @@ func (s *Statements) counted() counts.Table { return counts.Table{Table: s.Table
 func (s *Store) countsDatabase() counts.Database {
 	return counts.Database{
 		Quote: s.d.Quote, Param: s.d.Param, Comment: s.d.Comment, SetComment: s.d.SetComment,
-		Scan: s.query, Exec: s.exec, Alter: s.alterOnce,
+		Scan: s.query, Exec: s.exec, Alter: s.alter,
 	}
 }
 
-// countsDatabase returns the migrator's connection for package counts.
+// countsDatabase returns the migrator's connection for counts.Database.Mark.
 func (m *Migrator) countsDatabase(d *Dialect) *counts.Database {
 	return &counts.Database{
 		Quote: d.Quote, Param: d.Param, Comment: d.Comment, SetComment: d.SetComment,
 		Scan: func(ctx context.Context, _ share.Class, each func(func(...any) error) error, sql string, args ...any) error {
 			return m.Scan(ctx, each, sql, args...)
-		},
-		Exec: func(ctx context.Context, sql string, args ...any) error {
-			return Patiently(ctx, m.Busy, func() error {
-				_, err := m.Exec(ctx, sql, args...)
-				return err
-			})
 		},
 		Alter: m.alter,
 	}
@@ -66,15 +60,9 @@ func (s *Store) exec(ctx context.Context, sql string, args ...any) error {
 	return err
 }
 
-// alterOnce runs a schema change without retries, because saves may queue behind each attempt.
-func (s *Store) alterOnce(ctx context.Context, sql string) error {
+func (s *Store) alter(ctx context.Context, sql string) error {
 	if s.d.Alter == nil {
 		return s.exec(ctx, sql)
 	}
-	conn, err := s.schemaConn(ctx)
-	if err != nil {
-		return err
-	}
-	defer conn.Close() // it goes back to the pool
-	return s.d.Alter(ctx, conn, sql)
+	return s.changeSchema(ctx, func(conn Querier) error { return s.d.Alter(ctx, conn, sql) })
 }

@@ -135,6 +135,10 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 		}
 		list = append(list, st)
 	}
+	unchecked := s.withoutCurrent(ctx, list)
+	if len(list) > 0 && len(unchecked) == 0 {
+		return nil
+	}
 	conn, err := s.schemaConn(ctx)
 	if err != nil {
 		return err
@@ -142,7 +146,7 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 	defer conn.Close() // it goes back to the pool
 	m := s.migrator(conn)
 	refill := false
-	if list, err = m.Outdated(ctx, list); err == nil && s.d.LockBegins {
+	if list, err = m.Outdated(ctx, unchecked); err == nil && s.d.LockBegins {
 		refill, err = m.onlyRefill(ctx, list)
 	}
 	switch {
@@ -156,7 +160,7 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 		err = s.migrate(ctx, conn, m, list)
 	}
 	if err == nil && !refill {
-		err = s.inspect(ctx, m, tables)
+		err = inspect(ctx, m, unchecked)
 	}
 	if err == nil {
 		return nil
@@ -175,25 +179,38 @@ func (s *Store) schemaConn(ctx context.Context) (*sql.Conn, error) {
 	return s.db.Conn(ctx)
 }
 
+// maxSchemaAttempts ends changeSchema after about two minutes of pauses, because saves may queue behind each attempt.
+const maxSchemaAttempts = 12
+
+// changeSchema runs an optional schema change, and repeats it while the table is in use. Migrate can use
+// the connection between the attempts.
+func (s *Store) changeSchema(ctx context.Context, change func(Querier) error) error {
+	attempts := 0
+	again := func(err error) bool { return attempts < maxSchemaAttempts && s.d.Busy != nil && s.d.Busy(err) }
+	return Patiently(ctx, again, func() error {
+		attempts++
+		conn, err := s.schemaConn(ctx)
+		if err != nil {
+			return err
+		}
+		defer conn.Close() // it goes back to the pool
+		return change(conn)
+	})
+}
+
 // refill fills the columns of tables in an in-process database. It releases the
 // connection after each page, so that loads and saves can continue.
 func (s *Store) refill(ctx context.Context, list []*Statements) error {
 	for _, st := range list {
-		if st.Table.Extract == nil {
-			continue
-		}
-		if err := s.counter.DB.Zero(ctx, st.counted(), new(string)); err != nil {
-			return fmt.Errorf("fill columns of %s: %w", st.Name, err)
-		}
-		q := orm.Query{Limit: fillPage}
-		for more := true; more; {
+		var cursor fillCursor
+		for more := st.canFill(); more; {
 			conn, err := s.db.Conn(ctx)
 			if err != nil {
 				return err
 			}
 			m := s.migrator(conn)
 			m.Retry, m.Begin = s.d.Retry, "BEGIN IMMEDIATE"
-			more, err = m.fillPage(ctx, st, &q)
+			more, err = m.fillPage(ctx, st, &cursor)
 			_ = conn.Close()
 			if err != nil {
 				return fmt.Errorf("fill columns of %s: %w", st.Name, err)

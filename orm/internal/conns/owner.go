@@ -25,6 +25,7 @@ type Owner struct {
 type (
 	ownerKey    struct{}
 	reservedKey struct{}
+	probeKey    struct{}
 )
 
 // Introduce returns a context that makes the Owner known to the store that receives it.
@@ -41,14 +42,35 @@ func (o *Owner) Reserve(ctx context.Context) context.Context {
 // IsReserved reports whether a request has a context of Owner.Reserve.
 func IsReserved(ctx context.Context) bool { return ctx.Value(reservedKey{}) != nil }
 
+// AsProbe marks a reserved Save whose groups each have one update of a row that does not exist. The store must run
+// its statements, but need not find out that they are fenced.
+func AsProbe(ctx context.Context) context.Context { return context.WithValue(ctx, probeKey{}, true) }
+
+// IsProbe reports whether a request has a context of AsProbe.
+func IsProbe(ctx context.Context) bool { return ctx.Value(probeKey{}) != nil }
+
 // CloseIdle closes the store's unused connections, except the reserved one. A later request opens a new connection.
 func (o *Owner) CloseIdle() {
-	o.mu.Lock()
-	limits := o.limits
-	o.mu.Unlock()
-	for _, l := range limits {
+	for _, l := range o.allLimits() {
 		l.closeIdle()
 	}
+}
+
+// Preconnect makes the store open the first connections for loads, fences and saves in the background. It does nothing
+// unless the server is known to have the whole headroom, because a predecessor must still be able to save.
+func (o *Owner) Preconnect() {
+	for _, l := range o.allLimits() {
+		select {
+		case l.wantsConns <- struct{}{}:
+		default:
+		}
+	}
+}
+
+func (o *Owner) allLimits() []*Limit {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.limits
 }
 
 func (o *Owner) add(l *Limit) {
