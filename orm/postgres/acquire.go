@@ -123,22 +123,25 @@ func (s *Store) release(p *pgxpool.Pool, conn *pgxpool.Conn) {
 	s.slots.Leave()
 }
 
-// poolerIsFull matches the refusals of poolers and proxies, which have no SQLSTATE of their own.
-var poolerIsFull = regexp.MustCompile(`(?i)too many (clients|connections)|no more connections|max[ _]?clients|max[ _]client[ _]conn`)
+// poolerIsFull matches the refusals of poolers and proxies, which have no SQLSTATE of their own. PgBouncer names
+// its setting, or repeats the last refusal of the database server.
+var poolerIsFull = regexp.MustCompile(`(?i)too many (clients|connections)|no more connections|remaining connection slots|` +
+	`max[ _]?clients|max[ _](db_|user_)?client[ _]conn`)
 
 // errNoSession is the error of a connection whose login was accepted, but whose first statement got no response.
 var errNoSession = errors.New("the server has accepted the login, but does not respond")
 
 // isRefusal reports whether a connection has failed because the server has too many. PgBouncer in session
-// mode does not refuse it: the first statement waits until another client disconnects. A TCP proxy closes it, as it also
-// does in an outage, but the open connections still work.
+// mode does not refuse it: the first statement waits until another client disconnects, or until query_wait_timeout.
+// A TCP proxy closes it, as it also does in an outage, but the open connections still work.
 func (s *Store) isRefusal(ctx context.Context, err error) bool {
 	if !errors.As(err, new(*pgconn.ConnectError)) {
 		return false
 	}
 	var answer *pgconn.PgError
 	if errors.As(err, &answer) {
-		return answer.Code == "53300" || poolerIsFull.MatchString(answer.Message)
+		gotNoSession := answer.Message == "query_wait_timeout" && s.hasSessions()
+		return answer.Code == "53300" || poolerIsFull.MatchString(answer.Message) || gotNoSession
 	}
 	if closedAtOnce(err) {
 		return s.watch.Responds(ctx)

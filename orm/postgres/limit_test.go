@@ -5,6 +5,7 @@ package postgres
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"net"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/orm"
@@ -34,6 +36,30 @@ func TestLimitOfTheDatabase(t *testing.T) {
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
 	require.Error(t, s.slots.Enter(ended))
+}
+
+func TestRefusalsOfPgBouncer(t *testing.T) {
+	s := open(t, dsn(t))
+	require.NoError(t, s.saves.Ping(t.Context()))
+	const cached = "server login has been failing, cached error: %s (server_login_retry)"
+	isRefusal := func(message string) bool {
+		answer := &pgconn.PgError{Severity: "FATAL", Code: "08P01", Message: message}
+		return s.isRefusal(t.Context(), errors.Join(new(pgconn.ConnectError), answer))
+	}
+	for _, full := range []string{
+		"no more connections allowed (max_client_conn)",
+		"client connections exceeded (max_db_client_connections)",
+		"client connections exceeded (max_user_client_connections)",
+		"query_wait_timeout",
+		fmt.Sprintf(cached, "sorry, too many clients already"),
+		fmt.Sprintf(cached, `too many connections for role "game"`),
+		fmt.Sprintf(cached, "remaining connection slots are reserved for non-replication superuser connections"),
+	} {
+		require.True(t, isRefusal(full), full)
+	}
+	for _, other := range []string{"no such user", "client_login_timeout (server down)", fmt.Sprintf(cached, "connect failed")} {
+		require.False(t, isRefusal(other), other)
+	}
 }
 
 // A limit that only a proxy knows leaves no room for a successor until the connections of a burst are closed.
