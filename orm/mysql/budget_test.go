@@ -39,19 +39,24 @@ func isMariaDB(t *testing.T) bool {
 	return strings.Contains(version, "MariaDB")
 }
 
-// TestBudget counts the round trips of the saves that orm.DB makes.
-func TestBudget(t *testing.T) {
+// countingDSN returns the test server with a countingSocket for each connection.
+func countingDSN(t *testing.T, requests *atomic.Int64) string {
 	cfg, err := mysql.ParseDSN(dsn(t))
 	require.NoError(t, err)
-	var requests atomic.Int64
 	network := cfg.Net
 	cfg.Net = "counting"
 	mysql.RegisterDialContext(cfg.Net, func(ctx context.Context, addr string) (net.Conn, error) {
 		conn, err := new(net.Dialer).DialContext(ctx, network, addr)
-		return countingSocket{conn, &requests}, err
+		return countingSocket{conn, requests}, err
 	})
 	t.Cleanup(func() { mysql.DeregisterDialContext(cfg.Net) })
-	s, docs, history := open(t, cfg.FormatDSN()), &orm.Table{Name: "player"}, &orm.Table{Name: "player_history"}
+	return cfg.FormatDSN()
+}
+
+// TestBudget counts the round trips of the saves that orm.DB makes.
+func TestBudget(t *testing.T) {
+	var requests atomic.Int64
+	s, docs, history := open(t, countingDSN(t, &requests)), &orm.Table{Name: "player"}, &orm.Table{Name: "player_history"}
 	require.NoError(t, s.Migrate(t.Context(), []*orm.Table{docs, history}))
 	creation := int64(math.MaxInt64) // the least, because a load may have to connect
 	load := func(key string) orm.Write {
@@ -93,7 +98,7 @@ func TestBudget(t *testing.T) {
 	contested := int64(math.MaxInt64)
 	for range 4 {
 		requests.Store(0)
-		_, err = s.LoadFence(heartbeat, docs, lease.Key, lease.Token)
+		_, err := s.LoadFence(heartbeat, docs, lease.Key, lease.Token)
 		require.NoError(t, err)
 		outcomes, err := s.Save(heartbeat, []orm.Group{{lease}})
 		require.NoError(t, err)

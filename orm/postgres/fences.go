@@ -4,13 +4,13 @@ package postgres
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/conns"
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
@@ -19,25 +19,12 @@ var (
 	_ orm.TokenSwapper = (*Store)(nil)
 )
 
-// Read implements orm.FenceLater.
-func (s *Store) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, error) {
-	st := s.statements(t)
-	var row orm.Row
-	err := s.repeat(ctx, s.loads, func(conn *pgx.Conn) (err error) {
-		row, err = sqldoc.ReadRow(conn.QueryRow(ctx, st.read, key).Scan)
-		return err
-	})
-	if errors.Is(err, pgx.ErrNoRows) {
-		return orm.Row{Key: key}, nil
-	}
-	return row, fail(st, err)
-}
-
 // Install implements orm.FenceLater with one round trip per table. It waits for the disk only for
 // fences of generation 0. A fence that an earlier attempt has installed is written again, so that
 // the commit waits for synchronous replicas.
 func (s *Store) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcome, error) {
 	s.requirePrimary()
+	ctx = conns.WithPriority(ctx) // saves wait for these fences
 	out := make([]orm.Outcome, len(fences))
 	for t, part := range sqldoc.ByTable(fences) {
 		st := s.statements(t)

@@ -34,6 +34,7 @@ func TestPgBouncer(t *testing.T) {
 		ormtest.Run(t, func(t *testing.T) orm.Store { return open(t, pooled) })
 	})
 	t.Run("owners", func(t *testing.T) { ormtest.RunOwners(t, open(t, pooled), true, 1000) })
+	t.Run("reads", func(t *testing.T) { testConcurrentReads(t, open(t, pooled)) })
 	t.Run("deadlock", func(t *testing.T) { testDeadlock(t, open(t, pooled)) })
 	t.Run("locked", func(t *testing.T) { ormtest.RunLocked(withLocker(t, open(t, pooled))) })
 	t.Run("no lock timeout stays in a shared session", func(t *testing.T) {
@@ -98,8 +99,9 @@ func TestPgBouncerManyNodes(t *testing.T) {
 // TestFullPgBouncer: a pooler's limit is not in the server's catalog.
 func TestFullPgBouncer(t *testing.T) {
 	for name, settings := range map[string][]string{
-		"it refuses clients": {"max_client_conn = 15"},
-		"clients wait":       {"pool_mode = session", "default_pool_size = 15"},
+		"it refuses clients":   {"max_client_conn = 15"},
+		"clients wait":         {"pool_mode = session", "default_pool_size = 15"},
+		"their wait times out": {"pool_mode = session", "default_pool_size = 15", "query_wait_timeout = 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			account := newAccount(t, -1, -1)

@@ -21,6 +21,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/conns"
 	"github.com/troupe-go/troupe/orm/internal/counts"
+	"github.com/troupe-go/troupe/orm/internal/reads"
 	"github.com/troupe-go/troupe/orm/internal/share"
 	"github.com/troupe-go/troupe/orm/internal/silence"
 	"github.com/troupe-go/troupe/orm/sqldoc"
@@ -59,6 +60,7 @@ type Store struct {
 	// opened is closed when all pools exist. A pool with a minimum size connects earlier.
 	opened chan struct{}
 
+	batcher *reads.Batcher
 	share   *share.Share
 	counter counts.Counter
 	route   route
@@ -92,6 +94,7 @@ func Open(ctx context.Context, dsn string, opts Options) (*Store, error) {
 		schema: chooseSchema(cfg.ConnConfig.RuntimeParams, opts.PgBouncer), maxRowStatements: maxRowStatements,
 	}
 	s.singleLoad.Store(opts.LoadConns == 1)
+	s.batcher = reads.New(reads.Database{One: s.readOne, Many: s.readMany, Conns: s.slots.Size})
 	s.counter.DB = s.countsDatabase()
 	s.watch = silence.New(silence.Config{Limit: cfg.ConnConfig.ConnectTimeout, Slow: s.slowStatements, Dropped: s.dropped})
 	cfg.BeforeConnect = s.beforeConnect
@@ -114,6 +117,7 @@ func (s *Store) Capabilities() orm.Capabilities {
 
 // Close closes all connections.
 func (s *Store) Close() error {
+	s.batcher.Close()
 	s.limit.Close()
 	for _, p := range []*pgxpool.Pool{s.saves, s.loads, s.reserved} {
 		if p != nil { // Open may have failed

@@ -17,7 +17,8 @@ import (
 // statements is the SQL of one table.
 type statements struct {
 	*sqldoc.Statements
-	read, load          string
+	read, readMany      string
+	load                string
 	fences              fenceStatements
 	saveRow, saveArrays saveSQL
 	empty               *emptyrows.SQL
@@ -31,7 +32,7 @@ func (s *Store) statements(t *orm.Table) *statements {
 	if len(st.Name) > maxName { // as the server sees it
 		st.Name = strings.ToValidUTF8(st.Name[:maxName], "")
 	}
-	st.read = st.Read()
+	st.read, st.readMany = st.Read(), readManySQL(st.Quoted())
 	st.fences = newFenceStatements(st.Quoted())
 	st.load = st.UpsertLoad()
 	st.saveRow, st.saveArrays = st.rowSQL(), st.arraysSQL()

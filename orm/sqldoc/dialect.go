@@ -13,7 +13,7 @@
 //	ix_...                  one column per indexed field, each with an index; NULL after a deletion
 //
 // Missing columns are created. Columns are never dropped or narrowed. All values are bound
-// parameters.
+// parameters or hexadecimal literals.
 package sqldoc
 
 import (
@@ -80,8 +80,8 @@ type Dialect struct {
 	// With them, Update gets writes whose Index holds nil.
 	NotNull   string
 	AllowNull func(ctx context.Context, q Querier, s *Statements) error
-	// KeyHint follows the table's name in an UPDATE or DELETE of many keys, for a database of the MySQL family
-	// that would otherwise scan and lock a small table.
+	// KeyHint follows the table's name in a statement with many keys, for a database of the MySQL family
+	// that would otherwise scan and lock a small table. With it, concurrent reads share a SELECT.
 	KeyHint string
 	// MaxName is the maximum length of a table name, in characters. Zero means no limit.
 	MaxName int

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -23,40 +22,6 @@ func (s LaterStore) Capabilities() orm.Capabilities {
 	can := s.Store.Capabilities()
 	can.InstallCreates = s.d.InstallCreates
 	return can
-}
-
-// Read returns the statement that reads the row of one key.
-func (s *Statements) Read() string {
-	return "SELECT doc_key, generation, epoch, seq, schema_version, data FROM " + s.Quoted() +
-		" WHERE doc_key = " + s.Dialect.Param(1)
-}
-
-// preparedRead is the key of Read among the prepared statements.
-const preparedRead = -1
-
-// Read implements orm.FenceLater.
-func (s LaterStore) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, error) {
-	if err := s.readers.enter(ctx); err != nil {
-		return orm.Row{}, err
-	}
-	defer s.readers.leave(ctx)
-	st := s.statements(t)
-	row, err := s.readRow(ctx, st, key)
-	if errors.Is(err, sql.ErrNoRows) {
-		return orm.Row{Key: key}, nil
-	}
-	return row, s.fail(st, err)
-}
-
-func (s LaterStore) readRow(ctx context.Context, st *Statements, key string) (orm.Row, error) {
-	if s.isHeartbeat(ctx) {
-		return ReadRow(s.opts.Heartbeats.QueryRowContext(ctx, st.Read(), key).Scan)
-	}
-	stmt, err := st.preparedOn(ctx, s.reads, preparedRead, func(int) string { return st.Read() })
-	if err != nil {
-		return orm.Row{}, err
-	}
-	return ReadRow(stmt.QueryRowContext(ctx, key).Scan)
 }
 
 // Install implements orm.FenceLater: one transaction per table.

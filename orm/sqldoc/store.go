@@ -17,6 +17,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/counts"
 	"github.com/troupe-go/troupe/orm/internal/emptyrows"
+	"github.com/troupe-go/troupe/orm/internal/reads"
 	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
@@ -53,6 +54,7 @@ type Store struct {
 	readers, writers fifo
 	share            *share.Share // of reads
 	counter          counts.Counter
+	batcher          *reads.Batcher // may be nil
 
 	tables sync.Map // *orm.Table -> *Statements
 }
@@ -70,6 +72,7 @@ func New(db *sql.DB, d *Dialect, opts Options) *Store {
 		s.reads, s.readers, s.writers = opts.Reads, newFIFO(opts.Reads), newFIFO(db)
 	}
 	s.share = share.New(s.reads.Stats().MaxOpenConnections)
+	s.batcher = s.newBatcher()
 	s.counter.DB = s.countsDatabase()
 	return s
 }
@@ -88,6 +91,9 @@ func (s *Store) Capabilities() orm.Capabilities {
 
 // Close closes the database handle.
 func (s *Store) Close() error {
+	if s.batcher != nil {
+		s.batcher.Close()
+	}
 	err := s.db.Close()
 	for _, db := range []*sql.DB{s.opts.Schema, s.opts.Saves, s.opts.Reads, s.opts.Heartbeats} {
 		if db != nil {

@@ -40,6 +40,22 @@ func TestSlotsAdmitInOrderOfArrival(t *testing.T) {
 	})
 }
 
+func TestPriorityPassesWaitingCallers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		slots, admitted := NewSlots(0), make(chan int, 3)
+		for i, ctx := range []context.Context{t.Context(), WithPriority(t.Context()), WithPriority(t.Context())} {
+			go func() {
+				assert.NoError(t, slots.Enter(ctx))
+				admitted <- i
+				slots.Leave()
+			}()
+			synctest.Wait()
+		}
+		slots.Resize(1)
+		require.Equal(t, []int{1, 2, 0}, []int{<-admitted, <-admitted, <-admitted})
+	})
+}
+
 func TestSlotsAreNotLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const size = 3

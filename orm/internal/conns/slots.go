@@ -8,13 +8,21 @@ import (
 	"sync"
 )
 
-// Slots is a semaphore whose size can change. It admits callers in the order of their arrival, and is safe
-// for concurrent use.
+// Slots is a semaphore whose size can change. It admits callers in the order of their arrival, except for
+// WithPriority. It is safe for concurrent use.
 type Slots struct {
 	mu         sync.Mutex
 	size, used int
 	peak       int       // of used, since the last call of Peak
 	waiting    list.List // of chan struct{}, which is closed when its caller gets a slot
+	urgent     list.List // the same for callers with priority
+}
+
+type priorityKey struct{}
+
+// WithPriority returns a context whose requests get a slot before all others that wait.
+func WithPriority(ctx context.Context) context.Context {
+	return context.WithValue(ctx, priorityKey{}, true)
 }
 
 // NewSlots returns a semaphore with size free slots.
@@ -29,7 +37,11 @@ func (s *Slots) Enter(ctx context.Context) error {
 		return nil
 	}
 	admitted := make(chan struct{})
-	place := s.waiting.PushBack(admitted)
+	queue := &s.waiting
+	if ctx.Value(priorityKey{}) != nil {
+		queue = &s.urgent
+	}
+	place := queue.PushBack(admitted)
 	s.mu.Unlock()
 	select {
 	case <-admitted:
@@ -43,7 +55,7 @@ func (s *Slots) Enter(ctx context.Context) error {
 		s.used--
 		s.admit()
 	default:
-		s.waiting.Remove(place)
+		queue.Remove(place)
 	}
 	return ctx.Err()
 }
@@ -62,6 +74,13 @@ func (s *Slots) Resize(size int) {
 	defer s.mu.Unlock()
 	s.size = size
 	s.admit()
+}
+
+// Size returns the number of slots.
+func (s *Slots) Size() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.size
 }
 
 // Overdrawn reports whether more slots are in use than Resize has left.
@@ -86,8 +105,10 @@ func (s *Slots) take() {
 }
 
 func (s *Slots) admit() {
-	for s.used < s.size && s.waiting.Len() > 0 {
-		s.take()
-		close(s.waiting.Remove(s.waiting.Front()).(chan struct{}))
+	for _, queue := range [...]*list.List{&s.urgent, &s.waiting} {
+		for s.used < s.size && queue.Len() > 0 {
+			s.take()
+			close(queue.Remove(queue.Front()).(chan struct{}))
+		}
 	}
 }
