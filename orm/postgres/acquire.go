@@ -17,6 +17,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/conns"
 )
 
@@ -58,7 +59,8 @@ func closeIdle(p *pgxpool.Pool, keep int) {
 	if excess <= 0 {
 		return
 	}
-	idle := p.AcquireAllIdle(context.Background())
+	// With a lock limit, matchLockWait sends no statement.
+	idle := p.AcquireAllIdle(orm.WithLockLimit(context.Background(), closeTimeout))
 	for i, conn := range idle {
 		if i >= len(idle)-excess { // the first ones were used last
 			discard(conn)

@@ -84,9 +84,13 @@ func fail(st *statements, err error) error {
 func (s *Store) blame(parts []sqldoc.TableWrites, err error) *statements {
 	blamed := s.statements(parts[0].Table)
 	for _, part := range parts[1:] {
-		if st := s.statements(part.Table); strings.Contains(err.Error(), `"`+st.Name+`"`) {
+		if st := s.statements(part.Table); st.isNamedIn(err) {
 			blamed = st
 		}
 	}
 	return blamed
+}
+
+func (st *statements) isNamedIn(err error) bool {
+	return strings.Contains(err.Error(), `"`+st.Name+`"`)
 }

@@ -3,11 +3,11 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/conns"
@@ -19,20 +19,29 @@ var (
 	_ orm.TokenSwapper = (*Store)(nil)
 )
 
-// Install implements orm.FenceLater with one round trip per table. It waits for the disk only for
+// Install implements orm.FenceLater with one round trip. It waits for the disk only for
 // fences of generation 0. A fence that an earlier attempt has installed is written again, so that
 // the commit waits for synchronous replicas.
 func (s *Store) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcome, error) {
 	s.requirePrimary()
 	ctx = conns.WithPriority(ctx) // saves wait for these fences
-	out := make([]orm.Outcome, len(fences))
+	var parts []*tableFences
+	durable := slices.ContainsFunc(fences, func(f orm.Install) bool { return f.Token.Generation == 0 })
 	for t, part := range sqldoc.ByTable(fences) {
-		st := s.statements(t)
-		lost, err := s.installTable(ctx, st, part)
+		parts = append(parts, newTableFences(s.statements(t), part, durable))
+	}
+	// Saves lock their tables in the same order.
+	slices.SortFunc(parts, func(a, b *tableFences) int { return cmp.Compare(a.st.Table.Name, b.st.Table.Name) })
+	if err := s.setTokens(ctx, parts...); err != nil {
+		return nil, err
+	}
+	out := make([]orm.Outcome, len(fences))
+	for _, part := range parts {
+		lost, err := s.lostFences(ctx, part)
 		if err != nil {
-			return nil, fail(st, err)
+			return nil, fail(part.st, err)
 		}
-		sqldoc.MarkInstalled(out, fences, t, lost)
+		sqldoc.MarkInstalled(out, fences, part.st.Table, lost)
 	}
 	return out, nil
 }
@@ -40,12 +49,13 @@ func (s *Store) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcom
 // SwapToken implements orm.TokenSwapper. Unlike Install, it always waits for the disk.
 func (s *Store) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
 	st := s.statements(t)
+	swap := &tableFences{st: st, fences: []*orm.Install{{Table: t, Key: key, Was: was, Token: next}}, durable: true}
+	swap.addUpdates(swap.fences)
 	for {
-		swapped, err := s.setTokens(ctx, st, []*orm.Install{{Table: t, Key: key, Was: was, Token: next}}, nil, true)
-		if err != nil {
-			return orm.Token{}, fail(st, err)
+		if err := s.setTokens(ctx, swap); err != nil {
+			return orm.Token{}, err
 		}
-		if swapped {
+		if swap.matchedAll() {
 			return next, nil
 		}
 		now, err := s.currentTokens(ctx, st, []string{key})
@@ -57,27 +67,37 @@ func (s *Store) SwapToken(ctx context.Context, t *orm.Table, key string, was, ne
 	}
 }
 
-// installTable returns the keys of the fences that the rows do not carry afterward.
-func (s *Store) installTable(ctx context.Context, st *statements, part []*orm.Install) (lost map[string]bool, err error) {
-	var existing, missing []*orm.Install
-	for _, f := range part {
-		if f.Was == (orm.Token{}) {
-			missing = append(missing, f)
-		} else {
-			existing = append(existing, f)
-		}
+// setTokens runs the conditional writes in one transaction.
+func (s *Store) setTokens(ctx context.Context, parts ...*tableFences) error {
+	if len(parts) == 0 {
+		return nil
 	}
-	durable := slices.ContainsFunc(part, func(f *orm.Install) bool { return f.Token.Generation == 0 })
-	all, err := s.setTokens(ctx, st, existing, missing, durable)
-	if all || err != nil {
-		return nil, err
+	var commands []*command
+	if orm.NoLockWait(ctx) {
+		commands = append(commands, &command{sql: noLockWait})
 	}
-	keys, _ := arrayParams(part)
-	now, err := s.currentTokens(ctx, st, keys)
+	for _, part := range parts {
+		commands = append(commands, part.writes...)
+	}
+	err := s.repeat(ctx, s.loads, func(conn *pgx.Conn) error { return s.exchange(ctx, conn, commands...) })
+	if err == nil {
+		return nil
+	}
+	blamed := slices.IndexFunc(parts, func(part *tableFences) bool { return part.st.isNamedIn(err) })
+	return fail(parts[max(blamed, 0)].st, err)
+}
+
+// lostFences returns the keys of the fences that the rows do not carry after setTokens.
+func (s *Store) lostFences(ctx context.Context, part *tableFences) (map[string]bool, error) {
+	if part.matchedAll() {
+		return nil, nil
+	}
+	keys, _ := arrayParams(part.fences)
+	now, err := s.currentTokens(ctx, part.st, keys)
 	if err != nil {
 		return nil, err
 	}
-	return sqldoc.NotInstalled(part, now), nil
+	return sqldoc.NotInstalled(part.fences, now), nil
 }
 
 // currentTokens is tokensOf on a connection for loads.
@@ -134,37 +154,56 @@ func arrayParams(fences []*orm.Install) (keys []string, tokens [6][]int64) {
 	return keys, tokens
 }
 
-// setTokens runs the conditional writes in one transaction, and reports whether they have matched all rows.
-func (s *Store) setTokens(ctx context.Context, st *statements, existing, missing []*orm.Install, durable bool) (all bool, err error) {
-	var returning string
-	if durable {
-		returning = " RETURNING 1" + durably
-	}
-	var affected int
-	count := func(tag pgconn.CommandTag) error { //nolint:unparam // the signature is that of pgx
-		affected += int(tag.RowsAffected())
-		return nil
-	}
-	err = s.repeat(ctx, s.loads, func(conn *pgx.Conn) error {
-		affected = 0
-		batch := &pgx.Batch{}
-		if orm.NoLockWait(ctx) {
-			batch.Queue(noLockWait)
-		}
-		if len(existing) > maxSingleFences {
-			keys, t := arrayParams(existing)
-			batch.Queue(st.fences.many+returning, keys, t[0], t[1], t[2], t[3], t[4], t[5]).Exec(count)
+// tableFences has the fences of one table, and the statements that write them.
+type tableFences struct {
+	st      *statements
+	fences  []*orm.Install
+	durable bool
+	writes  []*command
+}
+
+func newTableFences(st *statements, fences []*orm.Install, durable bool) *tableFences {
+	var existing, missing []*orm.Install
+	for _, f := range fences {
+		if f.Was == (orm.Token{}) {
+			missing = append(missing, f)
 		} else {
-			for _, f := range existing {
-				t := tokenParams(f)
-				batch.Queue(st.fences.one+returning, f.Key, t[0], t[1], t[2], t[3], t[4], t[5]).Exec(count)
-			}
+			existing = append(existing, f)
 		}
-		if len(missing) > 0 {
-			keys, t := arrayParams(missing)
-			batch.Queue(st.fences.create+returning, keys, t[0], t[1], t[2]).Exec(count)
-		}
-		return conn.SendBatch(ctx, batch).Close()
-	})
-	return affected == len(existing)+len(missing), err
+	}
+	p := &tableFences{st: st, fences: fences, durable: durable}
+	p.addUpdates(existing)
+	if len(missing) > 0 {
+		keys, t := arrayParams(missing)
+		p.add(st.fences.create, keys, t[0], t[1], t[2])
+	}
+	return p
+}
+
+func (p *tableFences) addUpdates(fences []*orm.Install) {
+	if len(fences) > maxSingleFences {
+		keys, t := arrayParams(fences)
+		p.add(p.st.fences.many, keys, t[0], t[1], t[2], t[3], t[4], t[5])
+		return
+	}
+	for _, f := range fences {
+		t := tokenParams(f)
+		p.add(p.st.fences.one, f.Key, t[0], t[1], t[2], t[3], t[4], t[5])
+	}
+}
+
+func (p *tableFences) add(sql string, args ...any) {
+	if p.durable {
+		sql += " RETURNING 1" + durably
+	}
+	p.writes = append(p.writes, &command{sql: sql, args: args})
+}
+
+// matchedAll reports whether setTokens has written the rows of all fences.
+func (p *tableFences) matchedAll() bool {
+	affected := 0
+	for _, w := range p.writes {
+		affected += w.affected
+	}
+	return affected == len(p.fences)
 }

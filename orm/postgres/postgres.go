@@ -59,6 +59,8 @@ type Store struct {
 	singleLoad atomic.Bool
 	// opened is closed when all pools exist. A pool with a minimum size connects earlier.
 	opened chan struct{}
+	// prepares is false if the DSN or Options.PgBouncer rules out prepared statements.
+	prepares bool
 
 	batcher *reads.Batcher
 	share   *share.Share
@@ -94,6 +96,7 @@ func Open(ctx context.Context, dsn string, opts Options) (*Store, error) {
 		schema: chooseSchema(cfg.ConnConfig.RuntimeParams, opts.PgBouncer), maxRowStatements: maxRowStatements,
 	}
 	s.singleLoad.Store(opts.LoadConns == 1)
+	s.prepares = cfg.ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement
 	s.batcher = reads.New(reads.Database{One: s.readOne, Many: s.readMany, Conns: s.slots.Size})
 	s.counter.DB = s.countsDatabase()
 	s.watch = silence.New(silence.Config{Limit: cfg.ConnConfig.ConnectTimeout, Slow: s.slowStatements, Dropped: s.dropped})
@@ -143,7 +146,8 @@ func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first o
 		if first.Generation == 0 {
 			to = append(to, new(string))
 		}
-		err := conn.QueryRow(ctx, load, sqldoc.LoadArgs(key, first)...).Scan(to...)
+		read := func(scan func(...any) error) error { return scan(to...) }
+		err := s.queryRow(ctx, conn, read, load, sqldoc.LoadArgs(key, first)...)
 		row.Token.Seq = uint64(seq)
 		return err
 	})

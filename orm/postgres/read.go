@@ -21,10 +21,11 @@ func (s *Store) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, er
 func (s *Store) readOne(ctx context.Context, t *orm.Table, key string) (orm.Row, error) {
 	st := s.statements(t)
 	var row orm.Row
-	err := s.repeat(ctx, s.loads, func(conn *pgx.Conn) (err error) {
-		row, err = sqldoc.ReadRow(conn.QueryRow(ctx, st.read, key).Scan)
+	read := func(scan func(...any) error) (err error) {
+		row, err = sqldoc.ReadRow(scan)
 		return err
-	})
+	}
+	err := s.repeat(ctx, s.loads, func(conn *pgx.Conn) error { return s.queryRow(ctx, conn, read, st.read, key) })
 	if errors.Is(err, pgx.ErrNoRows) {
 		return orm.Row{Key: key}, nil
 	}
@@ -42,17 +43,7 @@ func (s *Store) readMany(ctx context.Context, t *orm.Table, keys []string, maxSi
 	st, found := s.statements(t), make(reads.Rows, len(keys))
 	err := s.repeat(ctx, s.loads, func(conn *pgx.Conn) error {
 		clear(found)
-		rows, err := conn.Query(ctx, st.readMany, keys, maxSize)
-		if err != nil {
-			return err
-		}
-		defer rows.Close()
-		for rows.Next() {
-			if err := found.Add(rows.Scan); err != nil {
-				return err
-			}
-		}
-		return rows.Err()
+		return s.exchange(ctx, conn, &command{sql: st.readMany, args: []any{keys, maxSize}, each: found.Add})
 	})
 	return found, fail(st, err)
 }

@@ -79,17 +79,13 @@ func (r Reads) readAll(t *testing.T, table *orm.Table, rows []orm.Row, meanwhile
 	errs := make([]error, len(rows))
 	var reading sync.WaitGroup
 	for i, want := range rows {
-		waiting := make(chan struct{})
-		ctx := watched{t.Context(), sync.OnceFunc(func() { close(waiting) })}
-		reading.Go(func() {
-			defer ctx.waits()
+		StartWaiting(t.Context(), &reading, func(ctx context.Context) {
 			var got orm.Row
 			got, errs[i] = r.Store.Read(ctx, table, want.Key)
 			if errs[i] == nil {
 				assert.True(t, assert.ObjectsAreEqual(want, got), "wrong row for %q", want.Key)
 			}
 		})
-		<-waiting
 	}
 	meanwhile()
 	r.Exec(r.Unlock)
@@ -113,4 +109,15 @@ func (r Reads) loadAndFence(t *testing.T, table *orm.Table) {
 	outcomes, err := r.Store.Install(ctx, []orm.Install{{Table: table, Key: "a", Was: row.Token, Token: orm.Token{Generation: 2}}})
 	assert.NoError(t, err)
 	assert.Equal(t, []orm.Outcome{orm.Saved}, outcomes)
+}
+
+// StartWaiting runs call in a goroutine of calls, and returns when call waits or has ended.
+func StartWaiting(ctx context.Context, calls *sync.WaitGroup, call func(context.Context)) {
+	waiting := make(chan struct{})
+	waits := sync.OnceFunc(func() { close(waiting) })
+	calls.Go(func() {
+		defer waits()
+		call(watched{ctx, waits})
+	})
+	<-waiting
 }
