@@ -26,6 +26,8 @@ func standaloneCases() []compare.Case {
 		handoverCase("traffic", 1000, "a login at the new process starts the handover, and SIGTERM comes after it", "-traffic-first"),
 		handoverCase("crowd", 3000, "the limits per IP address are on, and all players return from one address", "-one-address"),
 		handoverCase("far", 500, "a round trip to the database takes 80 ms", "-latency=80ms"),
+		arenaDeployCase(),
+		arenaRestartCase(),
 		floodCase("database", "the smallest pool and a round trip of 5 ms limit the server", "-pool=5", "-latency=5ms"),
 		floodCase("quota", "a quota of 1/4 CPU limits the server", quotaFlag),
 		messageCase("latency", 2000, "the median time from sending to the receiver's handler, at 16 senders that each save a message every 50 ms",
@@ -56,6 +58,43 @@ func handoverCase(name string, players int, about string, flags ...string) compa
 		Contenders: deploysContenders("handover", flags, measure),
 		About: fmt.Sprintf("the longest wait for a reply among %d players, who call once a second and when they lose their connection, "+
 			"in a deploy of the starter with a queue; %s", players, about),
+	}
+}
+
+// arenaDeployCase has the number of players as its N, and their median pause as its result.
+func arenaDeployCase() compare.Case {
+	measure := func(b *compare.B, n int, run deploysRun) {
+		var r struct{ Shortest, Median, Longest time.Duration }
+		run(&r, fmt.Sprint("-players=", n))
+		b.Elapsed(r.Median * time.Duration(n))
+		b.Report("shortest_pause_ms", 1000*r.Shortest.Seconds())
+		b.Report("median_pause_ms", 1000*r.Median.Seconds())
+		b.Report("longest_pause_ms", 1000*r.Longest.Seconds())
+	}
+	return compare.Case{
+		Name: "standalone/arena/deploy", N: 1000, SmokeN: 16, Runs: 1, MaxRounds: 5, Long: true, Timeout: 10 * time.Minute,
+		Contenders: deploysContenders("arena", []string{"-latency=40ms"}, measure),
+		About:      "the median pause of 1,000 players in matches, in a deploy of the arena; the database allows 20 connections, and a round trip takes 40 ms",
+	}
+}
+
+// arenaRestartCase has the time until the server is ready as its result.
+func arenaRestartCase() compare.Case {
+	measure := func(b *compare.B, n int, run deploysRun) {
+		var r struct {
+			Near, Far  time.Duration
+			RoundTrips float64
+		}
+		run(&r, "-restart")
+		b.Elapsed(r.Far * time.Duration(n))
+		b.Report("ready_ms", 1000*r.Far.Seconds())
+		b.Report("ready_without_latency_ms", 1000*r.Near.Seconds())
+		b.Report("sequential_round_trips", r.RoundTrips)
+	}
+	return compare.Case{
+		Name: "standalone/arena/restart", N: 1, SmokeN: 1, Runs: 1, MaxRounds: 5, Long: true, Timeout: 10 * time.Minute,
+		Contenders: deploysContenders("arena", []string{"-latency=80ms"}, measure),
+		About:      "a restart of the arena until it is ready, and its sequential round trips to the database, which take 80 ms each",
 	}
 }
 
