@@ -21,6 +21,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/conns"
 	"github.com/troupe-go/troupe/orm/internal/counts"
+	"github.com/troupe-go/troupe/orm/internal/reads"
 	"github.com/troupe-go/troupe/orm/internal/share"
 	"github.com/troupe-go/troupe/orm/internal/silence"
 	"github.com/troupe-go/troupe/orm/sqldoc"
@@ -58,7 +59,10 @@ type Store struct {
 	singleLoad atomic.Bool
 	// opened is closed when all pools exist. A pool with a minimum size connects earlier.
 	opened chan struct{}
+	// prepares is false if the DSN or Options.PgBouncer rules out prepared statements.
+	prepares bool
 
+	batcher *reads.Batcher
 	share   *share.Share
 	counter counts.Counter
 	route   route
@@ -92,6 +96,8 @@ func Open(ctx context.Context, dsn string, opts Options) (*Store, error) {
 		schema: chooseSchema(cfg.ConnConfig.RuntimeParams, opts.PgBouncer), maxRowStatements: maxRowStatements,
 	}
 	s.singleLoad.Store(opts.LoadConns == 1)
+	s.prepares = cfg.ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement
+	s.batcher = reads.New(reads.Database{One: s.readOne, Many: s.readMany, Conns: s.slots.Size})
 	s.counter.DB = s.countsDatabase()
 	s.watch = silence.New(silence.Config{Limit: cfg.ConnConfig.ConnectTimeout, Slow: s.slowStatements, Dropped: s.dropped})
 	cfg.BeforeConnect = s.beforeConnect
@@ -114,6 +120,7 @@ func (s *Store) Capabilities() orm.Capabilities {
 
 // Close closes all connections.
 func (s *Store) Close() error {
+	s.batcher.Close()
 	s.limit.Close()
 	for _, p := range []*pgxpool.Pool{s.saves, s.loads, s.reserved} {
 		if p != nil { // Open may have failed
@@ -139,7 +146,8 @@ func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first o
 		if first.Generation == 0 {
 			to = append(to, new(string))
 		}
-		err := conn.QueryRow(ctx, load, sqldoc.LoadArgs(key, first)...).Scan(to...)
+		read := func(scan func(...any) error) error { return scan(to...) }
+		err := s.queryRow(ctx, conn, read, load, sqldoc.LoadArgs(key, first)...)
 		row.Token.Seq = uint64(seq)
 		return err
 	})
