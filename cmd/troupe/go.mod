@@ -27,8 +27,8 @@ require (
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261231175035-b3a14532d408
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261231175035-b3a14532d408
+	github.com/troupe-go/troupe v0.0.0-20270101094315-59fdb1467cee
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270101094315-59fdb1467cee
 	golang.org/x/mod v0.41.0
 	golang.org/x/sys v0.50.0
 )

@@ -4,8 +4,8 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261231175035-b3a14532d408
-	github.com/troupe-go/troupe/gate v0.0.0-20261231175035-b3a14532d408
+	github.com/troupe-go/troupe v0.0.0-20270101094315-59fdb1467cee
+	github.com/troupe-go/troupe/gate v0.0.0-20270101094315-59fdb1467cee
 	go.opentelemetry.io/otel v1.48.0
 	go.opentelemetry.io/otel/sdk v1.48.0
 	go.opentelemetry.io/otel/trace v1.48.0
