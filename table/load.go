@@ -99,6 +99,7 @@ func loadWith[T any](r *rules, s *schema, files map[string][]byte, validate func
 	if sizeOf(v.files) > MaxBytes {
 		return nil, report.Errors{*tablefile.TooLarge()}
 	}
+	l.notes = append(l.notes, s.lostHooks...)
 	l.load()
 	if c, ok := any(v.tables).(checker); ok && len(l.problems) == 0 {
 		l.problems = problemsOf(recovered(c.Check))

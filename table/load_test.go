@@ -359,3 +359,24 @@ func TestHeaderAfterHash(t *testing.T) {
 		require.ErrorContains(t, err, "the # has made the column "+column+" a note")
 	}
 }
+
+type (
+	Priced  struct{ Price int32 }
+	Weighed struct{ Weight int32 }
+)
+
+func (*Priced) Check() error  { return nil }
+func (*Weighed) Check() error { return nil }
+
+func TestAmbiguousCheckIsNoted(t *testing.T) {
+	type ware struct {
+		ID int32 `table:"key"`
+		Priced
+		Weighed
+	}
+	r, err := table.Check[struct{ Wares table.Of[int32, ware] }](fsOf("Wares.csv", "ID,Price,Weight\n1,2,3\n"), nil)
+	require.NoError(t, err)
+	require.Empty(t, r.Problems)
+	require.Len(t, r.Notes, 2)
+	require.Contains(t, r.Notes[0].Text, "ware.Priced.Check never runs")
+}

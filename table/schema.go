@@ -12,7 +12,9 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/troupe-go/troupe/internal/promoted"
 	"github.com/troupe-go/troupe/internal/tablefile"
+	"github.com/troupe-go/troupe/table/report"
 )
 
 // ErrSchema means that the Go types or their tags do not describe tables.
@@ -24,6 +26,8 @@ type schema struct {
 	location *time.Location // nil: times need an offset
 	defaults layout
 	skip     patterns // sheets and files
+	// lostHooks names the hooks that embedding hides. Releases accepted such types, so these are only notes.
+	lostHooks report.Errors
 }
 
 // tableType describes one field of type Of or One.
@@ -126,6 +130,8 @@ func schemaOf[T any]() (*schema, error) {
 		return nil, fmt.Errorf("%w: %w", ErrSchema, err)
 	}
 	s := new(schema)
+	s.noteLostHook(t, "Check")
+	s.noteLostHook(t, "Location")
 	if l, ok := any(new(T)).(interface{ Location() *time.Location }); ok {
 		s.location = l.Location()
 	}
@@ -157,6 +163,16 @@ func checkHooks(t reflect.Type) error {
 		return fmt.Errorf("the method Check of %s must have the signature Check() error", t)
 	}
 	return nil
+}
+
+func (s *schema) noteLostHook(t reflect.Type, hook string) {
+	for _, path := range promoted.Lost(t, hook) {
+		if path[len(path)-1].Type == reflect.TypeFor[time.Time]() { // its Location is no hook
+			continue
+		}
+		s.lostHooks = append(s.lostHooks, *problemf("%[1]s.%[2]s.%[3]s never runs, because its name is ambiguous; declare %[3]s on %[1]s, and call it there",
+			"%[1]s.%[2]s.%[3]s 因名称有歧义而不会执行；请在 %[1]s 上声明 %[3]s 并在其中调用", t.Name(), path.String(), hook))
+	}
 }
 
 // setDefaults reads the tag of a field _, whose layout applies to all tables.
@@ -208,6 +224,7 @@ func (s *schema) addTable(f reflect.StructField) error {
 	if row.Kind() != reflect.Struct {
 		return fmt.Errorf("the row type %s is not a struct", row)
 	}
+	s.noteLostHook(row, "Check")
 	if err := checkHooks(row); err != nil {
 		return err
 	}

@@ -148,6 +148,9 @@ func (s *Set[T]) logDoubts(node *troupe.Node, v *version[T]) {
 	if doubts := slices.Concat(v.doubts, v.unsplit); len(doubts) > 0 {
 		node.Logger().Warn("table: cells may be misread", "set", s.name, "version", v.id(), "err", doubts)
 	}
+	if lost := v.schema.lostHooks; len(lost) > 0 {
+		node.Logger().Warn("table: hook of an embedded type never runs", "set", s.name, "err", lost)
+	}
 }
 
 func (s *Set[T]) load(files map[string][]byte) (*version[T], error) {
