@@ -12,6 +12,7 @@ package reads
 import (
 	"bytes"
 	"context"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -30,6 +31,8 @@ const (
 	maxDelay = 20 * time.Millisecond
 	// splitInto is the number of batches that replace a failed batch.
 	splitInto = 4
+	// keptQueues bounds the memory for callers that create an orm.Table for each read.
+	keptQueues = 256
 )
 
 // Database has the requests of a store. They must return when their context ends.
@@ -98,6 +101,7 @@ func (b *Batcher) enter(t *orm.Table, key string) (*queue, *read) {
 	defer b.mu.Unlock()
 	q := b.queues[t]
 	if q == nil {
+		b.forgetIdleQueues()
 		q = &queue{table: t}
 		b.queues[t] = q
 	}
@@ -109,6 +113,12 @@ func (b *Batcher) enter(t *orm.Table, key string) (*queue, *read) {
 	r.place = q.waiting.PushBack(r)
 	b.dispatch(q)
 	return q, r
+}
+
+func (b *Batcher) forgetIdleQueues() {
+	if len(b.queues) >= keptQueues {
+		maps.DeleteFunc(b.queues, func(_ *orm.Table, q *queue) bool { return q.requests == 0 && q.waiting.Len() == 0 })
+	}
 }
 
 func (b *Batcher) hasConnection(q *queue) bool {

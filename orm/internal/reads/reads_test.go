@@ -207,3 +207,13 @@ func (d *database) checkRead(key string, timeout time.Duration) (inTime bool) {
 	}
 	return true
 }
+
+func TestTableForEachRead(t *testing.T) {
+	b := New(Database{One: func(context.Context, *orm.Table, string) (orm.Row, error) { return orm.Row{}, nil }})
+	defer b.Close()
+	for range 3 * keptQueues {
+		_, err := b.Read(t.Context(), &orm.Table{Name: "player"}, "player/1")
+		require.NoError(t, err)
+	}
+	require.LessOrEqual(t, len(b.queues), keptQueues)
+}
