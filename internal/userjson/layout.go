@@ -120,6 +120,9 @@ func wrapperOf(t reflect.Type, direction methods) *wrapper {
 		return nil
 	}
 	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+	if f.Tag.Get("json") == "-" { // encoding/json calls a promoted method despite this tag
+		name = ""
+	}
 	w := &wrapper{embedded: member{name: cmp.Or(name, f.Name), index: f.Index, typ: f.Type}}
 	w.own = slices.DeleteFunc(membersOf(t, f.Index[0]), func(m member) bool {
 		return m.typ.Kind() == reflect.Func || m.typ.Kind() == reflect.Chan
