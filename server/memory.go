@@ -76,7 +76,8 @@ func (r *memoryReport) note(status memlimit.Status) {
 		r.node.Logger().Warn("server: memory is low, unloading idle actors", "usedMiB", status.Used>>20, "limitMiB", status.Limit>>20)
 	}
 	if becameFull {
-		r.repeats.Warn(r.node.Logger(), "server: memory is nearly exhausted, refusing new logins", "usedMiB", status.Used>>20, "limitMiB", status.Limit>>20)
+		r.repeats.Warn(r.node.Logger(), "server: memory is nearly exhausted, refusing new logins", "usedMiB", status.Used>>20, "limitMiB", status.Limit>>20,
+			"remedy", "add memory, or load large fixed data before the server is ready; -memory-limit off turns this protection off")
 	}
 }
 
