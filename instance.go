@@ -10,11 +10,11 @@ import "github.com/troupe-go/troupe/internal/instance"
 type instanceResolver struct{}
 
 func (instanceResolver) ActorOf(from Caller) *Actor {
-	if holder, ok := from.(ActorHolder); ok {
+	if holder, ok := from.(ActorHolder); ok && holder.actorBase().ended.Load() {
 		return holder.actorBase()
 	}
 	_, c := callerNode(from)
-	return currentActor(c)
+	return currentActor(c) // from may hold only a copy of it
 }
 
 func (instanceResolver) StructOf(a *Actor) any {

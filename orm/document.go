@@ -27,8 +27,8 @@ import (
 // one actor are written together, so the changes of one turn are never saved in part if the store
 // is atomic.
 //
-// Use the methods and Data of a Doc only in its owner's turn. A loaded Doc must not be copied or
-// moved. The zero value is ready for Load.
+// Use the methods and Data of a Doc only in its owner's turn. A loaded Doc must not be copied,
+// moved or overwritten. The zero value is ready for Load.
 type Doc[T any] struct {
 	// Data is the document. It has its zero value before Load, and if the database has no such
 	// document.
@@ -133,6 +133,7 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 		return err
 	}
 	d.unit, d.doc, d.loadedAt = u, b, b.live
+	b.holder = &d.doc
 	if b.install != nil {
 		b.install.unit.Store(u)
 		if b.install.lost() { // the fence was refused before the store above, so u was not notified

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"reflect"
 	"strings"
 	"sync"
 	"testing"
@@ -28,6 +29,14 @@ type goldModule struct {
 
 func (m *goldModule) earn() { m.doc.Data.Gold++ }
 
+func (m *goldModule) load(ctx context.Context, owner orm.Owner) error { return m.doc.Load(ctx, owner) }
+
+type loader interface {
+	load(context.Context, orm.Owner) error
+}
+
+type moduleRegistry struct{ all []loader }
+
 type modularBase struct{ troupe.Actor }
 
 // modular is a player with modules. It loads only bag by itself.
@@ -35,14 +44,16 @@ type modular struct {
 	modularBase
 	bag orm.Doc[items]
 
-	field   goldModule
-	pointer *goldModule
-	single  module
-	list    []module
-	named   map[string]module
-	values  []goldModule
-	byID    map[int]*goldModule
-	guarded struct {
+	field    goldModule
+	pointer  *goldModule
+	single   module
+	list     []module
+	named    map[string]module
+	values   []goldModule
+	byID     map[int]*goldModule
+	set      map[*goldModule]bool
+	registry *moduleRegistry
+	guarded  struct {
 		sync.Mutex
 		named map[string]module
 	}
@@ -130,6 +141,11 @@ func TestOwnerIsTheActivation(t *testing.T) {
 		"Actor":              func(p *modular) orm.Owner { return &p.Actor },
 		"base":               func(p *modular) orm.Owner { return &p.modularBase },
 		"incomparable value": func(p *modular) orm.Owner { return incomparable{Actor: &p.Actor} },
+		"copy of Actor": func(p *modular) orm.Owner {
+			copied := new(modularBase)
+			reflect.ValueOf(copied).Elem().Set(reflect.ValueOf(&p.modularBase).Elem())
+			return copied
+		},
 		"embedded Owner":     func(p *modular) orm.Owner { return &struct{ orm.Owner }{p} },
 		"embedded interface": func(p *modular) orm.Owner { return &struct{ host }{p} },
 	} {

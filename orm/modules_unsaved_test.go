@@ -4,6 +4,8 @@ package orm_test
 
 import (
 	"context"
+	"errors"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -21,12 +23,14 @@ func loadField(ctx context.Context, p *modular) error { return p.field.doc.Load(
 
 func TestUnloadedModuleIsReported(t *testing.T) {
 	for field, add := range map[string]func(*modular, *goldModule){
-		"pointer": func(p *modular, m *goldModule) { p.pointer = m },
-		"single":  func(p *modular, m *goldModule) { p.single = m },
-		"list":    func(p *modular, m *goldModule) { p.list = []module{nil, m} },
-		"named":   func(p *modular, m *goldModule) { p.named = map[string]module{"gold": m} },
-		"values":  func(p *modular, m *goldModule) { p.values = []goldModule{{peer: m}} },
-		"byID":    func(p *modular, m *goldModule) { p.byID = map[int]*goldModule{1: m, 2: nil} },
+		"pointer":  func(p *modular, m *goldModule) { p.pointer = m },
+		"single":   func(p *modular, m *goldModule) { p.single = m },
+		"list":     func(p *modular, m *goldModule) { p.list = []module{nil, m} },
+		"named":    func(p *modular, m *goldModule) { p.named = map[string]module{"gold": m} },
+		"values":   func(p *modular, m *goldModule) { p.values = []goldModule{{peer: m}} },
+		"set":      func(p *modular, m *goldModule) { p.set = map[*goldModule]bool{m: true} },
+		"registry": func(p *modular, m *goldModule) { p.registry = &moduleRegistry{[]loader{m}} },
+		"byID":     func(p *modular, m *goldModule) { p.byID = map[int]*goldModule{1: m, 2: nil} },
 	} {
 		inModularWorld(t, field, func(t *testing.T, w *modularWorld) {
 			m := new(goldModule)
@@ -105,6 +109,46 @@ func TestLostChangesAreReported(t *testing.T) {
 		require.ErrorIs(t, w.run(1, nil), troupe.ErrActivation)
 		require.Contains(t, w.logged(), "OnActivate failed, its changes are not saved")
 		require.NotContains(t, w.logged(), lossMessage)
+	})
+}
+
+func TestOverwrittenDocKeepsItsStoredDocument(t *testing.T) {
+	reset := func(_ context.Context, p *modular) error { p.values[0] = goldModule{}; return nil }
+	for name, test := range map[string]struct {
+		overwrite func(context.Context, *modular) error
+		want      error
+	}{
+		"reset":   {overwrite: reset},
+		"swapped": {overwrite: func(_ context.Context, p *modular) error { slices.Reverse(p.values); return nil }},
+		"used for another key": {overwrite: func(ctx context.Context, p *modular) error {
+			return errors.Join(reset(ctx, p), p.values[0].doc.LoadKey(ctx, p, "c"))
+		}},
+		"in an atomic handler": {want: orm.ErrNotLoaded, overwrite: func(ctx context.Context, p *modular) error {
+			return troupe.RunAtomic(ctx, p, func(ctx context.Context) error { return reset(ctx, p) })
+		}},
+	} {
+		inModularWorld(t, name, func(t *testing.T, w *modularWorld) {
+			w.activate = func(ctx context.Context, p *modular) error {
+				p.values = make([]goldModule, 2)
+				return errors.Join(p.values[0].doc.LoadKey(ctx, p, "a"), p.values[1].doc.LoadKey(ctx, p, "b"))
+			}
+			w.change(func(p *modular) { p.values[0].doc.Data.Gold, p.values[1].doc.Data.Gold = 1, 7 })
+			require.Empty(t, w.logged())
+			require.ErrorIs(t, w.run(1, test.overwrite), test.want)
+			require.Contains(t, w.logged(), "its Doc was overwritten")
+			w.change(func(p *modular) { p.values[0].earn() })
+			require.Equal(t, 1, strings.Count(w.logged(), lossMessage))
+			wantDoc(t, w.store, "player", "a", goldDoc(2))
+			wantDoc(t, w.store, "player", "b", goldDoc(7))
+		})
+	}
+}
+
+func TestEmptyMapBeforeTheLoadIsNoChange(t *testing.T) {
+	inModularWorld(t, "constructor", func(t *testing.T, w *modularWorld) {
+		chest := &orm.Doc[items]{Data: items{Bag: map[int32]int64{}}}
+		require.NoError(t, w.run(1, func(ctx context.Context, p *modular) error { return chest.LoadKey(ctx, p, "chest") }))
+		require.Empty(t, w.logged())
 	})
 }
 

@@ -42,13 +42,13 @@ func actorOf(owner any) *troupe.Actor {
 	return private.ActorOf(caller)
 }
 
-// resolveOwner replaces a wrapper that has only some methods of its actor, such as a module that embeds an
-// interface, by that actor. ctx is the context of the owner's turn.
+// resolveOwner replaces a value that only stands for an actor, such as a module, by that actor. ctx is the
+// context of the owner's turn.
 func resolveOwner(ctx context.Context, owner Owner) Owner {
-	if _, isActor := owner.(troupe.ActorHolder); isActor {
+	actor := actorOf(owner)
+	if actor != nil && private.StructOf(actor) == any(owner) {
 		return owner
 	}
-	actor := actorOf(owner)
 	if actor == nil {
 		actor, _ = ctx.Value(instance.ActorKey{}).(*troupe.Actor)
 	}

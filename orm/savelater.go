@@ -102,7 +102,7 @@ func (u *unit) abandon(cause error) {
 	if u.ended.Swap(true) {
 		return
 	}
-	u.lossLogged.Store(true) // no change was acknowledged, because the callers of SaveLater get the error
+	u.lossLogged.Store(true) // the caller reports the error
 	u.db.log.Warn("orm: stopping an activation whose save has failed", "owner", u.key, "err", cause)
 	u.owner.Fenced()
 }

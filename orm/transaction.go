@@ -212,7 +212,7 @@ func (p *participant) Prepare(ctx context.Context) ([]byte, error) {
 		if i > 0 && !b.changed() && fenceIsDurable {
 			continue
 		}
-		w, err := u.db.prepare(b)
+		w, err := u.prepare(b)
 		if err != nil {
 			return nil, err
 		}

@@ -108,6 +108,8 @@ type binding struct {
 	proven  bool           // the fence of the load is durable; see unit.unproven
 	large   bool           // ErrAlmostTooLarge has been reported
 	watcher shadow.Watcher // may be nil
+	// holder is the field of the Doc that points to this binding. It is nil for a row without a Doc.
+	holder **binding
 	// install is the fence of the load until it is known to be in the database.
 	install *install
 	// stored is the encoding that was sent or loaded last. It is nil unless the document
@@ -277,7 +279,7 @@ func (u *unit) encode(since time.Time, over *job) (*job, error) {
 	all := j.bindings()
 	j.group = make(Group, len(all))
 	for i, b := range all {
-		w, err := u.db.prepare(b)
+		w, err := u.prepare(b)
 		if err != nil {
 			return nil, err
 		}
@@ -344,6 +346,20 @@ func (u *unit) unproven(dirty []*binding) (proofs []*binding) {
 // writeOverheadBytes is what a write costs besides its data: keys, tokens,
 // columns, a record in the database's log.
 const writeOverheadBytes = 128
+
+// prepare is DB.prepare for a loaded document. If the game has overwritten its Doc, Data no longer belongs to
+// its key. The owner then ends, because a save of the other documents would save a part of a turn.
+func (u *unit) prepare(b *binding) (Write, error) {
+	isOverwritten := b.holder != nil && *b.holder != b
+	if !isOverwritten || !b.changed() {
+		return u.db.prepare(b)
+	}
+	err := fmt.Errorf("save %s %s: %w: its Doc was overwritten, or moved within a slice; call Release first, and keep pointers in slices",
+		b.typ.name, b.key, ErrNotLoaded)
+	u.logLoss(err)
+	u.abandon(err)
+	return Write{}, err
+}
 
 // prepare encodes a changed document, without its token.
 func (db *DB) prepare(b *binding) (Write, error) {

@@ -5,6 +5,7 @@ package orm
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"sync"
 	"time"
 	"unsafe"
@@ -59,7 +60,7 @@ func (u *unit) checkSize(b *binding, size int) {
 
 // checkOverwritten reports the changes that a load is about to replace.
 func (db *DB) checkOverwritten(typ *Type, owner string, data unsafe.Pointer) {
-	if docfield.IsZero(typ.goType, data) {
+	if docfield.IsZero(typ.goType, data) || hasNoValues(reflect.NewAt(typ.goType, data).Elem()) {
 		return
 	}
 	_, wasLogged := db.overwritten.LoadOrStore(typ, true)
@@ -67,6 +68,22 @@ func (db *DB) checkOverwritten(typ *Type, owner string, data unsafe.Pointer) {
 		db.log.Error("orm: a document was changed before its load, the changes are not saved", "owner", owner, "type", typ.name,
 			"remedy", "assign to Data only after Load")
 	}
+}
+
+// hasNoValues reports whether v is zero, apart from empty maps and slices.
+func hasNoValues(v reflect.Value) bool {
+	switch v.Kind() {
+	case reflect.Map, reflect.Slice:
+		return v.Len() == 0
+	case reflect.Struct:
+		for i := range v.NumField() {
+			if !hasNoValues(v.Field(i)) {
+				return false
+			}
+		}
+		return true
+	}
+	return v.IsZero()
 }
 
 // checkCopy returns an error if data belongs to a copy of the loaded Doc, and a save would not write its value.

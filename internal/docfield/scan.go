@@ -3,8 +3,8 @@
 // The search for documents whose place depends on the values in an actor.
 //
 // An actor can point to objects that other goroutines change, and reading such a map would end the process. The
-// search therefore follows only types that lead to an orm.Doc, and the interfaces in the actor's own struct. It
-// does not enter other actors, or a struct with a mutex.
+// search therefore follows only the interfaces in the actor's own struct, and types that lead to an orm.Doc or to
+// a module's interface. It does not enter other actors, or a struct with a mutex.
 
 package docfield
 
@@ -66,10 +66,27 @@ func leadsToDoc(t reflect.Type, seen map[reflect.Type]bool) bool {
 	}
 	seen[t] = true
 	switch t.Kind() {
-	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
+	case reflect.Pointer, reflect.Slice, reflect.Array:
 		return leadsToDoc(t.Elem(), seen)
+	case reflect.Map:
+		return leadsToDoc(t.Elem(), seen) || leadsToDoc(t.Key(), seen)
+	case reflect.Interface:
+		return takesOwner(t)
 	case reflect.Struct:
 		return isDoc(t) || len(fieldsWithDocs(t, seen)) > 0
+	}
+	return false
+}
+
+// takesOwner reports whether a method of an interface has an actor or an orm.Owner as a parameter, as that of
+// a module does.
+func takesOwner(t reflect.Type) bool {
+	for method := range t.Methods() {
+		for parameter := range method.Type.Ins() {
+			if parameter.Implements(reflect.TypeFor[interface{ Fenced() }]()) {
+				return true
+			}
+		}
 	}
 	return false
 }
@@ -146,12 +163,8 @@ func (s *scan) visit(v reflect.Value) {
 			s.visit(v.Index(i))
 		}
 	case reflect.Map:
-		if v.Len() == 0 || !s.enter(v) {
-			return
-		}
-		entries := v.MapRange()
-		for n := 0; n < s.limit && entries.Next(); n++ {
-			s.visit(entries.Value())
+		if v.Len() > 0 && s.enter(v) {
+			s.visitMap(v)
 		}
 	case reflect.Struct:
 		s.visitStruct(v)
@@ -169,6 +182,21 @@ func (s *scan) enter(v reflect.Value) bool {
 	}
 	s.entered[at] = true
 	return true
+}
+
+func (s *scan) visitMap(v reflect.Value) {
+	t := v.Type()
+	inKeys := s.shapeOf(t.Key()).leadsToDoc
+	inValues := s.shapeOf(t.Elem()).leadsToDoc || canHoldModules(t)
+	entries := v.MapRange()
+	for n := 0; n < s.limit && entries.Next(); n++ {
+		if inKeys {
+			s.visit(entries.Key())
+		}
+		if inValues {
+			s.visit(entries.Value())
+		}
+	}
 }
 
 func (s *scan) visitStruct(v reflect.Value) {
