@@ -45,7 +45,7 @@ func (s *Store) countsDatabase() counts.Database {
 
 // alterPatiently runs a schema change on a connection of its own, and repeats it while the table is in use.
 func (s *Store) alterPatiently(ctx context.Context, sql string) error {
-	conn, err := s.connect(ctx, "")
+	conn, err := s.connect(ctx)
 	if err != nil {
 		return err
 	}

@@ -109,7 +109,7 @@ func (s *Store) migrate(ctx context.Context, tables []*orm.Table) error {
 	if s.areCurrent(ctx, list) {
 		return nil
 	}
-	conn, err := s.connect(ctx, "")
+	conn, err := s.connect(ctx)
 	if err != nil {
 		return err
 	}
@@ -130,7 +130,7 @@ func (s *Store) changeTables(ctx context.Context, conn *pgx.Conn, list []*sqldoc
 	if err := checkEncoding(conn); err != nil {
 		return err
 	}
-	lock, err := s.connect(ctx, "")
+	lock, err := s.connect(ctx)
 	if err != nil {
 		return err
 	}
@@ -145,16 +145,16 @@ func (s *Store) changeTables(ctx context.Context, conn *pgx.Conn, list []*sqldoc
 }
 
 // connect opens a connection outside of the pools, which stay available for
-// loads and saves. An empty database selects that of the DSN.
-func (s *Store) connect(ctx context.Context, database string) (conn *pgx.Conn, err error) {
+// loads and saves.
+func (s *Store) connect(ctx context.Context) (conn *pgx.Conn, err error) {
 	err = s.limit.Connect(ctx, conns.ForOther, func() (err error) {
-		conn, err = s.connectOnce(ctx, database)
+		conn, err = s.connectOnce(ctx, "")
 		return err
 	})
 	return conn, err
 }
 
-// connectOnce is connect, but does not wait for a full server.
+// connectOnce is connect, but does not wait for a full server. An empty database selects that of the DSN.
 func (s *Store) connectOnce(ctx context.Context, database string) (*pgx.Conn, error) {
 	cfg := s.saves.Config().ConnConfig
 	cfg.Database = cmp.Or(database, cfg.Database)

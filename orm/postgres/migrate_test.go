@@ -228,7 +228,7 @@ func TestSharedTable(t *testing.T) {
 
 func TestRefillByPage(t *testing.T) {
 	for _, pooler := range []bool{false, true} {
-		conn, err := openWith(t, dsn(t), Options{PgBouncer: pooler}).connect(t.Context(), "")
+		conn, err := openWith(t, dsn(t), Options{PgBouncer: pooler}).connect(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
