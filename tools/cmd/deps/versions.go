@@ -154,6 +154,8 @@ func buildWithout(dir, modfile, proxy string, replaced []module.Version) error {
 	if err != nil {
 		return err
 	}
-	_, err = repo.Output(dir, env, "go", "build", "-mod=mod", "-modfile="+modfile, "-o", os.DevNull, "./...")
+	// The build cache has no entries for these versions. Only errors matter, so nothing is optimized or linked.
+	unoptimized := "-gcflags=" + repo.RootPath + "/...=-N -l -dwarf=false"
+	_, err = repo.Output(dir, env, "go", "list", "-export", unoptimized, "-mod=mod", "-modfile="+modfile, "./...")
 	return err
 }
