@@ -412,21 +412,21 @@ func (m *typeless) clone(e envelope) envelope {
 
 // unload copies the inline arguments from e to a. load copies them from a to e.
 func (m *typeless) unload(e *envelope, a unsafe.Pointer) {
-	size := m.argsSize
+	rest := unsafe.Slice((*byte)(a), m.argsSize)
 	if m.led() {
 		*(*unsafe.Pointer)(a) = e.ptr
-		a, size = unsafe.Add(a, unsafe.Sizeof(a)), size-unsafe.Sizeof(a)
+		rest = rest[unsafe.Sizeof(a):] // unlike unsafe.Add, this never points past the arguments
 	}
-	copy(unsafe.Slice((*byte)(a), size), unsafe.Slice((*byte)(unsafe.Pointer(&e.words)), size))
+	copy(rest, unsafe.Slice((*byte)(unsafe.Pointer(&e.words)), len(rest)))
 }
 
 func (m *typeless) load(e *envelope, a unsafe.Pointer) {
-	size := m.argsSize
+	rest := unsafe.Slice((*byte)(a), m.argsSize)
 	if m.led() {
 		e.ptr = *(*unsafe.Pointer)(a)
-		a, size = unsafe.Add(a, unsafe.Sizeof(a)), size-unsafe.Sizeof(a)
+		rest = rest[unsafe.Sizeof(a):]
 	}
-	copy(unsafe.Slice((*byte)(unsafe.Pointer(&e.words)), size), unsafe.Slice((*byte)(a), size))
+	copy(unsafe.Slice((*byte)(unsafe.Pointer(&e.words)), len(rest)), rest)
 }
 
 func (m *typeless) encodeArgs(b []byte, e envelope) ([]byte, error) {
