@@ -172,5 +172,7 @@ func (m member) omits(v reflect.Value) bool {
 	if v.Kind() == reflect.Slice || v.Kind() == reflect.Map {
 		isEmpty = v.Len() == 0
 	}
-	return slices.Contains(options, "omitzero") && v.IsZero() || slices.Contains(options, "omitempty") && isEmpty
+	omitsZero := slices.Contains(options, "omitzero") && v.IsZero()
+	omitsEmpty := slices.Contains(options, "omitempty") && isEmpty
+	return omitsZero || omitsEmpty
 }
