@@ -5,7 +5,7 @@
 // A mailbox has two lanes. Messages go into a lock-free queue, or into a ring if the kind has
 // DropOldest, and are bounded by count and by bytes. The node's own work, such as timers and stop
 // requests, goes into the system lane, which is unbounded and runs first. Any goroutine may push.
-// Only the cell's consumer pops (A1 in cell.go).
+// Only the cell's consumer pops (A1 in mailbox_cell.go).
 //
 // A push can fail in two ways. If the mailbox is closed, the actor has ended, and the sender looks
 // up the cell again. If it is full, the kind's Overflow policy decides. Under Wait, the message
@@ -601,7 +601,7 @@ type meta struct {
 	toEpoch uint64
 	hops    uint64
 	// route is the route number at the sender's node. path has the route numbers of the nodes that
-	// forwarded the message, eight bytes each. See D9 in order.go.
+	// forwarded the message, eight bytes each. See D9 in cluster_order.go.
 	route uint64
 	path  string
 	// trace is the W3C trace context, nil when there is none.
@@ -860,7 +860,7 @@ type mailboxExt struct {
 	// value that skip is reset to; it is 0 if turns are slow.
 	skip, stride int32
 	// waitQueue and window are nil until they are needed. window limits what this node sends to an
-	// actor on another node; see remote.go.
+	// actor on another node; see cluster_remote.go.
 	waitQueue atomic.Pointer[waitQueue]
 	window    atomic.Pointer[sendWindow]
 	// backlog is nil unless the kind has StepsLast.

@@ -4,7 +4,7 @@
 //
 // Each node has one timing wheel (internal/wheel), whose driver goroutine collects the timers that
 // expire in a tick into a batch. A worker runs the batch, taking the turn of each actor in sequence
-// (see batch in sched.go). A timer therefore needs no goroutine and no runtime timer.
+// (see batch in mailbox_sched.go). A timer therefore needs no goroutine and no runtime timer.
 //
 // A handler that blocks would delay the rest of its batch, so checkBatches adds a worker to a batch
 // that makes no progress. A timer can outlive its instance: its firings are then ignored, and

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The public API of distributed tracing. span.go has the hooks that call it.
+// The public API of distributed tracing. trace_span.go has the hooks that call it.
 
 package troupe
 

@@ -28,7 +28,7 @@ var broken = map[string][]overlay.Edit{
 	// Documents of one actor are saved one by one: shelves.
 	"groups": {{Package: "github.com/troupe-go/troupe/orm", File: "unit.go", Old: "\tj := &job{unit: u, docs: dirty,", New: "\tdirty = dirty[:1]\n\tj := &job{unit: u, docs: dirty,"}},
 	// Shards stay where they are when a node comes: desks.
-	"shards": {{Package: "github.com/troupe-go/troupe", File: "placement.go", Old: "if p.load[most]-p.load[least] < 2 {", New: "if p.load[most]-p.load[least] < 20 {"}},
+	"shards": {{Package: "github.com/troupe-go/troupe", File: "cluster_placement.go", Old: "if p.load[most]-p.load[least] < 2 {", New: "if p.load[most]-p.load[least] < 20 {"}},
 	// A gate does not know which requests of a session it has: guests.
 	"requests": {
 		{Package: "github.com/troupe-go/troupe/gate", File: "session.go", Old: "LastRequest:     s.lastRequest,", New: "LastRequest:     0,"},

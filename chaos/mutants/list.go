@@ -86,7 +86,7 @@ var listed = []mutant{
 	{name: "state-leader-grants", layer: "L2", edits: granting("n.raft.State() == raft.Leader"), check: raftNodes(), fast: true},
 	{name: "gate", layer: "L1", ablation: true, check: model("gate")},
 	{name: "release-before-flush", layer: "L2", edits: []edit{
-		{"handoff.go", "if err := c.runDeactivate(true); err != nil {", "if err := error(nil); err != nil {"},
+		{"cluster_handoff.go", "if err := c.runDeactivate(true); err != nil {", "if err := error(nil); err != nil {"},
 	}, check: nodes()},
 	{name: "transfer-same-epoch", layer: "L1", ablation: true, check: model("transfer-epoch")},
 	{name: "dedupe-not-saved", layer: "L0", ablation: true, check: coreTest("dedupe-save")},
@@ -113,7 +113,7 @@ var extra = []mutant{
 	{name: "model-fence", layer: "L1", ablation: true, check: []string{"./internal/model", "-run", "TestFenceAblations"}},
 	{name: "core-in-simulation", layer: "L2", ablation: true, check: []string{"./internal/coresim", "-run", "TestCoreMutants"}},
 	{name: "turn-without-lease", layer: "L0", edits: []edit{
-		{"directory.go", "\tif lease == core.GateLive {\n\t\treturn true", "\tif true {\n\t\treturn true"},
+		{"cluster_directory.go", "\tif lease == core.GateLive {\n\t\treturn true", "\tif true {\n\t\treturn true"},
 	}, check: []string{".", "-run", "TestClusterNoTurnWithoutLease"}},
 	{name: "no-epoch-in-documents", layer: "L2", edits: []edit{
 		{"node.go", "n.cluster.meta.Generation() + 1", "n.cluster.meta.Generation()"},

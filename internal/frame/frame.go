@@ -18,11 +18,11 @@ import (
 //	         [call deadline] [from [session]] [chain] [trace] arguments...
 //	reply    type(1) status(1) call(8) epoch rest...
 //	publish  type(1) topic message...
-//	watch    type(1) what(1) to from watcher target [code user text]; see watch.go of the root
+//	watch    type(1) what(1) to from watcher target [code user text]; see actor_watch.go of the root
 //
 // key is zigzag(id) or, with flagName, len name. epoch is the claim epoch that
 // the sender believes the target to have; when nobody has claimed it yet, that
-// of the session that it is sent to. way is the number of the sender's way (order.go there).
+// of the session that it is sent to. way is the number of the sender's way (cluster_order.go there).
 // via and path are in messages that came through other nodes: the session under which
 // the last one has passed it on, and the numbers of their ways.
 const (

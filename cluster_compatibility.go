@@ -6,7 +6,7 @@
 //
 //   - A new method number. An older node refuses the message with ErrUnknownMethod.
 //   - A new feature flag, if the sender must know in advance. An older node skips the flag.
-//   - A new protocol version. It rules out a rollback once it is active; see upgrade.go.
+//   - A new protocol version. It rules out a rollback once it is active; see cluster_upgrade.go.
 //
 // The layout of frames is in internal/frame, that of the log in internal/metastore/core, and the
 // codes of errors are in errors.go.

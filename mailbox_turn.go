@@ -199,7 +199,7 @@ type runner struct {
 	depth   int // nesting depth of inline turns
 	// counted reports that the hotfix turnstile has counted the running turn.
 	counted bool
-	// doing is for history; see cause.go.
+	// doing is for history; see hook_cause.go.
 	doing doing
 }
 

@@ -7,8 +7,8 @@
 // repeated one-way messages skip the turn altogether (directRoute). For kinds with the Wait policy,
 // a sendWindow carries backpressure across nodes.
 //
-// If the owner changes or is unreachable, the message stays in the cell; see order.go and
-// waitForOwner. receive.go is the receiving side.
+// If the owner changes or is unreachable, the message stays in the cell; see cluster_order.go and
+// waitForOwner. cluster_receive.go is the receiving side.
 
 package troupe
 

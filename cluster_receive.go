@@ -3,7 +3,7 @@
 // Receiving messages and replies from other nodes.
 //
 // These functions run on the reader goroutine of a connection, which serves many actors and must
-// never block. A message is checked (authorize.go), decoded and put into its target's mailbox. A
+// never block. A message is checked (cluster_authorize.go), decoded and put into its target's mailbox. A
 // call that cannot be accepted gets a reply that says why, and such a one-way message becomes a
 // dead letter. A reply of "moved" or "later" makes the calling node send the call again.
 

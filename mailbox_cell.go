@@ -41,7 +41,7 @@ type cell struct {
 	contended uint8       // turn; above 0 after concurrent calls, see worker.yieldToCallers
 	// observed reports that the instance has a cause.Observer. Turn.
 	observed bool
-	where    atomic.Uint32 // in a cluster: a hint for senders, see directory.go
+	where    atomic.Uint32 // in a cluster: a hint for senders, see cluster_directory.go
 	held     atomic.Uint32 // 1 while the cell waits without a consumer (see hold), or tapWaits
 	since    uint32        // turn; in a cluster: node time of the activation in seconds, see begun
 	init     initFunc      // the init function passed to Spawn, or nil; constant
@@ -165,8 +165,8 @@ type cellExt struct {
 	turns atomic.Pointer[reentry]
 
 	mailboxExt   // mailbox.go
-	lifeExt      // virtual.go, supervisor.go
-	locationExt  // directory.go: in a cluster
-	relationsExt // watch.go, topic.go
+	lifeExt      // virtual.go, actor_supervisor.go
+	locationExt  // cluster_directory.go: in a cluster
+	relationsExt // actor_watch.go, topic.go
 	useExt       // virtual.go: for the kind's lru
 }
