@@ -30,13 +30,13 @@ linters:
         # Consensus is an implementation detail with one owner.
         raft:
           files:
-            - "!**/internal/metastore/**"
+            - "!**/internal/cluster/metastore/**"
             - "!**/tools/**"
           deny:
             - pkg: github.com/hashicorp/raft
-              desc: only internal/metastore may import hashicorp/raft
+              desc: only internal/cluster/metastore may import hashicorp/raft
             - pkg: github.com/hashicorp/raft-boltdb
-              desc: only internal/metastore may import a raft log store
+              desc: only internal/cluster/metastore may import a raft log store
         # The archived store dies under -race (checkptr).
         boltdb:
           deny:

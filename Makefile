@@ -119,7 +119,7 @@ web: node-modules ## npm packages: type checks, client tests, and each page in a
 
 .PHONY: race-core
 race-core: ## short tests of the root package, orm, gate and mq under the race detector
-	@$(SHORT) -race $(TESTFLAGS) . ./internal/clustertest ./internal/overload ./mq ./gate ./orm ./orm/internal/codec
+	@$(SHORT) -race $(TESTFLAGS) . ./internal/tests/clustertest ./internal/overload ./mq ./gate ./orm ./orm/internal/codec
 
 # The full suite: the landing check and the targets below.
 
@@ -173,8 +173,8 @@ race: ## short tests of the workspace under the race detector
 
 .PHONY: model
 model: ## the mailbox against its reference model; simulations with connections that open at once
-	@$(TEST) -tags mpscmodel ./internal/mpsc
-	@$(TEST) -tags troupemodel ./internal/sim
+	@$(TEST) -tags mpscmodel ./internal/core/mpsc
+	@$(TEST) -tags troupemodel ./internal/tests/sim
 
 .PHONY: drill
 drill: ## the operations drill of the examples and of jobs, with SEEDS (30) seeds each
@@ -206,7 +206,7 @@ fuzz: ## every fuzz target for FUZZTIME (5s), and for at least 1,000 inputs
 .PHONY: vet
 vet: ## go vet for 32 bits, code behind build tags, and the programs in the documents
 	@CGO_ENABLED=0 GOARCH=386 go vet ./...
-	@go vet -tags mpscmodel ./internal/mpsc
+	@go vet -tags mpscmodel ./internal/core/mpsc
 	@go vet -tags hotfix ./examples/mmo/server
 	@go -C tools run ./cmd/doccheck -root .. -vet
 
@@ -214,15 +214,15 @@ vet: ## go vet for 32 bits, code behind build tags, and the programs in the docu
 test-386: export CGO_ENABLED := 0
 test-386: export GOARCH := 386
 test-386: ## tests of the lock-free code on 386, if the kernel runs 32-bit programs
-	@if (go test -vet=off -run '^$$' ./internal/mpsc 2>&1 || true) | grep 'exec format error'; then \
+	@if (go test -vet=off -run '^$$' ./internal/core/mpsc 2>&1 || true) | grep 'exec format error'; then \
 		echo "386: this machine runs 64-bit programs only, the tests are NOT run"; \
-	else $(TEST) -short . ./internal/clustertest ./internal/overload ./internal/mpsc/...; fi
+	else $(TEST) -short . ./internal/tests/clustertest ./internal/overload ./internal/core/mpsc/...; fi
 
 # The emulator cannot run tests that start their own binary, such as some of gate and server.
 .PHONY: test-arm64
 test-arm64: ## short tests of the core on linux/arm64, under qemu-user
 	@CGO_ENABLED=0 GOARCH=arm64 $(TEST) -short -exec qemu-aarch64 $(TESTFLAGS) \
-		. ./internal/mpsc ./internal/wheel ./internal/shadow ./orm ./transport
+		. ./internal/core/mpsc ./internal/core/wheel ./internal/shadow ./orm ./transport
 
 .PHONY: upgrade
 upgrade: FROM ?= $(firstword $(RELEASES))

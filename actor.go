@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 
 	"github.com/troupe-go/troupe/internal/cause"
+	"github.com/troupe-go/troupe/internal/core/running"
 	"github.com/troupe-go/troupe/internal/expiry"
-	"github.com/troupe-go/troupe/internal/running"
 )
 
 // Actor is embedded by value in every actor type, directly or through an embedded struct:

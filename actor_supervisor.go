@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/internal/instance"
-	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
 // Directive is the action that a supervisor takes when an actor's handler panics.

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/frame"
+	"github.com/troupe-go/troupe/internal/cluster/frame"
 	"github.com/troupe-go/troupe/transport"
 )
 

@@ -7,7 +7,7 @@ import (
 	"errors"
 	"runtime"
 
-	"github.com/troupe-go/troupe/internal/mpsc"
+	"github.com/troupe-go/troupe/internal/core/mpsc"
 	"github.com/troupe-go/troupe/internal/overload"
 )
 

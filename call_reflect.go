@@ -11,7 +11,7 @@ import (
 	"sync"
 	"unsafe"
 
-	"github.com/troupe-go/troupe/internal/direct"
+	"github.com/troupe-go/troupe/internal/core/direct"
 	"github.com/troupe-go/troupe/internal/wire"
 )
 

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"github.com/troupe-go/troupe/internal/frame"
+	"github.com/troupe-go/troupe/internal/cluster/frame"
 	"github.com/troupe-go/troupe/internal/overload"
 )
 

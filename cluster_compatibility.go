@@ -8,7 +8,7 @@
 //   - A new feature flag, if the sender must know in advance. An older node skips the flag.
 //   - A new protocol version. It rules out a rollback once it is active; see cluster_upgrade.go.
 //
-// The layout of frames is in internal/frame, that of the log in internal/metastore/core, and the
+// The layout of frames is in internal/cluster/frame, that of the log in internal/cluster/metastore/core, and the
 // codes of errors are in errors.go.
 
 package troupe
@@ -17,8 +17,8 @@ import (
 	"encoding/binary"
 	"hash/fnv"
 
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/internal/fields"
-	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
 // The numbers of the built-in handlers. Generated code counts up from 1, and methodNumber returns

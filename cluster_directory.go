@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/metastore"
-	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/cluster/metastore"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 )
 
 // In a cluster, every node that sends to an id has a cell for it, regardless of the owner. The

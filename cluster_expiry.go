@@ -10,9 +10,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/cluster/metastore"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/internal/expiry"
-	"github.com/troupe-go/troupe/internal/metastore"
-	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
 // saveShare: a node with documents uses the last 1/5 of its lease to save them. With the defaults, that

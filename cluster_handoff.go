@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/metastore"
-	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/cluster/metastore"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 )
 
 // handOff moves actors to other nodes while messages keep arriving:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // The cluster tests in this file need the hooks of export_test.go, which only this directory
-// can use. Tests that use only the public API are in internal/clustertest, with the fixtures.
+// can use. Tests that use only the public API are in internal/tests/clustertest, with the fixtures.
 
 package troupe_test
 
@@ -19,7 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/clustertest"
+	"github.com/troupe-go/troupe/internal/tests/clustertest"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"

@@ -30,7 +30,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/transport"
 )
 

@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"github.com/troupe-go/troupe/internal/frame"
-	"github.com/troupe-go/troupe/internal/metastore"
-	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/cluster/frame"
+	"github.com/troupe-go/troupe/internal/cluster/metastore"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/transport"
 )
 

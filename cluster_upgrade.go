@@ -8,7 +8,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 )
 
 // ActiveVersion returns the protocol version in which the cluster's log is written. It rises

@@ -16,7 +16,7 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/troupe-go/troupe/internal/mpsc"
+	"github.com/troupe-go/troupe/internal/core/mpsc"
 	"github.com/troupe-go/troupe/internal/show"
 )
 

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/metastore"
-	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/cluster/metastore"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 )
 
 // Lease is a named distributed lock, for a job such as "run the nightly ranking". It is held as

@@ -22,7 +22,7 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/troupe-go/troupe/internal/mpsc"
+	"github.com/troupe-go/troupe/internal/core/mpsc"
 )
 
 // Overflow is the backpressure policy of a mailbox: what happens to a message when the mailbox

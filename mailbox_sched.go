@@ -19,7 +19,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/running"
+	"github.com/troupe-go/troupe/internal/core/running"
 )
 
 // scheduler manages the workers of a node. Workers without a job are parked for reuse. The most

@@ -18,8 +18,8 @@ import (
 	"sync"
 
 	"github.com/troupe-go/troupe/internal/cause"
-	"github.com/troupe-go/troupe/internal/metastore"
-	"github.com/troupe-go/troupe/internal/mpsc"
+	"github.com/troupe-go/troupe/internal/cluster/metastore"
+	"github.com/troupe-go/troupe/internal/core/mpsc"
 	"github.com/troupe-go/troupe/internal/turnstile"
 )
 

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/ballast"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/internal/enum"
 	"github.com/troupe-go/troupe/internal/identity"
-	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
 // Counter names a metric that only increases.

@@ -2,7 +2,7 @@
 
 // Timers of actors: After, Every and Cron.
 //
-// Each node has one timing wheel (internal/wheel), whose driver goroutine collects the timers that
+// Each node has one timing wheel (internal/core/wheel), whose driver goroutine collects the timers that
 // expire in a tick into a batch. A worker runs the batch, taking the turn of each actor in sequence
 // (see batch in mailbox_sched.go). A timer therefore needs no goroutine and no runtime timer.
 //
@@ -21,9 +21,9 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/cause"
-	"github.com/troupe-go/troupe/internal/cron"
+	"github.com/troupe-go/troupe/internal/core/cron"
+	"github.com/troupe-go/troupe/internal/core/wheel"
 	"github.com/troupe-go/troupe/internal/wallclock"
-	"github.com/troupe-go/troupe/internal/wheel"
 )
 
 // Timer identifies a timer that fires on an actor's turn. It belongs to the instance that

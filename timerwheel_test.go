@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe/internal/core/wheel"
 	"github.com/troupe-go/troupe/internal/cputime"
-	"github.com/troupe-go/troupe/internal/wheel"
 )
 
 // Firings of a tick keep the order in which their timers were armed, and do not go

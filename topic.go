@@ -14,10 +14,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/cluster/frame"
+	"github.com/troupe-go/troupe/internal/cluster/metastore"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/internal/fields"
-	"github.com/troupe-go/troupe/internal/frame"
-	"github.com/troupe-go/troupe/internal/metastore"
-	"github.com/troupe-go/troupe/internal/metastore/core"
 	"github.com/troupe-go/troupe/internal/wire"
 	"github.com/troupe-go/troupe/transport"
 )

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/frame"
-	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/cluster/frame"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/internal/syncmap"
 )
 

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/mpsc"
+	"github.com/troupe-go/troupe/internal/core/mpsc"
 )
 
 // txBacklog is the last stage of the mailbox of an actor with StepsLast. It holds back the transactions

@@ -29,7 +29,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/metastore"
+	"github.com/troupe-go/troupe/internal/cluster/metastore"
 	"github.com/troupe-go/troupe/internal/txn"
 )
 

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/cluster/frame"
 	"github.com/troupe-go/troupe/internal/fields"
-	"github.com/troupe-go/troupe/internal/frame"
 	"github.com/troupe-go/troupe/internal/txn"
 )
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Transactions with a node of an older version. The other tests of transactions are in internal/txtest.
+// Transactions with a node of an older version. The other tests of transactions are in internal/tests/txtest.
 
 package troupe_test
 
@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/txtest"
+	"github.com/troupe-go/troupe/internal/tests/txtest"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/transport/memory"

@@ -17,9 +17,9 @@ const serverPackage = "github.com/troupe-go/troupe/chaos/server"
 // one under load (F12), and ways that open with the first message (D5). Package overlay adds the clock (F9).
 var edits = []overlay.Edit{
 	{Package: "github.com/troupe-go/troupe/internal/tuning", File: "ways.go", Old: "const OpenAfter = 16", New: "const OpenAfter = 0"},
-	{Package: "github.com/troupe-go/troupe/internal/metastore", File: "config.go", Old: "c.SnapshotEvery = 8192", New: "c.SnapshotEvery = 256"},
-	{Package: "github.com/troupe-go/troupe/internal/metastore", File: "config.go", Old: "c.TrailingLogs = 10240", New: "c.TrailingLogs = 64"},
-	{Package: "github.com/troupe-go/troupe/internal/metastore", File: "node.go", Old: "c.SnapshotThreshold = n.cfg.SnapshotEvery", New: "c.SnapshotThreshold = n.cfg.SnapshotEvery\n\tc.SnapshotInterval = 5 * time.Second"},
+	{Package: "github.com/troupe-go/troupe/internal/cluster/metastore", File: "config.go", Old: "c.SnapshotEvery = 8192", New: "c.SnapshotEvery = 256"},
+	{Package: "github.com/troupe-go/troupe/internal/cluster/metastore", File: "config.go", Old: "c.TrailingLogs = 10240", New: "c.TrailingLogs = 64"},
+	{Package: "github.com/troupe-go/troupe/internal/cluster/metastore", File: "node.go", Old: "c.SnapshotThreshold = n.cfg.SnapshotEvery", New: "c.SnapshotThreshold = n.cfg.SnapshotEvery\n\tc.SnapshotInterval = 5 * time.Second"},
 }
 
 // broken are rules of the library left out, to see that a run notices: with
@@ -41,7 +41,7 @@ var broken = map[string][]overlay.Edit{
 		{Package: "github.com/troupe-go/troupe/orm", File: "transaction.go", Old: "u.checkSize(b, len(w.Data))", New: "if b.watcher != nil {\n\t\t\tb.watcher.Look()\n\t\t}"},
 	},
 	// The voters that a recovery gave up know the recovered one: lose-quorum.
-	"recovery": {{Package: "github.com/troupe-go/troupe/internal/metastore/core", File: "apply_worker.go", Old: "s.cluster = s.cluster.Successor()", New: "s.cluster = ClusterID(s.cluster[:])"}},
+	"recovery": {{Package: "github.com/troupe-go/troupe/internal/cluster/metastore/core", File: "apply_worker.go", Old: "s.cluster = s.cluster.Successor()", New: "s.cluster = ClusterID(s.cluster[:])"}},
 }
 
 // downloadModules adds the test server's dependencies to the module cache. Call it before

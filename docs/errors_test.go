@@ -26,13 +26,13 @@ import (
 
 // variableLevels has the files that use slog.LevelError as a value, where errorMessages cannot find the text.
 var variableLevels = map[string]string{
-	"admin/audit.go":                "audit entries use any level that the log writes, and are no errors",
-	"hotfix/fixes.go":               "only reads levels",
-	"internal/errorlog/handler.go":  "only reads levels",
-	"internal/loglimit/loglimit.go": "errorMessages finds the calls of Limiter.Error",
-	"internal/metastore/logger.go":  "see errorlog.FromRaft",
-	"mq/problems.go":                "indirectMessage finds the faults",
-	"mq/serverlog.go":               "fatal errors of NATS are findings, with any text",
+	"admin/audit.go":                       "audit entries use any level that the log writes, and are no errors",
+	"hotfix/fixes.go":                      "only reads levels",
+	"internal/errorlog/handler.go":         "only reads levels",
+	"internal/loglimit/loglimit.go":        "errorMessages finds the calls of Limiter.Error",
+	"internal/cluster/metastore/logger.go": "see errorlog.FromRaft",
+	"mq/problems.go":                       "indirectMessage finds the faults",
+	"mq/serverlog.go":                      "fatal errors of NATS are findings, with any text",
 }
 
 // TestLoggedErrorsAreFindings logs each error message of the library on a node. It must become a finding,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// One test or more for each of J1 to J6. internal/txtest has those of a single visit.
+// One test or more for each of J1 to J6. internal/tests/txtest has those of a single visit.
 
 package jobs_test
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Atomic handlers on a standalone node. Package internal/txtest tests them in a cluster.
+// Atomic handlers on a standalone node. Package internal/tests/txtest tests them in a cluster.
 
 package orm_test
 

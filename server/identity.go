@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/cluster/metastore"
 	"github.com/troupe-go/troupe/internal/identity"
-	"github.com/troupe-go/troupe/internal/metastore"
 )
 
 // checkOwner runs before the tables are migrated, so that a node does not even add an index to the

@@ -20,9 +20,9 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/cluster/metastore"
 	"github.com/troupe-go/troupe/internal/forwarded"
 	"github.com/troupe-go/troupe/internal/identity"
-	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/transport"
 )

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/metarpc"
-	"github.com/troupe-go/troupe/internal/metastore"
+	"github.com/troupe-go/troupe/internal/cluster/metarpc"
+	"github.com/troupe-go/troupe/internal/cluster/metastore"
 	"github.com/troupe-go/troupe/transport"
 )
 

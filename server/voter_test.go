@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/metastore"
+	"github.com/troupe-go/troupe/internal/cluster/metastore"
 )
 
 func TestChooseRole(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 
 	"github.com/troupe-go/troupe/bench/cases/far"
 	"github.com/troupe-go/troupe/bench/compare"
-	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 )
 
 // takeover kills the process that an actor lives in, and measures how long the

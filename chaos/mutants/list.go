@@ -20,28 +20,28 @@ type mutant struct {
 type edit struct{ file, old, new string }
 
 func model(test string) []string {
-	return []string{"./internal/model", "-run", "TestCoreMutants/^" + test + "$"}
+	return []string{"./internal/tests/model", "-run", "TestCoreMutants/^" + test + "$"}
 }
 
 // coreTest is one unit test of package core.
 func coreTest(test string) []string {
-	return []string{"./internal/metastore/core", "-run", "TestMutants/^" + test + "$"}
+	return []string{"./internal/cluster/metastore/core", "-run", "TestMutants/^" + test + "$"}
 }
 
 // simulation is the core-only one, in one goroutine: it finds the same on every
 // machine.
 func simulation() []string {
-	return []string{"./internal/coresim", "-run", "TestSeeds", "-seeds", "20", "-shrink", "0"}
+	return []string{"./internal/tests/coresim", "-run", "TestSeeds", "-seeds", "20", "-shrink", "0"}
 }
 
 // nodes is the simulation of whole nodes.
 func nodes() []string {
-	return []string{"./internal/sim", "-run", "TestSeeds", "-failfast", "-shrink", "0", "-timeout", "90s", "-seeds", "40"}
+	return []string{"./internal/tests/sim", "-run", "TestSeeds", "-failfast", "-shrink", "0", "-timeout", "90s", "-seeds", "40"}
 }
 
 // raftNodes is the simulation of the metastore with the real raft.
 func raftNodes() []string {
-	return []string{"./internal/metastore", "-run", "TestSimulation", "-failfast", "-timeout", "200s", "-sim.seeds", "60"}
+	return []string{"./internal/cluster/metastore", "-run", "TestSimulation", "-failfast", "-timeout", "200s", "-sim.seeds", "60"}
 }
 
 // sessions is the model of client sessions.
@@ -56,12 +56,12 @@ func rooms() []string {
 
 // bank is the simulation of transactions across actors.
 func bank() []string {
-	return []string{"./internal/txtest", "-run", "TestBank/memory", "-failfast", "-timeout", "120s", "-seeds", "10"}
+	return []string{"./internal/tests/txtest", "-run", "TestBank/memory", "-failfast", "-timeout", "120s", "-seeds", "10"}
 }
 
 // guildBank is the simulation of batches of transactions.
 func guildBank() []string {
-	return []string{"./internal/txtest", "-run", "TestGuildBank", "-failfast", "-timeout", "120s", "-seeds", "10"}
+	return []string{"./internal/tests/txtest", "-run", "TestGuildBank", "-failfast", "-timeout", "120s", "-seeds", "10"}
 }
 
 // listed are 17 rules without which an invariant of docs/reliability.md breaks.
@@ -77,11 +77,11 @@ var listed = []mutant{
 	{name: "no-grace", layer: "L1", ablation: true, check: model("grace")},
 	{name: "ack-deadline", layer: "L1", ablation: true, check: model("ack-deadline")},
 	{name: "wall-clock", layer: "L0", edits: []edit{
-		{"internal/metastore/clock_linux.go", "unix.ClockGettime(unix.CLOCK_BOOTTIME,", "unix.ClockGettime(unix.CLOCK_REALTIME,"},
-	}, check: []string{"./internal/metastore", "-run", "TestClockCountsFromBoot"}},
+		{"internal/cluster/metastore/clock_linux.go", "unix.ClockGettime(unix.CLOCK_BOOTTIME,", "unix.ClockGettime(unix.CLOCK_REALTIME,"},
+	}, check: []string{"./internal/cluster/metastore", "-run", "TestClockCountsFromBoot"}},
 	{
 		name: "verify-leader-grants", layer: "L0", edits: granting("n.raft.VerifyLeader().Error() == nil"),
-		check: []string{"./internal/metastore", "-run", "TestConfirmedLeaderGrantsNothing"},
+		check: []string{"./internal/cluster/metastore", "-run", "TestConfirmedLeaderGrantsNothing"},
 	},
 	{name: "state-leader-grants", layer: "L2", edits: granting("n.raft.State() == raft.Leader"), check: raftNodes(), fast: true},
 	{name: "gate", layer: "L1", ablation: true, check: model("gate")},
@@ -91,12 +91,12 @@ var listed = []mutant{
 	{name: "transfer-same-epoch", layer: "L1", ablation: true, check: model("transfer-epoch")},
 	{name: "dedupe-not-saved", layer: "L0", ablation: true, check: coreTest("dedupe-save")},
 	{name: "no-sync", layer: "L0", edits: []edit{
-		{"internal/metastore/store.go", "Timeout:        lockWait,", "Timeout:        lockWait,\n\t\t\tNoSync: true,"},
-		{"internal/metastore/store.go", "FreelistType:   bbolt.FreelistMapType,\n\t\t},", "FreelistType:   bbolt.FreelistMapType,\n\t\t},\n\t\tNoSync: true,"},
-	}, check: []string{"./internal/metastore", "-run", "TestPowerCut"}, anyFailure: true},
+		{"internal/cluster/metastore/store.go", "Timeout:        lockWait,", "Timeout:        lockWait,\n\t\t\tNoSync: true,"},
+		{"internal/cluster/metastore/store.go", "FreelistType:   bbolt.FreelistMapType,\n\t\t},", "FreelistType:   bbolt.FreelistMapType,\n\t\t},\n\t\tNoSync: true,"},
+	}, check: []string{"./internal/cluster/metastore", "-run", "TestPowerCut"}, anyFailure: true},
 	{name: "continue-after-fsync-error", layer: "L0", edits: []edit{
-		{"internal/metastore/store.go", "w.pace.end(begun)\n\tif err != nil {", "w.pace.end(begun)\n\tif err != nil && w.fail == nil {"},
-	}, check: []string{"./internal/metastore", "-run", "TestDiskError", "-timeout", "60s"}, anyFailure: true},
+		{"internal/cluster/metastore/store.go", "w.pace.end(begun)\n\tif err != nil {", "w.pace.end(begun)\n\tif err != nil && w.fail == nil {"},
+	}, check: []string{"./internal/cluster/metastore", "-run", "TestDiskError", "-timeout", "60s"}, anyFailure: true},
 	{name: "gateway-ignores-epochs", layer: "L0", edits: []edit{
 		{"gate/push.go", "if !g.fences.admit(p.From, p.Fence) {", "if false {"},
 		{"gate/push.go", "if p.Fence.Before(s.fence) {", "if false {"},
@@ -110,8 +110,8 @@ var listed = []mutant{
 var extra = []mutant{
 	{name: "expire-term", layer: "L1", ablation: true, check: model("expire-term")},
 	{name: "pause-detector", layer: "L0", ablation: true, check: coreTest("pause-hold")},
-	{name: "model-fence", layer: "L1", ablation: true, check: []string{"./internal/model", "-run", "TestFenceAblations"}},
-	{name: "core-in-simulation", layer: "L2", ablation: true, check: []string{"./internal/coresim", "-run", "TestCoreMutants"}},
+	{name: "model-fence", layer: "L1", ablation: true, check: []string{"./internal/tests/model", "-run", "TestFenceAblations"}},
+	{name: "core-in-simulation", layer: "L2", ablation: true, check: []string{"./internal/tests/coresim", "-run", "TestCoreMutants"}},
 	{name: "turn-without-lease", layer: "L0", edits: []edit{
 		{"cluster_directory.go", "\tif lease == core.GateLive {\n\t\treturn true", "\tif true {\n\t\treturn true"},
 	}, check: []string{".", "-run", "TestClusterNoTurnWithoutLease"}},
@@ -178,7 +178,7 @@ var extra = []mutant{
 	}, check: guildBank()},
 	{name: "tx-batch-doubt-as-no", layer: "L0", edits: []edit{
 		{"transaction_batch.go", "b.phase == phaseInDoubt && f.result.Committed:", "false:"},
-	}, check: []string{"./internal/txtest", "-run", "TestBatchOfAFencedActor"}, anyFailure: true},
+	}, check: []string{"./internal/tests/txtest", "-run", "TestBatchOfAFencedActor"}, anyFailure: true},
 	{name: "history-keeps-rollback", layer: "L0", edits: []edit{
 		{"orm/history_turn.go", "\t\tr.pending = slices.Delete(r.pending, was.entries, len(r.pending))\n", ""},
 	}, check: []string{"./history", "-run", "TestTransactions"}},
@@ -194,7 +194,7 @@ var extra = []mutant{
 // if the leader believes in itself.
 func granting(belief string) []edit {
 	return []edit{{
-		"internal/metastore/node.go",
+		"internal/cluster/metastore/node.go",
 		"n.packer = newPacker(n.Format, func(entry []byte) (applied, error) { return raftApply(n.raft, entry, n.cfg.ElectionTimeout, n.ended) })",
 		`n.packer = newPacker(n.Format, func(entry []byte) (applied, error) {
 		cmds, err := core.DecodeEntry(entry)

@@ -76,13 +76,13 @@ func (p plan) steps() []step {
 		return append([]string{"go", "test", "-count=1", "-v", "-timeout", "90m", "-run", run, pkg}, args...)
 	}
 	list := []step{
-		{"L1: exhaustive search over the core", []string{"go", "test", "-count=1", "-v", "./internal/model"}, lines(states)},
-		{"L2: the core in one goroutine", test("./internal/coresim", "TestSeeds", "-seeds", fmt.Sprint(p.coreSeeds), "-length", p.coreLength.String(), "-shrink", "0"), lines(totals)},
-		{"L2: the core in one goroutine: the same seed is the same run; wall clocks; rules left out", test("./internal/coresim", "TestRepro|TestWall|TestRules"), lines(states)},
-		{"L2: metastore with the real raft in virtual time", test("./internal/metastore", "TestSimulation", "-sim.seeds", fmt.Sprint(max(3, p.seeds/20))), metastoreRuns},
-		{"L2: whole nodes, raft, documents in virtual time", test("./internal/sim", "TestSeeds", "-seeds", fmt.Sprint(p.seeds), "-shrink", "0"), lines(totals)},
-		{"L2: shards that send to each other while they move", test("./internal/sim", "TestDesks", "-seeds", fmt.Sprint(p.seeds), "-shrink", "0"), lines(totals)},
-		{"L2: the same, with nodes that learn late what the others know", test("./internal/sim", "TestLate", "-seeds", fmt.Sprint(p.seeds), "-shrink", "0"), lines(totals)},
+		{"L1: exhaustive search over the core", []string{"go", "test", "-count=1", "-v", "./internal/tests/model"}, lines(states)},
+		{"L2: the core in one goroutine", test("./internal/tests/coresim", "TestSeeds", "-seeds", fmt.Sprint(p.coreSeeds), "-length", p.coreLength.String(), "-shrink", "0"), lines(totals)},
+		{"L2: the core in one goroutine: the same seed is the same run; wall clocks; rules left out", test("./internal/tests/coresim", "TestRepro|TestWall|TestRules"), lines(states)},
+		{"L2: metastore with the real raft in virtual time", test("./internal/cluster/metastore", "TestSimulation", "-sim.seeds", fmt.Sprint(max(3, p.seeds/20))), metastoreRuns},
+		{"L2: whole nodes, raft, documents in virtual time", test("./internal/tests/sim", "TestSeeds", "-seeds", fmt.Sprint(p.seeds), "-shrink", "0"), lines(totals)},
+		{"L2: shards that send to each other while they move", test("./internal/tests/sim", "TestDesks", "-seeds", fmt.Sprint(p.seeds), "-shrink", "0"), lines(totals)},
+		{"L2: the same, with nodes that learn late what the others know", test("./internal/tests/sim", "TestLate", "-seeds", fmt.Sprint(p.seeds), "-shrink", "0"), lines(totals)},
 	}
 	real := func(title string, duration time.Duration, rate int, args ...string) {
 		n := len(list)

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/internal/sleep"
 )
 

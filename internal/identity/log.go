@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 )
 
 // Log is a node's copy of the Raft state, with its lease.

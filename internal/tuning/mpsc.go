@@ -4,7 +4,7 @@
 
 package tuning
 
-// Of the queues in internal/mpsc.
+// Of the queues in internal/core/mpsc.
 const (
 	// LargeSlots makes a segment of 64-byte slots fill a size class of the Go
 	// allocator exactly: 8 bytes of the allocator + 56 of header + 63*64 = 4096,

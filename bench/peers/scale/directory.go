@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/bench/compare"
-	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 )
 
 // claimBatch is the most ids that a node claims with one command.

@@ -14,7 +14,7 @@ import (
 	"github.com/troupe-go/troupe/transport"
 )
 
-// The layout of the metadata store's requests, from internal/metastore/rpc.go.
+// The layout of the metadata store's requests, from internal/cluster/metastore/rpc.go.
 const (
 	opFeed        = 4
 	opSnapshot    = 5

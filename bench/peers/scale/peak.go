@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/bench/compare"
-	"github.com/troupe-go/troupe/internal/metastore"
-	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/cluster/metastore"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 )
 
 // peak runs the metadata stores alone, without actors: a login is a claim and a logout is a

@@ -67,7 +67,7 @@ func usedNames(dir string) (map[string][]string, error) {
 // isVirtual reports whether name is, or is a function that uses, an entry into virtual time.
 func isVirtual(name string, uses map[string][]string, visited map[string]bool) bool {
 	switch name {
-	case "synctest", "InCluster", "InClusterAlone", "WithLedgers": // the last three are in internal/clustertest
+	case "synctest", "InCluster", "InClusterAlone", "WithLedgers": // the last three are in internal/tests/clustertest
 		return true
 	}
 	if visited[name] {

@@ -16,12 +16,12 @@ const templates = "./cmd/troupe/internal/scaffold/"
 var slowest = []string{".", "mq", "gate", "account", "orm/postgres", "orm/mysql", "cmd/troupe", "console", "orm/sqlite", "table/xlsx"}
 
 // simulations run only in the full suite.
-var simulations = regexp.MustCompile(`/internal/(coresim|model|sim)$`)
+var simulations = regexp.MustCompile(`/internal/tests/(coresim|model|sim)$`)
 
 // portable are the packages that are tested on Windows and macOS. Their short tests need only Go.
 var portable = []string{
 	".", "./orm", "./troupetest", "./transport", "./leaderboard", "./matchmaking",
-	"./internal/mpsc", "./internal/wheel",
+	"./internal/core/mpsc", "./internal/core/wheel",
 	"./gate/client", "./gate/live", "./gate/room",
 	"./cmd/troupe/internal/dev", templates + "_game",
 }
