@@ -99,7 +99,7 @@ type link struct {
 	// delayed is set when a frame arrives in pieces. The session's upkeep clears it.
 	delayed atomic.Bool
 
-	// busySeq is odd while the reader does other work; see inline.go. It
+	// busySeq is odd while the reader does other work; see link_inline.go. It
 	// changes under s.mu.
 	busySeq atomic.Uint32
 

@@ -47,7 +47,7 @@ type Presence struct {
 
 	session SessionRef
 	closed  uint64       // ID of the last session that was known until its Closed event
-	look    troupe.Timer // of the next check; see lost.go
+	look    troupe.Timer // of the next check; see presence_lost.go
 	silence int          // checks since the last event of the session
 	issued  int64        // Identity.Issued of the session's login
 	opened  time.Time    // when the Opened event arrived; zero if that was before this activation

@@ -9,7 +9,7 @@
 //
 // The pool therefore adds a worker when the queue is long, and when a worker
 // may block. Code that is about to block calls cover first. The watchdog of
-// inline.go calls check, which detects the other cases. After a slow handler,
+// link_inline.go calls check, which detects the other cases. After a slow handler,
 // cover is called before every handler for a while, because handlers tend to be
 // slow together.
 

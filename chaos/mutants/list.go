@@ -135,7 +135,7 @@ var extra = []mutant{
 	}, check: sessions()},
 	{name: "session-deploy-as-departure", layer: "L2", edits: []edit{
 		{"gate/session.go", "if bye.Reason == frame.ReasonShutdown {", "if false {"},
-		{"gate/backend.go", "return e.Reason == frame.ReasonShutdown.String()", "return false && e.Reason == frame.ReasonShutdown.String()"},
+		{"gate/gate_backend.go", "return e.Reason == frame.ReasonShutdown.String()", "return false && e.Reason == frame.ReasonShutdown.String()"},
 	}, check: sessions()},
 	{name: "session-list-not-kept", layer: "L2", edits: []edit{
 		{"gate/gate.go", "\t\tg.handOverInterrupted(ctx)", "\t\tg.interrupted.close()"},

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Messages for sessions that move between gates; see resume.go for the move
+// Messages for sessions that move between gates; see session_resume.go for the move
 // itself.
 //
 // The old gate remembers where a session went, and forwards its pushes for

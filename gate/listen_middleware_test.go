@@ -202,7 +202,7 @@ func TestHandlerWithoutAGate(t *testing.T) {
 func TestGuideShowsTheTestedMiddleware(t *testing.T) {
 	page, err := os.ReadFile("../docs/server.md")
 	require.NoError(t, err)
-	tested, err := os.ReadFile("middleware_test.go")
+	tested, err := os.ReadFile("listen_middleware_test.go")
 	require.NoError(t, err)
 	block := regexp.MustCompile("(?s)## HTTP middleware\n.*?```go\n(.*?)```").FindSubmatch(page)
 	require.NotNil(t, block)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // The list of interrupted sessions outlives its gate. A stopping gate passes it to another gate. The last
-// gate, such as that of a standalone server, stores it in the database; see interrupted_store.go.
+// gate, such as that of a standalone server, stores it in the database; see session_interrupted_store.go.
 
 package gate
 

@@ -4,7 +4,7 @@
 //
 // The player's actor gets Offline instead of Closed. The actor may stop together with the gate, so it cannot
 // wait for the player itself. A gate keeps the list of these players, and sends Closed for those who do not
-// return. A stopping gate hands its list over; see interrupted_handover.go.
+// return. A stopping gate hands its list over; see session_interrupted_handover.go.
 
 package gate
 

@@ -18,7 +18,7 @@ import (
 // gate, remembers their recipients, and periodically asks the gate which
 // numbers are missing. A lost command to end a session is sent again. A lost
 // push is not: its client is told that it has missed a push. If a lost message is
-// older than the last maxTracked, all clients of the gate are told. leaving.go
+// older than the last maxTracked, all clients of the gate are told. push_leaving.go
 // covers the end of the sender's or the gate's node.
 
 // deliveryQueryEvery is the interval between queries while messages to a gate
@@ -182,7 +182,7 @@ func (t *deliveryTracker) question(gate string) (first, upTo uint64, more bool) 
 	tr := t.to[gate]
 	first, upTo = tr.first(), tr.old
 	tr.old = tr.next
-	tr.asking = len(tr.pending) > 0 // leaving.go also confirms messages
+	tr.asking = len(tr.pending) > 0 // push_leaving.go also confirms messages
 	return first, upTo, tr.asking
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 // gateMessage is a message to a gate. Exactly one of its pointers is set.
-// Sender and Number are for delivery tracking; see delivery.go.
+// Sender and Number are for delivery tracking; see push_delivery.go.
 type gateMessage struct {
 	Deliver *deliverArgs  `troupe:"1"`
 	End     *endArgs      `troupe:"2"`

@@ -21,12 +21,12 @@ import (
 //	GS3 A resume token is good for one connection that the client has seen
 //	    succeed. It is bound to the session, the device and the holder.
 //	GS4 Requests to one actor run in order, also if the session moves between
-//	    them; see unconfirmed.go.
+//	    them; see request_unconfirmed.go.
 //
 // If the client reconnects to another gate, that gate asks the holder named in
 // the token to release the session. The holder freezes the session, waits for
 // its running requests, hands over the whole state, and forwards later pushes
-// (moved.go). Two copies never execute requests or deliver pushes at the same
+// (session_moved.go). Two copies never execute requests or deliver pushes at the same
 // time. If the holder is gone or the state is lost in transit, the client must
 // log in again.
 
