@@ -11,16 +11,13 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/admission"
 	"github.com/troupe-go/troupe/internal/identity"
 )
 
 const (
 	// returnTime is how long after its start a gate expects the players.
 	returnTime = time.Minute
-	// rushTime is how long the pace of logins ignores the scheduler latency. Few players are online yet.
-	rushTime = 5 * time.Second
-	// maxReturning limits the waiting logins. A successor holds as many requests before its start.
-	maxReturning = 10_000
 	// requestsPerReturn covers a failed resume, the new login, and one retry of both.
 	requestsPerReturn = 4
 )
@@ -38,10 +35,10 @@ func (g *Gate) returning() int {
 	return int(min(process.Predecessor().Players, defaultSessions)) // it counts requests, at least one per player
 }
 
-// awaitReturn is loginQueue.wait for a returning player. The waits differ in length, because the queue
+// awaitReturn is admission.Queue.Wait for a returning player. The waits differ in length, because the queue
 // would be empty for a second if the players that came together were also rejected together.
 func (g *Gate) awaitReturn(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, maxLoginWait/2+rand.N(maxLoginWait/2))
+	ctx, cancel := context.WithTimeout(ctx, admission.MaxWait/2+rand.N(admission.MaxWait/2))
 	defer cancel()
-	return g.loginQueue.wait(ctx, atReturn)
+	return g.loginQueue.Wait(ctx, admission.AtReturn)
 }

@@ -38,7 +38,7 @@ type shedder struct {
 // to gather, or a CPU quota has stopped the process and connections are waiting.
 func (s *shedder) gather(waited time.Duration) {
 	isShortGap := idleAccept < waited && waited < floodPause
-	if isShortGap && s.g.loginQueue.flooded() {
+	if isShortGap && s.g.loginQueue.Flooded() {
 		time.Sleep(floodPause)
 	}
 }
@@ -46,7 +46,7 @@ func (s *shedder) gather(waited time.Duration) {
 // shed reports whether it has rejected the request of conn, and closed conn. It does not block.
 func (s *shedder) shed(conn net.Conn) bool {
 	socket, ok := conn.(syscall.Conn)
-	if !ok || !s.g.loginQueue.rejectsSignUps() {
+	if !ok || !s.g.loginQueue.RejectsSignUps() {
 		return false
 	}
 	raw, err := socket.SyscallConn()

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe/gate/internal/admission"
 )
 
 // arrivedRequest returns both ends of a connection on which text has arrived.
@@ -52,9 +53,7 @@ func TestShedder(t *testing.T) {
 	}
 	passesOn(head + body) // the queue has capacity
 
-	g.loginQueue.mu.Lock()
-	g.loginQueue.pausedAt = time.Now().Add(-maxLoginWait)
-	g.loginQueue.mu.Unlock()
+	g.loginQueue.PauseSince(time.Now().Add(-admission.MaxWait))
 	passesOn(head + body) // the route may be the game's own
 	guarded := httptest.NewRecorder()
 	g.Guard(http.NotFoundHandler()).ServeHTTP(guarded, httptest.NewRequest(http.MethodPost, "/account/guest", nil))

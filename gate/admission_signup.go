@@ -6,6 +6,8 @@ import (
 	"context"
 	"net/http"
 	"time"
+
+	"github.com/troupe-go/troupe/gate/internal/admission"
 )
 
 // A signUpTurn implements signup.Turn for a request to a route of Gate.Guard.
@@ -17,7 +19,7 @@ type signUpTurn struct {
 
 // Take implements signup.Turn.
 func (t *signUpTurn) Take(ctx context.Context) (retryAfter time.Duration, ok bool) {
-	t.running = t.g.loginQueue.wait(ctx, atSignUp)
+	t.running = t.g.loginQueue.Wait(ctx, admission.AtSignUp)
 	if t.running {
 		return 0, true
 	}
@@ -32,13 +34,13 @@ func (t *signUpTurn) Yield(ctx context.Context, slowWork func()) {
 	}
 	t.end()
 	slowWork()
-	t.g.loginQueue.rejoin(ctx)
+	t.g.loginQueue.Rejoin(ctx)
 	t.running = true
 }
 
 func (t *signUpTurn) end() {
 	if t.running {
 		t.running = false
-		t.g.loginQueue.leave()
+		t.g.loginQueue.Leave()
 	}
 }

@@ -3,81 +3,66 @@
 package gate
 
 import (
+	"context"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
-
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/admission"
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
-
-// TestAppointments: those who are sent away come back one after the other, however many they are.
-func TestAppointments(t *testing.T) {
-	var a retrySchedule
-	second := make(map[time.Duration]int) // how many come in each
-	now := time.Minute
-	for range 5000 {
-		after := a.next(now, 2*time.Second)
-		require.GreaterOrEqual(t, after, 2*time.Second)
-		require.LessOrEqual(t, after, maxRetryAfter)
-		second[(now+after).Truncate(time.Second)]++
-	}
-	for at, n := range second {
-		if at < now+maxRetryAfter/2 {
-			require.LessOrEqual(t, n, 100, "at %v", at)
-		} else {
-			require.Less(t, n, 400, "at %v: beyond maxAway they share what there is", at)
-		}
-	}
-	require.Equal(t, time.Second, a.next(now+maxRetryAfter, time.Second), "nobody else waits")
-}
-
-func TestCeiling(t *testing.T) {
-	const none = 100_000
-	for _, s := range []struct {
-		name     string
-		sessions int
-		seconds  string // F: full
-		most     int
-	}{
-		{"never full", 1000, "...", none},
-		{"full for moments", 1000, "F.F.F", none},
-		{"not because of its players", 100, "FFFF", none},
-		{"just was full", 1000, "FF", 1005},
-		{"keeps up", 1000, "FF........", 1080},
-		{"full again on the way up", 1000, "FF........F", 1005},
-		{"it is over", 1000, "FF................", none},
-	} {
-		var c sessionCap
-		var now time.Duration
-		for _, second := range s.seconds {
-			now += time.Second
-			c.note(now, second == 'F', s.sessions)
-		}
-		most := 0
-		for most < none && c.allows(now, most) {
-			most++
-		}
-		require.Equal(t, s.most, most, s.name)
-	}
-}
 
 // TestLoginAtTheCeiling: who does not get in hears when to come back, and who is in can resume.
 func TestLoginAtTheCeiling(t *testing.T) {
 	g := newTestGate(t, newFakeBackend(), nil)
 	addr := listenTCP(t, g)
 	var welcome frame.Welcome
-	for id := range int64(capMinSessions + 1) {
+	for id := range int64(admission.CapMinSessions + 1) {
 		c := dialRaw(t, addr)
 		welcome = c.login(troupe.ID("player", 100+id))
 		_ = c.Close()
 	}
 	for range 2 {
-		g.sessionCap.note(time.Hour, true, capMinSessions) // however long this test takes, it has not risen
+		g.sessionCap.Note(time.Hour, true, admission.CapMinSessions) // however long this test takes, it has not risen
 	}
 	c := dialRaw(t, addr)
 	c.send((&frame.Hello{MinVersion: 1, MaxVersion: 1, Token: loginToken(player7)}).Append(nil))
 	require.GreaterOrEqual(t, c.expectGoodbye(frame.ReasonBusy).RetryMillis, uint64(1000))
 	dialRaw(t, addr).resume(welcome, 0)
+}
+
+// TestLoginRequestEndsWithItsConnection: net/http notices a closed connection only after the body has been read.
+func TestLoginRequestEndsWithItsConnection(t *testing.T) {
+	g := newTestGate(t, newFakeBackend(), func(c *Config) { c.overloaded = func() bool { return true } })
+	ended := make(chan error, 1)
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		g.queueLogin(w, r)
+		ended <- r.Context().Err()
+	}))
+	defer web.Close()
+	conn, err := net.Dial("tcp", web.Listener.Addr().String())
+	require.NoError(t, err)
+	_, err = io.WriteString(conn, "POST /login HTTP/1.1\r\nHost: game\r\nContent-Length: 2\r\n\r\n{}")
+	require.NoError(t, err)
+	require.NoError(t, conn.Close())
+	require.ErrorIs(t, <-ended, context.Canceled)
+}
+
+func TestQueuedLoginKeepsItsBody(t *testing.T) {
+	g := newTestGate(t, newFakeBackend(), nil)
+	for _, size := range []int{0, 10, maxHelloBytes, 2 * maxHelloBytes} {
+		sent := strings.Repeat("x", size)
+		request := httptest.NewRequest(http.MethodPost, "/login", strings.NewReader(sent))
+		require.True(t, g.queueLogin(httptest.NewRecorder(), request))
+		g.loginQueue.Leave()
+		body, err := io.ReadAll(request.Body)
+		require.NoError(t, err)
+		require.Equal(t, sent, string(body))
+	}
 }

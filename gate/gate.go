@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/admission"
 	"github.com/troupe-go/troupe/gate/lane"
 	"github.com/troupe-go/troupe/internal/forwarded"
 	"github.com/troupe-go/troupe/internal/loglimit"
@@ -52,9 +53,9 @@ type Gate struct {
 	httpConns  ipTable // connections to the HTTP listener of Part's server
 	refusals   refusalLog
 	failures   loglimit.Limiter // in an outage, every request fails
-	loginQueue loginQueue
-	retries    retrySchedule
-	sessionCap sessionCap
+	loginQueue admission.Queue
+	retries    admission.RetrySchedule
+	sessionCap admission.SessionCap
 	fences     fenceTable
 
 	budgets     budgetTable // of Limits.BytesPerSecond
@@ -94,7 +95,7 @@ func New(cfg Config) (*Gate, error) {
 	}
 	g.clients.Proxies, g.clients.Log = cfg.Proxies, g.log
 	g.ips.quota, g.logins.quota, g.httpConns.quota = cfg.Limits.gateQuota(), cfg.Limits.loginQuota(), cfg.Limits.httpQuota()
-	g.loginQueue.init(cfg.Limits.Pending, g.overloaded)
+	g.loginQueue.Init(cfg.Limits.Pending, g.overloaded)
 	g.writers.init(g)
 	g.readers.init(g)
 	g.watchdog.readers = &g.readers
@@ -239,7 +240,7 @@ func (g *Gate) runUpkeep() {
 			g.checkAlone()
 			g.reportCrash(now)
 			g.watchInterrupted(now)
-			g.sessionCap.note(time.Since(g.begun), g.loginQueue.refusing(), g.Sessions())
+			g.sessionCap.Note(time.Since(g.begun), g.loginQueue.Refusing(), g.Sessions())
 			g.announce()
 			g.ips.forget(now)
 			g.logins.forget(now)

@@ -102,7 +102,7 @@ type Config struct {
 	// every infoInterval.
 	alone func() bool
 	// overloaded reports whether logins have to wait. It is called every
-	// infoInterval, at each login, and every releaseEvery while logins wait.
+	// infoInterval, at each login, and every 10 ms while logins wait.
 	overloaded func() bool
 	// hasSuccessors is set by Part; see the function of that name.
 	hasSuccessors bool

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/admission"
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
@@ -95,17 +96,17 @@ func parseHello(payload []byte) (frame.Hello, error) {
 
 // login opens a new session.
 func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
-	if !g.loginQueue.wait(ctx, atHandshake) {
+	if !g.loginQueue.Wait(ctx, admission.AtHandshake) {
 		return g.fullError()
 	}
-	defer g.loginQueue.leave()
+	defer g.loginQueue.Leave()
 	if g.closed() {
 		// The goodbye is not "move", because the token may be valid only at this
 		// gate. The login endpoint names another gate. Without RetryMillis, the
 		// client chooses its own delay.
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy}}
 	}
-	if !g.sessionCap.allows(time.Since(g.begun), g.Sessions()) { // connected players have priority
+	if !g.sessionCap.Allows(time.Since(g.begun), g.Sessions()) { // connected players have priority
 		return g.fullError()
 	}
 	who, err := g.authenticate(ctx, AuthRequest{Token: hello.Token, Device: hello.Device, Client: hello.Client, Remote: l.conn.RemoteAddr()})

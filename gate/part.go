@@ -300,7 +300,7 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 		return err
 	}
 	if !s.Config().Offline {
-		login.admit, login.leave, login.choose = g.queueLogin, g.loginQueue.leave, p.chooser(g, s).choose
+		login.admit, login.leave, login.choose = g.queueLogin, g.loginQueue.Leave, p.chooser(g, s).choose
 	}
 	login.claimer, _ = troupe.Service[wakeup.Claimer[troupe.Ref]](s.Node())
 	s.Handle(routeLogin, login)

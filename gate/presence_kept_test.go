@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/gate/internal/admission"
 	"github.com/troupe-go/troupe/gate/internal/frame"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
@@ -278,9 +279,7 @@ func TestLoginsWhileTheNodeIsLate(t *testing.T) {
 	w := dialRaw(t, addr)
 	welcome := w.login(player7)
 	overloaded.Store(true)
-	g.loginQueue.mu.Lock()
-	g.loginQueue.pausedAt = time.Now().Add(-maxLoginWait)
-	g.loginQueue.mu.Unlock()
+	g.loginQueue.PauseSince(time.Now().Add(-admission.MaxWait))
 	c := dialRaw(t, addr)
 	c.send((&frame.Hello{MinVersion: 1, MaxVersion: 1, Token: loginToken(troupe.ID("player", 8))}).Append(nil))
 	bye := c.expectGoodbye(frame.ReasonBusy)

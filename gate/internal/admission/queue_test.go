@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: MIT
 
-package gate
+package admission
 
 import (
 	"context"
-	"io"
-	"net"
-	"net/http"
-	"net/http/httptest"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -19,9 +14,11 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A queueTest has a loginQueue in virtual time, and records the outcomes of its logins.
+const defaultPending = 1024
+
+// A queueTest has a Queue in virtual time, and records the outcomes of its logins.
 type queueTest struct {
-	loginQueue
+	Queue
 	ctx  context.Context
 	full atomic.Bool
 	slow bool // admitted logins never end
@@ -34,23 +31,23 @@ type queueTest struct {
 func testLoginQueue(t *testing.T, test func(*testing.T, *queueTest)) {
 	synctest.Test(t, func(t *testing.T) {
 		q := &queueTest{ctx: t.Context()}
-		q.init(defaultPending, q.full.Load)
+		q.Init(defaultPending, q.full.Load)
 		test(t, q)
-		time.Sleep(maxLoginWait + releaseEvery)
+		time.Sleep(MaxWait + releaseEvery)
 		synctest.Wait()
 		require.False(t, q.releasing, "an empty queue still has a timer")
 	})
 }
 
 // arrive starts logins with the numbers from first on.
-func (q *queueTest) arrive(stage loginStage, first, count int) {
+func (q *queueTest) arrive(stage Stage, first, count int) {
 	for n := range count {
 		go func(ctx context.Context) {
-			ok := q.wait(ctx, stage)
+			ok := q.Wait(ctx, stage)
 			q.results.Lock()
 			defer q.results.Unlock()
 			if ok && !q.slow {
-				q.leave()
+				q.Leave()
 			}
 			if ok {
 				q.admitted = append(q.admitted, first+n)
@@ -73,13 +70,13 @@ func (q *queueTest) after(d time.Duration) [2]int {
 
 func TestLoginQueueOutwaitsShortOverloads(t *testing.T) {
 	testLoginQueue(t, func(t *testing.T, q *queueTest) {
-		q.arrive(atEndpoint, 0, 2000)
+		q.arrive(AtEndpoint, 0, 2000)
 		require.Equal(t, [2]int{2000, 0}, q.after(0), "a healthy node delays no login")
 		for round := range 10 {
 			q.full.Store(true)
-			q.arrive(atHandshake, 0, 32)
+			q.arrive(AtHandshake, 0, 32)
 			require.Equal(t, [2]int{2000 + 32*round, 0}, q.after(4*time.Second))
-			require.False(t, q.refusing())
+			require.False(t, q.Refusing())
 			q.full.Store(false)
 			require.Equal(t, [2]int{2032 + 32*round, 0}, q.after(100*time.Millisecond))
 		}
@@ -89,28 +86,28 @@ func TestLoginQueueOutwaitsShortOverloads(t *testing.T) {
 func TestLoginQueueRefusesInALastingOverload(t *testing.T) {
 	testLoginQueue(t, func(t *testing.T, q *queueTest) {
 		q.full.Store(true)
-		q.arrive(atHandshake, 0, defaultPending/2+1)
-		q.arrive(atEndpoint, 0, defaultPending+1)
-		require.Equal(t, [2]int{0, 2}, q.after(maxLoginWait-1), "the queue is bounded")
+		q.arrive(AtHandshake, 0, defaultPending/2+1)
+		q.arrive(AtEndpoint, 0, defaultPending+1)
+		require.Equal(t, [2]int{0, 2}, q.after(MaxWait-1), "the queue is bounded")
 		const all = defaultPending*3/2 + 2
 		require.Equal(t, [2]int{0, all}, q.after(1))
-		require.True(t, q.refusing())
-		q.arrive(atEndpoint, 0, 1)
+		require.True(t, q.Refusing())
+		q.arrive(AtEndpoint, 0, 1)
 		require.Equal(t, [2]int{0, all + 1}, q.after(0), "further logins do not wait")
 		q.full.Store(false)
-		q.arrive(atEndpoint, 0, 1)
+		q.arrive(AtEndpoint, 0, 1)
 		require.Equal(t, [2]int{1, all + 1}, q.after(0))
-		require.False(t, q.refusing())
+		require.False(t, q.Refusing())
 	})
 }
 
 func TestLoginQueueReleasesInOrder(t *testing.T) {
 	testLoginQueue(t, func(t *testing.T, q *queueTest) {
 		q.full.Store(true)
-		q.arrive(atEndpoint, 0, 999)
-		q.arrive(atHandshake, -2, 2)
+		q.arrive(AtEndpoint, 0, 999)
+		q.arrive(AtHandshake, -2, 2)
 		q.full.Store(false)
-		q.arrive(atEndpoint, 999, 1) // must not overtake
+		q.arrive(AtEndpoint, 999, 1) // must not overtake
 		q.after(releaseEvery)
 		q.results.Lock()
 		first := slices.Clone(q.admitted)
@@ -125,15 +122,15 @@ func TestLoginQueueReleasesInOrder(t *testing.T) {
 func TestLoginQueueFinishesWhatItHasBegun(t *testing.T) {
 	testLoginQueue(t, func(t *testing.T, q *queueTest) {
 		q.slow = true
-		q.arrive(atEndpoint, -minWindow, minWindow)
-		q.arrive(atSignUp, 5, 2)
-		q.arrive(atEndpoint, 4, 1)
-		q.arrive(atReturn, 3, 1)
-		q.arrive(atReturn, 2, 1)
-		q.arrive(atHandshake, 1, 1)
+		q.arrive(AtEndpoint, -minWindow, minWindow)
+		q.arrive(AtSignUp, 5, 2)
+		q.arrive(AtEndpoint, 4, 1)
+		q.arrive(AtReturn, 3, 1)
+		q.arrive(AtReturn, 2, 1)
+		q.arrive(AtHandshake, 1, 1)
 		q.arrive(atRejoin, 0, 1)
 		for range 7 {
-			q.leave()
+			q.Leave()
 			q.after(releaseEvery)
 		}
 		require.Equal(t, []int{0, 1, 2, 3, 4, 5, 6}, q.admitted[minWindow:])
@@ -145,9 +142,9 @@ func TestRejoinIsNeitherPausedNorRejected(t *testing.T) {
 		q.full.Store(true)
 		q.arrive(atRejoin, 0, 1)
 		require.Equal(t, [2]int{1, 0}, q.after(releaseEvery))
-		time.Sleep(maxLoginWait)
-		require.True(t, q.refusing())
-		q.rejoin(q.ctx)
+		time.Sleep(MaxWait)
+		require.True(t, q.Refusing())
+		q.Rejoin(q.ctx)
 		require.Equal(t, 1, q.window.running)
 	})
 }
@@ -156,16 +153,16 @@ func TestSignUpsAreShedIfTheyWouldWaitInVain(t *testing.T) {
 	for perRelease, shed := range map[int]bool{1: true, 5: false} {
 		testLoginQueue(t, func(t *testing.T, q *queueTest) {
 			q.slow = true
-			q.arrive(atSignUp, 0, 600)
-			require.False(t, q.rejectsSignUps(), "a burst waits")
+			q.arrive(AtSignUp, 0, 600)
+			require.False(t, q.RejectsSignUps(), "a burst waits")
 			for range 400 {
 				for range perRelease {
-					q.leave()
+					q.Leave()
 				}
-				q.arrive(atSignUp, 0, perRelease)
+				q.arrive(AtSignUp, 0, perRelease)
 				q.after(releaseEvery)
 			}
-			require.Equal(t, shed, q.rejectsSignUps())
+			require.Equal(t, shed, q.RejectsSignUps())
 		})
 	}
 }
@@ -195,13 +192,13 @@ func TestLoginQueueInAFloodOfGuests(t *testing.T) {
 			var completed, abandoned atomic.Int32
 			var guests sync.WaitGroup
 			visit := func() {
-				for step, stage := range []loginStage{atSignUp, atEndpoint, atHandshake} {
-					if !q.wait(q.ctx, stage) {
+				for step, stage := range []Stage{AtSignUp, AtEndpoint, AtHandshake} {
+					if !q.Wait(q.ctx, stage) {
 						abandoned.Add(int32(min(step, 1)))
 						return
 					}
 					p.query()
-					q.leave()
+					q.Leave()
 				}
 				completed.Add(1)
 			}
@@ -227,12 +224,12 @@ func TestLoginQueueInAFloodOfGuests(t *testing.T) {
 
 func TestHangingLoginsDoNotBlockAStream(t *testing.T) {
 	testLoginQueue(t, func(t *testing.T, q *queueTest) {
-		q.arrive(atEndpoint, 0, 1000)
+		q.arrive(AtEndpoint, 0, 1000)
 		for range 300 {
-			require.True(t, q.wait(q.ctx, atEndpoint)) // and never leaves
+			require.True(t, q.Wait(q.ctx, AtEndpoint)) // and never leaves
 		}
 		for range 1000 {
-			q.arrive(atEndpoint, 0, 3)
+			q.arrive(AtEndpoint, 0, 3)
 			time.Sleep(releaseEvery)
 		}
 		require.Equal(t, [2]int{4000, 0}, q.after(2*time.Second))
@@ -263,7 +260,7 @@ func TestLoginPaceFollowsTheCPU(t *testing.T) {
 func TestLoginQueuePacesAFlood(t *testing.T) {
 	testLoginQueue(t, func(t *testing.T, q *queueTest) {
 		q.slow = true
-		q.arrive(atEndpoint, 0, 1000)
+		q.arrive(AtEndpoint, 0, 1000)
 		require.Equal(t, [2]int{minWindow, 0}, q.after(0))
 		require.Equal(t, [2]int{1000, 0}, q.after(3*time.Second), "slow logins do not block others")
 		require.Equal(t, 1000, q.window.running)
@@ -275,7 +272,7 @@ func TestLoginQueueForgetsCanceledLogins(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		q.ctx = ctx
 		q.full.Store(true)
-		q.arrive(atEndpoint, 0, 10)
+		q.arrive(AtEndpoint, 0, 10)
 		cancel()
 		require.Equal(t, [2]int{0, 10}, q.after(0))
 		require.Zero(t, q.lenLocked())
@@ -291,11 +288,11 @@ func TestLoginQueueKeepsUpWithSlowLogins(t *testing.T) {
 		for begun := time.Now(); time.Since(begun) < 4*rampUp; time.Sleep(spacing) {
 			logins.Go(func() {
 				arrived := time.Now()
-				if !q.wait(q.ctx, atEndpoint) {
+				if !q.Wait(q.ctx, AtEndpoint) {
 					t.Error("a login was refused")
 					return
 				}
-				defer q.leave()
+				defer q.Leave()
 				if arrived.Sub(begun) > rampUp && time.Since(arrived) > 3*releaseEvery {
 					delayed.Add(1)
 				}
@@ -309,39 +306,9 @@ func TestLoginQueueKeepsUpWithSlowLogins(t *testing.T) {
 
 func TestLoginQueueWithoutAPendingLimit(t *testing.T) {
 	testLoginQueue(t, func(t *testing.T, q *queueTest) {
-		q.init(-1, q.full.Load)
+		q.Init(-1, q.full.Load)
 		q.slow = true
-		q.arrive(atHandshake, 0, defaultPending)
+		q.arrive(AtHandshake, 0, defaultPending)
 		require.Equal(t, [2]int{defaultPending, 0}, q.after(3*time.Second))
 	})
-}
-
-// TestLoginRequestEndsWithItsConnection: net/http notices a closed connection only after the body has been read.
-func TestLoginRequestEndsWithItsConnection(t *testing.T) {
-	g := newTestGate(t, newFakeBackend(), func(c *Config) { c.overloaded = func() bool { return true } })
-	ended := make(chan error, 1)
-	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		g.queueLogin(w, r)
-		ended <- r.Context().Err()
-	}))
-	defer web.Close()
-	conn, err := net.Dial("tcp", web.Listener.Addr().String())
-	require.NoError(t, err)
-	_, err = io.WriteString(conn, "POST /login HTTP/1.1\r\nHost: game\r\nContent-Length: 2\r\n\r\n{}")
-	require.NoError(t, err)
-	require.NoError(t, conn.Close())
-	require.ErrorIs(t, <-ended, context.Canceled)
-}
-
-func TestQueuedLoginKeepsItsBody(t *testing.T) {
-	g := newTestGate(t, newFakeBackend(), nil)
-	for _, size := range []int{0, 10, maxHelloBytes, 2 * maxHelloBytes} {
-		sent := strings.Repeat("x", size)
-		request := httptest.NewRequest(http.MethodPost, "/login", strings.NewReader(sent))
-		require.True(t, g.queueLogin(httptest.NewRecorder(), request))
-		g.loginQueue.leave()
-		body, err := io.ReadAll(request.Body)
-		require.NoError(t, err)
-		require.Equal(t, sent, string(body))
-	}
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-package gate
+// Package admission decides when a gate takes a login: the login queue, retry times, and the cap on sessions after an overload.
+package admission
 
 import (
 	"container/list"
@@ -12,12 +13,12 @@ import (
 	"github.com/troupe-go/troupe/internal/overload"
 )
 
-// A loginQueue makes logins wait while the node is overloaded. An overload that the logins have
+// A Queue makes logins wait while the node is overloaded. An overload that the logins have
 // caused themselves ends during that pause, so they are refused only if it continues without them.
 //
 // A flood would build a long backlog before the node notices the overload. The queue therefore also
 // limits the running logins to a loginWindow, and releases waiting ones at a loginPace.
-type loginQueue struct {
+type Queue struct {
 	overloaded func() bool // called without mu
 	capacity   [loginStages]int
 
@@ -28,52 +29,56 @@ type loginQueue struct {
 	formed     time.Time              // when the first of the waiting logins came
 	signUps    recentCount            // that release has started
 	emptied    time.Time              // when release last left the queue empty
-	rushEnds   time.Time              // see rushTime; zero before the first login at atReturn
+	rushEnds   time.Time              // see rushTime; zero before the first login at AtReturn
 	window     loginWindow
 	pace       loginPace
-	hasSignUps bool // a request has come to atSignUp, so the server has such routes
+	hasSignUps bool // a request has come to AtSignUp, so the server has such routes
 }
 
-// A loginStage is a point at which a login can wait. The queue releases lower stages first, because the
+// A Stage is a point at which a login can wait. The queue releases lower stages first, because the
 // node has done more work for them. Within a stage, it releases the oldest login first.
-type loginStage int
+type Stage int
 
 const (
-	atRejoin    loginStage = iota // a sign-up after its slow work, which an overload does not pause
-	atHandshake                   // the hello at the gate
-	// atReturn is atEndpoint after a handover, with the newest login first. A client whose resume has
+	atRejoin    Stage = iota // a sign-up after its slow work, which an overload does not pause
+	AtHandshake              // the hello at the gate
+	// AtReturn is AtEndpoint after a handover, with the newest login first. A client whose resume has
 	// just failed logs in again, and would otherwise wait behind all others a second time.
-	atReturn
-	atEndpoint // the request to /login
-	atSignUp   // a request to a route of Gate.Guard
+	AtReturn
+	AtEndpoint // the request to /login
+	AtSignUp   // a request to a route of Gate.Guard
 	loginStages
 )
 
 const (
-	// maxLoginWait limits the wait at each stage. It is half of the clients' shortest timeout.
-	maxLoginWait = 5 * time.Second
+	// MaxWait limits the wait at each stage. It is half of the clients' shortest timeout.
+	MaxWait = 5 * time.Second
 	// The queue releases logins once per releaseEvery.
 	releaseEvery = 10 * time.Millisecond
 	// paceLifetime is how long an empty queue keeps its pace.
 	paceLifetime = time.Second
+	// rushTime is how long the pace of logins ignores the scheduler latency. Few players are online yet.
+	rushTime = 5 * time.Second
+	// maxReturning limits the waiting logins. A successor holds as many requests before its start.
+	maxReturning = 10_000
 )
 
-// init takes Limits.Pending. Waiting handshakes count as pending, and leave half of that to resumes.
-func (q *loginQueue) init(pending int, overloaded func() bool) {
+// Init takes Limits.Pending. Waiting handshakes count as pending, and leave half of that to resumes.
+func (q *Queue) Init(pending int, overloaded func() bool) {
 	if pending < 0 {
 		pending = math.MaxInt32
 	}
 	q.capacity = [...]int{
-		atRejoin: math.MaxInt, atHandshake: pending / 2, atReturn: max(pending, maxReturning), atEndpoint: pending, atSignUp: pending,
+		atRejoin: math.MaxInt, AtHandshake: pending / 2, AtReturn: max(pending, maxReturning), AtEndpoint: pending, AtSignUp: pending,
 	}
 	q.overloaded = overloaded
 	q.window.size = minWindow
 }
 
-// wait blocks until a login may proceed, and the caller must then call leave. It reports false after
-// maxLoginWait, or when ctx ends. It reports false at once if the queue is full, or if the overload
-// has already lasted maxLoginWait.
-func (q *loginQueue) wait(ctx context.Context, stage loginStage) bool {
+// Wait blocks until a login may proceed, and the caller must then call Leave. It reports false after
+// MaxWait, or when ctx ends. It reports false at once if the queue is full, or if the overload
+// has already lasted MaxWait.
+func (q *Queue) Wait(ctx context.Context, stage Stage) bool {
 	overloaded := q.overloaded()
 	q.mu.Lock()
 	q.noteLocked(overloaded)
@@ -94,7 +99,7 @@ func (q *loginQueue) wait(ctx context.Context, stage loginStage) bool {
 	}
 	q.mu.Unlock()
 
-	ctx, cancel := context.WithTimeout(ctx, maxLoginWait)
+	ctx, cancel := context.WithTimeout(ctx, MaxWait)
 	defer cancel()
 	select {
 	case <-released:
@@ -111,15 +116,15 @@ func (q *loginQueue) wait(ctx context.Context, stage loginStage) bool {
 	}
 }
 
-func (q *loginQueue) leave() {
+func (q *Queue) Leave() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.window.leave(time.Now())
 }
 
-// rejoin is wait for a login that has left in the middle of its work, and must not be rejected.
-func (q *loginQueue) rejoin(ctx context.Context) {
-	if q.wait(ctx, atRejoin) {
+// Rejoin is Wait for a login that has left in the middle of its work, and must not be rejected.
+func (q *Queue) Rejoin(ctx context.Context) {
+	if q.Wait(ctx, atRejoin) {
 		return
 	}
 	q.mu.Lock()
@@ -127,9 +132,9 @@ func (q *loginQueue) rejoin(ctx context.Context) {
 	q.window.enter(time.Now())
 }
 
-// refusing reports whether the node has been overloaded for maxLoginWait, although logins were paused.
+// Refusing reports whether the node has been overloaded for MaxWait, although logins were paused.
 // It must be called regularly, so that the queue notices the end of an overload without a login.
-func (q *loginQueue) refusing() bool {
+func (q *Queue) Refusing() bool {
 	overloaded := q.overloaded()
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -137,31 +142,38 @@ func (q *loginQueue) refusing() bool {
 	return q.refusingLocked()
 }
 
-// flooded reports whether so many logins wait that a further delay of milliseconds is of no account.
-func (q *loginQueue) flooded() bool {
+// PauseSince backdates the current overload, for tests in real time.
+func (q *Queue) PauseSince(start time.Time) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.pausedAt = start
+}
+
+// Flooded reports whether so many logins wait that a further delay of milliseconds is of no account.
+func (q *Queue) Flooded() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return q.lenLocked() > minWindow || q.refusingLocked()
 }
 
-// rejectsSignUps reports whether a new sign-up would probably be rejected, at once or after its wait. It
+// RejectsSignUps reports whether a new sign-up would probably be rejected, at once or after its wait. It
 // reserves 1/8 of the capacity for the requests that have been accepted, but do not wait yet.
-func (q *loginQueue) rejectsSignUps() bool {
+func (q *Queue) RejectsSignUps() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	waiting := q.waiting[atSignUp].Len()
-	nearlyFull := waiting >= q.capacity[atSignUp]-q.capacity[atSignUp]/8
+	waiting := q.waiting[AtSignUp].Len()
+	nearlyFull := waiting >= q.capacity[AtSignUp]-q.capacity[AtSignUp]/8
 	knowsRate := time.Since(q.formed) > time.Second
 	tooSlow := knowsRate && waiting > minWindow+int(q.signUps.at(time.Now()))
 	hasNoPlace := nearlyFull || tooSlow || q.refusingLocked()
 	return q.hasSignUps && hasNoPlace
 }
 
-func (q *loginQueue) refusingLocked() bool {
-	return !q.pausedAt.IsZero() && time.Since(q.pausedAt) >= maxLoginWait
+func (q *Queue) refusingLocked() bool {
+	return !q.pausedAt.IsZero() && time.Since(q.pausedAt) >= MaxWait
 }
 
-func (q *loginQueue) noteLocked(overloaded bool) {
+func (q *Queue) noteLocked(overloaded bool) {
 	switch {
 	case !overloaded:
 		q.pausedAt = time.Time{}
@@ -170,16 +182,16 @@ func (q *loginQueue) noteLocked(overloaded bool) {
 	}
 }
 
-func (q *loginQueue) noteStageLocked(stage loginStage) {
+func (q *Queue) noteStageLocked(stage Stage) {
 	switch {
-	case stage == atSignUp:
+	case stage == AtSignUp:
 		q.hasSignUps = true
-	case stage == atReturn && q.rushEnds.IsZero():
+	case stage == AtReturn && q.rushEnds.IsZero():
 		q.rushEnds = time.Now().Add(rushTime)
 	}
 }
 
-func (q *loginQueue) lenLocked() (count int) {
+func (q *Queue) lenLocked() (count int) {
 	for stage := range q.waiting {
 		count += q.waiting[stage].Len()
 	}
@@ -187,7 +199,7 @@ func (q *loginQueue) lenLocked() (count int) {
 }
 
 // beginLocked starts the releases for the first waiting login.
-func (q *loginQueue) beginLocked() {
+func (q *Queue) beginLocked() {
 	q.window.beginQueue(time.Now())
 	if time.Since(q.emptied) > paceLifetime {
 		q.pace.reset()
@@ -197,7 +209,7 @@ func (q *loginQueue) beginLocked() {
 }
 
 // release lets logins proceed. It repeats while logins wait.
-func (q *loginQueue) release() {
+func (q *Queue) release() {
 	latency := overload.Latency()
 	overloaded := q.overloaded()
 	q.mu.Lock()
@@ -227,18 +239,18 @@ func (q *loginQueue) release() {
 }
 
 // startLocked releases the first count logins.
-func (q *loginQueue) startLocked(count int) {
+func (q *Queue) startLocked(count int) {
 	now := time.Now()
 	for stage := range loginStages {
 		for waiting := &q.waiting[stage]; count > 0 && waiting.Len() > 0; count-- {
 			next := waiting.Front()
-			if stage == atReturn {
+			if stage == AtReturn {
 				next = waiting.Back()
 			}
 			released, _ := waiting.Remove(next).(chan struct{})
 			close(released)
 			q.window.enter(now)
-			if stage == atSignUp {
+			if stage == AtSignUp {
 				q.signUps.add(now)
 			}
 		}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package gate
+package admission
 
 import (
 	"math"
@@ -13,7 +13,7 @@ type recentCount struct {
 	last  time.Time
 }
 
-// recentSpan is well below maxLoginWait, so that the queue can serve a recentCount of sign-ups in time.
+// recentSpan is well below MaxWait, so that the queue can serve a recentCount of sign-ups in time.
 const recentSpan = 2 * time.Second
 
 func (c *recentCount) add(now time.Time) { c.count, c.last = c.at(now)+1, now }
