@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/admission"
+	"github.com/troupe-go/troupe/gate/internal/quota"
 	"github.com/troupe-go/troupe/gate/lane"
 	"github.com/troupe-go/troupe/internal/forwarded"
 	"github.com/troupe-go/troupe/internal/loglimit"
@@ -48,9 +49,9 @@ type Gate struct {
 	spare    sync.Pool // of frame.Reader, for connections that are silent
 
 	clients    forwarded.Resolver
-	ips        ipTable // the gate's connections
-	logins     ipTable // requests to the login of Part
-	httpConns  ipTable // connections to the HTTP listener of Part's server
+	ips        quota.Table // the gate's connections
+	logins     quota.Table // requests to the login of Part
+	httpConns  quota.Table // connections to the HTTP listener of Part's server
 	refusals   refusalLog
 	failures   loglimit.Limiter // in an outage, every request fails
 	loginQueue admission.Queue
@@ -94,7 +95,7 @@ func New(cfg Config) (*Gate, error) {
 		conns:        make(map[transport]struct{}),
 	}
 	g.clients.Proxies, g.clients.Log = cfg.Proxies, g.log
-	g.ips.quota, g.logins.quota, g.httpConns.quota = cfg.Limits.gateQuota(), cfg.Limits.loginQuota(), cfg.Limits.httpQuota()
+	g.ips.Quota, g.logins.Quota, g.httpConns.Quota = cfg.Limits.gateQuota(), cfg.Limits.loginQuota(), cfg.Limits.httpQuota()
 	g.loginQueue.Init(cfg.Limits.Pending, g.overloaded)
 	g.writers.init(g)
 	g.readers.init(g)
@@ -242,9 +243,9 @@ func (g *Gate) runUpkeep() {
 			g.watchInterrupted(now)
 			g.sessionCap.Note(time.Since(g.begun), g.loginQueue.Refusing(), g.Sessions())
 			g.announce()
-			g.ips.forget(now)
-			g.logins.forget(now)
-			g.httpConns.forget(now)
+			g.ips.Forget(now)
+			g.logins.Forget(now)
+			g.httpConns.Forget(now)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe/gate/internal/quota"
 )
 
 // -1 turns a bound off: it is not a bound that nobody can keep.
@@ -41,13 +42,14 @@ func TestRatesOff(t *testing.T) {
 	now := time.Now()
 	for _, lim := range []Limits{{HandshakesPerIP: -1}, {HandshakeBurst: -1}} {
 		lim = lim.withDefaults()
-		ips := ipTable{quota: lim.gateQuota()}
+		ips := quota.Table{Quota: lim.gateQuota()}
 		for range 2000 {
-			slot, ok := ips.enter("ip", now)
+			slot, ok := ips.Enter("ip", now)
 			require.True(t, ok)
-			slot.leave()
+			slot.Leave()
 		}
-		ips.forget(now)
-		require.Empty(t, ips.m)
+		ips.Forget(now)
+		conns, _ := ips.Usage()
+		require.Empty(t, conns)
 	}
 }

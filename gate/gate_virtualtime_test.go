@@ -210,7 +210,8 @@ func TestKickBroadcastAndLimitsOfTheGoAPI(t *testing.T) {
 		require.ErrorIs(t, err, client.ErrClosed)
 		require.ErrorIs(t, c.Send(methodMove, nil), client.ErrClosed)
 		time.Sleep(10 * time.Second) // virtual: upkeep forgets addresses
-		require.Empty(t, g.ips.m)
+		conns, _ := g.ips.Usage()
+		require.Empty(t, conns)
 		counters := g.metrics.(*Counters)
 		require.EqualValues(t, 0, counters.Conns.Load())
 		require.EqualValues(t, 1, counters.ConnsTotal.Load())

@@ -25,7 +25,7 @@ func (g *Gate) serve(conn transport, begun time.Time) {
 	l := &link{g: g, conn: conn, reader: frame.Reader{Src: conn, MaxBytes: maxHelloBytes}}
 	err := g.greet(l, begun)
 	if err == nil {
-		slotOf(conn).settle()
+		slotOf(conn).Settle()
 		l.begin()
 		l.writeHere()
 		return
@@ -70,7 +70,7 @@ func (g *Gate) greet(l *link, begun time.Time) error {
 	if hello.MinVersion > frame.VersionNewest || hello.MaxVersion < frame.Version {
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonVersion, Text: fmt.Sprintf("this gate speaks versions %d to %d", frame.Version, frame.VersionNewest)}}
 	}
-	slotOf(l.conn).heard()
+	slotOf(l.conn).Heard()
 	l.mobile = hello.MaxVersion >= frame.VersionMobile
 	if ws, ok := l.conn.(*wsConn); ok && l.mobile {
 		ws.splitMessages()

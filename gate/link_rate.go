@@ -13,6 +13,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/internal/quota"
 )
 
 const (
@@ -30,7 +31,7 @@ const (
 // its connection and its session, so neither a resume nor a login refills it. The zero value is ready to use.
 type budgetTable struct {
 	mu      sync.Mutex
-	buckets map[troupe.Ref]bucket
+	buckets map[troupe.Ref]quota.Bucket
 	swept   time.Time
 }
 
@@ -40,23 +41,23 @@ func (t *budgetTable) charge(player troupe.Ref, n uint32, now time.Time, lim *Li
 	defer t.mu.Unlock()
 	if now.Sub(t.swept) > sweepEvery {
 		t.swept = now
-		maps.DeleteFunc(t.buckets, func(_ troupe.Ref, b bucket) bool { return b.full(now, lim.BytesPerSecond, lim.ByteBurst) })
+		maps.DeleteFunc(t.buckets, func(_ troupe.Ref, b quota.Bucket) bool { return b.Full(now, lim.BytesPerSecond, lim.ByteBurst) })
 	}
 	b, known := t.buckets[player]
 	if !known && n == 0 {
 		return 0
 	}
 	if t.buckets == nil {
-		t.buckets = make(map[troupe.Ref]bucket)
+		t.buckets = make(map[troupe.Ref]quota.Bucket)
 	}
-	pause := b.take(now, min(float64(n), maxFrameCost*lim.BytesPerSecond), lim.BytesPerSecond, lim.ByteBurst)
+	pause := b.Take(now, min(float64(n), maxFrameCost*lim.BytesPerSecond), lim.BytesPerSecond, lim.ByteBurst)
 	t.buckets[player] = b
 	return pause
 }
 
 // linkRates is the state of a link's rate limits. The reader owns it.
 type linkRates struct {
-	frames bucket
+	frames quota.Bucket
 	// readAt is when the byte rate allows the next frame, measured from the gate's start; 0: at once.
 	readAt time.Duration
 	// framed and charged are positions like frame.Reader.Total: the end of the last whole frame,
@@ -136,7 +137,7 @@ func (l *link) awaitByteRate() error {
 // throttle counts a frame. Above the message rate it pauses or, with FloodClose, ends the connection.
 func (l *link) throttle() error {
 	lim := &l.g.cfg.Limits
-	pause := l.rates.frames.take(l.g.clock(), 1, lim.MessagesPerSecond, lim.MessageBurst)
+	pause := l.rates.frames.Take(l.g.clock(), 1, lim.MessagesPerSecond, lim.MessageBurst)
 	if pause == 0 {
 		return nil
 	}

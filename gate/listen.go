@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/internal/quota"
 )
 
 const (
@@ -281,8 +282,8 @@ type meteredConn struct {
 	net.Conn
 	g        *Gate
 	raw      syscall.RawConn // nil: there is none, or a watchedConn
-	slot     *ipSlot
-	turn     handshakeTurn
+	slot     *quota.Slot
+	turn     quota.HandshakeTurn
 	preface  preface
 	late     bool // the limits per address are left to admitLate
 	anyRate  bool // Limits.BytesPerSecond does not apply
@@ -298,7 +299,7 @@ func (c *meteredConn) admit() (ok bool) {
 	if c.slot, ok = c.g.enterAddress(&c.g.ips, c.RemoteAddr()); !ok {
 		_ = c.Close()
 	}
-	c.slot.await(c, time.Now())
+	c.slot.Await(c, time.Now())
 	return ok
 }
 
@@ -332,7 +333,7 @@ const (
 
 // Read pauses as long as the rate for overhead is exceeded, and then reads.
 func (c *meteredConn) Read(p []byte) (int, error) {
-	c.turn.beforeRead()
+	c.turn.BeforeRead()
 	if c.overhead.unframed >= overheadStep {
 		if err := c.awaitOverheadRate(); err != nil {
 			return 0, err
@@ -346,12 +347,12 @@ func (c *meteredConn) Read(p []byte) (int, error) {
 		c.g.readers.cover() // a large frame must not delay other connections
 	}
 	c.overhead.unframed += int32(n) + 1 // the read counts too, for a client that sends single bytes
-	c.turn.afterRead()
+	c.turn.AfterRead()
 	return n, err
 }
 
 func (c *meteredConn) Write(p []byte) (int, error) {
-	c.turn.end()
+	c.turn.End()
 	return c.Conn.Write(p)
 }
 
@@ -379,9 +380,9 @@ func (c *meteredConn) CloseWrite() error {
 
 // Close closes the connection and frees its slot in the per-address limits.
 func (c *meteredConn) Close() error {
-	c.turn.end()
+	c.turn.End()
 	c.close.Do(func() {
-		c.slot.leave()
+		c.slot.Leave()
 		c.g.open.Add(-1)
 	})
 	return c.Conn.Close()

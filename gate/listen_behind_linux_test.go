@@ -31,6 +31,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/internal/quota"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -295,9 +296,8 @@ func TestManyPlayersAtOneAddress(t *testing.T) {
 		}
 		all.Wait()
 		require.Equal(t, players, s.g.Sessions())
-		s.g.ips.mu.Lock()
-		defer s.g.ips.mu.Unlock()
-		require.Equal(t, players, s.g.ips.m["127.0.0.7"].conns, "each connection counts once")
+		conns, _ := s.g.ips.Usage()
+		require.Equal(t, players, conns["127.0.0.7"], "each connection counts once")
 	})
 }
 
@@ -313,12 +313,11 @@ func TestSlotsAreFreed(t *testing.T) {
 			}
 		})
 		require.EventuallyWithT(t, func(t *assert.CollectT) {
-			for _, table := range []*ipTable{&s.g.ips, &s.g.logins, &s.g.httpConns} {
-				table.forget(time.Now().Add(time.Hour))
-				table.mu.Lock()
-				assert.Empty(t, table.m)
-				assert.Zero(t, table.pending)
-				table.mu.Unlock()
+			for _, table := range []*quota.Table{&s.g.ips, &s.g.logins, &s.g.httpConns} {
+				table.Forget(time.Now().Add(time.Hour))
+				conns, pending := table.Usage()
+				assert.Empty(t, conns)
+				assert.Zero(t, pending)
 			}
 			assert.Zero(t, s.g.open.Load())
 		}, patience, time.Millisecond)
@@ -372,9 +371,8 @@ func TestHTTPConnectionsPerAddress(t *testing.T) {
 		require.NoError(t, err)
 	}
 	require.NoError(t, s.play(7))
-	s.g.httpConns.mu.Lock()
-	held := s.g.httpConns.m["127.0.0.2"].conns
-	s.g.httpConns.mu.Unlock()
+	conns, _ := s.g.httpConns.Usage()
+	held := conns["127.0.0.2"]
 	require.InDelta(t, 1, float64(held)/(2*defaultPending), 0.5)
 	require.LessOrEqual(t, held, 2*defaultPending)
 	require.Eventually(t, func() bool { return s.play(2) == nil }, patience, 100*time.Millisecond)
@@ -393,18 +391,18 @@ func TestHandshakesOfOneAddressTakeTurns(t *testing.T) {
 		}
 		require.NoError(t, s.play(2))
 
-		table := map[string]*ipTable{"http": &s.g.httpConns, "gate-tcp": &s.g.ips}[listener]
-		table.mu.Lock()
-		computing := &table.m["127.0.0.2"].computing
-		table.mu.Unlock()
-		computing.Lock()
+		table := map[string]*quota.Table{"http": &s.g.httpConns, "gate-tcp": &s.g.ips}[listener]
+		slot, _ := table.Enter("127.0.0.2", time.Now())
+		var computing quota.HandshakeTurn
+		computing.Begin(slot)
+		computing.AfterRead()
 		done := make(chan error, 1)
 		go func() { _, err := s.open(2); done <- err }()
 		for range 5 {
 			assert.NoError(t, s.play(7))
 		}
 		assert.Empty(t, done)
-		computing.Unlock()
+		computing.End()
 		require.NoError(t, <-done)
 	}
 }

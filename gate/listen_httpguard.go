@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/troupe-go/troupe/gate/internal/quota"
 	"github.com/troupe-go/troupe/internal/forwarded"
 )
 
@@ -30,11 +31,11 @@ func (h httpGuard) GuardListener(l net.Listener, web *http.Server) net.Listener 
 		switch c := conn.(*httpConn); state {
 		case http.StateNew: // in the accept loop, before open
 		case http.StateActive:
-			c.slot.heard()
+			c.slot.Heard()
 		case http.StateIdle:
-			c.slot.await(c, time.Now())
+			c.slot.Await(c, time.Now())
 		case http.StateHijacked, http.StateClosed:
-			c.slot.leave()
+			c.slot.Leave()
 		}
 	}
 	return &httpListener{Listener: l, guard: h, shedder: shedder{g: h.g}}
@@ -69,8 +70,8 @@ type httpConn struct {
 
 	opened  sync.Once
 	preface preface
-	slot    *ipSlot
-	turn    handshakeTurn
+	slot    *quota.Slot
+	turn    quota.HandshakeTurn
 	refused bool
 
 	arriving recordCursor // with TLS; owned by the reader
@@ -91,9 +92,9 @@ func (c *httpConn) open() {
 		slot, ok := g.enterAddress(&g.httpConns, client)
 		c.slot, c.refused = slot, !ok
 		if c.guard.secure {
-			c.turn.begin(c.slot)
+			c.turn.Begin(c.slot)
 		}
-		c.slot.await(c, time.Now())
+		c.slot.Await(c, time.Now())
 	}
 }
 
@@ -111,8 +112,8 @@ func (c *httpConn) Read(p []byte) (int, error) {
 	if c.refused {
 		return 0, io.EOF
 	}
-	c.turn.beforeRead()
-	defer c.turn.afterRead()
+	c.turn.BeforeRead()
+	defer c.turn.AfterRead()
 	n, err := c.preface.read(c.guard.g, c.Conn, p)
 	if c.guard.secure {
 		c.arriving.advance(p[:n])
@@ -124,7 +125,7 @@ func (c *httpConn) Write(p []byte) (int, error) {
 	if c.wire != nil {
 		return c.wire.Write(p)
 	}
-	c.turn.end()
+	c.turn.End()
 	return c.Conn.Write(p)
 }
 
@@ -136,7 +137,7 @@ func (c *httpConn) SetWriteDeadline(t time.Time) error {
 }
 
 func (c *httpConn) Close() error {
-	c.turn.end()
+	c.turn.End()
 	return c.Conn.Close()
 }
 
@@ -153,7 +154,7 @@ func (c *httpConn) CloseWrite() error {
 
 // enterRequest counts the client of a request, if its address is known. For a client over the quota
 // it responds with status 429 and reports false.
-func (g *Gate) enterRequest(table *ipTable, w http.ResponseWriter, client forwarded.Client) (slot *ipSlot, ok bool) {
+func (g *Gate) enterRequest(table *quota.Table, w http.ResponseWriter, client forwarded.Client) (slot *quota.Slot, ok bool) {
 	if !client.Known {
 		return nil, true
 	}
@@ -173,6 +174,6 @@ func (g *Gate) admitLogin(w http.ResponseWriter, r *http.Request) bool {
 	}
 	_, client := g.clients.Resolve(r)
 	slot, ok := g.enterRequest(&g.logins, w, client)
-	slot.leave()
+	slot.Leave()
 	return ok
 }

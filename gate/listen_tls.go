@@ -17,7 +17,7 @@ func (g *Gate) secure(conn net.Conn) net.Conn {
 	var polled *tlsConn
 	wire := conn
 	if m, ok := conn.(*meteredConn); ok {
-		m.turn.begin(m.slot)
+		m.turn.Begin(m.slot)
 		if _, ok := m.Conn.(watchedConn); ok {
 			polled = &tlsConn{meteredConn: m}
 			wire = (*tlsWire)(polled)
@@ -25,7 +25,7 @@ func (g *Gate) secure(conn net.Conn) net.Conn {
 	}
 	t := tls.Server(wire, g.cfg.TLS)
 	if err := t.HandshakeContext(g.ctx); err != nil {
-		if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, net.ErrClosed) { // a TCP health check, or replaced in its ipTable
+		if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, net.ErrClosed) { // a TCP health check, or replaced in its quota.Table
 			g.metrics.Refused("tls")
 		} else {
 			g.refused("tls", "TLS handshake failed", "remote", conn.RemoteAddr(), "error", quote(err.Error()))

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/internal/quota"
 )
 
 // Subprotocol is the WebSocket subprotocol that clients must offer.
@@ -65,7 +66,7 @@ func (g *Gate) openWebSocket(w http.ResponseWriter, r *http.Request, counted boo
 		g.refuseOrigin(w, r)
 		return nil
 	}
-	var slot *ipSlot
+	var slot *quota.Slot
 	if ok := false; !counted || client.Forwarded {
 		if slot, ok = g.enterRequest(&g.ips, w, client); !ok {
 			return nil
@@ -73,13 +74,13 @@ func (g *Gate) openWebSocket(w http.ResponseWriter, r *http.Request, counted boo
 	}
 	conn := g.upgrade(w, r)
 	if conn == nil {
-		slot.leave()
+		slot.Leave()
 		return nil
 	}
 	if conn.slot = slot; client.Forwarded {
 		conn.client = &net.TCPAddr{IP: client.Addr.AsSlice()}
 	}
-	slot.await(conn.Conn, time.Now())
+	slot.Await(conn.Conn, time.Now())
 	if !offers(r.Header, Subprotocol) {
 		g.refused("subprotocol", "missing WebSocket subprotocol "+Subprotocol, "remote", r.RemoteAddr)
 		conn.refuse("subprotocol " + Subprotocol + " required")

@@ -317,7 +317,7 @@ func (s *session) resolve(ctx context.Context, r frame.Request) (troupe.Ref, err
 	}
 	lim := &s.g.cfg.Limits
 	s.mu.Lock()
-	allowed := s.routed.allow(time.Now(), 1, lim.RoutedPerSecond, lim.RoutedBurst)
+	allowed := s.routed.Allow(time.Now(), 1, lim.RoutedPerSecond, lim.RoutedBurst)
 	s.mu.Unlock()
 	if !allowed {
 		s.g.metrics.Refused("routed")

@@ -9,6 +9,7 @@ import (
 	"unique"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/internal/quota"
 )
 
 // A session is one login of one player, over any number of connections one
@@ -75,7 +76,7 @@ type session struct {
 	bye frame.Goodbye
 
 	fence  Fence // highest fence of the player's own pushes
-	routed bucket
+	routed quota.Bucket
 	stats  tally
 }
 

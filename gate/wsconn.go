@@ -11,13 +11,14 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/internal/quota"
 )
 
 // wsConn is a WebSocket as a transport: the payloads of its binary messages
 // are one stream of bytes. Message boundaries carry no meaning.
 type wsConn struct {
 	net.Conn
-	slot           *ipSlot       // nil if the connection below has the slot
+	slot           *quota.Slot   // nil if the connection below has the slot
 	client         net.Addr      // from X-Forwarded-For, or nil
 	controlTimeout time.Duration // timeout for writing control frames
 	frames         wsFrames
@@ -230,7 +231,7 @@ func (c *wsConn) CloseWrite() error {
 
 // Close closes the connection and frees its slot.
 func (c *wsConn) Close() error {
-	c.slot.leave()
+	c.slot.Leave()
 	return c.Conn.Close()
 }
 

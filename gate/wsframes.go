@@ -9,6 +9,8 @@ import (
 	"math/bits"
 	"time"
 	"unicode/utf8"
+
+	"github.com/troupe-go/troupe/gate/internal/quota"
 )
 
 // Of RFC 6455, section 5.2.
@@ -56,14 +58,14 @@ type wsFrames struct {
 	most   int // maximum size of a message, in bytes
 
 	header    [14]byte
-	have      int    // bytes of header
-	left      uint64 // bytes of payload still to come
-	mask      uint32 // for the next bytes of payload, the first in its low byte
-	message   int    // bytes of the present message
-	fragments int    // of the present message
-	inside    bool   // a message has begun and goes on
-	control   []byte // payload of the present control frame
-	rate      bucket // of control frames
+	have      int          // bytes of header
+	left      uint64       // bytes of payload still to come
+	mask      uint32       // for the next bytes of payload, the first in its low byte
+	message   int          // bytes of the present message
+	fragments int          // of the present message
+	inside    bool         // a message has begun and goes on
+	control   []byte       // payload of the present control frame
+	rate      quota.Bucket // of control frames
 
 	// answers are whole frames to be sent. The caller empties it.
 	answers []byte
@@ -140,7 +142,7 @@ func (f *wsFrames) begin() error {
 	f.left, f.mask = length, binary.LittleEndian.Uint32(mask)
 	if f.isControl() {
 		f.control = f.control[:0]
-		if f.rate.take(f.now(), 1, f.limits.MessagesPerSecond, f.limits.MessageBurst) > 0 {
+		if f.rate.Take(f.now(), 1, f.limits.MessagesPerSecond, f.limits.MessageBurst) > 0 {
 			return protocolError("too many control frames")
 		}
 		if !final || length > maxControlBytes || opcode > wsPong {

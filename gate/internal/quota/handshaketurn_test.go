@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package gate
+package quota
 
 import (
 	"testing"
@@ -12,16 +12,16 @@ import (
 
 func TestHandshakesOfOneAddressGetAQuarterOfACPU(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		table := ipTable{quota: quota{conns: -1, ownPending: -1, rate: 1, burst: 1e6}}
+		table := Table{Quota: PerAddress{Conns: -1, OwnPending: -1, Rate: 1, Burst: 1e6}}
 		handshakes := func(ip string, count int, each time.Duration) time.Duration {
 			begun := time.Now()
 			for range count {
-				slot, _ := table.enter(ip, time.Now())
-				var turn handshakeTurn
-				turn.begin(slot)
-				turn.afterRead()
+				slot, _ := table.Enter(ip, time.Now())
+				var turn HandshakeTurn
+				turn.Begin(slot)
+				turn.AfterRead()
 				time.Sleep(each)
-				turn.end()
+				turn.End()
 			}
 			return time.Since(begun)
 		}

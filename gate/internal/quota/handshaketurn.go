@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package gate
+package quota
 
 import (
 	"sync"
@@ -8,13 +8,13 @@ import (
 	"time"
 )
 
-// A handshakeTurn makes the TLS handshakes of one address compute one at a time, with pauses.
+// A HandshakeTurn makes the TLS handshakes of one address compute one at a time, with pauses.
 // Thousands at once would overload the node, which then refuses the logins of all addresses.
 //
 // The expensive part lies between the client's hello and the server's first write. The connection
 // holds the lock of its address from each read until its next read, write or Close, so never while
 // it waits for the client. The zero value never locks.
-type handshakeTurn struct {
+type HandshakeTurn struct {
 	address *handshakeLock
 	state   atomic.Uint32
 }
@@ -25,23 +25,23 @@ const (
 	turnHeld
 )
 
-// begin is called before the first read of the handshake.
-func (t *handshakeTurn) begin(slot *ipSlot) {
+// Begin is called before the first read of the handshake.
+func (t *HandshakeTurn) Begin(slot *Slot) {
 	slot.locked(func() {
-		if slot.table.quota.rate > 0 {
+		if slot.table.Quota.Rate > 0 {
 			t.address = &slot.entry.computing
 			t.state.Store(turnOpen)
 		}
 	})
 }
 
-func (t *handshakeTurn) beforeRead() {
+func (t *HandshakeTurn) BeforeRead() {
 	if t.state.Load() == turnHeld && t.state.CompareAndSwap(turnHeld, turnOpen) {
 		t.address.release()
 	}
 }
 
-func (t *handshakeTurn) afterRead() {
+func (t *HandshakeTurn) AfterRead() {
 	if t.state.Load() == turnOpen {
 		if t.address.acquire(); !t.state.CompareAndSwap(turnOpen, turnHeld) {
 			t.address.Unlock()
@@ -49,8 +49,8 @@ func (t *handshakeTurn) afterRead() {
 	}
 }
 
-// end may be called from any goroutine, any number of times.
-func (t *handshakeTurn) end() {
+// End may be called from any goroutine, any number of times.
+func (t *HandshakeTurn) End() {
 	if t.state.Load() != turnOver && t.state.Swap(turnOver) == turnHeld {
 		t.address.release()
 	}

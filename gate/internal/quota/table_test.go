@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
 
-package gate
+package quota
 
 import (
-	"net"
 	"slices"
 	"testing"
 	"time"
@@ -12,10 +11,10 @@ import (
 	"pgregory.net/rapid"
 )
 
-// modelConn is a connection in the reference model of an ipTable.
+// modelConn is a connection in the reference model of a Table.
 type modelConn struct {
 	ip      string
-	slot    *ipSlot
+	slot    *Slot
 	pending bool
 	silent  time.Time // zero: it is not silent
 	evicted bool
@@ -25,8 +24,8 @@ func (c *modelConn) Close() error { c.evicted = true; return nil }
 
 func TestIPTableModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		q := quota{conns: 6, ownPending: 2, sharedPending: 4}
-		table, now := ipTable{quota: q}, time.Unix(0, 0)
+		q := PerAddress{Conns: 6, OwnPending: 2, SharedPending: 4}
+		table, now := Table{Quota: q}, time.Unix(0, 0)
 		var open []*modelConn
 		count := func(match func(*modelConn) bool) int {
 			return len(slices.DeleteFunc(slices.Clone(open), func(c *modelConn) bool { return !match(c) }))
@@ -41,53 +40,42 @@ func TestIPTableModel(t *testing.T) {
 		enter := func(t *rapid.T) {
 			now = now.Add(time.Millisecond)
 			ip := rapid.SampledFrom([]string{"a", "b"}).Draw(t, "ip")
-			room := count(func(c *modelConn) bool { return c.ip == ip }) < q.conns &&
-				(count(func(c *modelConn) bool { return c.ip == ip && c.pending }) < q.ownPending ||
-					count(func(c *modelConn) bool { return c.pending }) < q.sharedPending)
+			room := count(func(c *modelConn) bool { return c.ip == ip }) < q.Conns &&
+				(count(func(c *modelConn) bool { return c.ip == ip && c.pending }) < q.OwnPending ||
+					count(func(c *modelConn) bool { return c.pending }) < q.SharedPending)
 			var victim *modelConn
 			for _, c := range open {
 				if !room && c.ip == ip && !c.silent.IsZero() && now.Sub(c.silent) >= evictAfter && (victim == nil || c.silent.Before(victim.silent)) {
 					victim = c
 				}
 			}
-			slot, ok := table.enter(ip, now)
+			slot, ok := table.Enter(ip, now)
 			require.Equal(t, room || victim != nil, ok)
 			for _, c := range open {
 				require.Equal(t, c == victim, c.evicted)
 			}
 			if victim != nil {
-				victim.slot.leave() // its reader does so later
+				victim.slot.Leave() // its reader does so later
 				remove(victim)
 			}
 			if ok {
 				c := &modelConn{ip: ip, slot: slot, pending: true, silent: now}
-				slot.await(c, now)
+				slot.Await(c, now)
 				open = append(open, c)
 			}
 		}
 		t.Repeat(map[string]func(*rapid.T){
 			"enter": enter, "enter again": enter,
-			"heard":  func(t *rapid.T) { c := pick(t); c.slot.heard(); c.silent = time.Time{} },
-			"settle": func(t *rapid.T) { c := pick(t); c.slot.settle(); c.silent, c.pending = time.Time{}, false },
-			"leave":  func(t *rapid.T) { c := pick(t); c.slot.leave(); c.slot.settle(); remove(c) },
-			"wait":   func(*rapid.T) { now = now.Add(evictAfter * 2 / 3); table.forget(now) },
+			"heard":  func(t *rapid.T) { c := pick(t); c.slot.Heard(); c.silent = time.Time{} },
+			"settle": func(t *rapid.T) { c := pick(t); c.slot.Settle(); c.silent, c.pending = time.Time{}, false },
+			"leave":  func(t *rapid.T) { c := pick(t); c.slot.Leave(); c.slot.Settle(); remove(c) },
+			"wait":   func(*rapid.T) { now = now.Add(evictAfter * 2 / 3); table.Forget(now) },
 		})
 		for _, c := range open {
-			c.slot.leave()
+			c.slot.Leave()
 		}
-		table.forget(now)
+		table.Forget(now)
 		require.Empty(t, table.m)
 		require.Zero(t, table.pending)
 	})
-}
-
-func TestRemoteIP(t *testing.T) {
-	for addr, want := range map[net.Addr]string{
-		&net.TCPAddr{IP: net.ParseIP("::ffff:127.0.0.7"), Port: 1}: "127.0.0.7",
-		&net.TCPAddr{IP: net.IP{127, 0, 0, 7}}:                     "127.0.0.7",
-		&net.TCPAddr{IP: net.IPv6loopback, Zone: "lo"}:             "::",
-		&net.UnixAddr{Name: "node:5"}:                              "node",
-	} {
-		require.Equal(t, want, remoteIP(addr))
-	}
 }
