@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"syscall"
 	"time"
+
+	"github.com/troupe-go/troupe/gate/internal/poll"
 )
 
 const (
@@ -53,13 +55,13 @@ func (s *shedder) shed(conn net.Conn) bool {
 	if err != nil {
 		return false
 	}
-	arrived := s.arrived[:tryPeek(raw, s.arrived[:])]
+	arrived := s.arrived[:poll.TryPeek(raw, s.arrived[:])]
 	r, ok := s.parseGuestRequest(arrived)
 	if !ok || s.g.fromForeignPage(r) {
 		return false
 	}
 	_, _ = conn.Read(arrived) // with unread data, Close would reset the connection
-	tryWrite(raw, s.rejection(r))
+	poll.TryWrite(raw, s.rejection(r))
 	_ = conn.Close()
 	return true
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate/internal/admission"
+	"github.com/troupe-go/troupe/gate/internal/poll"
 )
 
 // arrivedRequest returns both ends of a connection on which text has arrived.
@@ -32,7 +33,7 @@ func arrivedRequest(t *testing.T, text string) (client, accepted net.Conn) {
 	t.Cleanup(func() { _ = accepted.Close() })
 	raw, err := accepted.(*net.TCPConn).SyscallConn()
 	require.NoError(t, err)
-	require.Eventually(t, func() bool { return tryPeek(raw, make([]byte, len(text))) == len(text) }, patience, time.Millisecond)
+	require.Eventually(t, func() bool { return poll.TryPeek(raw, make([]byte, len(text))) == len(text) }, patience, time.Millisecond)
 	return client, accepted
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/admission"
+	"github.com/troupe-go/troupe/gate/internal/poll"
 	"github.com/troupe-go/troupe/gate/internal/quota"
 	"github.com/troupe-go/troupe/gate/lane"
 	"github.com/troupe-go/troupe/internal/forwarded"
@@ -43,7 +44,7 @@ type Gate struct {
 	expected atomic.Int64 // len(arriving), readable without the lock
 	behind   atomic.Int64 // bytes of all sessions' backlogs
 	writers  writerPool
-	readers  readerPool
+	readers  poll.Pool
 	watchdog watchdog
 	buffers  sync.Pool // *[]byte, for readers that write
 	spare    sync.Pool // of frame.Reader, for connections that are silent
@@ -98,7 +99,7 @@ func New(cfg Config) (*Gate, error) {
 	g.ips.Quota, g.logins.Quota, g.httpConns.Quota = cfg.Limits.gateQuota(), cfg.Limits.loginQuota(), cfg.Limits.httpQuota()
 	g.loginQueue.Init(cfg.Limits.Pending, g.overloaded)
 	g.writers.init(g)
-	g.readers.init(g)
+	g.readers.Init(poll.Config{ReadInterval: cfg.ReadInterval, CheckInterval: replaceReaderAfter, Open: &g.wg})
 	g.watchdog.readers = &g.readers
 	if g.cfg.Authenticate == nil {
 		g.cfg.Authenticate = g.verifyLogin
@@ -151,7 +152,7 @@ func (g *Gate) Stop(ctx context.Context) error {
 		}
 		g.cancel()
 		g.writers.end()
-		g.readers.end()
+		g.readers.End()
 		if g.cfg.Lane != nil {
 			_ = g.cfg.Lane.Close()
 		}

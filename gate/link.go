@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/internal/poll"
 	"github.com/troupe-go/troupe/gate/lane"
 )
 
@@ -39,47 +40,18 @@ type transport interface {
 	RemoteAddr() net.Addr
 	// Name is "tcp" or "websocket".
 	Name() string
-	// watchable returns the underlying connection for a readerPool. It returns
+	// watchable returns the underlying connection for a poll.Pool. It returns
 	// nil if the pool cannot watch it, or if data is already buffered above it.
-	watchable() watchedConn
+	watchable() poll.Socket
 }
-
-// A watchedConn can be read without a blocked goroutine. While it is watched,
-// Read returns errNothing instead of blocking.
-type watchedConn interface {
-	// watch makes the pool run the link whenever data arrives. It reports false
-	// if the link needs a goroutine of its own.
-	watch(l *link) bool
-	// wake makes the pool run the link even without new data.
-	wake()
-	// park ends a run after errNothing. It reports false if more data has
-	// arrived, and the run must continue.
-	park() bool
-	// wasLate reports whether this run began because the read deadline expired.
-	wasLate() bool
-	// wait stops the watching, so that Read blocks again.
-	wait()
-	// tryWrite returns how many bytes the kernel took at once.
-	tryWrite(p []byte) int
-}
-
-// errNothing is what Read returns instead of waiting.
-var errNothing error = nothingError{}
-
-// nothingError is a temporary net.Error, because crypto/tls treats any other error as permanent.
-type nothingError struct{}
-
-func (nothingError) Error() string   { return "gate: nothing to read" }
-func (nothingError) Timeout() bool   { return false }
-func (nothingError) Temporary() bool { return true }
 
 // A link is one connection of a session. Its reader closes it.
 type link struct {
 	g    *Gate
 	conn transport
-	// watched is the connection that the readerPool watches, or nil if the link
+	// watched is the connection that the poll.Pool watches, or nil if the link
 	// has its own goroutine.
-	watched watchedConn
+	watched poll.Socket
 	records *recordCursor // of a watched TLS connection, or nil
 	reader  frame.Reader
 	rates   linkRates
@@ -114,7 +86,7 @@ type link struct {
 	why       frame.Reason // of the goodbye; constant once closing is set
 }
 
-// begin starts reading the link, in the readerPool if possible. The link counts
+// begin starts reading the link, in the poll.Pool if possible. The link counts
 // in g.wg until stop.
 func (l *link) begin() {
 	l.g.wg.Add(1)
@@ -125,9 +97,9 @@ func (l *link) begin() {
 		l.setDeadline(false)
 		records := recordsOf(l.conn)
 		l.watched, l.records = w, records
-		if w.watch(l) {
+		if w.Watch(l) {
 			if records != nil {
-				w.wake() // crypto/tls may hold data that came with the hello
+				w.Wake() // crypto/tls may hold data that came with the hello
 			}
 			return
 		}
@@ -135,19 +107,19 @@ func (l *link) begin() {
 	}
 	// A fresh goroutine: the stack that verified tokens and called the backend is larger than
 	// an idle session should keep.
-	go l.run()
+	go l.Run()
 }
 
-// run reads frames until no data is available, the connection ends, or another
+// Run reads frames until no data is available, the connection ends, or another
 // goroutine takes over.
 //
 // On a session's own goroutine, waiting and answering pings fit into a stack of
 // 2 KiB. Go never shrinks a larger stack to that size again, so keep the stack
 // frames of these functions small.
-func (l *link) run() {
+func (l *link) Run() {
 	for n := 1; ; n++ {
 		if n%manyFrames == 0 && l.watched != nil {
-			l.g.readers.cover() // do not starve the other connections
+			l.g.readers.Cover() // do not starve the other connections
 		}
 		if l.rates.readAt != 0 {
 			if err := l.awaitByteRate(); err != nil {
@@ -165,11 +137,11 @@ func (l *link) run() {
 				err = l.handle(payload)
 			}
 		}
-		if err == errNothing { //nolint:errorlint // never wrapped, and on the hot path
+		if err == poll.ErrNothing { //nolint:errorlint // never wrapped, and on the hot path
 			if l.inRecord() != l.completes && !l.reader.Begun() {
 				l.setDeadline(false) // a record has begun, or has ended without a part of a frame
 			}
-			if l.reader.Rest(); l.watched.park() {
+			if l.reader.Rest(); l.watched.Park() {
 				return
 			}
 		} else if err != nil {
@@ -186,8 +158,8 @@ func (l *link) stop(err error) {
 	}
 	defer l.g.wg.Done()
 	if l.watched != nil {
-		l.g.readers.cover()
-		defer l.g.readers.linkEnded()
+		l.g.readers.Cover()
+		defer l.g.readers.LinkEnded()
 	}
 	l.chargeUpTo(l.reader.Total) // also an incomplete frame
 	reason := l.disconnectAfter(err)
@@ -239,7 +211,7 @@ func (l *link) setDeadline(partial bool) {
 	switch {
 	case !partial && !l.completes && limit > 0 && time.Until(l.deadline) > limit-limit/8:
 		return // recent enough
-	case l.leaving(), l.watched != nil && l.watched.wasLate():
+	case l.leaving(), l.watched != nil && l.watched.WasLate():
 		return // keep the goodbye's deadline, or one that has expired
 	case limit < 0:
 		l.deadline, l.completes = time.Time{}, partial
@@ -304,7 +276,7 @@ func (l *link) linger() {
 // stopped earlier, after 64 KiB.
 func (l *link) discard() bool {
 	if l.watched != nil {
-		l.watched.wait()
+		l.watched.Wait()
 	}
 	_ = l.conn.SetReadDeadline(time.Now().Add(l.g.cfg.Timeouts.Linger))
 	var scratch [256]byte

@@ -13,6 +13,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/internal/poll"
 )
 
 // The reading goroutine also runs the turn of an idle target actor and writes
@@ -40,7 +41,7 @@ var errReaderReplaced = errors.New("gate: relieved")
 // for all links, which runs only while readers are busy. A timer per request
 // would cost a thread wake-up each time.
 type watchdog struct {
-	readers *readerPool
+	readers *poll.Pool
 
 	mu         sync.Mutex
 	fresh, old []busyPeriod // begun since the last tick, and in the period before
@@ -69,7 +70,7 @@ func (p *watchdog) add(a busyPeriod) {
 // tick runs once per period. It replaces the readers that have been busy since
 // before the previous tick.
 func (p *watchdog) tick() {
-	p.readers.check()
+	p.readers.Check()
 	p.mu.Lock()
 	late := p.old
 	busy := len(p.fresh) > 1 // the next request would set the timer again, which wakes a thread
@@ -125,7 +126,7 @@ func (l *link) replaceReader(number uint32) {
 		s.inline.overdue = time.AfterFunc(t, func() { s.giveUp(turn) })
 	}
 	s.mu.Unlock()
-	l.run()
+	l.Run()
 }
 
 // inlineRequest is the request that a reader executes inline. The session's
@@ -191,7 +192,7 @@ func (l *link) executeHereLocked(r frame.Request) error {
 	s.mu.Unlock()
 	// Only a pool worker runs one-way handlers. A session's own goroutine would
 	// keep the large stack that the handler needs.
-	here := inlineCall{number: turn, spare: pooled && !l.g.readers.coverTurn(oneWay)}
+	here := inlineCall{number: turn, spare: pooled && !l.g.readers.CoverTurn(oneWay)}
 	returned := false
 	defer func() {
 		if !returned { // runtime.Goexit in a handler: this goroutine ends
@@ -206,7 +207,7 @@ func (l *link) executeHereLocked(r frame.Request) error {
 		here.turn()
 		here.took = time.Since(l.g.begun) - here.begun
 	}
-	l.g.readers.took(oneWay, here.took)
+	l.g.readers.Took(oneWay, here.took)
 	returned = true
 	s.mu.Lock()
 	if s.inline.endLocked(turn) {
@@ -354,7 +355,7 @@ func (b *nodeBackend) sendHere(target troupe.Ref, method int32, args []byte) (tu
 type lazyDeadline struct {
 	context.Context
 	at      time.Time
-	readers *readerPool
+	readers *poll.Pool
 
 	mu     sync.Mutex
 	timed  context.Context
@@ -366,7 +367,7 @@ func (u *lazyDeadline) Deadline() (time.Time, bool) { return u.at, true }
 // Done shows that the handler is about to wait, as for a save. Another reader then serves the other
 // connections, whose saves can share a commit with this one.
 func (u *lazyDeadline) Done() <-chan struct{} {
-	u.readers.cover()
+	u.readers.Cover()
 	return u.start().Done()
 }
 

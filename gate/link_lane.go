@@ -55,9 +55,9 @@ func (l *link) offerLane() error {
 		return nil
 	}
 	// The reader now waits for two sources, so it leaves the pool for a goroutine of its own.
-	watched.wait()
-	l.g.readers.linkEnded()
-	go l.run()
+	watched.Wait()
+	l.g.readers.LinkEnded()
+	go l.Run()
 	return errReaderReplaced
 }
 

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/internal/poll"
 	"github.com/troupe-go/troupe/gate/internal/quota"
 )
 
@@ -140,7 +141,7 @@ func (c *streamConn) Read(p []byte) (int, error) {
 
 func (c *streamConn) Name() string { return transportTCP }
 
-func (c *streamConn) watchable() watchedConn { return watchable(c.Conn) }
+func (c *streamConn) watchable() poll.Socket { return watchable(c.Conn) }
 
 func (c *streamConn) TryWrite(p []byte) bool { return tryWriteTo(c.Conn, p) }
 
@@ -151,12 +152,12 @@ func (c *streamConn) End(frame.Reason) error {
 	return nil
 }
 
-// watchable returns the connection below conn that a readerPool can watch, or nil.
-func watchable(conn net.Conn) (w watchedConn) {
+// watchable returns the connection below conn that a poll.Pool can watch, or nil.
+func watchable(conn net.Conn) (w poll.Socket) {
 	switch c := conn.(type) {
 	case *meteredConn:
 		if len(c.preface.early) == 0 { // the pool would not notice these bytes
-			w, _ = c.Conn.(watchedConn)
+			w, _ = c.Conn.(poll.Socket)
 		}
 	case *tlsConn:
 		return watchable(c.meteredConn)
@@ -181,7 +182,10 @@ func (g *Gate) listen(l net.Listener) (*limitedListener, error) {
 		_ = l.Close()
 		return nil, fmt.Errorf("%w: plain text on %v, which is not loopback: set TLS, or PlainText behind a proxy that terminates TLS", ErrConfig, addr)
 	}
-	limited := &limitedListener{Listener: g.readers.listener(l), g: g}
+	if g.cfg.TLS == nil {
+		l = g.readers.Listener(l, g.cfg.Timeouts.Idle)
+	}
+	limited := &limitedListener{Listener: l, g: g}
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.stopped.Load() {
@@ -230,7 +234,7 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 		}
 		m := l.g.meter(conn)
 		switch conn.(type) {
-		case *net.TCPConn, watchedConn:
+		case *net.TCPConn, poll.Socket:
 			if m.late = l.g.expectsHeader(conn.RemoteAddr()); !m.late && !m.admit() {
 				continue
 			}
@@ -244,7 +248,7 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 // meter wraps a new connection, which counts as open until the result is closed.
 func (g *Gate) meter(conn net.Conn) *meteredConn {
 	g.open.Add(1)
-	m := &meteredConn{Conn: g.readers.pollable(conn), g: g}
+	m := &meteredConn{Conn: g.readers.Pollable(conn), g: g}
 	tcp, ok := conn.(syscall.Conn) // a TCP connection, or a wrapper of one
 	if !ok {
 		return m
@@ -254,8 +258,8 @@ func (g *Gate) meter(conn net.Conn) *meteredConn {
 		return m
 	}
 	// Use Idle, not Write: a client that pauses reading, such as a phone app in the background, is still alive.
-	setUserTimeout(raw, g.cfg.Timeouts.Idle)
-	if _, ok := m.Conn.(watchedConn); !ok { // otherwise raw would keep package net's connection in memory
+	poll.SetUserTimeout(raw, g.cfg.Timeouts.Idle)
+	if _, ok := m.Conn.(poll.Socket); !ok { // otherwise raw would keep package net's connection in memory
 		m.raw = raw
 	}
 	return m
@@ -281,7 +285,7 @@ func (l *limitedListener) Close() error {
 type meteredConn struct {
 	net.Conn
 	g        *Gate
-	raw      syscall.RawConn // nil: there is none, or a watchedConn
+	raw      syscall.RawConn // nil: there is none, or a poll.Socket
 	slot     *quota.Slot
 	turn     quota.HandshakeTurn
 	preface  preface
@@ -344,7 +348,7 @@ func (c *meteredConn) Read(p []byte) (int, error) {
 		return 0, err
 	}
 	if n >= longReadBytes {
-		c.g.readers.cover() // a large frame must not delay other connections
+		c.g.readers.Cover() // a large frame must not delay other connections
 	}
 	c.overhead.unframed += int32(n) + 1 // the read counts too, for a client that sends single bytes
 	c.turn.AfterRead()
@@ -359,10 +363,10 @@ func (c *meteredConn) Write(p []byte) (int, error) {
 // tryWrite is transport.TryWrite.
 func (c *meteredConn) tryWrite(p []byte) bool {
 	n := 0
-	if w, ok := c.Conn.(watchedConn); ok {
-		n = w.tryWrite(p)
+	if w, ok := c.Conn.(poll.Socket); ok {
+		n = w.TryWrite(p)
 	} else if _, plain := c.Conn.(*net.TCPConn); plain && c.raw != nil { // a wrapper may transform the bytes
-		n = tryWrite(c.raw, p)
+		n = poll.TryWrite(c.raw, p)
 	}
 	if n > 0 && n < len(p) {
 		_, _ = c.Conn.Write(p[n:]) // if it fails, so does reading

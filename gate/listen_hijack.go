@@ -7,9 +7,11 @@ package gate
 import (
 	"crypto/tls"
 	"net"
+
+	"github.com/troupe-go/troupe/gate/internal/poll"
 )
 
-// takeOver returns the connection to use instead of one that Hijack has returned. The readerPool
+// takeOver returns the connection to use instead of one that Hijack has returned. The poll.Pool
 // can watch the result if conn is a TCP connection, or one of an httpListener with or without TLS.
 // Any other wrapper may buffer or transform bytes, so the gate reads through it.
 //
@@ -44,7 +46,7 @@ func (g *Gate) meterHTTP(c *httpConn) *meteredConn {
 // takeOverTLS keeps secure, with its keys and buffered data, and replaces the connection below it.
 func (g *Gate) takeOverTLS(secure *tls.Conn, below *httpConn) net.Conn {
 	m := g.meterHTTP(below)
-	if _, ok := m.Conn.(watchedConn); !ok {
+	if _, ok := m.Conn.(poll.Socket); !ok {
 		m.Conn, m.raw = secure, nil
 		m.preface.early = nil // secure reads them from below
 		return m

@@ -9,6 +9,8 @@ import (
 	"net"
 	"slices"
 	"syscall"
+
+	"github.com/troupe-go/troupe/gate/internal/poll"
 )
 
 // secure performs the server's side of the TLS handshake, under the deadline of conn. If that
@@ -18,7 +20,7 @@ func (g *Gate) secure(conn net.Conn) net.Conn {
 	wire := conn
 	if m, ok := conn.(*meteredConn); ok {
 		m.turn.Begin(m.slot)
-		if _, ok := m.Conn.(watchedConn); ok {
+		if _, ok := m.Conn.(poll.Socket); ok {
 			polled = &tlsConn{meteredConn: m}
 			wire = (*tlsWire)(polled)
 		}

@@ -20,7 +20,7 @@ import (
 const maxProxyLine = 107
 
 // A preface is the beginning of an accepted connection. The header is read here, not by a wrapping
-// listener, so that a readerPool can still watch the socket.
+// listener, so that a poll.Pool can still watch the socket.
 //
 // The zero value is a connection without a header. The reading goroutine owns it.
 type preface struct {

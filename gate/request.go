@@ -86,7 +86,7 @@ var errAckedTooMuch = protocolError("acknowledged a number that was never sent")
 
 // pause waits, unless the gate stops first.
 func (g *Gate) pause(d time.Duration) error {
-	g.readers.cover()
+	g.readers.Cover()
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {
@@ -114,7 +114,7 @@ func (l *link) request(r frame.Request) error {
 	}
 	lim := &s.g.cfg.Limits
 	for s.link == l && (over(len(s.inbox)+1, lim.InboxRequests) || len(s.inbox) > 0 && over(s.inboxBytes+len(r.Args), lim.InboxBytes)) {
-		s.g.readers.cover()
+		s.g.readers.Cover()
 		l.pauseLocked()
 		s.changed.Wait()
 		l.paused = false

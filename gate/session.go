@@ -25,7 +25,7 @@ import (
 //	                      +--- release (another gate resumes it) --> closed, moved
 //
 // The goroutine that reads the session's connection, its own or one of the
-// readerPool, executes its requests and writes their replies; see
+// poll.Pool, executes its requests and writes their replies; see
 // executeHereLocked. A writer runs while there are pushes to write. A worker
 // runs while requests are queued behind a slow one.
 //
@@ -248,7 +248,7 @@ func (s *session) goodbye() error {
 func (s *session) finish(l *link) {
 	s.mu.Lock()
 	for s.link == l && (s.running || len(s.inbox) > 0) {
-		s.g.readers.cover()
+		s.g.readers.Cover()
 		s.changed.Wait()
 	}
 	current := s.link == l

@@ -8,11 +8,13 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"github.com/troupe-go/troupe/gate/internal/poll"
 )
 
-// A tlsConn is a TLS connection that a readerPool can watch.
+// A tlsConn is a TLS connection that a poll.Pool can watch.
 //
-// Read passes errNothing through crypto/tls, which keeps a partial record after a temporary error.
+// Read passes poll.ErrNothing through crypto/tls, which keeps a partial record after a temporary error.
 // Writes cannot be interrupted like that, and crypto/tls holds a lock during them that its Read
 // needs for alerts and key updates. It therefore writes to memory, and tlsConn sends the records
 // outside of that lock.
@@ -20,11 +22,11 @@ import (
 // Invariants: GT1 after the handshake, no call into crypto/tls waits for a client to read. GT2
 // records reach the socket in the order of encryption, and none follows a failed write.
 type tlsConn struct {
-	*meteredConn // over a watchedConn
+	*meteredConn // over a poll.Socket
 	tls          *tls.Conn
 
 	ready bool  // the handshake is complete
-	reads uint8 // of plaintext and of records since the last errNothing; owned by the reader
+	reads uint8 // of plaintext and of records since the last poll.ErrNothing; owned by the reader
 
 	arriving recordCursor // owned by the reader
 
@@ -56,7 +58,7 @@ var errKeyUpdates = errors.New("gate: too many TLS key updates")
 func (c *tlsConn) Read(p []byte) (int, error) {
 	c.countRead()
 	n, err := c.tls.Read(p)
-	if err == errNothing { //nolint:errorlint // crypto/tls does not wrap it
+	if err == poll.ErrNothing { //nolint:errorlint // crypto/tls does not wrap it
 		c.reads = 0
 	}
 	return n, err
@@ -65,7 +67,7 @@ func (c *tlsConn) Read(p []byte) (int, error) {
 // countRead keeps a long run from delaying other connections.
 func (c *tlsConn) countRead() {
 	if c.reads++; c.reads%manyReads == 0 {
-		c.g.readers.cover()
+		c.g.readers.Cover()
 	}
 }
 
@@ -158,7 +160,7 @@ func (c *tlsConn) trySendLocked() {
 		return
 	}
 	records := *c.unsent
-	if n := c.Conn.(watchedConn).tryWrite(records); n < len(records) {
+	if n := c.Conn.(poll.Socket).TryWrite(records); n < len(records) {
 		*c.unsent = records[:copy(records, records[n:])]
 		return
 	}

@@ -28,6 +28,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/internal/poll"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -150,15 +151,15 @@ func TestTLSPongWithoutThePool(t *testing.T) {
 // pieceSocket is a watched socket whose reads and writes take as many bytes as the test allows.
 type pieceSocket struct {
 	net.Conn
-	watchedConn
+	poll.Socket
 	arrived, sent []byte
-	room          int // for tryWrite
+	room          int // for poll.TryWrite
 	writeBy       time.Time
 }
 
 func (s *pieceSocket) Read(p []byte) (int, error) {
 	if len(s.arrived) == 0 {
-		return 0, errNothing
+		return 0, poll.ErrNothing
 	}
 	n := copy(p, s.arrived)
 	s.arrived = s.arrived[n:]
@@ -178,7 +179,7 @@ func (s *pieceSocket) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func (s *pieceSocket) tryWrite(p []byte) int {
+func (s *pieceSocket) TryWrite(p []byte) int {
 	n, _ := s.Write(p[:min(len(p), s.room)])
 	return n
 }
@@ -192,7 +193,7 @@ func tlsPair(t *testing.T, version uint16) (conn *tlsConn, near *pieceSocket, pe
 	a, b := net.Pipe()
 	metered := &meteredConn{g: g, Conn: struct {
 		net.Conn
-		watchedConn
+		poll.Socket
 	}{Conn: a}}
 	below := &struct{ net.Conn }{b}
 	peer = tls.Client(below, &tls.Config{MinVersion: version, MaxVersion: version, InsecureSkipVerify: true})
@@ -205,12 +206,12 @@ func tlsPair(t *testing.T, version uint16) (conn *tlsConn, near *pieceSocket, pe
 	return conn, near, peer, far
 }
 
-// readArrived returns the plaintext up to errNothing.
+// readArrived returns the plaintext up to poll.ErrNothing.
 func readArrived(t *testing.T, r io.Reader, size int) (all []byte) {
 	for buf := make([]byte, size); ; {
 		n, err := r.Read(buf)
 		if all = append(all, buf[:n]...); err != nil {
-			require.Equal(t, errNothing, err)
+			require.Equal(t, poll.ErrNothing, err)
 			return all
 		}
 	}
@@ -295,9 +296,6 @@ func TestTLSFailedWriteIsTheLast(t *testing.T) {
 // TestTLSLongRunCallsAReader: reads that complete no frame must not keep the only reader.
 func TestTLSLongRunCallsAReader(t *testing.T) {
 	conn, near, peer, far := tlsPair(t, tls.VersionTLS13)
-	pool := &conn.g.readers
-	pool.links, pool.workers, pool.idle = 1, 2, 1
-	defer func() { pool.links = 0 }()
 	run := func(records int) {
 		for range records {
 			_, _ = peer.Write([]byte{0})
@@ -306,19 +304,20 @@ func TestTLSLongRunCallsAReader(t *testing.T) {
 		require.Len(t, readArrived(t, conn, 256), records)
 	}
 	conn.reads = 0 // of the handshake
-	for range manyReads {
-		run(1)
-	}
-	require.Zero(t, pool.coming)
-	run(manyReads)
-	require.Equal(t, 1, pool.coming)
+	conn.g = newTestGate(t, newFakeBackend(), nil)
+	requireCover(t, &conn.g.readers, func() {
+		for range manyReads {
+			run(1)
+		}
+	}, func() { run(manyReads) })
 
-	pool.coming, pool.idle = 0, 1
+	conn.g = newTestGate(t, newFakeBackend(), nil)
 	near.arrived = make([]byte, manyReads)
-	for range manyReads {
-		_, _ = (*tlsWire)(conn).Read(make([]byte, 1))
-	}
-	require.Equal(t, 1, pool.coming, "crypto/tls may read for long without returning")
+	requireCover(t, &conn.g.readers, func() {}, func() {
+		for range manyReads { // crypto/tls may read for long without returning
+			_, _ = (*tlsWire)(conn).Read(make([]byte, 1))
+		}
+	})
 }
 
 // TestTLSAlerts: Close sends the alert that Read has caused.
@@ -332,7 +331,7 @@ func TestTLSAlerts(t *testing.T) {
 			conn, near, peer, far := tlsPair(t, version)
 			near.arrived, near.room = []byte(arrived), 1000
 			_, err := conn.Read(make([]byte, 1))
-			require.NotEqual(t, errNothing, err)
+			require.NotEqual(t, poll.ErrNothing, err)
 			require.NoError(t, conn.Close())
 			far.arrived = near.sent
 			_, err = peer.Read(make([]byte, 1))
@@ -417,12 +416,8 @@ func TestTLSPartialRecord(t *testing.T) {
 	t.Run("without data leaves the connection idle", func(t *testing.T) {
 		g := newTLSGate(t, newFakeBackend(), func(c *Config) { c.Timeouts.Idle = 100 * time.Hour })
 		c, s, conn := dialSealed(t, g, 1)
-		socket := conn.Conn.(*polledConn)
-		idle := func() bool {
-			socket.mu.Lock()
-			defer socket.mu.Unlock()
-			return time.Until(socket.readBy) > time.Hour
-		}
+		socket := conn.Conn.(interface{ ReadDeadline() time.Time })
+		idle := func() bool { return time.Until(socket.ReadDeadline()) > time.Hour }
 		update := s.keyUpdate()
 		c.put(update[:7])
 		require.Eventually(t, func() bool { return !idle() }, patience, time.Millisecond)
@@ -542,18 +537,14 @@ func TestTLSRecordFloods(t *testing.T) {
 func TestTLSKeyUpdateDuringABlockedWrite(t *testing.T) {
 	b := newFakeBackend()
 	g := newTLSGate(t, b, func(c *Config) { c.Limits.WindowBytes, c.Limits.QueueBytes = 64<<20, 64<<20 })
-	c, s, conn := dialSealed(t, g, 1)
+	c, s, _ := dialSealed(t, g, 1)
 	const pushes = 180 // more than the buffers of a loopback connection hold
-	socket, data := conn.Conn.(*polledConn), make([]byte, 100<<10)
+	data := make([]byte, 100<<10)
 	for range pushes {
 		_, err := g.Deliver(Push{Event: 1, Data: data}, sessionOf(t, g, 1))
 		require.NoError(t, err)
 	}
-	require.Eventually(t, func() bool {
-		socket.mu.Lock()
-		defer socket.mu.Unlock()
-		return socket.waits != nil
-	}, patience, time.Millisecond)
+	require.Eventually(t, func() bool { return waitsIn("(*polledConn).writeOn") }, patience, time.Millisecond)
 	c.put(append(s.keyUpdate(), s.seal(tlsData, []byte(asks(1, "behind")))...))
 	require.Eventually(t, func() bool { return len(b.log()) == 1 }, patience, time.Millisecond)
 	for range pushes {

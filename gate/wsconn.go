@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/internal/poll"
 	"github.com/troupe-go/troupe/gate/internal/quota"
 )
 
@@ -66,7 +67,7 @@ func (c *wsConn) Read(p []byte) (int, error) {
 	}
 	c.told = true
 	if w := c.watchable(); w != nil {
-		w.wait() // block again, to drain the connection
+		w.Wait() // block again, to drain the connection
 	}
 	if bye := (*goodbyeError)(nil); errors.As(c.failed, &bye) {
 		c.answer()
@@ -245,7 +246,7 @@ func (c *wsConn) RemoteAddr() net.Addr {
 
 func (c *wsConn) Name() string { return transportWebSocket }
 
-func (c *wsConn) watchable() watchedConn {
+func (c *wsConn) watchable() poll.Socket {
 	if len(c.early) > 0 {
 		return nil
 	}

@@ -2,7 +2,7 @@
 
 //go:build race || !(amd64 || arm64)
 
-package gate
+package poll
 
 import "syscall"
 

@@ -10,13 +10,15 @@ import (
 	"runtime/debug"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"syscall"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/internal/poll"
 )
 
 // watched reports whether a session's connection is read by the pool.
@@ -65,15 +67,35 @@ func TestHandlersThatWait(t *testing.T) {
 
 // TestWaitingHandlerCallsAReader, without the delay of the watchdog.
 func TestWaitingHandlerCallsAReader(t *testing.T) {
-	var p readerPool
-	p.init(newTestGate(t, newFakeBackend(), nil))
-	p.links, p.idle = 1, 1 // one worker runs the handler, and another is idle
-	ctx := &lazyDeadline{Context: t.Context(), at: time.Now().Add(time.Hour), readers: &p}
+	p := &newTestGate(t, newFakeBackend(), nil).readers
+	ctx := &lazyDeadline{Context: t.Context(), at: time.Now().Add(time.Hour), readers: p}
 	defer ctx.end()
-	require.NoError(t, ctx.Err())
-	require.Zero(t, p.coming)
-	require.NotNil(t, ctx.Done())
-	require.Equal(t, 1, p.coming)
+	requireCover(t, p, func() { require.NoError(t, ctx.Err()) }, func() { require.NotNil(t, ctx.Done()) })
+}
+
+type linkFunc func()
+
+func (f linkFunc) Run() { f() }
+
+// requireCover blocks the only worker of an unused pool. It checks that long calls another worker, and short does not.
+func requireCover(t *testing.T, p *poll.Pool, short, long func()) {
+	var runs atomic.Int32
+	for range 2 {
+		_, accepted := arrivedRequest(t, "data")
+		conn := p.Pollable(accepted)
+		defer conn.Close()
+		require.True(t, conn.(poll.Socket).Watch(linkFunc(func() {
+			runs.Add(1)
+			<-t.Context().Done()
+			p.LinkEnded()
+		})))
+		require.Eventually(t, func() bool { return runs.Load() == 1 }, patience, time.Millisecond)
+	}
+	covered := func() bool { return runs.Load() == 2 }
+	short()
+	require.Never(t, covered, 20*time.Millisecond, time.Millisecond)
+	long()
+	require.Eventually(t, covered, patience, time.Millisecond)
 }
 
 // TestIdleSessionsHaveNoGoroutine, and what they had is given back.
@@ -177,40 +199,6 @@ func TestWatchedStreams(t *testing.T) {
 	}
 }
 
-// TestDeadlineDuringATurn: who is busy with a client when its time is over gives it a new time.
-func TestDeadlineDuringATurn(t *testing.T) {
-	g := newTestGate(t, newFakeBackend(), nil)
-	c := logInMany(t, g, 1)[0]
-	s := g.find(sessionOf(t, g, 0))
-	conn := s.link.watched.(*polledConn)
-	require.True(t, conn.arrived(false), "a run begins")
-	require.NoError(t, conn.SetReadDeadline(time.Now()))
-	require.Eventually(t, conn.late.Load, 30*time.Second, time.Millisecond)
-	require.False(t, conn.wasLate())
-	require.False(t, conn.park(), "the deadline was heard")
-	_, err := conn.Read(make([]byte, 1))
-	require.ErrorIs(t, err, os.ErrDeadlineExceeded, "without a new one it holds")
-	require.NoError(t, conn.SetReadDeadline(time.Now().Add(time.Minute)))
-	_, err = conn.Read(make([]byte, 1))
-	require.Equal(t, errNothing, err)
-	conn.overdue = true // the deadline moved while its timer ended
-	require.True(t, conn.park())
-	require.False(t, conn.wasLate())
-	c.request(1, methodEcho, "still here")
-	require.Equal(t, "still here", string(c.expectReply(1).Data))
-}
-
-// TestCoverCallsOneWorker: until that has a processor, further turns call no more.
-func TestCoverCallsOneWorker(t *testing.T) {
-	p := readerPool{links: 1, workers: 11, idle: 10}
-	p.init(&Gate{begun: time.Now()})
-	for range 5 {
-		p.cover()
-		p.check()
-	}
-	require.Equal(t, 9, p.idle)
-}
-
 // oneWayPlayer does what the test says.
 type oneWayPlayer struct {
 	troupe.Actor
@@ -237,7 +225,7 @@ func TestOneWayHandlerHoldsNobody(t *testing.T) {
 			impatient := func(c *Config) { c.Timeouts.Linger = 50 * time.Millisecond } // the clients stay connected during Stop
 			node, g, addr := startNode(t, "n1", impatient, troupe.Local[oneWayPlayer]("oneway"))
 			do := func() {
-				here := strings.Contains(string(debug.Stack()), "readerPool")
+				here := strings.Contains(string(debug.Stack()), "poll.(*Pool)")
 				if byReader <- here; here && end == "exits" {
 					runtime.Goexit()
 				} else if here {
@@ -265,17 +253,75 @@ func TestOneWayHandlerHoldsNobody(t *testing.T) {
 	}
 }
 
-// A call that waits for a save must not keep the readers from running one-way requests themselves.
-func TestSlowTurnsAreCoveredByKindOfRequest(t *testing.T) {
-	for _, oneWay := range []bool{false, true} {
-		synctest.Test(t, func(t *testing.T) {
-			var p readerPool
-			p.init(&Gate{begun: time.Now()})
-			p.took(oneWay, slowTurn)
-			require.True(t, p.coverTurn(oneWay))
-			require.False(t, p.coverTurn(!oneWay))
-			time.Sleep(coveredTimes*slowTurn + time.Millisecond)
-			require.False(t, p.coverTurn(oneWay))
-		})
+// waitsIn reports whether a goroutine is parked in Go's poller below a function.
+func waitsIn(function string) bool {
+	stacks := make([]byte, 1<<20)
+	for stack := range strings.SplitSeq(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {
+		if strings.Contains(stack, "[IO wait") && strings.Contains(stack, function) {
+			return true
+		}
 	}
+	return false
+}
+
+func TestQuietGateKeepsNoThread(t *testing.T) {
+	g := newTestGate(t, newFakeBackend(), nil)
+	c := logInMany(t, g, 1)[0]
+	for i := range uint64(3) {
+		require.Eventually(t, func() bool { return waitsIn("(*quietWaiter).wait") }, patience, time.Millisecond)
+		c.request(1+i, methodEcho, "awake")
+		c.expectReply(1 + i)
+	}
+}
+
+func TestReadInterval(t *testing.T) {
+	const interval = 20 * time.Millisecond
+	inRounds := func(c *Config) { c.ReadInterval = interval }
+	t.Run("sequential calls take a round each", func(t *testing.T) {
+		c := logInMany(t, newTestGate(t, newFakeBackend(), inRounds), 1)[0]
+		begin := time.Now()
+		for i := range uint64(20) {
+			c.request(1+i, methodEcho, "next")
+			c.expectReply(1 + i)
+		}
+		require.Greater(t, time.Since(begin), 2*interval)
+	})
+	t.Run("a blocked handler does not block its round", func(t *testing.T) {
+		const clients = 20
+		var all sync.WaitGroup
+		all.Add(clients)
+		b := newFakeBackend()
+		b.onCall = func(troupe.Ref, int32, []byte) { all.Done(); all.Wait() }
+		conns := logInMany(t, newTestGate(t, b, inRounds), clients)
+		for _, c := range conns {
+			c.request(1, methodEcho, "together")
+		}
+		for _, c := range conns {
+			require.Equal(t, "together", string(c.expectReply(1).Data))
+		}
+	})
+	t.Run("limits", func(t *testing.T) {
+		for _, bad := range []time.Duration{-1, maxReadInterval + 1} {
+			cfg := Config{Name: "g", Backend: newFakeBackend(), ReadInterval: bad}
+			require.ErrorContains(t, cfg.validate(), "ReadInterval")
+		}
+	})
+}
+
+// TestBlackholedClients: the kernel gives up a client that acknowledges nothing
+// when the gate does, not after its own quarter of an hour, nor as soon as the client
+// reads nothing for the time of a write.
+func TestBlackholedClients(t *testing.T) {
+	g := newTestGate(t, newFakeBackend(), func(c *Config) { c.Timeouts.Idle = 7 * time.Second })
+	_, accepted := arrivedRequest(t, "data")
+	defer g.meter(accepted).Close()
+	const tcpUserTimeout = 0x12
+	raw, err := accepted.(syscall.Conn).SyscallConn()
+	require.NoError(t, err)
+	var millis int
+	require.NoError(t, raw.Control(func(fd uintptr) {
+		millis, err = syscall.GetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpUserTimeout)
+	}))
+	require.NoError(t, err)
+	require.Equal(t, 7000, millis)
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package gate
+package poll
 
 import (
 	"io"
@@ -11,16 +11,15 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
 // inRush returns both ends of a connection that was accepted in a rush.
-func inRush(t *testing.T, g *Gate) (*rawConn, *polledConn) {
+func inRush(t *testing.T, p *Pool) (net.Conn, *polledConn) {
 	tcp, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
-	l := g.readers.listener(tcp).(*burstListener)
+	l := p.Listener(tcp, 70*time.Second).(*burstListener)
 	require.Nil(t, l.take())
-	client := dialRaw(t, tcp.Addr().String())
+	client := dial(t, tcp)
 	var c *polledConn
 	require.Eventually(t, func() bool { c = l.take(); return c != nil }, 30*time.Second, time.Millisecond)
 	t.Cleanup(func() { _ = c.Close() })
@@ -33,13 +32,13 @@ func inRush(t *testing.T, g *Gate) (*rawConn, *polledConn) {
 }
 
 func TestRushedConnection(t *testing.T) {
-	g := newTestGate(t, newFakeBackend(), func(c *Config) { c.Timeouts.Idle = 70 * time.Second })
+	p := newPool(t)
 	read := func(c net.Conn) error {
 		_, err := c.Read(make([]byte, 8))
 		return err
 	}
 	t.Run("has its address and options", func(t *testing.T) {
-		client, c := inRush(t, g)
+		client, c := inRush(t, p)
 		require.Equal(t, client.LocalAddr().String(), c.RemoteAddr().String())
 		for option, want := range map[int]int{syscall.TCP_NODELAY: 1, tcpUserTimeout: 70_000} {
 			got, err := syscall.GetsockoptInt(c.fd, syscall.IPPROTO_TCP, option)
@@ -48,8 +47,8 @@ func TestRushedConnection(t *testing.T) {
 		}
 	})
 	t.Run("waits until its deadline", func(t *testing.T) {
-		client, c := inRush(t, g)
-		client.send([]byte{1})
+		client, c := inRush(t, p)
+		client.Write([]byte{1})
 		require.NoError(t, read(c))
 		require.NoError(t, c.SetReadDeadline(time.Now().Add(20*time.Millisecond)))
 		require.ErrorIs(t, read(c), os.ErrDeadlineExceeded)
@@ -57,27 +56,25 @@ func TestRushedConnection(t *testing.T) {
 		require.ErrorIs(t, read(client), io.EOF)
 	})
 	t.Run("gets no more time by talking", func(t *testing.T) {
-		client, c := inRush(t, g)
-		client.send([]byte{1})
+		client, c := inRush(t, p)
+		client.Write([]byte{1})
 		require.NoError(t, c.SetReadDeadline(time.Now()))
 		require.ErrorIs(t, read(c), os.ErrDeadlineExceeded)
 	})
 	t.Run("is closed under its reader", func(t *testing.T) {
-		client, c := inRush(t, g)
+		client, c := inRush(t, p)
 		time.AfterFunc(10*time.Millisecond, func() { _ = c.Close() })
 		require.Error(t, read(c))
 		require.ErrorIs(t, read(client), io.EOF)
 	})
 	for name, after := range map[string]time.Duration{"plays after a late hello": 0, "plays after an early hello": 20 * time.Millisecond} {
 		t.Run(name, func(t *testing.T) {
-			client, c := inRush(t, g)
-			time.AfterFunc(after, func() { g.ServeConn(&meteredConn{Conn: c, g: g}) })
-			time.Sleep(10 * time.Millisecond)
-			require.True(t, watched(g, client.login(player7).Session))
-			client.request(1, methodEcho, "in")
-			require.Equal(t, "in", string(client.expectReply(1).Data))
-			client.send((&frame.Goodbye{Reason: frame.ReasonBye}).Append(nil))
-			client.expectGoodbye(frame.ReasonBye)
+			client, c := inRush(t, p)
+			time.AfterFunc(10*time.Millisecond, func() { client.Write([]byte{1}) })
+			time.Sleep(after)
+			require.NoError(t, read(c))
+			require.True(t, c.Watch(echoLink{c}))
+			requireEcho(t, client)
 		})
 	}
 }
@@ -87,7 +84,7 @@ func TestOneAfterTheOtherIsNoRush(t *testing.T) {
 	tcp, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer tcp.Close()
-	l := newTestGate(t, newFakeBackend(), nil).readers.listener(tcp).(*burstListener)
+	l := newPool(t).Listener(tcp, 70*time.Second).(*burstListener)
 	l.inBurst, l.taken = true, 1
 	require.NoError(t, l.SetDeadline(time.Now()))
 	_, err = l.Accept()
@@ -96,7 +93,7 @@ func TestOneAfterTheOtherIsNoRush(t *testing.T) {
 
 	require.NoError(t, l.SetDeadline(time.Time{}))
 	l.ended = time.Now().Add(time.Hour) // however slow the machine is
-	dialRaw(t, tcp.Addr().String())
+	dial(t, tcp)
 	c, err := l.Accept()
 	require.NoError(t, err)
 	require.NoError(t, c.Close())

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 
-// How the polling worker of a readerPool waits while messages are rare.
+// How the polling worker of a Pool waits while messages are rare.
 //
 // A thread that blocks in epoll_wait keeps its Go processor. If the wait is long, the runtime takes the
 // processor away, and its monitor thread then wakes about 60 times. That costs several times more than a
 // message. Waiting in Go's poller avoids it, but needs three more system calls, so a busy gate does not.
 
-package gate
+package poll
 
 import (
 	"io"

@@ -8,12 +8,12 @@
 // while no other worker polls.
 //
 // The pool therefore adds a worker when the queue is long, and when a worker
-// may block. Code that is about to block calls cover first. The watchdog of
-// link_inline.go calls check, which detects the other cases. After a slow handler,
-// cover is called before every handler for a while, because handlers tend to be
+// may block. Code that is about to block calls Cover first. The watchdog of
+// the gate calls Check, which detects the other cases. After a slow handler,
+// Cover is called before every handler for a while, because handlers tend to be
 // slow together.
 
-package gate
+package poll
 
 import (
 	"runtime"
@@ -25,18 +25,19 @@ import (
 	"time"
 )
 
-// A readerPool reads the connections of a gate with a few workers.
+// A Pool reads the connections of a gate with a few workers.
 //
 // Invariants:
 //   - GR1: one goroutine at a time runs a connection (polledConn.state).
 //   - GR2: while connections are watched, some worker is polling, is about to
-//     poll, or runs a connection and is monitored by check.
-//   - GR3: Stop waits until the epoll is closed. It does not wait for the
+//     poll, or runs a connection and is monitored by Check.
+//   - GR3: Gate.Stop waits until the epoll is closed. It does not wait for the
 //     workers, because a worker may be in a handler, which the node manages.
-type readerPool struct {
-	g *Gate
-	// slow has the times until which coverTurn calls cover, measured from the
-	// gate's start, or 0. The two are separate because calls that wait for a
+type Pool struct {
+	cfg   Config
+	begun time.Time
+	// slow has the times until which CoverTurn calls Cover, measured from
+	// begun, or 0. The two are separate because calls that wait for a
 	// save say nothing about one-way requests, such as moves.
 	slow struct{ calls, oneWay atomic.Int64 }
 
@@ -72,7 +73,7 @@ const (
 	// slowTurn is the duration from which a handler noticeably delays other
 	// connections.
 	slowTurn = 2 * time.Millisecond
-	// After a slow handler, coverTurn calls cover for coveredTimes its duration,
+	// After a slow handler, CoverTurn calls Cover for coveredTimes its duration,
 	// at most coveredMost. The time is short because a handler also looks slow
 	// if its thread has waited for a CPU.
 	coveredTimes = 50
@@ -83,16 +84,17 @@ const (
 	yieldEvery = 5 * time.Millisecond
 )
 
-func (p *readerPool) init(g *Gate) {
-	p.g = g
-	p.rounds.interval = g.cfg.ReadInterval
+// Init must be called before any other method.
+func (p *Pool) Init(cfg Config) {
+	p.cfg, p.begun = cfg, time.Now()
+	p.rounds.interval = cfg.ReadInterval
 	p.wake.L = &p.mu
 	p.ready[0].Name = "/sched/goroutines/runnable:goroutines"
 }
 
 // watch registers c with the epoll. It reports false if c needs a goroutine of
 // its own.
-func (p *readerPool) watch(c *polledConn, fd int) bool {
+func (p *Pool) watch(c *polledConn, fd int) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.ended || p.epoll == 0 && !p.openLocked() {
@@ -117,7 +119,7 @@ func (p *readerPool) watch(c *polledConn, fd int) bool {
 // number.
 const edge = 1 << 31
 
-func (p *readerPool) openLocked() bool {
+func (p *Pool) openLocked() bool {
 	epoll, err := syscall.EpollCreate1(syscall.EPOLL_CLOEXEC)
 	if err != nil {
 		return false
@@ -132,12 +134,12 @@ func (p *readerPool) openLocked() bool {
 	}
 	p.epoll, p.wakeFD = epoll, int(wakeFD)
 	p.quiet.open(epoll)
-	p.g.wg.Add(1) // GR3
+	p.cfg.Open.Add(1) // GR3
 	return true
 }
 
 // forget is called before fd is closed.
-func (p *readerPool) forget(fd int) {
+func (p *Pool) forget(fd int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.conns[fd] = nil
@@ -145,7 +147,7 @@ func (p *readerPool) forget(fd int) {
 }
 
 // run is a worker.
-func (p *readerPool) run() {
+func (p *Pool) run() {
 	whole := false
 	defer func() {
 		if !whole { // runtime.Goexit in a handler
@@ -185,7 +187,7 @@ func (p *readerPool) run() {
 
 // runNextLocked runs the next connection of the queue. It releases the lock
 // meanwhile.
-func (p *readerPool) runNextLocked() {
+func (p *Pool) runNextLocked() {
 	c := p.queue[p.next]
 	p.queue[p.next] = nil
 	p.taken++
@@ -196,12 +198,12 @@ func (p *readerPool) runNextLocked() {
 	}
 	p.mu.Unlock()
 	defer p.mu.Lock() // also after runtime.Goexit
-	c.link.run()
+	c.link.Run()
 }
 
 // waitLocked waits for epoll events, and queues their connections. It releases
 // the lock meanwhile.
-func (p *readerPool) waitLocked(events []syscall.EpollEvent) {
+func (p *Pool) waitLocked(events []syscall.EpollEvent) {
 	p.waiting++
 	epoll := p.epoll
 	p.mu.Unlock()
@@ -223,7 +225,7 @@ func (p *readerPool) waitLocked(events []syscall.EpollEvent) {
 }
 
 // adapt counts the events of a poll, and chooses how the next one waits.
-func (p *readerPool) adapt(epoll, events int) {
+func (p *Pool) adapt(epoll, events int) {
 	switch {
 	case !p.rate.add(time.Now(), events):
 	case p.rate.busy:
@@ -234,7 +236,7 @@ func (p *readerPool) adapt(epoll, events int) {
 }
 
 // poll waits for events and returns their number, which is negative after an interruption.
-func (p *readerPool) poll(epoll int, events []syscall.EpollEvent) int {
+func (p *Pool) poll(epoll int, events []syscall.EpollEvent) int {
 	if p.rounds.interval > 0 {
 		if n := p.rounds.poll(epoll, events); n > 0 {
 			return n
@@ -265,29 +267,29 @@ func (p *readerPool) poll(epoll int, events []syscall.EpollEvent) int {
 
 // othersReady reports whether goroutines may be waiting for a processor.
 // Yielding unconditionally would wake an idle thread for each message.
-func (p *readerPool) othersReady() bool {
+func (p *Pool) othersReady() bool {
 	metrics.Read(p.ready[:])
 	count := &p.ready[0].Value
 	return count.Kind() != metrics.KindUint64 || count.Uint64() > 0
 }
 
 // shareFrom returns the queue length at which the pool adds a worker.
-func (p *readerPool) shareFrom() int {
-	if p.g.cfg.ReadInterval > 0 {
+func (p *Pool) shareFrom() int {
+	if p.cfg.ReadInterval > 0 {
 		return manyInRound
 	}
 	return manyWaiting
 }
 
 // shareLocked adds a worker if fewer than GOMAXPROCS are busy.
-func (p *readerPool) shareLocked() {
+func (p *Pool) shareLocked() {
 	if p.workers-p.waiting-p.idle < runtime.GOMAXPROCS(0) {
 		p.helpLocked()
 	}
 }
 
 // helpLocked wakes an idle worker, or starts a new one.
-func (p *readerPool) helpLocked() {
+func (p *Pool) helpLocked() {
 	p.coming++
 	if p.idle > 0 {
 		p.idle--
@@ -299,16 +301,16 @@ func (p *readerPool) helpLocked() {
 }
 
 // add schedules c, for which arrived has just returned true.
-func (p *readerPool) add(c *polledConn) {
+func (p *Pool) add(c *polledConn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.queue = append(p.queue, c)
 	p.helpLocked()
 }
 
-// cover ensures that another worker polls. Call it before blocking on a
+// Cover ensures that another worker polls. Call it before blocking on a
 // goroutine that may be a worker.
-func (p *readerPool) cover() {
+func (p *Pool) Cover() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.uncoveredLocked() {
@@ -319,44 +321,44 @@ func (p *readerPool) cover() {
 // uncoveredLocked reports whether no worker is polling or about to. A worker
 // that has not run yet counts: on a busy CPU every handler looks slow, and a
 // new goroutine for each would add to the load.
-func (p *readerPool) uncoveredLocked() bool { return p.links > 0 && p.waiting == 0 && p.coming == 0 }
+func (p *Pool) uncoveredLocked() bool { return p.links > 0 && p.waiting == 0 && p.coming == 0 }
 
-// coverTurn is called before a handler runs. If handlers of that type were slow
-// recently, it calls cover and reports true.
-func (p *readerPool) coverTurn(oneWay bool) (slow bool) {
+// CoverTurn is called before a handler runs. If handlers of that type were slow
+// recently, it calls Cover and reports true.
+func (p *Pool) CoverTurn(oneWay bool) (slow bool) {
 	mark := p.slowUntil(oneWay)
 	until := mark.Load()
-	if until == 0 || int64(time.Since(p.g.begun)) > until && mark.CompareAndSwap(until, 0) {
+	if until == 0 || int64(time.Since(p.begun)) > until && mark.CompareAndSwap(until, 0) {
 		return false
 	}
-	p.cover()
+	p.Cover()
 	return true
 }
 
-// took records the duration of a handler.
-func (p *readerPool) took(oneWay bool, d time.Duration) {
+// Took records the duration of a handler.
+func (p *Pool) Took(oneWay bool, d time.Duration) {
 	if d >= slowTurn {
 		mark := p.slowUntil(oneWay)
-		mark.Store(max(mark.Load(), int64(time.Since(p.g.begun)+min(coveredTimes*d, coveredMost))))
+		mark.Store(max(mark.Load(), int64(time.Since(p.begun)+min(coveredTimes*d, coveredMost))))
 	}
 }
 
-func (p *readerPool) slowUntil(oneWay bool) *atomic.Int64 {
+func (p *Pool) slowUntil(oneWay bool) *atomic.Int64 {
 	if oneWay {
 		return &p.slow.oneWay
 	}
 	return &p.slow.calls
 }
 
-// check adds a worker if the workers have made no progress since the last
+// Check adds a worker if the workers have made no progress since the last
 // check. The watchdog calls it while handlers run.
-func (p *readerPool) check() {
+func (p *Pool) Check() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.uncoveredLocked() {
 		if p.taken == p.checked {
-			p.took(false, 2*replaceReaderAfter)
-			p.took(true, 2*replaceReaderAfter)
+			p.Took(false, 2*p.cfg.CheckInterval)
+			p.Took(true, 2*p.cfg.CheckInterval)
 			p.helpLocked()
 		} else if p.next < len(p.queue) {
 			p.shareLocked()
@@ -365,16 +367,16 @@ func (p *readerPool) check() {
 	p.checked = p.taken
 }
 
-// linkEnded is called when a link that was watched has ended.
-func (p *readerPool) linkEnded() {
+// LinkEnded is called when a link that was watched has ended.
+func (p *Pool) LinkEnded() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.links--
 	p.shutDownLocked()
 }
 
-// end makes the workers exit after the last link has ended.
-func (p *readerPool) end() {
+// End makes the workers exit after the last link has ended.
+func (p *Pool) End() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.ended = true
@@ -384,7 +386,7 @@ func (p *readerPool) end() {
 // shutDownLocked shuts the pool down if it has ended and has no links. It wakes
 // all workers. It closes the epoll unless a worker is polling, which then calls
 // it again.
-func (p *readerPool) shutDownLocked() {
+func (p *Pool) shutDownLocked() {
 	if !p.ended || p.links > 0 || p.epoll == 0 {
 		return
 	}
@@ -398,5 +400,5 @@ func (p *readerPool) shutDownLocked() {
 	_ = syscall.Close(p.epoll)
 	_ = syscall.Close(p.wakeFD)
 	p.epoll = 0
-	p.g.wg.Done()
+	p.cfg.Open.Done()
 }

@@ -3,7 +3,7 @@
 // Batched accepts: during a burst of logins, the listener accepts several connections per
 // wake-up.
 
-package gate
+package poll
 
 import (
 	"net"
@@ -31,16 +31,17 @@ const (
 // One goroutine calls Accept.
 type burstListener struct {
 	*net.TCPListener
-	pool    *readerPool
+	pool    *Pool
+	idle    time.Duration
 	inBurst bool
 	taken   int       // connections accepted since the last pause
 	ended   time.Time // end of the last burst
 }
 
-// listener wraps l for batched accepts, if that is possible.
-func (p *readerPool) listener(l net.Listener) net.Listener {
-	if tcp, ok := l.(*net.TCPListener); ok && p.g.cfg.TLS == nil && p.g.cfg.Timeouts.Idle > 0 {
-		return &burstListener{TCPListener: tcp, pool: p}
+// Listener wraps l for batched accepts, if that is possible. idle is the timeout of SetUserTimeout.
+func (p *Pool) Listener(l net.Listener, idle time.Duration) net.Listener {
+	if tcp, ok := l.(*net.TCPListener); ok && idle > 0 {
+		return &burstListener{TCPListener: tcp, pool: p, idle: idle}
 	}
 	return l
 }
@@ -77,7 +78,7 @@ func (l *burstListener) take() *polledConn {
 		return nil
 	}
 	_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_NODELAY, 1) // if it fails, so does reading
-	giveUpAfter(fd, l.pool.g.cfg.Timeouts.Idle)
+	giveUpAfter(fd, l.idle)
 	return &polledConn{pool: l.pool, fd: fd, fresh: true, local: l.Addr(), remote: tcpAddr(from)}
 }
 

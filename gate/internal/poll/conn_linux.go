@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package gate
+package poll
 
 import (
 	"errors"
@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// A polledConn is a TCP connection that a readerPool can watch. While it is
-// watched, Read returns errNothing instead of blocking.
+// A polledConn is a TCP connection that a Pool can watch. While it is
+// watched, Read returns ErrNothing instead of blocking.
 //
 // The socket is in one of two forms: a raw descriptor (fd), or a connection
 // that is registered with Go's poller (tcp). A watched socket is raw, because
@@ -22,8 +22,8 @@ import (
 // block uses a temporary duplicate of the descriptor. Read deadlines of a raw
 // socket use a timer.
 type polledConn struct {
-	pool          *readerPool
-	link          *link // set by watch
+	pool          *Pool
+	link          Link // set by watch
 	local, remote net.Addr
 
 	// use is read-locked to use tcp or fd, and write-locked to replace them.
@@ -33,11 +33,11 @@ type polledConn struct {
 	fresh  bool          // fd is not watched yet; only the reader changes it
 	closed bool
 
-	state atomic.Uint32 // connSilent, connRuns or connHeard
-
 	// Owned by the goroutine that runs the link.
 	empty   bool // the last Read has drained the socket
 	overdue bool // the run begins because readBy was reached
+
+	state atomic.Uint32 // connSilent, connRuns or connHeard
 
 	// ends is set when an event may be a close or an error, so Read cannot rely on empty. It is never
 	// cleared: a close causes only one event, which can arrive just after a Read has found nothing.
@@ -68,9 +68,9 @@ const (
 	connHeard                // like connRuns, and another event has arrived since
 )
 
-// pollable wraps a TCP connection so that the pool can watch it. It returns any
+// Pollable wraps a TCP connection so that the pool can watch it. It returns any
 // other connection unchanged.
-func (p *readerPool) pollable(conn net.Conn) net.Conn {
+func (p *Pool) Pollable(conn net.Conn) net.Conn {
 	tcp, ok := conn.(*net.TCPConn)
 	if !ok {
 		return conn
@@ -78,8 +78,8 @@ func (p *readerPool) pollable(conn net.Conn) net.Conn {
 	return &polledConn{pool: p, tcp: tcp, fd: -1, local: tcp.LocalAddr(), remote: tcp.RemoteAddr()}
 }
 
-// watch implements watchedConn. It takes the socket away from Go's poller.
-func (c *polledConn) watch(l *link) bool {
+// Watch implements Socket. It takes the socket away from Go's poller.
+func (c *polledConn) Watch(l Link) bool {
 	c.use.Lock()
 	defer c.use.Unlock()
 	c.link, c.empty = l, false
@@ -145,14 +145,14 @@ func (c *polledConn) arrived(ends bool) bool {
 	}
 }
 
-func (c *polledConn) wake() {
+func (c *polledConn) Wake() {
 	if c.arrived(false) {
 		c.pool.add(c)
 	}
 }
 
-// park ends a run of the link after errNothing. It reports false when there is more to read.
-func (c *polledConn) park() bool {
+// Park ends a run of the link after ErrNothing. It reports false when there is more to read.
+func (c *polledConn) Park() bool {
 	c.empty, c.overdue = false, false // for the next run
 	if c.state.CompareAndSwap(connRuns, connSilent) {
 		return true
@@ -161,7 +161,7 @@ func (c *polledConn) park() bool {
 	return false
 }
 
-func (c *polledConn) wasLate() bool { return c.overdue }
+func (c *polledConn) WasLate() bool { return c.overdue }
 
 func (c *polledConn) Read(p []byte) (int, error) {
 	c.use.RLock()
@@ -199,18 +199,24 @@ func (c *polledConn) Read(p []byte) (int, error) {
 // watched, it blocks.
 func (c *polledConn) nothing(p []byte) (int, error) {
 	if !c.fresh {
-		return 0, errNothing
+		return 0, ErrNothing
 	}
-	c.wait()
+	c.Wait()
 	return c.Read(p)
 }
 
 // past reports whether the read deadline has passed. It is for a connection
 // that has no timer yet.
 func (c *polledConn) past() bool {
+	by := c.ReadDeadline()
+	return !by.IsZero() && time.Until(by) <= 0
+}
+
+// ReadDeadline returns the time of the last SetReadDeadline.
+func (c *polledConn) ReadDeadline() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return !c.readBy.IsZero() && time.Until(c.readBy) <= 0
+	return c.readBy
 }
 
 func ignoringEINTR(do func(int, []byte) (int, error), fd int, p []byte) (int, error) {
@@ -239,7 +245,7 @@ func (c *polledConn) Write(p []byte) (int, error) {
 		if !by.IsZero() && time.Until(by) <= 0 {
 			return done, os.ErrDeadlineExceeded
 		}
-		c.pool.cover()
+		c.pool.Cover()
 		time.Sleep(fullPause)
 	}
 }
@@ -277,13 +283,13 @@ func (c *polledConn) write(p []byte) (int, error) {
 	return done, nil
 }
 
-// tryWrite returns how much of p the kernel took at once, 0 also after an error.
-func (c *polledConn) tryWrite(p []byte) int {
+// TryWrite returns how much of p the kernel took at once, 0 also after an error.
+func (c *polledConn) TryWrite(p []byte) int {
 	c.use.RLock()
 	defer c.use.RUnlock()
 	if c.tcp != nil {
 		if raw, err := c.tcp.SyscallConn(); err == nil {
-			return tryWrite(raw, p)
+			return TryWrite(raw, p)
 		}
 	}
 	if c.fd < 0 {
@@ -308,7 +314,7 @@ func (c *polledConn) waiting() (waitingSocket, error) {
 }
 
 func (c *polledConn) writeOn(tcp waitingSocket, p []byte) (int, error) {
-	c.pool.cover()
+	c.pool.Cover()
 	n, err := tcp.Write(p)
 	c.mu.Lock()
 	c.waits = nil
@@ -320,15 +326,15 @@ func (c *polledConn) writeOn(tcp waitingSocket, p []byte) (int, error) {
 // adopt gives a descriptor to Go's poller.
 func adopt(fd int) waitingSocket { return os.NewFile(uintptr(fd), "tcp") }
 
-// wait implements watchedConn. It returns the socket to Go's poller.
-func (c *polledConn) wait() {
+// Wait implements Socket. It returns the socket to Go's poller.
+func (c *polledConn) Wait() {
 	c.use.Lock()
 	defer c.use.Unlock()
 	if c.fd < 0 {
 		return
 	}
 	if !c.fresh {
-		c.pool.cover()
+		c.pool.Cover()
 		c.pool.forget(c.fd)
 	}
 	tcp := adopt(c.fd)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package gate
+package poll
 
 import (
 	"syscall"
@@ -11,12 +11,12 @@ import (
 // does not have.
 const tcpUserTimeout = 0x12
 
-// setUserTimeout makes the kernel drop a connection whose peer has not
+// SetUserTimeout makes the kernel drop a connection whose peer has not
 // acknowledged or accepted data for d. Without it, a connection to an
 // unreachable peer lasts about 15 minutes. Multipath TCP lacks the option: such
 // a connection ends after Timeouts.Idle, and the kernel releases it about 100 s
 // later.
-func setUserTimeout(raw syscall.RawConn, d time.Duration) {
+func SetUserTimeout(raw syscall.RawConn, d time.Duration) {
 	if d <= 0 {
 		return
 	}

@@ -2,7 +2,7 @@
 
 //go:build !race && (amd64 || arm64)
 
-package gate
+package poll
 
 import (
 	"syscall"
@@ -15,7 +15,7 @@ import (
 func readSocket(fd int, p []byte) (int, error) { return transfer(syscall.SYS_RECVFROM, fd, p, 0) }
 
 func writeSocket(fd int, p []byte) (int, error) {
-	if len(p) > writeBatchBytes { // a long write should let the scheduler reuse the processor
+	if len(p) > 16<<10 { // a long write should let the scheduler reuse the processor
 		return syscall.Write(fd, p)
 	}
 	return transfer(syscall.SYS_SENDTO, fd, p, syscall.MSG_NOSIGNAL)

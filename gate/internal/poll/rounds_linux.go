@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package gate
+package poll
 
 import (
 	"syscall"

@@ -2,7 +2,7 @@
 
 //go:build unix
 
-package gate
+package poll
 
 import (
 	"sync"
@@ -23,8 +23,8 @@ var attempts = sync.Pool{New: func() any {
 	return a
 }}
 
-// tryWrite returns how much of p the kernel took at once, 0 also after an error.
-func tryWrite(raw syscall.RawConn, p []byte) int {
+// TryWrite returns how much of p the kernel took at once, 0 also after an error.
+func TryWrite(raw syscall.RawConn, p []byte) int {
 	a := attempts.Get().(*attempt)
 	a.data, a.n = p, 0
 	_ = raw.Control(a.run) // closed: the reader sees it
@@ -32,4 +32,10 @@ func tryWrite(raw syscall.RawConn, p []byte) int {
 	a.data = nil
 	attempts.Put(a)
 	return n
+}
+
+// TryPeek copies the data that has arrived into p without consuming it, and returns its length. It does not block.
+func TryPeek(raw syscall.RawConn, p []byte) (n int) {
+	_ = raw.Control(func(fd uintptr) { n, _, _ = syscall.Recvfrom(int(fd), p, syscall.MSG_PEEK) }) // closed: the reader sees it
+	return max(n, 0)
 }
