@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/admission"
 	"github.com/troupe-go/troupe/gate/internal/poll"
 	"github.com/troupe-go/troupe/gate/internal/quota"
+	"github.com/troupe-go/troupe/gate/internal/websock"
 	"github.com/troupe-go/troupe/gate/lane"
 	"github.com/troupe-go/troupe/internal/forwarded"
 	"github.com/troupe-go/troupe/internal/loglimit"
@@ -49,6 +50,7 @@ type Gate struct {
 	buffers  sync.Pool // *[]byte, for readers that write
 	spare    sync.Pool // of frame.Reader, for connections that are silent
 
+	websockets *websock.Config
 	clients    forwarded.Resolver
 	ips        quota.Table // the gate's connections
 	logins     quota.Table // requests to the login of Part
@@ -100,6 +102,7 @@ func New(cfg Config) (*Gate, error) {
 	g.loginQueue.Init(cfg.Limits.Pending, g.overloaded)
 	g.writers.init(g)
 	g.readers.Init(poll.Config{ReadInterval: cfg.ReadInterval, CheckInterval: replaceReaderAfter, Open: &g.wg})
+	g.websockets = g.webSocketConfig()
 	g.watchdog.readers = &g.readers
 	if g.cfg.Authenticate == nil {
 		g.cfg.Authenticate = g.verifyLogin

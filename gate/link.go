@@ -40,9 +40,9 @@ type transport interface {
 	RemoteAddr() net.Addr
 	// Name is "tcp" or "websocket".
 	Name() string
-	// watchable returns the underlying connection for a poll.Pool. It returns
+	// Watchable returns the underlying connection for a poll.Pool. It returns
 	// nil if the pool cannot watch it, or if data is already buffered above it.
-	watchable() poll.Socket
+	Watchable() poll.Socket
 }
 
 // A link is one connection of a session. Its reader closes it.
@@ -93,7 +93,7 @@ func (l *link) begin() {
 	l.reader.BeforeRead, l.reader.Spare = l.setDeadline, &l.g.spare
 	l.reader.MaxBytes = l.g.cfg.Limits.FrameBytes
 	l.beginRates()
-	if w := l.conn.watchable(); w != nil && !l.reader.Begun() {
+	if w := l.conn.Watchable(); w != nil && !l.reader.Begun() {
 		l.setDeadline(false)
 		records := recordsOf(l.conn)
 		l.watched, l.records = w, records

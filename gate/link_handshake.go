@@ -73,7 +73,7 @@ func (g *Gate) greet(l *link, begun time.Time) error {
 	slotOf(l.conn).Heard()
 	l.mobile = hello.MaxVersion >= frame.VersionMobile
 	if ws, ok := l.conn.(*wsConn); ok && l.mobile {
-		ws.splitMessages()
+		ws.SplitMessages()
 	}
 	ctx, cancel := within(g.ctx, g.cfg.Timeouts.Login)
 	defer cancel()

@@ -141,7 +141,7 @@ func (c *streamConn) Read(p []byte) (int, error) {
 
 func (c *streamConn) Name() string { return transportTCP }
 
-func (c *streamConn) watchable() poll.Socket { return watchable(c.Conn) }
+func (c *streamConn) Watchable() poll.Socket { return watchable(c.Conn) }
 
 func (c *streamConn) TryWrite(p []byte) bool { return tryWriteTo(c.Conn, p) }
 

@@ -3,21 +3,14 @@
 package gate
 
 import (
-	"bytes"
-	"crypto/sha1" //nolint:gosec // the protocol's
-	"encoding/base64"
-	"encoding/binary"
-	"errors"
 	"fmt"
-	"io"
-	"maps"
 	"net"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
 	"github.com/troupe-go/troupe/gate/internal/quota"
+	"github.com/troupe-go/troupe/gate/internal/websock"
 )
 
 // Subprotocol is the WebSocket subprotocol that clients must offer.
@@ -81,9 +74,10 @@ func (g *Gate) openWebSocket(w http.ResponseWriter, r *http.Request, counted boo
 		conn.client = &net.TCPAddr{IP: client.Addr.AsSlice()}
 	}
 	slot.Await(conn.Conn, time.Now())
-	if !offers(r.Header, Subprotocol) {
+	if !websock.Offers(r.Header, Subprotocol) {
 		g.refused("subprotocol", "missing WebSocket subprotocol "+Subprotocol, "remote", r.RemoteAddr)
-		conn.refuse("subprotocol " + Subprotocol + " required")
+		conn.Refuse("subprotocol " + Subprotocol + " required")
+		_ = conn.Close()
 		return nil
 	}
 	return conn
@@ -92,11 +86,11 @@ func (g *Gate) openWebSocket(w http.ResponseWriter, r *http.Request, counted boo
 // upgrade performs the handshake of RFC 6455, section 4.2, and hijacks the
 // connection. It returns nil if it has refused the request, or the client has gone.
 func (g *Gate) upgrade(w http.ResponseWriter, r *http.Request) *wsConn {
-	if err := checkUpgrade(w, r); err != nil {
+	if err := websock.CheckUpgrade(w, r); err != nil {
 		g.refused("upgrade", "no WebSocket handshake; a proxy in front must pass on Upgrade and Connection", "remote", r.RemoteAddr, "error", quote(err.Error()))
 		return nil
 	}
-	response := upgradeResponse(w.Header(), r)
+	response := websock.UpgradeResponse(w.Header(), r, Subprotocol)
 	raw, buffered, err := http.NewResponseController(w).Hijack()
 	if err != nil {
 		g.refused("middleware", "an HTTP middleware prevents the WebSocket upgrade; give its ResponseWriter a method Unwrap, or let this route bypass it",
@@ -114,59 +108,17 @@ func (g *Gate) upgrade(w http.ResponseWriter, r *http.Request) *wsConn {
 	}
 	_ = raw.SetWriteDeadline(time.Time{})
 	early, _ := buffered.Reader.Peek(buffered.Reader.Buffered())
-	return &wsConn{
-		Conn: g.takeOver(raw), controlTimeout: g.cfg.Timeouts.Write, linger: g.cfg.Timeouts.Linger, buffers: &g.buffers, early: append([]byte(nil), early...),
+	return &wsConn{Stream: websock.NewStream(g.websockets, g.takeOver(raw), early)}
+}
+
+func (g *Gate) webSocketConfig() *websock.Config {
+	lim, t := &g.cfg.Limits, &g.cfg.Timeouts
+	return &websock.Config{
 		// One frame may use up a message; several small ones may share it.
-		frames: wsFrames{limits: &g.cfg.Limits, now: time.Now, most: max(g.cfg.Limits.FrameBytes, maxHelloBytes) + frame.HeaderBytes},
+		MessageBytes: max(lim.FrameBytes, maxHelloBytes) + frame.HeaderBytes,
+		ControlRate:  lim.MessagesPerSecond, ControlBurst: lim.MessageBurst, ControlTimeout: t.Write, Linger: t.Linger,
+		Buffers: &g.buffers, TryWrite: tryWriteTo, Decoded: noteFramed, Violation: protocolError, Watchable: watchable,
 	}
-}
-
-// checkUpgrade validates a client's handshake. If it returns an error, it has already sent a response.
-func checkUpgrade(w http.ResponseWriter, r *http.Request) error {
-	key := r.Header.Get("Sec-Websocket-Key")
-	nonce, err := base64.StdEncoding.DecodeString(strings.TrimSpace(key))
-	status, text := 0, ""
-	switch {
-	case r.Method != http.MethodGet:
-		status, text = http.StatusMethodNotAllowed, "a WebSocket begins with GET"
-		w.Header().Set("Allow", http.MethodGet)
-	case !lists(r.Header, "Connection", "upgrade") || !lists(r.Header, "Upgrade", "websocket"):
-		status, text = http.StatusUpgradeRequired, "this is for WebSockets"
-		w.Header().Set("Connection", "Upgrade")
-		w.Header().Set("Upgrade", "websocket")
-	case r.Header.Get("Sec-Websocket-Version") != "13":
-		status, text = http.StatusBadRequest, "WebSocket version 13 required"
-		w.Header().Set("Sec-Websocket-Version", "13")
-	case err != nil || len(nonce) != 16:
-		status, text = http.StatusBadRequest, "no valid Sec-WebSocket-Key"
-	}
-	if status != 0 {
-		http.Error(w, text, status)
-		return errors.New(text)
-	}
-	return nil
-}
-
-// upgradeResponse returns the response that accepts r. It includes the headers that a middleware has
-// set, such as cookies, except those that describe a body.
-func upgradeResponse(set http.Header, r *http.Request) []byte {
-	header := make(http.Header, len(set)+4)
-	maps.Copy(header, set)
-	for _, name := range []string{"Content-Encoding", "Content-Length", "Transfer-Encoding"} {
-		delete(header, name)
-	}
-	sum := sha1.Sum([]byte(strings.TrimSpace(r.Header.Get("Sec-Websocket-Key")) + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11")) //nolint:gosec // the protocol's
-	header.Set("Connection", "Upgrade")
-	header.Set("Upgrade", "websocket")
-	header.Set("Sec-Websocket-Accept", base64.StdEncoding.EncodeToString(sum[:]))
-	if offers(r.Header, Subprotocol) {
-		header.Set("Sec-Websocket-Protocol", Subprotocol)
-	}
-	response := bytes.NewBuffer(make([]byte, 0, 256))
-	response.WriteString("HTTP/1.1 101 Switching Protocols\r\n")
-	_ = header.Write(response) // a bytes.Buffer does not fail
-	response.WriteString("\r\n")
-	return response.Bytes()
 }
 
 // lastWrapper returns the innermost ResponseWriter that Unwrap reaches, unless that has a method Hijack. It then
@@ -190,28 +142,25 @@ func lastWrapper(w http.ResponseWriter) http.ResponseWriter {
 	}
 }
 
-// lists reports whether a comma-separated header contains word, in any letter
-// case.
-func lists(h http.Header, name, word string) bool {
-	for _, line := range h.Values(name) {
-		for item := range strings.SplitSeq(line, ",") {
-			if strings.EqualFold(strings.TrimSpace(item), word) {
-				return true
-			}
-		}
-	}
-	return false
+// wsConn is a WebSocket as a transport.
+type wsConn struct {
+	websock.Stream
+	slot   *quota.Slot // nil if the connection below has the slot
+	client net.Addr    // from X-Forwarded-For, or nil
 }
 
-func offers(h http.Header, protocol string) bool { return lists(h, "Sec-Websocket-Protocol", protocol) }
-
-// refuse closes a WebSocket that has just been opened.
-func (c *wsConn) refuse(reason string) {
-	b := binary.BigEndian.AppendUint16(wsHeader(nil, wsClose, 2+len(reason)), wsPolicy)
-	_ = c.SetWriteDeadline(time.Now().Add(time.Second))
-	if _, err := c.Conn.Write(append(b, reason...)); err == nil && c.CloseWrite() == nil {
-		_ = c.SetReadDeadline(time.Now().Add(time.Second)) // drain, because a TCP reset could discard the reason
-		_, _ = io.CopyN(io.Discard, c.Conn, maxHelloBytes)
-	}
-	_ = c.Close()
+// Close closes the connection and frees its slot.
+func (c *wsConn) Close() error {
+	c.slot.Leave()
+	return c.Conn.Close()
 }
+
+// RemoteAddr returns the address of the client.
+func (c *wsConn) RemoteAddr() net.Addr {
+	if c.client != nil {
+		return c.client
+	}
+	return c.Conn.RemoteAddr()
+}
+
+func (c *wsConn) Name() string { return transportWebSocket }

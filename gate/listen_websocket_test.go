@@ -3,11 +3,14 @@
 package gate
 
 import (
+	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"net/http"
 	"strings"
 	"syscall"
 	"testing"
@@ -15,7 +18,9 @@ import (
 
 	"github.com/coder/websocket"
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/internal/websock"
 )
 
 // TestSilentHTTPClients: who asks for something else than a WebSocket, and then does not
@@ -90,7 +95,7 @@ func TestWebSocketRules(t *testing.T) {
 // TestLongWebSocketMessagesAreSplit: a browser on a narrow link must see progress.
 func TestLongWebSocketMessagesAreSplit(t *testing.T) {
 	const size = 100_000
-	for version, want := range map[uint64]int{frame.VersionListEdits: 1, frame.VersionMobile: size/wsMessageBytes + 1} {
+	for version, want := range map[uint64]int{frame.VersionListEdits: 1, frame.VersionMobile: size/websock.SplitBytes + 1} {
 		g := newTestGate(t, newFakeBackend(), func(*Config) {})
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
 		t.Cleanup(cancel)
@@ -111,4 +116,83 @@ func TestLongWebSocketMessagesAreSplit(t *testing.T) {
 		require.Equal(t, want, messages)
 		require.NoError(t, ws.CloseNow())
 	}
+}
+
+// appendWSFrame appends a masked frame of that length with payload zero.
+func appendWSFrame(b []byte, final bool, opcode byte, length int) []byte {
+	if final {
+		opcode |= 0x80
+	}
+	b = append(b, opcode)
+	switch {
+	case length < 126:
+		b = append(b, 0x80|byte(length))
+	case length < 1<<16:
+		b = binary.BigEndian.AppendUint16(append(b, 0x80|126), uint16(length))
+	default:
+		b = binary.BigEndian.AppendUint64(append(b, 0x80|127), uint64(length))
+	}
+	return append(b, make([]byte, 4+length)...)
+}
+
+// TestWebSocketFloods: many empty fragments, many pings, and frames that no client
+// may send, end a connection; the session stays.
+func TestWebSocketFloods(t *testing.T) {
+	request := (&frame.Request{Seq: 1, Method: methodEcho, Args: []byte("x")}).Append(nil)
+	for name, row := range map[string]struct {
+		bytes []byte
+		want  bool
+	}{
+		"a message in 200 fragments": {inFragments(request, 200), true},
+		"in 300 fragments":           {inFragments(request, 300), false},
+		"a fragment without end":     {bytes.Repeat(appendWSFrame(nil, false, 0, 0), 2000), false},
+		"100 pings":                  {bytes.Repeat(appendWSFrame(nil, true, 9, 0), 100), true},
+		"1,000 pings":                {bytes.Repeat(appendWSFrame(nil, true, 9, 0), 1000), false},
+		"a ping of 125 bytes":        {appendWSFrame(nil, true, 9, 125), true},
+		"a ping of 126 bytes":        {appendWSFrame(nil, true, 9, 126), false},
+		"a ping in fragments":        {appendWSFrame(nil, false, 9, 1), false},
+		"a frame without a mask":     {append([]byte{0x82, byte(len(request))}, request...), false},
+		"compressed, not agreed on":  {append([]byte{0xc2}, appendWSFrame(nil, true, 2, 1)[1:]...), false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newTestGate(t, newFakeBackend(), nil)
+			url := listenWebSocket(t, g)
+			ctx, cancel := context.WithTimeout(t.Context(), patience)
+			defer cancel()
+			tap := new(tappedTransport)
+			ws, _, err := websocket.Dial(ctx, url, &websocket.DialOptions{Subprotocols: []string{Subprotocol}, HTTPClient: &http.Client{Transport: tap.transport()}})
+			require.NoError(t, err)
+			defer func() { _ = ws.CloseNow() }()
+			hello := frame.Hello{MinVersion: 1, MaxVersion: 1, Token: loginToken(troupe.ID("player", 7))}
+			require.NoError(t, ws.Write(ctx, websocket.MessageBinary, hello.Append(nil)))
+			_, _, err = ws.Read(ctx)
+			require.NoError(t, err)
+			_, _ = tap.conn.Write(row.bytes) // fails when the gate has had enough
+			if row.want {
+				again := (&frame.Request{Seq: 1, Method: methodEcho, Args: []byte("x")}).Append(nil)
+				require.NoError(t, ws.Write(ctx, websocket.MessageBinary, again)) // again, or for the first time
+				_, data, err := ws.Read(ctx)
+				require.NoError(t, err)
+				kind, _, err := frame.Split(data[frame.HeaderBytes:])
+				require.NoError(t, err)
+				require.Equal(t, frame.KindReply, kind)
+				return
+			}
+			for err == nil {
+				_, _, err = ws.Read(ctx)
+			}
+			require.NoError(t, ctx.Err(), "the connection ends")
+			require.Equal(t, 1, g.Sessions())
+		})
+	}
+}
+
+// inFragments cuts a message into n fragments, most of them empty.
+func inFragments(message []byte, n int) []byte {
+	out := appendWSFrame(nil, false, 2, len(message))
+	copy(out[len(out)-len(message):], message) // masked with zeros
+	for i := 1; i < n; i++ {
+		out = appendWSFrame(out, i == n-1, 0, 0)
+	}
+	return out
 }

@@ -22,6 +22,14 @@ import (
 	"github.com/troupe-go/troupe/transport/memory"
 )
 
+// The numbers of RFC 6455.
+const (
+	wsFinal                               = 0x80
+	wsContinued, wsText, wsBinary         = 0, 1, 2
+	wsClose, wsPing, wsPong               = 8, 9, 10
+	wsNormal, wsProtocolError, wsNoStatus = 1000, 1002, 1005
+)
+
 // wsRule is what a client does and what it hears. Requests that it sends are answered with
 // what they carry.
 type wsRule struct {

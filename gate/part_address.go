@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/troupe-go/troupe/gate/internal/websock"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -125,7 +126,7 @@ func (c gateChooser) choose(r *http.Request, gates []Info) (Info, bool) {
 // overTLS reports whether the client has sent r with TLS. It trusts the headers of any sender,
 // because a client that forges them only restricts its own response.
 func (c gateChooser) overTLS(r *http.Request) bool {
-	if r.TLS != nil || lists(r.Header, "X-Forwarded-Proto", "https") {
+	if r.TLS != nil || websock.Lists(r.Header, "X-Forwarded-Proto", "https") {
 		return true
 	}
 	if standard := strings.ToLower(r.Header.Get("Forwarded")); strings.Contains(strings.ReplaceAll(standard, `"`, ""), "proto=https") {

@@ -298,7 +298,7 @@ func (s *session) upkeep(now time.Time) bool {
 		s.tellMissed()
 	}
 	if idle != nil {
-		s.g.goUnlessStopped(idle.ping)
+		s.g.goUnlessStopped(idle.Ping)
 	}
 	if renew {
 		s.renewViewers(now)

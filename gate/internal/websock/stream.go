@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-package gate
+// Package websock is the server's side of RFC 6455: the upgrade, and binary messages as a stream of bytes.
+package websock
 
 import (
 	"encoding/binary"
@@ -12,34 +13,60 @@ import (
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
 	"github.com/troupe-go/troupe/gate/internal/poll"
-	"github.com/troupe-go/troupe/gate/internal/quota"
 )
 
-// wsConn is a WebSocket as a transport: the payloads of its binary messages
+// Config is shared by the WebSockets of a gate.
+type Config struct {
+	MessageBytes              int           // maximum size of a client's message
+	ControlRate, ControlBurst float64       // of a client's control frames; see quota.Bucket
+	ControlTimeout            time.Duration // for writing control frames
+	Linger                    time.Duration // time for the client to read the closing frame
+	Buffers                   *sync.Pool    // *[]byte
+
+	// TryWrite sends all of p if that needs no waiting, and otherwise nothing.
+	TryWrite func(conn net.Conn, p []byte) bool
+	// Decoded reports that the data from conn had n bytes of payload.
+	Decoded func(conn net.Conn, n int)
+	// Violation returns the error of Read for a client that breaks a limit, and can still receive messages.
+	Violation func(text string) error
+	// Watchable returns the connection below conn that a poll.Pool can watch, or nil.
+	Watchable func(conn net.Conn) poll.Socket
+}
+
+// A Stream is an open WebSocket: the payloads of its binary messages
 // are one stream of bytes. Message boundaries carry no meaning.
-type wsConn struct {
+type Stream struct {
 	net.Conn
-	slot           *quota.Slot   // nil if the connection below has the slot
-	client         net.Addr      // from X-Forwarded-For, or nil
-	controlTimeout time.Duration // timeout for writing control frames
-	frames         wsFrames
-	linger         time.Duration // time for the client to read the closing frame
-	early          []byte        // bytes that arrived with the handshake
-	buffers        *sync.Pool    // *[]byte
-	failed         error         // why nothing more can be decoded
-	told           bool          // Read has returned failed
+	cfg    *Config
+	frames wsFrames
+	early  []byte // bytes that arrived with the handshake
+	failed error  // why nothing more can be decoded
+	told   bool   // Read has returned failed
 
 	writing sync.Mutex // held during each write
 	ended   bool       // the closing frame is out: nothing may follow it. Guarded by writing
-	splits  bool       // messages have at most wsMessageBytes. Guarded by writing
+	splits  bool       // messages have at most SplitBytes. Guarded by writing
 	mu      sync.Mutex // guards answers
 	answers []byte     // control frames that wait to be sent
+}
+
+// NewStream returns the WebSocket on conn. It copies early, the bytes that arrived with the handshake.
+func NewStream(cfg *Config, conn net.Conn, early []byte) Stream {
+	return Stream{Conn: conn, cfg: cfg, frames: wsFrames{cfg: cfg, now: time.Now}, early: append([]byte(nil), early...)}
+}
+
+// Watchable is Config.Watchable, or nil while c holds unread bytes.
+func (c *Stream) Watchable() poll.Socket {
+	if len(c.early) > 0 {
+		return nil
+	}
+	return c.cfg.Watchable(c.Conn)
 }
 
 // Read reads into p and removes the WebSocket framing in place. After it has
 // returned a decoding error, it returns raw bytes, so that the caller can drain
 // the connection.
-func (c *wsConn) Read(p []byte) (int, error) {
+func (c *Stream) Read(p []byte) (int, error) {
 	for c.failed == nil {
 		n, err := 0, error(nil)
 		if len(c.early) > 0 {
@@ -55,7 +82,7 @@ func (c *wsConn) Read(p []byte) (int, error) {
 			c.answer()
 		}
 		if n > 0 {
-			noteFramed(c.Conn, n)
+			c.cfg.Decoded(c.Conn, n)
 			return n, nil // the next call returns the error, if any
 		}
 		if err != nil && c.failed == nil {
@@ -66,28 +93,29 @@ func (c *wsConn) Read(p []byte) (int, error) {
 		return c.Conn.Read(p)
 	}
 	c.told = true
-	if w := c.watchable(); w != nil {
+	if w := c.Watchable(); w != nil {
 		w.Wait() // block again, to drain the connection
 	}
-	if bye := (*goodbyeError)(nil); errors.As(c.failed, &bye) {
+	var broken violationError
+	if errors.As(c.failed, &broken) {
 		c.answer()
-	} else {
-		c.finish()
+		return 0, c.cfg.Violation(string(broken))
 	}
+	c.finish()
 	return 0, c.failed
 }
 
 // finish sends the closing frame, and drains the connection until the client
 // closes it. Closing with unread data would send a TCP reset, which can discard
 // the frame.
-func (c *wsConn) finish() {
+func (c *Stream) finish() {
 	c.writing.Lock()
 	c.mu.Lock()
 	b := append(c.answers, c.frames.answers...)
 	c.answers, c.frames.answers = nil, nil
 	c.mu.Unlock()
-	if c.controlTimeout > 0 {
-		_ = c.SetWriteDeadline(time.Now().Add(c.controlTimeout))
+	if c.cfg.ControlTimeout > 0 {
+		_ = c.SetWriteDeadline(time.Now().Add(c.cfg.ControlTimeout))
 	}
 	var err error
 	if !c.ended { // else this is the client's answer to End
@@ -95,43 +123,46 @@ func (c *wsConn) finish() {
 	}
 	c.ended = true
 	c.writing.Unlock()
-	if err == nil && c.linger > 0 && c.CloseWrite() == nil {
-		_ = c.SetReadDeadline(time.Now().Add(c.linger))
+	if err == nil && c.cfg.Linger > 0 && c.CloseWrite() == nil {
+		_ = c.SetReadDeadline(time.Now().Add(c.cfg.Linger))
 		_, _ = io.CopyN(io.Discard, c.Conn, 64<<10)
 	}
 }
 
-// wsMessageBytes is the size of a split message. Browsers report only complete messages, so a long
+// SplitBytes is the size of a split message. Browsers report only complete messages, so a long
 // one on a narrow link would look like a dead connection.
-const wsMessageBytes = 8 << 10
+const SplitBytes = 8 << 10
 
-// splitMessages is for clients of frame.VersionMobile. Older ones get whole frames in each message.
-func (c *wsConn) splitMessages() {
+// SplitMessages is for clients of frame.VersionMobile. Older ones get whole frames in each message.
+func (c *Stream) SplitMessages() {
 	c.writing.Lock()
 	c.splits = true
 	c.writing.Unlock()
 	c.sendAnswers()
 }
 
+// maxPooledBytes is the largest buffer that returns to Config.Buffers.
+const maxPooledBytes = 32 << 10
+
 // Write sends p with one write.
-func (c *wsConn) Write(p []byte) (int, error) {
+func (c *Stream) Write(p []byte) (int, error) {
 	c.writing.Lock()
 	if c.ended {
 		c.writing.Unlock()
 		return 0, net.ErrClosed
 	}
-	buf, _ := c.buffers.Get().(*[]byte)
+	buf, _ := c.cfg.Buffers.Get().(*[]byte)
 	if buf == nil {
 		buf = new([]byte)
 	}
 	b, rest := (*buf)[:0], p
-	for ; c.splits && len(rest) > wsMessageBytes; rest = rest[wsMessageBytes:] {
-		b = append(wsHeader(b, wsBinary, wsMessageBytes), rest[:wsMessageBytes]...)
+	for ; c.splits && len(rest) > SplitBytes; rest = rest[SplitBytes:] {
+		b = append(wsHeader(b, wsBinary, SplitBytes), rest[:SplitBytes]...)
 	}
 	b = append(wsHeader(b, wsBinary, len(rest)), rest...)
 	_, err := c.Conn.Write(b)
-	if *buf = b; cap(b) <= 2*writeBatchBytes {
-		c.buffers.Put(buf)
+	if *buf = b; cap(b) <= maxPooledBytes {
+		c.cfg.Buffers.Put(buf)
 	}
 	c.writing.Unlock()
 	c.sendAnswers()
@@ -141,11 +172,11 @@ func (c *wsConn) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func (c *wsConn) TryWrite(p []byte) bool {
+func (c *Stream) TryWrite(p []byte) bool {
 	if !c.writing.TryLock() {
 		return false
 	}
-	ok := !c.ended && tryWriteTo(c.Conn, append(wsHeader(make([]byte, 0, 64), wsBinary, len(p)), p...))
+	ok := !c.ended && c.cfg.TryWrite(c.Conn, append(wsHeader(make([]byte, 0, 64), wsBinary, len(p)), p...))
 	c.writing.Unlock()
 	c.sendAnswers()
 	return ok
@@ -153,7 +184,7 @@ func (c *wsConn) TryWrite(p []byte) bool {
 
 // answer sends the responses to the control frames that were read. It does not
 // wait for a write in progress, whose writer sends them afterward.
-func (c *wsConn) answer() {
+func (c *Stream) answer() {
 	c.mu.Lock()
 	c.answers = append(c.answers, c.frames.answers...)
 	c.mu.Unlock()
@@ -163,14 +194,14 @@ func (c *wsConn) answer() {
 
 // sendAnswers sends the waiting control frames, unless a write is in progress.
 // Every writer calls it after unlocking, so none stay behind.
-func (c *wsConn) sendAnswers() {
+func (c *Stream) sendAnswers() {
 	for c.asked() && c.writing.TryLock() {
 		c.mu.Lock()
 		b := c.answers
 		c.answers = nil
 		c.mu.Unlock()
-		if c.controlTimeout > 0 {
-			_ = c.SetWriteDeadline(time.Now().Add(c.controlTimeout))
+		if c.cfg.ControlTimeout > 0 {
+			_ = c.SetWriteDeadline(time.Now().Add(c.cfg.ControlTimeout))
 		}
 		if !c.ended {
 			_, _ = c.Conn.Write(b) // if it fails, so does reading
@@ -179,14 +210,14 @@ func (c *wsConn) sendAnswers() {
 	}
 }
 
-func (c *wsConn) asked() bool {
+func (c *Stream) asked() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.answers) > 0
 }
 
-// ping sends a WebSocket ping, which keeps a proxy from closing an idle connection. It may block.
-func (c *wsConn) ping() {
+// Ping sends a WebSocket ping, which keeps a proxy from closing an idle connection. It may block.
+func (c *Stream) Ping() {
 	c.mu.Lock()
 	c.answers = wsHeader(c.answers, wsPing, 0)
 	c.mu.Unlock()
@@ -194,7 +225,7 @@ func (c *wsConn) ping() {
 }
 
 // End sends the closing frame behind a goodbye, under the goodbye's write deadline.
-func (c *wsConn) End(why frame.Reason) error {
+func (c *Stream) End(why frame.Reason) error {
 	c.writing.Lock()
 	defer c.writing.Unlock()
 	if !c.ended {
@@ -223,34 +254,11 @@ func closeCode(why frame.Reason) uint16 {
 }
 
 // CloseWrite ends the writing half of the connection below.
-func (c *wsConn) CloseWrite() error {
+func (c *Stream) CloseWrite() error {
 	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()
 	}
 	return nil
-}
-
-// Close closes the connection and frees its slot.
-func (c *wsConn) Close() error {
-	c.slot.Leave()
-	return c.Conn.Close()
-}
-
-// RemoteAddr returns the address of the client.
-func (c *wsConn) RemoteAddr() net.Addr {
-	if c.client != nil {
-		return c.client
-	}
-	return c.Conn.RemoteAddr()
-}
-
-func (c *wsConn) Name() string { return transportWebSocket }
-
-func (c *wsConn) watchable() poll.Socket {
-	if len(c.early) > 0 {
-		return nil
-	}
-	return watchable(c.Conn)
 }
 
 // wsHeader appends the header of a whole message or control frame of a server.
@@ -263,4 +271,14 @@ func wsHeader(b []byte, opcode byte, length int) []byte {
 		return binary.BigEndian.AppendUint16(append(b, 126), uint16(length))
 	}
 	return binary.BigEndian.AppendUint64(append(b, 127), uint64(length))
+}
+
+// Refuse ends a WebSocket that has just been opened. The caller then closes it.
+func (c *Stream) Refuse(reason string) {
+	b := binary.BigEndian.AppendUint16(wsHeader(nil, wsClose, 2+len(reason)), wsPolicy)
+	_ = c.SetWriteDeadline(time.Now().Add(time.Second))
+	if _, err := c.Conn.Write(append(b, reason...)); err == nil && c.CloseWrite() == nil {
+		_ = c.SetReadDeadline(time.Now().Add(time.Second)) // drain, because a TCP reset could discard the reason
+		_, _ = io.CopyN(io.Discard, c.Conn, 4<<10)
+	}
 }

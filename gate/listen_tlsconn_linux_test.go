@@ -153,7 +153,7 @@ type pieceSocket struct {
 	net.Conn
 	poll.Socket
 	arrived, sent []byte
-	room          int // for poll.TryWrite
+	room          int // for TryWrite
 	writeBy       time.Time
 }
 

@@ -4,18 +4,14 @@ package gate
 
 import (
 	"bufio"
-	"bytes"
 	"context"
-	"errors"
 	"io"
-	"math"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"testing"
 	"time"
 
-	"github.com/coder/websocket"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
@@ -60,8 +56,7 @@ func streamOf(data []byte, handle func(net.Conn)) {
 
 // FuzzWSFrame sends arbitrary bytes through an open WebSocket.
 //
-// Differential: the websocket package finds the same bytes in the same messages. And the
-// gate itself neither panics nor hangs, whether the client has logged in or not.
+// The gate neither panics nor hangs, whether the client has logged in or not.
 func FuzzWSFrame(f *testing.F) {
 	message := func(final bool, opcode byte, payload []byte) []byte {
 		b := appendWSFrame(nil, final, opcode, len(payload))
@@ -87,7 +82,6 @@ func FuzzWSFrame(f *testing.F) {
 	}
 	f.Cleanup(func() { stopGate(f, g) })
 	f.Fuzz(func(t *testing.T, loggedIn bool, data []byte) {
-		sameMessages(t, data)
 		if loggedIn {
 			data = append(append([]byte(nil), hello...), data...)
 		}
@@ -95,49 +89,4 @@ func FuzzWSFrame(f *testing.F) {
 			g.WebSocketHandler().ServeHTTP(&hijacked{httptest.NewRecorder(), server}, upgrade(t))
 		})
 	})
-}
-
-// sameMessages reads data with the websocket package and with wsFrames.
-func sameMessages(t *testing.T, data []byte) {
-	var want []byte // all whole messages
-	whole := false  // the package read to the end of data without complaint
-	streamOf(data, func(server net.Conn) {
-		ws, err := websocket.Accept(&hijacked{httptest.NewRecorder(), server}, upgrade(t), &websocket.AcceptOptions{Subprotocols: []string{Subprotocol}})
-		require.NoError(t, err)
-		defer func() { _ = ws.CloseNow() }()
-		ws.SetReadLimit(-1)
-		for {
-			kind, message, err := ws.Read(context.Background())
-			if err != nil {
-				whole = errors.Is(err, io.EOF)
-				return
-			}
-			if kind == websocket.MessageText {
-				return // the gate ends there
-			}
-			want = append(want, message...)
-		}
-	})
-	for _, piece := range []int{1, 7, 1 << 20} { // however the bytes arrive
-		f := wsFrames{limits: &Limits{}, now: time.Now, most: math.MaxInt}
-		var got []byte
-		var err error
-		for rest := bytes.Clone(data); len(rest) > 0 && err == nil; {
-			p := rest[:min(piece, len(rest))]
-			rest = rest[len(p):]
-			var n int
-			n, err = f.decode(p)
-			got = append(got, p[:n]...)
-		}
-		n := min(len(got), len(want))
-		require.Equal(t, string(want[:n]), string(got[:n])) // one may be nil
-		switch {
-		case err == nil:
-			require.GreaterOrEqual(t, len(got), len(want), "in pieces of %d", piece)
-			require.True(t, !whole || f.inside || f.have > 0 || f.left > 0 || len(got) == len(want), "in pieces of %d", piece)
-		case whole:
-			var told *goodbyeError
-			require.ErrorAs(t, err, &told, "only our own limits refuse what the package takes")
-		}
-	}
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package gate
+package websock
 
 import (
 	"encoding/binary"
@@ -53,9 +53,8 @@ var errWSFrame = errors.New("gate: malformed WebSocket frame")
 // wsFrames decodes a client's frames (RFC 6455, section 5) from a byte stream.
 // It does no I/O.
 type wsFrames struct {
-	limits *Limits
-	now    func() time.Time
-	most   int // maximum size of a message, in bytes
+	cfg *Config
+	now func() time.Time
 
 	header    [14]byte
 	have      int          // bytes of header
@@ -73,7 +72,7 @@ type wsFrames struct {
 
 // decode replaces the contents of p by the payload of its binary messages, and
 // returns the payload's length. After an error, decode must not be called
-// again. The error is a goodbyeError if the client can still receive a goodbye.
+// again. The error is a violationError if the client can still receive a goodbye.
 func (f *wsFrames) decode(p []byte) (n int, err error) {
 	for i := 0; i < len(p); {
 		if f.left == 0 {
@@ -142,8 +141,8 @@ func (f *wsFrames) begin() error {
 	f.left, f.mask = length, binary.LittleEndian.Uint32(mask)
 	if f.isControl() {
 		f.control = f.control[:0]
-		if f.rate.Take(f.now(), 1, f.limits.MessagesPerSecond, f.limits.MessageBurst) > 0 {
-			return protocolError("too many control frames")
+		if f.rate.Take(f.now(), 1, f.cfg.ControlRate, f.cfg.ControlBurst) > 0 {
+			return violationError("too many control frames")
 		}
 		if !final || length > maxControlBytes || opcode > wsPong {
 			return f.refuse()
@@ -160,17 +159,22 @@ func (f *wsFrames) begin() error {
 	}
 	f.fragments++
 	if f.fragments > maxFragments+f.message/fragmentBytes {
-		return protocolError("message in too many fragments")
+		return violationError("message in too many fragments")
 	}
-	if length > uint64(f.most-f.message) {
-		return protocolError("message too large")
+	if length > uint64(f.cfg.MessageBytes-f.message) {
+		return violationError("message too large")
 	}
 	f.message += int(length)
 	f.inside = !final
 	return nil
 }
 
-var errTextMessage = protocolError("binary messages only")
+// A violationError names a limit that the client has broken.
+type violationError string
+
+func (e violationError) Error() string { return string(e) }
+
+var errTextMessage = violationError("binary messages only")
 
 // refuse queues a closing frame, because the rest of the stream cannot be
 // decoded.

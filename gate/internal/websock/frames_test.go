@@ -1,40 +1,17 @@
 // SPDX-License-Identifier: MIT
 
-package gate
+package websock
 
 import (
-	"bytes"
-	"context"
 	"encoding/binary"
 	"io"
-	"net/http"
 	"slices"
 	"testing"
 	"time"
 
-	"github.com/coder/websocket"
 	"github.com/stretchr/testify/require"
-	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/gate/internal/frame"
 	"pgregory.net/rapid"
 )
-
-// appendWSFrame appends a masked frame of that length with payload zero.
-func appendWSFrame(b []byte, final bool, opcode byte, length int) []byte {
-	if final {
-		opcode |= 0x80
-	}
-	b = append(b, opcode)
-	switch {
-	case length < 126:
-		b = append(b, 0x80|byte(length))
-	case length < 1<<16:
-		b = binary.BigEndian.AppendUint16(append(b, 0x80|126), uint16(length))
-	default:
-		b = binary.BigEndian.AppendUint64(append(b, 0x80|127), uint64(length))
-	}
-	return append(b, make([]byte, 4+length)...)
-}
 
 // TestFragmentCount: whatever the lengths and however the bytes arrive, a message of maxFragments
 // passes, and further fragments pass only if the message has brought enough bytes.
@@ -43,8 +20,7 @@ func TestFragmentCount(t *testing.T) {
 		lengths := rapid.SampledFrom([]int{0, 1, 125, 126, 127, 1 << 16})
 		fragments := maxFragments + 50 - rapid.IntRange(0, maxFragments+49).Draw(t, "fewer fragments")
 		size, tooMany := 0, false
-		limits := Limits{}.withDefaults()
-		f := wsFrames{limits: &limits, now: func() time.Time { return time.Unix(1, 0) }, most: 1 << 30}
+		f := wsFrames{cfg: &Config{MessageBytes: 1 << 30}, now: func() time.Time { return time.Unix(1, 0) }}
 		var stream []byte
 		for range rapid.IntRange(0, 3).Draw(t, "messages before") {
 			stream = appendWSFrame(stream, true, 2, lengths.Draw(t, "length"))
@@ -75,68 +51,6 @@ func TestFragmentCount(t *testing.T) {
 			t.Fatalf("%d fragments: %v", fragments, err)
 		}
 	})
-}
-
-// TestWebSocketFloods: many empty fragments, many pings, and frames that no client
-// may send, end a connection; the session stays.
-func TestWebSocketFloods(t *testing.T) {
-	request := (&frame.Request{Seq: 1, Method: methodEcho, Args: []byte("x")}).Append(nil)
-	for name, row := range map[string]struct {
-		bytes []byte
-		want  bool
-	}{
-		"a message in 200 fragments": {inFragments(request, 200), true},
-		"in 300 fragments":           {inFragments(request, 300), false},
-		"a fragment without end":     {bytes.Repeat(appendWSFrame(nil, false, 0, 0), 2000), false},
-		"100 pings":                  {bytes.Repeat(appendWSFrame(nil, true, 9, 0), 100), true},
-		"1,000 pings":                {bytes.Repeat(appendWSFrame(nil, true, 9, 0), 1000), false},
-		"a ping of 125 bytes":        {appendWSFrame(nil, true, 9, 125), true},
-		"a ping of 126 bytes":        {appendWSFrame(nil, true, 9, 126), false},
-		"a ping in fragments":        {appendWSFrame(nil, false, 9, 1), false},
-		"a frame without a mask":     {append([]byte{0x82, byte(len(request))}, request...), false},
-		"compressed, not agreed on":  {append([]byte{0xc2}, appendWSFrame(nil, true, 2, 1)[1:]...), false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			g := newTestGate(t, newFakeBackend(), nil)
-			url := listenWebSocket(t, g)
-			ctx, cancel := context.WithTimeout(t.Context(), patience)
-			defer cancel()
-			tap := new(tappedTransport)
-			ws, _, err := websocket.Dial(ctx, url, &websocket.DialOptions{Subprotocols: []string{Subprotocol}, HTTPClient: &http.Client{Transport: tap.transport()}})
-			require.NoError(t, err)
-			defer func() { _ = ws.CloseNow() }()
-			hello := frame.Hello{MinVersion: 1, MaxVersion: 1, Token: loginToken(troupe.ID("player", 7))}
-			require.NoError(t, ws.Write(ctx, websocket.MessageBinary, hello.Append(nil)))
-			_, _, err = ws.Read(ctx)
-			require.NoError(t, err)
-			_, _ = tap.conn.Write(row.bytes) // fails when the gate has had enough
-			if row.want {
-				again := (&frame.Request{Seq: 1, Method: methodEcho, Args: []byte("x")}).Append(nil)
-				require.NoError(t, ws.Write(ctx, websocket.MessageBinary, again)) // again, or for the first time
-				_, data, err := ws.Read(ctx)
-				require.NoError(t, err)
-				kind, _, err := frame.Split(data[frame.HeaderBytes:])
-				require.NoError(t, err)
-				require.Equal(t, frame.KindReply, kind)
-				return
-			}
-			for err == nil {
-				_, _, err = ws.Read(ctx)
-			}
-			require.NoError(t, ctx.Err(), "the connection ends")
-			require.Equal(t, 1, g.Sessions())
-		})
-	}
-}
-
-// inFragments cuts a message into n fragments, most of them empty.
-func inFragments(message []byte, n int) []byte {
-	out := appendWSFrame(nil, false, 2, len(message))
-	copy(out[len(out)-len(message):], message) // masked with zeros
-	for i := 1; i < n; i++ {
-		out = appendWSFrame(out, i == n-1, 0, 0)
-	}
-	return out
 }
 
 // TestWebSocketAnswers: what RFC 6455 wants to be said to a client's control frames, and to
@@ -175,11 +89,10 @@ func TestWebSocketAnswers(t *testing.T) {
 		"a reserved control opcode":       {frameOf(0x8b, "x"), "", closed(1002), errWSFrame},
 		"a ping in fragments":             {frameOf(0x09, "x"), "", closed(1002), errWSFrame},
 		"text, after some bytes":          {slices.Concat(frameOf(0x82, "some"), frameOf(0x81, "text")), "some", "", errTextMessage},
-		"a length of 2^63, after a while": {append([]byte{0x82, 0xff, 0x80}, make([]byte, 11)...), "", "", protocolError("message too large")},
+		"a length of 2^63, after a while": {append([]byte{0x82, 0xff, 0x80}, make([]byte, 11)...), "", "", violationError("message too large")},
 	} {
 		t.Run(name, func(t *testing.T) {
-			limits := Limits{}.withDefaults()
-			f := wsFrames{limits: &limits, now: time.Now, most: 1 << 20}
+			f := wsFrames{cfg: &Config{MessageBytes: 1 << 20}, now: time.Now}
 			n, err := f.decode(row.in)
 			require.Equal(t, row.err, err)
 			require.Equal(t, row.data, string(row.in[:n]))
@@ -191,8 +104,7 @@ func TestWebSocketAnswers(t *testing.T) {
 // TestLargeMessageInSmallFragments: the number of fragments grows with Limits.FrameBytes.
 func TestLargeMessageInSmallFragments(t *testing.T) {
 	const fragments, size = 8000, 125
-	limits := Limits{FrameBytes: 1 << 20}.withDefaults()
-	f := wsFrames{limits: &limits, now: time.Now, most: limits.FrameBytes}
+	f := wsFrames{cfg: &Config{MessageBytes: 1 << 20}, now: time.Now}
 	stream := appendWSFrame(nil, false, wsBinary, size)
 	for i := 2; i <= fragments; i++ {
 		stream = appendWSFrame(stream, i == fragments, wsContinued, size)
@@ -200,4 +112,21 @@ func TestLargeMessageInSmallFragments(t *testing.T) {
 	n, err := f.decode(stream)
 	require.NoError(t, err)
 	require.Equal(t, fragments*size, n)
+}
+
+// appendWSFrame appends a masked frame of that length with payload zero.
+func appendWSFrame(b []byte, final bool, opcode byte, length int) []byte {
+	if final {
+		opcode |= 0x80
+	}
+	b = append(b, opcode)
+	switch {
+	case length < 126:
+		b = append(b, 0x80|byte(length))
+	case length < 1<<16:
+		b = binary.BigEndian.AppendUint16(append(b, 0x80|126), uint16(length))
+	default:
+		b = binary.BigEndian.AppendUint64(append(b, 0x80|127), uint64(length))
+	}
+	return append(b, make([]byte, 4+length)...)
 }
