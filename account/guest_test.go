@@ -13,7 +13,6 @@ import (
 	"github.com/troupe-go/troupe/account"
 	"github.com/troupe-go/troupe/account/internal/testgame"
 	"github.com/troupe-go/troupe/gate/gatetest"
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
@@ -22,11 +21,12 @@ import (
 
 // signUpFaults is a database in which every account has the row existing.
 type signUpFaults struct {
-	_ private.Transparent
 	orm.FenceLater
 	existing          orm.Row
 	readErr, writeErr error
 }
+
+func (s signUpFaults) PassesThroughTo() orm.Store { return s.FenceLater }
 
 func (s signUpFaults) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, error) {
 	if t.Name == "troupe_account" {

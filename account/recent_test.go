@@ -25,7 +25,6 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/internal/identity"
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/storetest"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -101,13 +100,14 @@ func (s *standalone) ban(device reply) error {
 
 // watchedStore counts the requests for accounts and players. Like PostgreSQL, it installs fences after the loads.
 type watchedStore struct {
-	_ private.Transparent
 	orm.FenceLater
 	requests atomic.Int64
 	// afterRead runs once, between the next read of the table pauseAt and its response.
 	afterRead atomic.Pointer[func()]
 	pauseAt   string
 }
+
+func (s *watchedStore) PassesThroughTo() orm.Store { return s.FenceLater }
 
 func newWatchedStore() (*watchedStore, *ormtest.Memory) {
 	memory := ormtest.NewMemory()

@@ -28,7 +28,6 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
@@ -248,9 +247,10 @@ func (p proxy) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // farStore takes one round trip for each request. TestBudget in orm/postgres and orm/mysql bounds those of the real stores.
 type farStore struct {
-	_ private.Transparent
 	orm.FenceLater
 }
+
+func (s farStore) PassesThroughTo() orm.Store { return s.FenceLater }
 
 // travel waits for the way to the database, and returns the wait for the way back.
 func travel() (back func()) {

@@ -27,7 +27,6 @@ import (
 	"github.com/troupe-go/troupe/account/internal/testgame"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
@@ -53,7 +52,6 @@ type world struct {
 
 // store fails its queries while it is down.
 type store struct {
-	_ private.Transparent
 	*ormtest.Memory
 	down atomic.Bool
 	// indexDown fails only the queries of the search index.
@@ -61,6 +59,8 @@ type store struct {
 	// accountsFound counts the records that queries have returned.
 	accountsFound atomic.Int64
 }
+
+func (s *store) PassesThroughTo() orm.Store { return s.Memory }
 
 func (s *store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
 	if s.down.Load() || s.indexDown.Load() && t.Name == searchTable.Name {

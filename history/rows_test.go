@@ -10,17 +10,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/history"
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
 // countingStore counts the rows that its queries return.
 type countingStore struct {
-	_ private.Transparent
 	*ormtest.Memory
 	rows atomic.Int64
 }
+
+func (s *countingStore) PassesThroughTo() orm.Store { return s.Memory }
 
 func (s *countingStore) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
 	rows, err := s.Memory.Find(ctx, t, q)

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/troupetest"
@@ -21,10 +20,11 @@ import (
 // cutStore is one node's way to a database that it may lose. One that is readOnly
 // still reads.
 type cutStore struct {
-	_ private.Transparent
 	*ormtest.Memory
 	down, readOnly atomic.Bool
 }
+
+func (s *cutStore) PassesThroughTo() orm.Store { return s.Memory }
 
 var errCut = errors.New("no way to the database")
 
@@ -53,10 +53,11 @@ func (s *cutStore) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.R
 
 // cutLater is a cutStore whose loads do not wait for their fences.
 type cutLater struct {
-	_ private.Transparent
 	*cutStore
 	later orm.FenceLater
 }
+
+func (s cutLater) PassesThroughTo() orm.Store { return s.cutStore }
 
 func (s cutLater) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, error) {
 	if s.down.Load() {

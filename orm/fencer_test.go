@@ -21,7 +21,6 @@ import (
 
 // laterStore counts how documents are loaded, and can be made to fail.
 type laterStore struct {
-	_ private.Transparent
 	orm.FenceLater
 	memory                *ormtest.Memory
 	loads, reads, fences  atomic.Int32
@@ -29,6 +28,8 @@ type laterStore struct {
 	onInstall             func()
 	locked                string // a row whose fence nobody can set
 }
+
+func (s *laterStore) PassesThroughTo() orm.Store { return s.FenceLater }
 
 func newLaterStore() *laterStore {
 	m := ormtest.NewMemory()

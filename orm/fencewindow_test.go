@@ -13,7 +13,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -21,12 +20,13 @@ import (
 // windowStore is one node's way to the store: fences wait until the test lets one
 // through, and a save can be held back.
 type windowStore struct {
-	_ private.Transparent
 	orm.FenceLater
 	allow chan struct{}
 	hold  bool
 	stuck []orm.Group
 }
+
+func (s *windowStore) PassesThroughTo() orm.Store { return s.FenceLater }
 
 func (s *windowStore) Close() error { return nil }
 

@@ -23,6 +23,9 @@ func (db *DB) checkProtections() {
 		db.log.Warn("orm: store is not a TokenStore, so nodes do not notice a second server or a copy of their cluster on the database", "store", name,
 			"remedy", "implement orm.TokenStore, embed the concrete store in a wrapper, or set Capabilities.Exclusive if only one process can open the database")
 	}
+	if features := db.overrides.turnedOff(); len(features) > 0 {
+		db.log.Info("orm: the store's wrapper turns features off", "store", name, "features", strings.Join(features, "; "), "remedy", passThroughRemedy)
+	}
 	if !can.AtomicGroups {
 		db.separateSaves = new(separateSaves)
 		db.log.Warn("orm: store saves each document separately, which is safe only for actors with one document", "store", name, "remedy", separateSavesRemedy)

@@ -82,24 +82,27 @@ type purger struct {
 	token Token // of the row of state, while this node has the claim
 }
 
-// purgeStore returns the store if it can purge. A wrapper that overrides loads or saves may give
-// a missing row a meaning, such as "import it", so it must also override Purge.
-func (db *DB) purgeStore() (PurgeStore, bool) {
-	store, ok := db.store.(PurgeStore)
-	wrapped := db.overrides.loadFence || db.overrides.install || db.overrides.save
-	supported := ok && db.store.Capabilities().Inserts
-	return store, supported && (!wrapped || db.overrides.purge)
-}
-
 // Purges implements private.DB.
 func (p privateDB) Purges() bool {
-	_, ok := p.db.purgeStore()
-	return ok && len(p.db.shortLived) > 0
+	_, hasMethods := p.db.store.(PurgeStore)
+	var remedy string
+	switch {
+	case len(p.db.shortLived) == 0:
+		return false
+	case !hasMethods || !p.db.store.Capabilities().Inserts:
+		remedy = "embed the concrete store in a wrapper, or implement orm.PurgeStore and Capabilities.Inserts"
+	case p.db.overrides.preventsPurge():
+		remedy = passThroughRemedy + "; otherwise override Purge too"
+	default:
+		return true
+	}
+	p.db.log.Warn("orm: the purge is off, so the rows of deleted short-lived documents stay", "store", fmt.Sprintf("%T", p.db.store), "remedy", remedy)
+	return false
 }
 
 // RunPurge implements private.DB.
 func (p privateDB) RunPurge(ctx context.Context, clock *clustertime.Clock) {
-	store, _ := p.db.purgeStore()
+	store := p.db.store.(PurgeStore)
 	journal := &Table{Name: purgeTable}
 	var purgers []*purger
 	for _, typ := range p.db.cfg.Types {

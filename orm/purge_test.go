@@ -27,12 +27,13 @@ var shortLivedType = orm.Document[player]("player", orm.ShortLived())
 
 // purgeCounter counts the requests of the purge, and can fail them.
 type purgeCounter struct {
-	_ private.Transparent
 	*ormtest.Memory
 	finds, listings atomic.Int64
 	// failAt is the number of the listing that fails.
 	failAt atomic.Int64
 }
+
+func (s *purgeCounter) PassesThroughTo() orm.Store { return s.Memory }
 
 func (s *purgeCounter) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
 	s.finds.Add(1)

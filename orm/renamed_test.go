@@ -15,7 +15,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -187,9 +186,10 @@ func TestKindsShareKeys(t *testing.T) {
 // queryCounter counts the queries of a store.
 type queryCounter struct {
 	*ormtest.Memory
-	_       private.Transparent
 	queries atomic.Int64
 }
+
+func (c *queryCounter) PassesThroughTo() orm.Store { return c.Memory }
 
 func (c *queryCounter) Find(ctx context.Context, table *orm.Table, q orm.Query) ([]orm.Row, error) {
 	c.queries.Add(1)

@@ -4,7 +4,9 @@ package orm_test
 
 import (
 	"context"
+	"log/slog"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -95,11 +97,14 @@ func (closer) Close() error { return nil }
 func TestWrapperIsNotBypassed(t *testing.T) {
 	type later = orm.FenceLater
 	for name, wrap := range map[string]func(later) orm.Store{
-		"value":              func(s later) orm.Store { return valueImporter{s} },
-		"pointer to a value": func(s later) orm.Store { return &valueImporter{s} },
-		"generic":            func(s later) orm.Store { return &genericImporter[int]{s} },
-		"behind a wrapper":   func(s later) orm.Store { return closer{valueImporter{s}} },
-		"embedded struct":    func(s later) orm.Store { return &struct{ genericImporter[int] }{genericImporter[int]{s}} },
+		"value":                         func(s later) orm.Store { return valueImporter{s} },
+		"pointer to a value":            func(s later) orm.Store { return &valueImporter{s} },
+		"generic":                       func(s later) orm.Store { return &genericImporter[int]{s} },
+		"behind a wrapper":              func(s later) orm.Store { return closer{valueImporter{s}} },
+		"embedded struct":               func(s later) orm.Store { return &struct{ genericImporter[int] }{genericImporter[int]{s}} },
+		"behind a pass-through wrapper": func(s later) orm.Store { return closer{observer{valueImporter{s}}} },
+		"inherits PassesThroughTo":      func(s later) orm.Store { return observedImporter{observer{s}} },
+		"passes through to itself":      func(s later) orm.Store { return circular{valueImporter{s}} },
 		"forwarding": func(s later) orm.Store {
 			var f forwardingImporter
 			f.shards.all = []later{s}
@@ -163,4 +168,57 @@ func TestOtherWrappersKeepTheShortcuts(t *testing.T) {
 	embedded, err := bolt.Open(filepath.Join(t.TempDir(), "db"), bolt.Options{})
 	require.NoError(t, err)
 	require.True(t, private.Of(openDB(t, embedded, orm.Config{})).CanInsert())
+}
+
+type observer struct{ orm.FenceLater }
+
+func (s observer) PassesThroughTo() orm.Store { return s.FenceLater }
+
+type observedImporter struct{ observer }
+
+func (s observedImporter) LoadFence(ctx context.Context, t *orm.Table, key string, first orm.Token) (orm.Row, error) {
+	return loadOrImport(ctx, s.observer, t, key, first)
+}
+
+func (s observedImporter) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
+	return findOrImport(ctx, s.observer, t, q)
+}
+
+type circular struct{ orm.FenceLater }
+
+func (s circular) PassesThroughTo() orm.Store { return s }
+
+type saveWrapper struct{ *ormtest.Memory }
+
+func (s saveWrapper) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	return s.Memory.Save(ctx, groups)
+}
+
+type declaredSaveWrapper struct{ saveWrapper }
+
+func (s declaredSaveWrapper) PassesThroughTo() orm.Store { return s.Memory }
+
+func TestStartNamesFeaturesThatWrapperTurnsOff(t *testing.T) {
+	start := func(store orm.Store) (purges bool, logged string) {
+		var log strings.Builder
+		db := openDB(t, store, orm.Config{
+			Types:  []*orm.Type{orm.Document[player]("player", orm.ShortLived())},
+			Logger: slog.New(slog.NewTextHandler(&log, nil)),
+		})
+		purges = private.Of(db).Purges()
+		require.NoError(t, db.Close(t.Context()))
+		return purges, log.String()
+	}
+	purges, logged := start(saveWrapper{ormtest.NewMemory()})
+	require.False(t, purges)
+	require.Regexp(t, "turns features off.*creating an account with one write", logged)
+	require.Regexp(t, "WARN.*the purge is off.*PassesThroughTo", logged)
+
+	purges, logged = start(struct{ orm.Store }{ormtest.NewMemory()})
+	require.False(t, purges)
+	require.Regexp(t, "WARN.*the purge is off.*embed the concrete store", logged)
+
+	purges, logged = start(declaredSaveWrapper{saveWrapper{ormtest.NewMemory()}})
+	require.True(t, purges)
+	require.Empty(t, logged)
 }

@@ -11,17 +11,16 @@ import (
 	"github.com/troupe-go/troupe/internal/private"
 )
 
-func (s *Server) purges() bool { return s.db != nil && private.Of(s.db).Purges() }
-
 // preparePurge runs after the Setup of the parts, which can mark further types.
 func (s *Server) preparePurge() {
-	if s.purges() {
+	s.purges = s.db != nil && private.Of(s.db).Purges()
+	if s.purges {
 		clustertime.Require(s.node)
 	}
 }
 
 func (s *Server) startPurge() {
-	if !s.purges() {
+	if !s.purges {
 		return
 	}
 	s.Go(func(ctx context.Context) error {

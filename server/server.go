@@ -68,6 +68,8 @@ type Server struct {
 	patterns  []string // of Handle
 	// loggedProblem is the last warning of canSucceed.
 	loggedProblem string
+
+	purges bool // set by preparePurge
 }
 
 // site is an HTTP listener with its routes.

@@ -12,7 +12,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/postgres"
 )
@@ -94,10 +93,11 @@ func audit(ctx context.Context, o options) error {
 // counted is the PostgreSQL driver, with a tally of what it was asked for. It is
 // an orm.FenceLater, as the driver is: that is the way that loads go.
 type counted struct {
-	_ private.Transparent
 	*postgres.Store
 	record *record
 }
+
+func (c counted) PassesThroughTo() orm.Store { return c.Store }
 
 var _ orm.FenceLater = counted{}
 

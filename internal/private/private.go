@@ -30,10 +30,6 @@ func (h Holder[T]) held() T { return h.methods }
 // Of returns the private methods of a value that embeds a Holder.
 func Of[T any](owner interface{ held() T }) T { return owner.held() }
 
-// Transparent is the type of a blank field in a store wrapper that only counts, delays or fails requests. An orm.DB
-// treats that wrapper like the store itself, so that tests and benchmarks see the same requests as a database.
-type Transparent struct{}
-
 // PartialSaves is embedded by an actor that stays correct if a crash saves only some of its documents.
 type PartialSaves struct{}
 
@@ -96,7 +92,7 @@ type DB[Store, Table, Row, Condition, FindOption any] interface {
 	// actor. It does nothing if the actor has a row, so the caller must read the result. The document gets
 	// no history entry.
 	Insert(ctx context.Context, ref troupe.Ref, doc any) error
-	// Purges reports whether the DB has short-lived types, and a store that can remove their rows.
+	// Purges reports whether the DB has short-lived types, and a store that can remove their rows. It warns if the store cannot.
 	Purges() bool
 	// RunPurge removes these rows until ctx ends. It requires Purges. All nodes can run it.
 	RunPurge(ctx context.Context, clock *clustertime.Clock)

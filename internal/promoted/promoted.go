@@ -14,6 +14,9 @@ import (
 // A Path leads through embedded fields to a type that declares a method.
 type Path []reflect.StructField
 
+// Declares reports whether the struct t has a method that is not promoted.
+func Declares(t reflect.Type, method string) bool { return has(t, method) && hasSource(t, method) }
+
 // From returns the embedded field from which t has a method. It reports false if t declares or lacks the method.
 func From(t reflect.Type, method string) (field reflect.StructField, ok bool) {
 	if !has(t, method) {

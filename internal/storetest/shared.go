@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -23,7 +22,6 @@ var (
 
 // Shared is one process's connection to a database. It is an orm.TokenStore, so nodes keep their lease in it.
 type Shared struct {
-	_ private.Transparent
 	*ormtest.Memory
 	// Down makes all requests fail, and ReadOnly those that write.
 	Down, ReadOnly atomic.Bool
@@ -34,6 +32,9 @@ type Shared struct {
 	// Standby, unless it is nil, answers Find in place of the database.
 	Standby atomic.Pointer[ormtest.Memory]
 }
+
+// PassesThroughTo implements orm.PassThroughStore.
+func (s *Shared) PassesThroughTo() orm.Store { return s.Memory }
 
 // New returns a connection to a new database.
 func New() *Shared { return &Shared{Memory: ormtest.NewMemory()} }

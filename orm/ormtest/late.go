@@ -12,7 +12,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -25,13 +24,14 @@ var (
 // networks do to requests: holds them back, loses them, loses their answers,
 // and delivers them long after the caller has given up.
 type lateStore struct {
-	_ private.Transparent
 	orm.Store
 	cut  atomic.Bool
 	late *sync.WaitGroup // requests that are still on their way
 	// forgot has "key fence" of loads that were forgotten.
 	forgot *sync.Map
 }
+
+func (s *lateStore) PassesThroughTo() orm.Store { return s.Store }
 
 // Capabilities implements orm.Store.
 func (s *lateStore) Capabilities() orm.Capabilities {
@@ -117,10 +117,11 @@ func viaNetwork[T any](ctx context.Context, s *lateStore, none T, request func(c
 
 // laterStore is the lateStore of a store whose loads do not wait for fences.
 type laterStore struct {
-	_ private.Transparent
 	*lateStore
 	later orm.FenceLater
 }
+
+func (s laterStore) PassesThroughTo() orm.Store { return s.lateStore }
 
 // linkTo returns link, with what else its store can do.
 func linkTo(link *lateStore) orm.Store {

@@ -15,7 +15,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -25,11 +24,12 @@ const lockedAccounts = 120
 // lockingStore imitates a database in which the accounts below lockedAccounts may be locked. Each
 // write takes a millisecond.
 type lockingStore struct {
-	_ private.Transparent
 	orm.FenceLater
 	keys   []string
 	locked atomic.Bool
 }
+
+func (s *lockingStore) PassesThroughTo() orm.Store { return s.FenceLater }
 
 func (s *lockingStore) lock(ctx context.Context, key string) error {
 	for s.locked.Load() && slices.Contains(s.keys, key) {

@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -111,10 +110,11 @@ func (s *pausedStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outco
 
 // momentStore does something right before a fence is installed.
 type momentStore struct {
-	_ private.Transparent
 	orm.FenceLater
 	k *takeover
 }
+
+func (s momentStore) PassesThroughTo() orm.Store { return s.FenceLater }
 
 func (s momentStore) Close() error { return nil }
 

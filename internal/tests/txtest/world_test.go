@@ -18,7 +18,6 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/troupetest"
@@ -155,11 +154,12 @@ func (w *world) openDB(i int) *orm.DB {
 
 // store is the connection of one process to the database.
 type store struct {
-	_ private.Transparent
 	orm.Store
 	world *world
 	down  atomic.Bool
 }
+
+func (s *store) PassesThroughTo() orm.Store { return s.Store }
 
 func (s *store) Close() error { return nil }
 
@@ -211,10 +211,11 @@ func (s *store) SwapToken(ctx context.Context, t *orm.Table, key string, was, ne
 }
 
 type laterStore struct {
-	_ private.Transparent
 	*store
 	later orm.FenceLater
 }
+
+func (s laterStore) PassesThroughTo() orm.Store { return s.store }
 
 func (s laterStore) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, error) {
 	if s.down.Load() {
