@@ -12,7 +12,7 @@ import (
 // does not exist, or no node of the cluster can be asked, OnTerminated is called immediately.
 // For a virtual actor or a shard, Watch reports the end of the current activation, which
 // includes a move to another node. An inactive virtual actor counts as not existing, and Watch
-// does not activate it.
+// does not activate it. If the connection to the actor's node breaks, the call follows the reconnect.
 func (a *Actor) Watch(ref Ref) error {
 	n, c := a.callerOf()
 	if c == nil {
@@ -43,6 +43,7 @@ type watcher struct {
 	ref     Ref
 	far     frame.Ref
 	session uint64
+	request uint64 // see V4; 0 for a local watcher or an older node
 }
 
 // watchShard watches a shard of a standalone node. As in a cluster, a watch of a shard without an
@@ -73,13 +74,15 @@ func (c *cell) addWatcher(w watcher) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if x.watchers == nil {
-		x.watchers = make(map[watcher]struct{})
+		x.watchers = make(map[watcher]uint64)
 	}
 	if len(x.watchers) >= x.watched {
 		c.kind.node.dropGone(x.watchers)
 		x.watched = max(minWatched, 2*len(x.watchers))
 	}
-	x.watchers[w] = struct{}{}
+	request := w.request
+	w.request = 0
+	x.watchers[w] = max(x.watchers[w], request)
 	if c.sys.Load() != &laneClosed {
 		return true // notifyWatchers runs after the lane is closed, and will see w
 	}
@@ -95,7 +98,7 @@ func (c *cell) addWatcher(w watcher) bool {
 const minWatched = 16
 
 // dropGone removes local watchers that have ended, and the watchers of nodes that have left.
-func (n *Node) dropGone(watchers map[watcher]struct{}) {
+func (n *Node) dropGone(watchers map[watcher]uint64) {
 	for w := range watchers {
 		nodeLeft := w.session != 0 && !n.cluster.alive(w.session)
 		actorEnded := w.session == 0 && n.kindOf(w.ref.Kind).find(w.ref) == nil
@@ -115,7 +118,8 @@ func (c *cell) notifyWatchers(cause error) {
 	watchers := x.watchers
 	x.watchers = nil
 	x.mu.Unlock()
-	for w := range watchers {
+	for w, request := range watchers {
+		w.request = request
 		c.kind.node.notifyWatcher(w, c.ref(), cause)
 	}
 }
@@ -152,7 +156,7 @@ type relationsExt struct {
 	mu         sync.Mutex
 	children   map[*cell]struct{}
 	subscribed map[*subscription]struct{}
-	watchers   map[watcher]struct{}
+	watchers   map[watcher]uint64     // the value is watcher.request, which is 0 in the key
 	interests  map[*interest]struct{} // turn, not mu
 	suspended  *suspension            // turn, not mu
 	watched    int                    // the number of watchers at which ended ones are removed

@@ -373,6 +373,7 @@ func (cl *cluster) noteConnection(link transport.Link, up bool) {
 	}
 	cl.mu.Unlock()
 	for _, l := range links {
+		cl.watches.connectionChanged(cl, l.session, up)
 		if up {
 			l.wake()
 		} else {

@@ -23,16 +23,32 @@ import (
 //   - V2: A notification has an effect only if it was requested, and only once.
 //   - V3: A node that opens a new session repeats its requests, because notifications for its old
 //     session are dropped.
+//   - V4: A broken connection can lose either frame, so a node repeats its requests after a reconnect.
+//     Each request has a number, which its notification returns. The target's node keeps its recent
+//     notifications, so a repeated request gets the same one, even if the actor is active again.
+//
+// Mixed clusters: nodes of af935beb and older use no numbers, and treat a repeated request as a new one.
+// Release 1.1 may delete the cases for the number 0.
 
 // clusterWatches records the actors on other nodes that actors of this node watch.
 type clusterWatches struct {
 	mu    sync.Mutex
-	asked map[uint64]map[Ref][]Ref // watchers, by the session of the target's node and target
-	count int                      // the total number of watchers
-	most  int                      // the count at which ended watchers are removed
+	asked map[uint64]map[Ref]watchRequest // by the session of the target's node and target
+	count int                             // the total number of watchers
+	most  int                             // the count at which ended watchers are removed
+	last  uint64                          // the number of the latest request
+
+	sent sentNotifications
 }
 
-func (t *clusterWatches) add(n *Node, session uint64, target, watcher Ref) {
+// watchRequest is shared by the watchers of one target.
+type watchRequest struct {
+	number   uint64
+	watchers []Ref
+}
+
+// add returns the number of the target's request.
+func (t *clusterWatches) add(n *Node, session uint64, target, watcher Ref) uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.count >= t.most {
@@ -40,23 +56,31 @@ func (t *clusterWatches) add(n *Node, session uint64, target, watcher Ref) {
 		t.most = max(minWatched, 2*t.count)
 	}
 	if t.asked == nil {
-		t.asked = make(map[uint64]map[Ref][]Ref)
+		t.asked = make(map[uint64]map[Ref]watchRequest)
 	}
 	if t.asked[session] == nil {
-		t.asked[session] = make(map[Ref][]Ref)
+		t.asked[session] = make(map[Ref]watchRequest)
 	}
-	t.asked[session][target] = append(t.asked[session][target], watcher)
+	request := t.asked[session][target]
+	if request.number == 0 {
+		t.last++
+		request.number = t.last
+	}
+	request.watchers = append(request.watchers, watcher)
+	t.asked[session][target] = request
 	t.count++
+	return request.number
 }
 
 // dropGoneLocked removes ended and duplicate watchers.
 func (t *clusterWatches) dropGoneLocked(n *Node) {
 	t.count = 0
 	for session, targets := range t.asked {
-		for target, watchers := range targets {
-			left := slices.DeleteFunc(once(watchers), func(w Ref) bool { return n.kindOf(w.Kind).find(w) == nil })
-			if t.count += len(left); len(left) > 0 {
-				targets[target] = left
+		for target, request := range targets {
+			request.watchers = slices.DeleteFunc(once(request.watchers), func(w Ref) bool { return n.kindOf(w.Kind).find(w) == nil })
+			t.count += len(request.watchers)
+			if len(request.watchers) > 0 {
+				targets[target] = request
 			} else {
 				delete(targets, target)
 			}
@@ -78,34 +102,38 @@ func once(watchers []Ref) []Ref {
 }
 
 // take removes the watchers of target and returns them (V2).
-func (t *clusterWatches) take(session uint64, target Ref) []Ref {
+func (t *clusterWatches) take(session uint64, target Ref, number uint64) []Ref {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	watchers := t.asked[session][target]
-	t.count -= len(watchers)
+	request := t.asked[session][target]
+	if number != 0 && number != request.number {
+		return nil
+	}
+	t.count -= len(request.watchers)
 	if delete(t.asked[session], target); len(t.asked[session]) == 0 {
 		delete(t.asked, session)
 	}
-	return once(watchers)
+	return once(request.watchers)
 }
 
 // endDead notifies the watchers of actors whose node's session has ended (V1).
 func (t *clusterWatches) endDead(cl *cluster) {
+	t.sent.dropDead(cl)
 	t.mu.Lock()
-	var ended []map[Ref][]Ref
+	var ended []map[Ref]watchRequest
 	for session, targets := range t.asked {
 		if !cl.alive(session) {
 			ended = append(ended, targets)
 			delete(t.asked, session)
-			for _, watchers := range targets {
-				t.count -= len(watchers)
+			for _, request := range targets {
+				t.count -= len(request.watchers)
 			}
 		}
 	}
 	t.mu.Unlock()
 	for _, targets := range ended {
-		for target, watchers := range targets {
-			cl.notifyAll(once(watchers), target, ErrUnreachable)
+		for target, request := range targets {
+			cl.notifyAll(once(request.watchers), target, ErrUnreachable)
 		}
 	}
 }
@@ -121,10 +149,26 @@ func (t *clusterWatches) askAgain(cl *cluster) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for session, targets := range t.asked {
-		for target := range targets {
-			cl.askWatch(session, target)
+		for target, request := range targets {
+			cl.askWatch(session, target, request.number)
 		}
 	}
+}
+
+// connectionChanged repeats the requests to a node whose connection has come up (V4). After a
+// disconnect it repeats only one, which postWatch retries until a new connection is open.
+func (t *clusterWatches) connectionChanged(cl *cluster, session uint64, up bool) {
+	t.sent.connectionChanged(session, up, cl.node.now())
+	cl.node.afterFunc(watchPause, session, func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		for target, request := range t.asked[session] {
+			cl.askWatch(session, target, request.number)
+			if !up {
+				return
+			}
+		}
+	})
 }
 
 // watchLocal watches an actor that belongs to another node, whose name is in ref.
@@ -181,24 +225,26 @@ func (c *cell) watchedBy(w watcher) {
 
 // watch asks the node that holds session to report the end of target.
 func (cl *cluster) watch(session uint64, target, watcher Ref) {
-	cl.watches.add(cl.node, session, target, watcher)
-	cl.askWatch(session, target)
+	number := cl.watches.add(cl.node, session, target, watcher)
+	cl.askWatch(session, target, number)
 	if !cl.alive(session) {
 		cl.watches.endDead(cl)
 	}
 }
 
-func (cl *cluster) askWatch(session uint64, target Ref) {
-	cl.postWatch(watchFrame{what: watchAsk, to: session, target: frameRefOf(target)})
+func (cl *cluster) askWatch(session uint64, target Ref, number uint64) {
+	cl.postWatch(watchFrame{what: watchAsk, to: session, target: frameRefOf(target), rest: binary.AppendUvarint(nil, number)})
 }
 
 // watchFrame is a watch request or a notification.
 type watchFrame struct {
 	what     byte
-	to, from uint64    // sessions
-	watcher  frame.Ref // zero, unless an older version has named a watcher, which it expects back
-	target   frame.Ref
-	rest     []byte // the encoded cause of the end; points into the frame
+	to, from uint64 // sessions
+	// watcher is zero in a request, and has the request's number as its ID in a notification. An
+	// older version may name a watcher instead, which it expects back.
+	watcher frame.Ref
+	target  frame.Ref
+	rest    []byte // the number of a request, or the encoded cause of the end; points into the frame
 }
 
 // The values of watchFrame.what.
@@ -232,9 +278,14 @@ func (cl *cluster) sendEnded(w watcher, ref Ref, cause error) {
 	if cause != nil {
 		f.what, f.rest = watchFailed, appendError(nil, cause)
 	}
-	if !cl.node.aborted.Load() {
-		cl.postWatch(f)
+	if cl.node.aborted.Load() {
+		return
 	}
+	if w.request != 0 {
+		f.watcher.ID = int64(w.request)
+		cl.watches.sent.add(w.request, f, cl.node.now())
+	}
+	cl.postWatch(f)
 }
 
 // watchPause is the delay before a watch request or notification is retried.
@@ -279,7 +330,15 @@ func (cl *cluster) onWatch(peer transport.Peer, b []byte) error {
 	if f.what != watchAsk {
 		return cl.onEnded(peer, k, ref, &f)
 	}
-	switch w := (watcher{far: f.watcher, session: f.from}); {
+	w := watcher{far: f.watcher, session: f.from}
+	if s, ok := cl.meta.SessionByEpoch(f.from); ok && s.Node != peer.NodeID {
+		return fmt.Errorf("%w: node %q may not send for node lease %d", ErrAccess, peer.NodeID, f.from)
+	}
+	w.request, _ = binary.Uvarint(f.rest)
+	notification, hasEnded := cl.watches.sent.find(w.session, w.request)
+	switch {
+	case hasEnded:
+		cl.postWatch(notification)
 	case !k.trusts(peer.Granted):
 		cl.sendEnded(w, ref, ErrAccess)
 	case k.clustered:
@@ -302,6 +361,6 @@ func (cl *cluster) onEnded(peer transport.Peer, k *kind, ref Ref, f *watchFrame)
 	if !k.clustered {
 		ref.Node = peer.NodeID
 	}
-	cl.notifyAll(cl.watches.take(f.from, ref), ref, cause)
+	cl.notifyAll(cl.watches.take(f.from, ref, uint64(f.watcher.ID)), ref, cause)
 	return nil
 }

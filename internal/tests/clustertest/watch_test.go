@@ -4,6 +4,7 @@ package clustertest
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -100,4 +101,52 @@ func TestClusterWatch(t *testing.T) {
 		c.Crash(3)
 		one(pup, troupe.ErrUnreachable, 10*time.Second)
 	})
+}
+
+func TestWatchSurvivesBrokenLink(t *testing.T) {
+	kinds := func(int) []troupe.Kind {
+		stop := troupe.Supervise(troupe.Supervision{Directive: troupe.Stop})
+		return []troupe.Kind{troupe.Local[Dog]("dog"), troupe.Virtual[Dog]("wolf", troupe.PlaceBy(troupe.PlaceLocal), stop)}
+	}
+	for _, script := range []string{
+		"watch cut die wait heal",
+		"watch cut die activate wait heal",
+		"watch cut wait die activate wait heal",
+		"cut watch wait heal silent die",
+		"watch cut wait heal cut wait heal silent die",
+		"watch cut die activate wait heal once watch cut wait heal silent die",
+	} {
+		t.Run(script, func(t *testing.T) {
+			InCluster(t, troupetest.Config{Voters: 1, Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
+				var self *Dog
+				watcher, err := troupe.Spawn(c.Node(1), "dog", func(d *Dog) { self = d })
+				require.NoError(t, err)
+				wolf := troupe.ID("wolf", 1)
+				reports := func() []Termination {
+					told := make(chan []Termination, 1)
+					require.NoError(t, self.Do(func(context.Context) { told <- self.Told; self.Told = nil }))
+					return <-told
+				}
+				steps := map[string]func(){
+					"activate": func() { require.NoError(t, c.Node(2).Call(bg, wolf, "Bark", nil)) },
+					"connect":  func() { require.NoError(t, c.Node(1).Call(bg, wolf, "Bark", nil)) },
+					"watch":    func() { require.NoError(t, c.Node(1).Call(bg, watcher, "See", nil, []troupe.Ref{wolf})) },
+					"die":      func() { require.ErrorIs(t, c.Node(2).Call(bg, wolf, "Die", nil), troupe.ErrPanic) },
+					"cut":      func() { c.Network().CutBoth(c.Name(1), c.Name(2)) },
+					"wait":     func() { time.Sleep(10 * time.Second) },
+					"heal":     func() { c.Heal(); time.Sleep(10 * time.Second) },
+					"silent":   func() { require.Empty(t, reports()) },
+					"once": func() {
+						told := reports()
+						require.Len(t, told, 1)
+						require.ErrorIs(t, told[0].Cause, troupe.ErrPanic)
+					},
+				}
+				for step := range strings.FieldsSeq("activate connect " + script + " once") {
+					steps[step]()
+					time.Sleep(200 * time.Millisecond)
+				}
+			})
+		})
+	}
 }
