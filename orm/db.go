@@ -61,6 +61,11 @@ type DB struct {
 	quit   chan struct{} // closed by Close: stop flushing
 	done   sync.WaitGroup
 
+	// flushEvery is the shortest of Config.FlushEvery and the types' own intervals.
+	flushEvery time.Duration
+	// urgentBefore is in nanoseconds since begun. Earlier changes are not postponed, because the node lease may end.
+	urgentBefore atomic.Int64
+
 	touched touchedList
 	queue   commitQueue
 	lost    losses
@@ -147,6 +152,7 @@ func newDB(store Store, cfg Config) *DB {
 		units: make(map[string]*unit),
 
 		shortLived: make(map[*Type]bool),
+		flushEvery: cfg.FlushEvery,
 	}
 }
 
@@ -165,6 +171,9 @@ func (db *DB) addTypes(types []*Type) ([]*Table, error) {
 			return nil, fmt.Errorf("%w: two document types are named %q", ErrConfig, t.name)
 		case db.types[t.goType] != nil:
 			return nil, fmt.Errorf("%w: %v is both %q and %q", ErrConfig, t.goType, db.types[t.goType].name, t.name)
+		}
+		if err := db.addFlushInterval(t); err != nil {
+			return nil, err
 		}
 		names[t.name] = true
 		db.types[t.goType] = t
@@ -283,7 +292,7 @@ func (db *DB) forget(u *unit) {
 // FlushEvery after the turn, which leaves the other half for the comparison and the write.
 func (db *DB) runFlusher() {
 	defer db.done.Done()
-	tick := time.NewTicker(max(db.cfg.FlushEvery/4, time.Millisecond))
+	tick := time.NewTicker(max(db.flushEvery/4, time.Millisecond))
 	defer tick.Stop()
 	renew := time.NewTicker(renewEvery)
 	defer renew.Stop()
@@ -306,9 +315,9 @@ const flushesPerYield = 32
 // for each flush. On a busy CPU it soon stops yielding.
 func (db *DB) flushDue(now time.Time) {
 	db.watchBacklog(now)
-	due := now.Add(-db.cfg.FlushEvery / 2)
+	due := now.Add(-db.flushEvery / 2)
 	for n := 1; db.flushOldest(due); n++ {
-		if n%flushesPerYield == 0 && time.Since(now) < db.cfg.FlushEvery/50 {
+		if n%flushesPerYield == 0 && time.Since(now) < db.flushEvery/50 {
 			runtime.Gosched()
 		}
 	}

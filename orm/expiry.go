@@ -33,7 +33,8 @@ func (f *flusher) FlushNow() {
 	default:
 	}
 	now := time.Now()
-	for range db.touched.len() { // a unit that cannot send yet lists itself again
+	db.urgentBefore.Store(int64(now.Sub(db.begun) + db.flushEvery)) // also for turns that still run
+	for range db.touched.len() {                                    // a unit that cannot send yet lists itself again
 		if !db.flushOldest(now) {
 			return
 		}

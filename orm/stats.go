@@ -27,7 +27,7 @@ type Stats struct {
 	Touched int
 	// Owners counts owners with loaded documents.
 	Owners int
-	// OldestUnsaved is the age of the oldest change that may be unsaved.
+	// OldestUnsaved is the age of the oldest change that may be unsaved. The wait for a longer FlushEvery of a type does not count.
 	OldestUnsaved time.Duration
 	// SaveLatency is a histogram of the duration of confirmed transactions. Bucket i counts those
 	// under 2^i times 100 µs. The last bucket counts all slower ones.

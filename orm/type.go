@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"strings"
 	"sync/atomic"
+	"time"
 	"unsafe"
 
 	"github.com/troupe-go/troupe/internal/private"
@@ -24,6 +25,8 @@ type Type struct {
 	upgrades map[int]upgrade
 	// shortLived is set by ShortLived. DB.shortLived also has the types that parts have marked.
 	shortLived bool
+	// flushEvery is set by FlushEvery, and 0 otherwise.
+	flushEvery time.Duration
 	// versioned means that the documents implement private.Versioned.
 	versioned bool
 

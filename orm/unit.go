@@ -49,6 +49,8 @@ type unit struct {
 	// waiting is the time of the oldest change that runFlush has found but could
 	// not send yet.
 	waiting time.Time
+	// postponed is the time of the oldest change that waits for the FlushEvery of its type, or zero.
+	postponed time.Time
 	// flushed is true if runFlush has run since the last TurnEnd.
 	flushed bool
 	// alone is true if the database has refused the last group; see job.alone.
@@ -194,6 +196,9 @@ func (u *unit) runFlush(context.Context) {
 		return
 	}
 	u.checkOtherDocuments()
+	if u.postpone(since) {
+		return
+	}
 	j, err := u.collect(since, nil)
 	if err != nil {
 		u.db.stats.add(CountRefused, 1)
@@ -259,6 +264,7 @@ func (u *unit) collect(since time.Time, over *job) (*job, error) {
 	for i, b := range j.bindings() {
 		b.markSent(j.group[i].Data)
 	}
+	u.postponed = time.Time{}
 	u.complete(j, over)
 	return j, nil
 }
