@@ -76,6 +76,9 @@ func Subscribe[M any](a ActorHolder, topic string, fn func(ctx context.Context, 
 // one node share the message, so neither the publisher nor a subscriber may modify what it
 // points to. If a subscriber's mailbox is full, the message for that subscriber becomes a dead
 // letter.
+//
+// ErrUnreachable and ErrBackpressure are partial failures: one node has missed the message, and
+// the other nodes get it. A retry repeats the message for them.
 func Publish[M any](from Caller, topic string, message M) error {
 	_, err := PublishCounted(from, topic, message)
 	return err
