@@ -53,6 +53,7 @@ func (s *stream) awaitSender(ctx context.Context) error {
 
 // Carry implements troupe.Carrier.
 func (q *Queue) Carry(ctx context.Context, from troupe.Ref, last troupe.Mark, messages []troupe.Letter) (number uint64, at troupe.Mark, err error) {
+	q.hasSenders.Store(true)
 	raises, err := q.likelyRaises(ctx)
 	if err == nil && raises.isUnderWay() {
 		err = errRaiseUnderWay

@@ -83,7 +83,9 @@ func (q *Queue) host() {
 		if q.ctx.Err() != nil {
 			return
 		}
-		q.problems.set(faultHosting, err)
+		if !q.isUnused() {
+			q.problems.set(faultHosting, err)
+		}
 		q.refused.expire(time.Now().Add(-q.cfg.Keep))
 		q.positions.expire(q.cfg.Keep)
 		pause := beginEvery
@@ -111,6 +113,9 @@ func (q *Queue) host() {
 		}
 	}
 }
+
+// isUnused reports whether this node has the queue only because all nodes run the same program.
+func (q *Queue) isUnused() bool { return q.denied.Load() && !q.hasSenders.Load() }
 
 // settle starts or stops this node's server and connects, as needed. It reports
 // whether both are in the wanted state. false without an error means that the
@@ -170,11 +175,15 @@ func (q *Queue) follow(full bool) (bool, error) {
 	if ready, err := q.inheritBackup(); !ready {
 		return false, err
 	}
+	if q.isUnused() {
+		return false, troupe.ErrAccess // the roles of a running node do not change
+	}
 	now := q.here()
 	l, err := q.ask()
 	switch {
 	case errors.Is(err, troupe.ErrAccess):
-		return false, err
+		q.denied.Store(true)
+		return false, fmt.Errorf("%w; actors that send durable messages need a node with another role", err)
 	case err != nil || len(l.Servers) == 0:
 		return now.nc != nil, nil // the reader is not ready yet
 	}

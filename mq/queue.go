@@ -63,6 +63,11 @@ type Queue struct {
 	agreed    atomic.Bool
 	comparing attempts // runs that comparison
 
+	// denied is true on a gateway-only node, which may not use the embedded servers.
+	denied atomic.Bool
+	// hasSenders is true once an actor of this node has sent a message.
+	hasSenders atomic.Bool
+
 	versions  versions // of Config.Servers
 	problems  problems
 	refused   refusals

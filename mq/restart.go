@@ -20,6 +20,9 @@ type restartCheck struct{ q *Queue }
 
 // CheckNode fails unless this node can send, and its readers receive new messages.
 func (c restartCheck) CheckNode(ctx context.Context) error {
+	if c.q.isUnused() {
+		return nil
+	}
 	if _, err := c.q.openForSenders(ctx, mainStream); err != nil {
 		return err
 	}
