@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/internal/modelservers"
 )
 
@@ -202,5 +203,20 @@ func TestRollingDeployLosesNoPush(t *testing.T) {
 		w.ledger.read(player, func(h *history) { sent = len(h.pushes) })
 		require.Greater(w.t, sent, 1800)
 		phone.requireAll(sent)
+	})
+}
+
+// The actor has given the session up, but its gate was only unreachable.
+func TestLoginReplacesTheSessionOfALostGate(t *testing.T) {
+	forEachStyle(t, func(t *testing.T, w *world, player troupe.Ref) {
+		phone := w.login(player, "phone", 0)
+		lost := gate.SessionEvent{Change: gate.Closed, Reason: "gate lost", Session: phone.session(), Identity: gate.Identity{Player: player}}
+		require.NoError(t, w.call(2, player, gate.SessionMethod, nil, lost))
+		w.login(player, "tablet", 1)
+		require.NoError(t, w.call(0, troupe.ID("herald", 1), "Announce", nil, player, phone.session()))
+		time.Sleep(100 * time.Millisecond)
+		pushes, _ := phone.seen()
+		require.Zero(t, pushes, "GP2: the replaced device has a push")
+		require.Error(t, phone.Err())
 	})
 }
