@@ -35,33 +35,29 @@ type Presence struct {
 	// then the second login gets a retryable error.
 	RefuseSecond bool
 
-	online bool
-	edits  bool // Identity.ListEdits of the session
-	// gone: no gate is known to have the session. It was interrupted, or may come from an outdated document or event.
-	gone bool
-	// verified: the player has no other session, as a login or a query of all gates has shown.
-	verified  bool
-	verifying bool // that query is running
-	settling  bool // the timer of holdBack is running
-	attached  bool // the actor has the attachment heldPushes
+	state     presenceState
+	certainty certainty
+	session   SessionRef
+	login     knownLogin // of the session
+	closed    uint64     // ID of the last session that was known until its Closed event
+	asked     time.Time  // when the gates were asked for the session
 
-	session SessionRef
-	closed  uint64       // ID of the last session that was known until its Closed event
-	look    troupe.Timer // of the next check; see presence_lost.go
-	silence int          // checks since the last event of the session
-	issued  int64        // Identity.Issued of the session's login
-	opened  time.Time    // when the Opened event arrived; zero if that was before this activation
-	device  string
-	began   int64     // Identity.Opened of the session
-	contact int64     // its Identity.LastContact
-	asked   time.Time // when the gates were asked for the session
-	waiting heldQueue
-	settles time.Time // until when pushes wait for the previous gate; zero if they do not
-	sent    uint64    // ordinary pushes to the last known session
-	dropped uint64    // ordinary pushes that found no session
-	misses  int       // Missed events
-	viewer  uint64    // the number of the last Viewer
-	owned   string    // see Viewer.Owned
+	// See presence_lost.go.
+	look       troupe.Timer // of the next check
+	checksLeft int          // until a silent session counts as lost
+
+	// See presence_push.go.
+	waiting     heldQueue
+	settles     time.Time    // until when pushes wait for the previous gate; zero if they do not
+	settleTimer troupe.Timer // for settles
+	sent        uint64       // ordinary pushes to the last known session
+	dropped     uint64       // ordinary pushes that found no session
+	attachment  *heldPushes  // nil until the actor needs it
+
+	// See push_viewer.go.
+	misses int    // Missed events
+	viewer uint64 // the number of the last Viewer
+	owned  string // see Viewer.Owned
 }
 
 // Handle processes a session event. Return its error from the Session handler.
@@ -89,7 +85,7 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 		case !p.hasSession() && e.Session.ID != p.closed:
 			return p.locate(from, e)
 		case known:
-			p.online = false
+			p.disconnect()
 			p.heard(from)
 		}
 	case Closed:
@@ -120,22 +116,19 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 // No event arrives if the gate and the player's actor crash together. State that must not
 // outlive a session therefore also needs an expiry.
 func (p *Presence) Ended(from troupe.Caller, e SessionEvent) bool {
-	hasOther := p.hasSession() && p.session != e.Session && hasLoginTime(p.login())
+	hasOther := p.hasSession() && p.session != e.Session && hasLoginTime(p.login.identity())
 	switch {
 	case e.Change != Closed, e.Interrupted():
 		return false
 	case p.session.IsZero() && p.closed != 0:
 		return p.closed == e.Session.ID
-	case p.verified:
+	case p.certainty == verified:
 		return p.session == e.Session // Handle has not seen e yet
 	case hasOther, e.Reason == frame.ReasonReplaced.String():
 		return false
 	}
 	return !hasOtherSession(from, e.Identity.Player, e.Session.ID)
 }
-
-// hasSession reports whether p knows a session that can receive pushes.
-func (p *Presence) hasSession() bool { return !p.session.IsZero() && !p.gone }
 
 // open handles a login. An error refuses it.
 func (p *Presence) open(from troupe.Caller, e SessionEvent) error {
@@ -150,10 +143,10 @@ func (p *Presence) open(from troupe.Caller, e SessionEvent) error {
 		s.replaceNow(from)
 	}
 	if e.Session.ID != p.session.ID {
-		p.opened = time.Now()
+		p.login.handled = time.Now()
 		p.sent, p.dropped = 0, 0 // a new session has missed nothing
 	}
-	p.verified, p.verifying = true, false
+	p.certainty = verified
 	p.set(from, e)
 	return nil
 }
@@ -171,14 +164,14 @@ func (p *Presence) olderSessions(from troupe.Caller, e SessionEvent) (older []Se
 		older = append(older, p.session)
 	}
 	c, joined := troupe.Service[*Cluster](from)
-	knowsAllSessions := p.verified && !p.gone
+	knowsAllSessions := p.certainty == verified && !p.awaitsSession()
 	if !joined || knowsAllSessions {
 		return older, nil
 	}
 	for _, found := range c.queryGates(hasArgs{Player: e.Identity.Player, Offline: true, Forget: true}) {
-		if p.RefuseSecond && !found.Session.IsZero() && found.Session.ID != e.Session.ID {
-			first := Presence{RefuseSecond: true, session: found.Session, device: found.Device, online: !found.Offline}
-			if err := first.refuse(from, e); err != nil {
+		connected := !found.Session.IsZero() && !found.Offline && found.Session.ID != e.Session.ID
+		if p.RefuseSecond && connected && !sameDevice(found.Device, e.Identity.Device) {
+			if err := refuseFor(from, found.Session, false); err != nil {
 				return nil, err
 			}
 		}
@@ -200,13 +193,13 @@ func (p *Presence) locate(from troupe.Caller, e SessionEvent) error {
 	}
 	switch {
 	case e.Session.ID == last:
-	case !p.hasSession() && p.verified && compareLogins(&e.Identity, p.login()) < 0:
+	case !p.hasSession() && p.certainty == verified && compareLogins(&e.Identity, p.login.identity()) < 0:
 		return e.Session.replace(from) // its gate was unreachable at the newer login, whose session has ended since
 	case !p.hasSession():
-	case !hasLoginTime(p.login()) && hasLoginTime(&e.Identity):
+	case !hasLoginTime(p.login.identity()) && hasLoginTime(&e.Identity):
 		// The actor has taken its session from a document, which may be outdated, and no gate has confirmed
 		// it. If that session still exists, verify finds it.
-	case compareLogins(&e.Identity, p.login()) > 0:
+	case compareLogins(&e.Identity, p.login.identity()) > 0:
 		// After a new activation, the actor first learned of an older session, which had not been ended
 		// when the player logged in again. This event is from the newer session.
 		_ = p.session.replace(from)
@@ -217,12 +210,14 @@ func (p *Presence) locate(from troupe.Caller, e SessionEvent) error {
 	p.dropped = 0
 	if e.Session.ID != last {
 		missed += p.sent
-		p.sent, p.issued = 0, 0
+		p.sent, p.login.issued = 0, 0
 	}
 	if missed > 0 {
 		_ = tellGate(from, e.Session.Gate, &gateMessage{Missed: &missedArgs{Session: e.Session.ID, Count: missed}}) // a failure causes a loss report
 	}
-	p.verified = p.verified && p.hasSession() && e.Session.ID == last
+	if !p.hasSession() || e.Session.ID != last {
+		p.unverify()
+	}
 	p.set(from, e)
 	return nil
 }
@@ -234,18 +229,18 @@ func (p *Presence) interrupt(from troupe.Caller, e SessionEvent) {
 	if p.hasSession() && !known {
 		return
 	}
-	p.session, p.online, p.gone = e.Session, false, true
+	p.session, p.state = e.Session, stateInterrupted
 	// The gates send Closed. The checks are for a gate that crashes before, or is of an earlier release.
 	if known || e.Change == Closed {
 		p.heard(from)
 	}
-	p.silence = -interruptedChecks
+	p.checksLeft = maxSilence + interruptedChecks
 }
 
 // doubt handles the result of a probe that has found no connection. A gate that has one corrects it.
 func (p *Presence) doubt(from troupe.Caller) {
-	if p.online {
-		p.online = false
+	if p.Online() {
+		p.disconnect()
 		p.askGates(from)
 	}
 }
@@ -256,7 +251,8 @@ func (p *Presence) assume(from troupe.Caller, e SessionEvent) {
 	if !p.session.IsZero() || p.closed != 0 || e.Session.IsZero() {
 		return
 	}
-	p.session, p.gone, p.edits = e.Session, true, e.Identity.ListEdits
+	p.session, p.state = e.Session, stateUnlocated
+	p.login.listEdits = e.Identity.ListEdits
 	p.heard(from)
 	p.Find(from)
 }
@@ -265,29 +261,27 @@ func (p *Presence) assume(from troupe.Caller, e SessionEvent) {
 func (p *Presence) close(from troupe.Caller, e SessionEvent) {
 	switch {
 	case p.Ended(from, e):
-		p.session, p.online, p.gone, p.closed = SessionRef{}, false, false, e.Session.ID
+		p.session, p.state = SessionRef{}, stateNone
+		p.closed = e.Session.ID
 		p.waiting, p.settles = heldQueue{}, time.Time{}
-		p.verified = p.verified && e.Reason != reasonGateLost // the session may still exist
-		p.look.Stop()                                         // it would keep the actor in memory
+		if e.Reason == reasonGateLost {
+			p.unverify() // the session may still exist
+		}
+		p.look.Stop() // it would keep the actor in memory
 	case p.session == e.Session: // the player has a session that the actor does not know yet
-		p.online, p.gone = false, true
+		p.state = stateUnlocated
 		p.askGates(from)
 	}
-}
-
-// login returns what is known about the login of the session.
-func (p *Presence) login() *Identity {
-	return &Identity{Device: p.device, Issued: p.issued, Opened: p.began, LastContact: p.contact}
 }
 
 // refuseAutomatic returns an error if an automatic login (see Identity.LastContact) must not replace the
 // session.
 func (p *Presence) refuseAutomatic(from troupe.Caller, who *Identity) error {
-	if who.LastContact == 0 || p.began == 0 {
+	if who.LastContact == 0 || p.login.opened == 0 {
 		return nil
 	}
 	// A login by the player on another device is the newer one, even if the clocks of the gates disagree.
-	if byPlayer := p.contact == 0 && p.device != who.Device; !byPlayer && !who.yieldsTo(p.login()) {
+	if byPlayer := p.login.contact == 0 && p.login.device != who.Device; !byPlayer && !who.yieldsTo(p.login.identity()) {
 		return nil
 	}
 	switch reply, answers := gateHas(from, p.session, false); {
@@ -303,11 +297,18 @@ func (p *Presence) refuseAutomatic(from troupe.Caller, who *Identity) error {
 // is the older one, or because of RefuseSecond.
 func (p *Presence) refuse(from troupe.Caller, e SessionEvent) error {
 	// An automatic login overtakes only earlier attempts of its own client.
-	late := p.overtook(e.Identity.Issued) && (p.contact == 0 || p.contact == e.Identity.LastContact)
-	if !late && (!p.RefuseSecond || !p.online || sameDevice(p.device, e.Identity.Device)) {
+	late := p.overtook(e.Identity.Issued) && (p.login.contact == 0 || p.login.contact == e.Identity.LastContact)
+	exclusive := p.RefuseSecond && p.Online() && !sameDevice(p.login.device, e.Identity.Device)
+	if !late && !exclusive {
 		return nil
 	}
-	switch reply, answers := gateHas(from, p.session, !late); {
+	return refuseFor(from, p.session, late)
+}
+
+// refuseFor returns the error for a second login, or nil if the first session or its client is gone. For a
+// late login, the client is not probed.
+func refuseFor(from troupe.Caller, first SessionRef, late bool) error {
+	switch reply, answers := gateHas(from, first, !late); {
 	case answers && !reply.Has:
 		return nil // the gate has restarted, or the Closed event was lost
 	case answers && reply.Client == clientMissing:
@@ -328,18 +329,20 @@ const racing = 2 * time.Second
 
 // overtook reports whether the session has overtaken a concurrent login whose token has the time issued.
 func (p *Presence) overtook(issued int64) bool {
-	late := p.issued - issued
-	return issued != 0 && late > 0 && late < overtaken.Milliseconds() && time.Since(p.opened) < racing
+	late := p.login.issued - issued
+	return issued != 0 && late > 0 && late < overtaken.Milliseconds() && time.Since(p.login.handled) < racing
 }
 
 // set records the session, and sends the held pushes unless they must wait for verify or for the previous gate.
 func (p *Presence) set(from troupe.Caller, e SessionEvent) {
 	s, former := e.Session, p.session
 	moved := p.hasSession() && former.ID == s.ID && former.Gate != s.Gate
-	p.session, p.online, p.gone, p.edits = s, e.Change != Offline, false, e.Identity.ListEdits
-	p.device, p.began, p.contact = e.Identity.Device, e.Identity.Opened, e.Identity.LastContact
+	p.session, p.state = s, stateOnline
+	if e.Change == Offline {
+		p.disconnect()
+	}
+	p.login.update(&e.Identity)
 	p.heard(from)
-	p.issued = max(p.issued, e.Identity.Issued)
 	p.verify(from)
 	switch {
 	case moved:
@@ -362,4 +365,4 @@ func (p *Presence) set(from troupe.Caller, e SessionEvent) {
 func (p *Presence) Session() SessionRef { return p.session }
 
 // Online reports whether the player has a connection, as far as is known here.
-func (p *Presence) Online() bool { return p.online }
+func (p *Presence) Online() bool { return p.state == stateOnline }

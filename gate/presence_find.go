@@ -50,13 +50,13 @@ type playerSessions struct {
 
 // verify starts to check that the session is the player's newest, unless that is known. It does not block.
 func (p *Presence) verify(from troupe.Caller) {
-	if p.verified || p.verifying {
+	if p.certainty != unverified {
 		return
 	}
 	a, isActor := private.ActorAs[background](from)
 	c, joined := troupe.Service[*Cluster](from)
 	if !isActor || !joined {
-		p.verified = true
+		p.certainty = verified
 		return
 	}
 	player, session := a.Ref(), p.session
@@ -70,15 +70,17 @@ func (p *Presence) verify(from troupe.Caller) {
 	}
 	work := func(context.Context) (playerSessions, error) { return query(), nil }
 	err := troupe.Go(a, work, func(found playerSessions, _ error) { p.finishVerify(a, session, found) })
-	p.verifying = err == nil // otherwise the node stops
+	if err == nil { // otherwise the node stops
+		p.certainty = verifying
+	}
 }
 
 // finishVerify applies the result of the query that began when the Presence had the given session.
 func (p *Presence) finishVerify(a background, session SessionRef, found playerSessions) {
-	if !p.verifying { // a login was faster
+	if p.certainty != verifying { // a login was faster
 		return
 	}
-	p.verifying = false
+	p.certainty = unverified
 	switch {
 	case !p.hasSession():
 	case p.session != session:
@@ -108,10 +110,10 @@ func (p *Presence) compare(a background, found playerSessions) {
 	}
 	switch {
 	case newest != nil && newest.Session == p.session:
-		p.verified = true
+		p.certainty = verified
 	case newest == nil && !found.complete: // the session's gate may be the one that has not responded
 	default:
-		p.online, p.gone = false, true
+		p.state = stateUnlocated
 		p.askGates(a)
 	}
 }

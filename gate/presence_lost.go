@@ -53,7 +53,7 @@ type timed interface {
 
 // heard restarts the checks after an event of the session. They need an actor as the caller.
 func (p *Presence) heard(from troupe.Caller) {
-	p.silence = 0
+	p.checksLeft = maxSilence
 	a, isActor := from.(timed)
 	_, joined := troupe.Service[*Cluster](from)
 	if isActor && joined {
@@ -73,11 +73,11 @@ func (p *Presence) check(a timed) {
 	if p.session.IsZero() {
 		return
 	}
-	p.silence++
-	if p.silence < maxSilence {
+	if p.checksLeft > 1 {
+		p.checksLeft--
 		_ = tellGate(a, p.session.Gate, &gateMessage{Follow: &followArgs{Session: p.session.ID, State: true}})
 	} else if !isAwaited(a) {
-		e := SessionEvent{Change: Closed, Session: p.session, Identity: Identity{Player: a.Ref(), Issued: p.issued}, Reason: reasonGateLost}
+		e := SessionEvent{Change: Closed, Session: p.session, Identity: Identity{Player: a.Ref(), Issued: p.login.issued}, Reason: reasonGateLost}
 		_ = a.Node().Send(a.Ref(), SessionMethod, e)
 	}
 	p.lookLater(a)

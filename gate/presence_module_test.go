@@ -18,7 +18,7 @@ func (p *playerWithModule) Senders(context.Context) (push, viewer troupe.Ref, at
 	module := struct{ troupe.Caller }{p}
 	presence := Presence{session: SessionRef{Gate: "g", ID: 1}}
 	presence.attach(module)
-	return newPush(module, 1, nil, false).From, presence.Viewer(module).Player, presence.attached, nil
+	return newPush(module, 1, nil, false).From, presence.Viewer(module).Player, presence.attachment != nil, nil
 }
 
 func TestModuleNamesItsPlayer(t *testing.T) {

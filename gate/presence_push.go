@@ -61,8 +61,8 @@ func (p *Presence) push(from troupe.Caller, w Push) error {
 	if !p.hasSession() {
 		return p.pushWithoutSession(from, w)
 	}
-	if p.verifying || !p.settles.IsZero() {
-		mustWait := p.verifying || time.Now().Before(p.settles)
+	if p.certainty == verifying || !p.settles.IsZero() {
+		mustWait := p.certainty == verifying || time.Now().Before(p.settles)
 		if mustWait && p.waiting.hasRoom() {
 			p.hold(from, w)
 			return nil
@@ -104,7 +104,7 @@ func (p *Presence) send(from troupe.Caller, w Push, retried bool) error {
 	if !w.Volatile {
 		p.sent++
 	}
-	if !p.verified {
+	if p.certainty != verified {
 		p.attach(from)
 	}
 	m := &gateMessage{Deliver: &deliverArgs{Sessions: []uint64{p.session.ID}, Push: w}, Retried: retried}
@@ -121,17 +121,12 @@ func (p *Presence) hold(from troupe.Caller, w Push) {
 func (p *Presence) holdBack(from troupe.Caller, d time.Duration) {
 	p.settles = time.Now().Add(d)
 	a, ok := from.(timed)
-	if !ok || p.settling {
+	if !ok {
 		return
 	}
-	p.settling = true
-	a.After(d, func(context.Context) {
-		p.settling = false
-		switch left := time.Until(p.settles); {
-		case p.settles.IsZero(): // they have been sent
-		case left > 0:
-			p.holdBack(a, left)
-		default:
+	p.settleTimer.Stop()
+	p.settleTimer = a.After(d, func(context.Context) {
+		if !p.settles.IsZero() { // otherwise they have been sent
 			p.settle(a)
 		}
 	})
@@ -140,7 +135,7 @@ func (p *Presence) holdBack(from troupe.Caller, d time.Duration) {
 // settle ends the wait for the previous gate. It sends the held pushes, unless they wait for a session.
 func (p *Presence) settle(from troupe.Caller) {
 	p.settles = time.Time{}
-	if p.hasSession() && !p.verifying {
+	if p.hasSession() && p.certainty != verifying {
 		p.sendHeld(from)
 	}
 }
@@ -173,12 +168,12 @@ type attacher interface {
 
 // attach makes sure that the end of the actor's instance loses no push silently. Most instances never need it.
 func (p *Presence) attach(from troupe.Caller) {
-	if p.attached {
+	if p.attachment != nil {
 		return
 	}
 	if a, ok := private.ActorAs[attacher](from); ok {
-		p.attached = true
-		a.Attach(&heldPushes{p, a})
+		p.attachment = &heldPushes{p, a}
+		a.Attach(p.attachment)
 	}
 }
 
@@ -203,11 +198,11 @@ func (h *heldPushes) Deactivate(context.Context) error {
 // InstanceEnded implements troupe.Ender. It reports the pushes that the player's session may have missed.
 func (h *heldPushes) InstanceEnded() {
 	p := h.presence
-	if p.verified && !p.hasSession() {
+	if p.certainty == verified && !p.hasSession() {
 		return
 	}
 	missed := p.dropped + p.waiting.ordinary()
-	if !p.verified {
+	if p.certainty != verified {
 		missed += p.sent
 	}
 	c, joined := troupe.Service[*Cluster](h.actor)

@@ -90,14 +90,14 @@ func (p *Presence) Viewer(from troupe.Caller) Viewer {
 	return Viewer{
 		Player: a.Ref(), Session: p.session,
 		Fence: Fence{Generation: f.Generation, Epoch: f.Epoch}, Number: p.viewer,
-		ListEdits: p.edits, Owned: p.owned,
+		ListEdits: p.login.listEdits, Owned: p.owned,
 	}
 }
 
 // ListEdits returns Identity.ListEdits of the session.
 //
 // Used by package live; games do not need it.
-func (p *Presence) ListEdits() bool { return p.edits }
+func (p *Presence) ListEdits() bool { return p.login.listEdits }
 
 // Missed returns how many times the gate has reported lost pushes for this session.
 func (p *Presence) Missed() int { return p.misses }

@@ -124,7 +124,7 @@ var extra = []mutant{
 		{"gate/presence_push.go", "\t\tp.dropped += p.waiting.ordinary()\n", ""},
 	}, check: sessions()},
 	{name: "session-not-replaced", layer: "L2", edits: []edit{
-		{"gate/presence.go", "knowsAllSessions := p.verified && !p.gone", "knowsAllSessions := true"},
+		{"gate/presence.go", "knowsAllSessions := p.certainty == verified && !p.awaitsSession()", "knowsAllSessions := true"},
 	}, check: sessions()},
 	{name: "session-restored-unverified", layer: "L2", edits: []edit{
 		{"gate/presence_find.go", "if !isActor || !joined {", "if !isActor || !joined || true {"},
