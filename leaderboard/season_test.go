@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/leaderboard"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -137,6 +138,24 @@ func TestWrongClockDeletesNothing(t *testing.T) {
 	s.runAt(t, 0, func(t *testing.T) { // the clock is two days behind
 		require.Equal(t, midnight.Add(2*day), s.top(board.Season(3)).Season.End)
 		require.False(t, s.top(board.Season(0)).Season.End.Before(midnight.Add(2*day)))
+	})
+}
+
+func TestActiveBoardCorrectsFutureTimes(t *testing.T) {
+	runStandalone(t, leaderboard.Rules{Reset: "@daily"}, func(t *testing.T, s *standalone) {
+		setClock := func(ahead time.Duration) {
+			clock := clustertime.Of(s.Node())
+			clock.Skew(ahead)
+			clock.Update(clustertime.Bounds{Now: clock.Own(), Confirmed: time.Now(), Due: clock.Own()})
+		}
+		setClock(40 * day)
+		s.submit(level(1), leaderboard.Score{Player: player(1), ID: "a"})
+		require.Equal(t, midnight.Add(41*day), s.top(level(1).Season(0)).Season.End)
+		setClock(0)
+		require.Equal(t, 1, s.activeBoards())
+		season := s.top(level(1).Season(0)).Season
+		require.Equal(t, midnight.Add(day), season.End)
+		require.False(t, season.Start.After(time.Now()))
 	})
 }
 

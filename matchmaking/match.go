@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/clientprobe"
+	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -53,7 +55,7 @@ type match[T any] struct {
 	doc       orm.Doc[matchData]
 	offering  bool // the responses to the offers are outstanding
 	withdrawn bool // a player has canceled during that time
-	pause     time.Duration
+	failures  int  // in a row
 }
 
 // OnActivate continues a decided match.
@@ -82,7 +84,7 @@ func (m *match[T]) Form(_ context.Context, queue string, parties []proposedParty
 				m.abort(members, responses)
 				return
 			}
-			m.doc.Data = matchData{Queue: queue, Parties: parties, Decided: time.Now()}
+			m.doc.Data = matchData{Queue: queue, Parties: parties, Decided: clustertime.Of(m).Due()}
 			m.advance(ctx)
 		})
 	m.offering = err == nil
@@ -131,13 +133,14 @@ func (m *match[T]) save(ctx context.Context) error {
 }
 
 func (m *match[T]) retry(err error) {
-	m.pause = min(max(2*m.pause, minRetryPause), maxRetryPause)
-	if m.pause < maxRetryPause {
+	pause := backoff.Backoff{Min: minRetryPause, Max: maxRetryPause}.Pause(m.failures)
+	m.failures++
+	if pause < maxRetryPause {
 		m.Logger().Warn("matchmaking: match delayed, retrying", "error", err)
 	} else {
 		m.Logger().Error("matchmaking: match keeps failing, retrying", "error", err)
 	}
-	m.After(m.pause, m.advance)
+	m.After(pause, m.advance)
 }
 
 // begin calls Config.Begin, and records its result.
@@ -159,7 +162,7 @@ func (m *match[T]) begin() error {
 			return
 		}
 		m.doc.Data = ended
-		m.pause = 0
+		m.failures = 0
 		m.cfg.stats.countMatch(&ended)
 		m.advance(ctx)
 	})
@@ -243,7 +246,7 @@ func (m *match[T]) result(ctx context.Context) (int32, error) {
 	return m.doc.Data.Result, nil
 }
 
-// Wake is sent by the watchdog. OnActivate has done the work.
+// Wake is called by the watchdog. OnActivate has done the work.
 func (m *match[T]) Wake(context.Context) error { return nil }
 
 // notify calls all players concurrently, and returns the error of each. It runs off the turn.
