@@ -134,6 +134,13 @@ type output struct {
 	content []byte
 }
 
+func (f output) write() error {
+	if f.content == nil {
+		return os.Remove(f.name)
+	}
+	return atomicfile.WriteMode(f.name, f.content, 0o644)
+}
+
 // serverFiles returns the Go files and the locks of the units, or the refusal.
 func serverFiles(units []*unit, o Options, warnings io.Writer) (files []output, err error) {
 	reviews, err := reviewAll(units, o)
@@ -163,7 +170,10 @@ func serverFiles(units []*unit, o Options, warnings io.Writer) (files []output, 
 			files = slices.Concat(files, sources, []output{locked})
 		}
 	}
-	return files, nil
+	for _, u := range units {
+		err = errors.Join(err, checkCycles(u.pkg, files))
+	}
+	return files, err
 }
 
 func goFiles(p *model.Package) (files []output, err error) {
@@ -178,13 +188,20 @@ func goFiles(p *model.Package) (files []output, err error) {
 		return nil, err
 	}
 	candidates := []output{code, charts}
-	names, err := fs.Glob(os.DirFS(p.Dir), "[^._]*_troupe.go")
+	if p.References != nil {
+		references, err := referenceFile(p)
+		if err != nil {
+			return nil, err
+		}
+		candidates = append(candidates, references)
+	}
+	names, err := existingFiles(p)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range names {
-		name = filepath.Join(p.Dir, name)
-		if name != code.name && name != charts.name { // from a former name of the package
+		isCurrent := slices.ContainsFunc(candidates, func(f output) bool { return f.name == name })
+		if !isCurrent { // from a former name of the package, or of its reference package
 			candidates = append(candidates, output{name: name})
 		}
 	}
@@ -198,6 +215,21 @@ func goFiles(p *model.Package) (files []output, err error) {
 		}
 	}
 	return files, nil
+}
+
+// existingFiles returns the Go files that earlier runs may have written for p.
+func existingFiles(p *model.Package) ([]string, error) {
+	names, err := existingReferences(p)
+	if err != nil {
+		return nil, err
+	}
+	own, err := fs.Glob(os.DirFS(p.Dir), "[^._]*_troupe.go")
+	for _, name := range own {
+		if name != model.ReferencesFile { // which belongs to the parent of p
+			names = append(names, filepath.Join(p.Dir, name))
+		}
+	}
+	return names, err
 }
 
 func lockFile(u *unit, now *lock.File, o Options, warnings io.Writer) (output, error) {
@@ -292,10 +324,10 @@ func finish(files []output, o Options) error {
 		case err != nil, bytes.Equal(before, f.content):
 		case o.Check:
 			fmt.Fprintf(&stale, "%s is not up to date\n", f.name)
-		case f.content == nil:
-			err = os.Remove(f.name)
+		case filepath.Base(f.name) == model.ReferencesFile:
+			err = writeReferences(f)
 		default:
-			err = atomicfile.WriteMode(f.name, f.content, 0o644)
+			err = f.write()
 		}
 		if err != nil {
 			return err

@@ -32,7 +32,7 @@ func goClient(s *export.Surface, pkgs []*model.Package, o Options) (output, erro
 	}
 	dir := filepath.Dir(name)
 	for _, p := range pkgs {
-		if p.Dir == dir {
+		if p.Dir == dir || p.References != nil && p.References.Dir == dir {
 			return output{}, fmt.Errorf("-go %s: package %s already declares these messages; write the Go client to a separate directory, such as %s",
 				o.Go, p.Name, filepath.Join(filepath.Dir(o.Go), p.Name+"client", filepath.Base(o.Go)))
 		}
@@ -50,14 +50,8 @@ func goClient(s *export.Surface, pkgs []*model.Package, o Options) (output, erro
 // packageIn returns the name of the package in dir as its files have it, apart from
 // the one that is written, or one made from the folder's name.
 func packageIn(dir, except string) string {
-	files, _ := filepath.Glob(filepath.Join(dir, "*.go")) // the pattern is good, unless dir is odd
-	for _, name := range files {
-		if name == except || strings.HasSuffix(name, "_test.go") {
-			continue
-		}
-		if f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.PackageClauseOnly); err == nil {
-			return f.Name.Name
-		}
+	if name := packageOfFiles(dir, except); name != "" {
+		return name
 	}
 	name := strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
@@ -71,10 +65,24 @@ func packageIn(dir, except string) string {
 	return name
 }
 
+// packageOfFiles returns the package of the Go files in dir, apart from the file that is written, or "".
+func packageOfFiles(dir, except string) string {
+	files, _ := filepath.Glob(filepath.Join(dir, "*.go")) // the pattern is good, unless dir is odd
+	for _, name := range files {
+		if name == except || strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		if f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.PackageClauseOnly); err == nil {
+			return f.Name.Name
+		}
+	}
+	return ""
+}
+
 // declaredIn returns the package-level names of the Go files in dir, apart from the file that is written.
 func declaredIn(dir, except string) map[string]bool {
 	declared := make(map[string]bool)
-	files, _ := filepath.Glob(filepath.Join(dir, "*.go")) // as in packageIn
+	files, _ := filepath.Glob(filepath.Join(dir, "*.go")) // as in packageOfFiles
 	for _, name := range files {
 		f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
 		if err != nil || name == except || strings.HasSuffix(f.Name.Name, "_test") {

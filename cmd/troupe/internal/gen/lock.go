@@ -3,10 +3,7 @@
 package gen
 
 import (
-	"errors"
-	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -60,11 +57,11 @@ func (u *unit) review(o Options) (*review, error) {
 	if err != nil {
 		return nil, err
 	}
-	generated, err := os.ReadFile(goFileName(u.pkg))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	generated, err := generatedSource(u.pkg)
+	if err != nil {
 		return nil, err
 	}
-	conflict := old.Number(u.pkg, string(generated), u.lost, o.Renumber)
+	conflict := old.Number(u.pkg, generated, u.lost, o.Renumber)
 	if conflict != nil {
 		return &review{conflict: conflict, contested: old.Contested()}, nil
 	}

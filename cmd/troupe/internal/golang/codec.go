@@ -24,7 +24,11 @@ const (
 type emitter struct {
 	im  *imports
 	out bytes.Buffer
+	// codecSuffix keeps the codecs of two generated files in one package apart.
+	codecSuffix string
 }
+
+func (e *emitter) codecName(m *model.Message) string { return m.Name + e.codecSuffix }
 
 func (e *emitter) p(format string, args ...any) {
 	fmt.Fprintf(&e.out, format+"\n", args...)
@@ -75,13 +79,13 @@ func (e *emitter) nested(m *model.Message) {
 		}
 	}
 	name := e.im.typeName(m.Type)
-	e.p("func %s%s(b []byte, %s *%s, %s int) []byte {", appendPrefix, m.Name, self, name, depth)
+	e.p("func %s%s(b []byte, %s *%s, %s int) []byte {", appendPrefix, e.codecName(m), self, name, depth)
 	for _, f := range m.Fields {
 		e.appendField(f, "depth")
 	}
 	e.p("return b\n}\n")
 
-	e.p("func %s%s(b []byte, %s *%s, depth int) error {", parsePrefix, m.Name, self, name)
+	e.p("func %s%s(b []byte, %s *%s, depth int) error {", parsePrefix, e.codecName(m), self, name)
 	e.p("if depth > %s {\nreturn %s\n}", e.wire("MaxDepth"), e.wire("ErrDepth"))
 	e.parseLoop(m, m.Name, "depth")
 	e.p("return nil\n}\n")
@@ -91,11 +95,11 @@ func (e *emitter) nested(m *model.Message) {
 func (e *emitter) marked(m *model.Message) {
 	name := e.im.typeName(m.Type)
 	e.p("// AppendWire appends the encoding of m to b. It cannot fail.")
-	e.p("func (m *%s) AppendWire(b []byte) []byte {\nreturn %s%s(b, m, 1)\n}\n", name, appendPrefix, m.Name)
+	e.p("func (m *%s) AppendWire(b []byte) []byte {\nreturn %s%s(b, m, 1)\n}\n", name, appendPrefix, e.codecName(m))
 	e.p("// ParseWire decodes b into m, replacing its contents. m keeps no reference to b.")
 	e.p("func (m *%s) ParseWire(b []byte) error {", name)
 	e.p("if len(b) > %s {\nreturn %s\n}", e.wire("MaxBytes"), e.wire("ErrTooLarge"))
-	e.p("*m = %s{}\nreturn %s%s(b, m, 1)\n}\n", name, parsePrefix, m.Name)
+	e.p("*m = %s{}\nreturn %s%s(b, m, 1)\n}\n", name, parsePrefix, e.codecName(m))
 }
 
 // usesDepth reports whether appending f needs to know how deep it is.

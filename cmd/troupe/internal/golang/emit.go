@@ -22,14 +22,34 @@ import (
 var kindTemplate string
 
 // File returns the formatted source for p.
-func File(p *model.Package) ([]byte, error) {
-	im := newImports(p.Types)
-	// These come first, so that they keep their own names.
-	var ctx, troupe string
-	if len(p.Kinds) > 0 {
-		ctx, troupe = im.use("context", "context"), im.use(model.TroupePath, "troupe")
+func File(p *model.Package) (source []byte, err error) {
+	e := &emitter{im: newImports(p.Types)}
+	var kinds []byte
+	if p.References != nil {
+		e.dispatchers(p)
+	} else {
+		kinds, err = e.kinds(p)
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range p.Messages {
+			e.nested(m)
+		}
 	}
-	var body bytes.Buffer
+	for _, v := range p.Views {
+		fmt.Fprintf(&e.out, "\n// LiveView returns the number that identifies the view to clients.\nfunc (*%s) LiveView() int32 { return %d }\n", v.Type, v.Number)
+	}
+	writeConstantNames(&e.out, p)
+	return e.file("", kinds)
+}
+
+// kinds returns the references and method descriptions of p, and prints the codecs of parameters and results.
+func (e *emitter) kinds(p *model.Package) ([]byte, error) {
+	if len(p.Kinds) == 0 {
+		return nil, nil
+	}
+	// These come first, so that they keep their own names.
+	ctx, troupe := e.im.use("context", "context"), e.im.use(model.TroupePath, "troupe")
 	tmpl, err := template.New("kind").Parse(kindTemplate)
 	if err != nil {
 		return nil, err
@@ -37,9 +57,11 @@ func File(p *model.Package) ([]byte, error) {
 	if _, err := tmpl.New("commands").Parse(commandsTemplate); err != nil {
 		return nil, err
 	}
-	e := &emitter{im: im}
+	var body bytes.Buffer
 	for _, k := range p.Kinds {
-		if err := tmpl.Execute(&body, newKindView(e, k, ctx, troupe)); err != nil {
+		view := newKindView(e, k, ctx, troupe)
+		view.IsSeparate = p.References != nil
+		if err := tmpl.Execute(&body, view); err != nil {
 			return nil, fmt.Errorf("kind %s: %w", k.Name, err)
 		}
 		for _, m := range k.Methods {
@@ -48,20 +70,15 @@ func File(p *model.Package) ([]byte, error) {
 			e.topLevel(m.Reply, name, "Reply")
 		}
 	}
-	for _, m := range p.Messages {
-		e.nested(m)
-	}
-	for _, v := range p.Views {
-		fmt.Fprintf(&e.out, "\n// LiveView returns the number that identifies the view to clients.\nfunc (*%s) LiveView() int32 { return %d }\n", v.Type, v.Number)
-	}
-	writeConstantNames(&e.out, p)
-	var file bytes.Buffer
-	fmt.Fprintf(&file, "%s\n\npackage %s\n\n%s\n", load.Header, p.Name, im.block())
-	file.Write(body.Bytes())
-	file.Write(e.out.Bytes())
-	formatted, err := format.Source(file.Bytes())
+	return body.Bytes(), nil
+}
+
+// file returns a formatted file with the package comment doc, body, and the printed code.
+func (e *emitter) file(doc string, body []byte) ([]byte, error) {
+	source := fmt.Appendf(nil, "%s\n\n%spackage %s\n\n%s\n%s%s", load.Header, doc, e.im.self.Name(), e.im.block(), body, &e.out)
+	formatted, err := format.Source(source)
 	if err != nil {
-		return nil, fmt.Errorf("package %s: format generated code: %w\n%s", p.Path, err, file.Bytes())
+		return nil, fmt.Errorf("package %s: format generated code: %w\n%s", e.im.self.Path(), err, source)
 	}
 	return formatted, nil
 }
@@ -74,7 +91,9 @@ type kindView struct {
 	Troupe  string // name of package troupe
 	Time    string // name of package time, empty if no handler takes durable messages
 	Methods []*methodView
-	imports *imports
+	// IsSeparate is true in a reference package, which cannot name the type of the actor.
+	IsSeparate bool
+	imports    *imports
 }
 
 // methodView is what the template sees of a handler.

@@ -18,6 +18,8 @@ type imports struct {
 	self  *types.Package
 	names map[string]string // path -> name
 	taken map[string]bool
+	// avoidsAliases is true in a reference package.
+	avoidsAliases bool
 }
 
 func newImports(self *types.Package) *imports {
@@ -43,6 +45,9 @@ func (im *imports) use(path, name string) string {
 
 // typeName writes t as source of this file.
 func (im *imports) typeName(t types.Type) string {
+	if im.avoidsAliases {
+		t = im.withoutAliases(t)
+	}
 	return types.TypeString(t, func(p *types.Package) string {
 		if p.Path() == im.self.Path() {
 			return ""

@@ -156,6 +156,9 @@ func loadMode(ctx context.Context, dir string, mode packages.LoadMode, patterns 
 	if err == nil && len(config.Overlay) > 0 {
 		loaded, err = loadConfig(config, patterns)
 	}
+	if err == nil && mode&packages.NeedTypes != 0 {
+		loaded, err = hideReferences(config, patterns, loaded)
+	}
 	return loaded, fset, err
 }
 
@@ -198,7 +201,10 @@ func IsGenerated(name string, src []byte) bool {
 func brokenImports(loaded []*packages.Package) bool {
 	for _, pkg := range loaded {
 		for _, e := range pkg.Errors {
-			if strings.Contains(e.Msg, "could not import") {
+			_, rest, hasFailed := strings.Cut(e.Msg, "could not import ")
+			path, _, _ := strings.Cut(rest, " ")
+			isMissing := pkg.Imports[path] != nil && len(pkg.Imports[path].GoFiles) == 0 // as a reference package is at first
+			if hasFailed && !isMissing {
 				return true
 			}
 		}

@@ -20,7 +20,7 @@ import (
 var (
 	typeDirectives = []string{"kind", "message", "live", "event", "ignore"}
 	chartOptions   = []string{"param", "was", "tidy"}
-	allDirectives  = slices.Concat(methodDirectives, typeDirectives, chartOptions, []string{"chart"})
+	allDirectives  = slices.Concat(methodDirectives, typeDirectives, chartOptions, []string{"chart", "references"})
 )
 
 // A target is the declaration that a comment belongs to.
@@ -50,6 +50,7 @@ func checkPlacement(pkg *packages.Package, fset *token.FileSet, errs *Errors) {
 
 func targetsOf(file *ast.File) map[*ast.CommentGroup]target {
 	targets := make(map[*ast.CommentGroup]target)
+	targets[file.Doc] = target{allowed: []string{"references"}}
 	onlyIgnore := []string{"ignore"}
 	for _, decl := range file.Decls {
 		switch decl := decl.(type) {
@@ -107,6 +108,8 @@ func (t target) misplaced(comment string) string {
 		return ""
 	case !slices.Contains(allDirectives, word):
 		return "unknown directive " + directivePrefix + word
+	case word == "references":
+		return directivePrefix + word + " applies to a package: put it directly above the package clause, without a blank line"
 	case t.name == "":
 		return directivePrefix + word + " belongs to no method or type: put it directly above the declaration, without a blank line"
 	case slices.Contains(chartOptions, word):
@@ -146,6 +149,8 @@ func (t target) takes(word string, args []string) bool {
 		return true
 	case "param", "secret":
 		return len(args) > 0 && slices.Contains(t.params, args[0])
+	case "references":
+		return len(args) == 1 && isImportableName(args[0])
 	case "was":
 		return len(args) > 0
 	case "client", "system", "ignore", "tidy":

@@ -31,11 +31,11 @@ func (s *scanner) checkNames(k *model.Kind) {
 
 // checkDeclarations reports names that the package would declare twice: generated ones
 // and those of the source, or those of two handlers.
-func (s *scanner) checkDeclarations(kinds []*model.Kind) {
+func (s *scanner) checkDeclarations(p *model.Package) {
 	owners := make(map[string]string)
 	declare := func(owner string, pos token.Position, names []string) {
 		for _, name := range names {
-			if obj := s.pkg.Types.Scope().Lookup(name); obj != nil {
+			if obj := s.pkg.Types.Scope().Lookup(name); obj != nil && p.References == nil {
 				s.errs.add(s.position(obj.Pos()), "duplicate name %s: it would be generated for %s", name, owner)
 				return
 			}
@@ -46,14 +46,23 @@ func (s *scanner) checkDeclarations(kinds []*model.Kind) {
 			owners[name] = owner
 		}
 	}
-	for _, k := range kinds {
+	for _, k := range p.Kinds {
 		declare(k.Type, k.Pos, kindNames(k))
 	}
-	for _, k := range kinds {
+	for _, k := range p.Kinds {
 		for _, m := range k.Methods {
 			declare(k.Type+"."+m.Name, m.Pos, methodNames(k, m))
 		}
 	}
+}
+
+// ReferenceNames lists the names that a reference package declares for k.
+func ReferenceNames(k *model.Kind) []string {
+	names := append(kindNames(k), k.Type+"Methods", k.Type+"Later")
+	for _, m := range k.Methods {
+		names = append(names, methodNames(k, m)...)
+	}
+	return names
 }
 
 // kindNames lists what is declared in the package for k, without its handlers.

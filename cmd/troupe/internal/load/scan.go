@@ -64,7 +64,8 @@ func (s *scanner) scan() *model.Package {
 			s.errs.add(b.Pos, "types %s and %s are both kind %q; name one with //troupe:kind", a.Type, b.Type, a.Name)
 		}
 	}
-	s.checkDeclarations(p.Kinds)
+	p.References = s.references(p)
+	s.checkDeclarations(p)
 	s.checkOverrides()
 	s.checkPromotedCodecs()
 	for _, m := range s.messages {

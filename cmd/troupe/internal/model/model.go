@@ -29,6 +29,8 @@ type Package struct {
 	Enums                 []*Enum // in order of their keys
 	// RoomEnums are the enums of package room. Only clients get them: a game does not lock the library's constants.
 	RoomEnums []*Enum
+	// References is nil if the references are in the package itself.
+	References *References
 }
 
 // Empty reports whether p has no actor kind, message, view, document type or chart function.
