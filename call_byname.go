@@ -319,7 +319,7 @@ func assignResult(method string, i int, src reflect.Value, pointer any) error {
 		return nil
 	}
 	if err := convert(p.Elem(), src); err != nil {
-		return fmt.Errorf("%w: %s: result %d: %w", ErrBadArguments, method, i+1, err)
+		return fmt.Errorf("%w: %s has run, but its result %d does not fit: %w", ErrEncoding, method, i+1, err)
 	}
 	return nil
 }

@@ -515,7 +515,7 @@ func (cl *cluster) onReply(from transport.Link, b []byte) error {
 		result, err := call.m.decodeReply(p.Rest)
 		if err != nil {
 			call.m.putReply(result)
-			result, err = nil, fmt.Errorf("%w: reply: %w", ErrBadArguments, err)
+			result, err = nil, fmt.Errorf("%w: the handler has run, but its reply is invalid: %w", ErrEncoding, err)
 		}
 		call.settle(result, err)
 	case frame.ReplyFailed:

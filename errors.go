@@ -135,7 +135,8 @@ var (
 	// ErrBadHandler: an exported method of a registered type cannot be a
 	// handler; the text says which and why.
 	ErrBadHandler error = &sentinel{code: 26, text: "troupe: bad handler"}
-	// ErrEncoding: an argument or result type cannot cross nodes.
+	// ErrEncoding: an argument or result cannot cross nodes, or a result does not fit the caller's
+	// variable. In the case of a result, the handler has run.
 	ErrEncoding error = &sentinel{code: 27, text: "troupe: type cannot be encoded"}
 	// ErrLeaseLost: a lease is no longer held.
 	ErrLeaseLost error = &sentinel{code: 28, text: "troupe: lease lost"}
