@@ -26,6 +26,9 @@ const (
 	Hidden Who = "-"    // no client sees the field or anything inside it
 )
 
+// NoMessages explains why a view refuses a protobuf message.
+const NoMessages = "a view cannot synchronize a protobuf message: use plain fields, or send its changes in your own protocol with a live.Tracker"
+
 // Tag holds the options of a field, including those inherited from the enclosing structs.
 type Tag struct {
 	Who   Who

@@ -15,7 +15,7 @@ type SliceHeader struct {
 }
 
 // Equal reports whether the live value at a equals the shadow at b. It
-// allocates nothing. b must have been written by p.Copy.
+// allocates nothing, except for protobuf extensions and lazy fields. b must have been written by p.Copy.
 func (p *Plan) Equal(a, b unsafe.Pointer) bool {
 	if p.flat {
 		return sameBytes(a, b, p.Size)
@@ -37,6 +37,10 @@ func (p *Plan) Equal(a, b unsafe.Pointer) bool {
 		return p.equalElems(x.Data, y.Data, x.Len)
 	case FormMap:
 		return p.maps.equal(a, b)
+	case FormMessage:
+		return p.Message.equal(a, b)
+	case FormOneof:
+		return p.equalOneof((*oneofHeader)(a), (*oneofHeader)(b))
 	default: // FormPointer
 		x, y := *(*unsafe.Pointer)(a), *(*unsafe.Pointer)(b)
 		if x == nil || y == nil {

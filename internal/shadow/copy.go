@@ -39,6 +39,10 @@ func (p *Plan) Copy(dst, src unsafe.Pointer) {
 		p.copySlice((*SliceHeader)(dst), (*SliceHeader)(src))
 	case FormMap:
 		p.maps.copy(dst, src)
+	case FormMessage:
+		p.Message.copy(dst, src)
+	case FormOneof:
+		p.copyOneof((*oneofHeader)(dst), (*oneofHeader)(src))
 	default: // FormPointer
 		p.copyPointer((*unsafe.Pointer)(dst), *(*unsafe.Pointer)(src))
 	}

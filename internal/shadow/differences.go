@@ -120,6 +120,8 @@ func (v *value) name(key unsafe.Pointer) string {
 // opaque reports whether a shadow of p contains a shadowMap, and so is not a valid value of p.Type.
 func (p *Plan) opaque() bool {
 	switch p.Form {
+	case FormMessage: // restored omits it: neither views nor history have messages
+		return true
 	case FormMap:
 		return p.maps.fast == nil
 	case FormSlice, FormArray, FormPointer:

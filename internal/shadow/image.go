@@ -15,8 +15,9 @@ import (
 // a.Worn into the item in the bag, and after "a.Worn = template" into memory that others share. An
 // Image writes only to the memory that it was taken from, so pointers keep their identity.
 type Image struct {
-	blocks []blockImage
-	maps   []mapImage
+	blocks     []blockImage
+	maps       []mapImage
+	extensions []extensionsImage
 	// visited has the memory behind fields that are not stored, which may form cycles.
 	visited map[visit]bool
 	// firstBlocks backs blocks, so that a small document needs no allocation for the list.
@@ -75,6 +76,9 @@ func (im *Image) block(r *reach, first unsafe.Pointer, n, depth int) bool {
 	if first == nil || n == 0 || r.typ.Size() == 0 {
 		return true
 	}
+	if r.message != nil { // only its body may be copied
+		return im.references(r, first, n, depth)
+	}
 	depth, fresh := im.enter(visit{first, n, r}, depth)
 	if !fresh {
 		return true
@@ -109,7 +113,12 @@ func (im *Image) references(r *reach, first unsafe.Pointer, n, depth int) bool {
 	for i := 0; ok && i < n; i++ {
 		value := at(first, uintptr(i)*r.typ.Size())
 		switch r.typ.Kind() {
+		case reflect.Interface:
+			ok = im.oneof(r, (*oneofHeader)(value), depth)
 		case reflect.Struct:
+			if r.message != nil {
+				ok = im.message(r, value, depth)
+			}
 			for _, f := range r.parts {
 				inner := depth
 				if f.unstored {
@@ -158,6 +167,9 @@ func (im *Image) Restore() {
 		if !sameBytes(b.live, b.saved, uintptr(b.count)*b.typ.Size()) {
 			reflect.Copy(reflect.SliceAt(b.typ, b.live, b.count), reflect.SliceAt(b.typ, b.saved, b.count))
 		}
+	}
+	for _, e := range im.extensions {
+		e.restore()
 	}
 	for _, m := range im.maps {
 		if !m.changed() {

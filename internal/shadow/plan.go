@@ -7,6 +7,7 @@
 //   - A [Sight] encodes changes of the fields with a `live` tag, which are synchronized to clients.
 //     A [Look] holds the result.
 //   - An [Image] restores a value to an earlier state.
+//   - A [Selection] lists the changed fields and map entries, with their values.
 //
 // The functions take unsafe pointers, which must point to the type that was compiled.
 package shadow
@@ -20,6 +21,7 @@ import (
 	"unsafe"
 
 	"github.com/troupe-go/troupe/internal/ormtag"
+	"github.com/troupe-go/troupe/internal/protomsg"
 	"github.com/troupe-go/troupe/internal/show"
 )
 
@@ -61,6 +63,9 @@ type Plan struct {
 	leaves  []leaf         // struct: flattened, for copying
 	steps   []step         // struct: for comparing
 	reach   *reach         // the type given to Compile: for Capture
+
+	Message *Message    // FormMessage
+	cases   []oneofCase // FormOneof
 }
 
 // Form is how a value is laid out and encoded.
@@ -79,6 +84,8 @@ const (
 	FormSlice
 	FormMap
 	FormPointer
+	FormMessage // the struct of a protobuf message
+	FormOneof   // only in the body of a message
 )
 
 // Field is a member of a struct as it is encoded.
@@ -91,6 +98,8 @@ type Field struct {
 	Plan   *Plan
 	// History and OmitZero are options of the orm tag. Secret is that of the troupe tag.
 	History, OmitZero, Secret bool
+
+	position int32 // among the fields of the Go struct
 }
 
 // leaf is a part of a struct's memory that is copied as a unit. Adjacent flat leaves without
@@ -114,6 +123,19 @@ var timeType = reflect.TypeFor[time.Time]()
 type compiler struct {
 	prefix func(name string) []byte
 	seen   map[reflect.Type]*Plan
+	// bodies compiles the contents of messages. Only that compiler has oneofs: the wrappers of each interface.
+	bodies *compiler
+	oneofs map[reflect.Type][]reflect.Type
+}
+
+// finish finishes all plans.
+func (c *compiler) finish() {
+	for _, p := range c.seen {
+		p.finish()
+	}
+	if c.bodies != nil && !c.isInMessage() {
+		c.bodies.finish()
+	}
 }
 
 // A TypeError says which field keeps a type from being compiled.
@@ -136,9 +158,7 @@ func Compile(t reflect.Type, prefix func(name string) []byte) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, part := range c.seen {
-		part.finish()
-	}
+	c.finish()
 	p.reach = make(reaches).compile(reachKey{typ: t})
 	return p, nil
 }
@@ -191,6 +211,10 @@ func (c *compiler) compile(t reflect.Type, path string) (*Plan, error) {
 			p.Form = FormTime
 			break
 		}
+		if protomsg.Is(t) {
+			err = c.message(p, path)
+			break
+		}
 		p.Form = FormStruct
 		err = c.structFields(p, path)
 	case reflect.Array:
@@ -209,7 +233,7 @@ func (c *compiler) compile(t reflect.Type, path string) (*Plan, error) {
 		p.Form = FormPointer
 		err = c.pointerParts(p, path)
 	case reflect.Interface:
-		err = c.fail(path, "an interface value has no fixed type: use a struct with one pointer per case")
+		err = c.oneof(p, path)
 	case reflect.Func, reflect.Chan, reflect.UnsafePointer, reflect.Uintptr:
 		err = c.fail(path, fmt.Sprintf("a %s is not data: tag it `orm:\"-\"` to leave it out", t.Kind()))
 	default:
@@ -223,7 +247,7 @@ func (c *compiler) compile(t reflect.Type, path string) (*Plan, error) {
 
 func (p *Plan) isQuick() bool {
 	switch p.Form {
-	case FormBytes, FormSlice, FormMap, FormPointer:
+	case FormBytes, FormSlice, FormMap, FormPointer, FormMessage, FormOneof:
 		return false
 	case FormArray:
 		return p.Elem.quick
@@ -240,6 +264,9 @@ func (p *Plan) isQuick() bool {
 func (c *compiler) pointerParts(p *Plan, path string) (err error) {
 	switch p.Type.Elem().Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Interface:
+		if c.isInMessage() { // a list of the opaque API
+			break
+		}
 		// null could mean either of two things.
 		return c.fail(path, fmt.Sprintf("%s: a pointer to something that can be nil itself", p.Type))
 	}
@@ -253,6 +280,9 @@ func (c *compiler) mapParts(p *Plan, path string) (err error) {
 		reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64,
 		reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
 	default:
+		if c.isInMessage() { // bool
+			break
+		}
 		return c.fail(path, fmt.Sprintf("map key %s: keys are strings or integers", p.Type.Key()))
 	}
 	if p.Key, err = c.compile(p.Type.Key(), path+"[key]"); err != nil {
@@ -280,6 +310,8 @@ func (c *compiler) structFields(p *Plan, path string) error {
 			return c.fail(at, "a field that is not stored cannot be tagged history or item")
 		case (opt.History || opt.Item) && show.Secret(sf.Tag):
 			return c.fail(at, "a secret field cannot be tagged history or item")
+		case opt.History && holdsMessage(sf.Type, make(map[reflect.Type]bool)):
+			return c.fail(at, "history cannot record a protobuf message: keep the values that need a history in fields outside of the message")
 		case sf.Name == "_":
 		case opt.Skip:
 			continue
@@ -300,7 +332,7 @@ func (c *compiler) structFields(p *Plan, path string) error {
 		p.ByName[opt.Stored] = len(p.Fields)
 		p.Fields = append(p.Fields, Field{
 			Name: opt.Stored, Label: opt.Label, Prefix: c.prefix(opt.Stored), Offset: sf.Offset, Index: opt.Index, Plan: fp,
-			History: opt.History, OmitZero: opt.OmitZero, Secret: show.Secret(sf.Tag),
+			History: opt.History, OmitZero: opt.OmitZero, Secret: show.Secret(sf.Tag), position: int32(i),
 		})
 		switch {
 		case !opt.Item:

@@ -5,6 +5,9 @@ package shadow
 import (
 	"reflect"
 	"sync"
+	"unsafe"
+
+	"github.com/troupe-go/troupe/internal/protomsg"
 )
 
 // A reach is a type compiled for an Image. It describes how to find the memory that a value refers
@@ -20,6 +23,9 @@ type reach struct {
 	parts []reachField // struct: the fields that lead to further memory
 	// pointerFree: the garbage collector need not see a copy of the type.
 	pointerFree bool
+
+	message *Message                  // of a stored message
+	cases   map[unsafe.Pointer]*reach // oneof: the wrappers, by oneofHeader.table
 }
 
 type reachField struct {
@@ -29,7 +35,7 @@ type reachField struct {
 }
 
 // leads reports whether values of the type refer to memory that an Image captures.
-func (r *reach) leads() bool { return r.elem != nil || len(r.parts) > 0 }
+func (r *reach) leads() bool { return r.elem != nil || len(r.parts) > 0 || r.cases != nil }
 
 // reachKey identifies a reach. home is the package of the innermost enclosing stored struct, whose
 // unexported fields may be followed.
@@ -61,6 +67,10 @@ func (seen reaches) compile(k reachKey) *reach {
 		}
 	case reflect.Struct:
 		if t == timeType || k.unstored && (synchronizes(t) || isPrivate(t, k.home)) {
+			break
+		}
+		if !k.unstored && protomsg.Is(t) {
+			seen.message(r)
 			break
 		}
 		if !k.unstored && t.PkgPath() != "" {

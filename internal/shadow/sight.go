@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/troupe-go/troupe/internal/livetag"
+	"github.com/troupe-go/troupe/internal/protomsg"
 	"github.com/troupe-go/troupe/internal/show"
 )
 
@@ -121,9 +122,7 @@ func compileSight(t reflect.Type, edits bool) (*Sight, error) {
 	if len(c.sight.spots) == 0 {
 		return nil, &TypeError{Problem: fmt.Sprintf("%s has no synchronized fields: tag its fields, as in `live:\"owner\"`", t)}
 	}
-	for _, p := range c.plans.seen {
-		p.finish()
-	}
+	c.plans.finish()
 	c.sight.root = root
 	c.sight.findRuns()
 	c.sight.size = t.Size()
@@ -149,6 +148,9 @@ type fieldContext struct {
 
 // shown compiles the fields of the root struct, or of a struct that it contains by value.
 func (c *sightCompiler) shown(t reflect.Type, in fieldContext) (*value, error) {
+	if m := protomsg.Of(t); m != nil && m.IsOpaque && in.tag.Who != "" {
+		return nil, c.plans.fail(in.path, livetag.NoMessages)
+	}
 	v := &value{kind: kindStruct}
 	err := eachNumbered(t, in.path, func(sf reflect.StructField, number uint64, path string) error {
 		tag, err := livetag.Parse(sf.Tag.Get("live"), in.tag)
@@ -239,6 +241,9 @@ func (c *sightCompiler) value(t reflect.Type, path string) (*value, error) {
 	p, err := c.plans.compile(t, path)
 	if err != nil {
 		return nil, err
+	}
+	if p.Form == FormMessage {
+		return nil, c.plans.fail(path, livetag.NoMessages)
 	}
 	v := &value{plan: p, kind: kindOf[p.Form], edits: c.edits}
 	if v.kind < kindStruct {

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -18,17 +20,18 @@ type purseData struct {
 	Note string
 }
 
-// shopper has two documents, whose gold must be equal.
+// shopper has three documents, whose gold must be equal. The protobuf message is stored as a JSON string.
 type shopper struct {
 	troupe.Actor
 	purse, copy orm.Doc[purseData]
+	message     orm.Doc[wrapperspb.Int64Value]
 }
 
 var errSoldOut = errors.New("ormtest: sold out")
 
 // OnActivate loads the documents.
 func (s *shopper) OnActivate(ctx context.Context) error {
-	return errors.Join(s.purse.Load(ctx, s), s.copy.LoadKey(ctx, s, "copy"))
+	return errors.Join(s.purse.Load(ctx, s), s.copy.LoadKey(ctx, s, "copy"), s.message.Load(ctx, s))
 }
 
 // Buy is an atomic handler that fails after its changes if soldOut is set.
@@ -36,6 +39,7 @@ func (s *shopper) Buy(ctx context.Context, note string, soldOut bool) error {
 	return troupe.RunAtomic(ctx, s, func(context.Context) error {
 		s.purse.Data.Gold++
 		s.copy.Data.Gold++
+		s.message.Data.Value++
 		s.copy.Data.Note = note
 		if soldOut {
 			return errSoldOut
@@ -48,7 +52,8 @@ func (s *shopper) Buy(ctx context.Context, note string, soldOut bool) error {
 func testAtomicHandlers(t *testing.T, open Open) {
 	const maxBytes = 4096
 	ctx, store, typ := t.Context(), open(t), orm.Document[purseData]("p_"+randomName())
-	db, err := orm.Open(ctx, unclosed{store}, orm.Config{Types: []*orm.Type{typ}, Logger: quiet(), MaxDocBytes: maxBytes})
+	messages := orm.Document[wrapperspb.Int64Value]("m_" + randomName())
+	db, err := orm.Open(ctx, unclosed{store}, orm.Config{Types: []*orm.Type{typ, messages}, Logger: quiet(), MaxDocBytes: maxBytes})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,6 +83,10 @@ func testAtomicHandlers(t *testing.T, open Open) {
 	} {
 		if err := node.Call(ctx, troupe.ID("shopper", 1), "Buy", nil, c.note, c.soldOut); !errors.Is(err, c.want) {
 			t.Fatalf("purchase %d returned %v, want %v", i, err, c.want)
+		}
+		var message wrapperspb.Int64Value
+		if _, err := db.Read(ctx, troupe.ID("shopper", 1), &message); err != nil || message.Value != c.gold {
+			t.Fatalf("after purchase %d: the message has %d gold, want %d; error %v", i, message.Value, c.gold, err)
 		}
 		rows, err := store.Find(ctx, typ.Table(), orm.Query{Limit: 3})
 		if err != nil || len(rows) != 2 {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/protomsg"
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
@@ -26,7 +27,7 @@ func Compile(t reflect.Type) (*shadow.Plan, error) {
 // opaque returns the path and type of the first struct, at or below t, that has
 // unexported fields and is declared outside of the package home.
 func opaque(home string, t reflect.Type, path string, seen map[reflect.Type]bool) (string, reflect.Type) {
-	if seen[t] || t == reflect.TypeFor[time.Time]() {
+	if seen[t] || t == reflect.TypeFor[time.Time]() || protomsg.Is(t) {
 		return "", nil
 	}
 	seen[t] = true

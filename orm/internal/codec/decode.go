@@ -71,6 +71,10 @@ func (d *decoder) decode(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 		return d.slice(p, ptr)
 	case shadow.FormMap:
 		return d.mapping(p, ptr)
+	case shadow.FormMessage:
+		return d.message(p.Message, ptr)
+	case shadow.FormOneof:
+		return d.fail("a oneof cannot be loaded from the member of a struct")
 	default: // shadow.FormPointer
 		return d.pointer(p, ptr)
 	}
@@ -376,7 +380,7 @@ func (d *decoder) mapping(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 func (d *decoder) entry(p *shadow.Plan, name string, key, value reflect.Value) *Error {
 	if p.Key.Form == shadow.FormString {
 		key.Elem().SetString(name)
-	} else if err := parseNumber(p.Key, key.UnsafePointer(), name); err != nil {
+	} else if err := parseNumber(p.Key, key.UnsafePointer(), name); err != nil || p.Key.Form == shadow.FormBool {
 		return d.fail("key %q does not fit into %s", name, p.Key.Type)
 	}
 	if bad := d.expect(':'); bad != nil {

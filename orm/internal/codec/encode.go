@@ -64,6 +64,8 @@ func (e *encoder) encode(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 		return e.elems(p, h.Data, h.Len)
 	case shadow.FormMap:
 		return e.mapping(p, ptr)
+	case shadow.FormMessage:
+		return e.message(p.Message, ptr)
 	case shadow.FormPointer:
 		return e.pointer(p, *(*unsafe.Pointer)(ptr))
 	}
