@@ -32,6 +32,8 @@ func (d decoder) value(data []byte, v reflect.Value) error {
 		return d.wrapper(data, v, l)
 	case string(bytes.TrimSpace(data)) == "null":
 		return nil
+	case l.message != nil:
+		return d.message(data, v)
 	case kind == reflect.Struct:
 		return d.object(data, v, l.members)
 	case kind == reflect.Map:
@@ -97,6 +99,8 @@ func (d decoder) object(data []byte, v reflect.Value, members []member) error {
 	err := json.Unmarshal(data, flat.Interface())
 	for i, m := range members {
 		switch value := flat.Elem().Field(i); {
+		case m.isInline:
+			err = cmp.Or(err, d.inlineMessage(data, v, m, members))
 		case value.IsZero():
 		case value.Type() == m.typ:
 			m.in(v, true).Set(value)

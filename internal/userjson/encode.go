@@ -94,6 +94,13 @@ func (e encoder) key(v reflect.Value) (reflect.Value, error) {
 
 func (e encoder) structure(v reflect.Value) ([]byte, error) {
 	l := layoutOf(v.Type())
+	if l.message != nil {
+		members, err := messageObject(v, binaryMember)
+		if err != nil {
+			return nil, err
+		}
+		return json.Marshal(members)
+	}
 	hasMethod := e.isAddressable || slices.ContainsFunc(marshalers, v.Type().Implements)
 	if l.written != nil && hasMethod {
 		return e.wrapper(v, l.written)
@@ -142,7 +149,7 @@ func (e encoder) object(v reflect.Value, members []member) ([]byte, error) {
 	var values []reflect.Value
 	for _, m := range members {
 		value := m.in(v, false)
-		if !value.IsValid() {
+		if !value.IsValid() || m.isInline {
 			continue
 		}
 		if m.isOpaque || holdsWrapper(value, 0) {
@@ -162,7 +169,11 @@ func (e encoder) object(v reflect.Value, members []member) ([]byte, error) {
 	for i, value := range values {
 		flat.Field(i).Set(value)
 	}
-	return e.standard(flat)
+	data, err := e.standard(flat)
+	if err == nil && slices.ContainsFunc(members, func(m member) bool { return m.isInline }) {
+		return withInlineMessages(data, v, members)
+	}
+	return data, err
 }
 
 // omits applies the options omitzero and omitempty. It does not call IsZero, which a wrapper may also inherit.

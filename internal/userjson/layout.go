@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/troupe-go/troupe/internal/promoted"
+	"github.com/troupe-go/troupe/internal/protomsg"
 	"github.com/troupe-go/troupe/internal/syncmap"
 )
 
@@ -34,8 +35,9 @@ func (all methods) of(t reflect.Type) string {
 
 // A layout describes the JSON of a type. It is immutable.
 type layout struct {
-	members       []member // of a struct
-	written, read *wrapper // nil unless that method is promoted, and omits fields or has a pointer to allocate
+	members       []member       // of a struct
+	message       *protomsg.Type // nil for other types, and for a message with JSON methods
+	written, read *wrapper       // nil unless that method is promoted, and omits fields or has a pointer to allocate
 	// losesFields is true if encoding/json loses a field of this struct. reachesWrapper also covers the types in it.
 	losesFields, reachesWrapper bool
 	reachesInterface            bool
@@ -54,6 +56,8 @@ type member struct {
 	typ           reflect.Type
 	// isOpaque is true for an embedded struct that only its methods can encode, such as time.Time.
 	isOpaque bool
+	// isInline is true for an embedded message, whose members are among those of the struct.
+	isInline bool
 }
 
 // layouts maps reflect.Type to *layout. Like the types, it belongs to the process.
@@ -105,6 +109,9 @@ func shallowLayout(t reflect.Type) *layout {
 	if t.Kind() != reflect.Struct || declaresMethod(t) {
 		return l
 	}
+	if protomsg.Is(t) {
+		return &layout{message: protomsg.Of(t), losesFields: true}
+	}
 	l.written, l.read = wrapperOf(t, marshalers), wrapperOf(t, unmarshalers)
 	isWrapper := l.written != nil || l.read != nil
 	if isWrapper || marshalers.of(t)+unmarshalers.of(t) == "" {
@@ -146,6 +153,9 @@ func membersOf(t reflect.Type, except int) (all []member) {
 			m.isOpaque = embedsStruct && name == "" && isOpaque(inner)
 			switch {
 			case tag == "-", m.index[0] == except, !f.IsExported() && !embedsStruct:
+			case embedsStruct && name == "" && protomsg.Is(inner) && !declaresMethod(inner):
+				m.name, m.isInline = binaryMember+"."+f.Name, true
+				all = append(all, m)
 			case embedsStruct && name == "" && !m.isOpaque:
 				if !slices.ContainsFunc(structs, func(s member) bool { return s.typ == f.Type }) {
 					structs = append(structs, m)
