@@ -19,6 +19,7 @@ import (
 	"unicode/utf8"
 	"unsafe"
 
+	"github.com/troupe-go/troupe/internal/protomsg"
 	"github.com/troupe-go/troupe/internal/userjson"
 )
 
@@ -207,11 +208,9 @@ func hasSecrets(t reflect.Type, seen map[reflect.Type]bool) bool {
 }
 
 func (w *writer) fields(v reflect.Value, depth int) {
-	t := v.Type()
 	w.raw("{")
 	first := true
-	for i := range t.NumField() {
-		f := t.Field(i)
+	for f, value := range protomsg.Members(v) {
 		if !f.IsExported() || Secret(f.Tag) {
 			continue
 		}
@@ -224,7 +223,7 @@ func (w *writer) fields(v reflect.Value, depth int) {
 		}
 		w.text(f.Name)
 		w.raw(":")
-		w.value(v.Field(i), depth+1)
+		w.value(value, depth+1)
 	}
 	w.raw("}")
 }

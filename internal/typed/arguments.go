@@ -8,11 +8,14 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/troupe-go/troupe/internal/promoted"
+	"github.com/troupe-go/troupe/internal/protomsg"
 )
 
 // Arguments fills dst, a struct with a field for each of the parameters names, from a JSON object that has
 // a member for each parameter, in any letter case. Missing parameters are zero. If the only parameter is
-// a struct, the object may be that struct. Errors name the member and contain no values.
+// a struct or a message, the object may be that value. Errors name the member and contain no values.
 func Arguments(dst reflect.Value, names []string, data []byte) error {
 	members, err := Members(bytes.TrimPrefix(data, []byte("\ufeff")))
 	if err != nil || len(members) == 0 {
@@ -26,7 +29,8 @@ func Arguments(dst reflect.Value, names []string, data []byte) error {
 		return slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(name, m.Name) })
 	}
 	named := slices.ContainsFunc(members, func(m Member) bool { return parameter(m) >= 0 })
-	if !named && dst.NumField() == 1 && dst.Field(0).Kind() == reflect.Struct {
+	isObject := func(t reflect.Type) bool { return t.Kind() == reflect.Struct || protomsg.Is(promoted.Pointee(t)) }
+	if !named && dst.NumField() == 1 && isObject(dst.Field(0).Type()) {
 		return JSON(dst.Field(0), data)
 	}
 	seen := make([]bool, len(names))

@@ -2,7 +2,11 @@
 
 package typed
 
-import "reflect"
+import (
+	"reflect"
+
+	"github.com/troupe-go/troupe/internal/protomsg"
+)
 
 // Form returns what a person types for a value of a type: "integer", "number", "text", "bool", "time",
 // "duration", "bytes", "struct", or "json" for lists and maps.
@@ -32,6 +36,12 @@ func Form(t reflect.Type) string {
 
 // Fields returns the fields of a struct that Text can set, including those of embedded structs.
 func Fields(t reflect.Type) (all []reflect.StructField) {
+	if m := protomsg.Of(t); m != nil {
+		for _, f := range m.Fields {
+			all = append(all, reflect.StructField{Name: f.Name, Type: f.Type, Tag: f.Tag})
+		}
+		return all
+	}
 	for _, f := range fieldsOf(t) {
 		all = append(all, t.FieldByIndex(f.index))
 	}

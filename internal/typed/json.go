@@ -14,6 +14,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/troupe-go/troupe/internal/protomsg"
 	"github.com/troupe-go/troupe/internal/userjson"
 )
 
@@ -82,7 +83,15 @@ func decode(dst reflect.Value, data []byte, person bool) error {
 }
 
 // peek returns the first byte of the next value.
-func (d *decoder) peek() byte { return bytes.TrimLeft(d.data[d.InputOffset():], " \t\r\n,:")[0] }
+func (d *decoder) peek() byte { return d.rest()[0] }
+
+// rest returns the input from the next value on.
+func (d *decoder) rest() []byte { return bytes.TrimLeft(d.data[d.InputOffset():], " \t\r\n,:") }
+
+// over returns a decoder that reads a result of raw again.
+func (d *decoder) over(raw []byte) *decoder {
+	return &decoder{json.NewDecoder(bytes.NewReader(raw)), raw, d.person}
+}
 
 func (d *decoder) raw() (raw json.RawMessage) {
 	_ = d.Decode(&raw)
@@ -124,6 +133,8 @@ func (d *decoder) value(dst reflect.Value, depth int) error {
 		dst.Set(reflect.New(t.Elem()))
 		return d.value(dst.Elem(), depth+1)
 	case hasOwnForm(t):
+	case protomsg.Is(t):
+		return d.message(dst, depth)
 	case kind == reflect.Struct && first == '{':
 		return d.fields(dst, depth)
 	case kind == reflect.Map && first == '{':
@@ -146,6 +157,9 @@ func (d *decoder) leaf(dst reflect.Value, raw []byte, depth int) error {
 	}
 	if userjson.UnmarshalStrictly(raw, dst.Addr().Interface()) == nil {
 		return nil
+	}
+	if isEnum(t) { // the method of a proto2 enum refuses a quoted number
+		return setScalar(dst, text)
 	}
 	if t == timeType && !d.person {
 		return errors.New("want time.Time: RFC 3339, such as 2026-01-31T18:30:00Z")

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/troupe-go/troupe/internal/protomsg"
 	"github.com/troupe-go/troupe/internal/show"
 )
 
@@ -55,6 +56,7 @@ type Path struct {
 type Step struct {
 	index int
 	key   reflect.Value
+	field *protomsg.Field
 }
 
 // Resolve finds the path that names describe inside a type. With an error it returns the part that
@@ -96,6 +98,9 @@ func (p *Path) enter(name string) error {
 		p.add(Step{index: i}, t.Elem())
 		return nil
 	case reflect.Struct:
+		if m := protomsg.Of(t); m != nil {
+			return p.enterMessage(m, name)
+		}
 		if f, ok := t.FieldByName(name); ok && p.enterField(f.Index) {
 			return nil
 		}
@@ -166,6 +171,8 @@ func (p Path) Siblings(v reflect.Value) (values []reflect.Value) {
 
 func (s Step) in(v reflect.Value) reflect.Value {
 	switch {
+	case s.field != nil:
+		return s.field.Get(v)
 	case v.Kind() == reflect.Pointer:
 		return v.Elem()
 	case v.Kind() == reflect.Map:
@@ -200,13 +207,17 @@ func set(v reflect.Value, steps []Step, value reflect.Value, clone bool) {
 		unshare(v)
 	}
 	inner := steps[0].in(v)
-	if v.Kind() != reflect.Map {
+	if v.Kind() != reflect.Map && steps[0].field == nil {
 		set(inner, steps[1:], value, clone)
 		return
 	}
 	inner = copyOf(inner)
 	set(inner, steps[1:], value, clone)
-	v.SetMapIndex(steps[0].key, inner)
+	if f := steps[0].field; f != nil {
+		f.Set(v, inner)
+	} else {
+		v.SetMapIndex(steps[0].key, inner)
+	}
 }
 
 func unshare(v reflect.Value) {

@@ -72,7 +72,7 @@ func setText(dst reflect.Value, text string) error {
 		return setText(dst.Elem(), text)
 	case t == timeType, t == durationType:
 		return setScalar(dst, trimmed)
-	case hasOwnForm(t), t.Kind() == reflect.Interface:
+	case hasOwnForm(t), t.Kind() == reflect.Interface, isWellKnown(t) && !strings.HasPrefix(Narrow(trimmed), "{"):
 		if json.Valid([]byte(trimmed)) && decode(dst, []byte(trimmed), true) == nil {
 			return nil
 		}
@@ -129,6 +129,8 @@ func want(t reflect.Type) error {
 		form = "2026-01-31, 2026-01-31 18:30 (both UTC) or 2026-01-31T18:30:00+08:00"
 	case t == durationType:
 		form = "a number with a unit, such as 500ms, 1h30m or 7d"
+	case isEnum(t):
+		form = enumForm(t)
 	case hasOwnForm(t):
 		return fmt.Errorf("want a valid %s", t)
 	case t.Kind() == reflect.Bool:
@@ -221,7 +223,7 @@ func setScalar(dst reflect.Value, text string) error {
 		dst.SetFloat(f)
 		ok = err == nil && decimal.MatchString(text)
 	default:
-		ok = setInteger(dst, text)
+		ok = setInteger(dst, text) || setEnum(dst, text)
 	}
 	if !ok {
 		return want(t)
