@@ -159,7 +159,7 @@ var extra = []mutant{
 		{"gate/room/outages.go", "for _, o := range list {", "for _, o := range list[:0] {"},
 	}, check: rooms()},
 	{name: "room-not-woken", layer: "L2", edits: []edit{
-		{"gate/room/watchdog.go", "range page.Items {", "range page.Items[:0] {"},
+		{"gate/room/watchdog.go", "return index.Reached(ctx, round)", "return nil"},
 	}, check: rooms()},
 	{name: "tx-timeout-as-no", layer: "L2", edits: []edit{
 		{"transaction_participant.go", "result.Committed, p.unresolved = p.resolve()", "result.Committed = false"},

@@ -26,7 +26,8 @@
 //
 // Each record has an indexed due time. An active room keeps it in the future, and an inactive room
 // has set it to its next deadline. A singleton activates the rooms that are overdue. It also records
-// the outages of the server, by which a room extends its deadlines.
+// the outages of the whole server. A monitor on each node fetches them, and notes the failures of single nodes.
+// A room stores those failures that concern it, and extends its deadlines by both lists.
 //
 // Commands pass through the player's actor, which adds the pass. The gateway therefore needs no
 // route, and a client cannot activate a room.

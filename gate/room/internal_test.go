@@ -47,7 +47,7 @@ func TestOutagesNeverShortenAPeriod(t *testing.T) {
 		require.LessOrEqual(t, len(list), maxOutages)
 
 		start, length := random.IntN(now+1), 1+random.IntN(3000)
-		end := list.end(at(start), time.Duration(length)*time.Second)
+		end := list.end(at(start), time.Duration(length)*time.Second, nil)
 		available := 0
 		for second := start; at(second).Before(end); second++ {
 			if !down[second] {
@@ -64,8 +64,8 @@ func TestOutagesNeverShortenAPeriod(t *testing.T) {
 func TestOutageOutsideAPeriodDoesNotExtendIt(t *testing.T) {
 	start := time.Unix(1e9, 0)
 	list := outages{}.with(start.Add(-time.Hour), start).with(start.Add(2*time.Hour), start.Add(3*time.Hour))
-	assert.Equal(t, start.Add(time.Hour), list.end(start, time.Hour))
-	assert.Equal(t, start.Add(4*time.Hour), list.end(start, 3*time.Hour))
+	assert.Equal(t, start.Add(time.Hour), list.end(start, time.Hour, nil))
+	assert.Equal(t, start.Add(4*time.Hour), list.end(start, 3*time.Hour, nil))
 }
 
 func TestClockThatWasAheadDoesNotStopDeadlines(t *testing.T) {
@@ -79,17 +79,25 @@ func TestClockThatWasAheadDoesNotStopDeadlines(t *testing.T) {
 	d.correctTimes(now)
 	assert.True(t, w.interrupted && w.checked.Before(now))
 	assert.Equal(t, record{Opened: now.Add(-time.Hour), TimeoutSet: now, Members: []member{{Since: now}}}, d)
-	assert.Equal(t, now.Add(time.Minute), w.doc.Data.Outages.end(d.TimeoutSet, time.Minute))
+	assert.Equal(t, now.Add(time.Minute), w.doc.Data.Outages.end(d.TimeoutSet, time.Minute, nil))
+}
+
+func TestOverlappingOutagesAndWaitsCountOnce(t *testing.T) {
+	at := func(second int64) time.Time { return time.Unix(1e9+second, 0) }
+	list := outages{}.with(at(10), at(20)).and(outages{}.with(at(5), at(12)).with(at(22), at(24)))
+	assert.Equal(t, at(47), list.end(at(0), 30*time.Second, nil))
+	assert.Equal(t, at(51), list.end(at(0), 30*time.Second, func(outage) time.Time { return at(26) }))
+	assert.Equal(t, at(24).Add(returnTime), list.end(at(0), 30*time.Second, func(outage) time.Time { return at(1000) }))
 }
 
 func TestPeriodEndsOnlyByBothClocks(t *testing.T) {
 	now := time.Now()
-	start, behind := now.Add(-time.Hour), now.Add(-time.Hour+time.Second)
-	c := serviceClock{asking: true}
-	c.learn(outageReport{Now: behind, Checked: behind}, now)
-	assert.False(t, c.passed(start, time.Minute) || c.passedWhileAvailable(start, time.Minute))
-	c.learn(outageReport{Now: now, Checked: now}, now)
-	assert.True(t, c.passed(start, time.Minute) && c.passedWhileAvailable(start, time.Minute))
+	end, behind := func() time.Time { return now.Add(-time.Minute) }, now.Add(-time.Hour)
+	var m monitor
+	m.current.Store(&knowledge{report: outageReport{Now: behind, Checked: behind}, asked: now, validUntil: now.Add(time.Hour)})
+	assert.False(t, m.reached(end) || m.confirmed(end))
+	m.current.Store(&knowledge{report: outageReport{Now: now, Checked: now}, asked: now, validUntil: now.Add(time.Hour)})
+	assert.True(t, m.reached(end) && m.confirmed(end))
 }
 
 func TestPastStaysAreBounded(t *testing.T) {

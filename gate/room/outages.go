@@ -3,21 +3,19 @@
 package room
 
 import (
-	"context"
 	"slices"
 	"time"
 
-	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/wallclock"
 )
 
 const (
-	// returnTime is the least time that a period lasts after an outage, unless the period is shorter.
-	// Clients need some of it to log in again.
+	// returnTime bounds how long a period waits after an outage for players who have to log in again.
 	returnTime = time.Minute
-	// maxOutages bounds the watchdog's document, which is written once a minute.
+	// briefOutage is the length from which an outage also delays the return of a player who was absent before.
+	briefOutage = 15 * time.Second
+	// maxOutages bounds a stored list.
 	maxOutages = 64
-	// maxClockSkew is how far a stored time may lie in the future before it is corrected.
-	maxClockSkew = 10 * time.Second
 )
 
 // An outage is a time in which players may have been unable to play.
@@ -25,21 +23,27 @@ type outage struct {
 	Start, End time.Time
 	// Length is less than the time from Start to End if outages were joined.
 	Length time.Duration
+	// Takeover marks the time in which no watchdog ran, and Crash the loss of one node. Other nodes may have served.
+	Takeover, Crash bool `orm:"-"`
+}
+
+func outageOf(start, end time.Time) outage {
+	return outage{Start: start, End: end, Length: end.Sub(start)}
 }
 
 // outages are in the order of their ends, and do not overlap.
 type outages []outage
 
-// with returns the list with an outage that ends after all others. Above maxOutages, it joins the
+// with returns the list with an outage that ends last. Above maxOutages, it joins the
 // two oldest, which keeps their total length.
 func (list outages) with(start, end time.Time) outages {
 	list = slices.Clone(list)
 	for len(list) > 0 && !list[len(list)-1].End.Before(start) {
 		last := list[len(list)-1]
-		start, list = earlier(start, last.Start), list[:len(list)-1]
+		start, end, list = earlier(start, last.Start), later(end, last.End), list[:len(list)-1]
 	}
 	if start.Before(end) { // or else the clock was set back
-		list = append(list, outage{Start: start, End: end, Length: end.Sub(start)})
+		list = append(list, outageOf(start, end))
 	}
 	if len(list) > maxOutages {
 		list[1].Start = list[0].Start
@@ -51,94 +55,47 @@ func (list outages) with(start, end time.Time) outages {
 
 // until returns the list without the outages that end after now. A clock that was ahead has recorded them.
 func (list outages) until(now time.Time) outages {
-	for len(list) > 0 && list[len(list)-1].End.After(now.Add(maxClockSkew)) {
+	for len(list) > 0 && wallclock.Wrong(list.lastEnd(), now) {
 		list = list[:len(list)-1]
 	}
 	return list
 }
 
-// end returns the end of a period that the outages within it have extended.
-func (list outages) end(start time.Time, length time.Duration) time.Time {
-	end := start.Add(length)
+func (list outages) lastEnd() time.Time {
+	if len(list) == 0 {
+		return time.Time{}
+	}
+	return list[len(list)-1].End
+}
+
+// and returns the outages of both lists in the order of their starts. They can overlap.
+func (list outages) and(other outages) outages {
+	if len(other) == 0 {
+		return list
+	}
+	both := slices.Concat(list, other)
+	slices.SortFunc(both, func(a, b outage) int { return a.Start.Compare(b.Start) })
+	return both
+}
+
+// end returns the end of a period that the outages within it have extended. After an outage, the period stands still
+// until the time that returned reports, but that wait never extends it beyond returnTime. returned may be nil.
+func (list outages) end(start time.Time, length time.Duration, returned func(outage) time.Time) time.Time {
+	end, counted := start.Add(length), start
 	for _, o := range list {
-		if o.End.After(start) && o.Start.Before(end) {
-			end = end.Add(min(o.Length, o.End.Sub(start)))
-			end = later(end, o.End.Add(min(length, returnTime)))
+		if !o.End.After(start) || !o.Start.Before(end) {
+			continue
+		}
+		resumed := later(o.End, counted)
+		end = end.Add(min(o.Length, resumed.Sub(counted)))
+		var wait time.Duration
+		if returned != nil {
+			wait = max(0, min(returned(o).Sub(resumed), o.End.Add(returnTime).Sub(end)))
+		}
+		end = end.Add(wait)
+		if joined := o.Length < o.End.Sub(o.Start); !joined {
+			counted = resumed.Add(wait)
 		}
 	}
 	return end
-}
-
-// A serviceClock decides whether a period has passed, not counting outages. It asks the watchdog
-// only when the period has passed by the wall clock. Use it on the turn of its actor.
-type serviceClock struct {
-	actor *troupe.Actor
-	// answered runs on the actor's turn after the watchdog has responded.
-	answered func(ctx context.Context)
-
-	outages outages
-	// knownUntil is the time of the last successful query. availableUntil is the watchdog's last
-	// successful check before that.
-	knownUntil, availableUntil time.Time
-
-	asking bool
-	asked  time.Time
-}
-
-func (c *serviceClock) end(start time.Time, length time.Duration) time.Time {
-	return c.outages.until(time.Now()).end(start, length)
-}
-
-// passed reports whether a period is over. It does not wait for the watchdog's next check, so it can
-// miss an outage that has begun in the last watchEvery.
-func (c *serviceClock) passed(start time.Time, length time.Duration) bool {
-	return c.reached(c.end(start, length), c.knownUntil)
-}
-
-// passedWhileAvailable is passed, but waits until the watchdog has checked the database after the period.
-func (c *serviceClock) passedWhileAvailable(start time.Time, length time.Duration) bool {
-	return c.reached(c.end(start, length), c.availableUntil)
-}
-
-func (c *serviceClock) reached(end, confirmed time.Time) bool {
-	now := time.Now()
-	if now.Before(end) {
-		return false
-	}
-	if !confirmed.Before(end) {
-		return true
-	}
-	askedRecently := !c.asked.Before(end) && now.Sub(c.asked) < maintainEvery/2
-	if !askedRecently {
-		c.ask()
-	}
-	return false
-}
-
-// ask queries the watchdog off the turn. While it does not respond, no period passes.
-func (c *serviceClock) ask() {
-	if c.asking {
-		return
-	}
-	node, asked := c.actor.Node(), time.Now()
-	err := troupe.Go(c.actor, func(ctx context.Context) (report outageReport, err error) {
-		ctx, cancel := context.WithTimeout(ctx, callTimeout)
-		defer cancel()
-		err = node.Call(ctx, troupe.ID(watchdogKind, 0), "Outages", &report)
-		return report, err
-	}, func(report outageReport, err error) {
-		c.asking = false
-		if err != nil { // the next check asks again
-			return
-		}
-		c.learn(report, asked)
-		_ = c.actor.Do(c.answered) // or else the next instance asks
-	})
-	c.asking, c.asked = err == nil, asked
-}
-
-// learn records the watchdog's report. A time counts as reached only if both clocks have reached it,
-// so one node whose clock is ahead ends no period.
-func (c *serviceClock) learn(report outageReport, asked time.Time) {
-	c.outages, c.knownUntil, c.availableUntil = report.Outages, earlier(asked, report.Now), earlier(asked, report.Checked)
 }

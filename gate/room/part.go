@@ -46,6 +46,8 @@ func Part(cfg Config) server.Part {
 				return err
 			}
 			svc := newService(cfg, s.DB())
+			svc.monitor = newMonitor(s)
+			s.Go(svc.monitor.run)
 			troupe.Provide(s.Node(), svc)
 			s.Share(svc)
 			err = svc.addKinds(s.Node().Kinds())
@@ -53,6 +55,13 @@ func Part(cfg Config) server.Part {
 				return err
 			}
 			return svc.checkDocuments()
+		},
+		Start: func(_ context.Context, s *server.Server) error {
+			svc, err := serviceOf(s.Node())
+			if err == nil {
+				svc.monitor.started()
+			}
+			return err
 		},
 	}
 }
@@ -69,12 +78,13 @@ func (c Config) check() error {
 
 // service is what the rooms and players of one node share. Its maps do not change after the start.
 type service struct {
-	cfg    Config
-	db     *orm.DB
-	fields map[reflect.Type][]int // the index of the State or Info in each type of document
-	rooms  map[string]bool        // the kinds that embed Room
-	stats  map[string]*stats      // by those kinds
-	panics panicCounts
+	cfg     Config
+	db      *orm.DB
+	fields  map[reflect.Type][]int // the index of the State or Info in each type of document
+	rooms   map[string]bool        // the kinds that embed Room
+	stats   map[string]*stats      // by those kinds
+	panics  panicCounts
+	monitor *monitor
 	// misconfigured is when reportConfig has last logged, in Unix seconds.
 	misconfigured atomic.Int64
 }

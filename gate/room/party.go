@@ -20,7 +20,6 @@ type party struct {
 	troupe.Actor
 	service *service
 	record  orm.Doc[record]
-	clock   serviceClock
 
 	activities map[troupe.Ref]activity
 	version    int64 // of the list that the members see
@@ -40,7 +39,6 @@ func (p *party) OnActivate(ctx context.Context) (err error) {
 		return err
 	}
 	p.activities, p.version = map[troupe.Ref]activity{}, rand.Int64N(1<<52)
-	p.clock = serviceClock{actor: &p.Actor, answered: p.expireGrace}
 	err = p.record.Load(ctx, p)
 	if err != nil {
 		return err
@@ -251,9 +249,9 @@ func (p *party) maintain(ctx context.Context) {
 	p.expireGrace(ctx)
 	var next time.Time
 	for _, m := range d.Members {
-		next = earlier(next, p.clock.end(m.Since, p.service.cfg.PartyGrace))
+		next = earlier(next, p.graceEnd(m))
 	}
-	unused := !d.hasPresent() && !p.clock.asking && p.idle >= restAfter
+	unused := !d.hasPresent() && p.idle >= restAfter
 	switch {
 	case !d.exists():
 		p.Passivate()
@@ -265,11 +263,15 @@ func (p *party) maintain(ctx context.Context) {
 	}
 }
 
+func (p *party) graceEnd(m member) time.Time {
+	return p.service.monitor.outages().end(m.Since, p.service.cfg.PartyGrace, m.returned)
+}
+
 // expireGrace removes the members who have been absent for Config.PartyGrace.
 func (p *party) expireGrace(ctx context.Context) {
 	for i := len(p.record.Data.Members) - 1; i >= 0; i-- {
 		m := p.record.Data.Members[i]
-		if m.Status != Absent || !p.clock.passedWhileAvailable(m.Since, p.service.cfg.PartyGrace) {
+		if m.Status != Absent || !p.service.monitor.confirmed(func() time.Time { return p.graceEnd(m) }) {
 			continue
 		}
 		err := p.remove(ctx, i)

@@ -87,6 +87,7 @@ type Player[D, T, R any] struct {
 	viewer       gate.Viewer // zero until the next heartbeat, if the client needs a snapshot
 	timer        troupe.Timer
 	attempt      int64 // of the opening that has last reserved the seat, or 0
+	interrupted  bool  // the server has ended the session
 	inHook       bool  // Options.Enter or Options.Result is running
 	partyVersion int64 // of State.Party.Members
 	attempts     attemptLimit
@@ -136,7 +137,7 @@ func (p *Player[D, T, R]) Session(_ context.Context, e gate.SessionEvent) error 
 	}
 	online := p.Client.Online()
 	if online != wasOnline || online && e.Change.Renews() {
-		p.viewer = gate.Viewer{}
+		p.viewer, p.interrupted = gate.Viewer{}, e.Interrupted()
 		p.beat()
 	}
 	return nil
@@ -146,7 +147,10 @@ func (p *Player[D, T, R]) Session(_ context.Context, e gate.SessionEvent) error 
 func (p *Player[D, T, R]) beat() {
 	s := p.state
 	if !s.Stored.Room.IsZero() {
-		send(p, s.Stored.Room, message{Op: opBeat, From: p.Ref(), Pass: s.Stored.Pass, Seated: s.Playing, Name: p.name(), Viewer: p.currentViewer()})
+		send(p, s.Stored.Room, message{
+			Op: opBeat, From: p.Ref(), Pass: s.Stored.Pass, Seated: s.Playing, Name: p.name(),
+			Viewer: p.currentViewer(), Node: p.Node().Name(), Interrupted: p.interrupted,
+		})
 	}
 	p.beatParty()
 	p.scheduleBeat()

@@ -92,6 +92,10 @@ type message struct {
 	Seated bool `json:",omitzero"`
 	// Viewer is zero while the player's client is not connected.
 	Viewer gate.Viewer `json:",omitzero"`
+	// Node runs the player's actor.
+	Node string `json:",omitzero"`
+	// Interrupted reports that the server has ended the player's session.
+	Interrupted bool `json:",omitzero"`
 
 	Mode    string  `json:",omitzero"`
 	Matched bool    `json:",omitzero"`

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/wallclock"
 )
 
 // record is the package's own document of a room or a party.
@@ -30,6 +31,9 @@ type record struct {
 	// Rules.Timeout is due Timeout after TimeoutSet, unless Timeout is 0.
 	TimeoutSet time.Time
 	Timeout    time.Duration
+	// Node is the node of an active room, and Pauses are the failures that have concerned only some rooms.
+	Node   string
+	Pauses outages
 }
 
 // member is a player of a room or a party.
@@ -88,10 +92,11 @@ func (r *record) renewLease(now time.Time) {
 // periods would otherwise last until the clock has caught up.
 func (r *record) correctTimes(now time.Time) {
 	correct := func(t *time.Time) {
-		if t.Round(0).After(now.Add(maxClockSkew)) {
+		if wallclock.Wrong(*t, now) {
 			*t = now
 		}
 	}
+	r.Pauses = r.Pauses.until(now)
 	correct(&r.Opened)
 	correct(&r.Ended)
 	correct(&r.TimeoutSet)
@@ -119,6 +124,15 @@ func (m *member) setStatus(status Status) bool {
 func (m *member) fallsSilent() bool {
 	m.silence++
 	return m.Status == Present && m.silence > absentAfter
+}
+
+// returned returns until when the clock waits after an outage for a player whose client has not reported.
+func (m *member) returned(o outage) time.Time {
+	leftBefore := m.Status == Absent && m.Since.Before(o.Start.Add(-maintainEvery))
+	if m.Status == Gone || leftBefore && o.Length < briefOutage {
+		return m.Since
+	}
+	return time.Now()
 }
 
 func presence(connected bool) Status {

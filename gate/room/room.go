@@ -30,12 +30,15 @@ type Room[S, T, R any] struct {
 	rules   Rules[T, R]
 	record  orm.Doc[record]
 	info    *Info // in Doc.Data, or nil
-	clock   serviceClock
 
 	view    live.View
 	viewers map[troupe.Ref]*viewer
 
 	ticker, maintenance, alarm troupe.Timer
+
+	failureSerial       int       // of the last failure that noteFailures has seen
+	responded           time.Time // when the nodes of all present players were last known to run
+	pinging, pingFailed bool
 
 	advancing  bool          // a turn for advance is queued
 	delivering map[Seat]bool // the results that are in transit
@@ -68,20 +71,21 @@ func (r *Room[S, T, R]) Start(ctx context.Context, rules Rules[T, R]) error {
 	}
 	r.service, r.info = svc, fieldOf[Info](svc, &r.Doc.Data)
 	r.viewers, r.delivering = map[troupe.Ref]*viewer{}, map[Seat]bool{}
-	r.clock = serviceClock{actor: &r.Actor, answered: r.resume}
 	if !r.record.Data.exists() {
 		return nil
 	}
+	r.takeOver()
 	if svc.panics.take(r.Ref()) {
 		r.abort("its rules keep panicking")
 	}
 	if r.record.Data.Timeout > 0 {
-		r.clock.ask() // for Info.Deadline
+		svc.monitor.want() // for Info.Deadline
 	}
 	return r.run()
 }
 
 func (r *Room[S, T, R]) load(ctx context.Context) error {
+	r.Attach(departure{&r.record.Data})
 	err := r.record.Load(ctx, r)
 	if err != nil {
 		return err
@@ -273,7 +277,7 @@ func (r *Room[S, T, R]) publish() {
 	}
 	*r.info = Info{Members: members, Mode: d.Mode, Over: d.ended(), Aborted: d.Aborted, Key: r.Key()}
 	if d.Timeout > 0 {
-		r.info.Deadline = r.clock.end(d.TimeoutSet, d.Timeout)
+		r.info.Deadline = r.timeoutEnd()
 	}
 }
 

@@ -10,6 +10,9 @@ import (
 	"time"
 )
 
+// reportTime is how soon a room looks again for a report that it has requested.
+const reportTime = 200 * time.Millisecond
+
 // maintain runs once per maintainEvery while an open room is in memory.
 func (r *Room[S, T, R]) maintain(ctx context.Context) {
 	r.idle++
@@ -22,7 +25,7 @@ func (r *Room[S, T, R]) maintain(ctx context.Context) {
 		return
 	}
 	next := r.nextDeadline()
-	deletionDue := r.isComplete() && r.clock.passed(d.Ended, r.rules.Keep)
+	deletionDue := r.isComplete() && r.service.monitor.reached(r.phaseEnd)
 	switch {
 	case deletionDue && r.service.canSave():
 		err := r.delete(ctx)
@@ -36,29 +39,18 @@ func (r *Room[S, T, R]) maintain(ctx context.Context) {
 	}
 }
 
-// resume continues after the watchdog has reported the outages.
-func (r *Room[S, T, R]) resume(ctx context.Context) {
-	if r.record.Data.Deleted.IsZero() {
-		r.advance(ctx)
-		return
-	}
-	err := r.wake(ctx)
-	if err != nil {
-		r.Logger().Warn("room: deletion delayed", "error", err)
-	}
-}
-
 // advance takes the steps that the record asks for now.
 func (r *Room[S, T, R]) advance(ctx context.Context) {
 	d := &r.record.Data
 	if !d.exists() {
 		return
 	}
+	r.noteFailures()
 	if !d.ended() {
 		r.expireGrace()
 		r.expireTimeout()
 	}
-	if !d.ended() && r.clock.passed(d.Opened, r.rules.MaxDuration) {
+	if !d.ended() && r.service.monitor.reached(r.phaseEnd) {
 		r.abort("it has exceeded Rules.MaxDuration")
 	}
 	r.decide()
@@ -73,11 +65,19 @@ func (r *Room[S, T, R]) expireTimeout() {
 	if d.Timeout == 0 {
 		return
 	}
-	if !r.clock.passed(d.TimeoutSet, d.Timeout) {
-		wait := time.Until(r.clock.end(d.TimeoutSet, d.Timeout))
+	r.settleTimeout()
+	if !r.service.monitor.reached(r.timeoutEnd) {
+		wait := time.Until(r.timeoutEnd())
+		awaitsReport := r.checks == 0 && wait > maintainEvery || wait <= 0 && wait > -maintainEvery
+		if awaitsReport {
+			wait = reportTime
+		}
 		if wait > 0 && wait <= maintainEvery {
 			r.alarm = r.After(wait, r.advance)
 		}
+		return
+	}
+	if !r.reachesPlayers(r.timeoutEnd()) {
 		return
 	}
 	d.Timeout = 0
@@ -99,20 +99,20 @@ func (r *Room[S, T, R]) isComplete() bool {
 func (r *Room[S, T, R]) nextDeadline() (next time.Time) {
 	d := &r.record.Data
 	if r.isComplete() {
-		return r.clock.end(d.Ended, r.rules.Keep)
+		return r.phaseEnd()
 	}
 	if !d.ended() {
-		next = r.clock.end(d.Opened, r.rules.MaxDuration)
+		next = r.phaseEnd()
 	}
 	if d.Timeout > 0 {
-		next = earlier(next, r.clock.end(d.TimeoutSet, d.Timeout))
+		next = earlier(next, r.timeoutEnd())
 	}
 	for i, m := range d.Members {
 		switch {
 		case r.awaitsDelivery(Seat(i)):
 			next = earlier(next, later(m.Retry, time.Now()))
 		case m.Status == Absent && !d.ended():
-			next = earlier(next, r.clock.end(m.Since, r.rules.Grace))
+			next = earlier(next, r.graceEnd(&d.Members[i]))
 		}
 	}
 	return next
@@ -122,7 +122,7 @@ func (r *Room[S, T, R]) nextDeadline() (next time.Time) {
 func (r *Room[S, T, R]) mayRest() bool {
 	d := &r.record.Data
 	running := !d.ended() && (r.rules.Tick != nil || d.hasPresent())
-	waiting := len(r.delivering) > 0 || r.clock.asking
+	waiting := len(r.delivering) > 0
 	watched := len(r.viewers) > 0
 	used := watched || r.idle < restAfter
 	return !running && !waiting && !used

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -19,11 +20,27 @@ var errResultInTransit = errors.New("room: a result is in transit to the player;
 type viewer struct {
 	gate.Viewer
 	silence int // checks since the last heartbeat of the connected client
+	since   time.Time
+	// The player's actor has moved from formerNode to node.
+	node, formerNode string
+	moved            time.Time
+}
+
+// nodes returns the nodes that the player needs. Its actor can report from a new node before this node learns of a crash.
+func (v *viewer) nodes() []string {
+	if time.Since(v.moved) < heartbeat && v.formerNode != "" {
+		return []string{v.Session.Gate, v.node, v.formerNode}
+	}
+	return []string{v.Session.Gate, v.node}
 }
 
 // beat records the presence of a player or a spectator, and shows the room to its client. It
 // responds only if the player has to correct its state.
 func (r *Room[S, T, R]) beat(m message) {
+	r.noteFailures()
+	if r.service.monitor.current.Load().failures[m.Viewer.Session.Gate].left { // the player does not know that yet
+		m.Viewer, m.Interrupted = gate.Viewer{}, true
+	}
 	d := &r.record.Data
 	seat, seated := d.seatOf(m.Pass)
 	holdsSeat := seated && !d.Members[seat].Done
@@ -37,6 +54,12 @@ func (r *Room[S, T, R]) beat(m message) {
 	}
 	if !m.Seated {
 		send(r, m.From, message{Op: opSeated, From: r.Ref(), Pass: m.Pass, Seat: seat})
+	}
+	if v := r.viewers[m.From]; v != nil && v.node != m.Node {
+		v.node, v.formerNode, v.moved = m.Node, v.node, time.Now()
+	}
+	if m.Interrupted {
+		r.interrupt(seat)
 	}
 	r.setStatus(seat, presence(!m.Viewer.IsZero()))
 }
@@ -66,7 +89,11 @@ func (r *Room[S, T, R]) show(player troupe.Ref, who gate.Viewer) error {
 	case v == nil && r.record.Data.indexOf(player) < 0 && r.spectators() >= r.rules.MaxSpectators:
 		return ErrFull
 	}
-	r.viewers[player] = &viewer{Viewer: who}
+	if v == nil {
+		v = new(viewer)
+		r.viewers[player] = v
+	}
+	v.Viewer, v.since, v.silence = who, time.Now(), 0
 	r.view.Add(who)
 	for _, s := range r.rules.Spaces {
 		s.watch(who)
@@ -126,7 +153,7 @@ func (r *Room[S, T, R]) countSilence() {
 	for i := range r.record.Data.Members {
 		silent := r.record.Data.Members[i].fallsSilent()
 		if silent {
-			r.setStatus(Seat(i), Absent)
+			r.interrupt(Seat(i))
 		}
 	}
 	for player, v := range r.viewers {
@@ -146,7 +173,7 @@ func (r *Room[S, T, R]) expireGrace() {
 	var expired []Seat
 	for i := range r.record.Data.Members {
 		m := &r.record.Data.Members[i]
-		if m.Status == Absent && r.clock.passedWhileAvailable(m.Since, r.rules.Grace) {
+		if m.Status == Absent && r.service.monitor.confirmed(func() time.Time { return r.graceEnd(m) }) {
 			m.setStatus(Gone)
 			expired = append(expired, Seat(i))
 		}

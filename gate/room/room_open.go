@@ -100,6 +100,7 @@ func (r *Room[S, T, R]) begin(ctx context.Context, m message) error {
 		d.Members = append(d.Members, member{Player: e.Player, Name: e.Name, Pass: e.Pass, Status: Absent, Since: now})
 	}
 	r.record.Data = d
+	r.takeOver()
 	r.publish()
 	if r.rules.Open == nil {
 		return nil
@@ -185,8 +186,8 @@ func (r *Room[S, T, R]) wake(ctx context.Context) error {
 	if d.exists() || time.Now().Before(d.Due) {
 		return nil
 	}
-	if !d.Deleted.IsZero() && !r.clock.passed(d.Deleted, rememberFor) {
-		d.Due = r.clock.end(d.Deleted, rememberFor)
+	if !d.Deleted.IsZero() && !r.service.monitor.reached(r.phaseEnd) {
+		d.Due = r.phaseEnd()
 		return nil
 	}
 	return r.deleteDocuments(ctx)
@@ -195,7 +196,10 @@ func (r *Room[S, T, R]) wake(ctx context.Context) error {
 // passivateSoon removes an actor without a room from memory, after the players of a refused opening
 // have checked their seats.
 func (r *Room[S, T, R]) passivateSoon() {
-	r.After(callTimeout, func(context.Context) {
+	r.After(maxSampleGap-reportTime, func(ctx context.Context) {
+		if !r.record.Data.Deleted.IsZero() {
+			_ = r.wake(ctx) // the report has arrived; after an error, the watchdog wakes the room again
+		}
 		if !r.record.Data.exists() {
 			r.Passivate()
 		}

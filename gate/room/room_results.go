@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/userjson"
 )
 
@@ -132,7 +133,7 @@ func (r *Room[S, T, R]) delivered(seat Seat, err error) {
 		return
 	}
 	m.Failures++
-	m.Retry = time.Now().Add(min(time.Second<<min(m.Failures-1, 10), maxRetryPause))
+	m.Retry = time.Now().Add(backoff.Backoff{Min: time.Second, Max: maxRetryPause}.Pause(m.Failures - 1))
 	switch {
 	case m.Failures < loggedAsErrorAfter:
 		r.Logger().Warn("room: result delayed, retrying", "player", m.Player, "error", err)

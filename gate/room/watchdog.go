@@ -4,11 +4,14 @@ package room
 
 import (
 	"context"
-	"errors"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/backoff"
+	"github.com/troupe-go/troupe/internal/due"
+	"github.com/troupe-go/troupe/internal/wallclock"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -17,15 +20,9 @@ const (
 	watchEvery = 5 * time.Second
 	// maxCheckGap is the longest time between two successful checks that is no outage.
 	maxCheckGap = watchEvery * 3 / 2
-	// saveCheckEvery bounds by how much the outage after a crash is overestimated.
+	// saveCheckEvery bounds by how much the outage after a crash is overestimated, while no room is active or soon due.
 	saveCheckEvery = time.Minute
-	// nodeLossOutage is the outage before a node has left the cluster. Its players could not play until its lease had expired.
-	nodeLossOutage = 30 * time.Second
-	// wakeLimit is the number of rooms that one query activates.
-	wakeLimit = 1000
 )
-
-var errCannotSave = errors.New("the database accepts no writes")
 
 // availability is the watchdog's document.
 type availability struct {
@@ -34,7 +31,7 @@ type availability struct {
 	Outages outages
 }
 
-// outageReport is the watchdog's response to a room.
+// outageReport is the watchdog's response to a monitor.
 type outageReport struct {
 	// Outages includes one that has not ended yet, up to the present.
 	Outages []outage
@@ -50,11 +47,10 @@ type watchdog struct {
 	service *service
 	doc     orm.Doc[availability]
 
-	checked     time.Time // the last successful check
-	interrupted bool      // a check has failed since, or the watchdog has restarted
-	querying    bool
-	position    *orm.Position // of the next query, while more rooms are overdue than wakeLimit
-	members     []troupe.Member
+	checked     time.Time   // the last successful check
+	interrupted bool        // a check has failed since
+	restarted   bool        // the watchdog has restarted since, on a node that has not served meanwhile
+	busy        atomic.Bool // a room is active or soon due
 }
 
 // OnActivate starts the checks.
@@ -67,17 +63,33 @@ func (w *watchdog) OnActivate(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	w.checked, w.interrupted, w.members = w.doc.Data.Checked, true, w.Node().Members()
-	if w.checked.IsZero() {
-		w.checked, w.interrupted = wallClock(), false
+	w.checked = w.doc.Data.Checked
+	w.interrupted, w.restarted = time.Since(w.checked) > saveCheckEvery+failoverTime, !w.service.monitor.hasServedSince(w.checked)
+	if w.checked.IsZero() || !w.interrupted && !w.restarted {
+		w.checked, w.interrupted, w.restarted = wallClock(), false, false
 	}
-	w.query(ctx)
-	_, err = w.Every(watchEvery, w.query)
-	return err
+	node := w.Node()
+	scheduler := &due.Scheduler{
+		Name: "rooms", Every: watchEvery, Timeout: callTimeout, AtOnce: 256, Retry: backoff.Backoff{Min: watchEvery, Max: time.Minute},
+		Find: w.find,
+		Wake: func(ctx context.Context, ref troupe.Ref) error {
+			_, err := call(ctx, node, ref, message{Op: opWake})
+			return err
+		},
+		Queried: func(err error) {
+			_ = w.Do(func(context.Context) { w.recordCheck(err) }) // or else the next instance checks
+		},
+	}
+	scheduler.Within(0)
+	scheduler.Start(&w.Actor)
+	return nil
 }
 
-// OnDeactivate saves the start of the outage that follows.
+// OnDeactivate saves the start of the outage that may follow.
 func (w *watchdog) OnDeactivate(context.Context) error {
+	if now := wallClock(); !w.inOutage(now) {
+		w.checked = now
+	}
 	w.doc.Data.Checked = w.checked
 	return nil
 }
@@ -86,101 +98,74 @@ func (w *watchdog) OnDeactivate(context.Context) error {
 func (w *watchdog) Outages(context.Context) (outageReport, error) {
 	now := wallClock()
 	w.correctTimes(now)
-	w.checkMembers(now)
-	report := outageReport{Outages: slices.Clone(w.doc.Data.Outages), Now: now, Checked: w.checked}
-	if w.inOutage(now) {
-		report.Outages = w.doc.Data.Outages.with(w.checked, now)
+	// Mixed clusters: rooms of af935beb learn of crashes only here. Release 1.1 may delete outage.Crash.
+	var crashes outages
+	for _, f := range w.service.monitor.current.Load().failures {
+		if f.serial > 0 {
+			f.Crash = true
+			crashes = append(crashes, f.outage)
+		}
 	}
-	return report, nil
+	return outageReport{Outages: slices.Clone(w.outagesUntil(now).and(crashes)), Now: now, Checked: w.checked}, nil
 }
 
 func (w *watchdog) inOutage(now time.Time) bool {
-	return w.interrupted || now.Sub(w.checked) > maxCheckGap || !w.service.canSave()
+	return w.interrupted || w.restarted || now.Sub(w.checked) > maxCheckGap || !w.service.canSave()
+}
+
+// outagesUntil returns the stored outages, and the one that has not ended yet.
+func (w *watchdog) outagesUntil(now time.Time) outages {
+	if !w.inOutage(now) || !w.checked.Before(now) {
+		return w.doc.Data.Outages
+	}
+	list := w.doc.Data.Outages.with(w.checked, now)
+	last := &list[len(list)-1]
+	last.Takeover = w.restarted && !w.interrupted && last.Start.Equal(w.checked)
+	return list
 }
 
 // correctTimes removes what a clock that was ahead has recorded. The correction counts as an outage.
 func (w *watchdog) correctTimes(now time.Time) {
 	w.doc.Data.Outages = w.doc.Data.Outages.until(now)
-	if w.checked.After(now.Add(maxClockSkew)) {
+	if wallclock.Wrong(w.checked, now) {
 		w.checked, w.interrupted = now.Add(-watchEvery), true
 	}
 }
 
-// checkMembers records an outage if a node has left the cluster, or has restarted.
-func (w *watchdog) checkMembers(now time.Time) {
-	members := w.Node().Members()
-	for _, was := range w.members {
-		stays := slices.ContainsFunc(members, func(m troupe.Member) bool { return m.Name == was.Name && m.Session == was.Session })
-		if !stays {
-			w.doc.Data.Outages = w.doc.Data.Outages.with(now.Add(-nodeLossOutage), now)
-		}
-	}
-	w.members = members
-}
-
-// query checks the database and finds overdue rooms, off the turn.
-func (w *watchdog) query(context.Context) {
-	if w.querying {
-		return
-	}
-	db, position := w.service.db, w.position
-	err := troupe.Go(w, func(ctx context.Context) (orm.Page[record], error) {
-		ctx, cancel := context.WithTimeout(ctx, watchEvery)
-		defer cancel()
-		return findOverdue(ctx, db, position)
-	}, w.queried)
-	w.querying = err == nil
-}
-
-// findOverdue makes one query while no room is active or soon due. Otherwise it also checks that the
+// find runs off the turn. It makes one query while no room is active or soon due. Otherwise it also checks that the
 // database accepts writes, because the watchdog's node may have nothing else to save.
-func findOverdue(ctx context.Context, db *orm.DB, position *orm.Position) (overdue orm.Page[record], err error) {
-	now := time.Now()
-	next, err := orm.Find[record](ctx, db, orm.Where("Due", orm.Le, now.Add(lease+maxClockSkew)), orm.OrderBy("Due"), orm.Limit(1))
-	if err != nil || len(next.Items) == 0 {
-		return overdue, err
+func (w *watchdog) find(ctx context.Context, round *due.Round) error {
+	index := due.Index[record]{DB: w.service.db, Field: "Due", Time: func(d *record) time.Time { return d.Due }, Value: func(t time.Time) any { return t }}
+	limited, cancel := context.WithTimeout(ctx, watchEvery)
+	defer cancel()
+	var next time.Time
+	busy := false
+	err := index.Each(limited, round, func(found *orm.Found[record]) bool {
+		next, busy = found.Data.Due, true
+		return false
+	}, orm.Where("Due", orm.Le, time.Now().Add(lease+wallclock.Slack)))
+	w.busy.Store(busy)
+	if err != nil || !busy {
+		return err
 	}
-	err = db.CheckSave(ctx)
-	if err != nil || next.Items[0].Data.Due.After(now) {
-		return overdue, err
+	err = w.service.db.CheckSave(limited)
+	if err != nil || time.Until(next) > watchEvery {
+		return err
 	}
-	options := []orm.FindOption{orm.Where("Due", orm.Le, now), orm.OrderBy("Due"), orm.Limit(wakeLimit)}
-	if position != nil {
-		options = append(options, orm.After(position))
-	}
-	return orm.Find[record](ctx, db, options...)
+	return index.Reached(ctx, round)
 }
 
-func (w *watchdog) queried(page orm.Page[record], err error) {
-	w.querying, w.position = false, page.Next
-	if err == nil && !w.service.canSave() {
-		err = errCannotSave
-	}
-	if err != nil {
-		if !w.interrupted && !errors.Is(err, context.Canceled) {
-			w.Logger().Warn("room: failed to query overdue rooms, deadlines are paused", "error", err)
-		}
+func (w *watchdog) recordCheck(err error) {
+	if err != nil || !w.service.canSave() {
 		w.interrupted = true
 		return
 	}
-	w.recordCheck(wallClock())
-	for _, found := range page.Items {
-		send(w, found.Ref, message{Op: opWake}) // the next query finds it again
-	}
-}
-
-func (w *watchdog) recordCheck(now time.Time) {
-	d := &w.doc.Data
+	d, now := &w.doc.Data, wallClock()
 	w.correctTimes(now)
-	w.checkMembers(now)
-	ended := w.inOutage(now)
-	if ended {
-		d.Outages = d.Outages.with(w.checked, now)
+	if w.inOutage(now) || w.busy.Load() || now.Sub(d.Checked).Abs() >= saveCheckEvery {
+		d.Outages, d.Checked = w.outagesUntil(now), now
 	}
-	if ended || now.Sub(d.Checked).Abs() >= saveCheckEvery {
-		d.Checked = now
-	}
-	w.checked, w.interrupted = now, false
+	w.checked, w.interrupted, w.restarted = now, false, false
 }
 
 // wallClock returns the time without its monotonic reading.

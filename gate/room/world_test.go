@@ -73,6 +73,7 @@ type world struct {
 	t     *testing.T
 	store *ormtest.Memory
 	down  atomic.Bool // the database refuses writes
+	ahead atomic.Bool // timeouts are stored as by a clock that is a year ahead
 	// brokenKey is the key of a document that cannot be loaded.
 	brokenKey atomic.Pointer[string]
 	log       logBuffer
@@ -104,10 +105,17 @@ func ttlOf(nodes int) time.Duration {
 	if nodes == 1 {
 		return time.Minute
 	}
-	return 3 * time.Second
+	return troupe.DefaultTTL
 }
 
-func (w *world) beforeSave(context.Context, []orm.Group) error {
+func (w *world) beforeSave(_ context.Context, groups []orm.Group) error {
+	for _, group := range groups {
+		for i := range group {
+			if w.ahead.Load() && group[i].Data != nil {
+				group[i].Data = bytes.ReplaceAll(group[i].Data, []byte(`"TimeoutSet":"2000`), []byte(`"TimeoutSet":"2001`))
+			}
+		}
+	}
 	if w.down.Load() {
 		return errors.New("the database is down")
 	}
@@ -193,9 +201,28 @@ type bot struct {
 	}
 }
 
-func (w *world) connect(id int64) *bot {
+func (w *world) connect(id int64) *bot { return w.connectWith(id, nil) }
+
+// connectAt logs in at the gate of a node, and later at any gate.
+func (w *world) connectAt(id int64, node int) *bot {
+	claims := gate.Claims{Player: playerRef(id), Gate: w.Name(node)}
+	return w.connectWith(id, func(ctx context.Context) (client.Ticket, error) {
+		login := w.Login(claims)
+		claims.Gate = ""
+		return login(ctx)
+	})
+}
+
+func (w *world) connectWith(id int64, login func(context.Context) (client.Ticket, error)) *bot {
+	return w.newBot(id, func(cfg client.Config) *client.Client {
+		cfg.Login = login
+		return w.Dial(playerRef(id), cfg)
+	})
+}
+
+func (w *world) newBot(id int64, dial func(client.Config) *client.Client) *bot {
 	b := &bot{id: id}
-	b.session = w.Dial(playerRef(id), client.Config{OnPush: func(push client.Push) {
+	b.session = dial(client.Config{OnPush: func(push client.Push) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		m := &b.mirrors

@@ -24,6 +24,9 @@ const (
 	// RapidMoveTime replaces MoveTime in the mode Rapid.
 	RapidMoveTime = 5 * time.Minute
 	Rapid         = "rapid"
+	// BlitzMoveTime replaces MoveTime in the mode Blitz.
+	BlitzMoveTime = 40 * time.Second
+	Blitz         = "blitz"
 	// Grace is how long an absent player keeps the seat.
 	Grace = 7 * 24 * time.Hour
 )
@@ -79,9 +82,12 @@ func (t *Table) deal(_ context.Context, o room.Opening[Ticket]) error {
 }
 
 func (t *Table) startMove() {
-	if t.Doc.Data.Room.Mode == Rapid {
+	switch t.Doc.Data.Room.Mode {
+	case Rapid:
 		t.SetTimeout(RapidMoveTime)
-	} else {
+	case Blitz:
+		t.SetTimeout(BlitzMoveTime)
+	default:
 		t.SetTimeout(MoveTime)
 	}
 }

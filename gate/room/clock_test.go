@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: MIT
+
+package room_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/gate/internal/modelservers"
+	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/server"
+)
+
+// spread opens a room on five nodes, each with one role. Its second player never connects.
+func (w *world) spread(kind, mode string) (ann *bot, nodes map[string]int) {
+	time.Sleep(2 * time.Second)
+	watchdog := w.nodeOf(troupe.ID("troupe.room.watchdog", 0))
+	others := slices.Delete([]int{0, 1, 2, 3, 4}, watchdog, watchdog+1)
+	nodes = map[string]int{"watchdog": watchdog, "bystander": others[0], "room": others[1], "player": others[2], "gate": others[3]}
+	find := func(role string, refOf func(int64) troupe.Ref) troupe.Ref {
+		for i := int64(1); ; i++ {
+			require.Error(w.t, w.call(refOf(i), "AbortRoom"), "the call only activates the actor")
+			time.Sleep(100 * time.Millisecond) // the nodes learn of its location
+			if w.nodeOf(refOf(i)) == nodes[role] {
+				return refOf(i)
+			}
+		}
+	}
+	ref := find("room", func(i int64) troupe.Ref { return troupe.Name(kind, fmt.Sprint(i)) })
+	ann = w.connectAt(find("player", playerRef).ID, nodes["gate"])
+	require.NoError(w.t, w.open(kind, ref.Name, mode, ann.id, 999))
+	return ann, nodes
+}
+
+// delayOf returns how long after a deadline the client sees the first timeout of its table.
+func (w *world) delayOf(b *bot, deadline time.Time) time.Duration {
+	for b.seesTable().Turn == 0 {
+		require.Less(w.t, time.Since(deadline), 5*time.Minute, "the timeout")
+		time.Sleep(100 * time.Millisecond)
+	}
+	return time.Since(deadline)
+}
+
+func TestClockStopsOnlyForNodesOfItsRoom(t *testing.T) {
+	faults := map[string]func(*gatetest.Cluster, int){"stop": (*gatetest.Cluster).Stop, "crash": (*gatetest.Cluster).Crash, "partition": (*gatetest.Cluster).Isolate}
+	for _, role := range []string{"watchdog", "bystander", "room", "player", "gate"} {
+		for name, fault := range faults {
+			if testing.Short() && (name != "crash" || role == "gate") {
+				continue
+			}
+			t.Run(name+" of "+role, func(t *testing.T) {
+				inWorld(t, 5, func(t *testing.T, w *world) {
+					ann, nodes := w.spread("table", cards.Blitz)
+					deadline := time.Now().Add(cards.BlitzMoveTime)
+					time.Sleep(cards.BlitzMoveTime - 2*time.Second) // the cluster reports a failure only after the deadline
+					fault(w.Cluster, nodes[role])
+					healing := time.AfterFunc(10*time.Second, w.Heal)
+					defer healing.Stop()
+					delay := w.delayOf(ann, deadline)
+					w.Heal()
+					switch {
+					case name == "stop" || role == "watchdog" || role == "bystander":
+						assert.Less(t, delay.Abs(), 300*time.Millisecond)
+						assert.WithinDuration(t, deadline.Add(cards.BlitzMoveTime), ann.seesTable().Room.Deadline, 300*time.Millisecond)
+						time.Sleep(cards.BlitzMoveTime + 300*time.Millisecond)
+						assert.Zero(t, ann.seesTable().Turn, "the next move is not longer either")
+					case name == "crash" && role == "gate": // the client logs in again at once
+						assert.Less(t, delay, 10*time.Second)
+					default:
+						assert.Greater(t, delay, troupe.DefaultTTL)
+						assert.Less(t, delay, 25*time.Second)
+					}
+				})
+			})
+		}
+	}
+}
+
+func TestRestartAddsOnlyTheLostTime(t *testing.T) {
+	for name, c := range map[string]struct {
+		fault        func(modelservers.Servers, int)
+		away, excess time.Duration
+	}{
+		"deploy":                   {fault: modelservers.Servers.Stop, excess: 500 * time.Millisecond},
+		"deploy with a late login": {fault: modelservers.Servers.Stop, away: 25 * time.Second, excess: 500 * time.Millisecond},
+		"crash":                    {fault: modelservers.Servers.Crash, excess: 6 * time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := &world{t: t}
+				s := modelservers.Start(t, modelservers.Config{Nodes: 1, Store: ormtest.NewMemory(), Server: func() server.Config { return assembly(0) }})
+				login := func() *bot {
+					return w.newBot(1, func(cfg client.Config) *client.Client {
+						cfg.Login, cfg.Dial = s.Login(gate.Claims{Player: playerRef(1)}), s.Connect
+						session, err := client.Dial(t.Context(), cfg)
+						require.NoError(t, err)
+						t.Cleanup(func() { _ = session.Close() })
+						return session
+					})
+				}
+				ann := login()
+				require.NoError(t, room.Open(t.Context(), s.Node(0), troupe.Name("table", "first"), cards.Blitz, playerRef(1), playerRef(2)))
+				const left = 12 * time.Second
+				time.Sleep(cards.BlitzMoveTime - left)
+				c.fault(s, 0)
+				_ = ann.session.Close() // its goodbye cannot be delivered
+				time.Sleep(time.Second)
+				s.Restart(0)
+				time.Sleep(c.away)
+				ann = login()
+				deadline := time.Now().Add(left)
+				time.Sleep(5 * time.Second)
+				assert.WithinDuration(t, deadline, ann.seesTable().Room.Deadline, c.excess)
+
+				require.NoError(t, ann.session.Close()) // this absence is the player's own
+				time.Sleep(5 * time.Second)
+				delay := w.delayOf(login(), deadline)
+				assert.Greater(t, delay, -100*time.Millisecond)
+				assert.Less(t, delay, c.excess)
+			})
+		})
+	}
+}
+
+func TestDatabaseOutageAddsItsLengthToTimeout(t *testing.T) {
+	inWorld(t, 1, func(t *testing.T, w *world) {
+		ann := w.seat("table", cards.Blitz, 1, 2)[0]
+		deadline := ann.seesTable().Room.Deadline
+		time.Sleep(28 * time.Second)
+		w.down.Store(true)
+		time.Sleep(20 * time.Second)
+		w.down.Store(false)
+		assert.InDelta(t, 27, w.delayOf(ann, deadline).Seconds(), 7)
+	})
+}
+
+func TestDeployDoesNotExtendGraceOfPlayerWhoHasQuit(t *testing.T) {
+	inWorld(t, 5, func(t *testing.T, w *world) {
+		ann, _ := w.spread("race", "")
+		graceEnd := time.Now().Add(time.Minute)
+		for _, node := range []int{3, 4, 3, 4} {
+			time.Sleep(10 * time.Second)
+			w.Stop(node)
+			w.Restart(node)
+		}
+		time.Sleep(time.Until(graceEnd) + 8*time.Second)
+		assert.Equal(t, room.Gone, ann.status(1))
+	})
+}
+
+func TestRoomCorrectsTimesOfClockThatWasAhead(t *testing.T) {
+	inWorld(t, 1, func(t *testing.T, w *world) {
+		w.ahead.Store(true)
+		require.NoError(t, w.open("table", "first", cards.Blitz, 1, 2))
+		time.Sleep(7 * time.Second)
+		require.Zero(t, w.Node(0).Active("table"))
+		require.Contains(t, w.store.Documents("troupe_room")["table/@first"], `"TimeoutSet":"2001`)
+		w.ahead.Store(false)
+		assert.Less(t, w.delayOf(w.connect(1), time.Now().Add(cards.BlitzMoveTime)).Abs(), 2*time.Second)
+	})
+}
+
+func TestBacklogOfDueRoomsIsWorkedOff(t *testing.T) {
+	if testing.Short() {
+		t.Skip("opens thousands of rooms")
+	}
+	inWorld(t, 1, func(t *testing.T, w *world) {
+		const rooms = 2100
+		for i := range int64(rooms) {
+			require.NoError(t, w.open("table", fmt.Sprint(i), cards.Blitz, 2*i+1, 2*i+2))
+		}
+		time.Sleep(cards.BlitzMoveTime + 4*time.Second)
+		assert.Equal(t, rooms, strings.Count(fmt.Sprint(w.store.Documents("cards")), `"Turn":1`))
+	})
+}

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: MIT
+
+// A room's clock stands still during the outages of the server, and during the failures of the nodes
+// that the room or its players use.
+
+package room
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/roomlink"
+)
+
+func (r *Room[S, T, R]) outages() outages {
+	return r.service.monitor.outages().and(r.record.Data.Pauses)
+}
+
+func (r *Room[S, T, R]) timeoutEnd() time.Time {
+	return r.outages().end(r.record.Data.TimeoutSet, r.record.Data.Timeout, r.returned)
+}
+
+func (r *Room[S, T, R]) graceEnd(m *member) time.Time {
+	return r.outages().end(m.Since, r.rules.Grace, m.returned)
+}
+
+// phaseEnd returns when a running room is aborted, an ended one deleted, or a deleted one forgotten.
+func (r *Room[S, T, R]) phaseEnd() time.Time {
+	switch d := &r.record.Data; {
+	case !d.Deleted.IsZero():
+		return r.outages().end(d.Deleted, rememberFor, nil)
+	case d.ended():
+		return r.outages().end(d.Ended, r.rules.Keep, nil)
+	default:
+		return r.outages().end(d.Opened, r.rules.MaxDuration, nil)
+	}
+}
+
+// returned returns when the last player was back after an outage, or the present while one is missing.
+func (r *Room[S, T, R]) returned(o outage) (last time.Time) {
+	for i := range r.record.Data.Members {
+		m := &r.record.Data.Members[i]
+		if v := r.viewers[m.Player]; v != nil && m.Status == Present {
+			last = later(last, v.since)
+		} else {
+			last = later(last, m.returned(o))
+		}
+	}
+	return last
+}
+
+func (r *Room[S, T, R]) pause(o outage) {
+	r.record.Data.Pauses = r.record.Data.Pauses.with(o.Start, o.End)
+}
+
+// interrupt makes a present player absent through the server's fault. The clock waits for its return.
+func (r *Room[S, T, R]) interrupt(seat Seat) {
+	if r.record.Data.plays(seat) && r.StatusAt(seat) == Present {
+		r.setStatus(seat, Absent)
+		r.pause(outageOf(wallClock(), wallClock().Add(time.Millisecond)))
+	}
+}
+
+// takeOver records this node as the room's, and pauses the clock if the previous node has failed.
+func (r *Room[S, T, R]) takeOver() {
+	d, k, own := &r.record.Data, r.service.monitor.current.Load(), r.Node().Name()
+	f, known := k.failures[d.Node]
+	switch {
+	case d.Node == "":
+	case f.End.After(d.Due.Add(-lease)):
+		r.pause(f.outage)
+	case d.Node != own || !known: // or else the room has panicked
+		r.pause(r.service.monitor.crash())
+	}
+	d.Node, d.Due, r.failureSerial = own, time.Now().Add(lease), k.serial
+}
+
+// A departure records that a room leaves its node gracefully. It is attached before the documents, which then save that.
+type departure struct{ record *record }
+
+func (departure) TurnEnd() {}
+
+func (d departure) Deactivate(context.Context) error {
+	d.record.Node = ""
+	return nil
+}
+
+// noteFailures pauses the clock for the new failures of the nodes that the room depends on.
+func (r *Room[S, T, R]) noteFailures() {
+	k, seen := r.service.monitor.current.Load(), r.failureSerial
+	if k.serial == seen || !r.record.Data.exists() {
+		return
+	}
+	r.failureSerial = k.serial
+	nodes := []string{r.Node().Name()}
+	for i, m := range r.record.Data.Members {
+		v := r.viewers[m.Player]
+		if v == nil || m.Status == Gone {
+			continue
+		}
+		nodes = append(nodes, v.nodes()...)
+		if k.failures[v.Session.Gate].left {
+			r.interrupt(Seat(i))
+		}
+	}
+	for _, node := range nodes {
+		if f := k.failures[node]; f.serial > seen {
+			r.pause(f.outage)
+		}
+	}
+}
+
+// settleTimeout stores the extension of the timeout once all players are back, so that a later absence does not add to it.
+func (r *Room[S, T, R]) settleTimeout() {
+	d, k, now := &r.record.Data, r.service.monitor.current.Load(), time.Now()
+	var resumed time.Time
+	for _, o := range r.outages() {
+		if !o.End.After(d.TimeoutSet) {
+			continue
+		}
+		if now.Sub(o.End) < returnTime && !r.returned(o).Before(now) {
+			return
+		}
+		resumed = later(resumed, o.End)
+	}
+	switch {
+	case resumed.IsZero():
+	case k.asked.Before(resumed) || k.validUntil.IsZero(): // an earlier outage may be unknown
+		r.service.monitor.want()
+	default:
+		d.TimeoutSet, d.Timeout = resumed, max(r.timeoutEnd().Sub(resumed), time.Nanosecond)
+	}
+}
+
+// reachesPlayers reports whether the nodes of the present players have responded after a deadline. The cluster
+// reports a failure only seconds after it has begun. If they respond later, advance runs again.
+func (r *Room[S, T, R]) reachesPlayers(deadline time.Time) bool {
+	var nodes []string
+	for _, m := range r.record.Data.Members {
+		if v := r.viewers[m.Player]; v != nil && m.Status == Present {
+			nodes = append(nodes, v.nodes()...)
+		}
+	}
+	slices.Sort(nodes)
+	nodes = slices.DeleteFunc(slices.Compact(nodes), func(node string) bool { return node == r.Node().Name() })
+	gates, asked := roomlink.Of(r), time.Now()
+	responded := len(nodes) == 0 || gates == nil || !r.responded.Before(deadline)
+	if responded || time.Since(deadline) > max(failoverTime, r.service.monitor.crashTime) {
+		return true
+	}
+	if r.pinging {
+		return false
+	}
+	err := troupe.Go(r, func(ctx context.Context) (bool, error) { return gates.Respond(ctx, nodes), nil }, func(all bool, _ error) {
+		trusted := all && !r.pingFailed // a node may have just left, which noteFailures must see first
+		r.pinging, r.pingFailed = false, !all
+		if trusted { // or else the next check asks again
+			r.responded = asked
+			_ = r.Do(r.advance) // or else the next instance continues
+		}
+	})
+	r.pinging = err == nil
+	return false
+}

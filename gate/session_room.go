@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: MIT
+
+package gate
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/roomlink"
+)
+
+var _ roomlink.Gates = (*privateGates)(nil)
+
+// Respond implements roomlink.Gates.
+func (p *privateGates) Respond(ctx context.Context, nodes []string) bool {
+	c := (*Cluster)(p)
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	var calls sync.WaitGroup
+	var silent atomic.Bool
+	for _, node := range nodes {
+		if !c.member(node) {
+			continue
+		}
+		calls.Go(func() {
+			_, err := troupe.Invoke(ctx, c.receiverOf(node), hasMethod, hasArgs{})
+			if err != nil {
+				silent.Store(true)
+			}
+		})
+	}
+	calls.Wait()
+	return !silent.Load()
+}
