@@ -9,13 +9,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/history"
 	"github.com/troupe-go/troupe/internal/clustertime"
+	"github.com/troupe-go/troupe/internal/due"
 	"github.com/troupe-go/troupe/internal/errorlog"
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/wakeup"
@@ -27,7 +27,7 @@ const (
 	sweepEvery = 5 * time.Second
 	// idleEvery replaces sweepEvery for the queries that only follow the results of sweeps, while no sweep is due.
 	idleEvery = time.Minute
-	sweepers  = 8 // on each node
+	sweepers  = 32 // on each node, not counting those that hang
 	// sweepTimeout bounds the work on one account. No other sweep takes the account in that time.
 	sweepTimeout = time.Minute
 	// recheckAfter lets the last requests of ended sessions finish before an erasure, and finds sessions
@@ -79,43 +79,31 @@ func (r *record) cancelDeletion() error {
 	return nil
 }
 
-func (a *Accounts) sweepUntilStop(ctx context.Context) error {
-	var running sync.WaitGroup
-	defer running.Wait()
-	slots := make(chan struct{}, sweepers)
-	for round := 0; ; round++ {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(sweepEvery):
-		}
-		query, cancel := context.WithTimeout(ctx, sweepEvery)
-		due, err := a.findDue(query)
-		isIdleRound := round%int(idleEvery/sweepEvery) == 0
+func (a *Accounts) sweepUntilStop(stop context.Context) {
+	var lastIdleRound time.Time
+	s := due.Scheduler{Name: "accounts", OneKind: true, Every: sweepEvery, Timeout: sweepTimeout, AtOnce: sweepers}
+	s.Wake = func(ctx context.Context, account troupe.Ref) error {
+		a.lastDue.Store(time.Now().UnixNano())
+		a.recordFailure(stop, account.ID, a.sweep(ctx, account.ID))
+		return nil // the record has the time of the retry
+	}
+	s.Find = func(ctx context.Context, r *due.Round) error {
+		isIdleRound := time.Since(lastIdleRound) >= idleEvery
 		if isIdleRound {
-			err = errors.Join(err, a.redateRequests(query))
+			lastIdleRound = time.Now()
 		}
-		if len(due) > 0 {
-			a.lastDue.Store(time.Now().UnixNano())
+		err := a.findDue(ctx, r)
+		ctx, cancel := context.WithTimeout(ctx, sweepEvery)
+		defer cancel()
+		if isIdleRound {
+			err = errors.Join(err, a.redateRequests(ctx))
 		}
 		if isIdleRound || a.hasRecentSweeps() {
-			err = errors.Join(err, a.findFailures(query))
+			err = errors.Join(err, a.findFailures(ctx))
 		}
-		if err != nil && ctx.Err() == nil {
-			a.warn("account: failed to query the pending deletions", "err", err)
-		}
-		cancel()
-		for _, id := range due {
-			select {
-			case slots <- struct{}{}:
-				running.Go(func() {
-					defer func() { <-slots }()
-					a.sweep(ctx, id)
-				})
-			case <-ctx.Done():
-			}
-		}
+		return err
 	}
+	s.RunOn(stop, a.node)
 }
 
 // hasRecentSweeps reports whether a sweep that this node has seen due can have ended since the last round.
@@ -123,29 +111,29 @@ func (a *Accounts) hasRecentSweeps() bool {
 	return time.Since(time.Unix(0, a.lastDue.Load())) < sweepTimeout+2*sweepEvery
 }
 
-// findDue returns the accounts that a sweep has work for.
-func (a *Accounts) findDue(ctx context.Context) (ids []int64, err error) {
-	const limit = 1000
-	now := a.clock.Now()
-	confirmed := a.clock.Confirmed()
+// findDue finds the accounts that a sweep has work for.
+func (a *Accounts) findDue(ctx context.Context, round *due.Round) error {
+	const maxHeld = 1000
+	now, confirmed, held := a.clock.Now().Unix(), a.clock.Confirmed(), 0
 	certain := max(confirmed.Unix(), 0)
-	due, err := orm.Find[record](ctx, a.db, orm.Where("Due", orm.Gt, 0), orm.Where("Due", orm.Le, certain), orm.OrderBy("Due"), orm.Limit(limit))
-	for _, found := range due.Items {
-		ids = append(ids, found.Data.ID)
+	visit := func(found *orm.Found[record]) bool {
+		r := &found.Data
+		awaitsClock := r.Due > certain && r.Recheck.IsZero() && !r.Erasing && !r.graceOver(confirmed)
+		if awaitsClock {
+			a.clock.Hold()
+			held++
+		} else {
+			round.Wake(troupe.ID(kindAccount, r.ID), time.Unix(r.Due, 0))
+		}
+		return held < maxHeld
 	}
-	if err != nil || certain >= now.Unix() {
-		return ids, err
+	index := due.Index[record]{DB: a.db, Field: "Due"}
+	err := index.Each(ctx, round, visit, orm.Where("Due", orm.Gt, 0), orm.Where("Due", orm.Le, certain))
+	if err != nil || certain >= now {
+		return err
 	}
 	// Only the end of a grace period waits for the confirmed time. Other work is recent, so it comes first.
-	due, err = orm.Find[record](ctx, a.db, orm.Where("Due", orm.Gt, certain), orm.Where("Due", orm.Le, now.Unix()), orm.OrderBy("Due"), orm.Descending(), orm.Limit(limit))
-	for _, found := range due.Items {
-		if r := &found.Data; !r.Recheck.IsZero() || r.Erasing || r.graceOver(confirmed) {
-			ids = append(ids, r.ID)
-		} else {
-			a.clock.Hold()
-		}
-	}
-	return ids, err
+	return index.Each(ctx, round, visit, orm.Where("Due", orm.Gt, certain), orm.Where("Due", orm.Le, now), orm.Descending())
 }
 
 // redateRequests starts the grace period again for deletions that were requested while the clock was ahead.
@@ -187,9 +175,7 @@ func (a *Accounts) findFailures(ctx context.Context) error {
 var errNotDue = errors.New("account: another node has taken the work")
 
 // sweep does the work that is due for an account.
-func (a *Accounts) sweep(stop context.Context, id int64) {
-	ctx, cancel := context.WithTimeout(stop, sweepTimeout)
-	defer cancel()
+func (a *Accounts) sweep(ctx context.Context, id int64) error {
 	r, err := a.change(ctx, id, func(r *record) error {
 		now := a.clock.Now()
 		if r.Due == 0 || r.Due > now.Unix() {
@@ -216,10 +202,15 @@ func (a *Accounts) sweep(stop context.Context, id int64) {
 			return nil
 		})
 	}
+	return err
+}
+
+// recordFailure logs the error of a sweep, if there is one, and marks the account for findFailures.
+func (a *Accounts) recordFailure(stop context.Context, id int64, err error) {
 	if err == nil || errors.Is(err, errNotDue) || stop.Err() != nil {
 		return
 	}
-	ctx, cancel = context.WithTimeout(stop, sweepEvery)
+	ctx, cancel := context.WithTimeout(stop, sweepEvery)
 	defer cancel()
 	_, unsaved := a.change(ctx, id, func(r *record) error {
 		r.Failed = r.Due != 0

@@ -156,10 +156,10 @@ func (a *Accounts) start(ctx context.Context, s *server.Server) error {
 		s.Go(func(ctx context.Context) error {
 			select {
 			case <-compared:
-				return a.sweepUntilStop(ctx)
+				a.sweepUntilStop(ctx)
 			case <-ctx.Done():
-				return nil
 			}
+			return nil
 		})
 	}
 	return nil

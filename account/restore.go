@@ -16,6 +16,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/atomicfile"
 	"github.com/troupe-go/troupe/internal/errorlog"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -44,19 +45,14 @@ func (a *Accounts) watchForRestore() <-chan struct{} {
 	a.server.Go(func(ctx context.Context) error {
 		c.compareUnlessStopped(ctx)
 		close(compared)
-		for round := 1; ; round++ {
-			select {
-			case <-ctx.Done():
-				c.warn(c.compare(context.WithoutCancel(ctx), time.Second/2))
-				return nil
-			case <-time.After(sweepEvery):
-			}
+		for round := 1; sleep.For(ctx, sweepEvery); round++ {
 			isIdleRound := round%int(idleEvery/sweepEvery) == 0
-			if !isIdleRound && !a.hasRecentSweeps() {
-				continue
+			if isIdleRound || a.hasRecentSweeps() {
+				c.compareUnlessStopped(ctx)
 			}
-			c.compareUnlessStopped(ctx)
 		}
+		c.warn(c.compare(context.WithoutCancel(ctx), time.Second/2))
+		return nil
 	})
 	return compared
 }

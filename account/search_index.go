@@ -31,6 +31,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -251,7 +252,7 @@ func (x *searchIndex) checkUntilStop(ctx context.Context) error {
 	var checked []uint64
 	var pending map[string]bool
 	var wasYoungest bool
-	for wait := scanDelay; sleep(ctx, wait); wait = scanRetry {
+	for wait := scanDelay; sleep.For(ctx, wait); wait = scanRetry {
 		members, own := x.members()
 		isYoungest := own == slices.Max(members)
 		mustCheck := isYoungest && !slices.Equal(members, checked)
@@ -338,20 +339,10 @@ func (x *searchIndex) scan(ctx context.Context) (hasEnded bool, err error) {
 		x.building.Store(changed)
 		members, own := x.members()
 		isRelieved := own != slices.Max(members)
-		if last == math.MaxInt64 || isRelieved || !sleep(ctx, time.Since(began)+time.Millisecond) {
+		if last == math.MaxInt64 || isRelieved || !sleep.For(ctx, time.Since(began)+time.Millisecond) {
 			return last == math.MaxInt64, nil
 		}
 		after = last
-	}
-}
-
-// sleep reports false if ctx has ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -278,10 +279,8 @@ func (a *Accounts) change(ctx context.Context, id int64, edit func(r *record) er
 		if !errors.Is(err, errChanged) && !errors.Is(err, troupe.ErrConflict) {
 			return r, err
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, rand.N(time.Duration(attempt+1)*5*time.Millisecond)) {
 			return nil, ctx.Err()
-		case <-time.After(rand.N(time.Duration(attempt+1) * 5 * time.Millisecond)):
 		}
 	}
 	return nil, errBusy
