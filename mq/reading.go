@@ -143,8 +143,7 @@ func (r *reading) sweep() {
 		failed = err != nil
 		return refs, err
 	}
-	r.sweeper.Due, r.sweeper.Wake, r.sweeper.Logger = due, r.wake, r.q.log
-	r.sweeper.Wakeups, _ = troupe.Service[memlimit.Wakeups[troupe.Ref]](r.q.node)
+	r.sweeper.Due, r.sweeper.Wake, r.sweeper.Wakeups, r.sweeper.Logger = due, r.wake, r, r.q.log
 	r.sweeper.Run(r.ctx)
 }
 
@@ -157,11 +156,17 @@ func (r *reading) resume() {
 	}
 }
 
-// wake activates an actor that is due. It waits while many senders of this node wait for the server,
+// Admit implements memlimit.Wakeups. It also waits while many senders of this node wait for the server,
 // so that other messages do not queue behind all reminders.
-func (r *reading) wake(ctx context.Context, ref troupe.Ref) error {
+func (r *reading) Admit(ctx context.Context, ref troupe.Ref) (done func(), err error) {
 	for d := r.current(); d != nil && d.s.waiting.Load() > int64(maxSenders/r.part.among()) && sleep(ctx, nil, 20*time.Millisecond); {
 	}
+	memory, _ := troupe.Service[memlimit.Wakeups[troupe.Ref]](r.q.node) // every node has it
+	return memory.Admit(ctx, ref)
+}
+
+// wake activates an actor that is due.
+func (r *reading) wake(ctx context.Context, ref troupe.Ref) error {
 	var messages []troupe.Arrival
 	earlierSettled := r.part == mainStream || r.earlier.Load().isSettled()
 	if !r.isSettled() || !earlierSettled {

@@ -12,7 +12,8 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/memlimit"
+	"github.com/troupe-go/troupe/internal/backoff"
+	"github.com/troupe-go/troupe/internal/due"
 )
 
 // serve delivers messages to one actor until none is left or an attempt fails.
@@ -50,7 +51,7 @@ func (p *Postman) retry(l *receiver, pause time.Duration) {
 
 // backoff returns the pause after the given number of earlier failures.
 func (p *Postman) backoff(failures int, limit time.Duration) time.Duration {
-	return max(min(p.cfg.RetryMin<<min(failures, 16), limit), time.Millisecond)
+	return max(backoff.Backoff{Min: p.cfg.RetryMin, Max: limit}.Pause(failures), time.Millisecond)
 }
 
 // batch returns the next messages for an actor, or how long to wait for them. If both are zero, the actor has no
@@ -105,7 +106,7 @@ func (p *Postman) deliver(l *receiver, messages []Letter) time.Duration {
 	} else if i > 0 {
 		messages = messages[:i]
 	}
-	release, err := admit(p.ctx, p.cfg.Wakeups, l.to)
+	release, err := due.Admit(p.ctx, p.cfg.Wakeups, l.to)
 	if err != nil {
 		return 0 // the worker is closed
 	}
@@ -144,14 +145,6 @@ func (p *Postman) deliver(l *receiver, messages []Letter) time.Duration {
 		return pause
 	}
 	return p.addDeadLetter(l, messages[done], why, tries, pause)
-}
-
-// admit is wakeups.Admit. wakeups may be nil.
-func admit(ctx context.Context, wakeups memlimit.Wakeups[troupe.Ref], actor troupe.Ref) (done func(), err error) {
-	if wakeups == nil {
-		return func() {}, nil
-	}
-	return wakeups.Admit(ctx, actor)
 }
 
 // reject dead-letters invalid messages. Their order does not matter, so it does that concurrently.
