@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/internal/instance"
 )
@@ -95,11 +96,7 @@ func (s Supervision) decide(r *restartState, now time.Duration) (Directive, time
 	if r.row == 1 {
 		return Restart, 0
 	}
-	delay := s.Backoff
-	for i := 2; i < r.row && delay < s.MaxBackoff; i++ {
-		delay *= 2
-	}
-	return Restart, min(delay, s.MaxBackoff)
+	return Restart, backoff.Backoff{Min: s.Backoff, Max: s.MaxBackoff}.Pause(r.row - 2)
 }
 
 // retry queues a message whose handler panicked for another attempt after the restart. It reports

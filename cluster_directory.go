@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/cluster/metastore"
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 )
@@ -598,7 +599,7 @@ func (c *cell) locateLater(cause error) {
 		return
 	}
 	c.state = waitsOwner
-	pause := min(time.Millisecond<<x.tries, time.Second)
+	pause := backoff.Backoff{Min: time.Millisecond, Max: time.Second}.Pause(int(x.tries))
 	c.kind.node.after(pause, c, func(c *cell) {
 		if c.state == waitsOwner {
 			c.locate()

@@ -38,6 +38,7 @@ import (
 	"github.com/troupe-go/troupe/internal/expiry"
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/serving"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // Saver is implemented by a service that persists the state of actors, such as *orm.DB. The
@@ -78,12 +79,7 @@ func (n *Node) probeDatabase(db identity.Database) {
 	if n.cluster == nil {
 		interval = standaloneProbeEvery
 	}
-	for pause := interval; ; {
-		select {
-		case <-time.After(pause):
-		case <-n.base.Done():
-			return
-		}
+	for pause := interval; sleep.For(n.base, pause); {
 		if n.databases.superseded() != "" { // the database belongs to another owner
 			check.End(nil)
 			return

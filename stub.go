@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/sleep"
 )
 
@@ -148,13 +149,14 @@ const maxShardPause = 5 * time.Second
 // that works without being called would otherwise stay inactive. In a cluster, runShards activates it.
 func (k *kind) shardEnded(shard int64) {
 	if k.restarting[shard].CompareAndSwap(false, true) {
-		k.restartShard(shard, shardPeriod)
+		k.restartShard(shard, 0)
 	}
 }
 
 // restartShard activates a shard after a pause, and repeats that until the shard has an instance. The
 // pause doubles after each failed activation.
-func (k *kind) restartShard(shard int64, pause time.Duration) {
+func (k *kind) restartShard(shard int64, failures int) {
+	pause := backoff.Backoff{Min: shardPeriod, Max: maxShardPause}.Pause(failures)
 	k.node.afterFunc(pause, uint64(shard), func() {
 		if k.node.draining.Load() {
 			return
@@ -169,15 +171,15 @@ func (k *kind) restartShard(shard int64, pause time.Duration) {
 				case stateActive:
 					k.restarting[shard].Store(false)
 				case waitsBackoff: // the supervisor's pause applies
-					k.restartShard(shard, shardPeriod)
+					k.restartShard(shard, 0)
 				default:
-					k.restartShard(shard, min(2*pause, maxShardPause))
+					k.restartShard(shard, failures+1)
 				}
 			}()
 			c.restart()
 		})
 		if !accepted {
-			k.restartShard(shard, pause)
+			k.restartShard(shard, failures)
 		}
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/internal/txn"
 )
 
@@ -294,10 +295,7 @@ func (n *Node) awaitTurnEnd(ctx context.Context, ref Ref) error {
 		}
 		// Unlike other calls, a flush neither opens a connection nor waits for the next owner.
 		_, _ = Invoke(bareContext{ctx}, h, txProbeMethod, txProbe{}) // the next flush reports a failure
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-		}
+		sleep.For(ctx, pause)
 	}
 	return contextError(ctx)
 }

@@ -20,6 +20,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // StepsLast makes transactions acquire the actors of this kind after those of all other kinds. Use
@@ -112,9 +114,7 @@ const (
 func (w *watchedWait) sendProbes() {
 	for {
 		w.probe(bareContext{w.ctx})
-		select {
-		case <-time.After(w.pause(time.Since(w.began))):
-		case <-w.ctx.Done():
+		if !sleep.For(w.ctx, w.pause(time.Since(w.began))) {
 			return
 		}
 	}

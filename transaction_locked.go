@@ -14,29 +14,27 @@ import (
 	"errors"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/backoff"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/internal/txn"
 )
 
 // lockRetry paces the attempts of one transaction.
 type lockRetry struct {
 	until time.Time
-	pause time.Duration
+	waits int
 }
 
 // wait pauses before the next attempt, or reports false if there is none. ctx has a deadline.
 func (r *lockRetry) wait(ctx context.Context) bool {
-	r.pause = min(max(2*r.pause, txn.MinLockPause), txn.MaxLockPause)
+	pause := backoff.Backoff{Min: txn.MinLockPause, Max: txn.MaxLockPause}.Pause(r.waits)
+	r.waits++
 	// An attempt just before the deadline would report a timeout instead of the lock.
 	deadline, _ := ctx.Deadline()
-	if !time.Now().Before(r.until) || time.Until(deadline) < 2*r.pause+batchMargin {
+	if !time.Now().Before(r.until) || time.Until(deadline) < 2*pause+batchMargin {
 		return false
 	}
-	select {
-	case <-time.After(r.pause):
-		return true
-	case <-ctx.Done():
-		return false
-	}
+	return sleep.For(ctx, pause)
 }
 
 // hasPartners reports whether the transaction has other participants than the receiver of r.

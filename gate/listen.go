@@ -15,6 +15,7 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 	"github.com/troupe-go/troupe/gate/internal/poll"
 	"github.com/troupe-go/troupe/gate/internal/quota"
+	"github.com/troupe-go/troupe/internal/backoff"
 )
 
 const (
@@ -204,29 +205,24 @@ type limitedListener struct {
 	g *Gate
 }
 
-// Pauses of the accept loop after an error.
-const (
-	acceptPauseMin = 5 * time.Millisecond
-	acceptPauseMax = time.Second
-)
-
 // Accept returns the next connection within limits.
 func (l *limitedListener) Accept() (net.Conn, error) {
-	for pause := acceptPauseMin; ; {
+	pauses := backoff.Backoff{Min: 5 * time.Millisecond, Max: time.Second}
+	for {
 		conn, err := l.Listener.Accept()
 		if err != nil {
 			if errors.Is(err, net.ErrClosed) || l.g.stopped.Load() {
 				return nil, err
 			}
+			pause := pauses.Next()
 			l.g.metrics.Refused("accept")
 			l.g.log.Warn("gate: accept failed", "error", err, "retry", pause)
 			if l.g.pause(pause) != nil {
 				return nil, net.ErrClosed
 			}
-			pause = min(2*pause, acceptPauseMax)
 			continue
 		}
-		pause = acceptPauseMin
+		pauses.Reset()
 		if l.g.crowded() {
 			l.g.refused("connections", "too many connections, see Limits.Sessions and Limits.Pending")
 			_ = conn.Close()

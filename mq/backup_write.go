@@ -12,6 +12,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -122,7 +123,8 @@ func (b *backup) save(ctx context.Context, group orm.Group) error {
 	if b.fenced.Load() {
 		return errBackupFenced
 	}
-	for pause := readAgain; ; pause = min(2*pause, readLater) {
+	pauses := backoff.Backoff{Min: readAgain, Max: readLater}
+	for {
 		attempt, cancel := context.WithTimeout(ctx, backupTimeout)
 		outcomes, err := b.store.Save(attempt, []orm.Group{group})
 		cancel()
@@ -133,7 +135,7 @@ func (b *backup) save(ctx context.Context, group orm.Group) error {
 			b.fenced.Store(true)
 			b.q.wakeHost()
 			return errors.Join(errBackupFenced, err)
-		case !sleep(ctx, nil, pause):
+		case !sleep(ctx, nil, pauses.Next()):
 			return err
 		}
 		b.q.problems.report(faultBackup, err)

@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/errorlog"
 	"github.com/troupe-go/troupe/internal/show"
 	"github.com/troupe-go/troupe/internal/userjson"
@@ -209,7 +210,7 @@ func (w *worker) handle(s *stream, consumer string, m jetstream.Msg) {
 	if tries >= reportTries && q.ctx.Err() == nil {
 		q.problems.report(faultEvents, fmt.Errorf("group %.100s, event %.100s: %w", w.group, w.event, err))
 	}
-	_ = m.NakWithDelay(min(100*time.Millisecond<<min(tries-1, 16), workMax))
+	_ = m.NakWithDelay(backoff.Backoff{Min: 100 * time.Millisecond, Max: workMax}.Pause(int(tries) - 1))
 }
 
 // isFor reports false for an event that was sent again for another consumer.

@@ -12,6 +12,8 @@ import (
 	"context"
 	"math"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/backoff"
 )
 
 // maxAside is the number of set-aside jobs at which setAside refuses more. A
@@ -109,7 +111,7 @@ func (q *commitQueue) putBack(jobs []*job) {
 // ones.
 func (db *DB) runAside() {
 	defer db.done.Done()
-	size, pause := 1, db.cfg.RetryMin
+	size, pauses := 1, backoff.Backoff{Min: db.cfg.RetryMin, Max: db.cfg.RetryMax}
 	for db.ctx.Err() == nil {
 		jobs := db.queue.retry(size)
 		begun, wait := time.Now(), time.Duration(0)
@@ -117,19 +119,19 @@ func (db *DB) runAside() {
 		case len(jobs) == 0:
 			wait = time.Hour // setAside ends the wait
 		case err == nil:
-			size, pause = min(2*size, db.cfg.MaxBatchDocs), db.cfg.RetryMin
+			size = min(2*size, db.cfg.MaxBatchDocs)
+			pauses.Reset()
 		case locked(err): // the attempt is cheap, so retry each row soon
-			size, wait = max(1, len(jobs)/2), min(pause, maxLockPause/time.Duration(max(1, db.queue.asideLen())))
-			pause = min(2*pause, db.cfg.RetryMax)
+			size, wait = max(1, len(jobs)/2), min(pauses.Next(), maxLockPause/time.Duration(max(1, db.queue.asideLen())))
 		default:
-			size, wait = max(1, len(jobs)/2), pause
+			size, wait = max(1, len(jobs)/2), pauses.Next()
 			if len(jobs) == 1 { // leave time for the owner to replace the job; see follow
-				wait = max(pause, min(time.Since(begun), db.cfg.RetryMax))
+				wait = max(wait, min(time.Since(begun), db.cfg.RetryMax))
 			}
-			pause = min(2*pause, db.cfg.RetryMax)
 		}
 		if wait > 0 && db.awaitAside(wait) {
-			size, pause = max(1, db.cfg.MaxBatchDocs/2), db.cfg.RetryMin
+			size = max(1, db.cfg.MaxBatchDocs/2)
+			pauses.Reset()
 		}
 	}
 }

@@ -6,11 +6,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"runtime"
 	"slices"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/sleep"
 )
 
@@ -93,7 +93,6 @@ func dropSuperseded(jobs []*job) []*job {
 // cause, and commit sets them aside for runAside.
 func (db *DB) commit(jobs []*job) {
 	defer db.trouble.begin()()
-	pause := db.cfg.RetryMin
 	for tries := 1; ; tries++ {
 		err := db.try(jobs, db.cfg.SaveTimeout)
 		if err == nil {
@@ -109,6 +108,7 @@ func (db *DB) commit(jobs []*job) {
 			return
 		}
 		db.stats.add(CountRetries, 1)
+		pause := backoff.Backoff{Min: db.cfg.RetryMin, Max: db.cfg.RetryMax}.Pause(tries - 1)
 		db.repeats.Error(db.log, "orm: save failed, retrying", "groups", len(jobs), "pause", pause, "err", err)
 		keepsFailing := tries > 1 || errors.Is(err, context.DeadlineExceeded)
 		if keepsFailing && db.acceptsOtherWrites() {
@@ -117,11 +117,10 @@ func (db *DB) commit(jobs []*job) {
 				return
 			}
 		}
-		if !db.sleep(pause/2 + rand.N(pause/2+1)) {
+		if !db.sleep(backoff.Jitter(pause)) {
 			abandon(jobs, err)
 			return
 		}
-		pause = min(2*pause, db.cfg.RetryMax)
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/sleep"
 )
 
@@ -349,7 +350,6 @@ const minInstallTimeout = 100 * time.Millisecond
 // it. The faulty fence is left to its owner's next group. The search delays
 // other loads and their first saves, so each half gets a shorter timeout.
 func (db *DB) install(batch []*install, timeout time.Duration) {
-	pause := db.cfg.RetryMin
 	for tries := 1; ; tries++ {
 		err := db.installOnce(batch, timeout)
 		if err == nil {
@@ -373,14 +373,14 @@ func (db *DB) install(batch []*install, timeout time.Duration) {
 			return
 		}
 		db.stats.add(CountRetries, 1)
+		pause := backoff.Backoff{Min: db.cfg.RetryMin, Max: db.cfg.RetryMax}.Pause(tries - 1)
 		db.repeats.Error(db.log, "orm: writing fences failed, retrying", "loads", len(batch), "pause", pause, "err", err)
-		if !sleep.Unless(db.quit, pause/2+rand.N(pause/2+1)) {
+		if !sleep.Unless(db.quit, backoff.Jitter(pause)) {
 			for _, in := range batch {
 				db.fences.finish(in, errors.Join(ErrClosed, err))
 			}
 			return
 		}
-		pause = min(2*pause, db.cfg.RetryMax)
 	}
 }
 

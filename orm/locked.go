@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/internal/txn"
 )
@@ -48,8 +49,9 @@ func locked(err error) bool { return errors.Is(err, ErrLocked) }
 // end is closed. It returns the last error.
 func whileLocked(end <-chan struct{}, err error, try func() error) error {
 	start := time.Now()
-	for pause := minLockPause; locked(err) && time.Since(start) < lockRetryLimit; pause = min(2*pause, maxLockPause) {
-		if !sleep.Unless(end, pause) {
+	pauses := backoff.Backoff{Min: minLockPause, Max: maxLockPause}
+	for locked(err) && time.Since(start) < lockRetryLimit {
+		if !sleep.Unless(end, pauses.Next()) {
 			break
 		}
 		err = try()

@@ -6,11 +6,11 @@ package orm
 
 import (
 	"context"
-	"math/rand/v2"
 	"sync"
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/backoff"
 )
 
 // outboxRelay forwards the saved messages of one owner to the message broker,
@@ -94,7 +94,7 @@ func (db *DB) enter() bool {
 // run forwards messages until none are left.
 func (c *outboxRelay) run() {
 	defer c.db.done.Done()
-	from, pause := c.owner.Ref(), carryMin
+	from, pauses := c.owner.Ref(), backoff.Backoff{Min: carryMin, Max: carryMax}
 	for {
 		letters, last := c.next()
 		if letters == nil {
@@ -103,14 +103,14 @@ func (c *outboxRelay) run() {
 		number, at, err := c.carrier.Carry(c.db.ctx, from, last, letters)
 		if c.note(number, at, err) {
 			_ = c.owner.Do(c.settled) // if the owner has ended, DB.Due finds the messages, and the broker deduplicates them
-			if pause = carryMin; err == nil {
+			pauses.Reset()
+			if err == nil {
 				continue
 			}
 		}
-		if !c.db.sleep(pause/2 + rand.N(pause/2+1)) {
+		if !c.db.sleep(backoff.Jitter(pauses.Next())) {
 			c.end()
 		}
-		pause = min(2*pause, carryMax)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/shadow"
 	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/internal/txn"
@@ -270,7 +271,8 @@ func (p *participant) swap(ctx context.Context, b *binding, was, next Token) (To
 	defer context.AfterFunc(db.ctx, cancel)()
 	endOutage := func() {}
 	defer func() { endOutage() }()
-	for pause, down := db.cfg.RetryMin, false; ctx.Err() == nil; pause = min(2*pause, db.cfg.RetryMax, maxResolvePause) {
+	pauses := backoff.Backoff{Min: db.cfg.RetryMin, Max: min(db.cfg.RetryMax, maxResolvePause)}
+	for first, down := true, false; ctx.Err() == nil; first = false {
 		attempt, stop := context.WithTimeout(WithNoLockWait(ctx), db.cfg.SaveTimeout)
 		now, err := db.swapper.SwapToken(attempt, b.typ.table, b.key, was, next)
 		stop()
@@ -278,7 +280,6 @@ func (p *participant) swap(ctx context.Context, b *binding, was, next Token) (To
 			return now, err
 		}
 		db.stats.add(CountRetries, 1)
-		first := pause == db.cfg.RetryMin
 		switch {
 		case first && locked(err): // the lock is usually that of the transaction's own commit
 			db.log.Info("orm: waiting for the outcome of a slow commit", "owner", p.unit.key)
@@ -290,7 +291,7 @@ func (p *participant) swap(ctx context.Context, b *binding, was, next Token) (To
 		case !down:
 			endOutage, down = db.trouble.begin(), true
 		}
-		sleep.Unless(ctx.Done(), pause)
+		sleep.For(ctx, pauses.Next())
 	}
 	return Token{}, ctx.Err()
 }

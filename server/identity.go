@@ -11,6 +11,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/cluster/metastore"
 	"github.com/troupe-go/troupe/internal/identity"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // checkOwner runs before the tables are migrated, so that a node does not even add an index to the
@@ -86,10 +87,8 @@ func (s *Server) awaitOwner(ctx context.Context, e *evidence, record identity.Re
 		if first {
 			s.cfg.Node.Logger.Info("server: the database belongs to a cluster, waiting for its voters", "owner", record.String())
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, surveyPause) {
 			return ctx.Err()
-		case <-time.After(surveyPause):
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/cluster/metarpc"
 	"github.com/troupe-go/troupe/internal/cluster/metastore"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -200,10 +201,8 @@ func (s *Server) awaitRole(ctx context.Context, e *evidence) (role, error) {
 				"so this node would create a second cluster; correct -db, start the other voters, or run the command adopt if all of them are lost; "+
 				"dev-copy prepares a copy for a standalone node", s.database)
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, surveyPause) {
 			return role{}, ctx.Err()
-		case <-time.After(surveyPause):
 		}
 	}
 }

@@ -12,12 +12,15 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/backoff"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // runAccept accepts connections and gives each a goroutine for its handshake.
 func (e *Endpoint) runAccept() {
 	defer e.wg.Done()
-	pause := time.Millisecond
+	pauses := backoff.Backoff{Min: time.Millisecond, Max: time.Second}
 	for {
 		nc, err := e.ln.Accept()
 		if err != nil {
@@ -25,17 +28,12 @@ func (e *Endpoint) runAccept() {
 				return
 			}
 			e.logs.Warn(e.cfg.Logger, "transport: accept failed", "err", err)
-			t := time.NewTimer(pause) // out of file descriptors, most likely
-			select {
-			case <-t.C:
-			case <-e.ctx.Done():
-				t.Stop()
+			if !sleep.For(e.ctx, pauses.Next()) { // out of file descriptors, most likely
 				return
 			}
-			pause = min(2*pause, time.Second)
 			continue
 		}
-		pause = time.Millisecond
+		pauses.Reset()
 		if !e.takeSlot(nc) {
 			e.cfg.Metrics.Refused(ErrBusy)
 			_ = nc.Close()

@@ -108,9 +108,9 @@ func (c *conn) detachLocked() {
 		// a tight loop.
 		cfg := &l.ep.cfg
 		if l.downSince.Sub(c.since) > cfg.BackoffMax {
-			l.pause = 0
+			l.shortLived = 0
 		} else {
-			l.pause = min(max(2*l.pause, cfg.BackoffMin), cfg.BackoffMax)
+			l.shortLived++
 		}
 	}
 }

@@ -9,6 +9,9 @@ import (
 	"fmt"
 	"net"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/backoff"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // startDialLocked starts dialing in the background, unless the lane is connected, dialing or
@@ -38,12 +41,13 @@ func (l *lane) runDial() {
 	defer l.ep.wg.Done()
 	cfg := &l.ep.cfg
 	l.mu.Lock()
-	pause := l.pause
+	shortLived := l.shortLived
 	l.mu.Unlock()
-	if pause > 0 {
-		l.backOff(pause)
+	pauses := backoff.Backoff{Min: cfg.BackoffMin, Max: cfg.BackoffMax}
+	if shortLived > 0 {
+		pauses.Min = pauses.Pause(shortLived - 1)
+		l.backOff(pauses.Min)
 	}
-	pause = max(pause, cfg.BackoffMin)
 	for {
 		l.mu.Lock()
 		if l.conn != nil || l.closed != nil || l.ep.ctx.Err() != nil {
@@ -67,25 +71,19 @@ func (l *lane) runDial() {
 			continue // the check at the top of the loop returns
 		}
 		if permanent(err) {
-			pause = cfg.BackoffMax
+			pauses.Min = pauses.Max
 			l.giveUp(err)
 		}
 		if err != nil {
 			cfg.Logger.Debug("transport: dial failed", "node", l.link.Peer().NodeID, "lane", l.id, "err", err)
 		}
-		l.backOff(pause)
-		pause = min(2*pause, cfg.BackoffMax)
+		l.backOff(pauses.Next())
 	}
 }
 
 // backOff sleeps for a random time between pause/2 and pause, or until the endpoint closes.
 func (l *lane) backOff(pause time.Duration) {
-	t := time.NewTimer(time.Duration(float64(pause) * (0.5 + 0.5*l.ep.cfg.Jitter())))
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-l.ep.ctx.Done():
-	}
+	sleep.For(l.ep.ctx, time.Duration(float64(pause)*(0.5+0.5*l.ep.cfg.Jitter())))
 }
 
 // dialOnce makes one attempt. Nil means that the lane has the connection.

@@ -55,12 +55,12 @@ type lane struct {
 	unreachable error // sends fail until a connection is up
 	lastErr     error // why the last dial failed
 	downSince   time.Time
-	pause       time.Duration // before the next dial
-	maxFrame    int           // the smaller of both ends' limits
-	full        error         // the preallocated ErrBackpressure error
-	dialing     bool          // runDial is running
-	confirming  bool          // our dial has sent its confirm and waits for the decision
-	gone        nonce         // the last connection lost or given up
+	shortLived  int   // connections in a row, which delay the next dial
+	maxFrame    int   // the smaller of both ends' limits
+	full        error // the preallocated ErrBackpressure error
+	dialing     bool  // runDial is running
+	confirming  bool  // our dial has sent its confirm and waits for the decision
+	gone        nonce // the last connection lost or given up
 
 	delivering sync.Mutex // serializes late deliveries of an Interceptor
 }

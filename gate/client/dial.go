@@ -6,7 +6,8 @@ import (
 	"context"
 	"errors"
 	"sync"
-	"time"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // login asks for a ticket.
@@ -60,12 +61,7 @@ func (c *Client) dial(ctx context.Context, first Ticket) dialed {
 // askForGates passes the tickets of Login to found, with growing pauses, until ctx ends or Login
 // refuses. A refusal does not end the client here, because a resume needs no ticket.
 func (c *Client) askForGates(ctx context.Context, found func(Ticket)) {
-	for pause := c.cfg.SilenceTimeout / 2; pause > 0; pause += pause / 2 {
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return
-		}
+	for pause := c.cfg.SilenceTimeout / 2; pause > 0 && sleep.For(ctx, pause); pause += pause / 2 {
 		ticket, err := c.login(ctx)
 		var later *AccountError
 		switch {

@@ -6,11 +6,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/internal/backoff"
 )
 
 // lasting is how long a connection must last after its Welcome to reset the backoff. A client whose requests
@@ -162,12 +162,9 @@ func (c *Client) report(e Event) {
 // backoff returns the pause before the next attempt. It doubles with each attempt, and has jitter so that the
 // clients of a crashed gate do not all reconnect at once.
 func (c *Client) backoff() time.Duration {
-	d := c.cfg.BackoffMin << min(c.attempts, 16)
-	if d > c.cfg.BackoffMax || d <= 0 {
-		d = c.cfg.BackoffMax
-	}
+	pause := backoff.Backoff{Min: c.cfg.BackoffMin, Max: c.cfg.BackoffMax}.Pause(c.attempts)
 	c.attempts++
-	return d/2 + rand.N(d/2+1)
+	return backoff.Jitter(pause)
 }
 
 func (c *Client) sleep(d time.Duration) bool {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/transport/memory"
 )
 
@@ -148,7 +149,7 @@ func (l *Link) segment(direction, size int) time.Time {
 // connect opens a connection to a gate, after a round trip for the handshake.
 func (l *Link) connect(ctx context.Context, addr string) (net.Conn, error) {
 	path, cfg := l.present()
-	if !sleep(ctx, cfg.RoundTrip) {
+	if !sleep.For(ctx, cfg.RoundTrip) {
 		return nil, ctx.Err()
 	}
 	gate, err := l.c.connect(ctx, addr)
@@ -190,27 +191,12 @@ func (l *Link) carry(ctx context.Context, path, direction int, from, to net.Conn
 		}
 	})
 	for s := range flight {
-		if !sleep(ctx, time.Until(s.due)) || l.isCut(path) {
+		if !sleep.For(ctx, time.Until(s.due)) || l.isCut(path) {
 			continue
 		}
 		if _, err := to.Write(s.data); err != nil || len(s.data) == 0 {
 			_ = to.Close()
 		}
-	}
-}
-
-// sleep reports false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	if d <= 0 {
-		return ctx.Err() == nil
-	}
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 

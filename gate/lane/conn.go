@@ -11,6 +11,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // An Offer is what a client needs to use a lane. The gate sends it over the connection.
@@ -79,10 +81,7 @@ func Join(s Stream, o Offer, dial func(context.Context, string) (net.Conn, error
 				c.listen(ctx, socket)
 				return
 			}
-			select {
-			case <-ctx.Done():
-			case <-time.After(retryEvery):
-			}
+			sleep.For(ctx, retryEvery)
 		}
 	})
 	return c, nil

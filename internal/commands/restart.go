@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/adminclient"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // RestartCheck is the response to GET check-restart.
@@ -46,10 +47,8 @@ func awaitRecovery(ctx context.Context, c *call, wait time.Duration) error {
 			printed = check.Text
 			fmt.Fprintln(c.Out, "Waiting:", adminclient.Clean(printed))
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, time.Second) {
 			return ctx.Err()
-		case <-time.After(time.Second):
 		}
 	}
 }

@@ -8,11 +8,11 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"reflect"
 	"slices"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/internal/sleep"
 )
@@ -58,7 +58,8 @@ func IsRefusal(err error) bool { return errors.As(err, new(*RefusalError)) }
 // owner. It retries until ctx ends, except after a refusal, ErrNoTable or ErrForbidden.
 func (g *Guard) Claim(ctx context.Context, log Log) error {
 	var cause error
-	for pause := time.Millisecond; ; pause = min(2*pause, maxRetryPause) {
+	pauses := backoff.Backoff{Min: time.Millisecond, Max: maxRetryPause}
+	for {
 		err := g.tryClaim(ctx, log)
 		if err == nil || IsRefusal(err) || errors.Is(err, ErrNoTable) || errors.Is(err, ErrForbidden) {
 			return err
@@ -66,7 +67,7 @@ func (g *Guard) Claim(ctx context.Context, log Log) error {
 		if cause == nil || ctx.Err() == nil {
 			cause = err
 		}
-		if !sleep.For(ctx, pause/2+rand.N(pause)) {
+		if !sleep.For(ctx, backoff.Jitter(pauses.Next())) {
 			if errors.Is(ctx.Err(), context.Canceled) {
 				cause = ctx.Err()
 			}

@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
@@ -16,6 +15,8 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
 
+	"github.com/troupe-go/troupe/internal/backoff"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -48,7 +49,8 @@ func (s *Store) saveAtomically(ctx context.Context, groups []orm.Group) ([]orm.O
 		}
 		return err
 	}
-	for pause := time.Millisecond; ; pause = min(2*pause, maxConflictPause) {
+	pauses := backoff.Backoff{Min: time.Millisecond, Max: maxConflictPause}
+	for {
 		err := s.inTransaction(ctx, attempt)
 		switch {
 		case err == nil:
@@ -58,9 +60,7 @@ func (s *Store) saveAtomically(ctx context.Context, groups []orm.Group) ([]orm.O
 		case !isConflict(err):
 			return nil, err
 		}
-		select {
-		case <-time.After(pause + rand.N(pause)):
-		case <-ctx.Done():
+		if !sleep.For(ctx, backoff.Jitter(2*pauses.Next())) {
 			return nil, fmt.Errorf("%w; last attempt: %w", ctx.Err(), err)
 		}
 	}
@@ -106,12 +106,7 @@ func (s *Store) unblock(ctx context.Context) (finish func(error) error) {
 	var running sync.WaitGroup
 	var failure error
 	running.Go(func() {
-		for {
-			select {
-			case <-time.After(abandonedAfter / 4):
-			case <-ctx.Done():
-				return
-			}
+		for sleep.For(ctx, abandonedAfter/4) {
 			if err := s.rollBackAbandoned(ctx); ctx.Err() == nil {
 				failure = err
 			}

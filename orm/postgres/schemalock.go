@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // The advisory locks of schema changes: "troupe" as a number, and the next
@@ -51,7 +53,7 @@ func withSchemaLock(ctx context.Context, conn *pgx.Conn, do func(context.Context
 			break
 		}
 		// Without a backoff, many waiting nodes fill a pooler and delay the node that has the lock.
-		if !pause(ctx, lockPoll+rand.N(1+min(time.Since(began)/2, maxLockBackoff))) {
+		if !sleep.For(ctx, lockPoll+rand.N(1+min(time.Since(began)/2, maxLockBackoff))) {
 			return fmt.Errorf("another node is changing the schema: %w", ctx.Err())
 		}
 	}
@@ -59,7 +61,7 @@ func withSchemaLock(ctx context.Context, conn *pgx.Conn, do func(context.Context
 	kept := make(chan struct{})
 	go func() {
 		defer close(kept)
-		for pause(ctx, keepLock) {
+		for sleep.For(ctx, keepLock) {
 			if _, err := conn.Exec(ctx, keep); err != nil && ctx.Err() == nil {
 				cancel(fmt.Errorf("lost the schema lock: %w", err))
 			}
@@ -92,14 +94,4 @@ func tryLock(ctx context.Context, conn *pgx.Conn) (got bool, err error) {
 	}
 	_, err = conn.Exec(ctx, "ROLLBACK")
 	return false, err
-}
-
-// pause waits for d. It reports false when ctx ends first.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/backoff"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -190,14 +192,13 @@ const (
 // Patiently retries try with increasing delays while busy reports a lock conflict, until ctx ends.
 // A nil busy means that try never fails with a lock conflict.
 func Patiently(ctx context.Context, busy func(error) bool, try func() error) error {
-	for pause := minPause; ; pause = min(2*pause, maxPause) {
+	pauses := backoff.Backoff{Min: minPause, Max: maxPause}
+	for {
 		err := try()
 		if err == nil || busy == nil || !busy(err) {
 			return err
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if !sleep.For(ctx, pauses.Next()) {
 			return fmt.Errorf("%w while another transaction, such as a dump, used the table: %w", ctx.Err(), err)
 		}
 	}

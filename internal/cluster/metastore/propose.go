@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/ballast"
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/internal/fields"
@@ -45,7 +46,8 @@ func (n *Node) sendToLeader(ctx context.Context, cmds []byte, count int) ([]core
 	defer cancel()
 	var last error
 	doubt := false
-	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 200*time.Millisecond) {
+	pauses := backoff.Backoff{Min: 10 * time.Millisecond, Max: 200 * time.Millisecond}
+	for {
 		results, err := n.attempt(ctx, cmds, count)
 		if err == nil {
 			return results, nil
@@ -55,7 +57,7 @@ func (n *Node) sendToLeader(ctx context.Context, cmds []byte, count int) ([]core
 		if errors.Is(err, errRemote) {
 			return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 		}
-		sleep.For(ctx, pause)
+		sleep.For(ctx, pauses.Next())
 		if ctx.Err() == nil {
 			continue
 		}

@@ -6,11 +6,11 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/internal/sleep"
@@ -208,9 +208,10 @@ func (l *Limit) Connect(ctx context.Context, need Need, attempt func() error) er
 		return refusal
 	}
 	began := time.Now()
-	for pause := minPause; time.Since(began) < maxWait; pause = min(2*pause, maxPause) {
+	pauses := backoff.Backoff{Min: minPause, Max: maxPause}
+	for time.Since(began) < maxWait {
 		l.shrink(need, refusal)
-		if !sleep.For(ctx, pause/2+rand.N(pause)) {
+		if !sleep.For(ctx, backoff.Jitter(pauses.Next())) {
 			break
 		}
 		err := attempt()
