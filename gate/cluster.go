@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/shutdown"
@@ -58,6 +59,9 @@ type Cluster struct {
 	// kindsChecked and loginKinds limit the reports of presence_check.go to one per kind.
 	kindsChecked atomic.Bool
 	loginKinds   sync.Map // a set of names
+
+	heldMessages sync.Map         // *troupe.Actor -> *[]heldMessage, during a handler of HandleAtomic
+	failures     loglimit.Limiter // of the handlers of a Router
 
 	mu    sync.Mutex
 	gate  *Gate

@@ -37,6 +37,8 @@ func NewNodeBackend(node *troupe.Node) Backend { return &nodeBackend{node: node}
 type nodeBackend struct {
 	node  *troupe.Node
 	hears sync.Map // kind -> bool: has a SessionMethod
+
+	frameTargets sync.Map // kind -> *frameTarget
 }
 
 // Describe implements Backend.

@@ -27,6 +27,8 @@
 // in order, or is told to reload its state. Requests are also numbered, so a request that
 // is sent again does not run twice. docs/clients.md lists when a client reports lost pushes.
 //
+// Clients that speak the game's own protocol get the same sessions, without a resume; see [Gate.Attach] and [Router].
+//
 // On Linux, an idle session of ServeTCP or ServeWebSocket needs no goroutine, with or
 // without TLS. Other sessions need one goroutine each. Writer and worker goroutines run
 // only while there is work. docs/BENCHMARKS.md lists the memory per session.

@@ -5,6 +5,7 @@ package gate
 import (
 	"context"
 	"math/rand/v2"
+	"slices"
 	"strings"
 
 	"github.com/troupe-go/troupe"
@@ -199,8 +200,11 @@ func LeastLoaded(gates []Info, not string) (best Info, ok bool) {
 func spread(gates []Info, not string) (chosen Info, ok bool) {
 	var open []Info
 	sum := 0
+	hasAddress := func(g Info) bool { return g.TCP != "" || g.WebSocket != "" }
+	needsAddress := slices.ContainsFunc(gates, hasAddress) // a gate without one serves only Attach
 	for _, g := range gates {
-		if !g.Draining && g.Name != not {
+		isReachable := hasAddress(g) || !needsAddress
+		if isReachable && !g.Draining && g.Name != not {
 			open = append(open, g)
 			sum += int(g.Sessions)
 		}

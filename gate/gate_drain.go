@@ -33,9 +33,25 @@ const drainAlone = infoFresh
 // nodes, Drain needs a few seconds to determine that there is no other gate. Drain also
 // returns nil when the node's lease runs low, as in a stop of the whole cluster, so that
 // the node can still save its actors. The gate keeps serving Release until Stop.
+//
+// The sessions of Attach cannot move. They finish their accepted requests, and end with the reason "shutdown".
 func (g *Gate) Drain(ctx context.Context) error {
 	g.draining.Store(true)
 	g.announce()
+	attached := g.drainAttached()
+	err := g.moveClients(ctx)
+	if err != nil || attached == nil || g.leaseLow() {
+		return err
+	}
+	select {
+	case <-attached:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (g *Gate) moveClients(ctx context.Context) error {
 	tick := time.NewTicker(drainInterval)
 	defer tick.Stop()
 	since := time.Now() // when another gate was last available
@@ -91,7 +107,7 @@ func (s *session) sendAway() bool {
 	s.mu.Lock()
 	l := s.link
 	s.mu.Unlock()
-	if l == nil {
+	if l == nil || s.attached != nil {
 		return false
 	}
 	bye := s.g.elsewhere(l.conn.Name(), frame.ReasonShutdown)

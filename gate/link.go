@@ -38,7 +38,7 @@ type transport interface {
 	End(why frame.Reason) error
 	Close() error
 	RemoteAddr() net.Addr
-	// Name is "tcp" or "websocket".
+	// Name is "tcp", "websocket" or "attached".
 	Name() string
 	// Watchable returns the underlying connection for a poll.Pool. It returns
 	// nil if the pool cannot watch it, or if data is already buffered above it.
@@ -130,10 +130,13 @@ func (l *link) Run() {
 		payload, err := l.reader.Next()
 		if err == nil {
 			l.completes = false // the next frame has its own time
-			l.countBytes(len(payload))
-			if frame.Kind(payload[0]) == frame.KindPing {
+			l.countBytes()
+			switch {
+			case l.s.attached != nil:
+				err = l.s.attached.handle(payload)
+			case frame.Kind(payload[0]) == frame.KindPing:
 				err = l.ping(payload[1:])
-			} else {
+			default:
 				err = l.handle(payload)
 			}
 		}
@@ -171,6 +174,9 @@ func (l *link) stop(err error) {
 	}
 	l.g.untrack(l.conn)
 	l.g.metrics.Disconnected(l.conn.Name(), reason)
+	if l.s.attached != nil {
+		l.s.attached.disconnected()
+	}
 }
 
 // disconnectAfter sends a goodbye if the connection still allows it, and

@@ -23,7 +23,12 @@ const maxHelloBytes = 4 << 10
 // begun is when the connection was accepted. It owns conn.
 func (g *Gate) serve(conn transport, begun time.Time) {
 	l := &link{g: g, conn: conn, reader: frame.Reader{Src: conn, MaxBytes: maxHelloBytes}}
-	err := g.greet(l, begun)
+	g.finishHandshake(l, g.greet(l, begun))
+}
+
+// finishHandshake starts the reader of a link that has a session, or refuses the client with err.
+func (g *Gate) finishHandshake(l *link, err error) {
+	conn := l.conn
 	if err == nil {
 		slotOf(conn).Settle()
 		l.begin()
@@ -80,7 +85,7 @@ func (g *Gate) greet(l *link, begun time.Time) error {
 	if hello.Resume {
 		return g.reloadOrReplaced(hello, g.resume(ctx, l, hello))
 	}
-	return g.login(ctx, l, hello)
+	return g.login(ctx, l, hello, g.authenticate)
 }
 
 func parseHello(payload []byte) (frame.Hello, error) {
@@ -95,7 +100,7 @@ func parseHello(payload []byte) (frame.Hello, error) {
 }
 
 // login opens a new session.
-func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
+func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello, authenticate func(context.Context, AuthRequest) (Identity, error)) error {
 	if !g.loginQueue.Wait(ctx, admission.AtHandshake) {
 		return g.fullError()
 	}
@@ -109,7 +114,7 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 	if !g.sessionCap.Allows(time.Since(g.begun), g.Sessions()) { // connected players have priority
 		return g.fullError()
 	}
-	who, err := g.authenticate(ctx, AuthRequest{Token: hello.Token, Device: hello.Device, Client: hello.Client, Remote: l.conn.RemoteAddr()})
+	who, err := authenticate(ctx, AuthRequest{Token: hello.Token, Device: hello.Device, Client: hello.Client, Remote: l.conn.RemoteAddr()})
 	if errors.Is(err, errOtherGate) {
 		g.explain(slog.LevelWarn, "other gate", "the token is for another gate; set -any-gate if gates share one address")
 	}
@@ -125,6 +130,7 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 		return loginError(errReplaced)
 	}
 	s := newSession(g, newSessionID(), who)
+	s.attached, _ = l.conn.(*attachedConn)
 	if err := g.admit(s); err != nil {
 		return loginError(err)
 	}

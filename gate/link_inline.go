@@ -121,7 +121,7 @@ func (l *link) replaceReader(number uint32) {
 	l.busySeq.Add(1)
 	s.inline.holdsPushes = false
 	s.wakeLocked()
-	if t := s.g.cfg.Timeouts.Call; s.inline.of == l && s.inline.overdue == nil && t > 0 {
+	if t := s.giveUpAfter(); s.inline.of == l && s.inline.overdue == nil && t > 0 {
 		turn := s.inline.turn
 		s.inline.overdue = time.AfterFunc(t, func() { s.giveUp(turn) })
 	}
@@ -225,6 +225,9 @@ func (l *link) executeHereLocked(r frame.Request) error {
 // giveUp lets later requests begin although the handler of this inline request
 // has not returned. If the request wants a reply, it gets errInDoubt.
 func (s *session) giveUp(turn uint64) {
+	if s.attached != nil {
+		s.abandonFrame(turn)
+	}
 	s.mu.Lock()
 	number, ok := s.inline.request, true
 	if s.inline.endLocked(turn) {

@@ -76,6 +76,8 @@ func meterOf(conn any) *meteredConn {
 		return c.meteredConn
 	case *wsConn:
 		return meterOf(c.Conn)
+	case *attachedConn:
+		return meterOf(c.Conn)
 	case *streamConn:
 		return meterOf(c.Conn)
 	case interface{ NetConn() net.Conn }: // a *tls.Conn

@@ -120,6 +120,8 @@ func (s *session) probe() liveness {
 	switch p := &s.pulse; {
 	case s.link == nil:
 		return clientMissing
+	case s.attached != nil: // its client cannot respond to a probe
+		return clientAlive
 	case p.silent < recentTicks || p.silent < int32(p.probe):
 		return clientAlive
 	case p.probe > answerTicks:

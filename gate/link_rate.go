@@ -115,10 +115,10 @@ func (l *link) chargeUpTo(position uint32) {
 	}
 }
 
-// countBytes counts a whole frame with a payload of that size.
-func (l *link) countBytes(size int) {
+// countBytes counts the frame that the reader has just returned.
+func (l *link) countBytes() {
 	r := &l.rates
-	r.framed += uint32(frame.HeaderBytes + size)
+	r.framed = l.reader.Total - uint32(l.reader.Unread())
 	if r.framed-r.charged >= chargeBytes {
 		l.chargeUpTo(r.framed)
 	}

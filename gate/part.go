@@ -44,6 +44,9 @@ type PartConfig struct {
 	// WebSocket (-gate-ws) is the address of a listener for WebSocket clients. By default they
 	// connect to /gate on the server's HTTP listener.
 	WebSocket string
+	// OwnListener reports whether the game accepts clients on this node itself, for Gate.Attach. The gate then starts even
+	// if the server has no listener for players. It is called after the flags are parsed. Defaults to false.
+	OwnListener func() bool
 	// UDP (-gate-udp) is the address of a UDP socket for lanes, which hide packet loss; see package
 	// lane. Defaults to none.
 	UDP string
@@ -167,6 +170,10 @@ func (p *part) setup(ctx context.Context, s *server.Server) (err error) {
 }
 
 func (p *part) hasGate(s *server.Server) bool {
+	return p.hasListener(s) || p.cfg.OwnListener != nil && p.cfg.OwnListener()
+}
+
+func (p *part) hasListener(s *server.Server) bool {
 	return s.Config().HTTP != server.Off || p.tcp != nil || p.ws != nil || s.Config().Offline
 }
 
@@ -377,6 +384,9 @@ func (p *part) gateConfig(s *server.Server) (Config, error) {
 		cfg.Origins = []string{"127.0.0.1:*", "localhost:*"}
 	}
 	cfg.Origins = slices.Concat(cfg.Origins, s.Config().Origins)
+	if !p.hasListener(s) {
+		return cfg, nil
+	}
 	if s.Config().Offline {
 		cfg.TCPAddr, cfg.WebSocketURL = s.Node().Name(), "" // package gatetest dials nodes by name
 	} else if err := p.setAddresses(&cfg, s); err != nil {

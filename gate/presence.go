@@ -58,6 +58,8 @@ type Presence struct {
 	misses int    // Missed events
 	viewer uint64 // the number of the last Viewer
 	owned  string // see Viewer.Owned
+
+	stream *streamPosition // of the last message of MessageIDs.Push, or nil
 }
 
 // Handle processes a session event. Return its error from the Session handler.

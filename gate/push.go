@@ -170,6 +170,10 @@ func (g *Gate) end(id uint64, bye frame.Goodbye) error {
 
 // push queues one push for this session.
 func (s *session) push(p Push, body []byte) error {
+	if !s.matchProtocol(&p) {
+		s.g.metrics.Dropped(p.Event, "protocol")
+		return errOffline
+	}
 	err := s.offer(p, body)
 	switch {
 	case err == nil:
@@ -252,7 +256,7 @@ func (s *session) offer(p Push, body []byte) (err error) {
 }
 
 // errOffline means that a volatile push was dropped because the client is not
-// connected, or any push because the session was replaced. Deliver does not report it.
+// connected, or any push because the session was replaced or has another protocol. Deliver does not report it.
 var errOffline = errors.New("gate: offline")
 
 func half(limit int) int {

@@ -161,6 +161,12 @@ func (c *Cluster) applyLoss(g *Gate, report *lossReport) {
 	}
 	if report.All {
 		for _, id := range g.knownSessions() {
+			if s := g.find(id); s != nil && s.attached != nil {
+				s.mu.Lock()
+				s.suspectLossLocked()
+				s.mu.Unlock()
+				continue
+			}
 			sessions = append(sessions, missedArgs{Session: id, Count: 1})
 		}
 	}

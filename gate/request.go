@@ -170,6 +170,10 @@ func (s *session) runRequests() {
 // execute runs one request and returns the body of its reply, nil if it wants none. here is
 // nil unless this goroutine is the session's reader.
 func (s *session) execute(r frame.Request, here *inlineCall) []byte {
+	if s.attached != nil {
+		s.executeFrame(Frame{Session: s.id, ID: r.Method, Body: r.Args}, here)
+		return nil
+	}
 	start, bytesIn := time.Since(s.g.begun), len(r.Args)
 	target, info, data, err := s.perform(r, here)
 	if len(data) > MaxPushBytes { // the client would reject it after every resume

@@ -34,6 +34,8 @@ import (
 type session struct {
 	g  *Gate
 	id uint64
+	// attached is the only connection of a session of Gate.Attach, and otherwise nil. It is constant.
+	attached *attachedConn
 	// entered orders the sessions of a gate by their logins. Guarded by g.mu.
 	entered uint64
 
@@ -200,12 +202,12 @@ func (s *session) end(bye frame.Goodbye) bool {
 	bye = s.bye
 	l := s.closeLocked()
 	if l != nil {
-		l.sayGoodbyeLocked(&s.out, s.g.forClient(bye))
+		l.sayGoodbyeLocked(&s.out, s.forClient(bye))
 	}
 	s.emptyLocked() // a stuck connection must not keep the window
 	s.mu.Unlock()
 	s.g.remove(s)
-	if bye.Reason == frame.ReasonShutdown {
+	if s.isInterruptedBy(bye.Reason) {
 		s.g.interrupt(s.ref(), s.who, bye.Reason.String())
 	} else {
 		s.g.tell(s, Closed, bye.Reason.String())
@@ -213,10 +215,16 @@ func (s *session) end(bye frame.Goodbye) bool {
 	return true
 }
 
+// isInterruptedBy reports whether the player is expected to log in again after an end for that reason.
+func (s *session) isInterruptedBy(why frame.Reason) bool {
+	replacesResume := s.attached != nil && (why == frame.ReasonReload || why == frame.ReasonBusy)
+	return why == frame.ReasonShutdown || replacesResume
+}
+
 // forClient returns the goodbye that a client gets at the end of its session. A successor holds logins
 // during a handover, and cannot resume a session, so its clients log in again at once.
-func (g *Gate) forClient(bye frame.Goodbye) frame.Goodbye {
-	if bye.Reason == frame.ReasonShutdown && g.cfg.hasSuccessors {
+func (s *session) forClient(bye frame.Goodbye) frame.Goodbye {
+	if bye.Reason == frame.ReasonShutdown && s.g.cfg.hasSuccessors && s.attached == nil {
 		return frame.Goodbye{Reason: frame.ReasonReload}
 	}
 	return bye

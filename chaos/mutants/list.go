@@ -134,7 +134,7 @@ var extra = []mutant{
 		{"gate/presence_push.go", "if joined && missed > 0 {", "if joined && false {"},
 	}, check: sessions()},
 	{name: "session-deploy-as-departure", layer: "L2", edits: []edit{
-		{"gate/session.go", "if bye.Reason == frame.ReasonShutdown {", "if false {"},
+		{"gate/session.go", "if s.isInterruptedBy(bye.Reason) {", "if false {"},
 		{"gate/gate_backend.go", "return e.Reason == frame.ReasonShutdown.String()", "return false && e.Reason == frame.ReasonShutdown.String()"},
 	}, check: sessions()},
 	{name: "session-list-not-kept", layer: "L2", edits: []edit{

@@ -36,6 +36,9 @@ type Reader struct {
 	// BeforeRead, if set, runs before every Read of Src; partial tells whether
 	// a frame has begun. Deadlines are set here.
 	BeforeRead func(partial bool)
+	// Size, if set, replaces the length prefix. It returns the size of the frame that begins with start, or 0 if
+	// that is not known yet, and must enforce MaxBytes. Next then returns whole frames.
+	Size func(start []byte) (int, error)
 	// Spare, if set, pools the buffers that Rest releases.
 	Spare *sync.Pool
 	// Total counts the bytes read from Src, modulo 2^32.
@@ -106,6 +109,14 @@ func (r *Reader) Buffered() int { return cap(r.buf) }
 // cut takes a whole frame from the buffer if there is one.
 func (r *Reader) cut() (payload []byte, ok bool, err error) {
 	held := r.buf[r.start:r.end]
+	if r.Size != nil && len(held) > 0 {
+		size, err := r.Size(held[:len(held):len(held)])
+		if err != nil || size == 0 || size > len(held) {
+			return nil, false, err
+		}
+		r.start += size
+		return held[:size:size], true, nil
+	}
 	if len(held) < HeaderBytes {
 		return nil, false, nil
 	}

@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: MIT
+
+// The requests of an attached session. Each is a call of the player's handler Frame, whose reply is a push.
+
+package gate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"reflect"
+	"runtime/debug"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/internal/backoff"
+	"github.com/troupe-go/troupe/internal/wire"
+	"google.golang.org/protobuf/encoding/protowire"
+)
+
+// A Frame is a request of an attached client; see Gate.Attach and Router.
+type Frame struct {
+	// Session is SessionRef.ID of the client's session.
+	Session uint64 `troupe:"1"`
+	// ID and Body are the results of Framing.Parse.
+	ID   uint32 `troupe:"2"`
+	Body []byte `troupe:"3"`
+}
+
+// GateCall implements troupe.GateCall, so that nodes with only the gate role may send frames.
+func (Frame) GateCall() {}
+
+// failoverTime is what a frame gets in addition to Timeouts.Call, because its client does not retry.
+const failoverTime = 25 * time.Second
+
+// The user error numbers by which Router.Dispatch informs the gate.
+const (
+	otherSessionCode = 1_700_101 // the handler has not run, because the Presence is not sure of the session
+	badMessageCode   = 1_700_102 // the client has broken the protocol
+	reportedCode     = 1_700_103 // the handler has failed, and the failure has been pushed
+)
+
+// A frameTarget is the handler Frame of a kind.
+type frameTarget struct {
+	node      *troupe.Node
+	info      troupe.MethodInfo
+	parameter protowire.Number // of the Frame in the encoded arguments
+}
+
+func (g *Gate) frameTargetOf(kind string) (*frameTarget, error) {
+	backend, ok := g.cfg.Backend.(*nodeBackend)
+	if !ok {
+		return nil, fmt.Errorf("%w: Attach needs a gate of Part or Cluster.NewGate", ErrConfig)
+	}
+	if known, ok := backend.frameTargets.Load(kind); ok {
+		return known.(*frameTarget), nil
+	}
+	method := frameMethodOf(backend.node, kind)
+	switch {
+	case method == nil || !backend.hasSession(kind):
+		return nil, fmt.Errorf("%w: kind %q needs the handlers Session and Frame(context.Context, gate.Frame) error; add them, and run \"troupe gen\" if the game uses it", ErrConfig, kind)
+	case method.Info().Access != troupe.AccessServer:
+		return nil, fmt.Errorf("%w: the handler Frame of kind %q must not be marked //troupe:%v", ErrConfig, kind, method.Info().Access)
+	}
+	codec, err := new(wire.Cache).For(method.ArgsType())
+	if err != nil {
+		return nil, fmt.Errorf("%w: the handler Frame of kind %q: %w", ErrConfig, kind, err)
+	}
+	sample := reflect.New(method.ArgsType()).Elem()
+	sample.Field(0).Set(reflect.ValueOf(Frame{ID: 1}))
+	target := &frameTarget{node: backend.node, info: *method.Info()}
+	target.parameter, _, _ = protowire.ConsumeTag(codec.Append(nil, sample))
+	backend.frameTargets.Store(kind, target)
+	return target, nil
+}
+
+// frameMethodOf returns the handler Frame of a kind, or nil.
+func frameMethodOf(node *troupe.Node, kind string) troupe.AnyMethod {
+	for _, k := range node.Kinds() {
+		for _, m := range k.Methods {
+			args := m.ArgsType()
+			takesFrame := args.Kind() == reflect.Struct && args.NumField() == 1 && args.Field(0).Type == reflect.TypeFor[Frame]()
+			if k.Name == kind && m.Info().Name == "Frame" && takesFrame {
+				return m
+			}
+		}
+	}
+	return nil
+}
+
+// encode returns the handler's arguments, without reflection.
+func (t *frameTarget) encode(f Frame) []byte {
+	const tagBytes, prefixBytes = 3, 10
+	size := tagBytes + protowire.SizeVarint(f.Session) + protowire.SizeVarint(uint64(f.ID)) + protowire.SizeBytes(len(f.Body))
+	b := protowire.AppendTag(make([]byte, 0, prefixBytes+size), t.parameter, protowire.BytesType)
+	b = protowire.AppendVarint(b, uint64(size))
+	b = protowire.AppendVarint(protowire.AppendTag(b, 1, protowire.VarintType), f.Session)
+	b = protowire.AppendVarint(protowire.AppendTag(b, 2, protowire.VarintType), uint64(f.ID))
+	return protowire.AppendBytes(protowire.AppendTag(b, 3, protowire.BytesType), f.Body)
+}
+
+// executeFrame is execute for an attached session.
+func (s *session) executeFrame(f Frame, here *inlineCall) {
+	g, player := s.g, s.who.Player
+	start := time.Since(g.begun)
+	status := s.performFrame(f, here != nil)
+	took := time.Since(g.begun) - start
+	if here != nil {
+		here.begun, here.took = start, took
+	}
+	g.metrics.Request(player.Kind, s.attached.target.info.Name, status.Code, took, len(f.Body), 0)
+	s.count(status, player)
+	switch {
+	case status == errNone:
+	case status.User == badMessageCode:
+		s.end(frame.Goodbye{Reason: frame.ReasonProtocol, Text: cut(status.Text, frame.MaxTextBytes)})
+	case s.attached.framing.Failed == nil:
+		s.end(frame.Goodbye{Reason: frame.ReasonReload, Text: cut(fmt.Sprintf("message %d failed: %s", f.ID, status.Text), frame.MaxTextBytes)})
+	case status.User != reportedCode:
+		p := Push{Event: envelopeEvent, Data: failureEnvelope(f, status)}
+		_ = s.push(p, encodePush(p)) // an error ends the session
+	}
+}
+
+// performFrame is perform for an attached session. inline is true on the session's reader.
+func (s *session) performFrame(f Frame, inline bool) (status *StatusError) {
+	g, target, ctx := s.g, s.attached.target, s.g.ctx
+	defer func() {
+		if p := recover(); p != nil {
+			g.log.Error("gate: panic in request", "player", s.who.Player, "panic", quote(fmt.Sprint(p)), "stack", string(debug.Stack()))
+			status = errInDoubt
+		}
+	}()
+	defer g.inflight.Add(-1)
+	if over(int(g.inflight.Add(1)), g.cfg.Limits.InFlight) {
+		return errBusy
+	}
+	if limit := g.cfg.Timeouts.Call; limit > 0 {
+		timed := &lazyDeadline{Context: ctx, at: time.Now().Add(limit + failoverTime), readers: &g.readers}
+		defer timed.end()
+		ctx = timed
+	}
+	if g.cfg.Authorize != nil {
+		if err := g.cfg.Authorize(ctx, s.who, s.who.Player, target.info); err != nil {
+			return g.statusOf(denied(err))
+		}
+	}
+	ctx, endSpan := troupe.StartSpan(ctx, target.node, troupe.SpanInfo{
+		Kind: troupe.SpanRequest, From: s.who.Player, To: s.who.Player, Method: target.info.Name,
+	})
+	status, err := s.callFrame(ctx, f, inline)
+	endSpan(err)
+	if err != nil && status.User == 0 && g.find(s.id) != nil {
+		g.failures.Log(g.log, slog.LevelWarn, s.who.Player.Kind, "gate: request failed", "player", s.who.Player, "message", f.ID, "error", quote(err.Error()))
+	}
+	return status
+}
+
+// callFrame repeats the call while it has certainly not run, and while ctx and the session last. It returns the
+// outcome with its cause.
+func (s *session) callFrame(ctx context.Context, f Frame, inline bool) (*StatusError, error) {
+	g, target := s.g, s.attached.target
+	call := target.node.CallEncoded
+	if inline {
+		call = target.node.CallEncodedHere
+	}
+	pauses := backoff.Backoff{Min: 2 * time.Millisecond, Max: 500 * time.Millisecond}
+	for {
+		_, err := call(ctx, s.who.Player, target.info.Number, target.encode(f), troupe.AccessServer)
+		if err == nil {
+			return errNone, nil
+		}
+		pause := backoff.Jitter(pauses.Next())
+		failed, isCall := errors.AsType[*troupe.CallError](err)
+		notSent := isCall && failed.SafeToRetry()
+		switch status := handlerStatus(err); {
+		case notSent && isPermanent(err):
+			return errDenied, err
+		case notSent:
+			pause = max(pause, failed.After)
+		case status.User != otherSessionCode:
+			return status, err
+		case g.find(s.id) != nil:
+			g.tell(s, s.presence(), "") // the Presence adopts the session, or ends it as replaced
+		}
+		// The last attempt still has Timeouts.Call, so that a long wait does not end with an unknown outcome.
+		deadline, isLimited := ctx.Deadline()
+		isLate := isLimited && time.Until(deadline) < pause+g.cfg.Timeouts.Call
+		if isLate || g.pause(pause) != nil || g.find(s.id) == nil {
+			return errBusy, err
+		}
+	}
+}
+
+// isPermanent reports whether a call that has not run would fail in the same way again.
+func isPermanent(err error) bool {
+	return errors.Is(err, troupe.ErrAccess) || errors.Is(err, troupe.ErrTooLarge) || errors.Is(err, troupe.ErrBadArguments) || errors.Is(err, troupe.ErrNoActor)
+}
+
+// handlerStatus returns what the client is told about the error of a handler that may have run.
+func handlerStatus(err error) *StatusError {
+	status, ok := errors.AsType[*StatusError](clientError(err))
+	if ok && status.Code == uint32(troupe.CodeUser) {
+		return status
+	}
+	return errInDoubt
+}
+
+// giveUpAfter returns how long a reader may execute a request of the session, or a negative time for no limit.
+func (s *session) giveUpAfter() time.Duration {
+	limit := s.g.cfg.Timeouts.Call
+	if s.attached != nil && limit > 0 {
+		return 2*limit + failoverTime // callFrame ends earlier, unless the handler ignores its context
+	}
+	return limit
+}
+
+// abandonFrame ends an attached session whose inline handler does not return.
+func (s *session) abandonFrame(turn uint64) {
+	s.mu.Lock()
+	unfinished := s.inline.is(turn)
+	s.mu.Unlock()
+	if unfinished {
+		s.end(frame.Goodbye{Reason: frame.ReasonReload, Text: errInDoubt.Text})
+	}
+}
