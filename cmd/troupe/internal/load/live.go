@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
+	"github.com/troupe-go/troupe/cmd/troupe/internal/stored"
 	"github.com/troupe-go/troupe/internal/livetag"
 )
 
@@ -66,6 +67,10 @@ func (v *viewScanner) shown(st *types.Struct, path string, around livetag.Tag) (
 			return
 		}
 		v.suits(tag, path)
+		if tag.Who != "" && hasHiddenFields(f.Type()) {
+			v.refuse(path, livetag.NoMessages)
+			return
+		}
 		m := &model.Member{Name: f.Name(), Num: num, Type: f.Type()}
 		inner, isStruct := f.Type().Underlying().(*types.Struct)
 		if isStruct && !isNamed(f.Type(), "time", "Time") && tag.Who != livetag.Each {
@@ -159,6 +164,8 @@ func (v *viewScanner) numbered(st *types.Struct, path string, fn func(f *types.V
 // value describes a type inside of which all is shown that is stored.
 func (v *viewScanner) value(t types.Type, path string) *model.Shown {
 	switch {
+	case stored.IsMessage(t):
+		return v.refuse(path, livetag.NoMessages)
 	case isNamed(t, "time", "Time"):
 		return &model.Shown{Kind: model.ShownTime}
 	case isNamed(t, "time", "Duration"):

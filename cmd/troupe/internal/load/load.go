@@ -116,6 +116,9 @@ func Packages(ctx context.Context, w io.Writer, dir string, patterns ...string) 
 		if err == nil {
 			p.Events, err = s.events(ctx, p.Dir)
 		}
+		if err == nil {
+			err = documents.addMessages(ctx, s, p)
+		}
 		if err == nil && len(errs) == 0 {
 			err = enums.addTo(ctx, s, p)
 		}

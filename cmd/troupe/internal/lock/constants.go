@@ -29,6 +29,8 @@ type Enum struct {
 	Aliases []string `json:"aliases,omitempty"`
 
 	ignored, untyped, assigned []string // as in model.Enum
+	// isProto is true for a protobuf enum. Its numbers are explicit, so a new name is a rename.
+	isProto bool
 }
 
 // Confirmations has the arguments of the generator's flags. A constant is named like "Rank.Leader".
@@ -87,7 +89,7 @@ func (f *File) constantChanges(key string, old *File, confirmed Confirmations) (
 			if len(problems) == 0 {
 				problems = is.follow(was)
 			}
-			if len(problems) == 0 {
+			if len(problems) == 0 && !is.isProto {
 				problems, renames = is.doubtfulRenames(key, other, was, confirmed.Renamed)
 			}
 			if len(problems) > 0 {
@@ -119,6 +121,7 @@ func (f *File) sameEnum(key string, old *File) string {
 
 func enumOf(e *model.Enum) *Enum {
 	out := &Enum{Stored: e.Stored, Sent: e.Sent, Values: make(map[string]string), Retired: make(map[string]string), ignored: e.Ignored, untyped: e.Untyped, assigned: e.Assigned}
+	out.isProto = stored.IsProtoEnum(e.Type)
 	used := make(map[string]bool)
 	for _, c := range e.Constants {
 		out.Values[c.Name] = c.Value.ExactString()

@@ -22,6 +22,9 @@ import (
 // explain describes a mismatch between the lock file and the current struct of the same version.
 // needsUpgrade is true if no tag can resolve it.
 func (c *comparison) explain(m mismatch) (text string, needsUpgrade bool) {
+	if m.problem != "" {
+		return m.problem + ".", false
+	}
 	where := c.where(m.newStruct)
 	switch {
 	case m.was == RemovedType && m.is == "":
@@ -31,7 +34,7 @@ func (c *comparison) explain(m mismatch) (text string, needsUpgrade bool) {
 		return fmt.Sprintf("%s has the name of a removed field, and would load that field's old values. Choose another name, and keep this line in %s:\n\t%s",
 			m.path, where, ormtag.RemovedField(m.name)), false
 	case m.is != "" && m.is != RemovedType:
-		return fmt.Sprintf("%s changed from %s to %s in %s, which its stored values may not survive.", m.path, m.was, m.is, where), true
+		return fmt.Sprintf("%s changed from %s to %s in %s, which its stored values may not survive.", m.path, c.old.describe(m.was), c.now.describe(m.is), where), true
 	}
 	text = fmt.Sprintf("%s (%s) is stored, but %s has no field for it.", m.path, m.was, where)
 	renames, otherAdditions := c.renames(m)
@@ -102,7 +105,9 @@ func (f sourceField) renamedFrom(stored string) string {
 func (c *comparison) summary() string {
 	var parts []string
 	for _, m := range c.found {
-		if m.is == "" {
+		if m.problem != "" {
+			parts = append(parts, m.problem)
+		} else if m.is == "" {
 			parts = append(parts, m.path+" is missing")
 		} else {
 			parts = append(parts, fmt.Sprintf("%s is %s instead of %s", m.path, m.is, m.was))
@@ -114,6 +119,9 @@ func (c *comparison) summary() string {
 // frozenStructs returns Go declarations that load the old shape. A field that has not changed has
 // its current Go type, so that an upgrade can assign it.
 func (c *comparison) frozenStructs(version int) string {
+	if c.old.Messages[c.old.Root] != nil {
+		return "the protobuf message " + c.old.Root + ", with the fields that the lock file lists"
+	}
 	var b strings.Builder
 	for i, queue := 0, []string{c.old.Root}; i < len(queue); i++ {
 		owner := queue[i]
@@ -126,7 +134,9 @@ func (c *comparison) frozenStructs(version int) string {
 			}
 			if f, ok := c.unchanged(owner, name); ok {
 				typ = f.goType
-			} else if inner := innermost(typ); c.old.Structs[inner] != nil {
+			} else if inner := innermost(typ); c.old.Messages[inner] != nil {
+				typ = strings.TrimSuffix(strings.TrimSuffix(typ, inner), "*") + bytesType
+			} else if c.old.Structs[inner] != nil {
 				typ = strings.TrimSuffix(typ, inner) + frozenName(inner, version)
 				if !slices.Contains(queue, inner) {
 					queue = append(queue, inner)
@@ -158,6 +168,9 @@ func (c *comparison) unchanged(owner, name string) (sourceField, bool) {
 // upgradeAdvice returns the lines that upgrade the old shape to the current struct. They do not
 // compile until the programmer has converted each changed field.
 func (c *comparison) upgradeAdvice(from int) string {
+	if c.old.Messages[c.old.Root] != nil || c.now.Messages[c.now.Root] != nil {
+		return fmt.Sprintf("Pass orm.UpgradeFrom(%d, ...) to orm.Document, with a type that loads version %[1]d.", from)
+	}
 	root := c.now.source[c.now.Root]
 	var b strings.Builder
 	fmt.Fprintf(&b, "orm.Version(%d),\norm.UpgradeFrom(%d, func(old %s) (%s, error) {\n\treturn %[4]s{\n",

@@ -15,6 +15,8 @@ type mismatch struct {
 	name                 string
 	oldStruct, newStruct string
 	was, is              string // types; is is empty if the new struct lacks the field
+	// problem describes a mismatch of a protobuf message. The other fields are then empty.
+	problem string
 }
 
 // A comparison finds the values of the shape old that the shape now does not load.
@@ -25,10 +27,17 @@ type comparison struct {
 
 	seen  map[[2]string]bool // pairs of structs
 	found []mismatch
+
+	messagePairs       [][2]string
+	readsMessageByName bool // a plain struct takes the place of an event's message
 }
 
 func compare(old, now *Shape, upgrade bool) *comparison {
 	c := &comparison{old: old, now: now, upgrade: upgrade, seen: make(map[[2]string]bool)}
+	if c.changesForm(old.Root, now.Root) {
+		c.found = []mismatch{{problem: old.describe(old.Root) + " became " + now.describe(now.Root) + ", which is stored in another form: raise the version and add an upgrade"}}
+		return c
+	}
 	c.structs("", old.Root, now.Root)
 	return c
 }
@@ -38,6 +47,13 @@ func (c *comparison) structs(path, old, now string) {
 		return
 	}
 	c.seen[[2]string{old, now}] = true
+	if c.old.Messages[old] != nil {
+		if c.now.Messages[now] != nil {
+			c.messages(old, now)
+			return
+		}
+		c.readsMessageByName = true
+	}
 	for _, name := range slices.Sorted(maps.Keys(c.old.Structs[old])) {
 		m := mismatch{
 			path: strings.TrimPrefix(path+"."+name, "."), name: name, oldStruct: old, newStruct: now,
@@ -67,12 +83,16 @@ func (c *comparison) loads(path, was, is string) bool {
 	oldContainer, oldElem := cutContainer(was)
 	newContainer, newElem := cutContainer(is)
 	switch {
+	case c.isMessageAsBytes(was, is):
+		return true
 	case newContainer == "*" && oldContainer == "*":
 		return c.loads(path, oldElem, newElem)
 	case newContainer == "*":
 		return c.loads(path, was, newElem)
 	case oldContainer != "" || newContainer != "":
 		return containerLoads(oldContainer, newContainer) && c.loads(path+"[]", oldElem, newElem)
+	case c.changesForm(was, is):
+		return false
 	case c.old.Structs[was] != nil && c.now.Structs[is] != nil:
 		c.structs(path, was, is)
 		return true

@@ -63,8 +63,14 @@ func (all Events) Validate() error {
 func (all Events) Refusals(now Events) (refusals []Refusal) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		next := cmp.Or(now[name], new(Event))
+		published := slices.Clone(all[name].Published)
+		for _, shape := range all[name].Published {
+			if shape.isReadByName(next.Read) {
+				published = append(published, shape.withoutMessages())
+			}
+		}
 		problems := slices.Concat(
-			changedShapes("troupe.PublishDurable gets", all[name].Published, next.Published),
+			changedShapes("troupe.PublishDurable gets", published, next.Published),
 			changedShapes("mq.Work gets", all[name].Read, next.Read))
 		switch {
 		case len(next.Read) > 0: // the consumer handles the pending events, also without a publisher
@@ -83,7 +89,8 @@ func (all Events) Refusals(now Events) (refusals []Refusal) {
 	return refusals
 }
 
-// changedShapes compares each old shape with the new struct of the same name, or else with the closest one.
+// changedShapes compares each old shape with the new struct of the same name, or else with the closest one. It records
+// the removed fields of messages in the new shapes.
 func changedShapes(use string, old, now []*Shape) (problems []string) {
 	if len(now) == 0 {
 		return nil
@@ -99,6 +106,8 @@ func changedShapes(use string, old, now []*Shape) (problems []string) {
 		closest := slices.MinFunc(candidates, func(a, b *comparison) int { return len(a.found) - len(b.found) })
 		if len(closest.found) > 0 {
 			problems = append(problems, fmt.Sprintf("In %s, which %s, %s.", closest.where(closest.now.Root), use, closest.summary()))
+		} else {
+			closest.keepRemovedFields()
 		}
 	}
 	return problems
@@ -108,7 +117,7 @@ func changedShapes(use string, old, now []*Shape) (problems []string) {
 // encoded as an object with fixed members becomes the field "value".
 func EventShape(t types.Type, home *types.Package, fset *token.FileSet) *Shape {
 	b := newShapeBuilder(home, fset)
-	b.isEvent = true
+	b.shape.isEvent = true
 	if _, isStruct := t.Underlying().(*types.Struct); !isStruct || opaqueJSON(t) != "" {
 		t = types.NewStruct([]*types.Var{types.NewField(token.NoPos, home, "Value", t, false)}, []string{`json:"value"`})
 	}
@@ -136,6 +145,7 @@ func (b *shapeBuilder) addMembers(owner string, fields *types.Struct, embedding 
 		name, options, _ := strings.Cut(tag, ",")
 		if inner := embeddedStruct(v); inner != nil && name == "" {
 			promoted = append(promoted, inner)
+			b.addEmbeddedMessage(owner, v)
 			continue
 		}
 		name = cmp.Or(name, v.Name())
@@ -158,6 +168,17 @@ func (b *shapeBuilder) addMembers(owner string, fields *types.Struct, embedding 
 		if !slices.Contains(embedding, inner) {
 			b.addMembers(owner, inner, embedding)
 		}
+	}
+}
+
+// addEmbeddedMessage adds the member with the binary form of an embedded field, if that is a message.
+func (b *shapeBuilder) addEmbeddedMessage(owner string, v *types.Var) {
+	t := types.Unalias(v.Type())
+	if pointer, ok := t.(*types.Pointer); ok {
+		t = pointer.Elem()
+	}
+	if IsMessage(t) {
+		b.shape.Structs[owner]["@proto."+v.Name()] = b.structName(t, "")
 	}
 }
 

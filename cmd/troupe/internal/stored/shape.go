@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"go/token"
 	"go/types"
+	"maps"
 	"reflect"
 	"slices"
 	"strconv"
@@ -40,14 +41,21 @@ type Shape struct {
 	// Identities has, for each struct in a list, the field by which package orm recognizes an element
 	// when it preserves unknown members.
 	Identities map[string]string `json:"identities,omitempty"`
+	// Messages has the protobuf messages. In a document, their entries in Structs are empty. Earlier releases did not write it.
+	Messages map[string]Message `json:"messages,omitempty"`
 
-	source map[string]*sourceStruct // nil if the shape comes from a lock file
+	source       map[string]*sourceStruct // nil if the shape comes from a lock file
+	declared     []namedStruct            // in the order of their discovery
+	messageTypes map[string]types.Type    // of the fields of messages, by names such as "Item.3"
+	// isEvent selects the rules of encoding/json instead of those of package orm.
+	isEvent bool
 }
 
 // GoTypes returns the Go type of each stored field, by names such as "PlayerData.Rank". It is empty if the
 // shape comes from a lock file.
 func (s *Shape) GoTypes() map[string]types.Type {
 	all := make(map[string]types.Type)
+	maps.Copy(all, s.messageTypes)
 	for owner, source := range s.source {
 		for _, f := range source.fields {
 			all[owner+"."+f.tag.Stored] = f.typ
@@ -95,8 +103,6 @@ type shapeBuilder struct {
 	fset  *token.FileSet
 	names typeutil.Map // of the structs in shape
 	errs  []error
-	// isEvent selects the rules of encoding/json instead of those of package orm.
-	isEvent bool
 }
 
 func newShapeBuilder(home *types.Package, fset *token.FileSet) *shapeBuilder {
@@ -117,7 +123,7 @@ func (b *shapeBuilder) typeOf(t types.Type, hint string, outer []types.Type) (st
 		return name, nil
 	case name == ORMPath+".Outbox":
 		return outboxType, nil
-	case b.isEvent && opaqueJSON(t) != "":
+	case b.shape.isEvent && opaqueJSON(t) != "":
 		return opaqueJSON(t), nil
 	case slices.ContainsFunc(outer, func(o types.Type) bool { return types.Identical(o, t) }):
 		return recursiveType, nil
@@ -175,15 +181,16 @@ func (b *shapeBuilder) structName(t types.Type, hint string) string {
 	} else if fields.NumFields() > 0 {
 		source.pos = b.fset.Position(fields.Field(0).Pos())
 	}
-	name := hint
-	for n := 2; b.shape.Structs[name] != nil; n++ {
-		name = hint + strconv.Itoa(n)
-	}
+	name := b.shape.unusedName(hint)
 	b.names.Set(t, name)
 	b.shape.Structs[name] = make(map[string]string)
 	b.shape.source[name] = source
-	if b.isEvent {
+	b.shape.declared = append(b.shape.declared, namedStruct{name, types.Unalias(t)})
+	if b.shape.isEvent {
 		b.addMembers(name, fields, nil)
+		return name
+	}
+	if IsMessage(t) {
 		return name
 	}
 	taken := make(ormtag.Names)
@@ -193,6 +200,14 @@ func (b *shapeBuilder) structName(t types.Type, hint string) string {
 		if err != nil && !errors.Is(err, errNotStorable) {
 			b.errs = append(b.errs, fmt.Errorf("%s: %s.%s: %w", b.fset.Position(v.Pos()), name, v.Name(), err))
 		}
+	}
+	return name
+}
+
+func (s *Shape) unusedName(hint string) string {
+	name := hint
+	for n := 2; s.source[name] != nil; n++ {
+		name = hint + strconv.Itoa(n)
 	}
 	return name
 }

@@ -164,6 +164,9 @@ func update(old *Entry, d *Declaration) (next *Entry, problems []string) {
 	}
 	if old != nil {
 		problems = append(old.changedColumns(next.Columns), old.problems(d, version)...)
+		if _, newest := old.versions(); len(problems) == 0 {
+			compare(old.Versions[newest], d.Shape, false).keepRemovedFields()
+		}
 		maps.Copy(next.Columns, old.Columns)
 		maps.Copy(next.Versions, old.Versions)
 	}
