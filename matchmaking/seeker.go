@@ -138,8 +138,8 @@ func (s *Seeker[T]) newSearch(queue string, ticket T, party []troupe.Ref) (State
 
 func encodeTicket[T any](ticket T) (string, error) {
 	data, err := userjson.Marshal(ticket)
-	if len(data) > maxTicketBytes {
-		return "", fmt.Errorf("%w: the ticket has %d bytes as JSON, the limit is %d", troupe.ErrTooLarge, len(data), maxTicketBytes)
+	if size := userjson.Size(data); size > maxTicketBytes {
+		return "", fmt.Errorf("%w: the ticket has %d bytes as JSON, the limit is %d", troupe.ErrTooLarge, size, maxTicketBytes)
 	}
 	if err == nil {
 		err = userjson.Unmarshal(data, new(T))
