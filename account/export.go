@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/docfield"
+	"github.com/troupe-go/troupe/internal/protomsg"
 	"github.com/troupe-go/troupe/internal/show"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
@@ -155,7 +156,7 @@ func (c *converter) plain(v reflect.Value) any {
 		if v.Type() == reflect.TypeFor[time.Time]() {
 			return v.Interface().(time.Time).Format(time.RFC3339Nano) // MarshalJSON refuses some years
 		}
-		if opaque(v.Type()) {
+		if opaque(v.Type()) && !protomsg.Is(v.Type()) {
 			pointer := reflect.New(v.Type()) // has all methods
 			pointer.Elem().Set(v)
 			return pointer.Interface()
@@ -190,6 +191,9 @@ func keyText(key reflect.Value) string {
 	if key.Kind() == reflect.String {
 		return key.String()
 	}
+	if key.Kind() == reflect.Bool { // in a protobuf message
+		return fmt.Sprint(key.Bool())
+	}
 	return fmt.Sprintf("%d", key.Interface())
 }
 
@@ -198,7 +202,7 @@ func isOmitted(f reflect.StructField) bool {
 }
 
 func (c *converter) addFields(to map[string]any, v reflect.Value) map[string]any {
-	for f, value := range v.Fields() {
+	for f, value := range protomsg.Members(v) {
 		switch {
 		case isOmitted(f):
 		case f.IsExported():

@@ -11,6 +11,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/docfield"
 	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/internal/protomsg"
 	"github.com/troupe-go/troupe/internal/show"
 )
 
@@ -68,6 +69,24 @@ func (c *console) constants(r *http.Request) (any, error) {
 	return all, nil
 }
 
+// addMessage adds the fields of a protobuf message. A case is also below its oneof, where documents show it.
+func (tree *constantTree) addMessage(m *protomsg.Type, names map[string]map[string]string, outer []reflect.Type) {
+	for _, f := range m.Fields {
+		inner := constantsIn(f.Type, names, outer)
+		if inner == nil || show.Secret(f.Tag) {
+			continue
+		}
+		tree.Fields[f.Name] = inner
+		if f.Oneof == "" {
+			continue
+		}
+		if tree.Fields[f.Oneof] == nil {
+			tree.Fields[f.Oneof] = &constantTree{Fields: make(map[string]*constantTree)}
+		}
+		tree.Fields[f.Oneof].Fields[f.Name] = inner
+	}
+}
+
 // constantsIn returns nil if t has no constants. outer has the types around t, and ends the recursion of a
 // type that contains itself.
 func constantsIn(t reflect.Type, names map[string]map[string]string, outer []reflect.Type) *constantTree {
@@ -84,6 +103,10 @@ func constantsIn(t reflect.Type, names map[string]map[string]string, outer []ref
 	case reflect.Slice, reflect.Array:
 		tree.Elem = constantsIn(t.Elem(), names, outer)
 	case reflect.Struct:
+		if m := protomsg.Of(t); m != nil {
+			tree.addMessage(m, names, outer)
+			break
+		}
 		for f := range t.Fields() {
 			if !f.IsExported() || show.Secret(f.Tag) {
 				continue

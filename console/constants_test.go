@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/protomsg/testpb/opaquepb"
 )
 
 type rarity int8
@@ -31,4 +33,10 @@ func TestConstantsInAType(t *testing.T) {
 		"Counts": {"keys": {"-1": "Cursed"}},
 		"Gems": {"elem": {"fields": {"Rarity": {"values": {"-1": "Cursed"}}}}}
 	}}`, string(got))
+}
+
+func TestConstantsInAMessage(t *testing.T) {
+	names := map[string]map[string]string{"opaquepb.Rarity": {"1": "RARE"}}
+	tree := constantsIn(reflect.TypeFor[*opaquepb.Bag](), names, nil)
+	require.Equal(t, "RARE", tree.Fields["Worn"].Elem.Fields["Rarity"].Values["1"])
 }
