@@ -488,3 +488,23 @@ func (c *cell) releaseUnused() {
 		}
 	}
 }
+
+// observeClaims passes the changes of the directory to the node's wakeup.ClaimObserver, if it has one.
+func (cl *cluster) observeClaims(changes []core.Change) {
+	observer, ok := Service[wakeup.ClaimObserver[Ref]](cl.node)
+	if !ok {
+		return
+	}
+	for i := range changes {
+		c := &changes[i]
+		actor := Ref{Kind: c.ID.Kind, ID: c.ID.Key, Name: c.ID.Name}
+		switch c.Type {
+		case core.ChangeClaimed, core.ChangeSlotClaimed:
+			observer.OwnerChanged(actor, c.Node)
+		case core.ChangeReleased, core.ChangeSlotReleased:
+			observer.OwnerChanged(actor, "")
+		case core.ChangeRestored:
+			observer.OwnersRestored()
+		}
+	}
+}

@@ -146,6 +146,7 @@ func (cl *cluster) onChanges(changes []core.Change) {
 			cl.ownerChanged(&changes[i])
 		}
 	}
+	cl.observeClaims(changes)
 	cl.topics.onChanges(changes)
 	cl.node.actorTopics.onChanges(changes)
 	if members {
