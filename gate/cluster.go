@@ -4,6 +4,7 @@ package gate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -15,34 +16,32 @@ import (
 	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/shutdown"
-	"github.com/troupe-go/troupe/internal/wire"
+	"github.com/troupe-go/troupe/internal/wakeup"
 )
 
 // kindReceiver is the kind of the actor, one per node, that receives the
 // messages for the node's gate.
 const kindReceiver = "gate"
 
-// Gates announce their load on topicInfo. Players' actors look for their
-// sessions on topicFind.
-const (
-	topicInfo = "gate.info"
-	topicFind = "gate.find"
-)
+// Gates announce their load on topicInfo.
+const topicInfo = "gate.info"
 
-// topicOf returns the topic of the messages for one gate.
+// Mixed clusters: nodes of af935beb and earlier look for sessions on topicFind, and exchange the messages
+// for a gate on topicOf. Release 1.1 may delete both.
+const topicFind = "gate.find"
+
 func topicOf(gate string) string { return "gate.to." + gate }
 
 // A Cluster connects a node to the cluster's gates. Call Join on every node, and NewGate
 // on the nodes that serve clients.
 //
-// Nodes reach a gate through a topic that only the gate's node subscribes to. A push takes
-// one message per gate, regardless of the number of sessions. Messages from one sender
-// stay in order.
+// A push takes one message per gate, regardless of the number of sessions. Messages from
+// one sender stay in order.
 type Cluster struct {
-	node    *troupe.Node
-	codec   *wire.Codec // of gateMessage
-	buffers sync.Pool   // of *[]byte, for encode
-	begun   time.Time
+	node       *troupe.Node
+	buffers    sync.Pool // of *codec.Result, for send
+	deliveries sync.Pool // of *delivery
+	begun      time.Time
 	// begunAt is begun as Unix milliseconds.
 	begunAt int64
 
@@ -50,6 +49,12 @@ type Cluster struct {
 	arrivals allArrivals
 	losses   pendingLosses
 	leaving  leavingNodes
+	ended    endedSessions
+	anywhere declaration
+
+	roster   roster
+	home     homeTable
+	listings listings
 
 	// memberSessions maps each member's name to its Member.Session, which
 	// changes when the node joins again. It is nil before the first membership
@@ -89,15 +94,13 @@ const (
 // Join registers what gates and pushing actors need. Call it after troupe.New and before
 // Start, on every node that serves clients, pushes to them, or runs a login endpoint.
 func Join(node *troupe.Node) (*Cluster, error) {
-	codec, err := newGateCodec()
-	if err != nil {
-		return nil, fmt.Errorf("gate: join: %w", err)
-	}
 	c := &Cluster{
-		node: node, codec: codec, begun: time.Now(), begunAt: time.Now().UnixMilli(),
+		node: node, begun: time.Now(), begunAt: time.Now().UnixMilli(),
 		heard: make(map[string]heardInfo), calls: make(map[uint64]chan releaseReply),
 	}
 	c.tracker.init()
+	c.roster.init()
+	c.listings.init()
 	hear := troupe.Pool[receiverActor](kindReceiver, troupe.Size(1), troupe.MailboxLimit(1<<16), troupe.MailboxBytes(64<<20))
 	if err := node.Register(hear); err != nil {
 		return nil, fmt.Errorf("gate: join: %w", err)
@@ -108,6 +111,7 @@ func Join(node *troupe.Node) (*Cluster, error) {
 	c.provideProber()
 	troupe.Provide[private.Gates](node, (*privateGates)(c))
 	troupe.Provide[shutdown.Finisher](node, (*finisher)(c))
+	troupe.Provide[wakeup.ClaimObserver[troupe.Ref]](node, &c.listings)
 	node.WatchMembers(c.memberChanged)
 	return c, nil
 }
@@ -115,11 +119,19 @@ func Join(node *troupe.Node) (*Cluster, error) {
 // memberChanged is called for each membership change, never concurrently.
 func (c *Cluster) memberChanged(e troupe.MemberEvent) {
 	c.noteMembers()
-	c.noteLeaving(e)
-	if g := c.local(); g != nil && e.Left {
-		g.nodeLeft(e.Member)
+	if !e.Left {
+		c.noteStaying(e.Member)
+		return
+	}
+	left := c.roster.remove(e.Member)
+	c.home.dropDeparted(e.Member.Session, c.roster.routes.Load().names)
+	graceful := c.noteLeft(e.Member)
+	if g := c.local(); g != nil {
+		g.nodeLeft(c, left, e.Member.Draining, !graceful)
 	}
 }
+
+func (c *Cluster) stopped() bool { return c.node.Health().State == "stopped" }
 
 // NewGate creates the node's gate. It sets Name, Backend and Peers of cfg. A node has one
 // gate at a time. Start the node before you call a Serve method.
@@ -199,7 +211,10 @@ func (c *Cluster) announce(i Info) {
 	c.hear(i)
 	if c.member(c.node.Name()) {
 		_ = c.Listen()
-		_ = troupe.Publish(c.node, topicInfo, i)
+		lease, listed := c.roster.ownListing()
+		a := announcementOf(i)
+		a.Lease, a.Listed, a.PushesAnywhere = lease, listed.ID(), c.anywhere.declared.Load()
+		_ = troupe.Publish(c.node, topicInfo, a)
 	}
 }
 
@@ -209,6 +224,8 @@ func (c *Cluster) noteMembers() {
 	for _, m := range c.node.Members() {
 		memberSessions[m.Name] = m.Session
 	}
+	c.home.setLease(memberSessions[c.node.Name()])
+	c.addPeers(memberSessions)
 	was := c.memberSessions.Swap(&memberSessions)
 	_, isMember := memberSessions[c.node.Name()]
 	wasMember := was != nil && (*was)[c.node.Name()] != 0
@@ -262,15 +279,27 @@ type find struct {
 	Player troupe.Ref `troupe:"1"`
 }
 
-// ask asks every gate for the player's session. It checks the local gate first,
-// whose event then reaches the actor's mailbox before any later message.
-func (c *Cluster) ask(from troupe.Caller, player troupe.Ref) {
-	if c.found(player) || len(c.node.Members()) == 0 {
+// ask makes the gate of the player's session send an event. It does not block. It checks the local
+// gate first, whose event then reaches the actor's mailbox before any later message.
+func (c *Cluster) ask(player troupe.Ref) {
+	if c.found(player) || !c.hasPeers() {
 		return
 	}
-	if err := troupe.Publish(from, topicFind, find{player}); err != nil {
-		c.node.Logger().Debug("gate: failed to send session query", "player", player, "error", err)
+	go func() { // it ends within answerTimeout
+		if err := c.askOthers(player); err != nil {
+			c.node.Logger().Debug("gate: failed to send session query", "player", player, "error", err)
+		}
+	}()
+}
+
+func (c *Cluster) askOthers(player troupe.Ref) (err error) {
+	if c.roster.routes.Load().hasOlder {
+		return troupe.Publish(c.sender(), topicFind, find{player})
 	}
+	for _, gate := range c.gatesOf(player) {
+		err = errors.Join(err, c.tell(gate, &gateMessage{Find: &find{player}}))
+	}
+	return err
 }
 
 // found reports whether the player has a session at the local gate, and if so

@@ -3,13 +3,11 @@
 package gate
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"reflect"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/wire"
+	"github.com/troupe-go/troupe/gate/internal/codec"
 )
 
 // gateMessage is a message to a gate. Exactly one of its pointers is set.
@@ -26,8 +24,7 @@ type gateMessage struct {
 	Number  uint64        `troupe:"9"`
 	Source  *sourceArgs   `troupe:"10"`
 	Loss    *lossReport   `troupe:"11"`
-	// Retried: the sender repeats the message after errNotAnnounced, so that error is no loss.
-	Retried bool `troupe:"-"`
+	Find    *find         `troupe:"12"`
 }
 
 type deliverArgs struct {
@@ -55,7 +52,7 @@ type missedArgs struct {
 	Count   uint64 `troupe:"2"`
 }
 
-// releaseCall asks for a session; the reply goes to the topic of gate From.
+// releaseCall asks for a session; the reply goes to gate From.
 type releaseCall struct {
 	Call    uint64         `troupe:"1"`
 	From    string         `troupe:"2"`
@@ -68,50 +65,47 @@ type releaseReply struct {
 	State SessionState `troupe:"3"`
 	// Busy: the session is still at its gate.
 	Busy bool `troupe:"4"`
+	// Senders is State.senders.
+	Senders []movedSender `troupe:"5"`
 }
 
-// packet carries an encoded gateMessage through a topic.
+// packet carries an encoded gateMessage.
 type packet struct {
 	Body []byte `troupe:"1"`
 }
 
-func newGateCodec() (*wire.Codec, error) {
-	var cache wire.Cache
-	return cache.For(reflect.TypeFor[gateMessage]())
-}
-
-// tell passes a message to a gate: directly if it is on this node, otherwise
-// through its topic. It does not block. If pushes cannot be sent, their sessions get a loss report.
-func (c *Cluster) tell(from troupe.Caller, gate string, m *gateMessage) error {
+// tell passes a message to a gate on any node. It does not block, and does not keep m. If pushes
+// cannot be sent, their sessions get a loss report.
+func (c *Cluster) tell(gate string, m *gateMessage) error {
 	if gate == c.node.Name() {
 		return c.handle(m)
 	}
-	err := c.send(from, gate, m)
-	if err == nil || errors.Is(err, troupe.ErrTooLarge) {
-		return err
-	}
-	if !m.Retried || !errors.Is(err, errNotAnnounced) {
+	err := c.send(gate, m)
+	if err != nil && !errors.Is(err, troupe.ErrTooLarge) {
 		c.reportUndelivered(m)
 	}
 	return err
 }
 
 // send passes a message to the gate of another node.
-func (c *Cluster) send(from troupe.Caller, gate string, m *gateMessage) error {
-	nodeSession, ok := c.memberSession(gate)
-	if !ok {
+func (c *Cluster) send(gate string, m *gateMessage) error {
+	nodeSession, isMember := c.memberSession(gate)
+	class := c.roster.routes.Load().classes[gate]
+	if !isMember || class == peerNotJoined {
 		return ErrNoSession
 	}
 	if c.tracker.number(gate, nodeSession, m) {
 		c.askLater(gate)
 	}
-	body := c.encode(m)
-	reached, err := troupe.PublishCounted(from, topicOf(gate), packet{body})
-	if err == nil && reached == 0 { // this node may not know a new gate's subscription yet
-		to := troupe.HandleOf(from, troupe.Ref{Kind: kindReceiver, Node: gate})
-		if troupe.Post(to, packetMethod, packet{body}) != nil {
-			err = errNotAnnounced
-		}
+	buf, ok := c.buffers.Get().(*codec.Result)
+	if !ok {
+		buf = new(codec.Result)
+	}
+	buf.Bytes = buf.Bytes[:0]
+	m.code(codec.Encoder(buf))
+	err := c.sendPacket(gate, class, packet{buf.Bytes})
+	if cap(buf.Bytes) <= 2*maxBatchBytes {
+		c.buffers.Put(buf)
 	}
 	if err != nil && m.Loss == nil { // the tracker repeats a loss report
 		c.tracker.refused(gate, m.Number)
@@ -119,28 +113,24 @@ func (c *Cluster) send(from troupe.Caller, gate string, m *gateMessage) error {
 	return err
 }
 
-// encode returns m with one allocation. A batch that grows by appending allocates five times its size.
-func (c *Cluster) encode(m *gateMessage) []byte {
-	buf, _ := c.buffers.Get().(*[]byte)
-	if buf == nil {
-		buf = new([]byte)
+// sendPacket copies p to the connection. It sends as the node, because the gate checks the Fence of a push itself.
+func (c *Cluster) sendPacket(gate string, class peerClass, p packet) error {
+	if class == peerOlder { // the oldest of these lack packetMethod
+		reached, err := troupe.PublishCounted(c.sender(), topicOf(gate), p)
+		if err != nil || reached > 0 {
+			return err
+		}
 	}
-	b := c.codec.Append((*buf)[:0], reflect.ValueOf(m).Elem())
-	if cap(b) > 2*maxBatchBytes {
-		return b
-	}
-	*buf = b
-	defer c.buffers.Put(buf)
-	return bytes.Clone(b)
+	return troupe.Post(c.receiverOf(gate), packetMethod, p)
 }
 
-// receivePacket handles a message from another node.
-func (c *Cluster) receivePacket(p packet) {
-	var m gateMessage
-	err := c.codec.Parse(p.Body, reflect.ValueOf(&m).Elem())
+// take handles a message from another node.
+func (a *receiverActor) take(p packet) {
+	c := a.cluster
+	m, err := a.decoder.decode(p.Body)
 	if err == nil {
-		c.arrivals.note(&m)
-		err = c.handle(&m)
+		c.arrivals.note(m)
+		err = c.handle(m)
 	}
 	if err != nil && !errors.Is(err, ErrNoSession) && !errors.Is(err, ErrStale) && !errors.Is(err, ErrSlow) {
 		c.node.Logger().Warn("gate: failed to process message from another node", "error", err)
@@ -156,7 +146,7 @@ func (c *Cluster) handle(m *gateMessage) error {
 	g := c.local()
 	switch {
 	case g == nil && m.Release != nil: // the node has restarted, and the other gate waits for a reply
-		return c.tell(c.sender(), m.Release.From, &gateMessage{Reply: &releaseReply{Call: m.Release.Call}})
+		return c.tell(m.Release.From, &gateMessage{Reply: &releaseReply{Call: m.Release.Call}})
 	case g == nil:
 		c.reportUndelivered(m)
 		return ErrNoSession
@@ -177,6 +167,8 @@ func (c *Cluster) handle(m *gateMessage) error {
 		return c.missed(g, m)
 	case m.Loss != nil:
 		c.applyLoss(g, m.Loss)
+	case m.Find != nil:
+		c.found(m.Find.Player)
 	}
 	return nil
 }
@@ -188,7 +180,7 @@ func (c *Cluster) missed(g *Gate, m *gateMessage) error {
 	case found:
 		return nil
 	case to != "" && to != c.node.Name():
-		return c.tell(c.sender(), to, m)
+		return c.tell(to, m)
 	}
 	c.reportUndelivered(m)
 	return ErrNoSession
@@ -226,7 +218,7 @@ func (c *Cluster) passOn(g *Gate, session uint64, m *gateMessage) error {
 	if !ok || to == c.node.Name() {
 		return ErrNoSession
 	}
-	return c.tell(c.sender(), to, m)
+	return c.tell(to, m)
 }
 
 // release handles another gate's request for a session. It uses a goroutine,
@@ -236,8 +228,8 @@ func (c *Cluster) release(g *Gate, call releaseCall) {
 		ctx, cancel := context.WithTimeout(g.ctx, releaseTimeout*3/4) // the other gate waits for the answer
 		defer cancel()
 		state, err := g.Release(ctx, call.Request)
-		reply := &releaseReply{Call: call.Call, OK: err == nil, State: state, Busy: errors.Is(err, errBusy)}
-		if err := c.tell(c.sender(), call.From, &gateMessage{Reply: reply}); err != nil && reply.OK {
+		reply := &releaseReply{Call: call.Call, OK: err == nil, State: state, Senders: state.senders, Busy: errors.Is(err, errBusy)}
+		if err := c.tell(call.From, &gateMessage{Reply: reply}); err != nil && reply.OK {
 			g.lose(SessionRef{Gate: state.Gate, ID: state.ID}, state.Identity)
 			c.node.Logger().Warn("gate: session lost during transfer to another gate", "player", state.Identity.Player, "to", call.From, "error", err)
 		}
@@ -248,6 +240,8 @@ func (c *Cluster) release(g *Gate, call releaseCall) {
 // Cluster.
 type receiverActor struct {
 	troupe.Actor
+	cluster *Cluster
+	decoder messageDecoder
 }
 
 // OnActivate subscribes.
@@ -256,12 +250,13 @@ func (a *receiverActor) OnActivate(context.Context) error {
 	if !ok {
 		return errNotJoined
 	}
-	_, err := troupe.Subscribe(a, topicInfo, func(_ context.Context, i Info) { c.hear(i) })
+	a.cluster = c
+	_, err := troupe.Subscribe(a, topicInfo, func(_ context.Context, heard announcement) { c.noteAnnouncement(&heard) })
 	if err == nil {
 		_, err = troupe.Subscribe(a, topicFind, func(_ context.Context, f find) { c.found(f.Player) })
 	}
 	if err == nil {
-		_, err = troupe.Subscribe(a, topicOf(c.node.Name()), func(_ context.Context, p packet) { c.receivePacket(p) })
+		_, err = troupe.Subscribe(a, topicOf(c.node.Name()), func(_ context.Context, p packet) { a.take(p) })
 	}
 	return err
 }
@@ -330,24 +325,21 @@ var hasMethod = &troupe.Method[hasArgs, hasReply]{
 // GateCall implements troupe.GateCall.
 func (packet) GateCall() {}
 
-func (a *receiverActor) take(p packet) {
-	if c, ok := troupe.Service[*Cluster](a); ok {
-		c.receivePacket(p)
-	}
-}
-
-// packetMethod delivers a packet directly while the sender does not know the
-// subscription to topicOf. It asserts an interface, because naming
+// packetMethod delivers a packet. It asserts an interface, because naming
 // receiverActor would create an initialization cycle.
 var packetMethod = &troupe.Method[packet, struct{}]{
 	MethodInfo: troupe.MethodInfo{Name: "Packet", Number: 4},
+	AppendArgs: appendPacket, ParseArgs: parsePacket,
 	Invoke: func(_ context.Context, self any, p *packet, _ *struct{}) error {
 		self.(interface{ take(p packet) }).take(*p)
 		return nil
 	},
 }
 
-var receiverMethods = []troupe.AnyMethod{wakeMethod, hasMethod, missingMethod, packetMethod, leavingMethod, interruptedMethod, probeMethod}
+var receiverMethods = []troupe.AnyMethod{
+	wakeMethod, hasMethod, missingMethod, packetMethod, leavingMethod, interruptedMethod, probeMethod,
+	statusMethod, homeMethod, declarationMethod,
+}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*receiverActor) TroupeMethods() []troupe.AnyMethod { return receiverMethods }

@@ -35,7 +35,7 @@ func (p *nodePeers) Release(ctx context.Context, gate string, r ReleaseRequest) 
 	defer c.forgetCall(call)
 	ctx, cancel := context.WithTimeout(ctx, releaseTimeout)
 	request := &releaseCall{Call: call, From: c.node.Name(), Request: r}
-	if err := c.tell(c.sender(), gate, &gateMessage{Release: request}); err != nil {
+	if err := c.tell(gate, &gateMessage{Release: request}); err != nil {
 		cancel()
 		return SessionState{}, ErrReload
 	}
@@ -57,6 +57,7 @@ func (p *nodePeers) Release(ctx context.Context, gate string, r ReleaseRequest) 
 			if !reply.OK {
 				return SessionState{}, ErrReload
 			}
+			reply.State.senders = reply.Senders
 			return reply.State, nil
 		case <-ctx.Done():
 			return SessionState{}, ErrReload
@@ -117,13 +118,13 @@ func (c *Cluster) replied(r releaseReply) {
 
 // Forward implements Peers.
 func (p *nodePeers) Forward(gate string, ids []uint64, push Push) error {
-	return p.c.tell(p.c.sender(), gate, &gateMessage{Deliver: &deliverArgs{Sessions: ids, Push: push}})
+	return p.c.tell(gate, &gateMessage{Deliver: &deliverArgs{Sessions: ids, Push: push}})
 }
 
 // end passes on an order to end a session.
 func (p *nodePeers) end(gate string, id uint64, bye frame.Goodbye) {
 	order := &endArgs{Session: id, Replaced: bye.Reason == frame.ReasonReplaced, Text: bye.Text}
-	if err := p.c.tell(p.c.sender(), gate, &gateMessage{End: order}); err != nil {
+	if err := p.c.tell(gate, &gateMessage{End: order}); err != nil {
 		p.c.node.Logger().Warn("gate: failed to send request to end a session", "gate", gate, "error", err)
 	}
 }

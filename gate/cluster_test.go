@@ -23,10 +23,11 @@ import (
 // Stories on a cluster of three nodes with a gate each, in virtual time.
 
 type clusterWorld struct {
-	t     *testing.T
-	c     *troupetest.Cluster
-	gates map[string]*Gate
-	joins map[string]*Cluster
+	t      *testing.T
+	c      *troupetest.Cluster
+	gates  map[string]*Gate
+	joins  map[string]*Cluster
+	frames gateFrames
 }
 
 func startCluster(t *testing.T) *clusterWorld { return startClusterOf(t, troupetest.Config{}) }
@@ -43,7 +44,7 @@ func startClusterAtOnce(t *testing.T, cfg troupetest.Config, limits ...Limits) *
 	limits[0].MessagesPerSecond = -1
 	w := &clusterWorld{t: t, gates: map[string]*Gate{}, joins: map[string]*Cluster{}}
 	cfg.Kinds = func(int) []troupe.Kind {
-		return []troupe.Kind{troupe.Virtual[nodePlayer]("player"), troupe.Pool[packetCounter]("counter", troupe.Size(1))}
+		return []troupe.Kind{troupe.Virtual[nodePlayer]("player")}
 	}
 	cfg.Setup = func(i int, n *troupe.Node) {
 		joined, err := Join(n)
@@ -52,6 +53,7 @@ func startClusterAtOnce(t *testing.T, cfg troupetest.Config, limits ...Limits) *
 		require.NoError(t, err)
 		w.joins[n.Name()], w.gates[n.Name()] = joined, g
 	}
+	w.frames.install(&cfg)
 	w.c = troupetest.Start(t, cfg)
 	t.Cleanup(func() {
 		for _, g := range w.gates {

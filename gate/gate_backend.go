@@ -109,7 +109,7 @@ type SessionEvent struct {
 	Change   Change
 	Session  SessionRef
 	Identity Identity
-	// Reason is set for Offline and Closed, for logs.
+	// Reason is set for Offline and Closed, for logs. In a cluster, Opened also has one, for Presence.
 	Reason string
 }
 

@@ -129,13 +129,15 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello, authentica
 	if g.superseded(&who) {
 		return loginError(errReplaced)
 	}
+	knownAt := g.list(who.Player)
+	defer g.unlist(who.Player)
 	s := newSession(g, newSessionID(), who)
 	s.attached, _ = l.conn.(*attachedConn)
 	if err := g.admit(s); err != nil {
 		return loginError(err)
 	}
 	// The player's actor decides between this session and an existing one.
-	if err := g.notify(ctx, s, Opened, ""); err != nil {
+	if err := g.notify(ctx, s, Opened, knownAt); err != nil {
 		s.discard()
 		return g.loginFailed(s, err)
 	}
@@ -244,6 +246,7 @@ func (g *Gate) admit(s *session) error {
 		s.entered = g.entered
 	}
 	g.sessions[s.id] = s
+	g.noteAdmittedLocked(s)
 	g.forgetMoveLocked(s.id)
 	g.metrics.Sessions(len(g.sessions))
 	return nil
@@ -320,6 +323,7 @@ func (g *Gate) remove(s *session) {
 	defer g.mu.Unlock()
 	if g.sessions[s.id] == s {
 		delete(g.sessions, s.id)
+		g.noteRemovedLocked(s)
 	}
 	if g.players[s.who.Player] == s {
 		delete(g.players, s.who.Player)

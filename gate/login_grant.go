@@ -57,7 +57,7 @@ func (g *Gate) endIfRevoked(ctx context.Context, s *session) {
 // wait for a resume. It queries every node and waits up to 0.5 s. complete is false if a member has
 // not responded.
 func (c *Cluster) Sessions(player troupe.Ref) (grants map[SessionRef]string, complete bool) {
-	replies, complete := c.queryAll(hasArgs{Player: player, Offline: true})
+	replies, complete := c.queryEach(c.peers(), hasArgs{Player: player, Offline: true})
 	grants = make(map[SessionRef]string)
 	for _, r := range replies {
 		if !r.Session.IsZero() {

@@ -65,7 +65,7 @@ type Presence struct {
 // Handle processes a session event. Return its error from the Session handler.
 //
 // At a login, Handle ends the player's older session at any gate. The first login of an
-// activation queries all nodes for such a session. The turn waits up to 0.5 s for the
+// activation queries the gates that know the player. The turn waits up to 0.5 s for the
 // query, and as long for the older session's gate. A gate that does not respond ends its
 // session when it can be reached again.
 func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
@@ -113,7 +113,7 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 // player does not log in again; see SessionEvent.Interrupted.
 //
 // If the actor was activated again and is not sure of its session yet, Ended queries
-// all gates for another session at a Closed event. The turn then waits up to 0.5 s.
+// the gates for another session at a Closed event. The turn then waits up to 0.5 s.
 //
 // No event arrives if the gate and the player's actor crash together. State that must not
 // outlive a session therefore also needs an expiry.
@@ -170,7 +170,8 @@ func (p *Presence) olderSessions(from troupe.Caller, e SessionEvent) (older []Se
 	if !joined || knowsAllSessions {
 		return older, nil
 	}
-	for _, found := range c.queryGates(hasArgs{Player: e.Identity.Player, Offline: true, Forget: true}) {
+	replies, _ := c.queryEach(c.gatesAtLogin(&e), hasArgs{Player: e.Identity.Player, Offline: true, Forget: true})
+	for _, found := range replies {
 		connected := !found.Session.IsZero() && !found.Offline && found.Session.ID != e.Session.ID
 		if p.RefuseSecond && connected && !sameDevice(found.Device, e.Identity.Device) {
 			if err := refuseFor(from, found.Session, false); err != nil {

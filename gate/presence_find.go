@@ -2,7 +2,7 @@
 
 // How a new instance of a player's actor finds its session. Find makes the session's gate send an event.
 // The first event can also be delayed, come from a session that a login has missed, or be restored from
-// a document. Pushes therefore wait until verify has asked all gates.
+// a document. Pushes therefore wait until verify has asked the gates.
 
 package gate
 
@@ -19,10 +19,28 @@ import (
 // Push. from is the actor. Find does not block: if a session exists, the actor receives a
 // session event, which is Offline if the session waits for a resume.
 func (p *Presence) Find(from troupe.Caller) {
-	if !p.hasSession() && p.asked.IsZero() {
-		p.askGates(from)
+	if p.hasSession() || !p.asked.IsZero() {
+		return
 	}
+	a, isActor := private.ActorAs[timed](from)
+	c, joined := troupe.Service[*Cluster](from)
+	if !isActor || !joined || !c.hasPeers() {
+		p.askGates(from)
+		return
+	}
+	p.asked = time.Now()
+	if c.found(a.Ref()) {
+		return
+	}
+	a.After(findDelay, func(context.Context) {
+		if !p.hasSession() && p.certainty != verified {
+			p.askGates(a)
+		}
+	})
 }
+
+// findDelay lets the actor handle the event that has activated it. After a login, Find then needs no message.
+const findDelay = time.Millisecond
 
 func (p *Presence) askGates(from troupe.Caller) {
 	a, ok := private.ActorAs[fenced](from)
@@ -31,7 +49,7 @@ func (p *Presence) askGates(from troupe.Caller) {
 	}
 	p.asked = time.Now()
 	if c, ok := troupe.Service[*Cluster](from); ok {
-		c.ask(from, a.Ref())
+		c.ask(a.Ref())
 	}
 }
 
@@ -42,7 +60,7 @@ type background interface {
 	Ref() troupe.Ref
 }
 
-// playerSessions is the result of a query of all gates.
+// playerSessions is the result of a query of the gates.
 type playerSessions struct {
 	replies  []hasReply
 	complete bool
@@ -61,7 +79,7 @@ func (p *Presence) verify(from troupe.Caller) {
 	}
 	player, session := a.Ref(), p.session
 	query := func() (found playerSessions) {
-		found.replies, found.complete = c.queryAll(hasArgs{Player: player, Offline: true})
+		found.replies, found.complete = c.queryEach(c.gatesOf(player), hasArgs{Player: player, Offline: true})
 		return found
 	}
 	if !c.hasPeers() {

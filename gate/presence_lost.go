@@ -5,7 +5,6 @@ package gate
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -99,32 +98,13 @@ func gateHas(from troupe.Caller, s SessionRef, probe bool) (reply hasReply, answ
 	return c.queryGate(s.Gate, hasArgs{Session: s.ID, Probe: probe})
 }
 
-// hasOtherSession queries all gates for a session of a player other than id, also one that waits
+// hasOtherSession queries the gates for a session of a player other than id, also one that waits
 // for a resume.
 func hasOtherSession(from troupe.Caller, player troupe.Ref, id uint64) bool {
 	c, ok := troupe.Service[*Cluster](from)
 	return ok && slices.ContainsFunc(c.queryGates(hasArgs{Player: player, Offline: true}), func(reply hasReply) bool {
 		return !reply.Session.IsZero() && reply.Session.ID != id
 	})
-}
-
-// queryGates queries all gates. It waits up to answerTimeout, and ignores gates that do not respond: one
-// crashed node must not block all logins.
-func (c *Cluster) queryGates(args hasArgs) []hasReply {
-	replies, _ := c.queryAll(args)
-	return replies
-}
-
-// queryAll is queryGates, and also reports whether every member has responded.
-func (c *Cluster) queryAll(args hasArgs) (replies []hasReply, complete bool) {
-	peers := c.peers()
-	replies, responded := make([]hasReply, len(peers)), make([]bool, len(peers))
-	var queries sync.WaitGroup
-	for i, node := range peers {
-		queries.Go(func() { replies[i], responded[i] = c.queryGate(node, args) })
-	}
-	queries.Wait()
-	return append(replies, c.has(args)), !slices.Contains(responded, false)
 }
 
 func (c *Cluster) queryGate(gate string, args hasArgs) (reply hasReply, answers bool) {

@@ -15,9 +15,9 @@ import (
 )
 
 // Pushes are held back for up to findTimeout while the gates are queried for the session. They are held back
-// for up to settleTimeout while earlier pushes pass through the session's previous gate, which may crash, and
-// while this node does not know the session's gate yet. At most maxWaitingBytes are held back, which is
-// more than a gate buffers for a client by default. Each push counts waitingOverhead in addition to its data.
+// for up to settleTimeout while earlier pushes pass through the session's previous gate, which may crash.
+// At most maxWaitingBytes are held back, which is more than a gate buffers for a client by default.
+// Each push counts waitingOverhead in addition to its data.
 const (
 	findTimeout     = 2 * time.Second
 	settleTimeout   = time.Second
@@ -69,18 +69,14 @@ func (p *Presence) push(from troupe.Caller, w Push) error {
 		}
 		p.sendHeld(from)
 	}
-	err := p.send(from, w, true)
-	if errors.Is(err, errNotAnnounced) {
-		p.holdBack(from, settleTimeout)
-		p.hold(from, w)
-		return nil
-	}
-	return err
+	return p.send(from, w)
 }
 
 // pushWithoutSession holds a push while a gate may still respond to Find.
 func (p *Presence) pushWithoutSession(from troupe.Caller, w Push) error {
-	p.Find(from)
+	if p.asked.IsZero() {
+		p.askGates(from)
+	}
 	expired := time.Since(p.asked) > findTimeout
 	if expired {
 		p.dropped += p.waiting.ordinary()
@@ -99,16 +95,21 @@ func (p *Presence) pushWithoutSession(from troupe.Caller, w Push) error {
 	return ErrNoSession
 }
 
-// send passes a push to the session's gate. retried is that of gateMessage.
-func (p *Presence) send(from troupe.Caller, w Push, retried bool) error {
+// send passes a push to the session's gate.
+func (p *Presence) send(from troupe.Caller, w Push) error {
 	if !w.Volatile {
 		p.sent++
 	}
 	if p.certainty != verified {
 		p.attach(from)
 	}
-	m := &gateMessage{Deliver: &deliverArgs{Sessions: []uint64{p.session.ID}, Push: w}, Retried: retried}
-	return tellGate(from, p.session.Gate, m)
+	c, err := clusterFor(from, p.session.Gate)
+	if err != nil {
+		return err
+	}
+	d := c.newDelivery([]uint64{p.session.ID}, w)
+	defer c.recycle(d)
+	return c.tell(p.session.Gate, &d.message)
 }
 
 func (p *Presence) hold(from troupe.Caller, w Push) {
@@ -146,7 +147,7 @@ func (p *Presence) sendHeld(from troupe.Caller) {
 	waiting := p.waiting.pushes
 	p.waiting, p.settles = heldQueue{}, time.Time{}
 	for _, w := range waiting {
-		err := p.send(from, w, false)
+		err := p.send(from, w)
 		if errors.Is(err, troupe.ErrTooLarge) && !w.Volatile && !p.local(from) { // other errors cause a loss report
 			_ = tellGate(from, p.session.Gate, &gateMessage{Missed: &missedArgs{Session: p.session.ID, Count: 1}})
 		}

@@ -91,7 +91,11 @@ func (b *Batch) send(from troupe.Caller, gate string) {
 	}
 	p := newPush(from, 0, nil, false)
 	args.From, args.Fence = p.From, p.Fence
-	if err := tellGate(from, gate, &gateMessage{Batch: args}); err != nil && b.err == nil {
+	c, err := clusterFor(from, gate)
+	if err == nil {
+		err = c.pushAnywhere(gate, &gateMessage{Batch: args})
+	}
+	if err != nil && b.err == nil {
 		b.err = err
 	}
 	// The items have been delivered locally or encoded, so the slice can be

@@ -229,7 +229,7 @@ func (c *Cluster) askLater(gate string) {
 }
 
 func (c *Cluster) askGate(gate string) (more bool) {
-	if c.node.Health().State == "stopped" {
+	if c.stopped() {
 		return false
 	}
 	first, upTo, more := c.tracker.question(gate)
@@ -265,7 +265,7 @@ func (c *Cluster) handleLost(gate string, lost []trackedMessage) {
 	missed := make(map[uint64]uint64)
 	for _, u := range lost {
 		if u.again != nil {
-			_ = c.tell(c.sender(), gate, u.again) // its error means that the session is gone
+			_ = c.tell(gate, u.again) // its error means that the session is gone
 		}
 		for _, ids := range append(u.batch, u.sessions) {
 			for _, id := range ids {
@@ -274,7 +274,7 @@ func (c *Cluster) handleLost(gate string, lost []trackedMessage) {
 		}
 	}
 	for id, n := range missed {
-		_ = c.tell(c.sender(), gate, &gateMessage{Missed: &missedArgs{Session: id, Count: n}}) // a failure causes a loss report
+		_ = c.tell(gate, &gateMessage{Missed: &missedArgs{Session: id, Count: n}}) // a failure causes a loss report
 	}
 }
 

@@ -3,9 +3,6 @@
 package gate
 
 import (
-	"context"
-	"reflect"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -13,25 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 )
-
-// packetCounter hears what its node is told for its gate, and counts what is for clients.
-type packetCounter struct{ troupe.Actor }
-
-type packetCount struct{ pushes atomic.Int64 }
-
-func (a *packetCounter) OnActivate(context.Context) error {
-	c, _ := troupe.Service[*Cluster](a)
-	count, _ := troupe.Service[*packetCount](a)
-	_, err := troupe.Subscribe(a, topicOf(a.Node().Name()), func(_ context.Context, p packet) {
-		var m gateMessage
-		if err := c.codec.Parse(p.Body, reflect.ValueOf(&m).Elem()); err == nil && (m.Deliver != nil || m.Batch != nil) {
-			count.pushes.Add(1)
-		}
-	})
-	return err
-}
-
-func (a *packetCounter) Begin(context.Context) error { return nil }
 
 // TestGroupCostsOneMessagePerGate, whatever the number of its sessions.
 func TestGroupCostsOneMessagePerGate(t *testing.T) {
@@ -47,15 +25,14 @@ func TestGroupCostsOneMessagePerGate(t *testing.T) {
 			room.Add(s.ref())
 		}
 		require.Equal(t, len(inboxes), room.Len())
-		count := new(packetCount)
-		troupe.Provide(w.c.Node(0), count)
-		require.NoError(t, w.c.Node(0).Call(t.Context(), troupe.Ref{Kind: "counter", Node: "n0"}, "Begin", nil))
-		time.Sleep(time.Second) // virtual: the others hear of the subscriber
+		require.True(t, w.joins["n1"].declare())
+		time.Sleep(5 * time.Second) // virtual
+		w.frames.take()
 		require.NoError(t, room.Push(w.c.Node(1), 1, []byte("all")))
 		time.Sleep(time.Second) // virtual
 		for i, in := range inboxes {
 			require.Equal(t, []string{"all"}, in.all(), "client %d", i)
 		}
-		require.EqualValues(t, 1, count.pushes.Load())
+		require.Equal(t, 1, w.frames.take()[packetMethod.Number])
 	})
 }

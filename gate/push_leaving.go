@@ -2,9 +2,9 @@
 
 // Pushes that are lost when a node leaves the cluster.
 //
-// A push has no acknowledgment that its sender waits for. A node that crashes can therefore lose pushes to
-// any session, and no other node knows which. Each gate then tells all its clients. A node that stops
-// gracefully avoids that: it confirms its own messages, and sends each other node a receipt for theirs.
+// A push has no acknowledgment that its sender waits for. A node that crashes can therefore lose pushes, and no
+// other node knows which. Each gate then tells the clients to which that node can have pushed; see push_senders.go.
+// A node that stops gracefully avoids that: it confirms its own messages, and sends each other node a receipt for theirs.
 
 package gate
 
@@ -33,8 +33,10 @@ type leavingNodes struct {
 	mu sync.Mutex
 	// graceful has an entry for the Member.Session of each draining node. It is true when the node has lost nothing.
 	graceful map[uint64]bool
-	// crashDue is when the gate tells its clients of a crash, or zero.
-	crashDue time.Time
+	// lastCrash is when a node last left without confirming its pushes.
+	lastCrash time.Time
+	// reportDue is when the gate tells its clients that this node has lost its lease, or zero.
+	reportDue time.Time
 }
 
 // drains records that a node is draining, and reports whether that is new.
@@ -62,48 +64,67 @@ func (l *leavingNodes) setLocked(nodeSession uint64, graceful bool) {
 }
 
 // left records that a node has left, and reports whether it did so gracefully.
-func (l *leavingNodes) left(nodeSession uint64) (graceful bool) {
+func (l *leavingNodes) left(nodeSession uint64, own bool) (graceful bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	graceful = l.graceful[nodeSession]
 	delete(l.graceful, nodeSession)
 	if !graceful {
-		l.crashDue = time.Now().Add(crashReportDelay)
+		l.lastCrash = time.Now()
+	}
+	if !graceful && own {
+		l.reportDue = time.Now().Add(crashReportDelay)
 	}
 	return graceful
 }
 
-// postpone delays a pending report of a crash.
+func (l *leavingNodes) crashedWithin(d time.Duration) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return time.Since(l.lastCrash) < d
+}
+
+// postpone delays a pending report of a lost lease.
 func (l *leavingNodes) postpone() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !l.crashDue.IsZero() {
-		l.crashDue = time.Now().Add(crashReportDelay)
+	if !l.reportDue.IsZero() {
+		l.reportDue = time.Now().Add(crashReportDelay)
 	}
 }
 
-// takeCrash reports whether the report of a crash is due, once for each report.
-func (l *leavingNodes) takeCrash(now time.Time) bool {
+// takeReport reports whether the report of a lost lease is due, once for each report.
+func (l *leavingNodes) takeReport(now time.Time) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	due := !l.crashDue.IsZero() && !now.Before(l.crashDue)
+	due := !l.reportDue.IsZero() && !now.Before(l.reportDue)
 	if due {
-		l.crashDue = time.Time{}
+		l.reportDue = time.Time{}
 	}
 	return due
 }
 
-// noteLeaving handles a membership change. A node that has lost its own lease counts as crashed too,
-// because the other nodes refuse pushes to its gate until it has joined again.
-func (c *Cluster) noteLeaving(e troupe.MemberEvent) {
-	m := e.Member
-	own := m.Name == c.node.Name()
+// noteLeft reports the unconfirmed pushes to a member that has left, because their sessions may be at other
+// gates. It returns whether the member has confirmed its own pushes.
+func (c *Cluster) noteLeft(m troupe.Member) (graceful bool) {
+	if c.leaving.left(m.Session, m.Name == c.node.Name()) {
+		c.reportLost(c.tracker.abandon(m.Name))
+		return true
+	}
+	messages, forgotten := c.tracker.inDoubt(m.Name) // the node may join again
+	for _, message := range messages {
+		c.reportTracked(message)
+	}
+	if forgotten {
+		c.broadcastLoss(&lossReport{Gradual: true})
+	}
+	return false
+}
+
+// noteStaying handles a member that has joined or changed.
+func (c *Cluster) noteStaying(m troupe.Member) {
 	switch {
-	case e.Left:
-		if c.leaving.left(m.Session) {
-			c.reportLost(c.tracker.abandon(m.Name))
-		}
-	case own:
+	case m.Name == c.node.Name():
 		c.leaving.postpone()
 	case m.Draining && c.leaving.drains(m.Session):
 		go c.trustWithoutReceipts(m) // it ends within leaveTimeout
@@ -112,6 +133,8 @@ func (c *Cluster) noteLeaving(e troupe.MemberEvent) {
 
 // trustWithoutReceipts counts a draining node as graceful if it sends no receipts: because it has not
 // called Join and cannot push, or because it runs 3cb83bd7 or an earlier release.
+//
+// Mixed clusters: the second case is for nodes of 3cb83bd7 and earlier. Release 1.1 may delete it.
 func (c *Cluster) trustWithoutReceipts(m troupe.Member) {
 	ctx, cancel := context.WithTimeout(context.Background(), leaveTimeout)
 	defer cancel()
@@ -127,10 +150,11 @@ func unsupported(err error) bool {
 	return errors.Is(err, troupe.ErrUnknownKind) || errors.Is(err, troupe.ErrUnknownMethod)
 }
 
-// reportCrash tells all clients that they may have missed pushes, if a node has crashed. It is called once a second.
-func (g *Gate) reportCrash(now time.Time) {
+// reportLostLease tells all clients that they may have missed pushes, if this node has lost its lease. The other
+// nodes have refused pushes to its gate until it joined again. It is called once a second.
+func (g *Gate) reportLostLease(now time.Time) {
 	c := g.cluster()
-	if c != nil && c.member(c.node.Name()) && c.leaving.takeCrash(now) {
+	if c != nil && c.member(c.node.Name()) && c.leaving.takeReport(now) {
 		c.applyLoss(g, &lossReport{All: true})
 	}
 }
@@ -224,6 +248,16 @@ func (t *deliveryTracker) abandon(gate string) (lost []trackedMessage) {
 	}
 	tr.pending, tr.forgotten = nil, 0
 	return lost
+}
+
+// inDoubt returns the unconfirmed messages to a gate, and whether it has forgotten some. Their tracking continues.
+func (t *deliveryTracker) inDoubt(gate string) (messages []trackedMessage, forgotten bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if tr := t.to[gate]; tr != nil {
+		return slices.Clone(tr.pending), tr.forgotten > 0
+	}
+	return nil, false
 }
 
 // ignore ends the tracking for a node whose release cannot confirm its last messages.

@@ -28,6 +28,8 @@ type lossReport struct {
 	Players  []missedPlayer `troupe:"2"`
 	// All stands for every session of the gate.
 	All bool `troupe:"3"`
+	// Gradual is All for a report that reaches every gate at once.
+	Gradual bool `troupe:"4"`
 }
 
 type missedPlayer struct {
@@ -142,7 +144,7 @@ func (c *Cluster) broadcastLoss(report *lossReport) {
 		c.applyLoss(g, report)
 	}
 	for _, node := range c.peers() {
-		_ = c.tell(c.sender(), node, &gateMessage{Loss: report}) // the tracker repeats it
+		_ = c.tell(node, &gateMessage{Loss: report}) // the tracker repeats it
 	}
 }
 
@@ -159,14 +161,11 @@ func (c *Cluster) applyLoss(g *Gate, report *lossReport) {
 			sessions = append(sessions, missedArgs{Session: moved.ID, Count: p.Count})
 		}
 	}
+	if report.Gradual {
+		g.reportToAllGradually()
+	}
 	if report.All {
 		for _, id := range g.knownSessions() {
-			if s := g.find(id); s != nil && s.attached != nil {
-				s.mu.Lock()
-				s.suspectLossLocked()
-				s.mu.Unlock()
-				continue
-			}
 			sessions = append(sessions, missedArgs{Session: id, Count: 1})
 		}
 	}
@@ -179,7 +178,7 @@ func (c *Cluster) applyLoss(g *Gate, report *lossReport) {
 	}
 	for to, moved := range elsewhere {
 		for part := range slices.Chunk(moved, maxReported) {
-			_ = c.tell(c.sender(), to, &gateMessage{Loss: &lossReport{Sessions: part}}) // the tracker repeats it
+			_ = c.tell(to, &gateMessage{Loss: &lossReport{Sessions: part}}) // the tracker repeats it
 		}
 	}
 }
@@ -225,8 +224,33 @@ func (g *Gate) undelivered(p *Push, ids ...uint64) {
 	c := g.cluster()
 	for _, id := range ids {
 		_, found := g.miss(id, 1)
-		if !found && c != nil && c.hasPeers() {
+		if !found && c != nil && c.hasPeers() && !c.ended.has(id) {
 			c.reportSessions(1, id)
 		}
 	}
+}
+
+// endedPerGeneration is the least number of ended sessions that a gate remembers.
+const endedPerGeneration = 4096
+
+// endedSessions has the last sessions that have ended at this gate. A push that follows a logout then needs no
+// report to all gates. The zero value is ready to use.
+type endedSessions struct {
+	mu         sync.Mutex
+	young, old map[uint64]bool
+}
+
+func (e *endedSessions) add(id uint64) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.young == nil || len(e.young) == endedPerGeneration {
+		e.young, e.old = make(map[uint64]bool), e.young
+	}
+	e.young[id] = true
+}
+
+func (e *endedSessions) has(id uint64) bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.young[id] || e.old[id]
 }

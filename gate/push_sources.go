@@ -5,6 +5,7 @@
 package gate
 
 import (
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -76,6 +77,8 @@ const (
 	// renewAfter gives the event that an ended source sends itself time to take effect, and the
 	// other nodes time to learn that a member has left.
 	renewAfter = 250 * time.Millisecond
+	// renewalSpread is the time over which a crash renews the sessions that had nothing on the node.
+	renewalSpread = 5 * time.Second
 	// maxRenewals bounds the renewals for one lost source, since the game may not want it back. The
 	// pauses between them double from 2 s on and add up to more than 8 minutes.
 	maxRenewals = 9
@@ -136,12 +139,24 @@ func (t *sources) replaced(a *sourceArgs) bool {
 	return slices.ContainsFunc(t.list, func(s source) bool { return s.replaces(a) })
 }
 
-// nodeLeft marks the sources on a node as lost. A crashed node may also have lost a viewer that
-// was on its way to a source, so a crash renews every session once.
-func (t *sources) nodeLeft(node string, crashed bool, now time.Time) {
-	if crashed {
-		t.due = now.Add(renewAfter)
+func (t *sources) hasNode(node string) bool {
+	return slices.ContainsFunc(t.list, func(s source) bool { return s.Node == node && s.renewals == 0 })
+}
+
+// renewAfterCrash schedules one renewal, because a crashed node may have lost a viewer that was on its way to a
+// source. That is unlikely for a session that the node was not involved with, so these renewals are spread.
+func (t *sources) renewAfterCrash(involved bool, now time.Time) {
+	due := now.Add(renewAfter)
+	if !involved {
+		due = due.Add(rand.N(renewalSpread))
 	}
+	if t.due.IsZero() || involved {
+		t.due = due
+	}
+}
+
+// nodeLeft marks the sources on a node as lost.
+func (t *sources) nodeLeft(node string, now time.Time) {
 	for i := range t.list {
 		if s := &t.list[i]; s.Node == node {
 			s.due, s.renewals = now.Add(renewAfter), 0
@@ -175,30 +190,16 @@ func (c *Cluster) noteSource(g *Gate, m *gateMessage) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if now := time.Now(); m.Source.Change == OwnerEnded {
-		s.announceSoonLocked(now)
-	} else {
-		s.sources.note(m.Source, now)
+	now := time.Now()
+	if m.Source.Change == OwnerEnded {
+		s.earlyAlive.set(g, renewAfter)
+		return nil
+	}
+	s.sources.note(m.Source, now)
+	if m.Source.Change != SourceAdded {
+		c.listings.change(s.who.Player, func(e *listing) { e.senders.add(m.Source.Node, now) })
 	}
 	return nil
-}
-
-// announceSoonLocked brings the next Alive event forward, to activate a player's actor that has ended.
-func (s *session) announceSoonLocked(now time.Time) {
-	if soon := now.Add(renewAfter); soon.Before(s.announce) {
-		s.announce = soon
-	}
-}
-
-// nodeLeft schedules the renewals after a member has left the cluster.
-func (g *Gate) nodeLeft(m troupe.Member) {
-	now := time.Now()
-	for _, s := range g.snapshot() {
-		s.mu.Lock()
-		s.sources.nodeLeft(m.Name, !m.Draining, now)
-		s.announceSoonLocked(now) // the last actors of a stopping node end when it can no longer send
-		s.mu.Unlock()
-	}
 }
 
 // renewViewers asks the player's actor to hand out new viewers. Alive comes first, because the

@@ -234,7 +234,7 @@ func (s *session) count(status *StatusError, target troupe.Ref) {
 	s.stats.failed++
 	trouble := status.Code > uint32(troupe.CodeUser) && status.Code < 1000 || status.Code == CodeUnknown
 	if trouble && target == s.who.Player {
-		s.announce = time.Time{}
+		s.earlyAlive.set(s.g, 0)
 	}
 }
 

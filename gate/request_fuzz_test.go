@@ -80,7 +80,8 @@ func FuzzArgsDecode(f *testing.F) {
 		malformed := errors.Is(err, troupe.ErrEncoding) || errors.Is(err, troupe.ErrBadArguments)
 		// The node has no gate, so it refuses a valid list of interrupted sessions.
 		listRefused := to.method == interruptedMethod.Number && errors.Is(err, ErrStopped)
-		if err != nil && !malformed && !listRefused {
+		noHome := to.method == homeMethod.Number && errors.Is(err, errOtherHome) // it has no lease either
+		if err != nil && !malformed && !listRefused && !noHome {
 			t.Fatalf("%v method %d: %v", to.to, to.method, err)
 		}
 		if got, limit := after.TotalAlloc-before.TotalAlloc, uint64(len(args))*bytesPerByte+bytesBeside; got > limit {

@@ -89,10 +89,6 @@ var (
 	// errReplaced refuses an automatic login.
 	errReplaced  error = &troupe.UserError{Code: replacedCode, Text: "gate: the player has logged in elsewhere"}
 	errNotJoined       = errors.New("gate: gate.Join was not called on this node")
-	// errNotAnnounced means that a message could not be sent to a gate whose
-	// subscription this node does not know yet, as after that gate's node has
-	// joined.
-	errNotAnnounced = fmt.Errorf("%w: its gate has not announced itself yet", ErrNoSession)
 	// ErrConfig means that a Config value is invalid. The error text names the field.
 	ErrConfig = errors.New("gate: bad configuration")
 )

@@ -52,13 +52,17 @@ type session struct {
 	skipped  bool      // volatile pushes were dropped; the actor gets Skipped likewise
 	link     *link     // nil while offline
 	expires  time.Time // when an offline session ends
-	announce time.Time // when the next Alive event is due
-	behind   backlog   // what out has over the limits
-	pulse    pulse
-	sources  sources
-	out      outbox
-	changed  sync.Cond // signals: inbox has room, worker stopped, link or state changed
-	who      Identity
+	announce time.Time // when the next periodic Alive event is due
+
+	earlyAlive alarm // of an additional Alive event, which activates the player's actor
+	lossReport alarm // after the crash of a node
+
+	behind  backlog // what out has over the limits
+	pulse   pulse
+	sources sources
+	out     outbox
+	changed sync.Cond // signals: inbox has room, worker stopped, link or state changed
+	who     Identity
 
 	inbox       []frame.Request // accepted, not yet begun
 	inboxBytes  int
@@ -95,6 +99,9 @@ func newSession(g *Gate, id uint64, who Identity) *session {
 	s := &session{g: g, id: id, who: who, out: newOutbox(), announce: time.Now().Add(g.cfg.Timeouts.Announce)}
 	s.expires = time.Now().Add(g.cfg.Timeouts.Resume)
 	s.changed.L = &s.mu
+	if who.LastContact != 0 {
+		s.spreadAlive()
+	}
 	return s
 }
 
@@ -290,9 +297,9 @@ func (s *session) wakeLocked() {
 func (s *session) upkeep(now time.Time) bool {
 	s.mu.Lock()
 	expired := s.state == sessionOpen && s.link == nil && now.After(s.expires)
-	due := s.state == sessionOpen && s.link != nil && s.g.cfg.Timeouts.Announce > 0 && now.After(s.announce)
-	if due {
-		s.announce = now.Add(s.g.cfg.Timeouts.Announce)
+	due := s.takeAliveLocked(now)
+	if s.state != sessionClosed && s.lossReport.take(s.g, now) {
+		s.suspectLossLocked()
 	}
 	var idle *wsConn
 	if s.link != nil && s.pulse.tick() {

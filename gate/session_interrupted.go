@@ -51,6 +51,7 @@ type interruptions struct {
 	players map[troupe.Ref]awaited
 	// returned has the players who have logged in while the stored list is not loaded yet.
 	returned map[troupe.Ref]struct{}
+	added    []troupe.Ref         // for updateDirectory
 	unstored []interruptedSession // for storeLate
 	clock    time.Duration        // the time in which the gate has taken logins
 	busy     bool                 // a goroutine loads the stored list, or sends Closed events
@@ -79,7 +80,22 @@ func (l *interruptions) addLocked(s interruptedSession) {
 	}
 	if s.Ended >= l.players[s.Player].Ended {
 		l.players[s.Player] = awaited{interruptedSession: s, due: l.clock + returnTimeout}
+		l.added = append(l.added, s.Player)
 	}
+}
+
+// takeAdded returns the players that were added since its last call, and whether the stored list has been taken over.
+func (l *interruptions) takeAdded() (added []troupe.Ref, loaded bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	added, l.added = l.added, nil
+	return added, l.loaded
+}
+
+func (l *interruptions) isLoaded() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.loaded
 }
 
 // forget removes a player who has returned.

@@ -34,6 +34,7 @@ var interruptedMethod = &troupe.Method[interruptedList, struct{}]{
 		if g == nil || !g.interrupted.add(list.Sessions...) {
 			return ErrStopped
 		}
+		g.updateDirectory() // the players are about to log in
 		return nil
 	},
 }

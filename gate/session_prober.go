@@ -37,16 +37,14 @@ func (c *Cluster) provideProber() { troupe.Provide[clientprobe.Prober](c.node, (
 
 // Silent implements clientprobe.Prober.
 func (p *prober) Silent(ctx context.Context, player troupe.Ref) bool {
-	session := p.find(player)
+	session, reply, err := p.start(ctx, player)
 	if session.IsZero() {
 		return !p.tellUnconnected(ctx, player)
 	}
-	args := probeArgs{Session: session.ID}
-	reply, err := p.ask(ctx, session.Gate, args)
 	if err != nil {
 		return !unsupported(err) // an older gate cannot probe
 	}
-	args.Seq = reply.Seq
+	args := probeArgs{Session: session.ID, Seq: reply.Seq}
 	begun, pause := time.Now(), minPollPause
 	for reply.Client == clientProbed && args.Age < answerTime {
 		select {
@@ -77,18 +75,27 @@ func (p *prober) tellUnconnected(ctx context.Context, player troupe.Ref) bool {
 	return code == troupe.CodeUser // the error of the game's handler
 }
 
-// find returns the player's connected session, or the zero SessionRef.
-func (p *prober) find(player troupe.Ref) SessionRef {
+// start begins a probe of the player's connected session. It returns the zero SessionRef if it finds none.
+func (p *prober) start(ctx context.Context, player troupe.Ref) (SessionRef, probeReply, error) {
 	c, args := (*Cluster)(p), hasArgs{Player: player}
-	if local := c.has(args).Session; !local.IsZero() {
-		return local
+	var gates []string
+	if c.has(args).Session.IsZero() {
+		if gate := c.likelyGate(player); gate != "" {
+			reply, err := p.ask(ctx, gate, probeArgs{Player: player})
+			if err == nil && !reply.Session.IsZero() {
+				return reply.Session, reply, nil
+			}
+		}
+		gates = c.gatesOf(player)
 	}
-	for _, reply := range c.queryGates(args) {
-		if !reply.Session.IsZero() {
-			return reply.Session
+	replies, _ := c.queryEach(gates, args)
+	for _, found := range replies {
+		if s := found.Session; !s.IsZero() {
+			reply, err := p.ask(ctx, s.Gate, probeArgs{Session: s.ID})
+			return s, reply, err
 		}
 	}
-	return SessionRef{}
+	return SessionRef{}, probeReply{}, nil
 }
 
 func (p *prober) ask(ctx context.Context, gate string, args probeArgs) (probeReply, error) {
@@ -108,6 +115,8 @@ type probeArgs struct {
 	Seq uint64 `troupe:"2"`
 	// Age is the time since the start.
 	Age time.Duration `troupe:"3"`
+	// Player stands for that player's connected session if Session is 0.
+	Player troupe.Ref `troupe:"4"`
 }
 
 // GateCall implements troupe.GateCall.
@@ -117,6 +126,8 @@ type probeReply struct {
 	Client liveness `troupe:"1"`
 	// Seq is the sequence number of the probe's first frame.
 	Seq uint64 `troupe:"2"`
+	// Session is zero if the gate has no such session.
+	Session SessionRef `troupe:"3"`
 }
 
 var probeMethod = &troupe.Method[probeArgs, probeReply]{
@@ -135,11 +146,15 @@ func (p *prober) answer(args probeArgs) probeReply {
 	if g == nil {
 		return probeReply{Client: clientMissing}
 	}
+	if args.Session == 0 {
+		args.Session = g.hasPlayer(hasArgs{Player: args.Player}).Session.ID
+	}
 	s := g.find(args.Session)
 	if s == nil {
 		return probeReply{Client: clientMissing}
 	}
 	reply, dead := s.pollProbe(args)
+	reply.Session = s.ref()
 	if dead != nil {
 		s.detach(dead, frame.ReasonTimeout.String())
 		g.goUnlessStopped(func() { _ = dead.conn.Close() }) // over TLS, Close may wait for the client

@@ -10,8 +10,13 @@ import (
 )
 
 // Push sends an event to a session from any node. from is the pushing actor or a node; an
-// actor's pushes carry its Fence. Push does not block, and a nil error does not mean that
-// the client has received the event. data must not change afterward.
+// actor's pushes carry its Fence. A nil error does not mean that the client has received
+// the event. data must not change afterward.
+//
+// A node's first push to another node through a SessionRef, a Group or a Batch waits for one
+// round trip, at most 0.5 s. Until another node has responded, such pushes fail with
+// troupe.ErrUnreachable. Later pushes do not block. If the node crashes afterward, all clients
+// report Lossy. Volatile pushes, Presence.Push and package live have none of these effects.
 func (s SessionRef) Push(from troupe.Caller, event int32, data []byte) error {
 	return push(from, s.Gate, []uint64{s.ID}, newPush(from, event, data, false))
 }
@@ -73,16 +78,52 @@ func push(from troupe.Caller, gate string, ids []uint64, p Push) error {
 	if err := p.checkSize(); err != nil {
 		return err
 	}
-	return tellGate(from, gate, &gateMessage{Deliver: &deliverArgs{Sessions: ids, Push: p}})
+	c, err := clusterFor(from, gate)
+	if err != nil {
+		return err
+	}
+	d := c.newDelivery(ids, p)
+	defer c.recycle(d)
+	return c.pushAnywhere(gate, &d.message)
+}
+
+// A delivery is a reusable gateMessage with a push.
+type delivery struct {
+	message gateMessage
+	args    deliverArgs
+}
+
+func (c *Cluster) newDelivery(ids []uint64, p Push) *delivery {
+	d, ok := c.deliveries.Get().(*delivery)
+	if !ok {
+		d = new(delivery)
+	}
+	d.args = deliverArgs{Sessions: ids, Push: p}
+	d.message.Deliver = &d.args
+	return d
+}
+
+func (c *Cluster) recycle(d *delivery) {
+	*d = delivery{}
+	c.deliveries.Put(d)
 }
 
 func tellGate(from troupe.Caller, gate string, m *gateMessage) error {
+	c, err := clusterFor(from, gate)
+	if err != nil {
+		return err
+	}
+	return c.tell(gate, m)
+}
+
+// clusterFor returns the Cluster through which from reaches a gate.
+func clusterFor(from troupe.Caller, gate string) (*Cluster, error) {
 	if gate == "" {
-		return ErrNoSession
+		return nil, ErrNoSession
 	}
 	c, ok := troupe.Service[*Cluster](from)
 	if !ok {
-		return errNotJoined
+		return nil, errNotJoined
 	}
-	return c.tell(from, gate, m)
+	return c, nil
 }

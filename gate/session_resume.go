@@ -62,6 +62,8 @@ type SessionState struct {
 	Missed bool `troupe:"15"`
 	// Grant is Identity.Grant.
 	Grant string `troupe:"16"`
+
+	senders []movedSender `troupe:"-"`
 }
 
 // StateFrame is one frame of a SessionState. Window frames are consecutive up
@@ -229,6 +231,8 @@ func (s *session) presence() Change {
 func (g *Gate) fetch(ctx context.Context, c Claims, holder string) (*session, error) {
 	var s *session
 	defer func() { g.arrived(c.Session, s, holder) }()
+	g.list(c.Player)
+	defer g.unlist(c.Player)
 	state, err := g.cfg.Peers.Release(ctx, holder, ReleaseRequest{Session: c.Session, Serial: c.Serial, Device: c.Device, To: g.cfg.Name})
 	if err != nil {
 		return nil, err
@@ -249,6 +253,7 @@ func (g *Gate) fetch(ctx context.Context, c Claims, holder string) (*session, er
 		g.makeCurrent(restored)
 	}
 	s = restored
+	g.takeOverSenders(s, state.senders)
 	s.mu.Lock()
 	s.workLocked()
 	s.mu.Unlock()
@@ -316,8 +321,9 @@ func (s *session) release(ctx context.Context, to string) (SessionState, error) 
 	g.movedPlayers[s.who.Player] = s.id
 	g.mu.Unlock()
 	s.mu.Lock()
+	senders := s.handOverSendersLocked()
 	state := s.stateLocked()
-	state.Gate = g.cfg.Name
+	state.Gate, state.senders = g.cfg.Name, senders
 	if l := s.closeLocked(); l != nil {
 		l.sayGoodbyeLocked(&s.out, frame.Goodbye{Reason: frame.ReasonMove})
 	}
@@ -351,6 +357,7 @@ func restore(g *Gate, st SessionState) (*session, error) {
 	}
 	st.Identity.Grant = st.Grant
 	s := newSession(g, st.ID, st.Identity)
+	s.spreadAlive()
 	s.fence, s.lastRequest = st.Fence, st.LastRequest
 	s.issued, s.serial, s.missed = st.Issued, st.Serial, st.Missed
 	s.bye = frame.Goodbye{Reason: frame.Reason(st.Ended), Text: st.EndText}

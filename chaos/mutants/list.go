@@ -45,8 +45,11 @@ func raftNodes() []string {
 }
 
 // sessions is the model of client sessions.
-func sessions() []string {
-	return []string{"./gate/internal/sessionmodel", "-run", "TestModel", "-failfast", "-timeout", "200s"}
+func sessions() []string { return sessionTest("TestModel") }
+
+// sessionTest is one test with the checks of that model.
+func sessionTest(name string) []string {
+	return []string{"./gate/internal/sessionmodel", "-run", name, "-failfast", "-timeout", "200s"}
 }
 
 // rooms is the model of package room.
@@ -137,6 +140,30 @@ var extra = []mutant{
 		{"gate/session.go", "if s.isInterruptedBy(bye.Reason) {", "if false {"},
 		{"gate/gate_backend.go", "return e.Reason == frame.ReasonShutdown.String()", "return false && e.Reason == frame.ReasonShutdown.String()"},
 	}, check: sessions()},
+	{name: "session-lost-gate-verified", layer: "L2", edits: []edit{
+		{"gate/presence.go", "if e.Reason == reasonGateLost {", "if false {"},
+	}, check: sessionTest("TestLoginReplacesTheSessionOfALostGate")},
+	{name: "session-not-listed", layer: "L2", edits: []edit{
+		{"gate/directory_home.go", "range args.Add {", "range args.Add[:0] {"},
+	}, check: sessions()},
+	{name: "session-one-home-suffices", layer: "L2", edits: []edit{
+		{"gate/directory.go", "homeQuorum     = 2", "homeQuorum     = 1"},
+	}, check: []string{"./gate", "-run", "TestDirectoryToleratesOneHome"}, anyFailure: true},
+	{name: "session-not-listed-again", layer: "L2", edits: []edit{
+		{"gate/directory_listing.go", "if l.ring != current.id {", "if false {"},
+	}, check: []string{"./gate", "-run", "TestDirectoryFollowsTheMembers"}, anyFailure: true},
+	{name: "session-no-fallback", layer: "L2", edits: []edit{
+		{"gate/directory.go", "gates = append(gates, r.rings[i].nodes...)", "_ = i"},
+	}, check: []string{"./gate", "-run", "TestDirectorySurvivesAllHomes"}, anyFailure: true},
+	{name: "session-host-not-followed", layer: "L2", edits: []edit{
+		{"gate/push_senders.go", "e.senders.setHost(node)", "_ = node"},
+	}, check: sessionTest("TestCrashOfTheActorsPreviousNode")},
+	{name: "session-sender-not-relayed", layer: "L2", edits: []edit{
+		{"gate/push_anywhere.go", "if !args.Relay {", "if true {"},
+	}, check: sessionTest("TestCrashAfterTheFirstPush")},
+	{name: "session-crashed-gate-unreported", layer: "L2", edits: []edit{
+		{"gate/push_leaving.go", "range messages {", "range messages[:0] {"},
+	}, check: sessionTest("TestCrashOfTheGateOfAnOutdated")},
 	{name: "session-list-not-kept", layer: "L2", edits: []edit{
 		{"gate/gate.go", "\t\tg.handOverInterrupted(ctx)", "\t\tg.interrupted.close()"},
 	}, check: sessions()},

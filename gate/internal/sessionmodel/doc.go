@@ -8,5 +8,5 @@
 //	GP3 Presence.Ended is true only for a player who has left.
 //	GP4 Presence.Ended becomes true for a player who has left, unless a node crashes.
 //
-// The flag -seeds sets the number of seeds of TestModel, and -seed repeats one.
+// TestModel runs on one, three and six nodes. The flag -seeds sets the number of seeds, and -seed repeats one.
 package sessionmodel

@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	seeds    = flag.Int("seeds", 0, "number of seeds of TestModel (default 20, with -short 3)")
+	seeds    = flag.Int("seeds", 0, "number of seeds of TestModel (default 20, with -short 3, or 1 on six nodes)")
 	onlySeed = flag.Uint64("seed", 0, "run only this seed of TestModel")
 )
 
@@ -35,12 +35,15 @@ func TestModel(t *testing.T) {
 	case count == 0:
 		count = 20
 	}
-	for _, nodes := range []int{1, 3} {
+	for _, nodes := range []int{1, 3, 6} {
+		if nodes == 6 && *seeds == 0 && testing.Short() {
+			count = 1
+		}
 		for seed := first; seed < first+uint64(count); seed++ {
 			t.Run(fmt.Sprintf("nodes=%d/seed=%d", nodes, seed), func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
-					m := &model{world: startWorld(t, nodes, seed), random: rand.New(rand.NewPCG(seed, 0))}
+					m := &model{world: startWorld(t, nodes, seed), random: rand.New(rand.NewPCG(seed, 0)), hasHerald: seed%3 != 0}
 					m.run()
 				})
 			})
@@ -48,13 +51,15 @@ func TestModel(t *testing.T) {
 	}
 }
 
-// A model applies random steps to a world. A crash makes all clients report Lossy, which would hide other
+// A model applies random steps to a world. A crash makes clients report Lossy, which would hide other
 // losses, so each episode is checked by itself, and most have no crash.
 type model struct {
 	*world
 	random  *rand.Rand
 	devices [players]*device // the last login of each player; nil after a departure
 	logins  int
+	// hasHerald is false for some seeds, because the crash of a herald's node is reported to all clients.
+	hasHerald bool
 }
 
 func playerRef(i int) troupe.Ref { return troupe.ID("player", int64(i+1)) }
@@ -66,6 +71,7 @@ func (m *model) run() {
 				m.loginPlayer(i)
 			}
 		}
+		heal := m.slowDown()
 		restartAt := m.random.IntN(steps * 3 / 2)
 		for step := range steps {
 			if step == restartAt {
@@ -74,6 +80,7 @@ func (m *model) run() {
 			m.step(m.random.IntN(players))
 			time.Sleep(m.pause())
 		}
+		heal()
 		m.settle()
 	}
 	for i, d := range m.devices[:players/2] {
@@ -152,7 +159,7 @@ func (m *model) depart(i int) {
 // pushLater makes the player's actor or a herald push, while the model goes on.
 func (m *model) pushLater(i int, delay time.Duration) {
 	ref, d, via, count := playerRef(i), m.devices[i], m.node(), 1+m.random.IntN(3)
-	byHerald := d != nil && m.random.IntN(4) == 0
+	byHerald := m.hasHerald && d != nil && m.random.IntN(4) == 0
 	m.background.Go(func() {
 		time.Sleep(delay)
 		if byHerald {
@@ -188,7 +195,12 @@ func (m *model) restart() {
 	time.Sleep(m.pause())
 	switch downtime := 3 * m.pause(); m.random.IntN(5) {
 	case 0:
-		m.crash(m.node(), downtime)
+		node := m.node()
+		for i := range players {
+			m.pushLater(i, 0)
+		}
+		time.Sleep(time.Duration(m.random.IntN(8)) * time.Millisecond) // some of the pushes are in transit
+		m.crash(node, downtime)
 	case 2:
 		m.breakConnections(downtime)
 	case 1:
@@ -222,4 +234,21 @@ func (m *model) breakConnections(downtime time.Duration) {
 		time.Sleep(m.pause())
 	}
 	time.Sleep(5 * time.Second)
+}
+
+// slowDown delays the messages of one link for each node, in some episodes. The homes of a player in the session
+// directory then learn of a login at different times.
+func (m *model) slowDown() (heal func()) {
+	if m.Size() == 1 || m.random.IntN(3) > 0 {
+		return func() {}
+	}
+	offset := 1 + m.random.IntN(m.Size()-1)
+	set := func(d time.Duration) {
+		m.ledger.record(troupe.Ref{}, fmt.Sprintf("links from node i to i+%d take %v", offset, d), nil)
+		for node := range m.Size() {
+			m.delay(node, (node+offset)%m.Size(), d)
+		}
+	}
+	set(60 * time.Millisecond)
+	return func() { set(time.Millisecond) }
 }
