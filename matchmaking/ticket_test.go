@@ -3,12 +3,14 @@
 package matchmaking
 
 import (
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/protomsg/testpb/openpb"
 )
 
 func TestTicketWithEmbeddedTimeStaysWhole(t *testing.T) {
@@ -20,4 +22,15 @@ func TestTicketWithEmbeddedTimeStaysWhole(t *testing.T) {
 	data, err := encodeTicket(sent)
 	require.NoError(t, err)
 	require.Equal(t, sent, decodeTicket[datedTicket](new(troupe.Actor), troupe.Ref{}, data))
+}
+
+// The binary form of a message does not count toward the limit.
+func TestTicketThatIsAMessage(t *testing.T) {
+	sort := &openpb.Item_Potion{Potion: strings.Repeat("a", 1000)}
+	data, err := encodeTicket(&openpb.Item{Sort: sort})
+	require.NoError(t, err)
+	require.Equal(t, sort, decodeTicket[*openpb.Item](new(troupe.Actor), troupe.Ref{}, data).Sort)
+	sort.Potion += "longer"
+	_, err = encodeTicket(&openpb.Item{Sort: sort})
+	require.ErrorIs(t, err, troupe.ErrTooLarge)
 }
