@@ -84,7 +84,7 @@ func isOverridden(v reflect.Value, method string, depth int) bool {
 	if wrapper, ok := v.Addr().Interface().(PassThroughStore); ok && promoted.Declares(t, "PassesThroughTo") {
 		return isOverridden(reflect.ValueOf(wrapper.PassesThroughTo()), method, depth+1)
 	}
-	if promoted.Declares(t, method) && holdsStore(t, method, make(map[reflect.Type]bool)) {
+	if holdsStore(t, method, make(map[reflect.Type]bool)) && promoted.Declares(t, method) { // Declares is slow for long methods
 		return true
 	}
 	for field := range t.Fields() {
