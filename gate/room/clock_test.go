@@ -29,17 +29,8 @@ func (w *world) spread(kind, mode string) (ann *bot, nodes map[string]int) {
 	watchdog := w.nodeOf(troupe.ID("troupe.room.watchdog", 0))
 	others := slices.Delete([]int{0, 1, 2, 3, 4}, watchdog, watchdog+1)
 	nodes = map[string]int{"watchdog": watchdog, "bystander": others[0], "room": others[1], "player": others[2], "gate": others[3]}
-	find := func(role string, refOf func(int64) troupe.Ref) troupe.Ref {
-		for i := int64(1); ; i++ {
-			require.Error(w.t, w.call(refOf(i), "AbortRoom"), "the call only activates the actor")
-			time.Sleep(100 * time.Millisecond) // the nodes learn of its location
-			if w.nodeOf(refOf(i)) == nodes[role] {
-				return refOf(i)
-			}
-		}
-	}
-	ref := find("room", func(i int64) troupe.Ref { return troupe.Name(kind, fmt.Sprint(i)) })
-	ann = w.connectAt(find("player", playerRef).ID, nodes["gate"])
+	ref := w.placedOn(nodes["room"], func(i int64) troupe.Ref { return troupe.Name(kind, fmt.Sprint(i)) })
+	ann = w.connectAt(w.placedOn(nodes["player"], playerRef).ID, nodes["gate"])
 	require.NoError(w.t, w.open(kind, ref.Name, mode, ann.id, 999))
 	return ann, nodes
 }

@@ -286,8 +286,11 @@ func (p *Player[D, T, R]) handle(ctx context.Context, m message) (*message, erro
 		}
 		return &message{Entries: []entry{e}}, err
 	case opSeated:
-		if current {
+		if current && p.state.isReserved() {
 			p.takeSeat(m.Seat)
+		} else if current && p.Client.Online() { // a new instance of the room has no viewers
+			p.viewer = gate.Viewer{}
+			p.beat()
 		}
 		return nil, nil
 	case opUnknown:

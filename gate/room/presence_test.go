@@ -3,6 +3,8 @@
 package room_test
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -77,6 +79,55 @@ func TestMatchContinuesAfterFault(t *testing.T) {
 				assert.NotContains(t, statusesOf(ann.seesRace(), 1), room.Gone)
 			})
 		})
+	}
+}
+
+func TestQuickRestartDoesNotPauseRoom(t *testing.T) {
+	inWorld(t, 4, func(t *testing.T, w *world) {
+		time.Sleep(2 * time.Second)
+		race := w.placedOn(3, func(i int64) troupe.Ref { return troupe.Name("race", fmt.Sprint(i)) })
+		ann := w.connectAt(w.placedOn(0, playerRef).ID, 0)
+		require.NoError(t, w.open("race", race.Name, "", ann.id))
+		time.Sleep(2 * time.Second)
+		began, before := time.Now(), ann.seesRace().Ticks
+		for range 3 {
+			w.Stop(3)
+			w.Restart(3)
+			time.Sleep(3300 * time.Millisecond)
+		}
+		assert.InDelta(t, 10*time.Since(began).Seconds(), ann.seesRace().Ticks-before, 7, "each of six moves can cost a tick")
+	})
+}
+
+func TestRoomShowsItsNextTickAfterCrash(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world) {
+		players := w.seat("race", "", 1, 2, 3, 4)
+		time.Sleep(1100 * time.Millisecond)
+		last := slices.Repeat([]int32{players[0].seesRace().Ticks}, len(players))
+		w.Crash(w.nodeOf(troupe.Name("race", "first")))
+		for range 200 {
+			time.Sleep(50 * time.Millisecond)
+			for seat, b := range players {
+				_ = b.race.SendDrive(1) // it activates the room, and can be lost
+				seen := b.seesRace()
+				if seen.Ticks > 0 && !slices.Contains(statusesOf(seen, int32(seat)), room.Absent) {
+					require.LessOrEqual(t, seen.Ticks, last[seat]+2, "seat %d", seat)
+					last[seat] = seen.Ticks
+				}
+			}
+		}
+		assert.Greater(t, slices.Max(last), int32(30))
+	})
+}
+
+// placedOn returns the first player or room of a series that is placed on a node.
+func (w *world) placedOn(node int, refOf func(int64) troupe.Ref) troupe.Ref {
+	for i := int64(1); ; i++ {
+		require.Error(w.t, w.call(refOf(i), "AbortRoom"), "the call only activates the actor")
+		time.Sleep(100 * time.Millisecond) // the nodes learn of its location
+		if w.nodeOf(refOf(i)) == node {
+			return refOf(i)
+		}
 	}
 }
 

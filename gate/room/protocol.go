@@ -24,6 +24,8 @@ const (
 	absentAfter = 10
 	// reportWithin is the number of checks in which a new instance hears from all connected players.
 	reportWithin = 4
+	// recallTime is how long a new instance waits for the heartbeats that it has requested.
+	recallTime = 300 * time.Millisecond
 	// hideAfter is the number of checks without a heartbeat after which a client is no longer a viewer.
 	// It exceeds the default time in which a client can resume its session.
 	hideAfter = 70

@@ -5,6 +5,7 @@ package room
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -40,6 +41,7 @@ type Room[S, T, R any] struct {
 	responded           time.Time // when the nodes of all present players were last known to run
 	pinging, pingFailed bool
 
+	recalling  bool          // ticks wait for the players who were present in the previous instance
 	advancing  bool          // a turn for advance is queued
 	delivering map[Seat]bool // the results that are in transit
 	checks     int           // of this instance
@@ -81,6 +83,7 @@ func (r *Room[S, T, R]) Start(ctx context.Context, rules Rules[T, R]) error {
 	if r.record.Data.Timeout > 0 {
 		svc.monitor.want() // for Info.Deadline
 	}
+	r.recallPlayers()
 	return r.run()
 }
 
@@ -117,7 +120,7 @@ func (r *Room[S, T, R]) run() (err error) {
 }
 
 func (r *Room[S, T, R]) tick(context.Context) {
-	if r.record.Data.ended() {
+	if r.record.Data.ended() || r.recalling && slices.ContainsFunc(r.record.Data.Members, r.lacksView) {
 		return
 	}
 	r.guard(r.rules.Tick)

@@ -64,6 +64,33 @@ func (r *Room[S, T, R]) beat(m message) {
 	r.setStatus(seat, presence(!m.Viewer.IsZero()))
 }
 
+// recallPlayers asks the present players for the heartbeats from which a new instance gets its viewers.
+// A player who does not respond is absent until it does.
+func (r *Room[S, T, R]) recallPlayers() {
+	d := &r.record.Data
+	if d.ended() || !d.hasPresent() {
+		return
+	}
+	for i, m := range d.Members {
+		if m.Status == Present {
+			send(r, m.Player, message{Op: opSeated, From: r.Ref(), Pass: m.Pass, Seat: Seat(i)})
+		}
+	}
+	r.recalling = true
+	r.After(recallTime, func(context.Context) {
+		r.recalling = false
+		for i, m := range d.Members {
+			if r.lacksView(m) {
+				r.interrupt(Seat(i))
+			}
+		}
+	})
+}
+
+func (r *Room[S, T, R]) lacksView(m member) bool {
+	return m.Status == Present && r.viewers[m.Player] == nil
+}
+
 // rename updates the name of a player who is not Gone.
 func (r *Room[S, T, R]) rename(player troupe.Ref, name string) {
 	d := &r.record.Data
