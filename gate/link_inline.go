@@ -334,22 +334,15 @@ func (l *link) pong(pong []byte) error {
 	return l.backLocked(number)
 }
 
-// callHere is Call for a reader. It may run the actor's turn on the calling
+// callHere is Node.CallEncoded for a reader. It may run the actor's turn on the calling
 // goroutine.
-func (b *nodeBackend) callHere(ctx context.Context, g *Gate, target troupe.Ref, method int32, args []byte) ([]byte, error) {
+func (b *nodeBackend) callHere(ctx context.Context, g *Gate, target troupe.Ref, method int32, args []byte, access troupe.Access) ([]byte, error) {
 	if limit := g.cfg.Timeouts.Call; limit > 0 {
 		u := &lazyDeadline{Context: ctx, at: time.Now().Add(limit), readers: &g.readers}
 		defer u.end()
 		ctx = u
 	}
-	reply, err := b.node.CallEncodedHere(ctx, target, method, args, troupe.AccessClient)
-	return reply, clientError(err)
-}
-
-// sendHere is Send for a reader. The caller must call turn unless it is nil.
-func (b *nodeBackend) sendHere(target troupe.Ref, method int32, args []byte) (turn func(), err error) {
-	turn, err = b.node.SendEncodedHere(target, method, args, troupe.AccessClient)
-	return turn, clientError(err)
+	return b.node.CallEncodedHere(ctx, target, method, args, access)
 }
 
 // lazyDeadline is a context with a deadline that starts its timer only when

@@ -219,6 +219,7 @@ func (s *session) offer(p Push, body []byte) (err error) {
 			return ErrStale
 		}
 		s.fence = p.Fence
+		s.endRouteLocked()
 	}
 	lim, cost := &s.g.cfg.Limits, len(body)+entryOverhead
 	if p.Volatile {

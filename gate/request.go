@@ -279,10 +279,18 @@ func (s *session) perform(r frame.Request, here *inlineCall) (target troupe.Ref,
 			return target, info, nil, denied(err)
 		}
 	}
-	if err := s.beginSend(r.Seq, target, here); err != nil {
+	oneWay, traced := r.Flags&frame.FlagOneWay != 0, false
+	to, method, args, access := target, info.Number, r.Args, troupe.AccessClient
+	if node != nil && target == s.who.Player {
+		if route, fields := s.routeOf(node.node, &r, info.Name); fields != nil {
+			buf := commandArgs(&g.buffers, route.Pass, fields, oneWay)
+			defer g.buffers.Put(buf) // the node copies the arguments
+			to, method, args, access = route.Room, route.Method, *buf, troupe.AccessServer
+		}
+	}
+	if err := s.beginSend(r.Seq, to, here); err != nil {
 		return target, info, nil, err
 	}
-	oneWay, traced := r.Flags&frame.FlagOneWay != 0, false
 	if node != nil {
 		spanned, end := troupe.StartSpan(ctx, node.node, troupe.SpanInfo{
 			Kind: troupe.SpanRequest, From: s.who.Player, To: target, Method: info.Name, OneWay: oneWay,
@@ -292,19 +300,26 @@ func (s *session) perform(r frame.Request, here *inlineCall) (target troupe.Ref,
 		}
 	}
 	switch {
+	case node == nil && oneWay:
+		err = g.cfg.Backend.Send(to, method, args)
+	case node == nil:
+		data, err = g.cfg.Backend.Call(ctx, to, method, args)
 	case oneWay && traced:
-		err = clientError(node.node.SendEncodedWith(ctx, target, info.Number, r.Args, troupe.AccessClient))
-	case oneWay && node != nil && here != nil && here.spare:
-		here.turn, err = node.sendHere(target, info.Number, r.Args)
+		err = node.node.SendEncodedWith(ctx, to, method, args, access)
+	case oneWay && here != nil && here.spare:
+		here.turn, err = node.node.SendEncodedHere(to, method, args, access)
 	case oneWay:
-		err = g.cfg.Backend.Send(target, info.Number, r.Args)
+		err = node.node.SendEncoded(to, method, args, access)
 	case direct:
-		data, err = node.callHere(ctx, g, target, info.Number, r.Args)
+		data, err = node.callHere(ctx, g, to, method, args, access)
 	default:
-		data, err = g.cfg.Backend.Call(ctx, target, info.Number, r.Args)
+		data, err = node.node.CallEncoded(ctx, to, method, args, access)
+	}
+	if node != nil {
+		err = clientError(err)
 	}
 	if !oneWay && err == nil {
-		s.confirm(r.Seq, target)
+		s.confirm(r.Seq, to)
 	}
 	return target, info, data, err
 }

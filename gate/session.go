@@ -70,6 +70,7 @@ type session struct {
 	inline      inlineRequest // what a reader executes
 	lastRequest uint64        // highest accepted request number: the deduplication point
 	unconfirmed unconfirmed
+	commands    *commandPath // nil before the first room command
 
 	// serial is the number of the oldest valid resume token, and issued that of
 	// the newest. They differ until the client sends a frame on the connection
@@ -176,6 +177,9 @@ func (s *session) resumeTokenLocked() string {
 // detach is called by l's reader when the connection is gone.
 func (s *session) detach(l *link, reason string) {
 	s.mu.Lock()
+	if s.link == l {
+		s.awaitCommandsLocked() // the room learns of the absence after the last command
+	}
 	if s.link != l {
 		s.mu.Unlock()
 		return
@@ -266,6 +270,7 @@ func (s *session) finish(l *link) {
 		s.g.readers.Cover()
 		s.changed.Wait()
 	}
+	s.awaitCommandsLocked()
 	current := s.link == l
 	s.mu.Unlock()
 	if current {

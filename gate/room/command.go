@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The commands of clients, which pass through the player's actor to its room.
+// The commands of clients, which reach a room from the gate or through the player's actor.
 
 package room
 
@@ -9,13 +9,19 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/roomlink"
 )
 
 // panicLogEvery bounds the log lines about the panics of one room's commands.
 const panicLogEvery = time.Minute
+
+// flushTimeout bounds how long a player holds its turn for a gate that asks for its route.
+const flushTimeout = 500 * time.Millisecond
 
 var errCommandPanicked = errors.New("room: the command has panicked")
 
@@ -111,4 +117,67 @@ func (p *Player[D, T, R]) RoomSend(_ context.Context, kind string, method int32,
 
 func (p *Player[D, T, R]) playsIn(kind string) bool {
 	return p.state != nil && p.state.Playing && p.state.Kind == kind
+}
+
+// route returns the player's seat, or nil.
+func (p *Player[D, T, R]) route(ctx context.Context, flush bool) (seat *message, err error) {
+	p.View.Unchanged()
+	if !p.state.Playing {
+		return nil, nil
+	}
+	if flush {
+		ctx, cancel := context.WithTimeout(ctx, flushTimeout)
+		defer cancel()
+		_, err = call(ctx, p, p.state.Stored.Room, message{Op: opWake})
+	}
+	return &message{From: p.state.Stored.Room, Pass: p.state.Stored.Pass}, err
+}
+
+// router implements roomlink.Rooms.
+type router struct {
+	node    *troupe.Node
+	methods map[string]int32 // the number of RoomCommand, by kind
+	hosted  atomic.Pointer[[]string]
+}
+
+func newRouter(node *troupe.Node) *router {
+	r := &router{node: node, methods: map[string]int32{}}
+	for _, kind := range node.Kinds() {
+		for _, m := range kind.Methods {
+			if m.Info().Name == commandHandler {
+				r.methods[kind.Name] = m.Info().Number
+			}
+		}
+	}
+	return r
+}
+
+// Route implements roomlink.Rooms.
+func (r *router) Route(ctx context.Context, player troupe.Ref, flush bool) (route roomlink.Route, err error) {
+	if !r.hosts(player.Kind) {
+		return route, nil
+	}
+	seat, err := call(ctx, r.node, player, message{Op: opRoute, Flush: flush})
+	if err != nil || seat.Pass == 0 {
+		return route, err
+	}
+	if !r.hosts(seat.From.Kind) {
+		return route, fmt.Errorf("%w: this node does not host %s", troupe.ErrAccess, seat.From.Kind)
+	}
+	return roomlink.Route{Room: seat.From, Pass: seat.Pass, Method: r.methods[seat.From.Kind]}, nil
+}
+
+// hosts reports whether this node can run a kind. Only then is it certain to have access to all its handlers; see troupe.Callers.
+func (r *router) hosts(kind string) bool {
+	if hosted := r.hosted.Load(); hosted != nil {
+		return slices.Contains(*hosted, kind)
+	}
+	members := r.node.Members()
+	for _, m := range members {
+		if m.Name == r.node.Name() && len(m.Kinds) > 0 { // a node without its database offers none
+			r.hosted.Store(&m.Kinds)
+			return slices.Contains(m.Kinds, kind)
+		}
+	}
+	return len(members) == 0
 }

@@ -29,6 +29,6 @@
 // the outages of the whole server. A monitor on each node fetches them, and notes the failures of single nodes.
 // A room stores those failures that concern it, and extends its deadlines by both lists.
 //
-// Commands pass through the player's actor, which adds the pass. The gateway therefore needs no
-// route, and a client cannot activate a room.
+// A client addresses its commands to its player, which adds the pass, so a client cannot activate a room.
+// The gateway asks the player for the room and the pass, and then sends the commands to the room itself.
 package room

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/roomlink"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -49,6 +50,7 @@ func Part(cfg Config) server.Part {
 			svc.monitor = newMonitor(s)
 			s.Go(svc.monitor.run)
 			troupe.Provide(s.Node(), svc)
+			troupe.Provide[roomlink.Rooms](s.Node(), newRouter(s.Node()))
 			s.Share(svc)
 			err = svc.addKinds(s.Node().Kinds())
 			if err != nil {

@@ -298,6 +298,8 @@ func (p *Player[D, T, R]) handle(ctx context.Context, m message) (*message, erro
 			return nil, p.doubtRoom(ctx, m.Attempt)
 		}
 		return nil, nil
+	case opRoute:
+		return p.route(ctx, m.Flush)
 	case opResult:
 		return nil, p.applyResult(ctx, m.From, m.Pass, m.Outcome)
 	case opParty, opSearch, opCancel:

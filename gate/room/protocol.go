@@ -79,6 +79,7 @@ const (
 	opReserve operation = "reserve"
 	opSeated  operation = "seated"
 	opUnknown operation = "unknown" // the room does not know the pass, or has no place for the viewer
+	opRoute   operation = "route"   // from a gate
 	opResult  operation = "result"
 	opParty   operation = "party" // the party's members, or none if the player is not among them
 )
@@ -94,6 +95,8 @@ type message struct {
 	Seated bool `json:",omitzero"`
 	// Viewer is zero while the player's client is not connected.
 	Viewer gate.Viewer `json:",omitzero"`
+	// Flush is the argument of roomlink.Rooms.Route.
+	Flush bool `json:",omitzero"`
 	// Node runs the player's actor.
 	Node string `json:",omitzero"`
 	// Interrupted reports that the server has ended the player's session.
