@@ -27,7 +27,7 @@ type Identity struct {
 	// session that has a newer token and was opened less than 2 s ago. If Issued is 0, the
 	// login that arrives last wins.
 	Issued int64
-	// ListEdits is true for a client of protocol version 2 or 4, which applies removals from
+	// ListEdits is true for a client of protocol version 2, 4 or 5, which applies removals from
 	// synchronized lists and insertions into them. The gate sets it from the hello.
 	ListEdits bool
 	// Opened is the gate's time of the login, in Unix milliseconds. The gate sets it.
@@ -43,10 +43,12 @@ type Identity struct {
 }
 
 // version returns the protocol version of one of the session's connections.
-func (i *Identity) version(mobile bool) uint64 {
+func (i *Identity) version(mobile, patches bool) uint64 {
 	switch {
-	case i.ListEdits && mobile:
+	case i.ListEdits && patches:
 		return frame.VersionNewest
+	case i.ListEdits && mobile:
+		return frame.VersionBoth
 	case mobile:
 		return frame.VersionMobile
 	case i.ListEdits:

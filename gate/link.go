@@ -65,8 +65,9 @@ type link struct {
 	// writeDeadline is the write deadline in force. Owned by the writer.
 	writeDeadline time.Time
 
-	s      *session // set once by session.attach
-	mobile bool     // the client speaks frame.VersionMobile
+	s       *session // set once by session.attach
+	mobile  bool     // the client speaks frame.VersionMobile
+	patches bool     // it speaks frame.VersionNewest
 
 	// delayed is set when a frame arrives in pieces. The session's upkeep clears it.
 	delayed atomic.Bool

@@ -148,13 +148,14 @@ func (s *session) attachLocked(l *link, resumed bool) {
 	s.changed.Broadcast()
 	s.issued++
 	welcome := frame.Welcome{
-		Version: s.who.version(l.mobile), Resumed: resumed, Session: s.id,
+		Version: s.who.version(l.mobile, l.patches), Resumed: resumed, Session: s.id,
 		Token:           s.resumeTokenLocked(),
 		LastRequest:     s.lastRequest,
 		HeartbeatMillis: uint64(s.g.cfg.Timeouts.Heartbeat.Milliseconds()),
 		MaxFrameBytes:   uint64(s.g.cfg.Limits.FrameBytes),
 		Gate:            s.g.cfg.Name,
 	}
+	s.out.patches = welcome.Version >= frame.VersionNewest
 	first := entry{raw: true, body: welcome.Append(nil)}
 	s.out.queue = append([]entry{first}, s.out.queue...)
 	s.out.queueBytes += first.cost()

@@ -34,6 +34,8 @@ type outbox struct {
 	acked       uint64 // highest acknowledged
 	window      []entry
 	queue       []entry
+	patches     bool // the connection's client reads frame.KindPatch
+	patcher     frame.Patcher
 }
 
 // An entry is one frame without its header. body is shared between sessions
@@ -50,10 +52,13 @@ const entryOverhead = 64
 
 func (e entry) cost() int { return len(e.body) + entryOverhead }
 
-// appendTo appends the entry as a frame.
-func (e entry) appendTo(b []byte) []byte {
+// appendFrame appends the connection's next frame.
+func (o *outbox) appendFrame(b []byte, e *entry) []byte {
 	if e.raw {
 		return append(b, e.body...)
+	}
+	if o.patches && e.kind == frame.KindPush && e.seq == 0 {
+		return o.patcher.Append(b, e.body)
 	}
 	return frame.AppendSequenced(b, e.kind, e.seq, e.body)
 }
@@ -126,7 +131,7 @@ func (o *outbox) unwritten() int { return o.queueBytes - o.largest }
 func (o *outbox) pop(b []byte, limit int) []byte {
 	n := 0
 	for n < len(o.queue) && (n == 0 || len(b)+o.queue[n].cost() <= limit) {
-		b = o.queue[n].appendTo(b)
+		b = o.appendFrame(b, &o.queue[n])
 		o.queueBytes -= o.queue[n].cost()
 		n++
 	}
@@ -135,7 +140,7 @@ func (o *outbox) pop(b []byte, limit int) []byte {
 }
 
 // disconnect forgets the queue; the window stays.
-func (o *outbox) disconnect() { o.queue, o.queueBytes = nil, 0 }
+func (o *outbox) disconnect() { o.queue, o.queueBytes, o.patcher = nil, 0, frame.Patcher{} }
 
 // resume prepares the queue for a client that has received everything up to
 // last. It reports false when the window cannot continue from there.

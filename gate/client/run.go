@@ -233,8 +233,12 @@ func (c *Client) read(conn stream, r *frame.Reader) error {
 			}
 		}
 	}
+	var patches frame.Expander
 	for !w.stopped.Load() {
 		payload, err := r.Next()
+		if err == nil {
+			payload, err = patches.Expand(payload)
+		}
 		if err != nil {
 			return err
 		}

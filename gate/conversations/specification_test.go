@@ -54,7 +54,7 @@ func TestSpecifiedFrames(t *testing.T) {
 		require.Contains(t, frames, name)
 		require.Equal(t, fmt.Sprintf("% x", frames[name].Append(nil)), specified, name)
 	}
-	require.Contains(t, section(t, "Versions"), fmt.Sprintf("Version %d is recommended", frame.VersionNewest))
+	require.Contains(t, section(t, "Versions"), fmt.Sprintf("Version %d is recommended", frame.VersionBoth))
 }
 
 // TestCommandsOnTheWire sends these bytes to a room.

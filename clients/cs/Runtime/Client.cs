@@ -37,6 +37,7 @@ namespace Troupe
         private readonly Requests requests = new Requests();
         private readonly FrameWriter writer = new FrameWriter();
         private readonly Inbox inbox = new Inbox();
+        private readonly Expander patches = new Expander();
         private readonly Random random = new Random(Guid.NewGuid().GetHashCode());
         private readonly Func<long> clock;
         private readonly Func<DateTime> wallClock;
@@ -280,6 +281,7 @@ namespace Troupe
             greeted = false;
             begun = heard = now;
             inbox.Clear();
+            patches.Clear();
         }
 
         /// <summary>Replaces a dial that hangs with a connection to another gate, if one has opened.</summary>
@@ -326,7 +328,8 @@ namespace Troupe
                     silence.Heard(now);
                     while (inbox.Next(out var start, out var size))
                     {
-                        Handle(new FrameReader(inbox.Buffer, start + 1, size - 1), (FrameKind)inbox.Buffer[start], size, now);
+                        var buffer = patches.Expand(inbox.Buffer, ref start, ref size);
+                        Handle(new FrameReader(buffer, start + 1, size - 1), (FrameKind)buffer[start], size, now);
                         if (transport != from) return; // ended, by a goodbye or a callback
                     }
                 }

@@ -11,7 +11,7 @@ namespace Troupe
     internal enum FrameKind : byte
     {
         Hello = 1, Request = 2, Ack = 3, Ping = 4, Pong = 5, Goodbye = 6, WantLane = 7,
-        Welcome = 16, Reply = 17, Push = 18, Lost = 19, Lane = 20,
+        Welcome = 16, Reply = 17, Push = 18, Lost = 19, Lane = 20, Patch = 21,
     }
 
     /// <summary>Why a connection was ended.</summary>
@@ -65,7 +65,7 @@ namespace Troupe
         {
             Begin(FrameKind.Hello);
             Number(Version);
-            Number(listEdits ? 4UL : 3UL);
+            Number(listEdits ? 5UL : 3UL);
             Number(resume ? 1UL : 0UL);
             Text(token);
             Text(device);
@@ -157,6 +157,44 @@ namespace Troupe
             Number((ulong)length);
             Reserve(length);
             Size += Encoding.UTF8.GetBytes(s, 0, s.Length, Buffer, Size);
+        }
+    }
+
+    /// <summary>Turns the patches of one connection into pushes.</summary>
+    internal sealed class Expander
+    {
+        private const int Content = 2; // its offset in a volatile push, after the kind and the sequence number
+
+        private readonly byte[] last = new byte[Content + 255]; // the base, as a whole push
+        private int lastSize;
+
+        internal void Clear() => lastSize = 0;
+
+        /// <summary>Returns the buffer that has the frame. For a patch, that is a push, which is valid until the next call.</summary>
+        internal byte[] Expand(byte[] from, ref int start, ref int size)
+        {
+            if (size < Content) return from;
+            var kind = (FrameKind)from[start];
+            if (kind == FrameKind.Push && from[start + 1] == 0 && size <= last.Length)
+            {
+                Buffer.BlockCopy(from, start, last, 0, size);
+                lastSize = size;
+            }
+            if (kind != FrameKind.Patch) return from;
+            int at = start + Content, end = start + size, mask = 0;
+            byte Take() => at < end ? from[at++] : throw new BadFrameException("malformed frame");
+            size = Content + from[start + 1];
+            for (var i = Content; i < size; i++, mask >>= 1)
+            {
+                if (i % 8 == Content) mask = Take();
+                if ((mask & 1) != 0) last[i] = Take();
+                else if (i >= lastSize) throw new BadFrameException("malformed frame");
+            }
+            if (at != end || mask != 0) throw new BadFrameException("malformed frame");
+            last[0] = (byte)FrameKind.Push;
+            lastSize = size;
+            start = 0;
+            return last;
         }
     }
 

@@ -22,6 +22,31 @@ namespace Troupe.Tests
             }
         }
 
+        // The same frames as TestPatchOnTheWire in gate/internal/frame.
+        public static void ExpandsPatches()
+        {
+            var patches = new Expander();
+            string Expand(string hex)
+            {
+                var frame = Enumerable.Range(0, hex.Length / 2).Select(i => Convert.ToByte(hex.Substring(2 * i, 2), 16)).ToArray();
+                int start = 0, size = frame.Length;
+                try { frame = patches.Expand(frame, ref start, ref size); }
+                catch (BadFrameException) { return "malformed"; }
+                return BitConverter.ToString(frame, start, size).Replace("-", "");
+            }
+            const string Base = "1200076162636465666768";
+            Expand(Base);
+            Expand("120107");
+            Expand("1200" + new string('1', 512));
+            Check.Equal("120007615863646566676869", Expand("150a04580269"));
+            Check.Equal("1200076158", Expand("150300"));
+            foreach (var bad in new[] { "150a", "150a04", "150a0458", "150a045800", "150a04580669", "150a0458026900" })
+            {
+                Expand(Base);
+                Check.Equal("malformed", Expand(bad), bad);
+            }
+        }
+
         public static void AcknowledgesByBytesToo()
         {
             var gate = new FakeGate();

@@ -8,13 +8,13 @@ import { decodeText, encodeText } from "./text.js";
 export const VERSION = 1;
 /** From this version on, a pong has the gate's time. */
 export const VERSION_MOBILE = 3;
-/** The newest version spoken here. It also has list edits. */
-const VERSION_NEWEST = 4;
+/** The newest version spoken here. It also has list edits and patches. */
+const VERSION_NEWEST = 5;
 export const SUBPROTOCOL = "troupe.v1";
 
 export const Kind = {
   Hello: 1, Request: 2, Ack: 3, Ping: 4, Pong: 5, Goodbye: 6,
-  Welcome: 16, Reply: 17, Push: 18, Lost: 19,
+  Welcome: 16, Reply: 17, Push: 18, Lost: 19, Patch: 21,
 } as const;
 
 export const Reason = {
@@ -210,10 +210,29 @@ export function decode(payload: Uint8Array): Incoming {
   throw new MalformedError();
 }
 
-/** Splitter cuts a stream of bytes into frames. */
+/** The size of the largest push that can be the base of a patch, with its kind and sequence number. */
+const MAX_BASE = 2 + 255;
+
+/** expand returns the push that a patch stands for. */
+function expand(patch: Uint8Array, base: Uint8Array): Uint8Array {
+  const push = new Uint8Array(2 + (patch[1] ?? 0));
+  push[0] = Kind.Push;
+  let at = 2, mask = 0;
+  for (let i = 2; i < push.length; i++, mask >>= 1) {
+    if (i % 8 === 2) mask = patch[at++] ?? 0;
+    const byte = mask & 1 ? patch[at++] : base[i];
+    if (byte === undefined) throw new MalformedError();
+    push[i] = byte;
+  }
+  if (at !== patch.length || mask !== 0) throw new MalformedError();
+  return push;
+}
+
+/** Splitter cuts the bytes of one connection into frames, and turns patches into pushes. */
 export class Splitter {
   private held: Uint8Array[] = []; // the start of a frame
   private missing = 0; // bytes of that frame, if its size is known
+  private base: Uint8Array = new Uint8Array(0);
 
   constructor(private readonly maxBytes = 4 << 20) {}
 
@@ -241,7 +260,10 @@ export class Splitter {
       if (size === 0 || size > this.maxBytes) throw new MalformedError();
       this.missing = Math.max(at + 4 + size - all.length, 0);
       if (this.missing > 0) break;
-      frames.push(all.subarray(at + 4, at + 4 + size));
+      let frame = all.subarray(at + 4, at + 4 + size);
+      if (frame[0] === Kind.Patch) frame = expand(frame, this.base);
+      if (frame[0] === Kind.Push && frame[1] === 0 && frame.length <= MAX_BASE) this.base = new Uint8Array(frame);
+      frames.push(frame);
       at += 4 + size;
     }
     this.held = at < all.length ? [all.slice(at)] : [];

@@ -10,7 +10,7 @@ const bytes = (s) => new Uint8Array(Buffer.from(s, "hex"));
 // The same frames as TestGoldenFrames in gate/internal/frame.
 test("encodes what the gate reads", () => {
   assert.equal(hex(encodeHello({ resume: true, token: "tok", device: "dev", client: "cli", lastSeq: 300 })),
-    "000000120101040103746f6b0364657603636c69ac02");
+    "000000120101050103746f6b0364657603636c69ac02");
   assert.equal(hex(encodeRequest({ seq: 1, ack: 2, oneWay: true, method: 3, args: bytes("61") })), "00000006020102010361");
   assert.equal(hex(encodeRequest({ seq: 1, ack: 0, oneWay: false, method: -1, route: { name: "zone", id: -5 }, args: bytes("") })),
     "0000000f02010002ffffffff0f047a6f6e6509");
@@ -45,5 +45,16 @@ test("splits at every byte and refuses nonsense", () => {
   assert.throws(() => new Splitter().push(bytes("ffffffff")), MalformedError);
   for (const bad of ["63", "05", "0505", "050507ff", "05800007", "0505" + "ff".repeat(10)]) {
     assert.throws(() => decode(bytes(bad)), MalformedError, bad);
+  }
+});
+
+// The same frames as TestPatchOnTheWire in gate/internal/frame.
+test("expands patches", () => {
+  const framed = (...all) => bytes(all.map((f) => (f.length / 2).toString(16).padStart(8, "0") + f).join(""));
+  const base = "1200076162636465666768", sequenced = "120107", large = "1200" + "07".repeat(256);
+  const frames = new Splitter().push(framed(base, sequenced, large, "150a04580269", "150300"));
+  assert.deepEqual(frames.slice(3).map(hex), ["120007615863646566676869", "1200076158"]);
+  for (const bad of ["15", "150a", "150a04", "150a0458", "150a045800", "150a04580669", "150a0458026900"]) {
+    assert.throws(() => new Splitter().push(framed(base, bad)), MalformedError, bad);
   }
 });

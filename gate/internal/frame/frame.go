@@ -20,13 +20,15 @@ const (
 	// VersionMobile adds the gate's time in Pong, unsolicited pongs and lanes to Version, for
 	// clients that cannot apply list edits.
 	VersionMobile = 3
-	// VersionNewest has the additions of both VersionListEdits and VersionMobile.
-	VersionNewest = 4
+	// VersionBoth has the additions of both VersionListEdits and VersionMobile.
+	VersionBoth = 4
+	// VersionNewest adds KindPatch to VersionBoth.
+	VersionNewest = 5
 )
 
 // HasListEdits reports whether a client with that newest version applies list edits.
 func HasListEdits(version uint64) bool {
-	return version == VersionListEdits || version >= VersionNewest
+	return version == VersionListEdits || version >= VersionBoth
 }
 
 // HeaderBytes is the size of the length prefix.
@@ -63,6 +65,7 @@ const (
 	KindPush    Kind = 18
 	KindLost    Kind = 19
 	KindLane    Kind = 20
+	KindPatch   Kind = 21
 )
 
 // The ways in which bytes are not a frame.
