@@ -251,6 +251,7 @@ func (c *cell) finishMove(empty bool) bool {
 			return false
 		}
 		c.suspendInterests()
+		announceMove(c)
 		c.endActivation()
 		c.notifyWatchers(nil)
 	}

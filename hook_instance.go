@@ -34,6 +34,15 @@ func currentActor(c *cell) *Actor {
 	return c.actor.actorBase()
 }
 
+// announceMove tells the attachments that their instance is about to end for a hand-off.
+func announceMove(c *cell) {
+	for _, a := range c.extra().attachments {
+		if o, ok := a.(instance.MoveObserver); ok {
+			o.InstanceMoves()
+		}
+	}
+}
+
 // announceFailure tells the attachments why their instance is about to end.
 func announceFailure(c *cell, failure instance.Failure) {
 	x := c.ext.Load()

@@ -204,6 +204,13 @@ func (h *spaceHook) Deactivate(context.Context) error {
 	return nil
 }
 
+// InstanceMoves implements instance.MoveObserver.
+func (h *spaceHook) InstanceMoves() {
+	if h.roster != nil {
+		h.roster.moves = true
+	}
+}
+
 // InstanceEnded implements troupe.Ender.
 func (h *spaceHook) InstanceEnded() {
 	if h.roster != nil {

@@ -225,11 +225,14 @@ func (v *View) TurnEnd() {
 	v.run(now)
 }
 
-// An attachedView adds a method for package troupe, which View must not export.
+// An attachedView adds methods for package troupe, which View must not export.
 type attachedView struct{ *View }
 
 // Tick implements cause.TickObserver.
 func (v attachedView) Tick(period time.Duration) { v.pace.tick(period, v.options.every) }
+
+// InstanceMoves implements instance.MoveObserver.
+func (v attachedView) InstanceMoves() { v.guests.moves = true }
 
 // Deactivate implements troupe.Attachment. It sends the final changes.
 func (v *View) Deactivate(context.Context) error {

@@ -18,7 +18,8 @@ type roster struct {
 	source  uint64 // names this instance in pushes
 	since   time.Time
 	viewers map[troupe.Ref]gate.Viewer
-	legacy  int // viewers whose clients cannot apply list edits
+	legacy  int  // viewers whose clients cannot apply list edits
+	moves   bool // the instance ends for a hand-off
 }
 
 func newRoster(actor Actor, typ *shown) roster {
@@ -51,10 +52,10 @@ func (r *roster) forget(player troupe.Ref) {
 }
 
 // end has the viewers renewed for the next instance of the actor. The direct event saves up to a
-// second, and also works with gates of older versions. A short-lived instance leaves the renewal
+// second, and also works with gates of older versions. A short-lived instance that does not move leaves the renewal
 // to the gates, which pace it: the actor may fail each time it gets a viewer.
 func (r *roster) end() {
-	direct := time.Since(r.since) >= time.Second
+	direct := r.moves || time.Since(r.since) >= time.Second
 	for player, who := range r.viewers {
 		r.track(who, gate.SourceEnded)
 		if direct {

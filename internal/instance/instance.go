@@ -34,3 +34,9 @@ type FailureObserver interface {
 	// InstanceFailed precedes InstanceEnded, on the same turn.
 	InstanceFailed(Failure)
 }
+
+// MoveObserver is an attachment that distinguishes a hand-off to another node from other ends of its instance.
+type MoveObserver interface {
+	// InstanceMoves precedes InstanceEnded, on the same turn.
+	InstanceMoves()
+}
