@@ -130,6 +130,7 @@ func (p *participant) rollBackAtomic() {
 		w.doc.remove = w.doc.remove || w.doc.absent()
 		w.doc.stale = true
 	}
+	u.postponed = time.Unix(0, 0) // that write waits for no FlushEvery of a type
 }
 
 // Savepoint implements txn.Atomic.

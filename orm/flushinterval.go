@@ -67,7 +67,8 @@ func (u *unit) canWait(since, now time.Time) bool {
 	}
 	ageAtNextFlush := now.Sub(since) + u.db.flushEvery
 	mayWait := func(b *binding) bool {
-		isOrdinaryUpdate := b.exists && !b.remove && !b.stale && !b.history.hasUnsent()
+		mustRewrite := b.stale && b.watcher == nil // a view sets stale for each change that it shows
+		isOrdinaryUpdate := b.exists && !b.remove && !mustRewrite && !b.history.hasUnsent()
 		return isOrdinaryUpdate && ageAtNextFlush < cmp.Or(b.typ.flushEvery, u.db.cfg.FlushEvery)
 	}
 	// In this order, a unit without a longer interval needs no additional comparison.

@@ -70,10 +70,11 @@ func assembly(int) server.Config {
 // A world is a cluster with the games of package cards.
 type world struct {
 	*gatetest.Cluster
-	t     *testing.T
-	store *ormtest.Memory
-	down  atomic.Bool // the database refuses writes
-	ahead atomic.Bool // timeouts are stored as by a clock that is a year ahead
+	t        *testing.T
+	store    *ormtest.Memory
+	down     atomic.Bool  // the database refuses writes
+	ahead    atomic.Bool  // timeouts are stored as by a clock that is a year ahead
+	raceRows atomic.Int64 // written states and records
 	// brokenKey is the key of a document that cannot be loaded.
 	brokenKey atomic.Pointer[string]
 	log       logBuffer
@@ -82,12 +83,17 @@ type world struct {
 // inWorld runs a test in virtual time.
 func inWorld(t *testing.T, nodes int, test func(t *testing.T, w *world)) {
 	t.Helper()
+	inGame(t, nodes, assembly, test)
+}
+
+func inGame(t *testing.T, nodes int, game func(int) server.Config, test func(t *testing.T, w *world)) {
+	t.Helper()
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := &world{t: t, store: ormtest.NewMemory()}
 		w.store.Before, w.store.OnLoad = w.beforeSave, w.beforeLoad
 		w.Cluster = gatetest.Start(t, troupetest.Config{
-			Nodes: nodes, Server: assembly, Store: w.store, Disk: nodes == 1, TTL: ttlOf(nodes),
+			Nodes: nodes, Server: game, Store: w.store, Disk: nodes == 1, TTL: ttlOf(nodes),
 			Logger: slog.New(slog.NewTextHandler(&w.log, &slog.HandlerOptions{Level: slog.LevelWarn})),
 		})
 		t.Cleanup(func() {
@@ -111,6 +117,9 @@ func ttlOf(nodes int) time.Duration {
 func (w *world) beforeSave(_ context.Context, groups []orm.Group) error {
 	for _, group := range groups {
 		for i := range group {
+			if strings.HasPrefix(group[i].Key, "race/") {
+				w.raceRows.Add(1)
+			}
 			if w.ahead.Load() && group[i].Data != nil {
 				group[i].Data = bytes.ReplaceAll(group[i].Data, []byte(`"TimeoutSet":"2000`), []byte(`"TimeoutSet":"2001`))
 			}
