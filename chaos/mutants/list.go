@@ -188,6 +188,9 @@ var extra = []mutant{
 	{name: "room-not-woken", layer: "L2", edits: []edit{
 		{"gate/room/watchdog.go", "return index.Reached(ctx, round)", "return nil"},
 	}, check: rooms()},
+	{name: "room-command-overtaken", layer: "L2", edits: []edit{
+		{"gate/request_command.go", "\ts.awaitCommandsLocked()\n", ""},
+	}, check: rooms()},
 	{name: "tx-timeout-as-no", layer: "L2", edits: []edit{
 		{"transaction_participant.go", "result.Committed, p.unresolved = p.resolve()", "result.Committed = false"},
 	}, check: bank(), anyFailure: true},

@@ -42,7 +42,7 @@ var (
 		{24, action.search}, {8, action.playPrivately}, {6, action.challenge}, {6, action.spectate}, {5, action.createParty}, {14, action.joinParty},
 	}
 	whileSearching = []choice{{8, action.leave}, {30, func(action) {}}}
-	whilePlaying   = []choice{{22, action.move}, {22, action.step}, {6, action.leave}, {2, action.ram}, {2, action.abort}, {12, action.disturbRoom}}
+	whilePlaying   = []choice{{22, action.move}, {22, action.step}, {12, action.count}, {6, action.leave}, {2, action.ram}, {2, action.abort}, {12, action.disturbRoom}}
 	always         = []choice{
 		{4, action.open},
 		{2, action.leave},
@@ -244,6 +244,22 @@ func (a action) step() {
 	} else {
 		a.report("step, one-way", commands.SendStep())
 	}
+}
+
+// count sends a series of commands, and one-way requests to the player between them.
+func (a action) count() {
+	l := a.ledger
+	commands, id := a.device.commands(a.screen.at.Kind), l.Draw()
+	l.with(func() { l.series[id] = &series{player: a.id, began: time.Now()} })
+	var err error
+	for index := int32(1); index <= 12 && err == nil; index++ {
+		err = commands.SendCount(id, index)
+		if a.random.IntN(3) == 0 {
+			err = errors.Join(err, a.device.SendIdle())
+		}
+		time.Sleep(pick(a.random, 0, 0, 0, time.Millisecond, 499*time.Millisecond))
+	}
+	a.report(fmt.Sprint("count ", id), err)
 }
 
 func (a action) ram() { a.report("ram", bots.NewRaceClient(a.device.session).Bump(a.ctx)) }

@@ -145,6 +145,7 @@ func (d *device) close(goodbye bool) {
 type commands interface {
 	Step(ctx context.Context) error
 	SendStep() error
+	SendCount(series int64, index int32) error
 	Move(ctx context.Context, number int64) (opening int64, err error)
 }
 

@@ -13,9 +13,10 @@
 //	    is aborted only for a cause.
 //	RM8 A player stays in its party until it leaves, is removed, or is absent for PartyGrace.
 //	RM9 When the players stay away, no seat, room or party is left.
+//	RM10 The commands of a session run in their order, whether or not they pass through the player.
 //
-// The flag -seeds sets the number of seeds of TestModel, and -seed repeats one. -events prints the
-// events of a seed that fails. The package's other files are the game, which reports to an Observer.
+// The flag -seeds sets the number of seeds of TestModel, and -seed repeats one. -nodes selects one size of the cluster.
+// -events prints the events of a seed that fails. The package's other files are the game, which reports to an Observer.
 package roommodel
 
 //go:generate go run github.com/troupe-go/troupe/cmd/troupe gen -go bots/game.go

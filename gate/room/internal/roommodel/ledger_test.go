@@ -25,6 +25,7 @@ type ledger struct {
 
 	rooms   map[troupe.Ref]*roomHistory
 	players map[int64]*playerHistory
+	series  map[int64]*series
 	// records has the saved documents of package room, by their keys.
 	records map[string]string
 
@@ -34,6 +35,13 @@ type ledger struct {
 	unsaved periods
 	// nodeFailures are the crashes and partitions, by the name of the node.
 	nodeFailures map[string]periods
+}
+
+// A series is a sequence of one-way commands of one client.
+type series struct {
+	player int64
+	began  time.Time
+	last   int32
 }
 
 type roomHistory struct {
@@ -67,7 +75,7 @@ type playerHistory struct {
 
 func newLedger() *ledger {
 	return &ledger{
-		began: time.Now(), counts: map[string]int{}, nodeFailures: map[string]periods{},
+		began: time.Now(), counts: map[string]int{}, nodeFailures: map[string]periods{}, series: map[int64]*series{},
 		rooms: map[troupe.Ref]*roomHistory{}, players: map[int64]*playerHistory{}, records: map[string]string{},
 	}
 }

@@ -22,6 +22,7 @@ import (
 var (
 	seeds    = flag.Int("seeds", 0, "number of seeds of TestModel (default 20, with -short 2)")
 	onlySeed = flag.Uint64("seed", 0, "run only this seed of TestModel")
+	onlySize = flag.Int("nodes", 0, "number of nodes of TestModel (default both 1 and 3)")
 	events   = flag.Bool("events", false, "print all events of a seed that fails")
 )
 
@@ -44,7 +45,11 @@ func TestModel(t *testing.T) {
 	case count == 0:
 		count = 20
 	}
-	for _, nodes := range []int{1, 3} {
+	sizes := []int{1, 3}
+	if *onlySize != 0 {
+		sizes = []int{*onlySize}
+	}
+	for _, nodes := range sizes {
 		for seed := first; seed < first+uint64(count); seed++ {
 			t.Run(fmt.Sprintf("nodes=%d/seed=%d", nodes, seed), func(t *testing.T) {
 				t.Parallel()
@@ -113,7 +118,7 @@ func (m *model) run() {
 	require.NoError(m.t, m.ledger.err())
 	m.ledger.with(func() {
 		m.t.Log(m.ledger.counts)
-		for _, exercised := range []string{"results", "move", "step", "open"} {
+		for _, exercised := range []string{"results", "move", "step", "open", "counted"} {
 			require.Positive(m.t, m.ledger.counts[exercised], exercised)
 		}
 	})

@@ -55,6 +55,18 @@ func (l *ledger) Stepped(ref troupe.Ref, state *State) {
 	l.with(func() { l.room(ref).steps[state.Steps] = time.Now() })
 }
 
+func (l *ledger) Counted(id int64, index int32) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	s := l.series[id]
+	l.counts["counted"]++
+	mayHaveNewSession := l.troubles.overlap(s.began, time.Now()) && !l.player(s.player).online.cover(s.began, time.Now())
+	if index == s.last || index < s.last && !mayHaveNewSession {
+		l.violate("RM10: in series %d of player %d, command %d runs after %d", id, s.player, index, s.last)
+	}
+	s.last = index
+}
+
 func (l *ledger) Gone(ref troupe.Ref, state *State, seat room.Seat) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -18,6 +18,8 @@ type Observer interface {
 	Loaded(ref troupe.Ref, node string, state *State)
 	// Stepped reports a tick or an ordinary command.
 	Stepped(ref troupe.Ref, state *State)
+	// Counted reports a command of a series.
+	Counted(series int64, index int32)
 	Gone(ref troupe.Ref, state *State, seat room.Seat)
 	TimedOut(ref troupe.Ref, state *State)
 	Panics(ref troupe.Ref)
@@ -98,3 +100,8 @@ func (p *Player) Challenge(ctx context.Context, kind, key string, other int64) e
 func (p *Player) Look(ctx context.Context, kind, key string) error {
 	return p.Spectate(ctx, troupe.Name(kind, key))
 }
+
+// Idle does nothing, but changes the path of the session's commands.
+//
+//troupe:client
+func (p *Player) Idle(context.Context) error { return nil }

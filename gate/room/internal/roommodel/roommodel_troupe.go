@@ -259,6 +259,19 @@ func (r PlayerRef) SendLook(kind string, key string) error {
 	return troupe.Post(r.Handle, &playerLook, playerLookArgs{Kind: kind, Key: key})
 }
 
+// Idle calls the handler Player.Idle and waits for its reply.
+//
+// Idle does nothing, but changes the path of the session's commands.
+func (r PlayerRef) Idle(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerIdle, playerIdleArgs{})
+	return err
+}
+
+// SendIdle sends a one-way message to Player.Idle without waiting.
+func (r PlayerRef) SendIdle() error {
+	return troupe.Post(r.Handle, &playerIdle, playerIdleArgs{})
+}
+
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
@@ -278,13 +291,14 @@ type playerHandlers interface {
 	Private(ctx context.Context, kind string, mode string) error
 	Challenge(ctx context.Context, kind string, key string, other int64) error
 	Look(ctx context.Context, kind string, key string) error
+	Idle(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerPlay, &playerPrivate, &playerChallenge, &playerLook, &playerRoomCall, &playerRoomSend}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerPlay, &playerPrivate, &playerChallenge, &playerLook, &playerIdle, &playerRoomCall, &playerRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -713,6 +727,30 @@ func playerInvokeLook(ctx context.Context, self any, args *playerLookArgs, _ *pl
 	return err
 }
 
+type playerIdleArgs struct {
+}
+
+type playerIdleReply struct {
+}
+
+var playerIdle = troupe.Method[playerIdleArgs, playerIdleReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Idle",
+		Number: 15,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeIdle,
+	AppendArgs:  playerIdleAppendArgs,
+	ParseArgs:   playerIdleParseArgs,
+	AppendReply: playerIdleAppendReply,
+	ParseReply:  playerIdleParseReply,
+}
+
+func playerInvokeIdle(ctx context.Context, self any, _ *playerIdleArgs, _ *playerIdleReply) (err error) {
+	err = self.(playerHandlers).Idle(ctx)
+	return err
+}
+
 // RaceRef is a typed reference to one actor of kind "race".
 type RaceRef struct {
 	troupe.Handle
@@ -806,6 +844,19 @@ func (r RaceRef) SendMove(a0 room2.Seat, number int64) error {
 	return troupe.Post(r.Handle, &raceMove, raceMoveArgs{A0: a0, Number: number})
 }
 
+// Count calls the handler Race.Count and waits for its reply.
+//
+// Count reports the order of commands.
+func (r RaceRef) Count(ctx context.Context, a0 room2.Seat, series int64, index int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &raceCount, raceCountArgs{A0: a0, Series: series, Index: index})
+	return err
+}
+
+// SendCount sends a one-way message to Race.Count without waiting.
+func (r RaceRef) SendCount(a0 room2.Seat, series int64, index int32) error {
+	return troupe.Post(r.Handle, &raceCount, raceCountArgs{A0: a0, Series: series, Index: index})
+}
+
 // Bump calls the handler Race.Bump and waits for its reply.
 //
 // Bump removes the player of the next seat.
@@ -827,6 +878,7 @@ type raceHandlers interface {
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
 	Step(ctx context.Context, a0 room2.Seat) error
 	Move(ctx context.Context, a0 room2.Seat, number int64) (int64, error)
+	Count(ctx context.Context, a0 room2.Seat, series int64, index int32) error
 	Bump(ctx context.Context, seat room2.Seat) error
 }
 
@@ -834,7 +886,7 @@ type raceHandlers interface {
 var _ raceHandlers = (*Race)(nil)
 
 // raceMethods lists the handlers in order of their numbers.
-var raceMethods = []troupe.AnyMethod{&raceRoomCommand, &raceAbortRoom, &raceRoomMessage, &raceStep, &raceMove, &raceBump}
+var raceMethods = []troupe.AnyMethod{&raceRoomCommand, &raceAbortRoom, &raceRoomMessage, &raceStep, &raceMove, &raceBump, &raceCount}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Race) TroupeMethods() []troupe.AnyMethod { return raceMethods }
@@ -978,6 +1030,34 @@ func raceInvokeMove(ctx context.Context, self any, args *raceMoveArgs, reply *ra
 	})
 }
 
+type raceCountArgs struct {
+	A0     room2.Seat `troupe:"1"`
+	Series int64      `troupe:"2"`
+	Index  int32      `troupe:"3"`
+}
+
+type raceCountReply struct {
+}
+
+var raceCount = troupe.Method[raceCountArgs, raceCountReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Count",
+		Number:   7,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"a0", "series", "index"},
+	},
+	Invoke:      raceInvokeCount,
+	AppendArgs:  raceCountAppendArgs,
+	ParseArgs:   raceCountParseArgs,
+	AppendReply: raceCountAppendReply,
+	ParseReply:  raceCountParseReply,
+}
+
+func raceInvokeCount(ctx context.Context, self any, args *raceCountArgs, _ *raceCountReply) (err error) {
+	err = self.(raceHandlers).Count(ctx, args.A0, args.Series, args.Index)
+	return err
+}
+
 type raceBumpArgs struct {
 	Seat room2.Seat `troupe:"1"`
 }
@@ -1032,6 +1112,13 @@ func raceCommands(ctx context.Context, self any, seat room2.Seat, method int32, 
 		}
 		parsed.Seat = seat
 		return nil, raceInvokeBump(ctx, self, &parsed, nil)
+	case 7:
+		var parsed raceCountArgs
+		if err := raceCountParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Count: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.A0 = seat
+		return nil, raceInvokeCount(ctx, self, &parsed, nil)
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "race", method)
 }
@@ -1129,6 +1216,19 @@ func (r TableRef) SendMove(a0 room2.Seat, number int64) error {
 	return troupe.Post(r.Handle, &tableMove, tableMoveArgs{A0: a0, Number: number})
 }
 
+// Count calls the handler Table.Count and waits for its reply.
+//
+// Count reports the order of commands.
+func (r TableRef) Count(ctx context.Context, a0 room2.Seat, series int64, index int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &tableCount, tableCountArgs{A0: a0, Series: series, Index: index})
+	return err
+}
+
+// SendCount sends a one-way message to Table.Count without waiting.
+func (r TableRef) SendCount(a0 room2.Seat, series int64, index int32) error {
+	return troupe.Post(r.Handle, &tableCount, tableCountArgs{A0: a0, Series: series, Index: index})
+}
+
 // tableHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type tableHandlers interface {
@@ -1137,13 +1237,14 @@ type tableHandlers interface {
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
 	Step(ctx context.Context, a0 room2.Seat) error
 	Move(ctx context.Context, a0 room2.Seat, number int64) (int64, error)
+	Count(ctx context.Context, a0 room2.Seat, series int64, index int32) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ tableHandlers = (*Table)(nil)
 
 // tableMethods lists the handlers in order of their numbers.
-var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &tableRoomMessage, &tableStep, &tableMove}
+var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &tableRoomMessage, &tableStep, &tableMove, &tableCount}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Table) TroupeMethods() []troupe.AnyMethod { return tableMethods }
@@ -1287,6 +1388,34 @@ func tableInvokeMove(ctx context.Context, self any, args *tableMoveArgs, reply *
 	})
 }
 
+type tableCountArgs struct {
+	A0     room2.Seat `troupe:"1"`
+	Series int64      `troupe:"2"`
+	Index  int32      `troupe:"3"`
+}
+
+type tableCountReply struct {
+}
+
+var tableCount = troupe.Method[tableCountArgs, tableCountReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Count",
+		Number:   6,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"a0", "series", "index"},
+	},
+	Invoke:      tableInvokeCount,
+	AppendArgs:  tableCountAppendArgs,
+	ParseArgs:   tableCountParseArgs,
+	AppendReply: tableCountAppendReply,
+	ParseReply:  tableCountParseReply,
+}
+
+func tableInvokeCount(ctx context.Context, self any, args *tableCountArgs, _ *tableCountReply) (err error) {
+	err = self.(tableHandlers).Count(ctx, args.A0, args.Series, args.Index)
+	return err
+}
+
 // tableCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func tableCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
 	switch method {
@@ -1308,6 +1437,13 @@ func tableCommands(ctx context.Context, self any, seat room2.Seat, method int32,
 			return nil, err
 		}
 		return tableMoveAppendReply(nil, &reply), nil
+	case 6:
+		var parsed tableCountArgs
+		if err := tableCountParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Count: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.A0 = seat
+		return nil, tableInvokeCount(ctx, self, &parsed, nil)
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "table", method)
 }
@@ -2183,6 +2319,52 @@ func playerLookParseReply(b []byte, m *playerLookReply) error {
 	return nil
 }
 
+func playerIdleAppendArgs(b []byte, _ *playerIdleArgs) []byte {
+	return b
+}
+
+func playerIdleParseArgs(b []byte, m *playerIdleArgs) error {
+	*m = playerIdleArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerIdleArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerIdleAppendReply(b []byte, _ *playerIdleReply) []byte {
+	return b
+}
+
+func playerIdleParseReply(b []byte, m *playerIdleReply) error {
+	*m = playerIdleReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerIdleReply", tag, i)
+		}
+	}
+	return nil
+}
+
 func raceRoomCommandAppendArgs(b []byte, m *raceRoomCommandArgs) []byte {
 	if m.Pass != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
@@ -2472,6 +2654,73 @@ func raceMoveParseReply(b []byte, m *raceMoveReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("raceMoveReply 1:Opening", tag, i)
+		}
+	}
+	return nil
+}
+
+func raceCountAppendArgs(b []byte, m *raceCountArgs) []byte {
+	if m.A0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.A0))
+	}
+	if m.Series != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Series))
+	}
+	if m.Index != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Index))
+	}
+	return b
+}
+
+func raceCountParseArgs(b []byte, m *raceCountArgs) error {
+	*m = raceCountArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // A0
+			m.A0 = room2.Seat(v)
+			if uint64(m.A0) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // Series
+			m.Series = int64(v)
+		case 0x18: // Index
+			m.Index = int32(v)
+			if uint64(m.Index) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("raceCountArgs 1:A0 2:Series 3:Index", tag, i)
+		}
+	}
+	return nil
+}
+
+func raceCountAppendReply(b []byte, _ *raceCountReply) []byte {
+	return b
+}
+
+func raceCountParseReply(b []byte, m *raceCountReply) error {
+	*m = raceCountReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("raceCountReply", tag, i)
 		}
 	}
 	return nil
@@ -2820,6 +3069,73 @@ func tableMoveParseReply(b []byte, m *tableMoveReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("tableMoveReply 1:Opening", tag, i)
+		}
+	}
+	return nil
+}
+
+func tableCountAppendArgs(b []byte, m *tableCountArgs) []byte {
+	if m.A0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.A0))
+	}
+	if m.Series != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Series))
+	}
+	if m.Index != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Index))
+	}
+	return b
+}
+
+func tableCountParseArgs(b []byte, m *tableCountArgs) error {
+	*m = tableCountArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // A0
+			m.A0 = room2.Seat(v)
+			if uint64(m.A0) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // Series
+			m.Series = int64(v)
+		case 0x18: // Index
+			m.Index = int32(v)
+			if uint64(m.Index) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("tableCountArgs 1:A0 2:Series 3:Index", tag, i)
+		}
+	}
+	return nil
+}
+
+func tableCountAppendReply(b []byte, _ *tableCountReply) []byte {
+	return b
+}
+
+func tableCountParseReply(b []byte, m *tableCountReply) error {
+	*m = tableCountReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("tableCountReply", tag, i)
 		}
 	}
 	return nil

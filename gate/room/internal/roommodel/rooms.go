@@ -199,6 +199,14 @@ func (r *Race) Move(_ context.Context, _ room.Seat, number int64) (opening int64
 	return r.Doc.Data.Opening, rulesOf(&r.Room).move(number)
 }
 
+// Count reports the order of commands.
+//
+//troupe:client
+func (r *Race) Count(_ context.Context, _ room.Seat, series int64, index int32) error {
+	rulesOf(&r.Room).observer.Counted(series, index)
+	return nil
+}
+
 // Bump removes the player of the next seat.
 //
 //troupe:client
@@ -238,4 +246,12 @@ func (t *Table) Step(context.Context, room.Seat) error {
 //troupe:atomic
 func (t *Table) Move(_ context.Context, _ room.Seat, number int64) (opening int64, err error) {
 	return t.Doc.Data.Opening, rulesOf(&t.Room).move(number)
+}
+
+// Count reports the order of commands.
+//
+//troupe:client
+func (t *Table) Count(_ context.Context, _ room.Seat, series int64, index int32) error {
+	rulesOf(&t.Room).observer.Counted(series, index)
+	return nil
 }

@@ -153,6 +153,19 @@ func (r PlayerClient) SendLook(kind string, key string) error {
 	return r.session.SendRoute(r.route, 14, playerLookAppendArgs(nil, &playerLookArgs{Kind: kind, Key: key}))
 }
 
+// Idle calls the handler Player.Idle and waits for its reply.
+//
+// Idle does nothing, but changes the path of the session's commands.
+func (r PlayerClient) Idle(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 15, playerIdleAppendArgs, playerIdleParseReply, playerIdleArgs{})
+	return err
+}
+
+// SendIdle sends a one-way message to Player.Idle without waiting.
+func (r PlayerClient) SendIdle() error {
+	return r.session.SendRoute(r.route, 15, playerIdleAppendArgs(nil, &playerIdleArgs{}))
+}
+
 type playerLeaveArgs struct {
 }
 
@@ -218,6 +231,12 @@ type playerLookArgs struct {
 type playerLookReply struct {
 }
 
+type playerIdleArgs struct {
+}
+
+type playerIdleReply struct {
+}
+
 // RaceClient sends commands to the player's current room, which must be of kind "race".
 // Its methods return the errors of client.Client.Call.
 type RaceClient struct {
@@ -253,6 +272,19 @@ func (r RaceClient) SendMove(number int64) error {
 	return troupeSendCommand(r.session, "race", 5, raceMoveAppendArgs(nil, &raceMoveArgs{Number: number}))
 }
 
+// Count calls the handler Race.Count and waits for its reply.
+//
+// Count reports the order of commands.
+func (r RaceClient) Count(ctx context.Context, series int64, index int32) error {
+	_, err := troupeCallCommand(ctx, r.session, "race", 7, raceCountAppendArgs(nil, &raceCountArgs{Series: series, Index: index}), raceCountParseReply)
+	return err
+}
+
+// SendCount sends a one-way message to Race.Count without waiting.
+func (r RaceClient) SendCount(series int64, index int32) error {
+	return troupeSendCommand(r.session, "race", 7, raceCountAppendArgs(nil, &raceCountArgs{Series: series, Index: index}))
+}
+
 // Bump calls the handler Race.Bump and waits for its reply.
 //
 // Bump removes the player of the next seat.
@@ -278,6 +310,14 @@ type raceMoveArgs struct {
 
 type raceMoveReply struct {
 	Opening int64 `troupe:"1"`
+}
+
+type raceCountArgs struct {
+	Series int64 `troupe:"2"`
+	Index  int32 `troupe:"3"`
+}
+
+type raceCountReply struct {
 }
 
 type raceBumpArgs struct {
@@ -321,6 +361,19 @@ func (r TableClient) SendMove(number int64) error {
 	return troupeSendCommand(r.session, "table", 5, tableMoveAppendArgs(nil, &tableMoveArgs{Number: number}))
 }
 
+// Count calls the handler Table.Count and waits for its reply.
+//
+// Count reports the order of commands.
+func (r TableClient) Count(ctx context.Context, series int64, index int32) error {
+	_, err := troupeCallCommand(ctx, r.session, "table", 6, tableCountAppendArgs(nil, &tableCountArgs{Series: series, Index: index}), tableCountParseReply)
+	return err
+}
+
+// SendCount sends a one-way message to Table.Count without waiting.
+func (r TableClient) SendCount(series int64, index int32) error {
+	return troupeSendCommand(r.session, "table", 6, tableCountAppendArgs(nil, &tableCountArgs{Series: series, Index: index}))
+}
+
 type tableStepArgs struct {
 }
 
@@ -333,6 +386,14 @@ type tableMoveArgs struct {
 
 type tableMoveReply struct {
 	Opening int64 `troupe:"1"`
+}
+
+type tableCountArgs struct {
+	Series int64 `troupe:"2"`
+	Index  int32 `troupe:"3"`
+}
+
+type tableCountReply struct {
 }
 
 // PlayerDataState is what clients see of PlayerData. Receive it with a live.Mirror[PlayerDataState].
@@ -634,6 +695,29 @@ func playerLookParseReply(b []byte, m *playerLookReply) error {
 	return nil
 }
 
+func playerIdleAppendArgs(b []byte, _ *playerIdleArgs) []byte {
+	return b
+}
+
+func playerIdleParseReply(b []byte, m *playerIdleReply) error {
+	*m = playerIdleReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerIdleReply", tag, i)
+		}
+	}
+	return nil
+}
+
 func raceStepAppendArgs(b []byte, _ *raceStepArgs) []byte {
 	return b
 }
@@ -680,6 +764,35 @@ func raceMoveParseReply(b []byte, m *raceMoveReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("raceMoveReply 1:Opening", tag, i)
+		}
+	}
+	return nil
+}
+
+func raceCountAppendArgs(b []byte, m *raceCountArgs) []byte {
+	if m.Series != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Series))
+	}
+	if m.Index != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Index))
+	}
+	return b
+}
+
+func raceCountParseReply(b []byte, m *raceCountReply) error {
+	*m = raceCountReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("raceCountReply", tag, i)
 		}
 	}
 	return nil
@@ -754,6 +867,35 @@ func tableMoveParseReply(b []byte, m *tableMoveReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("tableMoveReply 1:Opening", tag, i)
+		}
+	}
+	return nil
+}
+
+func tableCountAppendArgs(b []byte, m *tableCountArgs) []byte {
+	if m.Series != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Series))
+	}
+	if m.Index != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Index))
+	}
+	return b
+}
+
+func tableCountParseReply(b []byte, m *tableCountReply) error {
+	*m = tableCountReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("tableCountReply", tag, i)
 		}
 	}
 	return nil
