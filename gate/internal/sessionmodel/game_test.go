@@ -10,6 +10,7 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
 // The events of pushes. Their data is the ledger's time of the push.
@@ -70,6 +71,10 @@ func (p *player) Session(_ context.Context, e gate.SessionEvent) error {
 func (p *player) Tell(_ context.Context, n int) error {
 	for range n {
 		at := p.ledger.notePush(p.Ref(), 0)
+		if p.ledger.attached.Load() {
+			_ = messageIDs.Push(p, &p.client, wrapperspb.Int64(int64(at)))
+			continue
+		}
 		_ = p.client.Push(p, fromPlayer, binary.AppendUvarint(nil, uint64(at)))
 	}
 	return nil
@@ -91,6 +96,10 @@ type herald struct{ troupe.Actor }
 
 func (h *herald) Announce(_ context.Context, to troupe.Ref, session gate.SessionRef) error {
 	l, _ := troupe.Service[*ledger](h)
+	if l.attached.Load() {
+		_ = messageIDs.Push(h, session, wrapperspb.UInt64(uint64(l.notePush(to, session.ID))))
+		return nil
+	}
 	_ = session.Push(h, fromHerald, binary.AppendUvarint(nil, uint64(l.notePush(to, session.ID))))
 	return nil
 }
@@ -104,6 +113,10 @@ func assembly(l *ledger) server.Config {
 		Documents: []*orm.Type{orm.Document[playerData]("player")},
 		Parts: []server.Part{gate.Part(gate.PartConfig{}), {Name: "ledger", Setup: func(_ context.Context, s *server.Server) error {
 			troupe.Provide(s.Node(), l)
+			return nil
+		}, Start: func(_ context.Context, s *server.Server) error {
+			g, _ := server.Shared[*gate.Gate](s)
+			troupe.Provide(s.Node(), g)
 			return nil
 		}}},
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -53,12 +54,15 @@ type history struct {
 	events     []event
 	spans      []*span
 	departures []departure
+	executed   []execution
 	// The numbers of further Opened and Closed events that the actor fails.
 	failedLogins, failedCloses int
 }
 
 // A ledger records what the game and the clients do, and checks the guarantees. Any goroutine may use it.
 type ledger struct {
+	attached atomic.Bool // the clients use Gate.Attach
+
 	mu      sync.Mutex
 	begun   time.Time
 	now     tick
