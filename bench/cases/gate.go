@@ -3,6 +3,7 @@
 package cases
 
 import (
+	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe/bench/compare"
@@ -27,9 +28,14 @@ func gateCases() (all []compare.Case) {
 			work := c.Name
 			c.Name = "gate/" + transport + "/" + work
 			c.Runs, c.Timeout, c.Contenders = 1, 2*time.Minute, who
+			if c.Name == "gate/tcp/call" {
+				c.About += ". attached is troupe with a game's own protocol"
+				c.Contenders = append(slices.Clone(who), compare.Contender{Name: "attached", Program: "gate"})
+			}
 			all = append(all, c)
 			if work == "call" || work == "room" || work == "idle" {
 				c.Name, c.About = "gate/"+transport+"-tls/"+work, work+", over TLS 1.3"
+				c.Contenders = who
 				all = append(all, c)
 			}
 		}

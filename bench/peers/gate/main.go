@@ -40,7 +40,7 @@ func main() {
 	err := error(nil)
 	if *role {
 		err = compare.RunRole(map[string]compare.Role{
-			"troupe tcp": serveTroupe, "troupe websocket": serveTroupe,
+			"troupe tcp": serveTroupe, "troupe websocket": serveTroupe, "attached tcp": serveTroupe,
 			"byhand tcp": serveTCP, "byhand websocket": serveWebSocket, "floor": serveTCP,
 			"pitaya tcp": servePitaya, "pitaya websocket": servePitaya,
 		}, flag.Args())
@@ -90,6 +90,9 @@ func all() (cases []compare.Case) {
 			}}
 			if ws {
 				c.Contenders = append(c.Contenders, with("floor", plain(true), false))
+			}
+			if c.Name == "gate/tcp/call" {
+				c.Contenders = append(c.Contenders, with("attached", attached(), false))
 			}
 			cases = append(cases, c)
 		}

@@ -35,6 +35,19 @@ func (r characterRef) With(ctx context.Context) characterRef {
 	return characterRef{r.Handle.With(ctx)}
 }
 
+// Frame calls the handler character.Frame and waits for its reply.
+//
+// Frame handles the messages of an attached client.
+func (r characterRef) Frame(ctx context.Context, f gate.Frame) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &characterFrame, characterFrameArgs{F: f})
+	return err
+}
+
+// SendFrame sends a one-way message to character.Frame without waiting.
+func (r characterRef) SendFrame(f gate.Frame) error {
+	return troupe.Post(r.Handle, &characterFrame, characterFrameArgs{F: f})
+}
+
 // Session calls the handler character.Session and waits for its reply.
 //
 // Session follows the client's connection.
@@ -77,6 +90,7 @@ func (r characterRef) SendInput(stamp int64) error {
 // characterHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type characterHandlers interface {
+	Frame(ctx context.Context, f gate.Frame) error
 	Session(ctx context.Context, e gate.SessionEvent) error
 	Echo(ctx context.Context, data []byte) ([]byte, error)
 	Input(ctx context.Context, stamp int64) error
@@ -86,10 +100,36 @@ type characterHandlers interface {
 var _ characterHandlers = (*character)(nil)
 
 // characterMethods lists the handlers in order of their numbers.
-var characterMethods = []troupe.AnyMethod{&characterSession, &characterEcho, &characterInput}
+var characterMethods = []troupe.AnyMethod{&characterSession, &characterEcho, &characterInput, &characterFrame}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*character) TroupeMethods() []troupe.AnyMethod { return characterMethods }
+
+type characterFrameArgs struct {
+	F gate.Frame `troupe:"1"`
+}
+
+type characterFrameReply struct {
+}
+
+var characterFrame = troupe.Method[characterFrameArgs, characterFrameReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Frame",
+		Number:   4,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"f"},
+	},
+	Invoke:      characterInvokeFrame,
+	AppendArgs:  characterFrameAppendArgs,
+	ParseArgs:   characterFrameParseArgs,
+	AppendReply: characterFrameAppendReply,
+	ParseReply:  characterFrameParseReply,
+}
+
+func characterInvokeFrame(ctx context.Context, self any, args *characterFrameArgs, _ *characterFrameReply) (err error) {
+	err = self.(characterHandlers).Frame(ctx, args.F)
+	return err
+}
 
 type characterSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
@@ -288,6 +328,65 @@ var roomInput = troupe.Method[roomInputArgs, roomInputReply]{
 func roomInvokeInput(ctx context.Context, self any, args *roomInputArgs, _ *roomInputReply) (err error) {
 	err = self.(roomHandlers).Input(ctx, args.Slot, args.Stamp)
 	return err
+}
+
+func characterFrameAppendArgs(b []byte, m *characterFrameArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendgateFrame(b, &m.F, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func characterFrameParseArgs(b []byte, m *characterFrameArgs) error {
+	*m = characterFrameArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // F
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateFrame(content, &m.F, 2); err != nil {
+					return wire.InField("characterFrameArgs.F", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("characterFrameArgs 1:F", tag, i)
+		}
+	}
+	return nil
+}
+
+func characterFrameAppendReply(b []byte, _ *characterFrameReply) []byte {
+	return b
+}
+
+func characterFrameParseReply(b []byte, m *characterFrameReply) error {
+	*m = characterFrameReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("characterFrameReply", tag, i)
+		}
+	}
+	return nil
 }
 
 func characterSessionAppendArgs(b []byte, m *characterSessionArgs) []byte {
@@ -566,6 +665,46 @@ func roomInputParseReply(b []byte, m *roomInputReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("roomInputReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func troupeAppendgateFrame(b []byte, m *gate.Frame, _ int) []byte {
+	if m.Session != 0 {
+		b = wire.PutVarint(b, 0x8, m.Session)
+	}
+	if m.ID != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.ID))
+	}
+	if len(m.Body) > 0 {
+		b = wire.PutBytes(b, 0x1a, m.Body)
+	}
+	return b
+}
+
+func troupeParsegateFrame(b []byte, m *gate.Frame, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Session
+			m.Session = v
+		case 0x10: // ID
+			m.ID = uint32(v)
+			if uint64(m.ID) != v {
+				i = wire.BadRange
+			}
+		case 0x1a: // Body
+			m.Body, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("gateFrame 1:Session 2:ID 3:Body", tag, i)
 		}
 	}
 	return nil

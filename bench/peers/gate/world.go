@@ -118,8 +118,11 @@ func serveTroupe(ctx context.Context, args []string, ready func(string)) error {
 	if err != nil {
 		return err
 	}
-	if flag.Arg(0) == "troupe websocket" {
+	switch flag.Arg(0) {
+	case "troupe websocket":
 		return g.ServeWebSocket(l)
+	case "attached tcp":
+		return serveAttached(ctx, g, l)
 	}
 	return g.ServeTCP(l)
 }
