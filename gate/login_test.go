@@ -192,3 +192,8 @@ func TestRefusedLogins(t *testing.T) {
 	bye := c.expectGoodbye(frame.ReasonBusy)
 	require.Empty(t, bye.Text)
 }
+
+func TestLoginAvoidsGatesWithoutAnAddress(t *testing.T) {
+	chosen, _ := spread([]Info{{Name: "only for Attach"}, {Name: "public", TCP: "game.test:1", Sessions: 1000}}, "")
+	require.Equal(t, "public", chosen.Name)
+}
