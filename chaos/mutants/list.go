@@ -136,6 +136,12 @@ var extra = []mutant{
 	{name: "session-held-pushes-unreported", layer: "L2", edits: []edit{
 		{"gate/presence_push.go", "if joined && missed > 0 {", "if joined && false {"},
 	}, check: sessions()},
+	{name: "attached-writes-behind-a-gap", layer: "L2", edits: []edit{
+		{"gate/attach_conn.go", "if !at.follows(c.position) {", "if false {"},
+	}, check: []string{"./gate", "-run", "TestAttachedClientSeesNoGap"}},
+	{name: "attached-replaced-session-acts", layer: "L2", edits: []edit{
+		{"gate/attach_router.go", "client.session.ID == f.Session && ", ""},
+	}, check: []string{"./gate", "-run", "TestAttachedSecondLogin"}},
 	{name: "session-deploy-as-departure", layer: "L2", edits: []edit{
 		{"gate/session.go", "if s.isInterruptedBy(bye.Reason) {", "if false {"},
 		{"gate/gate_backend.go", "return e.Reason == frame.ReasonShutdown.String()", "return false && e.Reason == frame.ReasonShutdown.String()"},
