@@ -148,10 +148,15 @@ func (n *Network) Heal(from, to string) { n.setCut(false, route{from, to}) }
 func (n *Network) setCut(cut bool, routes ...route) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	changed := false
 	for _, r := range routes {
-		n.linkLocked(r).cut = cut
+		l := n.linkLocked(r)
+		changed = changed || l.cut != cut
+		l.cut = cut
 	}
-	n.broadcastLocked()
+	if changed { // a broadcast wakes every connection
+		n.broadcastLocked()
+	}
 }
 
 // Partition cuts all hosts of one group off those of the others, both ways.
