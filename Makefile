@@ -62,7 +62,7 @@ test: ## short tests of the library's modules
 
 .PHONY: test-programs
 test-programs: ## short tests of the example games, account/systemtest, chaos and tools
-	@$(SHORT) $(TESTFLAGS) $(call packages,./account/systemtest ./examples/mmo ./examples/room ./chaos)
+	@$(SHORT) $(TESTFLAGS) $(call packages,./account/systemtest ./examples/mmo ./examples/room ./examples/studio ./chaos)
 	@cd tools && $(SHORT) $(TESTFLAGS) ./...
 
 .PHONY: compat

@@ -118,13 +118,19 @@ func anchors(text string) []string {
 
 // TestRecipes checks that each Go block of a recipe is an excerpt of the tested code.
 func TestRecipes(t *testing.T) {
-	checkRecipes(t, "recipes.md", "../examples/recipes/*.go")
-	checkRecipes(t, "jobs.md", "../examples/recipes/realms/*.go")
+	checkRecipes(t, "recipes.md", "# Recipes\n", "../examples/recipes/*.go")
+	checkRecipes(t, "jobs.md", "# Recipes\n", "../examples/recipes/realms/*.go")
+	checkRecipes(t, "existing-server.md", "", "../examples/studio/*.go", "../examples/studio/*/*.go", "../examples/studio/*/*.sql")
 }
 
-func checkRecipes(t *testing.T, name, code string) {
-	files, err := filepath.Glob(code)
-	require.NoError(t, err)
+// checkRecipes checks the blocks after a heading against the files that match the patterns.
+func checkRecipes(t *testing.T, name, heading string, patterns ...string) {
+	var files []string
+	for _, pattern := range patterns {
+		matches, err := filepath.Glob(pattern)
+		require.NoError(t, err)
+		files = append(files, matches...)
+	}
 	var source strings.Builder
 	for _, file := range files {
 		text, err := os.ReadFile(file)
@@ -133,13 +139,14 @@ func checkRecipes(t *testing.T, name, code string) {
 	}
 	page, err := os.ReadFile(name)
 	require.NoError(t, err)
-	_, recipes, _ := strings.Cut(string(page), "# Recipes\n")
+	_, recipes, _ := strings.Cut(string(page), heading)
 	blocks := fencedCode.FindAllStringSubmatch(recipes, -1)
 	require.NotEmpty(t, blocks)
 	for _, block := range blocks {
-		if block[1] == "go" && !strings.Contains(source.String(), "\n"+block[2]) {
+		isCode := block[1] == "go" || block[1] == "sql"
+		if isCode && !strings.Contains(source.String(), "\n"+block[2]) {
 			first, _, _ := strings.Cut(block[2], "\n")
-			t.Errorf("the block that starts with %q differs from examples/recipes", first)
+			t.Errorf("the block that starts with %q differs from %s", first, patterns[0])
 		}
 	}
 }

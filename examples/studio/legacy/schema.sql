@@ -1,0 +1,9 @@
+-- The studio's tables. Its account service inserts the heroes.
+CREATE TABLE hero (id BIGINT PRIMARY KEY, gold BIGINT NOT NULL);
+CREATE TABLE item (id BIGINT PRIMARY KEY, hero BIGINT NOT NULL, name VARCHAR(40) NOT NULL, INDEX (hero)) CHARSET utf8mb4;
+
+-- For troupe.
+ALTER TABLE hero
+  ADD generation BIGINT UNSIGNED NOT NULL DEFAULT 0,
+  ADD epoch BIGINT UNSIGNED NOT NULL DEFAULT 0,
+  ADD moved BOOLEAN NOT NULL DEFAULT FALSE;
