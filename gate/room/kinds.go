@@ -13,6 +13,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/internal/protomsg"
 )
 
 // embedded describes the Room or Player that a kind embeds.
@@ -125,7 +126,7 @@ func fieldOf[F, D any](s *service, data *D) *F {
 func checkJSON(t reflect.Type, seen map[reflect.Type]bool) error {
 	p := reflect.PointerTo(t)
 	encodesItself := p.Implements(reflect.TypeFor[json.Marshaler]()) || p.Implements(reflect.TypeFor[encoding.TextMarshaler]())
-	if seen[t] || encodesItself {
+	if seen[t] || encodesItself || protomsg.Is(t) {
 		return nil
 	}
 	seen[t] = true
