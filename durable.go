@@ -78,6 +78,12 @@ type Letter struct {
 	At int64
 	// Trace is the result of TraceContext.Traceparent. It is empty unless the sender was traced.
 	Trace string
+	// Proto has the field numbers and binary forms of an event's protobuf messages. Without it, consumers read
+	// them by their names. Mixed clusters: older nodes do not forward it.
+	// The outer tag keeps it out of generated code, which must not change for a game that sends an outbox.
+	Proto struct {
+		Forms string `troupe:",secret"`
+	} `json:",omitzero" orm:"omitzero" troupe:"-"`
 }
 
 // Carrier is a message broker. It moves durable messages from the documents of their senders to
@@ -196,11 +202,12 @@ func PublishDurable(from ActorHolder, name string, event any) error {
 	if name == "" || strings.Trim(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_") != "" {
 		return fmt.Errorf("publish %q: %w: a name has letters, digits, '-' and '_'", name, ErrBadArguments)
 	}
-	data, err := userjson.Marshal(event)
+	data, forms, err := userjson.MarshalSeparately(event)
 	if err != nil {
 		return fmt.Errorf("publish %s: %w: %w", name, ErrEncoding, err)
 	}
 	l := Letter{Method: name, Args: data}
+	l.Proto.Forms = forms
 	if err := c.kind.node.postTraced(box, l, c.turnSpan().context()); err != nil {
 		return fmt.Errorf("publish %s: %w", name, err)
 	}

@@ -137,9 +137,16 @@ func (s *Seeker[T]) newSearch(queue string, ticket T, party []troupe.Ref) (State
 }
 
 func encodeTicket[T any](ticket T) (string, error) {
-	data, err := userjson.Marshal(ticket)
-	if size := userjson.Size(data); size > maxTicketBytes {
-		return "", fmt.Errorf("%w: the ticket has %d bytes as JSON, the limit is %d", troupe.ErrTooLarge, size, maxTicketBytes)
+	plain, forms, err := userjson.MarshalSeparately(ticket)
+	if len(plain) > maxTicketBytes {
+		return "", fmt.Errorf("%w: the ticket has %d bytes as JSON, the limit is %d", troupe.ErrTooLarge, len(plain), maxTicketBytes)
+	}
+	data := plain
+	if forms != "" {
+		data, err = userjson.Marshal(ticket)
+	}
+	if len(data) > 8*maxTicketBytes { // the forms of protobuf messages do not count toward the limit, but are bounded
+		data = plain
 	}
 	if err == nil {
 		err = userjson.Unmarshal(data, new(T))

@@ -47,6 +47,7 @@ type deadLetter struct {
 	id     string // identifies the message, so that the stream stores it once
 	// consumer is set for an event. method is then the event's name.
 	consumer string
+	proto    string // troupe.Letter.Proto
 }
 
 // maxReason bounds the error text of a dead letter, in bytes.
@@ -67,6 +68,7 @@ func (s *stream) addDeadLetter(ctx context.Context, d deadLetter) error {
 	}
 	if d.consumer != "" {
 		m.Header.Set(headerConsumer, d.consumer)
+		s.setProto(m, d.proto)
 	}
 	ack, err := s.js.PublishMsg(publish, m, jetstream.WithMsgID(s.part.idPrefix()+part(d.id)))
 	if errors.Is(err, nats.ErrMaxPayload) { // an external program's message may leave no space for the headers
@@ -273,9 +275,9 @@ func (q *Queue) DeadLetters(ctx context.Context, from uint64, limit int) ([]Dead
 	return list, nil
 }
 
-// deadFrom returns the dead letter with a number, and its deadLetter.id. With later, it returns the first one
+// deadFrom returns the dead letter with a number, and its headers. With later, it returns the first one
 // from that number on.
-func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadLetter, string, error) {
+func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadLetter, nats.Header, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	var options []jetstream.GetMsgOpt
@@ -284,10 +286,10 @@ func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadL
 	}
 	m, err := s.dead.GetMsg(ctx, max(number, 1), options...)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return DeadLetter{}, "", ErrNoLetter
+		return DeadLetter{}, nil, ErrNoLetter
 	}
 	if err != nil {
-		return DeadLetter{}, "", fmt.Errorf("%w: %w", ErrNotReady, err)
+		return DeadLetter{}, nil, fmt.Errorf("%w: %w", ErrNotReady, err)
 	}
 	d := DeadLetter{
 		Number: m.Sequence, From: m.Header.Get(headerFrom), Reason: m.Header.Get(headerReason), At: firstStored(m.Header, m.Time),
@@ -307,7 +309,7 @@ func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadL
 	if d.Actor = admin.FormatRef(d.To); d.Consumer != "" {
 		d.Actor = "consumer " + d.Consumer
 	}
-	return d, m.Header.Get(jetstream.MsgIDHeader), nil
+	return d, m.Header, nil
 }
 
 // SendAgain retries a dead letter and deletes it. The retry is a new message whose sender is "dead" and
@@ -320,7 +322,7 @@ func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 	if err != nil {
 		return err
 	}
-	d, id, err := s.deadFrom(ctx, number, false)
+	d, header, err := s.deadFrom(ctx, number, false)
 	if err != nil {
 		return err
 	}
@@ -335,6 +337,7 @@ func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 	if d.JSON {
 		m.Header.Set(headerType, typeJSON)
 	}
+	id := header.Get(jetstream.MsgIDHeader)
 	if seq, ok := strings.CutPrefix(id, fmt.Sprint(s.era, "-")); ok {
 		m.Header.Set(headerRetryOf, seq)
 	}
@@ -342,6 +345,7 @@ func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 	if d.Consumer != "" {
 		m.Subject = eventSubject(s.name, sender, d.Method)
 		m.Header.Set(headerConsumer, d.Consumer)
+		s.setProto(m, header.Get(headerProto))
 	}
 	publish, cancel := context.WithTimeout(ctx, q.cfg.requestTimeout)
 	defer cancel()

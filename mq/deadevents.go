@@ -32,6 +32,7 @@ func (q *Queue) deadLetterEvent(ctx context.Context, s *stream, consumer string,
 	if parts := strings.Split(m.Subject(), "."); isFor(m, consumer) && len(parts) == 5 {
 		err := q.addDeadLetter(ctx, s, deadLetter{
 			consumer: consumer, method: parts[4], args: m.Data(), json: true, from: parts[1] + "/" + parts[2], why: why,
+			proto: m.Headers().Get(headerProto),
 			tries: int(meta.NumDelivered), id: fmt.Sprint("event ", consumer, " ", meta.Sequence.Stream, meta.Timestamp.UnixNano()),
 		})
 		if err != nil {
@@ -118,7 +119,7 @@ func (g *eventGuard) firstWithin(ctx context.Context, info *jetstream.StreamInfo
 	last := min(info.State.LastSeq, first+maxMeasured)
 	err := g.s.scan(ctx, g.s.events, jetstream.ConsumerConfig{OptStartSeq: first, HeadersOnly: true}, last, func(m *jetstream.RawStreamMsg) error {
 		first = m.Sequence + 1
-		if over -= int64(len(m.Subject) + sizeOf(m) + storedBytes); over <= 0 {
+		if over -= int64(len(m.Subject) + sizeOf(m) + len(m.Header.Get(headerProto)) + storedBytes); over <= 0 {
 			return errStop
 		}
 		return nil

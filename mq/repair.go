@@ -399,7 +399,7 @@ func (p *repair) outbox(ctx context.Context, of troupe.Ref) (*orm.Outbox, error)
 		return nil, err
 	}
 	for i := range box.Out {
-		box.Out[i].Args = nil // the map may get many outboxes
+		box.Out[i].Args, box.Out[i].Proto.Forms = nil, "" // the map may get many outboxes
 	}
 	p.outboxes[of] = &box
 	return &box, nil

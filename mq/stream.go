@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/userjson"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -212,6 +213,16 @@ func (s *stream) append(ctx context.Context, sender string, l *troupe.Letter, la
 	return s.publish(ctx, m)
 }
 
+// headerProto has troupe.Letter.Proto.
+const headerProto = "Troupe-Proto"
+
+// setProto adds headerProto to an event, unless only the event fits.
+func (s *stream) setProto(m *nats.Msg, forms string) {
+	if forms != "" && len(forms) <= min(userjson.MaxFormsBytes, s.maxData-len(m.Data)) {
+		m.Header.Set(headerProto, forms)
+	}
+}
+
 // message returns the NATS message that stores l.
 func (s *stream) message(sender string, l *troupe.Letter) *nats.Msg {
 	m := &nats.Msg{Data: l.Args, Header: nats.Header{
@@ -222,6 +233,7 @@ func (s *stream) message(sender string, l *troupe.Letter) *nats.Msg {
 	if l.To.IsZero() {
 		m.Subject = eventSubject(s.name, sender, l.Method)
 		m.Header[headerType] = []string{typeJSON}
+		s.setProto(m, l.Proto.Forms)
 	} else {
 		m.Subject = messageSubject(s.name, sender, l.To, l.Method)
 	}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/clustertime"
+	"github.com/troupe-go/troupe/internal/protomsg/testpb/openpb"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/troupetest"
@@ -90,6 +91,7 @@ type entry struct {
 	Event    bool
 	Delay    time.Duration // of a reminder
 	Stamp    *serialTime   `json:",omitempty"`
+	Item     *openpb.Item  `json:",omitempty"`
 }
 
 type serialTime struct {

@@ -53,7 +53,7 @@ func Work[T any](q *Queue, group, name string, do func(ctx context.Context, even
 		return err
 	}
 	w := &worker{q: q, group: group, event: name, since: time.Now(), slots: make(chan struct{}, workAtOnce)}
-	w.do = func(ctx context.Context, data []byte) (err error) {
+	w.do = func(ctx context.Context, m jetstream.Msg) (err error) {
 		defer func() {
 			if v := recover(); v != nil {
 				q.log.Error("mq: panic in work", "event", name, "group", group, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
@@ -61,7 +61,7 @@ func Work[T any](q *Queue, group, name string, do func(ctx context.Context, even
 			}
 		}()
 		var event T
-		if err := userjson.Unmarshal(data, &event); err != nil {
+		if err := userjson.UnmarshalSeparately(m.Data(), m.Headers().Get(headerProto), &event); err != nil {
 			return withoutSecrets(err, reflect.TypeFor[T]())
 		}
 		return do(ctx, event)
@@ -96,7 +96,7 @@ type worker struct {
 	q            *Queue
 	group, event string
 	since        time.Time
-	do           func(context.Context, []byte) error
+	do           func(context.Context, jetstream.Msg) error
 	slots        chan struct{} // one for each event that is requested or being handled
 }
 
@@ -186,7 +186,7 @@ func (w *worker) handle(s *stream, consumer string, m jetstream.Msg) {
 	if isFor(m, consumer) {
 		ctx, cancel := context.WithTimeout(q.ctx, workTime)
 		ctx, end := troupe.StartSpan(ctx, q.node, troupe.SpanInfo{Kind: troupe.SpanProcess, Method: w.event, Parent: traceOf(m.Headers())})
-		err = w.do(ctx, m.Data())
+		err = w.do(ctx, m)
 		end(err)
 		cancel()
 	}

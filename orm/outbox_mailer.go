@@ -130,15 +130,22 @@ func (m *mailer) Post(l troupe.Letter) error {
 	if m.box.Deleted && m.isSelf(&l) && m.unit.hasOther(m.doc) {
 		m.box.Deleted = false // Take drops the reminders of a tombstone
 	}
+	if immediate.protoBytes+len(l.Proto.Forms) > m.unit.db.cfg.MaxDocBytes/4 {
+		l.Proto.Forms = "" // optional, so it must not fill the document
+	}
 	m.put(append(m.box.Out, l))
 	m.unit.history.posted(&l)
 	return nil
 }
 
 // usage is the space that messages take in an outbox.
-type usage struct{ count, bytes int }
+type usage struct{ count, bytes, protoBytes int }
 
-func (u *usage) add(l *troupe.Letter) { u.count, u.bytes = u.count+1, u.bytes+len(l.Args) }
+func (u *usage) add(l *troupe.Letter) {
+	u.count++
+	u.bytes += len(l.Args)
+	u.protoBytes += len(l.Proto.Forms)
+}
 
 func (u *usage) fits(l *troupe.Letter, count, bytes int) bool {
 	return u.count < count && u.bytes+len(l.Args) <= bytes

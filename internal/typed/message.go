@@ -67,7 +67,7 @@ func (r *messageReader) object(fields []*protomsg.Field, allowsOneofs bool) erro
 		cases := slices.DeleteFunc(slices.Clone(fields), func(f *protomsg.Field) bool { return f.Oneof == "" || !isSameName(f.Oneof, name) })
 		isOneof := allowsOneofs && len(cases) > 0
 		switch {
-		case name == "@proto", isOneof && r.peek() == 'n': // a forwarded event has both
+		case name == "@proto", isOneof && r.peek() == 'n': // a copied ticket has both
 			r.raw()
 			return nil
 		case isOneof && r.peek() == '{':

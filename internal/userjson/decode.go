@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"strconv"
 	"strings"
 )
 
@@ -16,6 +17,20 @@ import (
 type decoder struct {
 	depth    int
 	isStrict bool
+	// forms is nil unless an event has them. path is then the position in that event.
+	forms *messageForms
+	path  string
+	// Inside a message, numbers has the writer's fields, if they are known.
+	isInMessage bool
+	numbers     numbering
+}
+
+// at returns the decoder of a member or an element.
+func (d decoder) at(step string) decoder {
+	if d.forms != nil {
+		d.path += "/" + step
+	}
+	return d
 }
 
 func isObject(data []byte) bool { return bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) }
@@ -24,6 +39,8 @@ func (d decoder) value(data []byte, v reflect.Value) error {
 	l := layoutOf(v.Type())
 	d.depth++
 	switch kind := v.Kind(); {
+	case !l.reachesWrapper && d.isInMessage:
+		return d.scalars(data, v)
 	case !l.reachesWrapper:
 		return json.Unmarshal(data, v.Addr().Interface())
 	case d.depth > maxDepth:
@@ -52,7 +69,7 @@ func (d decoder) list(data []byte, v reflect.Value) error {
 		v.Set(reflect.MakeSlice(v.Type(), len(elems), len(elems)))
 	}
 	for i := range min(v.Len(), len(elems)) {
-		err = cmp.Or(err, d.value(elems[i], v.Index(i)))
+		err = cmp.Or(err, d.at(strconv.Itoa(i)).value(elems[i], v.Index(i)))
 	}
 	return err
 }
@@ -64,6 +81,10 @@ func (d decoder) entries(data []byte, v reflect.Value) error {
 	if isKeyWrapper {
 		nameType = reflect.TypeFor[string]()
 	}
+	hasBoolKeys := d.isInMessage && nameType.Kind() == reflect.Bool
+	if hasBoolKeys {
+		nameType = reflect.TypeFor[boolKey]()
+	}
 	entries := reflect.New(reflect.MapOf(nameType, rawType))
 	err := json.Unmarshal(data, entries.Interface())
 	v.Set(reflect.MakeMap(t))
@@ -73,8 +94,8 @@ func (d decoder) entries(data []byte, v reflect.Value) error {
 			key = reflect.New(t.Key()).Elem()
 			err = cmp.Or(err, d.key(name.String(), key))
 		}
-		err = cmp.Or(err, d.value(raw.Bytes(), elem))
-		v.SetMapIndex(key, elem)
+		err = cmp.Or(err, d.at(stepOf(key)).value(raw.Bytes(), elem))
+		v.SetMapIndex(key.Convert(t.Key()), elem)
 	}
 	return err
 }
@@ -105,7 +126,7 @@ func (d decoder) object(data []byte, v reflect.Value, members []member) error {
 		case value.Type() == m.typ:
 			m.in(v, true).Set(value)
 		default:
-			err = cmp.Or(err, d.value(value.Bytes(), m.in(v, true)))
+			err = cmp.Or(err, d.at(m.name).value(value.Bytes(), m.in(v, true)))
 		}
 	}
 	return err

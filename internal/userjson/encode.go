@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -18,6 +19,28 @@ type encoder struct {
 	depth int
 	// isAddressable is true where encoding/json would call a method with a pointer receiver.
 	isAddressable bool
+	// forms collects the messages of an event, and is nil for other values. path is the position in that event.
+	forms *messageForms
+	path  string
+}
+
+// at returns the encoder of a member or an element.
+func (e encoder) at(step string) encoder {
+	if e.forms != nil {
+		e.path += "/" + step
+	}
+	return e
+}
+
+func (e encoder) addressable(is bool) encoder {
+	e.isAddressable = is
+	return e
+}
+
+func (e encoder) noteNonstandard() {
+	if e.forms != nil {
+		e.forms.isNonstandard = true
+	}
 }
 
 func (e encoder) value(v reflect.Value) ([]byte, error) {
@@ -36,13 +59,13 @@ func (e encoder) value(v reflect.Value) ([]byte, error) {
 	case v.IsNil():
 		return []byte("null"), nil
 	case kind == reflect.Slice:
-		return encoder{e.depth, true}.list(v)
+		return e.addressable(true).list(v)
 	case kind == reflect.Pointer:
-		return encoder{e.depth, true}.value(v.Elem())
+		return e.addressable(true).value(v.Elem())
 	case kind == reflect.Map:
-		return encoder{e.depth, false}.entries(v)
+		return e.addressable(false).entries(v)
 	}
-	return encoder{e.depth, false}.value(copyOf(v.Elem()))
+	return e.addressable(false).value(copyOf(v.Elem()))
 }
 
 func (e encoder) standard(v reflect.Value) ([]byte, error) {
@@ -55,7 +78,7 @@ func (e encoder) standard(v reflect.Value) ([]byte, error) {
 func (e encoder) list(v reflect.Value) (_ []byte, err error) {
 	elems := make([]json.RawMessage, v.Len())
 	for i := range elems {
-		elems[i], err = e.value(v.Index(i))
+		elems[i], err = e.at(strconv.Itoa(i)).value(v.Index(i))
 		if err != nil {
 			return nil, err
 		}
@@ -71,7 +94,7 @@ func (e encoder) entries(v reflect.Value) ([]byte, error) {
 	}
 	entries := reflect.MakeMap(reflect.MapOf(keyType, rawType))
 	for key, elem := range v.Seq2() {
-		data, err := e.value(copyOf(elem))
+		data, err := e.at(stepOf(key)).value(copyOf(elem))
 		if err == nil && isKeyWrapper {
 			key, err = e.key(key)
 		}
@@ -95,11 +118,10 @@ func (e encoder) key(v reflect.Value) (reflect.Value, error) {
 func (e encoder) structure(v reflect.Value) ([]byte, error) {
 	l := layoutOf(v.Type())
 	if l.message != nil {
-		members, err := messageObject(v, binaryMember)
-		if err != nil {
-			return nil, err
-		}
-		return json.Marshal(members)
+		return e.message(v, binaryMember)
+	}
+	if l.losesFields {
+		e.noteNonstandard()
 	}
 	hasMethod := e.isAddressable || slices.ContainsFunc(marshalers, v.Type().Implements)
 	if l.written != nil && hasMethod {
@@ -156,7 +178,7 @@ func (e encoder) object(v reflect.Value, members []member) ([]byte, error) {
 			if m.omits(value) {
 				continue
 			}
-			data, err := encoder{e.depth, e.isAddressable || m.isOpaque}.value(value)
+			data, err := e.at(m.name).addressable(e.isAddressable || m.isOpaque).value(value)
 			if err != nil {
 				return nil, err
 			}
@@ -171,7 +193,7 @@ func (e encoder) object(v reflect.Value, members []member) ([]byte, error) {
 	}
 	data, err := e.standard(flat)
 	if err == nil && slices.ContainsFunc(members, func(m member) bool { return m.isInline }) {
-		return withInlineMessages(data, v, members)
+		return e.withInlineMessages(data, v, members)
 	}
 	return data, err
 }

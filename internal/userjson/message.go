@@ -1,74 +1,64 @@
 // SPDX-License-Identifier: MIT
 
 // A protobuf message has the members that encoding/json writes for it, which external programs, plain structs and
-// older nodes read. One more member has its field numbers and its binary form, which survives a rename:
-//
-//	{"@proto":"id=1,attack=2;CAcQAw==","Sort":{"Attack":3},"id":7}
+// older nodes read. Its forms (forms.go) are separate from an event. In a ticket or a result, they are one more member.
 
 package userjson
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"math"
 	"reflect"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
+	"github.com/troupe-go/troupe/internal/promoted"
 	"github.com/troupe-go/troupe/internal/protomsg"
 )
 
-// binaryMember names the member with the binary form. For an embedded message, a dot and the field's name follow.
+// binaryMember names the member with the messageForms. For an embedded message, a dot and the field's name follow.
 const binaryMember = "@proto"
 
 type rawObject = map[string]json.RawMessage
 
-var binaryMembers = regexp.MustCompile(`"` + binaryMember + `[.\w]*":"[^"]*",?`)
-
-// Size returns the size of a result of Marshal for a limit. It omits the binary forms of messages, but is at least 1/8 of the length.
-func Size(data []byte) int {
-	if !bytes.Contains(data, []byte(binaryMember)) {
-		return len(data)
-	}
-	return max(len(binaryMembers.ReplaceAll(data, nil)), len(data)/8)
-}
-
-// messageObject returns the members of the message v, with its binary form under a name.
-func messageObject(v reflect.Value, name string) (members rawObject, err error) {
+// message returns the object of the message v. Without e.forms, the object has its own forms under a name.
+func (e encoder) message(v reflect.Value, name string) ([]byte, error) {
 	t := protomsg.Of(v.Type())
 	m := t.At(v.Addr().UnsafePointer())
-	if err := t.CheckDepth(m); err != nil {
-		return nil, err
-	}
-	binary, err := protomsg.Marshal(m)
-	if err != nil { // like encoding/json
-		binary, err = protomsg.MarshalReplacing(m, func(s string) string { return string([]rune(s)) })
-	}
-	if err != nil {
-		return nil, err
-	}
+	tooDeep := t.CheckDepth(m)
 	data, err := json.Marshal(m)
-	if err != nil || t.HoldsOpaque {
+	isStandard := err == nil && !t.HoldsOpaque
+	switch {
+	case tooDeep != nil && isStandard:
+		return data, nil
+	case tooDeep != nil:
+		return nil, tooDeep
+	case !isStandard:
+		e.noteNonstandard()
 		data, err = json.Marshal(readable(v))
 	}
+	if err != nil {
+		return nil, err
+	}
+	if e.forms != nil {
+		return data, e.forms.add(v, e.path)
+	}
+	var members rawObject
+	var own messageForms
+	err = cmp.Or(json.Unmarshal(data, &members), own.add(v, ""))
 	if err == nil {
-		err = json.Unmarshal(data, &members)
+		members[name], err = json.Marshal(own)
 	}
 	if err != nil {
 		return nil, err
 	}
-	numbers := make([]string, len(t.Fields))
-	for i, f := range t.Fields {
-		numbers[i] = fmt.Sprintf("%s=%d", f.Desc.Name(), f.Desc.Number())
-	}
-	members[name], err = json.Marshal(strings.Join(numbers, ",") + ";" + base64.StdEncoding.EncodeToString(binary))
-	return members, err
+	return json.Marshal(members)
 }
 
 // readable converts the parts of a message that encoding/json omits or refuses: the opaque API, bool keys, NaN and infinity.
@@ -102,7 +92,7 @@ func readableMessage(v reflect.Value) map[string]any {
 	members := make(map[string]any)
 	for _, f := range protomsg.Of(v.Type()).Fields {
 		switch value := f.Get(v); {
-		case !value.IsValid(), value.IsZero() && !f.Desc.HasPresence():
+		case !value.IsValid(), f.Tag.Get("json") == "-", value.IsZero() && !f.Desc.HasPresence():
 		case f.Oneof != "":
 			members[f.Oneof] = map[string]any{f.JSONName: readable(value)}
 		default:
@@ -113,7 +103,7 @@ func readableMessage(v reflect.Value) map[string]any {
 }
 
 // withInlineMessages adds the members of the embedded messages of the struct v to its object.
-func withInlineMessages(data []byte, v reflect.Value, members []member) ([]byte, error) {
+func (e encoder) withInlineMessages(data []byte, v reflect.Value, members []member) ([]byte, error) {
 	var all rawObject
 	if err := json.Unmarshal(data, &all); err != nil {
 		return nil, err
@@ -123,7 +113,11 @@ func withInlineMessages(data []byte, v reflect.Value, members []member) ([]byte,
 		if !m.isInline || !message.IsValid() {
 			continue
 		}
-		inner, err := messageObject(message, m.name)
+		var inner rawObject
+		object, err := e.at(m.name).message(message, m.name)
+		if err == nil {
+			err = json.Unmarshal(object, &inner)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -149,14 +143,21 @@ func (d decoder) inlineMessage(data []byte, v reflect.Value, m member, members [
 		return err
 	}
 	m.dropHidden(object, members)
-	if len(object) == 0 {
-		return nil
+	message := reflect.New(promoted.Pointee(m.typ))
+	err := d.at(m.name).messageMembers(object, message.Elem(), m.name)
+	t := protomsg.Of(message.Type().Elem())
+	isPresent := object[m.name] != nil || proto.Size(t.At(message.UnsafePointer())) > 0
+	for name := range object {
+		isPresent = isPresent || slices.ContainsFunc(t.Fields, func(f *protomsg.Field) bool { return strings.EqualFold(cmp.Or(f.Oneof, f.JSONName), name) })
 	}
-	message := m.in(v, true)
-	if message.Kind() == reflect.Pointer {
-		message.Set(reflect.New(m.typ.Elem()))
+	if !isPresent {
+		return err
 	}
-	return d.messageMembers(object, reflect.Indirect(message), m.name)
+	if m.typ.Kind() != reflect.Pointer {
+		message = message.Elem()
+	}
+	m.in(v, true).Set(message)
+	return err
 }
 
 func (d decoder) message(data []byte, v reflect.Value) error {
@@ -167,57 +168,85 @@ func (d decoder) message(data []byte, v reflect.Value) error {
 	return d.messageMembers(members, v, binaryMember)
 }
 
-// messageMembers reads the binary form in the member with a name, or else the other members.
+// messageMembers reads a version of the writer's message by its field numbers, and any other message by its names.
+// The member with a name may have the forms.
 func (d decoder) messageMembers(members rawObject, v reflect.Value, name string) error {
 	t := protomsg.Of(v.Type())
-	if members[name] == nil {
-		return d.namedFields(members, v, "")
-	}
-	var text string
-	err := json.Unmarshal(members[name], &text)
-	numbers, encoded, ok := strings.Cut(text, ";")
-	binary, malformed := base64.StdEncoding.DecodeString(encoded)
-	switch {
-	case err != nil || !ok || malformed != nil:
-		return fmt.Errorf("the member %s of a %v is malformed", name, t.Go)
-	case hasOtherNumbers(t, numbers):
-		return d.namedFields(members, v, "")
-	}
-	return protomsg.Unmarshal(binary, t.At(v.Addr().UnsafePointer()))
-}
-
-// hasOtherNumbers reports whether t is not a version of the writer's message, but another one with some of its names.
-func hasOtherNumbers(t *protomsg.Type, numbers string) bool {
-	for pair := range strings.SplitSeq(numbers, ",") {
-		name, number, _ := strings.Cut(pair, "=")
-		differs := func(f *protomsg.Field) bool {
-			return string(f.Desc.Name()) == name && strconv.Itoa(int(f.Desc.Number())) != number
-		}
-		if slices.ContainsFunc(t.Fields, differs) {
-			return true
+	forms, path := d.forms, d.path
+	if members[name] != nil {
+		forms, path = new(messageForms), ""
+		if json.Unmarshal(members[name], forms) != nil {
+			return fmt.Errorf("the member %s of a %v is malformed", name, t.Go)
 		}
 	}
-	return false
+	if fullName := t.Desc.FullName(); forms != nil && !forms.Types[fullName].contradicts(t) {
+		if binary, ok := forms.Binary[fullName][path]; ok {
+			return protomsg.Unmarshal(binary, t.At(v.Addr().UnsafePointer()))
+		}
+		d.numbers = forms.Types[fullName]
+	}
+	if d.numbers == nil && !t.HoldsOpaque && !d.isInMessage {
+		data, _ := json.Marshal(members) // the values are valid JSON
+		if json.Unmarshal(data, v.Addr().Interface()) == nil {
+			return nil
+		}
+		v.SetZero() // encoding/json cannot read a oneof
+	}
+	d.forms, d.isInMessage = nil, true
+	return d.fields(members, v, "")
 }
 
-// namedFields reads the fields of a message, or the cases of one of its oneofs.
-func (d decoder) namedFields(members rawObject, v reflect.Value, oneof string) (err error) {
+// fields reads the fields of a message, or the cases of one of its oneofs.
+func (d decoder) fields(members rawObject, v reflect.Value, oneof string) (err error) {
 	fields := protomsg.Of(v.Type()).Fields
 	for _, name := range slices.Sorted(maps.Keys(members)) {
-		data := members[name]
+		data, inner := members[name], d
 		i := slices.IndexFunc(fields, func(f *protomsg.Field) bool { return f.Oneof == oneof && strings.EqualFold(f.JSONName, name) })
 		isOneof := name != "" && slices.ContainsFunc(fields, func(f *protomsg.Field) bool { return f.Oneof == name })
+		inner.numbers = nil
+		if written := d.numbers[name]; written != nil {
+			i = slices.IndexFunc(fields, func(f *protomsg.Field) bool { return f.Desc.Number() == written.Number })
+			isOneof, inner.numbers = written.Number == 0, written.Fields
+		}
 		switch {
 		case string(data) == "null":
 		case i >= 0:
 			value := reflect.New(fields[i].Type).Elem()
-			err = cmp.Or(err, d.value(data, value))
+			err = cmp.Or(err, inner.value(data, value))
 			fields[i].Set(v, value)
 		case isOneof && oneof == "":
 			var cases rawObject
 			err = cmp.Or(err, json.Unmarshal(data, &cases))
-			err = cmp.Or(err, d.namedFields(cases, v, name))
+			err = cmp.Or(err, inner.fields(cases, v, name))
 		}
 	}
 	return err
 }
+
+// scalars reads a part of a message that holds no message. It also accepts the results of readable, and of the tag option "string".
+func (d decoder) scalars(data []byte, v reflect.Value) error {
+	err := json.Unmarshal(data, v.Addr().Interface())
+	var text string
+	switch {
+	case err == nil:
+		return nil
+	case v.Kind() == reflect.Map:
+		return d.entries(data, v)
+	case v.Kind() == reflect.Slice:
+		return d.list(data, v)
+	case json.Unmarshal(data, &text) != nil:
+	case v.CanFloat():
+		if number, invalid := strconv.ParseFloat(text, 64); invalid == nil {
+			v.SetFloat(number)
+			return nil
+		}
+	case json.Unmarshal([]byte(text), v.Addr().Interface()) == nil:
+		return nil
+	}
+	return err
+}
+
+// boolKey reads the key of a message's map, because encoding/json has no bool keys.
+type boolKey bool
+
+func (k *boolKey) UnmarshalText(text []byte) error { return json.Unmarshal(text, (*bool)(k)) }

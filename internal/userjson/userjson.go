@@ -16,6 +16,7 @@ package userjson
 import (
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"reflect"
 
 	"github.com/troupe-go/troupe/internal/promoted"
@@ -24,7 +25,49 @@ import (
 // maxDepth bounds the nesting of pointers, lists and objects around a wrapper, and ends cycles.
 const maxDepth = 1000
 
-// Marshal returns the JSON of value.
+// MaxFormsBytes bounds the forms of an event. NATS stores at most 64 KiB of headers.
+const MaxFormsBytes = 48 << 10
+
+// MarshalSeparately returns the JSON of value without additional members, and the forms of its protobuf messages as
+// one line of text, or "". Beyond MaxFormsBytes, it omits first the binary forms, and then also the field numbers.
+func MarshalSeparately(value any) (data []byte, forms string, err error) {
+	defer catch(&err)
+	var all messageForms
+	if v := reflect.ValueOf(value); holdsWrapper(v, 0) {
+		data, err = encoder{forms: &all}.value(copyOf(v))
+	}
+	if err == nil && !all.isNonstandard { // consumers get exactly the bytes of encoding/json
+		data, err = json.Marshal(value)
+	}
+	if err != nil || all.Types == nil {
+		return data, "", err
+	}
+	all.Checksum = crc32.ChecksumIEEE(data)
+	text, err := json.Marshal(all)
+	if len(text) > MaxFormsBytes {
+		all.Binary = nil
+		text, err = json.Marshal(all)
+	}
+	if len(text) > MaxFormsBytes {
+		text = nil
+	}
+	return data, string(text), err
+}
+
+// UnmarshalSeparately is Unmarshal for the results of MarshalSeparately. It ignores forms that belong to other data.
+func UnmarshalSeparately(data []byte, forms string, target any) (err error) {
+	defer catch(&err)
+	var d decoder
+	if forms != "" {
+		d.forms = new(messageForms)
+		if json.Unmarshal([]byte(forms), d.forms) != nil || d.forms.Checksum != crc32.ChecksumIEEE(data) {
+			d.forms = nil
+		}
+	}
+	return d.value(data, reflect.ValueOf(target).Elem())
+}
+
+// Marshal returns the JSON of value, in which each protobuf message has a member with its forms.
 func Marshal(value any) (data []byte, err error) {
 	defer catch(&err)
 	v := reflect.ValueOf(value)
