@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/troupe-go/troupe/internal/livetag"
-	"github.com/troupe-go/troupe/internal/protomsg"
 	"github.com/troupe-go/troupe/internal/show"
 )
 
@@ -148,9 +147,6 @@ type fieldContext struct {
 
 // shown compiles the fields of the root struct, or of a struct that it contains by value.
 func (c *sightCompiler) shown(t reflect.Type, in fieldContext) (*value, error) {
-	if m := protomsg.Of(t); m != nil && m.IsOpaque && in.tag.Who != "" {
-		return nil, c.plans.fail(in.path, livetag.NoMessages)
-	}
 	v := &value{kind: kindStruct}
 	err := eachNumbered(t, in.path, func(sf reflect.StructField, number uint64, path string) error {
 		tag, err := livetag.Parse(sf.Tag.Get("live"), in.tag)

@@ -44,6 +44,10 @@ func TestLockOfMessages(t *testing.T) {
 	documents, events, _ := strings.Cut(w.read("troupe.lock.json"), `"events"`)
 	released := regexp.MustCompile(`(?s),\n {10}"messages".*?\n {10}}`).ReplaceAllString(events, "")
 	w.write("troupe.lock.json", documents+`"events"`+released)
+	requireTexts(t, w.mustGen("-check", "."), "not recorded yet")
+	w.write("more.go", "package game\n//troupe:message\ntype More struct{ N int64 }")
+	w.refused("troupe.lock.json is not up to date", "-check", ".")
+	w.write("more.go", "package game")
 	w.mustGen(".")
 	if released == events || !strings.HasSuffix(w.read("troupe.lock.json"), events) {
 		t.Error("the messages were not added to the events")
@@ -76,11 +80,39 @@ type Sheet struct {
 	D pb.Item 'live:"owner"'
 }`, "'", "`"))
 	requireTexts(t, w.refused(`Item.Id: the tag orm:"index" cannot work inside`, ".").Error(),
-		"Sheet.A: an index cannot", "Sheet.B: history cannot", "Sheet.C[]: a view cannot", "Sheet.D: a view cannot")
+		"Sheet.A: an index cannot", "Sheet.B: history cannot", "Sheet.C[]: a view cannot", "Sheet.D.Sort")
 
+	w.useMessages("opaquepb")
+	w.write("game.go", "package game\nimport \"example.com/game/pb\"\n//troupe:live 1\ntype Sheet struct { Gold int32 `live:\"all\"`; D pb.Item `live:\"all\"` }")
+	requireTexts(t, w.mustGen("."), "warning: Sheet.D: a view cannot")
+
+	w = newWorkspace(t, nil)
 	w.write("game.go", `package game
 //troupe:message
 type Item struct { Id int64; XXX_sizecache int32 }
 func (*Item) ProtoMessage() {}`)
 	requireTexts(t, w.mustGen("."), "older protoc plugin", "regenerate")
+}
+
+// Releases did not see the enums of an opaque event, and their generated code must stay up to date.
+func TestGeneratedCodeOmitsEnumsOfMessages(t *testing.T) {
+	long(t)
+	t.Parallel()
+	w := newWorkspace(t, nil)
+	w.useMessages("opaquepb")
+	w.write("game.go", strings.NewReplacer("; bag orm.Doc[pb.Bag]", "", "Worn []*pb.Item; ", "").Replace(protobufGame))
+	w.mustGen(".")
+	requireTexts(t, w.read("troupe.lock.json"), "Rarity_RARE")
+	if strings.Contains(w.read("game_troupe.go"), "Rarity_RARE") {
+		t.Error("the generated code has the enum")
+	}
+}
+
+func TestRoomWithMessages(t *testing.T) {
+	long(t)
+	t.Parallel()
+	w := newWorkspace(t, parseArchive(t, "protobuf/room.txtar").Files)
+	w.useMessages("opaquepb")
+	w.mustGen(".")
+	w.goTest(".")
 }

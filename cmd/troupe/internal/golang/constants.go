@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"go/constant"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -14,8 +15,7 @@ import (
 
 // writeConstantNames writes the names of integer constants, which the console shows beside their values.
 func writeConstantNames(w io.Writer, p *model.Package) {
-	// The console shows a payload as text.
-	shown := slices.DeleteFunc(slices.Clone(p.Enums), func(e *model.Enum) bool { return len(e.Sent)+len(model.OutsidePayloads(e.Stored)) == 0 })
+	shown := slices.DeleteFunc(slices.Clone(p.Enums), needsNoNames)
 	count := make(map[string]int)
 	for _, e := range shown {
 		count[reflectName(e)]++
@@ -43,6 +43,15 @@ func writeConstantNames(w io.Writer, p *model.Package) {
 		fmt.Fprintf(w, "\n// TroupeConstants lets the console show the names of constants.\n"+
 			"func (*%s) TroupeConstants() map[string]map[string]string { return troupeConstants }\n", k.Type)
 	}
+}
+
+// protobufEventPlace matches the place of a numbered field in an event's protobuf message.
+var protobufEventPlace = regexp.MustCompile(`^event .*\.\d+$`)
+
+// needsNoNames reports whether only payloads and the protobuf fields of events have e. The console shows both as text.
+func needsNoNames(e *model.Enum) bool {
+	stored := slices.DeleteFunc(model.OutsidePayloads(e.Stored), protobufEventPlace.MatchString)
+	return len(e.Sent)+len(stored) == 0
 }
 
 // reflectName returns the name of a type as reflect.Type.String does.

@@ -67,9 +67,8 @@ func (v *viewScanner) shown(st *types.Struct, path string, around livetag.Tag) (
 			return
 		}
 		v.suits(tag, path)
-		if tag.Who != "" && hasHiddenFields(f.Type()) {
-			v.refuse(path, livetag.NoMessages)
-			return
+		if tag.Who != "" && hasHiddenFields(f.Type()) { // no error, because releases accepted it
+			v.warnings.add(v.pos, "warning: %s: %s", path, livetag.NoMessages)
 		}
 		m := &model.Member{Name: f.Name(), Num: num, Type: f.Type()}
 		inner, isStruct := f.Type().Underlying().(*types.Struct)

@@ -29,7 +29,7 @@ type comparison struct {
 	found []mismatch
 
 	messagePairs       [][2]string
-	readsMessageByName bool // a plain struct takes the place of an event's message
+	readsMessageByName bool // a plain struct or another message takes the place of an event's message
 }
 
 func compare(old, now *Shape, upgrade bool) *comparison {
@@ -49,6 +49,7 @@ func (c *comparison) structs(path, old, now string) {
 	c.seen[[2]string{old, now}] = true
 	if c.old.Messages[old] != nil {
 		if c.now.Messages[now] != nil {
+			c.readsMessageByName = c.readsMessageByName || old != now
 			c.messages(old, now)
 			return
 		}

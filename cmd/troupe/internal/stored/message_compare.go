@@ -50,6 +50,8 @@ func (c *comparison) fieldProblem(old, now string, number int) string {
 	case !exists || is.Removed:
 	case was.Removed && was.Name != is.Name:
 		return fmt.Sprintf("was removed, and %s would load its stored values: use a new number", is.Name)
+	case c.now.isEvent && old != now && was.Name != is.Name:
+		return fmt.Sprintf("is renamed together with its message, so %s would not load its pending values: rename the field after these are handled", now)
 	case was.Group != is.Group:
 		return "changed between a group and a message, whose encodings differ: add a field with a new number"
 	case !c.messageFieldLoads(was.Type, is.Type):
@@ -119,7 +121,7 @@ func (s *Shape) describe(typ string) string {
 	return typ
 }
 
-// isReadByName reports whether one of readers has a plain struct where the event s has a message.
+// isReadByName reports whether one of readers has a plain struct or another message where the event s has a message.
 func (s *Shape) isReadByName(readers []*Shape) bool {
 	return slices.ContainsFunc(readers, func(reader *Shape) bool { return compare(s, reader, false).readsMessageByName })
 }
