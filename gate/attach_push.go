@@ -33,7 +33,8 @@ type recipient = interface {
 // handlers and the steps of transactions send it at once; see troupe.InStep.
 func (ids MessageIDs) Push(from troupe.Caller, to interface {
 	Push(from troupe.Caller, event int32, data []byte) error
-}, m proto.Message) error {
+}, m proto.Message,
+) error {
 	p, err := ids.Encode(m)
 	if err != nil {
 		return err
