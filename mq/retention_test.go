@@ -265,7 +265,13 @@ func TestSendersAreLimited(t *testing.T) {
 		time.Sleep(time.Second)
 		require.EqualValues(t, senders, s.waiting.Load())
 		woken := make(chan error, 1)
-		go func() { woken <- reader.wake(t.Context(), troupe.Name("ledger", "c")) }()
+		go func() {
+			done, err := reader.Admit(t.Context(), troupe.Name("ledger", "c"))
+			if err == nil {
+				done()
+			}
+			woken <- err
+		}()
 		time.Sleep(time.Second)
 		require.Empty(t, woken)
 		for range cap(s.senders) {
