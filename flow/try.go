@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -303,10 +304,7 @@ func (t *testRun) answer(v *value) error {
 	for _, n := range list {
 		f := t.funcs[n.Name]
 		if f == nil {
-			names := make([]string, 0, len(t.funcs))
-			for name := range t.funcs {
-				names = append(names, name)
-			}
+			names := slices.Collect(maps.Keys(t.funcs))
 			return fmt.Errorf("line %d: no function %q%s", v.line, n.Name, hint(n.Name, names))
 		}
 		var a answer
@@ -409,10 +407,7 @@ func (t *testRun) entry(ctx context.Context, v *value) error {
 func (t *testRun) tell(ctx context.Context, name string, with []Named, times int) error {
 	e := t.events[name]
 	if e == nil {
-		names := make([]string, 0, len(t.events))
-		for n := range t.events {
-			names = append(names, n)
-		}
+		names := slices.Collect(maps.Keys(t.events))
 		return fmt.Errorf("no event %q%s", name, hint(name, names))
 	}
 	fields := make([]Value, len(e.Fields))

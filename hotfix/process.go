@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -124,11 +125,7 @@ func (p *process) load(f *fixfile.File) (*live.Code, error) {
 	if err := os.WriteFile(file, plugin, 0o700); err != nil {
 		return nil, err
 	}
-	var names []string
-	for name := range f.Functions {
-		names = append(names, name)
-	}
-	slices.Sort(names)
+	names := slices.Sorted(maps.Keys(f.Functions))
 	fix, err := live.Load(file, names)
 	if err != nil {
 		if strings.Contains(err.Error(), "failed to map segment") {
@@ -140,9 +137,7 @@ func (p *process) load(f *fixfile.File) (*live.Code, error) {
 		p.loaded, p.added = make(map[string]*live.Code), make(map[string]string)
 	}
 	p.loaded[f.Sum] = fix
-	for name, hash := range f.New {
-		p.added[name] = hash
-	}
+	maps.Copy(p.added, f.New)
 	return fix, nil
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/audit"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/internal/txn"
 )
 
@@ -175,14 +176,7 @@ func (r *round) await(ctx context.Context, online bool) {
 		return
 	}
 	r.pace.burstEnd = due.Add(burstPeriod)
-	if wait > 0 {
-		timer := time.NewTimer(wait)
-		defer timer.Stop()
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-		}
-	}
+	sleep.For(ctx, wait)
 }
 
 func (r *round) visit(ctx context.Context, p pending) report {

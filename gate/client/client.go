@@ -12,6 +12,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -285,30 +286,16 @@ func (c *Client) noteTrouble(err error) {
 }
 
 func setDefaults(cfg *Config) {
-	if cfg.Device == "" {
-		cfg.Device = "go"
-	}
-	if cfg.CallTimeout == 0 {
-		cfg.CallTimeout = 10 * time.Second
-	}
+	cfg.Device = cmp.Or(cfg.Device, "go")
+	cfg.CallTimeout = cmp.Or(cfg.CallTimeout, 10*time.Second)
 	if cfg.ConnectTimeout <= 0 {
 		cfg.ConnectTimeout = 10 * time.Second
 	}
-	if cfg.SilenceTimeout == 0 {
-		cfg.SilenceTimeout = 2 * time.Second
-	}
-	if cfg.BackoffMin == 0 {
-		cfg.BackoffMin = 50 * time.Millisecond
-	}
-	if cfg.BackoffMax == 0 {
-		cfg.BackoffMax = 5 * time.Second
-	}
-	if cfg.MaxUnanswered == 0 {
-		cfg.MaxUnanswered = 1024
-	}
-	if cfg.MaxFrameBytes == 0 {
-		cfg.MaxFrameBytes = 4 << 20
-	}
+	cfg.SilenceTimeout = cmp.Or(cfg.SilenceTimeout, 2*time.Second)
+	cfg.BackoffMin = cmp.Or(cfg.BackoffMin, 50*time.Millisecond)
+	cfg.BackoffMax = cmp.Or(cfg.BackoffMax, 5*time.Second)
+	cfg.MaxUnanswered = cmp.Or(cfg.MaxUnanswered, 1024)
+	cfg.MaxFrameBytes = cmp.Or(cfg.MaxFrameBytes, 4<<20)
 	if cfg.ReadBytes <= 0 {
 		cfg.ReadBytes = 4 << 10
 	}

@@ -172,13 +172,11 @@ func (f *faults) run(length, every time.Duration, inject, mend func()) {
 	defer cancel()
 	var wg sync.WaitGroup
 	for id := range int64(faultClerks) {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() {
 			for ctx.Err() == nil {
 				f.add(id)
 			}
-		}()
+		})
 	}
 	if f.bank != nil {
 		wg.Go(func() { f.bank.run(ctx, f.node, math.MaxInt) })

@@ -93,12 +93,10 @@ func viaNetwork[T any](ctx context.Context, s *lateStore, none T, request func(c
 	case 0: // lost
 		return none, errLate
 	case 1, 2: // arrives after its sender has given up
-		s.late.Add(1)
-		go func() {
-			defer s.late.Done()
+		s.late.Go(func() {
 			nap(maxLate)
 			_, _ = request(context.WithoutCancel(ctx)) // the caller never learns the outcome
-		}()
+		})
 		return none, errLate
 	case 3, 4:
 		nap(maxLate / 4)

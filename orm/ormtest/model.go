@@ -156,9 +156,7 @@ func testRace(t *testing.T, open Open) {
 	newest := uint64(0) // the largest epoch that has begun to load
 	var wg sync.WaitGroup
 	for owner := range owners {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() {
 			for attempt := range 3 {
 				epoch := uint64(owner + attempt*owners + 1)
 				mu.Lock()
@@ -201,7 +199,7 @@ func testRace(t *testing.T, open Open) {
 					mu.Unlock()
 				}
 			}
-		}()
+		})
 	}
 	wg.Wait()
 	row := f.load("hot", fence(2, 1))

@@ -46,11 +46,9 @@ func RunOwners(t *testing.T, store orm.Store, fenced bool, steps int) {
 	for id := range int64(4) {
 		k := &ownersKey{world: w, id: id + 1, fence: orm.Fence{Generation: 1, Epoch: 1}, acked: make(map[int64]bool)}
 		keys = append(keys, k)
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() {
 			k.run(steps)
-		}()
+		})
 	}
 	crashes := w.crashUntil(&wg)
 	for i := range w.nodes {
@@ -178,11 +176,9 @@ func (a *ownersActor) Do(fn func(context.Context)) error {
 	if a.gone {
 		return errGone
 	}
-	a.jobs.Add(1)
-	go func() {
-		defer a.jobs.Done()
+	a.jobs.Go(func() {
 		_ = a.run(func() error { fn(context.Background()); return nil })
-	}()
+	})
 	return nil
 }
 

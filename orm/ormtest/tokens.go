@@ -131,16 +131,14 @@ func testFillMany(t *testing.T, open Open) {
 	groups := make([]orm.Group, many)
 	var loads sync.WaitGroup
 	for i := range groups { // at once: each may wait for the disk
-		loads.Add(1)
-		go func() {
-			defer loads.Done()
+		loads.Go(func() {
 			key := fmt.Sprintf("many/%03d", i)
 			row, err := f.store.LoadFence(f.ctx, f.table, key, orm.FirstToken(fence(1, 1), 0))
 			if err != nil {
 				f.t.Errorf("LoadFence(%q): %v", key, err)
 			}
 			groups[i] = orm.Group{f.write(key, next(row.Token), doc(i))}
-		}()
+		})
 	}
 	loads.Wait()
 	f.save(groups...)

@@ -57,9 +57,7 @@ func testStream(t *testing.T, f Fixture) {
 	}
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	wg.Add(1)
-	go func() {
-		defer wg.Done()
+	wg.Go(func() {
 		c, err := ln.Accept()
 		if err != nil {
 			t.Errorf("Accept: %v", err)
@@ -70,7 +68,7 @@ func testStream(t *testing.T, f Fixture) {
 			t.Errorf("PeerOf = %v, %v, want a", p, ok)
 		}
 		_, _ = io.Copy(c, c)
-	}()
+	})
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	c, err := dial(ctx, b.Self().Addr)
@@ -82,13 +80,11 @@ func testStream(t *testing.T, f Fixture) {
 	for i := range msg {
 		msg[i] = byte(i * 7)
 	}
-	wg.Add(1)
-	go func() {
-		defer wg.Done()
+	wg.Go(func() {
 		if _, err := c.Write(msg); err != nil {
 			t.Errorf("Write: %v", err)
 		}
-	}()
+	})
 	got := make([]byte, len(msg))
 	if _, err := io.ReadFull(c, got); err != nil {
 		t.Fatalf("Read: %v", err)

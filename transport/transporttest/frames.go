@@ -59,9 +59,7 @@ func testOrderPerKey(t *testing.T, f Fixture) {
 	sizes := []int{8, 100, 8, 5000, 32 << 10, 8, 32<<10 + 1, 8, 8, 100 << 10, 200, 64 << 10}
 	var wg sync.WaitGroup
 	for s := range senders {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() {
 			for i := range perSender {
 				frame := make([]byte, sizes[(i*(s+1))%len(sizes)])
 				binary.BigEndian.PutUint32(frame, uint32(s))
@@ -71,7 +69,7 @@ func testOrderPerKey(t *testing.T, f Fixture) {
 				}
 				send(t, l, transport.Meta{Lane: transport.LaneMessages, Key: uint64(s), Now: i%3 == 0}, frame)
 			}
-		}()
+		})
 	}
 	wg.Wait()
 	next := make([]uint32, senders)

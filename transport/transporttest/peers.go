@@ -47,13 +47,11 @@ func testSimultaneousDial(t *testing.T, f Fixture) {
 		const n = 50
 		var wg sync.WaitGroup
 		for _, l := range []transport.Link{la, lb} {
-			wg.Add(1)
-			go func() {
-				defer wg.Done()
+			wg.Go(func() {
 				for i := range n {
 					send(t, l, transport.Meta{Now: true}, []byte{byte(i)})
 				}
-			}()
+			})
 		}
 		wg.Wait()
 		for _, r := range []*Recorder{&ra, &rb} {

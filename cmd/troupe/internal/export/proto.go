@@ -5,7 +5,8 @@ package export
 import (
 	"bytes"
 	"fmt"
-	"sort"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
@@ -55,11 +56,7 @@ func Proto(s *Surface) []byte {
 	p.views(s.Views)
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "%s\n\nsyntax = \"proto3\";\n\npackage %s;\n\n", Header, s.Package)
-	files := make([]string, 0, len(p.imports))
-	for file := range p.imports {
-		files = append(files, file)
-	}
-	sort.Strings(files)
+	files := slices.Sorted(maps.Keys(p.imports))
 	for _, file := range files {
 		fmt.Fprintf(&out, "import \"google/protobuf/%s.proto\";\n", file)
 	}

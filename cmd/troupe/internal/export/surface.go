@@ -7,8 +7,8 @@ package export
 import (
 	"fmt"
 	"go/types"
+	"maps"
 	"slices"
-	"sort"
 	"strings"
 	"unicode"
 
@@ -177,11 +177,7 @@ var runtimeTypes = wordSet(`BinaryReader BinaryWriter Caller Date Map Promise Ui
 // named gives the structs names that differ from each other's, the kinds' and those of
 // what else is in a client.
 func (c *collector) named(taken map[string]string) []Message {
-	ids := make([]string, 0, len(c.found))
-	for id := range c.found {
-		ids = append(ids, id)
-	}
-	sort.Strings(ids)
+	ids := slices.Sorted(maps.Keys(c.found))
 	var out []Message
 	for _, id := range ids {
 		name := freeName(shortName(c.found[id]), func(name string) bool { return taken[name] != "" || runtimeTypes[name] })

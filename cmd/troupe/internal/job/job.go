@@ -18,6 +18,7 @@ import (
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
 	cmdline "github.com/troupe-go/troupe/internal/commands"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/internal/terminal"
 	"github.com/troupe-go/troupe/internal/userfile"
 )
@@ -264,10 +265,8 @@ func (o *options) await(ctx context.Context, s *status, out, text io.Writer) err
 	defer draw("")
 	for heard, note := time.Now(), ""; s.isActive(); {
 		draw(s.progress(true) + note)
-		select {
-		case <-ctx.Done():
+		if !sleep.Unless(ctx.Done(), pollEvery) {
 			return fmt.Errorf("job %s continues; to stop it, use troupe job pause", s.Name)
-		case <-time.After(pollEvery):
 		}
 		var next status
 		switch err := o.ask(ctx, o.showPath(), nil, &next, out); {

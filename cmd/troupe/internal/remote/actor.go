@@ -9,12 +9,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 func actor(ctx context.Context, c *client, o options, out io.Writer) error {
@@ -75,11 +78,7 @@ func actor(ctx context.Context, c *client, o options, out io.Writer) error {
 		if json.Unmarshal(d.Data, &fields) != nil {
 			fields = map[string]json.RawMessage{d.Field: d.Data}
 		}
-		names := make([]string, 0, len(fields))
-		for name := range fields {
-			names = append(names, name)
-		}
-		slices.Sort(names)
+		names := slices.Sorted(maps.Keys(fields))
 		rows := [][]string{}
 		for _, name := range names {
 			rows = append(rows, fieldRows("  "+name, fields[name], constants[d.Field].at(name))...)
@@ -217,10 +216,8 @@ func tap(ctx context.Context, c *client, o options, out io.Writer) error {
 				fmt.Fprintln(out, m.String())
 			}
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.Unless(ctx.Done(), tapEvery) {
 			return nil
-		case <-time.After(tapEvery):
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"net/url"
 	"os"
@@ -17,6 +18,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/internal/typed"
 )
 
@@ -66,12 +68,7 @@ func (c command) check(o options) error {
 
 // Names returns the commands, in order.
 func Names() []string {
-	names := make([]string, 0, len(commands))
-	for name := range commands {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
+	return slices.Sorted(maps.Keys(commands))
 }
 
 // Summaries returns one line of help for each command.
@@ -131,10 +128,8 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		if err != nil {
 			fmt.Fprintln(stderr, clean(err.Error()))
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.Unless(ctx.Done(), time.Second) {
 			return 0
-		case <-time.After(time.Second):
 		}
 	}
 	if err != nil {
