@@ -7,11 +7,13 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/troupetest"
 )
 
 func TestParseCode(t *testing.T) {
@@ -98,6 +100,18 @@ func TestPeriodEndsOnlyByBothClocks(t *testing.T) {
 	assert.False(t, m.reached(end) || m.confirmed(end))
 	m.current.Store(&knowledge{report: outageReport{Now: now, Checked: now}, asked: now, validUntil: now.Add(time.Hour)})
 	assert.True(t, m.reached(end) && m.confirmed(end))
+}
+
+func TestNodeThatHasJoinedAgainIsNotLost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := troupetest.Start(t, troupetest.Config{Nodes: 2, Voters: 1, Kinds: func(int) []troupe.Kind { return nil }})
+		m := monitor{node: c.Node(0)}
+		m.current.Store(&knowledge{failures: map[string]failure{}})
+		for name, lost := range map[string]bool{c.Name(1): false, "another": true} {
+			m.memberChanged(troupe.MemberEvent{Member: troupe.Member{Name: name}, Left: true})
+			assert.Equal(t, lost, m.current.Load().failures[name].left, name)
+		}
+	})
 }
 
 func TestPastStaysAreBounded(t *testing.T) {

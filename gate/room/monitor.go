@@ -109,7 +109,9 @@ func (m *monitor) started() {
 func (m *monitor) memberChanged(e troupe.MemberEvent) {
 	name := e.Member.Name
 	if e.Left && !e.Member.Draining {
-		m.fail(name, m.crash().Start, true)
+		// The event of a node's next lease can come first.
+		isBack := slices.ContainsFunc(m.node.Members(), func(member troupe.Member) bool { return member.Name == name })
+		m.fail(name, m.crash().Start, !isBack)
 	} else if f := m.current.Load().failures[name]; f.left {
 		f.left = false
 		m.update(func(k *knowledge, _ time.Time) { m.set(k, name, f) })
