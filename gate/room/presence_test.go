@@ -120,6 +120,22 @@ func TestRoomShowsItsNextTickAfterCrash(t *testing.T) {
 	})
 }
 
+// The gates renew the viewers of such short-lived instances only after a pause.
+func TestRestartedRoomRecallsItsPlayers(t *testing.T) {
+	inWorld(t, 1, func(t *testing.T, w *world) {
+		ann := w.seat("race", "", 1)[0]
+		time.Sleep(2 * time.Second) // the presence is saved
+		for range 4 {
+			_ = w.Node(0).Inspect().Panic(t.Context(), troupe.Name("race", "first")) // the error is that panic
+			require.NoError(t, ann.race.Drive(t.Context(), 1))
+			time.Sleep(50 * time.Millisecond)
+			first := ann.seesRace().Ticks
+			time.Sleep(100 * time.Millisecond)
+			require.Equal(t, first+1, ann.seesRace().Ticks)
+		}
+	})
+}
+
 // placedOn returns the first player or room of a series that is placed on a node.
 func (w *world) placedOn(node int, refOf func(int64) troupe.Ref) troupe.Ref {
 	for i := int64(1); ; i++ {
