@@ -27,7 +27,8 @@ type recipient = interface {
 }
 
 // Push sends m to the attached clients of a *Presence, a *Group or a SessionRef. Other clients do not receive it.
-// Push encodes m at once, so the caller may change m afterward. It does not block. It returns the errors of Encode and of to.
+// Push encodes m at once, so the caller may change m afterward. It returns the errors of Encode and of to.
+// It does not block, except for a node's first push through a Group or a SessionRef; see SessionRef.Push.
 //
 // In a handler of HandleAtomic, the message leaves after the commit, and not at all after a rollback. Other atomic
 // handlers and the steps of transactions send it at once; see troupe.InStep.
