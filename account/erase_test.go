@@ -221,6 +221,24 @@ func TestStuckFunctionStopsNoOtherAccount(t *testing.T) {
 	})
 }
 
+func TestHangingErasuresDelayNoOther(t *testing.T) {
+	forget := func(ctx context.Context, a account.Account) error {
+		if a.Guest {
+			<-ctx.Done()
+		}
+		return ctx.Err()
+	}
+	run(t, 1, account.Config{Forget: forget, Signups: -1}, func(t *testing.T, w *world) {
+		for range 100 {
+			require.NoError(t, w.accounts().Delete(t.Context(), w.must("guest", fields{}).Account.ID, 0))
+		}
+		time.Sleep(2 * time.Second)
+		require.NoError(t, w.accounts().Delete(t.Context(), w.introduce("works").Account.ID, 0))
+		time.Sleep(20 * time.Second)
+		require.False(t, w.stores("works"))
+	})
+}
+
 func TestListOfErasedAccounts(t *testing.T) {
 	run(t, 1, account.Config{}, func(t *testing.T, w *world) {
 		const a, b = "4503599627370496", "4503599627370498"
