@@ -41,7 +41,9 @@ func TestModel(t *testing.T) {
 		}
 		for seed := first; seed < first+uint64(count); seed++ {
 			t.Run(fmt.Sprintf("nodes=%d/seed=%d", nodes, seed), func(t *testing.T) {
-				t.Parallel()
+				if flag.Lookup("test.failfast").Value.String() != "true" { // it does not stop parallel tests
+					t.Parallel()
+				}
 				synctest.Test(t, func(t *testing.T) {
 					m := &model{world: startWorld(t, nodes, seed), random: rand.New(rand.NewPCG(seed, 0)), hasHerald: seed%3 != 0}
 					m.run()
