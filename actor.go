@@ -143,7 +143,7 @@ func (a *Actor) Passivate() {
 // Fenced ends the activation immediately because storage has seen a newer one. No hook runs and
 // nothing is flushed. Queued calls fail with ErrFenced. Any goroutine may call it.
 //
-// Used by packages that attach state to actors, such as orm; applications do not need it.
+// Used by packages that attach state to actors, such as orm, and by actors that fence their own tables.
 func (a *Actor) Fenced() {
 	if c := a.cell; c != nil {
 		c.pushSystem(func(c *cell) { c.fenced() })
