@@ -284,6 +284,8 @@ type hasArgs struct {
 	Forget bool `troupe:"5"`
 	// Replace ends Session as replaced. Older gates ignore it.
 	Replace bool `troupe:"6"`
+	// ReplaceAt names another gate, to which this one passes the replacement of Session on. Older gates ignore it.
+	ReplaceAt string `troupe:"7"`
 }
 
 type hasReply struct {

@@ -142,7 +142,7 @@ func (p *Presence) open(from troupe.Caller, e SessionEvent) error {
 		return err
 	}
 	for _, s := range older {
-		s.replaceNow(from)
+		s.replaceNow(from, e.Session.Gate)
 	}
 	if e.Session.ID != p.session.ID {
 		p.login.handled = time.Now()

@@ -122,6 +122,9 @@ func (c *Cluster) has(args hasArgs) hasReply {
 	switch g := c.local(); {
 	case g == nil:
 		return hasReply{}
+	case args.ReplaceAt != "":
+		_ = SessionRef{Gate: args.ReplaceAt, ID: args.Session}.replace(c.node) // the player's node has sent it too
+		return hasReply{}
 	case args.Player != (troupe.Ref{}):
 		return g.hasPlayer(args)
 	default:

@@ -282,10 +282,13 @@ func (s *session) perform(r frame.Request, here *inlineCall) (target troupe.Ref,
 	oneWay, traced := r.Flags&frame.FlagOneWay != 0, false
 	to, method, args, access := target, info.Number, r.Args, troupe.AccessClient
 	if node != nil && target == s.who.Player {
-		if route, fields := s.routeOf(node.node, &r, info.Name); fields != nil {
-			buf := commandArgs(&g.buffers, route.Pass, fields, oneWay)
+		route, buf := s.routeOf(node.node, &r, info.Name)
+		if buf != nil {
 			defer g.buffers.Put(buf) // the node copies the arguments
-			to, method, args, access = route.Room, route.Method, *buf, troupe.AccessServer
+			args = *buf
+		}
+		if !route.Room.IsZero() {
+			to, method, access = route.Room, route.Method, troupe.AccessServer
 		}
 	}
 	if err := s.beginSend(r.Seq, to, here); err != nil {

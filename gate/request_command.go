@@ -35,10 +35,8 @@ type commandPath struct {
 	route   roomlink.Route
 	valid   bool
 	nextAsk time.Time
-	// flushed: no command has passed through the player since the last route.
-	flushed bool
-	// used is the room of the last direct command.
-	used         troupe.Ref
+	// used is the route of the last direct command.
+	used         roomlink.Route
 	stalledUntil time.Time
 }
 
@@ -49,9 +47,9 @@ func (s *session) endRouteLocked() {
 	}
 }
 
-// routeOf returns the route of a request to the player, or the zero Route if the player must receive it.
-// fields are the arguments of a command without its kind. routeOf blocks while the session changes its path.
-func (s *session) routeOf(node *troupe.Node, r *frame.Request, method string) (route roomlink.Route, fields []byte) {
+// routeOf returns the route of a request to the player, or the zero Route if the player must receive it. args replace
+// the arguments of a command, and are a buffer of Gate.buffers, or nil. routeOf blocks while the session changes its path.
+func (s *session) routeOf(node *troupe.Node, r *frame.Request, method string) (route roomlink.Route, args *[]byte) {
 	isCommand := method == roomlink.CallMethod || method == roomlink.SendMethod
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -62,42 +60,81 @@ func (s *session) routeOf(node *troupe.Node, r *frame.Request, method string) (r
 		s.commands = new(commandPath)
 	}
 	p := s.commands
-	kind, fields, wellFormed := splitCommand(r.Args)
-	oneWay := r.Flags&frame.FlagOneWay != 0
-	if isCommand && wellFormed && oneWay == (method == roomlink.SendMethod) {
-		hasRoute := p.valid || s.askRouteLocked(node)
-		if hasRoute && p.route.Room.Kind == string(kind) {
-			p.used = p.route.Room
-			return p.route, fields
-		}
+	c, wellFormed := splitCommand(r.Args)
+	c.oneWay = r.Flags&frame.FlagOneWay != 0
+	if !isCommand || !wellFormed || c.oneWay != (method == roomlink.SendMethod) {
+		s.awaitCommandsLocked()
+		s.endRouteLocked()
+		return route, nil
 	}
-	s.awaitCommandsLocked()
-	p.valid, p.flushed = false, p.flushed && !isCommand
-	return route, nil
+	// Mixed clusters: a room of af935beb does not check the session, and counts its bytes as arguments.
+	// Release 1.1 may delete hasOlder.
+	peers, joined := s.g.cfg.Peers.(*nodePeers)
+	hasOlder := joined && peers.c.roster.routes.Load().hasOlder
+	if !hasOlder {
+		c.session, route = s.id, s.currentRouteLocked(node)
+	}
+	if route.Room.IsZero() {
+		route = s.fallbackRouteLocked(node)
+	}
+	if route.Room.IsZero() || route.Room.Kind != string(c.kind) {
+		s.endRouteLocked()
+		return roomlink.Route{}, c.encode(&s.g.buffers, 0)
+	}
+	p.used = route
+	return route, c.encode(&s.g.buffers, route.Pass)
 }
 
-// askRouteLocked reports whether the player has given a route. It releases the session's lock meanwhile.
-func (s *session) askRouteLocked(node *troupe.Node) bool {
+// currentRouteLocked returns the valid route, or asks for one if that is due. It releases the session's lock meanwhile.
+func (s *session) currentRouteLocked(node *troupe.Node) (route roomlink.Route) {
+	p := s.commands
+	if p.valid {
+		return p.route
+	}
+	if !time.Now().Before(p.nextAsk) && !s.isStalledLocked() {
+		route, _ = s.askRouteLocked(node, true)
+	}
+	return route
+}
+
+// fallbackRouteLocked returns the zero Route once a command may pass through the player. While the room has not run the
+// direct commands, that command could overtake them, so it stays on their path. The session's lock is released meanwhile.
+func (s *session) fallbackRouteLocked(node *troupe.Node) roomlink.Route {
+	s.awaitCommandsLocked()
+	if !s.isStalledLocked() {
+		return roomlink.Route{}
+	}
+	route, responded := s.askRouteLocked(node, false)
+	if !responded {
+		return s.commands.used
+	}
+	return route
+}
+
+// isStalledLocked reports whether the session has stopped waiting for direct commands that may still run.
+func (s *session) isStalledLocked() bool {
+	_, pending := s.unconfirmed.routed[s.commands.used.Room]
+	return pending && time.Now().Before(s.commands.stalledUntil)
+}
+
+// askRouteLocked calls roomlink.Rooms.Route. It releases the session's lock meanwhile.
+func (s *session) askRouteLocked(node *troupe.Node, flush bool) (route roomlink.Route, responded bool) {
 	p, now := s.commands, time.Now()
 	rooms, ok := troupe.Service[roomlink.Rooms](node)
-	mayOvertake := now.Before(p.stalledUntil) && p.flushed // a command that passes through the player
-	if !ok || now.Before(p.nextAsk) && !mayOvertake {
-		return false
+	if !ok {
+		return route, false
 	}
 	p.valid = true // a push during the query clears it
-	flush := !p.flushed
-	var route roomlink.Route
 	err := s.waitLocked(time.Second, func(ctx context.Context) (err error) {
 		route, err = rooms.Route(ctx, s.who.Player, flush)
 		return err
 	})
-	found := err == nil && !route.Room.IsZero()
-	p.route, p.valid, p.flushed, p.nextAsk = route, p.valid && found, found, now.Add(askRouteEvery)
+	p.route, p.valid, p.nextAsk = route, p.valid && !route.Room.IsZero(), now.Add(askRouteEvery)
 	if err != nil {
 		s.g.log.Debug("gate: no route to the room, commands pass through the player", "player", s.who.Player, "error", err)
 		p.nextAsk = now.Add(askRouteAfterError)
 	}
-	return found
+	return route, err == nil
 }
 
 // awaitCommandsLocked waits until the room has run the direct commands. It releases the session's lock meanwhile.
@@ -106,7 +143,7 @@ func (s *session) awaitCommandsLocked() {
 	if p == nil {
 		return
 	}
-	room := p.used
+	room := p.used.Room
 	last, pending := s.unconfirmed.routed[room]
 	if !pending || time.Now().Before(p.stalledUntil) {
 		return
@@ -124,7 +161,7 @@ func (s *session) awaitCommandsLocked() {
 	}
 }
 
-// waitLocked runs wait without the session's lock. Two such waits leave a third of Timeouts.Call for the request itself.
+// waitLocked runs wait without the session's lock. Each wait takes at most a third of Timeouts.Call.
 func (s *session) waitLocked(limit time.Duration, wait func(context.Context) error) error {
 	s.mu.Unlock()
 	defer s.mu.Lock()
@@ -145,18 +182,26 @@ const (
 	tagOneWay = 4 << 3
 )
 
-// splitCommand accepts only the known fields in their order, so that a client cannot add a pass.
-func splitCommand(args []byte) (kind, fields []byte, ok bool) {
-	kind, fields = cutBytes(args, tagKind)
+// A roomCommand has the parts of TroupeCommandArgs, and what the gate adds to them.
+type roomCommand struct {
+	kind, args []byte
+	method     uint64
+	session    uint64 // 0 is not sent
+	oneWay     bool
+}
+
+// splitCommand accepts only the known fields in their order.
+func splitCommand(args []byte) (c roomCommand, ok bool) {
+	kind, fields := cutBytes(args, tagKind)
 	if len(fields) == 0 || fields[0] != tagMethod {
-		return nil, nil, false
+		return c, false
 	}
-	_, size := wire.Varint(fields[1:])
+	method, size := wire.Varint(fields[1:])
 	if size <= 0 {
-		return nil, nil, false
+		return c, false
 	}
-	_, rest := cutBytes(fields[1+size:], tagArgs)
-	return kind, fields, len(rest) == 0
+	inner, rest := cutBytes(fields[1+size:], tagArgs)
+	return roomCommand{kind: kind, method: method, args: inner}, len(rest) == 0
 }
 
 // cutBytes removes a field from the start of b. It leaves b whole if b begins otherwise.
@@ -171,15 +216,25 @@ func cutBytes(b []byte, tag byte) (value, rest []byte) {
 	return value, b[1+size:]
 }
 
-// commandArgs returns the arguments of RoomCommand in a buffer of the pool.
-func commandArgs(pool *sync.Pool, pass int64, fields []byte, oneWay bool) *[]byte {
+// encode returns the arguments of RoomCommand in a buffer of the pool, or those for the player if pass is 0.
+func (c *roomCommand) encode(pool *sync.Pool, pass int64) *[]byte {
 	buf, ok := pool.Get().(*[]byte)
 	if !ok {
 		buf = new([]byte)
 	}
-	*buf = append(wire.PutVarint((*buf)[:0], tagPass, uint64(pass)), fields...)
-	if oneWay {
-		*buf = append(*buf, tagOneWay, 1)
+	b := (*buf)[:0]
+	if pass == 0 {
+		b = wire.PutBytes(b, tagKind, c.kind)
+	} else {
+		b = wire.PutVarint(b, tagPass, uint64(pass))
 	}
+	session := roomlink.AppendSession(make([]byte, 0, roomlink.SessionBytes), c.session)
+	b = wire.PutVarint(b, tagMethod, c.method)
+	b = wire.PutVarint(b, tagArgs, uint64(len(session)+len(c.args)))
+	b = append(append(b, session...), c.args...)
+	if c.oneWay && pass != 0 {
+		b = append(b, tagOneWay, 1)
+	}
+	*buf = b
 	return buf
 }

@@ -40,8 +40,8 @@ func (s SessionRef) replace(from troupe.Caller) error {
 const maxHops = 3
 
 // replaceNow is replace that waits until the session accepts no more pushes, or until a gate has not
-// responded for answerTimeout.
-func (s SessionRef) replaceNow(from troupe.Caller) {
+// responded for answerTimeout. In that case newGate passes the replacement on, because only one link may be broken.
+func (s SessionRef) replaceNow(from troupe.Caller, newGate string) {
 	_ = s.replace(from) // if this fails, the session has ended, or its next event repeats it
 	c, joined := troupe.Service[*Cluster](from)
 	if !joined {
@@ -51,7 +51,10 @@ func (s SessionRef) replaceNow(from troupe.Caller) {
 		if s.Gate != c.node.Name() && !c.member(s.Gate) {
 			return
 		}
-		reply, _ := c.queryGate(s.Gate, hasArgs{Session: s.ID, Replace: true})
+		reply, responded := c.queryGate(s.Gate, hasArgs{Session: s.ID, Replace: true})
+		if !responded && newGate != s.Gate {
+			c.queryGate(newGate, hasArgs{Session: s.ID, ReplaceAt: s.Gate})
+		}
 		if reply.Moved.IsZero() {
 			return
 		}

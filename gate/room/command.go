@@ -55,7 +55,8 @@ func Dispatch(ctx context.Context, self any, commands Commands, pass int64, meth
 // undo their unsaved moves.
 func (r *Room[S, T, R]) runCommand(ctx context.Context, self any, commands Commands, pass int64, method int32, args []byte) (reply []byte, err error) {
 	seat, ok := r.record.Data.seatOf(pass)
-	if !ok || !r.record.Data.plays(seat) {
+	session, args := roomlink.CutSession(args)
+	if !ok || !r.record.Data.plays(seat) || r.record.Data.isReplaced(seat, session) {
 		return nil, ErrNoSeat
 	}
 	defer func() {

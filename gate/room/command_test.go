@@ -98,3 +98,78 @@ func TestHangingRoomDelaysItsPlayerOnlyOnce(t *testing.T) {
 		assert.Less(t, time.Since(began), 4*time.Second)
 	})
 }
+
+// inRace runs a test with a player who has a new route. Its gate, its actor and its room are on three nodes.
+func inRace(t *testing.T, test func(t *testing.T, w *world, ann *bot, nodes map[string]int)) {
+	t.Helper()
+	inWorld(t, 5, func(t *testing.T, w *world) {
+		ann, nodes := w.spread("race", "")
+		time.Sleep(time.Second)
+		require.NoError(t, ann.race.Drive(t.Context(), 1))
+		test(t, w, ann, nodes)
+	})
+}
+
+// finalSpeed returns the stored speed of the first car, after the commands in transit.
+func (w *world) finalSpeed(b *bot) int {
+	time.Sleep(4 * time.Second)
+	var data cards.RaceData
+	_, err := w.Server(0).DB().Read(w.t.Context(), troupe.Name("race", b.me().At.Room), &data)
+	require.NoError(w.t, err)
+	return int(data.Cars[0].Speed)
+}
+
+func TestRoomRefusesDelayedCommandsOfReplacedSession(t *testing.T) {
+	for _, path := range []string{"room", "player"} {
+		t.Run("to the "+path, func(t *testing.T) {
+			inRace(t, func(t *testing.T, w *world, old *bot, nodes map[string]int) {
+				if path == "player" {
+					require.NoError(t, old.LeaveParty(t.Context()))
+				}
+				w.Network().CutBoth(w.Name(nodes["gate"]), w.Name(nodes[path]))
+				require.NoError(t, old.race.SendDrive(2))
+				time.Sleep(100 * time.Millisecond)
+				ann := w.connectAt(old.id, nodes["bystander"])
+				require.NoError(t, ann.race.Drive(t.Context(), 3))
+				w.Heal()
+				assert.Equal(t, 3, w.finalSpeed(ann))
+			})
+		})
+	}
+}
+
+func TestLoginEndsSessionThatThePlayerCannotReach(t *testing.T) {
+	inRace(t, func(t *testing.T, w *world, old *bot, nodes map[string]int) {
+		defer w.Heal()
+		w.Network().CutBoth(w.Name(nodes["player"]), w.Name(nodes["gate"]))
+		w.Network().CutBoth(w.Name(nodes["player"]), w.Name(nodes["room"]))
+		w.connectAt(old.id, nodes["bystander"])
+		time.Sleep(10 * time.Millisecond)
+		require.Error(t, old.race.Drive(t.Context(), 2))
+	})
+}
+
+func TestCommandsKeepOrderOnStalledLink(t *testing.T) {
+	inRace(t, func(t *testing.T, w *world, ann *bot, nodes map[string]int) {
+		w.Network().CutBoth(w.Name(nodes["gate"]), w.Name(nodes["room"]))
+		require.NoError(t, ann.race.SendDrive(2))
+		require.NoError(t, w.call(playerRef(ann.id), "CreateParty")) // its push ends the route
+		time.Sleep(200 * time.Millisecond)
+		require.NoError(t, ann.race.SendDrive(3))
+		time.Sleep(3 * time.Second)
+		w.Heal()
+		assert.Equal(t, 3, w.finalSpeed(ann))
+	})
+}
+
+func TestCommandFollowsMessagesOfItsPlayer(t *testing.T) {
+	inRace(t, func(t *testing.T, w *world, ann *bot, nodes map[string]int) {
+		const delay = 300 * time.Millisecond
+		time.Sleep(time.Second)
+		w.Network().Set(w.Name(nodes["player"]), w.Name(nodes["room"]), memory.Faults{Delay: delay})
+		began := time.Now()
+		requireRefused(t, ann.Look(t.Context(), "race", "other"), room.ErrNotFree) // it sends a heartbeat
+		require.NoError(t, ann.race.Drive(t.Context(), 2))
+		assert.GreaterOrEqual(t, time.Since(began), delay)
+	})
+}

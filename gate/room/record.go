@@ -34,6 +34,8 @@ type record struct {
 	// Node is the node of an active room, and Pauses are the failures that have concerned only some rooms.
 	Node   string
 	Pauses outages
+	// Sessions has the IDs of the last sessions of each seat. The current session is last.
+	Sessions [][]int64
 }
 
 // member is a player of a room or a party.
@@ -78,6 +80,28 @@ func (r *record) seatOf(pass int64) (seat Seat, ok bool) {
 func (r *record) plays(seat Seat) bool {
 	valid := seat >= 0 && int(seat) < len(r.Members)
 	return valid && !r.ended() && r.Members[seat].Status != Gone
+}
+
+// maxSessions bounds the sessions that a room stores for one seat.
+const maxSessions = 8
+
+// noteSession records the current session of a seat.
+func (r *record) noteSession(seat Seat, session uint64) {
+	for len(r.Sessions) <= int(seat) {
+		r.Sessions = append(r.Sessions, nil)
+	}
+	others := slices.DeleteFunc(r.Sessions[seat], func(id int64) bool { return id == int64(session) })
+	r.Sessions[seat] = append(others[max(0, len(others)+1-maxSessions):], int64(session))
+}
+
+// isReplaced reports whether a seat has had a session, and has another now. An unknown session is not
+// replaced: its heartbeat may be in transit, or a crash may have undone it.
+func (r *record) isReplaced(seat Seat, session uint64) bool {
+	if int(seat) >= len(r.Sessions) {
+		return false
+	}
+	i := slices.Index(r.Sessions[seat], int64(session))
+	return i >= 0 && i < len(r.Sessions[seat])-1
 }
 
 // renewLease keeps Due between half a lease and a whole lease ahead, so that it is rarely written.

@@ -52,6 +52,9 @@ func (r *Room[S, T, R]) beat(m message) {
 	if !holdsSeat {
 		return
 	}
+	if !m.Viewer.IsZero() {
+		d.noteSession(seat, m.Viewer.Session.ID)
+	}
 	if !m.Seated {
 		send(r, m.From, message{Op: opSeated, From: r.Ref(), Pass: m.Pass, Seat: seat})
 	}

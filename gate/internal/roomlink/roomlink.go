@@ -5,6 +5,7 @@ package roomlink
 
 import (
 	"context"
+	"encoding/binary"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/private"
@@ -40,6 +41,29 @@ type Route struct {
 // Rooms is a service of a node with package room. Any goroutine may use it.
 type Rooms interface {
 	// Route calls a player for its seat, so the node's earlier messages to that player have then run. With flush, the
-	// commands that the player has passed on have run too. The route is zero if this node must not use the seat.
+	// player's earlier messages to its room have run too. The route is zero if this node must not use the seat.
 	Route(ctx context.Context, player troupe.Ref, flush bool) (Route, error)
+}
+
+// sessionTag begins a fixed64 field with the number 19000, which protobuf reserves. The generated code of released games
+// fixes the parameters of RoomCommand, so the gate puts a command's session before the command's own arguments.
+const sessionTag = "\xc1\xa3\x09"
+
+// SessionBytes is the size of the field that AppendSession appends.
+const SessionBytes = len(sessionTag) + 8
+
+// AppendSession appends the ID of a session, unless it is 0.
+func AppendSession(b []byte, session uint64) []byte {
+	if session == 0 {
+		return b
+	}
+	return binary.LittleEndian.AppendUint64(append(b, sessionTag...), session)
+}
+
+// CutSession removes the session from the start of a command's arguments. It returns 0 if they have none.
+func CutSession(args []byte) (session uint64, rest []byte) {
+	if len(args) < SessionBytes || string(args[:len(sessionTag)]) != sessionTag {
+		return 0, args
+	}
+	return binary.LittleEndian.Uint64(args[len(sessionTag):]), args[SessionBytes:]
 }
