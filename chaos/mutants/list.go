@@ -195,7 +195,7 @@ var extra = []mutant{
 		{"gate/room/watchdog.go", "return index.Reached(ctx, round)", "return nil"},
 	}, check: rooms()},
 	{name: "room-command-overtaken", layer: "L2", edits: []edit{
-		{"gate/request_command.go", "\ts.awaitCommandsLocked()\n", ""},
+		{"gate/request_command.go", "\t\ts.awaitCommandsLocked()\n", ""},
 	}, check: rooms()},
 	{name: "tx-timeout-as-no", layer: "L2", edits: []edit{
 		{"transaction_participant.go", "result.Committed, p.unresolved = p.resolve()", "result.Committed = false"},
