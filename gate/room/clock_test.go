@@ -176,3 +176,31 @@ func TestBacklogOfDueRoomsIsWorkedOff(t *testing.T) {
 		assert.Equal(t, rooms, strings.Count(fmt.Sprint(w.store.Documents("cards")), `"Turn":1`))
 	})
 }
+
+func TestTimeoutWaitsForBrokenLink(t *testing.T) {
+	for _, role := range []string{"player", "room"} {
+		t.Run("from the gate to the "+role, func(t *testing.T) {
+			inWorld(t, 5, func(t *testing.T, w *world) {
+				ann, nodes := w.spread("table", cards.Blitz)
+				time.Sleep(cards.BlitzMoveTime - time.Second)
+				w.Network().CutBoth(w.Name(nodes["gate"]), w.Name(nodes[role]))
+				time.Sleep(3 * time.Second)
+				w.Heal()
+				assert.InDelta(t, 1.5, w.delayOf(ann, time.Now()).Seconds(), 1.3)
+			})
+		})
+	}
+}
+
+func TestShortTimeoutRunsWithoutTheWatchdog(t *testing.T) {
+	inWorld(t, 5, func(t *testing.T, w *world) {
+		ann, nodes := w.spread("table", cards.Reflex)
+		time.Sleep(25 * time.Second)
+		w.Isolate(nodes["watchdog"])
+		defer w.Heal()
+		_, err := ann.table.Lay(t.Context(), ann.seesTable().Hands[ann.id].Cards[0])
+		require.NoError(t, err)
+		time.Sleep(cards.ReflexMoveTime + 300*time.Millisecond)
+		assert.Contains(t, ann.seesTable().Tricks, int32(1), "the timeout has completed the first trick")
+	})
+}

@@ -22,12 +22,14 @@ const (
 	maxSampleGap = 3 * maintainEvery
 	// reportAhead is how long before a deadline a node begins to ask the watchdog.
 	reportAhead = 10 * time.Second
+	// refreshEvery leaves a report valid until a failed watchdog is replaced; see failoverTime.
+	refreshEvery = 10 * time.Second
 	// failoverTime is how long the cluster gets to remove a node that does not respond.
 	failoverTime = 20 * time.Second
 )
 
 // A monitor tracks outages for all rooms and parties of one node. It asks the watchdog at most once a
-// second, and only while a deadline is near. Any goroutine may use it.
+// second while a deadline is near, and once per refreshEvery while a room is played. Any goroutine may use it.
 type monitor struct {
 	node *troupe.Node
 	db   *orm.DB
@@ -188,6 +190,13 @@ func (m *monitor) want() {
 	select {
 	case m.wanted <- struct{}{}:
 	default:
+	}
+}
+
+// refresh keeps the report recent. A short timeout could otherwise begin when the watchdog's node has already failed.
+func (m *monitor) refresh() {
+	if time.Since(m.current.Load().asked) >= refreshEvery {
+		m.want()
 	}
 }
 

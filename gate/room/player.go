@@ -300,6 +300,8 @@ func (p *Player[D, T, R]) handle(ctx context.Context, m message) (*message, erro
 		return nil, nil
 	case opRoute:
 		return p.route(ctx, m.Flush)
+	case opReach:
+		return &message{Present: p.reachesGate(ctx)}, nil
 	case opResult:
 		return nil, p.applyResult(ctx, m.From, m.Pass, m.Outcome)
 	case opParty, opSearch, opCancel:

@@ -80,6 +80,7 @@ const (
 	opSeated  operation = "seated"
 	opUnknown operation = "unknown" // the room does not know the pass, or has no place for the viewer
 	opRoute   operation = "route"   // from a gate
+	opReach   operation = "reach"   // the reply has Present if the player's gate responds
 	opResult  operation = "result"
 	opParty   operation = "party" // the party's members, or none if the player is not among them
 )

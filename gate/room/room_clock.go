@@ -8,6 +8,8 @@ package room
 import (
 	"context"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -153,7 +155,11 @@ func (r *Room[S, T, R]) reachesPlayers(deadline time.Time) bool {
 	if r.pinging {
 		return false
 	}
-	err := troupe.Go(r, func(ctx context.Context) (bool, error) { return gates.Respond(ctx, nodes), nil }, func(all bool, _ error) {
+	node, players := r.Node(), r.playersByLink()
+	check := func(ctx context.Context) (bool, error) {
+		return gates.Respond(ctx, nodes) && reachGates(ctx, node, players), nil
+	}
+	err := troupe.Go(r, check, func(all bool, _ error) {
 		trusted := all && !r.pingFailed // a node may have just left, which noteFailures must see first
 		r.pinging, r.pingFailed = false, !all
 		if trusted { // or else the next check asks again
@@ -163,4 +169,54 @@ func (r *Room[S, T, R]) reachesPlayers(deadline time.Time) bool {
 	})
 	r.pinging = err == nil
 	return false
+}
+
+// A gateLink connects the node of a player's actor to the gate of its session.
+type gateLink struct{ node, gate string }
+
+// playersByLink returns one present player for each link between two other nodes.
+func (r *Room[S, T, R]) playersByLink() map[gateLink]troupe.Ref {
+	players, own := map[gateLink]troupe.Ref{}, r.Node().Name()
+	for _, m := range r.record.Data.Members {
+		v := r.viewers[m.Player]
+		if v == nil || m.Status != Present {
+			continue
+		}
+		link := gateLink{node: v.node, gate: v.Session.Gate}
+		joinsOthers := link.node != link.gate && link.node != own && link.gate != own
+		if joinsOthers && link.node != "" { // a player of an older release names no node
+			players[link] = m.Player
+		}
+	}
+	return players
+}
+
+// gateTimeout bounds how long a player holds its turn to check the link to its gate.
+const gateTimeout = 500 * time.Millisecond
+
+// reachGates returns false if a player reports a broken link to its gate. A busy player does not hold the timeout back.
+func reachGates(ctx context.Context, node *troupe.Node, players map[gateLink]troupe.Ref) bool {
+	ctx, cancel := context.WithTimeout(ctx, 2*gateTimeout)
+	defer cancel()
+	var calls sync.WaitGroup
+	var broken atomic.Bool
+	for _, player := range players {
+		calls.Go(func() {
+			reply, err := call(ctx, node, player, message{Op: opReach})
+			if err == nil && !reply.Present {
+				broken.Store(true)
+			}
+		})
+	}
+	calls.Wait()
+	return !broken.Load()
+}
+
+// reachesGate returns false if the gate of the player's session does not respond.
+func (p *Player[D, T, R]) reachesGate(ctx context.Context) bool {
+	p.View.Unchanged()
+	ctx, cancel := context.WithTimeout(ctx, gateTimeout)
+	defer cancel()
+	gates := roomlink.Of(p)
+	return gates == nil || gates.Respond(ctx, []string{p.Client.Session().Gate})
 }

@@ -24,6 +24,9 @@ func (r *Room[S, T, R]) maintain(ctx context.Context) {
 	if !d.exists() {
 		return
 	}
+	if !d.ended() && d.hasPresent() {
+		r.service.monitor.refresh()
+	}
 	next := r.nextDeadline()
 	deletionDue := r.isComplete() && r.service.monitor.reached(r.phaseEnd)
 	switch {

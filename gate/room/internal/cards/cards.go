@@ -26,7 +26,10 @@ const (
 	Rapid         = "rapid"
 	// BlitzMoveTime replaces MoveTime in the mode Blitz.
 	BlitzMoveTime = 40 * time.Second
-	Blitz         = "blitz"
+	// Reflex is a mode in which the first move has no limit, and the others have ReflexMoveTime.
+	Reflex         = "reflex"
+	ReflexMoveTime = 2 * time.Second
+	Blitz          = "blitz"
 	// Grace is how long an absent player keeps the seat.
 	Grace = 7 * 24 * time.Hour
 )
@@ -85,6 +88,10 @@ func (t *Table) startMove() {
 	switch t.Doc.Data.Room.Mode {
 	case Rapid:
 		t.SetTimeout(RapidMoveTime)
+	case Reflex:
+		if len(t.Doc.Data.Round) > 0 {
+			t.SetTimeout(ReflexMoveTime)
+		}
 	case Blitz:
 		t.SetTimeout(BlitzMoveTime)
 	default:
