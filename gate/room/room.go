@@ -39,6 +39,7 @@ type Room[S, T, R any] struct {
 
 	failureSerial       int       // of the last failure that noteFailures has seen
 	responded           time.Time // when the nodes of all present players were last known to run
+	reconnected         time.Time // when they first responded again after a failed check
 	pinging, pingFailed bool
 
 	recalling  bool          // ticks wait for the players who were present in the previous instance

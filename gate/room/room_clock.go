@@ -136,6 +136,9 @@ func (r *Room[S, T, R]) settleTimeout() {
 	}
 }
 
+// catchUpTime is how long a due timeout waits for the commands that a broken link has delayed.
+const catchUpTime = 500 * time.Millisecond
+
 // reachesPlayers reports whether the nodes of the present players have responded after a deadline. The cluster
 // reports a failure only seconds after it has begun. If they respond later, advance runs again.
 func (r *Room[S, T, R]) reachesPlayers(deadline time.Time) bool {
@@ -152,7 +155,7 @@ func (r *Room[S, T, R]) reachesPlayers(deadline time.Time) bool {
 	if responded || time.Since(deadline) > max(failoverTime, r.service.monitor.crashTime) {
 		return true
 	}
-	if r.pinging {
+	if r.pinging || time.Since(r.reconnected) < catchUpTime {
 		return false
 	}
 	node, players := r.Node(), r.playersByLink()
@@ -161,6 +164,9 @@ func (r *Room[S, T, R]) reachesPlayers(deadline time.Time) bool {
 	}
 	err := troupe.Go(r, check, func(all bool, _ error) {
 		trusted := all && !r.pingFailed // a node may have just left, which noteFailures must see first
+		if all && r.pingFailed {
+			r.reconnected = time.Now()
+		}
 		r.pinging, r.pingFailed = false, !all
 		if trusted { // or else the next check asks again
 			r.responded = asked
