@@ -4,7 +4,10 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"testing"
 	"time"
 
@@ -81,5 +84,30 @@ func TestBadFramesEndOnlyTheirConnection(t *testing.T) {
 			require.Contains(t, closed[0].Text, cause)
 			require.NoError(t, other.Look())
 		}
+	})
+}
+
+func TestConsoleCountsAttachedClients(t *testing.T) {
+	inWorld(t, func(t *testing.T, w world) {
+		players := func() (sum int) {
+			time.Sleep(5 * time.Second)
+			request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://localhost/admin/api/cluster", nil)
+			request.RemoteAddr = "127.0.0.1:1"
+			response := httptest.NewRecorder()
+			w.Server(voterNode).AdminHandler().ServeHTTP(response, request)
+			require.Equal(t, http.StatusOK, response.Code, response.Body)
+			var cluster struct{ Nodes []struct{ Players int } }
+			require.NoError(t, json.Unmarshal(response.Body.Bytes(), &cluster))
+			for _, node := range cluster.Nodes {
+				sum += node.Players
+			}
+			return sum
+		}
+		first := w.login(gateNode, 1)
+		record(first)
+		record(w.login(homeNode, 2))
+		require.Equal(t, 2, players())
+		require.NoError(t, first.Close())
+		require.Equal(t, 1, players())
 	})
 }
