@@ -120,7 +120,7 @@ func anchors(text string) []string {
 func TestRecipes(t *testing.T) {
 	checkRecipes(t, "recipes.md", "# Recipes\n", "../examples/recipes/*.go")
 	checkRecipes(t, "jobs.md", "# Recipes\n", "../examples/recipes/realms/*.go")
-	checkRecipes(t, "existing-server.md", "", "../examples/studio/*.go", "../examples/studio/*/*.go", "../examples/studio/*/*.sql")
+	checkRecipes(t, "existing-server.md", "", "../examples/studio/*.go", "../examples/studio/*/*.go", "../examples/studio/*/*.sql", "../gate/attach_test.go")
 }
 
 // checkRecipes checks the blocks after a heading against the files that match the patterns.

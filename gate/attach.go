@@ -49,6 +49,7 @@ type Framing struct {
 	//   - CodeBusy, CodeDenied: the handler has not run. Config.Authorize can also choose the status.
 	//   - CodeNotDone: the changes of an atomic handler could not be saved, and are rolled back.
 	//   - CodeUnknown: the handler may have had its effect, or a part of it. The server logs the cause.
+	//     The gate discards a later reply to that request.
 	Failed func(b []byte, request Frame, status *StatusError) []byte
 	// Goodbye appends a last frame when the gate refuses or ends the session. Defaults to none.
 	Goodbye func(b []byte, why *Goodbye) []byte
@@ -113,6 +114,7 @@ func (g *Gate) Attach(ctx context.Context, conn net.Conn, who Identity, framing 
 	}
 	g.metrics.Connected(transportAttached)
 	err = g.loginAttached(ctx, c.link, who)
+	c.writeBeforeKick()
 	g.finishHandshake(c.link, err)
 	if bye, refused := errors.AsType[*goodbyeError](err); refused {
 		return newGoodbye(bye.Goodbye)

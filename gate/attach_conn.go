@@ -9,8 +9,10 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"math"
 	"net"
 	"runtime/debug"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -26,10 +28,15 @@ type attachedConn struct {
 	draining atomic.Bool // further frames are not executed
 
 	requests uint64 // owned by the reader
+	executed uint64 // owned by the running request
+	// beforeKick has the frames of a session that was kicked during its login. It is constant after the login.
+	beforeKick []byte
 
 	// Owned by the writer.
-	position streamPosition // of the last numbered message
-	broken   bool           // a message is missing, so only the goodbye may follow
+	position   streamPosition // of the last numbered message
+	broken     bool           // a message is missing, so only the goodbye may follow
+	unwritable bool           // a write has failed
+	responses  responseFilter
 }
 
 func newAttachedConn(g *Gate, conn net.Conn, framing Framing, target *frameTarget) *attachedConn {
@@ -124,7 +131,7 @@ func (c *attachedConn) Write(p []byte) (n int, err error) {
 		rest, last = rest[end:], max(last, seq)
 		endsWrite := len(rest) == 0 || c.framing.Receive != nil
 		if endsWrite && len(out) > 0 {
-			if _, err := c.Conn.Write(out); err != nil {
+			if err := c.send(out); err != nil {
 				return 0, err
 			}
 			out = out[:0]
@@ -138,6 +145,45 @@ func (c *attachedConn) Write(p []byte) (n int, err error) {
 		_ = c.link.ack(last) // fails only after the session's end
 	}
 	return len(p), nil
+}
+
+// lastRequestsTime is how long the gate still reads from a connection after a write has failed.
+const lastRequestsTime = 5 * time.Second
+
+// send writes to the client, and returns only a timeout. Other errors usually mean that the client has closed the
+// connection. Closing it here would discard the client's last requests, so the reader closes it.
+func (c *attachedConn) send(out []byte) error {
+	if c.unwritable {
+		return nil
+	}
+	_, err := c.Conn.Write(out)
+	if err == nil {
+		return nil
+	}
+	if failure, ok := errors.AsType[net.Error](err); ok && failure.Timeout() {
+		return err
+	}
+	c.unwritable = true
+	time.AfterFunc(lastRequestsTime, func() { _ = c.Close() })
+	return nil
+}
+
+// keepBeforeKickLocked saves the messages of a session that is kicked before it has got its connection.
+func (c *attachedConn) keepBeforeKickLocked(s *session) {
+	if s.issued == 0 && s.out.resume(0) {
+		c.link.s, c.beforeKick = s, s.out.pop(nil, math.MaxInt)
+	}
+}
+
+// writeBeforeKick writes those messages.
+func (c *attachedConn) writeBeforeKick() {
+	if len(c.beforeKick) == 0 {
+		return
+	}
+	_ = c.SetWriteDeadline(time.Now().Add(c.link.g.cfg.Timeouts.Linger))
+	if _, err := c.Write(c.beforeKick); err != nil {
+		_ = c.Close() // the goodbye must not follow a partial frame
+	}
 }
 
 // translate appends what the client gets for a frame of the session, and returns the frame's sequence number or 0.
@@ -167,14 +213,42 @@ func (c *attachedConn) appendMessage(out []byte, e envelope) []byte {
 		c.position = at
 	}
 	switch {
-	case c.broken:
+	case c.broken, !c.responses.admit(e):
 	case !e.isFailure():
 		out = c.framing.Append(out, e.id(), e.body())
 	case c.framing.Failed != nil:
 		request, status := e.failure()
-		out = c.framing.Failed(out, Frame{Session: session, ID: e.id(), Body: request}, status)
+		out = c.framing.Failed(out, Frame{Session: session, ID: e.id(), Body: request, Number: e.request()}, status)
 	}
 	return out
+}
+
+// A responseFilter passes only the first response to a request. If a call times out or its connection breaks, both
+// the gate and the player can respond, in either order.
+type responseFilter struct {
+	answered uint64   // the highest request to which the player has responded
+	inDoubt  []uint64 // the last requests for which the gate has reported an unknown outcome
+}
+
+// maxInDoubt limits responseFilter.inDoubt.
+const maxInDoubt = 256
+
+func (f *responseFilter) admit(e envelope) bool {
+	request, isFromPlayer := e.request(), e.position().session != 0
+	switch {
+	case request == 0:
+		return true
+	case isFromPlayer:
+		f.answered = max(f.answered, request)
+		return !slices.Contains(f.inDoubt, request)
+	case request == f.answered: // the gate responds before it begins the next request
+		return false
+	}
+	if _, status := e.failure(); status.Code == CodeUnknown {
+		f.inDoubt = append(f.inDoubt, request)
+		f.inDoubt = f.inDoubt[max(0, len(f.inDoubt)-maxInDoubt):]
+	}
+	return true
 }
 
 func (c *attachedConn) endAtLoss() {

@@ -34,12 +34,14 @@ import (
 const (
 	idText      = 0xfedcba98 // a command, or a message to the client
 	idBuy       = 127        // also the event of package live
+	idScript    = 128
 	headerBytes = 8
 )
 
 type (
-	textMessage = wrapperspb.StringValue
-	buyMessage  = wrapperspb.Int64Value
+	textMessage   = wrapperspb.StringValue
+	buyMessage    = wrapperspb.Int64Value
+	scriptMessage = wrapperspb.BytesValue
 )
 
 var testIDs gate.MessageIDs = func(m proto.Message) (uint32, bool) {
@@ -48,6 +50,8 @@ var testIDs gate.MessageIDs = func(m proto.Message) (uint32, bool) {
 		return idText, true
 	case *buyMessage:
 		return idBuy, true
+	case *scriptMessage:
+		return idScript, true
 	}
 	return 0, false
 }
@@ -106,6 +110,8 @@ func testFraming() gate.Framing {
 type journal struct {
 	mu    sync.Mutex
 	lines []string
+	// script is the handler of a scriptMessage, and of Run.
+	script atomic.Pointer[func(*hero) error]
 }
 
 func (j *journal) add(line string) {
@@ -152,6 +158,9 @@ type hero struct {
 
 var heroRouter = gate.NewRouter(testIDs,
 	gate.Handle((*hero).command),
+	gate.HandleAtomic(func(h *hero, ctx context.Context, _ *scriptMessage) (*textMessage, error) {
+		return wrapperspb.String("done"), h.Run(ctx)
+	}),
 	gate.HandleModule(func(h *hero) *purse { return &h.purse }, gate.HandleAtomic((*purse).buy)),
 )
 
@@ -167,6 +176,9 @@ func (h *hero) Session(_ context.Context, e gate.SessionEvent) error {
 	}
 	err := h.link.Handle(h, e)
 	switch {
+	case e.Identity.Device == fmt.Sprint("kick at ", e.Change):
+		h.say("before")
+		return e.Session.Kick(h, "cheater")
 	case e.Change == gate.Opened:
 		h.say("welcome")
 	case e.Change == gate.Missed:
@@ -221,6 +233,8 @@ func (h *hero) Tell(_ context.Context, texts []string) error {
 	}
 	return nil
 }
+
+func (h *hero) Run(context.Context) error { return (*h.journal.script.Load())(h) }
 
 func (h *hero) Where(context.Context) (string, error) { return h.Node().Name(), nil }
 

@@ -13,7 +13,6 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
-	"github.com/troupe-go/troupe/internal/private"
 	"google.golang.org/protobuf/proto"
 )
 
@@ -31,7 +30,11 @@ type recipient = interface {
 // It does not block, except for a node's first push through a Group or a SessionRef; see SessionRef.Push.
 //
 // In a handler of HandleAtomic, the message leaves after the commit, and not at all after a rollback. Other atomic
-// handlers and the steps of transactions send it at once; see troupe.InStep.
+// handlers and the steps of transactions send it at once; see troupe.InStep. The rollback of a nested
+// troupe.RunAtomic does not remove it.
+//
+// A message to a gate on another node must fit into troupe.Config.MaxMessageBytes. If a larger message has
+// had to wait, as for a commit, Push has returned nil, and the recipients' connections end.
 func (ids MessageIDs) Push(from troupe.Caller, to interface {
 	Push(from troupe.Caller, event int32, data []byte) error
 }, m proto.Message,
@@ -41,7 +44,7 @@ func (ids MessageIDs) Push(from troupe.Caller, to interface {
 		return err
 	}
 	if held := heldMessagesOf(from); held != nil {
-		*held = append(*held, heldMessage{to, p.Data})
+		held.addPush(to, p.Data)
 		return nil
 	}
 	return sendEnvelope(from, to, p.Data)
@@ -97,26 +100,6 @@ func (p streamPosition) follows(last streamPosition) bool {
 	return p.number == last.number+1
 }
 
-// A heldMessage waits for the commit of an atomic handler.
-type heldMessage struct {
-	to   recipient
-	data envelope
-}
-
-// heldMessagesOf returns the list of the handler of HandleAtomic that from is running, or nil.
-func heldMessagesOf(from troupe.Caller) *[]heldMessage {
-	if !troupe.InStep(from) {
-		return nil
-	}
-	c, joined := troupe.Service[*Cluster](from)
-	if !joined {
-		return nil
-	}
-	value, _ := c.heldMessages.Load(private.ActorOf(from))
-	held, _ := value.(*[]heldMessage)
-	return held
-}
-
 // envelopeEvent is the event of the pushes whose data is an envelope.
 const envelopeEvent = -1_700_000_001
 
@@ -129,7 +112,8 @@ const (
 	envelopeStream  = 12
 	envelopeNumber  = 16
 	envelopeFailure = 20 // 1: the body is a frame.Reply with the status and the request's body
-	envelopeBody    = 21
+	envelopeRequest = 21 // Frame.Number in a reply or a failure, otherwise 0
+	envelopeBody    = 29
 )
 
 // newEnvelope returns a header with capacity for the body.
@@ -142,6 +126,7 @@ func newEnvelope(id uint32, bodyBytes int) envelope {
 func failureEnvelope(request Frame, status *StatusError) envelope {
 	e := newEnvelope(request.ID, 0)
 	e[envelopeFailure] = 1
+	e.setRequest(request.Number)
 	reply := frame.Reply{Code: status.Code, User: status.User, Text: cut(status.Text, frame.MaxTextBytes), Data: request.Body}
 	return reply.AppendBody(append(e, 0)) // ParseReply expects a sequence number
 }
@@ -149,6 +134,9 @@ func failureEnvelope(request Frame, status *StatusError) envelope {
 func (e envelope) id() uint32      { return binary.BigEndian.Uint32(e[envelopeID:]) }
 func (e envelope) body() []byte    { return e[envelopeBody:len(e):len(e)] }
 func (e envelope) isFailure() bool { return e[envelopeFailure] == 1 }
+
+func (e envelope) request() uint64     { return binary.BigEndian.Uint64(e[envelopeRequest:]) }
+func (e envelope) setRequest(n uint64) { binary.BigEndian.PutUint64(e[envelopeRequest:], n) }
 
 func (e envelope) failure() (request []byte, status *StatusError) {
 	reply, err := frame.ParseReply(e.body())

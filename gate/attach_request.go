@@ -27,6 +27,8 @@ type Frame struct {
 	// ID and Body are the results of Framing.Parse.
 	ID   uint32 `troupe:"2"`
 	Body []byte `troupe:"3"`
+	// Number counts the requests of the session, from 1 on.
+	Number uint64 `troupe:"4"`
 }
 
 // GateCall implements troupe.GateCall, so that nodes with only the gate role may send frames.
@@ -92,18 +94,21 @@ func frameMethodOf(node *troupe.Node, kind string) troupe.AnyMethod {
 
 // encode returns the handler's arguments, without reflection.
 func (t *frameTarget) encode(f Frame) []byte {
-	const tagBytes, prefixBytes = 3, 10
-	size := tagBytes + protowire.SizeVarint(f.Session) + protowire.SizeVarint(uint64(f.ID)) + protowire.SizeBytes(len(f.Body))
+	const tagBytes, prefixBytes = 4, 10
+	size := tagBytes + protowire.SizeVarint(f.Session) + protowire.SizeVarint(uint64(f.ID)) + protowire.SizeBytes(len(f.Body)) + protowire.SizeVarint(f.Number)
 	b := protowire.AppendTag(make([]byte, 0, prefixBytes+size), t.parameter, protowire.BytesType)
 	b = protowire.AppendVarint(b, uint64(size))
 	b = protowire.AppendVarint(protowire.AppendTag(b, 1, protowire.VarintType), f.Session)
 	b = protowire.AppendVarint(protowire.AppendTag(b, 2, protowire.VarintType), uint64(f.ID))
-	return protowire.AppendBytes(protowire.AppendTag(b, 3, protowire.BytesType), f.Body)
+	b = protowire.AppendBytes(protowire.AppendTag(b, 3, protowire.BytesType), f.Body)
+	return protowire.AppendVarint(protowire.AppendTag(b, 4, protowire.VarintType), f.Number)
 }
 
 // executeFrame is execute for an attached session.
 func (s *session) executeFrame(f Frame, here *inlineCall) {
 	g, player := s.g, s.who.Player
+	s.attached.executed++
+	f.Number = s.attached.executed
 	start := time.Since(g.begun)
 	status := s.performFrame(f, here != nil)
 	took := time.Since(g.begun) - start

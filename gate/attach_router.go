@@ -120,13 +120,16 @@ func (r *Router[P]) Dispatch(ctx context.Context, player P, client *Presence, f 
 	if err := proto.Unmarshal(f.Body, request); err != nil {
 		return &troupe.UserError{Code: badMessageCode, Text: fmt.Sprintf("malformed body of message %d (%s): %v", f.ID, proto.MessageName(request), err)}
 	}
+	var response envelope
 	run := func(ctx context.Context) error {
 		reply, err := route.handle(ctx, player, request)
 		hasReply := err == nil && reply != nil && reply.ProtoReflect().IsValid()
-		if !hasReply || client.session.ID != f.Session { // a reentrant player can have a new session
+		if !hasReply {
 			return err
 		}
-		return r.ids.Push(player, client, reply)
+		encoded, err := r.ids.Encode(reply)
+		response = encoded.Data
+		return err
 	}
 	var err error
 	if route.atomic {
@@ -134,35 +137,21 @@ func (r *Router[P]) Dispatch(ctx context.Context, player P, client *Presence, f 
 	} else {
 		err = run(ctx)
 	}
+	if err == nil && response != nil {
+		err = sendReply(player, client, f, response)
+	}
 	if err == nil {
 		return nil
 	}
 	return reportFailure(player, client, f, route.atomic, err)
 }
 
-// runHolding is troupe.RunAtomic that sends the handler's messages after the commit.
-func runHolding(ctx context.Context, player troupe.Caller, handler func(context.Context) error) error {
-	c, joined := troupe.Service[*Cluster](player)
-	if !joined {
-		return errNotJoined
+func sendReply(player troupe.Caller, client *Presence, f Frame, reply envelope) error {
+	if client.session.ID != f.Session { // a reentrant player can have a new session
+		return nil
 	}
-	if troupe.InStep(player) { // the commit would follow the reply
-		return fmt.Errorf("%w: the handler Frame must not be marked //troupe:atomic", ErrConfig)
-	}
-	actor := private.ActorOf(player)
-	var held []heldMessage
-	c.heldMessages.Store(actor, &held)
-	defer c.heldMessages.Delete(actor)
-	if err := troupe.RunAtomic(ctx, actor, handler); err != nil {
-		return err
-	}
-	for _, m := range held {
-		err := sendEnvelope(player, m.to, m.data)
-		if errors.Is(err, troupe.ErrTooLarge) { // other errors cause a loss report
-			return err
-		}
-	}
-	return nil
+	reply.setRequest(f.Number)
+	return sendEnvelope(player, client, reply)
 }
 
 // reportFailure pushes the failure of a handler, so that it follows the handler's messages. It returns the error for the gate.

@@ -345,21 +345,15 @@ func TestAttachedSockets(t *testing.T) {
 		c.expect("before", "bye kicked: cheater", "EOF")
 	})
 	t.Run("WebSocket", func(t *testing.T) {
-		ctx := t.Context()
+		ctx, attached := t.Context(), make(chan error, 2)
 		web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			ws, _ := websocket.Accept(w, r, nil)
-			framing := testFraming()
-			framing.Size = nil
-			framing.Receive = func() ([]byte, error) {
-				_, message, err := ws.Read(ctx)
-				return message, err
-			}
-			g.Attach(ctx, websocket.NetConn(ctx, ws, websocket.MessageBinary), gate.Identity{Player: hero1}, framing)
+			attached <- attachWebSocket(w, r, g, gate.Identity{Player: hero1}, testFraming())
 		}))
 		defer web.Close()
 		ws, _, err := websocket.Dial(ctx, web.URL, nil)
 		require.NoError(t, err)
 		defer ws.CloseNow()
+		require.NoError(t, <-attached)
 		ws.Write(ctx, websocket.MessageBinary, textFrame("push"))
 		ws.Write(ctx, websocket.MessageBinary, textFrame("kick"))
 		for _, want := range []string{"welcome", "before", "push", "before", "bye kicked: cheater"} {
@@ -367,5 +361,33 @@ func TestAttachedSockets(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, textFrame("%s", want), message)
 		}
+		ws.CloseNow()
+
+		large, _, err := websocket.Dial(ctx, web.URL, nil)
+		require.NoError(t, err)
+		defer large.CloseNow()
+		require.NoError(t, <-attached)
+		err = large.Write(ctx, websocket.MessageBinary, make([]byte, 65<<10))
+		for err == nil {
+			_, _, err = large.Read(ctx)
+		}
+		require.Equal(t, websocket.StatusMessageTooBig, websocket.CloseStatus(err))
 	})
+}
+
+// attachWebSocket opens a session for an authenticated request. Each WebSocket message is one frame.
+func attachWebSocket(w http.ResponseWriter, r *http.Request, g *gate.Gate, who gate.Identity, framing gate.Framing) error {
+	ws, err := websocket.Accept(w, r, nil)
+	if err != nil {
+		return err
+	}
+	ctx := context.WithoutCancel(r.Context()) // the connection outlives the HTTP handler
+	conn := websocket.NetConn(ctx, ws, websocket.MessageBinary)
+	ws.SetReadLimit(64 << 10) // after NetConn, which removes the limit
+	framing.Size = nil
+	framing.Receive = func() ([]byte, error) {
+		_, message, err := ws.Read(ctx)
+		return message, err
+	}
+	return g.Attach(ctx, conn, who, framing)
 }

@@ -65,8 +65,9 @@ type Cluster struct {
 	kindsChecked atomic.Bool
 	loginKinds   sync.Map // a set of names
 
-	heldMessages sync.Map         // *troupe.Actor -> *[]heldMessage, during a handler of HandleAtomic
-	failures     loglimit.Limiter // of the handlers of a Router
+	holders      pushHolders
+	heldMessages sync.Map         // *troupe.Actor -> *heldMessages, during a handler of HandleAtomic
+	failures     loglimit.Limiter // of the handlers of a Router, and of held pushes
 
 	mu    sync.Mutex
 	gate  *Gate
@@ -109,6 +110,7 @@ func Join(node *troupe.Node) (*Cluster, error) {
 	troupe.Provide[memlimit.Sessions[troupe.Ref]](node, (*localSessions)(c))
 	troupe.Provide[memlimit.SessionCounter](node, (*localSessions)(c))
 	c.provideProber()
+	troupe.Provide[interface{ SendLastPushes(troupe.Caller) }](node, &c.holders) // for package live
 	troupe.Provide[private.Gates](node, (*privateGates)(c))
 	troupe.Provide[shutdown.Finisher](node, (*finisher)(c))
 	troupe.Provide[wakeup.ClaimObserver[troupe.Ref]](node, &c.listings)

@@ -66,6 +66,11 @@ type playerSessions struct {
 	complete bool
 }
 
+func (c *Cluster) querySessions(player troupe.Ref) (found playerSessions) {
+	found.replies, found.complete = c.queryEach(c.gatesOf(player), hasArgs{Player: player, Offline: true})
+	return found
+}
+
 // verify starts to check that the session is the player's newest, unless that is known. It does not block.
 func (p *Presence) verify(from troupe.Caller) {
 	if p.certainty != unverified {
@@ -78,15 +83,11 @@ func (p *Presence) verify(from troupe.Caller) {
 		return
 	}
 	player, session := a.Ref(), p.session
-	query := func() (found playerSessions) {
-		found.replies, found.complete = c.queryEach(c.gatesOf(player), hasArgs{Player: player, Offline: true})
-		return found
-	}
 	if !c.hasPeers() {
-		p.compare(a, query())
+		p.compare(a, c.querySessions(player))
 		return
 	}
-	work := func(context.Context) (playerSessions, error) { return query(), nil }
+	work := func(context.Context) (playerSessions, error) { return c.querySessions(player), nil }
 	err := troupe.Go(a, work, func(found playerSessions, _ error) { p.finishVerify(a, session, found) })
 	if err == nil { // otherwise the node stops
 		p.certainty = verifying
@@ -114,13 +115,7 @@ func (p *Presence) finishVerify(a background, session SessionRef, found playerSe
 // compare keeps the newest of the sessions that the gates have, and ends the others. If that is not the
 // session that p knows, pushes wait for its event.
 func (p *Presence) compare(a background, found playerSessions) {
-	var newest *hasReply
-	for i := range found.replies {
-		r := &found.replies[i]
-		if !r.Session.IsZero() && (newest == nil || p.prefers(r, newest)) {
-			newest = r
-		}
-	}
+	newest := p.newestOf(found)
 	for _, r := range found.replies {
 		if !r.Session.IsZero() && r.Session.ID != newest.Session.ID {
 			_ = r.Session.replace(a) // if this fails, the session has ended, or its next event repeats it
@@ -134,6 +129,17 @@ func (p *Presence) compare(a background, found playerSessions) {
 		p.state = stateUnlocated
 		p.askGates(a)
 	}
+}
+
+// newestOf returns the reply with the session that stays, or nil.
+func (p *Presence) newestOf(found playerSessions) (newest *hasReply) {
+	for i := range found.replies {
+		r := &found.replies[i]
+		if !r.Session.IsZero() && (newest == nil || p.prefers(r, newest)) {
+			newest = r
+		}
+	}
+	return newest
 }
 
 // prefers reports whether the session of r stays instead of that of other.

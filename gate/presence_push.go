@@ -103,13 +103,18 @@ func (p *Presence) send(from troupe.Caller, w Push) error {
 	if p.certainty != verified {
 		p.attach(from)
 	}
-	c, err := clusterFor(from, p.session.Gate)
+	return sendToPlayer(from, p.session, w)
+}
+
+// sendToPlayer is SessionRef.Push from the session's own player, whose node the gate knows.
+func sendToPlayer(from troupe.Caller, to SessionRef, w Push) error {
+	c, err := clusterFor(from, to.Gate)
 	if err != nil {
 		return err
 	}
-	d := c.newDelivery([]uint64{p.session.ID}, w)
+	d := c.newDelivery([]uint64{to.ID}, w)
 	defer c.recycle(d)
-	return c.tell(p.session.Gate, &d.message)
+	return c.tell(to.Gate, &d.message)
 }
 
 func (p *Presence) hold(from troupe.Caller, w Push) {
@@ -147,17 +152,18 @@ func (p *Presence) sendHeld(from troupe.Caller) {
 	waiting := p.waiting.pushes
 	p.waiting, p.settles = heldQueue{}, time.Time{}
 	for _, w := range waiting {
-		err := p.send(from, w)
-		if errors.Is(err, troupe.ErrTooLarge) && !w.Volatile && !p.local(from) { // other errors cause a loss report
-			_ = tellGate(from, p.session.Gate, &gateMessage{Missed: &missedArgs{Session: p.session.ID, Count: 1}})
-		}
+		checkHeld(from, p.session, &w, p.send(from, w))
 	}
 }
 
-// local reports whether the session's gate is on this node.
-func (p *Presence) local(from troupe.Caller) bool {
-	c, ok := troupe.Service[*Cluster](from)
-	return ok && p.session.Gate == c.node.Name()
+// checkHeld handles the result of sending a held push.
+func checkHeld(from troupe.Caller, to SessionRef, w *Push, err error) {
+	if !errors.Is(err, troupe.ErrTooLarge) || w.Volatile { // other errors cause a loss report
+		return
+	}
+	if c, joined := troupe.Service[*Cluster](from); joined {
+		c.reportTooLarge(gateSessions{to.Gate, []uint64{to.ID}}, err)
+	}
 }
 
 // attacher is a Caller with attachments: an actor, not a node.
@@ -173,8 +179,11 @@ func (p *Presence) attach(from troupe.Caller) {
 		return
 	}
 	if a, ok := private.ActorAs[attacher](from); ok {
-		p.attachment = &heldPushes{p, a}
+		p.attachment = &heldPushes{p, a, private.ActorOf(from)}
 		a.Attach(p.attachment)
+		if c, joined := troupe.Service[*Cluster](from); joined {
+			c.holders.add(p.attachment)
+		}
 	}
 }
 
@@ -182,6 +191,7 @@ func (p *Presence) attach(from troupe.Caller) {
 type heldPushes struct {
 	presence *Presence
 	actor    attacher
+	instance *troupe.Actor
 }
 
 // TurnEnd implements troupe.Attachment.
@@ -192,12 +202,16 @@ func (*heldPushes) HasNoState() {}
 
 // Deactivate implements troupe.Attachment.
 func (h *heldPushes) Deactivate(context.Context) error {
-	h.presence.settle(h.actor)
+	h.sendLast()
 	return nil
 }
 
 // InstanceEnded implements troupe.Ender. It reports the pushes that the player's session may have missed.
 func (h *heldPushes) InstanceEnded() {
+	c, joined := troupe.Service[*Cluster](h.actor)
+	if joined {
+		c.holders.byInstance.Delete(h.instance)
+	}
 	p := h.presence
 	if p.certainty == verified && !p.hasSession() {
 		return
@@ -206,7 +220,6 @@ func (h *heldPushes) InstanceEnded() {
 	if p.certainty != verified {
 		missed += p.sent
 	}
-	c, joined := troupe.Service[*Cluster](h.actor)
 	if joined && missed > 0 {
 		c.reportPlayer(h.actor.Ref(), missed)
 	}

@@ -64,6 +64,13 @@ func (g *Group) Has(s SessionRef) bool {
 	return ok
 }
 
+// share returns the members at a gate. Later changes of the group do not affect the result.
+func (g *Group) share(gate string) []uint64 {
+	g.dirty[gate] = true
+	ids := g.ids[gate]
+	return ids[:len(ids):len(ids)]
+}
+
 // own copies ids[gate] if a message shares it.
 func (g *Group) own(gate string) {
 	if g.dirty[gate] {
@@ -94,9 +101,8 @@ func (g *Group) PushVolatile(from troupe.Caller, event int32, data []byte) error
 
 func (g *Group) push(from troupe.Caller, p Push) error {
 	var first error
-	for gate, ids := range g.ids {
-		g.dirty[gate] = true
-		if err := push(from, gate, ids[:len(ids):len(ids)], p); err != nil && first == nil {
+	for gate := range g.ids {
+		if err := push(from, gate, g.share(gate), p); err != nil && first == nil {
 			first = err
 		}
 	}

@@ -212,6 +212,9 @@ func (s *session) end(bye frame.Goodbye) bool {
 		s.bye = bye
 	}
 	bye = s.bye
+	if s.attached != nil && bye.Reason == frame.ReasonKicked {
+		s.attached.keepBeforeKickLocked(s)
+	}
 	l := s.closeLocked()
 	if l != nil {
 		l.sayGoodbyeLocked(&s.out, s.forClient(bye))

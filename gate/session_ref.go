@@ -27,9 +27,10 @@ func (s SessionRef) PushVolatile(from troupe.Caller, event int32, data []byte) e
 }
 
 // Kick ends the session and shows text to the client. Earlier pushes from the same actor
-// are sent first.
+// are sent first. If its Presence still holds pushes, Kick waits up to 1 s for the gates.
+// In a handler of HandleAtomic, the kick follows the commit or the rollback.
 func (s SessionRef) Kick(from troupe.Caller, text string) error {
-	return tellGate(from, s.Gate, &gateMessage{End: &endArgs{Session: s.ID, Text: text}})
+	return kickAfterPushes(from, s, text)
 }
 
 func (s SessionRef) replace(from troupe.Caller) error {

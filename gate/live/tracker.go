@@ -98,6 +98,9 @@ func (t attachedTracker) TurnEnd() { t.Now() }
 // Deactivate implements troupe.Attachment. It reports the final changes.
 func (t attachedTracker) Deactivate(context.Context) error {
 	t.Now()
+	if presences, ok := troupe.Service[interface{ SendLastPushes(troupe.Caller) }](t.actor); ok {
+		presences.SendLastPushes(t.actor)
+	}
 	return nil
 }
 

@@ -680,6 +680,9 @@ func troupeAppendgateFrame(b []byte, m *gate.Frame, _ int) []byte {
 	if len(m.Body) > 0 {
 		b = wire.PutBytes(b, 0x1a, m.Body)
 	}
+	if m.Number != 0 {
+		b = wire.PutVarint(b, 0x20, m.Number)
+	}
 	return b
 }
 
@@ -700,11 +703,13 @@ func troupeParsegateFrame(b []byte, m *gate.Frame, depth int) error {
 			}
 		case 0x1a: // Body
 			m.Body, i = wire.CloneAt(b, i)
+		case 0x20: // Number
+			m.Number = v
 		default:
-			i = wire.SkipAt(b, i, tag, 3)
+			i = wire.SkipAt(b, i, tag, 4)
 		}
 		if i < 0 {
-			return wire.Refused("gateFrame 1:Session 2:ID 3:Body", tag, i)
+			return wire.Refused("gateFrame 1:Session 2:ID 3:Body 4:Number", tag, i)
 		}
 	}
 	return nil

@@ -135,7 +135,11 @@ func (s *socket) check(h *history) error {
 	}
 	for _, request := range s.sent {
 		replied := slices.Contains(s.replied, request)
-		isDue := !s.span.over && !slices.Contains(s.failed, request)
+		failed := slices.Contains(s.failed, request)
+		if replied && failed {
+			return fmt.Errorf("GA2: request %d has two responses", request)
+		}
+		isDue := !s.span.over && !failed
 		if replied && !slices.Contains(ran, request) || !replied && isDue {
 			return fmt.Errorf("GA2: request %d, replied: %v", request, replied)
 		}
@@ -173,9 +177,8 @@ func (m *attachedModel) run() {
 	m.keepConnected()
 	for range steps {
 		m.play(m.random.IntN(players))
-		m.background.Wait()
-		time.Sleep(100 * time.Millisecond) // the new instance finds its session
 	}
+	m.background.Wait()
 	time.Sleep(3 * time.Second) // for loss reports
 	for _, s := range m.sockets {
 		m.ledger.read(s.player, func(*history) { require.False(m.t, s.span.over, "GA3\n%s", m.ledger.logOf(s.player)) })

@@ -11,8 +11,8 @@
 // An attached client cannot report Lossy. Its connection ends instead, or after a crash its actor gets Missed. In addition:
 //
 //	GA1 Its requests run at most once, in order, and not after a newer login has completed.
-//	GA2 It gets a reply or a failure for each request. A reply means that the request has run.
-//	GA3 A move of its actor does not end its connection, unless the actor has only just been activated.
+//	GA2 It gets either a reply or a failure for each request. A reply means that the request has run.
+//	GA3 A move of its actor does not end its connection.
 //
 // TestModel runs on one, three and six nodes, and TestAttachedModel on one and three.
 // The flag -seeds sets the number of seeds, and -seed repeats one.
