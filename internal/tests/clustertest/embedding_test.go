@@ -59,9 +59,9 @@ func TestDecodingBetweenNodes(t *testing.T) {
 			return []troupe.Kind{troupe.Virtual[stacker]("stacker", OnNode("n0"))}
 		}})
 		h := troupe.HandleOf(c.Node(1), troupe.ID("stacker", 1))
-		for _, m := range []*troupe.Method[struct{}, struct{}]{stackerBadArgs, stackerBadReply} {
+		for m, want := range map[*troupe.Method[struct{}, struct{}]]error{stackerBadArgs: troupe.ErrBadArguments, stackerBadReply: troupe.ErrEncoding} {
 			_, err := troupe.Invoke(bg, h, m, struct{}{})
-			require.ErrorIs(t, err, troupe.ErrBadArguments)
+			require.ErrorIs(t, err, want)
 			require.ErrorContains(t, err, "faulty decoder")
 		}
 		got, err := troupe.Invoke(bg, h, stackerEcho, stackArgs{&itemStack{wrapperspb.String("axe"), 3}})
