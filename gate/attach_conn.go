@@ -214,6 +214,8 @@ func (c *attachedConn) appendMessage(out []byte, e envelope) []byte {
 	}
 	switch {
 	case c.broken, !c.responses.admit(e):
+	case c.responses.isOvertaken(e):
+		c.endAtLoss()
 	case !e.isFailure():
 		out = c.framing.Append(out, e.id(), e.body())
 	case c.framing.Failed != nil:
@@ -227,6 +229,7 @@ func (c *attachedConn) appendMessage(out []byte, e envelope) []byte {
 // the gate and the player can respond, in either order.
 type responseFilter struct {
 	answered uint64   // the highest request to which the player has responded
+	failed   uint64   // the highest request to which the gate has responded
 	inDoubt  []uint64 // the last requests for which the gate has reported an unknown outcome
 }
 
@@ -244,11 +247,17 @@ func (f *responseFilter) admit(e envelope) bool {
 	case request == f.answered: // the gate responds before it begins the next request
 		return false
 	}
+	f.failed = request
 	if _, status := e.failure(); status.Code == CodeUnknown {
 		f.inDoubt = append(f.inDoubt, request)
 		f.inDoubt = f.inDoubt[max(0, len(f.inDoubt)-maxInDoubt):]
 	}
 	return true
+}
+
+// isOvertaken reports whether e responds to an earlier request than the gate has, as a large reply in transit can.
+func (f *responseFilter) isOvertaken(e envelope) bool {
+	return e.request() != 0 && e.request() < f.failed
 }
 
 func (c *attachedConn) endAtLoss() {

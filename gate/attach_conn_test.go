@@ -25,6 +25,8 @@ func TestAttachedResponseFilter(t *testing.T) {
 	require.False(t, f.admit(ofGate(1)), "the call has failed after the reply")
 	require.True(t, f.admit(ofGate(3)))
 	require.True(t, f.admit(ofPlayer(2)), "a reply that was in transit")
+	require.True(t, f.isOvertaken(ofPlayer(2)))
+	require.False(t, f.isOvertaken(ofPlayer(4)))
 	require.True(t, f.admit(ofPlayer(4)))
 	require.False(t, f.admit(ofPlayer(3)), "the late response of a reentrant player")
 }

@@ -47,6 +47,24 @@ func TestAttachedRequestGetsOneResponse(t *testing.T) {
 	})
 }
 
+func TestAttachedRefusalFollowsEarlierReply(t *testing.T) {
+	var requests atomic.Int32
+	refuseEverySecond := func(context.Context, gate.Identity, troupe.Ref, troupe.MethodInfo) error {
+		if requests.Add(1)%2 == 0 {
+			return errTooDear
+		}
+		return nil
+	}
+	inStudio(t, ownGateway, gate.Config{Authorize: refuseEverySecond}, func(t *testing.T, s *studio) {
+		c := s.login(hero1)
+		for range 20 {
+			c.send("allowed", "refused")
+			c.expect("allowed")
+			require.Contains(t, c.next(), "failed")
+		}
+	})
+}
+
 func TestAttachedHeldPushKeepsItsRecipients(t *testing.T) {
 	inEachStudio(t, func(_ *testing.T, s *studio) {
 		c := s.login(hero1)

@@ -117,6 +117,9 @@ func (s *session) executeFrame(f Frame, here *inlineCall) {
 	}
 	g.metrics.Request(player.Kind, s.attached.target.info.Name, status.Code, took, len(f.Body), 0)
 	s.count(status, player)
+	if status != errNone && status.User != reportedCode {
+		s.awaitReceivedPushes()
+	}
 	switch {
 	case status == errNone:
 	case status.User == badMessageCode:
@@ -126,6 +129,15 @@ func (s *session) executeFrame(f Frame, here *inlineCall) {
 	case status.User != reportedCode:
 		p := Push{Event: envelopeEvent, Data: failureEnvelope(f, status)}
 		_ = s.push(p, encodePush(p)) // an error ends the session
+	}
+}
+
+// awaitReceivedPushes waits for the pushes that have arrived from other nodes. The result of a call does not pass
+// the node's receiver, so the gate's own response could otherwise overtake the reply to the previous request.
+func (s *session) awaitReceivedPushes() {
+	if c, joined := troupe.Service[*Cluster](s.attached.target.node); joined {
+		s.g.readers.Cover()
+		_, _ = troupe.Invoke(s.g.ctx, c.receiverOf(c.node.Name()), wakeMethod, wakeArgs{}) // responseFilter.isOvertaken covers a failure
 	}
 }
 
