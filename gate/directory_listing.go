@@ -6,6 +6,7 @@
 package gate
 
 import (
+	"context"
 	"slices"
 	"sync"
 	"time"
@@ -115,6 +116,24 @@ func (g *Gate) list(player troupe.Ref) (reason string) {
 		gates = append(gates, g.cfg.Name)
 	}
 	return knownAtReason(gates)
+}
+
+// verifyAndList runs verify and list at the same time, which saves a round trip. The caller must call unlist,
+// also after an error.
+func (g *Gate) verifyAndList(ctx context.Context, who Identity) (reason string, err error) {
+	if g.directory() == nil {
+		return "", g.verify(ctx, who)
+	}
+	began := time.Now()
+	var listing sync.WaitGroup
+	listing.Go(func() { reason = g.list(who.Player) })
+	err = g.verify(ctx, who)
+	isOutdated := time.Since(began) > answerTimeout
+	listing.Wait()
+	if isOutdated {
+		return "", err // the actor reads the directory again
+	}
+	return reason, err
 }
 
 // unlist ends the hold of list.

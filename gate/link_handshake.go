@@ -118,9 +118,11 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello, authentica
 	if errors.Is(err, errOtherGate) {
 		g.explain(slog.LevelWarn, "other gate", "the token is for another gate; set -any-gate if gates share one address")
 	}
-	if err == nil {
-		err = g.verify(ctx, who)
+	if err != nil {
+		return loginError(err)
 	}
+	knownAt, err := g.verifyAndList(ctx, who)
+	defer g.unlist(who.Player)
 	if err != nil {
 		return loginError(err)
 	}
@@ -129,8 +131,6 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello, authentica
 	if g.superseded(&who) {
 		return loginError(errReplaced)
 	}
-	knownAt := g.list(who.Player)
-	defer g.unlist(who.Player)
 	s := newSession(g, newSessionID(), who)
 	s.attached, _ = l.conn.(*attachedConn)
 	if err := g.admit(s); err != nil {
