@@ -196,7 +196,7 @@ var extra = []mutant{
 	}, check: rooms()},
 	{name: "room-command-overtaken", layer: "L2", edits: []edit{
 		{"gate/request_command.go", "\t\ts.awaitCommandsLocked()\n", ""},
-	}, check: rooms()},
+	}, check: []string{"./gate/room", "-run", "TestDirectCommands"}, anyFailure: true},
 	{name: "tx-timeout-as-no", layer: "L2", edits: []edit{
 		{"transaction_participant.go", "result.Committed, p.unresolved = p.resolve()", "result.Committed = false"},
 	}, check: bank(), anyFailure: true},
