@@ -204,8 +204,7 @@ async function run(url, browser) {
   assert.ok(nodes > 0, "the page has no state of the cluster");
   if (nodes > 1) {
     await step("kill the owner, still there with the same gold", async () => {
-      await ann.click(`[data-kill='${owner}']`);
-      await ann.click(`[data-kill='${owner}']`);
+      await ann.dblclick(`[data-kill='${owner}']`); // the confirmation lasts 2.5 s, less than two clicks on a busy machine
       await ann.waitForFunction((n) => window.world.live?.nodes.some((x) => x.name === n && !x.up), owner);
       if (shots) await ann.screenshot({ path: `${shots}/mmo-kill.png` });
       await ann.waitForFunction((n) => window.world.link === "online" && window.world.playerNode !== n, owner);
