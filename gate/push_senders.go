@@ -166,7 +166,8 @@ func (g *Gate) nodeLeft(c *Cluster, left peer, draining, lossy bool) {
 	}
 	// Mixed clusters: nodes of af935beb and earlier do not report their pushes through a crashed gate. Release 1.1 may delete hasOlder.
 	unknownSenders := left.class == peerUnknown || left.class == peerOlder || c.roster.routes.Load().hasOlder
-	if lossy && !own && (left.pushesAnywhere || unknownSenders) {
+	mayAffectAll := left.pushesAnywhere || unknownSenders
+	if lossy && !own && mayAffectAll {
 		g.reportToAllGradually()
 	}
 }

@@ -45,7 +45,8 @@ func (s *session) takeAliveLocked(now time.Time) bool {
 	}
 	early := s.earlyAlive.take(s.g, now)
 	connected := s.state == sessionOpen && s.link != nil
-	return connected && period > 0 && (periodic || early)
+	isDue := periodic || early
+	return connected && period > 0 && isDue
 }
 
 // spreadAlive gives the Alive events of a new session a random phase. It is for sessions that come together, after

@@ -62,7 +62,10 @@ func (o overrides) turnedOff() (features []string) {
 }
 
 // preventsPurge reports whether the wrapper may give a missing row a meaning, such as "import it".
-func (o overrides) preventsPurge() bool { return (o.loadFence || o.install || o.save) && !o.purge }
+func (o overrides) preventsPurge() bool {
+	handlesRows := o.loadFence || o.install || o.save
+	return handlesRows && !o.purge
+}
 
 // isOverridden reports whether v, or a store that v wraps, declares a method and holds another store with that method.
 func isOverridden(v reflect.Value, method string, depth int) bool {

@@ -71,7 +71,9 @@ func (r *Room[S, T, R]) expireTimeout() {
 	r.settleTimeout()
 	if !r.service.monitor.reached(r.timeoutEnd) {
 		wait := time.Until(r.timeoutEnd())
-		awaitsReport := r.checks == 0 && wait > maintainEvery || wait <= 0 && wait > -maintainEvery
+		isDistantAtFirstCheck := r.checks == 0 && wait > maintainEvery
+		hasJustPassed := wait <= 0 && wait > -maintainEvery
+		awaitsReport := isDistantAtFirstCheck || hasJustPassed
 		if awaitsReport {
 			wait = reportTime
 		}

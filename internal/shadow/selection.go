@@ -60,7 +60,8 @@ func (s *Selection) add(c *compiler, t reflect.Type, f selected) (err error) {
 	case f.who == "":
 		return nil
 	}
-	if f.plan, err = c.compile(t, f.path); err != nil {
+	f.plan, err = c.compile(t, f.path)
+	if err != nil {
 		return err
 	}
 	inside := typeSurvey{isOuter: make(map[reflect.Type]bool)}

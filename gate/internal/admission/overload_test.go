@@ -27,7 +27,7 @@ func TestAppointments(t *testing.T) {
 			require.Less(t, n, 400, "at %v: beyond maxAway they share what there is", at)
 		}
 	}
-	require.Equal(t, time.Second, a.Next(now+maxRetryAfter, time.Second), "nobody else waits")
+	require.Equal(t, time.Second, a.Next(now+maxRetryAfter, time.Second), "no other client waits")
 }
 
 func TestCeiling(t *testing.T) {

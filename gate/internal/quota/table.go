@@ -24,7 +24,8 @@ type PerAddress struct {
 }
 
 func (q *PerAddress) Off() bool {
-	return q.Conns < 0 && q.OwnPending < 0 && (q.Rate <= 0 || q.Burst < 0)
+	rateIsOff := q.Rate <= 0 || q.Burst < 0
+	return q.Conns < 0 && q.OwnPending < 0 && rateIsOff
 }
 
 // A Table applies a quota to each address. It holds an entry while the address has connections

@@ -85,7 +85,8 @@ func (c *comparison) messageFieldLoads(was, is string) bool {
 		c.messages(was, is)
 		return true
 	}
-	return was == is || slices.Contains(widerTypes[was], is) || c.old.Messages[was] != nil && is == "bytes"
+	messageBecameBytes := c.old.Messages[was] != nil && is == "bytes"
+	return was == is || slices.Contains(widerTypes[was], is) || messageBecameBytes
 }
 
 // isMessageAsBytes reports whether one type of a document's field is a message and the other is []byte. They are stored alike.
