@@ -42,7 +42,10 @@ func (g *Gate) finishHandshake(l *link, err error) {
 		l.refuse(bye.Goodbye)
 	}
 	g.metrics.Refused(reason)
-	if bye != nil && bye.Reason != frame.ReasonReload && bye.Reason != frame.ReasonMove { // a connection without a hello is usually a health check
+	// A connection without a hello is usually a health check.
+	isOrdinary := bye == nil || bye.Reason == frame.ReasonReload || bye.Reason == frame.ReasonMove || errors.Is(err, errResumeToken)
+	isShuttingDown := bye != nil && bye.Reason == frame.ReasonBusy && g.closed()
+	if !isOrdinary && !isShuttingDown {
 		g.explain(slog.LevelInfo, reason, "login or resume failed", "remote", conn.RemoteAddr(), "error", quote(err.Error()))
 	}
 	g.log.Debug("gate: connection refused", "remote", conn.RemoteAddr(), "reason", reason, "error", quote(err.Error()))

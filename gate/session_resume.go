@@ -85,7 +85,10 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 	// Ignore the token's expiry. The session has its own, which is not affected
 	// by changes of the wall clock.
 	c, err := g.cfg.Keys.Verify(hello.Token, PurposeResume, time.Time{})
-	if err != nil || c.Device != hello.Device {
+	if err != nil {
+		return fmt.Errorf("%w (%w)", &goodbyeError{frame.Goodbye{Reason: frame.ReasonDenied}}, errResumeToken)
+	}
+	if c.Device != hello.Device {
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonDenied}}
 	}
 	change := Online
@@ -387,3 +390,6 @@ func (s *session) discard() {
 	s.mu.Unlock()
 	s.g.remove(s)
 }
+
+// errResumeToken is ordinary after a restart of a gate with a random key. The client then logs in again.
+var errResumeToken = errors.New("the resume token does not match this gate's keys")
