@@ -50,6 +50,7 @@ type Cluster struct {
 	losses   pendingLosses
 	leaving  leavingNodes
 	ended    endedSessions
+	replaced replacedSessions
 	anywhere declaration
 
 	roster   roster
@@ -99,6 +100,7 @@ func Join(node *troupe.Node) (*Cluster, error) {
 		node: node, begun: time.Now(), begunAt: time.Now().UnixMilli(),
 		heard: make(map[string]heardInfo), calls: make(map[uint64]chan releaseReply),
 	}
+	c.anywhere.kinds = sync.OnceValue(func() senderKinds { return findSenderKinds(node.Kinds()) })
 	c.tracker.init()
 	c.roster.init()
 	c.listings.init()
@@ -113,7 +115,7 @@ func Join(node *troupe.Node) (*Cluster, error) {
 	troupe.Provide[interface{ SendLastPushes(troupe.Caller) }](node, &c.holders) // for package live
 	troupe.Provide[private.Gates](node, (*privateGates)(c))
 	troupe.Provide[shutdown.Finisher](node, (*finisher)(c))
-	troupe.Provide[wakeup.ClaimObserver[troupe.Ref]](node, &c.listings)
+	troupe.Provide[wakeup.ClaimObserver[troupe.Ref]](node, (*claimObserver)(c))
 	node.WatchMembers(c.memberChanged)
 	return c, nil
 }
@@ -215,7 +217,7 @@ func (c *Cluster) announce(i Info) {
 		_ = c.Listen()
 		lease, listed := c.roster.ownListing()
 		a := announcementOf(i)
-		a.Lease, a.Listed, a.PushesAnywhere = lease, listed.ID(), c.anywhere.declared.Load()
+		a.Lease, a.Listed, a.PushesAnywhere = lease, listed.ID(), c.anywhere.applies()
 		_ = troupe.Publish(c.node, topicInfo, a)
 	}
 }

@@ -235,7 +235,7 @@ var statusMethod = &troupe.Method[statusArgs, statusReply]{
 	Invoke: func(_ context.Context, self any, _ *statusArgs, reply *statusReply) error {
 		c := self.(*receiverActor).cluster
 		lease, listed := c.roster.ownListing()
-		*reply = statusReply{Lease: lease, HasGate: c.local() != nil, PushesAnywhere: c.anywhere.declared.Load()}
+		*reply = statusReply{Lease: lease, HasGate: c.local() != nil, PushesAnywhere: c.anywhere.applies()}
 		if listed != nil {
 			reply.Listed = listed.homes
 		}

@@ -142,7 +142,8 @@ func (p *Presence) open(from troupe.Caller, e SessionEvent) error {
 		return err
 	}
 	for _, s := range older {
-		s.replaceNow(from, e.Session.Gate)
+		reconnects := s == p.session && p.login.isContinuedBy(&e.Identity)
+		s.replaceNow(from, e.Session.Gate, reconnects)
 	}
 	if e.Session.ID != p.session.ID {
 		p.login.handled = time.Now()

@@ -56,6 +56,7 @@ func kickAfterPushes(from troupe.Caller, s SessionRef, text string) error {
 			h.presence.finishSearch(from)
 		}
 	}
+	c.stopDirectCommands(s)
 	return c.tell(s.Gate, &gateMessage{End: &endArgs{Session: s.ID, Text: text}})
 }
 

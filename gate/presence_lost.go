@@ -120,10 +120,10 @@ func (c *Cluster) queryGate(gate string, args hasArgs) (reply hasReply, answers 
 // has answers queryGate for the local gate.
 func (c *Cluster) has(args hasArgs) hasReply {
 	switch g := c.local(); {
-	case g == nil:
-		return hasReply{}
 	case args.ReplaceAt != "":
-		_ = SessionRef{Gate: args.ReplaceAt, ID: args.Session}.replace(c.node) // the player's node has sent it too
+		c.passReplacementOn(SessionRef{Gate: args.ReplaceAt, ID: args.Session})
+		return hasReply{}
+	case g == nil:
 		return hasReply{}
 	case args.Player != (troupe.Ref{}):
 		return g.hasPlayer(args)

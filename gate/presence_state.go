@@ -73,6 +73,14 @@ func (l *knownLogin) update(who *Identity) {
 	l.issued = max(l.issued, who.Issued)
 }
 
+// isContinuedBy reports whether a later login comes from the same client.
+func (l *knownLogin) isContinuedBy(who *Identity) bool {
+	if who.LastContact != 0 { // an automatic login; a session from a document has no device
+		return l.device == who.Device || l.device == ""
+	}
+	return sameDevice(l.device, who.Device)
+}
+
 func (l *knownLogin) identity() *Identity {
 	return &Identity{Device: l.device, Issued: l.issued, Opened: l.opened, LastContact: l.contact}
 }

@@ -4,6 +4,7 @@
 //
 // A gate cannot know which nodes have a SessionRef of its sessions. A node therefore declares itself before its
 // first push through a SessionRef, a Group or a Batch to another node. Its crash is then reported to all clients.
+// Most nodes do so long before that push, when they get an actor that can send it; see push_anywhere_kinds.go.
 //
 // The node may crash right after that push, and must not wait for a slow member. It tells all members, asks a few
 // of them to repeat the declaration, and waits for the first of these. Later members learn it from the node's status.
@@ -28,13 +29,18 @@ const declarationRelays = 3
 
 var errUndeclared = fmt.Errorf("gate: push not sent, because no other node responds: %w", troupe.ErrUnreachable)
 
-// A declaration is the state of this node. The zero value is ready to use.
+// A declaration is the state of this node.
 type declaration struct {
+	kinds func() senderKinds // must not be called before the node starts
+
 	first     sync.Once
 	declared  atomic.Bool
 	confirmed chan struct{} // closed when the declaration would survive a crash; made by first
 	deadline  time.Time     // of the wait for confirmed; set by first
 }
+
+// applies reports whether this node can push to any session.
+func (d *declaration) applies() bool { return d.declared.Load() || d.kinds().everywhere }
 
 // needsDeclaration reports whether m has an ordinary push whose sender the gate cannot know.
 func needsDeclaration(m *gateMessage) bool {
@@ -55,17 +61,37 @@ func (c *Cluster) pushAnywhere(gate string, m *gateMessage) error {
 		c.reportUndelivered(m)
 		return errUndeclared
 	}
+	c.repeatReplacements(gate, m)
 	return c.tell(gate, m)
 }
 
-// declare reports whether the declaration is confirmed. It blocks only within answerTimeout of its first call.
-func (c *Cluster) declare() bool {
+// noteClaim handles a node that is about to run an actor of a kind. It does not block.
+func (c *Cluster) noteClaim(kind, node string) {
+	if node == "" || !c.anywhere.kinds().claimed[kind] {
+		return
+	}
+	c.roster.noteDeclared(node)
+	if node == c.node.Name() {
+		c.beginDeclaration() // for members that join later, or lack the kind
+	}
+}
+
+func (c *Cluster) beginDeclaration() {
 	d := &c.anywhere
 	d.first.Do(func() {
 		d.confirmed, d.deadline = make(chan struct{}), time.Now().Add(answerTimeout)
 		d.declared.Store(true)
 		go c.sendDeclaration()
 	})
+}
+
+// declare reports whether the declaration is confirmed. It blocks only within answerTimeout of the declaration's start.
+func (c *Cluster) declare() bool {
+	d := &c.anywhere
+	if d.kinds().everywhere { // each status has had it, and a node without a known status counts as declared
+		return true
+	}
+	c.beginDeclaration()
 	select {
 	case <-d.confirmed:
 		return true

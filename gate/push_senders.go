@@ -64,13 +64,16 @@ func (s *senders) include(node string, since time.Time) bool {
 	return matches(s.host) || slices.ContainsFunc(s.former, func(f formerSender) bool { return matches(f.node) && f.until.After(since) })
 }
 
-// OwnerChanged implements wakeup.ClaimObserver.
-func (l *listings) OwnerChanged(actor troupe.Ref, node string) {
-	l.change(actor, func(e *listing) { e.senders.setHost(node) })
+// claimObserver implements wakeup.ClaimObserver without adding methods to Cluster.
+type claimObserver Cluster
+
+func (o *claimObserver) OwnerChanged(actor troupe.Ref, node string) {
+	(*Cluster)(o).noteClaim(actor.Kind, node)
+	o.listings.change(actor, func(e *listing) { e.senders.setHost(node) })
 }
 
-// OwnersRestored implements wakeup.ClaimObserver.
-func (l *listings) OwnersRestored() {
+func (o *claimObserver) OwnersRestored() {
+	l := &o.listings
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, e := range l.players {

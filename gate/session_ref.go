@@ -13,10 +13,11 @@ import (
 // actor's pushes carry its Fence. A nil error does not mean that the client has received
 // the event. data must not change afterward.
 //
-// A node's first push to another node through a SessionRef, a Group or a Batch waits for one
-// round trip, at most 0.5 s. Until another node has responded, such pushes fail with
-// troupe.ErrUnreachable. Later pushes do not block. If the node crashes afterward, all clients
-// report Lossy. Volatile pushes, Presence.Push and package live have none of these effects.
+// All clients report Lossy after the crash of a node that can push through a SessionRef, a
+// Group or a Batch. The fields and handlers of the node's actors normally show that in advance.
+// Otherwise the node's first such push to another node waits for one round trip, at most 0.5 s.
+// Until another node has responded, these pushes fail with troupe.ErrUnreachable.
+// Presence.Push and package live have none of these effects.
 func (s SessionRef) Push(from troupe.Caller, event int32, data []byte) error {
 	return push(from, s.Gate, []uint64{s.ID}, newPush(from, event, data, false))
 }
@@ -41,20 +42,26 @@ func (s SessionRef) replace(from troupe.Caller) error {
 const maxHops = 3
 
 // replaceNow is replace that waits until the session accepts no more pushes, or until a gate has not
-// responded for answerTimeout. In that case newGate passes the replacement on, because only one link may be broken.
-func (s SessionRef) replaceNow(from troupe.Caller, newGate string) {
+// responded for answerTimeout. In that case all nodes pass the replacement on, ahead of their later pushes. If the
+// session's own client reconnects, as all do after a gate's crash, only newGate does.
+func (s SessionRef) replaceNow(from troupe.Caller, newGate string, reconnects bool) {
 	_ = s.replace(from) // if this fails, the session has ended, or its next event repeats it
 	c, joined := troupe.Service[*Cluster](from)
 	if !joined {
 		return
 	}
 	for range maxHops {
-		if s.Gate != c.node.Name() && !c.member(s.Gate) {
-			return
+		var reply hasReply
+		isMember, responded := s.Gate == c.node.Name() || c.member(s.Gate), false
+		if isMember {
+			reply, responded = c.queryGate(s.Gate, hasArgs{Session: s.ID, Replace: true})
 		}
-		reply, responded := c.queryGate(s.Gate, hasArgs{Session: s.ID, Replace: true})
-		if !responded && newGate != s.Gate {
-			c.queryGate(newGate, hasArgs{Session: s.ID, ReplaceAt: s.Gate})
+		switch {
+		case responded:
+		case !reconnects:
+			c.replaceThrough(c.peers(), s)
+		case isMember:
+			c.replaceThrough([]string{newGate}, s)
 		}
 		if reply.Moved.IsZero() {
 			return

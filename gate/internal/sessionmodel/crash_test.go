@@ -99,7 +99,7 @@ func TestCrashAfterTheFirstPushThroughASessionRef(t *testing.T) {
 		}
 		w.delay(2, 0, time.Second)
 		begun := time.Now()
-		require.NoError(t, w.call(2, troupe.ID("herald", 1), "Announce", nil, phone.player, phone.session()))
+		require.NoError(t, phone.session().Push(w.Node(2), 9, nil)) // the claim of a herald would tell the gate
 		require.Less(t, time.Since(begun), 100*time.Millisecond)
 		w.Crash(2)
 		told := 0
