@@ -332,7 +332,10 @@ func takeIn(ctx context.Context, self any, args *takeArgs, reply *Taken) error {
 	taken, err := box.Take(ctx, args.Letters, func(a *Arrival) error {
 		describe := func() cause.Cause { return durableCause(a) }
 		defer attribute(c, attribute(c, doing{describe: describe}))
-		err := c.openTraced(ctx, self, a)
+		err := admitDurable(c, a)
+		if err == nil {
+			err = c.openTraced(ctx, self, a)
+		}
 		if err != nil {
 			observe(c, cause.DurableFailed)
 		} else {

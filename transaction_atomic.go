@@ -44,6 +44,9 @@ func RunAtomic(ctx context.Context, actor ActorHolder, handler func(ctx context.
 	if c.uncommitted() != byNothing {
 		return runNested(ctx, c, save, handler)
 	}
+	if err := admitAtomic(c); err != nil {
+		return atomicNotCommitted(c, err)
+	}
 	if err := save.BeginAtomic(ctx); err != nil {
 		return atomicNotCommitted(c, err)
 	}

@@ -108,6 +108,10 @@ func (p *participation) runSteps(ctx context.Context, request *txRequest) (Step,
 // runStep calls the handler of a step. A panic becomes an error, so that the caller and the other
 // participants learn of the rollback. The supervisor gets the panic after the turn.
 func runStep(ctx context.Context, c *cell, s Step, describe func() cause.Cause) (err error) {
+	err = admitStep(c, s, describe)
+	if err != nil {
+		return err
+	}
 	m := c.kind.byName[s.method]
 	e, err := m.decodeArgs(slices.Clone(s.args)) // the handler may keep or change what refers to them
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/memlimit"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
@@ -256,7 +257,7 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 	b := &binding{typ: typ, key: key, live: live, shadow: typ.newShadow(), token: row.Token, install: in}
 	value := reflect.NewAt(typ.goType, live).Elem()
 	value.SetZero()
-	if row.Data == nil {
+	if row.Data == nil || private.SkipsData(ctx) {
 		return b, nil
 	}
 	skipped, err := typ.decode(row.Schema, row.Data, live)

@@ -44,6 +44,8 @@ type job struct {
 	place place // guarded by the queue
 	then  *job  // guarded by the queue; the successor to queue when this job has finished
 
+	replaced atomic.Bool // by a newer job, so a nil err does not prove a write
+
 	metLock atomic.Bool           // one of its own rows was locked, not only one of its batch
 	doubted atomic.Bool           // a failed attempt may have been applied
 	why     atomic.Pointer[error] // error of the last failed attempt

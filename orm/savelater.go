@@ -34,6 +34,39 @@ func (p privateDB) SaveLater(ctx context.Context, owner private.Owner, rows []pr
 	u.send(j, true)
 }
 
+// StartSave implements private.DB.
+func (p privateDB) StartSave(ctx context.Context, owner private.Owner) (private.AwaitSave, error) {
+	u := p.db.loadedUnit(owner)
+	if u == nil {
+		return nil, ErrNotLoaded
+	}
+	if !u.settled() {
+		u.db.queue.prioritize(u.sent)
+		return u.sent.waiter(!u.changed()), nil
+	}
+	j, err := u.collectWith(ctx, nil)
+	if errors.Is(err, errNothingChanged) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	u.send(j, true)
+	return j.waiter(true), nil
+}
+
+// waiter returns the result of StartSave. complete reports that j has all changes of its owner.
+func (j *job) waiter(complete bool) private.AwaitSave {
+	return func(ctx context.Context) (saved bool, err error) {
+		select {
+		case <-j.done:
+			return complete && j.err == nil && !j.replaced.Load(), j.err
+		case <-ctx.Done():
+			return false, ctx.Err()
+		}
+	}
+}
+
 // loadedUnit returns nil if the owner has no documents.
 func (db *DB) loadedUnit(owner private.Owner) *unit {
 	key, err := db.keyOf(owner.Ref())

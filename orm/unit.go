@@ -409,6 +409,7 @@ func (u *unit) send(j *job, durable bool) {
 // document of u.sent; see commitQueue.follow.
 func (u *unit) sendInstead(j *job) {
 	was := u.sent
+	was.replaced.Store(true)
 	u.sent = j
 	u.pending.Store(j)
 	u.db.queue.follow(was, j)
