@@ -81,6 +81,8 @@ type DB struct {
 	hasUnknown syncmap.Map
 	// overwritten holds each *Type that checkOverwritten has logged.
 	overwritten syncmap.Map
+	// sharingChecks maps each *Type that was saved to its *sharingCheck.
+	sharingChecks syncmap.Map
 	// links is the table of links of history. It is nil unless a type has marked fields.
 	links *Table
 	// era counts the calls of ClearFences on this database before Open, if it has history.

@@ -387,6 +387,7 @@ func (db *DB) prepare(b *binding) (Write, error) {
 		return w, fmt.Errorf("%w: document %s of %s has %d bytes, Config.MaxDocBytes is %d",
 			ErrTooLarge, b.typ.name, b.key, len(w.Data), db.cfg.MaxDocBytes)
 	}
+	db.checkSharing(b)
 	w.Schema, w.Index = b.typ.versionOf(content), b.typ.index(content)
 	return w, nil
 }
