@@ -138,6 +138,9 @@ func (s *Seeker[T]) newSearch(queue string, ticket T, party []troupe.Ref) (State
 
 func encodeTicket[T any](ticket T) (string, error) {
 	plain, forms, err := userjson.MarshalSeparately(ticket)
+	if err != nil { // only Marshal accepts NaN and the infinities
+		plain, err = userjson.Marshal(ticket)
+	}
 	if len(plain) > maxTicketBytes {
 		return "", fmt.Errorf("%w: the ticket has %d bytes as JSON, the limit is %d", troupe.ErrTooLarge, len(plain), maxTicketBytes)
 	}

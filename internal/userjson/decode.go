@@ -17,6 +17,8 @@ import (
 type decoder struct {
 	depth    int
 	isStrict bool
+	// namesFloats allows NaN and the infinities.
+	namesFloats bool
 	// forms is nil unless an event has them. path is then the position in that event.
 	forms *messageForms
 	path  string
@@ -35,13 +37,19 @@ func (d decoder) at(step string) decoder {
 
 func isObject(data []byte) bool { return bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) }
 
+// isStandard reports whether encoding/json can read all values of a type.
+func (d decoder) isStandard(l *layout) bool {
+	mayHaveName := d.namesFloats && l.reachesFloat
+	return !l.reachesWrapper && !mayHaveName
+}
+
 func (d decoder) value(data []byte, v reflect.Value) error {
 	l := layoutOf(v.Type())
 	d.depth++
 	switch kind := v.Kind(); {
-	case !l.reachesWrapper && d.isInMessage:
+	case !l.reachesWrapper && d.isInMessage, d.namesFloats && l.reachesFloat && v.CanFloat():
 		return d.scalars(data, v)
-	case !l.reachesWrapper:
+	case d.isStandard(l):
 		return json.Unmarshal(data, v.Addr().Interface())
 	case d.depth > maxDepth:
 		return fmt.Errorf("%v is nested more than %d levels deep", v.Type(), maxDepth)
@@ -112,7 +120,7 @@ func (d decoder) object(data []byte, v reflect.Value, members []member) error {
 	fields := make([]reflect.StructField, len(members))
 	for i, m := range members {
 		fields[i] = m.field(i, m.typ)
-		if layoutOf(m.typ).reachesWrapper {
+		if !d.isStandard(layoutOf(m.typ)) {
 			fields[i].Type = rawType
 		}
 	}

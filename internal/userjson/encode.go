@@ -19,6 +19,8 @@ type encoder struct {
 	depth int
 	// isAddressable is true where encoding/json would call a method with a pointer receiver.
 	isAddressable bool
+	// namesFloats allows NaN and the infinities.
+	namesFloats bool
 	// forms collects the messages of an event, and is nil for other values. path is the position in that event.
 	forms *messageForms
 	path  string
@@ -43,8 +45,20 @@ func (e encoder) noteNonstandard() {
 	}
 }
 
+// isStandard reports whether encoding/json can write all of v.
+func (e encoder) isStandard(v reflect.Value) bool {
+	if holdsWrapper(v, 0) {
+		return false
+	}
+	if !e.namesFloats || !layoutOf(v.Type()).reachesFloat {
+		return true
+	}
+	_, err := e.standard(v)
+	return !isNonFinite(err)
+}
+
 func (e encoder) value(v reflect.Value) ([]byte, error) {
-	if !holdsWrapper(v, 0) {
+	if e.isStandard(v) {
 		return e.standard(v)
 	}
 	e.depth++
@@ -52,6 +66,8 @@ func (e encoder) value(v reflect.Value) ([]byte, error) {
 		return nil, fmt.Errorf("%v is cyclic, or nested more than %d levels deep", v.Type(), maxDepth)
 	}
 	switch kind := v.Kind(); {
+	case v.CanFloat():
+		return nameOf(v.Float()), nil
 	case kind == reflect.Struct:
 		return e.structure(v)
 	case kind == reflect.Array:
@@ -174,7 +190,7 @@ func (e encoder) object(v reflect.Value, members []member) ([]byte, error) {
 		if !value.IsValid() || m.isInline {
 			continue
 		}
-		if m.isOpaque || holdsWrapper(value, 0) {
+		if m.isOpaque || !e.isStandard(value) {
 			if m.omits(value) {
 				continue
 			}

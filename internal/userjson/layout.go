@@ -39,8 +39,8 @@ type layout struct {
 	message       *protomsg.Type // nil for other types, and for a message with JSON methods
 	written, read *wrapper       // nil unless that method is promoted, and omits fields or has a pointer to allocate
 	// losesFields is true if encoding/json loses a field of this struct. reachesWrapper also covers the types in it.
-	losesFields, reachesWrapper bool
-	reachesInterface            bool
+	losesFields, reachesWrapper    bool
+	reachesInterface, reachesFloat bool
 }
 
 // A wrapper divides the members of a struct.
@@ -73,7 +73,7 @@ func layoutOf(t reflect.Type) *layout {
 	return l
 }
 
-// search sets reachesWrapper and reachesInterface for the types at and below t.
+// search sets reachesWrapper, reachesInterface and reachesFloat for the types at and below t.
 func (l *layout) search(t reflect.Type, seen map[reflect.Type]bool) {
 	if seen[t] || declaresMethod(t) {
 		return
@@ -82,6 +82,8 @@ func (l *layout) search(t reflect.Type, seen map[reflect.Type]bool) {
 	switch t.Kind() {
 	case reflect.Interface:
 		l.reachesInterface = true
+	case reflect.Float32, reflect.Float64:
+		l.reachesFloat = true
 	case reflect.Map:
 		l.search(t.Key(), seen)
 		l.search(t.Elem(), seen)

@@ -68,19 +68,31 @@ func UnmarshalSeparately(data []byte, forms string, target any) (err error) {
 }
 
 // Marshal returns the JSON of value, in which each protobuf message has a member with its forms.
+// Unlike MarshalSeparately, it accepts NaN and the infinities; see float.go.
 func Marshal(value any) (data []byte, err error) {
 	defer catch(&err)
 	v := reflect.ValueOf(value)
-	if !holdsWrapper(v, 0) {
-		return json.Marshal(value)
+	if holdsWrapper(v, 0) {
+		data, err = encoder{}.value(copyOf(v))
+	} else {
+		data, err = json.Marshal(value)
 	}
-	return encoder{}.value(copyOf(v))
+	if isNonFinite(err) {
+		return encoder{namesFloats: true}.value(copyOf(v))
+	}
+	return data, err
 }
 
 // Unmarshal decodes data into the zero value that target points to. It ignores unknown members.
 func Unmarshal(data []byte, target any) (err error) {
 	defer catch(&err)
-	return decoder{}.value(data, reflect.ValueOf(target).Elem())
+	v := reflect.ValueOf(target).Elem()
+	err = decoder{}.value(data, v)
+	if err == nil || !mayNameFloat(data) {
+		return err
+	}
+	v.SetZero()
+	return decoder{namesFloats: true}.value(data, v)
 }
 
 // UnmarshalStrictly is Unmarshal, but refuses an unknown member beside the embedded value of a wrapper.
