@@ -180,7 +180,7 @@ var extra = []mutant{
 		{"gate/room/player_seat.go", "case repeated, e.Matched && offered:", "case repeated, e.Matched && offered, !e.Matched:"},
 	}, check: rooms()},
 	{name: "room-result-before-save", layer: "L2", edits: []edit{
-		{"gate/room/room_results.go", "err := r.save(ctx)", "err := ctx.Err()"},
+		{"gate/room/room_results.go", "r.afterSave(ctx, deliverDue)", "deliverDue()"},
 	}, check: rooms()},
 	{name: "room-result-repeated", layer: "L2", edits: []edit{
 		{"gate/room/player_seat.go", "\t\ts.Past[s.owing(pass)].Pass = 0\n", ""},

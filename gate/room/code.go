@@ -6,6 +6,8 @@ package room
 
 import (
 	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base32"
 	"strings"
 	"time"
 	"unicode"
@@ -29,6 +31,18 @@ func newCode() string {
 		code[i] = codeAlphabet[int(b)%len(codeAlphabet)]
 	}
 	return string(code[:])
+}
+
+// keyRounds raises the work of finding the code of a key to 2^60 hashes.
+const keyRounds = 1 << 10
+
+// keyOfCode returns the key of the room that has a code. Spectators learn the key, and cannot derive the code from it.
+func keyOfCode(code string) string {
+	sum := sha256.Sum256([]byte(code))
+	for range keyRounds - 1 {
+		sum = sha256.Sum256(sum[:])
+	}
+	return base32.StdEncoding.EncodeToString(sum[:15])
 }
 
 // parseCode returns the code that a player has typed or pasted, and reports whether it has the right form.

@@ -59,6 +59,9 @@ func (r *Room[S, T, R]) runCommand(ctx context.Context, self any, commands Comma
 	if !ok || !r.record.Data.plays(seat) || r.record.Data.isReplaced(seat, session) {
 		return nil, ErrNoSeat
 	}
+	if r.record.Data.isPaused() {
+		return nil, ErrPaused
+	}
 	defer func() {
 		cause := recover()
 		if cause == nil {

@@ -183,6 +183,6 @@ func TestResultWithEmbeddedTimeStaysWhole(t *testing.T) {
 		got = result.Value
 		return nil
 	}
-	require.NoError(t, p.callResult(t.Context(), troupe.Ref{}, r.outcomeOf(0)))
+	require.NoError(t, p.callResult(t.Context(), troupe.Ref{}, 1, r.outcomeOf(0)))
 	assert.Equal(t, want, got)
 }

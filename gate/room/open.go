@@ -68,7 +68,7 @@ func entriesOf(players []troupe.Ref) []entry {
 // turn, so the room cannot call it.
 type host interface {
 	Ref() troupe.Ref
-	reserve(ctx context.Context, e Entry) (entry, error)
+	reserve(ctx context.Context, e Entry, pass int64) (entry, error)
 	checkSeat(ctx context.Context) error
 }
 
@@ -85,12 +85,17 @@ func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) e
 		if err != nil || opened {
 			return err
 		}
-		m.Entries[own], err = self.reserve(ctx, Entry{Room: room, Mode: m.Mode})
+		m.Entries[own], err = self.reserve(ctx, Entry{Room: room, Mode: m.Mode}, newPass())
 		if err != nil {
 			return err
 		}
 	}
+	m.Polls = own >= 0 && m.Remember // see briefReservation
 	reply, err := call(ctx, from, room, m)
+	if reply.Pending {
+		m.Polls = false
+		reply, err = call(ctx, from, room, m)
+	}
 	if err != nil {
 		return err
 	}
@@ -116,16 +121,15 @@ func hasOpened(ctx context.Context, from troupe.Caller, room troupe.Ref, m messa
 
 func checkOpening(from troupe.Caller, room troupe.Ref, m message) error {
 	svc, err := serviceOf(from)
+	if err == nil {
+		err = svc.checkMode(room.Kind, m.Mode)
+	}
 	switch {
 	case err != nil:
 		return err
-	case !svc.rooms[room.Kind]:
-		return fmt.Errorf("%w: no kind %q embeds room.Room", troupe.ErrBadConfig, room.Kind)
 	case !isKey(room.Name):
 		return fmt.Errorf("%w: a room needs a string key of 1 to %d bytes without control characters, as in troupe.Name(%q, key)",
 			troupe.ErrBadArguments, maxNameBytes, room.Kind)
-	case len(m.Mode) > maxNameBytes || !utf8.ValidString(m.Mode):
-		return fmt.Errorf("%w: the mode of a room has at most %d bytes of UTF-8", troupe.ErrBadArguments, maxNameBytes)
 	case len(m.Entries) == 0 || len(m.Entries) > maxPlayers:
 		return fmt.Errorf("%w: a room has 1 to %d players, not %d", troupe.ErrBadArguments, maxPlayers, len(m.Entries))
 	}
@@ -135,6 +139,16 @@ func checkOpening(from troupe.Caller, room troupe.Ref, m message) error {
 			return fmt.Errorf("%w: the player %q of a room is zero or repeated", troupe.ErrBadArguments, e.Player)
 		}
 		seen[e.Player] = true
+	}
+	return nil
+}
+
+func (s *service) checkMode(kind, mode string) error {
+	switch {
+	case !s.rooms[kind]:
+		return fmt.Errorf("%w: no kind %q embeds room.Room", troupe.ErrBadConfig, kind)
+	case len(mode) > maxNameBytes || !utf8.ValidString(mode):
+		return fmt.Errorf("%w: the mode of a room has at most %d bytes of UTF-8", troupe.ErrBadArguments, maxNameBytes)
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// A room is aborted after maxPanics panics of its rules, each within panicWindow of the last.
+	// A room pauses after maxPanics panics of its rules, each within panicWindow of the last.
 	maxPanics   = 5
 	panicWindow = 5 * time.Minute
 )
@@ -29,6 +29,7 @@ type panicCounts struct {
 type panicCount struct {
 	count int
 	last  time.Time
+	taken bool
 }
 
 func (p *panicCounts) add(room troupe.Ref) {
@@ -49,15 +50,17 @@ func (p *panicCounts) add(room troupe.Ref) {
 	p.rooms[room] = panicCount{count: c.count + 1, last: now}
 }
 
-// take reports whether a room has reached maxPanics, and then forgets the room.
-func (p *panicCounts) take(room troupe.Ref) bool {
+// take returns the count of a room, or zero if it has had no recent panic since the last call.
+func (p *panicCounts) take(room troupe.Ref) panicCount {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	reached := p.rooms[room].count >= maxPanics
-	if reached {
-		delete(p.rooms, room)
+	c := p.rooms[room]
+	if c.taken || time.Since(c.last) > panicWindow {
+		return panicCount{}
 	}
-	return reached
+	c.taken = true
+	p.rooms[room] = c
+	return c
 }
 
 // recovered runs a function of the game, and returns its panic as an error with the stack.

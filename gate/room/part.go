@@ -19,8 +19,9 @@ import (
 )
 
 const (
-	partyKind    = "troupe.room.party"
-	watchdogKind = "troupe.room.watchdog"
+	partyKind     = "troupe.room.party"
+	directoryKind = "troupe.room.directory"
+	watchdogKind  = "troupe.room.watchdog"
 )
 
 // Config configures the package. All nodes need the same values.
@@ -30,13 +31,16 @@ type Config struct {
 	MaxParty int
 	// PartyGrace is how long an absent player stays in a party. Defaults to 30 minutes, and must be at least 10 s.
 	PartyGrace time.Duration
+	// PublicRooms allows List, Player.JoinOrOpen, Player.JoinAny and the Access Public. It adds the
+	// document type troupe_room_listing, and so a table.
+	PublicRooms bool
 }
 
 // Part returns the server part "room". A server has one such part, for all its kinds of room. The
 // part checks the types of the game's rooms and players when the server starts.
 func Part(cfg Config) server.Part {
 	cfg.PartyGrace = cmp.Or(cfg.PartyGrace, 30*time.Minute)
-	return server.Part{
+	part := server.Part{
 		Name:      "room",
 		Before:    []string{"metrics"},
 		Kinds:     []troupe.Kind{troupe.Virtual[party](partyKind), troupe.Singleton[watchdog](watchdogKind)},
@@ -66,6 +70,11 @@ func Part(cfg Config) server.Part {
 			return err
 		},
 	}
+	if cfg.PublicRooms {
+		part.Kinds = append(part.Kinds, troupe.Virtual[directory](directoryKind))
+		part.Documents = append(part.Documents, orm.Document[storedListing]("troupe_room_listing", orm.ShortLived()))
+	}
+	return part
 }
 
 func (c Config) check() error {

@@ -3,10 +3,10 @@
 package room
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -22,9 +22,9 @@ type Options[T, R any] struct {
 	// Ticket returns what the matchmaking rule and Rules.Open know about the player. mode is the
 	// queue of a search, or the mode of another room. Ticket must change nothing.
 	Ticket func(mode string) T
-	// Enter is called before the player gets a seat, for example to charge an entry fee. It is all or
+	// Enter is called before the player gets a seat, for example to charge a stake with PayIn. It is all or
 	// nothing, and is saved together with the seat. After an error, the room does not open, and the
-	// player's search ends. After nil, exactly one Result follows: an aborted one if the room does not open.
+	// player's search ends. After nil, exactly one Result follows: an aborted one if the player gets no seat.
 	Enter func(ctx context.Context, e Entry) error
 	// Result applies the result of a room to the player's documents, exactly once. It is all or nothing,
 	// like a handler with //troupe:atomic. After an error or a panic, its changes are rolled back, the
@@ -44,7 +44,6 @@ type Entry struct {
 
 // Result is what a player gets from a room.
 type Result[R any] struct {
-	// Room is the room. Its key suits as the ID of a leaderboard score.
 	Room troupe.Ref
 	// Mode is Opening.Mode.
 	Mode string
@@ -55,6 +54,12 @@ type Result[R any] struct {
 	Aborted bool
 	// Value is what Rules.Result has returned.
 	Value R
+	// Payout is the seat's final stake. Add it to the player's document in every case, also after an abort.
+	Payout int64
+	// Paid is the sum of Player.PayIn and Room.PayIn for this seat.
+	Paid int64
+	// ID differs for each seat that a player takes, also in one room. It suits as the ID of a leaderboard score.
+	ID string
 }
 
 // Player is embedded in the game's player, in place of troupe.Actor. D is the player's document
@@ -62,7 +67,7 @@ type Result[R any] struct {
 // tickets and results, which must suit encoding/json.
 //
 // Clients can call Leave and the methods of parties. The game decides whether it offers Search,
-// PlayPrivately and Spectate, and calls them from its own client methods.
+// PlayPrivately, Spectate and the methods that join a room, and calls them from its own client methods.
 //
 // A game that declares its own Session or Erase must call the method of Player from it.
 //
@@ -88,7 +93,7 @@ type Player[D, T, R any] struct {
 	timer        troupe.Timer
 	attempt      int64 // of the opening that has last reserved the seat, or 0
 	interrupted  bool  // the server has ended the session
-	inHook       bool  // Options.Enter or Options.Result is running
+	entering     bool  // Options.Enter is running
 	partyVersion int64 // of State.Party.Members
 	attempts     attemptLimit
 }
@@ -149,7 +154,7 @@ func (p *Player[D, T, R]) beat() {
 	if !s.Stored.Room.IsZero() {
 		send(p, s.Stored.Room, message{
 			Op: opBeat, From: p.Ref(), Pass: s.Stored.Pass, Seated: s.Playing, Name: p.name(),
-			Viewer: p.currentViewer(), Node: p.Node().Name(), Interrupted: p.interrupted,
+			Viewer: p.currentViewer(), Node: p.Node().Name(), Interrupted: p.interrupted, Polls: true, Paused: s.Paused,
 		})
 	}
 	p.beatParty()
@@ -184,8 +189,7 @@ func (p *Player[D, T, R]) name() string {
 	if p.opts.Name == nil {
 		return ""
 	}
-	name := p.opts.Name()
-	return strings.ToValidUTF8(name[:min(len(name), maxNameBytes)], "")
+	return cut(p.opts.Name(), maxNameBytes)
 }
 
 func (p *Player[D, T, R]) ticket(mode string) (ticket T) {
@@ -196,7 +200,7 @@ func (p *Player[D, T, R]) ticket(mode string) (ticket T) {
 }
 
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 //
 //troupe:client
@@ -243,7 +247,7 @@ func (p *Player[D, T, R]) eraseFromRooms(ctx context.Context) error {
 		exists, err := p.service.exists(ctx, past.Room)
 		mayBeOpening := past.Room == s.Room && s.Pass != 0
 		if err == nil && (exists || mayBeOpening) {
-			_, err = call(ctx, p, past.Room, message{Op: opErase, From: p.Ref()})
+			_, err = ask(ctx, p, past.Room, message{Op: opErase, From: p.Ref()})
 		}
 		if err != nil {
 			return fmt.Errorf("room: erasure in %v: %w", past.Room, err)
@@ -277,7 +281,7 @@ func (p *Player[D, T, R]) handle(ctx context.Context, m message) (*message, erro
 		if m.Party != "" && m.Party != p.state.Party.Code {
 			return nil, p.denyParty(m.Party)
 		}
-		e, err := p.reserve(ctx, Entry{Room: m.From, Mode: m.Mode, Matched: m.Matched})
+		e, err := p.reserve(ctx, Entry{Room: m.From, Mode: m.Mode, Matched: m.Matched}, cmp.Or(m.Pass, newPass()))
 		if m.From == p.state.Stored.Room {
 			p.attempt = m.Attempt
 		}
@@ -287,7 +291,7 @@ func (p *Player[D, T, R]) handle(ctx context.Context, m message) (*message, erro
 		return &message{Entries: []entry{e}}, err
 	case opSeated:
 		if current && p.state.isReserved() {
-			p.takeSeat(m.Seat)
+			p.takeSeat(m.Seat, m.Code)
 		} else if current && p.Client.Online() { // a new instance of the room has no viewers
 			p.viewer = gate.Viewer{}
 			p.beat()
@@ -296,6 +300,11 @@ func (p *Player[D, T, R]) handle(ctx context.Context, m message) (*message, erro
 	case opUnknown:
 		if current {
 			return nil, p.doubtRoom(ctx, m.Attempt)
+		}
+		return nil, nil
+	case opPause:
+		if m.From == p.state.Stored.Room {
+			p.state.Paused = m.Paused
 		}
 		return nil, nil
 	case opRoute:

@@ -9,8 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
-	"math/rand/v2"
+	"strconv"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -20,7 +19,7 @@ import (
 // Spectate shows a room to a player without a seat in it, until Leave or the room's deletion. The
 // kind and key of a room are in the State of its players. A spectator sees the fields tagged all.
 //
-// Spectate fails with ErrNotFree, ErrNoRoom, ErrFull or ErrTooManyAttempts.
+// Spectate fails with ErrNotFree, ErrNoRoom, ErrFull, ErrBanned or ErrTooManyAttempts.
 //
 //troupe:ignore
 func (p *Player[D, T, R]) Spectate(ctx context.Context, room troupe.Ref) error {
@@ -36,7 +35,7 @@ func (p *Player[D, T, R]) Spectate(ctx context.Context, room troupe.Ref) error {
 	}
 	p.viewer = gate.Viewer{}
 	viewer := p.currentViewer()
-	_, err = call(ctx, p, room, message{Op: opWatch, From: p.Ref(), Viewer: viewer})
+	_, err = call(ctx, p, room, message{Op: opWatch, From: p.Ref(), Viewer: viewer, Name: p.name()})
 	if err != nil {
 		return err
 	}
@@ -66,17 +65,17 @@ func (p *Player[D, T, R]) setRoom(room troupe.Ref) {
 	if !s.Stored.Room.IsZero() && s.Stored.Room != room && !p.viewer.IsZero() {
 		send(p, s.Stored.Room, message{Op: opHide, From: p.Ref()}) // or else the viewer expires
 	}
-	s.Stored.Room, s.Kind, s.Room, s.Seat = room, "", "", 0
+	s.Stored.Room, s.Kind, s.Room, s.Seat, s.Paused = room, "", "", 0, false
 	p.viewer = gate.Viewer{}
 }
 
-// reserve saves a pass for a room that is about to open. A repetition returns the same pass.
-func (p *Player[D, T, R]) reserve(ctx context.Context, e Entry) (entry, error) {
+// reserve saves a pass for a room that is about to open, or has a hold. A repetition returns the first pass.
+func (p *Player[D, T, R]) reserve(ctx context.Context, e Entry, pass int64) (entry, error) {
 	if p.state == nil {
 		return entry{}, errPlayerNotStarted
 	}
-	if p.inHook {
-		return entry{}, errInHook
+	if troupe.InStep(p) {
+		return entry{}, errSeatInStep
 	}
 	s := &p.state.Stored
 	repeated := s.Pass != 0 && s.Room == e.Room
@@ -99,29 +98,27 @@ func (p *Player[D, T, R]) reserve(ctx context.Context, e Entry) (entry, error) {
 	if repeated {
 		err = p.Doc.Save(ctx)
 	} else {
-		err = p.enter(ctx, e)
+		err = p.enter(ctx, e, pass)
 	}
-	return entry{Player: p.Ref(), Pass: s.Pass, Name: p.name(), Ticket: ticket}, err
+	return entry{Player: p.Ref(), Pass: s.Pass, Name: p.name(), Ticket: ticket, Stake: s.Stake}, err
 }
 
 // errMatchRefused marks an error of Options.Enter in a match. The room names that player, which ends its search.
 var errMatchRefused = errors.New("the player refused its seat")
 
 // enter calls Options.Enter, and saves its changes together with a new pass.
-func (p *Player[D, T, R]) enter(ctx context.Context, e Entry) error {
+func (p *Player[D, T, R]) enter(ctx context.Context, e Entry, pass int64) error {
 	defer p.scheduleBeat()
 	refused := false
 	err := troupe.RunAtomic(ctx, p, func(ctx context.Context) error {
-		if p.opts.Enter != nil {
-			err := p.runHook(func() error { return p.opts.Enter(ctx, e) })
-			refused = err != nil
-			if refused {
-				return err
-			}
+		err := p.callEnter(ctx, e)
+		refused = err != nil
+		if refused {
+			return err
 		}
 		p.setRoom(e.Room)
 		s := &p.state.Stored
-		s.Pass, s.Entered, s.Mode = 1+rand.Int64N(math.MaxInt64), p.opts.Enter != nil, e.Mode
+		s.Pass, s.Entered, s.Mode = pass, p.opts.Enter != nil, e.Mode
 		return nil
 	})
 	if refused && e.Matched {
@@ -139,12 +136,12 @@ func (p *Player[D, T, R]) encodedTicket(e Entry) (json.RawMessage, error) {
 }
 
 // takeSeat records that the reserved room has opened.
-func (p *Player[D, T, R]) takeSeat(seat Seat) {
+func (p *Player[D, T, R]) takeSeat(seat Seat, code string) {
 	s := p.state
 	if !s.isReserved() {
 		return
 	}
-	s.Kind, s.Room, s.Seat = s.Stored.Room.Kind, s.Stored.Room.Name, seat
+	s.Kind, s.Room, s.Seat, s.Code = s.Stored.Room.Kind, s.Stored.Room.Name, seat, code
 	s.Playing, s.Searching, s.Expired = true, false, false
 	p.beat()
 }
@@ -173,12 +170,12 @@ func (p *Player[D, T, R]) forgetRoom() {
 // checkSeat asks the room for the player's seat, and frees a seat that does not exist.
 func (p *Player[D, T, R]) checkSeat(ctx context.Context) error {
 	s := &p.state.Stored
-	reply, err := call(ctx, p, s.Room, message{Op: opCheck, From: p.Ref(), Pass: s.Pass})
+	reply, err := ask(ctx, p, s.Room, message{Op: opCheck, From: p.Ref(), Pass: s.Pass})
 	if err != nil {
 		return err
 	}
 	if reply.Seated {
-		p.takeSeat(reply.Seat)
+		p.takeSeat(reply.Seat, reply.Code)
 		return nil
 	}
 	return p.dropSeat(ctx)
@@ -188,14 +185,14 @@ func (p *Player[D, T, R]) checkSeat(ctx context.Context) error {
 // Options.Enter fails, the seat stays, and the next heartbeat leads here again.
 func (p *Player[D, T, R]) dropSeat(ctx context.Context) error {
 	s := p.state
-	room := s.Stored.Room
+	room, pass, stake := s.Stored.Room, s.Stored.Pass, s.Stored.Stake
 	if s.Playing {
 		p.Logger().Warn("room: seat freed, its room does not know it", "room", room)
 	}
 	defer p.beatParty()
 	return troupe.RunAtomic(ctx, p, func(ctx context.Context) error {
-		entered, aborted := s.Stored.Entered, outcome{Seat: s.Seat, Mode: s.Stored.Mode, Aborted: true}
-		s.Stored.Pass, s.Playing = 0, false
+		entered, aborted := s.Stored.Entered, outcome{Seat: s.Seat, Mode: s.Stored.Mode, Aborted: true, Payout: stake, Paid: stake}
+		s.clearSeat()
 		p.forgetRoom()
 		p.searchChanged()
 		// A player that still holds the offer returns to the queue, or the match opens the room again.
@@ -205,7 +202,7 @@ func (p *Player[D, T, R]) dropSeat(ctx context.Context) error {
 		if !entered {
 			return nil
 		}
-		err := p.callResult(ctx, room, &aborted)
+		err := p.callResult(ctx, room, pass, &aborted)
 		if err != nil {
 			p.Logger().Error("room: result keeps failing, retrying", "room", room, "error", err)
 		}
@@ -216,9 +213,14 @@ func (p *Player[D, T, R]) dropSeat(ctx context.Context) error {
 // leaveSeat gives the seat up, and applies its result.
 func (p *Player[D, T, R]) leaveSeat(ctx context.Context) error {
 	room, pass := p.state.Stored.Room, p.state.Stored.Pass
-	reply, err := call(ctx, p, room, message{Op: opLeave, From: p.Ref(), Pass: pass})
+	reply, err := ask(ctx, p, room, message{Op: opLeave, From: p.Ref(), Pass: pass})
 	if err != nil {
 		return err
+	}
+	if reply.Paused {
+		p.freeSeat()
+		p.beatParty()
+		return nil
 	}
 	if reply.Outcome == nil {
 		return p.dropSeat(ctx)
@@ -235,18 +237,23 @@ func (p *Player[D, T, R]) applyResult(ctx context.Context, room troupe.Ref, pass
 		return p.Doc.Save(ctx)
 	}
 	if held {
-		p.takeSeat(o.Seat) // a short game can end before the player knows its seat
+		p.takeSeat(o.Seat, "") // a short game can end before the player knows its seat
 		p.freeSeat()
+		if o.Vacated {
+			p.state.Seat = Spectator
+		}
 	}
 	defer p.beatParty()
 	return troupe.RunAtomic(ctx, p, func(ctx context.Context) error {
 		s.Past[s.owing(pass)].Pass = 0
-		return p.callResult(ctx, room, o)
+		return p.callResult(ctx, room, pass, o)
 	})
 }
 
-func (p *Player[D, T, R]) callResult(ctx context.Context, room troupe.Ref, o *outcome) error {
-	result := Result[R]{Room: room, Mode: o.Mode, Seat: o.Seat, Gone: o.Gone, Aborted: o.Aborted}
+func (p *Player[D, T, R]) callResult(ctx context.Context, room troupe.Ref, pass int64, o *outcome) error {
+	result := Result[R]{
+		Room: room, Mode: o.Mode, Seat: o.Seat, Gone: o.Gone, Aborted: o.Aborted, Payout: o.Payout, Paid: o.Paid, ID: strconv.FormatInt(pass, 36),
+	}
 	if !o.Aborted {
 		err := userjson.Unmarshal([]byte(o.Value), &result.Value)
 		if err != nil {
@@ -256,15 +263,23 @@ func (p *Player[D, T, R]) callResult(ctx context.Context, room troupe.Ref, o *ou
 	if p.opts.Result == nil {
 		return nil
 	}
-	return p.runHook(func() error { return p.opts.Result(ctx, result) })
+	p.Doc.Because("result of " + room.String())
+	return recovered(func() error { return p.opts.Result(ctx, result) })
 }
 
-// runHook runs Options.Enter or Options.Result, and returns its panic as an error.
-func (p *Player[D, T, R]) runHook(hook func() error) error {
-	was := p.inHook
-	p.inHook = true
-	err := recovered(hook)
-	p.inHook = was
+// callEnter runs Options.Enter, and returns its panic as an error.
+func (p *Player[D, T, R]) callEnter(ctx context.Context, e Entry) error {
+	p.state.Stored.Stake = 0
+	if p.opts.Enter == nil {
+		return nil
+	}
+	p.Doc.Because("seat in " + e.Room.String())
+	p.entering = true
+	err := recovered(func() error { return p.opts.Enter(ctx, e) })
+	p.entering = false
+	if errors.Is(err, troupe.ErrPanic) {
+		p.Logger().Error("room: Enter panicked", "room", e.Room, "error", err)
+	}
 	return err
 }
 
@@ -274,12 +289,13 @@ func (p *Player[D, T, R]) freeSeat() {
 	for _, lost := range s.remember(stay{Room: s.Room, Pass: s.Pass}) {
 		p.Logger().Error("room: result dropped", "room", lost.Room, "error", "the player has failed to apply too many results")
 	}
-	s.Pass, p.state.Playing = 0, false
+	p.state.clearSeat()
 	p.endSearch(s.Room.Name)
 }
 
 // AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
-// room fails, AbortRoom still frees this player's seat, and returns the room's error.
+// room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
+// stake is freed only if the database has that seat.
 //
 //troupe:support
 func (p *Player[D, T, R]) AbortRoom(ctx context.Context) error {
@@ -296,12 +312,26 @@ func (p *Player[D, T, R]) AbortRoom(ctx context.Context) error {
 	if err == nil {
 		return nil
 	}
-	return errors.Join(fmt.Errorf("the player's seat is free, but %v was not aborted: %w", room, err), p.abandonSeat(ctx))
+	failure := p.abandonSeat(ctx, errors.Is(err, ErrNoRoom))
+	if failure != nil {
+		return fmt.Errorf("%v was not aborted: %w; the player's seat was not freed: %w", room, err, failure)
+	}
+	return fmt.Errorf("the player's seat is free, but %v was not aborted: %w", room, err)
 }
 
 // abandonSeat frees a seat without its room. A room that has opened can still send the result later.
-func (p *Player[D, T, R]) abandonSeat(ctx context.Context) error {
-	if p.state.isReserved() {
+func (p *Player[D, T, R]) abandonSeat(ctx context.Context, roomIsMissing bool) error {
+	if roomIsMissing {
+		return p.leaveSeat(ctx)
+	}
+	s := p.state
+	var stored record
+	_, err := p.service.db.Read(ctx, s.Stored.Room, &stored)
+	switch {
+	case stored.holder(s.Stored.Pass) != nil:
+	case s.Stored.Stake > 0: // the room may or may not save the seat, so neither side could return the stake exactly once
+		return errors.Join(errors.New("its stake is in doubt until the room responds"), err)
+	case s.isReserved():
 		return p.dropSeat(ctx)
 	}
 	p.freeSeat()

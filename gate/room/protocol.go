@@ -7,11 +7,17 @@ package room
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"math"
+	"math/rand/v2"
+	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/internal/sleep"
+	"github.com/troupe-go/troupe/orm"
 )
 
 const (
@@ -62,6 +68,18 @@ const (
 	opCheck operation = "check"
 	opLeave operation = "leave"
 	opErase operation = "erase"
+
+	opHold    operation = "hold"
+	opRelease operation = "release"
+	opSit     operation = "sit"
+	opSize    operation = "size"
+)
+
+// The operations of a directory.
+const (
+	opPick   operation = "pick"
+	opList   operation = "list"
+	opReport operation = "report"
 )
 
 // The operations of a party. It forwards opSearch and opCancel to its members.
@@ -81,6 +99,7 @@ const (
 	opUnknown operation = "unknown" // the room does not know the pass, or has no place for the viewer
 	opRoute   operation = "route"   // from a gate
 	opReach   operation = "reach"   // the reply has Present if the player's gate responds
+	opPause   operation = "pause"
 	opResult  operation = "result"
 	opParty   operation = "party" // the party's members, or none if the player is not among them
 )
@@ -124,6 +143,24 @@ type message struct {
 	Version  int64         `json:",omitzero"` // of Members
 	Members  []PartyMember `json:",omitzero"`
 	Players  []troupe.Ref  `json:",omitzero"`
+
+	// Polls reports that the player knows Pending and Paused. Mixed clusters: those of af935beb do not.
+	Polls bool `json:",omitzero"`
+	// Pending asks the caller to repeat its request.
+	Pending bool `json:",omitzero"`
+	Paused  bool `json:",omitzero"`
+	// NotOpened marks the Refusal of an opening.
+	NotOpened bool `json:",omitzero"`
+
+	// Access is what a room needs to accept a join, and what a new room begins with.
+	Access Access `json:",omitzero"`
+	// Code is the room's code. A join that has it opens the room if necessary.
+	Code       string          `json:",omitzero"`
+	Settings   json.RawMessage `json:",omitzero"`
+	MaxPlayers int             `json:",omitzero"`
+	Wanted     *roomRequest    `json:",omitzero"`
+	Listing    *storedListing  `json:",omitzero"`
+	Rooms      []Listing       `json:",omitzero"`
 }
 
 // entry is a player of a room that opens. The player fills in the fields from Pass on, when it reserves its seat.
@@ -134,7 +171,13 @@ type entry struct {
 	Pass   int64
 	Name   string
 	Ticket json.RawMessage `json:",omitzero"`
+	Stake  int64           `json:",omitzero"`
 }
+
+func newPass() int64 { return 1 + rand.Int64N(math.MaxInt64) }
+
+// cut returns text as valid UTF-8 of at most limit bytes.
+func cut(text string, limit int) string { return strings.ToValidUTF8(text[:min(len(text), limit)], "") }
 
 // outcome is the result of one seat.
 type outcome struct {
@@ -143,6 +186,11 @@ type outcome struct {
 	Gone    bool
 	Aborted bool
 	Value   string // the game's result as JSON; empty if Aborted is set
+
+	Payout int64 `json:",omitzero" orm:"omitzero"`
+	Paid   int64 `json:",omitzero" orm:"omitzero"`
+	// Vacated reports that another player can get Seat.
+	Vacated bool `json:",omitzero" orm:"omitzero"`
 }
 
 // send sends a one-way message. The next heartbeat, or an expiry, repairs its loss.
@@ -166,6 +214,32 @@ func call(ctx context.Context, from troupe.Caller, to troupe.Ref, m message) (re
 	}
 	err = json.Unmarshal(response, &reply)
 	return reply, err
+}
+
+// maxPollPause bounds the time between two requests of ask.
+const maxPollPause = 100 * time.Millisecond
+
+// ask is call for an idempotent request to a room. It repeats the request while the room saves. It also does so after
+// a panic of the rules, until the room has paused and responds without them.
+func ask(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) (message, error) {
+	m.Polls = true
+	var waited time.Duration
+	for panics := 0; ; {
+		reply, err := call(ctx, from, room, m)
+		if errors.Is(err, troupe.ErrPanic) && panics < maxPanics {
+			panics++
+			continue
+		}
+		if err != nil || !reply.Pending {
+			return reply, err
+		}
+		if waited >= 2*callTimeout { // the room's write can follow one that was in flight
+			return reply, fmt.Errorf("%v: %w", room, orm.ErrUnsaved)
+		}
+		pause := min(2*time.Millisecond+waited, maxPollPause)
+		sleep.For(ctx, pause)
+		waited += pause
+	}
 }
 
 // serve decodes a message, and encodes the reply of handle. A nil reply stands for an empty one.

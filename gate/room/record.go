@@ -36,6 +36,26 @@ type record struct {
 	Pauses outages
 	// Sessions has the IDs of the last sessions of each seat. The current session is last.
 	Sessions [][]int64
+
+	// MaxPlayers is 0 unless the rules have ever let players join.
+	MaxPlayers int          `orm:"omitzero"`
+	Access     Access       `orm:"omitzero"`
+	Label      string       `orm:"omitzero"`
+	Code       string       `orm:"omitzero"`
+	Banned     []troupe.Ref `orm:"omitzero"`
+	// Owed has the former players of reused seats, until they confirm their results.
+	Owed []member `orm:"omitzero"`
+
+	Pot int64 `orm:"omitzero"`
+	// Staked reports that the game uses stakes, and Purchases that a transaction with a step for a seat has committed.
+	Staked    bool `orm:"omitzero"`
+	Purchases bool `orm:"omitzero"`
+
+	// Paused is the start of the present pause, or zero. PausedFor is the length of the earlier ones, which have ended at Resumed.
+	Paused     time.Time     `orm:"omitzero"`
+	PauseCause string        `orm:"omitzero"`
+	PausedFor  time.Duration `orm:"omitzero"`
+	Resumed    time.Time     `orm:"omitzero"`
 }
 
 // member is a player of a room or a party.
@@ -52,6 +72,13 @@ type member struct {
 	Done     bool
 	Failures int       // of deliveries
 	Retry    time.Time // the earliest time of the next delivery
+
+	// Stake is the seat's balance, until it becomes Outcome.Payout. Bet is its part of the pot.
+	Stake int64 `orm:"omitzero"`
+	Bet   int64 `orm:"omitzero"`
+	Paid  int64 `orm:"omitzero"`
+	// Left reports that the player becomes Gone at the end of the pause.
+	Left bool `orm:"omitzero"`
 
 	// silence counts the checks since the last heartbeat.
 	silence int `orm:"-"`
@@ -75,6 +102,33 @@ func (r *record) seatOf(pass int64) (seat Seat, ok bool) {
 	}
 	return 0, false
 }
+
+// stays yields the elements of Members and Owed.
+func (r *record) stays(yield func(*member) bool) {
+	for _, members := range [...][]member{r.Members, r.Owed} {
+		for i := range members {
+			if !yield(&members[i]) {
+				return
+			}
+		}
+	}
+}
+
+// holder returns the player of a pass until it has confirmed its result, and otherwise nil.
+func (r *record) holder(pass int64) *member {
+	for m := range r.stays {
+		if m.Pass == pass && !m.Done {
+			return m
+		}
+	}
+	return nil
+}
+
+// reusesSeats reports whether another player can get the seat of one who is Gone.
+func (r *record) reusesSeats() bool { return r.MaxPlayers > 0 && !r.ended() }
+
+// isDecided reports whether the player's result is fixed, or the player gets none.
+func (m *member) isDecided() bool { return m.Outcome != nil || m.Done }
 
 // plays reports whether a seat exists, and its player is still in the game.
 func (r *record) plays(seat Seat) bool {
@@ -123,6 +177,8 @@ func (r *record) correctTimes(now time.Time) {
 	r.Pauses = r.Pauses.until(now)
 	correct(&r.Opened)
 	correct(&r.Ended)
+	correct(&r.Paused)
+	correct(&r.Resumed)
 	correct(&r.TimeoutSet)
 	for i := range r.Members {
 		correct(&r.Members[i].Since)

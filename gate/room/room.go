@@ -3,8 +3,8 @@
 package room
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -32,6 +32,21 @@ type Room[S, T, R any] struct {
 	record  orm.Doc[record]
 	info    *Info // in Doc.Data, or nil
 
+	unloaded bool // Doc is not loaded, because of a fault of the game's build
+	resumeAt int  // the check at which a paused room tries its rules again
+
+	holds  map[int64]hold       // by pass
+	offers map[troupe.Ref]entry // of the players who are calling Open themselves
+	saves  saves
+	// delivering has the players whose results are in transit, by pass. The Ref is zero while the result is being saved.
+	delivering map[int64]troupe.Ref
+
+	listing     orm.Doc[storedListing]
+	listable    bool   // listing is loaded
+	directory   string // the key of the directory that gets reports, or empty
+	plannedCode string // with which that directory sends players to open this room
+	reported    *storedListing
+
 	view    live.View
 	viewers map[troupe.Ref]*viewer
 
@@ -42,14 +57,13 @@ type Room[S, T, R any] struct {
 	reconnected         time.Time // when they first responded again after a failed check
 	pinging, pingFailed bool
 
-	recalling  bool          // ticks wait for the players who were present in the previous instance
-	advancing  bool          // a turn for advance is queued
-	delivering map[Seat]bool // the results that are in transit
-	checks     int           // of this instance
-	idle       int           // checks since the last message
-	written    bool          // this instance has written to the database, which has fenced all earlier ones
-	discarded  bool          // the database has refused the state
-	lastPanic  time.Time     // of a command that was logged
+	recalling bool      // ticks wait for the players who were present in the previous instance
+	advancing bool      // a turn for advance is queued
+	checks    int       // of this instance
+	idle      int       // checks since the last message
+	written   bool      // this instance has written to the database, which has fenced all earlier ones
+	discarded bool      // the database has refused the state
+	lastPanic time.Time // of a command that was logged
 }
 
 // OnActivate fails. The game's room declares its own OnActivate, which calls Start.
@@ -64,23 +78,28 @@ func (r *Room[S, T, R]) Start(ctx context.Context, rules Rules[T, R]) error {
 	if err != nil {
 		return err
 	}
-	r.rules, err = rules.withDefaults()
+	err = r.loadRecord(ctx, svc, rules.MaxPlayers)
 	if err != nil {
 		return err
 	}
-	err = r.load(ctx)
-	if err != nil {
-		return err
+	fault := r.load(ctx, rules)
+	switch {
+	case fault == nil:
+		r.info = fieldOf[Info](svc, &r.Doc.Data)
+	case r.record.Data.exists() && isFaultOfBuild(fault):
+		r.unloaded, r.rules.Tick, r.rules.Spaces, r.rules.Finish = true, nil, nil, nil
+	default:
+		return fault
 	}
-	r.service, r.info = svc, fieldOf[Info](svc, &r.Doc.Data)
-	r.viewers, r.delivering = map[troupe.Ref]*viewer{}, map[Seat]bool{}
+	r.service = svc
+	r.viewers, r.delivering = map[troupe.Ref]*viewer{}, map[int64]troupe.Ref{}
+	r.holds, r.offers, r.saves.replies = map[int64]hold{}, map[troupe.Ref]entry{}, map[fact]*pendingReply{}
 	if !r.record.Data.exists() {
 		return nil
 	}
 	r.takeOver()
-	if svc.panics.take(r.Ref()) {
-		r.abort("its rules keep panicking")
-	}
+	r.record.Data.MaxPlayers = cmp.Or(r.rules.MaxPlayers, r.record.Data.MaxPlayers)
+	r.pauseIfBroken(fault)
 	if r.record.Data.Timeout > 0 {
 		svc.monitor.want() // for Info.Deadline
 	}
@@ -88,13 +107,27 @@ func (r *Room[S, T, R]) Start(ctx context.Context, rules Rules[T, R]) error {
 	return r.run()
 }
 
-func (r *Room[S, T, R]) load(ctx context.Context) error {
+func (r *Room[S, T, R]) loadRecord(ctx context.Context, svc *service, maxPlayers int) error {
 	r.Attach(departure{&r.record.Data})
+	r.Attach(handlerGuard[S, T, R]{r})
 	err := r.record.Load(ctx, r)
-	if err != nil {
+	r.listable = svc.cfg.PublicRooms && max(maxPlayers, r.record.Data.MaxPlayers) > 0
+	if err != nil || !r.listable {
 		return err
 	}
-	err = r.Doc.Load(ctx, r)
+	err = r.listing.Load(ctx, r)
+	r.directory = r.listing.Data.Directory
+	return err
+}
+
+// load applies the game's rules, and loads its state.
+func (r *Room[S, T, R]) load(ctx context.Context, rules Rules[T, R]) (err error) {
+	r.rules, err = rules.withDefaults()
+	if err != nil {
+		r.rules, _ = Rules[T, R]{}.withDefaults() // the defaults are valid
+		return err
+	}
+	err = recovered(func() error { return r.Doc.Load(ctx, r) }) // it runs the game's upgrades
 	if err != nil {
 		return err
 	}
@@ -121,14 +154,16 @@ func (r *Room[S, T, R]) run() (err error) {
 }
 
 func (r *Room[S, T, R]) tick(context.Context) {
-	if r.record.Data.ended() || r.recalling && slices.ContainsFunc(r.record.Data.Members, r.lacksView) {
+	d := &r.record.Data
+	awaitsViewers := r.recalling && slices.ContainsFunc(d.Members, r.lacksView)
+	if d.ended() || d.isPaused() || awaitsViewers {
 		return
 	}
 	r.guard(r.rules.Tick)
 	r.syncSpaces()
 }
 
-// Seats returns the number of seats, including those whose players are Gone.
+// Seats returns the number of seats, including those whose players are Gone. It grows when players join.
 //
 //troupe:ignore
 func (r *Room[S, T, R]) Seats() int { return len(r.record.Data.Members) }
@@ -192,8 +227,10 @@ func (r *Room[S, T, R]) SetTimeout(d time.Duration) {
 }
 
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
-// Aborted. Operators call it in the console, and the game may call it too. It does nothing after
-// the room has ended.
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A room that has had purchases, but has never used PayIn, cannot return them. AbortRoom then acts as End.
 //
 //troupe:support
 func (r *Room[S, T, R]) AbortRoom(ctx context.Context) error {
@@ -203,9 +240,8 @@ func (r *Room[S, T, R]) AbortRoom(ctx context.Context) error {
 	if !r.record.Data.exists() {
 		return ErrNoRoom
 	}
-	if !r.record.Data.ended() {
-		r.record.Data.Aborted = true
-		r.End()
+	if !r.record.Data.ended() || r.record.Data.isPaused() {
+		r.endByAbort()
 	}
 	return r.save(ctx)
 }
@@ -213,7 +249,28 @@ func (r *Room[S, T, R]) AbortRoom(ctx context.Context) error {
 // abort ends a room that cannot continue, and tells the operator.
 func (r *Room[S, T, R]) abort(cause string) {
 	r.Logger().Error("room: aborted", "cause", cause)
-	r.record.Data.Aborted = true
+	r.endByAbort()
+}
+
+func (r *Room[S, T, R]) endByAbort() {
+	d := &r.record.Data
+	const remedy = "call PayIn in Options.Enter and in the step of each purchase"
+	switch {
+	case !d.Purchases || d.Staked:
+		d.Aborted = true
+	case d.isPaused() || r.discarded:
+		d.Aborted = true
+		var players []troupe.Ref
+		for _, m := range d.Members {
+			players = append(players, m.Player)
+		}
+		r.Logger().Error("room: purchases not returned", "players", players, "remedy", remedy)
+	default:
+		r.Logger().Warn("room: ended with results instead of an abort, because only the rules know its purchases", "remedy", remedy)
+	}
+	if d.isPaused() {
+		r.endPause()
+	}
 	r.End()
 	r.changed()
 }
@@ -240,14 +297,24 @@ func (r *Room[S, T, R]) handle(ctx context.Context, m message) (*message, error)
 		r.beat(m)
 		return nil, nil
 	case opWatch:
-		return nil, r.show(m.From, m.Viewer)
+		return nil, r.show(m)
 	case opHide:
 		r.hide(m.From)
 		return nil, nil
 	case opCheck:
-		return r.check(ctx, m.Pass)
+		return r.check(ctx, m)
 	case opLeave:
-		return r.leave(ctx, m.Pass)
+		return r.leave(ctx, m)
+	case opHold:
+		return r.hold(m)
+	case opRelease:
+		r.release(m.Entries)
+		r.report()
+		return nil, nil
+	case opSit:
+		return r.sit(ctx, m)
+	case opSize:
+		return &message{MaxPlayers: r.rules.MaxPlayers}, nil
 	case opErase:
 		return nil, r.erase(ctx, m.From)
 	default:
@@ -270,17 +337,21 @@ func (r *Room[S, T, R]) changed() {
 	r.advancing = err == nil // or else the next instance continues
 }
 
-// publish copies the record to the Info of the game's state.
+// publish copies the record to the listing, and to the Info of the game's state.
 func (r *Room[S, T, R]) publish() {
+	r.updateListing()
 	if r.info == nil {
 		return
 	}
 	d, members := &r.record.Data, r.info.Members[:0]
 	for _, m := range d.Members {
-		members = append(members, Member{Name: m.Name, Status: m.Status})
+		if m.Left {
+			m.Status = Gone
+		}
+		members = append(members, Member{Name: m.Name, Status: m.Status, Stake: m.Stake})
 	}
-	*r.info = Info{Members: members, Mode: d.Mode, Over: d.ended(), Aborted: d.Aborted, Key: r.Key()}
-	if d.Timeout > 0 {
+	*r.info = Info{Members: members, Mode: d.Mode, Over: d.ended(), Aborted: d.Aborted, Key: r.Key(), Access: d.Access, Pot: d.Pot}
+	if d.Timeout > 0 && !d.isPaused() {
 		r.info.Deadline = r.timeoutEnd()
 	}
 }
@@ -295,32 +366,4 @@ func (r *Room[S, T, R]) guard(rule func()) {
 	}()
 	rule()
 	completed = true
-}
-
-// save saves both documents. A room whose state the database refuses could never end, so it is aborted.
-func (r *Room[S, T, R]) save(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	err := r.record.Save(ctx)
-	if isRefusedDocument(err) && !r.discarded {
-		return r.discardState(ctx, err)
-	}
-	return err
-}
-
-// discardState aborts the room, and drops all that may be too large: the game's state, and the
-// results that no player has been sent.
-func (r *Room[S, T, R]) discardState(ctx context.Context, cause error) error {
-	r.discarded = true
-	r.abort(fmt.Sprintf("its state or its results cannot be saved: %v", cause))
-	for i := range r.record.Data.Members {
-		m := &r.record.Data.Members[i]
-		if m.Failures == 0 && !r.delivering[Seat(i)] {
-			m.Outcome = nil
-		}
-	}
-	r.decide()
-	err := r.Doc.Delete(ctx)
-	r.publish()
-	return err
 }

@@ -59,7 +59,7 @@ func (r *Room[S, T, R]) pause(o outage) {
 
 // interrupt makes a present player absent through the server's fault. The clock waits for its return.
 func (r *Room[S, T, R]) interrupt(seat Seat) {
-	if r.record.Data.plays(seat) && r.StatusAt(seat) == Present {
+	if d := &r.record.Data; d.plays(seat) && !d.isPaused() && r.StatusAt(seat) == Present {
 		r.setStatus(seat, Absent)
 		r.pause(outageOf(wallClock(), wallClock().Add(time.Millisecond)))
 	}

@@ -19,6 +19,11 @@ func (r *Room[S, T, R]) maintain(ctx context.Context) {
 	r.checks++
 	r.record.Data.correctTimes(time.Now())
 	r.countSilence()
+	r.expireHolds()
+	r.saves.expire()
+	if r.record.Data.isPaused() {
+		r.maintainPause(ctx)
+	}
 	r.advance(ctx)
 	d, now := &r.record.Data, time.Now()
 	if !d.exists() {
@@ -40,6 +45,7 @@ func (r *Room[S, T, R]) maintain(ctx context.Context) {
 	default:
 		d.renewLease(now)
 	}
+	r.updateListing()
 }
 
 // advance takes the steps that the record asks for now.
@@ -49,16 +55,19 @@ func (r *Room[S, T, R]) advance(ctx context.Context) {
 		return
 	}
 	r.noteFailures()
-	if !d.ended() {
+	if !d.ended() && !d.isPaused() {
 		r.expireGrace()
 		r.expireTimeout()
 	}
-	if !d.ended() && r.service.monitor.reached(r.phaseEnd) {
+	if !d.ended() && !d.isPaused() && r.service.monitor.reached(r.phaseEnd) {
 		r.abort("it has exceeded Rules.MaxDuration")
 	}
 	r.decide()
 	r.publish()
+	r.report()
+	r.dismissBanned()
 	r.deliver(ctx)
+	r.continueSave(ctx)
 }
 
 // expireTimeout calls Rules.Timeout, or sets a timer if it is due before the next check.
@@ -96,8 +105,8 @@ func (r *Room[S, T, R]) expireTimeout() {
 // isComplete reports whether the room has ended, and has nothing left to deliver.
 func (r *Room[S, T, R]) isComplete() bool {
 	d := &r.record.Data
-	unconfirmed := slices.ContainsFunc(d.Members, func(m member) bool { return !m.Done })
-	return d.ended() && !unconfirmed && len(r.delivering) == 0
+	unconfirmed := len(d.Owed) > 0 || slices.ContainsFunc(d.Members, func(m member) bool { return !m.Done })
+	return d.Finished && !unconfirmed && len(r.delivering) == 0
 }
 
 // nextDeadline returns when the room has to act, if no message arrives.
@@ -106,17 +115,22 @@ func (r *Room[S, T, R]) nextDeadline() (next time.Time) {
 	if r.isComplete() {
 		return r.phaseEnd()
 	}
+	for m := range d.stays {
+		if r.awaitsDelivery(m) {
+			next = earlier(next, later(m.Retry, time.Now()))
+		}
+	}
+	if d.isPaused() {
+		return earlier(earlier(next, r.pauseEnd()), time.Now().Add(restingResumeEvery))
+	}
 	if !d.ended() {
-		next = r.phaseEnd()
+		next = earlier(next, r.phaseEnd())
 	}
 	if d.Timeout > 0 {
 		next = earlier(next, r.timeoutEnd())
 	}
 	for i, m := range d.Members {
-		switch {
-		case r.awaitsDelivery(Seat(i)):
-			next = earlier(next, later(m.Retry, time.Now()))
-		case m.Status == Absent && !d.ended():
+		if m.Status == Absent && !d.ended() {
 			next = earlier(next, r.graceEnd(&d.Members[i]))
 		}
 	}
@@ -126,8 +140,8 @@ func (r *Room[S, T, R]) nextDeadline() (next time.Time) {
 // mayRest reports whether nothing happens in the room before its next deadline.
 func (r *Room[S, T, R]) mayRest() bool {
 	d := &r.record.Data
-	running := !d.ended() && (r.rules.Tick != nil || d.hasPresent())
-	waiting := len(r.delivering) > 0
+	running := !d.ended() && !d.isPaused() && (r.rules.Tick != nil || d.hasPresent())
+	waiting := len(r.delivering) > 0 || len(r.holds) > 0 || len(r.saves.waiting) > 0
 	watched := len(r.viewers) > 0
 	used := watched || r.idle < restAfter
 	return !running && !waiting && !used

@@ -7,6 +7,7 @@ package room
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -24,7 +25,14 @@ type viewer struct {
 	// The player's actor has moved from formerNode to node.
 	node, formerNode string
 	moved            time.Time
+
+	name       string
+	offline    bool // the last heartbeat had no client
+	knowsPause bool // the player was told that the room is paused
 }
+
+// isConnected reports whether the client's heartbeats arrive. v may be nil.
+func (v *viewer) isConnected() bool { return v != nil && !v.offline && v.silence <= reportWithin }
 
 // nodes returns the nodes that the player needs. Its actor can report from a new node before this node learns of a crash.
 func (v *viewer) nodes() []string {
@@ -37,6 +45,9 @@ func (v *viewer) nodes() []string {
 // beat records the presence of a player or a spectator, and shows the room to its client. It
 // responds only if the player has to correct its state.
 func (r *Room[S, T, R]) beat(m message) {
+	if _, joining := r.holds[m.Pass]; joining { // a check would drop the hold
+		return
+	}
 	r.noteFailures()
 	if r.service.monitor.current.Load().failures[m.Viewer.Session.Gate].left { // the player does not know that yet
 		m.Viewer, m.Interrupted = gate.Viewer{}, true
@@ -44,11 +55,12 @@ func (r *Room[S, T, R]) beat(m message) {
 	d := &r.record.Data
 	seat, seated := d.seatOf(m.Pass)
 	holdsSeat := seated && !d.Members[seat].Done
-	if m.Pass != 0 && !holdsSeat || r.show(m.From, m.Viewer) != nil {
+	if m.Pass != 0 && !holdsSeat || r.show(m) != nil {
 		send(r, m.From, message{Op: opUnknown, From: r.Ref(), Pass: m.Pass})
 		return
 	}
 	r.rename(m.From, m.Name)
+	r.tellPause(m)
 	if !holdsSeat {
 		return
 	}
@@ -56,7 +68,7 @@ func (r *Room[S, T, R]) beat(m message) {
 		d.noteSession(seat, m.Viewer.Session.ID)
 	}
 	if !m.Seated {
-		send(r, m.From, message{Op: opSeated, From: r.Ref(), Pass: m.Pass, Seat: seat})
+		send(r, m.From, r.seated(m.Pass, seat))
 	}
 	if v := r.viewers[m.From]; v != nil && v.node != m.Node {
 		v.node, v.formerNode, v.moved = m.Node, v.node, time.Now()
@@ -67,6 +79,20 @@ func (r *Room[S, T, R]) beat(m message) {
 	r.setStatus(seat, presence(!m.Viewer.IsZero()))
 }
 
+// seated returns the message that tells a player its seat.
+func (r *Room[S, T, R]) seated(pass int64, seat Seat) message {
+	return message{Op: opSeated, From: r.Ref(), Pass: pass, Seated: true, Seat: seat, Code: r.record.Data.Code}
+}
+
+func (r *Room[S, T, R]) tellSeated(entries []entry) {
+	d := &r.record.Data
+	for _, e := range entries {
+		if seat, ok := d.seatOf(e.Pass); ok && !d.Members[seat].Done {
+			send(r, e.Player, r.seated(e.Pass, seat))
+		}
+	}
+}
+
 // recallPlayers asks the present players for the heartbeats from which a new instance gets its viewers.
 // A player who does not respond is absent until it does.
 func (r *Room[S, T, R]) recallPlayers() {
@@ -75,8 +101,8 @@ func (r *Room[S, T, R]) recallPlayers() {
 		return
 	}
 	for i, m := range d.Members {
-		if m.Status == Present {
-			send(r, m.Player, message{Op: opSeated, From: r.Ref(), Pass: m.Pass, Seat: Seat(i)})
+		if m.Status == Present && !m.Left {
+			send(r, m.Player, r.seated(m.Pass, Seat(i)))
 		}
 	}
 	r.recalling = true
@@ -106,8 +132,11 @@ func (r *Room[S, T, R]) rename(player troupe.Ref, name string) {
 
 // show makes a client a viewer. A client that is not connected stays one until hideAfter, so that
 // it keeps its picture while it resumes its session.
-func (r *Room[S, T, R]) show(player troupe.Ref, who gate.Viewer) error {
-	v := r.viewers[player]
+func (r *Room[S, T, R]) show(m message) error {
+	player, who, v := m.From, m.Viewer, r.viewers[m.From]
+	if v != nil {
+		v.name, v.offline = m.Name, who.IsZero()
+	}
 	switch {
 	case !r.record.Data.exists():
 		return ErrNoRoom
@@ -116,11 +145,13 @@ func (r *Room[S, T, R]) show(player troupe.Ref, who gate.Viewer) error {
 	case v != nil && v.Viewer == who:
 		v.silence = 0
 		return nil
+	case r.record.Data.bans(player):
+		return ErrBanned
 	case v == nil && r.record.Data.indexOf(player) < 0 && r.spectators() >= r.rules.MaxSpectators:
 		return ErrFull
 	}
 	if v == nil {
-		v = new(viewer)
+		v = &viewer{name: m.Name}
 		r.viewers[player] = v
 	}
 	v.Viewer, v.since, v.silence = who, time.Now(), 0
@@ -134,7 +165,7 @@ func (r *Room[S, T, R]) show(player troupe.Ref, who gate.Viewer) error {
 	return nil
 }
 
-// spectators returns the number of viewers that have never had a seat.
+// spectators returns the number of viewers that are not in Members.
 func (r *Room[S, T, R]) spectators() int {
 	count := len(r.viewers)
 	for _, m := range r.record.Data.Members {
@@ -153,12 +184,26 @@ func (r *Room[S, T, R]) hide(player troupe.Ref) {
 	}
 }
 
-// setStatus changes the presence of a player who is still in the game.
+// dismiss hides the room from a viewer, and tells its player. A player that is not connected may have
+// been erased, and a message would create it again. That player learns of the dismissal by its next heartbeat.
+func (r *Room[S, T, R]) dismiss(player troupe.Ref) {
+	if r.viewers[player].isConnected() {
+		send(r, player, message{Op: opUnknown, From: r.Ref()})
+	}
+	r.hide(player)
+}
+
+// setStatus changes the presence of a player who is still in the game. A paused room cannot tell the rules, and only notes who leaves.
 func (r *Room[S, T, R]) setStatus(seat Seat, status Status) {
 	if !r.record.Data.plays(seat) {
 		return
 	}
-	changed := r.record.Data.Members[seat].setStatus(status)
+	m := &r.record.Data.Members[seat]
+	if r.record.Data.isPaused() {
+		m.Left = m.Left || status == Gone
+		return
+	}
+	changed := m.setStatus(status)
 	if changed {
 		r.reportStatus(seat)
 	}
@@ -213,54 +258,79 @@ func (r *Room[S, T, R]) expireGrace() {
 	}
 }
 
-// check returns the seat of a pass. A reply without a seat is final.
-func (r *Room[S, T, R]) check(ctx context.Context, pass int64) (*message, error) {
-	seat, ok := r.record.Data.seatOf(pass)
-	if ok && !r.record.Data.Members[seat].Done {
-		return &message{Seated: true, Seat: seat}, r.save(ctx)
+// check returns the saved seat of a pass. A reply without a seat is final.
+func (r *Room[S, T, R]) check(ctx context.Context, request message) (*message, error) {
+	m := r.record.Data.holder(request.Pass)
+	if m == nil {
+		return r.deny(ctx, request)
 	}
-	return nil, r.fence(ctx)
+	seat, ok := r.record.Data.seatOf(m.Pass)
+	if !ok {
+		seat = m.Outcome.Seat
+	}
+	return r.replyWhenSaved(ctx, request, factSeated, new(r.seated(m.Pass, seat)))
 }
 
-// fence makes the lack of a seat final. Only a write excludes a late save by an earlier activation.
-func (r *Room[S, T, R]) fence(ctx context.Context) error {
-	if r.written {
-		return r.save(ctx)
+// deny makes the lack of a seat final. Only a write excludes a late save by an earlier activation. If
+// players can join, it must be a new write, because a later activation may have seated the player.
+func (r *Room[S, T, R]) deny(ctx context.Context, request message) (*message, error) {
+	d := &r.record.Data
+	delete(r.holds, request.Pass)
+	maps.DeleteFunc(r.offers, func(_ troupe.Ref, e entry) bool { return e.Pass == request.Pass })
+	joinable := max(d.MaxPlayers, r.rules.MaxPlayers) > 0
+	switch {
+	case r.written && !joinable:
+	case d.Opened.IsZero():
+		return nil, r.deleteDocuments(ctx)
+	case r.saves.replies[fact{request.Pass, factDenied}] == nil:
+		r.record.MarkDirty()
 	}
-	if r.record.Data.Opened.IsZero() {
-		return r.deleteDocuments(ctx)
+	if !d.exists() { // no check would repeat a failed save
+		return nil, r.save(ctx)
 	}
-	r.record.MarkDirty()
-	err := r.save(ctx)
-	r.written = err == nil
-	return err
+	return r.replyWhenSaved(ctx, request, factDenied, nil)
 }
 
-// leave gives a seat up, and returns its saved result. A reply without a result is final.
-func (r *Room[S, T, R]) leave(ctx context.Context, pass int64) (*message, error) {
-	seat, ok := r.record.Data.seatOf(pass)
-	if !ok || r.record.Data.Members[seat].Done {
-		return nil, r.fence(ctx)
+// leave gives a seat up, and returns its saved result. A reply with Paused means that the result
+// follows later. Any other reply without a result is final.
+func (r *Room[S, T, R]) leave(ctx context.Context, request message) (*message, error) {
+	d := &r.record.Data
+	m := d.holder(request.Pass)
+	if m == nil {
+		return r.deny(ctx, request)
 	}
-	r.setStatus(seat, Gone)
+	if d.isPaused() && m.Outcome == nil && !request.Polls { // Mixed clusters: that player would return its own fee.
+		return nil, ErrPaused
+	}
+	if seat, ok := d.seatOf(m.Pass); ok {
+		r.setStatus(seat, Gone)
+	}
 	r.decide()
-	err := r.save(ctx)
-	return &message{Outcome: r.record.Data.Members[seat].Outcome}, err
+	r.publish()
+	if m.Outcome == nil {
+		return r.replyWhenSaved(ctx, request, factLeft, &message{Paused: true})
+	}
+	return r.replyWhenSaved(ctx, request, factDecided, &message{Outcome: m.Outcome})
 }
 
 // erase removes a player and its name. The player gets no result, because a message would create it again.
 func (r *Room[S, T, R]) erase(ctx context.Context, player troupe.Ref) error {
+	d := &r.record.Data
 	r.hide(player)
-	i := r.record.Data.indexOf(player)
-	if i < 0 {
+	r.dropHolds(func(h hold) bool { return h.player == player })
+	delete(r.offers, player)
+	if !d.exists() {
 		return nil
 	}
-	m := &r.record.Data.Members[i]
-	m.Name, m.Outcome, m.Done = "", nil, true
-	r.setStatus(Seat(i), Gone)
+	d.Owed = slices.DeleteFunc(d.Owed, func(m member) bool { return m.Player == player })
+	if i := d.indexOf(player); i >= 0 {
+		d.Members[i].Name = ""
+		r.setStatus(Seat(i), Gone)
+		d.settle(&d.Members[i])
+	}
 	r.changed()
 	err := r.save(ctx)
-	if err == nil && r.delivering[Seat(i)] {
+	if err == nil && slices.Contains(slices.Collect(maps.Values(r.delivering)), player) {
 		return errResultInTransit
 	}
 	return err

@@ -8,12 +8,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
-	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/userjson"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/orm"
@@ -22,21 +22,32 @@ import (
 // rememberFor is how long a deleted room refuses to open again, if the game has chosen its key.
 const rememberFor = 24 * time.Hour
 
+// briefReservation is how long a room first waits for its players, if one of them has called Open. The
+// others may be calling Open too, and cannot respond until the room has read their requests.
+const briefReservation = 500 * time.Millisecond
+
 // open opens the room once. The reply has a Refusal only if the room is certain not to have opened.
 func (r *Room[S, T, R]) open(ctx context.Context, m message) (*message, error) {
 	if !r.record.Data.Opened.IsZero() {
 		return nil, r.save(ctx) // the save of the first call may have failed
 	}
-	m.Attempt = 1 + rand.Int64N(math.MaxInt64)
+	m.Attempt = newPass()
 	err := r.reserveSeats(ctx, m)
-	if err == nil {
-		err = r.begin(ctx, m)
+	if m.Polls && errors.Is(err, troupe.ErrTimeout) {
+		return &message{Pending: true}, nil
 	}
+	clear(r.offers)
 	if err != nil {
 		return r.refuse(ctx, m, err)
 	}
-	err = r.record.Save(ctx)
-	if isRefusedDocument(err) {
+	rollBack := private.Of(r.service.db).Checkpoint(r) // it also withdraws the durable messages of Rules.Open
+	err = r.begin(ctx, m)
+	begun := err == nil
+	if begun {
+		err = r.record.Save(ctx)
+	}
+	if !begun || isRefusedDocument(err) {
+		rollBack()
 		return r.refuse(ctx, m, err)
 	}
 	r.service.stats[r.Ref().Kind].opened.Add(1)
@@ -45,15 +56,17 @@ func (r *Room[S, T, R]) open(ctx context.Context, m message) (*message, error) {
 		return nil, err
 	}
 	r.written = true
-	for seat, e := range m.Entries {
-		send(r, e.Player, message{Op: opSeated, From: r.Ref(), Pass: e.Pass, Seat: Seat(seat)})
-	}
+	r.tellSeated(m.Entries)
 	return nil, nil
 }
 
 // reserveSeats completes the entries that have no pass yet. It calls their players concurrently.
 func (r *Room[S, T, R]) reserveSeats(ctx context.Context, m message) error {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	timeout := callTimeout
+	if m.Polls {
+		timeout = briefReservation
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	node, request := r.Node(), message{Op: opReserve, From: r.Ref(), Attempt: m.Attempt, Mode: m.Mode, Matched: m.Matched, Party: m.Party}
 	errs := make([]error, len(m.Entries))
@@ -62,12 +75,16 @@ func (r *Room[S, T, R]) reserveSeats(ctx context.Context, m message) error {
 	for i := range m.Entries {
 		e := &m.Entries[i]
 		if e.Pass != 0 {
+			r.offers[e.Player] = *e
+		}
+		if offer, ok := r.offers[e.Player]; ok {
+			*e = offer
 			continue
 		}
 		calls.Go(func() {
 			reply, err := call(ctx, node, e.Player, request)
 			for _, reserved := range reply.Entries {
-				e.Pass, e.Name, e.Ticket = reserved.Pass, reserved.Name, reserved.Ticket
+				e.Pass, e.Name, e.Ticket, e.Stake = reserved.Pass, reserved.Name, reserved.Ticket, reserved.Stake
 			}
 			errs[i], refusals[i] = err, reply.Refusal
 		})
@@ -85,27 +102,49 @@ func (r *Room[S, T, R]) reserveSeats(ctx context.Context, m message) error {
 	return errors.Join(errs...)
 }
 
-// begin creates the record, and lets the game set up its state.
-func (r *Room[S, T, R]) begin(ctx context.Context, m message) error {
+// begin creates the record, and lets the game set up its state and its seats.
+func (r *Room[S, T, R]) begin(ctx context.Context, m message) (err error) {
+	switch limit := r.rules.MaxPlayers; {
+	case r.unloaded:
+		return errors.New("the previous room with this key is being deleted")
+	case limit > 0 && len(m.Entries) > limit:
+		return fmt.Errorf("it has %d players, but Rules.MaxPlayers is %d", len(m.Entries), limit)
+	}
 	now := time.Now()
-	d := record{Due: now.Add(lease), Opened: now, Mode: m.Mode, Remember: m.Remember}
-	o := Opening[T]{Mode: m.Mode, Matched: m.Matched}
-	for _, e := range m.Entries {
-		entrant := Entrant[T]{Player: e.Player, Name: e.Name, Party: e.Party, Team: e.Team}
-		err := userjson.Unmarshal(e.Ticket, &entrant.Ticket)
+	d := record{Due: now.Add(lease), Opened: now, Mode: m.Mode, Remember: m.Remember, MaxPlayers: r.rules.MaxPlayers, Access: m.Access, Code: m.Code}
+	players := make([]Entrant[T], len(m.Entries))
+	for i, e := range m.Entries {
+		players[i], err = entrantOf[T](e)
 		if err != nil {
-			return fmt.Errorf("the ticket of %v: %w", e.Player, err)
+			return err
 		}
-		o.Players = append(o.Players, entrant)
-		d.Members = append(d.Members, member{Player: e.Player, Name: e.Name, Pass: e.Pass, Status: Absent, Since: now})
+		d.Members, d.Staked = append(d.Members, memberOf(e)), d.Staked || e.Stake > 0
 	}
 	r.record.Data = d
 	r.takeOver()
 	r.publish()
-	if r.rules.Open == nil {
-		return nil
+	if r.rules.Open != nil {
+		o := Opening[T]{Mode: m.Mode, Matched: m.Matched, Players: slices.Clone(players), settings: m.Settings}
+		err = recovered(func() error { return r.rules.Open(ctx, o) })
 	}
-	return recovered(func() error { return r.rules.Open(ctx, o) })
+	r.publish() // Rules.Open may have replaced the state
+	for seat := 0; err == nil && seat < len(players); seat++ {
+		err = r.callJoin(Seat(seat), players[seat])
+	}
+	return err
+}
+
+func entrantOf[T any](e entry) (Entrant[T], error) {
+	entrant := Entrant[T]{Player: e.Player, Name: e.Name, Party: e.Party, Team: e.Team}
+	err := userjson.Unmarshal(e.Ticket, &entrant.Ticket)
+	if err != nil {
+		return entrant, fmt.Errorf("the ticket of %v: %w", e.Player, err)
+	}
+	return entrant, nil
+}
+
+func memberOf(e entry) member {
+	return member{Player: e.Player, Name: e.Name, Pass: e.Pass, Status: Absent, Since: time.Now(), Stake: e.Stake, Paid: e.Stake}
 }
 
 // refuse undoes an opening, and frees the seats.
@@ -121,14 +160,13 @@ func (r *Room[S, T, R]) refuse(ctx context.Context, m message, cause error) (*me
 		}
 	}
 	r.service.stats[r.Ref().Kind].refused.Add(1)
-	reply := &message{Refusal: ErrNotOpened}
+	reply := &message{Refusal: ErrNotOpened, NotOpened: true}
 	var named *matchmaking.AbortError
 	if errors.As(cause, &named) {
 		reply.Players = named.Players
 	}
-	var coded troupe.Coder
-	if errors.As(cause, &coded) && coded.ErrorCode() != 0 {
-		reply.Refusal = &troupe.UserError{Code: coded.ErrorCode(), Text: fmt.Sprint(coded)}
+	if coded := codedError(cause); coded != nil {
+		reply.Refusal = coded
 		return reply, err
 	}
 	if errors.Is(cause, troupe.ErrPanic) || isRefusedDocument(cause) {
@@ -139,6 +177,15 @@ func (r *Room[S, T, R]) refuse(ctx context.Context, m message, cause error) (*me
 	return reply, err
 }
 
+// codedError returns the part of an error that is meant for clients, or nil.
+func codedError(err error) *troupe.UserError {
+	var coded troupe.Coder
+	if !errors.As(err, &coded) || coded.ErrorCode() == 0 {
+		return nil
+	}
+	return &troupe.UserError{Code: coded.ErrorCode(), Text: fmt.Sprint(coded)}
+}
+
 // isRefusedDocument reports whether a save would fail again with the same state.
 func isRefusedDocument(err error) bool {
 	return errors.Is(err, orm.ErrTooLarge) || errors.Is(err, orm.ErrValue)
@@ -147,8 +194,7 @@ func isRefusedDocument(err error) bool {
 // delete removes a room that has ended and has delivered its results.
 func (r *Room[S, T, R]) delete(ctx context.Context) error {
 	for player := range r.viewers {
-		r.hide(player)
-		send(r, player, message{Op: opUnknown, From: r.Ref()})
+		r.dismiss(player)
 	}
 	err := r.deleteDocuments(ctx)
 	if !r.record.Data.exists() { // after an error, the write continues
@@ -162,13 +208,13 @@ func (r *Room[S, T, R]) delete(ctx context.Context) error {
 func (r *Room[S, T, R]) deleteDocuments(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
 	defer cancel()
-	if r.Doc.Exists() || r.Doc.Dirty() {
-		err := r.Doc.Delete(ctx)
-		if err != nil {
-			return err
-		}
+	err := r.deleteState(ctx)
+	if err == nil && (r.listing.Exists() || r.listing.Dirty()) {
+		err = r.listing.Delete(ctx)
 	}
-	var err error
+	if err != nil {
+		return err
+	}
 	if d := &r.record.Data; d.exists() && d.Remember {
 		now := time.Now()
 		*d = record{Opened: d.Opened, Deleted: now, Due: now.Add(rememberFor)}
@@ -178,6 +224,19 @@ func (r *Room[S, T, R]) deleteDocuments(ctx context.Context) error {
 	}
 	r.written = r.written || err == nil
 	return err
+}
+
+// deleteState deletes the game's document, also one that cannot be decoded.
+func (r *Room[S, T, R]) deleteState(ctx context.Context) error {
+	if r.unloaded {
+		err := r.Doc.Load(private.SkipData(ctx), r)
+		if err != nil && !errors.Is(err, orm.ErrLoaded) {
+			return err
+		}
+	} else if !r.Doc.Exists() && !r.Doc.Dirty() {
+		return nil
+	}
+	return r.Doc.Delete(ctx)
 }
 
 // wake deletes the record of a deleted room when it is due. For an open room, Start has done the work.
@@ -200,7 +259,13 @@ func (r *Room[S, T, R]) passivateSoon() {
 		if !r.record.Data.Deleted.IsZero() {
 			_ = r.wake(ctx) // the report has arrived; after an error, the watchdog wakes the room again
 		}
-		if !r.record.Data.exists() {
+		r.expireHolds()
+		r.report()
+		switch {
+		case r.record.Data.exists():
+		case len(r.holds) > 0:
+			r.passivateSoon()
+		default:
 			r.Passivate()
 		}
 	})

@@ -6,6 +6,7 @@ package room
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -52,13 +53,32 @@ func (r *Room[S, T, R]) finish() {
 // decide fixes the results of the players who are no longer in the game. They are saved together
 // with the state from which they were computed.
 func (r *Room[S, T, R]) decide() {
-	r.finish()
 	d := &r.record.Data
+	if d.isPaused() {
+		return
+	}
+	r.finish()
+	var seats []Seat
 	for i := range d.Members {
-		m, seat := &d.Members[i], Seat(i)
-		decided := m.Outcome != nil || m.Done
-		if !decided && !d.plays(seat) {
-			m.Outcome = r.outcomeOf(seat)
+		if m := &d.Members[i]; m.Done {
+			m.Stake, m.Bet = 0, 0 // the stake of an erased player ends with its account
+		} else if m.Outcome == nil && !d.plays(Seat(i)) {
+			seats = append(seats, Seat(i))
+		}
+	}
+	outcomes := make([]*outcome, len(seats))
+	for i, seat := range seats {
+		outcomes[i] = r.outcomeOf(seat) // Rules.Result can still move stakes
+	}
+	if d.Finished {
+		d.returnPot(seats)
+	}
+	for i, seat := range seats {
+		m, o := &d.Members[seat], outcomes[i]
+		o.Payout, o.Paid, o.Vacated = m.Stake, m.Paid, d.reusesSeats()
+		m.Outcome, m.Stake, m.Bet = o, 0, 0
+		if o.Vacated {
+			m.Name = "" // an erasure visits only a player's last rooms
 		}
 	}
 }
@@ -80,67 +100,79 @@ func (r *Room[S, T, R]) outcomeOf(seat Seat) *outcome {
 	return o
 }
 
-// awaitsDelivery reports whether a seat has a result that is neither confirmed nor in transit.
-func (r *Room[S, T, R]) awaitsDelivery(seat Seat) bool {
-	m := &r.record.Data.Members[seat]
-	return m.Outcome != nil && !m.Done && !r.delivering[seat]
+// awaitsDelivery reports whether a player has a result that is neither confirmed nor on its way.
+func (r *Room[S, T, R]) awaitsDelivery(m *member) bool {
+	_, begun := r.delivering[m.Pass]
+	return m.Outcome != nil && !m.Done && !begun
 }
 
-// deliver saves the room, and then sends the results that are due.
+// deliver sends the results that are due, once they are saved.
 func (r *Room[S, T, R]) deliver(ctx context.Context) {
-	var due []Seat
+	var due []int64
 	now := time.Now()
-	for i := range r.record.Data.Members {
-		wait := r.record.Data.Members[i].Retry.Sub(now)
+	for m := range r.record.Data.stays {
+		wait := m.Retry.Sub(now)
 		clockWasSetBack := wait > maxRetryPause
-		if r.awaitsDelivery(Seat(i)) && (wait <= 0 || clockWasSetBack) {
-			due = append(due, Seat(i))
+		if r.awaitsDelivery(m) && (wait <= 0 || clockWasSetBack) {
+			due = append(due, m.Pass)
+			r.delivering[m.Pass] = troupe.Ref{}
 		}
 	}
-	// A save during an outage would only block the turn. The next check tries again.
-	if len(due) == 0 || !r.service.canSave() {
+	if len(due) == 0 {
 		return
 	}
-	err := r.save(ctx)
-	if err != nil { // package orm logs the cause
-		return
+	deliverDue := func() {
+		for _, pass := range due {
+			r.deliverTo(pass)
+		}
 	}
-	for _, seat := range due {
-		r.deliverTo(seat)
-	}
+	r.afterSave(ctx, deliverDue)
 }
 
 // deliverTo calls a player off the turn, because that player may be calling the room.
-func (r *Room[S, T, R]) deliverTo(seat Seat) {
-	m := r.record.Data.Members[seat]
-	o := *m.Outcome
-	node, request := r.Node(), message{Op: opResult, From: r.Ref(), Pass: m.Pass, Outcome: &o}
+func (r *Room[S, T, R]) deliverTo(pass int64) {
+	delete(r.delivering, pass)
+	m := r.record.Data.holder(pass)
+	if m == nil { // the player was erased during the save
+		return
+	}
+	node, player, request := r.Node(), m.Player, message{Op: opResult, From: r.Ref(), Pass: pass, Outcome: new(*m.Outcome)}
 	err := troupe.Go(r, func(ctx context.Context) (message, error) {
 		ctx, cancel := context.WithTimeout(ctx, resultTimeout)
 		defer cancel()
-		return call(ctx, node.WhileDraining(), m.Player, request)
-	}, func(_ message, err error) { r.delivered(seat, err) })
+		return call(ctx, node.WhileDraining(), player, request)
+	}, func(_ message, err error) { r.delivered(pass, err) })
 	if err == nil { // or else the next instance delivers
-		r.delivering[seat] = true
+		r.delivering[pass] = player
 	}
 }
 
-func (r *Room[S, T, R]) delivered(seat Seat, err error) {
-	delete(r.delivering, seat)
-	m := &r.record.Data.Members[seat]
-	if err == nil || m.Done {
-		m.Outcome, m.Done = nil, true
+func (r *Room[S, T, R]) delivered(pass int64, err error) {
+	delete(r.delivering, pass)
+	d := &r.record.Data
+	m := d.holder(pass)
+	if m == nil {
+		return
+	}
+	if err == nil {
+		d.settle(m)
 		return
 	}
 	m.Failures++
 	m.Retry = time.Now().Add(backoff.Backoff{Min: time.Second, Max: maxRetryPause}.Pause(m.Failures - 1))
-	switch {
+	switch o := m.Outcome; {
 	case m.Failures < loggedAsErrorAfter:
 		r.Logger().Warn("room: result delayed, retrying", "player", m.Player, "error", err)
 	case m.Failures < maxFailures:
 		r.Logger().Error("room: result keeps failing, retrying", "player", m.Player, "error", err)
 	default:
-		r.Logger().Error("room: result dropped", "player", m.Player, "result", m.Outcome.Value, "aborted", m.Outcome.Aborted, "error", err)
-		m.Outcome, m.Done = nil, true
+		r.Logger().Error("room: result dropped", "player", m.Player, "result", o.Value, "payout", o.Payout, "aborted", o.Aborted, "error", err)
+		d.settle(m)
 	}
+}
+
+// settle records that the room owes a player nothing more. m is invalid afterward.
+func (r *record) settle(m *member) {
+	m.Outcome, m.Done = nil, true
+	r.Owed = slices.DeleteFunc(r.Owed, func(former member) bool { return former.Done })
 }

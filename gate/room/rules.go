@@ -9,10 +9,12 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/userjson"
 )
 
 // A Seat identifies a player in a room. Seats count from 0 in the order of Opening.Players, and
-// never change, so a seat can index the game's slices.
+// never change, so a seat can index the game's slices. With Rules.MaxPlayers, a new player gets the
+// seat of one who is Gone, or else the next number.
 type Seat int32
 
 // Spectator is the State.Seat of a client that watches a room.
@@ -25,17 +27,20 @@ type Status int32
 const (
 	Absent  Status = 0 // the client is not connected; the seat is kept for Rules.Grace
 	Present Status = 1 // the client is connected
-	Gone    Status = 2 // the player has left, was removed or erased, or has exceeded Rules.Grace; this is final
+	Gone    Status = 2 // the player has left, was removed or erased, or has exceeded Rules.Grace
 )
 
 // Rules are the game. The functions run on the room's turn, and may change Doc.Data. If they
 // panic, the room restarts from its saved state. After five such restarts, each within five
-// minutes of the last, the room is aborted.
+// minutes of the last, the room pauses; see MaxPause.
 type Rules[T, R any] struct {
 	// Open sets up the state of a new room, once. If it returns an error, the room does not open,
 	// and the players are free again. A UserError reaches the caller that has asked for the room.
 	// In a match, a *matchmaking.AbortError ends the searches of the players that it names.
 	Open func(ctx context.Context, o Opening[T]) error
+	// Join sets up a seat: after Open for each of its players, and for each player who joins later. It must overwrite all
+	// that an earlier player has left in that seat. An error or a panic refuses the player and its party, and is rolled back.
+	Join func(seat Seat, e Entrant[T]) error
 	// Result returns what a player gets. It is called when the player is Gone, or else after the
 	// room has ended. The value is stored as JSON until the player has applied it.
 	Result func(seat Seat) R
@@ -61,21 +66,44 @@ type Rules[T, R any] struct {
 	// MaxDuration is the time after which a room that has not ended is aborted. Defaults to
 	// 24 hours with a Tick, and to 90 days without.
 	MaxDuration time.Duration
+	// Endless removes the default of MaxDuration. The room still ends when all its players are Gone.
+	Endless bool
+	// MaxPause is how long a room whose rules keep panicking, or whose state does not load, waits for a
+	// correction before it is aborted. Defaults to MaxDuration, but to at least 30 minutes and at most 24 hours.
+	MaxPause time.Duration
+	// MaxPlayers lets players join the running room, up to this number and at most 256; see Room.SetAccess.
+	// Defaults to 0: the room keeps the players of its opening.
+	MaxPlayers int
 	// MaxSpectators defaults to 100. -1 means none.
 	MaxSpectators int
 }
 
 // Opening describes a new room.
 type Opening[T any] struct {
-	// Mode is the queue of a match, or the argument of Player.PlayPrivately or Open.
+	// Mode is the queue of a match, or the argument of the function that has opened the room.
 	Mode string
 	// Matched reports that matchmaking has chosen the players.
 	Matched bool
 	// Players has 1 to 256 elements, in the order of the seats.
 	Players []Entrant[T]
+
+	settings []byte
 }
 
-// An Entrant is a player of a new room.
+// Settings decodes the settings of Player.OpenRoom into the value that into points to. Without settings, it leaves
+// that value unchanged. Check the settings if a client has chosen them.
+func (o Opening[T]) Settings(into any) error {
+	if o.settings == nil {
+		return nil
+	}
+	err := userjson.Unmarshal(o.settings, into)
+	if err != nil {
+		return fmt.Errorf("room: the settings do not fit %T: %w", into, err)
+	}
+	return nil
+}
+
+// An Entrant is a player who enters a room.
 type Entrant[T any] struct {
 	Player troupe.Ref
 	Name   string
@@ -99,15 +127,20 @@ type Info struct {
 	// Deadline is when Rules.Timeout is due, or zero.
 	Deadline time.Time `orm:"-" live:"all"`
 	// Key is the room's key. A client has the state of its current room when this equals State.Room.
-	Key string `orm:"-" live:"all"`
+	Key    string `orm:"-" live:"all"`
+	Access Access `orm:"-" live:"all"`
+	// Pot is Room.StakeAt of the Pot.
+	Pot int64 `orm:"-" live:"all"`
 }
 
 // A Member is a player of a room, as clients see it.
 type Member struct {
 	// Name is the latest result of Options.Name. It is removed when the player is erased, and when
-	// the room leaves memory after the player has gone.
+	// the room leaves memory after the player has gone. A vacant seat of a room with Rules.MaxPlayers has no name.
 	Name   string
 	Status Status
+	// Stake is Room.StakeAt of the seat.
+	Stake int64
 }
 
 // withDefaults checks the rules, and fills in their defaults.
@@ -116,9 +149,17 @@ func (r Rules[T, R]) withDefaults() (Rules[T, R], error) {
 	if r.Tick != nil {
 		longest = 24 * time.Hour
 	}
+	if r.Endless {
+		longest = 100 * 365 * 24 * time.Hour
+	}
 	r.Every, r.Grace, r.Keep = cmp.Or(r.Every, 50*time.Millisecond), cmp.Or(r.Grace, time.Minute), cmp.Or(r.Keep, time.Minute)
 	r.MaxDuration, r.MaxSpectators = cmp.Or(r.MaxDuration, longest), cmp.Or(r.MaxSpectators, 100)
+	r.MaxPause = cmp.Or(r.MaxPause, min(max(r.MaxDuration, 30*time.Minute), 24*time.Hour))
 	switch {
+	case r.MaxPause < time.Second:
+		return r, fmt.Errorf("%w: room.Rules.MaxPause is %v, want at least 1s", troupe.ErrBadConfig, r.MaxPause)
+	case r.MaxPlayers < 0 || r.MaxPlayers > maxPlayers:
+		return r, fmt.Errorf("%w: room.Rules.MaxPlayers is %d, want 0 to %d", troupe.ErrBadConfig, r.MaxPlayers, maxPlayers)
 	case r.Every < time.Millisecond:
 		return r, fmt.Errorf("%w: room.Rules.Every is %v, want at least 1ms", troupe.ErrBadConfig, r.Every)
 	case r.Grace < minGrace:

@@ -12,7 +12,7 @@ import (
 const (
 	// keptStays is the number of past rooms, in addition to those that owe a result, that a player's erasure visits.
 	keptStays = 3
-	// maxOwed bounds the past rooms whose results a player has failed to apply.
+	// maxOwed bounds the past rooms whose results a player has not applied, and a room's record.Owed.
 	maxOwed = 256
 )
 
@@ -36,6 +36,12 @@ type State struct {
 
 	// Stored is exported only to be stored.
 	Stored stored `live:"-" troupe:"-"`
+
+	// Code lets others join the room with Player.JoinByCode. It is set while the player holds a seat in a
+	// room of Player.OpenRoom or Player.JoinOrOpen.
+	Code string `orm:"omitzero"`
+	// Paused reports that the room waits for a correction of the server; see Rules.MaxPause.
+	Paused bool `orm:"-" live:"owner"`
 }
 
 // A Party is a group of friends who have gathered by an invitation code. The zero value is no party.
@@ -70,6 +76,8 @@ type stored struct {
 	Entered bool
 	Mode    string
 	Past    []stay
+	// Stake is what Options.Enter has paid in for Pass.
+	Stake int64 `orm:"omitzero"`
 }
 
 // A stay is a seat that the player has held.
@@ -84,6 +92,8 @@ func (s *State) isFree() bool { return s.Stored.Pass == 0 && !s.Stored.Search.Wa
 
 // isReserved reports whether the player has reserved a seat, and does not know yet whether the room has opened.
 func (s *State) isReserved() bool { return s.Stored.Pass != 0 && !s.Playing }
+
+func (s *State) clearSeat() { s.Stored.Pass, s.Stored.Stake, s.Playing, s.Code = 0, 0, false, "" }
 
 // owing returns the index in Past of the stay whose result has not been applied, or -1.
 func (s *stored) owing(pass int64) int {

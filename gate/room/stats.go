@@ -5,7 +5,7 @@ package room
 import "sync/atomic"
 
 // stats count the rooms of one kind on one node, since its start.
-type stats struct{ opened, refused, completed, aborted atomic.Int64 }
+type stats struct{ opened, refused, completed, aborted, paused, joined, joinsRefused atomic.Int64 }
 
 func (s *stats) countEnd(aborted bool) {
 	if aborted {
@@ -19,5 +19,12 @@ func (s *stats) countEnd(aborted bool) {
 func (s *service) RoomStats(visit func(kind string, opened, refused, completed, aborted int64)) {
 	for kind, n := range s.stats {
 		visit(kind, n.opened.Load(), n.refused.Load(), n.completed.Load(), n.aborted.Load())
+	}
+}
+
+// MoreRoomStats continues RoomStats, whose signature released versions of package observe/prom depend on.
+func (s *service) MoreRoomStats(visit func(kind string, paused, joined, joinsRefused int64)) {
+	for kind, n := range s.stats {
+		visit(kind, n.paused.Load(), n.joined.Load(), n.joinsRefused.Load())
 	}
 }

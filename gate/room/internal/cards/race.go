@@ -63,7 +63,7 @@ func (r *Race) OnActivate(ctx context.Context) error {
 	d := &r.Doc.Data
 	return r.Start(ctx, room.Rules[Ticket, Prize]{
 		Open: r.open, Tick: r.tick, Every: 100 * time.Millisecond, Spaces: []room.Space{room.SpaceOf(&d.Cars)},
-		MaxSpectators: 2, MaxDuration: MaxRaceTime,
+		MaxSpectators: 2, MaxDuration: MaxRaceTime, MaxPause: 2 * time.Minute,
 		Status: func(seat room.Seat, status room.Status) {
 			r.panicIn("status")
 			d.Events = append(d.Events, Event{Seat: seat, Status: status})

@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: MIT
+
+// The directory of the Public rooms of one kind and mode.
+
+package room
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+)
+
+const (
+	// A directory that is in use reads its listings again after reloadAfter, which repairs lost reports.
+	// A large one waits reloadPerRoom for each room, so that it reads at most 20 rows a second on average.
+	reloadAfter   = 30 * time.Second
+	reloadPerRoom = 50 * time.Millisecond
+	reloadTimeout = 30 * time.Second
+	reloadPage    = 1000
+	// strayAfter is how long a listing can be overdue before the directory doubts that its room exists.
+	strayAfter = 5 * time.Minute
+	maxListed  = 100
+)
+
+// A Listing describes a Public room.
+type Listing struct {
+	// Key is the room's key, for Player.JoinRoom and Player.Spectate.
+	Key string `troupe:"1"`
+	// Label is the text of Room.SetLabel.
+	Label      string `troupe:"2"`
+	Players    int32  `troupe:"3"`
+	MaxPlayers int32  `troupe:"4"`
+}
+
+// List returns up to 100 Public rooms of a kind and mode. Rooms with a free seat are first, and among them the fullest.
+// from is a node or an actor. List activates no room.
+func List(ctx context.Context, from troupe.Caller, kind, mode string) ([]Listing, error) {
+	svc, err := serviceOf(from)
+	if err != nil {
+		return nil, err
+	}
+	directory, err := svc.directoryOf(kind, mode)
+	if err != nil {
+		return nil, svc.reportConfig(svc.monitor.node.Logger(), err)
+	}
+	reply, err := call(ctx, from, directory, message{Op: opList})
+	return reply.Rooms, err
+}
+
+func directoryKey(kind, mode string) string { return kind + ":" + mode }
+
+func (s *service) directoryOf(kind, mode string) (troupe.Ref, error) {
+	switch {
+	case !s.cfg.PublicRooms:
+		return troupe.Ref{}, errNoPublicRooms
+	case mode != "" && !isKey(mode):
+		return troupe.Ref{}, fmt.Errorf("%w: the mode of a public room has at most %d bytes of UTF-8, without control characters",
+			troupe.ErrBadArguments, maxNameBytes)
+	}
+	return troupe.Name(directoryKind, directoryKey(kind, mode)), s.checkMode(kind, mode)
+}
+
+// storedListing is the third document of a room. It is zero unless the room is Public and running. It
+// has its own table, so that games without public rooms need no change of their database.
+type storedListing struct {
+	Directory                 string `orm:"index"`
+	Label                     string
+	Players, Free, MaxPlayers int
+	Due                       time.Time // of the record
+}
+
+// roomRequest asks a directory for a room.
+type roomRequest struct {
+	Kind    string
+	Seats   int
+	Tried   []string `json:",omitzero"` // keys
+	MayOpen bool     `json:",omitzero"`
+	OnlyNew bool     `json:",omitzero"`
+}
+
+// directory sends players to rooms. It stores nothing, has no timer, and only advises: a room decides about its seats.
+type directory struct {
+	troupe.Actor
+	index      roomIndex
+	maxPlayers int       // of a new room, or 0 if that is not known yet
+	loaded     time.Time // when the last load has begun
+}
+
+// RoomMessage receives the messages of players and rooms.
+func (d *directory) RoomMessage(ctx context.Context, data []byte) (reply []byte, err error) {
+	return serve(ctx, data, d.handle)
+}
+
+func (d *directory) handle(ctx context.Context, m message) (*message, error) {
+	if m.Op == opReport && m.Listing != nil {
+		d.index.update(m.From.Name, *m.Listing, m.Code, m.Players)
+		return nil, nil
+	}
+	err := d.refresh(ctx)
+	if err != nil {
+		return nil, err
+	}
+	d.index.expireArrivals()
+	switch {
+	case m.Op == opList:
+		return &message{Rooms: d.index.list()}, nil
+	case m.Op == opPick && m.Wanted != nil:
+		return d.pick(ctx, m.From, *m.Wanted)
+	default:
+		return nil, unknownOperation(m)
+	}
+}
+
+// pick counts the players at once, also for a room that has not opened yet. Simultaneous players
+// therefore fill one room after the other.
+func (d *directory) pick(ctx context.Context, player troupe.Ref, wanted roomRequest) (*message, error) {
+	room := d.index.fullest(wanted)
+	if room == nil {
+		if !wanted.MayOpen {
+			return &message{Refusal: ErrNoRoom}, nil
+		}
+		code := newCode()
+		key := keyOfCode(code)
+		err := d.learnSize(ctx, troupe.Name(wanted.Kind, key))
+		if err != nil {
+			return nil, err
+		}
+		if wanted.Seats > d.maxPlayers {
+			return &message{Refusal: ErrPartyTooLarge}, nil
+		}
+		room = d.index.update(key, storedListing{Directory: d.Key(), Free: d.maxPlayers}, code, nil)
+	}
+	d.index.expect(room, player, wanted.Seats)
+	return &message{From: troupe.Name(wanted.Kind, room.key), Code: room.code}, nil
+}
+
+// learnSize asks a new room for Rules.MaxPlayers, which only a room knows. A deploy replaces the directory's instance too.
+func (d *directory) learnSize(ctx context.Context, room troupe.Ref) error {
+	if d.maxPlayers > 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	reply, err := call(ctx, d, room, message{Op: opSize})
+	if err == nil && reply.MaxPlayers == 0 {
+		return errNoMaxPlayers(room.Kind)
+	}
+	d.maxPlayers = reply.MaxPlayers
+	return err
+}
+
+// refresh reads the listings when they are due. Only the first load holds the turn.
+func (d *directory) refresh(ctx context.Context) error {
+	if time.Since(d.loaded) < max(reloadAfter, reloadPerRoom*time.Duration(len(d.index.rooms))) {
+		return nil
+	}
+	node, key, begun := d.Node(), d.Key(), time.Now()
+	load := func(ctx context.Context) (map[string]storedListing, error) { return loadListings(ctx, node, key) }
+	if d.loaded.IsZero() {
+		stored, err := load(context.WithoutCancel(ctx)) // the next callers wait for it too
+		if err == nil {
+			d.loaded = begun
+			d.index.replace(stored, begun)
+		}
+		return err
+	}
+	d.loaded = begun
+	return troupe.Go(d, load, func(stored map[string]storedListing, err error) {
+		if err != nil {
+			d.Logger().Warn("room: list of rooms not reloaded", "error", err)
+			return
+		}
+		d.index.replace(stored, begun)
+	})
+}
+
+// loadListings returns the listings of a directory by the keys of their rooms.
+func loadListings(ctx context.Context, node *troupe.Node, directory string) (map[string]storedListing, error) {
+	svc, err := serviceOf(node)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, reloadTimeout)
+	defer cancel()
+	stored := map[string]storedListing{}
+	var page orm.Page[storedListing]
+	for more := true; more; more = page.Next != nil {
+		page, err = orm.Find[storedListing](ctx, svc.db, orm.Where("Directory", orm.Eq, directory), orm.Limit(reloadPage), orm.After(page.Next))
+		if err != nil {
+			return nil, err
+		}
+		for _, found := range page.Items {
+			if time.Since(found.Data.Due) < strayAfter {
+				stored[found.Ref.Name] = found.Data
+				continue
+			}
+			// Mixed clusters: a build without public rooms does not update the listing. The room now deletes or renews it.
+			send(node, found.Ref, message{Op: opWake})
+		}
+	}
+	return stored, nil
+}

@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: MIT
+
+// The methods with which a player and its party join a running room.
+
+package room
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/userjson"
+)
+
+// joinTries is the number of rooms that JoinAny and JoinOrOpen try. The last room of JoinOrOpen is a new one.
+const joinTries = 5
+
+// JoinOrOpen seats the player and its party in the fullest Public room of a kind and mode that accepts
+// them. If there is none, it opens one. A repetition returns nil. Choose the mode on the server,
+// because each mode has an actor.
+//
+// JoinOrOpen fails with ErrNotFree, ErrPartyNotReady, ErrPartyTooLarge or ErrTooManyAttempts, or with an error of
+// Options.Enter, Rules.Open or Rules.Join. After an error without a code, each player gets either its seat or an aborted result.
+//
+//troupe:ignore
+func (p *Player[D, T, R]) JoinOrOpen(ctx context.Context, kind, mode string) error {
+	return p.joinPublic(ctx, kind, mode, true)
+}
+
+// JoinAny is JoinOrOpen, but fails with ErrNoRoom instead of opening a room. Call it before Search
+// to fill the vacant seats of matches.
+//
+//troupe:ignore
+func (p *Player[D, T, R]) JoinAny(ctx context.Context, kind, mode string) error {
+	return p.joinPublic(ctx, kind, mode, false)
+}
+
+// JoinRoom seats the player and its party in a room whose Access is ByKey or Public. If a member of the
+// party is searching or playing, the player joins alone. A repetition returns nil.
+//
+// JoinRoom fails with ErrNoRoom, ErrLocked, ErrFull, ErrBanned or ErrPaused, and as JoinOrOpen does.
+//
+//troupe:ignore
+func (p *Player[D, T, R]) JoinRoom(ctx context.Context, room troupe.Ref) error {
+	return p.joinKnown(ctx, troupe.Name(room.Kind, room.Name), ByKey)
+}
+
+// JoinByCode is JoinRoom for the State.Code of a room that is not Locked. Case, spaces and hyphens in
+// the code do not matter.
+//
+//troupe:ignore
+func (p *Player[D, T, R]) JoinByCode(ctx context.Context, kind, code string) error {
+	room := troupe.Ref{Kind: kind}
+	if code, valid := parseCode(code); valid {
+		room.Name = keyOfCode(code)
+	}
+	return p.joinKnown(ctx, room, ByCode)
+}
+
+// OpenRoom opens a room for the player and its party, which others can join by its State.Code. The player
+// has the seat 0. Rules.Open reads settings with Opening.Settings; it may be nil. The rules need MaxPlayers.
+//
+// OpenRoom fails as JoinOrOpen does.
+//
+//troupe:ignore
+func (p *Player[D, T, R]) OpenRoom(ctx context.Context, kind, mode string, settings any) error {
+	err := p.requireJoin()
+	if err != nil {
+		return err
+	}
+	request := message{Mode: mode, Access: ByCode, Code: newCode()}
+	err = p.service.checkMode(kind, mode)
+	if err == nil && settings != nil {
+		request.Settings, err = userjson.Marshal(settings)
+	}
+	if err == nil {
+		defer p.beatParty()
+		request.Players, err = p.gatherParty(ctx)
+	}
+	if err == nil {
+		_, err = p.join(ctx, troupe.Name(kind, keyOfCode(request.Code)), request)
+	}
+	return p.service.reportConfig(p.Logger(), err)
+}
+
+func (p *Player[D, T, R]) requireJoin() error {
+	switch {
+	case p.state == nil:
+		return errPlayerNotStarted
+	case troupe.InStep(p):
+		return p.service.reportConfig(p.Logger(), errSeatInStep)
+	case !p.attempts.allows():
+		return ErrTooManyAttempts
+	}
+	return p.requireFree()
+}
+
+// gatherParty returns the player, followed by the other members of its party. Call beatParty afterward.
+func (p *Player[D, T, R]) gatherParty(ctx context.Context) ([]troupe.Ref, error) {
+	members, err := p.askParty(ctx, message{Op: opPlay})
+	others := slices.DeleteFunc(members, func(member troupe.Ref) bool { return member == p.Ref() })
+	return slices.Insert(others, 0, p.Ref()), err
+}
+
+func (p *Player[D, T, R]) joinKnown(ctx context.Context, room troupe.Ref, access Access) error {
+	if p.playsIn(room.Kind) && p.state.Room == room.Name {
+		return nil
+	}
+	err := p.requireJoin()
+	if err != nil {
+		return err
+	}
+	err = p.lookUp(ctx, room, p.service.rooms[room.Kind] && isKey(room.Name), ErrNoRoom)
+	if err != nil {
+		return err
+	}
+	defer p.beatParty()
+	players, err := p.gatherParty(ctx)
+	if err != nil && !errors.Is(err, ErrPartyNotReady) {
+		return err
+	}
+	_, err = p.join(ctx, room, message{Access: access, Players: players})
+	return err
+}
+
+func (p *Player[D, T, R]) joinPublic(ctx context.Context, kind, mode string, mayOpen bool) error {
+	if p.playsIn(kind) && p.state.Stored.Mode == mode {
+		return nil
+	}
+	err := p.requireJoin()
+	if err != nil {
+		return err
+	}
+	directory, err := p.service.directoryOf(kind, mode)
+	if err != nil {
+		return p.service.reportConfig(p.Logger(), err)
+	}
+	defer p.beatParty()
+	players, err := p.gatherParty(ctx)
+	if err != nil {
+		return err
+	}
+	wanted := roomRequest{Kind: kind, Seats: len(players), MayOpen: mayOpen}
+	for try := 1; try <= joinTries; try++ {
+		wanted.OnlyNew = mayOpen && try == joinTries
+		picked, err := call(ctx, p, directory, message{Op: opPick, From: p.Ref(), Wanted: &wanted})
+		if err != nil {
+			return p.service.reportConfig(p.Logger(), err)
+		}
+		if picked.Refusal != nil {
+			return picked.Refusal
+		}
+		tryNext, err := p.join(ctx, picked.From, message{Mode: mode, Access: Public, Code: picked.Code, Players: players})
+		if !tryNext || wanted.OnlyNew {
+			return err
+		}
+		wanted.Tried = append(wanted.Tried, picked.From.Name)
+	}
+	return ErrNoRoom
+}
+
+// join gets holds, lets each player save its pass with its stake, and takes the seats. tryNext
+// reports that the players are free, and that another room may accept them.
+func (p *Player[D, T, R]) join(ctx context.Context, room troupe.Ref, request message) (tryNext bool, err error) {
+	request.Op, request.From = opHold, p.Ref()
+	limited, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	held, err := call(limited, p, room, request)
+	if err != nil {
+		return true, err
+	}
+	if held.Refusal != nil {
+		return true, held.Refusal
+	}
+	request.Entries, err = p.reserveHeld(ctx, room, held)
+	if err != nil {
+		send(p, room, message{Op: opRelease, Entries: held.Entries})
+		_ = p.refundHeld(ctx, room, held.Entries) // or else the next heartbeat leads to the refund
+		return false, err
+	}
+	request.Op, request.Pass = opSit, held.Entries[0].Pass
+	reply, err := ask(ctx, p, room, request)
+	if err != nil { // the next heartbeat learns the outcome
+		return false, err
+	}
+	if reply.Seated {
+		p.takeSeat(reply.Seat, reply.Code)
+		return false, nil
+	}
+	if reply.Refusal != nil {
+		p.attempts.count() // it has cost two writes, and may have been a wrong password
+	}
+	err = p.refundHeld(ctx, room, held.Entries)
+	if err != nil {
+		return false, err
+	}
+	return !reply.NotOpened, cmp.Or(reply.Refusal, ErrFull) // without a Refusal, the room has lost a hold
+}
+
+// reserveHeld runs Options.Enter for the player, and then for the other members of its party.
+func (p *Player[D, T, R]) reserveHeld(ctx context.Context, room troupe.Ref, held message) ([]entry, error) {
+	own, err := p.reserve(ctx, Entry{Room: room, Mode: held.Mode}, held.Entries[0].Pass)
+	if err != nil {
+		return nil, err
+	}
+	others := held.Entries[1:]
+	replies, err := callEach(ctx, p.Node(), others, message{Op: opReserve, From: room, Mode: held.Mode, Party: p.state.Party.Code})
+	if err != nil {
+		return nil, err
+	}
+	entries := []entry{own}
+	for i, reply := range replies {
+		// Mixed clusters: a player of af935beb draws its own pass. Its heartbeat leads to the refund.
+		if len(reply.Entries) != 1 || reply.Entries[0].Pass != others[i].Pass {
+			return nil, fmt.Errorf("%w: %v has reserved another seat", ErrPartyNotReady, others[i].Player)
+		}
+		entries = append(entries, reply.Entries[0])
+	}
+	return entries, nil
+}
+
+// refundHeld frees the players of passes that are certain to get no seat.
+func (p *Player[D, T, R]) refundHeld(ctx context.Context, room troupe.Ref, held []entry) error {
+	if p.state.Stored.Pass != held[0].Pass { // the others were not asked
+		return nil
+	}
+	_, err := callEach(ctx, p.Node(), held[1:], message{Op: opUnknown, From: room})
+	return errors.Join(err, p.dropSeat(ctx))
+}
+
+// callEach calls the players of entries concurrently, each with its pass, and returns the first error.
+func callEach(ctx context.Context, node *troupe.Node, entries []entry, request message) ([]message, error) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	replies, errs := make([]message, len(entries)), make([]error, len(entries))
+	var calls sync.WaitGroup
+	for i, e := range entries {
+		own := request
+		own.Pass, own.Attempt = e.Pass, e.Pass
+		calls.Go(func() { replies[i], errs[i] = call(ctx, node, e.Player, own) })
+	}
+	calls.Wait()
+	return replies, cmp.Or(errs...)
+}

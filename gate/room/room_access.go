@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: MIT
+
+// Who may join or watch a room, and its entry in the directory.
+
+package room
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/troupe-go/troupe"
+)
+
+// Access says how players can join a room whose rules have MaxPlayers. Each value includes those before it.
+type Access int32
+
+// A room of Player.JoinOrOpen begins as Public, one of Player.OpenRoom as ByCode, and any other as Locked.
+const (
+	Locked Access = 0 // no player joins
+	ByCode Access = 1 // Player.JoinByCode works; the key, which spectators know, gives no seat
+	ByKey  Access = 2 // Player.JoinRoom works too
+	Public Access = 3 // List, Player.JoinOrOpen and Player.JoinAny find the room; needs Config.PublicRooms
+)
+
+const (
+	maxLabelBytes = 256
+	maxBanned     = 1024
+)
+
+// SetAccess changes how players can join. It does not affect spectators.
+//
+//troupe:ignore
+func (r *Room[S, T, R]) SetAccess(access Access) {
+	if !r.record.Data.exists() {
+		return
+	}
+	switch {
+	case access > Locked && r.rules.MaxPlayers == 0:
+		_ = r.service.reportConfig(r.Logger(), errNoMaxPlayers(r.Ref().Kind)) // joining fails with ErrLocked
+	case access == Public && !r.service.cfg.PublicRooms:
+		_ = r.service.reportConfig(r.Logger(), errNoPublicRooms) // the room works as with ByKey
+	}
+	r.record.Data.Access = access
+	r.changed()
+}
+
+// SetLabel sets the room's Listing.Label, such as a title or JSON. It is cut to 256 bytes.
+//
+//troupe:ignore
+func (r *Room[S, T, R]) SetLabel(label string) {
+	if r.record.Data.exists() {
+		r.record.Data.Label = cut(label, maxLabelBytes)
+		r.changed()
+	}
+}
+
+// Ban removes a player as RemovePlayer does, or a spectator. That player no longer receives the room, and gets
+// ErrBanned when it tries to join or watch. A room keeps its last 1,024 bans.
+//
+//troupe:ignore
+func (r *Room[S, T, R]) Ban(player troupe.Ref) {
+	d := &r.record.Data
+	if !d.exists() || player.IsZero() || d.bans(player) {
+		return
+	}
+	d.Banned = append(d.Banned[max(0, len(d.Banned)+1-maxBanned):], player)
+	r.RemovePlayer(Seat(d.indexOf(player)))
+	r.changed()
+}
+
+func (r *record) bans(player troupe.Ref) bool { return slices.Contains(r.Banned, player) }
+
+// dismissBanned runs after the turn of Ban, which can be rolled back.
+func (r *Room[S, T, R]) dismissBanned() {
+	for _, player := range r.record.Data.Banned {
+		if r.viewers[player] != nil {
+			r.dismiss(player)
+		}
+	}
+}
+
+// Spectators returns the Player and the Name of each connected viewer that is not in the game, ordered by name.
+// The list is not stored, so it is incomplete for 3 s after a deploy.
+//
+//troupe:ignore
+func (r *Room[S, T, R]) Spectators() []Entrant[T] {
+	var list []Entrant[T]
+	for player, v := range r.viewers {
+		if v.isConnected() && r.StatusAt(Seat(r.record.Data.indexOf(player))) == Gone {
+			list = append(list, Entrant[T]{Player: player, Name: v.name})
+		}
+	}
+	slices.SortFunc(list, func(a, b Entrant[T]) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Player.ID, b.Player.ID), cmp.Compare(a.Player.Name, b.Player.Name))
+	})
+	return list
+}
+
+// updateListing copies the record to the document by which the directory finds the room.
+func (r *Room[S, T, R]) updateListing() {
+	if !r.listable {
+		return
+	}
+	d := &r.record.Data
+	if d.Access != Public || d.ended() || d.isPaused() {
+		r.listing.Data = storedListing{}
+		return
+	}
+	if r.directory == "" {
+		r.directory = directoryKey(r.Ref().Kind, d.Mode)
+	}
+	r.listing.Data = storedListing{
+		Directory: r.directory, Label: d.Label, Players: d.occupied(), Free: r.freeSeats(), MaxPlayers: r.rules.MaxPlayers, Due: d.Due,
+	}
+}
+
+// report tells the directory of a change, and of the players who have arrived from it.
+func (r *Room[S, T, R]) report(arrived ...troupe.Ref) {
+	if r.directory == "" {
+		return
+	}
+	var next storedListing
+	planned := r.plannedCode != "" && r.record.Data.Opened.IsZero()
+	switch {
+	case planned:
+		next = storedListing{Directory: r.directory, MaxPlayers: r.rules.MaxPlayers}
+	case r.record.Data.exists():
+		next = r.listing.Data
+	}
+	if next.Directory != "" {
+		next.Free = r.unheldSeats()
+	}
+	if r.reported != nil && next == *r.reported && len(arrived) == 0 {
+		return
+	}
+	r.reported = new(next)
+	m := message{Op: opReport, From: r.Ref(), Listing: r.reported, Players: arrived}
+	if planned {
+		m.Code = r.plannedCode
+	}
+	send(r, troupe.Name(directoryKind, r.directory), m)
+}

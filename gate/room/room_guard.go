@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: MIT
+
+// The checks of the game's steps, atomic handlers and durable messages.
+
+package room
+
+import (
+	"context"
+	"reflect"
+	"slices"
+)
+
+// handlerGuard is a troupe.Attachment that implements txn.Guard.
+type handlerGuard[S, T, R any] struct{ room *Room[S, T, R] }
+
+// TurnEnd restores the Info of a state that the game has replaced. It precedes the TurnEnd of the view.
+func (g handlerGuard[S, T, R]) TurnEnd() {
+	if r := g.room; r.info != nil && r.info.Key == "" && r.record.Data.exists() {
+		r.publish()
+	}
+}
+
+func (handlerGuard[S, T, R]) Deactivate(context.Context) error { return nil }
+
+// AdmitStep gives the first Seat among a step's arguments the checks of a command.
+func (g handlerGuard[S, T, R]) AdmitStep(args reflect.Value, others []string) error {
+	d := &g.room.record.Data
+	field, hasSeat := fieldOfType(args.Type(), reflect.TypeFor[Seat]())
+	if !hasSeat {
+		return g.AdmitAtomic()
+	}
+	seat := Seat(args.FieldByIndex(field.Index).Int())
+	// A former player of the seat does not know that it has lost the seat until it has its result.
+	isFormer := func(m member) bool {
+		return m.Outcome.Seat == seat && m.Player != d.Members[seat].Player && slices.Contains(others, m.Player.String())
+	}
+	if !d.plays(seat) || slices.ContainsFunc(d.Owed, isFormer) {
+		return ErrNoSeat
+	}
+	if d.isPaused() {
+		return ErrPaused
+	}
+	d.Purchases = d.Purchases || len(others) > 0
+	return nil
+}
+
+// AdmitAtomic refuses changes that would not be saved.
+func (g handlerGuard[S, T, R]) AdmitAtomic() error {
+	if g.room.unloaded {
+		return ErrPaused
+	}
+	return nil
+}
+
+// AdmitDurable refuses a message to a room that is not open. It becomes a dead letter unless the room opens soon.
+func (g handlerGuard[S, T, R]) AdmitDurable() error {
+	r := g.room
+	if r.record.Data.exists() {
+		return nil
+	}
+	if !r.Doc.Exists() { // the offset of a skipped message would create the state
+		_ = r.Do(func(ctx context.Context) { // it fails only if the actor has stopped
+			if !r.record.Data.exists() {
+				_ = r.deleteState(ctx) // the write continues, and package orm logs the cause
+			}
+		})
+	}
+	return ErrNoRoom
+}

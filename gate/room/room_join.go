@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: MIT
+
+// The seats that players take in a running room: a hold, the player's payment, and then the seat.
+
+package room
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
+)
+
+const (
+	// holdFor is how long a place waits for a player who is saving its pass.
+	holdFor = 10 * time.Second
+	// maxOwedToOne is the number of unconfirmed results in record.Owed with which a player cannot join again.
+	maxOwedToOne = 3
+)
+
+// A hold keeps a place for a pass. A pass gets a seat only through its hold, and holds are not
+// stored. Dropping the hold therefore makes a denial final, and the room need not remember the pass.
+type hold struct {
+	player troupe.Ref
+	by     troupe.Ref // the member of the party that has asked
+	until  time.Time
+}
+
+// occupied returns the number of seats whose results are not fixed yet.
+func (r *record) occupied() (count int) {
+	for i := range r.Members {
+		if !r.Members[i].isDecided() {
+			count++
+		}
+	}
+	return count
+}
+
+func (r *Room[S, T, R]) freeSeats() int {
+	if len(r.record.Data.Owed) >= maxOwed {
+		return 0
+	}
+	return max(0, r.rules.MaxPlayers-r.record.Data.occupied())
+}
+
+func (r *Room[S, T, R]) unheldSeats() int { return max(0, r.freeSeats()-len(r.holds)) }
+
+func (r *Room[S, T, R]) dropHolds(match func(hold) bool) {
+	maps.DeleteFunc(r.holds, func(_ int64, h hold) bool { return match(h) })
+}
+
+func (r *Room[S, T, R]) expireHolds() {
+	r.dropHolds(func(h hold) bool { return time.Now().After(h.until) })
+}
+
+// hasPlace reports whether a player has a seat or a hold.
+func (r *Room[S, T, R]) hasPlace(player troupe.Ref) bool {
+	for _, h := range r.holds {
+		if h.player == player {
+			return true
+		}
+	}
+	i := r.record.Data.indexOf(player)
+	return i >= 0 && !r.record.Data.Members[i].isDecided()
+}
+
+// owesTooMuch reports whether the results of a player keep failing.
+func (r *record) owesTooMuch(player troupe.Ref) bool {
+	count := 0
+	for i := range r.Owed {
+		if r.Owed[i].Player == player {
+			count++
+		}
+	}
+	return count >= maxOwedToOne
+}
+
+// joinRefusal returns why players without holds cannot join now, or nil.
+func (r *Room[S, T, R]) joinRefusal(m message, players []troupe.Ref) *troupe.UserError {
+	d := &r.record.Data
+	opens := m.Code != "" && d.Opened.IsZero()
+	running := d.exists() && !d.ended()
+	switch {
+	case !opens && !running:
+		return ErrNoRoom
+	case slices.ContainsFunc(players, d.bans):
+		return ErrBanned
+	case d.isPaused():
+		return ErrPaused
+	case running && d.Access < m.Access, r.rules.MaxPlayers == 0:
+		return ErrLocked
+	case slices.ContainsFunc(players, r.hasPlace), slices.ContainsFunc(players, d.owesTooMuch):
+		return ErrNotFree
+	case len(players) > r.rules.MaxPlayers:
+		return ErrPartyTooLarge
+	case len(players) > r.unheldSeats():
+		return ErrFull
+	}
+	return nil
+}
+
+// hold keeps a place for each member of a party that has none here, and draws their passes.
+func (r *Room[S, T, R]) hold(m message) (*message, error) {
+	d := &r.record.Data
+	if m.Code != "" && r.rules.MaxPlayers == 0 {
+		return nil, errNoMaxPlayers(r.Ref().Kind)
+	}
+	if m.Access == Public {
+		r.directory, r.plannedCode = directoryKey(r.Ref().Kind, m.Mode), m.Code
+	}
+	defer r.report(m.From)
+	r.expireHolds()
+	r.dropHolds(func(h hold) bool { return h.by == m.From })
+	players := slices.DeleteFunc(m.Players, func(player troupe.Ref) bool { return player != m.From && r.hasPlace(player) })
+	refusal := r.joinRefusal(m, players)
+	if refusal != nil {
+		return r.refuseJoin(refusal), nil
+	}
+	reply := &message{Mode: m.Mode}
+	if d.exists() {
+		reply.Mode = d.Mode
+	}
+	for _, player := range players {
+		pass := newPass()
+		r.holds[pass] = hold{player: player, by: m.From, until: time.Now().Add(holdFor)}
+		reply.Entries = append(reply.Entries, entry{Player: player, Pass: pass})
+	}
+	return reply, nil
+}
+
+func (r *Room[S, T, R]) refuseJoin(refusal *troupe.UserError) *message {
+	r.service.stats[r.Ref().Kind].joinsRefused.Add(1)
+	return &message{Refusal: refusal}
+}
+
+// release drops the holds of entries, and returns the players that had one.
+func (r *Room[S, T, R]) release(entries []entry) (players []troupe.Ref) {
+	for _, e := range entries {
+		if r.holds[e.Pass].player == e.Player {
+			players = append(players, e.Player)
+			delete(r.holds, e.Pass)
+		}
+	}
+	return players
+}
+
+// sit turns the holds of a party into saved seats, all or none. A reply without a seat is final.
+func (r *Room[S, T, R]) sit(ctx context.Context, m message) (*message, error) {
+	defer r.report()
+	players := r.release(m.Entries)
+	if len(players) == 0 || len(players) < len(m.Entries) { // the request is repeated, or too late
+		return r.check(ctx, m)
+	}
+	refusal := r.joinRefusal(m, players)
+	if refusal != nil {
+		return r.refuseJoin(refusal), nil
+	}
+	seatAll := r.admitAll
+	if !r.record.Data.exists() {
+		seatAll = r.open
+	}
+	refused, err := seatAll(ctx, m)
+	if refused != nil || err != nil {
+		return refused, err
+	}
+	r.service.stats[r.Ref().Kind].joined.Add(int64(len(players)))
+	return r.check(ctx, m)
+}
+
+// admitAll seats a party in a running room. It returns nil, or a reply with a Refusal.
+func (r *Room[S, T, R]) admitAll(ctx context.Context, m message) (*message, error) {
+	rollBack := private.Of(r.service.db).Checkpoint(r)
+	for _, e := range m.Entries {
+		err := r.admit(e)
+		if err == nil {
+			continue
+		}
+		rollBack()
+		r.publish()
+		refusal := codedError(err)
+		if refusal == nil {
+			r.Logger().Error("room: Join failed", "player", e.Player, "error", err)
+			refusal = ErrNotOpened
+		}
+		return r.refuseJoin(refusal), nil
+	}
+	if others := m.Entries[1:]; len(others) > 0 {
+		r.afterSave(ctx, func() { r.tellSeated(others) })
+	}
+	return nil, nil
+}
+
+func (r *Room[S, T, R]) admit(e entry) error {
+	entrant, err := entrantOf[T](e)
+	if err != nil {
+		return err
+	}
+	d := &r.record.Data
+	seat := d.vacate(e.Player)
+	d.Members[seat], d.Staked = memberOf(e), d.Staked || e.Stake > 0
+	r.changed()
+	return r.callJoin(seat, entrant)
+}
+
+// vacate returns the seat for a new player. That is its own former seat if possible, so that no player is in Members twice.
+func (r *record) vacate(player troupe.Ref) Seat {
+	i := r.indexOf(player)
+	if i < 0 {
+		i = slices.IndexFunc(r.Members, func(m member) bool { return m.isDecided() })
+	}
+	if i < 0 {
+		r.Members = append(r.Members, member{})
+		return Seat(len(r.Members) - 1)
+	}
+	if !r.Members[i].Done {
+		r.Owed = append(r.Owed, r.Members[i])
+	}
+	if i < len(r.Sessions) {
+		r.Sessions[i] = nil
+	}
+	return Seat(i)
+}
+
+func (r *Room[S, T, R]) callJoin(seat Seat, e Entrant[T]) error {
+	if r.rules.Join == nil {
+		return nil
+	}
+	return recovered(func() error { return r.rules.Join(seat, e) })
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: MIT
+
+// The pause of a room whose rules panic, or whose state does not load. A paused room uses only its record.
+
+package room
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+)
+
+const (
+	// resumeEvery is the number of checks between two attempts to resume. It exceeds the time in
+	// which the default supervision delays a further restart.
+	resumeEvery = 65
+	// restingResumeEvery replaces resumeEvery while no client watches.
+	restingResumeEvery = 5 * time.Minute
+	// forgetPausesAfter is how long a room must run until its earlier pauses no longer count toward Rules.MaxPause.
+	forgetPausesAfter = time.Hour
+	maxCauseBytes     = 512
+)
+
+func (r *record) isPaused() bool { return !r.Paused.IsZero() }
+
+// isFaultOfBuild reports whether a load would fail again until the game is corrected.
+func isFaultOfBuild(err error) bool {
+	isUnreadable := errors.Is(err, orm.ErrNewer) || errors.Is(err, orm.ErrData) || errors.Is(err, orm.ErrUpgrade)
+	return isUnreadable || errors.Is(err, troupe.ErrPanic) || errors.Is(err, troupe.ErrBadConfig)
+}
+
+// pauseIfBroken runs at the start of an instance. fault is why the state is not loaded, or nil.
+func (r *Room[S, T, R]) pauseIfBroken(fault error) {
+	d, panics := &r.record.Data, r.service.panics.take(r.Ref())
+	hasJustResumed := d.isPaused() || panics.last.Sub(d.Resumed) < panicWindow
+	switch {
+	case d.Finished || d.Aborted: // the results need no rules any more
+	case fault != nil:
+		r.beginPause("it cannot load: " + fault.Error())
+	case panics.count >= maxPanics, panics.count > 0 && hasJustResumed:
+		r.beginPause("its rules keep panicking")
+	}
+}
+
+func (r *Room[S, T, R]) beginPause(cause string) {
+	d := &r.record.Data
+	r.resumeAt, d.PauseCause = resumeEvery, cut(cause, maxCauseBytes)
+	if d.isPaused() {
+		return
+	}
+	if time.Since(d.Resumed) > forgetPausesAfter {
+		d.PausedFor = 0
+	}
+	d.Paused = wallClock()
+	r.service.stats[r.Ref().Kind].paused.Add(1)
+	r.Logger().Error("room: paused", "cause", cause, "abort_at", r.pauseEnd())
+}
+
+// pauseEnd returns when a paused room is aborted.
+func (r *Room[S, T, R]) pauseEnd() time.Time {
+	d := &r.record.Data
+	return r.service.monitor.outages().end(d.Paused, r.rules.MaxPause-d.PausedFor, nil)
+}
+
+// maintainPause runs at each check of a paused room.
+func (r *Room[S, T, R]) maintainPause(ctx context.Context) {
+	due := r.checks >= r.resumeAt
+	switch {
+	case due && !r.unloaded:
+		r.resume(ctx)
+	case r.service.monitor.reached(r.pauseEnd):
+		r.abort("it has exceeded Rules.MaxPause, because " + r.record.Data.PauseCause)
+	case due:
+		r.Passivate() // the next instance loads the state again
+	}
+}
+
+// resume runs all rules that are due in one turn. If one of them panics again, neither the database
+// nor a client has seen the attempt.
+func (r *Room[S, T, R]) resume(ctx context.Context) {
+	d := &r.record.Data
+	r.reportStatus(r.endPause()...)
+	for i := range d.Members {
+		if r.viewers[d.Members[i].Player].isConnected() {
+			r.setStatus(Seat(i), Present)
+		} else {
+			r.interrupt(Seat(i))
+		}
+	}
+	if r.rules.Tick != nil {
+		r.tick(ctx)
+	}
+	r.advance(ctx)
+	r.Logger().Info("room: resumed")
+	for player, v := range r.viewers {
+		if v.isConnected() && v.knowsPause {
+			send(r, player, message{Op: opPause, From: r.Ref()})
+		}
+	}
+}
+
+// endPause extends the deadlines by the pause, and returns the seats whose players have left meanwhile.
+func (r *Room[S, T, R]) endPause() (gone []Seat) {
+	d, now := &r.record.Data, wallClock()
+	r.pause(outageOf(d.Paused, now))
+	d.PausedFor = min(r.rules.MaxPause, r.rules.MaxPause-r.pauseEnd().Sub(now))
+	d.Paused, d.PauseCause, d.Resumed = time.Time{}, "", now
+	for i := range d.Members {
+		if m := &d.Members[i]; m.Left {
+			m.Left = false
+			m.setStatus(Gone)
+			gone = append(gone, Seat(i))
+		}
+	}
+	return gone
+}
+
+// tellPause responds to a heartbeat whose player has an outdated State.Paused.
+func (r *Room[S, T, R]) tellPause(beat message) {
+	v, paused := r.viewers[beat.From], r.record.Data.isPaused()
+	if !beat.Polls || !v.isConnected() {
+		return
+	}
+	v.knowsPause = paused
+	if beat.Paused != paused {
+		send(r, beat.From, message{Op: opPause, From: r.Ref(), Paused: paused})
+	}
+}

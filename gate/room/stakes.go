@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: MIT
+
+// The amounts that players pay into a room. They are part of the record, and the game only moves
+// them, so a room can pay them out without the game's state or rules.
+
+package room
+
+import (
+	"math/bits"
+
+	"github.com/troupe-go/troupe"
+)
+
+// These accounts can take the place of a seat in Room.MoveStake.
+const (
+	// Pot holds the bets that no player has won yet. When the room ends or is aborted, each remaining
+	// player gets its own bets back, and an equal part of the rest.
+	Pot Seat = -2
+	// House is the game's operator. It takes fees and rake, and can pay any prize.
+	House Seat = -3
+)
+
+// maxStake bounds each balance, so that sums do not overflow, and JavaScript represents them exactly.
+const maxStake = 1<<53 - 1
+
+func canAdd(balance, amount int64) bool { return amount >= 0 && amount <= maxStake-balance }
+
+// PayIn adds to the stake with which the player takes its seat. Call it in Options.Enter, after taking the
+// amount from the player's document. The stake returns as Result.Payout, unless the room moves it.
+//
+// PayIn fails with ErrAmount.
+//
+//troupe:ignore
+func (p *Player[D, T, R]) PayIn(amount int64) error {
+	if !p.entering {
+		return errPayInOutsideEnter
+	}
+	if !canAdd(p.state.Stored.Stake, amount) {
+		return ErrAmount
+	}
+	p.state.Stored.Stake += amount
+	return nil
+}
+
+// PayIn adds a purchase to the stake of a seat. Call it in a //troupe:step, whose transaction takes
+// the amount from the player.
+//
+// PayIn fails with ErrAmount, and with ErrNoSeat unless the seat's player is still in the game.
+//
+//troupe:ignore
+func (r *Room[S, T, R]) PayIn(seat Seat, amount int64) error {
+	d := &r.record.Data
+	switch {
+	case !d.plays(seat):
+		return ErrNoSeat
+	case !troupe.InStep(r):
+		return r.service.reportConfig(r.Logger(), errPayInOutsideStep)
+	case !canAdd(d.Members[seat].Paid, amount):
+		return ErrAmount
+	}
+	err := r.MoveStake(House, seat, amount)
+	if err == nil {
+		d.Members[seat].Paid += amount
+	}
+	return err
+}
+
+// StakeAt returns the amount that a seat or the Pot holds. That of a seat is 0 once its result is fixed.
+//
+//troupe:ignore
+func (r *Room[S, T, R]) StakeAt(seat Seat) int64 {
+	balance := r.record.Data.balanceOf(seat)
+	if balance == nil {
+		return 0
+	}
+	return *balance
+}
+
+// MoveStake moves an amount between seats, the Pot and the House. It is saved together with the state.
+// A seat takes part until its result is fixed: after the turn in which its player has become Gone, or after Rules.Finish.
+//
+// MoveStake fails with ErrNoSeat or ErrAmount, and then changes nothing.
+//
+//troupe:ignore
+func (r *Room[S, T, R]) MoveStake(from, to Seat, amount int64) error {
+	err := r.record.Data.move(from, to, amount)
+	if err == nil {
+		r.publish()
+	}
+	return err
+}
+
+// balanceOf returns nil for the House, and for a seat that has no stake any more.
+func (r *record) balanceOf(seat Seat) *int64 {
+	if seat == Pot {
+		return &r.Pot
+	}
+	if seat < 0 || int(seat) >= len(r.Members) {
+		return nil
+	}
+	m := &r.Members[seat]
+	isBeingErased := m.Done && m.Stake > 0
+	if m.isDecided() && !isBeingErased {
+		return nil
+	}
+	return &m.Stake
+}
+
+func (r *record) move(from, to Seat, amount int64) error {
+	source, target := r.balanceOf(from), r.balanceOf(to)
+	if from == House {
+		source = new(int64(maxStake))
+	}
+	if to == House {
+		target = new(int64)
+	}
+	switch {
+	case !r.exists() || source == nil || target == nil:
+		return ErrNoSeat
+	case amount > *source || !canAdd(*target, amount):
+		return ErrAmount
+	case amount == 0 || from == to:
+	case from == Pot:
+		r.scaleBets(r.Pot - amount)
+	case to == Pot && from != House:
+		r.Members[from].Bet += amount
+	}
+	*source -= amount
+	*target += amount
+	r.Staked = true
+	return nil
+}
+
+// scaleBets reduces all bets in proportion, before the pot shrinks. Their sum thus never exceeds the pot.
+func (r *record) scaleBets(nextPot int64) {
+	for i := range r.Members {
+		high, low := bits.Mul64(uint64(r.Members[i].Bet), uint64(nextPot))
+		bet, _ := bits.Div64(high, low, uint64(r.Pot))
+		r.Members[i].Bet = int64(bet)
+	}
+}
+
+// returnPot gives each of the seats its bets, and an equal part of the rest.
+func (r *record) returnPot(seats []Seat) {
+	for _, seat := range seats {
+		m := &r.Members[seat]
+		m.Stake += m.Bet
+		r.Pot -= m.Bet
+	}
+	for i, seat := range seats {
+		part := r.Pot / int64(len(seats)-i)
+		r.Members[seat].Stake += part
+		r.Pot -= part
+	}
+}
