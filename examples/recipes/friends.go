@@ -46,7 +46,9 @@ func (p *Player) SetFriend(ctx context.Context, other int64, add bool) error {
 // FriendChanged records that another player has added or removed this one.
 //
 //troupe:durable
-func (p *Player) FriendChanged(ctx context.Context, other int64, added bool) error {
+func (p *Player) FriendChanged(
+	ctx context.Context, other int64, added bool,
+) error {
 	if added {
 		return p.addedBy(ctx, other)
 	}

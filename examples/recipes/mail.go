@@ -35,12 +35,16 @@ func (m Mail) valid() bool {
 // WriteMail takes the attachment from the player and sends the mail.
 //
 //troupe:client
-func (p *Player) WriteMail(ctx context.Context, to int64, text string, attachment Goods) error {
+func (p *Player) WriteMail(
+	ctx context.Context, to int64, text string, attachment Goods,
+) error {
 	mail := Mail{p.ID(), text, attachment}
 	if !mail.valid() {
 		return ErrInvalid
 	}
-	return p.pay(ctx, attachment, func() error { return InboxOf(p, to).DurableDeliver(mail) })
+	return p.pay(ctx, attachment, func() error {
+		return InboxOf(p, to).DurableDeliver(mail)
+	})
 }
 
 // InboxData is the persistent state of an inbox.
@@ -67,11 +71,13 @@ func (b *Inbox) OnActivate(ctx context.Context) error {
 	return b.doc.Load(ctx, b)
 }
 
-// Deliver stores a mail. If the owner does not exist or the inbox is full, a player's attachment is returned.
+// Deliver stores a mail. If the owner does not exist or the inbox is full, a
+// player's attachment is returned.
 //
 //troupe:durable
 func (b *Inbox) Deliver(ctx context.Context, mail Mail) error {
-	// A call to the owner could deadlock with ClaimMail, and would load the player.
+	// A call to the owner could deadlock with ClaimMail, and would load the
+	// player.
 	hasOwner, err := b.db.Read(ctx, PlayerOf(b, b.ID()).Ref(), new(PlayerData))
 	switch {
 	case err != nil:
@@ -82,20 +88,25 @@ func (b *Inbox) Deliver(ctx context.Context, mail Mail) error {
 		if err := b.hand(mail, mail.From); err != nil {
 			return err
 		}
-		return b.Erase(ctx) // otherwise the receipt of this message would create the inbox
+		// Otherwise the receipt of this message would create the inbox.
+		return b.Erase(ctx)
 	case len(b.doc.Data.Mails) >= maxMails:
 		return b.hand(mail, mail.From)
 	}
-	if err := InboxOf(b, b.ID()).At(time.Now().Add(mailLifetime)).DurableExpire(b.doc.Data.LastID + 1); err != nil {
+	later := InboxOf(b, b.ID()).At(time.Now().Add(mailLifetime))
+	if err := later.DurableExpire(b.doc.Data.LastID + 1); err != nil {
 		return err
 	}
 	b.store(mail)
 	return nil
 }
 
-// deliverFromGame stores a mail that never expires. The mail has no sender to return to, so a refusal
-// is an error: the caller receives it, or the durable message becomes a dead letter.
-func (b *Inbox) deliverFromGame(ctx context.Context, mail Mail, hasOwner bool) error {
+// deliverFromGame stores a mail that never expires. The mail has no sender to
+// return to, so a refusal is an error: the caller receives it, or the durable
+// message becomes a dead letter.
+func (b *Inbox) deliverFromGame(
+	ctx context.Context, mail Mail, hasOwner bool,
+) error {
 	switch {
 	case !mail.valid():
 		return ErrInvalid
@@ -105,7 +116,8 @@ func (b *Inbox) deliverFromGame(ctx context.Context, mail Mail, hasOwner bool) e
 		return ErrFull
 	}
 	b.store(mail)
-	return b.doc.Save(ctx) // a direct call must not return before the mail is safe
+	// A direct call must not return before the mail is safe.
+	return b.doc.Save(ctx)
 }
 
 func (b *Inbox) store(mail Mail) {

@@ -62,7 +62,8 @@ type Goods struct {
 
 func (g Goods) valid() bool { return g.Count > 0 && len(g.Item) <= 64 }
 
-// Grant adds goods to the player's items, and creates the player if necessary. Clients must not be able to call it.
+// Grant adds goods to the player's items, and creates the player if necessary.
+// Clients must not be able to call it.
 //
 //troupe:durable
 func (p *Player) Grant(_ context.Context, g Goods) error {
@@ -75,12 +76,14 @@ func (p *Player) Grant(_ context.Context, g Goods) error {
 //troupe:durable
 func (p *Player) Receive(ctx context.Context, g Goods) error {
 	if !p.exists() {
-		return p.doc.Delete(ctx) // otherwise the receipt of this message would create the document
+		// Otherwise the receipt of this message would create the document.
+		return p.doc.Delete(ctx)
 	}
 	return p.Grant(ctx, g)
 }
 
-// pay removes valid goods, or none, and sends a durable message. Both are saved together, or neither is.
+// pay removes valid goods, or none, and sends a durable message. Both are saved
+// together, or neither is.
 func (p *Player) pay(ctx context.Context, g Goods, send func() error) error {
 	d := p.data()
 	if d.Items[g.Item] < g.Count {
@@ -114,14 +117,15 @@ func (p *Player) OnActivate(ctx context.Context) error {
 // exists reports whether the player has been created, and not erased.
 func (p *Player) exists() bool { return !p.doc.Data.NextReset.IsZero() }
 
-// data returns the player's state for a change, and creates the player if necessary. A handler that
-// another player can cause must check exists first.
+// data returns the player's state for a change, and creates the player if
+// necessary. A handler that another player can cause must check exists first.
 func (p *Player) data() *PlayerData {
 	d := &p.doc.Data
 	if !p.exists() {
 		d.NextReset, _ = p.reset.Next(time.Now())
 	}
-	d.Items, d.Added, d.AddedBy = orEmpty(d.Items), orEmpty(d.Added), orEmpty(d.AddedBy)
+	d.Items = orEmpty(d.Items)
+	d.Added, d.AddedBy = orEmpty(d.Added), orEmpty(d.AddedBy)
 	d.Orders, d.Refunded = orEmpty(d.Orders), orEmpty(d.Refunded)
 	return d
 }
@@ -139,7 +143,8 @@ func (p *Player) Create(ctx context.Context) error {
 	return p.doc.Save(ctx)
 }
 
-// Erase deletes the player. Package account calls it, and repeats it after an error.
+// Erase deletes the player. Package account calls it, and repeats it after an
+// error.
 func (p *Player) Erase(ctx context.Context) error {
 	if err := p.leaveFriends(ctx); err != nil {
 		return err

@@ -38,7 +38,8 @@ func (r InboxRef) With(ctx context.Context) InboxRef {
 
 // Deliver calls the handler Inbox.Deliver and waits for its reply.
 //
-// Deliver stores a mail. If the owner does not exist or the inbox is full, a player's attachment is returned.
+// Deliver stores a mail. If the owner does not exist or the inbox is full, a
+// player's attachment is returned.
 func (r InboxRef) Deliver(ctx context.Context, mail Mail) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &inboxDeliver, inboxDeliverArgs{Mail: mail})
 	return err
@@ -658,7 +659,8 @@ func (r PlayerRef) SendRefund(order string, g Goods) error {
 
 // Grant calls the handler Player.Grant and waits for its reply.
 //
-// Grant adds goods to the player's items, and creates the player if necessary. Clients must not be able to call it.
+// Grant adds goods to the player's items, and creates the player if necessary.
+// Clients must not be able to call it.
 func (r PlayerRef) Grant(ctx context.Context, g Goods) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerGrant, playerGrantArgs{G: g})
 	return err
@@ -733,7 +735,8 @@ func (r PlayerRef) SendCreate() error {
 
 // Erase calls the handler Player.Erase and waits for its reply.
 //
-// Erase deletes the player. Package account calls it, and repeats it after an error.
+// Erase deletes the player. Package account calls it, and repeats it after an
+// error.
 func (r PlayerRef) Erase(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
 	return err
@@ -798,7 +801,8 @@ func (r PlayerRef) SendAcceptTrade(seen Offer) error {
 
 // CloseOffer calls the handler Player.CloseOffer and waits for its reply.
 //
-// CloseOffer ends the open offer if it has these terms. An offer can therefore be accepted only once.
+// CloseOffer ends the open offer if it has these terms. An offer can therefore
+// be accepted only once.
 func (r PlayerRef) CloseOffer(ctx context.Context, o Offer) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerCloseOffer, playerCloseOfferArgs{O: o})
 	return err

@@ -49,7 +49,8 @@ func (p *Player) AcceptTrade(ctx context.Context, seen Offer) error {
 		buyer.StepSwap(seen.Price, seen.Goods))
 }
 
-// CloseOffer ends the open offer if it has these terms. An offer can therefore be accepted only once.
+// CloseOffer ends the open offer if it has these terms. An offer can therefore
+// be accepted only once.
 //
 //troupe:step
 func (p *Player) CloseOffer(_ context.Context, o Offer) error {
