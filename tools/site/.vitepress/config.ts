@@ -6,10 +6,11 @@ import { createRequire } from "node:module";
 import path from "node:path";
 import { slug } from "github-slugger";
 import { defineConfig } from "vitepress";
+import { diagrams } from "./diagrams";
 import { LinkChecker } from "./links";
-import { readSidebar } from "./navigation";
+import { chineseStart, readSidebars } from "./navigation";
 import { excluded, pageOf, repository, root, rewriteLinks } from "./pages";
-import { miniSearch } from "./search";
+import { search } from "./search";
 
 // SITE_BASE is the path of the site on its host, such as /troupe on GitHub Pages.
 const base = path.posix.join("/", process.env.SITE_BASE ?? "", "/");
@@ -32,7 +33,7 @@ export default defineConfig({
     attrs: { disable: true },
     languageAlias: { haproxy: "ini" },
     config(md) {
-      md.use(rewriteLinks);
+      md.use(rewriteLinks).use(diagrams);
       md.renderer.rules.code_inline = (tokens, i) => `<code v-pre>${md.utils.escapeHtml(tokens[i]?.content ?? "")}</code>`;
     },
   },
@@ -44,19 +45,19 @@ export default defineConfig({
   vite: {
     // The pages are outside of this package, and would not find its dependencies.
     resolve: { alias: { vue: path.dirname(createRequire(import.meta.url).resolve("vue/package.json")) } },
-    build: { chunkSizeWarningLimit: 2000 }, // the search index, which loads at the first search
+    build: { chunkSizeWarningLimit: 3000 }, // the search index, which loads at the first search
   },
 
   themeConfig: {
     nav: [
       { text: "Manual", link: "/docs/" },
       { text: "Changelog", link: "/CHANGELOG" },
-      { text: "简体中文", link: "/README.zh-CN" },
+      { text: "简体中文", link: chineseStart },
       { text: "GitHub", link: repository },
     ],
-    sidebar: readSidebar(),
+    sidebar: readSidebars(),
     outline: [2, 3],
     editLink: { pattern: `${repository}/edit/main/:path` },
-    search: { provider: "local", options: { detailedView: true, miniSearch } },
+    search: { provider: "local", options: search },
   },
 });

@@ -1,21 +1,52 @@
 // SPDX-License-Identifier: MIT
 
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { DefaultTheme } from "vitepress";
 import { resolveLink, root } from "./pages";
 
-const index = "docs/README.md";
+const chineseIndex = "docs/zh-CN/README.md";
+const hasChineseIndex = existsSync(path.join(root, chineseIndex));
 
-/** Each section of the manual's index is a group, and the link that begins a table row is an entry. */
-export function readSidebar(): DefaultTheme.SidebarItem[] {
-  const sections = readFileSync(path.join(root, index), "utf8").split(/^## /m).slice(1);
-  return sections.map((section) => {
-    const rows = [...section.matchAll(/^\| *\[(.+?)\]\((.+?)\)/gm)];
-    return {
-      text: section.split(/\r?\n/)[0],
-      collapsed: false,
-      items: rows.map(([, text, link = ""]) => ({ text, link: resolveLink(index, link) })),
-    };
-  });
+export const chineseStart = hasChineseIndex ? "/docs/zh-CN/" : "/README.zh-CN";
+
+/** Returns the sidebars by the prefix of their pages. VitePress takes the first prefix that matches. */
+export function readSidebars(): DefaultTheme.SidebarMulti {
+  const english = readSidebar("docs/README.md");
+  const chinese = hasChineseIndex ? readSidebar(chineseIndex) : english;
+  return { "/docs/zh-CN/": chinese, "/README.zh-CN": chinese, "/": english };
+}
+
+/**
+ * The headings of an index are groups, and the link that begins a list item is an entry. Both can be nested.
+ * All groups are collapsed, and VitePress opens those of the current page.
+ */
+function readSidebar(index: string): DefaultTheme.SidebarItem[] {
+  const top: DefaultTheme.SidebarItem = {};
+  const earlier: Entry[] = [];
+  for (const line of readFileSync(path.join(root, index), "utf8").split(/\r?\n/)) {
+    const entry = parseEntry(index, line);
+    if (!entry) continue;
+    const parent = earlier.findLast(({ depth }) => depth < entry.depth)?.item ?? top;
+    parent.items = [...(parent.items ?? []), entry.item];
+    parent.collapsed = true;
+    earlier.push(entry);
+  }
+  return top.items ?? [];
+}
+
+interface Entry {
+  /** A heading's level, or a higher number for a list item. */
+  depth: number;
+  item: DefaultTheme.SidebarItem;
+}
+
+const listDepth = 7;
+
+function parseEntry(index: string, line: string): Entry | undefined {
+  const [, marks, heading] = line.match(/^(#{2,6}) (.+)/) ?? [];
+  if (marks) return { depth: marks.length, item: { text: heading } };
+  const [, indent = "", text, link] = line.match(/^( *)- \[(.+?)\]\((.+?)\)/) ?? [];
+  if (link) return { depth: listDepth + indent.length, item: { text, link: resolveLink(index, link) } };
+  return undefined;
 }

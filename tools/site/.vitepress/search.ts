@@ -1,30 +1,56 @@
 // SPDX-License-Identifier: MIT
 
+// VitePress sends the source of the functions in `miniSearch` to the browser, so they must not use other names of this module.
+
 import type { DefaultTheme } from "vitepress";
 
 /**
  * Splits a text or a query into terms. `orm.Config.FormerKinds` has three terms, and `pool_max_conns` and `C#` are one each.
  * Chinese has no spaces, so each pair of adjacent characters is a term, and so is the last character.
- *
- * VitePress sends this function's source to the browser, so it must not use other names of this module.
  */
 function tokenize(text: string, field?: string): string[] {
   const words = text.normalize("NFKC").match(/[Cc]#|[\p{Script=Latin}\d_]+/gu) ?? [];
   const pairs = [...text.matchAll(/(?=(\p{Script=Han}{1,2}))/gu)].map(([, pair = ""]) => pair);
   const terms = [...words, ...pairs];
-  return field ? terms : terms.slice(0, 40); // a query has no field; a pasted page would block the browser
+  if (field) return terms; // a query has no field
+  const filler = /^(a|an|the|how|do|does|i|my|to|of|in|on|for|is|can|what|with|and|如何|怎么)$/i;
+  const keywords = terms.filter((term) => !filler.test(term));
+  return (keywords.length > 0 ? keywords : terms).slice(0, 40); // a pasted page would block the browser
+}
+
+/** Removes English endings, so that "ban a player" finds "Banning players". */
+function stem(term: string): string {
+  return term.toLowerCase()
+    .replace(/(..)ie[sd]$/, "$1y")
+    .replace(/(..[^su])s$/, "$1")
+    .replace(/(...)(ing|ed|e)$/, "$1")
+    .replace(/(..)([bgmnpt])\2$/, "$1$2");
+}
+
+/** Guides rank first, then the reference, and then the pages for contributors. A translation does not repeat the English results. */
+function weight(url: string, term: string): number {
+  if (url.includes("zh-CN")) return /\p{Script=Han}/u.test(term) ? 1 : 0.2;
+  if (/CHANGELOG|CONTRIBUTING|\/(contributing|bench|chaos)\/|\/benchmarks/.test(url)) return 0.2;
+  return /\/docs\/(start|guides|operate|incidents)\/|\/clients\//.test(url) ? 1 : 0.6;
 }
 
 /**
  * A section matches if it has any term of the query, and ranks higher with each further term. The last term may be incomplete.
  * A pasted log line or a Chinese phrase has terms that the right section lacks.
  */
-export const miniSearch: DefaultTheme.LocalSearchOptions["miniSearch"] = {
-  options: { tokenize },
-  searchOptions: {
-    combineWith: "OR",
-    prefix: (_term: string, i: number, terms: string[]) => i === terms.length - 1,
-    fuzzy: false,
-    boostDocument: (url: string) => (/CHANGELOG|BENCHMARKS/.test(url) ? 0.3 : 1), // the guides come first
+export const search: DefaultTheme.LocalSearchOptions = {
+  detailedView: true,
+  miniSearch: {
+    options: { tokenize, processTerm: stem },
+    searchOptions: {
+      combineWith: "OR",
+      prefix: (_term: string, i: number, terms: string[]) => i === terms.length - 1,
+      fuzzy: false,
+      boostDocument: weight,
+    },
+  },
+  _render(source, env, md) {
+    const hasOnlyLinks = /^docs\/([^/]+|zh-CN\/README\.md)$/.test(env.relativePath); // an index or a forwarding page
+    return hasOnlyLinks ? "" : md.render(source, env);
   },
 };
