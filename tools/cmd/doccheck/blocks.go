@@ -13,38 +13,36 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
-// block is one fenced Go block of a document.
+// block is one fenced block of a document.
 type block struct {
-	file    string
-	line    int // of its first line of code
-	code    string
-	program bool // has a package clause: compiled as it is
+	file     string
+	line     int // of its first line of code
+	language string
+	code     string
+	program  bool // has a package clause: compiled as it is
+	excluded bool // see goBlocks
 }
 
 var packageClause = regexp.MustCompile(`(?m)^package \w+`)
 
-// goBlocks returns the blocks that open with ```go. An HTML comment
-// "<!-- not compiled: REASON -->" on the line before leaves a block out, for
-// other people's API and for deliberately wrong code.
-func goBlocks(file, text string) []block {
+func fencedBlocks(file, text string) []block {
 	var blocks []block
 	var b *block
 	previous := ""
 	for i, line := range strings.Split(text, "\n") {
-		switch trimmed := strings.TrimSpace(line); {
-		case b == nil && (trimmed == "```go" || strings.HasPrefix(trimmed, "```go ")):
+		info, isFence := strings.CutPrefix(strings.TrimSpace(line), "```")
+		switch {
+		case b == nil && isFence:
 			b = &block{file: file, line: i + 2}
-			if strings.HasPrefix(strings.TrimSpace(previous), "<!-- not compiled:") {
-				b.line = 0
-			}
-		case b != nil && trimmed == "```":
-			if b.line > 0 {
-				b.program = packageClause.MatchString(b.code)
-				blocks = append(blocks, *b)
-			}
+			b.language, _, _ = strings.Cut(info, " ")
+			b.excluded = strings.HasPrefix(strings.TrimSpace(previous), "<!-- not compiled:")
+		case isFence && info == "":
+			b.program = packageClause.MatchString(b.code)
+			blocks = append(blocks, *b)
 			b = nil
 		case b != nil:
 			b.code += line + "\n"
@@ -52,6 +50,13 @@ func goBlocks(file, text string) []block {
 		previous = line
 	}
 	return blocks
+}
+
+// goBlocks returns the blocks that open with ```go. An HTML comment
+// "<!-- not compiled: REASON -->" on the line before leaves a block out, for
+// other people's API and for deliberately wrong code.
+func goBlocks(file, text string) []block {
+	return slices.DeleteFunc(fencedBlocks(file, text), func(b block) bool { return b.language != "go" || b.excluded })
 }
 
 // compile builds the blocks that are programs, each as a package of its own

@@ -3,8 +3,6 @@
 package main
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -54,24 +52,55 @@ func TestCheckSnippet(t *testing.T) {
 }
 
 func TestCheckTranslation(t *testing.T) {
-	original := "# T\n## A\n### a\n```sh\n## a comment\nls # list\n```\n## B\n"
-	for _, tt := range []struct{ name, text, want string }{
-		{"in step", "# T\n## 甲\n```sh\n## 注释\nls   # 列出\n```\n## 乙\n### 丙\n", ""},
-		{"a section less", "# T\n## 甲\n```sh\nls\n```\n", "1 sections (##), a.md has 2"},
-		{"a command less", "# T\n## 甲\n## 乙\n", "b.md has the commands"},
+	const original = "# T\n## A\n```sh\n## note\nls # note\n```\n## B\n" +
+		"```go\n// note\n//troupe:client\nf(\"a // b\") // note\n```\n```mermaid\nA --> note\n```\n"
+	for _, tt := range []struct{ name, old, new, want string }{
+		{"comments and diagrams", "note", "注释", ""},
+		{"a comment less", "## note\n", "", ""},
+		{"a section less", "## B\n", "", "1 sections (##), docs/start/a.md has 2"},
+		{"a block more", "## B\n", "## B\n```\n```\n", "4 code blocks"},
+		{"a command", "ls", "ls -l", "a.md:4: the code differs"},
+		{"a directive", "troupe:client", "troupe:step", "a.md:9: the code differs"},
+		{"a string", "// b", "// c", "a.md:9: the code differs"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			root := t.TempDir()
-			for name, text := range map[string]string{"a.md": original, "b.md": tt.text} {
-				if err := os.WriteFile(filepath.Join(root, name), []byte(text), 0o600); err != nil {
-					t.Fatal(err)
-				}
-			}
-			err := checkTranslation(root, "a.md", "b.md")
-			if tt.want == "" && err != nil || tt.want != "" && (err == nil || !strings.Contains(err.Error(), tt.want)) {
-				t.Errorf("got %v, want %q", err, tt.want)
-			}
+			_, err := checkPages(map[string]string{
+				"docs/start/a.md":       original,
+				"docs/zh-CN/start/a.md": strings.ReplaceAll(original, tt.old, tt.new),
+				"docs/zh-CN/README.md":  "# 手册\n",
+			}, nil)
+			wantError(t, err, tt.want)
 		})
+	}
+	_, err := checkPages(map[string]string{"docs/zh-CN/moved.md": original}, nil)
+	wantError(t, err, "docs/moved.md does not exist")
+}
+
+func TestCheckWidth(t *testing.T) {
+	full := "\t" + strings.Repeat("é", 76)
+	for _, tt := range []struct{ name, language, line, want string }{
+		{"fits", "go", full, ""},
+		{"too wide", "sh", full + "x", "a.md:2: 81 columns"},
+		{"copied", "go", full + "copied", ""},
+		{"output", "", full + "x", ""},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			pages := map[string]string{"docs/start/a.md": "```" + tt.language + "\n" + tt.line + "\n```\n"}
+			_, err := checkPages(pages, []string{full + "copied\n"})
+			wantError(t, err, tt.want)
+		})
+	}
+}
+
+// wantError expects an error that contains want, or no error if want is empty.
+func wantError(t *testing.T, err error, want string) {
+	t.Helper()
+	matches := err == nil
+	if want != "" {
+		matches = err != nil && strings.Contains(err.Error(), want)
+	}
+	if !matches {
+		t.Errorf("got %v, want %q", err, want)
 	}
 }
 

@@ -4,16 +4,19 @@
 // compiled when they are whole programs; shorter ones must parse, and the names
 // they use from this project's packages must exist. All tracked files are
 // searched for words that mean something on one machine only, and translations
-// must have the sections and commands of their originals.
+// must have the sections and code of their originals. The manual's code must fit
+// the site's column.
 package main
 
 import (
 	"errors"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -33,7 +36,8 @@ func run(root string, vet bool) error {
 		return err
 	}
 	var errs []error
-	var blocks []block
+	var sources []string
+	pages := map[string]string{}
 	for _, file := range files {
 		text, err := os.ReadFile(filepath.Join(root, file))
 		if errors.Is(err, os.ErrNotExist) {
@@ -44,9 +48,13 @@ func run(root string, vet bool) error {
 		}
 		errs = append(errs, checkWords(file, string(text))...)
 		if strings.HasSuffix(file, ".md") {
-			blocks = append(blocks, goBlocks(file, string(text))...)
+			pages[file] = string(text)
+		} else {
+			sources = append(sources, string(text))
 		}
 	}
+	blocks, err := checkPages(pages, sources)
+	errs = append(errs, err)
 	names, err := exportedNames(root, files)
 	if err != nil {
 		return err
@@ -56,11 +64,26 @@ func run(root string, vet bool) error {
 			errs = append(errs, checkSnippet(b, names)...)
 		}
 	}
-	errs = append(errs, checkTranslation(root, "README.md", "README.zh-CN.md"))
 	programs, err := compile(root, blocks, vet)
 	errs = append(errs, err)
 	fmt.Printf("documents: %d Go blocks, %d of them compiled\n", len(blocks), programs)
 	return errors.Join(errs...)
+}
+
+// checkPages checks the translations and the width of code. It returns the Go blocks of the originals.
+func checkPages(pages map[string]string, sources []string) (blocks []block, err error) {
+	var errs []error
+	for _, file := range slices.Sorted(maps.Keys(pages)) {
+		if original, isTranslation := originalOf(file); isTranslation {
+			errs = append(errs, checkTranslation(file, original, pages))
+			continue
+		}
+		for _, b := range fencedBlocks(file, pages[file]) {
+			errs = append(errs, checkWidth(b, sources)...)
+		}
+		blocks = append(blocks, goBlocks(file, pages[file])...)
+	}
+	return blocks, errors.Join(errs...)
 }
 
 // trackedFiles lists what is in version control, and what is about to be.

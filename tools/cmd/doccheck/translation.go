@@ -3,50 +3,70 @@
 package main
 
 import (
-	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 )
 
-// checkTranslation compares how many sections two documents have, and their commands: what
-// is changed in one only is noticed, whatever its language.
-func checkTranslation(root, original, translated string) error {
-	var sections [2]int
-	var commands [2]string
-	for i, file := range []string{original, translated} {
-		text, err := os.ReadFile(filepath.Join(root, file))
-		if err != nil {
-			return err
-		}
-		sections[i], commands[i] = outline(string(text))
+// originalOf returns the page of which a file is a complete translation.
+func originalOf(file string) (original string, ok bool) {
+	if file == "README.zh-CN.md" {
+		return "README.md", true
 	}
-	var errs []error
-	if sections[0] != sections[1] {
-		errs = append(errs, fmt.Errorf("%s: %d sections (##), %s has %d", translated, sections[1], original, sections[0]))
-	}
-	if commands[0] != commands[1] {
-		errs = append(errs, fmt.Errorf("%s has the commands\n%s\n%s has\n%s", translated, commands[1], original, commands[0]))
-	}
-	return errors.Join(errs...)
+	page, isChinese := strings.CutPrefix(file, "docs/zh-CN/")
+	return "docs/" + page, isChinese && page != "README.md" // the Chinese index lists fewer pages
 }
 
-// outline counts the sections of a document, not what looks like one in a block of code,
-// and returns its commands without their comments.
-func outline(text string) (sections int, commands string) {
-	inBlock, inShell := false, false
-	for line := range strings.Lines(text) {
-		switch {
-		case strings.HasPrefix(line, "```"):
-			inBlock = !inBlock
-			inShell = inBlock && strings.HasPrefix(line, "```sh")
-		case inShell:
-			command, _, _ := strings.Cut(" "+line, " #")
-			commands += strings.TrimSpace(command) + "\n"
-		case !inBlock && strings.HasPrefix(line, "## "):
-			sections++
+// checkTranslation compares the number of sections and the code of a translation with its original.
+// Comments and diagrams may differ. pages has the text of all Markdown files, by path.
+func checkTranslation(file, original string, pages map[string]string) error {
+	if pages[original] == "" {
+		return fmt.Errorf("%s: its original %s does not exist", file, original)
+	}
+	if got, want := countSections(pages[file]), countSections(pages[original]); got != want {
+		return fmt.Errorf("%s: %d sections (##), %s has %d", file, got, original, want)
+	}
+	got, want := fencedBlocks(file, pages[file]), fencedBlocks(original, pages[original])
+	if len(got) != len(want) {
+		return fmt.Errorf("%s: %d code blocks, %s has %d", file, len(got), original, len(want))
+	}
+	for i, b := range got {
+		if b.language != want[i].language || !slices.Equal(codeLines(b), codeLines(want[i])) {
+			return fmt.Errorf("%s:%d: the code differs from %s:%d", file, b.line, original, want[i].line)
 		}
 	}
-	return sections, commands
+	return nil
+}
+
+func countSections(text string) int {
+	count := strings.Count(text, "\n## ")
+	for _, b := range fencedBlocks("", text) {
+		count -= strings.Count("\n"+b.code, "\n## ")
+	}
+	return count
+}
+
+// stringOrComment matches string literals too, because they can contain the mark of a comment.
+// A directive such as //troupe:client has no space after its mark, and counts as code.
+var stringOrComment = regexp.MustCompile(`"(?:\\.|[^"\\])*"|'[^']*'|` + "`[^`]*`" + `|(?:^|\s)(?://|#+)(?:\s.*|$)`)
+
+// codeLines returns the lines of a block that a translation must keep.
+func codeLines(b block) (lines []string) {
+	if b.language == "mermaid" {
+		return nil
+	}
+	for line := range strings.SplitSeq(b.code, "\n") {
+		line = stringOrComment.ReplaceAllStringFunc(line, func(match string) string {
+			if strings.ContainsAny(match[:1], "\"'`") {
+				return match
+			}
+			return ""
+		})
+		line = strings.TrimRight(line, " \t")
+		if line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines
 }
