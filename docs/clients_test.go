@@ -13,7 +13,7 @@ import (
 )
 
 // TestClients begins a game as README.md says, and plays with a client as the first section
-// of clients.md says.
+// of guides/players/connect.md says.
 func TestClients(t *testing.T) {
 	s := newShell(t)
 	readme, err := os.ReadFile(filepath.Join("..", "README.md"))
@@ -21,7 +21,7 @@ func TestClients(t *testing.T) {
 	for _, block := range shellBlock.FindAllStringSubmatch(section(t, string(readme), "Installation"), -1) {
 		s.run(block[1])
 	}
-	text, err := os.ReadFile("clients.md")
+	text, err := os.ReadFile("guides/players/connect.md")
 	require.NoError(t, err)
 	example := section(t, string(text), "A minimal gateway")
 	code := goBlock.FindAllStringSubmatch(example, -1)

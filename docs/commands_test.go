@@ -100,15 +100,6 @@ func (s *shell) write(name, text string) {
 	require.NoError(s.t, os.WriteFile(file, []byte(text), 0o644))
 }
 
-// section returns the part of a document below a heading.
-func section(t *testing.T, text, heading string) string {
-	t.Helper()
-	_, after, ok := strings.Cut(text, "\n## "+heading+"\n")
-	require.True(t, ok, "no section %q", heading)
-	part, _, _ := strings.Cut(after, "\n## ")
-	return part
-}
-
 // TestReadme types the commands with which README.md begins a game, runs its program, and
 // takes all other modules.
 func TestReadme(t *testing.T) {

@@ -33,11 +33,11 @@ import (
 	"github.com/troupe-go/troupe/internal/proctest"
 )
 
-// TestControlPlane follows kubernetes.md on a real control plane that enforces the
+// TestControlPlane follows operate/kubernetes.md on a real control plane that enforces the
 // standard "restricted". The test takes the part of the scheduler and the kubelets.
 func TestControlPlane(t *testing.T) {
 	c := startControlPlane(t)
-	guide, err := os.ReadFile("kubernetes.md")
+	guide, err := os.ReadFile("operate/kubernetes.md")
 	require.NoError(t, err)
 	block := func(heading string) string {
 		_, section, _ := strings.Cut(string(guide), "## "+heading+"\n")

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// These tests compare the source map in ARCHITECTURE.md with the repository.
+// These tests compare contributing/source-map.md with the repository.
 
 package docs
 
@@ -60,8 +60,8 @@ func hasNoPackages(folder string) bool {
 
 // mapColumn returns the inline code in one column of the tables under a heading of the map.
 func mapColumn(t *testing.T, heading string, column int) (entries []string) {
-	_, text, ok := strings.Cut(readPage(t, "ARCHITECTURE.md"), "\n### "+heading+"\n")
-	require.True(t, ok, "ARCHITECTURE.md has no heading %q", heading)
+	_, text, ok := strings.Cut(readPage(t, "contributing/source-map.md"), "\n## "+heading+"\n")
+	require.True(t, ok, "contributing/source-map.md has no heading %q", heading)
 	text, _, _ = strings.Cut(text, "\n#")
 	for _, table := range tablesOf(text) {
 		for _, row := range table.rows {
@@ -77,10 +77,10 @@ func compareMap(t *testing.T, entries, names []string, covers func(entry, name s
 	require.NotEmpty(t, names)
 	for _, name := range names {
 		listed := slices.ContainsFunc(entries, func(entry string) bool { return covers(entry, name) })
-		assert.True(t, listed, "add %s to the map in ARCHITECTURE.md", name)
+		assert.True(t, listed, "add %s to contributing/source-map.md", name)
 	}
 	for _, entry := range entries {
 		exists := slices.ContainsFunc(names, func(name string) bool { return covers(entry, name) })
-		assert.True(t, exists, "the map in ARCHITECTURE.md has %s, which does not exist", entry)
+		assert.True(t, exists, "contributing/source-map.md has %s, which does not exist", entry)
 	}
 }

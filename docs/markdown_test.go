@@ -118,13 +118,24 @@ func anchors(text string) []string {
 
 // TestRecipes checks that each Go block of a recipe is an excerpt of the tested code.
 func TestRecipes(t *testing.T) {
-	checkRecipes(t, "recipes.md", "# Recipes\n", "../examples/recipes/*.go")
-	checkRecipes(t, "jobs.md", "# Recipes\n", "../examples/recipes/realms/*.go")
-	checkRecipes(t, "existing-server.md", "", "../examples/studio/*.go", "../examples/studio/*/*.go", "../examples/studio/*/*.sql", "../gate/attach_test.go")
+	for _, name := range []string{"items", "daily-reset", "mail", "trading", "friends"} {
+		checkRecipes(t, readPage(t, "guides/gameplay/"+name+".md"), "../examples/recipes/*.go")
+	}
+	payments, _, _ := strings.Cut(readPage(t, "guides/data/payments.md"), "\n## Receive the webhook\n")
+	checkRecipes(t, payments, "../examples/recipes/*.go")
+	for _, name := range []string{"mail-to-all", "realms"} {
+		checkRecipes(t, readPage(t, "guides/data/"+name+".md"), "../examples/recipes/realms/*.go")
+	}
+	pages, err := filepath.Glob("start/existing-server/*.md")
+	require.NoError(t, err)
+	require.NotEmpty(t, pages)
+	for _, page := range append(pages, "start/existing-server.md") {
+		checkRecipes(t, readPage(t, page), "../examples/studio/*.go", "../examples/studio/*/*.go", "../examples/studio/*/*.sql", "../gate/attach_test.go")
+	}
 }
 
-// checkRecipes checks the blocks after a heading against the files that match the patterns.
-func checkRecipes(t *testing.T, name, heading string, patterns ...string) {
+// checkRecipes checks the blocks of a text against the files that match the patterns.
+func checkRecipes(t *testing.T, recipes string, patterns ...string) {
 	var files []string
 	for _, pattern := range patterns {
 		matches, err := filepath.Glob(pattern)
@@ -137,9 +148,6 @@ func checkRecipes(t *testing.T, name, heading string, patterns ...string) {
 		require.NoError(t, err)
 		source.Write(text)
 	}
-	page, err := os.ReadFile(name)
-	require.NoError(t, err)
-	_, recipes, _ := strings.Cut(string(page), heading)
 	blocks := fencedCode.FindAllStringSubmatch(recipes, -1)
 	require.NotEmpty(t, blocks)
 	for _, block := range blocks {
@@ -153,7 +161,7 @@ func checkRecipes(t *testing.T, name, heading string, patterns ...string) {
 
 // MySQL's default for this variable voids the durability that the pages promise with replicas.
 func TestSemiSyncTimeoutIsNamed(t *testing.T) {
-	for _, page := range []string{"databases.md", "documents.md"} {
+	for _, page := range []string{"operate/database-failover.md", "reference/persistence.md"} {
 		text, err := os.ReadFile(page)
 		if err != nil || !strings.Contains(string(text), "rpl_semi_sync_source_timeout") {
 			t.Errorf("%s does not name rpl_semi_sync_source_timeout (%v)", page, err)

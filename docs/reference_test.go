@@ -34,19 +34,19 @@ var settingTables = []struct {
 	row           string // the first cell, if the table has one row per struct
 	partial       bool   // the table has only the main fields
 }{
-	{page: "configuration.md", heading: "troupe.Config", dir: ".", typ: "Config"},
-	{page: "configuration.md", heading: "troupe.ClusterConfig", dir: ".", typ: "ClusterConfig"},
-	{page: "configuration.md", heading: "orm.Config", dir: "orm", typ: "Config"},
-	{page: "configuration.md", heading: "Options of the stores", dir: "orm/bolt", typ: "Options", row: "`orm/bolt`"},
-	{page: "configuration.md", heading: "Options of the stores", dir: "orm/sqlite", typ: "Options", row: "`orm/sqlite`"},
-	{page: "configuration.md", heading: "Options of the stores", dir: "orm/postgres", typ: "Options", row: "`orm/postgres`"},
-	{page: "configuration.md", heading: "Options of the stores", dir: "orm/mysql", typ: "Options", row: "`orm/mysql`"},
-	{page: "configuration.md", heading: "Options of the stores", dir: "orm/mongo", typ: "Options", row: "`orm/mongo`"},
-	{page: "accounts.md", heading: "Setup", dir: "account", typ: "Config"},
-	{page: "clients.md", heading: "Rate limits", dir: "gate", typ: "Limits", partial: true},
-	{page: "console.md", heading: "Setting up the console", dir: "console", typ: "Config"},
-	{page: "queue.md", heading: "Servers and settings", dir: "mq", typ: "Config"},
-	{page: "tracing.md", heading: "Sampling", dir: "observe/otel", typ: "Options"},
+	{page: "reference/configuration.md", heading: "troupe.Config", dir: ".", typ: "Config"},
+	{page: "reference/configuration.md", heading: "troupe.ClusterConfig", dir: ".", typ: "ClusterConfig"},
+	{page: "reference/configuration.md", heading: "orm.Config", dir: "orm", typ: "Config"},
+	{page: "reference/configuration.md", heading: "Options of the stores", dir: "orm/bolt", typ: "Options", row: "`orm/bolt`"},
+	{page: "reference/configuration.md", heading: "Options of the stores", dir: "orm/sqlite", typ: "Options", row: "`orm/sqlite`"},
+	{page: "reference/configuration.md", heading: "Options of the stores", dir: "orm/postgres", typ: "Options", row: "`orm/postgres`"},
+	{page: "reference/configuration.md", heading: "Options of the stores", dir: "orm/mysql", typ: "Options", row: "`orm/mysql`"},
+	{page: "reference/configuration.md", heading: "Options of the stores", dir: "orm/mongo", typ: "Options", row: "`orm/mongo`"},
+	{page: "reference/accounts.md", heading: "Setup", dir: "account", typ: "Config"},
+	{page: "reference/gateway.md", heading: "Rate limits", dir: "gate", typ: "Limits", partial: true},
+	{page: "reference/console.md", heading: "Setting up the console", dir: "console", typ: "Config"},
+	{page: "reference/queue.md", heading: "Servers and settings", dir: "mq", typ: "Config"},
+	{page: "reference/tracing.md", heading: "Sampling", dir: "observe/otel", typ: "Options"},
 }
 
 func TestSettings(t *testing.T) {
@@ -76,8 +76,8 @@ func TestOptionsOfKinds(t *testing.T) {
 			options = append(options, f.Name.Name)
 		}
 	})
-	listed := checkDefaults(t, tableBelow(t, "configuration.md", "Options of a kind"), root)
-	assert.ElementsMatch(t, options, listed, "A is the code, B is configuration.md")
+	listed := checkDefaults(t, tableBelow(t, "reference/configuration.md", "Options of a kind"), root)
+	assert.ElementsMatch(t, options, listed, "A is the code, B is reference/configuration.md")
 }
 
 // checkDefaults compares the numbers in the column "default" with the code, and returns the names
@@ -103,9 +103,9 @@ var flagDefinition = regexp.MustCompile(`\b(?:(?:fs|set|flags)\.\w+|text|list)\(
 
 func TestFlags(t *testing.T) {
 	for _, s := range []struct{ page, heading, files string }{
-		{"server.md", "Flags", `^server/flags\.go$|/part\.go$`},
-		{"codegen.md", "Flags", `^cmd/troupe/internal/gen/gen\.go$`},
-		{"security.md", "Creating certificates", `^server/certs\.go$`},
+		{"reference/server.md", "Flags", `^server/flags\.go$|/part\.go$`},
+		{"reference/generator.md", "Flags", `^cmd/troupe/internal/gen/gen\.go$`},
+		{"operate/certificates.md", "Creating certificates", `^server/certs\.go$`},
 	} {
 		var defined, listed []string
 		files := regexp.MustCompile(s.files)
@@ -144,7 +144,7 @@ func TestFindings(t *testing.T) {
 			defined[fmt.Sprint(m[1], " ", pkg.eval(weight))] = true
 		}
 	}
-	for _, table := range tablesOf(readPage(t, "console.md")) {
+	for _, table := range tablesOf(readPage(t, "reference/findings.md")) {
 		for _, row := range table.rows {
 			for _, rule := range quoted(row[0]) {
 				if table.header[0] == "rule" {
@@ -154,12 +154,12 @@ func TestFindings(t *testing.T) {
 		}
 	}
 	require.NotEmpty(t, defined)
-	assert.ElementsMatch(t, slices.Collect(maps.Keys(defined)), slices.Collect(maps.Keys(listed)), "A is the code, B is console.md")
+	assert.ElementsMatch(t, slices.Collect(maps.Keys(defined)), slices.Collect(maps.Keys(listed)), "A is the code, B is reference/findings.md")
 }
 
-// TestMessages checks that the library still has each text that troubleshooting.md explains.
+// TestMessages checks that the library still has each text that incidents/messages.md explains.
 func TestMessages(t *testing.T) {
-	_, page, ok := strings.Cut(readPage(t, "troubleshooting.md"), "\n## Actors\n")
+	_, page, ok := strings.Cut(readPage(t, "incidents/messages.md"), "\n## Actors\n")
 	require.True(t, ok)
 	var texts []string
 	for line := range strings.Lines(page) {
@@ -214,6 +214,15 @@ func readPage(t *testing.T, name string) string {
 	text, err := os.ReadFile(name)
 	require.NoError(t, err)
 	return string(text)
+}
+
+// section returns the part of a document below a heading.
+func section(t *testing.T, text, heading string) string {
+	t.Helper()
+	_, after, ok := strings.Cut(text, "\n## "+heading+"\n")
+	require.True(t, ok, "no section %q", heading)
+	part, _, _ := strings.Cut(after, "\n## ")
+	return part
 }
 
 // quoted returns the inline code of a cell.

@@ -28,10 +28,10 @@ var (
 	part = regexp.MustCompile("(?s)<!-- not compiled: step (\\d+), (\\S+); [^\n]*-->\n```\\w+\n(.*?)```|```sh\n(.*?)```")
 )
 
-// TestTutorial does what a reader of tutorial.md does: it writes the files and types the commands.
+// TestTutorial does what a reader of start/tutorial.md does: it writes the files and types the commands.
 func TestTutorial(t *testing.T) {
 	s := newShell(t)
-	text, err := os.ReadFile("tutorial.md")
+	text, err := os.ReadFile("start/tutorial.md")
 	require.NoError(t, err)
 	steps := strings.Split(string(text), "\n## ")
 	require.Greater(t, len(steps), 7)

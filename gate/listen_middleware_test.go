@@ -200,7 +200,7 @@ func TestHandlerWithoutAGate(t *testing.T) {
 }
 
 func TestGuideShowsTheTestedMiddleware(t *testing.T) {
-	page, err := os.ReadFile("../docs/server.md")
+	page, err := os.ReadFile("../docs/guides/actors/http.md")
 	require.NoError(t, err)
 	tested, err := os.ReadFile("listen_middleware_test.go")
 	require.NoError(t, err)

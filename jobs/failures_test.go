@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// One test for each row of "Failures" in docs/jobs.md, and the limits.
+// One test for each row of "Failures" in docs/reference/jobs.md, and the limits.
 
 package jobs_test
 

@@ -62,7 +62,7 @@ func TestRepeatedAbortsSlowDown(t *testing.T) {
 	})
 }
 
-// EraseAsInGuide is the handler Erase of docs/matchmaking.md.
+// EraseAsInGuide is the handler Erase of docs/guides/gameplay/matchmaking-without-rooms.md.
 func (h *hero) EraseAsInGuide(ctx context.Context) error {
 	if err := h.seeker.Leave(ctx, h.doc.Data.Search.Match); err != nil {
 		return err

@@ -215,7 +215,7 @@ func TestCutFromDatabaseRead(t *testing.T) {
 		if at == c.Name(2) {
 			t.Errorf("still on %s, which cannot save", at)
 		}
-		time.Sleep(time.Second) // within FenceDelay, a retry of the old owner may win (docs/fencing.md)
+		time.Sleep(time.Second) // within FenceDelay, a retry of the old owner may win (docs/contributing/design/fencing.md)
 		c.stores[2].down.Store(false)
 		time.Sleep(20 * time.Second)
 		wantDoc(t, c.memory, "player", key, goldDoc(100))

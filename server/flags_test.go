@@ -67,7 +67,7 @@ func TestOriginsFlag(t *testing.T) {
 }
 
 func TestFlagsAreDocumentedAndKeepSecrets(t *testing.T) {
-	guide, err := os.ReadFile("../docs/server.md")
+	guide, err := os.ReadFile("../docs/reference/server.md")
 	require.NoError(t, err)
 	fs := flag.NewFlagSet("", flag.ContinueOnError)
 	own := fs.Int("join", 0, "the game's own")

@@ -35,7 +35,7 @@ import (
 
 // The budget of an idle hour. Each request costs 100 to 200 bytes on the network in addition to its documents, and a
 // month has 720 such hours. If you raise a number, give the reason in the commit, and update the list of
-// periodic tasks in docs/capacity.md.
+// periodic tasks in docs/reference/capacity.md.
 const (
 	idleReads, idleWrites           = 4800, 2800
 	idleBytesRead, idleBytesWritten = 40_000, 620_000

@@ -108,7 +108,7 @@ func upgradeStandalone(u *upgrade, deploy func()) {
 	u.audit()
 }
 
-// upgradeCluster follows "Rolling upgrades" in docs/operate.md.
+// upgradeCluster follows "Rolling upgrades" in docs/operate/rolling-upgrade.md.
 func upgradeCluster(u *upgrade) {
 	const nodes, queuePorts = 3, 200 // the queue listens at offsets from the node's port
 	t, firstPort := u.t, proctest.ReservePorts(u.t, queuePorts+nodes)

@@ -118,7 +118,7 @@ func (s *site) publish(database string) {
 	}
 }
 
-// launch starts a node with the flags of docs/server.md.
+// launch starts a node with the flags of docs/operate/cluster.md.
 func (s *site) launch(i int) {
 	base := filepath.Join(s.Dir, name(i))
 	game := proctest.Child(append([]string{

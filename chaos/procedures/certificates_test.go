@@ -87,12 +87,12 @@ func TestExpiredCertificates(t *testing.T) {
 	t.Log("calls that the failover has failed:", players.settle())
 	f.awaitQueue()
 	require.Contains(t, f.procs.Log(leader), "node certificate expired")
-	f.follow("security.md", "Renewing certificates")
+	f.follow("operate/certificates.md", "Renewing certificates")
 	f.requireOneCluster()
 
 	// When a CA expires, all its certificates do.
 	f.expire(f.names...)
-	f.follow("security.md", "Replacing the CA")
+	f.follow("operate/certificates.md", "Replacing the CA")
 	f.requireOneCluster()
 	t.Log("calls that failed without a quorum:", players.settle() != nil)
 	f.awaitQueue()
@@ -107,7 +107,7 @@ func TestReplacingTheCA(t *testing.T) {
 		f.signal(syscall.SIGTERM, name)
 		require.NoError(t, f.launch(name, "-certs", "certs-"+name))
 	}
-	f.follow("security.md", "Creating certificates")
+	f.follow("operate/certificates.md", "Creating certificates")
 	f.run("cp -r certs leaked")
 	for _, name := range f.names {
 		install(name)
@@ -116,7 +116,7 @@ func TestReplacingTheCA(t *testing.T) {
 	f.awaitQueue()
 	players := f.connect(6)
 
-	steps := blocks(t, "security.md", "Replacing the CA")
+	steps := blocks(t, "operate/certificates.md", "Replacing the CA")
 	require.Len(t, steps, 3)
 	for _, step := range steps {
 		f.run(step)
@@ -136,5 +136,5 @@ func TestReplacingTheCA(t *testing.T) {
 	require.Error(t, f.ready("n4"))
 	require.Contains(t, f.procs.Log("n1"), "unknown authority")
 	require.NoError(t, players.settle())
-	f.follow("security.md", "Renewing certificates")
+	f.follow("operate/certificates.md", "Renewing certificates")
 }

@@ -20,10 +20,10 @@ import (
 
 const allVoting = "n1 voting, n2 voting, n3 voting"
 
-// startGame runs three voters with the certificates of security.md, and connects players.
+// startGame runs three voters with the certificates of operate/certificates.md, and connects players.
 func startGame(t *testing.T, names ...string) (*fleet, *crowd) {
 	f := newFleet(t, names...)
-	f.follow("security.md", "Creating certificates")
+	f.follow("operate/certificates.md", "Creating certificates")
 	require.NoError(t, f.start(names[:3]...))
 	f.awaitVoters(allVoting)
 	f.awaitQueue()
@@ -33,7 +33,7 @@ func startGame(t *testing.T, names ...string) (*fleet, *crowd) {
 func TestChangingVoters(t *testing.T) {
 	t.Parallel()
 	f, players := startGame(t, "n1", "n2", "n3", "n4", "n5")
-	require.Contains(t, f.follow("recovery.md", "Listing the voters"), "The cluster can lose 1 more.")
+	require.Contains(t, f.follow("operate/voters.md", "Listing the voters"), "The cluster can lose 1 more.")
 	f.refused(`mygame voters remove n3 -why test`, `"n3" is running`)
 	f.refused(`mygame voters remove n33 -why test`, `"n33" is not a voter`)
 	f.refused(`mygame voters add n4`, "a reason is needed")
@@ -42,7 +42,7 @@ func TestChangingVoters(t *testing.T) {
 	f.signal(syscall.SIGTERM, "n3")
 	require.NoError(t, os.WriteFile(filepath.Join(f.data("n3"), "raft.db"), make([]byte, 1<<16), 0o600))
 	require.ErrorContains(t, f.start("n3"), "mygame voters replace n3 n3")
-	f.follow("recovery.md", "A voter's data is damaged")
+	f.follow("operate/voters.md", "A voter's data is damaged")
 	f.awaitVoters(allVoting)
 	require.NoError(t, players.settle())
 
@@ -51,7 +51,7 @@ func TestChangingVoters(t *testing.T) {
 	require.ErrorContains(t, f.start("n3"), "mygame voters replace n3 n3")
 	t.Log("calls that the crash has failed:", players.settle())
 	begun := time.Now()
-	require.Regexp(t, `n4 +\S+ +voting`, f.follow("recovery.md", "Replacing a voter"))
+	require.Regexp(t, `n4 +\S+ +voting`, f.follow("operate/voters.md", "Replacing a voter"))
 	t.Log("the replacement took", time.Since(begun))
 	require.Regexp(t, `action completed.* do="voters replace" why="disk lost" detail="n3 n4"`, f.procs.Log("n1"))
 
@@ -61,7 +61,7 @@ func TestChangingVoters(t *testing.T) {
 	require.NoError(t, players.settle())
 	f.awaitQueue()
 
-	addAndRemove := blocks(t, "recovery.md", "Adding and removing voters")
+	addAndRemove := blocks(t, "operate/voters.md", "Adding and removing voters")
 	f.run(addAndRemove[0])
 	f.awaitVoters("n1 voting, n2 voting, n4 voting, n5 voting")
 	f.run(addAndRemove[1])
@@ -71,13 +71,13 @@ func TestChangingVoters(t *testing.T) {
 	require.NoError(t, players.settle())
 
 	// Through a node without a vote.
-	hold := blocks(t, "operate.md", "Rolling back")
+	hold := blocks(t, "operate/rolling-upgrade.md", "Rolling back")
 	f.run(strings.TrimSpace(hold[0]) + " # on n5")
 	out := f.run(hold[1])
 	require.Contains(t, out, "held until the upgrade is confirmed")
 	require.Contains(t, f.run("mygame upgrade"), "not held")
 
-	f.follow("security.md", "Renewing certificates")
+	f.follow("operate/certificates.md", "Renewing certificates")
 	f.run("systemctl restart mygame # on n4\nmygame reindex -why test")
 	f.run("mygame check-restart")
 	f.refused("mygame queue remove-group mailer purchase -why test", "nothing was removed")
@@ -100,7 +100,7 @@ func TestRecoveringAndAdopting(t *testing.T) {
 	f.refused("mygame voters remove n2 -why test", "1 voters vote, and 2 are needed")
 	f.refused("mygame recover $FLAGS # on n3", "still running, and could form a second cluster: n1")
 
-	steps := strings.SplitAfterN(blocks(t, "recovery.md", "Recovering from a lost quorum")[0], "# on n1\n", 2)
+	steps := strings.SplitAfterN(blocks(t, "incidents/recovery.md", "Recovering from a lost quorum")[0], "# on n1\n", 2)
 	stop, _, _ := strings.Cut(steps[0], "\n")
 	f.run(stop)
 	out, err := f.try("mygame recover $FLAGS # on n1", "no")
@@ -122,7 +122,7 @@ func TestRecoveringAndAdopting(t *testing.T) {
 	require.NoError(t, f.launch("n1", "-join-timeout", "1s"))
 	require.NoError(t, f.launch("n2", "-join-timeout", "1s"))
 	require.ErrorContains(t, f.ready("n1"), "run the command adopt")
-	require.Contains(t, f.follow("recovery.md", "Using a database with a new cluster"), "The generation is 3.")
+	require.Contains(t, f.follow("incidents/recovery.md", "Using a database with a new cluster"), "The generation is 3.")
 	f.awaitVoters(allVoting)
 	t.Log("calls that failed without a cluster:", players.settle() != nil)
 	f.awaitQueue()
@@ -130,7 +130,7 @@ func TestRecoveringAndAdopting(t *testing.T) {
 	players.stop()
 	f.signal(syscall.SIGTERM, f.names...)
 	copied, dev := proctest.Postgres(t, f.db), newFleet(t, "dev")
-	lines := strings.Split(strings.ReplaceAll(blocks(t, "recovery.md", "Using a cluster's database on a standalone node")[0], "postgres://localhost/copy", copied), "\n")
+	lines := strings.Split(strings.ReplaceAll(blocks(t, "operate/staging.md", "Using a cluster's database on a standalone node")[0], "postgres://localhost/copy", copied), "\n")
 	dev.run(lines[0])
 	require.NoError(t, dev.launch("dev", strings.Fields(lines[1])[1:]...))
 	require.NoError(t, dev.ready("dev"))
@@ -146,7 +146,7 @@ func TestBackingUpTheEmbeddedStore(t *testing.T) {
 	require.NoError(t, f.start("n1"))
 	players := f.connect(3)
 	before := players.players[0].gold.Load()
-	f.follow("recovery.md", "Backing up the database")
+	f.follow("operate/backup.md", "Backing up the database")
 	after := players.players[0].gold.Load()
 	require.NoError(t, players.settle())
 	f.refused("mygame backup n1/mygame.db", "exists")
@@ -164,24 +164,24 @@ func TestKubernetes(t *testing.T) {
 	t.Parallel()
 	const voting = "game-0 voting, game-1 voting, game-2 voting"
 	f := newFleet(t, "game-0", "game-1", "game-2", "game-3", "game-4")
-	f.follow("kubernetes.md", "Certificates")
+	f.follow("operate/kubernetes.md", "Certificates")
 	f.run("kubectl scale statefulset game --replicas=5")
 	require.NoError(t, f.ready(f.names...))
 	players := f.connect(6)
 	f.run("touch game.yaml")
-	f.follow("kubernetes.md", "Rolling upgrades")
+	f.follow("operate/kubernetes.md", "Rolling upgrades")
 	require.NoError(t, players.settle())
 
 	f.loseDisk("game-1")
 	f.awaitVoters("game-0 voting, game-1 down, game-2 voting")
 	t.Log("calls that the crash has failed:", players.settle())
-	f.follow("kubernetes.md", "A volume is lost")
+	f.follow("operate/kubernetes.md", "A volume is lost")
 	f.awaitVoters(voting)
 	require.NoError(t, players.settle())
 	f.awaitQueue()
 
 	f.loseDisk("game-1", "game-2")
-	require.Contains(t, f.follow("kubernetes.md", "The quorum is lost"), "The generation is 2.")
+	require.Contains(t, f.follow("operate/kubernetes.md", "The quorum is lost"), "The generation is 2.")
 	require.NoError(t, f.ready(f.names...))
 	f.awaitVoters(voting)
 	t.Log("calls that failed without a quorum:", players.settle() != nil)
@@ -190,7 +190,7 @@ func TestKubernetes(t *testing.T) {
 	// Another voter survives, and the operator repeats a script that has stopped after the command.
 	f.run("kubectl exec game-2 -- mygame check-restart") // its queue server has caught up
 	f.loseDisk("game-0", "game-1")
-	script := strings.Replace(blocks(t, "kubernetes.md", "The quorum is lost")[0], "survivor=0", "survivor=2", 1)
+	script := strings.Replace(blocks(t, "operate/kubernetes.md", "The quorum is lost")[0], "survivor=0", "survivor=2", 1)
 	interrupted, _, _ := strings.Cut(script, "kubectl logs")
 	f.run(interrupted)
 	f.run(script)
@@ -230,11 +230,11 @@ systemctl start mygame # on n3`)
 	f.awaitQueue()
 }
 
-// TestRotatingTheTokenKey gives the nodes the files of the table in security.md.
+// TestRotatingTheTokenKey gives the nodes the files of the table in operate/security.md.
 func TestRotatingTheTokenKey(t *testing.T) {
 	t.Parallel()
 	f, players := startGame(t, "n1", "n2", "n3")
-	guide, err := os.ReadFile(filepath.Join("..", "..", "docs", "security.md"))
+	guide, err := os.ReadFile(filepath.Join("..", "..", "docs", "operate/security.md"))
 	require.NoError(t, err)
 	_, section, _ := strings.Cut(string(guide), "## Rotating the token key\n")
 	steps := regexp.MustCompile(`(?m)^\| \d \|(.*)\|$`).FindAllStringSubmatch(section, -1)

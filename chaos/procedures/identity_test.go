@@ -109,7 +109,7 @@ func TestStagingOnTheProductionDatabase(t *testing.T) {
 	t.Log("calls that failed during the stop:", players.settle() != nil)
 
 	// Staging adopts a copy. Its generation is then the higher one, and it descends from production.
-	staging.follow("recovery.md", "Using a database with a new cluster")
+	staging.follow("incidents/recovery.md", "Using a database with a new cluster")
 	staging.awaitVoters(allVoting)
 	staging.awaitQueue()
 	staging.signal(syscall.SIGTERM, staging.names...)
@@ -188,7 +188,7 @@ func TestAdoptLeavesNoDeadLetters(t *testing.T) {
 	for _, lost := range []string{"n?/raft.db n?/snapshots", "n1 n2 n3"} {
 		f.signal(syscall.SIGTERM, f.names...)
 		f.run("rm -r " + lost)
-		f.follow("recovery.md", "Using a database with a new cluster")
+		f.follow("incidents/recovery.md", "Using a database with a new cluster")
 		f.awaitVoters(allVoting)
 		f.awaitQueue()
 		f.run("systemctl restart mygame # on all nodes")
@@ -206,7 +206,7 @@ func TestIncompleteRaftLog(t *testing.T) {
 		require.NoError(t, os.Truncate(filepath.Join(f.data("n3"), "raft.db"), size))
 		f.refusedStart("raft.db.*voters replace n3 n3", []string{"n3"})
 	}
-	f.follow("recovery.md", "A voter's data is damaged")
+	f.follow("operate/voters.md", "A voter's data is damaged")
 	f.awaitVoters(allVoting)
 	require.NoError(t, players.settle())
 }

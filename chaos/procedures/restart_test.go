@@ -17,7 +17,7 @@ func TestRollingRestartWithPartitions(t *testing.T) {
 	f.run("mygame check-restart\nmygame queue partitions 16 -why test\nmygame check-restart")
 	f.run("systemctl stop mygame # on n3")
 	f.refused("mygame check-restart -wait 0", "the voter n3 is down")
-	step := blocks(t, "operate.md", "Rolling upgrades")[0]
+	step := blocks(t, "operate/rolling-upgrade.md", "Rolling upgrades")[0]
 	for _, name := range []string{"n3", "n2", "n1"} {
 		require.Contains(t, f.run(strings.ReplaceAll(step, "n1", name)), "One node can be stopped")
 		f.awaitQueue()

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// A test for each mistake of hand-written gateways that docs/existing-server.md lists.
+// A test for each mistake of hand-written gateways that docs/contributing/design/attached-connections.md lists.
 
 package main
 

@@ -89,7 +89,7 @@ func TestServerDrains(t *testing.T) {
 	})
 }
 
-// TestServerRotatesKeys follows "Rotating the token key" in docs/security.md.
+// TestServerRotatesKeys follows "Rotating the token key" in docs/operate/security.md.
 func TestServerRotatesKeys(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var args []string

@@ -151,7 +151,7 @@ func TestCrashBetweenLookAndSave(t *testing.T) {
 	})
 }
 
-// guest is a player who sits at table 1, as docs/live.md has it.
+// guest is a player who sits at table 1, as docs/guides/players/shared-state.md has it.
 type guest struct {
 	troupe.Actor
 	client gate.Presence

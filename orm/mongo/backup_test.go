@@ -19,7 +19,7 @@ import (
 
 // TestBackupAndRestore runs the commands of the manual. Their programs are in the directory of mongod.
 func TestBackupAndRestore(t *testing.T) {
-	guide, err := os.ReadFile("../../docs/mongodb.md")
+	guide, err := os.ReadFile("../../docs/operate/mongodb.md")
 	require.NoError(t, err)
 	blocks := regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(string(guide), -1)
 	require.Len(t, blocks, 3)

@@ -30,8 +30,7 @@ func (p *purse) Earn(ctx context.Context, gold int64) (int64, error) {
 	return p.doc.Data.Gold, p.doc.Save(ctx)
 }
 
-// TestInCluster shows how to test actors with documents: docs/documents.md has its
-// beginning.
+// TestInCluster shows how to test actors with documents; see docs/guides/actors/testing.md.
 func TestInCluster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store := ormtest.NewMemory()

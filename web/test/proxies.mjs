@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // The starter game and examples/room in a real browser, behind nginx, HAProxy and Traefik. The
-// commands and configuration files come from docs/proxies.md, with loopback addresses and free ports.
+// commands and configuration files come from docs/operate/proxies.md, with loopback addresses and free ports.
 //
 //	node test/proxies.mjs [PATTERN]
 //
@@ -22,13 +22,13 @@ import { desktop, open, phone, shoot, step, timeout } from "./browser.mjs";
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const programs = process.env.TROUPE_PROXIES ?? join(root, "tmp/proxies");
 const dir = mkdtempSync(join(tmpdir(), "proxies-"));
-const manual = readFileSync(join(root, "docs/proxies.md"), "utf8");
+const manual = readFileSync(join(root, "docs/operate/proxies.md"), "utf8");
 const player = "127.0.0.7";
 
 /** Returns the text after a heading of the manual, up to the end of its first code block. */
 function section(heading) {
   const found = manual.match(new RegExp(`^#+ ${heading}\n([^]*?)\`\`\`\\w+\n([^]*?)\`\`\``, "m"));
-  assert.ok(found, `docs/proxies.md has no block under "${heading}"`);
+  assert.ok(found, `docs/operate/proxies.md has no block under "${heading}"`);
   return { text: found[1], code: found[2] };
 }
 
@@ -132,7 +132,7 @@ async function run(browser, network, { game, proxy, passthrough, prefix, nodes: 
   await until("the nodes start", () => nodes.every((node) => { assert.equal(node.exitCode, null); return node.log.includes("Database:"); }));
 
   let config = local(section(passthrough ? `${proxy} with the PROXY protocol` : proxy).code);
-  if (count === 1) config = config.replace(/^ *server .*127\.0\.0\.1[23].*\n|, \{\w+: "[^"]*127\.0\.0\.1[23][^}]*\}/gm, "");
+  if (count === 1) config = config.replace(/^.*127\.0\.0\.1[23].*\n/gm, "");
   const balancer = proxies[proxy](join(data, "proxy.conf"), config, local);
   network.port = front;
   const url = command.match(/-url (\S+)/)[1], options = { ignoreHTTPSErrors: true };

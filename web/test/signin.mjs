@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Applies the steps of "Sign in with X" in docs/accounts.md to the game that `troupe new` writes, and signs in
+// Applies the steps of "Sign in with X" in docs/guides/players/providers.md to the game that `troupe new` writes, and signs in
 // at a real OpenID provider.
 //
 //	node test/signin.mjs
@@ -23,7 +23,7 @@ const starter = resolve("../cmd/troupe/internal/scaffold/_game"), dir = await mk
 
 /** Builds the game with the manual's code, and returns the program. @type {(issuer: string) => Promise<string>} */
 async function buildGame(issuer) {
-  const manual = await readFile("../docs/accounts.md", "utf8"), section = manual.split("### Sign in with X")[1].split("\n## ")[0];
+  const manual = await readFile("../docs/guides/players/providers.md", "utf8"), section = manual.split("### Sign in with X")[1].split("\n## ")[0];
   const [config, button, html, script] = [...section.replaceAll("https://id.example", issuer).matchAll(/^```\w+\n(.*?)^```/gms)].map((block) => block[1]);
   /** @type {(file: string, after: string, code: string) => Promise<string>} */
   const insert = async (file, after, code) => (await readFile(join(starter, file), "utf8")).replace(after, () => `${after}\n${code}`);

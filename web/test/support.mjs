@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The six tickets of docs/support.md in a real browser, and the same actions with the troupe command,
+// The six tickets of docs/operate/support.md in a real browser, and the same actions with the troupe command,
 // on account/systemtest/farm.
 //
 //	node test/support.mjs

@@ -103,7 +103,7 @@ func withEveryPart() server.Config {
 	return cfg
 }
 
-// withoutTransactions removes the farm's players, and the parts that docs/mongodb.md excludes.
+// withoutTransactions removes the farm's players, and the parts that docs/reference/stores.md excludes.
 func withoutTransactions(cfg server.Config) server.Config {
 	cfg.Kinds, cfg.Documents = cfg.Kinds[1:], cfg.Documents[1:]
 	cfg.Parts = slices.DeleteFunc(cfg.Parts, func(p server.Part) bool {

@@ -83,13 +83,13 @@ func newMongoDB(t *testing.T) string {
 	}
 	run("", bson.D{{Key: "replSetInitiate", Value: bson.M{"_id": "farm", "members": bson.A{bson.M{"_id": 0, "host": addr}}}}})
 	run("", createUser("owner", "root"))
-	run("owner:"+databasePassword+"@", createUser("ann", bson.M{"role": fromManual(t, "mongodb.md", "needs the role `(\\w+)`"), "db": "farm"}))
+	run("owner:"+databasePassword+"@", createUser("ann", bson.M{"role": fromManual(t, "operate/mongodb.md", "needs the role `(\\w+)`"), "db": "farm"}))
 	return "mongodb://ann:" + databasePassword + "@" + addr + "/farm?replicaSet=farm&authSource=admin"
 }
 
 // grantsFor returns the manual's statements for a database and a user that have the same name.
 func grantsFor(t *testing.T, product, name string) string {
-	grants := fromManual(t, "databases.md", `(?m)^\| `+product+" \\|.*?`(GRANT [^`]+)`")
+	grants := fromManual(t, "operate/databases.md", `(?m)^\| `+product+" \\|.*?`(GRANT [^`]+)`")
 	return strings.NewReplacer("game", name, "ann", name).Replace(grants)
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 // TestCompiledFunctions bounds the functions that the compiler generates for a package that uses the
-// public types. "Compile time" in CONTRIBUTING.md explains how to lower a count.
+// public types. "Compile time" in docs/contributing/tests.md explains how to lower a count.
 func TestCompiledFunctions(t *testing.T) {
 	for name, budget := range map[string]int{"node": 600, "actor": 770, "server": 710} {
 		t.Run(name, func(t *testing.T) {

@@ -112,7 +112,7 @@ func TestClusterAdvertise(t *testing.T) {
 
 // TestClusterRaiseGeneration: Recover may be repeated on the only voter of a new
 // cluster, until its generation is above that of a database with a past (see
-// "Databases of another cluster" in docs/operate.md).
+// "A database belongs to one cluster" in docs/incidents/recovery.md).
 func TestClusterRaiseGeneration(t *testing.T) {
 	var dirs [8]string
 	InCluster(t, troupetest.Config{Nodes: 1, Disk: true, Node: votersFrom3(&dirs)}, func(t *testing.T, c *troupetest.Cluster, _ *World) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// One test for each row of "Limits" in docs/transactions.md. Those of the generator are in cmd/troupe.
+// One test for each row of "Limits" in docs/reference/transactions.md. Those of the generator are in cmd/troupe.
 
 package txtest
 

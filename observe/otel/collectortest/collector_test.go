@@ -57,7 +57,7 @@ func received(batches []ptrace.Traces) (spans []story.Span, traces map[string]bo
 
 func TestPurchaseReachesTheCollector(t *testing.T) {
 	var sink consumertest.TracesSink
-	t.Setenv("OTEL_EXPORTER_OTLP_ENDPOINT", "http://"+startReceiver(t, &sink)) // as docs/tracing.md says
+	t.Setenv("OTEL_EXPORTER_OTLP_ENDPOINT", "http://"+startReceiver(t, &sink)) // as docs/operate/tracing.md says
 	exporter, err := otlptracehttp.New(t.Context())
 	require.NoError(t, err)
 	provider := sdktrace.NewTracerProvider(sdktrace.WithBatcher(exporter, sdktrace.WithBatchTimeout(50*time.Millisecond)))

@@ -63,10 +63,12 @@ func readManual(root string) (manual, error) {
 }
 
 func isGuide(file string) bool {
-	if file == "docs/ARCHITECTURE.md" || file == "docs/BENCHMARKS.md" {
-		return false
+	for _, other := range []string{"docs/contributing/", "docs/reference/benchmarks", "docs/zh-CN/"} {
+		if strings.HasPrefix(file, other) {
+			return false
+		}
 	}
-	return file == "README.md" || path.Dir(file) == "docs" && path.Ext(file) == ".md"
+	return file == "README.md" || strings.HasPrefix(file, "docs/") && path.Ext(file) == ".md"
 }
 
 func isExample(file string) bool {

@@ -16,7 +16,7 @@ func TestUnusedNames(t *testing.T) {
 		db       = "type DB struct{}\n"
 		function = db + "func Open() {}"
 		method   = db + "func (*DB) Lag() {}"
-		guide    = "docs/guide.md"
+		guide    = "docs/guides/data/guide.md"
 	)
 	for _, c := range []struct{ name, source, file, text, want string }{
 		{"no new name", db + "func open() {}; type row struct{ Key int }", guide, "", ""},
@@ -27,7 +27,7 @@ func TestUnusedNames(t *testing.T) {
 		{"other package", function, guide, "`orm` `os.Open`", "orm.Open"},
 		{"longer name", function, guide, "`orm.OpenAll`", "orm.Open"},
 		{"changelog", function, "CHANGELOG.md", "`orm.Open`", "orm.Open"},
-		{"architecture", function, "docs/ARCHITECTURE.md", "`orm.Open`", "orm.Open"},
+		{"architecture", function, "docs/contributing/architecture.md", "`orm.Open`", "orm.Open"},
 		{"example program", function, "examples/bank/main.go", "orm.Open()", ""},
 		{"example function", function, "orm/example_test.go", "orm.Open()", ""},
 		{"comment and string", function, "examples/bank/main.go", `f("orm.Open") // orm.Open`, "orm.Open"},

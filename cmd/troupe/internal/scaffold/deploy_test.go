@@ -43,7 +43,8 @@ func TestDeployment(t *testing.T) {
 		require.NotRegexp(t, `(?m)^(CMD|VOLUME)|--mount`, find(t, "_game/Dockerfile", `(?s)(.*)`))
 	})
 	t.Run("systemd", func(t *testing.T) {
-		unit := strings.Fields(find(t, "../../../../docs/deploy.md", `ExecStart=/usr/local/bin/mygame(.*)`))
+		execStart := find(t, "../../../../docs/operate/systemd.md", `ExecStart=/usr/local/bin/mygame((?:.*\\\n)*.*)`)
+	unit := strings.Fields(strings.ReplaceAll(execStart, "\\\n", " "))
 		s := newTestServer(t)
 		s.start(slices.Concat([]string{program}, unit, []string{"-http", s.addr}))
 		require.FileExists(t, filepath.Join(s.data, "admin.sock"))

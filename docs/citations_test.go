@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: MIT
+
+package docs
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// releasedCitations has the pages and sections that releases name in errors, logs, alerts, findings, new games
+// and the links of the API reference. The values are texts that their readers look for. Never remove an entry.
+var releasedCitations = map[string][]string{
+	"accounts.md":                {"SMTP_ADDR", "Apple"},
+	"accounts.md#Sign in with X": {"signin.html"},
+
+	"actors.md":                    {"troupe.Actor"},
+	"actors.md#Rules for handlers": {"U2"},
+
+	"codegen.md": {"troupe gen"},
+	"codegen.md#Adding modules to a new game": {"go get"},
+
+	"databases.md": {"GRANT"},
+	"deploy.md":    {"Two replicas", "ExecStart", "staging"},
+
+	"documents.md#Atomic handlers":            {"//troupe:atomic"},
+	"documents.md#A document cannot be saved": {"OnTrouble"},
+
+	"glossary.md":      {"passivation"},
+	"jobs.md#Failures": {"retry"},
+	"monitoring.md":    {"alerts.yml"},
+
+	"operate.md":                              {"data is damaged"},
+	"operate.md#A voter's disk is full":       {"disk is full"},
+	"operate.md#Databases of another cluster": {"adopt"},
+
+	"promises.md":           {"Single active instance"},
+	"queue.md#Dead letters": {"discard"},
+
+	"recovery.md":                               {"dev-copy", "data is damaged"},
+	"recovery.md#Replacing a voter":             {"voters"},
+	"recovery.md#Recovering from a lost quorum": {"mygame recover"},
+
+	"security.md#Renewing certificates": {"certs issue"},
+	"security.md#Replacing the CA":      {"certs ca"},
+
+	"server.md":       {"server.Main"},
+	"transactions.md": {"in doubt"},
+	"tutorial.md":     {"troupe new"},
+}
+
+// TestReleasedCitations follows the links of each cited place. The site has the same pages and anchors.
+func TestReleasedCitations(t *testing.T) {
+	for citation, wanted := range releasedCitations {
+		page, heading, hasHeading := strings.Cut(citation, "#")
+		forward := readPage(t, page)
+		if hasHeading {
+			forward = section(t, forward, heading)
+		}
+		var reached strings.Builder
+		for _, target := range linkedPages(page, forward) {
+			reached.WriteString(readPage(t, target))
+		}
+		for _, text := range wanted {
+			if !strings.Contains(reached.String(), text) {
+				t.Errorf("%s does not lead to %q", citation, text)
+			}
+		}
+	}
+	// `troupe new` and exported .proto files cite these.
+	assert.Contains(t, anchors(readPage(t, "../README.md")), "installation")
+	assert.Contains(t, anchors(readPage(t, "../gate/PROTOCOL.md")), "schemas")
+}
+
+// TestIndex checks that the site's navigation has every page, and that no link leads to a forwarding page.
+func TestIndex(t *testing.T) {
+	err := fs.WalkDir(os.DirFS("."), ".", func(page string, _ fs.DirEntry, err error) error {
+		if err != nil || path.Ext(page) != ".md" || isForwarding(page) {
+			return err
+		}
+		index := "README.md"
+		if strings.HasPrefix(page, "zh-CN/") {
+			index = "zh-CN/README.md"
+		}
+		if page != index && !slices.Contains(linkedPages(index, readPage(t, index)), page) {
+			t.Errorf("add %s to docs/%s", page, index)
+		}
+		for _, target := range linkedPages(page, readPage(t, page)) {
+			assert.False(t, isForwarding(target), "%s links to %s, which has moved", page, target)
+		}
+		return nil
+	})
+	require.NoError(t, err)
+}
+
+func isForwarding(page string) bool {
+	for citation := range releasedCitations {
+		if citation == page || strings.HasPrefix(citation, page+"#") {
+			return true
+		}
+	}
+	return false
+}
+
+// linkedPages returns the other Markdown files to which a text of a page links, relative to docs.
+func linkedPages(page, text string) (targets []string) {
+	for _, m := range linkTarget.FindAllStringSubmatch(text, -1) {
+		file, _, _ := strings.Cut(m[1], "#")
+		if path.Ext(file) == ".md" && !strings.Contains(file, ":") {
+			targets = append(targets, path.Join(path.Dir(page), file))
+		}
+	}
+	return targets
+}
