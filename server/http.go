@@ -24,8 +24,11 @@ const requestGrace = time.Second
 
 // Handle adds a route for players, on Config.HTTP. Patterns are those of http.ServeMux, and a
 // conflict panics as it does there. The routes are served after all parts have started.
+//
+// Under "troupe dev", an http.FileServerFS of an embedded folder serves that folder from disk, and its
+// pages reload when a file changes.
 func (s *Server) Handle(pattern string, handler http.Handler) {
-	s.public.mux.Handle(pattern, handler)
+	s.public.mux.Handle(pattern, withDevPage(handler, &s.stopping, s.cfg.Node.Logger))
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.patterns = append(s.patterns, pattern)
