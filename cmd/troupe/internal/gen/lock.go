@@ -85,6 +85,7 @@ func (u *unit) review(o Options) (*review, error) {
 }
 
 func (r *review) compare(p *model.Package, old *lock.File, o Options) {
+	documents := maps.Clone(old.Documents)
 	maps.DeleteFunc(old.Documents, func(key string, _ *stored.Entry) bool { return o.acceptsLoss(key) })
 	maps.DeleteFunc(old.Events, func(name string, _ *stored.Event) bool { return o.acceptsLoss(stored.EventKey(name)) })
 	maps.DeleteFunc(old.Payloads, func(name string, _ []*stored.Shape) bool { return o.acceptsLoss(name) })
@@ -93,7 +94,7 @@ func (r *review) compare(p *model.Package, old *lock.File, o Options) {
 	r.refusals = append(r.refusals, old.Events.Refusals(r.now.Events)...)
 	r.refusals = append(r.refusals, old.Payloads.Refusals(r.now.Payloads)...)
 	r.refusals = append(r.refusals, old.RefuseArguments(r.now, o.Renamed, o.AcceptLoss)...)
-	r.incompatible = lock.Incompatible(old, r.now)
+	r.incompatible = lock.Incompatible(old, r.now, documents)
 	confirmed := lock.Confirmations{AcceptLoss: o.AcceptLoss, Renamed: o.Renamed, Renumber: o.Renumber}
 	for _, change := range r.now.RecordConstants(p.Enums, old, confirmed) {
 		if change.Stored {

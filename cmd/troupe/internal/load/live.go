@@ -57,7 +57,9 @@ func (v *viewScanner) refuse(path, format string, args ...any) *model.Shown {
 
 // shown describes the fields of a struct that is shown by value.
 func (v *viewScanner) shown(st *types.Struct, path string, around livetag.Tag) (members []*model.Member) {
+	siblings := make(map[int32]string)
 	v.numbered(st, path, func(f *types.Var, num int32, text reflect.StructTag, path string) {
+		siblings[num] = f.Name()
 		tag, err := livetag.Parse(text.Get("live"), around)
 		if err != nil {
 			v.refuse(path, "%v", err)
@@ -70,7 +72,7 @@ func (v *viewScanner) shown(st *types.Struct, path string, around livetag.Tag) (
 		if tag.Who != "" && hasHiddenFields(f.Type()) { // no error, because releases accepted it
 			v.warnings.add(v.pos, "warning: %s: %s", path, livetag.NoMessages)
 		}
-		m := &model.Member{Name: f.Name(), Num: num, Type: f.Type()}
+		m := &model.Member{Name: f.Name(), Num: num, Type: f.Type(), Siblings: siblings}
 		inner, isStruct := f.Type().Underlying().(*types.Struct)
 		if isStruct && !isNamed(f.Type(), "time", "Time") && tag.Who != livetag.Each {
 			if tag.Steps != 0 || tag.Pack {
@@ -185,11 +187,13 @@ func (v *viewScanner) value(t types.Type, path string) *model.Shown {
 		return out
 	case *types.Struct:
 		out.Kind, out.Type = model.ShownStruct, typeName(t)
+		siblings := make(map[int32]string)
 		v.numbered(u, path, func(f *types.Var, num int32, tag reflect.StructTag, path string) {
+			siblings[num] = f.Name()
 			if tag.Get("live") != "" {
 				v.refuse(path, "a live tag inside a map, slice, array or pointer is not allowed: tag the field that holds it")
 			} else if tag.Get("orm") != "-" {
-				out.Members = append(out.Members, &model.Member{Name: f.Name(), Num: num, Type: f.Type(), Shape: v.value(f.Type(), path)})
+				out.Members = append(out.Members, &model.Member{Name: f.Name(), Num: num, Type: f.Type(), Shape: v.value(f.Type(), path), Siblings: siblings})
 			}
 		})
 		return out

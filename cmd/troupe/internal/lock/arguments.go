@@ -79,15 +79,16 @@ func (c *argumentComparer) method(key string, was, is *Method) {
 }
 
 func (c *argumentComparer) message(what, owner string, old, now *Message) {
-	place := now.numbersByName()
+	s := messageShift(old, now)
+	if len(s.moved) > 0 {
+		c.add("%s %s.%s, and would lose its stored value: %s.", what, stored.FlagName(owner), s.describe(""), s.remedy(strings.ToLower(what)))
+	}
 	for _, num := range slices.SortedFunc(maps.Keys(old.Fields), byNumber) {
 		was := old.Fields[num]
-		is, exists := now.Fields[num]
+		is, exists := now.Fields[strconv.Itoa(s.successor(was.Name))]
 		name := stored.FlagName(owner + "." + was.Name)
-		elsewhere, hasName := place[was.Name]
 		switch {
-		case hasName && elsewhere != num:
-			c.add("%s %s moved from number %s to %s, and would lose its stored value. Restore the order.", what, name, num, elsewhere)
+		case !exists && s.explains(was.Name):
 		case !exists:
 			c.add("%s %s (number %s) was removed, so its stored value would be dropped.", what, name, num)
 		case !c.reads(was.Type, is.Type):
@@ -99,7 +100,7 @@ func (c *argumentComparer) message(what, owner string, old, now *Message) {
 		}
 	}
 	for _, n := range old.Retired {
-		if is, ok := now.Fields[strconv.Itoa(int(n))]; ok {
+		if is, ok := now.Fields[strconv.Itoa(int(n))]; ok && !s.explains(is.Name) {
 			c.add("%s %s.%s uses number %d, which belonged to a removed %s.", what, owner, is.Name, n, strings.ToLower(what))
 		}
 	}

@@ -23,9 +23,9 @@ func retired(old []int32, more func(yield func(int32))) []int32 {
 
 // Incompatible lists, one sentence each, the edits between old and now after
 // which nodes or clients with old code and with new code misunderstand each
-// other. Additions and renamed fields are not among them.
-func Incompatible(old, now *File) []string {
-	var c comparer
+// other. Additions and renamed fields are not among them. The earlier documents help to name a hidden field.
+func Incompatible(old, now *File, documents stored.Lock) []string {
+	c := comparer{documents: documents, edits: make(map[string]int)}
 	for _, name := range slices.Sorted(maps.Keys(old.Kinds)) {
 		kind := now.Kinds[name]
 		if kind == nil {
@@ -49,7 +49,21 @@ func Incompatible(old, now *File) []string {
 	return c.found
 }
 
-type comparer struct{ found []string }
+type comparer struct {
+	found     []string
+	edits     map[string]int // indexes in found; see addOnce
+	documents stored.Lock
+}
+
+// addOnce adds the text of an edit. If the edit is known from another use of its struct, addOnce only adds the place.
+func (c *comparer) addOnce(edit, place, text string) {
+	if i, isKnown := c.edits[edit]; isKnown {
+		c.found[i] += "; also in " + place
+		return
+	}
+	c.edits[edit] = len(c.found)
+	c.found = append(c.found, text)
+}
 
 func (c *comparer) add(format string, args ...any) {
 	c.found = append(c.found, fmt.Sprintf(format, args...))
@@ -93,14 +107,16 @@ func (c *comparer) access(where string, was, is *Method) {
 // message compares field by field. A field whose name turns up under another
 // number was moved, even if the types happen to agree.
 func (c *comparer) message(where, what string, old, now *Message) {
-	place := now.numbersByName()
+	s := messageShift(old, now)
+	if len(s.moved) > 0 {
+		edit := withoutPackage(strings.TrimPrefix(where, "struct ")) + " " + s.describe("")
+		c.addOnce(edit, where, fmt.Sprintf("%s: %s %s: old code would read the wrong value; %s", where, what, s.describe(""), s.remedy(what)))
+	}
 	for _, num := range slices.SortedFunc(maps.Keys(old.Fields), byNumber) {
 		was := old.Fields[num]
-		is, ok := now.Fields[num]
-		elsewhere, moved := place[was.Name]
+		is, ok := now.Fields[strconv.Itoa(s.successor(was.Name))]
 		switch {
-		case moved && elsewhere != num:
-			c.add("%s: %s %s moved from number %s to %s: old code would read the wrong value; restore the order, or keep the number with a tag", where, what, was.Name, num, elsewhere)
+		case !ok && s.explains(was.Name):
 		case !ok:
 			c.add("%s: %s %s (number %s, %s) was removed: old code would read a zero value", where, what, was.Name, num, was.Type)
 		case !sameType(was.Type, is.Type):
@@ -109,7 +125,7 @@ func (c *comparer) message(where, what string, old, now *Message) {
 	}
 	for _, num := range slices.SortedFunc(maps.Keys(now.Fields), byNumber) {
 		n, _ := strconv.ParseInt(num, 10, 32)
-		if slices.Contains(old.Retired, int32(n)) {
+		if slices.Contains(old.Retired, int32(n)) && !s.explains(now.Fields[num].Name) {
 			c.add("%s: %s %s uses number %s, which belonged to a removed %s", where, what, now.Fields[num].Name, num, what)
 		}
 	}

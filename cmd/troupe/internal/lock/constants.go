@@ -63,9 +63,10 @@ func (f *File) RecordConstants(enums []*model.Enum, old *File, confirmed Confirm
 	for _, e := range enums {
 		f.Constants[e.Key] = enumOf(e)
 	}
+	moved := old.movedPlaces(f)
 	for _, key := range slices.Sorted(maps.Keys(old.Constants)) {
 		if !slices.Contains(confirmed.AcceptLoss, key) {
-			changes = append(changes, f.constantChanges(key, old, confirmed)...)
+			changes = append(changes, f.constantChanges(key, old, confirmed, moved)...)
 		}
 	}
 	maps.DeleteFunc(f.Constants, func(_ string, e *Enum) bool { return len(e.Values)+len(e.Retired) == 0 })
@@ -73,7 +74,8 @@ func (f *File) RecordConstants(enums []*model.Enum, old *File, confirmed Confirm
 }
 
 // constantChanges compares a type of old with its successor in f, and with each type that has taken one of its places.
-func (f *File) constantChanges(key string, old *File, confirmed Confirmations) (changes []ConstantChange) {
+// The places in moved have their own refusal.
+func (f *File) constantChanges(key string, old *File, confirmed Confirmations, moved []string) (changes []ConstantChange) {
 	was := old.Constants[key]
 	successor := f.sameEnum(key, old)
 	for _, other := range slices.Sorted(maps.Keys(f.Constants)) {
@@ -95,6 +97,7 @@ func (f *File) constantChanges(key string, old *File, confirmed Confirmations) (
 			if len(problems) > 0 {
 				changes = append(changes, ConstantChange{key, len(was.Stored) > 0, problems, renames})
 			}
+		case isWithin(place, moved):
 		case place != "" && len(is.Values) > 0 && !is.includes(was):
 			problem := fmt.Sprintf("The type of %q changed to %s, whose constants give its values another meaning.", place, other)
 			changes = append(changes, ConstantChange{key, slices.Contains(was.Stored, place), []string{problem}, nil})
@@ -202,7 +205,7 @@ func (e *Enum) resolveMerge(key string, old *Enum, renumber []string) (problems 
 
 // follow returns the problems of e as the successor of old, and retires the values that have lost their names.
 func (e *Enum) follow(old *Enum) (problems []string) {
-	var removed []string
+	var removed, changed []string
 	for _, name := range slices.Sorted(maps.Keys(old.Values)) {
 		was := old.Values[name]
 		switch {
@@ -213,8 +216,11 @@ func (e *Enum) follow(old *Enum) (problems []string) {
 			removed = append(removed, name)
 			e.Retired[name] = was
 		case e.has(name) && e.Values[name] != was && !e.isMovedAlias(name, old):
-			problems = append(problems, fmt.Sprintf("%s changed from %s to %s%s.", name, was, e.Values[name], e.meaningOf(was)))
+			changed = append(changed, name)
 		}
+	}
+	if len(changed) > 0 {
+		problems = append(problems, e.describeChanged(changed, old))
 	}
 	for _, name := range slices.Sorted(maps.Keys(old.Retired)) {
 		was := old.Retired[name]
@@ -236,6 +242,20 @@ func (e *Enum) follow(old *Enum) (problems []string) {
 			strings.Join(removed, ", "), strings.Join(added, ", ")))
 	}
 	return problems
+}
+
+// describeChanged begins with the lowest value, which is next to the edit that has shifted an iota block.
+func (e *Enum) describeChanged(names []string, old *Enum) string {
+	slices.SortStableFunc(names, func(a, b string) int { return byNumber(old.Values[a], old.Values[b]) })
+	was, is := old.Values[names[0]], e.Values[names[0]]
+	text := fmt.Sprintf("%s changed from %s to %s%s.", names[0], was, is, e.meaningOf(was))
+	if gone := slices.DeleteFunc(old.namesOf(is), e.has); len(gone) > 0 {
+		text += fmt.Sprintf(" %s was the value of the removed %s.", is, gone[0])
+	}
+	if len(names) > 1 {
+		text += " " + strings.Join(names[1:], ", ") + " changed too."
+	}
+	return text
 }
 
 // isMovedAlias reports whether a constant is a second name for another constant before and after its change,

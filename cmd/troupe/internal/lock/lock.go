@@ -293,11 +293,3 @@ func messageOf(m *model.Message, old *Message) *Message {
 	}
 	return out
 }
-
-func (m *Message) numbersByName() map[string]string {
-	numbers := make(map[string]string)
-	for num, f := range m.Fields {
-		numbers[f.Name] = num
-	}
-	return numbers
-}

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/stored"
@@ -23,6 +24,7 @@ const (
 	structClass    = "struct"
 	constantsClass = "constants of"
 	methodSlot     = "method number "
+	checksumText   = "the fields with checksum"
 	retiredText    = "a removed entry"
 )
 
@@ -69,7 +71,7 @@ func (f *File) meanings() meanings {
 			o, slot := owner{"document", key}, fmt.Sprint("version ", version)
 			all.addMembers(o, slot+", field ", key, shape)
 			if version > 1 {
-				all.add(o, slot, fmt.Sprintf("the fields with checksum %08x", crc32.ChecksumIEEE(fmt.Append(nil, shape.Structs))), key)
+				all.add(o, slot, fmt.Sprintf("%s %08x", checksumText, crc32.ChecksumIEEE(fmt.Append(nil, shape.Structs))), key)
 			}
 		}
 	}
@@ -80,6 +82,21 @@ func (f *File) meanings() meanings {
 		all.addMembers(owner{"payload", name}, "member ", name, shapes...)
 	}
 	return all
+}
+
+// ReplacedDrafts describes the entries that f has added to protected, and that now changes or lacks.
+func (f *File) ReplacedDrafts(protected, now *File) (texts []string) {
+	before, after := protected.meanings(), now.meanings()
+	for o, slots := range f.meanings() {
+		for slot, m := range slots {
+			isReplaced := before[o][slot].text != m.text && after[o][slot].text != m.text
+			if isReplaced && m.text != retiredText && !strings.HasPrefix(m.text, checksumText) {
+				texts = append(texts, fmt.Sprintf("%s %s: %s (%s)", o.class, o.name, slot, m.text))
+			}
+		}
+	}
+	slices.Sort(texts)
+	return texts
 }
 
 func (all meanings) addKind(f *File, kind string, storedBy map[string]string) {

@@ -24,6 +24,8 @@ type Member struct {
 	Type  types.Type // the Go field's
 	Shape *Shown
 	Doc   string
+	// Siblings has all numbered fields of the member's struct, including those that clients do not receive.
+	Siblings map[int32]string
 }
 
 // ShownKind is how a value of a view travels; see troupe's internal/shadow.

@@ -61,6 +61,18 @@ func (e *Entry) versions() (oldest, newest int) {
 	return slices.Min(all), slices.Max(all)
 }
 
+// FieldsOf returns the types by stored name of a struct in the newest version of a document, or nil.
+func (l Lock) FieldsOf(structName string) map[string]string {
+	for _, key := range slices.Sorted(maps.Keys(l)) {
+		_, newest := l[key].versions()
+		if fields := maps.Clone(l[key].Versions[newest].Structs[structName]); fields != nil {
+			maps.DeleteFunc(fields, func(_, typ string) bool { return typ == RemovedType })
+			return fields
+		}
+	}
+	return nil
+}
+
 // Validate refuses entries that were damaged by an edit.
 func (l Lock) Validate() error {
 	for key, e := range l {
