@@ -21,6 +21,7 @@ import (
 	"github.com/troupe-go/troupe/cmd/troupe/internal/golang"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/load"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/lock"
+	"github.com/troupe-go/troupe/cmd/troupe/internal/lockhistory"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
 	"github.com/troupe-go/troupe/internal/atomicfile"
 )
@@ -49,11 +50,13 @@ type Options struct {
 	Proto, TS, CS, Go string
 	// CSNamespace is the namespace of the C# client. By default, an existing file keeps its namespace.
 	CSNamespace string
+	// DevSession identifies the "troupe dev" that runs the generator, if any. Its drafts may change.
+	DevSession string
 }
 
 // ParseFlags reads the command line behind "gen". Usage goes to w.
 func ParseFlags(args []string, w io.Writer) (Options, error) {
-	var o Options
+	o := Options{DevSession: os.Getenv(lockhistory.SessionVariable)}
 	set := flag.NewFlagSet("troupe gen", flag.ContinueOnError)
 	set.SetOutput(w)
 	set.BoolVar(&o.Check, "check", false, "write nothing; fail if a file is not up to date or the schema changed incompatibly")
@@ -110,9 +113,10 @@ func Run(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
+	drafts := openDrafts(ctx, units, o, stderr)
 	files, err := serverFiles(units, o, stderr)
 	if err != nil {
-		return err
+		return withDraftAdvice(ctx, err, units, o)
 	}
 	pkgs = slices.DeleteFunc(pkgs, (*model.Package).Empty)
 	if o.List {
@@ -125,7 +129,11 @@ func Run(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	return finish(append(files, clients...), o)
+	err = finish(append(files, clients...), o)
+	if err == nil {
+		drafts.save(units, stderr)
+	}
+	return err
 }
 
 // output is a file that should have this content. Without content, it should not exist.
