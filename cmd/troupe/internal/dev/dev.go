@@ -6,7 +6,6 @@ package dev
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -21,12 +20,15 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/troupe-go/troupe/cmd/troupe/internal/lockhistory"
 )
 
 const usage = `usage: troupe dev [PACKAGE] [flags of the server]
 
 Runs "go generate ./...", builds PACKAGE (default "."), and runs it. When a source file or an embedded
-file changes, it does so again. After an error, the old server keeps running.
+file changes, it does so again. After an error, the old server keeps running. A change of an embedded
+page only reloads the browser.
 The server gets the environment variable TROUPE_DEV=1.
 `
 
@@ -96,10 +98,15 @@ type session struct {
 	temp           string
 	stdout, stderr io.Writer
 
+	// The sources of the last successful steps. They are nil after a failure, so that the whole step is repeated.
+	generated, built snapshot
+	// allowsDrafts is true after the first generation, whose entries of lock files may be released.
+	allowsDrafts bool
+
 	builds int
 	server *exec.Cmd // nil if none runs
 	exited chan error
-	sum    [sha256.Size]byte // of the server's program
+	sum    uint64 // of the server's program
 }
 
 func (d *session) say(format string, args ...any) {
@@ -107,17 +114,18 @@ func (d *session) say(format string, args ...any) {
 }
 
 func (d *session) watch(ctx context.Context) {
-	var built, previous snapshot
+	var handled, previous snapshot
 	_, _ = d.listPackages(ctx) // update reports the error
 	for {
 		// Two equal scans in a row, because an editor may save several files, each in several steps.
 		now := d.sources.scan()
-		if maps.Equal(now, previous) && !maps.Equal(now, built) {
+		if maps.Equal(now, previous) && !maps.Equal(now, handled) {
 			var edited []string
-			if built != nil {
-				edited = changedFiles(built, now)
+			if handled != nil {
+				edited = changedFiles(handled, now)
 			}
-			built = d.update(ctx, now, edited)
+			d.reloadAfterFailure(handled, now)
+			handled = d.update(ctx, now, edited)
 		}
 		previous = now
 		select {
@@ -133,17 +141,36 @@ func (d *session) watch(ctx context.Context) {
 	}
 }
 
+// reloadAfterFailure shows an edit of the page while the Go code has an error.
+func (d *session) reloadAfterFailure(before, now snapshot) {
+	hasFailed := d.generated == nil || d.built == nil
+	if !hasFailed || d.changeOf(before, now).needsBuild() {
+		return
+	}
+	err := d.publish(now)
+	if err != nil {
+		d.say("the page cannot be reloaded: %v", err)
+	}
+}
+
 // update brings the server up to date, and returns the sources that it has used. edited has the files
 // that changed while no generator ran.
 func (d *session) update(ctx context.Context, before snapshot, edited []string) snapshot {
-	d.say("building %s", d.pkg)
-	var built snapshot
+	if d.needsBuild(before) {
+		d.say("building %s", d.pkg)
+	}
+	var attempted snapshot
 	var warnings string // a repeated generation does not print them again
 	changes, editRepeats := changeCounts{}, 0
 	for repeat := 0; ; repeat++ {
 		began := time.Now()
-		output, err := d.generate(ctx)
+		output, err := d.generate(ctx, before)
 		generated := d.sources.scan()
+		// A file that has changed during the generation can be its output, or an edit that it has missed.
+		changed := slices.DeleteFunc(changedFiles(before, generated), isLockFile)
+		if err == nil && len(changed) == 0 {
+			d.generated = generated
+		}
 		if err == nil && output != "" && output != warnings {
 			warnings = output
 			fmt.Fprintln(d.stderr, warnings)
@@ -152,14 +179,9 @@ func (d *session) update(ctx context.Context, before snapshot, edited []string) 
 		case err != nil:
 			// The correction of a failed generator may be in a package that is new.
 			_, _ = d.listPackages(ctx) // the generator's error is reported
-		case !maps.Equal(generated, built):
-			built = generated
-			d.builds++
-			program := filepath.Join(d.temp, fmt.Sprintf("server%d.exe", d.builds)) // Windows needs the suffix
-			output, err = d.build(ctx, program)
-			if err == nil {
-				err = d.restart(program, began, repeat > 0)
-			}
+		case !maps.Equal(generated, attempted):
+			attempted = generated
+			output, err = d.apply(ctx, generated, began, repeat > 0)
 		}
 		if err != nil && ctx.Err() == nil {
 			next := "waiting for a change"
@@ -168,8 +190,6 @@ func (d *session) update(ctx context.Context, before snapshot, edited []string) 
 			}
 			d.say("the build has failed (%v); %s\n%s", err, next, output)
 		}
-		// A file that has changed during the generation can be its output, or an edit that it has missed.
-		changed := changedFiles(before, generated)
 		if len(changed) == 0 || ctx.Err() != nil {
 			return generated
 		}
@@ -187,6 +207,34 @@ func (d *session) update(ctx context.Context, before snapshot, edited []string) 
 		}
 		before = generated
 	}
+}
+
+func (d *session) needsBuild(files snapshot) bool {
+	return d.server == nil || d.changeOf(d.built, files).needsBuild()
+}
+
+// apply reloads the page, or builds and restarts the server. With an error, it returns the output of the go command.
+func (d *session) apply(ctx context.Context, files snapshot, began time.Time, repeated bool) (output string, err error) {
+	c := d.changeOf(d.built, files)
+	if !d.needsBuild(files) {
+		if len(c.pages) > 0 {
+			d.say("reloading the page")
+		}
+		d.built = files
+		return "", d.publish(files)
+	}
+	d.built = nil
+	d.builds++
+	program := filepath.Join(d.temp, fmt.Sprintf("server%d.exe", d.builds)) // Windows needs the suffix
+	output, err = d.build(ctx, program, c)
+	if err != nil {
+		return output, err
+	}
+	err = d.restart(program, files, began, repeated)
+	if err == nil {
+		d.built = files
+	}
+	return "", err
 }
 
 // changeCounts has the number of generations during which each file has changed. Created and deleted
@@ -212,15 +260,21 @@ func (c changeCounts) add(changed []string, before, after snapshot) (fewest int)
 	return fewest
 }
 
-// build builds the program, and lists its packages meanwhile. The files of a newly listed package count
-// as a change at the next scan. With an error, build returns the output of the go command.
-func (d *session) build(ctx context.Context, program string) (output string, err error) {
+// build builds the program. If imports may have changed, it lists the packages meanwhile. The files of a newly
+// listed package count as a change at the next scan. With an error, build returns the output of the go command.
+func (d *session) build(ctx context.Context, program string, c change) (output string, err error) {
 	var listing sync.WaitGroup
-	listing.Go(func() { output, err = d.listPackages(ctx) })
-	buildOutput, buildErr := d.goCommand(ctx, "build", "-buildvcs=false", "-ldflags=-w", "-o", program, d.pkg)
+	var env []string
+	if len(c.others) > 0 {
+		listing.Go(func() { output, err = d.listPackages(ctx) })
+	} else if os.Getenv("GOGC") == "" && os.Getenv("GOMEMLIMIT") == "" {
+		// Few packages are compiled, so the tools can use more memory instead of collecting garbage.
+		env = []string{"GOGC=off", "GOMEMLIMIT=2GiB"}
+	}
+	stdout, stderr, buildErr := d.runGo(ctx, env, "build", "-buildvcs=false", "-ldflags=-s -w", "-o", program, d.pkg)
 	listing.Wait()
 	if buildErr != nil {
-		return buildOutput, buildErr
+		return strings.TrimSpace(stdout + stderr), buildErr
 	}
 	return output, err
 }
@@ -246,27 +300,38 @@ func (d *session) listPackages(ctx context.Context) (output string, err error) {
 	return "", nil
 }
 
-// generate runs the generators and returns their warnings, or with an error all of their output.
-func (d *session) generate(ctx context.Context) (string, error) {
-	stdout, stderr, err := d.runGo(ctx, "generate", "./...")
+// generate runs the generators whose inputs may have changed. It returns their warnings, or with an error all of their output.
+func (d *session) generate(ctx context.Context, files snapshot) (string, error) {
+	args := d.sources.generateArgs(d.changeOf(d.generated, files))
+	if args == nil {
+		return "", nil
+	}
+	d.generated = nil
+	var env []string
+	if d.allowsDrafts {
+		env = []string{lockhistory.SessionVariable + "=" + d.temp}
+	}
+	stdout, stderr, err := d.runGo(ctx, env, args...)
 	if err != nil {
 		return strings.TrimSpace(stdout + stderr), err
 	}
+	d.generated, d.allowsDrafts = files, true
 	return strings.TrimSpace(stderr), nil
 }
 
 // goCommand returns the standard output of the go command, or with an error all of its output.
 func (d *session) goCommand(ctx context.Context, args ...string) (string, error) {
-	stdout, stderr, err := d.runGo(ctx, args...)
+	stdout, stderr, err := d.runGo(ctx, nil, args...)
 	if err != nil {
 		return strings.TrimSpace(stdout + stderr), err
 	}
 	return strings.TrimSpace(stdout), nil
 }
 
-func (d *session) runGo(ctx context.Context, args ...string) (stdout, stderr string, err error) {
+func (d *session) runGo(ctx context.Context, env []string, args ...string) (stdout, stderr string, err error) {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.WaitDelay = d.sources.dir, time.Second
+	cmd.Env = append(cmd.Environ(), env...)
 	var output, problems strings.Builder
 	cmd.Stdout, cmd.Stderr = &output, &problems
 	err = d.runTree(ctx, cmd)
@@ -277,22 +342,27 @@ func (d *session) runGo(ctx context.Context, args ...string) (stdout, stderr str
 }
 
 // restart replaces the server, unless its program is the same.
-func (d *session) restart(program string, began time.Time, repeated bool) error {
+func (d *session) restart(program string, files snapshot, began time.Time, repeated bool) error {
 	data, err := os.ReadFile(program)
 	if err != nil {
 		return err
 	}
-	sum := sha256.Sum256(data)
+	sum := hashOf(data)
 	if sum == d.sum && d.server != nil {
 		if !repeated {
 			d.say("the program is unchanged")
 		}
-		return os.Remove(program)
+		return errors.Join(d.publish(files), os.Remove(program))
 	}
 	d.stopServer()
+	err = d.publish(files) // only now, so that a new client does not call the old server
+	if err != nil {
+		return err
+	}
 	server := exec.Command(program, d.args...) //nolint:noctx // stopServer ends it gracefully
 	server.Dir, server.Stdout, server.Stderr, server.WaitDelay = d.sources.dir, d.stdout, d.stderr, time.Second
 	server.Env = append(server.Environ(), "TROUPE_DEV=1") // the game of "troupe new" then ignores a stray PORT or DATABASE_URL
+	server.Env = append(server.Env, "TROUPE_DEV_DIR="+d.temp)
 	server.SysProcAttr = serverAttributes()
 	if err := server.Start(); err != nil {
 		return err
@@ -343,6 +413,7 @@ func (d *session) stopServer() {
 }
 
 func (d *session) forgetServer() {
-	_ = os.Remove(d.server.Path) // Run removes the whole folder
+	_ = os.Remove(d.server.Path)                    // Run removes the whole folder
+	_ = os.Remove(filepath.Join(d.temp, pagesFile)) // it may not exist
 	d.server, d.exited = nil, nil
 }

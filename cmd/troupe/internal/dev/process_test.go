@@ -159,7 +159,7 @@ func TestServerStopsGracefully(t *testing.T) {
 	d := &session{args: []string{"server"}, temp: t.TempDir(), stdout: out, stderr: out}
 	program := filepath.Join(d.temp, "server.exe")
 	require.NoError(t, os.WriteFile(program, data, 0o755))
-	require.NoError(t, d.restart(program, time.Now(), false))
+	require.NoError(t, d.restart(program, nil, time.Now(), false))
 	out.await(t, "running")
 	d.stopServer()
 	require.Contains(t, out.text, "saved")

@@ -3,16 +3,16 @@
 package dev
 
 import (
-	"crypto/sha256"
+	"hash/crc32"
 	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
+
+	"github.com/troupe-go/troupe/cmd/troupe/internal/lock"
 )
 
 // sourceTypes are the inputs of the build and of usual generators.
@@ -22,11 +22,6 @@ var sourceTypes = []string{".go", ".mod", ".sum", ".work", ".proto", ".ts", ".ts
 var compiledTypes = []string{
 	".go", ".s", ".sx", ".c", ".cc", ".cpp", ".cxx", ".m", ".h", ".hh", ".hpp", ".hxx", ".f", ".for", ".f90", ".swig", ".swigcxx", ".syso", ".pgo",
 }
-
-var (
-	embedLine    = regexp.MustCompile(`(?m)^\s*//go:embed\s(.*)$`)
-	embedPattern = regexp.MustCompile("\"(?:[^\"\\\\]|\\\\.)*\"|`[^`]*`|\\S+")
-)
 
 // sources finds the files that a server is built from. It ignores all others, because the server
 // writes files too.
@@ -39,18 +34,28 @@ type sources struct {
 type file struct {
 	modified time.Time
 	size     int64
-	sum      [sha256.Size]byte
-	embeds   []string // patterns, relative to the file's folder
+	sum      uint64
+	goFile
 }
 
 // A snapshot has the hashes of files. A generator that writes the same bytes again does not change it.
-type snapshot map[string][sha256.Size]byte
+type snapshot map[string]fileState
+
+type fileState struct {
+	sum, outline uint64
+	embedders    int // the number of go:embed patterns that match the file
+}
+
+// hashOf is never 0. It uses two checksums that CPUs accelerate, because a program has tens of megabytes.
+func hashOf(data []byte) uint64 {
+	return uint64(crc32.ChecksumIEEE(data))<<32 | uint64(crc32.Checksum(data, crc32.MakeTable(crc32.Castagnoli))) | 1
+}
 
 // changedFiles returns the sorted names of the files that were edited, created or deleted.
 func changedFiles(before, after snapshot) []string {
 	var names []string
-	for name, sum := range after {
-		if before[name] != sum {
+	for name, state := range after {
+		if before[name] != state {
 			names = append(names, name)
 		}
 	}
@@ -65,7 +70,7 @@ func changedFiles(before, after snapshot) []string {
 
 // scan omits files that it cannot read. An editor may be replacing them, and the build reports the rest.
 func (s *sources) scan() snapshot {
-	c := scanner{old: s.cache, files: map[string]file{}}
+	c := scanner{dir: s.dir, old: s.cache, files: map[string]file{}, embedders: map[string]int{}}
 	c.addTree(s.dir)
 	for _, name := range s.listed {
 		c.add(name)
@@ -78,7 +83,7 @@ func (s *sources) scan() snapshot {
 	s.cache = c.files
 	found := make(snapshot, len(c.files))
 	for name, f := range c.files {
-		found[name] = f.sum
+		found[name] = fileState{f.sum, f.outline, c.embedders[name]}
 	}
 	return found
 }
@@ -88,17 +93,28 @@ func entriesOf(dir string) []fs.DirEntry {
 	return entries
 }
 
+// temporarySuffixes end the names that editors use during an atomic save, and for backups.
+var temporarySuffixes = []string{"~", ".swp", ".swo", ".swx", ".tmp", ".crswap", ".kate-swp", "___jb_tmp___", "___jb_old___"}
+
 // isTemporary reports whether a name is that of an editor's backup, lock or swap file.
 func isTemporary(base string) bool {
-	return base[0] == '#' && strings.HasSuffix(base, "#") || strings.HasPrefix(base, ".#") || strings.HasSuffix(base, "~") || path.Ext(base) == ".swp"
+	isOfEmacs := base[0] == '#' && strings.HasSuffix(base, "#") || strings.HasPrefix(base, ".#")
+	isVimProbe := base == "4913"
+	return isOfEmacs || isVimProbe || slices.ContainsFunc(temporarySuffixes, func(suffix string) bool { return strings.HasSuffix(base, suffix) })
 }
+
+func isLockFile(name string) bool { return filepath.Base(name) == lock.FileName }
 
 func isIgnored(base string) bool {
 	return base[0] == '.' || isTemporary(base) || strings.HasSuffix(base, "_test.go")
 }
 
 // scanner holds the state of one scan.
-type scanner struct{ old, files map[string]file }
+type scanner struct {
+	dir        string
+	old, files map[string]file
+	embedders  map[string]int
+}
 
 // addTree adds the sources below dir, because a generator may read those that the build does not.
 func (c scanner) addTree(dir string) {
@@ -107,7 +123,7 @@ func (c scanner) addTree(dir string) {
 		case isIgnored(base) || base == "node_modules" || base == "vendor":
 		case entry.IsDir():
 			c.addTree(filepath.Join(dir, base))
-		case slices.Contains(sourceTypes, path.Ext(base)):
+		case slices.Contains(sourceTypes, path.Ext(base)), isLockFile(base):
 			c.add(filepath.Join(dir, base))
 		}
 	}
@@ -127,6 +143,10 @@ func (c scanner) addEmbeddedTree(name string, all bool) {
 		return
 	}
 	c.add(name)
+	if _, isFile := c.files[name]; isFile {
+		c.embedders[name]++
+		return
+	}
 	for _, entry := range entriesOf(name) {
 		base := entry.Name()
 		if entry.Type()&fs.ModeSymlink == 0 && (all || base[0] != '.' && base[0] != '_') {
@@ -151,10 +171,10 @@ func (c scanner) add(name string) {
 		if err != nil {
 			return
 		}
-		f = file{modified: info.ModTime(), size: info.Size(), sum: sha256.Sum256(data)}
-		if path.Ext(name) == ".go" {
-			f.embeds = embedsOf(data)
+		if sum := hashOf(data); sum != f.sum {
+			f = file{sum: sum, goFile: c.readGo(name, data)}
 		}
+		f.modified, f.size = info.ModTime(), info.Size()
 	}
 	c.files[name] = f
 	for _, pattern := range f.embeds {
@@ -162,14 +182,14 @@ func (c scanner) add(name string) {
 	}
 }
 
-func embedsOf(source []byte) (patterns []string) {
-	for _, line := range embedLine.FindAllSubmatch(source, -1) {
-		for _, pattern := range embedPattern.FindAllString(string(line[1]), -1) {
-			if unquoted, err := strconv.Unquote(pattern); err == nil {
-				pattern = unquoted
-			}
-			patterns = append(patterns, pattern)
-		}
+// readGo parses only the game's own files, which its generators read.
+func (c scanner) readGo(name string, data []byte) (f goFile) {
+	if path.Ext(name) != ".go" {
+		return f
 	}
-	return patterns
+	f.readDirectives(data)
+	if isBelow(name, c.dir) {
+		f.parse(data)
+	}
+	return f
 }
