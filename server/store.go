@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -193,6 +194,9 @@ func (s *Server) openDB(ctx context.Context) error {
 	store, name, err := s.openStore(ctx)
 	if err != nil {
 		return err
+	}
+	if os.Getenv(devDirVariable) != "" && s.cfg.Database == "" {
+		cfg.Logger = slog.New(draftLog{cfg.Logger.Handler()})
 	}
 	opening := ctx
 	if !s.cfg.Offline {

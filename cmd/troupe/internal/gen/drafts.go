@@ -78,7 +78,8 @@ func (all drafts) save(units []*unit, warnings io.Writer) {
 			fmt.Fprintf(warnings, "%s: warning: cannot record which entries are drafts: %v\n", u.lockName(), err)
 		}
 		if replaced := all[u].replaced; len(replaced) > 0 {
-			fmt.Fprintf(warnings, "%s: replaced these drafts, without converting their stored values. If you have deployed them, undo the edit:\n\t%s\n",
+			fmt.Fprintf(warnings, "%s: replaced these drafts, without converting their stored values:\n\t%s\n"+
+				"If you have deployed them, undo the edit. If a development database no longer loads, delete that database.\n",
 				u.pkg.Path, strings.Join(replaced, "\n\t"))
 		}
 	}
