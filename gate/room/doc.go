@@ -2,7 +2,7 @@
 
 // Package room runs multiplayer matches that survive deploys and crashes. The game writes the rules.
 // The package opens the room, stores and synchronizes its state, tracks its members, carries their
-// commands, and gives each player one result. docs/rooms.md is the guide.
+// commands, and gives each player one result. docs/guides/rooms has the guides.
 //
 // The game's room embeds [Room], and its player embeds [Player]. Add [Part] to the server, and run
 // "troupe gen".
@@ -10,11 +10,15 @@
 // # Design
 //
 // A room has two documents, which are saved together: the game's state, and the package's record of
-// the members. A party has only a record.
+// the members. A party has only a record. A public room also has a listing.
 //
 // A room opens in one turn. It asks each player to reserve a seat, and the player saves a random
 // pass. The room then saves its members with their passes. If the room does not open, the players
 // learn that by their heartbeats.
+//
+// A player joins a running room in three steps. The room holds a place in memory, and draws the pass.
+// The player saves the pass with its stake. The room then turns the hold into a seat, and saves off its
+// turn while the player polls. A directory for each kind and mode chooses the room, but decides nothing.
 //
 // A connected member sends a heartbeat every 3 s. It shows the room to the client, proves the
 // player's presence, and repairs every lost message. A player gives a seat up only for a result, or
@@ -23,6 +27,9 @@
 //
 // The room saves each result in its record, and repeats it until the player confirms it. The player
 // applies a result only while it holds the pass, and drops the pass in the same save.
+//
+// The record also holds the stakes. A room whose rules or state are broken therefore runs on its record
+// alone: it pauses, lets its players leave, and pays them if it is aborted.
 //
 // Each record has an indexed due time. An active room keeps it in the future, and an inactive room
 // has set it to its next deadline. A singleton activates the rooms that are overdue. It also records

@@ -186,3 +186,17 @@ func TestResultWithEmbeddedTimeStaysWhole(t *testing.T) {
 	require.NoError(t, p.callResult(t.Context(), troupe.Ref{}, 1, r.outcomeOf(0)))
 	assert.Equal(t, want, got)
 }
+
+func TestMovesConserveStakes(t *testing.T) {
+	for seed := range uint64(100) {
+		random, each := rand.New(rand.NewPCG(seed, 0)), int64(maxStake>>(seed%50))
+		d := record{Members: []member{{Stake: each}, {Stake: each}, {Stake: each}}}
+		for range 50 {
+			_ = d.move(Pot+Seat(random.IntN(6)), Pot+Seat(random.IntN(6)), random.Int64N(each)-1)
+		}
+		d.returnPot([]Seat{0, 2})
+		a, b, c := d.Members[0].Stake, d.Members[1].Stake, d.Members[2].Stake
+		require.Equal(t, 3*each, a+b+c, "seed %d", seed)
+		require.GreaterOrEqual(t, min(a, b, c), int64(0), "seed %d", seed)
+	}
+}

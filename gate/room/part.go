@@ -96,6 +96,8 @@ type service struct {
 	stats   map[string]*stats      // by those kinds
 	panics  panicCounts
 	monitor *monitor
+	// failedStarts counts the activations of rooms that have failed after Start.
+	failedStarts panicCounts
 	// misconfigured is when reportConfig has last logged, in Unix seconds.
 	misconfigured atomic.Int64
 }

@@ -163,9 +163,21 @@ func (p *Player[D, T, R]) joinPublic(ctx context.Context, kind, mode string, may
 	return ErrNoRoom
 }
 
-// join gets holds, lets each player save its pass with its stake, and takes the seats. tryNext
-// reports that the players are free, and that another room may accept them.
+// errHoldLost means that a hold has expired, or that its room has restarted.
+var errHoldLost = errors.New("room: the held place was lost, try again")
+
+// join is joinOnce, but repeats a join that a move of the room has interrupted.
 func (p *Player[D, T, R]) join(ctx context.Context, room troupe.Ref, request message) (tryNext bool, err error) {
+	tryNext, err = p.joinOnce(ctx, room, request)
+	if errors.Is(err, errHoldLost) {
+		return p.joinOnce(ctx, room, request)
+	}
+	return tryNext, err
+}
+
+// joinOnce gets holds, lets each player save its pass with its stake, and takes the seats. tryNext
+// reports that the players are free, and that another room may accept them.
+func (p *Player[D, T, R]) joinOnce(ctx context.Context, room troupe.Ref, request message) (tryNext bool, err error) {
 	request.Op, request.From = opHold, p.Ref()
 	limited, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -198,7 +210,10 @@ func (p *Player[D, T, R]) join(ctx context.Context, room troupe.Ref, request mes
 	if err != nil {
 		return false, err
 	}
-	return !reply.NotOpened, cmp.Or(reply.Refusal, ErrFull) // without a Refusal, the room has lost a hold
+	if reply.Refusal == nil {
+		return true, errHoldLost
+	}
+	return !reply.NotOpened, reply.Refusal
 }
 
 // reserveHeld runs Options.Enter for the player, and then for the other members of its party.

@@ -214,10 +214,10 @@ func (p *Player[D, T, R]) dropSeat(ctx context.Context) error {
 func (p *Player[D, T, R]) leaveSeat(ctx context.Context) error {
 	room, pass := p.state.Stored.Room, p.state.Stored.Pass
 	reply, err := ask(ctx, p, room, message{Op: opLeave, From: p.Ref(), Pass: pass})
-	if err != nil {
+	if err != nil && !p.service.isPausedWith(ctx, room, pass) {
 		return err
 	}
-	if reply.Paused {
+	if reply.Paused || err != nil { // a room that has missed the request makes the player Gone after Rules.Grace
 		p.freeSeat()
 		p.beatParty()
 		return nil
@@ -227,6 +227,13 @@ func (p *Player[D, T, R]) leaveSeat(ctx context.Context) error {
 	}
 	_ = p.applyResult(ctx, room, pass, reply.Outcome) // the seat is free; the room repeats a failed result, and logs it
 	return nil
+}
+
+// isPausedWith reports whether the database has a paused room that owes a pass its result.
+func (s *service) isPausedWith(ctx context.Context, room troupe.Ref, pass int64) bool {
+	var d record
+	_, err := s.db.Read(ctx, room, &d)
+	return err == nil && d.isPaused() && d.holder(pass) != nil
 }
 
 // applyResult frees the seat and applies its result, in one save. A repetition only saves again.
@@ -241,6 +248,9 @@ func (p *Player[D, T, R]) applyResult(ctx context.Context, room troupe.Ref, pass
 		p.freeSeat()
 		if o.Vacated {
 			p.state.Seat = Spectator
+		}
+		if o.Banned {
+			p.forgetRoom()
 		}
 	}
 	defer p.beatParty()

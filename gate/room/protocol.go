@@ -191,6 +191,7 @@ type outcome struct {
 	Paid   int64 `json:",omitzero" orm:"omitzero"`
 	// Vacated reports that another player can get Seat.
 	Vacated bool `json:",omitzero" orm:"omitzero"`
+	Banned  bool `json:",omitzero" orm:"omitzero"`
 }
 
 // send sends a one-way message. The next heartbeat, or an expiry, repairs its loss.

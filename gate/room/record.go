@@ -47,7 +47,7 @@ type record struct {
 	Owed []member `orm:"omitzero"`
 
 	Pot int64 `orm:"omitzero"`
-	// Staked reports that the game uses stakes, and Purchases that a transaction with a step for a seat has committed.
+	// Staked reports that the game uses stakes, and Purchases that a player has committed a transaction with a step for its own seat.
 	Staked    bool `orm:"omitzero"`
 	Purchases bool `orm:"omitzero"`
 

@@ -99,6 +99,10 @@ func (r *Room[S, T, R]) Start(ctx context.Context, rules Rules[T, R]) error {
 	}
 	r.takeOver()
 	r.record.Data.MaxPlayers = cmp.Or(r.rules.MaxPlayers, r.record.Data.MaxPlayers)
+	err = r.watchActivation(ctx)
+	if err != nil || !r.record.Data.exists() {
+		return err
+	}
 	r.pauseIfBroken(fault)
 	if r.record.Data.Timeout > 0 {
 		svc.monitor.want() // for Info.Deadline
@@ -230,7 +234,8 @@ func (r *Room[S, T, R]) SetTimeout(d time.Duration) {
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
 //
-// A room that has had purchases, but has never used PayIn, cannot return them. AbortRoom then acts as End.
+// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
+// AbortRoom then acts as End.
 //
 //troupe:support
 func (r *Room[S, T, R]) AbortRoom(ctx context.Context) error {
@@ -258,6 +263,9 @@ func (r *Room[S, T, R]) endByAbort() {
 	switch {
 	case !d.Purchases || d.Staked:
 		d.Aborted = true
+	case r.rules.Finish != nil:
+		d.Aborted = true
+		r.Logger().Warn("room: aborted with purchases that only Rules.Finish can return", "remedy", remedy)
 	case d.isPaused() || r.discarded:
 		d.Aborted = true
 		var players []troupe.Ref

@@ -40,7 +40,7 @@ func (g handlerGuard[S, T, R]) AdmitStep(args reflect.Value, others []string) er
 	if d.isPaused() {
 		return ErrPaused
 	}
-	d.Purchases = d.Purchases || len(others) > 0
+	d.Purchases = d.Purchases || slices.Contains(others, d.Members[seat].Player.String())
 	return nil
 }
 

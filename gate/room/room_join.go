@@ -178,7 +178,13 @@ func (r *Room[S, T, R]) admitAll(ctx context.Context, m message) (*message, erro
 		if err == nil {
 			continue
 		}
-		rollBack()
+		undone := rollBack()
+		if !undone { // the seats may be saved, so their players need results instead of a refusal
+			for _, e := range m.Entries {
+				r.RemovePlayer(Seat(r.record.Data.indexOf(e.Player)))
+			}
+			return nil, err
+		}
 		r.publish()
 		refusal := codedError(err)
 		if refusal == nil {

@@ -74,6 +74,7 @@ type world struct {
 	store    *ormtest.Memory
 	down     atomic.Bool  // the database refuses writes
 	ahead    atomic.Bool  // timeouts are stored as by a clock that is a year ahead
+	commit   atomic.Int64 // the duration of a commit
 	raceRows atomic.Int64 // written states and records
 	// brokenKey is the key of a document that cannot be loaded.
 	brokenKey atomic.Pointer[string]
@@ -115,6 +116,7 @@ func ttlOf(nodes int) time.Duration {
 }
 
 func (w *world) beforeSave(_ context.Context, groups []orm.Group) error {
+	time.Sleep(time.Duration(w.commit.Load()))
 	for _, group := range groups {
 		for i := range group {
 			if strings.HasPrefix(group[i].Key, "race/") {
@@ -206,6 +208,8 @@ type bot struct {
 		player live.Mirror[bots.PlayerDataState]
 		table  live.Mirror[bots.TableDataState]
 		race   live.Mirror[bots.RaceDataState]
+		quiz   live.Mirror[bots.QuizDataState]
+		casino live.Mirror[bots.CasinoDataState]
 		cars   live.SpaceMirror[bots.CarState]
 	}
 }
@@ -235,7 +239,7 @@ func (w *world) newBot(id int64, dial func(client.Config) *client.Client) *bot {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		m := &b.mirrors
-		for _, take := range []func(int32, []byte) (bool, error){m.player.Take, m.table.Take, m.race.Take, m.cars.Take} {
+		for _, take := range []func(int32, []byte) (bool, error){m.player.Take, m.table.Take, m.race.Take, m.cars.Take, m.quiz.Take, m.casino.Take} {
 			_, err := take(push.Event, push.Data)
 			assert.NoError(w.t, err)
 		}

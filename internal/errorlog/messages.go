@@ -98,6 +98,8 @@ var Losses = map[string]string{
 	"orm: durable handler failed after saving, message counts as processed": "check whether the effect of the message is complete",
 	"jobs: dropping an open job whose document is missing":                  "check which actors the job has changed before you start another",
 
+	"room: purchases not returned": "",
+
 	"troupe: database has gone back in time, later changes are lost": "",
 
 	"account: database was restored from a backup, erased accounts may exist again":    "",

@@ -60,10 +60,16 @@ type roomSource interface {
 	RoomStats(visit func(kind string, opened, refused, completed, aborted int64))
 }
 
+// moreRoomSource is implemented by the same value, from the release with public rooms on.
+type moreRoomSource interface {
+	MoreRoomStats(visit func(kind string, paused, joined, joinsRefused int64))
+}
+
 // rooms reads its source at each scrape.
 type rooms struct {
 	source                              roomSource
 	opened, refused, completed, aborted *prometheus.Desc
+	paused, joined, joinsRefused        *prometheus.Desc
 }
 
 func newRooms(node *troupe.Node, source roomSource) prometheus.Collector {
@@ -71,11 +77,14 @@ func newRooms(node *troupe.Node, source roomSource) prometheus.Collector {
 		return prometheus.NewDesc(DefaultNamespace+"_rooms_"+name, help, []string{"kind"}, prometheus.Labels{"node": node.Name()})
 	}
 	return rooms{
-		source:    source,
-		opened:    desc("opened_total", "Rooms that have opened."),
-		refused:   desc("refused_total", "Openings that a player, the rules or a failure has prevented."),
-		completed: desc("completed_total", "Rooms that have ended with results."),
-		aborted:   desc("aborted_total", "Rooms that have ended without results."),
+		source:       source,
+		opened:       desc("opened_total", "Rooms that have opened."),
+		refused:      desc("refused_total", "Openings that a player, the rules or a failure has prevented."),
+		completed:    desc("completed_total", "Rooms that have ended with results."),
+		aborted:      desc("aborted_total", "Rooms that have ended without results."),
+		paused:       desc("paused_total", "Pauses of rooms whose rules panic or whose state does not load."),
+		joined:       desc("joins_total", "Seats that players have taken by joining."),
+		joinsRefused: desc("joins_refused_total", "Requests to join that a room has refused."),
 	}
 }
 
@@ -84,9 +93,17 @@ func (r rooms) Describe(ch chan<- *prometheus.Desc) { prometheus.DescribeByColle
 
 // Collect implements prometheus.Collector.
 func (r rooms) Collect(ch chan<- prometheus.Metric) {
-	r.source.RoomStats(func(kind string, opened, refused, completed, aborted int64) {
-		for desc, n := range map[*prometheus.Desc]int64{r.opened: opened, r.refused: refused, r.completed: completed, r.aborted: aborted} {
+	emit := func(kind string, counts map[*prometheus.Desc]int64) {
+		for desc, n := range counts {
 			ch <- prometheus.MustNewConstMetric(desc, prometheus.CounterValue, float64(n), kind)
 		}
+	}
+	r.source.RoomStats(func(kind string, opened, refused, completed, aborted int64) {
+		emit(kind, map[*prometheus.Desc]int64{r.opened: opened, r.refused: refused, r.completed: completed, r.aborted: aborted})
 	})
+	if more, ok := r.source.(moreRoomSource); ok {
+		more.MoreRoomStats(func(kind string, paused, joined, joinsRefused int64) {
+			emit(kind, map[*prometheus.Desc]int64{r.paused: paused, r.joined: joined, r.joinsRefused: joinsRefused})
+		})
+	}
 }

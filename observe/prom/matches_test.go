@@ -44,6 +44,10 @@ func (fourRooms) RoomStats(visit func(kind string, opened, refused, completed, a
 	visit("arena", 4, 3, 2, 1)
 }
 
+func (fourRooms) MoreRoomStats(visit func(kind string, paused, joined, joinsRefused int64)) {
+	visit("arena", 5, 6, 7)
+}
+
 func matchServer(int) server.Config {
 	rooms := server.Part{Name: "room", Before: []string{"metrics"}, Setup: func(_ context.Context, s *server.Server) error {
 		s.Share(fourRooms{})
@@ -86,6 +90,8 @@ func TestPartExportsQueuesAndRooms(t *testing.T) {
 		require.InDelta(t, 4, sums["troupe_matchmaking_wait_seconds"], 1)
 		require.EqualValues(t, 4, sums["troupe_rooms_opened_total"])
 		require.EqualValues(t, 1, sums["troupe_rooms_aborted_total"])
+		require.EqualValues(t, 5, sums["troupe_rooms_paused_total"])
+		require.EqualValues(t, 6, sums["troupe_rooms_joins_total"])
 
 		time.Sleep(10 * time.Second)
 		sums, _ = scrape()

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -13,6 +14,434 @@ import (
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/wire"
 )
+
+// CasinoRef is a typed reference to one actor of kind "casino".
+type CasinoRef struct {
+	troupe.Handle
+}
+
+// CasinoAt returns a typed reference to the actor that ref identifies.
+func CasinoAt(from troupe.Caller, ref troupe.Ref) CasinoRef {
+	return CasinoRef{troupe.HandleOf(from, ref)}
+}
+
+// CasinoOf returns a reference to the casino with the given id.
+func CasinoOf(from troupe.Caller, id int64) CasinoRef {
+	return CasinoRef{troupe.HandleOf(from, troupe.ID("casino", id))}
+}
+
+// CasinoNamed returns a reference to the casino with the given name.
+func CasinoNamed(from troupe.Caller, name string) CasinoRef {
+	return CasinoRef{troupe.HandleNamed(from, "casino", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r CasinoRef) With(ctx context.Context) CasinoRef {
+	return CasinoRef{r.Handle.With(ctx)}
+}
+
+// RoomCommand calls the handler Casino.RoomCommand and waits for its reply.
+//
+// RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
+// place if the room has commands. Games do not call it.
+func (r CasinoRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &casinoRoomCommand, casinoRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return reply.Reply, err
+}
+
+// SendRoomCommand sends a one-way message to Casino.RoomCommand without waiting.
+func (r CasinoRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
+	return troupe.Post(r.Handle, &casinoRoomCommand, casinoRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+}
+
+// AbortRoom calls the handler Casino.AbortRoom and waits for its reply.
+//
+// AbortRoom ends the game without results: each player that has none yet gets a Result with
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
+// AbortRoom then acts as End.
+func (r CasinoRef) AbortRoom(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &casinoAbortRoom, casinoAbortRoomArgs{})
+	return err
+}
+
+// SendAbortRoom sends a one-way message to Casino.AbortRoom without waiting.
+func (r CasinoRef) SendAbortRoom() error {
+	return troupe.Post(r.Handle, &casinoAbortRoom, casinoAbortRoomArgs{})
+}
+
+// RoomMessage calls the handler Casino.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r CasinoRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &casinoRoomMessage, casinoRoomMessageArgs{Data: data})
+	return reply.Reply, err
+}
+
+// SendRoomMessage sends a one-way message to Casino.RoomMessage without waiting.
+func (r CasinoRef) SendRoomMessage(data []byte) error {
+	return troupe.Post(r.Handle, &casinoRoomMessage, casinoRoomMessageArgs{Data: data})
+}
+
+// Run calls the handler Casino.Run and waits for its reply.
+//
+// Run runs a function of the test.
+func (r CasinoRef) Run(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &casinoRun, casinoRunArgs{})
+	return err
+}
+
+// SendRun sends a one-way message to Casino.Run without waiting.
+func (r CasinoRef) SendRun() error {
+	return troupe.Post(r.Handle, &casinoRun, casinoRunArgs{})
+}
+
+// Bet calls the handler Casino.Bet and waits for its reply.
+//
+// Bet moves an amount to the pot.
+func (r CasinoRef) Bet(ctx context.Context, seat room2.Seat, amount int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &casinoBet, casinoBetArgs{Seat: seat, Amount: amount})
+	return err
+}
+
+// SendBet sends a one-way message to Casino.Bet without waiting.
+func (r CasinoRef) SendBet(seat room2.Seat, amount int64) error {
+	return troupe.Post(r.Handle, &casinoBet, casinoBetArgs{Seat: seat, Amount: amount})
+}
+
+// AddChips calls the handler Casino.AddChips and waits for its reply.
+//
+// AddChips is the room's step of a purchase.
+func (r CasinoRef) AddChips(ctx context.Context, seat room2.Seat, gold int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &casinoAddChips, casinoAddChipsArgs{Seat: seat, Gold: gold})
+	return err
+}
+
+// SendAddChips sends a one-way message to Casino.AddChips without waiting.
+func (r CasinoRef) SendAddChips(seat room2.Seat, gold int64) error {
+	return troupe.Post(r.Handle, &casinoAddChips, casinoAddChipsArgs{Seat: seat, Gold: gold})
+}
+
+// StepAddChips returns a call of Casino.AddChips as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r CasinoRef) StepAddChips(seat room2.Seat, gold int64) troupe.Step {
+	return troupe.StepOf(r.Handle, &casinoAddChips, casinoAddChipsArgs{Seat: seat, Gold: gold})
+}
+
+// AddCount calls the handler Casino.AddCount and waits for its reply.
+//
+// AddCount is the step of a game that does not use stakes.
+func (r CasinoRef) AddCount(ctx context.Context, gold int64, seat room2.Seat) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &casinoAddCount, casinoAddCountArgs{Gold: gold, Seat: seat})
+	return err
+}
+
+// SendAddCount sends a one-way message to Casino.AddCount without waiting.
+func (r CasinoRef) SendAddCount(gold int64, seat room2.Seat) error {
+	return troupe.Post(r.Handle, &casinoAddCount, casinoAddCountArgs{Gold: gold, Seat: seat})
+}
+
+// StepAddCount returns a call of Casino.AddCount as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r CasinoRef) StepAddCount(gold int64, seat room2.Seat) troupe.Step {
+	return troupe.StepOf(r.Handle, &casinoAddCount, casinoAddCountArgs{Gold: gold, Seat: seat})
+}
+
+// Cheer calls the handler Casino.Cheer and waits for its reply.
+//
+// Cheer receives a durable message.
+func (r CasinoRef) Cheer(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &casinoCheer, casinoCheerArgs{})
+	return err
+}
+
+// SendCheer sends a one-way message to Casino.Cheer without waiting.
+func (r CasinoRef) SendCheer() error {
+	return troupe.Post(r.Handle, &casinoCheer, casinoCheerArgs{})
+}
+
+// DurableCheer sends a durable message to Casino.Cheer. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
+func (r CasinoRef) DurableCheer() error {
+	return troupe.PostDurable(r.Handle, &casinoCheer, time.Time{}, casinoCheerArgs{})
+}
+
+// DurableCheer is like CasinoRef.DurableCheer, but sends at the scheduled time.
+func (r CasinoLater) DurableCheer() error {
+	return troupe.PostDurable(r.handle, &casinoCheer, r.at, casinoCheerArgs{})
+}
+
+// WithdrawCheer cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
+func (r CasinoRef) WithdrawCheer() int {
+	return troupe.WithdrawDurable(r.Handle, &casinoCheer, casinoCheerArgs{})
+}
+
+// CasinoLater schedules durable messages for a future time.
+type CasinoLater struct {
+	handle troupe.Handle
+	at     time.Time
+}
+
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
+func (r CasinoRef) At(at time.Time) CasinoLater {
+	return CasinoLater{r.Handle, at}
+}
+
+// casinoHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type casinoHandlers interface {
+	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
+	AbortRoom(ctx context.Context) error
+	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	Run(ctx context.Context) error
+	Bet(ctx context.Context, seat room2.Seat, amount int64) error
+	AddChips(ctx context.Context, seat room2.Seat, gold int64) error
+	AddCount(ctx context.Context, gold int64, seat room2.Seat) error
+	Cheer(ctx context.Context) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ casinoHandlers = (*Casino)(nil)
+
+// casinoMethods lists the handlers in order of their numbers.
+var casinoMethods = []troupe.AnyMethod{&casinoRoomCommand, &casinoAbortRoom, &casinoRoomMessage, &casinoRun, &casinoBet, &casinoAddChips, &casinoAddCount, &casinoCheer}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Casino) TroupeMethods() []troupe.AnyMethod { return casinoMethods }
+
+type casinoRoomCommandArgs struct {
+	Pass   int64  `troupe:"1"`
+	Method int32  `troupe:"2"`
+	Args   []byte `troupe:"3"`
+	OneWay bool   `troupe:"4"`
+}
+
+type casinoRoomCommandReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+var casinoRoomCommand = troupe.Method[casinoRoomCommandArgs, casinoRoomCommandReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "RoomCommand",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"pass", "method", "args", "oneWay"},
+		Secret:   []string{"args"},
+	},
+	Invoke:      casinoInvokeRoomCommand,
+	AppendArgs:  casinoRoomCommandAppendArgs,
+	ParseArgs:   casinoRoomCommandParseArgs,
+	AppendReply: casinoRoomCommandAppendReply,
+	ParseReply:  casinoRoomCommandParseReply,
+}
+
+func casinoInvokeRoomCommand(ctx context.Context, self any, args *casinoRoomCommandArgs, reply *casinoRoomCommandReply) (err error) {
+	reply.Reply, err = room2.Dispatch(ctx, self, casinoCommands, args.Pass, args.Method, args.Args, args.OneWay)
+	return err
+}
+
+type casinoAbortRoomArgs struct {
+}
+
+type casinoAbortRoomReply struct {
+}
+
+var casinoAbortRoom = troupe.Method[casinoAbortRoomArgs, casinoAbortRoomReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:    "AbortRoom",
+		Number:  2,
+		Access:  troupe.AccessServer,
+		Support: true,
+	},
+	Invoke:      casinoInvokeAbortRoom,
+	AppendArgs:  casinoAbortRoomAppendArgs,
+	ParseArgs:   casinoAbortRoomParseArgs,
+	AppendReply: casinoAbortRoomAppendReply,
+	ParseReply:  casinoAbortRoomParseReply,
+}
+
+func casinoInvokeAbortRoom(ctx context.Context, self any, _ *casinoAbortRoomArgs, _ *casinoAbortRoomReply) (err error) {
+	err = self.(casinoHandlers).AbortRoom(ctx)
+	return err
+}
+
+type casinoRoomMessageArgs struct {
+	Data []byte `troupe:"1"`
+}
+
+type casinoRoomMessageReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+var casinoRoomMessage = troupe.Method[casinoRoomMessageArgs, casinoRoomMessageReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "RoomMessage",
+		Number:   3,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"data"},
+	},
+	Invoke:      casinoInvokeRoomMessage,
+	AppendArgs:  casinoRoomMessageAppendArgs,
+	ParseArgs:   casinoRoomMessageParseArgs,
+	AppendReply: casinoRoomMessageAppendReply,
+	ParseReply:  casinoRoomMessageParseReply,
+}
+
+func casinoInvokeRoomMessage(ctx context.Context, self any, args *casinoRoomMessageArgs, reply *casinoRoomMessageReply) (err error) {
+	reply.Reply, err = self.(casinoHandlers).RoomMessage(ctx, args.Data)
+	return err
+}
+
+type casinoRunArgs struct {
+}
+
+type casinoRunReply struct {
+}
+
+var casinoRun = troupe.Method[casinoRunArgs, casinoRunReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Run",
+		Number: 4,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      casinoInvokeRun,
+	AppendArgs:  casinoRunAppendArgs,
+	ParseArgs:   casinoRunParseArgs,
+	AppendReply: casinoRunAppendReply,
+	ParseReply:  casinoRunParseReply,
+}
+
+func casinoInvokeRun(ctx context.Context, self any, _ *casinoRunArgs, _ *casinoRunReply) (err error) {
+	err = self.(casinoHandlers).Run(ctx)
+	return err
+}
+
+type casinoBetArgs struct {
+	Seat   room2.Seat `troupe:"1"`
+	Amount int64      `troupe:"2"`
+}
+
+type casinoBetReply struct {
+}
+
+var casinoBet = troupe.Method[casinoBetArgs, casinoBetReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Bet",
+		Number:   5,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"seat", "amount"},
+	},
+	Invoke:      casinoInvokeBet,
+	AppendArgs:  casinoBetAppendArgs,
+	ParseArgs:   casinoBetParseArgs,
+	AppendReply: casinoBetAppendReply,
+	ParseReply:  casinoBetParseReply,
+}
+
+func casinoInvokeBet(ctx context.Context, self any, args *casinoBetArgs, _ *casinoBetReply) (err error) {
+	err = self.(casinoHandlers).Bet(ctx, args.Seat, args.Amount)
+	return err
+}
+
+type casinoAddChipsArgs struct {
+	Seat room2.Seat `troupe:"1"`
+	Gold int64      `troupe:"2"`
+}
+
+type casinoAddChipsReply struct {
+}
+
+var casinoAddChips = troupe.Method[casinoAddChipsArgs, casinoAddChipsReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "AddChips",
+		Number:   6,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"seat", "gold"},
+		Step:     true,
+	},
+	Invoke:      casinoInvokeAddChips,
+	AppendArgs:  casinoAddChipsAppendArgs,
+	ParseArgs:   casinoAddChipsParseArgs,
+	AppendReply: casinoAddChipsAppendReply,
+	ParseReply:  casinoAddChipsParseReply,
+}
+
+func casinoInvokeAddChips(ctx context.Context, self any, args *casinoAddChipsArgs, _ *casinoAddChipsReply) (err error) {
+	err = self.(casinoHandlers).AddChips(ctx, args.Seat, args.Gold)
+	return err
+}
+
+type casinoAddCountArgs struct {
+	Gold int64      `troupe:"1"`
+	Seat room2.Seat `troupe:"2"`
+}
+
+type casinoAddCountReply struct {
+}
+
+var casinoAddCount = troupe.Method[casinoAddCountArgs, casinoAddCountReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "AddCount",
+		Number:   7,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"gold", "seat"},
+		Step:     true,
+	},
+	Invoke:      casinoInvokeAddCount,
+	AppendArgs:  casinoAddCountAppendArgs,
+	ParseArgs:   casinoAddCountParseArgs,
+	AppendReply: casinoAddCountAppendReply,
+	ParseReply:  casinoAddCountParseReply,
+}
+
+func casinoInvokeAddCount(ctx context.Context, self any, args *casinoAddCountArgs, _ *casinoAddCountReply) (err error) {
+	err = self.(casinoHandlers).AddCount(ctx, args.Gold, args.Seat)
+	return err
+}
+
+type casinoCheerArgs struct {
+}
+
+type casinoCheerReply struct {
+}
+
+var casinoCheer = troupe.Method[casinoCheerArgs, casinoCheerReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:    "Cheer",
+		Number:  8,
+		Access:  troupe.AccessServer,
+		Durable: true,
+	},
+	Invoke:      casinoInvokeCheer,
+	AppendArgs:  casinoCheerAppendArgs,
+	ParseArgs:   casinoCheerParseArgs,
+	AppendReply: casinoCheerAppendReply,
+	ParseReply:  casinoCheerParseReply,
+}
+
+func casinoInvokeCheer(ctx context.Context, self any, _ *casinoCheerArgs, _ *casinoCheerReply) (err error) {
+	err = self.(casinoHandlers).Cheer(ctx)
+	return err
+}
+
+// casinoCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
+func casinoCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
+	switch method {
+	case 5:
+		var parsed casinoBetArgs
+		if err := casinoBetParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Bet: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.Seat = seat
+		return nil, casinoInvokeBet(ctx, self, &parsed, nil)
+	}
+	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "casino", method)
+}
 
 // PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
@@ -82,7 +511,7 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 // Leave calls the handler Player.Leave and waits for its reply.
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerRef) Leave(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerLeave, playerLeaveArgs{})
@@ -197,7 +626,8 @@ func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
 // AbortRoom calls the handler Player.AbortRoom and waits for its reply.
 //
 // AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
-// room fails, AbortRoom still frees this player's seat, and returns the room's error.
+// room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
+// stake is freed only if the database has that seat.
 func (r PlayerRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
 	return err
@@ -206,6 +636,99 @@ func (r PlayerRef) AbortRoom(ctx context.Context) error {
 // SendAbortRoom sends a one-way message to Player.AbortRoom without waiting.
 func (r PlayerRef) SendAbortRoom() error {
 	return troupe.Post(r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
+}
+
+// Run calls the handler Player.Run and waits for its reply.
+//
+// Run runs a function of the test.
+func (r PlayerRef) Run(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerRun, playerRunArgs{})
+	return err
+}
+
+// SendRun sends a one-way message to Player.Run without waiting.
+func (r PlayerRef) SendRun() error {
+	return troupe.Post(r.Handle, &playerRun, playerRunArgs{})
+}
+
+// Spend calls the handler Player.Spend and waits for its reply.
+//
+// Spend is the player's step of a purchase.
+func (r PlayerRef) Spend(ctx context.Context, gold int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerSpend, playerSpendArgs{Gold: gold})
+	return err
+}
+
+// SendSpend sends a one-way message to Player.Spend without waiting.
+func (r PlayerRef) SendSpend(gold int64) error {
+	return troupe.Post(r.Handle, &playerSpend, playerSpendArgs{Gold: gold})
+}
+
+// StepSpend returns a call of Player.Spend as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r PlayerRef) StepSpend(gold int64) troupe.Step {
+	return troupe.StepOf(r.Handle, &playerSpend, playerSpendArgs{Gold: gold})
+}
+
+// Gamble calls the handler Player.Gamble and waits for its reply.
+//
+// Gamble joins or opens a Casino.
+func (r PlayerRef) Gamble(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerGamble, playerGambleArgs{})
+	return err
+}
+
+// SendGamble sends a one-way message to Player.Gamble without waiting.
+func (r PlayerRef) SendGamble() error {
+	return troupe.Post(r.Handle, &playerGamble, playerGambleArgs{})
+}
+
+// Sit calls the handler Player.Sit and waits for its reply.
+//
+// Sit joins a room by its key.
+func (r PlayerRef) Sit(ctx context.Context, kind string, key string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerSit, playerSitArgs{Kind: kind, Key: key})
+	return err
+}
+
+// SendSit sends a one-way message to Player.Sit without waiting.
+func (r PlayerRef) SendSit(kind string, key string) error {
+	return troupe.Post(r.Handle, &playerSit, playerSitArgs{Kind: kind, Key: key})
+}
+
+// Casinos calls the handler Player.Casinos and waits for its reply.
+//
+// Casinos lists the rooms of Gamble.
+func (r PlayerRef) Casinos(ctx context.Context) ([]room2.Listing, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerCasinos, playerCasinosArgs{})
+	return reply.R0, err
+}
+
+// SendCasinos sends a one-way message to Player.Casinos without waiting.
+func (r PlayerRef) SendCasinos() error {
+	return troupe.Post(r.Handle, &playerCasinos, playerCasinosArgs{})
+}
+
+// Host calls the handler Player.Host and waits for its reply.
+func (r PlayerRef) Host(ctx context.Context, rounds int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerHost, playerHostArgs{Rounds: rounds})
+	return err
+}
+
+// SendHost sends a one-way message to Player.Host without waiting.
+func (r PlayerRef) SendHost(rounds int32) error {
+	return troupe.Post(r.Handle, &playerHost, playerHostArgs{Rounds: rounds})
+}
+
+// Accept calls the handler Player.Accept and waits for its reply.
+func (r PlayerRef) Accept(ctx context.Context, code string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerAccept, playerAcceptArgs{Code: code})
+	return err
+}
+
+// SendAccept sends a one-way message to Player.Accept without waiting.
+func (r PlayerRef) SendAccept(code string) error {
+	return troupe.Post(r.Handle, &playerAccept, playerAcceptArgs{Code: code})
 }
 
 // Play calls the handler Player.Play and waits for its reply.
@@ -301,6 +824,13 @@ type playerHandlers interface {
 	RemoveFromParty(ctx context.Context, member int32) error
 	Matchmaking(ctx context.Context, e matchmaking.Event) error
 	AbortRoom(ctx context.Context) error
+	Run(ctx context.Context) error
+	Spend(ctx context.Context, gold int64) error
+	Gamble(ctx context.Context) error
+	Sit(ctx context.Context, kind string, key string) error
+	Casinos(ctx context.Context) ([]room2.Listing, error)
+	Host(ctx context.Context, rounds int32) error
+	Accept(ctx context.Context, code string) error
 	Play(ctx context.Context, queue string) error
 	Private(ctx context.Context, kind string, mode string) error
 	Challenge(ctx context.Context, key string, other int64) error
@@ -313,7 +843,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerPlay, &playerPrivate, &playerChallenge, &playerLook, &playerSet, &playerSetPurse, &playerRoomCall, &playerRoomSend}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerPlay, &playerPrivate, &playerChallenge, &playerLook, &playerSet, &playerSetPurse, &playerRun, &playerSpend, &playerGamble, &playerSit, &playerCasinos, &playerHost, &playerAccept, &playerRoomCall, &playerRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -634,6 +1164,186 @@ func playerInvokeAbortRoom(ctx context.Context, self any, _ *playerAbortRoomArgs
 	return err
 }
 
+type playerRunArgs struct {
+}
+
+type playerRunReply struct {
+}
+
+var playerRun = troupe.Method[playerRunArgs, playerRunReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Run",
+		Number: 17,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      playerInvokeRun,
+	AppendArgs:  playerRunAppendArgs,
+	ParseArgs:   playerRunParseArgs,
+	AppendReply: playerRunAppendReply,
+	ParseReply:  playerRunParseReply,
+}
+
+func playerInvokeRun(ctx context.Context, self any, _ *playerRunArgs, _ *playerRunReply) (err error) {
+	err = self.(playerHandlers).Run(ctx)
+	return err
+}
+
+type playerSpendArgs struct {
+	Gold int64 `troupe:"1"`
+}
+
+type playerSpendReply struct {
+}
+
+var playerSpend = troupe.Method[playerSpendArgs, playerSpendReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Spend",
+		Number:   18,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"gold"},
+		Step:     true,
+	},
+	Invoke:      playerInvokeSpend,
+	AppendArgs:  playerSpendAppendArgs,
+	ParseArgs:   playerSpendParseArgs,
+	AppendReply: playerSpendAppendReply,
+	ParseReply:  playerSpendParseReply,
+}
+
+func playerInvokeSpend(ctx context.Context, self any, args *playerSpendArgs, _ *playerSpendReply) (err error) {
+	err = self.(playerHandlers).Spend(ctx, args.Gold)
+	return err
+}
+
+type playerGambleArgs struct {
+}
+
+type playerGambleReply struct {
+}
+
+var playerGamble = troupe.Method[playerGambleArgs, playerGambleReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Gamble",
+		Number: 19,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeGamble,
+	AppendArgs:  playerGambleAppendArgs,
+	ParseArgs:   playerGambleParseArgs,
+	AppendReply: playerGambleAppendReply,
+	ParseReply:  playerGambleParseReply,
+}
+
+func playerInvokeGamble(ctx context.Context, self any, _ *playerGambleArgs, _ *playerGambleReply) (err error) {
+	err = self.(playerHandlers).Gamble(ctx)
+	return err
+}
+
+type playerSitArgs struct {
+	Kind string `troupe:"1"`
+	Key  string `troupe:"2"`
+}
+
+type playerSitReply struct {
+}
+
+var playerSit = troupe.Method[playerSitArgs, playerSitReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Sit",
+		Number:   20,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"kind", "key"},
+	},
+	Invoke:      playerInvokeSit,
+	AppendArgs:  playerSitAppendArgs,
+	ParseArgs:   playerSitParseArgs,
+	AppendReply: playerSitAppendReply,
+	ParseReply:  playerSitParseReply,
+}
+
+func playerInvokeSit(ctx context.Context, self any, args *playerSitArgs, _ *playerSitReply) (err error) {
+	err = self.(playerHandlers).Sit(ctx, args.Kind, args.Key)
+	return err
+}
+
+type playerCasinosArgs struct {
+}
+
+type playerCasinosReply struct {
+	R0 []room2.Listing `troupe:"1"`
+}
+
+var playerCasinos = troupe.Method[playerCasinosArgs, playerCasinosReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Casinos",
+		Number: 21,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeCasinos,
+	AppendArgs:  playerCasinosAppendArgs,
+	ParseArgs:   playerCasinosParseArgs,
+	AppendReply: playerCasinosAppendReply,
+	ParseReply:  playerCasinosParseReply,
+}
+
+func playerInvokeCasinos(ctx context.Context, self any, _ *playerCasinosArgs, reply *playerCasinosReply) (err error) {
+	reply.R0, err = self.(playerHandlers).Casinos(ctx)
+	return err
+}
+
+type playerHostArgs struct {
+	Rounds int32 `troupe:"1"`
+}
+
+type playerHostReply struct {
+}
+
+var playerHost = troupe.Method[playerHostArgs, playerHostReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Host",
+		Number:   22,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"rounds"},
+	},
+	Invoke:      playerInvokeHost,
+	AppendArgs:  playerHostAppendArgs,
+	ParseArgs:   playerHostParseArgs,
+	AppendReply: playerHostAppendReply,
+	ParseReply:  playerHostParseReply,
+}
+
+func playerInvokeHost(ctx context.Context, self any, args *playerHostArgs, _ *playerHostReply) (err error) {
+	err = self.(playerHandlers).Host(ctx, args.Rounds)
+	return err
+}
+
+type playerAcceptArgs struct {
+	Code string `troupe:"1"`
+}
+
+type playerAcceptReply struct {
+}
+
+var playerAccept = troupe.Method[playerAcceptArgs, playerAcceptReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Accept",
+		Number:   23,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"code"},
+		Secret:   []string{"code"},
+	},
+	Invoke:      playerInvokeAccept,
+	AppendArgs:  playerAcceptAppendArgs,
+	ParseArgs:   playerAcceptParseArgs,
+	AppendReply: playerAcceptAppendReply,
+	ParseReply:  playerAcceptParseReply,
+}
+
+func playerInvokeAccept(ctx context.Context, self any, args *playerAcceptArgs, _ *playerAcceptReply) (err error) {
+	err = self.(playerHandlers).Accept(ctx, args.Code)
+	return err
+}
+
 type playerPlayArgs struct {
 	Queue string `troupe:"1"`
 }
@@ -795,6 +1505,320 @@ func playerInvokeSetPurse(ctx context.Context, self any, args *playerSetPurseArg
 	return err
 }
 
+// QuizRef is a typed reference to one actor of kind "quiz".
+type QuizRef struct {
+	troupe.Handle
+}
+
+// QuizAt returns a typed reference to the actor that ref identifies.
+func QuizAt(from troupe.Caller, ref troupe.Ref) QuizRef {
+	return QuizRef{troupe.HandleOf(from, ref)}
+}
+
+// QuizOf returns a reference to the quiz with the given id.
+func QuizOf(from troupe.Caller, id int64) QuizRef {
+	return QuizRef{troupe.HandleOf(from, troupe.ID("quiz", id))}
+}
+
+// QuizNamed returns a reference to the quiz with the given name.
+func QuizNamed(from troupe.Caller, name string) QuizRef {
+	return QuizRef{troupe.HandleNamed(from, "quiz", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r QuizRef) With(ctx context.Context) QuizRef {
+	return QuizRef{r.Handle.With(ctx)}
+}
+
+// RoomCommand calls the handler Quiz.RoomCommand and waits for its reply.
+//
+// RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
+// place if the room has commands. Games do not call it.
+func (r QuizRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &quizRoomCommand, quizRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return reply.Reply, err
+}
+
+// SendRoomCommand sends a one-way message to Quiz.RoomCommand without waiting.
+func (r QuizRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
+	return troupe.Post(r.Handle, &quizRoomCommand, quizRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+}
+
+// AbortRoom calls the handler Quiz.AbortRoom and waits for its reply.
+//
+// AbortRoom ends the game without results: each player that has none yet gets a Result with
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
+// AbortRoom then acts as End.
+func (r QuizRef) AbortRoom(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &quizAbortRoom, quizAbortRoomArgs{})
+	return err
+}
+
+// SendAbortRoom sends a one-way message to Quiz.AbortRoom without waiting.
+func (r QuizRef) SendAbortRoom() error {
+	return troupe.Post(r.Handle, &quizAbortRoom, quizAbortRoomArgs{})
+}
+
+// RoomMessage calls the handler Quiz.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r QuizRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &quizRoomMessage, quizRoomMessageArgs{Data: data})
+	return reply.Reply, err
+}
+
+// SendRoomMessage sends a one-way message to Quiz.RoomMessage without waiting.
+func (r QuizRef) SendRoomMessage(data []byte) error {
+	return troupe.Post(r.Handle, &quizRoomMessage, quizRoomMessageArgs{Data: data})
+}
+
+// SetReady calls the handler Quiz.SetReady and waits for its reply.
+func (r QuizRef) SetReady(ctx context.Context, seat room2.Seat, ready bool) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &quizSetReady, quizSetReadyArgs{Seat: seat, Ready: ready})
+	return err
+}
+
+// SendSetReady sends a one-way message to Quiz.SetReady without waiting.
+func (r QuizRef) SendSetReady(seat room2.Seat, ready bool) error {
+	return troupe.Post(r.Handle, &quizSetReady, quizSetReadyArgs{Seat: seat, Ready: ready})
+}
+
+// Begin calls the handler Quiz.Begin and waits for its reply.
+func (r QuizRef) Begin(ctx context.Context, seat room2.Seat) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &quizBegin, quizBeginArgs{Seat: seat})
+	return err
+}
+
+// SendBegin sends a one-way message to Quiz.Begin without waiting.
+func (r QuizRef) SendBegin(seat room2.Seat) error {
+	return troupe.Post(r.Handle, &quizBegin, quizBeginArgs{Seat: seat})
+}
+
+// Kick calls the handler Quiz.Kick and waits for its reply.
+func (r QuizRef) Kick(ctx context.Context, seat room2.Seat, other room2.Seat) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &quizKick, quizKickArgs{Seat: seat, Other: other})
+	return err
+}
+
+// SendKick sends a one-way message to Quiz.Kick without waiting.
+func (r QuizRef) SendKick(seat room2.Seat, other room2.Seat) error {
+	return troupe.Post(r.Handle, &quizKick, quizKickArgs{Seat: seat, Other: other})
+}
+
+// quizHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type quizHandlers interface {
+	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
+	AbortRoom(ctx context.Context) error
+	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	SetReady(ctx context.Context, seat room2.Seat, ready bool) error
+	Begin(ctx context.Context, seat room2.Seat) error
+	Kick(ctx context.Context, seat room2.Seat, other room2.Seat) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ quizHandlers = (*Quiz)(nil)
+
+// quizMethods lists the handlers in order of their numbers.
+var quizMethods = []troupe.AnyMethod{&quizRoomCommand, &quizAbortRoom, &quizRoomMessage, &quizSetReady, &quizBegin, &quizKick}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Quiz) TroupeMethods() []troupe.AnyMethod { return quizMethods }
+
+type quizRoomCommandArgs struct {
+	Pass   int64  `troupe:"1"`
+	Method int32  `troupe:"2"`
+	Args   []byte `troupe:"3"`
+	OneWay bool   `troupe:"4"`
+}
+
+type quizRoomCommandReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+var quizRoomCommand = troupe.Method[quizRoomCommandArgs, quizRoomCommandReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "RoomCommand",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"pass", "method", "args", "oneWay"},
+		Secret:   []string{"args"},
+	},
+	Invoke:      quizInvokeRoomCommand,
+	AppendArgs:  quizRoomCommandAppendArgs,
+	ParseArgs:   quizRoomCommandParseArgs,
+	AppendReply: quizRoomCommandAppendReply,
+	ParseReply:  quizRoomCommandParseReply,
+}
+
+func quizInvokeRoomCommand(ctx context.Context, self any, args *quizRoomCommandArgs, reply *quizRoomCommandReply) (err error) {
+	reply.Reply, err = room2.Dispatch(ctx, self, quizCommands, args.Pass, args.Method, args.Args, args.OneWay)
+	return err
+}
+
+type quizAbortRoomArgs struct {
+}
+
+type quizAbortRoomReply struct {
+}
+
+var quizAbortRoom = troupe.Method[quizAbortRoomArgs, quizAbortRoomReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:    "AbortRoom",
+		Number:  2,
+		Access:  troupe.AccessServer,
+		Support: true,
+	},
+	Invoke:      quizInvokeAbortRoom,
+	AppendArgs:  quizAbortRoomAppendArgs,
+	ParseArgs:   quizAbortRoomParseArgs,
+	AppendReply: quizAbortRoomAppendReply,
+	ParseReply:  quizAbortRoomParseReply,
+}
+
+func quizInvokeAbortRoom(ctx context.Context, self any, _ *quizAbortRoomArgs, _ *quizAbortRoomReply) (err error) {
+	err = self.(quizHandlers).AbortRoom(ctx)
+	return err
+}
+
+type quizRoomMessageArgs struct {
+	Data []byte `troupe:"1"`
+}
+
+type quizRoomMessageReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+var quizRoomMessage = troupe.Method[quizRoomMessageArgs, quizRoomMessageReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "RoomMessage",
+		Number:   3,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"data"},
+	},
+	Invoke:      quizInvokeRoomMessage,
+	AppendArgs:  quizRoomMessageAppendArgs,
+	ParseArgs:   quizRoomMessageParseArgs,
+	AppendReply: quizRoomMessageAppendReply,
+	ParseReply:  quizRoomMessageParseReply,
+}
+
+func quizInvokeRoomMessage(ctx context.Context, self any, args *quizRoomMessageArgs, reply *quizRoomMessageReply) (err error) {
+	reply.Reply, err = self.(quizHandlers).RoomMessage(ctx, args.Data)
+	return err
+}
+
+type quizSetReadyArgs struct {
+	Seat  room2.Seat `troupe:"1"`
+	Ready bool       `troupe:"2"`
+}
+
+type quizSetReadyReply struct {
+}
+
+var quizSetReady = troupe.Method[quizSetReadyArgs, quizSetReadyReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "SetReady",
+		Number:   4,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"seat", "ready"},
+	},
+	Invoke:      quizInvokeSetReady,
+	AppendArgs:  quizSetReadyAppendArgs,
+	ParseArgs:   quizSetReadyParseArgs,
+	AppendReply: quizSetReadyAppendReply,
+	ParseReply:  quizSetReadyParseReply,
+}
+
+func quizInvokeSetReady(ctx context.Context, self any, args *quizSetReadyArgs, _ *quizSetReadyReply) (err error) {
+	err = self.(quizHandlers).SetReady(ctx, args.Seat, args.Ready)
+	return err
+}
+
+type quizBeginArgs struct {
+	Seat room2.Seat `troupe:"1"`
+}
+
+type quizBeginReply struct {
+}
+
+var quizBegin = troupe.Method[quizBeginArgs, quizBeginReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Begin",
+		Number:   5,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"seat"},
+	},
+	Invoke:      quizInvokeBegin,
+	AppendArgs:  quizBeginAppendArgs,
+	ParseArgs:   quizBeginParseArgs,
+	AppendReply: quizBeginAppendReply,
+	ParseReply:  quizBeginParseReply,
+}
+
+func quizInvokeBegin(ctx context.Context, self any, args *quizBeginArgs, _ *quizBeginReply) (err error) {
+	err = self.(quizHandlers).Begin(ctx, args.Seat)
+	return err
+}
+
+type quizKickArgs struct {
+	Seat  room2.Seat `troupe:"1"`
+	Other room2.Seat `troupe:"2"`
+}
+
+type quizKickReply struct {
+}
+
+var quizKick = troupe.Method[quizKickArgs, quizKickReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Kick",
+		Number:   6,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"seat", "other"},
+	},
+	Invoke:      quizInvokeKick,
+	AppendArgs:  quizKickAppendArgs,
+	ParseArgs:   quizKickParseArgs,
+	AppendReply: quizKickAppendReply,
+	ParseReply:  quizKickParseReply,
+}
+
+func quizInvokeKick(ctx context.Context, self any, args *quizKickArgs, _ *quizKickReply) (err error) {
+	err = self.(quizHandlers).Kick(ctx, args.Seat, args.Other)
+	return err
+}
+
+// quizCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
+func quizCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
+	switch method {
+	case 4:
+		var parsed quizSetReadyArgs
+		if err := quizSetReadyParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: SetReady: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.Seat = seat
+		return nil, quizInvokeSetReady(ctx, self, &parsed, nil)
+	case 5:
+		var parsed quizBeginArgs
+		if err := quizBeginParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Begin: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.Seat = seat
+		return nil, quizInvokeBegin(ctx, self, &parsed, nil)
+	case 6:
+		var parsed quizKickArgs
+		if err := quizKickParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Kick: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.Seat = seat
+		return nil, quizInvokeKick(ctx, self, &parsed, nil)
+	}
+	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "quiz", method)
+}
+
 // RaceRef is a typed reference to one actor of kind "race".
 type RaceRef struct {
 	troupe.Handle
@@ -837,8 +1861,11 @@ func (r RaceRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // AbortRoom calls the handler Race.AbortRoom and waits for its reply.
 //
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
-// Aborted. Operators call it in the console, and the game may call it too. It does nothing after
-// the room has ended.
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
+// AbortRoom then acts as End.
 func (r RaceRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &raceAbortRoom, raceAbortRoomArgs{})
 	return err
@@ -1251,8 +2278,11 @@ func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom calls the handler Table.AbortRoom and waits for its reply.
 //
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
-// Aborted. Operators call it in the console, and the game may call it too. It does nothing after
-// the room has ended.
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
+// AbortRoom then acts as End.
 func (r TableRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &tableAbortRoom, tableAbortRoomArgs{})
 	return err
@@ -1436,6 +2466,451 @@ func tableCommands(ctx context.Context, self any, seat room2.Seat, method int32,
 		return tableLayAppendReply(nil, &reply), nil
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "table", method)
+}
+
+func casinoRoomCommandAppendArgs(b []byte, m *casinoRoomCommandArgs) []byte {
+	if m.Pass != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
+	}
+	if m.Method != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Method))
+	}
+	if len(m.Args) > 0 {
+		b = wire.PutBytes(b, 0x1a, m.Args)
+	}
+	if m.OneWay {
+		b = append(b, 0x20, 1)
+	}
+	return b
+}
+
+func casinoRoomCommandParseArgs(b []byte, m *casinoRoomCommandArgs) error {
+	*m = casinoRoomCommandArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Pass
+			m.Pass = int64(v)
+		case 0x10: // Method
+			m.Method = int32(v)
+			if uint64(m.Method) != v {
+				i = wire.BadRange
+			}
+		case 0x1a: // Args
+			m.Args, i = wire.CloneAt(b, i)
+		case 0x20: // OneWay
+			m.OneWay = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("casinoRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoRoomCommandAppendReply(b []byte, m *casinoRoomCommandReply) []byte {
+	if len(m.Reply) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Reply)
+	}
+	return b
+}
+
+func casinoRoomCommandParseReply(b []byte, m *casinoRoomCommandReply) error {
+	*m = casinoRoomCommandReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("casinoRoomCommandReply 1:Reply", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoAbortRoomAppendArgs(b []byte, _ *casinoAbortRoomArgs) []byte {
+	return b
+}
+
+func casinoAbortRoomParseArgs(b []byte, m *casinoAbortRoomArgs) error {
+	*m = casinoAbortRoomArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("casinoAbortRoomArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoAbortRoomAppendReply(b []byte, _ *casinoAbortRoomReply) []byte {
+	return b
+}
+
+func casinoAbortRoomParseReply(b []byte, m *casinoAbortRoomReply) error {
+	*m = casinoAbortRoomReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("casinoAbortRoomReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoRoomMessageAppendArgs(b []byte, m *casinoRoomMessageArgs) []byte {
+	if len(m.Data) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Data)
+	}
+	return b
+}
+
+func casinoRoomMessageParseArgs(b []byte, m *casinoRoomMessageArgs) error {
+	*m = casinoRoomMessageArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Data
+			m.Data, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("casinoRoomMessageArgs 1:Data", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoRoomMessageAppendReply(b []byte, m *casinoRoomMessageReply) []byte {
+	if len(m.Reply) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Reply)
+	}
+	return b
+}
+
+func casinoRoomMessageParseReply(b []byte, m *casinoRoomMessageReply) error {
+	*m = casinoRoomMessageReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("casinoRoomMessageReply 1:Reply", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoRunAppendArgs(b []byte, _ *casinoRunArgs) []byte {
+	return b
+}
+
+func casinoRunParseArgs(b []byte, m *casinoRunArgs) error {
+	*m = casinoRunArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("casinoRunArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoRunAppendReply(b []byte, _ *casinoRunReply) []byte {
+	return b
+}
+
+func casinoRunParseReply(b []byte, m *casinoRunReply) error {
+	*m = casinoRunReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("casinoRunReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoBetAppendArgs(b []byte, m *casinoBetArgs) []byte {
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
+	}
+	if m.Amount != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Amount))
+	}
+	return b
+}
+
+func casinoBetParseArgs(b []byte, m *casinoBetArgs) error {
+	*m = casinoBetArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Seat
+			m.Seat = room2.Seat(v)
+			if uint64(m.Seat) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // Amount
+			m.Amount = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("casinoBetArgs 1:Seat 2:Amount", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoBetAppendReply(b []byte, _ *casinoBetReply) []byte {
+	return b
+}
+
+func casinoBetParseReply(b []byte, m *casinoBetReply) error {
+	*m = casinoBetReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("casinoBetReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoAddChipsAppendArgs(b []byte, m *casinoAddChipsArgs) []byte {
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
+	}
+	if m.Gold != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Gold))
+	}
+	return b
+}
+
+func casinoAddChipsParseArgs(b []byte, m *casinoAddChipsArgs) error {
+	*m = casinoAddChipsArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Seat
+			m.Seat = room2.Seat(v)
+			if uint64(m.Seat) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // Gold
+			m.Gold = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("casinoAddChipsArgs 1:Seat 2:Gold", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoAddChipsAppendReply(b []byte, _ *casinoAddChipsReply) []byte {
+	return b
+}
+
+func casinoAddChipsParseReply(b []byte, m *casinoAddChipsReply) error {
+	*m = casinoAddChipsReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("casinoAddChipsReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoAddCountAppendArgs(b []byte, m *casinoAddCountArgs) []byte {
+	if m.Gold != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
+	}
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Seat))
+	}
+	return b
+}
+
+func casinoAddCountParseArgs(b []byte, m *casinoAddCountArgs) error {
+	*m = casinoAddCountArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Gold
+			m.Gold = int64(v)
+		case 0x10: // Seat
+			m.Seat = room2.Seat(v)
+			if uint64(m.Seat) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("casinoAddCountArgs 1:Gold 2:Seat", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoAddCountAppendReply(b []byte, _ *casinoAddCountReply) []byte {
+	return b
+}
+
+func casinoAddCountParseReply(b []byte, m *casinoAddCountReply) error {
+	*m = casinoAddCountReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("casinoAddCountReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoCheerAppendArgs(b []byte, _ *casinoCheerArgs) []byte {
+	return b
+}
+
+func casinoCheerParseArgs(b []byte, m *casinoCheerArgs) error {
+	*m = casinoCheerArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("casinoCheerArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoCheerAppendReply(b []byte, _ *casinoCheerReply) []byte {
+	return b
+}
+
+func casinoCheerParseReply(b []byte, m *casinoCheerReply) error {
+	*m = casinoCheerReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("casinoCheerReply", tag, i)
+		}
+	}
+	return nil
 }
 
 func playerRoomCallAppendArgs(b []byte, m *playerRoomCallArgs) []byte {
@@ -2085,6 +3560,374 @@ func playerAbortRoomParseReply(b []byte, m *playerAbortRoomReply) error {
 	return nil
 }
 
+func playerRunAppendArgs(b []byte, _ *playerRunArgs) []byte {
+	return b
+}
+
+func playerRunParseArgs(b []byte, m *playerRunArgs) error {
+	*m = playerRunArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerRunArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRunAppendReply(b []byte, _ *playerRunReply) []byte {
+	return b
+}
+
+func playerRunParseReply(b []byte, m *playerRunReply) error {
+	*m = playerRunReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerRunReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSpendAppendArgs(b []byte, m *playerSpendArgs) []byte {
+	if m.Gold != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
+	}
+	return b
+}
+
+func playerSpendParseArgs(b []byte, m *playerSpendArgs) error {
+	*m = playerSpendArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Gold
+			m.Gold = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerSpendArgs 1:Gold", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSpendAppendReply(b []byte, _ *playerSpendReply) []byte {
+	return b
+}
+
+func playerSpendParseReply(b []byte, m *playerSpendReply) error {
+	*m = playerSpendReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerSpendReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerGambleAppendArgs(b []byte, _ *playerGambleArgs) []byte {
+	return b
+}
+
+func playerGambleParseArgs(b []byte, m *playerGambleArgs) error {
+	*m = playerGambleArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerGambleArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerGambleAppendReply(b []byte, _ *playerGambleReply) []byte {
+	return b
+}
+
+func playerGambleParseReply(b []byte, m *playerGambleReply) error {
+	*m = playerGambleReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerGambleReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSitAppendArgs(b []byte, m *playerSitArgs) []byte {
+	if m.Kind != "" {
+		b = wire.PutString(b, 0xa, m.Kind)
+	}
+	if m.Key != "" {
+		b = wire.PutString(b, 0x12, m.Key)
+	}
+	return b
+}
+
+func playerSitParseArgs(b []byte, m *playerSitArgs) error {
+	*m = playerSitArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Kind
+			m.Kind, i = wire.StringAt(b, i)
+		case 0x12: // Key
+			m.Key, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerSitArgs 1:Kind 2:Key", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSitAppendReply(b []byte, _ *playerSitReply) []byte {
+	return b
+}
+
+func playerSitParseReply(b []byte, m *playerSitReply) error {
+	*m = playerSitReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerSitReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCasinosAppendArgs(b []byte, _ *playerCasinosArgs) []byte {
+	return b
+}
+
+func playerCasinosParseArgs(b []byte, m *playerCasinosArgs) error {
+	*m = playerCasinosArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerCasinosArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCasinosAppendReply(b []byte, m *playerCasinosReply) []byte {
+	for i := range m.R0 {
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendroomListing(b, &m.R0[i], 2)
+		b = wire.Close(b, start)
+	}
+	return b
+}
+
+func playerCasinosParseReply(b []byte, m *playerCasinosReply) error {
+	*m = playerCasinosReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]room2.Listing, wire.CountAt(b, i, tag))...)
+			}
+			m.R0 = m.R0[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseroomListing(content, &m.R0[n], 2); err != nil {
+					return wire.InField("playerCasinosReply.R0", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerCasinosReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerHostAppendArgs(b []byte, m *playerHostArgs) []byte {
+	if m.Rounds != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Rounds))
+	}
+	return b
+}
+
+func playerHostParseArgs(b []byte, m *playerHostArgs) error {
+	*m = playerHostArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Rounds
+			m.Rounds = int32(v)
+			if uint64(m.Rounds) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerHostArgs 1:Rounds", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerHostAppendReply(b []byte, _ *playerHostReply) []byte {
+	return b
+}
+
+func playerHostParseReply(b []byte, m *playerHostReply) error {
+	*m = playerHostReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerHostReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerAcceptAppendArgs(b []byte, m *playerAcceptArgs) []byte {
+	if m.Code != "" {
+		b = wire.PutString(b, 0xa, m.Code)
+	}
+	return b
+}
+
+func playerAcceptParseArgs(b []byte, m *playerAcceptArgs) error {
+	*m = playerAcceptArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Code
+			m.Code, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerAcceptArgs 1:Code", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerAcceptAppendReply(b []byte, _ *playerAcceptReply) []byte {
+	return b
+}
+
+func playerAcceptParseReply(b []byte, m *playerAcceptReply) error {
+	*m = playerAcceptReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerAcceptReply", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
 	if m.Queue != "" {
 		b = wire.PutString(b, 0xa, m.Queue)
@@ -2414,6 +4257,357 @@ func playerSetPurseParseReply(b []byte, m *playerSetPurseReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSetPurseReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func quizRoomCommandAppendArgs(b []byte, m *quizRoomCommandArgs) []byte {
+	if m.Pass != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
+	}
+	if m.Method != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Method))
+	}
+	if len(m.Args) > 0 {
+		b = wire.PutBytes(b, 0x1a, m.Args)
+	}
+	if m.OneWay {
+		b = append(b, 0x20, 1)
+	}
+	return b
+}
+
+func quizRoomCommandParseArgs(b []byte, m *quizRoomCommandArgs) error {
+	*m = quizRoomCommandArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Pass
+			m.Pass = int64(v)
+		case 0x10: // Method
+			m.Method = int32(v)
+			if uint64(m.Method) != v {
+				i = wire.BadRange
+			}
+		case 0x1a: // Args
+			m.Args, i = wire.CloneAt(b, i)
+		case 0x20: // OneWay
+			m.OneWay = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("quizRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
+		}
+	}
+	return nil
+}
+
+func quizRoomCommandAppendReply(b []byte, m *quizRoomCommandReply) []byte {
+	if len(m.Reply) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Reply)
+	}
+	return b
+}
+
+func quizRoomCommandParseReply(b []byte, m *quizRoomCommandReply) error {
+	*m = quizRoomCommandReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("quizRoomCommandReply 1:Reply", tag, i)
+		}
+	}
+	return nil
+}
+
+func quizAbortRoomAppendArgs(b []byte, _ *quizAbortRoomArgs) []byte {
+	return b
+}
+
+func quizAbortRoomParseArgs(b []byte, m *quizAbortRoomArgs) error {
+	*m = quizAbortRoomArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("quizAbortRoomArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func quizAbortRoomAppendReply(b []byte, _ *quizAbortRoomReply) []byte {
+	return b
+}
+
+func quizAbortRoomParseReply(b []byte, m *quizAbortRoomReply) error {
+	*m = quizAbortRoomReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("quizAbortRoomReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func quizRoomMessageAppendArgs(b []byte, m *quizRoomMessageArgs) []byte {
+	if len(m.Data) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Data)
+	}
+	return b
+}
+
+func quizRoomMessageParseArgs(b []byte, m *quizRoomMessageArgs) error {
+	*m = quizRoomMessageArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Data
+			m.Data, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("quizRoomMessageArgs 1:Data", tag, i)
+		}
+	}
+	return nil
+}
+
+func quizRoomMessageAppendReply(b []byte, m *quizRoomMessageReply) []byte {
+	if len(m.Reply) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Reply)
+	}
+	return b
+}
+
+func quizRoomMessageParseReply(b []byte, m *quizRoomMessageReply) error {
+	*m = quizRoomMessageReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("quizRoomMessageReply 1:Reply", tag, i)
+		}
+	}
+	return nil
+}
+
+func quizSetReadyAppendArgs(b []byte, m *quizSetReadyArgs) []byte {
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
+	}
+	if m.Ready {
+		b = append(b, 0x10, 1)
+	}
+	return b
+}
+
+func quizSetReadyParseArgs(b []byte, m *quizSetReadyArgs) error {
+	*m = quizSetReadyArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Seat
+			m.Seat = room2.Seat(v)
+			if uint64(m.Seat) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // Ready
+			m.Ready = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("quizSetReadyArgs 1:Seat 2:Ready", tag, i)
+		}
+	}
+	return nil
+}
+
+func quizSetReadyAppendReply(b []byte, _ *quizSetReadyReply) []byte {
+	return b
+}
+
+func quizSetReadyParseReply(b []byte, m *quizSetReadyReply) error {
+	*m = quizSetReadyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("quizSetReadyReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func quizBeginAppendArgs(b []byte, m *quizBeginArgs) []byte {
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
+	}
+	return b
+}
+
+func quizBeginParseArgs(b []byte, m *quizBeginArgs) error {
+	*m = quizBeginArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Seat
+			m.Seat = room2.Seat(v)
+			if uint64(m.Seat) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("quizBeginArgs 1:Seat", tag, i)
+		}
+	}
+	return nil
+}
+
+func quizBeginAppendReply(b []byte, _ *quizBeginReply) []byte {
+	return b
+}
+
+func quizBeginParseReply(b []byte, m *quizBeginReply) error {
+	*m = quizBeginReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("quizBeginReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func quizKickAppendArgs(b []byte, m *quizKickArgs) []byte {
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
+	}
+	if m.Other != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Other))
+	}
+	return b
+}
+
+func quizKickParseArgs(b []byte, m *quizKickArgs) error {
+	*m = quizKickArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Seat
+			m.Seat = room2.Seat(v)
+			if uint64(m.Seat) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // Other
+			m.Other = room2.Seat(v)
+			if uint64(m.Other) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("quizKickArgs 1:Seat 2:Other", tag, i)
+		}
+	}
+	return nil
+}
+
+func quizKickAppendReply(b []byte, _ *quizKickReply) []byte {
+	return b
+}
+
+func quizKickParseReply(b []byte, m *quizKickReply) error {
+	*m = quizKickReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("quizKickReply", tag, i)
 		}
 	}
 	return nil
@@ -3353,6 +5547,54 @@ func troupeParsematchmakingEvent(b []byte, m *matchmaking.Event, depth int) erro
 	return nil
 }
 
+func troupeAppendroomListing(b []byte, m *room2.Listing, _ int) []byte {
+	if m.Key != "" {
+		b = wire.PutString(b, 0xa, m.Key)
+	}
+	if m.Label != "" {
+		b = wire.PutString(b, 0x12, m.Label)
+	}
+	if m.Players != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Players))
+	}
+	if m.MaxPlayers != 0 {
+		b = wire.PutVarint(b, 0x20, uint64(m.MaxPlayers))
+	}
+	return b
+}
+
+func troupeParseroomListing(b []byte, m *room2.Listing, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Key
+			m.Key, i = wire.StringAt(b, i)
+		case 0x12: // Label
+			m.Label, i = wire.StringAt(b, i)
+		case 0x18: // Players
+			m.Players = int32(v)
+			if uint64(m.Players) != v {
+				i = wire.BadRange
+			}
+		case 0x20: // MaxPlayers
+			m.MaxPlayers = int32(v)
+			if uint64(m.MaxPlayers) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("roomListing 1:Key 2:Label 3:Players 4:MaxPlayers", tag, i)
+		}
+	}
+	return nil
+}
+
 func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
 	if m.Kind != "" {
 		b = wire.PutString(b, 0xa, m.Kind)
@@ -3399,7 +5641,13 @@ func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
 func (*Car) LiveView() int32 { return 4 }
 
 // LiveView returns the number that identifies the view to clients.
+func (*CasinoData) LiveView() int32 { return 6 }
+
+// LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }
+
+// LiveView returns the number that identifies the view to clients.
+func (*QuizData) LiveView() int32 { return 5 }
 
 // LiveView returns the number that identifies the view to clients.
 func (*RaceData) LiveView() int32 { return 3 }

@@ -56,6 +56,9 @@ func (p *Player) OnActivate(ctx context.Context) error {
 	if p.ID() >= FirstPayingPlayer {
 		opts.Enter = p.charge
 	}
+	if build, ok := troupe.Service[*Build](p); ok && build.Options != nil {
+		build.Options(p, &opts)
+	}
 	return p.Start(ctx, opts)
 }
 
@@ -70,7 +73,7 @@ func (p *Player) charge(context.Context, room.Entry) error {
 
 func (p *Player) pay(ctx context.Context, result room.Result[Prize]) error {
 	d := &p.Doc.Data
-	d.Gold += result.Value.Gold
+	d.Gold += result.Value.Gold + result.Payout
 	d.Results++
 	if result.Aborted {
 		d.Aborted++

@@ -12,6 +12,35 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
+// CasinoClient sends commands to the player's current room, which must be of kind "casino".
+// Its methods return the errors of client.Client.Call.
+type CasinoClient struct {
+	session *client.Client
+}
+
+// NewCasinoClient returns a client for the player's current room.
+func NewCasinoClient(session *client.Client) CasinoClient { return CasinoClient{session: session} }
+
+// Bet calls the handler Casino.Bet and waits for its reply.
+//
+// Bet moves an amount to the pot.
+func (r CasinoClient) Bet(ctx context.Context, amount int64) error {
+	_, err := troupeCallCommand(ctx, r.session, "casino", 5, casinoBetAppendArgs(nil, &casinoBetArgs{Amount: amount}), casinoBetParseReply)
+	return err
+}
+
+// SendBet sends a one-way message to Casino.Bet without waiting.
+func (r CasinoClient) SendBet(amount int64) error {
+	return troupeSendCommand(r.session, "casino", 5, casinoBetAppendArgs(nil, &casinoBetArgs{Amount: amount}))
+}
+
+type casinoBetArgs struct {
+	Amount int64 `troupe:"2"`
+}
+
+type casinoBetReply struct {
+}
+
 // PlayerClient calls actors of kind "player". Its methods return the
 // errors of client.Client.Call.
 type PlayerClient struct {
@@ -30,7 +59,7 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 // Leave calls the handler Player.Leave and waits for its reply.
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerClient) Leave(ctx context.Context) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 2, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
@@ -100,6 +129,67 @@ func (r PlayerClient) RemoveFromParty(ctx context.Context, member int32) error {
 // SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
 func (r PlayerClient) SendRemoveFromParty(member int32) error {
 	return r.session.SendRoute(r.route, 8, playerRemoveFromPartyAppendArgs(nil, &playerRemoveFromPartyArgs{Member: member}))
+}
+
+// Gamble calls the handler Player.Gamble and waits for its reply.
+//
+// Gamble joins or opens a Casino.
+func (r PlayerClient) Gamble(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 19, playerGambleAppendArgs, playerGambleParseReply, playerGambleArgs{})
+	return err
+}
+
+// SendGamble sends a one-way message to Player.Gamble without waiting.
+func (r PlayerClient) SendGamble() error {
+	return r.session.SendRoute(r.route, 19, playerGambleAppendArgs(nil, &playerGambleArgs{}))
+}
+
+// Sit calls the handler Player.Sit and waits for its reply.
+//
+// Sit joins a room by its key.
+func (r PlayerClient) Sit(ctx context.Context, kind string, key string) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 20, playerSitAppendArgs, playerSitParseReply, playerSitArgs{Kind: kind, Key: key})
+	return err
+}
+
+// SendSit sends a one-way message to Player.Sit without waiting.
+func (r PlayerClient) SendSit(kind string, key string) error {
+	return r.session.SendRoute(r.route, 20, playerSitAppendArgs(nil, &playerSitArgs{Kind: kind, Key: key}))
+}
+
+// Casinos calls the handler Player.Casinos and waits for its reply.
+//
+// Casinos lists the rooms of Gamble.
+func (r PlayerClient) Casinos(ctx context.Context) ([]Listing, error) {
+	reply, err := client.Invoke(ctx, r.session, r.route, 21, playerCasinosAppendArgs, playerCasinosParseReply, playerCasinosArgs{})
+	return reply.R0, err
+}
+
+// SendCasinos sends a one-way message to Player.Casinos without waiting.
+func (r PlayerClient) SendCasinos() error {
+	return r.session.SendRoute(r.route, 21, playerCasinosAppendArgs(nil, &playerCasinosArgs{}))
+}
+
+// Host calls the handler Player.Host and waits for its reply.
+func (r PlayerClient) Host(ctx context.Context, rounds int32) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 22, playerHostAppendArgs, playerHostParseReply, playerHostArgs{Rounds: rounds})
+	return err
+}
+
+// SendHost sends a one-way message to Player.Host without waiting.
+func (r PlayerClient) SendHost(rounds int32) error {
+	return r.session.SendRoute(r.route, 22, playerHostAppendArgs(nil, &playerHostArgs{Rounds: rounds}))
+}
+
+// Accept calls the handler Player.Accept and waits for its reply.
+func (r PlayerClient) Accept(ctx context.Context, code string) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 23, playerAcceptAppendArgs, playerAcceptParseReply, playerAcceptArgs{Code: code})
+	return err
+}
+
+// SendAccept sends a one-way message to Player.Accept without waiting.
+func (r PlayerClient) SendAccept(code string) error {
+	return r.session.SendRoute(r.route, 23, playerAcceptAppendArgs(nil, &playerAcceptArgs{Code: code}))
 }
 
 // Play calls the handler Player.Play and waits for its reply.
@@ -187,6 +277,41 @@ type playerRemoveFromPartyArgs struct {
 type playerRemoveFromPartyReply struct {
 }
 
+type playerGambleArgs struct {
+}
+
+type playerGambleReply struct {
+}
+
+type playerSitArgs struct {
+	Kind string `troupe:"1"`
+	Key  string `troupe:"2"`
+}
+
+type playerSitReply struct {
+}
+
+type playerCasinosArgs struct {
+}
+
+type playerCasinosReply struct {
+	R0 []Listing `troupe:"1"`
+}
+
+type playerHostArgs struct {
+	Rounds int32 `troupe:"1"`
+}
+
+type playerHostReply struct {
+}
+
+type playerAcceptArgs struct {
+	Code string `troupe:"1"`
+}
+
+type playerAcceptReply struct {
+}
+
 type playerPlayArgs struct {
 	Queue string `troupe:"1"`
 }
@@ -216,6 +341,68 @@ type playerLookArgs struct {
 }
 
 type playerLookReply struct {
+}
+
+// QuizClient sends commands to the player's current room, which must be of kind "quiz".
+// Its methods return the errors of client.Client.Call.
+type QuizClient struct {
+	session *client.Client
+}
+
+// NewQuizClient returns a client for the player's current room.
+func NewQuizClient(session *client.Client) QuizClient { return QuizClient{session: session} }
+
+// SetReady calls the handler Quiz.SetReady and waits for its reply.
+func (r QuizClient) SetReady(ctx context.Context, ready bool) error {
+	_, err := troupeCallCommand(ctx, r.session, "quiz", 4, quizSetReadyAppendArgs(nil, &quizSetReadyArgs{Ready: ready}), quizSetReadyParseReply)
+	return err
+}
+
+// SendSetReady sends a one-way message to Quiz.SetReady without waiting.
+func (r QuizClient) SendSetReady(ready bool) error {
+	return troupeSendCommand(r.session, "quiz", 4, quizSetReadyAppendArgs(nil, &quizSetReadyArgs{Ready: ready}))
+}
+
+// Begin calls the handler Quiz.Begin and waits for its reply.
+func (r QuizClient) Begin(ctx context.Context) error {
+	_, err := troupeCallCommand(ctx, r.session, "quiz", 5, quizBeginAppendArgs(nil, &quizBeginArgs{}), quizBeginParseReply)
+	return err
+}
+
+// SendBegin sends a one-way message to Quiz.Begin without waiting.
+func (r QuizClient) SendBegin() error {
+	return troupeSendCommand(r.session, "quiz", 5, quizBeginAppendArgs(nil, &quizBeginArgs{}))
+}
+
+// Kick calls the handler Quiz.Kick and waits for its reply.
+func (r QuizClient) Kick(ctx context.Context, other int32) error {
+	_, err := troupeCallCommand(ctx, r.session, "quiz", 6, quizKickAppendArgs(nil, &quizKickArgs{Other: other}), quizKickParseReply)
+	return err
+}
+
+// SendKick sends a one-way message to Quiz.Kick without waiting.
+func (r QuizClient) SendKick(other int32) error {
+	return troupeSendCommand(r.session, "quiz", 6, quizKickAppendArgs(nil, &quizKickArgs{Other: other}))
+}
+
+type quizSetReadyArgs struct {
+	Ready bool `troupe:"2"`
+}
+
+type quizSetReadyReply struct {
+}
+
+type quizBeginArgs struct {
+}
+
+type quizBeginReply struct {
+}
+
+type quizKickArgs struct {
+	Other int32 `troupe:"2"`
+}
+
+type quizKickReply struct {
 }
 
 // RaceClient sends commands to the player's current room, which must be of kind "race".
@@ -355,6 +542,14 @@ type tableLayReply struct {
 	Left int32 `troupe:"1"`
 }
 
+// Listing is used in messages between clients and the server.
+type Listing struct {
+	Key        string `troupe:"1"`
+	Label      string `troupe:"2"`
+	Players    int32  `troupe:"3"`
+	MaxPlayers int32  `troupe:"4"`
+}
+
 // CarState is what clients see of Car. Receive it with a live.SpaceMirror[CarState].
 type CarState struct {
 	Seat int32   `troupe:"1" live:"all"`
@@ -363,6 +558,28 @@ type CarState struct {
 
 // LiveView returns the number that identifies the view.
 func (*CarState) LiveView() int32 { return 4 }
+
+// CasinoDataState is what clients see of CasinoData. Receive it with a live.Mirror[CasinoDataState].
+type CasinoDataState struct {
+	Room struct {
+		Members []struct {
+			Name   string `troupe:"1"`
+			Status int32  `troupe:"2"`
+			Stake  int64  `troupe:"3"`
+		} `troupe:"1" live:"all"`
+		Mode     string    `troupe:"2" live:"all"`
+		Over     bool      `troupe:"3" live:"all"`
+		Aborted  bool      `troupe:"4" live:"all"`
+		Deadline time.Time `troupe:"5" live:"all"`
+		Key      string    `troupe:"6" live:"all"`
+		Access   int32     `troupe:"7" live:"all"`
+		Pot      int64     `troupe:"8" live:"all"`
+	} `troupe:"1" live:"all"`
+	Count int64 `troupe:"2" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*CasinoDataState) LiveView() int32 { return 6 }
 
 // PlayerDataState is what clients see of PlayerData. Receive it with a live.Mirror[PlayerDataState].
 type PlayerDataState struct {
@@ -383,6 +600,8 @@ type PlayerDataState struct {
 				Busy    bool   `troupe:"5"`
 			} `troupe:"2" live:"all"`
 		} `troupe:"7" live:"all"`
+		Code   string `troupe:"8" live:"all"`
+		Paused bool   `troupe:"9" live:"all"`
 	} `troupe:"1" live:"all"`
 	Gold    int64 `troupe:"2" live:"all"`
 	Results int32 `troupe:"3" live:"all"`
@@ -392,18 +611,48 @@ type PlayerDataState struct {
 // LiveView returns the number that identifies the view.
 func (*PlayerDataState) LiveView() int32 { return 1 }
 
-// RaceDataState is what clients see of RaceData. Receive it with a live.Mirror[RaceDataState].
-type RaceDataState struct {
+// QuizDataState is what clients see of QuizData. Receive it with a live.Mirror[QuizDataState].
+type QuizDataState struct {
 	Room struct {
 		Members []struct {
 			Name   string `troupe:"1"`
 			Status int32  `troupe:"2"`
+			Stake  int64  `troupe:"3"`
 		} `troupe:"1" live:"all"`
 		Mode     string    `troupe:"2" live:"all"`
 		Over     bool      `troupe:"3" live:"all"`
 		Aborted  bool      `troupe:"4" live:"all"`
 		Deadline time.Time `troupe:"5" live:"all"`
 		Key      string    `troupe:"6" live:"all"`
+		Access   int32     `troupe:"7" live:"all"`
+		Pot      int64     `troupe:"8" live:"all"`
+	} `troupe:"1" live:"all"`
+	Settings struct {
+		Rounds int32 `troupe:"1" live:"all"`
+	} `troupe:"2" live:"all"`
+	Host    int32   `troupe:"3" live:"all"`
+	Ready   [8]bool `troupe:"4" live:"all"`
+	Started bool    `troupe:"5" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*QuizDataState) LiveView() int32 { return 5 }
+
+// RaceDataState is what clients see of RaceData. Receive it with a live.Mirror[RaceDataState].
+type RaceDataState struct {
+	Room struct {
+		Members []struct {
+			Name   string `troupe:"1"`
+			Status int32  `troupe:"2"`
+			Stake  int64  `troupe:"3"`
+		} `troupe:"1" live:"all"`
+		Mode     string    `troupe:"2" live:"all"`
+		Over     bool      `troupe:"3" live:"all"`
+		Aborted  bool      `troupe:"4" live:"all"`
+		Deadline time.Time `troupe:"5" live:"all"`
+		Key      string    `troupe:"6" live:"all"`
+		Access   int32     `troupe:"7" live:"all"`
+		Pot      int64     `troupe:"8" live:"all"`
 	} `troupe:"1" live:"all"`
 	Ticks  int32 `troupe:"2" live:"all"`
 	Events []struct {
@@ -424,12 +673,15 @@ type TableDataState struct {
 		Members []struct {
 			Name   string `troupe:"1"`
 			Status int32  `troupe:"2"`
+			Stake  int64  `troupe:"3"`
 		} `troupe:"1" live:"all"`
 		Mode     string    `troupe:"2" live:"all"`
 		Over     bool      `troupe:"3" live:"all"`
 		Aborted  bool      `troupe:"4" live:"all"`
 		Deadline time.Time `troupe:"5" live:"all"`
 		Key      string    `troupe:"6" live:"all"`
+		Access   int32     `troupe:"7" live:"all"`
+		Pot      int64     `troupe:"8" live:"all"`
 	} `troupe:"1" live:"all"`
 	Hands map[int64]struct {
 		Cards []int32 `troupe:"1"`
@@ -442,9 +694,19 @@ type TableDataState struct {
 // LiveView returns the number that identifies the view.
 func (*TableDataState) LiveView() int32 { return 2 }
 
+// The values of the server's type Access.
+const (
+	Locked = 0
+	ByCode = 1
+	ByKey  = 2
+	Public = 3
+)
+
 // The values of the server's type Seat.
 const (
 	Spectator = -1
+	Pot       = -2
+	House     = -3
 )
 
 // The values of the server's type Status.
@@ -453,6 +715,32 @@ const (
 	Present = 1
 	Gone    = 2
 )
+
+func casinoBetAppendArgs(b []byte, m *casinoBetArgs) []byte {
+	if m.Amount != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Amount))
+	}
+	return b
+}
+
+func casinoBetParseReply(b []byte, m *casinoBetReply) error {
+	*m = casinoBetReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("casinoBetReply", tag, i)
+		}
+	}
+	return nil
+}
 
 func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
 	return b
@@ -577,6 +865,145 @@ func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) er
 	return nil
 }
 
+func playerGambleAppendArgs(b []byte, _ *playerGambleArgs) []byte {
+	return b
+}
+
+func playerGambleParseReply(b []byte, m *playerGambleReply) error {
+	*m = playerGambleReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerGambleReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSitAppendArgs(b []byte, m *playerSitArgs) []byte {
+	if m.Kind != "" {
+		b = wire.PutString(b, 0xa, m.Kind)
+	}
+	if m.Key != "" {
+		b = wire.PutString(b, 0x12, m.Key)
+	}
+	return b
+}
+
+func playerSitParseReply(b []byte, m *playerSitReply) error {
+	*m = playerSitReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerSitReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCasinosAppendArgs(b []byte, _ *playerCasinosArgs) []byte {
+	return b
+}
+
+func playerCasinosParseReply(b []byte, m *playerCasinosReply) error {
+	*m = playerCasinosReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]Listing, wire.CountAt(b, i, tag))...)
+			}
+			m.R0 = m.R0[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseListing(content, &m.R0[n], 2); err != nil {
+					return wire.InField("playerCasinosReply.R0", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerCasinosReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerHostAppendArgs(b []byte, m *playerHostArgs) []byte {
+	if m.Rounds != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Rounds))
+	}
+	return b
+}
+
+func playerHostParseReply(b []byte, m *playerHostReply) error {
+	*m = playerHostReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerHostReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerAcceptAppendArgs(b []byte, m *playerAcceptArgs) []byte {
+	if m.Code != "" {
+		b = wire.PutString(b, 0xa, m.Code)
+	}
+	return b
+}
+
+func playerAcceptParseReply(b []byte, m *playerAcceptReply) error {
+	*m = playerAcceptReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerAcceptReply", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
 	if m.Queue != "" {
 		b = wire.PutString(b, 0xa, m.Queue)
@@ -685,6 +1112,81 @@ func playerLookParseReply(b []byte, m *playerLookReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerLookReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func quizSetReadyAppendArgs(b []byte, m *quizSetReadyArgs) []byte {
+	if m.Ready {
+		b = append(b, 0x10, 1)
+	}
+	return b
+}
+
+func quizSetReadyParseReply(b []byte, m *quizSetReadyReply) error {
+	*m = quizSetReadyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("quizSetReadyReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func quizBeginAppendArgs(b []byte, _ *quizBeginArgs) []byte {
+	return b
+}
+
+func quizBeginParseReply(b []byte, m *quizBeginReply) error {
+	*m = quizBeginReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("quizBeginReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func quizKickAppendArgs(b []byte, m *quizKickArgs) []byte {
+	if m.Other != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Other))
+	}
+	return b
+}
+
+func quizKickParseReply(b []byte, m *quizKickReply) error {
+	*m = quizKickReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("quizKickReply", tag, i)
 		}
 	}
 	return nil
@@ -898,6 +1400,54 @@ func troupeCommandParseReply(b []byte, m *troupeCommandReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("troupeCommandReply 1:Reply", tag, i)
+		}
+	}
+	return nil
+}
+
+func troupeAppendListing(b []byte, m *Listing, _ int) []byte {
+	if m.Key != "" {
+		b = wire.PutString(b, 0xa, m.Key)
+	}
+	if m.Label != "" {
+		b = wire.PutString(b, 0x12, m.Label)
+	}
+	if m.Players != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Players))
+	}
+	if m.MaxPlayers != 0 {
+		b = wire.PutVarint(b, 0x20, uint64(m.MaxPlayers))
+	}
+	return b
+}
+
+func troupeParseListing(b []byte, m *Listing, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Key
+			m.Key, i = wire.StringAt(b, i)
+		case 0x12: // Label
+			m.Label, i = wire.StringAt(b, i)
+		case 0x18: // Players
+			m.Players = int32(v)
+			if uint64(m.Players) != v {
+				i = wire.BadRange
+			}
+		case 0x20: // MaxPlayers
+			m.MaxPlayers = int32(v)
+			if uint64(m.MaxPlayers) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("Listing 1:Key 2:Label 3:Players 4:MaxPlayers", tag, i)
 		}
 	}
 	return nil

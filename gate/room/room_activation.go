@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: MIT
+
+// A room whose OnActivate fails after Start. It gets no turn, so Start itself pauses and ends it.
+
+package room
+
+import (
+	"context"
+	"time"
+)
+
+// maxFailedStarts is the number of failed activations from which a room pauses.
+const maxFailedStarts = 3
+
+// activationWatch is a troupe.Attachment that reports an instance which ends before its first turn.
+type activationWatch struct {
+	activated bool
+	failed    func()
+}
+
+func (*activationWatch) TurnEnd() {}
+
+func (*activationWatch) Deactivate(context.Context) error { return nil }
+
+func (w *activationWatch) Activated() { w.activated = true }
+
+func (w *activationWatch) InstanceEnded() {
+	if !w.activated {
+		w.failed()
+	}
+}
+
+// watchActivation counts a failure of this activation, and acts on those before it. Heartbeats and the watchdog cause the next.
+func (r *Room[S, T, R]) watchActivation(ctx context.Context) error {
+	d, ref, failures := &r.record.Data, r.Ref(), &r.service.failedStarts
+	r.Attach(&activationWatch{failed: func() { failures.add(ref) }})
+	count := failures.take(ref).count
+	if count > 0 {
+		r.service.monitor.want() // for pauseEnd
+	}
+	switch {
+	case count < maxFailedStarts:
+		return nil
+	case d.Finished || d.Aborted:
+		return r.endInStart(ctx)
+	case !d.isPaused():
+		r.beginPause("its OnActivate keeps failing")
+		r.resumeAt = 0 // as soon as an instance gets a turn
+		return r.announcePause(ctx)
+	case time.Now().After(r.pauseEnd()):
+		r.abort("it has exceeded Rules.MaxPause, because its OnActivate keeps failing")
+		return r.endInStart(ctx)
+	}
+	return nil
+}
+
+func (r *Room[S, T, R]) announcePause(ctx context.Context) error {
+	r.publish()
+	r.report()
+	for _, m := range r.record.Data.Members {
+		if m.Status != Gone {
+			send(r, m.Player, message{Op: opPause, From: r.Ref(), Paused: true})
+		}
+	}
+	return r.save(ctx)
+}
+
+// endInStart delivers the results of a room that has ended, and then deletes it.
+func (r *Room[S, T, R]) endInStart(ctx context.Context) error {
+	d := &r.record.Data
+	r.decide()
+	err := r.save(ctx)
+	if err != nil {
+		return err
+	}
+	var owed []member
+	for m := range d.stays {
+		if r.awaitsDelivery(m) && time.Now().After(m.Retry) {
+			owed = append(owed, *m)
+		}
+	}
+	limited, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	for _, m := range owed {
+		if limited.Err() == nil {
+			_, err = call(limited, r, m.Player, message{Op: opResult, From: r.Ref(), Pass: m.Pass, Outcome: m.Outcome})
+			r.delivered(m.Pass, err)
+		}
+	}
+	if r.isComplete() {
+		return r.deleteDocuments(ctx)
+	}
+	return r.save(ctx)
+}
