@@ -19,6 +19,7 @@ import (
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
 	"github.com/troupe-go/troupe/gate/room/internal/cards/bots"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/troupetest"
 )
 
 func TestSimultaneousJoinsOpenNoSurplusRoom(t *testing.T) {
@@ -156,7 +157,7 @@ func TestRestingRoomsAreListedWithoutActivation(t *testing.T) {
 		w.onRoom(w.list()[0].Key, func(c *cards.Casino) { c.SetLabel(strings.Repeat("象", 100)) })
 		before := w.list()
 		require.Equal(t, room.Listing{Key: before[0].Key, Label: strings.Repeat("象", 85), Players: 1, MaxPlayers: 4}, before[0])
-		time.Sleep(10 * time.Minute)
+		time.Sleep(time.Minute)
 		assert.Equal(t, before, w.list())
 		w.Crash(0)
 		w.Restart(0)
@@ -260,5 +261,41 @@ func TestGuidesMatchTheGame(t *testing.T) {
 	require.NotEmpty(t, blocks)
 	for _, block := range blocks {
 		assert.Contains(t, string(source), string(block[1]))
+	}
+}
+
+// BenchmarkPublicRooms measures whole calls on one node whose other rooms rest. The time of a join includes its waits for commits.
+func BenchmarkPublicRooms(b *testing.B) {
+	game := casino{release: release{rules: func(c *cards.Casino, r *gameRules) {
+		r.Grace = 72 * time.Hour
+		r.Open = func(context.Context, room.Opening[cards.Ticket]) error {
+			c.SetAccess(room.Public)
+			return nil
+		}
+	}}}
+	node := troupetest.Start(b, troupetest.Config{Nodes: 1, Server: game.assembly, TTL: time.Minute}).Node(0)
+	opened := int64(0)
+	for _, rooms := range []int64{100, 10_000} {
+		for ; opened < rooms; opened += 100 {
+			var calls sync.WaitGroup
+			for id := opened + 2; id < opened+102; id++ {
+				calls.Go(func() { assert.NoError(b, node.Call(b.Context(), playerRef(id), "Private", nil, "casino", "low")) })
+			}
+			calls.Wait()
+		}
+		require.Eventually(b, func() bool { return node.Active("casino") == 0 }, time.Minute, time.Second)
+		b.Run(fmt.Sprint("join and leave/rooms=", rooms), func(b *testing.B) {
+			for b.Loop() {
+				require.NoError(b, node.Call(b.Context(), playerRef(1), "Gamble", nil))
+				require.NoError(b, node.Call(b.Context(), playerRef(1), "Leave", nil))
+			}
+		})
+		b.Run(fmt.Sprint("list/rooms=", rooms), func(b *testing.B) {
+			for b.Loop() {
+				listed, err := room.List(b.Context(), node, "casino", "low")
+				require.NoError(b, err)
+				require.Len(b, listed, 100)
+			}
+		})
 	}
 }

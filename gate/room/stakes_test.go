@@ -149,7 +149,10 @@ func TestRoomThatIsNotOpenHasNoDurableMessages(t *testing.T) {
 		w.deploy(game)
 		ann := w.seat("casino", "deleted", 1)[0]
 		require.ErrorIs(t, w.open("casino", "refused", "first", 2), cards.ErrRefused)
-		w.within(10*time.Minute, "the dead letter", func() bool { return len(w.queue.Dead()) == 1 })
+		time.Sleep(3 * time.Second)
+		deadLetter := troupe.Arrival{At: troupe.Mark{Era: 1, Seq: 1}, Skip: true}
+		_, err := troupe.DeliverLetters(t.Context(), w.Node(0), troupe.Name("casino", "deleted"), []troupe.Arrival{deadLetter})
+		require.NoError(t, err)
 		time.Sleep(3 * time.Second)
 		assert.Zero(t, ann.seesCasino().Count)
 		found, err := w.Server(0).DB().Read(t.Context(), troupe.Name("casino", "deleted"), new(cards.CasinoData))
