@@ -56,6 +56,7 @@ func Part(cfg Config) server.Part {
 			troupe.Provide(s.Node(), svc)
 			troupe.Provide[roomlink.Rooms](s.Node(), newRouter(s.Node()))
 			s.Share(svc)
+			mountPage(s.Admin(), svc)
 			err = svc.addKinds(s.Node().Kinds())
 			if err != nil {
 				return err

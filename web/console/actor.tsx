@@ -39,9 +39,9 @@ function Target({ nodes, into }: { nodes: string[]; into: { node: string } }): J
   return <label>{t("to")}<select value={node} onChange={(e) => setNode(into.node = e.currentTarget.value)}>{nodes.map((n) => <option key={n} value={n}>{n}</option>)}</select></label>;
 }
 
-interface Props { of: string; about: About; all: Cluster | undefined; place: Pick<Place, "actor">; account: JSX.Element | false; boards: JSX.Element | false; history: JSX.Element | false }
+interface Props { of: string; about: About; all: Cluster | undefined; place: Pick<Place, "actor">; account: JSX.Element | false; room: JSX.Element | false; boards: JSX.Element | false; history: JSX.Element | false }
 
-export function ActorScreen({ of, about, all, place, account, boards, history }: Props): JSX.Element {
+export function ActorScreen({ of, about, all, place, account, room, boards, history }: Props): JSX.Element {
   const [actor, trouble] = useWatched<Actor>(here, `api/actor/${encodeURIComponent(of)}`);
   const [dialogue, ask] = useAsk(about);
   const [calling, setCalling] = useState(false);
@@ -102,6 +102,7 @@ export function ActorScreen({ of, about, all, place, account, boards, history }:
       </section>
       {calling && <Call of={of} about={about} close={() => setCalling(false)} />}
       {stack && <Panel title={t("where")}><pre class="stack">{stack}</pre></Panel>}
+      {may("read") && room}
       {actor && <div>
         {actor.documents.map((d) => (
           <Panel key={d.field} title={actor.documents.length > 1 ? `${t("document")}: ${d.field}` : t("document")} note={zone()}>

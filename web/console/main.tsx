@@ -23,6 +23,10 @@ const links: Pick<Place, "actor"> = { actor: (ref) => `#/actor/${encodeURICompon
 
 const openActor = (ref: string): void => { location.hash = `/actor/${encodeURIComponent(ref)}`; };
 
+/** pageName in gate/room/page.go. */
+const ROOMS = "troupe-rooms";
+const searchRooms = (text: string): void => { location.hash = `/page/${ROOMS}/${encodeURIComponent(String(new URLSearchParams({ text })))}`; };
+
 const parts = (): string[] => location.hash.replace(/^#\/?/, "").split("/").map(decodeURIComponent);
 
 /** A page of another package, which brings its own screen. */
@@ -85,12 +89,13 @@ function App(): JSX.Element {
   const tab = (to: string, title: string, badge = 0): JSX.Element => (
     <a href={`#/${to}`} aria-current={to === (screen === "page" ? `page/${of}` : screen) ? "page" : undefined}>{title}{badge > 0 && <b>{badge}</b>}</a>
   );
+  const rooms = about?.pages.includes(ROOMS) && about.may?.includes("read") ? searchRooms : undefined;
   const body = (): JSX.Element | null => {
     if (!about) return null;
-    if (isStart) return <section class="start"><h1>{t("findPlayer")}</h1><p class="dim">{t("findNote")}</p><Search shortcut focused go={openActor} /></section>;
+    if (isStart) return <section class="start"><h1>{t("findPlayer")}</h1><p class="dim">{t("findNote")}</p><Search shortcut focused go={openActor} rooms={rooms} /></section>;
     if (screen === "actor") {
       const part = (page: string): JSX.Element | false => about.pages.includes(page) && <Module name={page} path={`actor/${of}`} about={about} lang={lang} />;
-      return <ActorScreen key={of} of={of} about={about} all={all} place={links} account={part("accounts")} boards={part("leaderboards")} history={part("history")} />;
+      return <ActorScreen key={of} of={of} about={about} all={all} place={links} account={part("accounts")} room={part(ROOMS)} boards={part("leaderboards")} history={part("history")} />;
     }
     if (screen === "audit") return <AuditScreen place={links} />;
     if (screen === "faults") return <FaultsScreen place={links} />;
@@ -111,7 +116,7 @@ function App(): JSX.Element {
     <>
       <header class="top">
         <a class="home" href="#/">{name}{about?.label && <small>{about.label}</small>}</a>
-        {about && !isStart && <Search shortcut go={openActor} />}
+        {about && !isStart && <Search shortcut go={openActor} rooms={rooms} />}
         <span class="rest" />
         {all && <time class="wide" dateTime={all.at}>{clock(all.at, true)} <small>{zone()}</small></time>}
         <button class="plain" onClick={translate}>{lang === "en" ? "中文" : "English"}</button>

@@ -10,8 +10,11 @@ interface Found { ref: string; name?: string }
 /** maxFound in console/players.go. */
 const MAX_FOUND = 20;
 
-/** The search field. Enter leads to the selected result. With `shortcut`, "/" leads to the field. With `focused`, the field gets the focus. */
-export function Search({ go, shortcut, focused }: { go: (ref: string) => void; shortcut?: boolean; focused?: boolean }): JSX.Element {
+/**
+ * The search field. Enter leads to the selected result. With `shortcut`, "/" leads to the field. With `focused`, the field gets the focus.
+ * With `rooms`, a search without results offers the list of rooms, which knows the nicknames of seated players.
+ */
+export function Search({ go, shortcut, focused, rooms }: { go: (ref: string) => void; shortcut?: boolean; focused?: boolean; rooms?: (text: string) => void }): JSX.Element {
   const [text, setText] = useState(""), [row, setRow] = useState(0), [open, setOpen] = useState(false);
   const [last, setLast] = useState<{ text: string; found: Found[]; error?: string }>();
   // Enter must not open a player that an earlier text has found.
@@ -56,9 +59,16 @@ export function Search({ go, shortcut, focused }: { go: (ref: string) => void; s
     setText("");
     box.current?.blur();
   };
+  const offersRooms = !!rooms && result?.found.length === 0 && !result.error;
+  const searchRooms = (): void => {
+    rooms?.(text);
+    setText("");
+    box.current?.blur();
+  };
   const keys = (e: KeyboardEvent): void => {
     if (e.isComposing) return;
-    if (e.key === "Enter") choose(found[row]);
+    if (e.key === "Enter" && offersRooms) searchRooms();
+    else if (e.key === "Enter") choose(found[row]);
     else if (e.key === "Escape") box.current?.blur();
     else if (e.key === "ArrowDown") setRow(Math.min(row + 1, found.length - 1));
     else if (e.key === "ArrowUp") setRow(Math.max(row - 1, 0));
@@ -71,7 +81,9 @@ export function Search({ go, shortcut, focused }: { go: (ref: string) => void; s
         onInput={(e) => setText(e.currentTarget.value)} onFocus={() => setOpen(true)} onBlur={() => setOpen(false)} onKeyDown={keys} />{shortcut && <kbd>/</kbd>}
       {open && result && <ul role="listbox">{found.map((f, i) => (
         <li key={f.ref} role="option" aria-selected={i === row} onMouseDown={() => choose(f)}><bdi class="player">{f.name}</bdi> <code>{f.ref}</code></li>
-      ))}{note && <li role="status" class={result.error ? "bad" : "dim"}>{note}</li>}</ul>}
+      ))}{note && <li role="status" class={result.error ? "bad" : "dim"}>{note}</li>}
+        {offersRooms && <li role="option" aria-selected onMouseDown={searchRooms}>{t("searchRooms")}</li>}
+      </ul>}
     </div>
   );
 }

@@ -31,6 +31,7 @@ var localCommands = []string{"gen", "new", "dev", "fix build", "tables export"}
 var mounts = map[string]string{
 	"account": "/accounts", "admin": "/_logged-errors", "console": "", "flow/editor": "/charts", "gate/live": "/live", "history": "/history",
 	"hotfix": "/fixes", "jobs": "/jobs", "leaderboard": "/leaderboards", "mq": "/queue", "server": "/_commands", "table": "/tables",
+	"gate/room": "/troupe-rooms",
 }
 
 func readSource(t *testing.T, name string) string {

@@ -39,8 +39,13 @@ func (o *operator) playContest() {
 	}
 	contest := "contest/" + o.get("/api/field/exhibitor/ann?field=At.Room").eventually(`"(\w+)"`)
 	o.get("/live/views?actor=" + contest).eventually(`Ring`)
+	o.post("/troupe-rooms/list", `{"text": "exhibitor/bob"}`).eventually(contest + `.*pumpkins.*running`)
+	o.get("/troupe-rooms/show?ref=exhibitor/ann").eventually(contest + `.*exhibitor/bob`)
 	o.troupe("call " + contest + " Judge").succeeds()
 	o.awaitField("exhibitor/ann", "Ribbons", 3)
+	o.post("/troupe-rooms/abort", `{"ref": "`+contest+`", "why": "too late"}`).gives(`\{\}`)
+	o.get("/troupe-rooms/show?ref=" + contest).gives(`"state":"ended"`)
+	o.troupe("audit " + contest).eventually(`AbortRoom.*too late`)
 }
 
 func (o *operator) inspectActors() {
@@ -219,7 +224,7 @@ func (o *operator) supportAccounts() {
 
 func (o *operator) openPages() {
 	o.get("/").gives(`<html`)
-	for _, page := range captures(`"([a-z]+)"`, o.get("/desk.json").gives(`"pages":\[(.*?)\]`)) {
+	for _, page := range captures(`"([a-z-]+)"`, o.get("/desk.json").gives(`"pages":\[(.*?)\]`)) {
 		o.get("/" + page + "/").gives(`<html`)
 	}
 	o.request(http.MethodGet, "http://"+o.addr("n1", adminPort)+"/metrics", "").gives(`troupe_active\{kind="exhibitor"`)

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: MIT
+
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { quoted } from "../kit/ask";
+import { post } from "../kit/desk";
+import { clock, moment, zone } from "../kit/format";
+import { Panel, screen, Table, Trouble, useAsk, useWatched, type Place } from "../kit/screen";
+import { styled } from "../kit/styled";
+import "./rooms.css";
+import { t } from "./words";
+
+/** These constants and types follow gate/room/page_list.go. */
+const ROWS = 50, STATES = ["running", "resting", "paused", "ended", "aborted"] as const, STATUSES = ["absent", "present", "gone"] as const;
+interface Seat { seat: number; player: string; name: string; status: 0 | 1 | 2; unpaid: boolean }
+interface Room { ref: string; mode: string; state: (typeof STATES)[number]; opened: string; cause?: string; seats: Seat[] }
+interface Page { rooms: Room[]; next: string; omitted?: string }
+type Query = Record<"text" | "state" | "after", string>;
+
+/** The most players in a row of the list. The room's own page has all. */
+const LISTED_PLAYERS = 6;
+
+const Link = ({ to, place }: { to: string; place: Place }): JSX.Element =>
+  place.actor(to) ? <a class="ref" href={place.actor(to)}>{to}</a> : <code>{to}</code>;
+
+/** Unlike the kit's Ref, this shows the name that the other players of the room see. */
+const Player = ({ of, place }: { of: Seat; place: Place }): JSX.Element => <><bdi class="player">{of.name}</bdi> <Link to={of.player} place={place} /></>;
+
+const State = ({ of }: { of: Room }): JSX.Element => <span class={of.state === "paused" ? "bad" : ""}>{t(of.state)}</span>;
+
+const statusOf = (seat: Seat): string => t(seat.unpaid ? "unpaid" : STATUSES[seat.status]);
+
+function Row({ room, place, abort }: { room: Room; place: Place; abort: () => void }): JSX.Element {
+  const mayAbort = place.about.support || place.about.may?.includes("change"), isOver = room.state === "ended" || room.state === "aborted";
+  return (
+    <tr>
+      <td><Link to={room.ref} place={place} /><small><bdi>{room.mode}</bdi></small></td>
+      <td><State of={room} /></td>
+      <td><ul>
+        {room.seats.slice(0, LISTED_PLAYERS).map((s, i) => <li key={i}><Player of={s} place={place} /> <small>{statusOf(s)}</small></li>)}
+        {room.seats.length > LISTED_PLAYERS && <li>+{room.seats.length - LISTED_PLAYERS}</li>}
+      </ul></td>
+      <td>{moment(room.opened)}</td>
+      <td class="n">{mayAbort && !isOver && <button onClick={abort}>{t("abort")}…</button>}</td>
+    </tr>
+  );
+}
+
+function Filter({ query, go }: { query: Query; go: (to: Query) => void }): JSX.Element {
+  const [text, setText] = useState(query.text);
+  const find = (e: Event): void => {
+    e.preventDefault();
+    go({ text, state: query.state, after: "" });
+  };
+  return (
+    <form class="line" onSubmit={find}>
+      <label>{t("text")}<input value={text} autocomplete="off" autocapitalize="none" onInput={(e) => setText(e.currentTarget.value)} /></label>
+      <label class="state">{t("state")}<select value={query.state} onChange={(e) => go({ text, state: e.currentTarget.value, after: "" })}>
+        <option value="">{t("all")}</option>{STATES.map((s) => <option key={s} value={s}>{t(s)}</option>)}
+      </select></label>
+      <button>{t("find")}</button>
+    </form>
+  );
+}
+
+/** The list does not poll, because a search can read all rooms. */
+function List({ place }: { place: Place }): JSX.Element {
+  const params = new URLSearchParams(place.path);
+  const query = { text: params.get("text") ?? "", state: params.get("state") ?? "", after: params.get("after") ?? "" };
+  const [{ page, trouble }, setResult] = useState<{ page?: Page; trouble?: Error }>({});
+  const [asked, setAsked] = useState(Date.now), [dialog, ask] = useAsk(place.about);
+  useEffect(() => {
+    let current = true;
+    post<Page>(`${place.base}list`, query).then((found) => current && setResult({ page: found }), (why: Error) => current && setResult({ trouble: why }));
+    return () => { current = false; };
+  }, [place.path, asked]);
+  const go = (to: Query): void => {
+    const path = String(new URLSearchParams(to));
+    if (path === place.path) setAsked(Date.now());
+    else place.go(path);
+  };
+  const abort = ({ ref }: Room): void => ask({
+    title: `${t("abort")} ${ref}`, button: t("abort"), children: <p>{t("abortNote")}</p>, command: () => `troupe call ${quoted(ref)} AbortRoom`,
+    run: async (why) => {
+      await post(`${place.base}abort`, { ref, why });
+      setAsked(Date.now());
+    },
+  });
+  return (
+    <div class="rooms list">
+      {dialog}<Filter query={query} go={go} />
+      <Trouble why={page?.omitted ? new Error(page.omitted) : trouble} />
+      {!page && !trouble && <p class="empty">{t("loading")}</p>}
+      {page && <Panel title={t("rooms")} note={`${t("asOf")} ${clock(asked, true)} ${zone()}`}>
+        {page.rooms.length > 0 && <Table head={[t("room"), t("state"), t("players"), t("opened"), ""]}>
+          {page.rooms.map((room) => <Row key={room.ref} room={room} place={place} abort={() => abort(room)} />)}
+        </Table>}
+        {page.rooms.length === 0 && !page.next && <p class="empty">{t("noRooms")}</p>}
+        {page.rooms.length < ROWS && page.next && <p class="empty">{t("unfinished")}</p>}
+        {(query.after || page.next) && <p class="line pages">
+          <button disabled={!query.after} onClick={() => go({ ...query, after: "" })}>{t("first")}</button>
+          <button disabled={!page.next} onClick={() => go({ ...query, after: page.next })}>{t("next")}</button>
+        </p>}
+      </Panel>}
+    </div>
+  );
+}
+
+/** The room on the console's page of a room or a player. That page has the button AbortRoom. */
+function RoomOf({ actor, place }: { actor: string; place: Place }): JSX.Element {
+  const [room, trouble] = useWatched<Room | null>(place, `show?${new URLSearchParams({ ref: actor })}`, 3000);
+  if (!room || trouble) return <Trouble why={trouble} />;
+  return (
+    <div class="rooms"><Panel title={t("room")} note={`${t("opened")} ${moment(room.opened)} ${zone()}`}>
+      <p><Link to={room.ref} place={place} /> · {room.mode && <><bdi>{room.mode}</bdi> · </>}<State of={room} /></p>
+      {room.state === "paused" && <Trouble why={new Error(`${t("pausedNote")} ${room.cause ?? ""}`)} />}
+      <Table head={[t("seat"), t("player"), t("state")]}>
+        {room.seats.map((s, i) => <tr key={i}><td>{s.seat}</td><td><Player of={s} place={place} /></td><td>{statusOf(s)}</td></tr>)}
+      </Table>
+    </Panel></div>
+  );
+}
+
+/** The path is "actor/REF", which the console shows on the actor's page, or the list's query. */
+function Rooms({ place }: { place: Place }): JSX.Element {
+  const [, actor] = /^actor\/(.+)$/s.exec(place.path) ?? [];
+  return actor ? <RoomOf actor={actor} place={place} /> : <List key={place.path} place={place} />;
+}
+
+export const mount = styled(screen(Rooms));
