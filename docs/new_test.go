@@ -16,7 +16,7 @@ import (
 // newGameCommands returns the commands of "Creating a game": with a clone, and without one.
 func newGameCommands(t *testing.T) (inClone, installed string) {
 	t.Helper()
-	text, err := os.ReadFile("codegen.md")
+	text, err := os.ReadFile("guides/actors/new-game.md")
 	require.NoError(t, err)
 	blocks := shellBlock.FindAllStringSubmatch(section(t, string(text), "Creating a game"), -1)
 	require.Len(t, blocks, 2)
@@ -75,10 +75,10 @@ func TestNewArena(t *testing.T) {
 	s.run(strings.Replace(commands, "troupe new", "troupe new -arena", 1))
 	require.Empty(t, s.run(checkUpToDate), "the template is up to date")
 
-	printed := s.addFeature("game/arena.go", "-n 4 -for 5s")
+	printed := s.addFeature("game/arena.go", "-n 4 -for 5s -ranked")
 	require.Contains(t, printed, "teleport(")
 	require.Regexp(t, `(?m)^leave +4 `, printed)
-	require.Regexp(t, `(?m)^steer +[1-9]`, printed)
+	require.Regexp(t, `(?m)^walk +[1-9]`, printed)
 }
 
 // TestNewFromPackage installs the command from the folder of `make package`. The game has an

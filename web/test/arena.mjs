@@ -1,44 +1,22 @@
 // SPDX-License-Identifier: MIT
 
-// The game that `troupe new -arena` writes, in a real browser.
+// The game that `troupe new -arena` writes, and its rooms in the console, in a real browser.
 //
 //	node test/arena.mjs
 
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { basename, join, resolve } from "node:path";
+import { join } from "node:path";
+import { buildArena, traceOwnRunner } from "./arena-setup.mjs";
 import { desktop, launch, open, overflow, phone, shoot, step, timeout } from "./browser.mjs";
 import { Game } from "./site.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 
-const scaffold = resolve("../cmd/troupe/internal/scaffold"), dir = await mkdtemp(join(tmpdir(), "arena-"));
+const dir = await mkdtemp(join(tmpdir(), "arena-"));
 
-/**
- * Builds the template with the parts of the page that `troupe new` takes from the starter. The length of a
- * match comes from MATCH_SECONDS, so the test neither races the clock nor waits for it.
- * @returns {Promise<string>}
- */
-async function buildGame() {
-  const starter = join(scaffold, "_game"), arena = join(scaffold, "_arena"), program = join(dir, "game"), overlay = join(dir, "overlay.json");
-  const Replace = Object.fromEntries(["page/account.js", "page/lib/client.js", "page/lib/protobuf.js"].map((name) => [join(arena, name), join(starter, name)]));
-  /** @type {(name: string, change: (text: string) => string) => Promise<void>} */
-  const edit = async (name, change) => {
-    Replace[join(arena, name)] = join(dir, basename(name));
-    await writeFile(join(dir, basename(name)), change(await readFile(join(arena, name), "utf8")));
-  };
-  const shared = await readFile(join(starter, "page/index.html"), "utf8");
-  await edit("page/index.html", (text) => text.replace(/<!-- starter: (.*) -->/, (_, pattern) => shared.match(new RegExp(pattern, "s"))[0]));
-  await edit("game/arena.go", (text) => `${text.replace(/matchSeconds += 30/, "").replace("import (", 'import ("os"; "strconv"').replace(/Grace: +15/, "Grace: 120")}
-    var matchSeconds = func() int32 { n, _ := strconv.Atoi(os.Getenv("MATCH_SECONDS")); return int32(n) }()`);
-  await writeFile(overlay, JSON.stringify({ Replace }));
-  execFileSync("go", ["build", "-overlay", overlay, "-ldflags=-s -w", "-o", program, "."], { cwd: arena, stdio: "inherit" });
-  return program;
-}
-
-const program = await buildGame(), browser = await launch();
+const program = await buildArena(dir), browser = await launch();
 const endless = { MATCH_SECONDS: "599" }, overdue = { MATCH_SECONDS: "1" };
 let game = new Game(program, ["-data", join(dir, "data")], endless);
 const url = await game.url(), clipboard = { permissions: ["clipboard-read", "clipboard-write"] };
@@ -47,7 +25,7 @@ const url = await game.url(), clipboard = { permissions: ["clipboard-read", "cli
 async function deploy(env, meanwhile) {
   await game.stop("SIGTERM");
   await meanwhile?.();
-  game = new Game(program, ["-data", join(dir, "data"), "-http", new URL(url).host], env);
+  game = new Game(program, ["-data", join(dir, "data"), "-http", new URL(url).host, "-admin", "127.0.0.1:0"], env);
   await game.url();
 }
 
@@ -78,7 +56,19 @@ async function collectByTouch(page) {
     await screen.send("Input.dispatchTouchEvent", { type: "touchMove", touchPoints: [{ x: 200 + dx / 3, y: 680 + dy / 3 }] });
   }
   await screen.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
-  await page.evaluate(async () => { await (await import("./session.js")).arena.steer(0, 0); });
+  await stand(page);
+}
+
+/** Waits until the server has taken all steps of a runner without input, and returns its x. @type {(page: Page) => Promise<number>} */
+async function stand(page) {
+  const last = await page.evaluateHandle(async () => {
+    const { arena, me, runners } = await import("./session.js");
+    const { state } = [...runners.seen.values()].find((runner) => runner.state.seat === me.state.at.seat), number = state.ack + 1000;
+    await arena.walk(number, 0, 0);
+    return { state, number };
+  });
+  await page.waitForFunction(({ state, number }) => state.ack >= number, last);
+  return last.evaluate(({ state }) => state.pos[0]);
 }
 
 /** Waits until the match's clock has advanced, so the page has every earlier change. @param {Page} page */
@@ -94,7 +84,7 @@ try {
     assert.ok(await overflow(page) <= 0, `${name} fits the ${device}`);
     await shoot(page, `arena-${name}-${device}`);
   });
-  let score = 0;
+  let score = 0, earned = 0; // by Bob, in the ranked match and in the open arena
 
   await step("friends gather by a link, play privately, and stay together", async () => {
     for (const [page, name] of [[ann, "Ann <i>"], [bob, "Bob"]]) {
@@ -109,11 +99,75 @@ try {
     await look("party");
     await ann.click("#private");
     await bob.click("#leave");
-    await shows(ann, "#scores .left .who", "Bob");
+    await ann.waitForSelector("#scores .left");
     await ann.click("#leave");
     await shows(bob, "#friends .who", "Ann <i>");
     await bob.click("#leaveParty");
     await shows(ann, "#private", "Practice alone");
+  });
+
+  await step("Play starts at once, and the own runner does not wait for the server", async () => {
+    await ann.click("#play");
+    await shows(ann, "#mode", "open arena");
+    await traceOwnRunner(ann);
+    game.process.kill("SIGSTOP");
+    await ann.keyboard.down("ArrowRight");
+    await ann.waitForFunction(() => globalThis.ownX > 80);
+    await ann.keyboard.up("ArrowRight");
+    game.process.kill("SIGCONT");
+    const x = await stand(ann);
+    assert.ok(x > 80);
+    await ann.waitForFunction((want) => Math.abs(globalThis.ownX - want) < 0.1, x);
+  });
+
+  await step("a player joins the running arena through a deploy", async () => {
+    await deploy(endless, async () => {
+      await both((page) => shows(page, "#connection", "Reconnecting…"));
+      await bob.click("#play");
+    });
+    await shows(bob, "#scores li:not(.away) .who", "Ann <i>");
+    await shows(ann, "#scores li:not(.away) .who", "Bob");
+    await collectByTouch(bob);
+    await look("open");
+    await bob.click("#leave");
+    await bob.waitForSelector("#gold:not(:text-is('0'))");
+    earned = Number(await bob.textContent("#gold"));
+    await ann.waitForSelector("#scores li:has-text('Bob')", { state: "detached" });
+    await bob.click("#play");
+    await shows(bob, "#scores .own b", 0);
+  });
+
+  await step("the console finds the room by a nickname, links it with its players, and aborts it", async () => {
+    const admin = await open(browser, await game.prints(/^Console: +(\S+)\s/m), "nav a:text-is('Rooms')", desktop);
+    /** @type {(name: string) => Promise<void>} */
+    const lookAtConsole = async (name) => {
+      for (const [device, { viewport }] of Object.entries({ phone, desktop })) {
+        await admin.setViewportSize(viewport);
+        assert.ok(await overflow(admin) <= 0, `${name} fits the ${device}`);
+        await shoot(admin, `rooms-${name}-${device}`);
+      }
+    };
+    await admin.fill(".search input", "ann <I>");
+    await admin.getByRole("option", { name: "Search the rooms" }).click();
+    const row = admin.locator(".rooms tr:has(small bdi:text-is('open'))"), room = await row.locator("a").first().textContent();
+    await lookAtConsole("list");
+    await row.locator("li:has-text('Bob') a").click();
+    await shows(admin, ".actor .rooms a", room);
+    await lookAtConsole("player");
+    await admin.click(`.actor .rooms a:text-is("${room}")`);
+    await shows(admin, "h1", room);
+    await shows(admin, ".actor .rooms bdi", "Ann <i>");
+    await lookAtConsole("room");
+    await admin.click("nav a:text-is('Rooms')");
+    await row.getByRole("button", { name: "Abort…" }).click();
+    await admin.click("dialog button.main");
+    await row.getByText("aborted").waitFor();
+    await admin.selectOption(".rooms select", "running");
+    await admin.getByText("No room was found.").waitFor();
+    assert.deepEqual(admin.problems, []);
+    await admin.close();
+    await both((page) => shows(page, "#verdict", "Match canceled"));
+    await both((page) => page.click("#back"));
   });
 
   await step("a second window is a second player", async () => {
@@ -188,7 +242,7 @@ try {
       await page.waitForSelector("#ranked");
     });
     await shows(bob, "#top li:has-text('Bob') b", scores[1]);
-    assert.deepEqual(await both((page) => page.textContent("#gold")), scores.map(String));
+    assert.deepEqual(await both((page) => page.textContent("#gold")), [scores[0], earned + scores[1]].map(String));
     assert.deepEqual(await both((page) => page.textContent("#rating")), [1000 - change, 1000 + change].map(String));
     // The browser logs each attempt to reach the stopped server.
     assert.deepEqual([...ann.problems, ...bob.problems].filter((text) => !/ERR_CONNECTION_|WebSocket|status of 503/.test(text)), []);

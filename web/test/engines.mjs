@@ -115,7 +115,7 @@ async function playArena(device, script, url) {
   await player.playPrivate();
   await until(device, () => match.shown && me.state.at.playing);
   device.cut();
-  await new app.ArenaClient(client).steer(1, 0);
+  await new app.ArenaClient(client).walk(1, 1, 0);
   await until(device, () => x > 60 && device.lines.includes("resumed"));
   assert.ok(traced.some((path) => path.endsWith(".pos[0]")), traced.join());
   const { mirrors: [again] } = connect(device, script, url, classes);

@@ -22,6 +22,32 @@ import (
 
 // The tests play on a cluster with real clients. Time is virtual, so sleeping takes no real time.
 
+func TestOpenArena(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cluster := start(t, 1)
+		ann, bob, eve := connect(t, cluster), connect(t, cluster), connect(t, cluster)
+		must(t, ann.Play(t.Context()))
+		await(t, "the arena", ann.running)
+		ann.chase(t, 40*time.Second) // longer than a timed match
+		first, coins := ann.Player().At, int64(ann.Arena().Scores[0])
+
+		must(t, bob.Play(t.Context()))
+		must(t, ann.Leave(t.Context()))
+		await(t, "ann's gold", func() bool { return ann.Player().Gold > 0 })
+		if got := ann.Player(); got.Gold != coins || got.Rating != 1000 {
+			t.Errorf("ann sees %+v, want %d gold and the same rating", got, coins)
+		}
+		must(t, eve.Play(t.Context()))
+		await(t, "eve's seat", eve.running)
+		if got := eve.Player().At; got.Room != first.Room || got.Seat != first.Seat {
+			t.Errorf("eve is at %+v, want ann's former seat %+v", got, first)
+		}
+		if got := eve.Arena().Scores; !slices.Equal(got, []int32{0, 0}) {
+			t.Errorf("the scores are %v, want none of ann's coins", got)
+		}
+	})
+}
+
 func TestMatchThroughDeploy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cluster := start(t, 3)
@@ -103,16 +129,19 @@ func TestBadInput(t *testing.T) {
 		for _, name := range []string{"", " ", "two\nlines", "seventeen letters"} {
 			refused(t, ann.Rename(t.Context(), name), game.ErrBadName)
 		}
-		refused(t, ann.Steer(t.Context(), 1, 0), room.ErrNoSeat)
+		refused(t, ann.Walk(t.Context(), 1, 1, 0), room.ErrNoSeat)
 		must(t, ann.PlayPrivate(t.Context()))
 		await(t, "the match", ann.running)
-		refused(t, ann.Steer(t.Context(), float32(math.NaN()), 0), game.ErrBadDirection)
-		refused(t, ann.Steer(t.Context(), 0, float32(math.Inf(-1))), game.ErrBadDirection)
+		refused(t, ann.Walk(t.Context(), 1, float32(math.NaN()), 0), game.ErrBadDirection)
+		refused(t, ann.Walk(t.Context(), 1, 0, float32(math.Inf(-1))), game.ErrBadDirection)
 
-		from := ann.Pos()
-		must(t, ann.Steer(t.Context(), math.MaxFloat32, math.MaxFloat32))
-		time.Sleep(time.Second)
-		if got := ann.Pos()[0] - from[0]; got < 100 || got > 120 {
+		time.Sleep(time.Second) // standing saves up no steps
+		from := ann.Runner().Pos
+		for number := range int32(40) { // too many steps, and too long ones
+			must(t, ann.SendWalk(number, math.MaxFloat32, math.MaxFloat32))
+			time.Sleep(time.Second / 40)
+		}
+		if got := ann.Runner().Pos[0] - from[0]; got < 100 || got > 120 {
 			t.Errorf("ann has moved by %v on one axis, want the normal speed of about 113", got)
 		}
 	})
@@ -159,11 +188,12 @@ func (p *player) running() bool {
 // chase collects coins for a while, and then stands still.
 func (p *player) chase(t *testing.T, d time.Duration) {
 	t.Helper()
-	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
+	const tick = 50 * time.Millisecond
+	for number := range int32(d / tick) {
 		x, y := p.Aim()
-		must(t, p.Steer(t.Context(), x, y))
+		must(t, p.Walk(t.Context(), number, x, y))
+		time.Sleep(tick)
 	}
-	must(t, p.Steer(t.Context(), 0, 0))
 	time.Sleep(time.Second)
 }
 

@@ -49,21 +49,21 @@ func (b *Bot) Arena() ArenaDataState {
 	return state
 }
 
-// Pos returns the position of the bot's runner, or zeros without a runner.
-func (b *Bot) Pos() [2]float32 {
+// Runner returns the bot's runner, or the zero value.
+func (b *Bot) Runner() RunnerState {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for runner := range b.runners.All() {
 		if runner.State.Seat == b.player.State.At.Seat {
-			return runner.State.Pos
+			return runner.State
 		}
 	}
-	return [2]float32{}
+	return RunnerState{}
 }
 
 // Aim returns the direction from the bot's runner to the nearest coin.
 func (b *Bot) Aim() (x, y float32) {
-	pos, nearest := b.Pos(), math.Inf(1)
+	pos, nearest := b.Runner().Pos, math.Inf(1)
 	for _, coin := range b.Arena().Coins {
 		dx, dy := coin.X-pos[0], coin.Y-pos[1]
 		if distance := math.Hypot(float64(dx), float64(dy)); distance < nearest {

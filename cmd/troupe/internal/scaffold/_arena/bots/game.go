@@ -21,26 +21,27 @@ type ArenaClient struct {
 // NewArenaClient returns a client for the player's current room.
 func NewArenaClient(session *client.Client) ArenaClient { return ArenaClient{session: session} }
 
-// Steer calls the handler Arena.Steer and waits for its reply.
+// Walk calls the handler Arena.Walk and waits for its reply.
 //
-// Steer sets the direction of the caller's runner. A length of 1 or more is full speed.
-// The server fills in seat, but a client can send any x and y.
-func (r ArenaClient) Steer(ctx context.Context, x float32, y float32) error {
-	_, err := troupeCallCommand(ctx, r.session, "arena", 1, arenaSteerAppendArgs(nil, &arenaSteerArgs{X: x, Y: y}), arenaSteerParseReply)
+// Walk queues one step of the caller's runner. A length of 1 or more is full speed.
+// The server fills in seat, but a client can send any number, x and y.
+func (r ArenaClient) Walk(ctx context.Context, number int32, x float32, y float32) error {
+	_, err := troupeCallCommand(ctx, r.session, "arena", 5, arenaWalkAppendArgs(nil, &arenaWalkArgs{Number: number, X: x, Y: y}), arenaWalkParseReply)
 	return err
 }
 
-// SendSteer sends a one-way message to Arena.Steer without waiting.
-func (r ArenaClient) SendSteer(x float32, y float32) error {
-	return troupeSendCommand(r.session, "arena", 1, arenaSteerAppendArgs(nil, &arenaSteerArgs{X: x, Y: y}))
+// SendWalk sends a one-way message to Arena.Walk without waiting.
+func (r ArenaClient) SendWalk(number int32, x float32, y float32) error {
+	return troupeSendCommand(r.session, "arena", 5, arenaWalkAppendArgs(nil, &arenaWalkArgs{Number: number, X: x, Y: y}))
 }
 
-type arenaSteerArgs struct {
-	X float32 `troupe:"2"`
-	Y float32 `troupe:"3"`
+type arenaWalkArgs struct {
+	Number int32   `troupe:"2"`
+	X      float32 `troupe:"3"`
+	Y      float32 `troupe:"4"`
 }
 
-type arenaSteerReply struct {
+type arenaWalkReply struct {
 }
 
 // PlayerClient calls actors of kind "player". Its methods return the
@@ -69,6 +70,19 @@ func (r PlayerClient) Rename(ctx context.Context, name string) error {
 // SendRename sends a one-way message to Player.Rename without waiting.
 func (r PlayerClient) SendRename(name string) error {
 	return r.session.SendRoute(r.route, 1, playerRenameAppendArgs(nil, &playerRenameArgs{Name: name}))
+}
+
+// Play calls the handler Player.Play and waits for its reply.
+//
+// Play joins an open arena at once, together with the player's party. If all are full, it opens another.
+func (r PlayerClient) Play(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 16, playerPlayAppendArgs, playerPlayParseReply, playerPlayArgs{})
+	return err
+}
+
+// SendPlay sends a one-way message to Player.Play without waiting.
+func (r PlayerClient) SendPlay() error {
+	return r.session.SendRoute(r.route, 16, playerPlayAppendArgs(nil, &playerPlayArgs{}))
 }
 
 // PlayRanked calls the handler Player.PlayRanked and waits for its reply.
@@ -126,7 +140,7 @@ func (r PlayerClient) SendTop() error {
 // Leave calls the handler Player.Leave and waits for its reply.
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerClient) Leave(ctx context.Context) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 7, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
@@ -205,6 +219,12 @@ type playerRenameArgs struct {
 type playerRenameReply struct {
 }
 
+type playerPlayArgs struct {
+}
+
+type playerPlayReply struct {
+}
+
 type playerPlayRankedArgs struct {
 }
 
@@ -276,12 +296,15 @@ type ArenaDataState struct {
 		Members []struct {
 			Name   string `troupe:"1"`
 			Status int32  `troupe:"2"`
+			Stake  int64  `troupe:"3"`
 		} `troupe:"1" live:"all"`
 		Mode     string    `troupe:"2" live:"all"`
 		Over     bool      `troupe:"3" live:"all"`
 		Aborted  bool      `troupe:"4" live:"all"`
 		Deadline time.Time `troupe:"5" live:"all"`
 		Key      string    `troupe:"6" live:"all"`
+		Access   int32     `troupe:"7" live:"all"`
+		Pot      int64     `troupe:"8" live:"all"`
 	} `troupe:"1" live:"all"`
 	Scores []int32 `troupe:"2" live:"all"`
 	Coins  [8]struct {
@@ -290,6 +313,7 @@ type ArenaDataState struct {
 	} `troupe:"3" live:"all"`
 	Countdown int32 `troupe:"4" live:"all"`
 	Seconds   int32 `troupe:"5" live:"all"`
+	Endless   bool  `troupe:"8" live:"all"`
 }
 
 // LiveView returns the number that identifies the view.
@@ -314,6 +338,8 @@ type PlayerDataState struct {
 				Busy    bool   `troupe:"5"`
 			} `troupe:"2" live:"all"`
 		} `troupe:"7" live:"all"`
+		Code   string `troupe:"8" live:"all"`
+		Paused bool   `troupe:"9" live:"all"`
 	} `troupe:"1" live:"all"`
 	Name      string `troupe:"2" live:"all"`
 	Gold      int64  `troupe:"3" live:"all"`
@@ -330,16 +356,28 @@ func (*PlayerDataState) LiveView() int32 { return 1 }
 
 // RunnerState is what clients see of Runner. Receive it with a live.SpaceMirror[RunnerState].
 type RunnerState struct {
-	Pos  [2]float32 `troupe:"1" live:"all,step=1/32,pack=16"`
-	Seat int32      `troupe:"2" live:"all"`
+	Pos     [2]float32 `troupe:"1" live:"all,step=1/32,pack=16"`
+	Seat    int32      `troupe:"2" live:"all"`
+	Ack     int32      `troupe:"3" live:"all"`
+	Backlog int32      `troupe:"4" live:"all"`
 }
 
 // LiveView returns the number that identifies the view.
 func (*RunnerState) LiveView() int32 { return 3 }
 
+// The values of the server's type Access.
+const (
+	Locked = 0
+	ByCode = 1
+	ByKey  = 2
+	Public = 3
+)
+
 // The values of the server's type Seat.
 const (
 	Spectator = -1
+	Pot       = -2
+	House     = -3
 )
 
 // The values of the server's type Status.
@@ -349,18 +387,21 @@ const (
 	Gone    = 2
 )
 
-func arenaSteerAppendArgs(b []byte, m *arenaSteerArgs) []byte {
+func arenaWalkAppendArgs(b []byte, m *arenaWalkArgs) []byte {
+	if m.Number != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Number))
+	}
 	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.PutFixed32(b, 0x15, v)
+		b = wire.PutFixed32(b, 0x1d, v)
 	}
 	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.PutFixed32(b, 0x1d, v)
+		b = wire.PutFixed32(b, 0x25, v)
 	}
 	return b
 }
 
-func arenaSteerParseReply(b []byte, m *arenaSteerReply) error {
-	*m = arenaSteerReply{}
+func arenaWalkParseReply(b []byte, m *arenaWalkReply) error {
+	*m = arenaWalkReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -372,7 +413,7 @@ func arenaSteerParseReply(b []byte, m *arenaSteerReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("arenaSteerReply", tag, i)
+			return wire.Refused("arenaWalkReply", tag, i)
 		}
 	}
 	return nil
@@ -399,6 +440,29 @@ func playerRenameParseReply(b []byte, m *playerRenameReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerRenameReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerPlayAppendArgs(b []byte, _ *playerPlayArgs) []byte {
+	return b
+}
+
+func playerPlayParseReply(b []byte, m *playerPlayReply) error {
+	*m = playerPlayReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerPlayReply", tag, i)
 		}
 	}
 	return nil

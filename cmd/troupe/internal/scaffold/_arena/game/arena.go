@@ -13,16 +13,18 @@ import (
 	"github.com/troupe-go/troupe/gate/room"
 )
 
+// page/steering.js repeats ticksPerSecond, size, margin and speed.
 const (
 	maxPlayers       = 4
 	coins            = 8 // on the floor at any time
 	ticksPerSecond   = 20
 	countdownSeconds = 3
 	matchSeconds     = 30
+	maxBacklog       = 10 // the steps that can wait for a tick
 
-	size   = 480 // of the square floor; page/floor.js has the same value
+	size   = 480 // of the square floor
 	margin = 16  // between the wall and the center of a runner or a coin
-	speed  = 8   // per tick
+	speed  = 8   // per step
 	reach  = 22  // the distance at which a runner collects a coin
 )
 
@@ -38,6 +40,7 @@ type ArenaData struct {
 	Seconds   int32        `live:"all"` // of play that are left
 	Ticks     int32        // the clock: unlike the time of day, it stops during a deploy
 	Runners   []*Runner    // by seat; synchronized by Rules.Spaces
+	Endless   bool         `live:"all"` // an open arena: players come and go, and there is no clock
 }
 
 // Point is a place on the floor.
@@ -47,11 +50,19 @@ type Point struct{ X, Y float32 }
 //
 //troupe:live 3 space
 type Runner struct {
-	Pos    [2]float32 `live:"all,step=1/32,pack=16"`
-	Seat   room.Seat  `live:"all"`
+	Pos     [2]float32 `live:"all,step=1/32,pack=16"`
+	Seat    room.Seat  `live:"all"`
+	Ack     int32      `live:"all"` // the number of the last step that Pos includes
+	Backlog int32      `live:"all"` // len(Steps) after the last tick
+	Steps   []Step     // wait for their ticks
+	Rating  int32      // before the match
+	Party   int        // the same for friends
+}
+
+// Step is a player's input for one tick.
+type Step struct {
+	Number int32
 	Dir    [2]float32 // at most 1 long
-	Rating int32      // before the match
-	Party  int        // the same for friends
 }
 
 // ErrBadDirection reaches the client with its code and text.
@@ -65,21 +76,20 @@ type Arena struct {
 // OnActivate runs before the match opens, and again after a restart.
 func (a *Arena) OnActivate(ctx context.Context) error {
 	return a.Start(ctx, room.Rules[Ticket, Prize]{
-		Open: a.open, Tick: a.tick, Result: a.prize,
+		Open: a.open, Join: a.join, Tick: a.tick, Result: a.prize,
+		MaxPlayers: maxPlayers, Endless: true, // tick ends the timed matches
 		Every:  time.Second / ticksPerSecond,
 		Spaces: []room.Space{room.SpaceOf(&a.Doc.Data.Runners)},
-		Grace:  15 * time.Second, // a longer absence loses the match
+		Grace:  15 * time.Second, // a longer absence loses the seat
 	})
 }
 
-// open puts each runner into a corner, and scatters the coins. It runs once.
+// open sets the clock, and scatters the coins. It runs once.
 func (a *Arena) open(_ context.Context, o room.Opening[Ticket]) error {
-	corners := [maxPlayers][2]float32{{60, 60}, {size - 60, size - 60}, {size - 60, 60}, {60, size - 60}}
 	d := &a.Doc.Data
-	d.Countdown, d.Seconds = countdownSeconds, matchSeconds
-	d.Scores = make([]int32, len(o.Players))
-	for seat, p := range o.Players {
-		d.Runners = append(d.Runners, &Runner{Pos: corners[seat], Seat: room.Seat(seat), Rating: p.Ticket.Rating, Party: p.Party})
+	d.Endless = o.Mode == "open"
+	if !d.Endless {
+		d.Countdown, d.Seconds = countdownSeconds, matchSeconds
 	}
 	for i := range d.Coins {
 		d.Coins[i] = randomPoint()
@@ -87,26 +97,48 @@ func (a *Arena) open(_ context.Context, o room.Opening[Ticket]) error {
 	return nil
 }
 
-// Steer sets the direction of the caller's runner. A length of 1 or more is full speed.
-// The server fills in seat, but a client can send any x and y.
+// join puts a new runner into its corner. In an open arena, the seat can be that of a player who has left.
+func (a *Arena) join(seat room.Seat, p room.Entrant[Ticket]) error {
+	corners := [maxPlayers][2]float32{{60, 60}, {size - 60, size - 60}, {size - 60, 60}, {60, size - 60}}
+	d := &a.Doc.Data
+	if int(seat) == len(d.Runners) {
+		d.Runners, d.Scores = append(d.Runners, nil), append(d.Scores, 0)
+	}
+	d.Runners[seat] = &Runner{Pos: corners[seat], Seat: seat, Rating: p.Ticket.Rating, Party: p.Party}
+	d.Scores[seat] = 0
+	return nil
+}
+
+// Walk queues one step of the caller's runner. A length of 1 or more is full speed.
+// The server fills in seat, but a client can send any number, x and y.
 //
 //troupe:client
-func (a *Arena) Steer(_ context.Context, seat room.Seat, x, y float32) error {
+func (a *Arena) Walk(_ context.Context, seat room.Seat, number int32, x, y float32) error {
 	length := max(math.Hypot(float64(x), float64(y)), 1)
 	if math.IsNaN(length) || math.IsInf(length, 0) {
 		return ErrBadDirection
 	}
-	a.Doc.Data.Runners[seat].Dir = [2]float32{float32(float64(x) / length), float32(float64(y) / length)}
+	r := a.Doc.Data.Runners[seat]
+	if len(r.Steps) == maxBacklog {
+		r.Steps = r.Steps[1:]
+	}
+	r.Steps = append(r.Steps, Step{Number: number, Dir: [2]float32{float32(float64(x) / length), float32(float64(y) / length)}})
 	return nil
 }
 
-// tick advances the match by one step.
+// tick lets each runner take one step, so a client that sends more steps is no faster.
 func (a *Arena) tick() {
 	d := &a.Doc.Data
 	for _, r := range d.Runners {
-		if d.Countdown == 0 && a.StatusAt(r.Seat) == room.Present {
-			a.run(r)
+		mayRun := d.Countdown == 0 && a.StatusAt(r.Seat) != room.Gone
+		if mayRun && len(r.Steps) > 0 {
+			a.run(r, r.Steps[0].Dir)
+			r.Ack, r.Steps = r.Steps[0].Number, r.Steps[1:]
+			r.Backlog = int32(len(r.Steps))
 		}
+	}
+	if d.Endless {
+		return
 	}
 	d.Ticks++
 	elapsed := d.Ticks / ticksPerSecond
@@ -117,11 +149,11 @@ func (a *Arena) tick() {
 	}
 }
 
-// run moves a runner, and collects the coins within its reach.
-func (a *Arena) run(r *Runner) {
+// run moves a runner, and collects the coins within its reach. page/steering.js predicts the same movement.
+func (a *Arena) run(r *Runner, dir [2]float32) {
 	d := &a.Doc.Data
 	for axis := range r.Pos {
-		r.Pos[axis] = min(max(r.Pos[axis]+speed*r.Dir[axis], margin), size-margin)
+		r.Pos[axis] = min(max(r.Pos[axis]+speed*dir[axis], margin), size-margin)
 	}
 	for i, coin := range d.Coins {
 		if math.Hypot(float64(coin.X-r.Pos[0]), float64(coin.Y-r.Pos[1])) < reach {
@@ -134,6 +166,9 @@ func (a *Arena) run(r *Runner) {
 // prize returns what a player gets, at the end or when the player leaves. The rating changes by the
 // Elo formula, against each player of another party. A private match has only one party.
 func (a *Arena) prize(seat room.Seat) Prize {
+	if a.Doc.Data.Endless {
+		return Prize{Gold: int64(a.Doc.Data.Scores[seat])}
+	}
 	own := a.Doc.Data.Runners[seat]
 	var change float64
 	for _, other := range a.Doc.Data.Runners {

@@ -30,7 +30,7 @@ func Documents() []*orm.Type {
 }
 
 // Rooms runs the arenas, and lets friends gather by a code.
-func Rooms() server.Part { return room.Part(room.Config{MaxParty: maxPlayers}) }
+func Rooms() server.Part { return room.Part(room.Config{MaxParty: maxPlayers, PublicRooms: true}) }
 
 // Matchmaker opens an arena for players with similar ratings. Two friends can search together.
 func Matchmaker() server.Part {

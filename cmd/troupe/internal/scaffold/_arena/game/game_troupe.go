@@ -39,18 +39,18 @@ func (r ArenaRef) With(ctx context.Context) ArenaRef {
 	return ArenaRef{r.Handle.With(ctx)}
 }
 
-// Steer calls the handler Arena.Steer and waits for its reply.
+// Walk calls the handler Arena.Walk and waits for its reply.
 //
-// Steer sets the direction of the caller's runner. A length of 1 or more is full speed.
-// The server fills in seat, but a client can send any x and y.
-func (r ArenaRef) Steer(ctx context.Context, seat room2.Seat, x float32, y float32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &arenaSteer, arenaSteerArgs{Seat: seat, X: x, Y: y})
+// Walk queues one step of the caller's runner. A length of 1 or more is full speed.
+// The server fills in seat, but a client can send any number, x and y.
+func (r ArenaRef) Walk(ctx context.Context, seat room2.Seat, number int32, x float32, y float32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &arenaWalk, arenaWalkArgs{Seat: seat, Number: number, X: x, Y: y})
 	return err
 }
 
-// SendSteer sends a one-way message to Arena.Steer without waiting.
-func (r ArenaRef) SendSteer(seat room2.Seat, x float32, y float32) error {
-	return troupe.Post(r.Handle, &arenaSteer, arenaSteerArgs{Seat: seat, X: x, Y: y})
+// SendWalk sends a one-way message to Arena.Walk without waiting.
+func (r ArenaRef) SendWalk(seat room2.Seat, number int32, x float32, y float32) error {
+	return troupe.Post(r.Handle, &arenaWalk, arenaWalkArgs{Seat: seat, Number: number, X: x, Y: y})
 }
 
 // RoomCommand calls the handler Arena.RoomCommand and waits for its reply.
@@ -70,8 +70,10 @@ func (r ArenaRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom calls the handler Arena.AbortRoom and waits for its reply.
 //
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
-// Aborted. Operators call it in the console, and the game may call it too. It does nothing after
-// the room has ended.
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A room that has had purchases, but has never used PayIn, cannot return them. AbortRoom then acts as End.
 func (r ArenaRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &arenaAbortRoom, arenaAbortRoomArgs{})
 	return err
@@ -98,7 +100,7 @@ func (r ArenaRef) SendRoomMessage(data []byte) error {
 // arenaHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type arenaHandlers interface {
-	Steer(ctx context.Context, seat room2.Seat, x float32, y float32) error
+	Walk(ctx context.Context, seat room2.Seat, number int32, x float32, y float32) error
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
@@ -108,36 +110,37 @@ type arenaHandlers interface {
 var _ arenaHandlers = (*Arena)(nil)
 
 // arenaMethods lists the handlers in order of their numbers.
-var arenaMethods = []troupe.AnyMethod{&arenaSteer, &arenaRoomCommand, &arenaAbortRoom, &arenaRoomMessage}
+var arenaMethods = []troupe.AnyMethod{&arenaRoomCommand, &arenaAbortRoom, &arenaRoomMessage, &arenaWalk}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Arena) TroupeMethods() []troupe.AnyMethod { return arenaMethods }
 
-type arenaSteerArgs struct {
-	Seat room2.Seat `troupe:"1"`
-	X    float32    `troupe:"2"`
-	Y    float32    `troupe:"3"`
+type arenaWalkArgs struct {
+	Seat   room2.Seat `troupe:"1"`
+	Number int32      `troupe:"2"`
+	X      float32    `troupe:"3"`
+	Y      float32    `troupe:"4"`
 }
 
-type arenaSteerReply struct {
+type arenaWalkReply struct {
 }
 
-var arenaSteer = troupe.Method[arenaSteerArgs, arenaSteerReply]{
+var arenaWalk = troupe.Method[arenaWalkArgs, arenaWalkReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Steer",
-		Number:   1,
+		Name:     "Walk",
+		Number:   5,
 		Access:   troupe.AccessServer,
-		ArgNames: []string{"seat", "x", "y"},
+		ArgNames: []string{"seat", "number", "x", "y"},
 	},
-	Invoke:      arenaInvokeSteer,
-	AppendArgs:  arenaSteerAppendArgs,
-	ParseArgs:   arenaSteerParseArgs,
-	AppendReply: arenaSteerAppendReply,
-	ParseReply:  arenaSteerParseReply,
+	Invoke:      arenaInvokeWalk,
+	AppendArgs:  arenaWalkAppendArgs,
+	ParseArgs:   arenaWalkParseArgs,
+	AppendReply: arenaWalkAppendReply,
+	ParseReply:  arenaWalkParseReply,
 }
 
-func arenaInvokeSteer(ctx context.Context, self any, args *arenaSteerArgs, _ *arenaSteerReply) (err error) {
-	err = self.(arenaHandlers).Steer(ctx, args.Seat, args.X, args.Y)
+func arenaInvokeWalk(ctx context.Context, self any, args *arenaWalkArgs, _ *arenaWalkReply) (err error) {
+	err = self.(arenaHandlers).Walk(ctx, args.Seat, args.Number, args.X, args.Y)
 	return err
 }
 
@@ -227,13 +230,13 @@ func arenaInvokeRoomMessage(ctx context.Context, self any, args *arenaRoomMessag
 // arenaCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func arenaCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
 	switch method {
-	case 1:
-		var parsed arenaSteerArgs
-		if err := arenaSteerParseArgs(args, &parsed); err != nil {
-			return nil, fmt.Errorf("%w: Steer: %w", troupe.ErrBadArguments, err)
+	case 5:
+		var parsed arenaWalkArgs
+		if err := arenaWalkParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Walk: %w", troupe.ErrBadArguments, err)
 		}
 		parsed.Seat = seat
-		return nil, arenaInvokeSteer(ctx, self, &parsed, nil)
+		return nil, arenaInvokeWalk(ctx, self, &parsed, nil)
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "arena", method)
 }
@@ -274,6 +277,19 @@ func (r PlayerRef) Rename(ctx context.Context, name string) error {
 // SendRename sends a one-way message to Player.Rename without waiting.
 func (r PlayerRef) SendRename(name string) error {
 	return troupe.Post(r.Handle, &playerRename, playerRenameArgs{Name: name})
+}
+
+// Play calls the handler Player.Play and waits for its reply.
+//
+// Play joins an open arena at once, together with the player's party. If all are full, it opens another.
+func (r PlayerRef) Play(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerPlay, playerPlayArgs{})
+	return err
+}
+
+// SendPlay sends a one-way message to Player.Play without waiting.
+func (r PlayerRef) SendPlay() error {
+	return troupe.Post(r.Handle, &playerPlay, playerPlayArgs{})
 }
 
 // PlayRanked calls the handler Player.PlayRanked and waits for its reply.
@@ -371,7 +387,7 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 // Leave calls the handler Player.Leave and waits for its reply.
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerRef) Leave(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerLeave, playerLeaveArgs{})
@@ -486,7 +502,8 @@ func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
 // AbortRoom calls the handler Player.AbortRoom and waits for its reply.
 //
 // AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
-// room fails, AbortRoom still frees this player's seat, and returns the room's error.
+// room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
+// stake is freed only if the database has that seat.
 func (r PlayerRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
 	return err
@@ -501,6 +518,7 @@ func (r PlayerRef) SendAbortRoom() error {
 // an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
 	Rename(ctx context.Context, name string) error
+	Play(ctx context.Context) error
 	PlayRanked(ctx context.Context) error
 	PlayPrivate(ctx context.Context) error
 	Watch(ctx context.Context, key string) error
@@ -523,7 +541,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerRename, &playerPlayRanked, &playerPlayPrivate, &playerWatch, &playerTop, &playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerRoomCall, &playerRoomSend}
+var playerMethods = []troupe.AnyMethod{&playerRename, &playerPlayRanked, &playerPlayPrivate, &playerWatch, &playerTop, &playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerPlay, &playerRoomCall, &playerRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -551,6 +569,30 @@ var playerRename = troupe.Method[playerRenameArgs, playerRenameReply]{
 
 func playerInvokeRename(ctx context.Context, self any, args *playerRenameArgs, _ *playerRenameReply) (err error) {
 	err = self.(playerHandlers).Rename(ctx, args.Name)
+	return err
+}
+
+type playerPlayArgs struct {
+}
+
+type playerPlayReply struct {
+}
+
+var playerPlay = troupe.Method[playerPlayArgs, playerPlayReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Play",
+		Number: 16,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokePlay,
+	AppendArgs:  playerPlayAppendArgs,
+	ParseArgs:   playerPlayParseArgs,
+	AppendReply: playerPlayAppendReply,
+	ParseReply:  playerPlayParseReply,
+}
+
+func playerInvokePlay(ctx context.Context, self any, _ *playerPlayArgs, _ *playerPlayReply) (err error) {
+	err = self.(playerHandlers).Play(ctx)
 	return err
 }
 
@@ -969,21 +1011,24 @@ func playerInvokeAbortRoom(ctx context.Context, self any, _ *playerAbortRoomArgs
 	return err
 }
 
-func arenaSteerAppendArgs(b []byte, m *arenaSteerArgs) []byte {
+func arenaWalkAppendArgs(b []byte, m *arenaWalkArgs) []byte {
 	if m.Seat != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
 	}
+	if m.Number != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Number))
+	}
 	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.PutFixed32(b, 0x15, v)
+		b = wire.PutFixed32(b, 0x1d, v)
 	}
 	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.PutFixed32(b, 0x1d, v)
+		b = wire.PutFixed32(b, 0x25, v)
 	}
 	return b
 }
 
-func arenaSteerParseArgs(b []byte, m *arenaSteerArgs) error {
-	*m = arenaSteerArgs{}
+func arenaWalkParseArgs(b []byte, m *arenaWalkArgs) error {
+	*m = arenaWalkArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -996,26 +1041,31 @@ func arenaSteerParseArgs(b []byte, m *arenaSteerArgs) error {
 			if uint64(m.Seat) != v {
 				i = wire.BadRange
 			}
-		case 0x15: // X
+		case 0x10: // Number
+			m.Number = int32(v)
+			if uint64(m.Number) != v {
+				i = wire.BadRange
+			}
+		case 0x1d: // X
 			m.X, i = wire.Float32At(b, i)
-		case 0x1d: // Y
+		case 0x25: // Y
 			m.Y, i = wire.Float32At(b, i)
 		default:
-			i = wire.SkipAt(b, i, tag, 3)
+			i = wire.SkipAt(b, i, tag, 4)
 		}
 		if i < 0 {
-			return wire.Refused("arenaSteerArgs 1:Seat 2:X 3:Y", tag, i)
+			return wire.Refused("arenaWalkArgs 1:Seat 2:Number 3:X 4:Y", tag, i)
 		}
 	}
 	return nil
 }
 
-func arenaSteerAppendReply(b []byte, _ *arenaSteerReply) []byte {
+func arenaWalkAppendReply(b []byte, _ *arenaWalkReply) []byte {
 	return b
 }
 
-func arenaSteerParseReply(b []byte, m *arenaSteerReply) error {
-	*m = arenaSteerReply{}
+func arenaWalkParseReply(b []byte, m *arenaWalkReply) error {
+	*m = arenaWalkReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1027,7 +1077,7 @@ func arenaSteerParseReply(b []byte, m *arenaSteerReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("arenaSteerReply", tag, i)
+			return wire.Refused("arenaWalkReply", tag, i)
 		}
 	}
 	return nil
@@ -1255,6 +1305,52 @@ func playerRenameParseReply(b []byte, m *playerRenameReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerRenameReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerPlayAppendArgs(b []byte, _ *playerPlayArgs) []byte {
+	return b
+}
+
+func playerPlayParseArgs(b []byte, m *playerPlayArgs) error {
+	*m = playerPlayArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerPlayArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerPlayAppendReply(b []byte, _ *playerPlayReply) []byte {
+	return b
+}
+
+func playerPlayParseReply(b []byte, m *playerPlayReply) error {
+	*m = playerPlayReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerPlayReply", tag, i)
 		}
 	}
 	return nil

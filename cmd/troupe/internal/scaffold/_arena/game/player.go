@@ -71,6 +71,11 @@ func (p *Player) Rename(_ context.Context, name string) error {
 	return nil
 }
 
+// Play joins an open arena at once, together with the player's party. If all are full, it opens another.
+//
+//troupe:client
+func (p *Player) Play(ctx context.Context) error { return p.JoinOrOpen(ctx, arenaKind, "open") }
+
 // PlayRanked searches for a match, together with the player's party.
 //
 //troupe:client
@@ -87,6 +92,7 @@ func (p *Player) PlayPrivate(ctx context.Context) error {
 //
 //troupe:client
 func (p *Player) Watch(ctx context.Context, key string) error {
+	p.Doc.Data.LastArena = "" // or else the page shows the prize of an earlier stay
 	return p.Spectate(ctx, troupe.Name(arenaKind, key))
 }
 
@@ -100,7 +106,7 @@ func (p *Player) collect(ctx context.Context, r room.Result[Prize]) error {
 		return nil
 	}
 	// After an error, the changes above are rolled back, and collect runs again. The board counts an ID once.
-	_, err := weekly.Submit(ctx, p, leaderboard.Score{Player: p.Ref(), ID: r.Room.Name, Value: r.Value.Gold, Label: d.Name})
+	_, err := weekly.Submit(ctx, p, leaderboard.Score{Player: p.Ref(), ID: r.ID, Value: r.Value.Gold, Label: d.Name})
 	return err
 }
 

@@ -5,9 +5,10 @@
 import { Smooth } from "@troupe/client";
 import { $ } from "./dom.js";
 import { Status } from "./game.js";
+import { Predictor } from "./predictor.js";
 import { joined, match, me, runners } from "./session.js";
+import { movement, SIZE } from "./steering.js";
 
-const SIZE = 480; // size in game/arena.go
 const TILE = 40, RUNNER_RADIUS = 14, COIN_RADIUS = 9;
 const FADE = 350; // milliseconds in which a collected coin disappears
 
@@ -16,8 +17,10 @@ export const COLORS = ["#4cc9f0", "#ff6b9d", "#7ee081", "#b794ff"];
 
 const canvas = $("floor"), pen = canvas.getContext("2d");
 
-// Smooth interpolates between the server's ticks. It must not extrapolate, because runners often stop.
+// Smooth interpolates the other runners between the server's ticks. It must not extrapolate, because runners often stop.
 const smooth = new Smooth(runners, (runner) => runner.pos, { ahead: 0 });
+/** The player's own runner. @type {Predictor | undefined} */
+let own;
 
 /** Where each seat's runner was drawn last, and the angle in which it looks. @type {{ x: number, y: number, angle: number }[]} */
 const drawn = [];
@@ -28,7 +31,8 @@ let collected = [];
 match.on((state) => state, (now, before) => {
   if (now.room.key !== before?.room.key) return; // another match
   const moved = before.coins.filter((coin, i) => coin.x !== now.coins[i].x);
-  const at = performance.now() + smooth.delay; // when the interpolated runner arrives
+  const { seat } = me.state.at, isOwn = now.scores[seat] > before.scores[seat];
+  const at = performance.now() + (isOwn ? 0 : smooth.delay); // an interpolated runner arrives later
   collected = [...collected.filter((coin) => coin.at > performance.now() - FADE), ...moved.map((coin) => ({ ...coin, at }))];
 });
 
@@ -43,7 +47,11 @@ function draw(now) {
   if (!joined()) return;
   for (const coin of match.state.coins) drawCoin(coin, now, 0);
   for (const coin of collected) drawCoin(coin, now, Math.min(Math.max((now - coin.at) / FADE, 0), 1));
-  smooth.draw(now, (runner, x, y) => drawRunner(runner.state.seat, x, y));
+  smooth.draw(now, ({ state }, x, y) => {
+    const isOwn = me.state.at.playing && state.seat === me.state.at.seat;
+    if (isOwn && own?.server !== state) own = new Predictor(movement, state, now); // after a join or a deploy
+    drawRunner(state.seat, ...(isOwn ? own.position(now) : [x, y]));
+  });
 }
 requestAnimationFrame(draw);
 

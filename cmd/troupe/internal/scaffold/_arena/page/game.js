@@ -69,15 +69,15 @@ export class ArenaClient {
   constructor(caller) {
     this.caller = new CommandCaller(caller, "arena");
   }
-  /** Steer sets the direction of the caller's runner. A length of 1 or more is full speed.
-   * The server fills in seat, but a client can send any x and y. */
-  async steer(x, y) {
-    const reply = await this.caller.call(1, encodeArenaSteerArgs({ x, y }));
-    decodeArenaSteerReply(reply);
+  /** Walk queues one step of the caller's runner. A length of 1 or more is full speed.
+   * The server fills in seat, but a client can send any number, x and y. */
+  async walk(number, x, y) {
+    const reply = await this.caller.call(5, encodeArenaWalkArgs({ number, x, y }));
+    decodeArenaWalkReply(reply);
   }
-  /** sendSteer sends a one-way message. The server sends no reply and no error. */
-  sendSteer(x, y) {
-    this.caller.send(1, encodeArenaSteerArgs({ x, y }));
+  /** sendWalk sends a one-way message. The server sends no reply and no error. */
+  sendWalk(number, x, y) {
+    this.caller.send(5, encodeArenaWalkArgs({ number, x, y }));
   }
 }
 export class PlayerClient {
@@ -95,6 +95,15 @@ export class PlayerClient {
   /** sendRename sends a one-way message. The server sends no reply and no error. */
   sendRename(name) {
     this.caller.send(1, encodePlayerRenameArgs({ name }), this.route);
+  }
+  /** Play joins an open arena at once, together with the player's party. If all are full, it opens another. */
+  async play() {
+    const reply = await this.caller.call(16, encodePlayerPlayArgs({}), this.route);
+    decodePlayerPlayReply(reply);
+  }
+  /** sendPlay sends a one-way message. The server sends no reply and no error. */
+  sendPlay() {
+    this.caller.send(16, encodePlayerPlayArgs({}), this.route);
   }
   /** PlayRanked searches for a match, together with the player's party. */
   async playRanked() {
@@ -133,7 +142,7 @@ export class PlayerClient {
     this.caller.send(5, encodePlayerTopArgs({}), this.route);
   }
   /** Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-   * Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+   * Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
    * If a match has just been found, Leave fails with matchmaking.ErrMatched. */
   async leave() {
     const reply = await this.caller.call(7, encodePlayerLeaveArgs({}), this.route);
@@ -221,38 +230,42 @@ export function encodeStanding(m) {
 export function decodeStanding(bytes) {
   return readStanding(openReader(bytes), bytes.length, newStanding());
 }
-function writeArenaSteerArgs(w, m) {
-  if (!Object.is(m.x, 0)) w.tag(2, 5).float(m.x);
-  if (!Object.is(m.y, 0)) w.tag(3, 5).float(m.y);
+function writeArenaWalkArgs(w, m) {
+  if (m.number !== 0) w.tag(2, 0).int32(m.number);
+  if (!Object.is(m.x, 0)) w.tag(3, 5).float(m.x);
+  if (!Object.is(m.y, 0)) w.tag(4, 5).float(m.y);
   return w;
 }
-function readArenaSteerArgs(r, end, m) {
+function readArenaWalkArgs(r, end, m) {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
-      case 21:
-        m.x = r.float();
+      case 16:
+        m.number = r.int32();
         break;
       case 29:
+        m.x = r.float();
+        break;
+      case 37:
         m.y = r.float();
         break;
       default:
-        skip(r, no, type, [2, 3]);
+        skip(r, no, type, [2, 3, 4]);
     }
   }
   return finish(r, end, m);
 }
-export function encodeArenaSteerArgs(m) {
-  return writeArenaSteerArgs(openWriter(), m).finish();
+export function encodeArenaWalkArgs(m) {
+  return writeArenaWalkArgs(openWriter(), m).finish();
 }
-export function decodeArenaSteerArgs(bytes) {
-  return readArenaSteerArgs(openReader(bytes), bytes.length, { x: 0, y: 0 });
+export function decodeArenaWalkArgs(bytes) {
+  return readArenaWalkArgs(openReader(bytes), bytes.length, { number: 0, x: 0, y: 0 });
 }
-function writeArenaSteerReply(w, m) {
+function writeArenaWalkReply(w, m) {
   void m;
   return w;
 }
-function readArenaSteerReply(r, end, m) {
+function readArenaWalkReply(r, end, m) {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
@@ -262,11 +275,11 @@ function readArenaSteerReply(r, end, m) {
   }
   return finish(r, end, m);
 }
-export function encodeArenaSteerReply(m) {
-  return writeArenaSteerReply(openWriter(), m).finish();
+export function encodeArenaWalkReply(m) {
+  return writeArenaWalkReply(openWriter(), m).finish();
 }
-export function decodeArenaSteerReply(bytes) {
-  return readArenaSteerReply(openReader(bytes), bytes.length, {});
+export function decodeArenaWalkReply(bytes) {
+  return readArenaWalkReply(openReader(bytes), bytes.length, {});
 }
 function writePlayerRenameArgs(w, m) {
   if (m.name.length > 0) w.tag(1, 2).string(m.name);
@@ -310,6 +323,46 @@ export function encodePlayerRenameReply(m) {
 }
 export function decodePlayerRenameReply(bytes) {
   return readPlayerRenameReply(openReader(bytes), bytes.length, {});
+}
+function writePlayerPlayArgs(w, m) {
+  void m;
+  return w;
+}
+function readPlayerPlayArgs(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerPlayArgs(m) {
+  return writePlayerPlayArgs(openWriter(), m).finish();
+}
+export function decodePlayerPlayArgs(bytes) {
+  return readPlayerPlayArgs(openReader(bytes), bytes.length, {});
+}
+function writePlayerPlayReply(w, m) {
+  void m;
+  return w;
+}
+function readPlayerPlayReply(r, end, m) {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+export function encodePlayerPlayReply(m) {
+  return writePlayerPlayReply(openWriter(), m).finish();
+}
+export function decodePlayerPlayReply(bytes) {
+  return readPlayerPlayReply(openReader(bytes), bytes.length, {});
 }
 function writePlayerPlayRankedArgs(w, m) {
   void m;
@@ -690,22 +743,30 @@ export function decodePlayerRemoveFromPartyReply(bytes) {
 }
 export class ArenaDataView extends View {
   constructor() {
-    super(2, { struct: [[1, "room", { struct: [[1, "members", { list: { struct: [[1, "name", "string"], [2, "status", "int"]] }, length: 0 }], [2, "mode", "string"], [3, "over", "bool"], [4, "aborted", "bool"], [5, "deadline", "time"], [6, "key", "string"]] }], [2, "scores", { list: "int", length: 0 }], [3, "coins", { list: { struct: [[1, "x", "float"], [2, "y", "float"]] }, length: 8 }], [4, "countdown", "int"], [5, "seconds", "int"]] });
+    super(2, { struct: [[1, "room", { struct: [[1, "members", { list: { struct: [[1, "name", "string"], [2, "status", "int"], [3, "stake", "int64"]] }, length: 0 }], [2, "mode", "string"], [3, "over", "bool"], [4, "aborted", "bool"], [5, "deadline", "time"], [6, "key", "string"], [7, "access", "int"], [8, "pot", "int64"]] }], [2, "scores", { list: "int", length: 0 }], [3, "coins", { list: { struct: [[1, "x", "float"], [2, "y", "float"]] }, length: 8 }], [4, "countdown", "int"], [5, "seconds", "int"], [8, "endless", "bool"]] });
   }
 }
 export class PlayerDataView extends View {
   constructor() {
-    super(1, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }]] }], [2, "name", "string"], [3, "gold", "int64"], [4, "rating", "int"], [5, "lastArena", "string"], [6, "lastPrize", { struct: [[1, "gold", "int64"], [2, "rating", "int"]] }]] });
+    super(1, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }], [8, "code", "string"], [9, "paused", "bool"]] }], [2, "name", "string"], [3, "gold", "int64"], [4, "rating", "int"], [5, "lastArena", "string"], [6, "lastPrize", { struct: [[1, "gold", "int64"], [2, "rating", "int"]] }]] });
   }
 }
-export const RunnerField = { pos: 1, seat: 2 };
+export const RunnerField = { pos: 1, seat: 2, ack: 4, backlog: 8 };
 export class RunnerSpace extends Space {
   constructor() {
-    super(3, { struct: [[1, "pos", { pack: 2, per: 32 }], [2, "seat", "int"]] });
+    super(3, { struct: [[1, "pos", { pack: 2, per: 32 }], [2, "seat", "int"], [3, "ack", "int"], [4, "backlog", "int"]] });
   }
 }
+export const Access = {
+  Locked: 0,
+  ByCode: 1,
+  ByKey: 2,
+  Public: 3
+};
 export const Seat = {
-  Spectator: -1
+  Spectator: -1,
+  Pot: -2,
+  House: -3
 };
 export const Status = {
   Absent: 0,

@@ -112,16 +112,16 @@ export class ArenaClient {
     this.caller = new CommandCaller(caller, "arena");
   }
 
-  /** Steer sets the direction of the caller's runner. A length of 1 or more is full speed.
-   * The server fills in seat, but a client can send any x and y. */
-  async steer(x: number, y: number): Promise<void> {
-    const reply = await this.caller.call(1, encodeArenaSteerArgs({ x, y }));
-    decodeArenaSteerReply(reply);
+  /** Walk queues one step of the caller's runner. A length of 1 or more is full speed.
+   * The server fills in seat, but a client can send any number, x and y. */
+  async walk(number: number, x: number, y: number): Promise<void> {
+    const reply = await this.caller.call(5, encodeArenaWalkArgs({ number, x, y }));
+    decodeArenaWalkReply(reply);
   }
 
-  /** sendSteer sends a one-way message. The server sends no reply and no error. */
-  sendSteer(x: number, y: number): void {
-    this.caller.send(1, encodeArenaSteerArgs({ x, y }));
+  /** sendWalk sends a one-way message. The server sends no reply and no error. */
+  sendWalk(number: number, x: number, y: number): void {
+    this.caller.send(5, encodeArenaWalkArgs({ number, x, y }));
   }
 }
 
@@ -144,6 +144,17 @@ export class PlayerClient {
   /** sendRename sends a one-way message. The server sends no reply and no error. */
   sendRename(name: string): void {
     this.caller.send(1, encodePlayerRenameArgs({ name }), this.route);
+  }
+
+  /** Play joins an open arena at once, together with the player's party. If all are full, it opens another. */
+  async play(): Promise<void> {
+    const reply = await this.caller.call(16, encodePlayerPlayArgs({}), this.route);
+    decodePlayerPlayReply(reply);
+  }
+
+  /** sendPlay sends a one-way message. The server sends no reply and no error. */
+  sendPlay(): void {
+    this.caller.send(16, encodePlayerPlayArgs({}), this.route);
   }
 
   /** PlayRanked searches for a match, together with the player's party. */
@@ -191,7 +202,7 @@ export class PlayerClient {
   }
 
   /** Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-   * Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+   * Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
    * If a match has just been found, Leave fails with matchmaking.ErrMatched. */
   async leave(): Promise<void> {
     const reply = await this.caller.call(7, encodePlayerLeaveArgs({}), this.route);
@@ -299,51 +310,56 @@ export function decodeStanding(bytes: Uint8Array): Standing {
   return readStanding(openReader(bytes), bytes.length, newStanding());
 }
 
-export interface ArenaSteerArgs {
+export interface ArenaWalkArgs {
+  number: number;
   x: number;
   y: number;
 }
 
-function writeArenaSteerArgs(w: BinaryWriter, m: ArenaSteerArgs): BinaryWriter {
-  if (!Object.is(m.x, 0)) w.tag(2, 5).float(m.x);
-  if (!Object.is(m.y, 0)) w.tag(3, 5).float(m.y);
+function writeArenaWalkArgs(w: BinaryWriter, m: ArenaWalkArgs): BinaryWriter {
+  if (m.number !== 0) w.tag(2, 0).int32(m.number);
+  if (!Object.is(m.x, 0)) w.tag(3, 5).float(m.x);
+  if (!Object.is(m.y, 0)) w.tag(4, 5).float(m.y);
   return w;
 }
 
-function readArenaSteerArgs(r: BinaryReader, end: number, m: ArenaSteerArgs): ArenaSteerArgs {
+function readArenaWalkArgs(r: BinaryReader, end: number, m: ArenaWalkArgs): ArenaWalkArgs {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
-      case 21:
-        m.x = r.float();
+      case 16:
+        m.number = r.int32();
         break;
       case 29:
+        m.x = r.float();
+        break;
+      case 37:
         m.y = r.float();
         break;
       default:
-        skip(r, no, type, [2, 3]);
+        skip(r, no, type, [2, 3, 4]);
     }
   }
   return finish(r, end, m);
 }
 
-export function encodeArenaSteerArgs(m: ArenaSteerArgs): Uint8Array {
-  return writeArenaSteerArgs(openWriter(), m).finish();
+export function encodeArenaWalkArgs(m: ArenaWalkArgs): Uint8Array {
+  return writeArenaWalkArgs(openWriter(), m).finish();
 }
 
-export function decodeArenaSteerArgs(bytes: Uint8Array): ArenaSteerArgs {
-  return readArenaSteerArgs(openReader(bytes), bytes.length, { x: 0, y: 0 });
+export function decodeArenaWalkArgs(bytes: Uint8Array): ArenaWalkArgs {
+  return readArenaWalkArgs(openReader(bytes), bytes.length, { number: 0, x: 0, y: 0 });
 }
 
-export interface ArenaSteerReply {
+export interface ArenaWalkReply {
 }
 
-function writeArenaSteerReply(w: BinaryWriter, m: ArenaSteerReply): BinaryWriter {
+function writeArenaWalkReply(w: BinaryWriter, m: ArenaWalkReply): BinaryWriter {
   void m;
   return w;
 }
 
-function readArenaSteerReply(r: BinaryReader, end: number, m: ArenaSteerReply): ArenaSteerReply {
+function readArenaWalkReply(r: BinaryReader, end: number, m: ArenaWalkReply): ArenaWalkReply {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
@@ -354,12 +370,12 @@ function readArenaSteerReply(r: BinaryReader, end: number, m: ArenaSteerReply): 
   return finish(r, end, m);
 }
 
-export function encodeArenaSteerReply(m: ArenaSteerReply): Uint8Array {
-  return writeArenaSteerReply(openWriter(), m).finish();
+export function encodeArenaWalkReply(m: ArenaWalkReply): Uint8Array {
+  return writeArenaWalkReply(openWriter(), m).finish();
 }
 
-export function decodeArenaSteerReply(bytes: Uint8Array): ArenaSteerReply {
-  return readArenaSteerReply(openReader(bytes), bytes.length, {});
+export function decodeArenaWalkReply(bytes: Uint8Array): ArenaWalkReply {
+  return readArenaWalkReply(openReader(bytes), bytes.length, {});
 }
 
 export interface PlayerRenameArgs {
@@ -418,6 +434,60 @@ export function encodePlayerRenameReply(m: PlayerRenameReply): Uint8Array {
 
 export function decodePlayerRenameReply(bytes: Uint8Array): PlayerRenameReply {
   return readPlayerRenameReply(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerPlayArgs {
+}
+
+function writePlayerPlayArgs(w: BinaryWriter, m: PlayerPlayArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerPlayArgs(r: BinaryReader, end: number, m: PlayerPlayArgs): PlayerPlayArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerPlayArgs(m: PlayerPlayArgs): Uint8Array {
+  return writePlayerPlayArgs(openWriter(), m).finish();
+}
+
+export function decodePlayerPlayArgs(bytes: Uint8Array): PlayerPlayArgs {
+  return readPlayerPlayArgs(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerPlayReply {
+}
+
+function writePlayerPlayReply(w: BinaryWriter, m: PlayerPlayReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerPlayReply(r: BinaryReader, end: number, m: PlayerPlayReply): PlayerPlayReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerPlayReply(m: PlayerPlayReply): Uint8Array {
+  return writePlayerPlayReply(openWriter(), m).finish();
+}
+
+export function decodePlayerPlayReply(bytes: Uint8Array): PlayerPlayReply {
+  return readPlayerPlayReply(openReader(bytes), bytes.length, {});
 }
 
 export interface PlayerPlayRankedArgs {
@@ -935,12 +1005,15 @@ export interface ArenaDataState {
     readonly members: ReadonlyArray<{
       readonly name: string;
       readonly status: number;
+      readonly stake: bigint;
     }>;
     readonly mode: string;
     readonly over: boolean;
     readonly aborted: boolean;
     readonly deadline: Date | undefined;
     readonly key: string;
+    readonly access: number;
+    readonly pot: bigint;
   };
   readonly scores: ReadonlyArray<number>;
   readonly coins: ReadonlyArray<{
@@ -949,12 +1022,13 @@ export interface ArenaDataState {
   }>;
   readonly countdown: number;
   readonly seconds: number;
+  readonly endless: boolean;
 }
 
 /** ArenaDataView holds the synchronized state of one ArenaData. Pass it to Views. */
 export class ArenaDataView extends View<ArenaDataState> {
   constructor() {
-    super(2, { struct: [[1, "room", { struct: [[1, "members", { list: { struct: [[1, "name", "string"], [2, "status", "int"]] }, length: 0 }], [2, "mode", "string"], [3, "over", "bool"], [4, "aborted", "bool"], [5, "deadline", "time"], [6, "key", "string"]] }], [2, "scores", { list: "int", length: 0 }], [3, "coins", { list: { struct: [[1, "x", "float"], [2, "y", "float"]] }, length: 8 }], [4, "countdown", "int"], [5, "seconds", "int"]] });
+    super(2, { struct: [[1, "room", { struct: [[1, "members", { list: { struct: [[1, "name", "string"], [2, "status", "int"], [3, "stake", "int64"]] }, length: 0 }], [2, "mode", "string"], [3, "over", "bool"], [4, "aborted", "bool"], [5, "deadline", "time"], [6, "key", "string"], [7, "access", "int"], [8, "pot", "int64"]] }], [2, "scores", { list: "int", length: 0 }], [3, "coins", { list: { struct: [[1, "x", "float"], [2, "y", "float"]] }, length: 8 }], [4, "countdown", "int"], [5, "seconds", "int"], [8, "endless", "bool"]] });
   }
 }
 
@@ -978,6 +1052,8 @@ export interface PlayerDataState {
         readonly busy: boolean;
       }>;
     };
+    readonly code: string;
+    readonly paused: boolean;
   };
   readonly name: string;
   readonly gold: bigint;
@@ -992,7 +1068,7 @@ export interface PlayerDataState {
 /** PlayerDataView holds the synchronized state of one PlayerData. Pass it to Views. */
 export class PlayerDataView extends View<PlayerDataState> {
   constructor() {
-    super(1, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }]] }], [2, "name", "string"], [3, "gold", "int64"], [4, "rating", "int"], [5, "lastArena", "string"], [6, "lastPrize", { struct: [[1, "gold", "int64"], [2, "rating", "int"]] }]] });
+    super(1, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }], [8, "code", "string"], [9, "paused", "bool"]] }], [2, "name", "string"], [3, "gold", "int64"], [4, "rating", "int"], [5, "lastArena", "string"], [6, "lastPrize", { struct: [[1, "gold", "int64"], [2, "rating", "int"]] }]] });
   }
 }
 
@@ -1000,20 +1076,31 @@ export class PlayerDataView extends View<PlayerDataState> {
 export interface RunnerState {
   readonly pos: readonly [number, number];
   readonly seat: number;
+  readonly ack: number;
+  readonly backlog: number;
 }
 
 /** RunnerField has the field bits that Space.onChange reports. */
-export const RunnerField = { pos: 1, seat: 2 } as const;
+export const RunnerField = { pos: 1, seat: 2, ack: 4, backlog: 8 } as const;
 
 /** RunnerSpace holds the synchronized Runner entities in the client's area of interest. Pass it to Views. */
 export class RunnerSpace extends Space<RunnerState> {
   constructor() {
-    super(3, { struct: [[1, "pos", { pack: 2, per: 32 }], [2, "seat", "int"]] });
+    super(3, { struct: [[1, "pos", { pack: 2, per: 32 }], [2, "seat", "int"], [3, "ack", "int"], [4, "backlog", "int"]] });
   }
 }
 
+export const Access = {
+  Locked: 0,
+  ByCode: 1,
+  ByKey: 2,
+  Public: 3,
+} as const;
+
 export const Seat = {
   Spectator: -1,
+  Pot: -2,
+  House: -3,
 } as const;
 
 export const Status = {

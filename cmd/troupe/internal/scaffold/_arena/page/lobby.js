@@ -3,7 +3,7 @@
 // The screen between matches: the search, the party and the leaderboard.
 
 import { $, copyLink, element, report } from "./dom.js";
-import { me, player } from "./session.js";
+import { me, play, player } from "./session.js";
 
 const MAX_RANKED_PARTY = 2; // MaxParty of Matchmaker in game/game.go
 
@@ -40,6 +40,7 @@ export function loadTop() {
 }
 
 $("nickname").onchange = () => report(player.rename($("nickname").value.trim())).then(drawLobby);
+$("play").onclick = () => report(play());
 $("ranked").onclick = () => report(player.playRanked());
 $("private").onclick = () => report(player.playPrivate());
 $("cancel").onclick = () => report(player.leave());

@@ -9,6 +9,7 @@ import { joined, match, me, player } from "./session.js";
 
 function draw() {
   if (!me.shown) return; // keep the screen while the client reconnects
+  $("paused").hidden = !me.state.at.paused; // the arena's rules have panicked, or its state does not load
   const inMatch = me.state.at.room !== "";
   if (inMatch && !joined()) return; // and until the arena's state has arrived
   if (!inMatch && $("lobby").hidden) loadTop();

@@ -2,7 +2,7 @@
 
 // The connection to the server, and the state that it synchronizes.
 
-import { Client, Views } from "@troupe/client";
+import { Client, InDoubtError, Views } from "@troupe/client";
 import { account, showAccount } from "./account.js";
 import { $ } from "./dom.js";
 import { ArenaClient, ArenaDataView, PlayerClient, PlayerDataView, RunnerSpace } from "./game.js";
@@ -18,6 +18,9 @@ const client = new Client({ login: account.login, onPush: (push) => views.take(p
 
 /** Call the methods of Player and Arena. */
 export const player = new PlayerClient(client), arena = new ArenaClient(client);
+
+/** Joins an open arena. A deploy can interrupt the call, and repeating it is harmless. @type {() => Promise<void>} */
+export const play = () => player.play().catch((err) => (err instanceof InDoubtError ? player.play() : Promise.reject(err)));
 
 /** @param {import("@troupe/client").State} event */
 function showConnection({ state, why }) {

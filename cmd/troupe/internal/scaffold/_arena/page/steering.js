@@ -3,7 +3,10 @@
 // Steers the runner by the keyboard, or by dragging a finger or the mouse.
 
 import { $ } from "./dom.js";
-import { arena, me } from "./session.js";
+import { arena, match, me } from "./session.js";
+
+export const SIZE = 480; // these four values follow game/arena.go
+const TICKS_PER_SECOND = 20, MARGIN = 16, SPEED = 8;
 
 const KEYS = { ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1], KeyA: [-1, 0], KeyD: [1, 0], KeyW: [0, -1], KeyS: [0, 1] };
 const STICK_RADIUS = 40; // pixels of dragging for full speed
@@ -11,17 +14,22 @@ const STICK_RADIUS = 40; // pixels of dragging for full speed
 const pressed = new Set();
 /** The finger, and where it has touched down. @type {{ id: number, x: number, y: number } | undefined} */
 let origin;
-let dragged = [0, 0], sent = "", sentAt = 0;
+let dragged = [0, 0];
 
-/** Sends a changed direction. It also repeats the direction, because a one-way command can be lost in a reconnect. */
-function send() {
-  if (!me.state.at.playing || !$("connection").hidden) return;
-  const direction = [...pressed].reduce(([x, y], key) => [x + KEYS[key][0], y + KEYS[key][1]], dragged);
-  if (String(direction) === sent && performance.now() - sentAt < 500) return;
-  [sent, sentAt] = [String(direction), performance.now()];
-  arena.sendSteer(...direction);
-}
-setInterval(send, 40); // a client may send 50 messages a second
+/** How the player's own runner moves. step must match Walk and run in game/arena.go. @type {import("./predictor.js").Movement} */
+export const movement = {
+  tick: 1000 / TICKS_PER_SECOND,
+  read() {
+    const stopped = match.state.countdown > 0 || match.state.room.over || me.state.at.paused || !$("connection").hidden;
+    const direction = [...pressed].reduce(([x, y], key) => [x + KEYS[key][0], y + KEYS[key][1]], dragged);
+    return stopped || Math.hypot(...direction) === 0 ? undefined : direction;
+  },
+  step(pos, direction) {
+    const length = Math.max(Math.hypot(...direction), 1);
+    return pos.map((from, axis) => Math.min(Math.max(from + SPEED * direction[axis] / length, MARGIN), SIZE - MARGIN));
+  },
+  send: (number, [x, y]) => arena.sendWalk(number, x, y),
+};
 
 function release() {
   [origin, dragged] = [undefined, [0, 0]];

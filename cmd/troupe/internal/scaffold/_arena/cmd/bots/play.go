@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"flag"
-	"math/rand/v2"
 	"sync/atomic"
 	"time"
 
@@ -15,10 +14,13 @@ import (
 	"github.com/troupe-go/troupe/gate/room"
 )
 
-var party = flag.String("party", "", "join the party with this `code` and play its matches, instead of searching")
+var (
+	ranked = flag.Bool("ranked", false, "search for ranked matches, instead of joining open arenas")
+	party  = flag.String("party", "", "join the party with this `code`, and play where it plays")
+)
 
-// play is one bot. It plays matches for the duration, and then finishes its last match.
-// It steers about five times a second.
+// play is one bot. It plays for the duration, and then finishes its timed match.
+// Like the page, it sends one step for each tick. It measures every tenth step.
 func play(ctx context.Context, url string, duration time.Duration, r *results) {
 	var bot bots.Bot
 	var leaving atomic.Bool
@@ -47,23 +49,35 @@ func play(ctx context.Context, url string, duration time.Duration, r *results) {
 	defer r.measure(context.WithoutCancel(ctx), "leave", func(ctx context.Context) error { // also after Ctrl-C
 		return errors.Join(player.LeaveParty(ctx), player.Leave(ctx))
 	})
-	steer := func(ctx context.Context) error {
+	var steps int32
+	walk := func(ctx context.Context) error {
 		x, y := bot.Aim()
-		return ignore(arena.Steer(ctx, x, y), room.ErrNoSeat.Code) // the match has just ended
+		return ignore(arena.Walk(ctx, steps, x, y), room.ErrNoSeat.Code) // the match has just ended
 	}
-	search := func(ctx context.Context) error {
-		return ignore(player.PlayRanked(ctx), room.ErrNotFree.Code) // a match has just begun
+	begin := func(ctx context.Context) error {
+		if *ranked {
+			return ignore(player.PlayRanked(ctx), room.ErrNotFree.Code) // a match has just begun
+		}
+		return player.Play(ctx)
 	}
-	for end := time.Now().Add(duration); ctx.Err() == nil; time.Sleep(100*time.Millisecond + rand.N(200*time.Millisecond)) {
-		switch at := bot.Player().At; {
-		case at.Playing:
-			if !r.measure(ctx, "steer", steer) && time.Now().After(end) {
+	ticks := time.Tick(time.Second / 20)
+	for end := time.Now().Add(duration); ctx.Err() == nil; <-ticks {
+		steps++
+		at, arenaState, late := bot.Player().At, bot.Arena(), time.Now().After(end)
+		mayWalk := arenaState.Countdown == 0 && bot.Runner().Backlog < 2
+		switch {
+		case late && (!at.Playing || arenaState.Endless):
+			return
+		case at.Playing && steps%10 == 0:
+			if !r.measure(ctx, "walk", walk) && late {
 				return // the server may be gone
 			}
-		case time.Now().After(end):
-			return
-		case !at.Searching && *party == "":
-			r.measure(ctx, "search", search)
+		case at.Playing && mayWalk:
+			x, y := bot.Aim()
+			r.fail("walk", arena.SendWalk(steps, x, y))
+		case !at.Playing && !at.Searching && *party == "":
+			r.measure(ctx, "play", begin)
+			time.Sleep(200 * time.Millisecond) // for the player's new state
 		}
 	}
 }
