@@ -18,13 +18,13 @@ const manual = {
   "README.zh-CN.md": "# 首页\n## 安装\n崩溃不会丢失排行榜和金币。\n",
   "CHANGELOG.md": "# Changelog\nA backup.\n",
   "docs/README.md": "# Manual\r\n## Guides\r\n### Data\r\n- [A guide](guides/guide.md): text\r\n  - [Bans](guides/bans.md)\r\n",
-  "docs/guides/bans.md": `# Banning players\nText.\n~~~go\n${"x".repeat(80)}\n${"y".repeat(200)}\n~~~\n`,
+  "docs/guides/bans.md": `# Banning players\nThey cannot log in.\n~~~go\n${"x".repeat(80)}\n${"y".repeat(200)}\n~~~\n`,
   "docs/reference/bans.md": "# Banning players\nText.\n",
   "docs/contributing/bans.md": "# Banning players\nBan a player.\n",
   "docs/bans.md": "# Banning players\nMoved to [Banning players](guides/bans.md).\n",
   "docs/zh-CN/README.md": "# 手册\n## 指南\n- [封禁玩家](guides/bans.md)\n",
   "docs/zh-CN/guides/bans.md": "# 封禁玩家\n调用 `Ban`。\n",
-  "docs/guides/guide.md": "# Guide\n## 1. A node's `orm.Doc`\n```go\nx:=orm.Config.FormerKinds\n```\n## Recovery\nRestore the last backup with `pool_max_conns=9`.\n## Unity\nUse C#.\n",
+  "docs/guides/guide.md": "# Guide\n## 1. A node's `orm.Doc`\n```go\nx:=orm.Config.FormerKinds\n```\n## Recovery\nRestore the last backup with `pool_max_conns=9`.\n## Unity\nUse C#.\n## Next steps\nBan a player.\n",
   "main.go": "package main\n",
   "tmp/notes.md": "[ignored](missing.md)\n",
 };
@@ -109,6 +109,7 @@ test("the site works without another host", async (t) => {
     "C#": "docs/guides/guide.html#unity",
     "12:00:05 WARN restore the last backup node=n1": "docs/guides/guide.html#recovery",
     "ｕｎｉｔｙ": "docs/guides/guide.html#unity",
+    "login": "docs/guides/bans.html#banning-players",
     "如何封禁": "docs/zh-CN/guides/bans.html#封禁玩家",
     "how do I ban a player": "docs/guides/bans.html#banning-players",
   };
@@ -118,8 +119,8 @@ test("the site works without another host", async (t) => {
     await page.locator(`.results li:first-child > a[href="${base}${link}"]`).waitFor();
   }
 
-  await t.test("guides rank first, and forwarding pages are not found", async () => {
-    const links = await page.locator(".results li > a").evaluateAll((all) => all.map((a) => a.getAttribute("href")));
+  await t.test("guides rank first, and lists of links are not found", async () => {
+    const links = await page.locator(".results > li > a").evaluateAll((all) => all.map((a) => a.getAttribute("href")));
     assert.deepEqual(links.map((link) => link?.split("/")[3]), ["guides", "reference", "contributing", "zh-CN"]);
   });
 

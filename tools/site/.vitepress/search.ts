@@ -7,11 +7,13 @@ import type { DefaultTheme } from "vitepress";
 /**
  * Splits a text or a query into terms. `orm.Config.FormerKinds` has three terms, and `pool_max_conns` and `C#` are one each.
  * Chinese has no spaces, so each pair of adjacent characters is a term, and so is the last character.
+ * A verb such as "back up" also gives its noun, "backup".
  */
 function tokenize(text: string, field?: string): string[] {
   const words = text.normalize("NFKC").match(/[Cc]#|[\p{Script=Latin}\d_]+/gu) ?? [];
   const pairs = [...text.matchAll(/(?=(\p{Script=Han}{1,2}))/gu)].map(([, pair = ""]) => pair);
-  const terms = [...words, ...pairs];
+  const verbs = [...text.matchAll(/\b(back|log|roll|set|shut) (up|in|out|back|down)\b/gi)].map(([verb]) => verb.replace(" ", ""));
+  const terms = [...verbs, ...words, ...pairs];
   if (field) return terms; // a query has no field
   const filler = /^(a|an|the|how|do|does|i|my|to|of|in|on|for|is|can|what|with|and|如何|怎么)$/i;
   const keywords = terms.filter((term) => !filler.test(term));
@@ -27,11 +29,16 @@ function stem(term: string): string {
     .replace(/(..)([bgmnpt])\2$/, "$1$2");
 }
 
-/** Guides rank first, then the reference, and then the pages for contributors. A translation does not repeat the English results. */
-function weight(url: string, term: string): number {
+/**
+ * Guides rank first, and the beginning of a guide before its sections. The reference and the pages for contributors follow.
+ * A translation does not repeat the English results.
+ */
+function weight(url: string, term: string, section?: { titles?: string[] }): number {
   if (url.includes("zh-CN")) return /\p{Script=Han}/u.test(term) ? 1 : 0.2;
   if (/CHANGELOG|CONTRIBUTING|\/(contributing|bench|chaos)\/|\/benchmarks/.test(url)) return 0.2;
-  return /\/docs\/(start|guides|operate|incidents)\/|\/clients\//.test(url) ? 1 : 0.6;
+  if (!/\/docs\/(start|guides|operate|incidents)\/|\/clients\//.test(url)) return 0.6;
+  const isBeginning = section?.titles?.length === 0;
+  return isBeginning ? 1.8 : 1;
 }
 
 /**
@@ -51,6 +58,6 @@ export const search: DefaultTheme.LocalSearchOptions = {
   },
   _render(source, env, md) {
     const hasOnlyLinks = /^docs\/([^/]+|zh-CN\/README\.md)$/.test(env.relativePath); // an index or a forwarding page
-    return hasOnlyLinks ? "" : md.render(source, env);
+    return hasOnlyLinks ? "" : md.render(source.replace(/^## Next steps$.*/ms, ""), env);
   },
 };
