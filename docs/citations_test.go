@@ -50,6 +50,7 @@ var releasedCitations = map[string][]string{
 	"security.md#Renewing certificates": {"certs issue"},
 	"security.md#Replacing the CA":      {"certs ca"},
 
+	"rooms.md":        {"room.Room["},
 	"server.md":       {"server.Main"},
 	"transactions.md": {"in doubt"},
 	"tutorial.md":     {"troupe new"},

@@ -41,10 +41,10 @@ func TestTutorial(t *testing.T) {
 	s.run("grep -q 'donate(' page/game.js && grep -q 'class ContestClient' page/game.js")
 }
 
-// TestRooms follows the first section of rooms.md.
+// TestRooms follows the first section of guides/rooms/first-room.md.
 func TestRooms(t *testing.T) {
 	s := newShell(t)
-	s.follow(1, section(t, readPage(t, "rooms.md"), "A complete game"))
+	s.follow(1, section(t, readPage(t, "guides/rooms/first-room.md"), "A complete game"))
 	s.run("go vet ./... && grep -q 'class TugClient' page/game.js")
 }
 
