@@ -58,6 +58,21 @@ func (c *cell) failLater(t *runner) {
 	}
 }
 
+// failFirst makes the failure of a handler the next entry of the system lane. An earlier entry, such as
+// a flush, could save the handler's unfinished changes. The caller must be the consumer.
+func (c *cell) failFirst(cause *panicError) {
+	failure := &sysMsg{run: func(c *cell) { c.fail(cause) }}
+	wasEmpty := c.sys.CompareAndSwap(nil, failure)
+	oldest := c.sys.Load()
+	if wasEmpty || oldest == &laneClosed {
+		return
+	}
+	for oldest.next != nil { // producers do not access the entries that are in the lane
+		oldest = oldest.next
+	}
+	oldest.next = failure
+}
+
 // callBack runs a call to a Reentrant actor that waits in the call chain, on the goroutine of the
 // innermost callee. The actor's outer handler is suspended meanwhile. callBack reports false if no
 // handler waits any more, because its call has timed out.
@@ -126,7 +141,7 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 	defer func() {
 		if !returned { // runtime.Goexit in the handler; t is not used again
 			c.turn = nil
-			c.pushSystemOwned(func(c *cell) { c.fail(t.exited) })
+			c.failFirst(t.exited)
 			c.schedule()
 		}
 	}()
@@ -138,10 +153,10 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 	tc.end()
 	c.kind.endRun(1, &sampled)
 	if t.exited != nil {
-		p := t.exited
-		c.pushSystemOwned(func(c *cell) { c.fail(p) })
+		c.failFirst(t.exited)
+	} else {
+		c.turnEnd()
 	}
-	c.turnEnd()
 	c.leaveTurn()
 	if err == nil && reply == nil {
 		return result{at: pointer(&t.scratch), turn: t}, nil, true

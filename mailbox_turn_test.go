@@ -105,6 +105,21 @@ func TestFailuresInARowOfMessages(t *testing.T) {
 	})
 }
 
+func TestInlinePanicPrecedesQueuedWork(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, Config{}, Virtual[probe]("probe", Inline()))
+		ref, ran := ID("probe", 1), false
+		require.NoError(t, n.Call(bg, ref, "Note", nil, 1))
+		synctest.Wait()
+		require.ErrorIs(t, do(t, n, ref, func(ctx context.Context, p *probe) error {
+			require.NoError(t, p.Do(func(context.Context) { ran = true }))
+			return panics(ctx, p)
+		}), ErrPanic)
+		synctest.Wait()
+		require.False(t, ran, "it could save the handler's unfinished changes")
+	})
+}
+
 // An actor that passes on the error of a callee which panicked has not panicked.
 func TestPanicOfACalleeIsNotTheCallers(t *testing.T) {
 	n := startNode(t, Config{}, Virtual[probe]("caller"), Virtual[probe]("callee"))
