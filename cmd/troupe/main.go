@@ -33,6 +33,7 @@
 //	                           and topics; with client, also generate it for clients
 //	//troupe:live 1 [space]    a struct that gate/live synchronizes to clients, with a number
 //	                           that is unique in the game; with space, for area of interest
+//	//troupe:live 2 event      a struct that a room sends to clients as a one-time event
 //	//troupe:event             a struct that is an event for behavior trees (package flow)
 //	//troupe:ignore            the type is not a kind
 //

@@ -160,6 +160,9 @@ func (s *Surface) goEnums(declared map[string]bool) (enums []*model.Enum) {
 	}
 	for _, v := range s.Views {
 		taken[model.Upper(v.Type)+"State"] = true
+		if v.Event {
+			taken[model.Upper(v.Type)+"Event"] = true
+		}
 	}
 	for _, k := range s.Kinds {
 		taken[k.Type+"Client"], taken["New"+k.Type+"Client"], taken["New"+k.Type+"ClientAt"] = true, true, true

@@ -18,23 +18,32 @@ var (
 	csSpaces string
 	//go:embed smooth.cs
 	csSmooth string
+	//go:embed events.cs
+	csEvents string
 )
 
 // csViewRuntime returns what the classes of views are made of.
 func csViewRuntime(views []*model.View) string {
-	switch {
-	case len(views) == 0:
+	if len(views) == 0 {
 		return ""
-	case slices.ContainsFunc(views, func(v *model.View) bool { return v.Space }):
-		return "\n" + csViews + "\n" + csSpaces + "\n" + csSmooth
 	}
-	return "\n" + csViews
+	runtime := "\n" + csViews
+	if slices.ContainsFunc(views, func(v *model.View) bool { return v.Space }) {
+		runtime += "\n" + csSpaces + "\n" + csSmooth
+	}
+	if hasEvents(views) {
+		runtime += "\n" + csEvents
+	}
+	return runtime
 }
 
 // view prints the state of a view, and the class that keeps it in a client.
 func (p *csPrinter) view(v *model.View) {
 	name := model.Upper(v.Type)
 	c := csView{state: name + "State", known: make(map[string]string), taken: make(map[string]bool)}
+	if v.Event {
+		c.state = name + "Event"
+	}
 	body := c.class(c.state, v.Members, "    ")
 	p.printf("\n")
 	p.doc("    ", v.Doc)
@@ -44,7 +53,11 @@ func (p *csPrinter) view(v *model.View) {
 	}
 	p.printf("    }\n")
 	base, what := "View", fmt.Sprintf("The synchronized state of one %s. Pass it to Views.", v.Type)
-	if v.Space {
+	switch {
+	case v.Event:
+		base, what = "EventView", fmt.Sprintf("Receives each %s that a room emits. Pass it to Views.", v.Type)
+		name += "Events"
+	case v.Space:
 		base, what = "SpaceView", fmt.Sprintf("The synchronized %s entities in the client's area of interest. Pass it to Views.", v.Type)
 		p.printf("\n    /// <summary>The field bits that %sSpace.OnChange reports.</summary>\n    public static class %sField\n    {\n", name, name)
 		for i, member := range c.members(name+"Field", v.Members) {
@@ -52,7 +65,7 @@ func (p *csPrinter) view(v *model.View) {
 		}
 		p.printf("    }\n")
 		name += "Space"
-	} else {
+	default:
 		name += "View"
 	}
 	p.printf("\n")

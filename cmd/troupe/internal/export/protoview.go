@@ -20,6 +20,9 @@ func (p *protoPrinter) views(views []*model.View) {
 		if v.Space {
 			keyword = "space"
 		}
+		if v.Event {
+			keyword = "event"
+		}
 		p.printf("%s\n", comment("", fmt.Sprintf("%s %d %s %s", keyword, v.Number, v.Type, schemaFields(v.Members, ""))))
 	}
 }

@@ -142,6 +142,9 @@ func (s *Surface) addViews(pkgs []*model.Package, taken map[string]string) error
 			if v.Space {
 				taken[name+"Space"], taken[name+"Field"] = p.Path, p.Path
 			}
+			if v.Event {
+				taken[name+"Event"], taken[name+"Events"] = p.Path, p.Path
+			}
 			s.Views = append(s.Views, v)
 		}
 	}

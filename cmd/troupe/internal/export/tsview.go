@@ -3,6 +3,7 @@
 package export
 
 import (
+	_ "embed"
 	"fmt"
 	"slices"
 	"strings"
@@ -21,9 +22,20 @@ func viewImport(views []*model.View) string {
 	return fmt.Sprintf("import { %s } from \"@troupe/client\";\n", strings.Join(classes, ", "))
 }
 
+//go:embed events.ts
+var tsEvents string
+
+func hasEvents(views []*model.View) bool {
+	return slices.ContainsFunc(views, func(v *model.View) bool { return v.Event })
+}
+
 // view prints the state of a view, and the class that keeps it in a client.
 func (p *tsPrinter) view(v *model.View) {
 	name := model.Upper(v.Type)
+	if v.Event {
+		p.event(v, name)
+		return
+	}
 	if v.Space {
 		p.space(v, name)
 		return
@@ -31,6 +43,14 @@ func (p *tsPrinter) view(v *model.View) {
 	p.printf("\n%sexport interface %sState %s\n", jsdoc("", v.Doc), name, viewState(v.Members, ""))
 	p.printf("\n/** %sView holds the synchronized state of one %s. Pass it to Views. */\n", name, v.Type)
 	p.printf("export class %sView extends View<%sState> {\n  constructor() {\n    super(%d, %s);\n  }\n}\n",
+		name, name, v.Number, viewShape(&model.Shown{Kind: model.ShownStruct, Members: v.Members}))
+}
+
+// event prints the same for a one-time event.
+func (p *tsPrinter) event(v *model.View, name string) {
+	p.printf("\n%sexport interface %sEvent %s\n", jsdoc("", v.Doc), name, viewState(v.Members, ""))
+	p.printf("\n/** %sEvents receives each %s that a room emits. Pass it to Views. */\n", name, v.Type)
+	p.printf("export class %sEvents extends TroupeEventSource<%sEvent> {\n  constructor() {\n    super(%d, %s);\n  }\n}\n",
 		name, name, v.Number, viewShape(&model.Shown{Kind: model.ShownStruct, Members: v.Members}))
 }
 

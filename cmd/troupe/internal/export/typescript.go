@@ -43,6 +43,9 @@ func TypeScript(s *Surface) []byte {
 	if len(s.Kinds)+len(s.Messages) > 0 {
 		head += usedParts(tsRuntime, p.out.String())
 	}
+	if hasEvents(s.Views) {
+		p.printf("\n%s", tsEvents)
+	}
 	for _, v := range s.Views {
 		p.view(v)
 	}

@@ -171,3 +171,23 @@ func TestLengthsOfSynchronizedListsAreLocked(t *testing.T) {
 		w.override(w.refused("from "+change[0]+" to "+change[1], "./inn"))
 	}
 }
+
+func TestMistakesInEvents(t *testing.T) {
+	long(t)
+	t.Parallel()
+	const source = "package game\n\n//troupe:live 4 event\ntype Hit struct {\nDamage int32 `live:\"all\"`\n}\n"
+	w := newWorkspace(t, nil)
+	w.write("game/game.go", source)
+	w.mustGen("./game")
+	for _, edit := range []struct{ from, to, want string }{
+		{"4 event", "4", "changed between a state and an event"},
+		{"all", "owner", "EmitTo sends an event to one player"},
+		{"}", "Critical bool\n}", "Hit.Critical: clients would not receive this field"},
+		{"all", "-", "an event needs at least one field"},
+	} {
+		w.write("game/game.go", strings.Replace(source, edit.from, edit.to, 1))
+		if _, err := w.gen("./game"); err == nil || !strings.Contains(err.Error(), edit.want) {
+			t.Errorf("%q became %q: got %v, want %q", edit.from, edit.to, err, edit.want)
+		}
+	}
+}

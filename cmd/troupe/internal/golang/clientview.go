@@ -17,6 +17,9 @@ func writeView(w io.Writer, im *imports, v *model.View) {
 	if v.Space {
 		mirror = "SpaceMirror"
 	}
+	if v.Event {
+		name, mirror = model.Upper(v.Type)+"Event", "Events"
+	}
 	fmt.Fprintf(w, "\n// %s is what clients see of %s. Receive it with a live.%s[%[1]s].\ntype %[1]s %[4]s\n", name, v.Type, mirror, viewStruct(im, v.Members, true))
 	fmt.Fprintf(w, "\n// LiveView returns the number that identifies the view.\nfunc (*%s) LiveView() int32 { return %d }\n", name, v.Number)
 }

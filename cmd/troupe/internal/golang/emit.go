@@ -38,6 +38,9 @@ func File(p *model.Package) (source []byte, err error) {
 	}
 	for _, v := range p.Views {
 		fmt.Fprintf(&e.out, "\n// LiveView returns the number that identifies the view to clients.\nfunc (*%s) LiveView() int32 { return %d }\n", v.Type, v.Number)
+		if v.Event {
+			fmt.Fprintf(&e.out, "\n// LiveEvent marks the type as a room.Event.\nfunc (*%s) LiveEvent() {}\n", v.Type)
+		}
 	}
 	writeConstantNames(&e.out, p)
 	return e.file("", kinds)

@@ -53,6 +53,7 @@ type directives struct {
 	message   bool
 	view      int32  // number of a view, 0: none
 	space     bool   // the view is of a space
+	liveEvent bool   // the view is a one-time event
 	doc       string // the comment without them
 }
 
@@ -137,11 +138,12 @@ func (d *directives) apply(name string, args []string) (err error) {
 	case "live":
 		var number int64
 		d.space = len(args) == 2 && args[1] == "space"
-		if len(args) == 1 || d.space {
+		d.liveEvent = len(args) == 2 && args[1] == "event"
+		if len(args) == 1 || d.space || d.liveEvent {
 			number, err = strconv.ParseInt(args[0], 10, 29)
 		}
 		if err != nil || number <= 0 {
-			return fmt.Errorf("//troupe:live needs a positive number that identifies the view, optionally followed by the word space")
+			return fmt.Errorf("//troupe:live needs a positive number that identifies the view, optionally followed by the word space or event")
 		}
 		d.view = int32(number)
 	case "client", "system":

@@ -21,6 +21,7 @@ type viewScanner struct {
 	*scanner
 	pos    token.Position
 	space  bool
+	event  bool
 	audits bool         // there are fields for an audit
 	open   []types.Type // being described
 }
@@ -40,14 +41,21 @@ func (s *scanner) view(obj *types.TypeName, d directives) *model.View {
 	case hasMethod(named, "LiveView"):
 		s.errs.add(pos, "%s: duplicate name: LiveView would be generated", obj.Name())
 		return nil
+	case d.liveEvent && hasMethod(named, "LiveEvent"):
+		s.errs.add(pos, "%s: duplicate name: LiveEvent would be generated", obj.Name())
+		return nil
 	}
-	v := &viewScanner{scanner: s, pos: pos, space: d.space}
+	v := &viewScanner{scanner: s, pos: pos, space: d.space, event: d.liveEvent}
 	members := v.shown(st, obj.Name(), livetag.Tag{})
+	if len(members) == 0 && v.event {
+		s.errs.add(pos, "%s: an event needs at least one field with the tag `live:\"all\"`", obj.Name())
+		return nil
+	}
 	if len(members) == 0 && !v.audits {
 		s.errs.add(pos, "%s has no synchronized fields: tag its fields, as in `live:\"owner\"`", obj.Name())
 		return nil
 	}
-	return &model.View{Type: obj.Name(), Number: d.view, Space: d.space, Members: members, Doc: d.doc, Pos: pos}
+	return &model.View{Type: obj.Name(), Number: d.view, Space: d.space, Event: d.liveEvent, Members: members, Doc: d.doc, Pos: pos}
 }
 
 func (v *viewScanner) refuse(path, format string, args ...any) *model.Shown {
@@ -85,6 +93,9 @@ func (v *viewScanner) shown(st *types.Struct, path string, around livetag.Tag) (
 			return
 		}
 		if tag.Who == "" && !tag.Audit {
+			if v.event {
+				v.refuse(path, "clients would not receive this field of an event: tag it `live:\"all\"`")
+			}
 			return
 		}
 		v.audits = v.audits || tag.Audit
@@ -103,6 +114,11 @@ func (v *viewScanner) shown(st *types.Struct, path string, around livetag.Tag) (
 
 // suits refuses what has a meaning only in a space, or only elsewhere.
 func (v *viewScanner) suits(tag livetag.Tag, path string) {
+	isForAll := tag.Who == "" || tag.Who == livetag.All
+	if v.event && (!isForAll || tag.Audit) {
+		v.refuse(path, "the fields of an event need the tag `live:\"all\"`; EmitTo sends an event to one player")
+		return
+	}
 	if v.space && (tag.Who == livetag.Owner || tag.Who == livetag.Each || tag.Audit) || !v.space && tag.Who == livetag.Team {
 		v.refuse(path, "its live tag has no meaning here: team requires //troupe:live with the word space; owner, each and audit require //troupe:live without it")
 	}

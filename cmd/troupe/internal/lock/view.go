@@ -15,6 +15,7 @@ import (
 type View struct {
 	Number int32 `json:"number"`
 	Space  bool  `json:"space,omitempty"`
+	Event  bool  `json:"event,omitempty"`
 	// Fields are by their numbers from the outside in: "13.2" is field 2 of the struct, or
 	// of the elements, in field 13.
 	Fields map[string]Field `json:"fields"`
@@ -44,7 +45,7 @@ func viewStructOf(name string, members []*model.Member) viewStruct {
 }
 
 func viewOf(v *model.View, old *View) *View {
-	out := &View{Number: v.Number, Space: v.Space, Fields: make(map[string]Field), Lists: make(map[string]string)}
+	out := &View{Number: v.Number, Space: v.Space, Event: v.Event, Fields: make(map[string]Field), Lists: make(map[string]string)}
 	out.structs = make(map[string]viewStruct)
 	out.add("", v.Type, v.Members)
 	if old != nil {
@@ -111,6 +112,9 @@ func typeOf(s *model.Shown) string {
 func (c *comparer) view(name string, old, now *View) {
 	if old.Number != now.Number {
 		c.add("view %s was renumbered from %d to %d: old clients would no longer receive it", name, old.Number, now.Number)
+	}
+	if old.Event != now.Event {
+		c.add("view %s changed between a state and an event: declare a new type with a new number", name)
 	}
 	if old.Space != now.Space {
 		c.add("view %s changed between a view and a space: declare a new type with a new number", name)

@@ -12,6 +12,7 @@ type View struct {
 	Type    string // the Go type: "PlayerData"
 	Number  int32  // by which clients know it
 	Space   bool   // clients see many of them, in a live.Space
+	Event   bool   // clients receive each value once, from a room
 	Members []*Member
 	Doc     string
 	Pos     token.Position
