@@ -53,7 +53,8 @@ func On(pointer any, fn func(ctx context.Context)) Option {
 func Every(d time.Duration) Option { return func(o *options) { o.every = d } }
 
 // MaxBytes limits the size of a full snapshot for one client. If the snapshot is larger,
-// the client receives nothing, and the log names the largest field. Defaults to 128 KiB.
+// the client receives nothing until the snapshot fits again, and the log names the largest field.
+// The log has a warning from about 3/4 of the limit on. Defaults to 128 KiB.
 func MaxBytes(n int) Option { return func(o *options) { o.maxBytes = n } }
 
 // resolve checks the options and finds the fields of the hooks.

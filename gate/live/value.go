@@ -68,6 +68,14 @@ type blank struct {
 	zero reflect.Value // pointer to the zero value
 }
 
+// encode returns all fields of the value at live that a client sees. They are valid until the blank's next use.
+func (b *blank) encode(sight *shadow.Sight, live unsafe.Pointer, audience shadow.Audience, player string) []byte {
+	b.look.Begin(audience, player)
+	sight.Diff(&b.look, live, b.zero.UnsafePointer())
+	b.zero.Elem().SetZero()
+	return b.look.For(audience)
+}
+
 // encoder returns the sight that writes changes, with list edits if all receivers apply them.
 func (s *shown) encoder(listEdits bool) *shadow.Sight {
 	if listEdits {

@@ -11,6 +11,8 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/internal/roomlink"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
@@ -34,6 +36,7 @@ type Actor interface {
 // must see a result only after it is stored, return the result from a handler that has
 // called Save.
 type View struct {
+	privateHolder
 	actor   Actor
 	typ     *shown
 	subject shadow.Subject
@@ -50,7 +53,9 @@ type View struct {
 
 	guests roster
 	fresh  []troupe.Ref // the guests that need a snapshot
-	group  audience     // the other guests
+	group  audience     // the other guests, except those whose snapshots exceeded MaxBytes
+	events []queuedEvent
+	size   sizeWatch
 
 	pace   pace
 	timer  troupe.Timer // of the next diff, while pace.armed
@@ -95,12 +100,14 @@ func (v *View) Show(actor Actor, src Source, opts ...Option) error {
 	}
 	if v.actor == nil {
 		actor.Attach(attachedView{v})
+		v.privateHolder = private.Hold[roomlink.Events](viewEvents{v})
 	}
 	v.actor, v.typ, v.subject, v.options = actor, typ, subject, o
 	v.guests, v.seq = newRoster(actor, typ), 0
 	v.player = keyOf(actor.Ref())
 	v.session, v.refused, v.fresh, v.group = 0, false, nil, nil
 	v.traced, v.stats, v.warned, v.taken = nil, Stats{}, false, false
+	v.size = sizeWatch{}
 	if o.owner != nil {
 		o.owner.Find(actor)
 	}
@@ -161,6 +168,9 @@ func (v *View) Remove(player troupe.Ref) {
 	v.group.remove(was)
 	v.tell(was, v.gone())
 	v.guests.remove(was)
+	if v.Len() == 0 {
+		v.events = nil
+	}
 }
 
 // Len returns how many clients were added and not removed.
@@ -302,13 +312,17 @@ func (v *View) run(now time.Time) {
 		}
 	}
 	v.fresh = v.fresh[:0]
+	if changed {
+		v.scheduleRetry()
+	}
+	hadEvents := v.sendEvents()
 	took := time.Since(now)
 	v.stats.Looks++
 	v.stats.Time += took
 	if v.pace.disarm() {
 		v.timer.Stop()
 	}
-	v.pace.looked(now, took, changed, v.options.every)
+	v.pace.looked(now, took, changed || hadEvents, v.options.every)
 	v.report(found)
 }
 
@@ -347,6 +361,7 @@ func (v *View) changes() bool {
 	if want&shadow.All != 0 {
 		v.tellGuests(h, l.For(shadow.All), own)
 	}
+	v.noteChanges(want, own)
 	for i := range v.options.hooks {
 		if hook := &v.options.hooks[i]; l.Changed(hook.spots) {
 			v.changed(hook)
@@ -375,9 +390,13 @@ func (v *View) tellGuests(h *head, all []byte, own map[string][]byte) {
 	if len(all) == 0 {
 		return
 	}
-	data := h.with(all)
-	for i := range rest {
-		g := &rest[i]
+	v.tellAudience(rest, h, h.with(all))
+}
+
+// tellAudience sends a push with the head h to several guests.
+func (v *View) tellAudience(to audience, h *head, data []byte) {
+	for i := range to {
+		g := &to[i]
 		if n := g.Len(); n > 0 {
 			v.stats.Bytes += uint64(len(data) * n)
 			v.guests.check(h.inParts(g.slot, data, func(b []byte) error { return g.Push(v.actor, Event, b) }))
@@ -386,9 +405,12 @@ func (v *View) tellGuests(h *head, all []byte, own map[string][]byte) {
 }
 
 // tell pushes to one guest.
-func (v *View) tell(who gate.Viewer, data []byte) {
+func (v *View) tell(who gate.Viewer, data []byte) { v.tellAs(v.head(sayPart), who, data) }
+
+// tellAs is tell for a push with the head h.
+func (v *View) tellAs(h *head, who gate.Viewer, data []byte) {
 	v.stats.Bytes += uint64(len(data))
-	v.guests.check(v.head(sayPart).inParts(who.Slot, data, func(b []byte) error { return who.Session.Push(v.actor, Event, b) }))
+	v.guests.check(h.inParts(who.Slot, data, func(b []byte) error { return who.Session.Push(v.actor, Event, b) }))
 }
 
 // everything returns the full snapshot for one client. Above MaxBytes, ok is false and the snapshot is empty.
@@ -396,16 +418,13 @@ func (v *View) tell(who gate.Viewer, data []byte) {
 func (v *View) everything(who gate.Viewer, audience shadow.Audience, player string) (data []byte, ok bool) {
 	b := v.typ.blank()
 	defer v.typ.blanks.Put(b)
-	l := &b.look
-	l.Begin(audience, player)
-	v.typ.sight.Diff(l, v.subject.Live, b.zero.UnsafePointer())
-	b.zero.Elem().SetZero()
-	fields := l.For(audience)
+	fields := b.encode(v.typ.sight, v.subject.Live, audience, player)
 	h := v.head(sayEverything)
 	h.fence, h.number = who.Fence, who.Number
 	ok = len(fields) <= v.options.maxBytes
 	if ok {
 		v.warned = false
+		v.noteSize(len(fields), audience, player)
 		return h.with(fields), true
 	}
 	if !v.warned { // once for all viewers

@@ -45,6 +45,14 @@ type Rooms interface {
 	Route(ctx context.Context, player troupe.Ref, flush bool) (Route, error)
 }
 
+// Events has the private methods of a live.View. Use them on the actor's turn.
+type Events interface {
+	// Encode returns the push of a pointer to an event. It fails for an unsupported type, and above live.MaxBytes.
+	Encode(event any) (push []byte, err error)
+	// Send sends a result of Encode after the view's next changes and snapshots. The zero Ref stands for all viewers.
+	Send(push []byte, player troupe.Ref)
+}
+
 // sessionTag begins a fixed64 field with the number 19000, which protobuf reserves. The generated code of released games
 // fixes the parameters of RoomCommand, so the gate puts a command's session before the command's own arguments.
 const sessionTag = "\xc1\xa3\x09"
