@@ -251,6 +251,7 @@ func (s *session) offer(p Push, body []byte) (err error) {
 		s.addLostLocked()
 	}
 	s.out.add(frame.KindPush, body, s.link != nil)
+	s.noteSeatLocked(body)
 	s.measureLocked()
 	s.wakeForLocked(&p)
 	return nil

@@ -30,7 +30,7 @@ const (
 	stalledFor  = 30 * time.Second
 )
 
-// commandPath is the state of a session that has sent a room command. The session's lock guards it.
+// commandPath is the state of a session that has had a seat, or has sent a room command. The session's lock guards it.
 type commandPath struct {
 	route   roomlink.Route
 	valid   bool
@@ -38,6 +38,7 @@ type commandPath struct {
 	// used is the route of the last direct command.
 	used         roomlink.Route
 	stalledUntil time.Time
+	seat         seatState
 }
 
 // endRouteLocked makes the session ask again before its next direct command.
@@ -67,17 +68,22 @@ func (s *session) routeOf(node *troupe.Node, r *frame.Request, method string) (r
 		s.endRouteLocked()
 		return route, nil
 	}
+	if s.precedesStayLocked(r) {
+		return route, c.encodeRefused(&s.g.buffers)
+	}
 	// Mixed clusters: a room of af935beb does not check the session, and counts its bytes as arguments.
 	// Release 1.1 may delete hasOlder.
 	peers, joined := s.g.cfg.Peers.(*nodePeers)
 	hasOlder := joined && peers.c.roster.routes.Load().hasOlder
 	if !hasOlder {
-		c.session, route = s.id, s.currentRouteLocked(node)
+		c.session, c.stay = s.id, p.seat.stay
+		route = s.currentRouteLocked(node)
 	}
 	if route.Room.IsZero() {
 		route = s.fallbackRouteLocked(node)
 	}
-	if route.Room.IsZero() || route.Room.Kind != string(c.kind) {
+	isForRoom := route.Room.Kind == string(c.kind) && c.stay.Allows(route.Pass)
+	if route.Room.IsZero() || !isForRoom {
 		s.endRouteLocked()
 		return roomlink.Route{}, c.encode(&s.g.buffers, 0)
 	}
@@ -186,7 +192,8 @@ const (
 type roomCommand struct {
 	kind, args []byte
 	method     uint64
-	session    uint64 // 0 is not sent
+	session    uint64        // 0 is not sent
+	stay       roomlink.Stay // only for the player, which may have another seat when the command arrives
 	oneWay     bool
 }
 
@@ -216,22 +223,29 @@ func cutBytes(b []byte, tag byte) (value, rest []byte) {
 	return value, b[1+size:]
 }
 
+// encodeRefused returns arguments without a kind of room, which the players of all releases refuse with room.ErrNoSeat.
+func (c *roomCommand) encodeRefused(pool *sync.Pool) *[]byte {
+	c.kind, c.args = nil, nil
+	return c.encode(pool, 0)
+}
+
 // encode returns the arguments of RoomCommand in a buffer of the pool, or those for the player if pass is 0.
 func (c *roomCommand) encode(pool *sync.Pool, pass int64) *[]byte {
 	buf, ok := pool.Get().(*[]byte)
 	if !ok {
 		buf = new([]byte)
 	}
-	b := (*buf)[:0]
+	b, added := (*buf)[:0], make([]byte, 0, roomlink.StayBytes+roomlink.SessionBytes)
 	if pass == 0 {
 		b = wire.PutBytes(b, tagKind, c.kind)
+		added = roomlink.AppendStay(added, c.stay)
 	} else {
 		b = wire.PutVarint(b, tagPass, uint64(pass))
 	}
-	session := roomlink.AppendSession(make([]byte, 0, roomlink.SessionBytes), c.session)
+	added = roomlink.AppendSession(added, c.session)
 	b = wire.PutVarint(b, tagMethod, c.method)
-	b = wire.PutVarint(b, tagArgs, uint64(len(session)+len(c.args)))
-	b = append(append(b, session...), c.args...)
+	b = wire.PutVarint(b, tagArgs, uint64(len(added)+len(c.args)))
+	b = append(append(b, added...), c.args...)
 	if c.oneWay && pass != 0 {
 		b = append(b, tagOneWay, 1)
 	}

@@ -50,6 +50,7 @@ type session struct {
 	state    sessionState
 	missed   bool      // a Lost frame was sent; the actor gets Missed when the client has caught up
 	skipped  bool      // volatile pushes were dropped; the actor gets Skipped likewise
+	seated   bool      // the player has a seat in a room; commands is then not nil
 	link     *link     // nil while offline
 	expires  time.Time // when an offline session ends
 	announce time.Time // when the next periodic Alive event is due
@@ -70,7 +71,7 @@ type session struct {
 	inline      inlineRequest // what a reader executes
 	lastRequest uint64        // highest accepted request number: the deduplication point
 	unconfirmed unconfirmed
-	commands    *commandPath // nil before the first room command
+	commands    *commandPath // nil before the first seat or room command
 
 	// serial is the number of the oldest valid resume token, and issued that of
 	// the newest. They differ until the client sends a frame on the connection
@@ -315,11 +316,15 @@ func (s *session) upkeep(now time.Time) bool {
 		idle, _ = s.link.conn.(*wsConn)
 	}
 	s.reassureLocked()
+	dead := s.probeSeatedLocked()
 	renew := s.state == sessionOpen && s.link != nil && s.sources.renew(now)
 	keepsUp := !s.missed && !s.skipped && s.behind.bytes == 0 && s.g.cfg.Limits.backlogWith(&s.out, 0) == 0
 	s.mu.Unlock()
 	if !keepsUp {
 		s.tellMissed()
+	}
+	if dead != nil {
+		s.dropLink(dead)
 	}
 	if idle != nil {
 		s.g.goUnlessStopped(idle.Ping)

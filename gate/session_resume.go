@@ -367,6 +367,9 @@ func restore(g *Gate, st SessionState) (*session, error) {
 	s.out = outbox{next: st.Acked + 1, acked: st.Acked, lost: st.Lost}
 	for _, f := range st.Window {
 		s.out.add(frame.Kind(f.Kind), f.Body, false)
+		if frame.Kind(f.Kind) == frame.KindPush {
+			s.noteSeatLocked(f.Body)
+		}
 	}
 	for _, f := range st.Inbox {
 		if len(f.Body) <= frame.HeaderBytes {
