@@ -30,6 +30,8 @@ var (
 	ErrNotLeader = &troupe.UserError{Code: 1_001_009, Text: "you are not the leader of the party"}
 	// ErrTooManyAttempts means that the player has tried too many wrong codes or rooms, or created too many parties.
 	ErrTooManyAttempts = &troupe.UserError{Code: 1_001_010, Text: "too many attempts, try again in a minute"}
+	// ErrRemovedFromParty means that a leader of that party has removed the player.
+	ErrRemovedFromParty = &troupe.UserError{Code: 1_001_011, Text: "you were removed from this party"}
 	// ErrLocked means that the Access of the room does not allow this way of joining.
 	ErrLocked = &troupe.UserError{Code: 1_001_021, Text: "the room is locked"}
 	// ErrBanned means that the room has banned the player, or a member of its party.

@@ -12,6 +12,13 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
+const (
+	// leaderGrace is how long an absent leader keeps the lead, so that a reload does not pass it on.
+	leaderGrace = 15 * time.Second
+	// maxRemovedFromParty bounds the removed players that a party remembers. It forgets the oldest first.
+	maxRemovedFromParty = 1024
+)
+
 // errCodeTaken makes the player draw another code.
 var errCodeTaken = &troupe.UserError{Code: 1_001_000, Text: "room: the invitation code is taken"}
 
@@ -22,6 +29,7 @@ type party struct {
 	record  orm.Doc[record]
 
 	activities map[troupe.Ref]activity
+	activated  time.Time
 	version    int64 // of the list that the members see
 	idle       int   // checks since the last message
 }
@@ -39,6 +47,7 @@ func (p *party) OnActivate(ctx context.Context) (err error) {
 		return err
 	}
 	p.activities, p.version = map[troupe.Ref]activity{}, rand.Int64N(1<<52)
+	p.activated = time.Now()
 	err = p.record.Load(ctx, p)
 	if err != nil {
 		return err
@@ -100,6 +109,8 @@ func (p *party) join(ctx context.Context, m message) (*message, error) {
 	case m.Op == opJoin && !d.exists():
 		return nil, ErrNoParty
 	case d.indexOf(m.From) >= 0:
+	case slices.Contains(d.Removed, m.From):
+		return nil, ErrRemovedFromParty
 	case len(d.Members) >= p.service.cfg.MaxParty:
 		return nil, ErrFull
 	default:
@@ -200,7 +211,7 @@ func (p *party) search(request message) (*message, error) {
 	return &message{Players: players}, nil
 }
 
-// removeFor removes a member at the request of the member with the index by.
+// removeFor removes a member at the request of the member with the index by. The removed player cannot join again.
 func (p *party) removeFor(ctx context.Context, by int, number int32) error {
 	if by != 0 {
 		return ErrNotLeader
@@ -210,7 +221,25 @@ func (p *party) removeFor(ctx context.Context, by int, number int32) error {
 	if i >= 0 && members[i].Status == Present {
 		send(p, members[i].Player, message{Op: opParty, From: p.Ref()})
 	}
+	if i > 0 {
+		removed := append(p.record.Data.Removed, members[i].Player)
+		p.record.Data.Removed = removed[max(0, len(removed)-maxRemovedFromParty):]
+	}
 	return p.remove(ctx, i)
+}
+
+// passLead moves the first present member to the front, once the leader has been absent for leaderGrace.
+func (p *party) passLead() {
+	members := p.record.Data.Members
+	i := slices.IndexFunc(members, func(m member) bool { return m.Status == Present })
+	// After an outage, all members return at about the same time.
+	if i <= 0 || time.Since(later(members[0].Since, p.activated)) < leaderGrace {
+		return
+	}
+	leader := members[i]
+	copy(members[1:], members[:i])
+	members[0] = leader
+	p.publish()
 }
 
 // remove removes the member with the index i, unless that is -1. It deletes a party without members.
@@ -247,6 +276,7 @@ func (p *party) maintain(ctx context.Context) {
 		}
 	}
 	p.expireGrace(ctx)
+	p.passLead()
 	var next time.Time
 	for _, m := range d.Members {
 		next = earlier(next, p.graceEnd(m))

@@ -153,3 +153,26 @@ func TestWrongCodesAreLimitedAndWriteNothing(t *testing.T) {
 		require.NoError(t, eve.JoinParty(ctx, code))
 	})
 }
+
+func TestLeadPassesAndRemovalLasts(t *testing.T) {
+	inWorld(t, 1, func(t *testing.T, w *world) {
+		ctx := t.Context()
+		friends, code := w.gather(1, 2, 3)
+		eve := friends[2]
+		leader := eve.me().At.Party.Members[0].ID
+		require.NoError(t, friends[0].session.Close())
+		require.NoError(t, friends[1].session.Close())
+		time.Sleep(10 * time.Second)
+		requireRefused(t, eve.RemoveFromParty(ctx, leader), room.ErrNotLeader)
+		time.Sleep(7 * time.Second)
+		assert.True(t, eve.me().At.Party.Members[0].Self, "the first member who is present")
+		require.NoError(t, eve.RemoveFromParty(ctx, leader))
+
+		w.RestartAll()
+		time.Sleep(5 * time.Second)
+		requireRefused(t, w.connect(1).JoinParty(ctx, code), room.ErrRemovedFromParty)
+		bob := w.connect(2)
+		require.NoError(t, bob.LeaveParty(ctx))
+		require.NoError(t, bob.JoinParty(ctx, code), "leaving is no removal")
+	})
+}

@@ -43,7 +43,7 @@ func (p *Player[D, T, R]) CreateParty(ctx context.Context) (code string, err err
 // JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
 // hyphens in the code do not matter.
 //
-// JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+// JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 //
 //troupe:client
 //troupe:max 256
@@ -79,6 +79,7 @@ func (p *Player[D, T, R]) LeaveParty(ctx context.Context) error {
 }
 
 // RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+// That player cannot join this party again.
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 //

@@ -19,6 +19,8 @@ type record struct {
 	Members []member
 	Opened  time.Time
 
+	// Removed has the players that the leader of a party has removed.
+	Removed []troupe.Ref `orm:"omitzero"`
 	// LastNumber is the highest member.Number of a party. The other fields are those of a room.
 	LastNumber int32
 
@@ -56,6 +58,9 @@ type record struct {
 	PauseCause string        `orm:"omitzero"`
 	PausedFor  time.Duration `orm:"omitzero"`
 	Resumed    time.Time     `orm:"omitzero"`
+
+	// emitted counts the events that a rollback can still drop; see eventQueue.
+	emitted int `orm:"-"`
 }
 
 // member is a player of a room or a party.

@@ -6,12 +6,14 @@ package room_test
 
 import (
 	"context"
+	"encoding/json"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
 )
@@ -52,7 +54,9 @@ func TestLateDenialDoesNotUndoJoiningAgain(t *testing.T) {
 		// While the party waits for its save, it receives a heartbeat of the removed member, and then its call.
 		var calls sync.WaitGroup
 		w.down.Store(true)
-		calls.Go(func() { assert.NoError(t, ann.RemoveFromParty(ctx, ann.me().At.Party.Members[1].ID)) })
+		leave, err := json.Marshal(map[string]any{"Op": "leave", "From": playerRef(2)}) // as after its grace time
+		require.NoError(t, err)
+		calls.Go(func() { assert.NoError(t, w.call(troupe.Name("troupe.room.party", code), "RoomMessage", leave)) })
 		time.Sleep(100 * time.Millisecond)
 		bob = w.connect(2)
 		calls.Go(func() { assert.NoError(t, bob.JoinParty(ctx, code)) })

@@ -48,7 +48,7 @@ type State struct {
 type Party struct {
 	// Code is the invitation code.
 	Code string
-	// Members are in the order of joining. The first is the leader. The list is not stored, so it is
+	// Members begin with the leader, who loses that place after an absence of 15 s. The list is not stored, so it is
 	// empty for a moment after the player's actor has restarted.
 	Members []PartyMember `orm:"-" live:"owner"`
 }
