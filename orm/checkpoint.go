@@ -9,6 +9,8 @@ import (
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
+var _ private.Documents = privateDB{}
+
 // A checkpoint is a before-image outside a transaction, so its owner can still save.
 type checkpoint struct {
 	unit   *unit
@@ -24,7 +26,7 @@ type documentCopy struct {
 	remove bool
 }
 
-// Checkpoint implements private.DB.
+// Checkpoint implements private.Documents.
 func (p privateDB) Checkpoint(owner private.Owner) (rollBack func() bool) {
 	u := p.db.loadedUnit(owner)
 	if u == nil {

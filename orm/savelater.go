@@ -34,7 +34,7 @@ func (p privateDB) SaveLater(ctx context.Context, owner private.Owner, rows []pr
 	u.send(j, true)
 }
 
-// StartSave implements private.DB.
+// StartSave implements private.Documents.
 func (p privateDB) StartSave(ctx context.Context, owner private.Owner) (private.AwaitSave, error) {
 	u := p.db.loadedUnit(owner)
 	if u == nil {

@@ -34,6 +34,7 @@ import (
 )
 
 // duelTranscript is what each client prints. A refusal has the status code and the user code.
+// A raise has the seat, the amount, and the pot that the client saw with the event.
 const duelTranscript = `seated duel 1 duelist/2
 pick 1 2
 pot 0
@@ -43,6 +44,7 @@ pot 4
 say 98
 oversize 19 0
 steered 1 -6
+raises 1:4:4
 left 1 1001003
 `
 
@@ -80,14 +82,19 @@ func TestDuelInGo(t *testing.T) {
 		profile live.Mirror[duelbots.ProfileState]
 		table   live.Mirror[duelbots.TableState]
 		printed strings.Builder
+		raised  []string
 	)
+	raises := live.Events[duelbots.RaiseEvent]{OnEvent: func(e duelbots.RaiseEvent) {
+		raised = append(raised, fmt.Sprintf("%d:%d:%d", e.By, e.Amount, table.State.Pot))
+	}}
 	ctx := t.Context()
 	session := startDuel(t).Dial(challenger, client.Config{OnPush: func(push client.Push) {
 		mu.Lock()
 		defer mu.Unlock()
 		_, profileErr := profile.Take(push.Event, push.Data)
 		_, tableErr := table.Take(push.Event, push.Data)
-		if err := errors.Join(profileErr, tableErr); err != nil {
+		_, raiseErr := raises.Take(push.Event, push.Data)
+		if err := errors.Join(profileErr, tableErr, raiseErr); err != nil {
 			t.Error(err)
 		}
 	}})
@@ -141,6 +148,7 @@ func TestDuelInGo(t *testing.T) {
 		}
 		return []any{"steered", table.State.Steered, table.State.Y}
 	})
+	sayOnce(func() []any { return []any{"raises", strings.Join(raised, " ")} })
 	require.NoError(t, duelbots.NewDuelistClient(session).Leave(ctx))
 	say("left", refusal(commands.Pot(ctx)))
 	require.Equal(t, duelTranscript, printed.String())

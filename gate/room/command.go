@@ -51,8 +51,7 @@ func Dispatch(ctx context.Context, self any, commands Commands, pass int64, meth
 	return reply, err
 }
 
-// runCommand recovers a panic. A restart would let one client stop the game of the others, and
-// undo their unsaved moves.
+// runCommand saves no change of a command that panics; see command_panics.go.
 func (r *Room[S, T, R]) runCommand(ctx context.Context, self any, commands Commands, pass int64, method int32, args []byte) (reply []byte, err error) {
 	seat, ok := r.record.Data.seatOf(pass)
 	session, args := roomlink.CutSession(args)
@@ -62,18 +61,33 @@ func (r *Room[S, T, R]) runCommand(ctx context.Context, self any, commands Comma
 	if r.record.Data.isPaused() {
 		return nil, ErrPaused
 	}
+	var rollBack func() bool
+	needsCopy := r.service.faulty.needsCopy(r.Ref(), method) || r.commands.takeCopy(r.checks)
+	if needsCopy {
+		rollBack = r.service.documents().Checkpoint(r)
+	}
 	defer func() {
 		cause := recover()
-		if cause == nil {
-			return
-		}
-		reply, err = nil, errCommandPanicked
-		if time.Since(r.lastPanic) >= panicLogEvery {
-			r.lastPanic = time.Now()
-			r.Logger().Error("room: command panicked", "player", r.PlayerAt(seat), "panic", fmt.Sprint(cause), "stack", string(debug.Stack()))
+		if cause != nil {
+			r.undoCommand(seat, method, cause, rollBack)
+			reply, err = nil, errCommandPanicked
 		}
 	}()
 	return commands(ctx, self, seat, method, args)
+}
+
+// undoCommand discards the changes of a command that has panicked. If it cannot roll them back, the panic
+// continues, and restarts the room. rollBack may be nil.
+func (r *Room[S, T, R]) undoCommand(seat Seat, method int32, cause any, rollBack func() bool) {
+	r.service.faulty.add(r.Ref(), method)
+	rolledBack := rollBack != nil && rollBack()
+	if time.Since(r.commands.lastPanic) >= panicLogEvery {
+		r.commands.lastPanic = time.Now()
+		r.Logger().Error("room: command panicked", "player", r.PlayerAt(seat), "panic", fmt.Sprint(cause), "stack", string(debug.Stack()))
+	}
+	if !rolledBack {
+		panic(cause)
+	}
 }
 
 // RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
@@ -94,7 +108,8 @@ func (r *Room[S, T, R]) RoomCommand(_ context.Context, pass int64, method int32,
 //troupe:secret args
 func (p *Player[D, T, R]) RoomCall(ctx context.Context, kind string, method int32, args []byte) (reply []byte, err error) {
 	p.View.Unchanged()
-	if !p.playsIn(kind) {
+	stay, args := roomlink.CutStay(args)
+	if !p.forwards(kind, stay) {
 		return nil, ErrNoSeat
 	}
 	var response []byte
@@ -113,10 +128,16 @@ func (p *Player[D, T, R]) RoomCall(ctx context.Context, kind string, method int3
 //troupe:secret args
 func (p *Player[D, T, R]) RoomSend(_ context.Context, kind string, method int32, args []byte) error {
 	p.View.Unchanged()
-	if p.playsIn(kind) {
+	stay, args := roomlink.CutStay(args)
+	if p.forwards(kind, stay) {
 		_ = troupe.SendFrom(p, p.state.Stored.Room, commandHandler, p.state.Stored.Pass, method, args, true) // a one-way command can be lost
 	}
 	return nil
+}
+
+// forwards reports whether a command was sent for the player's current seat.
+func (p *Player[D, T, R]) forwards(kind string, stay roomlink.Stay) bool {
+	return p.playsIn(kind) && stay.Allows(p.state.Stored.Pass)
 }
 
 func (p *Player[D, T, R]) playsIn(kind string) bool {

@@ -3,6 +3,7 @@
 package room_test
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -171,5 +172,22 @@ func TestCommandFollowsMessagesOfItsPlayer(t *testing.T) {
 		requireRefused(t, ann.Look(t.Context(), "race", "other"), room.ErrNotFree) // it sends a heartbeat
 		require.NoError(t, ann.race.Drive(t.Context(), 2))
 		assert.GreaterOrEqual(t, time.Since(began), delay)
+	})
+}
+
+func TestCommandOnItsWayToThePlayerMissesTheNextRoom(t *testing.T) {
+	inRace(t, func(t *testing.T, w *world, ann *bot, nodes map[string]int) {
+		ctx, node := t.Context(), w.Node(nodes["player"])
+		next := w.placedOn(nodes["room"], func(i int64) troupe.Ref { return troupe.Name("race", fmt.Sprint("next", i)) })
+		require.NoError(t, ann.LeaveParty(ctx)) // the next command passes through the player
+		w.Network().CutBoth(w.Name(nodes["gate"]), w.Name(nodes["player"]))
+		require.NoError(t, ann.race.SendDrive(7))
+		time.Sleep(10 * time.Millisecond)
+		require.NoError(t, node.Call(ctx, playerRef(ann.id), "Leave", nil))
+		require.NoError(t, room.Open(ctx, node, next, "", playerRef(ann.id)))
+		time.Sleep(100 * time.Millisecond)
+		w.Heal()
+		assert.NotEqual(t, 7, w.finalSpeed(ann))
+		require.NoError(t, ann.race.Drive(ctx, 8))
 	})
 }

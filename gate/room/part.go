@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/roomlink"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -99,6 +100,7 @@ type service struct {
 	monitor *monitor
 	// failedStarts counts the activations of rooms that have failed after Start.
 	failedStarts panicCounts
+	faulty       faultyCommands
 	// misconfigured is when reportConfig has last logged, in Unix seconds.
 	misconfigured atomic.Int64
 }
@@ -117,6 +119,8 @@ func (s *service) reportConfig(log *slog.Logger, err error) error {
 	}
 	return err
 }
+
+func (s *service) documents() private.Documents { return private.Of(s.db).(private.Documents) }
 
 // canSave is false while the writes of this node have been failing for some seconds.
 func (s *service) canSave() bool { return s.db.CannotSaveSince().IsZero() }

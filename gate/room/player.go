@@ -96,6 +96,7 @@ type Player[D, T, R any] struct {
 	entering     bool  // Options.Enter is running
 	partyVersion int64 // of State.Party.Members
 	attempts     attemptLimit
+	notice       seatNotice
 }
 
 // OnActivate fails. The game's player declares its own OnActivate, which calls Start.
@@ -118,6 +119,7 @@ func (p *Player[D, T, R]) Start(ctx context.Context, opts Options[T, R]) (err er
 	if p.state == nil {
 		return fmt.Errorf("%w: the room.State in %T must not be behind a pointer", troupe.ErrBadConfig, p.Doc.Data)
 	}
+	p.notice.pass = p.state.Stored.Pass
 	p.queues, _ = troupe.Service[*matchmaking.Config[T]](p)
 	if p.queues != nil {
 		err = p.seeker.Start(p, matchmaking.Options{State: &p.state.Stored.Search, Save: p.saveSearch, Present: p.acceptsOffers, Changed: p.searchChanged})
@@ -140,6 +142,7 @@ func (p *Player[D, T, R]) Session(_ context.Context, e gate.SessionEvent) error 
 	if err != nil {
 		return err
 	}
+	p.notice.renew(e)
 	online := p.Client.Online()
 	if online != wasOnline || online && e.Change.Renews() {
 		p.viewer, p.interrupted = gate.Viewer{}, e.Interrupted()
@@ -150,6 +153,7 @@ func (p *Player[D, T, R]) Session(_ context.Context, e gate.SessionEvent) error 
 
 // beat reports to the player's room and party.
 func (p *Player[D, T, R]) beat() {
+	p.announceSeat()
 	s := p.state
 	if !s.Stored.Room.IsZero() {
 		send(p, s.Stored.Room, message{

@@ -49,6 +49,7 @@ type Room[S, T, R any] struct {
 
 	view    live.View
 	viewers map[troupe.Ref]*viewer
+	events  eventQueue
 
 	ticker, maintenance, alarm troupe.Timer
 
@@ -57,13 +58,13 @@ type Room[S, T, R any] struct {
 	reconnected         time.Time // when they first responded again after a failed check
 	pinging, pingFailed bool
 
-	recalling bool      // ticks wait for the players who were present in the previous instance
-	advancing bool      // a turn for advance is queued
-	checks    int       // of this instance
-	idle      int       // checks since the last message
-	written   bool      // this instance has written to the database, which has fenced all earlier ones
-	discarded bool      // the database has refused the state
-	lastPanic time.Time // of a command that was logged
+	recalling bool // ticks wait for the players who were present in the previous instance
+	advancing bool // a turn for advance is queued
+	checks    int  // of this instance
+	idle      int  // checks since the last message
+	written   bool // this instance has written to the database, which has fenced all earlier ones
+	discarded bool // the database has refused the state
+	commands  commandGuard
 }
 
 // OnActivate fails. The game's room declares its own OnActivate, which calls Start.
@@ -141,7 +142,7 @@ func (r *Room[S, T, R]) load(ctx context.Context, rules Rules[T, R]) (err error)
 			return err
 		}
 	}
-	return r.view.Show(r, &r.Doc, live.Every(r.rules.Every))
+	return r.showState()
 }
 
 // run starts the timers of an open room.

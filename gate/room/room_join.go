@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/private"
 )
 
 const (
@@ -172,7 +171,7 @@ func (r *Room[S, T, R]) sit(ctx context.Context, m message) (*message, error) {
 
 // admitAll seats a party in a running room. It returns nil, or a reply with a Refusal.
 func (r *Room[S, T, R]) admitAll(ctx context.Context, m message) (*message, error) {
-	rollBack := private.Of(r.service.db).Checkpoint(r)
+	rollBack := r.service.documents().Checkpoint(r)
 	for _, e := range m.Entries {
 		err := r.admit(e)
 		if err == nil {

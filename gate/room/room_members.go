@@ -150,12 +150,12 @@ func (r *Room[S, T, R]) show(m message) error {
 	case v == nil && r.record.Data.indexOf(player) < 0 && r.spectators() >= r.rules.MaxSpectators:
 		return ErrFull
 	}
+	r.addViewer(who, v == nil)
 	if v == nil {
 		v = &viewer{name: m.Name}
 		r.viewers[player] = v
 	}
 	v.Viewer, v.since, v.silence = who, time.Now(), 0
-	r.view.Add(who)
 	for _, s := range r.rules.Spaces {
 		s.watch(who)
 	}
@@ -177,6 +177,7 @@ func (r *Room[S, T, R]) spectators() int {
 }
 
 func (r *Room[S, T, R]) hide(player troupe.Ref) {
+	r.events.exclude(player)
 	delete(r.viewers, player)
 	r.view.Remove(player)
 	for _, s := range r.rules.Spaces {

@@ -40,7 +40,7 @@ func (r *Room[S, T, R]) open(ctx context.Context, m message) (*message, error) {
 	if err != nil {
 		return r.refuse(ctx, m, err)
 	}
-	rollBack := private.Of(r.service.db).Checkpoint(r) // it also withdraws the durable messages of Rules.Open
+	rollBack := r.service.documents().Checkpoint(r) // it also withdraws the durable messages of Rules.Open
 	err = r.begin(ctx, m)
 	begun := err == nil
 	if begun {

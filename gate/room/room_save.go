@@ -115,7 +115,7 @@ func (s *saves) complete(count int) {
 func (r *Room[S, T, R]) startSave(ctx context.Context) (private.AwaitSave, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	await, err := private.Of(r.service.db).StartSave(ctx, r)
+	await, err := r.service.documents().StartSave(ctx, r)
 	if isRefusedDocument(err) && !r.discarded {
 		return nil, r.discardState(ctx, err)
 	}

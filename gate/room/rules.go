@@ -76,6 +76,9 @@ type Rules[T, R any] struct {
 	MaxPlayers int
 	// MaxSpectators defaults to 100. -1 means none.
 	MaxSpectators int
+	// MaxSnapshotBytes limits the state that one client receives, and each event; see live.MaxBytes.
+	// Defaults to 128 KiB, and can be up to 3 MiB.
+	MaxSnapshotBytes int
 }
 
 // Opening describes a new room.
@@ -154,12 +157,15 @@ func (r Rules[T, R]) withDefaults() (Rules[T, R], error) {
 	}
 	r.Every, r.Grace, r.Keep = cmp.Or(r.Every, 50*time.Millisecond), cmp.Or(r.Grace, time.Minute), cmp.Or(r.Keep, time.Minute)
 	r.MaxDuration, r.MaxSpectators = cmp.Or(r.MaxDuration, longest), cmp.Or(r.MaxSpectators, 100)
+	r.MaxSnapshotBytes = cmp.Or(r.MaxSnapshotBytes, 128<<10)
 	r.MaxPause = cmp.Or(r.MaxPause, min(max(r.MaxDuration, 30*time.Minute), 24*time.Hour))
 	switch {
 	case r.MaxPause < time.Second:
 		return r, fmt.Errorf("%w: room.Rules.MaxPause is %v, want at least 1s", troupe.ErrBadConfig, r.MaxPause)
 	case r.MaxPlayers < 0 || r.MaxPlayers > maxPlayers:
 		return r, fmt.Errorf("%w: room.Rules.MaxPlayers is %d, want 0 to %d", troupe.ErrBadConfig, r.MaxPlayers, maxPlayers)
+	case r.MaxSnapshotBytes < 0 || r.MaxSnapshotBytes > 3<<20:
+		return r, fmt.Errorf("%w: room.Rules.MaxSnapshotBytes is %d, want 1 byte to 3 MiB", troupe.ErrBadConfig, r.MaxSnapshotBytes)
 	case r.Every < time.Millisecond:
 		return r, fmt.Errorf("%w: room.Rules.Every is %v, want at least 1ms", troupe.ErrBadConfig, r.Every)
 	case r.Grace < minGrace:

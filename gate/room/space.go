@@ -75,4 +75,5 @@ func (r *Room[S, T, R]) syncSpaces() {
 	for _, s := range r.rules.Spaces {
 		s.sync()
 	}
+	r.events.synced = r.record.Data.emitted
 }

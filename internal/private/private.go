@@ -103,13 +103,6 @@ type DB[Store, Table, Row, Condition, FindOption any] interface {
 	// done is called once, on any goroutine, and must not block. After an error the activation writes
 	// nothing more and ends, so that its documents are never saved without the rows.
 	SaveLater(ctx context.Context, owner Owner, rows []RowWrite, done func(error))
-	// StartSave starts a save of an actor's changed documents, and does not wait for a commit. Call it on the
-	// actor's turn, outside of a step. It returns nil if all changes are durable.
-	StartSave(ctx context.Context, owner Owner) (AwaitSave, error)
-	// Checkpoint copies an actor's documents in memory, without blocking. Call it and rollBack in one turn. rollBack
-	// restores the documents and their durable messages. It reports false, and changes nothing, if the
-	// actor has saved or loaded a document since, or if a document has a pointer cycle.
-	Checkpoint(owner Owner) (rollBack func() bool)
 	Journal() Journal[Table, Row]
 	Selector() txn.Selector[troupe.KindInfo, FindOption]
 }

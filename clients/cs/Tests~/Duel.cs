@@ -14,7 +14,10 @@ namespace Troupe.Tests
         {
             var profile = new ProfileView();
             var table = new TableView();
-            var views = new Views(profile, table);
+            var raises = new RaiseEvents();
+            var raised = "raises";
+            raises.Subscribe(e => raised += $" {e.By}:{e.Amount}:{table.State.Pot}");
+            var views = new Views(profile, table, raises);
             var client = new Client(new ClientOptions
             {
                 Login = () => Task.FromResult(new Ticket(url, token)),
@@ -56,6 +59,7 @@ namespace Troupe.Tests
             duel.SendSteer(5, -6);
             Until(() => table.State.X == 5);
             Console.WriteLine($"steered {table.State.Steered} {table.State.Y}");
+            Console.WriteLine(raised);
             Wait(new DuelistClient(client.Call, client.Send).Leave());
             Console.WriteLine($"left {Refusal(duel.Pot())}");
             client.Close();

@@ -1738,6 +1738,41 @@ namespace Troupe
     }
 }
 
+namespace Troupe
+{
+    /// <summary>Receives the one-time events of one type that a room emits.</summary>
+    public abstract class EventView<T> : View where T : ShownStruct, new()
+    {
+        private readonly Listeners<Action<T>> listeners = new Listeners<Action<T>>();
+
+        internal EventView(int number) : base(number) { }
+
+        /// <summary>Calls listener with each event, until the result is disposed of. The listener may keep the event.</summary>
+        public IDisposable Subscribe(Action<T> listener) { return listeners.Add(listener); }
+
+        internal override void Take(int what, Changes changes)
+        {
+            bool other;
+            if (what != Everything || !Counts(what, changes, false, out other)) return;
+            changes.Check();
+            var received = new T();
+            received.Read(changes, 0);
+            foreach (var one in listeners.All)
+            {
+                try
+                {
+                    var call = one.Call;
+                    if (call != null) call(received);
+                }
+                catch (Exception e) { Note(e); }
+            }
+            Complain();
+        }
+
+        internal override void Empty() { }
+    }
+}
+
 namespace TalkClient
 {
     using Troupe;
@@ -1987,7 +2022,7 @@ namespace TalkClient
             : this(new SessionCaller(call, send), route) { }
 
         /// <summary>Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-        /// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+        /// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
         /// If a match has just been found, Leave fails with matchmaking.ErrMatched.</summary>
         public async Task Leave()
         {
@@ -2019,7 +2054,7 @@ namespace TalkClient
         /// <summary>JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
         /// hyphens in the code do not matter.
         /// 
-        /// JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.</summary>
+        /// JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.</summary>
         public async Task JoinParty(string code)
         {
             DuelistJoinPartyReply.Decode(await this.caller.Call(7, new DuelistJoinPartyArgs { Code = code }.Encode(), this.route));
@@ -2044,6 +2079,7 @@ namespace TalkClient
         }
 
         /// <summary>RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+        /// That player cannot join this party again.
         /// 
         /// RemoveFromParty fails with ErrNoParty or ErrNotLeader.</summary>
         public async Task RemoveFromParty(int member)
@@ -3820,6 +3856,44 @@ namespace TalkClient
         public SampleView() : base(3) { }
     }
 
+    /// <summary>Raise is the event of a bid.</summary>
+    public sealed class RaiseEvent : global::Troupe.ShownStruct
+    {
+        private static readonly Form<int> form1 = global::Troupe.Forms.Int;
+        private static readonly Form<int> form2 = global::Troupe.Forms.Int;
+
+        private int value1 = form1.Zero();
+        private int value2 = form2.Zero();
+
+        public int By { get { return value1; } }
+        public int Amount { get { return value2; } }
+
+        internal override int Field(global::Troupe.Changes from, ulong tag)
+        {
+            switch (tag >> 3)
+            {
+                case 1: return Bit(from.Read(form1, tag, ref value1), 0);
+                case 2: return Bit(from.Read(form2, tag, ref value2), 1);
+                default: return from.Unknown(tag);
+            }
+        }
+
+        internal override int Copy(global::Troupe.ShownStruct other)
+        {
+            var from = (RaiseEvent)other;
+            var differs = 0;
+            differs |= Bit(form1.Become(ref value1, from.value1), 0);
+            differs |= Bit(form2.Become(ref value2, from.value2), 1);
+            return differs;
+        }
+    }
+
+    /// <summary>Receives each Raise that a room emits. Pass it to Views.</summary>
+    public sealed class RaiseEvents : EventView<RaiseEvent>
+    {
+        public RaiseEvents() : base(13) { }
+    }
+
     /// <summary>Table is the state of a duel.</summary>
     public sealed class TableState : global::Troupe.ShownStruct
     {
@@ -3870,12 +3944,15 @@ namespace TalkClient
         {
             private static readonly Form<string> form1 = global::Troupe.Forms.Text;
             private static readonly Form<int> form2 = global::Troupe.Forms.Int;
+            private static readonly Form<long> form3 = global::Troupe.Forms.Long;
 
             private string value1 = form1.Zero();
             private int value2 = form2.Zero();
+            private long value3 = form3.Zero();
 
             public string Name { get { return value1; } }
             public int Status { get { return value2; } }
+            public long Stake { get { return value3; } }
 
             internal override int Field(global::Troupe.Changes from, ulong tag)
             {
@@ -3883,6 +3960,7 @@ namespace TalkClient
                 {
                     case 1: return Bit(from.Read(form1, tag, ref value1), 0);
                     case 2: return Bit(from.Read(form2, tag, ref value2), 1);
+                    case 3: return Bit(from.Read(form3, tag, ref value3), 2);
                     default: return from.Unknown(tag);
                 }
             }
@@ -3893,6 +3971,7 @@ namespace TalkClient
                 var differs = 0;
                 differs |= Bit(form1.Become(ref value1, from.value1), 0);
                 differs |= Bit(form2.Become(ref value2, from.value2), 1);
+                differs |= Bit(form3.Become(ref value3, from.value3), 2);
                 return differs;
             }
         }
@@ -3905,6 +3984,8 @@ namespace TalkClient
             private static readonly Form<bool> form4 = global::Troupe.Forms.Bool;
             private static readonly Form<DateTime?> form5 = global::Troupe.Forms.Time;
             private static readonly Form<string> form6 = global::Troupe.Forms.Text;
+            private static readonly Form<int> form7 = global::Troupe.Forms.Int;
+            private static readonly Form<long> form8 = global::Troupe.Forms.Long;
 
             private ShownList<MemberState> value1 = form1.Zero();
             private string value2 = form2.Zero();
@@ -3912,6 +3993,8 @@ namespace TalkClient
             private bool value4 = form4.Zero();
             private DateTime? value5 = form5.Zero();
             private string value6 = form6.Zero();
+            private int value7 = form7.Zero();
+            private long value8 = form8.Zero();
 
             public ShownList<MemberState> Members { get { return value1; } }
             public string Mode { get { return value2; } }
@@ -3919,6 +4002,8 @@ namespace TalkClient
             public bool Aborted { get { return value4; } }
             public DateTime? Deadline { get { return value5; } }
             public string Key { get { return value6; } }
+            public int Access { get { return value7; } }
+            public long Pot { get { return value8; } }
 
             internal override int Field(global::Troupe.Changes from, ulong tag)
             {
@@ -3930,6 +4015,8 @@ namespace TalkClient
                     case 4: return Bit(from.Read(form4, tag, ref value4), 3);
                     case 5: return Bit(from.Read(form5, tag, ref value5), 4);
                     case 6: return Bit(from.Read(form6, tag, ref value6), 5);
+                    case 7: return Bit(from.Read(form7, tag, ref value7), 6);
+                    case 8: return Bit(from.Read(form8, tag, ref value8), 7);
                     default: return from.Unknown(tag);
                 }
             }
@@ -3944,6 +4031,8 @@ namespace TalkClient
                 differs |= Bit(form4.Become(ref value4, from.value4), 3);
                 differs |= Bit(form5.Become(ref value5, from.value5), 4);
                 differs |= Bit(form6.Become(ref value6, from.value6), 5);
+                differs |= Bit(form7.Become(ref value7, from.value7), 6);
+                differs |= Bit(form8.Become(ref value8, from.value8), 7);
                 return differs;
             }
         }
@@ -4072,6 +4161,8 @@ namespace TalkClient
             private static readonly Form<int> form5 = global::Troupe.Forms.Int;
             private static readonly Form<bool> form6 = global::Troupe.Forms.Bool;
             private static readonly Form<PartyState> form7 = global::Troupe.Forms.Struct<PartyState>();
+            private static readonly Form<string> form8 = global::Troupe.Forms.Text;
+            private static readonly Form<bool> form9 = global::Troupe.Forms.Bool;
 
             private bool value1 = form1.Zero();
             private bool value2 = form2.Zero();
@@ -4080,6 +4171,8 @@ namespace TalkClient
             private int value5 = form5.Zero();
             private bool value6 = form6.Zero();
             private PartyState value7 = form7.Zero();
+            private string value8 = form8.Zero();
+            private bool value9 = form9.Zero();
 
             public bool Searching { get { return value1; } }
             public bool Expired { get { return value2; } }
@@ -4088,6 +4181,8 @@ namespace TalkClient
             public int Seat { get { return value5; } }
             public bool Playing { get { return value6; } }
             public PartyState Party { get { return value7; } }
+            public string Code { get { return value8; } }
+            public bool Paused { get { return value9; } }
 
             internal override int Field(global::Troupe.Changes from, ulong tag)
             {
@@ -4100,6 +4195,8 @@ namespace TalkClient
                     case 5: return Bit(from.Read(form5, tag, ref value5), 4);
                     case 6: return Bit(from.Read(form6, tag, ref value6), 5);
                     case 7: return Bit(from.Read(form7, tag, ref value7), 6);
+                    case 8: return Bit(from.Read(form8, tag, ref value8), 7);
+                    case 9: return Bit(from.Read(form9, tag, ref value9), 8);
                     default: return from.Unknown(tag);
                 }
             }
@@ -4115,6 +4212,8 @@ namespace TalkClient
                 differs |= Bit(form5.Become(ref value5, from.value5), 4);
                 differs |= Bit(form6.Become(ref value6, from.value6), 5);
                 differs |= Bit(form7.Become(ref value7, from.value7), 6);
+                differs |= Bit(form8.Become(ref value8, from.value8), 7);
+                differs |= Bit(form9.Become(ref value9, from.value9), 8);
                 return differs;
             }
         }
@@ -4132,9 +4231,19 @@ namespace TalkClient
         public const int Shield = 2;
     }
 
+    public static class Access
+    {
+        public const int Locked = 0;
+        public const int ByCode = 1;
+        public const int ByKey = 2;
+        public const int Public = 3;
+    }
+
     public static class Seat
     {
         public const int Spectator = -1;
+        public const int Pot = -2;
+        public const int House = -3;
     }
 
     public static class Status

@@ -3,10 +3,12 @@
 // Plays the duel of gate/conversations/rooms_test.go: node duel.mjs <url> <token>. That test copies
 // this file into a folder with the compiled talk.ts and a version of @troupe/client.
 import { Client, StatusError, Views } from "@troupe/client";
-import { Card, DuelClient, DuelistClient, ProfileView, Status, TableView } from "./talk.js";
+import { Card, DuelClient, DuelistClient, ProfileView, RaiseEvents, Status, TableView } from "./talk.js";
 
 const [url, token] = process.argv.slice(2);
-const profile = new ProfileView(), table = new TableView(), views = new Views(profile, table);
+const profile = new ProfileView(), table = new TableView(), raises = new RaiseEvents(), views = new Views(profile, table, raises);
+const raised = [];
+raises.subscribe(({ by, amount }) => raised.push(`${by}:${amount}:${table.state.pot}`));
 const client = new Client({ login: async () => ({ url, token }), onPush: (push) => views.take(push) });
 const duel = new DuelClient(client);
 
@@ -44,6 +46,7 @@ await duel.steer(3, 4);
 duel.sendSteer(5, -6);
 await until(table, (t) => t.x === 5);
 console.log("steered", table.state.steered, table.state.y);
+console.log("raises", ...raised);
 await new DuelistClient(client).leave();
 console.log("left", await refusal(duel.pot()));
 process.exit(0);

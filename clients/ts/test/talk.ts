@@ -267,7 +267,7 @@ export class DuelistClient {
   }
 
   /** Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-   * Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+   * Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
    * If a match has just been found, Leave fails with matchmaking.ErrMatched. */
   async leave(): Promise<void> {
     const reply = await this.caller.call(3, encodeDuelistLeaveArgs({}), this.route);
@@ -296,7 +296,7 @@ export class DuelistClient {
   /** JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
    * hyphens in the code do not matter.
    * 
-   * JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search. */
+   * JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search. */
   async joinParty(code: string): Promise<void> {
     const reply = await this.caller.call(7, encodeDuelistJoinPartyArgs({ code }), this.route);
     decodeDuelistJoinPartyReply(reply);
@@ -319,6 +319,7 @@ export class DuelistClient {
   }
 
   /** RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+   * That player cannot join this party again.
    * 
    * RemoveFromParty fails with ErrNoParty or ErrNotLeader. */
   async removeFromParty(member: number): Promise<void> {
@@ -1389,6 +1390,40 @@ export function decodeDuelistRemoveFromPartyReply(bytes: Uint8Array): DuelistRem
   return readDuelistRemoveFromPartyReply(openReader(bytes), bytes.length, {});
 }
 
+/** TroupeEventSource receives the one-time events of one type. Each is a snapshot for an empty mirror. */
+class TroupeEventSource<T extends object> {
+  readonly number: number;
+  private readonly shape: ConstructorParameters<typeof View>[1];
+  private listeners: ((event: T) => void)[] = [];
+
+  constructor(number: number, shape: ConstructorParameters<typeof View>[1]) {
+    this.number = number;
+    this.shape = shape;
+  }
+
+  /** subscribe calls listener with each event, and returns a function that unsubscribes. */
+  subscribe(listener: (event: T) => void): () => void {
+    const own = (event: T) => listener(event); // the same function may be given twice
+    this.listeners = [...this.listeners, own];
+    return () => { this.listeners = this.listeners.filter((other) => other !== own); };
+  }
+
+  picture(): unknown { return undefined; }
+
+  take(...push: Parameters<View<T>["take"]>): void {
+    const mirror = new View<T>(this.number, this.shape);
+    mirror.take(...push);
+    if (!mirror.shown) return;
+    for (const listener of this.listeners) {
+      try {
+        listener(mirror.state);
+      } catch (err) { // Views would take it for a malformed push
+        (globalThis as { console?: { error(err: unknown): void } }).console?.error(err);
+      }
+    }
+  }
+}
+
 /** Beast is one of many, as in the recorded pushes of a space. */
 export interface BeastState {
   readonly pos: readonly [number, number];
@@ -1491,18 +1526,34 @@ export class SampleView extends View<SampleState> {
   }
 }
 
+/** Raise is the event of a bid. */
+export interface RaiseEvent {
+  readonly by: number;
+  readonly amount: number;
+}
+
+/** RaiseEvents receives each Raise that a room emits. Pass it to Views. */
+export class RaiseEvents extends TroupeEventSource<RaiseEvent> {
+  constructor() {
+    super(13, { struct: [[1, "by", "int"], [2, "amount", "int"]] });
+  }
+}
+
 /** Table is the state of a duel. */
 export interface TableState {
   readonly info: {
     readonly members: ReadonlyArray<{
       readonly name: string;
       readonly status: number;
+      readonly stake: bigint;
     }>;
     readonly mode: string;
     readonly over: boolean;
     readonly aborted: boolean;
     readonly deadline: Date | undefined;
     readonly key: string;
+    readonly access: number;
+    readonly pot: bigint;
   };
   readonly pot: number;
   readonly steered: number;
@@ -1513,7 +1564,7 @@ export interface TableState {
 /** TableView holds the synchronized state of one Table. Pass it to Views. */
 export class TableView extends View<TableState> {
   constructor() {
-    super(12, { struct: [[1, "info", { struct: [[1, "members", { list: { struct: [[1, "name", "string"], [2, "status", "int"]] }, length: 0 }], [2, "mode", "string"], [3, "over", "bool"], [4, "aborted", "bool"], [5, "deadline", "time"], [6, "key", "string"]] }], [2, "pot", "int"], [3, "steered", "int"], [4, "x", "float"], [5, "y", "float"]] });
+    super(12, { struct: [[1, "info", { struct: [[1, "members", { list: { struct: [[1, "name", "string"], [2, "status", "int"], [3, "stake", "int64"]] }, length: 0 }], [2, "mode", "string"], [3, "over", "bool"], [4, "aborted", "bool"], [5, "deadline", "time"], [6, "key", "string"], [7, "access", "int"], [8, "pot", "int64"]] }], [2, "pot", "int"], [3, "steered", "int"], [4, "x", "float"], [5, "y", "float"]] });
   }
 }
 
@@ -1536,6 +1587,8 @@ export interface ProfileState {
         readonly busy: boolean;
       }>;
     };
+    readonly code: string;
+    readonly paused: boolean;
   };
   readonly debt: number;
 }
@@ -1543,7 +1596,7 @@ export interface ProfileState {
 /** ProfileView holds the synchronized state of one Profile. Pass it to Views. */
 export class ProfileView extends View<ProfileState> {
   constructor() {
-    super(11, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }]] }], [2, "debt", "int"]] });
+    super(11, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }], [8, "code", "string"], [9, "paused", "bool"]] }], [2, "debt", "int"]] });
   }
 }
 
@@ -1552,8 +1605,17 @@ export const Card = {
   Shield: 2,
 } as const;
 
+export const Access = {
+  Locked: 0,
+  ByCode: 1,
+  ByKey: 2,
+  Public: 3,
+} as const;
+
 export const Seat = {
   Spectator: -1,
+  Pot: -2,
+  House: -3,
 } as const;
 
 export const Status = {

@@ -33,6 +33,14 @@ type Table struct {
 	X, Y    float32   `live:"all"`
 }
 
+// Raise is the event of a bid.
+//
+//troupe:live 13 event
+type Raise struct {
+	By     room.Seat `live:"all"`
+	Amount int32     `live:"all"`
+}
+
 // Duel is a room.
 //
 //troupe:kind duel
@@ -75,8 +83,9 @@ func (d *Duel) Say(_ context.Context, _ room.Seat, text string) (string, error) 
 //
 //troupe:client
 //troupe:atomic
-func (d *Duel) Bid(_ context.Context, _ room.Seat, amount int32) (pot int32, err error) {
+func (d *Duel) Bid(_ context.Context, seat room.Seat, amount int32) (pot int32, err error) {
 	d.Doc.Data.Pot += amount
+	d.Emit(&Raise{By: seat, Amount: amount})
 	if d.Doc.Data.Pot > 10 {
 		return 0, ErrTooExpensive
 	}

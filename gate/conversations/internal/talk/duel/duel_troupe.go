@@ -92,14 +92,14 @@ func (r DuelRef) SendSay(a0 room2.Seat, text string) error {
 // Bid calls the handler Duel.Bid and waits for its reply.
 //
 // Bid adds to the pot, and then fails if the pot exceeds 10.
-func (r DuelRef) Bid(ctx context.Context, a0 room2.Seat, amount int32) (int32, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &duelBid, duelBidArgs{A0: a0, Amount: amount})
+func (r DuelRef) Bid(ctx context.Context, seat room2.Seat, amount int32) (int32, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &duelBid, duelBidArgs{Seat: seat, Amount: amount})
 	return reply.Pot, err
 }
 
 // SendBid sends a one-way message to Duel.Bid without waiting.
-func (r DuelRef) SendBid(a0 room2.Seat, amount int32) error {
-	return troupe.Post(r.Handle, &duelBid, duelBidArgs{A0: a0, Amount: amount})
+func (r DuelRef) SendBid(seat room2.Seat, amount int32) error {
+	return troupe.Post(r.Handle, &duelBid, duelBidArgs{Seat: seat, Amount: amount})
 }
 
 // Rig calls the handler Duel.Rig and waits for its reply.
@@ -132,8 +132,11 @@ func (r DuelRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // AbortRoom calls the handler Duel.AbortRoom and waits for its reply.
 //
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
-// Aborted. Operators call it in the console, and the game may call it too. It does nothing after
-// the room has ended.
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
+// AbortRoom then acts as End.
 func (r DuelRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &duelAbortRoom, duelAbortRoomArgs{})
 	return err
@@ -164,7 +167,7 @@ type duelHandlers interface {
 	Pick(ctx context.Context, seat room2.Seat, card Card) (room2.Seat, Card, error)
 	Pot(ctx context.Context, a0 room2.Seat) (int32, error)
 	Say(ctx context.Context, a0 room2.Seat, text string) (string, error)
-	Bid(ctx context.Context, a0 room2.Seat, amount int32) (int32, error)
+	Bid(ctx context.Context, seat room2.Seat, amount int32) (int32, error)
 	Rig(ctx context.Context, a0 room2.Seat, pot int32) error
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
@@ -294,7 +297,7 @@ func duelInvokeSay(ctx context.Context, self any, args *duelSayArgs, reply *duel
 }
 
 type duelBidArgs struct {
-	A0     room2.Seat `troupe:"1"`
+	Seat   room2.Seat `troupe:"1"`
 	Amount int32      `troupe:"2"`
 }
 
@@ -307,7 +310,7 @@ var duelBid = troupe.Method[duelBidArgs, duelBidReply]{
 		Name:     "Bid",
 		Number:   5,
 		Access:   troupe.AccessServer,
-		ArgNames: []string{"a0", "amount"},
+		ArgNames: []string{"seat", "amount"},
 	},
 	Invoke:      duelInvokeBid,
 	AppendArgs:  duelBidAppendArgs,
@@ -318,7 +321,7 @@ var duelBid = troupe.Method[duelBidArgs, duelBidReply]{
 
 func duelInvokeBid(ctx context.Context, self any, args *duelBidArgs, reply *duelBidReply) (err error) {
 	return troupe.RunAtomic(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
-		reply.Pot, err = self.(duelHandlers).Bid(ctx, args.A0, args.Amount)
+		reply.Pot, err = self.(duelHandlers).Bid(ctx, args.Seat, args.Amount)
 		return err
 	})
 }
@@ -484,7 +487,7 @@ func duelCommands(ctx context.Context, self any, seat room2.Seat, method int32, 
 		if err := duelBidParseArgs(args, &parsed); err != nil {
 			return nil, fmt.Errorf("%w: Bid: %w", troupe.ErrBadArguments, err)
 		}
-		parsed.A0 = seat
+		parsed.Seat = seat
 		var reply duelBidReply
 		if err := duelInvokeBid(ctx, self, &parsed, &reply); err != nil {
 			return nil, err
@@ -763,8 +766,8 @@ func duelSayParseReply(b []byte, m *duelSayReply) error {
 }
 
 func duelBidAppendArgs(b []byte, m *duelBidArgs) []byte {
-	if m.A0 != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.A0))
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
 	}
 	if m.Amount != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Amount))
@@ -781,9 +784,9 @@ func duelBidParseArgs(b []byte, m *duelBidArgs) error {
 		tag, v, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0x8: // A0
-			m.A0 = room2.Seat(v)
-			if uint64(m.A0) != v {
+		case 0x8: // Seat
+			m.Seat = room2.Seat(v)
+			if uint64(m.Seat) != v {
 				i = wire.BadRange
 			}
 		case 0x10: // Amount
@@ -795,7 +798,7 @@ func duelBidParseArgs(b []byte, m *duelBidArgs) error {
 			i = wire.SkipAt(b, i, tag, 2)
 		}
 		if i < 0 {
-			return wire.Refused("duelBidArgs 1:A0 2:Amount", tag, i)
+			return wire.Refused("duelBidArgs 1:Seat 2:Amount", tag, i)
 		}
 	}
 	return nil
@@ -1069,6 +1072,12 @@ func duelRoomMessageParseReply(b []byte, m *duelRoomMessageReply) error {
 	}
 	return nil
 }
+
+// LiveView returns the number that identifies the view to clients.
+func (*Raise) LiveView() int32 { return 13 }
+
+// LiveEvent marks the type as a room.Event.
+func (*Raise) LiveEvent() {}
 
 // LiveView returns the number that identifies the view to clients.
 func (*Table) LiveView() int32 { return 12 }

@@ -144,7 +144,7 @@ func NewDuelistClientAt(session *client.Client, route client.Route) DuelistClien
 // Leave calls the handler Duelist.Leave and waits for its reply.
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r DuelistClient) Leave(ctx context.Context) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 3, duelistLeaveAppendArgs, duelistLeaveParseReply, duelistLeaveArgs{})
@@ -177,7 +177,7 @@ func (r DuelistClient) SendCreateParty() error {
 // JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
 // hyphens in the code do not matter.
 //
-// JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+// JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r DuelistClient) JoinParty(ctx context.Context, code string) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 7, duelistJoinPartyAppendArgs, duelistJoinPartyParseReply, duelistJoinPartyArgs{Code: code})
 	return err
@@ -204,6 +204,7 @@ func (r DuelistClient) SendLeaveParty() error {
 // RemoveFromParty calls the handler Duelist.RemoveFromParty and waits for its reply.
 //
 // RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+// That player cannot join this party again.
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r DuelistClient) RemoveFromParty(ctx context.Context, member int32) error {
@@ -249,18 +250,30 @@ type duelistRemoveFromPartyArgs struct {
 type duelistRemoveFromPartyReply struct {
 }
 
+// RaiseEvent is what clients see of Raise. Receive it with a live.Events[RaiseEvent].
+type RaiseEvent struct {
+	By     int32 `troupe:"1" live:"all"`
+	Amount int32 `troupe:"2" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*RaiseEvent) LiveView() int32 { return 13 }
+
 // TableState is what clients see of Table. Receive it with a live.Mirror[TableState].
 type TableState struct {
 	Info struct {
 		Members []struct {
 			Name   string `troupe:"1"`
 			Status int32  `troupe:"2"`
+			Stake  int64  `troupe:"3"`
 		} `troupe:"1" live:"all"`
 		Mode     string    `troupe:"2" live:"all"`
 		Over     bool      `troupe:"3" live:"all"`
 		Aborted  bool      `troupe:"4" live:"all"`
 		Deadline time.Time `troupe:"5" live:"all"`
 		Key      string    `troupe:"6" live:"all"`
+		Access   int32     `troupe:"7" live:"all"`
+		Pot      int64     `troupe:"8" live:"all"`
 	} `troupe:"1" live:"all"`
 	Pot     int32   `troupe:"2" live:"all"`
 	Steered int32   `troupe:"3" live:"all"`
@@ -290,6 +303,8 @@ type ProfileState struct {
 				Busy    bool   `troupe:"5"`
 			} `troupe:"2" live:"all"`
 		} `troupe:"7" live:"all"`
+		Code   string `troupe:"8" live:"all"`
+		Paused bool   `troupe:"9" live:"all"`
 	} `troupe:"1" live:"all"`
 	Debt int32 `troupe:"2" live:"all"`
 }
@@ -303,9 +318,19 @@ const (
 	Shield = 2
 )
 
+// The values of the server's type Access.
+const (
+	Locked = 0
+	ByCode = 1
+	ByKey  = 2
+	Public = 3
+)
+
 // The values of the server's type Seat.
 const (
 	Spectator = -1
+	Pot       = -2
+	House     = -3
 )
 
 // The values of the server's type Status.

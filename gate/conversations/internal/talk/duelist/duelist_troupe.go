@@ -92,7 +92,7 @@ func (r DuelistRef) SendSession(e gate.SessionEvent) error {
 // Leave calls the handler Duelist.Leave and waits for its reply.
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r DuelistRef) Leave(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &duelistLeave, duelistLeaveArgs{})
@@ -152,7 +152,7 @@ func (r DuelistRef) SendCreateParty() error {
 // JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
 // hyphens in the code do not matter.
 //
-// JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+// JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r DuelistRef) JoinParty(ctx context.Context, code string) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &duelistJoinParty, duelistJoinPartyArgs{Code: code})
 	return err
@@ -179,6 +179,7 @@ func (r DuelistRef) SendLeaveParty() error {
 // RemoveFromParty calls the handler Duelist.RemoveFromParty and waits for its reply.
 //
 // RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+// That player cannot join this party again.
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r DuelistRef) RemoveFromParty(ctx context.Context, member int32) error {
@@ -207,7 +208,8 @@ func (r DuelistRef) SendMatchmaking(e matchmaking.Event) error {
 // AbortRoom calls the handler Duelist.AbortRoom and waits for its reply.
 //
 // AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
-// room fails, AbortRoom still frees this player's seat, and returns the room's error.
+// room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
+// stake is freed only if the database has that seat.
 func (r DuelistRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &duelistAbortRoom, duelistAbortRoomArgs{})
 	return err
