@@ -3,12 +3,14 @@
 package room_test
 
 import (
+	"context"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
 	"github.com/troupe-go/troupe/orm"
@@ -77,6 +79,19 @@ func TestRoomThatCannotActivateStopsItsClock(t *testing.T) {
 		require.NoError(t, players[0].bet(1))
 		w.within(2*time.Minute, "the timeout", func() bool { return players[0].me().Results == 1 })
 		w.requireGold(0, 0)
+	})
+}
+
+func TestStateThatIsNotLoadedAcceptsNoDurableChange(t *testing.T) {
+	inCasino(t, 1, release{}, func(t *testing.T, w *casino) {
+		_, key := w.gamble(1)
+		w.deploy(brokenReleases["upgrade"])
+		cheer := troupe.Arrival{At: troupe.Mark{Era: 1, Seq: 1}, Method: "Cheer"}
+		_, err := troupe.DeliverLetters(t.Context(), w.Node(0), troupe.Name("casino", key), []troupe.Arrival{cheer})
+		require.ErrorIs(t, err, room.ErrPaused)
+		w.onRoom(key, func(c *cards.Casino) {
+			assert.ErrorIs(t, troupe.RunAtomic(t.Context(), c, func(context.Context) error { return nil }), room.ErrPaused)
+		})
 	})
 }
 

@@ -8,6 +8,8 @@ import (
 	"context"
 	"reflect"
 	"slices"
+
+	"github.com/troupe-go/troupe"
 )
 
 // handlerGuard is a troupe.Attachment that implements txn.Guard.
@@ -66,4 +68,23 @@ func (g handlerGuard[S, T, R]) AdmitDurable() error {
 		})
 	}
 	return ErrNoRoom
+}
+
+// Postbox stands in for the outbox of a state that is not loaded. The queue then waits for the room, as it does for
+// any unavailable actor, and does not count the deliveries as failures of their handlers.
+func (g handlerGuard[S, T, R]) Postbox() troupe.Postbox {
+	if g.room.unloaded {
+		return pausedOutbox{}
+	}
+	return nil
+}
+
+type pausedOutbox struct{}
+
+func (pausedOutbox) Post(troupe.Letter) error { return ErrPaused }
+
+func (pausedOutbox) Withdraw(func(*troupe.Letter) bool) int { return 0 }
+
+func (pausedOutbox) Take(context.Context, []troupe.Arrival, func(*troupe.Arrival) error) (troupe.Taken, error) {
+	return troupe.Taken{}, ErrPaused
 }

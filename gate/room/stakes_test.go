@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/internal/journal"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -158,6 +159,15 @@ func TestRoomThatIsNotOpenHasNoDurableMessages(t *testing.T) {
 		found, err := w.Server(0).DB().Read(t.Context(), troupe.Name("casino", "deleted"), new(cards.CasinoData))
 		require.NoError(t, err)
 		assert.False(t, found)
+	})
+}
+
+func TestHistoryNamesTheRoomOfAPrize(t *testing.T) {
+	inCasino(t, 1, release{}, func(t *testing.T, w *casino) {
+		_, key := w.gamble(1)
+		w.onRoom(key, (*cards.Casino).End)
+		w.requireGold(0)
+		assert.Contains(t, fmt.Sprint(w.store.Documents(journal.Table("player"))), "result of casino/"+key)
 	})
 }
 

@@ -29,7 +29,7 @@ type Prize struct {
 //troupe:live 1
 type PlayerData struct {
 	At      room.State `live:"owner"`
-	Gold    int64      `live:"owner"`
+	Gold    int64      `live:"owner" orm:"history"`
 	Results int32      `live:"owner"`
 	Aborted int32      `live:"owner"` // results
 	Level   int32
