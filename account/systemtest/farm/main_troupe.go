@@ -69,8 +69,11 @@ func (r ContestRef) SendRoomCommand(pass int64, method int32, args []byte, oneWa
 // AbortRoom calls the handler Contest.AbortRoom and waits for its reply.
 //
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
-// Aborted. Operators call it in the console, and the game may call it too. It does nothing after
-// the room has ended.
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
+// AbortRoom then acts as End.
 func (r ContestRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &contestAbortRoom, contestAbortRoomArgs{})
 	return err
@@ -375,7 +378,7 @@ func (r ExhibitorRef) SendSession(e gate.SessionEvent) error {
 // Leave calls the handler Exhibitor.Leave and waits for its reply.
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r ExhibitorRef) Leave(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorLeave, exhibitorLeaveArgs{})
@@ -490,7 +493,8 @@ func (r ExhibitorRef) SendMatchmaking(e matchmaking.Event) error {
 // AbortRoom calls the handler Exhibitor.AbortRoom and waits for its reply.
 //
 // AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
-// room fails, AbortRoom still frees this player's seat, and returns the room's error.
+// room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
+// stake is freed only if the database has that seat.
 func (r ExhibitorRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorAbortRoom, exhibitorAbortRoomArgs{})
 	return err

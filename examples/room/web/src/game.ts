@@ -191,7 +191,7 @@ export class PlayerClient {
   }
 
   /** Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-   * Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+   * Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
    * If a match has just been found, Leave fails with matchmaking.ErrMatched. */
   async leave(): Promise<void> {
     const reply = await this.caller.call(6, encodePlayerLeaveArgs({}), this.route);
@@ -982,12 +982,15 @@ export interface GameDataState {
     readonly members: ReadonlyArray<{
       readonly name: string;
       readonly status: number;
+      readonly stake: bigint;
     }>;
     readonly mode: string;
     readonly over: boolean;
     readonly aborted: boolean;
     readonly deadline: Date | undefined;
     readonly key: string;
+    readonly access: number;
+    readonly pot: bigint;
   };
   readonly board: {
     readonly colours: Uint8Array;
@@ -1005,7 +1008,7 @@ export interface GameDataState {
 /** GameDataView holds the synchronized state of one GameData. Pass it to Views. */
 export class GameDataView extends View<GameDataState> {
   constructor() {
-    super(2, { struct: [[1, "room", { struct: [[1, "members", { list: { struct: [[1, "name", "string"], [2, "status", "int"]] }, length: 0 }], [2, "mode", "string"], [3, "over", "bool"], [4, "aborted", "bool"], [5, "deadline", "time"], [6, "key", "string"]] }], [2, "board", { struct: [[1, "colours", "bytes"], [2, "owners", "bytes"]] }], [3, "sides", { list: { struct: [[1, "fields", "int"], [2, "points", "int"], [3, "missed", "int"]] }, length: 0 }], [4, "turn", "int"], [5, "moves", "int"]] });
+    super(2, { struct: [[1, "room", { struct: [[1, "members", { list: { struct: [[1, "name", "string"], [2, "status", "int"], [3, "stake", "int64"]] }, length: 0 }], [2, "mode", "string"], [3, "over", "bool"], [4, "aborted", "bool"], [5, "deadline", "time"], [6, "key", "string"], [7, "access", "int"], [8, "pot", "int64"]] }], [2, "board", { struct: [[1, "colours", "bytes"], [2, "owners", "bytes"]] }], [3, "sides", { list: { struct: [[1, "fields", "int"], [2, "points", "int"], [3, "missed", "int"]] }, length: 0 }], [4, "turn", "int"], [5, "moves", "int"]] });
   }
 }
 
@@ -1028,6 +1031,8 @@ export interface PlayerDataState {
         readonly busy: boolean;
       }>;
     };
+    readonly code: string;
+    readonly paused: boolean;
   };
   readonly name: string;
   readonly points: bigint;
@@ -1037,12 +1042,21 @@ export interface PlayerDataState {
 /** PlayerDataView holds the synchronized state of one PlayerData. Pass it to Views. */
 export class PlayerDataView extends View<PlayerDataState> {
   constructor() {
-    super(1, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }]] }], [2, "name", "string"], [3, "points", "int64"], [4, "games", "int"]] });
+    super(1, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }], [8, "code", "string"], [9, "paused", "bool"]] }], [2, "name", "string"], [3, "points", "int64"], [4, "games", "int"]] });
   }
 }
 
+export const Access = {
+  Locked: 0,
+  ByCode: 1,
+  ByKey: 2,
+  Public: 3,
+} as const;
+
 export const Seat = {
   Spectator: -1,
+  Pot: -2,
+  House: -3,
 } as const;
 
 export const Status = {

@@ -54,7 +54,7 @@ func (r PlayerClient) SendScore(id string) error {
 // Leave calls the handler Player.Leave and waits for its reply.
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerClient) Leave(ctx context.Context) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 5, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
@@ -200,6 +200,8 @@ type PlayerDataState struct {
 				Busy    bool   `troupe:"5"`
 			} `troupe:"2" live:"all"`
 		} `troupe:"7" live:"all"`
+		Code   string `troupe:"8" live:"all"`
+		Paused bool   `troupe:"9" live:"all"`
 	} `troupe:"1" live:"all"`
 	Gold  int64 `troupe:"2" live:"all"`
 	Duels int32 `troupe:"3" live:"all"`
@@ -211,6 +213,8 @@ func (*PlayerDataState) LiveView() int32 { return 1 }
 // The values of the server's type Seat.
 const (
 	Spectator = -1
+	Pot       = -2
+	House     = -3
 )
 
 func playerPlayAppendArgs(b []byte, _ *playerPlayArgs) []byte {
