@@ -108,7 +108,6 @@ func (r *Room[S, T, R]) Start(ctx context.Context, rules Rules[T, R]) error {
 	if r.record.Data.Timeout > 0 {
 		svc.monitor.want() // for Info.Deadline
 	}
-	r.recallPlayers()
 	return r.run()
 }
 

@@ -15,6 +15,7 @@ const maxFailedStarts = 3
 // activationWatch is a troupe.Attachment that reports an instance which ends before its first turn.
 type activationWatch struct {
 	activated bool
+	succeeded func()
 	failed    func()
 }
 
@@ -22,7 +23,10 @@ func (*activationWatch) TurnEnd() {}
 
 func (*activationWatch) Deactivate(context.Context) error { return nil }
 
-func (w *activationWatch) Activated() { w.activated = true }
+func (w *activationWatch) Activated() {
+	w.activated = true
+	w.succeeded()
+}
 
 func (w *activationWatch) InstanceEnded() {
 	if !w.activated {
@@ -33,7 +37,8 @@ func (w *activationWatch) InstanceEnded() {
 // watchActivation counts a failure of this activation, and acts on those before it. Heartbeats and the watchdog cause the next.
 func (r *Room[S, T, R]) watchActivation(ctx context.Context) error {
 	d, ref, failures := &r.record.Data, r.Ref(), &r.service.failedStarts
-	r.Attach(&activationWatch{failed: func() { failures.add(ref) }})
+	// An instance that fails must not recall its players: their heartbeats would start the next one at once.
+	r.Attach(&activationWatch{succeeded: r.recallPlayers, failed: func() { failures.add(ref) }})
 	count := failures.take(ref).count
 	if count > 0 {
 		r.service.monitor.want() // for pauseEnd
