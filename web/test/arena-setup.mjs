@@ -10,7 +10,7 @@ const scaffold = resolve("../cmd/troupe/internal/scaffold");
 
 /**
  * Builds the template with the parts of the page that `troupe new` takes from the starter. The length of a
- * match comes from MATCH_SECONDS, so a test neither races the clock nor waits for it.
+ * match comes from MATCH_SECONDS, so a test neither races the clock nor waits for it. With BROKEN, the tick panics.
  * @param {string} dir receives the program
  * @returns {Promise<string>}
  */
@@ -24,7 +24,8 @@ export async function buildArena(dir) {
   };
   const shared = await readFile(join(starter, "page/index.html"), "utf8");
   await edit("page/index.html", (text) => text.replace(/<!-- starter: (.*) -->/, (_, pattern) => shared.match(new RegExp(pattern, "s"))[0]));
-  await edit("game/arena.go", (text) => `${text.replace(/matchSeconds += 30/, "").replace("import (", 'import ("os"; "strconv"').replace(/Grace: +15/, "Grace: 120")}
+  await edit("game/arena.go", (text) => `${text.replace(/matchSeconds += 30/, "").replace("import (", 'import ("os"; "strconv"').replace(/Grace: +15/, "Grace: 120").replace("a.tick,", "a.testTick,")}
+    func (a *Arena) testTick() { if os.Getenv("BROKEN") != "" { panic("a bad deploy") }; a.tick() }
     var matchSeconds = func() int32 { n, _ := strconv.Atoi(os.Getenv("MATCH_SECONDS")); return int32(n) }()`);
   await writeFile(overlay, JSON.stringify({ Replace }));
   execFileSync("go", ["build", "-overlay", overlay, "-ldflags=-s -w", "-o", program, "."], { cwd: arena, stdio: "inherit" });

@@ -137,7 +137,10 @@ try {
     await shows(bob, "#scores .own b", 0);
   });
 
-  await step("the console finds the room by a nickname, links it with its players, and aborts it", async () => {
+  await step("the console finds a paused room by a nickname, links it with its players, and aborts it", async () => {
+    await deploy({ ...endless, BROKEN: "1" });
+    await both((page) => page.waitForSelector("#paused"));
+    await look("paused");
     const admin = await open(browser, await game.prints(/^Console: +(\S+)\s/m), "nav a:text-is('Rooms')", desktop);
     /** @type {(name: string) => Promise<void>} */
     const lookAtConsole = async (name) => {
@@ -157,6 +160,7 @@ try {
     await admin.click(`.actor .rooms a:text-is("${room}")`);
     await shows(admin, "h1", room);
     await shows(admin, ".actor .rooms bdi", "Ann <i>");
+    await shows(admin, ".actor .rooms .bad", "paused");
     await lookAtConsole("room");
     await admin.click("nav a:text-is('Rooms')");
     await row.getByRole("button", { name: "Abort…" }).click();
@@ -168,6 +172,9 @@ try {
     await admin.close();
     await both((page) => shows(page, "#verdict", "Match canceled"));
     await both((page) => page.click("#back"));
+    await both((page) => page.waitForSelector("#play"));
+    await deploy(endless, () => both((page) => shows(page, "#connection", "Reconnecting…")));
+    await both((page) => page.waitForSelector("#connection", { state: "hidden" }));
   });
 
   await step("a second window is a second player", async () => {
