@@ -22,6 +22,8 @@ func TestFlushIntervalKeepsResultsAndDeploysExact(t *testing.T) {
 		}
 		t.Run(interval.String(), func(t *testing.T) {
 			inGame(t, 1, game, func(t *testing.T, w *world) {
+				// Ticks at the very instants of the flusher would make the count random.
+				time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(1015 * time.Millisecond)))
 				ann := w.seat("race", "", 1, 2)[0]
 				time.Sleep(5 * time.Second)
 				w.raceRows.Store(0)
