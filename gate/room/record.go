@@ -43,7 +43,7 @@ type record struct {
 	MaxPlayers int          `orm:"omitzero"`
 	Access     Access       `orm:"omitzero"`
 	Label      string       `orm:"omitzero"`
-	Code       string       `orm:"omitzero"`
+	Code       string       `orm:"omitzero" troupe:",secret"`
 	Banned     []troupe.Ref `orm:"omitzero"`
 	// Owed has the former players of reused seats, until they confirm their results.
 	Owed []member `orm:"omitzero"`

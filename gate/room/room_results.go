@@ -77,7 +77,7 @@ func (r *Room[S, T, R]) decide() {
 		m, o := &d.Members[seat], outcomes[i]
 		o.Payout, o.Paid, o.Vacated, o.Banned = m.Stake, m.Paid, d.reusesSeats(), d.bans(m.Player)
 		m.Outcome, m.Stake, m.Bet = o, 0, 0
-		if o.Vacated {
+		if o.Vacated && d.Access != Locked {
 			m.Name = "" // an erasure visits only a player's last rooms
 		}
 	}

@@ -139,7 +139,7 @@ type Info struct {
 // A Member is a player of a room, as clients see it.
 type Member struct {
 	// Name is the latest result of Options.Name. It is removed when the player is erased, and when
-	// the room leaves memory after the player has gone. A vacant seat of a room with Rules.MaxPlayers has no name.
+	// the room leaves memory after the player has gone. A room that is not Locked removes it as soon as the player is Gone.
 	Name   string
 	Status Status
 	// Stake is Room.StakeAt of the seat.

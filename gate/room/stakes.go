@@ -144,8 +144,9 @@ func (r *record) scaleBets(nextPot int64) {
 func (r *record) returnPot(seats []Seat) {
 	for _, seat := range seats {
 		m := &r.Members[seat]
-		m.Stake += m.Bet
-		r.Pot -= m.Bet
+		bet := min(m.Bet, r.Pot) // an operator may have edited the pot
+		m.Stake += bet
+		r.Pot -= bet
 	}
 	for i, seat := range seats {
 		part := r.Pot / int64(len(seats)-i)

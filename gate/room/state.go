@@ -39,7 +39,7 @@ type State struct {
 
 	// Code lets others join the room with Player.JoinByCode. It is set while the player holds a seat in a
 	// room of Player.OpenRoom or Player.JoinOrOpen.
-	Code string `orm:"omitzero"`
+	Code string `orm:"omitzero" troupe:",secret"`
 	// Paused reports that the room waits for a correction of the server; see Rules.MaxPause.
 	Paused bool `orm:"-" live:"owner"`
 }
