@@ -472,7 +472,7 @@ func (r PlayerRef) SendCreateParty() error {
 // JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
 // hyphens in the code do not matter.
 //
-// JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+// JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r PlayerRef) JoinParty(ctx context.Context, code string) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerJoinParty, playerJoinPartyArgs{Code: code})
 	return err
@@ -499,6 +499,7 @@ func (r PlayerRef) SendLeaveParty() error {
 // RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
 //
 // RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+// That player cannot join this party again.
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r PlayerRef) RemoveFromParty(ctx context.Context, member int32) error {
