@@ -209,6 +209,7 @@ func (l *link) setDeadline(partial bool) {
 	partial = partial || l.inRecord()
 	if partial && l.completes {
 		l.delayed.Store(true)
+		l.s.maybeDelayed.Store(true)
 	}
 	t := &l.g.cfg.Timeouts
 	limit := t.Idle

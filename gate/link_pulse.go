@@ -56,6 +56,7 @@ func (l *link) pauseLocked() {
 		l.volunteerPongLocked()
 	}
 	l.paused, l.hasPaused = true, true
+	l.s.maybeDelayed.Store(true)
 }
 
 // volunteerPongLocked sends an unsolicited pong, unless other frames are about to be written.
@@ -70,9 +71,10 @@ func (l *link) volunteerPongLocked() {
 // queued behind its requests. The client would otherwise treat the silence as a dead connection.
 func (s *session) reassureLocked() {
 	l := s.link
-	if l == nil {
+	if l == nil || !s.maybeDelayed.Load() {
 		return
 	}
+	s.maybeDelayed.Store(false)
 	hasPaused := l.hasPaused
 	wasDelayed := l.delayed.Swap(false) || hasPaused
 	l.hasPaused = l.paused
@@ -80,6 +82,7 @@ func (s *session) reassureLocked() {
 		s.pulse.delayed = 0
 		return
 	}
+	s.maybeDelayed.Store(true) // the next call continues or resets the count
 	// The client is neither slow nor silent if the gate does not read. The reader may be between two pauses now.
 	if hasPaused {
 		s.behind.restart(time.Now())

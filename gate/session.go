@@ -43,6 +43,9 @@ type session struct {
 	// g.mu held.
 	placed atomic.Bool
 
+	// maybeDelayed is set after link.delayed or link.hasPaused. It saves upkeep a cache miss for each idle link.
+	maybeDelayed atomic.Bool
+
 	// mu guards everything below. It is never held during a call to the backend
 	// or a hook. The fields that upkeep reads come first, for cache locality,
 	// because upkeep visits every session.

@@ -364,7 +364,15 @@ func (c *polledConn) SetReadDeadline(t time.Time) error {
 	return nil
 }
 
+// timerGrid is the interval in which the timers of distant deadlines expire together.
+const timerGrid = time.Second
+
+// setTimerLocked schedules checkDeadline for t or earlier. A distant deadline has usually moved by then, so
+// the idle connections of a pool share one wake-up.
 func (c *polledConn) setTimerLocked(t time.Time) {
+	if time.Until(t) > 2*timerGrid {
+		t = t.Add(-(t.Sub(c.pool.begun) % timerGrid))
+	}
 	c.timerAt = t
 	if c.timer == nil {
 		c.timer = time.AfterFunc(time.Until(t), c.checkDeadline)
