@@ -370,6 +370,7 @@ func (r *Room[S, T, R]) guard(rule func()) {
 	defer func() {
 		if !completed {
 			r.service.panics.add(r.Ref())
+			send(r, r.Ref(), message{Op: opWake}) // without viewers, the restart would wait for the watchdog
 		}
 	}()
 	rule()
