@@ -37,11 +37,11 @@ type choice struct {
 }
 
 var (
-	whileOffline = []choice{{6, action.login}, {1, action.open}, {1, action.disturbPlayer}, {6, func(action) {}}}
+	whileOffline = []choice{{6, action.login}, {1, action.open}, {1, action.disturbPlayer}, {6, action.wait}}
 	whileFree    = []choice{
 		{24, action.search}, {8, action.playPrivately}, {6, action.challenge}, {6, action.spectate}, {5, action.createParty}, {14, action.joinParty},
 	}
-	whileSearching = []choice{{8, action.leave}, {30, func(action) {}}}
+	whileSearching = []choice{{8, action.leave}, {30, action.wait}}
 	whilePlaying   = []choice{{22, action.move}, {22, action.step}, {12, action.count}, {6, action.leave}, {2, action.ram}, {2, action.abort}, {12, action.disturbRoom}}
 	always         = []choice{
 		{4, action.open},
@@ -61,19 +61,25 @@ var (
 	}
 )
 
-func (a action) run() {
-	choices := whileOffline
+func (a action) choices() []choice {
+	switch {
+	case a.device == nil:
+		return whileOffline
+	case a.screen.playing:
+		return slices.Concat(whilePlaying, always)
+	case a.screen.searching:
+		return slices.Concat(whileSearching, always)
+	default:
+		return slices.Concat(whileFree, always)
+	}
+}
+
+// run takes one of the actions that suit the person's screen.
+func (a action) run(choicesOf func(action) []choice) {
 	if a.device != nil {
 		a.screen = a.device.screen()
-		switch {
-		case a.screen.playing:
-			choices = slices.Concat(whilePlaying, always)
-		case a.screen.searching:
-			choices = slices.Concat(whileSearching, always)
-		default:
-			choices = slices.Concat(whileFree, always)
-		}
 	}
+	choices := choicesOf(a)
 	total := 0
 	for _, c := range choices {
 		total += c.weight
@@ -89,6 +95,8 @@ func (a action) run() {
 }
 
 func pick[E any](random *rand.Rand, from ...E) E { return from[random.IntN(len(from))] }
+
+func (action) wait() {}
 
 func (a action) kind() string { return pick(a.random, "race", "race", "table") }
 
@@ -296,14 +304,17 @@ func (a action) createParty() {
 	}
 }
 
-func (a action) joinParty() {
-	code := "0123456789"
+func (a action) joinParty() { a.join(a.recent(&a.codes)) }
+
+// recent returns one of the last three elements, or a code that does not exist.
+func (a action) recent(list *[]string) string {
+	chosen := "0123456789"
 	a.ledger.with(func() {
-		if recent := a.codes[max(len(a.codes)-3, 0):]; len(recent) > 0 {
-			code = pick(a.random, recent...)
+		if last := (*list)[max(len(*list)-3, 0):]; len(last) > 0 {
+			chosen = pick(a.random, last...)
 		}
 	})
-	a.join(code)
+	return chosen
 }
 
 func (a action) join(code string) {

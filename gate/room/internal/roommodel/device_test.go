@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/live"
 	"github.com/troupe-go/troupe/gate/room/internal/roommodel/bots"
+	cashbots "github.com/troupe-go/troupe/gate/room/internal/roommodel/cash/bots"
 )
 
 // A device is a client that writes to the ledger.
@@ -32,6 +33,10 @@ type device struct {
 	mu     sync.Mutex
 	player live.Mirror[bots.PlayerDataState]
 	room   live.Mirror[bots.StateState]
+	// The game of package cash fills these mirrors instead.
+	wallet    live.Mirror[cashbots.WalletState]
+	table     live.Mirror[cashbots.StateState]
+	playsCash bool
 }
 
 // A screen is what a client shows.
@@ -43,6 +48,10 @@ type screen struct {
 
 	opening, steps int64
 	hasHand, over  bool
+
+	paused      bool
+	code        string
+	gold, chips int64
 }
 
 // login connects a new client, also through an outage.
@@ -74,7 +83,10 @@ func (d *device) onPush(push client.Push) {
 	defer d.mu.Unlock()
 	_, playerErr := d.player.Take(push.Event, push.Data)
 	_, roomErr := d.room.Take(push.Event, push.Data)
-	assert.NoError(d.w.t, errors.Join(playerErr, roomErr))
+	isWallet, walletErr := d.wallet.Take(push.Event, push.Data)
+	_, tableErr := d.table.Take(push.Event, push.Data)
+	d.playsCash = d.playsCash || isWallet
+	assert.NoError(d.w.t, errors.Join(playerErr, roomErr, walletErr, tableErr))
 	for key, hand := range d.room.State.Hands {
 		if key != d.id || hand.Owner != d.id {
 			d.w.ledger.fail("RM6: player %d sees the hand of player %d under the key %d", d.id, hand.Owner, key)
@@ -100,6 +112,9 @@ func (d *device) onState(e client.Event) {
 func (d *device) screen() screen {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if d.playsCash {
+		return d.cashScreen()
+	}
 	at, state := &d.player.State.At, &d.room.State
 	s := screen{searching: at.Searching, playing: at.Playing, party: at.Party.Code, members: map[string]int32{}}
 	if at.Room != "" {
@@ -110,6 +125,18 @@ func (d *device) screen() screen {
 	}
 	for _, m := range at.Party.Members {
 		s.members[m.Name] = m.ID
+	}
+	return s
+}
+
+func (d *device) cashScreen() screen {
+	at, info := &d.wallet.State.At, &d.table.State.Room
+	s := screen{searching: at.Searching, playing: at.Playing, party: at.Party.Code, paused: at.Paused, code: at.Code, gold: d.wallet.State.Gold}
+	if at.Room != "" {
+		s.at = troupe.Name(at.Kind, at.Room)
+	}
+	if at.Playing && info.Key == at.Room && int(at.Seat) < len(info.Members) {
+		s.chips = info.Members[at.Seat].Stake
 	}
 	return s
 }

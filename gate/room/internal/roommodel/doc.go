@@ -14,9 +14,19 @@
 //	RM8 A player stays in its party until it leaves, is removed, or is absent for PartyGrace.
 //	RM9 When the players stay away, no seat, room or party is left.
 //	RM10 The commands of a session run in their order, whether or not they pass through the player.
+//	RM11 Each fee gets exactly one payout: the fee and the purchases, plus the winnings, minus the lost bets.
+//	    The sum of all gold and the rake never changes.
+//	RM12 Each seat is paid for, and has one player. A room accepts no player beyond its size, its access or its bans.
+//	RM13 The changes of a rule or a command that panics, and those of a refused join, are never saved.
+//	RM14 A bad deploy pauses a room, which then runs no rule. It resumes after a rollback, or is aborted after MaxPause.
 //
-// The flag -seeds sets the number of seeds of TestModel, and -seed repeats one. -nodes selects one size of the cluster.
-// -events prints the events of a seed that fails. The package's other files are the game, which reports to an Observer.
+// TestModel checks RM1 to RM10. TestStakes checks RM11 to RM14 with the game of package cash, under the same faults.
+// This command runs both on TROUPE_TEST_POSTGRES:
+//
+//	go test -overlay testdata/postgres.json -run TestPostgres
+//
+// The flag -seeds sets the number of seeds, and -seed repeats one. -nodes selects one size of the cluster.
+// -events prints the events of a seed that fails. The package's other files are the game of TestModel, which reports to an Observer.
 package roommodel
 
 //go:generate go run github.com/troupe-go/troupe/cmd/troupe gen -go bots/game.go

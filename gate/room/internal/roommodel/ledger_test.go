@@ -80,7 +80,7 @@ func newLedger() *ledger {
 	}
 }
 
-// with runs f under the ledger's lock, which the methods room, player, log and violate need.
+// with runs f under the ledger's lock, which the methods room, player, log, violate and countIf need.
 func (l *ledger) with(f func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -108,6 +108,12 @@ func (l *ledger) log(format string, args ...any) {
 func (l *ledger) violate(format string, args ...any) {
 	l.log(format, args...)
 	l.violations = append(l.violations, l.lines[len(l.lines)-1])
+}
+
+func (l *ledger) countIf(happened bool, event string) {
+	if happened {
+		l.counts[event]++
+	}
 }
 
 func (l *ledger) note(format string, args ...any) { l.with(func() { l.log(format, args...) }) }

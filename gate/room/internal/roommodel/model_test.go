@@ -17,12 +17,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/server"
 )
 
 var (
-	seeds    = flag.Int("seeds", 0, "number of seeds of TestModel (default 20, with -short 2)")
-	onlySeed = flag.Uint64("seed", 0, "run only this seed of TestModel")
-	onlySize = flag.Int("nodes", 0, "number of nodes of TestModel (default both 1 and 3)")
+	seeds    = flag.Int("seeds", 0, "number of seeds (default 20, with -short 1 or 2)")
+	onlySeed = flag.Uint64("seed", 0, "run only this seed")
+	onlySize = flag.Int("nodes", 0, "number of nodes (default both 1 and 3)")
 	events   = flag.Bool("events", false, "print all events of a seed that fails")
 )
 
@@ -35,13 +36,18 @@ const (
 	endsWithin = 15 * time.Minute
 )
 
-func TestModel(t *testing.T) {
+func TestModel(t *testing.T) { testModel(t, inMemory) }
+
+func testModel(t *testing.T, open func(*testing.T) database) { eachSeed(t, 2, open, (*model).run) }
+
+// eachSeed calls run in virtual time, for each seed and each size of the cluster.
+func eachSeed(t *testing.T, shortSeeds int, open func(*testing.T) database, run func(*model)) {
 	first, count := uint64(1), *seeds
 	switch {
 	case *onlySeed != 0:
 		first, count = *onlySeed, 1
 	case count == 0 && testing.Short():
-		count = 2
+		count = shortSeeds
 	case count == 0:
 		count = 20
 	}
@@ -53,7 +59,8 @@ func TestModel(t *testing.T) {
 		for seed := first; seed < first+uint64(count); seed++ {
 			t.Run(fmt.Sprintf("nodes=%d/seed=%d", nodes, seed), func(t *testing.T) {
 				t.Parallel()
-				synctest.Test(t, func(t *testing.T) { newModel(t, nodes, seed).run() })
+				db := open(t)
+				synctest.Test(t, func(t *testing.T) { run(newModel(newWorld(t, nodes, seed, db))) })
 			})
 		}
 	}
@@ -80,18 +87,22 @@ type person struct {
 	random     *rand.Rand
 }
 
-func newModel(t *testing.T, nodes int, seed uint64) *model {
-	m := &model{world: startWorld(t, nodes, seed), random: rand.New(rand.NewPCG(seed, 0)), invited: map[int64]int{}}
+func newModel(w *world) *model {
+	m := &model{world: w, random: rand.New(rand.NewPCG(w.seed, 0)), invited: map[int64]int{}}
 	for i := range m.people {
-		m.people[i] = &person{id: m.newAccount(), random: rand.New(rand.NewPCG(seed, uint64(i+1)))}
+		m.people[i] = &person{id: m.newAccount(), random: rand.New(rand.NewPCG(w.seed, uint64(i+1)))}
 	}
-	t.Cleanup(func() {
+	return m
+}
+
+func (m *model) start(assembly func() server.Config) {
+	m.startServers(assembly)
+	m.t.Cleanup(func() {
 		m.everyone(action.stayAway)
-		if t.Failed() && *events {
-			t.Log(m.ledger.text())
+		if m.t.Failed() && *events {
+			m.t.Log(m.ledger.text())
 		}
 	})
-	return m
 }
 
 func (m *model) newAccount() int64 {
@@ -100,9 +111,10 @@ func (m *model) newAccount() int64 {
 }
 
 func (m *model) run() {
+	m.start(m.assembly)
 	m.everyone(action.comeBack)
 	for range episodes {
-		m.episode()
+		m.episode(action.choices, m.fault)
 		m.await(settlesWithin, time.Second, m.checkScreens)
 		require.NoError(m.t, m.ledger.err())
 	}
@@ -125,20 +137,20 @@ func (m *model) run() {
 }
 
 // episode lets all people act, before, during and after a fault.
-func (m *model) episode() {
+func (m *model) episode(choices func(action) []choice, fault func()) {
 	var over atomic.Bool
 	defer m.background.Wait()
 	defer over.Store(true)
 	for _, p := range m.people {
 		m.background.Go(func() {
 			for !over.Load() {
-				m.act(p, action.run)
+				m.act(p, func(a action) { a.run(choices) })
 				time.Sleep(pick(p.random, 0, 0, 3*time.Millisecond, 20*time.Millisecond, 300*time.Millisecond, time.Second, 2*time.Second, 4*time.Second))
 			}
 		})
 	}
 	time.Sleep(10*time.Second + time.Duration(m.random.Int64N(int64(10*time.Second))))
-	m.fault()
+	fault()
 	time.Sleep(pick(m.random, 0, 2*time.Second, 10*time.Second))
 }
 

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"sync"
 	"sync/atomic"
+	"testing"
 	"time"
 
 	"github.com/troupe-go/troupe/orm"
@@ -32,13 +33,25 @@ func (f dbFault) String() string {
 
 var errDatabase = errors.New("connection reset by the database")
 
-// store is a database with faults, which shows its commits to the ledger.
+// A database keeps the rows of a store.
+type database interface {
+	orm.Store
+	orm.TokenSwapper
+	orm.PurgeStore
+	Late() orm.FenceLater
+}
+
+func inMemory(*testing.T) database { return ormtest.NewMemory() }
+
+// store is a database with faults, which shows its commits to the observers.
 type store struct {
-	*ormtest.Memory
-	ledger  *ledger
-	fault   atomic.Int32
-	commits atomic.Int64
-	order   sync.Mutex // the ledger sees the commits in their order
+	database
+	observers []func(orm.Group)
+	fault     atomic.Int32
+	commits   atomic.Int64
+	order     sync.Mutex // the observers see the commits in their order
+	// newerStates makes the rows of cashStates look as if a newer build had written them.
+	newerStates atomic.Bool
 }
 
 func (s *store) has(fault dbFault) bool { return dbFault(s.fault.Load()) == fault }
@@ -63,10 +76,12 @@ func (s *store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, er
 	}
 	s.order.Lock()
 	defer s.order.Unlock()
-	outcomes, err := s.Memory.Save(ctx, groups)
+	outcomes, err := s.database.Save(ctx, groups)
 	for i, outcome := range outcomes {
 		if outcome == orm.Saved {
-			s.ledger.committed(groups[i])
+			for _, observe := range s.observers {
+				observe(groups[i])
+			}
 		}
 	}
 	if s.has(losesReplies) && s.commits.Add(1)%2 == 0 {
@@ -80,7 +95,15 @@ func (s *store) LoadFence(ctx context.Context, t *orm.Table, key string, first o
 	if err != nil {
 		return orm.Row{}, err
 	}
-	return s.Memory.LoadFence(ctx, t, key, first)
+	row, err := s.database.LoadFence(ctx, t, key, first)
+	return s.asLoaded(t, row), err
+}
+
+func (s *store) asLoaded(t *orm.Table, row orm.Row) orm.Row {
+	if t.Name == cashStates && row.Data != nil && s.newerStates.Load() {
+		row.Schema++
+	}
+	return row
 }
 
 func (s *store) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
@@ -88,7 +111,7 @@ func (s *store) SwapToken(ctx context.Context, t *orm.Table, key string, was, ne
 	if err != nil {
 		return orm.Token{}, err
 	}
-	return s.Memory.SwapToken(ctx, t, key, was, next)
+	return s.database.SwapToken(ctx, t, key, was, next)
 }
 
 func (s *store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
@@ -96,7 +119,7 @@ func (s *store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row,
 	if err != nil {
 		return nil, err
 	}
-	return s.Memory.Find(ctx, t, q)
+	return s.database.Find(ctx, t, q)
 }
 
 // lateStore writes the fences after the loads, as the SQL stores do.
@@ -109,7 +132,8 @@ func (s lateStore) Read(ctx context.Context, t *orm.Table, key string) (orm.Row,
 	if err != nil {
 		return orm.Row{}, err
 	}
-	return s.Late().Read(ctx, t, key)
+	row, err := s.Late().Read(ctx, t, key)
+	return s.asLoaded(t, row), err
 }
 
 func (s lateStore) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcome, error) {

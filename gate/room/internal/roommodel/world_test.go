@@ -17,7 +17,6 @@ import (
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/orm"
-	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -33,29 +32,33 @@ var errNoNode = errors.New("no node is running")
 type world struct {
 	modelservers.Servers
 	t      *testing.T
+	nodes  int
+	seed   uint64
 	ledger *ledger
 	store  *store
 	// background has the goroutines that end by themselves.
 	background sync.WaitGroup
 }
 
-// startWorld starts a standalone server, or a cluster of more than one node.
-func startWorld(t *testing.T, nodes int, seed uint64) *world {
+func newWorld(t *testing.T, nodes int, seed uint64, db database) *world {
 	l := newLedger()
-	w := &world{t: t, ledger: l, store: &store{Memory: ormtest.NewMemory(), ledger: l}}
+	return &world{t: t, nodes: nodes, seed: seed, ledger: l, store: &store{database: db, observers: []func(orm.Group){l.committed}}}
+}
+
+// startServers starts a standalone server, or a cluster of more than one node.
+func (w *world) startServers(assembly func() server.Config) {
 	cfg := modelservers.Config{
-		Nodes: nodes, Seed: seed, Server: w.assembly, Store: w.store,
-		Logger: slog.New(slog.NewTextHandler(l, &slog.HandlerOptions{Level: slog.LevelWarn})),
+		Nodes: w.nodes, Seed: w.seed, Server: assembly, Store: w.store,
+		Logger: slog.New(slog.NewTextHandler(w.ledger, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	}
-	if seed%2 == 0 {
+	if w.seed%2 == 0 {
 		cfg.Store = lateStore{w.store}
 	}
-	w.Servers = modelservers.Start(t, cfg)
-	t.Cleanup(func() {
+	w.Servers = modelservers.Start(w.t, cfg)
+	w.t.Cleanup(func() {
 		w.store.fault.Store(int32(healthy))
 		w.background.Wait()
 	})
-	return w
 }
 
 // assembly has the queues "table" for two players, and "race" for three.
