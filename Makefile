@@ -172,9 +172,10 @@ race: ## short tests of the workspace under the race detector
 	@$(TEST) -short -race $(TESTFLAGS) $(call packages,$(filter-out ./cmd/troupe ./orm/mongo ./orm/sqlite,$(WORKSPACE)))
 
 .PHONY: model
-model: ## the mailbox against its reference model; simulations with connections that open at once
+model: ## the mailbox against its reference model; simulations with connections that open at once; rooms on PostgreSQL
 	@$(TEST) -tags mpscmodel ./internal/core/mpsc
 	@$(TEST) -tags troupemodel ./internal/tests/sim
+	@cd gate/room/internal/roommodel && $(TEST) -overlay testdata/postgres.json -run TestPostgres -seeds 4
 
 .PHONY: drill
 drill: ## the operations drill of the examples and of jobs, with SEEDS (30) seeds each

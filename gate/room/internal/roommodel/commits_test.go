@@ -119,7 +119,7 @@ func (l *ledger) checkState(ref troupe.Ref, h *roomHistory, last *State) {
 		return l.player(s.Player).aborts.overlap(next.Opened.Add(-callsEndWithin), forever)
 	})
 	switch {
-	case next.Abort && !byOperator && h.panics < 5:
+	case next.Abort && !byOperator && !h.mayBePaused():
 		l.violate("RM7: %v is aborted without a cause", ref)
 	case next.Abort:
 		l.counts["aborts"]++

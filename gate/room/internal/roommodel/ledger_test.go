@@ -147,10 +147,13 @@ func (h *roomHistory) seats(player int64) bool {
 	return running && slices.ContainsFunc(h.saved.Seats, func(s SeatState) bool { return s.Player == player && !s.Gone })
 }
 
+// mayBePaused reports whether players can leave the room without a change of its state.
+func (h *roomHistory) mayBePaused() bool { return h.panics >= 5 }
+
 // seatsOf returns the rooms in which a player must have its seat.
 func (l *ledger) seatsOf(player int64) (rooms []troupe.Ref) {
 	for ref, h := range l.rooms {
-		if h.seats(player) && !l.player(player).mayBeReleasedFrom(h.saved) {
+		if h.seats(player) && !h.mayBePaused() && !l.player(player).mayBeReleasedFrom(h.saved) {
 			rooms = append(rooms, ref)
 		}
 	}

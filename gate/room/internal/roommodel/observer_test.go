@@ -73,7 +73,7 @@ func (l *ledger) Gone(ref troupe.Ref, state *State, seat room.Seat) {
 	id := state.Seats[seat].Player
 	p := l.player(id)
 	l.log("player %d is gone from %v", id, ref)
-	left := time.Since(p.leaving) < callsEndWithin || p.erasing
+	left := time.Since(p.leaving) < callsEndWithin || p.erasing || l.room(ref).mayBePaused()
 	if left || state.Seats[seat].Removed || p.mayBeReleasedFrom(state) {
 		return
 	}

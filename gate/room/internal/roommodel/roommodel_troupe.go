@@ -81,7 +81,7 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 // Leave calls the handler Player.Leave and waits for its reply.
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerRef) Leave(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerLeave, playerLeaveArgs{})
@@ -141,7 +141,7 @@ func (r PlayerRef) SendCreateParty() error {
 // JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
 // hyphens in the code do not matter.
 //
-// JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+// JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r PlayerRef) JoinParty(ctx context.Context, code string) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerJoinParty, playerJoinPartyArgs{Code: code})
 	return err
@@ -168,6 +168,7 @@ func (r PlayerRef) SendLeaveParty() error {
 // RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
 //
 // RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+// That player cannot join this party again.
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r PlayerRef) RemoveFromParty(ctx context.Context, member int32) error {
@@ -196,7 +197,8 @@ func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
 // AbortRoom calls the handler Player.AbortRoom and waits for its reply.
 //
 // AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
-// room fails, AbortRoom still frees this player's seat, and returns the room's error.
+// room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
+// stake is freed only if the database has that seat.
 func (r PlayerRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
 	return err
@@ -793,8 +795,11 @@ func (r RaceRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // AbortRoom calls the handler Race.AbortRoom and waits for its reply.
 //
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
-// Aborted. Operators call it in the console, and the game may call it too. It does nothing after
-// the room has ended.
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
+// AbortRoom then acts as End.
 func (r RaceRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &raceAbortRoom, raceAbortRoomArgs{})
 	return err
@@ -1165,8 +1170,11 @@ func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom calls the handler Table.AbortRoom and waits for its reply.
 //
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
-// Aborted. Operators call it in the console, and the game may call it too. It does nothing after
-// the room has ended.
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
+// AbortRoom then acts as End.
 func (r TableRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &tableAbortRoom, tableAbortRoomArgs{})
 	return err

@@ -176,7 +176,7 @@ type Race struct {
 // OnActivate continues the saved race.
 func (r *Race) OnActivate(ctx context.Context) error {
 	game := rulesOf(&r.Room)
-	err := r.Start(ctx, game.with(room.Rules[Ticket, Prize]{Tick: game.tick, Grace: RaceGrace}))
+	err := r.Start(ctx, game.with(room.Rules[Ticket, Prize]{Tick: game.tick, Grace: RaceGrace, MaxPause: 20 * time.Second}))
 	if err == nil {
 		game.loaded()
 	}

@@ -21,8 +21,16 @@ func (s *stakes) choices(a action) []choice {
 		return []choice{{6, action.login}, {1, action.disturbPlayer}, {4, action.wait}}
 	}
 	anywhere := []choice{
-		{2, action.login}, {1, action.tunnel}, {1, action.depart}, {4, action.disturbPlayer}, {1, s.disturbDirectory},
-		{1, action.failResults}, {1, s.sit}, {1, s.buy}, {1, s.bet}, {3, s.quitParty},
+		{2, action.login},
+		{1, action.tunnel},
+		{1, action.depart},
+		{4, action.disturbPlayer},
+		{1, s.disturbDirectory},
+		{1, action.failResults},
+		{1, s.sit},
+		{1, s.buy},
+		{1, s.bet},
+		{3, s.quitParty},
 	}
 	switch {
 	case a.screen.playing && a.screen.paused:

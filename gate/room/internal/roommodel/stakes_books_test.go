@@ -73,10 +73,14 @@ type phase struct {
 func (p phase) isPaused() bool { return !p.Paused.IsZero() }
 
 func (p phase) cause() string {
-	if strings.Contains(p.PauseCause, "cannot load") {
+	switch {
+	case strings.Contains(p.PauseCause, "cannot load"):
 		return "unreadable state"
+	case strings.Contains(p.PauseCause, "OnActivate"):
+		return "OnActivate"
+	default:
+		return "panics"
 	}
-	return "panics"
 }
 
 func newBooks(l *ledger) *books {

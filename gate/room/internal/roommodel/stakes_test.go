@@ -25,7 +25,7 @@ const (
 	// cashStates is the table of cash.State.
 	cashStates = "cash"
 	// runsForRareEvents is the number of runs that together must have each of the rareEvents.
-	runsForRareEvents = 20
+	runsForRareEvents = 40
 )
 
 var (
@@ -38,7 +38,8 @@ var (
 		"purchase refused: ended", "purchase refused: seat reused", "purchase refused: paused",
 		"cash-out", "pot won in a table", "pot won in a match", "failed results", "command panicked",
 		"abort with a pot", "abort after a cash-out", "abort after a purchase", "abort after a change of the fee",
-		"resumed: panics", "resumed: unreadable state", "pause expired: panics", "pause expired: unreadable state", "left during a pause",
+		"resumed: panics", "resumed: unreadable state", "resumed: OnActivate",
+		"pause expired: OnActivate", "pause expired: panics", "pause expired: unreadable state", "left during a pause",
 	}
 )
 
@@ -83,12 +84,16 @@ func (s *stakes) run() {
 	s.store.observers = append(s.store.observers, s.books.committed)
 	s.start(s.assembly)
 	s.everyone(action.comeBack)
-	for _, fault := range []func(){s.fault, s.badDeploy, s.fault, s.fault} {
+	for _, fault := range []func(){s.fault, s.badDeploy, s.fault} {
 		s.episode(s.choices, fault)
 		s.await(settlesWithin, time.Second, s.checkSeats)
 		require.NoError(s.t, s.ledger.err())
 	}
 
+	if s.seed%4 >= 2 { // the rooms must also end without a rollback
+		s.ledger.with(s.books.badBuilds.begin)
+		s.episode(s.choices, func() { s.deployBuild(s.defect()) })
+	}
 	s.everyone(action.stayAway)
 	s.fault()
 	s.await(endsWithin, 5*time.Second, s.checkNothingLeft)
@@ -134,31 +139,33 @@ func (s *stakes) assembly() server.Config {
 	}
 }
 
-// badDeploy deploys a build that cannot read the states of rooms, or has a rule that panics. The rollback follows
-// before or after cash.MaxPause. Twelve consecutive seeds have each combination with each type of store.
+// loading stands for a build that cannot read the states of rooms. The other defects are values of cash.Build.Broken.
+const loading = "loading"
+
+// defects has nine elements, so the seeds combine each with both types of store, and with all times of the rollback.
+var defects = []string{"Tick", loading, "Timeout", "OnActivate", "Status", loading, "Result", "Finish", "OnActivate"}
+
+func (s *stakes) defect() string { return defects[s.seed%uint64(len(defects))] }
+
+// badDeploy deploys a defect. The rollback follows before or after cash.MaxPause.
 func (s *stakes) badDeploy() {
-	unreadable, late := s.seed%3 == 0, s.seed%4 >= 2
-	broken := ""
-	if !unreadable {
-		broken = pick(s.random, "Tick", "Timeout", "Timeout", "Status", "Result", "Finish")
-	}
 	s.during(&s.books.badBuilds, func() {
-		s.deployBuild(broken, unreadable)
+		s.deployBuild(s.defect())
 		time.Sleep(20 * time.Second)
 		if s.random.IntN(2) == 0 {
 			s.fault()
 		}
-		if late {
+		if s.seed%5 == 0 {
 			time.Sleep(cash.MaxPause)
 		}
-		s.deployBuild("", false)
+		s.deployBuild("")
 	})
 }
 
-func (s *stakes) deployBuild(broken string, unreadable bool) {
-	s.ledger.note("deploy with the broken rule %q; unreadable states: %t", broken, unreadable)
-	s.ledger.with(func() { s.books.build.Broken = broken })
-	s.store.newerStates.Store(unreadable)
+func (s *stakes) deployBuild(defect string) {
+	s.ledger.note("deploy with the defect %q", defect)
+	s.ledger.with(func() { s.books.build.Broken = defect })
+	s.store.newerStates.Store(defect == loading)
 	s.during(&s.ledger.troubles, s.deploy)
 }
 
@@ -172,13 +179,15 @@ func (s *stakes) checkSeats() (err error) {
 		s.ledger.with(func() {
 			w := s.books.wallet(p.id)
 			own := w.last
-			showsSeat := shown.playing && shown.at == own.room && shown.chips == own.chips
+			showsSeat := own.plays() && shown.playing && shown.at == own.room && shown.chips == own.chips
+			mayHaveLeft := !own.plays() || !own.table.firstPause.IsZero() // a paused room without viewers resumes late
+			matches := showsSeat || !shown.playing && mayHaveLeft
 			switch {
 			case shown.playing && shown.paused:
 				err = fmt.Errorf("RM14: player %d still sees a pause: %+v", p.id, shown)
 			case own.fee > 0 && own.table == nil && !own.decided:
 				err = fmt.Errorf("RM11: player %d has neither a seat nor a refund for %+v", p.id, own)
-			case shown.gold != w.gold, shown.playing != own.plays(), own.plays() && !showsSeat:
+			case shown.gold != w.gold || !matches:
 				err = fmt.Errorf("RM6: player %d sees %+v, but has %d gold and %+v", p.id, shown, w.gold, own)
 			}
 		})

@@ -29,7 +29,7 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 // Leave calls the handler Player.Leave and waits for its reply.
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerClient) Leave(ctx context.Context) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 2, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
@@ -62,7 +62,7 @@ func (r PlayerClient) SendCreateParty() error {
 // JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
 // hyphens in the code do not matter.
 //
-// JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+// JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r PlayerClient) JoinParty(ctx context.Context, code string) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 6, playerJoinPartyAppendArgs, playerJoinPartyParseReply, playerJoinPartyArgs{Code: code})
 	return err
@@ -89,6 +89,7 @@ func (r PlayerClient) SendLeaveParty() error {
 // RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
 //
 // RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+// That player cannot join this party again.
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r PlayerClient) RemoveFromParty(ctx context.Context, member int32) error {
@@ -415,6 +416,8 @@ type PlayerDataState struct {
 				Busy    bool   `troupe:"5"`
 			} `troupe:"2" live:"all"`
 		} `troupe:"7" live:"all"`
+		Code   string `troupe:"8" live:"all"`
+		Paused bool   `troupe:"9" live:"all"`
 	} `troupe:"1" live:"all"`
 }
 
@@ -427,12 +430,15 @@ type StateState struct {
 		Members []struct {
 			Name   string `troupe:"1"`
 			Status int32  `troupe:"2"`
+			Stake  int64  `troupe:"3"`
 		} `troupe:"1" live:"all"`
 		Mode     string    `troupe:"2" live:"all"`
 		Over     bool      `troupe:"3" live:"all"`
 		Aborted  bool      `troupe:"4" live:"all"`
 		Deadline time.Time `troupe:"5" live:"all"`
 		Key      string    `troupe:"6" live:"all"`
+		Access   int32     `troupe:"7" live:"all"`
+		Pot      int64     `troupe:"8" live:"all"`
 	} `troupe:"1" live:"all"`
 	Opening int64 `troupe:"2" live:"all"`
 	Steps   int64 `troupe:"3" live:"all"`
@@ -444,9 +450,19 @@ type StateState struct {
 // LiveView returns the number that identifies the view.
 func (*StateState) LiveView() int32 { return 2 }
 
+// The values of the server's type Access.
+const (
+	Locked = 0
+	ByCode = 1
+	ByKey  = 2
+	Public = 3
+)
+
 // The values of the server's type Seat.
 const (
 	Spectator = -1
+	Pot       = -2
+	House     = -3
 )
 
 // The values of the server's type Status.

@@ -16,7 +16,7 @@ import (
 // A Build is what a deploy changes. Each node provides one.
 type Build struct {
 	Fee int64
-	// Broken names the function of room.Rules that panics after it has run, or is empty.
+	// Broken is empty, or names a function that panics after it has run: one of room.Rules, or a room's OnActivate.
 	Broken string
 	// ResultFault returns the error of a player's result, or panics.
 	ResultFault func(player int64) error

@@ -59,7 +59,11 @@ func startAudited(ctx context.Context, r *room.Room[State, Ticket, Prize], rules
 		rules.Tick = a.tick
 	}
 	rules.Grace, rules.Keep, rules.MaxPause = 20*time.Second, 10*time.Second, MaxPause
-	return r.Start(ctx, rules)
+	err := r.Start(ctx, rules)
+	if err == nil && r.Seats() > 0 {
+		a.panicIfBroken("OnActivate")
+	}
+	return err
 }
 
 func (a *audit) panicIfBroken(rule string) {
