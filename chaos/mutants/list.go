@@ -57,6 +57,11 @@ func rooms() []string {
 	return []string{"./gate/room/internal/roommodel", "-run", "TestModel", "-failfast", "-timeout", "200s"}
 }
 
+// stakes is the model of joins, stakes and bad deploys. Its mutants need no cluster.
+func stakes() []string {
+	return []string{"./gate/room/internal/roommodel", "-run", "TestStakes", "-failfast", "-timeout", "200s", "-nodes", "1"}
+}
+
 // bank is the simulation of transactions across actors.
 func bank() []string {
 	return []string{"./internal/tests/txtest", "-run", "TestBank/memory", "-failfast", "-timeout", "120s", "-seeds", "10"}
@@ -194,6 +199,24 @@ var extra = []mutant{
 	{name: "room-not-woken", layer: "L2", edits: []edit{
 		{"gate/room/watchdog.go", "return index.Reached(ctx, round)", "return nil"},
 	}, check: rooms()},
+	{name: "room-overfilled", layer: "L2", edits: []edit{
+		{"gate/room/room_join.go", "case len(players) > r.unheldSeats():", "case len(players) > r.unheldSeats()+1:"},
+	}, check: stakes()},
+	{name: "room-reuse-drops-payout", layer: "L2", edits: []edit{
+		{"gate/room/room_join.go", "r.Owed = append(r.Owed, r.Members[i])", "_ = i"},
+	}, check: stakes()},
+	{name: "room-purchase-for-next-player", layer: "L2", edits: []edit{
+		{"gate/room/room_guard.go", "slices.ContainsFunc(d.Owed, isFormer)", "slices.ContainsFunc(d.Owed[:0], isFormer)"},
+	}, check: stakes()},
+	{name: "room-pot-not-returned", layer: "L2", edits: []edit{
+		{"gate/room/room_results.go", "d.returnPot(seats)", "d.returnPot(nil)"},
+	}, check: stakes()},
+	{name: "room-pause-does-not-wait", layer: "L2", edits: []edit{
+		{"gate/room/room_pause.go", "case r.service.monitor.reached(r.pauseEnd):", "case r.checks > 5:"},
+	}, check: stakes()},
+	{name: "room-command-keeps-half", layer: "L2", edits: []edit{
+		{"gate/room/command.go", "rollBack != nil && rollBack()", "rollBack != nil"},
+	}, check: stakes()},
 	{name: "room-command-overtaken", layer: "L2", edits: []edit{
 		{"gate/request_command.go", "\t\ts.awaitCommandsLocked()\n", ""},
 	}, check: []string{"./gate/room", "-run", "TestDirectCommands"}, anyFailure: true},
