@@ -99,7 +99,7 @@ try {
     await look("party");
     await ann.click("#private");
     await bob.click("#leave");
-    await ann.waitForSelector("#scores .left");
+    await shows(ann, "#scores .left .who", "Bob");
     await ann.click("#leave");
     await shows(bob, "#friends .who", "Ann <i>");
     await bob.click("#leaveParty");

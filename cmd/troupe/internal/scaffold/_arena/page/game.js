@@ -167,7 +167,7 @@ export class PlayerClient {
   /** JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
    * hyphens in the code do not matter.
    * 
-   * JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search. */
+   * JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search. */
   async joinParty(code) {
     const reply = await this.caller.call(11, encodePlayerJoinPartyArgs({ code }), this.route);
     decodePlayerJoinPartyReply(reply);
@@ -186,6 +186,7 @@ export class PlayerClient {
     this.caller.send(12, encodePlayerLeavePartyArgs({}), this.route);
   }
   /** RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+   * That player cannot join this party again.
    * 
    * RemoveFromParty fails with ErrNoParty or ErrNotLeader. */
   async removeFromParty(member) {

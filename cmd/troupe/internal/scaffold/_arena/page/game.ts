@@ -231,7 +231,7 @@ export class PlayerClient {
   /** JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
    * hyphens in the code do not matter.
    * 
-   * JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search. */
+   * JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search. */
   async joinParty(code: string): Promise<void> {
     const reply = await this.caller.call(11, encodePlayerJoinPartyArgs({ code }), this.route);
     decodePlayerJoinPartyReply(reply);
@@ -254,6 +254,7 @@ export class PlayerClient {
   }
 
   /** RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+   * That player cannot join this party again.
    * 
    * RemoveFromParty fails with ErrNoParty or ErrNotLeader. */
   async removeFromParty(member: number): Promise<void> {

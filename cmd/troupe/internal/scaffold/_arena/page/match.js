@@ -43,7 +43,7 @@ function standings() {
 /** @type {(line: Line) => HTMLElement} */
 function scoreRow({ seat, name, status, coins }) {
   const absence = { [Status.Absent]: "away", [Status.Gone]: "left" }[status] ?? "", own = seat === me.state.at.seat;
-  const row = element("li", absence, element("i", "dot"), element("span", "who", name || "A runner"), element("small", "", absence || (own ? "you" : "")), element("b", "", String(coins)));
+  const row = element("li", absence, element("i", "dot"), element("span", "who", name), element("small", "", absence || (own ? "you" : "")), element("b", "", String(coins)));
   row.style.setProperty("--color", COLORS[seat]);
   row.classList.toggle("own", own);
   return row;
