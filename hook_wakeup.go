@@ -6,6 +6,7 @@ package troupe
 
 import (
 	"context"
+	"reflect"
 
 	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/internal/wakeup"
@@ -50,9 +51,27 @@ func wakeupFor(c *cell, e *envelope) *wakeup.Visit {
 			why = wakeup.Restart
 		}
 	default:
-		return nil
+		if !isLogout(c.kind.node, e) {
+			return nil
+		}
+		why = wakeup.Logout
 	}
 	return &wakeup.Visit{Cause: why, Actor: c.ref(), Letters: letters, Documents: c.kind.documentTypes}
+}
+
+// isLogout reports whether e is a gate's Closed event, which can arrive long after the erasure of its player.
+func isLogout(n *Node, e *envelope) bool {
+	if e.m == nil || e.m.Info().Name != wakeup.SessionHandler {
+		return false
+	}
+	matches, hasGates := Service[wakeup.IsLogout](n)
+	method, readable := e.m.(interface{ argsIn(*envelope) reflect.Value })
+	if !hasGates || !readable {
+		return false
+	}
+	args := method.argsIn(e)
+	hasEvent := args.Kind() == reflect.Struct && args.NumField() == 1 && args.Field(0).CanInterface()
+	return hasEvent && matches(args.Field(0).Interface())
 }
 
 // activateForVisit runs OnActivate. It ignores the error or panic with which an interrupted one ends.

@@ -116,6 +116,7 @@ func Join(node *troupe.Node) (*Cluster, error) {
 	troupe.Provide[private.Gates](node, (*privateGates)(c))
 	troupe.Provide[shutdown.Finisher](node, (*finisher)(c))
 	troupe.Provide[wakeup.ClaimObserver[troupe.Ref]](node, (*claimObserver)(c))
+	troupe.Provide[wakeup.IsLogout](node, isClosedEvent)
 	node.WatchMembers(c.memberChanged)
 	return c, nil
 }

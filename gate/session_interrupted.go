@@ -278,6 +278,12 @@ func (c *Cluster) sendClosed(ctx context.Context, s interruptedSession) error {
 	return err
 }
 
+// isClosedEvent implements wakeup.IsLogout. An erasure cannot reach the stored list of a gate that has crashed.
+func isClosedEvent(event any) bool {
+	e, ok := event.(SessionEvent)
+	return ok && e.Change == Closed
+}
+
 // privateGates implements private.Gates without adding a method to Cluster.
 type privateGates Cluster
 
