@@ -233,6 +233,7 @@ func (s *session) offer(p Push, body []byte) (err error) {
 			return ErrSlow
 		}
 		s.out.enqueue(entry{kind: frame.KindPush, body: body})
+		s.noteVolatileLocked()
 		s.wakeForLocked(&p)
 		return nil
 	}

@@ -228,6 +228,9 @@ func (s *session) count(status *StatusError, target troupe.Ref) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.stats.requests++
+	if s.commands != nil {
+		s.commands.seat.endRequest(status)
+	}
 	if status.Code == CodeOK {
 		return
 	}

@@ -66,15 +66,21 @@ func (s *session) routeOf(node *troupe.Node, r *frame.Request, method string) (r
 	if !isCommand || !wellFormed || c.oneWay != (method == roomlink.SendMethod) {
 		s.awaitCommandsLocked()
 		s.endRouteLocked()
+		p.seat.beginRequest(!c.oneWay)
 		return route, nil
-	}
-	if s.precedesStayLocked(r) {
-		return route, c.encodeRefused(&s.g.buffers)
 	}
 	// Mixed clusters: a room of af935beb does not check the session, and counts its bytes as arguments.
 	// Release 1.1 may delete hasOlder.
 	peers, joined := s.g.cfg.Peers.(*nodePeers)
 	hasOlder := joined && peers.c.roster.routes.Load().hasOlder
+	if s.precedesStayLocked(r) {
+		if hasOlder {
+			return route, c.encodeRefused(&s.g.buffers)
+		}
+		// The player decides, because an earlier request may have taken yet another seat.
+		c.session, c.stay = s.id, p.seat.stay.Before()
+		return route, c.encode(&s.g.buffers, 0)
+	}
 	if !hasOlder {
 		c.session, c.stay = s.id, p.seat.stay
 		route = s.currentRouteLocked(node)

@@ -191,7 +191,7 @@ func (s *session) detach(l *link, reason string) {
 	}
 	s.link = nil
 	s.out.disconnect()
-	s.expires = time.Now().Add(s.g.cfg.Timeouts.Resume)
+	s.expires = time.Now().Add(s.resumeTimeLocked())
 	s.changed.Broadcast()
 	s.mu.Unlock()
 	s.g.tell(s, Offline, reason)

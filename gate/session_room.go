@@ -35,3 +35,9 @@ func (p *privateGates) Respond(ctx context.Context, nodes []string) bool {
 	calls.Wait()
 	return !silent.Load()
 }
+
+// PushesAtOnce implements roomlink.Gates.
+func (*privateGates) PushesAtOnce(presence any) bool {
+	p := presence.(*Presence)
+	return p.hasSession() && p.certainty != verifying && p.settles.IsZero()
+}

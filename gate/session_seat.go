@@ -4,11 +4,13 @@
 //
 // Each request acknowledges the frames that the client had received when the game made that request, and keeps that number
 // through a resume. The gate therefore knows for which stay a command was sent, with the clients of all releases.
+// A command behind the request that has taken a seat is for that seat, whatever the client had received.
 
 package gate
 
 import (
 	"slices"
+	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
 	"github.com/troupe-go/troupe/gate/internal/roomlink"
@@ -20,6 +22,9 @@ const (
 	seatAnswerTicks = 4
 	// longFrame is the size above which a slow link may need more than both times for one frame.
 	longFrame = 32 << 10
+	// A request to the player can cause a notice for up to joinTime, and for afterReply after its reply.
+	joinTime   = 10 * time.Second
+	afterReply = 250 * time.Millisecond
 )
 
 // seatState is what the notices have told a session. The session's lock guards it.
@@ -27,7 +32,11 @@ type seatState struct {
 	stay roomlink.Stay
 	// waited counts the ticks since the probe, from 1 on.
 	waited int16
-	// firstSeq is the first frame that can tell the client of the stay, or 0 if the client has known no other.
+	// calling is true while a call to the player runs that is not a command.
+	calling bool
+	// joinsUntil is the time until which a request of the client can be the cause of a new stay.
+	joinsUntil time.Time
+	// firstSeq is the first frame that can tell the client of the stay, or 0 if all commands are for this stay.
 	firstSeq uint64
 }
 
@@ -39,14 +48,41 @@ func (s *session) noteSeatLocked(body []byte) {
 	}
 	if s.commands == nil {
 		s.commands = new(commandPath)
+		if s.lastRequest != 0 { // earlier requests were not recorded
+			s.commands.seat.beginRequest(false)
+		}
 	}
 	seat := &s.commands.seat
-	hasChanged := seat.stay != 0 && seat.stay != notice.Stay // the first notice of a stay can be lost
-	if notice.Replaces || hasChanged {
+	isRequested := notice.Own && time.Now().Before(seat.joinsUntil)
+	switch {
+	case seat.stay == notice.Stay:
+	case notice.Replaces && !isRequested:
 		seat.firstSeq = s.out.next
+	default:
+		seat.firstSeq = 0
 	}
 	seat.stay, seat.waited, s.seated = notice.Stay, 0, notice.Seated
 	s.endRouteLocked()
+}
+
+// noteVolatileLocked is called for each volatile push, which can show a new stay without a sequence number.
+func (s *session) noteVolatileLocked() {
+	if s.seated && s.commands.seat.firstSeq == s.out.next {
+		s.commands.seat.firstSeq--
+	}
+}
+
+// beginRequest records a request to the player that is not a command.
+func (t *seatState) beginRequest(isCall bool) {
+	t.calling, t.joinsUntil = isCall, time.Now().Add(joinTime)
+}
+
+// endRequest records the end of any request. A handler whose outcome is unknown may still run.
+func (t *seatState) endRequest(status *StatusError) {
+	if t.calling && status.Code != CodeUnknown {
+		t.joinsUntil = time.Now().Add(afterReply)
+	}
+	t.calling = false
 }
 
 // precedesStayLocked reports whether the client has made a request before it knew of the current stay.
@@ -80,8 +116,19 @@ func (s *session) probeSeatedLocked() (dead *link) {
 	if hasLongFrame && s.mayBeDownloadingLocked() {
 		return nil
 	}
-	seat.waited = 0
 	return s.link
+}
+
+// resumeTimeLocked returns how long the session is kept after the end of its connection. A client that has missed a
+// probe may only be busy, as in the load of a scene. It keeps the time that Timeouts.Idle would have given it.
+func (s *session) resumeTimeLocked() time.Duration {
+	t := &s.g.cfg.Timeouts
+	missedProbe := s.commands != nil && s.commands.seat.waited > seatAnswerTicks
+	if !missedProbe {
+		return t.Resume
+	}
+	silence := time.Duration(s.pulse.silent) * time.Second
+	return t.Resume + max(t.Idle-silence, 0)
 }
 
 // dropLink closes a dead connection without blocking. The client can resume its session.

@@ -137,7 +137,8 @@ func (p *Player[D, T, R]) RoomSend(_ context.Context, kind string, method int32,
 
 // forwards reports whether a command was sent for the player's current seat.
 func (p *Player[D, T, R]) forwards(kind string, stay roomlink.Stay) bool {
-	return p.playsIn(kind) && stay.Allows(p.state.Stored.Pass)
+	hasSeat := p.playsIn(kind) || p.maySeeSeatIn(kind)
+	return hasSeat && p.notice.allows(stay, p.state.Stored.Pass)
 }
 
 func (p *Player[D, T, R]) playsIn(kind string) bool {

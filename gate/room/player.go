@@ -178,9 +178,9 @@ func (p *Player[D, T, R]) scheduleBeat() {
 	}
 }
 
-// currentViewer returns the zero Viewer while the client is not connected.
+// currentViewer returns the zero Viewer while the client is not connected, or must not see its room yet.
 func (p *Player[D, T, R]) currentViewer() gate.Viewer {
-	if !p.Client.Online() {
+	if !p.Client.Online() || p.hidesRoom() {
 		p.viewer = gate.Viewer{}
 	} else if p.viewer.IsZero() {
 		p.viewer = p.Client.Viewer(p)
@@ -285,7 +285,7 @@ func (p *Player[D, T, R]) handle(ctx context.Context, m message) (*message, erro
 		if m.Party != "" && m.Party != p.state.Party.Code {
 			return nil, p.denyParty(m.Party)
 		}
-		e, err := p.reserve(ctx, Entry{Room: m.From, Mode: m.Mode, Matched: m.Matched}, cmp.Or(m.Pass, newPass()))
+		e, err := p.reserveInvited(ctx, Entry{Room: m.From, Mode: m.Mode, Matched: m.Matched}, cmp.Or(m.Pass, newPass()))
 		if m.From == p.state.Stored.Room {
 			p.attempt = m.Attempt
 		}

@@ -8,7 +8,10 @@ import "encoding/binary"
 type Stay uint32
 
 // StayOf returns the stay of a pass.
-func StayOf(pass int64) Stay { return Stay(pass) | 1 }
+func StayOf(pass int64) Stay { return Stay(pass) | 3 }
+
+// Before returns the value that stands for any stay before s. It is neither 0 nor a result of StayOf.
+func (s Stay) Before() Stay { return s &^ 1 }
 
 // A Notice tells a gate about the seat of a session's player. It is a push, so it keeps its place among the
 // player's other pushes, and moves with the session. Clients ignore it.
@@ -16,8 +19,10 @@ type Notice struct {
 	// Stay is the player's current stay, or its last one if Seated is false.
 	Stay   Stay
 	Seated bool
-	// Replaces reports that the client may still show an earlier stay.
+	// Replaces reports that the client may still show an earlier stay, and cannot learn of this one before the notice.
 	Replaces bool
+	// Own reports that the player has taken the seat in one of its own handlers, perhaps at the client's request.
+	Own bool
 }
 
 // NoticeEvent is live.Event. A notice has the form of an empty snapshot of view 0, which no game has.
@@ -27,6 +32,7 @@ const (
 	noticeHead   = 1
 	flagSeated   = 1
 	flagReplaces = 2
+	flagOwn      = 4
 )
 
 // Encode returns the data of the push.
@@ -37,6 +43,9 @@ func (n Notice) Encode() []byte {
 	}
 	if n.Replaces {
 		flags |= flagReplaces
+	}
+	if n.Own {
+		flags |= flagOwn
 	}
 	return append(binary.AppendUvarint([]byte{noticeHead}, uint64(n.Stay)), flags, 0, 0, 0)
 }
@@ -51,7 +60,7 @@ func ParseNotice(body []byte) (n Notice, ok bool) {
 		return n, false
 	}
 	flags := body[2+size]
-	return Notice{Stay: Stay(stay), Seated: flags&flagSeated != 0, Replaces: flags&flagReplaces != 0}, true
+	return Notice{Stay: Stay(stay), Seated: flags&flagSeated != 0, Replaces: flags&flagReplaces != 0, Own: flags&flagOwn != 0}, true
 }
 
 // stayTag begins a fixed32 field with the number 19001. In a command for the player, it precedes the field of sessionTag.

@@ -15,6 +15,8 @@ import (
 type Gates interface {
 	// Respond reports whether all of these nodes that are members of the cluster respond within a second.
 	Respond(ctx context.Context, nodes []string) bool
+	// PushesAtOnce reports whether a *gate.Presence knows its session, and holds no pushes back. Call it on the player's turn.
+	PushesAtOnce(presence any) bool
 }
 
 // Of returns the Gates of a node, or nil.

@@ -43,6 +43,39 @@ func TestCommandDoesNotReachTheNextRoom(t *testing.T) {
 	}
 }
 
+func TestCommandDoesNotReachASeatThatTheServerHasRequested(t *testing.T) {
+	inWorld(t, 1, Script{Command: move}, func(t *testing.T, w *world) {
+		link, player := w.Link(gatetest.LinkConfig{}), troupe.ID("player", 1)
+		ann := w.connectBy(link.Dial, 1, client.Config{})
+		w.open("first", ann)
+		require.NoError(t, ann.LeaveParty(t.Context()))
+		wait(time.Second)
+		link.Cut()
+		require.NoError(t, w.Node(0).Call(t.Context(), player, "Leave", nil))
+		require.NoError(t, w.Node(0).Call(t.Context(), player, "Practice", nil))
+		requireNoSeat(t, ann.Punch(t.Context(), succeed))
+		require.NoError(t, ann.Punch(t.Context(), succeed))
+	})
+}
+
+func TestProbeDoesNotShortenASession(t *testing.T) {
+	inWorld(t, 1, Script{Command: move}, func(t *testing.T, w *world) {
+		link := w.Link(gatetest.LinkConfig{})
+		var pause sync.Once
+		onState := func(e client.Event) {
+			if e.State == client.Disconnected {
+				pause.Do(func() { time.Sleep(60 * time.Second) })
+			}
+		}
+		ann := w.connectBy(link.Dial, 1, client.Config{OnState: onState})
+		w.open("first", ann)
+		link.Cut()
+		wait(2 * time.Minute)
+		require.NoError(t, ann.LeaveParty(t.Context()))
+		require.Zero(t, ann.session.Stats().Reloads)
+	})
+}
+
 func TestCommandBetweenSessions(t *testing.T) {
 	for name, hasRematch := range map[string]bool{"same room": false, "next room": true} {
 		t.Run(name, func(t *testing.T) {
