@@ -26,7 +26,8 @@ class TroupeEventSource<T extends object> {
       try {
         listener(mirror.state);
       } catch (err) { // Views would take it for a malformed push
-        (globalThis as { console?: { error(err: unknown): void } }).console?.error(err);
+        const log = (globalThis as { console?: { error(err: unknown): void } }).console;
+        if (log) log.error(err);
       }
     }
   }
