@@ -175,10 +175,14 @@ func (d *session) update(ctx context.Context, before snapshot, edited []string) 
 			warnings = output
 			fmt.Fprintln(d.stderr, warnings)
 		}
+		editedAgain := slices.ContainsFunc(changed, func(name string) bool { return slices.Contains(edited, name) })
+		repeatsForEdit := editedAgain && editRepeats < maxEditRepeats
 		switch {
 		case err != nil:
 			// The correction of a failed generator may be in a package that is new.
 			_, _ = d.listPackages(ctx) // the generator's error is reported
+		case repeatsForEdit && d.needsBuild(generated): // the generated code may lack that edit
+			d.say("building %s", d.pkg)
 		case !maps.Equal(generated, attempted):
 			attempted = generated
 			output, err = d.apply(ctx, generated, began, repeat > 0)
@@ -193,8 +197,7 @@ func (d *session) update(ctx context.Context, before snapshot, edited []string) 
 		if len(changed) == 0 || ctx.Err() != nil {
 			return generated
 		}
-		editedAgain := slices.ContainsFunc(changed, func(name string) bool { return slices.Contains(edited, name) })
-		if editedAgain && editRepeats < maxEditRepeats {
+		if repeatsForEdit {
 			editRepeats++
 			before = generated
 			continue

@@ -191,6 +191,7 @@ func TestOneFileIsEditedDuringConsecutiveGenerations(t *testing.T) {
 	if err != nil || string(word) != "edit3" {
 		t.Errorf("the generated file has %q, want the last edit: %v", word, err)
 	}
+	require.Equal(t, 1, strings.Count(output, "undefined: missing"), "only the last edit is built")
 	if strings.Contains(output, "keep changing") {
 		t.Errorf("the command has reported an unstable generator:\n%s", output)
 	}
