@@ -19,8 +19,8 @@ func newGameCommands(t *testing.T) (inClone, installed string) {
 	text, err := os.ReadFile("guides/actors/new-game.md")
 	require.NoError(t, err)
 	blocks := shellBlock.FindAllStringSubmatch(section(t, string(text), "Creating a game"), -1)
-	require.Len(t, blocks, 2)
-	return blocks[0][1], blocks[1][1]
+	require.Len(t, blocks, 3) // the second starts troupe dev, as addFeature does
+	return blocks[0][1], blocks[2][1]
 }
 
 // requireVersion checks that the game requires the clone's head of every troupe module.
