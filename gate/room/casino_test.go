@@ -31,7 +31,7 @@ type release struct {
 	enter func(p *cards.Player) error // by default, it pays buyIn
 	state []orm.TypeOption
 
-	cannotActivate bool
+	cannotActivate, lacksKind, lacksResult bool
 }
 
 // A casino is a world with public rooms and stakes.
@@ -63,10 +63,16 @@ func (w *casino) assembly(node int) server.Config {
 		enter = payBuyIn
 	}
 	build.Rules, build.PanicsAfterStart = w.release.rules, w.release.cannotActivate
+	lacksResult := w.release.lacksResult
 	build.Options = func(p *cards.Player, opts *playerOptions) {
 		opts.Enter = func(context.Context, room.Entry) error { return enter(p) }
+		if lacksResult {
+			opts.Result = nil
+		}
 	}
-	cfg.Kinds = append(cfg.Kinds, troupe.Virtual[cards.Casino]("casino"), troupe.Virtual[cards.Quiz]("quiz"))
+	if !w.release.lacksKind {
+		cfg.Kinds = append(cfg.Kinds, troupe.Virtual[cards.Casino]("casino"), troupe.Virtual[cards.Quiz]("quiz"))
+	}
 	cfg.Documents = append(cfg.Documents, orm.Document[cards.CasinoData]("casino", w.release.state...), orm.Document[cards.QuizData]("quiz"))
 	cfg.Parts[1] = room.Part(room.Config{MaxParty: 3, PublicRooms: true})
 	cfg.Parts = append(cfg.Parts, server.Part{Name: "build", Setup: func(_ context.Context, s *server.Server) error {

@@ -70,6 +70,8 @@ type storedListing struct {
 	Label                     string
 	Players, Free, MaxPlayers int
 	Due                       time.Time // of the record
+	// Avoided makes the directory prefer other rooms.
+	Avoided bool `json:",omitzero" orm:"omitzero"`
 }
 
 // roomRequest asks a directory for a room.
@@ -79,12 +81,15 @@ type roomRequest struct {
 	Tried   []string `json:",omitzero"` // keys
 	MayOpen bool     `json:",omitzero"`
 	OnlyNew bool     `json:",omitzero"`
+	// PrefersNewest asks for the room that the directory has opened last, in which players gather whom fuller rooms refuse.
+	PrefersNewest bool `json:",omitzero"`
 }
 
 // directory sends players to rooms. It stores nothing, has no timer, and only advises: a room decides about its seats.
 type directory struct {
 	troupe.Actor
 	index      roomIndex
+	newest     string    // the key of the room that pick has opened last
 	maxPlayers int       // of a new room, or 0 if that is not known yet
 	loaded     time.Time // when the last load has begun
 }
@@ -117,7 +122,11 @@ func (d *directory) handle(ctx context.Context, m message) (*message, error) {
 // pick counts the players at once, also for a room that has not opened yet. Simultaneous players
 // therefore fill one room after the other.
 func (d *directory) pick(ctx context.Context, player troupe.Ref, wanted roomRequest) (*message, error) {
-	room := d.index.fullest(wanted)
+	room := d.index.rooms[d.newest]
+	takesNewest := wanted.PrefersNewest && room != nil && room.suits(wanted)
+	if !takesNewest {
+		room = d.index.fullest(wanted)
+	}
 	if room == nil {
 		if !wanted.MayOpen {
 			return &message{Refusal: ErrNoRoom}, nil
@@ -132,6 +141,7 @@ func (d *directory) pick(ctx context.Context, player troupe.Ref, wanted roomRequ
 			return &message{Refusal: ErrPartyTooLarge}, nil
 		}
 		room = d.index.update(key, storedListing{Directory: d.Key(), Free: d.maxPlayers}, code, nil)
+		d.newest = key
 	}
 	d.index.expect(room, player, wanted.Seats)
 	return &message{From: troupe.Name(wanted.Kind, room.key), Code: room.code}, nil

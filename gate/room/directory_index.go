@@ -14,13 +14,17 @@ import (
 // depend on the number of rooms. The zero value is empty.
 type roomIndex struct {
 	rooms    map[string]*indexedRoom
-	byFree   [maxPlayers + 1]list.List // of *indexedRoom
-	arrivals list.List                 // of *arrival, the oldest first
+	byFree   roomsByFree
+	avoided  roomsByFree // has the rooms with Avoided, in place of byFree
+	arrivals list.List   // of *arrival, the oldest first
 	byPlayer map[troupe.Ref]*list.Element
 	// closed has the times at which rooms were removed. The database may still have their listings.
 	closed map[string]time.Time
 	pruned time.Time
 }
+
+// roomsByFree has a list of *indexedRoom for each number of free seats.
+type roomsByFree [maxPlayers + 1]list.List
 
 type indexedRoom struct {
 	storedListing
@@ -29,7 +33,7 @@ type indexedRoom struct {
 	expected int    // the seats of its arrivals
 	heard    time.Time
 
-	bucket  *list.List // in byFree, or nil after the room's removal
+	bucket  *list.List // in byFree or avoided; nil after the room's removal
 	element *list.Element
 }
 
@@ -94,7 +98,11 @@ func (x *roomIndex) remove(room *indexedRoom) {
 
 // sort moves a room to the list for its number of free seats.
 func (x *roomIndex) sort(room *indexedRoom) {
-	bucket := &x.byFree[min(max(room.Free-room.expected, 0), maxPlayers)]
+	free := min(max(room.Free-room.expected, 0), maxPlayers)
+	bucket := &x.byFree[free]
+	if room.Avoided {
+		bucket = &x.avoided[free]
+	}
 	if room.bucket != nil && room.bucket != bucket {
 		room.bucket.Remove(room.element)
 		room.bucket, room.element = bucket, bucket.PushBack(room)
@@ -143,21 +151,27 @@ func (x *roomIndex) expireArrivals() {
 	}
 }
 
-// fullest returns the room with the fewest free seats that suits a request, or nil.
+// fullest returns the room with the fewest free seats that suits a request, or nil. Rooms with Avoided are the last choice.
 func (x *roomIndex) fullest(wanted roomRequest) *indexedRoom {
-	for free := max(wanted.Seats, 1); free <= maxPlayers; free++ {
-		for e := x.byFree[free].Front(); e != nil; e = e.Next() {
-			room := e.Value.(*indexedRoom)
-			allowed := !wanted.OnlyNew
-			if room.code != "" {
-				allowed = wanted.MayOpen
-			}
-			if allowed && !slices.Contains(wanted.Tried, room.key) {
-				return room
+	for _, rooms := range [...]*roomsByFree{&x.byFree, &x.avoided} {
+		for free := max(wanted.Seats, 1); free <= maxPlayers; free++ {
+			for e := rooms[free].Front(); e != nil; e = e.Next() {
+				if room := e.Value.(*indexedRoom); room.suits(wanted) {
+					return room
+				}
 			}
 		}
 	}
 	return nil
+}
+
+func (r *indexedRoom) suits(wanted roomRequest) bool {
+	allowed := !wanted.OnlyNew
+	if r.code != "" {
+		allowed = wanted.MayOpen
+	}
+	hasSeats := r.Free-r.expected >= wanted.Seats
+	return allowed && hasSeats && !slices.Contains(wanted.Tried, r.key)
 }
 
 // list returns the result of List.
@@ -165,10 +179,16 @@ func (x *roomIndex) list() []Listing {
 	var rooms []Listing
 	for i := range x.byFree {
 		free := (i + 1) % len(x.byFree) // the full rooms are last
-		for e := x.byFree[free].Front(); e != nil && len(rooms) < maxListed; e = e.Next() {
-			if room := e.Value.(*indexedRoom); room.code == "" {
-				rooms = append(rooms, Listing{Key: room.key, Label: room.Label, Players: int32(room.Players), MaxPlayers: int32(room.MaxPlayers)})
-			}
+		rooms = appendListings(rooms, &x.byFree[free])
+		rooms = appendListings(rooms, &x.avoided[free])
+	}
+	return rooms
+}
+
+func appendListings(rooms []Listing, bucket *list.List) []Listing {
+	for e := bucket.Front(); e != nil && len(rooms) < maxListed; e = e.Next() {
+		if room := e.Value.(*indexedRoom); room.code == "" {
+			rooms = append(rooms, Listing{Key: room.key, Label: room.Label, Players: int32(room.Players), MaxPlayers: int32(room.MaxPlayers)})
 		}
 	}
 	return rooms

@@ -92,7 +92,6 @@ func TestOperatorFreesSeatOfRoomThatCannotLoad(t *testing.T) {
 		w.brokenKey.Store(new("race/@first"))
 		w.RestartAll()
 		time.Sleep(20 * time.Second)
-		require.Error(t, ann.Leave(t.Context()))
 		require.ErrorContains(t, w.call(playerRef(1), "AbortRoom"), "seat is free")
 		require.NoError(t, ann.Play(t.Context(), "table"))
 

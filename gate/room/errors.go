@@ -48,6 +48,7 @@ func errNoMaxPlayers(kind string) error {
 
 var (
 	errNoPublicRooms     = fmt.Errorf("%w: public rooms are off; set PublicRooms in room.Config", troupe.ErrBadConfig)
+	errNoResult          = fmt.Errorf("%w: stakes need a room.Options.Result that adds Result.Payout", troupe.ErrBadConfig)
 	errPayInOutsideEnter = fmt.Errorf("%w: a player can call PayIn only in room.Options.Enter", troupe.ErrBadConfig)
 	errPayInOutsideStep  = fmt.Errorf("%w: a room can call PayIn only in a //troupe:step; for a prize, call MoveStake from room.House", troupe.ErrBadConfig)
 

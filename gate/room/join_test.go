@@ -131,6 +131,67 @@ func TestRefusedPlayerGetsAnotherRoom(t *testing.T) {
 	})
 }
 
+func TestRefusingRoomsDoNotSplitNewcomers(t *testing.T) {
+	game := release{rules: func(c *cards.Casino, r *gameRules) {
+		r.Join = func(seat room.Seat, _ room.Entrant[cards.Ticket]) error {
+			if seat > 1 && strings.HasPrefix(c.Key(), "late") {
+				return cards.ErrRefused
+			}
+			c.SetAccess(room.Public)
+			return nil
+		}
+	}}
+	inCasino(t, 1, game, func(t *testing.T, w *casino) {
+		for id := range int64(9) {
+			require.NoError(t, w.open("casino", fmt.Sprint("late", id), "low", 10+id, 20+id))
+		}
+		w.gamble(1, 2, 3, 4)
+		assert.Len(t, w.list(), 10)
+		assert.Zero(t, w.stored(4).Aborted, "each room has refused once")
+	})
+}
+
+func TestQuickPlayPrefersPresentPlayers(t *testing.T) {
+	inCasino(t, 1, release{}, func(t *testing.T, w *casino) {
+		_, lively := w.gamble(1)
+		require.NoError(t, w.open("casino", "deserted", "low", 2, 3, 4))
+		w.onRoom("deserted", func(c *cards.Casino) {
+			c.SetAccess(room.Public)
+			c.SetAccess(9)
+		})
+		assert.True(t, w.loggedError("room: bad configuration"))
+		time.Sleep(20 * time.Second)
+		players, last := w.gamble(5, 6, 7, 8)
+		assert.Equal(t, []string{lively, "deserted"}, []string{players[0].me().At.Room, last})
+	})
+}
+
+func TestWrongAttemptsDoNotBlockQuickPlay(t *testing.T) {
+	inCasino(t, 1, release{}, func(t *testing.T, w *casino) {
+		ctx, ann := t.Context(), w.connect(1)
+		for range 10 {
+			requireRefused(t, ann.Sit(ctx, "casino", "stale"), room.ErrNoRoom)
+			requireRefused(t, ann.Host(ctx, 11), cards.ErrSettings)
+		}
+		requireRefused(t, ann.Sit(ctx, "casino", "stale"), room.ErrTooManyAttempts)
+		requireRefused(t, ann.Host(ctx, 11), room.ErrTooManyAttempts)
+		require.NoError(t, ann.Gamble(ctx))
+	})
+}
+
+func TestAbsentMemberWithASeatIsBusy(t *testing.T) {
+	inCasino(t, 1, release{}, func(t *testing.T, w *casino) {
+		ctx, ann := t.Context(), w.connect(1)
+		_, key := w.gamble(3)
+		code, err := ann.CreateParty(ctx)
+		require.NoError(t, err)
+		require.NoError(t, w.call(playerRef(2), "JoinParty", code))
+		require.NoError(t, w.open("casino", "other", "", 2))
+		requireRefused(t, ann.Gamble(ctx), room.ErrPartyNotReady)
+		require.NoError(t, ann.Sit(ctx, "casino", key))
+	})
+}
+
 func TestBackfillAndLowerLimit(t *testing.T) {
 	inCasino(t, 1, release{}, func(t *testing.T, w *casino) {
 		joinAny := func(ctx context.Context, p *cards.Player) error { return p.JoinAny(ctx, "casino", "low") }
@@ -237,13 +298,14 @@ func TestLobbyRecipe(t *testing.T) {
 
 		require.NoError(t, eve.Accept(ctx, at.Code))
 		require.NoError(t, quiz(eve).SetReady(ctx, true))
-		requireRefused(t, quiz(eve).Kick(ctx, 0), cards.ErrNotHost)
-		require.NoError(t, quiz(ann).Kick(ctx, 1))
+		requireRefused(t, quiz(eve).Kick(ctx, 0, 1), cards.ErrNotHost)
+		require.NoError(t, quiz(ann).Kick(ctx, 1, 1))
 		time.Sleep(time.Second)
 		assert.Empty(t, eve.me().At.Room+eve.me().At.Code)
 		requireRefused(t, eve.Accept(ctx, at.Code), room.ErrBanned)
 
 		require.NoError(t, bob.Accept(ctx, " "+strings.ToLower(at.Code[:5]+"-"+at.Code[5:])))
+		require.NoError(t, quiz(ann).Kick(ctx, 1, 1)) // a second click spares the next player
 		require.NoError(t, ann.Leave(ctx))
 		requireRefused(t, quiz(bob).Begin(ctx), cards.ErrNotReady)
 		require.NoError(t, quiz(bob).SetReady(ctx, true))

@@ -4,6 +4,7 @@ package room_test
 
 import (
 	"context"
+	"fmt"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -93,6 +94,27 @@ func TestStateThatIsNotLoadedAcceptsNoDurableChange(t *testing.T) {
 			assert.ErrorIs(t, troupe.RunAtomic(t.Context(), c, func(context.Context) error { return nil }), room.ErrPaused)
 		})
 	})
+}
+
+func TestPanicAfterTheEndKeepsTheEnd(t *testing.T) {
+	halfFinish := release{rules: func(c *cards.Casino, r *gameRules) {
+		r.Finish = func(bool) { panic(fmt.Sprint(c.MoveStake(room.House, 0, 1000))) }
+	}}
+	for name, broken := range map[string]release{"finish": halfFinish, "result": brokenReleases["result"]} {
+		t.Run(name, func(t *testing.T) {
+			inCasino(t, 1, broken, func(t *testing.T, w *casino) {
+				players, key := w.gamble(1, 2)
+				w.onRoom(key, func(c *cards.Casino) {
+					assert.NoError(t, c.MoveStake(1, 0, 40))
+					c.End()
+				})
+				w.within(time.Minute, "the pause", func() bool { return players[0].me().At.Paused })
+				w.deploy(release{})
+				time.Sleep(15 * time.Second)
+				w.requireGold(40, -40)
+			})
+		})
+	}
 }
 
 func TestHotFixEndsThePause(t *testing.T) {

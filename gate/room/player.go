@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -95,8 +96,11 @@ type Player[D, T, R any] struct {
 	interrupted  bool  // the server has ended the session
 	entering     bool  // Options.Enter is running
 	partyVersion int64 // of State.Party.Members
-	attempts     attemptLimit
 	notice       seatNotice
+
+	leavesInTransit int
+	// Each way to a room has its own limit, so that wrong codes do not block quick play.
+	attempts, refusedOpenings, refusedPublicJoins attemptLimit
 }
 
 // OnActivate fails. The game's player declares its own OnActivate, which calls Start.
@@ -161,6 +165,7 @@ func (p *Player[D, T, R]) beat() {
 			Viewer: p.currentViewer(), Node: p.Node().Name(), Interrupted: p.interrupted, Polls: true, Paused: s.Paused,
 		})
 	}
+	p.repeatLeaves()
 	p.beatParty()
 	p.scheduleBeat()
 }
@@ -170,7 +175,9 @@ func (p *Player[D, T, R]) scheduleBeat() {
 	p.timer.Stop()
 	s := p.state
 	belongs := !s.Stored.Room.IsZero() || s.Party.Code != ""
-	if belongs && p.Client.Online() || s.isReserved() {
+	hasReceiver := belongs || slices.ContainsFunc(s.Stored.Past, stay.isLeaving)
+	reportsPresence := hasReceiver && p.Client.Online()
+	if reportsPresence || s.isReserved() {
 		p.timer = p.After(heartbeat, func(context.Context) {
 			p.View.Unchanged()
 			p.beat()

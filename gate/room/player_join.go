@@ -68,7 +68,7 @@ func (p *Player[D, T, R]) JoinByCode(ctx context.Context, kind, code string) err
 //
 //troupe:ignore
 func (p *Player[D, T, R]) OpenRoom(ctx context.Context, kind, mode string, settings any) error {
-	err := p.requireJoin()
+	err := p.requireJoin(&p.refusedOpenings)
 	if err != nil {
 		return err
 	}
@@ -82,18 +82,18 @@ func (p *Player[D, T, R]) OpenRoom(ctx context.Context, kind, mode string, setti
 		request.Players, err = p.gatherParty(ctx)
 	}
 	if err == nil {
-		_, err = p.join(ctx, troupe.Name(kind, keyOfCode(request.Code)), request)
+		_, err = p.join(ctx, troupe.Name(kind, keyOfCode(request.Code)), request, p.refusedOpenings.count)
 	}
 	return p.service.reportConfig(p.Logger(), err)
 }
 
-func (p *Player[D, T, R]) requireJoin() error {
+func (p *Player[D, T, R]) requireJoin(limit *attemptLimit) error {
 	switch {
 	case p.state == nil:
 		return errPlayerNotStarted
 	case troupe.InStep(p):
 		return p.service.reportConfig(p.Logger(), errSeatInStep)
-	case !p.attempts.allows():
+	case !limit.allows():
 		return ErrTooManyAttempts
 	}
 	return p.requireFree()
@@ -110,7 +110,7 @@ func (p *Player[D, T, R]) joinKnown(ctx context.Context, room troupe.Ref, access
 	if p.playsIn(room.Kind) && p.state.Room == room.Name {
 		return nil
 	}
-	err := p.requireJoin()
+	err := p.requireJoin(&p.attempts)
 	if err != nil {
 		return err
 	}
@@ -123,7 +123,10 @@ func (p *Player[D, T, R]) joinKnown(ctx context.Context, room troupe.Ref, access
 	if err != nil && !errors.Is(err, ErrPartyNotReady) {
 		return err
 	}
-	_, err = p.join(ctx, room, message{Access: access, Players: players})
+	_, err = p.join(ctx, room, message{Access: access, Players: players}, p.attempts.count)
+	if errors.Is(err, errMemberBusy) && p.state.isFree() {
+		_, err = p.join(ctx, room, message{Access: access, Players: players[:1]}, p.attempts.count)
+	}
 	return err
 }
 
@@ -131,7 +134,7 @@ func (p *Player[D, T, R]) joinPublic(ctx context.Context, kind, mode string, may
 	if p.playsIn(kind) && p.state.Stored.Mode == mode {
 		return nil
 	}
-	err := p.requireJoin()
+	err := p.requireJoin(&p.refusedPublicJoins)
 	if err != nil {
 		return err
 	}
@@ -145,8 +148,10 @@ func (p *Player[D, T, R]) joinPublic(ctx context.Context, kind, mode string, may
 		return err
 	}
 	wanted := roomRequest{Kind: kind, Seats: len(players), MayOpen: mayOpen}
+	countRefusal := sync.OnceFunc(p.refusedPublicJoins.count)
 	for try := 1; try <= joinTries; try++ {
 		wanted.OnlyNew = mayOpen && try == joinTries
+		wanted.PrefersNewest = try == joinTries-1
 		picked, err := call(ctx, p, directory, message{Op: opPick, From: p.Ref(), Wanted: &wanted})
 		if err != nil {
 			return p.service.reportConfig(p.Logger(), err)
@@ -154,7 +159,7 @@ func (p *Player[D, T, R]) joinPublic(ctx context.Context, kind, mode string, may
 		if picked.Refusal != nil {
 			return picked.Refusal
 		}
-		tryNext, err := p.join(ctx, picked.From, message{Mode: mode, Access: Public, Code: picked.Code, Players: players})
+		tryNext, err := p.join(ctx, picked.From, message{Mode: mode, Access: Public, Code: picked.Code, Players: players}, countRefusal)
 		if !tryNext || wanted.OnlyNew {
 			return err
 		}
@@ -163,21 +168,24 @@ func (p *Player[D, T, R]) joinPublic(ctx context.Context, kind, mode string, may
 	return ErrNoRoom
 }
 
+// errMemberBusy means that an absent member has a seat or a search, which its party does not know.
+var errMemberBusy = fmt.Errorf("%w", ErrPartyNotReady)
+
 // errHoldLost means that a hold has expired, or that its room has restarted.
 var errHoldLost = errors.New("room: the held place was lost, try again")
 
 // join is joinOnce, but repeats a join that a move of the room has interrupted.
-func (p *Player[D, T, R]) join(ctx context.Context, room troupe.Ref, request message) (tryNext bool, err error) {
-	tryNext, err = p.joinOnce(ctx, room, request)
+func (p *Player[D, T, R]) join(ctx context.Context, room troupe.Ref, request message, countRefusal func()) (tryNext bool, err error) {
+	tryNext, err = p.joinOnce(ctx, room, request, countRefusal)
 	if errors.Is(err, errHoldLost) {
-		return p.joinOnce(ctx, room, request)
+		return p.joinOnce(ctx, room, request, countRefusal)
 	}
 	return tryNext, err
 }
 
 // joinOnce gets holds, lets each player save its pass with its stake, and takes the seats. tryNext
 // reports that the players are free, and that another room may accept them.
-func (p *Player[D, T, R]) joinOnce(ctx context.Context, room troupe.Ref, request message) (tryNext bool, err error) {
+func (p *Player[D, T, R]) joinOnce(ctx context.Context, room troupe.Ref, request message, countRefusal func()) (tryNext bool, err error) {
 	request.Op, request.From = opHold, p.Ref()
 	limited, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -204,7 +212,7 @@ func (p *Player[D, T, R]) joinOnce(ctx context.Context, room troupe.Ref, request
 		return false, nil
 	}
 	if reply.Refusal != nil {
-		p.attempts.count() // it has cost two writes, and may have been a wrong password
+		countRefusal() // it has cost two writes, and may have been a wrong password
 	}
 	err = p.refundHeld(ctx, room, held.Entries)
 	if err != nil {
@@ -224,6 +232,9 @@ func (p *Player[D, T, R]) reserveHeld(ctx context.Context, room troupe.Ref, held
 	}
 	others := held.Entries[1:]
 	replies, err := callEach(ctx, p.Node(), others, message{Op: opReserve, From: room, Mode: held.Mode, Party: p.state.Party.Code})
+	if errors.Is(err, ErrNotFree) {
+		return nil, errMemberBusy
+	}
 	if err != nil {
 		return nil, err
 	}

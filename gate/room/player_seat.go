@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/troupe-go/troupe"
@@ -35,13 +36,14 @@ func (p *Player[D, T, R]) Spectate(ctx context.Context, room troupe.Ref) error {
 	}
 	p.viewer = gate.Viewer{}
 	viewer := p.currentViewer()
-	_, err = call(ctx, p, room, message{Op: opWatch, From: p.Ref(), Viewer: viewer, Name: p.name()})
+	reply, err := call(ctx, p, room, message{Op: opWatch, From: p.Ref(), Viewer: viewer, Name: p.name()})
 	if err != nil {
 		return err
 	}
 	p.setRoom(room)
 	p.viewer = viewer
 	p.state.Kind, p.state.Room, p.state.Seat = room.Kind, room.Name, Spectator
+	p.state.Paused = reply.Paused
 	p.scheduleBeat()
 	return nil
 }
@@ -185,13 +187,12 @@ func (p *Player[D, T, R]) checkSeat(ctx context.Context) error {
 // Options.Enter fails, the seat stays, and the next heartbeat leads here again.
 func (p *Player[D, T, R]) dropSeat(ctx context.Context) error {
 	s := p.state
-	room, pass, stake := s.Stored.Room, s.Stored.Pass, s.Stored.Stake
+	room, pass, refund := s.Stored.Room, s.Stored.Pass, s.refund()
 	if s.Playing {
 		p.Logger().Warn("room: seat freed, its room does not know it", "room", room)
 	}
 	defer p.beatParty()
 	return troupe.RunAtomic(ctx, p, func(ctx context.Context) error {
-		entered, aborted := s.Stored.Entered, outcome{Seat: s.Seat, Mode: s.Stored.Mode, Aborted: true, Payout: stake, Paid: stake}
 		s.clearSeat()
 		p.forgetRoom()
 		p.searchChanged()
@@ -199,10 +200,10 @@ func (p *Player[D, T, R]) dropSeat(ctx context.Context) error {
 		if s.Stored.Search.Match == room.Name {
 			p.endSearch(room.Name)
 		}
-		if !entered {
+		if refund == nil {
 			return nil
 		}
-		err := p.callResult(ctx, room, pass, &aborted)
+		err := p.callResult(ctx, room, pass, refund)
 		if err != nil {
 			p.Logger().Error("room: result keeps failing, retrying", "room", room, "error", err)
 		}
@@ -210,37 +211,12 @@ func (p *Player[D, T, R]) dropSeat(ctx context.Context) error {
 	})
 }
 
-// leaveSeat gives the seat up, and applies its result.
-func (p *Player[D, T, R]) leaveSeat(ctx context.Context) error {
-	room, pass := p.state.Stored.Room, p.state.Stored.Pass
-	reply, err := ask(ctx, p, room, message{Op: opLeave, From: p.Ref(), Pass: pass})
-	if err != nil && !p.service.isPausedWith(ctx, room, pass) {
-		return err
-	}
-	if reply.Paused || err != nil { // a room that has missed the request makes the player Gone after Rules.Grace
-		p.freeSeat()
-		p.beatParty()
-		return nil
-	}
-	if reply.Outcome == nil {
-		return p.dropSeat(ctx)
-	}
-	_ = p.applyResult(ctx, room, pass, reply.Outcome) // the seat is free; the room repeats a failed result, and logs it
-	return nil
-}
-
-// isPausedWith reports whether the database has a paused room that owes a pass its result.
-func (s *service) isPausedWith(ctx context.Context, room troupe.Ref, pass int64) bool {
-	var d record
-	_, err := s.db.Read(ctx, room, &d)
-	return err == nil && d.isPaused() && d.holder(pass) != nil
-}
-
 // applyResult frees the seat and applies its result, in one save. A repetition only saves again.
 func (p *Player[D, T, R]) applyResult(ctx context.Context, room troupe.Ref, pass int64, o *outcome) error {
 	s := &p.state.Stored
 	held := pass != 0 && s.Pass == pass
-	if o == nil || !held && s.owing(pass) < 0 {
+	isExpected := held || s.owing(pass) >= 0
+	if o == nil || !isExpected {
 		return p.Doc.Save(ctx)
 	}
 	if held {
@@ -269,6 +245,9 @@ func (p *Player[D, T, R]) callResult(ctx context.Context, room troupe.Ref, pass 
 		if err != nil {
 			return fmt.Errorf("room: the result does not fit %T: %w", result.Value, err)
 		}
+	}
+	if p.opts.Result == nil && o.Payout > 0 {
+		return errNoResult
 	}
 	if p.opts.Result == nil {
 		return nil
@@ -312,15 +291,20 @@ func (p *Player[D, T, R]) AbortRoom(ctx context.Context) error {
 	if p.state == nil {
 		return errPlayerNotStarted
 	}
-	room := p.state.Stored.Room
-	if p.state.Stored.Pass == 0 {
-		return ErrNoSeat
+	s := &p.state.Stored
+	room := s.Room
+	if s.Pass == 0 {
+		i := slices.IndexFunc(s.Past, stay.isLeaving)
+		if i < 0 {
+			return ErrNoSeat
+		}
+		room = s.Past[i].Room
 	}
 	limited, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	err := troupe.CallFrom(limited, p, room, "AbortRoom", nil)
-	if err == nil {
-		return nil
+	if err == nil || s.Pass == 0 {
+		return err
 	}
 	failure := p.abandonSeat(ctx, errors.Is(err, ErrNoRoom))
 	if failure != nil {
@@ -337,15 +321,15 @@ func (p *Player[D, T, R]) abandonSeat(ctx context.Context, roomIsMissing bool) e
 	s := p.state
 	var stored record
 	_, err := p.service.db.Read(ctx, s.Stored.Room, &stored)
+	seatIsSaved := stored.holder(s.Stored.Pass) != nil
 	switch {
-	case stored.holder(s.Stored.Pass) != nil:
-	case s.Stored.Stake > 0: // the room may or may not save the seat, so neither side could return the stake exactly once
+	case seatIsSaved:
+	case s.Stored.Stake > 0: // the room may or may not save the seat
 		return errors.Join(errors.New("its stake is in doubt until the room responds"), err)
 	case s.isReserved():
 		return p.dropSeat(ctx)
 	}
-	p.freeSeat()
+	p.leaveWithoutResult(seatIsSaved)
 	p.forgetRoom()
-	p.beatParty()
 	return p.Doc.Save(ctx)
 }

@@ -49,9 +49,6 @@ type record struct {
 	Owed []member `orm:"omitzero"`
 
 	Pot int64 `orm:"omitzero"`
-	// Staked reports that the game uses stakes, and Purchases that a player has committed a transaction with a step for its own seat.
-	Staked    bool `orm:"omitzero"`
-	Purchases bool `orm:"omitzero"`
 
 	// Paused is the start of the present pause, or zero. PausedFor is the length of the earlier ones, which have ended at Resumed.
 	Paused     time.Time     `orm:"omitzero"`
@@ -82,7 +79,9 @@ type member struct {
 	Stake int64 `orm:"omitzero"`
 	Bet   int64 `orm:"omitzero"`
 	Paid  int64 `orm:"omitzero"`
-	// Left reports that the player becomes Gone at the end of the pause.
+	// Purchases counts the player's transactions with a step for its seat that has not called PayIn.
+	Purchases int `orm:"omitzero"`
+	// Left reports that the player has left at Since, and becomes Gone at the end of the pause.
 	Left bool `orm:"omitzero"`
 
 	// silence counts the checks since the last heartbeat.
@@ -195,6 +194,12 @@ func (r *record) hasPresent() bool {
 	return slices.ContainsFunc(r.Members, func(m member) bool { return m.Status == Present })
 }
 
+// isDeserted reports whether all players have been absent for longer than a reload takes.
+func (r *record) isDeserted() bool {
+	isRecentlyAbsent := func(m member) bool { return m.Status == Absent && time.Since(m.Since) < heartbeat }
+	return !r.hasPresent() && !slices.ContainsFunc(r.Members, isRecentlyAbsent)
+}
+
 // setStatus reports whether the status has changed.
 func (m *member) setStatus(status Status) bool {
 	m.silence = 0
@@ -214,7 +219,8 @@ func (m *member) fallsSilent() bool {
 // returned returns until when the clock waits after an outage for a player whose client has not reported.
 func (m *member) returned(o outage) time.Time {
 	leftBefore := m.Status == Absent && m.Since.Before(o.Start.Add(-maintainEvery))
-	if m.Status == Gone || leftBefore && o.Length < briefOutage {
+	isUnaffected := leftBefore && o.Length < briefOutage
+	if m.Status == Gone || isUnaffected {
 		return m.Since
 	}
 	return time.Now()

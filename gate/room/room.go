@@ -33,6 +33,7 @@ type Room[S, T, R any] struct {
 	info    *Info // in Doc.Data, or nil
 
 	unloaded bool // Doc is not loaded, because of a fault of the game's build
+	resuming bool // this turn tries to end a pause
 	resumeAt int  // the check at which a paused room tries its rules again
 
 	holds  map[int64]hold       // by pass
@@ -46,6 +47,7 @@ type Room[S, T, R any] struct {
 	directory   string // the key of the directory that gets reports, or empty
 	plannedCode string // with which that directory sends players to open this room
 	reported    *storedListing
+	refusedAt   time.Time // when Rules.Join has refused the last party; zero if it has accepted that party
 
 	view    live.View
 	viewers map[troupe.Ref]*viewer
@@ -234,9 +236,6 @@ func (r *Room[S, T, R]) SetTimeout(d time.Duration) {
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
 //
-// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
-// AbortRoom then acts as End.
-//
 //troupe:support
 func (r *Room[S, T, R]) AbortRoom(ctx context.Context) error {
 	if r.service == nil {
@@ -259,23 +258,8 @@ func (r *Room[S, T, R]) abort(cause string) {
 
 func (r *Room[S, T, R]) endByAbort() {
 	d := &r.record.Data
-	const remedy = "call PayIn in Options.Enter and in the step of each purchase"
-	switch {
-	case !d.Purchases || d.Staked:
-		d.Aborted = true
-	case r.rules.Finish != nil:
-		d.Aborted = true
-		r.Logger().Warn("room: aborted with purchases that only Rules.Finish can return", "remedy", remedy)
-	case d.isPaused() || r.discarded:
-		d.Aborted = true
-		var players []troupe.Ref
-		for _, m := range d.Members {
-			players = append(players, m.Player)
-		}
-		r.Logger().Error("room: purchases not returned", "players", players, "remedy", remedy)
-	default:
-		r.Logger().Warn("room: ended with results instead of an abort, because only the rules know its purchases", "remedy", remedy)
-	}
+	d.Aborted = true
+	r.reportLostPurchases()
 	if d.isPaused() {
 		r.endPause()
 	}
@@ -305,7 +289,7 @@ func (r *Room[S, T, R]) handle(ctx context.Context, m message) (*message, error)
 		r.beat(m)
 		return nil, nil
 	case opWatch:
-		return nil, r.show(m)
+		return &message{Paused: r.record.Data.isPaused()}, r.show(m)
 	case opHide:
 		r.hide(m.From)
 		return nil, nil

@@ -6,7 +6,9 @@ package room
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"time"
 
 	"github.com/troupe-go/troupe"
 )
@@ -25,6 +27,8 @@ const (
 const (
 	maxLabelBytes = 256
 	maxBanned     = 1024
+	// avoidFor is how long the directory prefers other rooms after a refusal by Rules.Join.
+	avoidFor = time.Minute
 )
 
 // SetAccess changes how players can join. It does not affect spectators.
@@ -35,6 +39,9 @@ func (r *Room[S, T, R]) SetAccess(access Access) {
 		return
 	}
 	switch {
+	case access < Locked || access > Public:
+		_ = r.service.reportConfig(r.Logger(), fmt.Errorf("%w: %d is no room.Access", troupe.ErrBadConfig, access)) // the access stays
+		return
 	case access > Locked && r.rules.MaxPlayers == 0:
 		_ = r.service.reportConfig(r.Logger(), errNoMaxPlayers(r.Ref().Kind)) // joining fails with ErrLocked
 	case access == Public && !r.service.cfg.PublicRooms:
@@ -111,6 +118,7 @@ func (r *Room[S, T, R]) updateListing() {
 	}
 	r.listing.Data = storedListing{
 		Directory: r.directory, Label: d.Label, Players: d.occupied(), Free: r.freeSeats(), MaxPlayers: r.rules.MaxPlayers, Due: d.Due,
+		Avoided: d.isDeserted() || time.Since(r.refusedAt) < avoidFor,
 	}
 }
 
@@ -130,7 +138,8 @@ func (r *Room[S, T, R]) report(arrived ...troupe.Ref) {
 	if next.Directory != "" {
 		next.Free = r.unheldSeats()
 	}
-	if r.reported != nil && next == *r.reported && len(arrived) == 0 {
+	isUnchanged := r.reported != nil && next == *r.reported
+	if isUnchanged && len(arrived) == 0 {
 		return
 	}
 	r.reported = new(next)

@@ -73,7 +73,7 @@ func (r *Room[S, T, R]) announcePause(ctx context.Context) error {
 // endInStart delivers the results of a room that has ended, and then deletes it.
 func (r *Room[S, T, R]) endInStart(ctx context.Context) error {
 	d := &r.record.Data
-	r.decide()
+	r.decide(ctx)
 	err := r.save(ctx)
 	if err != nil {
 		return err

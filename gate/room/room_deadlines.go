@@ -55,14 +55,14 @@ func (r *Room[S, T, R]) advance(ctx context.Context) {
 		return
 	}
 	r.noteFailures()
-	if !d.ended() && !d.isPaused() {
+	if d.isRunning() {
 		r.expireGrace()
 		r.expireTimeout()
 	}
-	if !d.ended() && !d.isPaused() && r.service.monitor.reached(r.phaseEnd) {
+	if d.isRunning() && r.service.monitor.reached(r.phaseEnd) {
 		r.abort("it has exceeded Rules.MaxDuration")
 	}
-	r.decide()
+	r.decide(ctx)
 	r.publish()
 	r.report()
 	r.dismissBanned()
@@ -140,7 +140,8 @@ func (r *Room[S, T, R]) nextDeadline() (next time.Time) {
 // mayRest reports whether nothing happens in the room before its next deadline.
 func (r *Room[S, T, R]) mayRest() bool {
 	d := &r.record.Data
-	running := !d.ended() && !d.isPaused() && (r.rules.Tick != nil || d.hasPresent())
+	needsTurns := r.rules.Tick != nil || d.hasPresent()
+	running := d.isRunning() && needsTurns
 	waiting := len(r.delivering) > 0 || len(r.holds) > 0 || len(r.saves.waiting) > 0
 	watched := len(r.viewers) > 0
 	used := watched || r.idle < restAfter

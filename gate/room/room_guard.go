@@ -17,7 +17,9 @@ type handlerGuard[S, T, R any] struct{ room *Room[S, T, R] }
 
 // TurnEnd restores the Info of a state that the game has replaced. It precedes the TurnEnd of the view.
 func (g handlerGuard[S, T, R]) TurnEnd() {
-	if r := g.room; r.info != nil && r.info.Key == "" && r.record.Data.exists() {
+	r := g.room
+	infoIsEmpty := r.info != nil && r.info.Key == ""
+	if infoIsEmpty && r.record.Data.exists() {
 		r.publish()
 	}
 }
@@ -34,7 +36,8 @@ func (g handlerGuard[S, T, R]) AdmitStep(args reflect.Value, others []string) er
 	seat := Seat(args.FieldByIndex(field.Index).Int())
 	// A former player of the seat does not know that it has lost the seat until it has its result.
 	isFormer := func(m member) bool {
-		return m.Outcome.Seat == seat && m.Player != d.Members[seat].Player && slices.Contains(others, m.Player.String())
+		wasReplaced := m.Outcome.Seat == seat && m.Player != d.Members[seat].Player
+		return wasReplaced && slices.Contains(others, m.Player.String())
 	}
 	if !d.plays(seat) || slices.ContainsFunc(d.Owed, isFormer) {
 		return ErrNoSeat
@@ -42,7 +45,9 @@ func (g handlerGuard[S, T, R]) AdmitStep(args reflect.Value, others []string) er
 	if d.isPaused() {
 		return ErrPaused
 	}
-	d.Purchases = d.Purchases || slices.Contains(others, d.Members[seat].Player.String())
+	if m := &d.Members[seat]; slices.Contains(others, m.Player.String()) {
+		m.Purchases++
+	}
 	return nil
 }
 

@@ -171,6 +171,7 @@ func (r *Room[S, T, R]) sit(ctx context.Context, m message) (*message, error) {
 
 // admitAll seats a party in a running room. It returns nil, or a reply with a Refusal.
 func (r *Room[S, T, R]) admitAll(ctx context.Context, m message) (*message, error) {
+	r.refusedAt = time.Time{}
 	rollBack := r.service.documents().Checkpoint(r)
 	for _, e := range m.Entries {
 		err := r.admit(e)
@@ -184,6 +185,7 @@ func (r *Room[S, T, R]) admitAll(ctx context.Context, m message) (*message, erro
 			}
 			return nil, err
 		}
+		r.refusedAt = time.Now()
 		r.publish()
 		refusal := codedError(err)
 		if refusal == nil {
@@ -205,7 +207,7 @@ func (r *Room[S, T, R]) admit(e entry) error {
 	}
 	d := &r.record.Data
 	seat := d.vacate(e.Player)
-	d.Members[seat], d.Staked = memberOf(e), d.Staked || e.Stake > 0
+	d.Members[seat] = memberOf(e)
 	r.changed()
 	return r.callJoin(seat, entrant)
 }

@@ -55,7 +55,8 @@ func (r *Room[S, T, R]) beat(m message) {
 	d := &r.record.Data
 	seat, seated := d.seatOf(m.Pass)
 	holdsSeat := seated && !d.Members[seat].Done
-	if m.Pass != 0 && !holdsSeat || r.show(m) != nil {
+	hasUnknownPass := m.Pass != 0 && !holdsSeat
+	if hasUnknownPass || r.show(m) != nil {
 		send(r, m.From, message{Op: opUnknown, From: r.Ref(), Pass: m.Pass})
 		return
 	}
@@ -201,7 +202,9 @@ func (r *Room[S, T, R]) setStatus(seat Seat, status Status) {
 	}
 	m := &r.record.Data.Members[seat]
 	if r.record.Data.isPaused() {
-		m.Left = m.Left || status == Gone
+		if status == Gone && !m.Left {
+			m.Left, m.Since = true, time.Now()
+		}
 		return
 	}
 	changed := m.setStatus(status)
@@ -300,13 +303,14 @@ func (r *Room[S, T, R]) leave(ctx context.Context, request message) (*message, e
 	if m == nil {
 		return r.deny(ctx, request)
 	}
-	if d.isPaused() && m.Outcome == nil && !request.Polls { // Mixed clusters: that player would return its own fee.
+	resultMustWait := d.isPaused() && m.Outcome == nil
+	if resultMustWait && !request.Polls { // Mixed clusters: that player would return its own fee.
 		return nil, ErrPaused
 	}
 	if seat, ok := d.seatOf(m.Pass); ok {
 		r.setStatus(seat, Gone)
 	}
-	r.decide()
+	r.decide(ctx)
 	r.publish()
 	if m.Outcome == nil {
 		return r.replyWhenSaved(ctx, request, factLeft, &message{Paused: true})

@@ -118,7 +118,7 @@ func (r *Room[S, T, R]) begin(ctx context.Context, m message) (err error) {
 		if err != nil {
 			return err
 		}
-		d.Members, d.Staked = append(d.Members, memberOf(e)), d.Staked || e.Stake > 0
+		d.Members = append(d.Members, memberOf(e))
 	}
 	r.record.Data = d
 	r.takeOver()
@@ -209,7 +209,8 @@ func (r *Room[S, T, R]) deleteDocuments(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
 	defer cancel()
 	err := r.deleteState(ctx)
-	if err == nil && (r.listing.Exists() || r.listing.Dirty()) {
+	hasListing := r.listing.Exists() || r.listing.Dirty()
+	if err == nil && hasListing {
 		err = r.listing.Delete(ctx)
 	}
 	if err != nil {

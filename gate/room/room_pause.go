@@ -7,6 +7,7 @@ package room
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -25,6 +26,8 @@ const (
 )
 
 func (r *record) isPaused() bool { return !r.Paused.IsZero() }
+
+func (r *record) isRunning() bool { return !r.ended() && !r.isPaused() }
 
 // isFaultOfBuild reports whether a load would fail again until the game is corrected.
 func isFaultOfBuild(err error) bool {
@@ -82,6 +85,8 @@ func (r *Room[S, T, R]) maintainPause(ctx context.Context) {
 // nor a client has seen the attempt.
 func (r *Room[S, T, R]) resume(ctx context.Context) {
 	d := &r.record.Data
+	r.resuming = true
+	defer func() { r.resuming = false }()
 	r.reportStatus(r.endPause()...)
 	for i := range d.Members {
 		if r.viewers[d.Members[i].Player].isConnected() {
@@ -102,18 +107,21 @@ func (r *Room[S, T, R]) resume(ctx context.Context) {
 	}
 }
 
-// endPause extends the deadlines by the pause, and returns the seats whose players have left meanwhile.
+// endPause extends the deadlines by the pause, and returns the seats whose players have left meanwhile, in that order.
 func (r *Room[S, T, R]) endPause() (gone []Seat) {
 	d, now := &r.record.Data, wallClock()
 	r.pause(outageOf(d.Paused, now))
 	d.PausedFor = min(r.rules.MaxPause, r.rules.MaxPause-r.pauseEnd().Sub(now))
 	d.Paused, d.PauseCause, d.Resumed = time.Time{}, "", now
 	for i := range d.Members {
-		if m := &d.Members[i]; m.Left {
-			m.Left = false
-			m.setStatus(Gone)
+		if d.Members[i].Left {
 			gone = append(gone, Seat(i))
 		}
+	}
+	slices.SortStableFunc(gone, func(a, b Seat) int { return d.Members[a].Since.Compare(d.Members[b].Since) })
+	for _, seat := range gone {
+		d.Members[seat].Left = false
+		d.Members[seat].setStatus(Gone)
 	}
 	return gone
 }

@@ -52,11 +52,42 @@ func (r *Room[S, T, R]) finish() {
 
 // decide fixes the results of the players who are no longer in the game. They are saved together
 // with the state from which they were computed.
-func (r *Room[S, T, R]) decide() {
-	d := &r.record.Data
-	if d.isPaused() {
+//
+// If a rule panics, decide saves the state from before that rule. The restart would otherwise undo the command
+// that has ended the game, and the room would play on instead of pausing.
+func (r *Room[S, T, R]) decide(ctx context.Context) {
+	if r.record.Data.isPaused() {
 		return
 	}
+	if r.resuming || !r.needsRulesForResults() {
+		r.fixResults()
+		return
+	}
+	rollBack, completed := r.service.documents().Checkpoint(r), false
+	defer func() {
+		if completed {
+			return
+		}
+		rolledBack := rollBack()
+		if rolledBack {
+			_ = r.save(ctx) // package orm logs the cause, and the room restarts from its last save
+		}
+	}()
+	r.fixResults()
+	completed = true
+}
+
+// needsRulesForResults reports whether Rules.Finish or Rules.Result is due.
+func (r *Room[S, T, R]) needsRulesForResults() bool {
+	d := &r.record.Data
+	if d.Aborted || d.Finished {
+		return false
+	}
+	return d.ended() || slices.ContainsFunc(d.Members, func(m member) bool { return m.Status == Gone && !m.isDecided() })
+}
+
+func (r *Room[S, T, R]) fixResults() {
+	d := &r.record.Data
 	r.finish()
 	var seats []Seat
 	for i := range d.Members {
@@ -113,7 +144,8 @@ func (r *Room[S, T, R]) deliver(ctx context.Context) {
 	for m := range r.record.Data.stays {
 		wait := m.Retry.Sub(now)
 		clockWasSetBack := wait > maxRetryPause
-		if r.awaitsDelivery(m) && (wait <= 0 || clockWasSetBack) {
+		isDue := wait <= 0 || clockWasSetBack
+		if r.awaitsDelivery(m) && isDue {
 			due = append(due, m.Pass)
 			r.delivering[m.Pass] = troupe.Ref{}
 		}

@@ -139,12 +139,18 @@ func (r *Room[S, T, R]) discardState(ctx context.Context, cause error) error {
 	r.discarded = true
 	r.abort(fmt.Sprintf("its state or its results cannot be saved: %v", cause))
 	for m := range r.record.Data.stays {
-		if m.Outcome != nil && m.Failures == 0 && r.delivering[m.Pass].IsZero() {
+		if r.discardsResultOf(m) {
 			m.Outcome.Aborted, m.Outcome.Value = true, ""
 		}
 	}
-	r.decide()
+	r.decide(ctx)
 	err := r.Doc.Delete(ctx)
 	r.publish()
 	return err
+}
+
+// discardsResultOf reports whether discardState drops the value of a player's result.
+func (r *Room[S, T, R]) discardsResultOf(m *member) bool {
+	isUnsent := m.Failures == 0 && r.delivering[m.Pass].IsZero()
+	return r.discarded && m.Outcome != nil && isUnsent
 }

@@ -35,6 +35,9 @@ func (p *Player[D, T, R]) PayIn(amount int64) error {
 	if !p.entering {
 		return errPayInOutsideEnter
 	}
+	if p.opts.Result == nil {
+		return p.service.reportConfig(p.Logger(), errNoResult)
+	}
 	if !canAdd(p.state.Stored.Stake, amount) {
 		return ErrAmount
 	}
@@ -60,9 +63,30 @@ func (r *Room[S, T, R]) PayIn(seat Seat, amount int64) error {
 	}
 	err := r.MoveStake(House, seat, amount)
 	if err == nil {
-		d.Members[seat].Paid += amount
+		m := &d.Members[seat]
+		m.Paid += amount
+		m.Purchases = max(0, m.Purchases-1)
 	}
 	return err
+}
+
+// reportLostPurchases logs the players of an aborted room who have made purchases without PayIn.
+func (r *Room[S, T, R]) reportLostPurchases() {
+	var players []string
+	for m := range r.record.Data.stays {
+		losesResult := !m.isDecided() || r.discardsResultOf(m)
+		if m.Purchases > 0 && losesResult {
+			players = append(players, m.Player.String())
+		}
+	}
+	const remedy = "call PayIn in the step of each purchase"
+	switch {
+	case len(players) == 0:
+	case r.rules.Finish != nil && !r.discarded:
+		r.Logger().Error("room: aborted with purchases that only Rules.Finish can return", "players", players, "remedy", remedy)
+	default:
+		r.Logger().Error("room: purchases not returned", "players", players, "remedy", remedy)
+	}
 }
 
 // StakeAt returns the amount that a seat or the Pot holds. That of a seat is 0 once its result is fixed.
@@ -127,7 +151,6 @@ func (r *record) move(from, to Seat, amount int64) error {
 	}
 	*source -= amount
 	*target += amount
-	r.Staked = true
 	return nil
 }
 

@@ -75,30 +75,48 @@ func TestStepGetsTheChecksOfACommand(t *testing.T) {
 	})
 }
 
-func TestAbortOfAGameWithoutStakes(t *testing.T) {
-	for name, test := range map[string]struct {
-		payer   int64
-		finish  func(bool)
-		aborted int32
-		gold    int64
-	}{
-		"only Result knows the purchase": {payer: 1},
-		"Finish can return it":           {payer: 1, finish: func(bool) {}, aborted: 1, gold: -500},
-		"the seat has not paid":          {payer: 2, aborted: 1},
+func TestAbortNamesPurchasesWithoutPayIn(t *testing.T) {
+	for message, finish := range map[string]func(bool){
+		"room: purchases not returned":                                   nil,
+		"room: aborted with purchases that only Rules.Finish can return": func(bool) {},
 	} {
-		game := release{enter: func(*cards.Player) error { return nil }, rules: func(c *cards.Casino, r *gameRules) {
-			r.Finish, r.Result = test.finish, func(room.Seat) cards.Prize { return cards.Prize{Gold: c.Doc.Data.Count} }
-		}}
-		t.Run(name, func(t *testing.T) {
-			inCasino(t, 1, game, func(t *testing.T, w *casino) {
-				_, key := w.gamble(1)
-				require.NoError(t, w.buy(test.payer, 500, w.at(key).StepAddCount(500, 0)))
+		t.Run(message, func(t *testing.T) {
+			inCasino(t, 1, release{rules: func(_ *cards.Casino, r *gameRules) { r.Finish = finish }}, func(t *testing.T, w *casino) {
+				_, key := w.gamble(1, 2, 3)
+				require.NoError(t, w.buy(1, 500, w.at(key).StepAddCount(500, 0)))
+				require.NoError(t, w.buy(2, 500, w.at(key).StepAddChips(1, 500)))
 				require.NoError(t, w.call(playerRef(1), "AbortRoom"))
-				w.requireGold(test.gold)
-				assert.Equal(t, test.aborted, w.stored(1).Aborted)
+				w.requireGold(-500, 0, 0)
+				assert.EqualValues(t, 1, w.stored(1).Aborted)
+				assert.True(t, w.loggedError(message))
+				assert.Contains(t, w.log.String(), "players=[player/1]")
 			})
 		})
 	}
+}
+
+func TestPanicOfStepKeepsOtherMoves(t *testing.T) {
+	inCasino(t, 1, release{}, func(t *testing.T, w *casino) {
+		players, key := w.gamble(1, 2)
+		for range 7 {
+			require.NoError(t, players[1].bet(10))
+			require.ErrorIs(t, w.buy(1, 5, w.at(key).StepAddCount(-1, 0)), troupe.ErrPanic)
+		}
+		w.onRoom(key, func(c *cards.Casino) { assert.Equal(t, []int64{70, 0}, []int64{c.StakeAt(room.Pot), c.Doc.Data.Count}) })
+		w.requireGold(-buyIn, -buyIn)
+	})
+}
+
+func TestStakesNeedAResultFunction(t *testing.T) {
+	inCasino(t, 1, release{}, func(t *testing.T, w *casino) {
+		w.gamble(1)
+		w.deploy(release{lacksResult: true})
+		require.ErrorIs(t, w.call(playerRef(2), "Gamble"), troupe.ErrBadConfig)
+		require.NoError(t, w.call(playerRef(1), "Leave"))
+		w.requireGold(-buyIn, 0)
+		w.deploy(release{})
+		w.within(3*time.Minute, "the payout", func() bool { return w.stored(1).Gold == 0 })
+	})
 }
 
 func TestAtomicHandlerTakesNoSeat(t *testing.T) {

@@ -85,6 +85,20 @@ type stay struct {
 	Room troupe.Ref
 	// Pass is 0 once the result is applied.
 	Pass int64
+	// Leaving reports that the player has left before the room has fixed the result; see player_leave.go.
+	Leaving bool `orm:"omitzero"`
+	// Refund is the result if the room denies the seat. It is nil if the seat is known to be saved.
+	Refund *outcome `orm:"omitzero"`
+}
+
+func (s stay) isLeaving() bool { return s.Leaving && s.Pass != 0 }
+
+// refund returns the result for a seat that its room does not know, or nil if Options.Enter has not run.
+func (s *State) refund() *outcome {
+	if !s.Stored.Entered {
+		return nil
+	}
+	return &outcome{Seat: s.Seat, Mode: s.Stored.Mode, Aborted: true, Payout: s.Stored.Stake, Paid: s.Stored.Stake}
 }
 
 // isFree reports whether the player has neither a seat nor a search.

@@ -59,9 +59,6 @@ func (r CasinoRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
-//
-// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
-// AbortRoom then acts as End.
 func (r CasinoRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &casinoAbortRoom, casinoAbortRoomArgs{})
 	return err
@@ -132,7 +129,7 @@ func (r CasinoRef) StepAddChips(seat room2.Seat, gold int64) troupe.Step {
 
 // AddCount calls the handler Casino.AddCount and waits for its reply.
 //
-// AddCount is the step of a game that does not use stakes.
+// AddCount is the step of a game that does not use stakes. It panics for a negative amount.
 func (r CasinoRef) AddCount(ctx context.Context, gold int64, seat room2.Seat) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &casinoAddCount, casinoAddCountArgs{Gold: gold, Seat: seat})
 	return err
@@ -1550,9 +1547,6 @@ func (r QuizRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
-//
-// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
-// AbortRoom then acts as End.
 func (r QuizRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &quizAbortRoom, quizAbortRoomArgs{})
 	return err
@@ -1599,14 +1593,14 @@ func (r QuizRef) SendBegin(seat room2.Seat) error {
 }
 
 // Kick calls the handler Quiz.Kick and waits for its reply.
-func (r QuizRef) Kick(ctx context.Context, seat room2.Seat, other room2.Seat) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &quizKick, quizKickArgs{Seat: seat, Other: other})
+func (r QuizRef) Kick(ctx context.Context, seat room2.Seat, other room2.Seat, joins int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &quizKick, quizKickArgs{Seat: seat, Other: other, Joins: joins})
 	return err
 }
 
 // SendKick sends a one-way message to Quiz.Kick without waiting.
-func (r QuizRef) SendKick(seat room2.Seat, other room2.Seat) error {
-	return troupe.Post(r.Handle, &quizKick, quizKickArgs{Seat: seat, Other: other})
+func (r QuizRef) SendKick(seat room2.Seat, other room2.Seat, joins int32) error {
+	return troupe.Post(r.Handle, &quizKick, quizKickArgs{Seat: seat, Other: other, Joins: joins})
 }
 
 // quizHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -1617,7 +1611,7 @@ type quizHandlers interface {
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
 	SetReady(ctx context.Context, seat room2.Seat, ready bool) error
 	Begin(ctx context.Context, seat room2.Seat) error
-	Kick(ctx context.Context, seat room2.Seat, other room2.Seat) error
+	Kick(ctx context.Context, seat room2.Seat, other room2.Seat, joins int32) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
@@ -1768,6 +1762,7 @@ func quizInvokeBegin(ctx context.Context, self any, args *quizBeginArgs, _ *quiz
 type quizKickArgs struct {
 	Seat  room2.Seat `troupe:"1"`
 	Other room2.Seat `troupe:"2"`
+	Joins int32      `troupe:"3"`
 }
 
 type quizKickReply struct {
@@ -1778,7 +1773,7 @@ var quizKick = troupe.Method[quizKickArgs, quizKickReply]{
 		Name:     "Kick",
 		Number:   6,
 		Access:   troupe.AccessServer,
-		ArgNames: []string{"seat", "other"},
+		ArgNames: []string{"seat", "other", "joins"},
 	},
 	Invoke:      quizInvokeKick,
 	AppendArgs:  quizKickAppendArgs,
@@ -1788,7 +1783,7 @@ var quizKick = troupe.Method[quizKickArgs, quizKickReply]{
 }
 
 func quizInvokeKick(ctx context.Context, self any, args *quizKickArgs, _ *quizKickReply) (err error) {
-	err = self.(quizHandlers).Kick(ctx, args.Seat, args.Other)
+	err = self.(quizHandlers).Kick(ctx, args.Seat, args.Other, args.Joins)
 	return err
 }
 
@@ -1864,9 +1859,6 @@ func (r RaceRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
-//
-// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
-// AbortRoom then acts as End.
 func (r RaceRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &raceAbortRoom, raceAbortRoomArgs{})
 	return err
@@ -2281,9 +2273,6 @@ func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
-//
-// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
-// AbortRoom then acts as End.
 func (r TableRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &tableAbortRoom, tableAbortRoomArgs{})
 	return err
@@ -4559,6 +4548,9 @@ func quizKickAppendArgs(b []byte, m *quizKickArgs) []byte {
 	if m.Other != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Other))
 	}
+	if m.Joins != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Joins))
+	}
 	return b
 }
 
@@ -4581,11 +4573,16 @@ func quizKickParseArgs(b []byte, m *quizKickArgs) error {
 			if uint64(m.Other) != v {
 				i = wire.BadRange
 			}
+		case 0x18: // Joins
+			m.Joins = int32(v)
+			if uint64(m.Joins) != v {
+				i = wire.BadRange
+			}
 		default:
-			i = wire.SkipAt(b, i, tag, 2)
+			i = wire.SkipAt(b, i, tag, 3)
 		}
 		if i < 0 {
-			return wire.Refused("quizKickArgs 1:Seat 2:Other", tag, i)
+			return wire.Refused("quizKickArgs 1:Seat 2:Other 3:Joins", tag, i)
 		}
 	}
 	return nil

@@ -37,6 +37,7 @@ type QuizData struct {
 	Host     room.Seat `live:"all"` // the opener has the seat 0
 	Ready    [8]bool   `live:"all"`
 	Started  bool      `live:"all"`
+	Joins    [8]int32  `live:"all"` // counts the players of each seat
 }
 
 //troupe:kind quiz
@@ -64,6 +65,7 @@ func (q *Quiz) open(_ context.Context, o room.Opening[Ticket]) error {
 
 func (q *Quiz) join(seat room.Seat, _ room.Entrant[Ticket]) error {
 	q.Doc.Data.Ready[seat] = false
+	q.Doc.Data.Joins[seat]++
 	return nil
 }
 
@@ -101,10 +103,12 @@ func (q *Quiz) Begin(_ context.Context, seat room.Seat) error {
 }
 
 //troupe:client
-func (q *Quiz) Kick(_ context.Context, seat, other room.Seat) error {
+func (q *Quiz) Kick(_ context.Context, seat, other room.Seat, joins int32) error {
 	if seat != q.Doc.Data.Host {
 		return ErrNotHost
 	}
-	q.Ban(q.PlayerAt(other))
+	if q.StatusAt(other) != room.Gone && q.Doc.Data.Joins[other] == joins {
+		q.Ban(q.PlayerAt(other))
+	}
 	return nil
 }

@@ -376,14 +376,14 @@ func (r QuizClient) SendBegin() error {
 }
 
 // Kick calls the handler Quiz.Kick and waits for its reply.
-func (r QuizClient) Kick(ctx context.Context, other int32) error {
-	_, err := troupeCallCommand(ctx, r.session, "quiz", 6, quizKickAppendArgs(nil, &quizKickArgs{Other: other}), quizKickParseReply)
+func (r QuizClient) Kick(ctx context.Context, other int32, joins int32) error {
+	_, err := troupeCallCommand(ctx, r.session, "quiz", 6, quizKickAppendArgs(nil, &quizKickArgs{Other: other, Joins: joins}), quizKickParseReply)
 	return err
 }
 
 // SendKick sends a one-way message to Quiz.Kick without waiting.
-func (r QuizClient) SendKick(other int32) error {
-	return troupeSendCommand(r.session, "quiz", 6, quizKickAppendArgs(nil, &quizKickArgs{Other: other}))
+func (r QuizClient) SendKick(other int32, joins int32) error {
+	return troupeSendCommand(r.session, "quiz", 6, quizKickAppendArgs(nil, &quizKickArgs{Other: other, Joins: joins}))
 }
 
 type quizSetReadyArgs struct {
@@ -401,6 +401,7 @@ type quizBeginReply struct {
 
 type quizKickArgs struct {
 	Other int32 `troupe:"2"`
+	Joins int32 `troupe:"3"`
 }
 
 type quizKickReply struct {
@@ -631,9 +632,10 @@ type QuizDataState struct {
 	Settings struct {
 		Rounds int32 `troupe:"1" live:"all"`
 	} `troupe:"2" live:"all"`
-	Host    int32   `troupe:"3" live:"all"`
-	Ready   [8]bool `troupe:"4" live:"all"`
-	Started bool    `troupe:"5" live:"all"`
+	Host    int32    `troupe:"3" live:"all"`
+	Ready   [8]bool  `troupe:"4" live:"all"`
+	Started bool     `troupe:"5" live:"all"`
+	Joins   [8]int32 `troupe:"6" live:"all"`
 }
 
 // LiveView returns the number that identifies the view.
@@ -1170,6 +1172,9 @@ func quizBeginParseReply(b []byte, m *quizBeginReply) error {
 func quizKickAppendArgs(b []byte, m *quizKickArgs) []byte {
 	if m.Other != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Other))
+	}
+	if m.Joins != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Joins))
 	}
 	return b
 }

@@ -58,9 +58,6 @@ func (r MatchRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
-//
-// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
-// AbortRoom then acts as End.
 func (r MatchRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &matchAbortRoom, matchAbortRoomArgs{})
 	return err
@@ -1017,9 +1014,6 @@ func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
-//
-// A room that has had purchases, but uses neither PayIn nor Rules.Finish, cannot return them.
-// AbortRoom then acts as End.
 func (r TableRef) AbortRoom(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &tableAbortRoom, tableAbortRoomArgs{})
 	return err

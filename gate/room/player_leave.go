@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: MIT
+
+// How a player gives its seat up, also in a room that cannot run. The player is then free at once,
+// keeps its pass, and repeats the request until the room has fixed the result or has denied the seat.
+
+package room
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+// leaveSeat gives the seat up, and applies its result if the room has one.
+func (p *Player[D, T, R]) leaveSeat(ctx context.Context) error {
+	room, pass := p.state.Stored.Room, p.state.Stored.Pass
+	reply, err := ask(ctx, p, room, message{Op: opLeave, From: p.Ref(), Pass: pass})
+	switch {
+	case err != nil:
+		return p.leaveFailedRoom(ctx, err)
+	case reply.Paused:
+		p.leaveWithoutResult(true)
+	case reply.Outcome == nil:
+		return p.dropSeat(ctx)
+	default:
+		_ = p.applyResult(ctx, room, pass, reply.Outcome) // the seat is free; the room repeats a failed result, and logs it
+	}
+	return nil
+}
+
+// leaveFailedRoom frees the seat if its room cannot run. Otherwise it returns cause, because the room may still use the seat.
+func (p *Player[D, T, R]) leaveFailedRoom(ctx context.Context, cause error) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout) // a blocked room uses up the caller's time
+	defer cancel()
+	room := p.state.Stored.Room
+	var d record
+	_, err := p.service.db.Read(ctx, room, &d)
+	seatIsSaved := err == nil && d.holder(p.state.Stored.Pass) != nil
+	isPaused := seatIsSaved && d.isPaused()
+	if !isPaused {
+		isOverdue := seatIsSaved && time.Now().After(d.Due)
+		isSuspect := isOverdue || isStartFailure(cause)
+		if !isSuspect || !p.failsAgain(ctx, room) {
+			return cause
+		}
+		p.Logger().Error("room: player left a room that cannot run", "room", room, "error", cause)
+	}
+	p.leaveWithoutResult(seatIsSaved)
+	p.setRoom(troupe.Ref{})
+	return nil
+}
+
+// isStartFailure reports whether a call has failed because its room has no working instance.
+func isStartFailure(err error) bool {
+	causes := []error{troupe.ErrActivation, troupe.ErrUnknownKind, troupe.ErrUnknownMethod, troupe.ErrNoHost, troupe.ErrBadConfig, troupe.ErrActorStopped}
+	return slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
+}
+
+// failsAgain reports whether a room also fails while the database works.
+func (p *Player[D, T, R]) failsAgain(ctx context.Context, room troupe.Ref) bool {
+	if !p.service.canSave() || p.service.db.CheckSave(ctx) != nil {
+		return false
+	}
+	_, err := call(ctx, p, room, message{Op: opWake})
+	return err != nil
+}
+
+// leaveWithoutResult frees the seat, and starts the repetition of opLeave. It does not save.
+func (p *Player[D, T, R]) leaveWithoutResult(seatIsSaved bool) {
+	s := &p.state.Stored
+	pass, refund := s.Pass, p.state.refund()
+	p.freeSeat()
+	past := &s.Past[s.owing(pass)]
+	past.Leaving = true
+	if !seatIsSaved {
+		past.Refund = refund
+	}
+	p.beatParty()
+	p.scheduleBeat()
+}
+
+// repeatLeaves runs with each heartbeat. It calls off the turn, so a blocked room does not delay the player's next game.
+func (p *Player[D, T, R]) repeatLeaves() {
+	if p.leavesInTransit > 0 {
+		return
+	}
+	for _, past := range p.state.Stored.Past {
+		if past.isLeaving() {
+			p.repeatLeave(past.Room, past.Pass)
+		}
+	}
+}
+
+func (p *Player[D, T, R]) repeatLeave(room troupe.Ref, pass int64) {
+	node, request := p.Node(), message{Op: opLeave, From: p.Ref(), Pass: pass}
+	err := troupe.Go(p, func(ctx context.Context) (message, error) {
+		ctx, cancel := context.WithTimeout(ctx, resultTimeout)
+		defer cancel()
+		return ask(ctx, node, room, request)
+	}, func(reply message, err error) {
+		p.leavesInTransit--
+		if err == nil && !reply.Paused { // or else the next heartbeat asks again
+			_ = p.Do(func(ctx context.Context) { p.completeLeave(ctx, pass, reply.Outcome != nil) }) // or else the next instance does
+		}
+	})
+	if err == nil {
+		p.leavesInTransit++
+	}
+}
+
+// completeLeave ends the repetition. A room that has a result delivers it. Otherwise the room has never saved the seat.
+func (p *Player[D, T, R]) completeLeave(ctx context.Context, pass int64, hasResult bool) {
+	s := &p.state.Stored
+	i := s.owing(pass)
+	if i < 0 { // the result has arrived meanwhile
+		return
+	}
+	switch past := s.Past[i]; {
+	case hasResult:
+		s.Past[i] = stay{Room: past.Room, Pass: pass}
+	case past.Refund == nil:
+		s.Past[i] = stay{Room: past.Room}
+	default:
+		err := p.applyResult(ctx, past.Room, pass, past.Refund)
+		if err != nil {
+			p.Logger().Error("room: result keeps failing, retrying", "room", past.Room, "error", err)
+		}
+	}
+}
