@@ -106,7 +106,7 @@ func (p *participation) runSteps(ctx context.Context, request *txRequest) (Step,
 }
 
 // runStep calls the handler of a step. A panic becomes an error, so that the caller and the other
-// participants learn of the rollback. The supervisor gets the panic after the turn.
+// participants learn of the rollback. The supervisor gets the panic after the turn, unless the actor has a txn.Guard.
 func runStep(ctx context.Context, c *cell, s Step, describe func() cause.Cause) (err error) {
 	err = admitStep(c, s, describe)
 	if err != nil {
@@ -123,7 +123,9 @@ func runStep(ctx context.Context, c *cell, s Step, describe func() cause.Cause) 
 		x.uncommitted.Store(uint32(byNothing))
 		if v := recover(); v != nil {
 			p := newPanicError(c, s.method, v)
-			c.pushSystem(func(c *cell) { c.fail(p) })
+			if guardOf(c) == nil { // the restart of a room would undo the unsaved moves of its other players
+				c.pushSystem(func(c *cell) { c.fail(p) })
+			}
 			err = p
 		}
 	}()
