@@ -123,7 +123,8 @@ type SessionEvent struct {
 // after a minute in which the server could take logins.
 func (e SessionEvent) Interrupted() bool {
 	if e.Change == Closed {
-		return e.Reason == frame.ReasonShutdown.String() // from a gate of 3cb83bd7 or earlier, or from New
+		// Mixed clusters: a gate of 3cb83bd7 or earlier sends this event at its shutdown, as a gate from New does.
+		return e.Reason == frame.ReasonShutdown.String()
 	}
 	return e.Change == Offline && strings.HasPrefix(e.Reason, interruptedPrefix)
 }
