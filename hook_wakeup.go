@@ -59,7 +59,7 @@ func wakeupFor(c *cell, e *envelope) *wakeup.Visit {
 	return &wakeup.Visit{Cause: why, Actor: c.ref(), Letters: letters, Documents: c.kind.documentTypes}
 }
 
-// isLogout reports whether e is a gate's Closed event, which can arrive long after the erasure of its player.
+// isLogout reports whether e is the Closed event of an interrupted session, which can arrive after its player's erasure.
 func isLogout(n *Node, e *envelope) bool {
 	if e.m == nil || e.m.Info().Name != wakeup.SessionHandler {
 		return false

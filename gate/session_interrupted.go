@@ -279,9 +279,11 @@ func (c *Cluster) sendClosed(ctx context.Context, s interruptedSession) error {
 }
 
 // isClosedEvent implements wakeup.IsLogout. An erasure cannot reach the stored list of a gate that has crashed.
+// Other Closed events do not count, because their handlers may save a player for the first time.
 func isClosedEvent(event any) bool {
 	e, ok := event.(SessionEvent)
-	return ok && e.Change == Closed
+	isFromList := e.Reason == frame.ReasonTimeout.String() && e.Identity == Identity{Player: e.Identity.Player} // see sendClosed
+	return ok && e.Change == Closed && isFromList
 }
 
 // privateGates implements private.Gates without adding a method to Cluster.

@@ -78,5 +78,10 @@ func TestClosedEventCreatesNoErasedPlayer(t *testing.T) {
 		w.Dial(playerRef(1), client.Config{})
 		time.Sleep(time.Minute)
 		require.Len(t, w.store.Documents("player"), 2, "a login creates the player")
+
+		logout := gate.SessionEvent{Change: gate.Closed, Identity: gate.Identity{Player: playerRef(3), Opened: 1}, Reason: "timeout"}
+		require.NoError(t, w.Node(0).Call(t.Context(), playerRef(3), gate.SessionMethod, nil, logout))
+		time.Sleep(time.Minute)
+		require.Len(t, w.store.Documents("player"), 3, "an ordinary logout can save a player for the first time")
 	})
 }

@@ -18,13 +18,13 @@ const (
 	Queue                    // the queue, with or without messages
 	Move                     // the renewal of subscriptions after a move
 	Restart                  // the same after a panic
-	Logout                   // the end of a client's session
+	Logout                   // the end of an interrupted session
 )
 
 // SessionHandler is gate.SessionMethod.
 const SessionHandler = "Session"
 
-// IsLogout is a service of package gate. It reports whether the argument of a SessionHandler is the end of a session.
+// IsLogout is a service of package gate. It reports whether the argument of a SessionHandler ends an interrupted session.
 type IsLogout func(event any) bool
 
 // Visit is such an activation. It belongs to the actor's turn.
