@@ -152,7 +152,11 @@ func (q *eventQueue) release(count int) {
 
 func (q *eventQueue) expire() {
 	oldest := time.Now().Add(-keepEventsFor)
-	for len(q.kept) > 0 && (q.keptBytes > maxKeptEventBytes || q.kept[0].at.Before(oldest)) {
+	for len(q.kept) > 0 {
+		isFull, hasExpired := q.keptBytes > maxKeptEventBytes, q.kept[0].at.Before(oldest)
+		if !isFull && !hasExpired {
+			break
+		}
 		q.keptBytes -= len(q.kept[0].push) + keptEventOverhead
 		q.kept[0] = emittedEvent{}
 		q.kept = q.kept[1:]

@@ -83,7 +83,8 @@ func (r *Room[S, T, R]) needsRulesForResults() bool {
 	if d.Aborted || d.Finished {
 		return false
 	}
-	return d.ended() || slices.ContainsFunc(d.Members, func(m member) bool { return m.Status == Gone && !m.isDecided() })
+	awaitsResult := func(m member) bool { return m.Status == Gone && !m.isDecided() }
+	return d.ended() || slices.ContainsFunc(d.Members, awaitsResult)
 }
 
 func (r *Room[S, T, R]) fixResults() {
