@@ -44,7 +44,7 @@ func TestDeployment(t *testing.T) {
 	})
 	t.Run("systemd", func(t *testing.T) {
 		execStart := find(t, "../../../../docs/operate/systemd.md", `ExecStart=/usr/local/bin/mygame((?:.*\\\n)*.*)`)
-	unit := strings.Fields(strings.ReplaceAll(execStart, "\\\n", " "))
+		unit := strings.Fields(strings.ReplaceAll(execStart, "\\\n", " "))
 		s := newTestServer(t)
 		s.start(slices.Concat([]string{program}, unit, []string{"-http", s.addr}))
 		require.FileExists(t, filepath.Join(s.data, "admin.sock"))
