@@ -1,4 +1,4 @@
-# Development commands; `make help` lists them. CONTRIBUTING.md describes the two tiers of checks:
+# Development commands; `make help` lists them. docs/contributing/checks.md describes the two tiers of checks:
 # .ci/run is the landing check, and `make ci` is the full suite.
 SHELL       := bash
 .SHELLFLAGS := -euo pipefail -c
@@ -237,7 +237,7 @@ bench-once: ## run every benchmark once, without judging its result
 	@cd bench/peers/orm && $(TEST) -run '^$$' -bench . -benchtime 1x ./...
 	@go -C bench run ./cmd/compare -smoke
 
-# Real processes are killed, paused and partitioned; docs/reliability.md has the invariants.
+# Real processes are killed, paused and partitioned; docs/contributing/reliability.md has the invariants.
 .PHONY: proof
 proof: ## two minutes of real faults of all classes, and three mutants
 	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; go run ./chaos -duration 1m -every 500ms -pairs 0 -rate 1500 \

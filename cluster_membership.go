@@ -474,7 +474,7 @@ func (cl *cluster) alive(session uint64) bool {
 }
 
 // The following operations are for operators: replacing a voter, and recovering from the loss of a
-// majority of the voters. docs/recovery.md has the procedures.
+// majority of the voters. docs/operate/voters.md has the procedures.
 
 // Voter is a node that stores the cluster's Raft log, whether it is running or not.
 type Voter struct {

@@ -121,16 +121,16 @@
 // # Manual
 //
 // The [manual] starts with a [tutorial]. [Actors] and [Code generation] cover this package.
-// docs/transactions.md covers [Atomically], which changes several actors together.
-// [Guarantees and compatibility] defines what a program can rely on (P1 to P7), and the
+// docs/guides/data/transactions.md covers [Atomically], which changes several actors together.
+// [Guarantees] defines what a program can rely on (P1 to P7), and the
 // [glossary] maps the terms to those of Orleans and Akka. examples/hello and examples/bank in
 // the repository are complete programs.
 //
 // [manual]: https://github.com/troupe-go/troupe/blob/main/docs/README.md
-// [rules for handlers]: https://github.com/troupe-go/troupe/blob/main/docs/actors.md#rules-for-handlers
-// [tutorial]: https://github.com/troupe-go/troupe/blob/main/docs/tutorial.md
-// [Actors]: https://github.com/troupe-go/troupe/blob/main/docs/actors.md
-// [Code generation]: https://github.com/troupe-go/troupe/blob/main/docs/codegen.md
-// [Guarantees and compatibility]: https://github.com/troupe-go/troupe/blob/main/docs/promises.md
-// [glossary]: https://github.com/troupe-go/troupe/blob/main/docs/glossary.md
+// [rules for handlers]: https://github.com/troupe-go/troupe/blob/main/docs/reference/actors.md#rules-for-handlers
+// [tutorial]: https://github.com/troupe-go/troupe/blob/main/docs/start/tutorial.md
+// [Actors]: https://github.com/troupe-go/troupe/blob/main/docs/guides/actors/actors.md
+// [Code generation]: https://github.com/troupe-go/troupe/blob/main/docs/guides/actors/codegen.md
+// [Guarantees]: https://github.com/troupe-go/troupe/blob/main/docs/reference/guarantees.md
+// [glossary]: https://github.com/troupe-go/troupe/blob/main/docs/reference/glossary.md
 package troupe

@@ -233,7 +233,7 @@ func (e *CallError) Unwrap() error {
 	return ofHandler(e.Err)
 }
 
-// notDone lists the errors that mean that a handler did not run (docs/promises.md). It omits
+// notDone lists the errors that mean that a handler did not run (docs/reference/call-errors.md). It omits
 // ErrCallCycle, which is a fault of every call in the cycle, and which no retry fixes.
 var notDone = []error{
 	ErrMailboxFull, ErrStopped, ErrActorStopped, ErrActivation, ErrBadArguments, ErrUnknownKind, ErrUnknownMethod,

@@ -84,7 +84,7 @@ type mailbox struct {
 }
 
 // queueState and ringState have the fields of the generic types, but not their methods, which every
-// package that uses a Node would compile again. See "Compile time" in CONTRIBUTING.md.
+// package that uses a Node would compile again. See "Compile time" in docs/contributing/tests.md.
 type (
 	queueState mpsc.Queue[envelope]
 	ringState  mpsc.Ring[envelope]

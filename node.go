@@ -203,8 +203,8 @@ func (n *Node) Register(kinds ...Kind) error {
 // first stops everything that it started. ctx limits only the start. Stop cancels a Start in
 // progress.
 //
-// Start fails if an *orm.DB that was passed to Provide belongs to another cluster; see docs/recovery.md.
-// A standalone node waits while another standalone node uses that database; see docs/deploy.md.
+// Start fails if an *orm.DB that was passed to Provide belongs to another cluster; see docs/incidents/recovery.md.
+// A standalone node waits while another standalone node uses that database; see docs/reference/standalone.md.
 func (n *Node) Start(ctx context.Context) error {
 	starting, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -69,7 +69,7 @@ func WithCoalesce(c Coalesce) TimerOption {
 // A virtual actor stays in memory until the timer fires, regardless of IdleAfter, MaxActive and
 // MaxActiveBytes. But a timer ends with its instance: when the actor moves to another node, or
 // its node stops or crashes. For a timer that must survive these, use a reminder (see
-// docs/queue.md). Alternatively, save the due time in the actor's state, set the timer again in
+// docs/guides/data/reminders.md). Alternatively, save the due time in the actor's state, set the timer again in
 // OnActivate, and let a Singleton with Every send a message to the actors that are due.
 func (a *Actor) After(d time.Duration, fn func(ctx context.Context)) Timer {
 	if s := a.cell.turnSpan(); s != nil {
@@ -190,7 +190,7 @@ func newNodeTimers(n *Node) *nodeTimers {
 }
 
 // driverOf returns the driver. Neither a field nor a method has its type, because every package that
-// uses a Node would compile the wheel again. See "Compile time" in CONTRIBUTING.md.
+// uses a Node would compile the wheel again. See "Compile time" in docs/contributing/tests.md.
 func driverOf(nt *nodeTimers) *wheel.Driver[timerTarget] {
 	return nt.driver.(*wheel.Driver[timerTarget])
 }

@@ -73,7 +73,7 @@ func StepOf[A, R any](h Handle, m *Method[A, R], args A) Step {
 
 // Atomically runs steps on up to MaxParticipants actors as one transaction: the documents of all of
 // them change, or none does. The steps of one actor run in the given order. from is a node or an
-// actor, which may be one of the participants. docs/transactions.md is the guide.
+// actor, which may be one of the participants. docs/guides/data/transactions.md is the guide.
 //
 //	err := troupe.Atomically(ctx, from,
 //		PlayerOf(from, ann).StepSwap(trade, sword, gold),

@@ -15,7 +15,7 @@ import (
 
 // RunAtomic runs handler on the actor's turn, and then saves all of its changes to the actor's
 // documents, or none. It implements the directive //troupe:atomic; see "Atomic handlers" in
-// docs/documents.md. The actor must have loaded a document, and all of its documents from one database.
+// docs/reference/persistence.md. The actor must have loaded a document, and all of its documents from one database.
 //
 //   - If RunAtomic returns nil, all documents of the actor are durable.
 //   - If handler returns an error, the documents are rolled back, and RunAtomic returns that error.

@@ -10,7 +10,7 @@
 //
 //	func (p *Player) Erase(ctx context.Context) error { return p.doc.Delete(ctx) }
 //
-// docs/accounts.md is the guide.
+// docs/guides/players/accounts.md is the guide.
 //
 // # Design
 //

@@ -24,7 +24,7 @@ import (
 
 const mailTimeout = 30 * time.Second
 
-var errNoMailServer = errors.New("set SMTP_ADDR to the HOST:PORT of a mail server; see docs/accounts.md")
+var errNoMailServer = errors.New("set SMTP_ADDR to the HOST:PORT of a mail server; see docs/guides/players/email.md")
 
 type mailServer struct {
 	host, port     string

@@ -38,7 +38,7 @@ type Old struct {
 
 // loseQuorum is F14: the leader and another voter are lost for good. When the
 // leases are over, an operator recovers the cluster from the third one, as
-// docs/recovery.md says, and the others join under new names. Then the old
+// docs/incidents/recovery.md says, and the others join under new names. Then the old
 // majority comes back, which it never should, and must not have any effect.
 func (w *workload) loseQuorum(ctx context.Context, rng *rand.Rand) error {
 	c := w.c

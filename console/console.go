@@ -9,7 +9,7 @@
 //	desk.Mount("", console.Handler(desk, console.Config{Name: "mmo"})) // on each node
 //
 // Each node samples its actors continuously while the console is open, and otherwise for 1 s
-// in every 15. See docs/console.md for the screens, the CLI and the finding rules.
+// in every 15. See docs/reference/console.md for the screens and the CLI.
 package console
 
 import (

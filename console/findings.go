@@ -14,7 +14,7 @@ import (
 
 // Finding is a problem that the console has detected, with its cause and remedy.
 type Finding struct {
-	// Rule names the rule that produced the finding. docs/console.md lists all rules.
+	// Rule names the rule that produced the finding. docs/reference/findings.md lists all rules.
 	Rule string `json:"rule"`
 	// Weight is the severity: 100 means that the cluster does not work, and 10 is a notice.
 	Weight int `json:"weight"`

@@ -86,9 +86,9 @@ func quorumLost(without []string) []Finding {
 		What: Text{"Quorum lost: no majority of the voters is reachable.", "已失去法定人数：无法联系到多数投票节点。"},
 		Why: Text{
 			"Actors stop when the leases of their nodes expire, within seconds. Start the voters with their data directories, and check the network. " +
-				`If their disks are lost, follow "Recovering from a lost quorum" in docs/recovery.md.`,
+				`If their disks are lost, follow "Recovering from a lost quorum" in docs/incidents/recovery.md.`,
 			"节点的租约将在数秒内到期，届时 actor 停止运行。请使用原数据目录启动投票节点，并检查网络。" +
-				"如果磁盘已丢失，请按照 docs/recovery.md 的“Recovering from a lost quorum”操作。",
+				"如果磁盘已丢失，请按照 docs/incidents/recovery.md 的“Recovering from a lost quorum”操作。",
 		},
 	}
 	if len(without) > 0 {

@@ -2,7 +2,7 @@
 
 // Package flow runs behavior trees, called charts. Designers draw a chart as a tree of boxes (the
 // nodes of the tree), and actors run it on their turns. A chart decides when something happens; Go
-// functions implement its conditions and actions. The guide is docs/flow.md.
+// functions implement its conditions and actions. The guide is docs/guides/content/behavior-trees.md.
 //
 // [Open] loads and checks the charts. A run is one instance of a chart. A [Run] lives in memory,
 // and its owner steps (ticks) it, as for a monster. [Runs] are saved in a document of their actor

@@ -84,7 +84,7 @@ func newGoodbye(bye frame.Goodbye) *Goodbye {
 
 // Attach opens a session on a connection that the game has accepted and authenticated, and whose client speaks the
 // game's own protocol. The client's frames go to the player's handler Frame, one at a time and in order; see Router.
-// The client receives the messages of MessageIDs, and no other pushes. "Attached connections" in docs/promises.md has
+// The client receives the messages of MessageIDs, and no other pushes. "Attached connections" in docs/reference/guarantees.md has
 // the guarantees.
 //
 // Attach waits in the login queue, and returns when the player's actor has accepted the login. ctx and Timeouts.Login

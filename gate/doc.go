@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // Package gate is the client gateway. It connects game clients to actors over TCP and
-// WebSocket, with login, reconnect, push and rate limits. See docs/clients.md for the
+// WebSocket, with login, reconnect, push and rate limits. See docs/guides/players/connect.md for the
 // guide and PROTOCOL.md for the wire protocol.
 //
 // A client can call only methods marked //troupe:client, and only on its player's actor or
@@ -25,13 +25,13 @@
 // Replies and pushes are numbered, buffered until the client acknowledges them, and sent
 // again after a reconnect, even at another gate. The client receives them exactly once and
 // in order, or is told to reload its state. Requests are also numbered, so a request that
-// is sent again does not run twice. docs/clients.md lists when a client reports lost pushes.
+// is sent again does not run twice. docs/reference/gateway.md lists when a client reports lost pushes.
 //
 // Clients that speak the game's own protocol get the same sessions, without a resume; see [Gate.Attach] and [Router].
 //
 // On Linux, an idle session of ServeTCP or ServeWebSocket needs no goroutine, with or
 // without TLS. Other sessions need one goroutine each. Writer and worker goroutines run
-// only while there is work. docs/BENCHMARKS.md lists the memory per session.
+// only while there is work. docs/reference/benchmarks/clients.md lists the memory per session.
 //
 // # Design
 //

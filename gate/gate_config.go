@@ -59,7 +59,7 @@ type Config struct {
 	// ReadInterval makes a busy gate read its connections in rounds, once per interval. Messages
 	// then share wake-ups, which uses less CPU, but each request or ping waits up to that much
 	// longer. It applies only on Linux, to connections that have no goroutine of their own; see
-	// docs/clients.md. At most 100 ms. Defaults to 0, which reads each message when it arrives.
+	// docs/guides/players/rate-limits.md. At most 100 ms. Defaults to 0, which reads each message when it arrives.
 	ReadInterval time.Duration
 	// TLS enables TLS on both listeners. Without it they accept only loopback addresses,
 	// because frames have no MAC: on a network, plain text could be read, changed and

@@ -46,7 +46,7 @@ func (e *UnavailableError) Unwrap() error { return ErrUnavailable }
 // At undoes all entries since t, beginning with the stored document, and verifies each against its
 // checksums. It fails with an UnavailableError instead of returning a state that it cannot prove.
 // Without Part, that includes any time before the document's oldest entry. See "Past states" in
-// docs/history.md.
+// docs/reference/history.md.
 func At[T any](ctx context.Context, db *orm.DB, ref troupe.Ref, t time.Time) (T, error) {
 	var none T
 	b, err := open(db)

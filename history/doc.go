@@ -18,7 +18,7 @@
 // [Part] adds expiry, the console's pages and the server side of "troupe history". [Read], [Trail],
 // [At], [All] and [Erase] use only the database. Any goroutine may call them, and they block.
 //
-// docs/history.md is the guide.
+// docs/guides/data/history.md is the guide.
 //
 // # Design
 //

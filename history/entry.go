@@ -36,7 +36,7 @@ type Entry struct {
 }
 
 type (
-	// Record has the time, the cause and the changes of an entry. "Entries" in docs/history.md
+	// Record has the time, the cause and the changes of an entry. "Entries" in docs/reference/history.md
 	// describes its fields.
 	Record = journal.Record
 	// Change is a changed value: its Path, and its JSON Before and After. One of the two is nil if

@@ -13,7 +13,7 @@
 //	troupe fix apply wolves.fix -to https://game-1:8443/admin
 //
 // The program must be built for linux/amd64 with cgo. A fix changes only function bodies.
-// docs/hotfix.md lists the limits and the alternatives.
+// docs/reference/hot-fixes.md lists the limits and the alternatives.
 //
 // Nodes in one process share its code, so a fix applies to all of them together.
 package hotfix

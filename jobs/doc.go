@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // Package jobs runs one step on every stored actor that matches a filter or a list, online or not,
-// exactly once. Use it for compensation, season rewards, repairs and realm merges. docs/jobs.md is
+// exactly once. Use it for compensation, season rewards, repairs and realm merges. docs/guides/data/jobs.md is
 // the guide.
 //
 //	cfg.Parts = append(cfg.Parts, jobs.Part(jobs.Config{}))

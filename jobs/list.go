@@ -29,7 +29,7 @@ const (
 	sheetDigits = 15
 )
 
-// listReader reads the list of one kind. "Lists of actors" in docs/jobs.md has the rules.
+// listReader reads the list of one kind. "Lists of actors" in docs/reference/jobs.md has the rules.
 type listReader struct {
 	kind string
 	// ids and names say which forms of keys the kind has in the database.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // Package leaderboard ranks players by score. A board keeps its ranks in memory and its scores in the
-// server's database, and needs no queue. docs/leaderboards.md is the guide.
+// server's database, and needs no queue. docs/guides/gameplay/leaderboards.md is the guide.
 //
 //	const Weekly leaderboard.Board = "weekly"
 //

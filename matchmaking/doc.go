@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Package matchmaking groups waiting players into matches. docs/matchmaking.md is the guide.
+// Package matchmaking groups waiting players into matches. docs/guides/gameplay/matchmaking.md is the guide.
 //
 // The game adds a Part with its Rule and a function that begins a match. Each player's actor has a
 // Seeker, and keeps a State in its document. The package needs a database, but no message queue.

@@ -53,7 +53,7 @@ func (q *Queue) startStandalone() error {
 	// Earlier versions needed fewer privileges and tables. With a wrapper that skips Migrate, the table stays missing.
 	if errors.Is(err, orm.ErrRefused) || errors.Is(err, orm.ErrSchema) {
 		q.log.Error("mq: the database refuses the queue's backup, so a start with an empty -data loses messages", "err", err,
-			"remedy", "grant the privileges in docs/databases.md, including DELETE and CREATE, and restart with the same -data")
+			"remedy", "grant the privileges in docs/operate/databases.md, including DELETE and CREATE, and restart with the same -data")
 		return q.startWithoutBackup()
 	}
 	if err != nil {

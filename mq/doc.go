@@ -10,7 +10,7 @@
 //	...
 //	err = errors.Join(node.Stop(ctx), queue.Stop(ctx), db.Close(ctx))
 //
-// Handlers marked //troupe:durable receive such messages. See docs/queue.md.
+// Handlers marked //troupe:durable receive such messages. See docs/guides/data/durable-messages.md.
 //
 // # Design
 //

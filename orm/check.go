@@ -54,7 +54,7 @@ const (
 
 // Check decodes every stored document of cfg.Types as Doc.Load would, and reports those that would
 // fail to load or would leave a value behind. Run it with a new build before its deploy. Package
-// server offers it as the command check-documents; see "Checking stored documents" in docs/migration.md.
+// server offers it as the command check-documents; see docs/guides/data/check-documents.md.
 //
 // Check calls only store.Find, in short queries, so nodes may use the database meanwhile. Its memory
 // does not grow with the number of documents. It calls progress, which may be nil, after each query.

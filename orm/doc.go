@@ -3,7 +3,7 @@
 // Package orm provides persistence for actors. The persistent state of an actor is a plain Go
 // struct, called a document. The package loads a document on activation, detects changes by
 // comparing it with a copy, saves changes in batches, and rejects writes from a stale activation
-// (fencing). docs/documents.md is the guide.
+// (fencing). docs/guides/data/persistence.md is the guide.
 //
 //	type Player struct {
 //		troupe.Actor

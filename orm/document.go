@@ -57,7 +57,7 @@ func (d *Doc[T]) Use(db *DB) { d.db = db }
 // shortly afterward (FenceLater). It blocks on the database; call it in OnActivate. The load of an
 // owner's second document waits for the fence of the first, so that both are consistent with each
 // other. If the document does not exist, Data stays zero and the first change creates it. Stored
-// members that T has no field for are preserved; see "Unknown members" in docs/migration.md.
+// members that T has no field for are preserved; see "Unknown members" in docs/reference/migration.md.
 //
 // Load fails with ErrFenced if a newer owner has loaded the document, with ErrBacklog while the
 // database is behind, with ErrNewer, ErrUpgrade or ErrData if the stored document does not match T,
@@ -313,10 +313,10 @@ func fenceOf(owner Owner) (Fence, error) {
 // means that the Doc is not loaded, or is a copy that differs from the loaded Doc.
 //
 // In an atomic handler, Save and Delete return nil at once, and the write follows when the handler
-// has succeeded; see "Atomic handlers" in docs/documents.md.
+// has succeeded; see "Atomic handlers" in docs/reference/persistence.md.
 //
 // Save does not create a deleted actor again that was only activated for a visit; see "Stored
-// and deleted actors" in docs/documents.md.
+// and deleted actors" in docs/reference/persistence.md.
 func (d *Doc[T]) Save(ctx context.Context) error {
 	if d.unit == nil {
 		return ErrNotLoaded

@@ -82,7 +82,7 @@ func (e *FencedError) Error() string {
 		story = "the database was written by another cluster, or by this one after a recovery that this node does not know of"
 	}
 	return fmt.Sprintf("%v: %s was last loaded by generation %d, epoch %d; this owner has generation %d, epoch %d: %s "+
-		"(see \"Databases of another cluster\" in docs/operate.md)",
+		"(see \"A database belongs to one cluster\" in docs/incidents/recovery.md)",
 		ErrFenced, e.Key, e.Row.Generation, e.Row.Epoch, e.Owner.Generation, e.Owner.Epoch, story)
 }
 

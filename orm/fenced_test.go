@@ -44,7 +44,7 @@ func TestDatabaseOfAnotherCluster(t *testing.T) {
 			if !errors.Is(err, orm.ErrFenced) {
 				t.Fatalf("load: got %v, want ErrFenced", err)
 			}
-			for _, part := range append(test.want, "docs/operate.md") {
+			for _, part := range append(test.want, "docs/incidents/recovery.md") {
 				if !strings.Contains(err.Error(), part) {
 					t.Errorf("%q does not say %q", err, part)
 				}

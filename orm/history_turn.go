@@ -31,7 +31,7 @@ const (
 // Because sets the reason that history records for the changes of this turn, in all documents of the
 // actor. It applies to the changes before and after the call, except for those that are already saved
 // or were made under another reason. A reason is truncated to 128 bytes. Without fields tagged
-// `orm:"history"`, Because does nothing. See docs/history.md.
+// `orm:"history"`, Because does nothing. See docs/guides/data/history.md.
 func (d *Doc[T]) Because(reason string) {
 	if d.unit == nil || d.unit.history == nil {
 		return

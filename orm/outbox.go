@@ -22,7 +22,7 @@ import (
 //	}
 //
 // Immediate messages and reminders have separate limits: MaxLetters and MaxReminders. See
-// docs/queue.md.
+// docs/guides/data/durable-messages.md.
 type Outbox struct {
 	// Due is the time at which the messages in Out need attention, in microseconds since 1970, or 0
 	// if there are none. DB.Due queries this column.

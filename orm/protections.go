@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Reports about the protections that a store lacks. See "Optional interfaces" in docs/documents.md.
+// Reports about the protections that a store lacks. See "Optional interfaces" in docs/reference/custom-stores.md.
 
 package orm
 

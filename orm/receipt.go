@@ -16,7 +16,7 @@ import (
 	"github.com/troupe-go/troupe/internal/txn"
 )
 
-// Receipts records the jobs that have changed an actor; see docs/jobs.md.
+// Receipts records the jobs that have changed an actor; see docs/reference/jobs.md.
 type Receipts struct {
 	// Floor is the lowest number that a job may have. All jobs below it have ended.
 	Floor uint64

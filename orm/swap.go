@@ -9,7 +9,7 @@ import (
 )
 
 // TokenSwapper is a Store that can compare and swap the token of a row. An actor uses the swap to
-// resolve a transaction whose outcome it has not learned (docs/transactions.md).
+// resolve a transaction whose outcome it has not learned (docs/contributing/design/transactions.md).
 //
 // Transactions need a store with AtomicGroups that either implements TokenSwapper, or implements
 // FenceLater and does not have VolatileLoads.

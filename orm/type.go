@@ -111,7 +111,7 @@ func compilePlan(name string, t reflect.Type) (*shadow.Plan, error) {
 // integer keys) of these. Fields must be exported or tagged `orm:"-"`. Two pointers to one value
 // are loaded as two values.
 //
-// Tags declare that a stored field was renamed or removed. See docs/migration.md.
+// Tags declare that a stored field was renamed or removed. See docs/guides/data/migration.md.
 //
 //	Gold int64    `orm:"was=Copper"`
 //	_    struct{} `orm:"removed=Title"`

@@ -13,7 +13,7 @@
 //	err = set.Apply(ctx, map[string][]byte{"items.csv": text}, "cheaper swords")
 //	err = set.Undo(ctx, "swords were free")
 //
-// Package table builds game tables on this package, and docs/tables.md is the guide to both.
+// Package table builds game tables on this package, whose guide is docs/guides/content/config-files.md.
 //
 // Call [Join] with the same name on every node, before Node.Start. An actor gets its version with
 // one atomic load:

@@ -29,7 +29,7 @@ const (
 	nodeDays = 365
 	maxDays  = 36500
 
-	replaceCA = `follow "Replacing the CA" in docs/security.md`
+	replaceCA = `follow "Replacing the CA" in docs/operate/certificates.md`
 )
 
 // certsJob is a run of one of the commands "certs".

@@ -22,7 +22,7 @@
 // troupetest.Config.Server. The package reads environment variables only in [WithEnvironment].
 //
 // [Main] owns the process: flags, signals and the exit status. [Run] runs a server until its
-// context ends. [New], [Server.Start] and [Server.Stop] are the single steps. docs/server.md is the
+// context ends. [New], [Server.Start] and [Server.Stop] are the single steps. docs/guides/actors/server.md is the
 // guide.
 //
 // # Design

@@ -18,7 +18,7 @@ import (
 
 // RegisterFlags defines the flags of the server and of c.Parts on fs. Parsing fs then writes to c.
 // The values that c has now are the defaults. A flag that fs already has is skipped, so a game can
-// keep a name for its own use. docs/server.md lists the flags.
+// keep a name for its own use. docs/reference/server.md lists the flags.
 func (c *Config) RegisterFlags(fs *flag.FlagSet) {
 	addFlags(fs, c.defineFlags)
 	for _, p := range c.Parts {

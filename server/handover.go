@@ -136,7 +136,7 @@ func (h *handover) inherit() {
 		errorlog.Of(log).Import(before.Errors)
 	default:
 		log.Warn("server: the previous server has crashed, and this one does not have its -data",
-			"lost", "unsaved changes of its last second, its unacknowledged errors, and the queue's history; see docs/deploy.md")
+			"lost", "unsaved changes of its last second, its unacknowledged errors, and the queue's history; see docs/reference/standalone.md")
 	}
 }
 

@@ -63,7 +63,7 @@ type Part struct {
 	// Check the game's settings here too: an error then keeps the previous server of a deploy running.
 	Setup func(ctx context.Context, s *Server) error
 	// Start runs when the node handles messages, before the server serves players. A successor has
-	// reported readiness by then, so an error can leave the game without a server; see docs/deploy.md.
+	// reported readiness by then, so an error can leave the game without a server; see docs/operate/update.md.
 	Start func(ctx context.Context, s *Server) error
 
 	store *driver // see StorePart

@@ -84,7 +84,7 @@ const exitGrace = time.Second
 // signals still do not end the process.
 //
 // If the command line names a command, such as "voters" or "recover", Main runs that instead of the
-// server. docs/server.md lists the commands.
+// server. docs/reference/server.md lists the commands.
 //
 // If a standalone server has handed its database to a successor that then ends, Main starts the program
 // again in the same process. Run returns an error in that case.

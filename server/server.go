@@ -226,7 +226,7 @@ var errFatal = errors.New("the node's metadata store has failed")
 // Start starts the node, runs the phase Start of the parts, and begins to serve players. /ready
 // then reports the health of the node. In a cluster, Start waits for a majority of the voters. A
 // standalone server waits while another one uses its database, and later hands that database to its own
-// successor; see docs/deploy.md. If Start fails, it first stops the server. ctx limits only this call.
+// successor; see docs/operate/update.md. If Start fails, it first stops the server. ctx limits only this call.
 func (s *Server) Start(ctx context.Context) error {
 	s.mu.Lock()
 	again := s.started

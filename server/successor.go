@@ -77,7 +77,7 @@ func (h *handover) isSuccessor() bool {
 
 func (h *handover) becomeReplica() {
 	if !h.isReplica.Swap(true) {
-		h.server.node.Logger().Warn("server: another replica serves the database; the game needs one replica or a cluster", "see", "docs/deploy.md")
+		h.server.node.Logger().Warn("server: another replica serves the database; the game needs one replica or a cluster", "see", "docs/reference/standalone.md")
 	}
 }
 

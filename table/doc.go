@@ -19,7 +19,7 @@
 //	sword, ok := tables.For(player).Items.Get(7)
 //
 // [Load] runs the same checks without a node. This package reads CSV. Package table/xlsx converts
-// workbooks to CSV. docs/tables.md is the guide.
+// workbooks to CSV. docs/guides/content/tables.md is the guide.
 //
 // # Fields
 //

@@ -3,7 +3,7 @@
 // Package troupetest runs a whole cluster inside a test: several nodes in one process, on
 // an in-memory network that supports partitions and delays. In a testing/synctest bubble
 // time is virtual, so a test that waits for leases to expire takes milliseconds. See
-// docs/testing.md for the guide.
+// docs/guides/actors/testing.md for the guide.
 //
 //	synctest.Test(t, func(t *testing.T) {
 //		c := troupetest.Start(t, troupetest.Config{Nodes: 3, Kinds: func(int) []troupe.Kind {

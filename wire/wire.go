@@ -3,7 +3,7 @@
 // Package wire holds the protobuf serialization primitives that the code from "troupe gen"
 // calls. Games do not use it directly.
 //
-// The encoding is proto3. docs/codegen.md maps Go types to proto types. Actors without
+// The encoding is proto3. docs/reference/serialization.md maps Go types to proto types. Actors without
 // generated code produce the same bytes by reflection. Three rules hold everywhere:
 //
 //   - Appending cannot fail. A value without an encoding (invalid UTF-8, a cyclic value, a

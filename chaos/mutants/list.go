@@ -72,7 +72,7 @@ func guildBank() []string {
 	return []string{"./internal/tests/txtest", "-run", "TestGuildBank", "-failfast", "-timeout", "120s", "-seeds", "10"}
 }
 
-// listed are 17 rules without which an invariant of docs/reliability.md breaks.
+// listed are 17 rules without which an invariant of docs/contributing/reliability.md breaks.
 var listed = []mutant{
 	{name: "no-fence-on-load", layer: "L2", edits: []edit{
 		{"orm/token.go", "\t}\n\treturn first\n", "\t}\n\treturn row\n"},

@@ -67,7 +67,7 @@ var (
 	skipped    = regexp.MustCompile(`(?m)^SKIPPED: `) // by chaos
 )
 
-// table lists the fault classes of "Failover" in docs/BENCHMARKS.md, which are measured
+// table lists the fault classes of "Failover" in docs/reference/benchmarks/cluster.md, which are measured
 // with a lease of 5 s.
 const table = "kill,kill-leader,stop-half-ttl,stop-three-ttl,fsync-hang,one-way-out,one-way-in,drain,power-cut-all"
 

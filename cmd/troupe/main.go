@@ -8,7 +8,7 @@
 //
 //	troupe new [-arena] mygame
 //
-// writes a small working game into a new or empty folder. With -arena, it is a real-time multiplayer game. See docs/codegen.md.
+// writes a small working game into a new or empty folder. With -arena, it is a real-time multiplayer game. See docs/guides/actors/new-game.md.
 //
 //	troupe dev [PACKAGE] [flags of the server]
 //
@@ -52,7 +52,7 @@
 //	//troupe:max 4096          the maximum size of the encoded arguments in bytes
 //	//troupe:secret token      parameters to omit from pages, logs and the audit log; for
 //	                           a struct field, use the tag `troupe:",secret"`
-//	//troupe:chart [title]     behavior trees may call it; docs/flow.md also describes
+//	//troupe:chart [title]     behavior trees may call it; docs/reference/behavior-trees.md also describes
 //	                           //troupe:param, //troupe:was and //troupe:tidy
 //	//troupe:ignore            the method is not a handler
 //
@@ -80,31 +80,31 @@
 //	troupe drain n3                  shut a node down gracefully
 //	troupe profile n3 > n3.pb.gz     write a cpu, heap or goroutine profile for go tool pprof
 //
-// See docs/console.md. The commands "troupe voters", "upgrade", "check-restart", "errors", "backup",
+// See docs/operate/console.md. The commands "troupe voters", "upgrade", "check-restart", "errors", "backup",
 // "clock", "reindex", "stub", "charts", "leaderboard" and "queue" need package server instead of the
 // console. The game's own program has them too, and the commands for stopped nodes and certificates.
-// See docs/server.md.
+// See docs/reference/server.md.
 //
 // # Hot fixes
 //
 //	troupe fix build -for ./server
 //
 // builds a hot fix, which replaces functions in a running program. "troupe fix -h" lists the
-// commands that sign, apply and roll back a fix. See docs/hotfix.md.
+// commands that sign, apply and roll back a fix. See docs/operate/hotfix.md.
 //
 // # Game tables
 //
 //	troupe tables export design -out content/tables -type ./content.Tables
 //
 // checks workbooks and converts them to CSV. "troupe tables -h" lists the commands that compare,
-// apply and roll back tables. See docs/tables.md.
+// apply and roll back tables. See docs/guides/content/hot-reload.md.
 //
 // # Jobs
 //
 //	troupe job start outage-1224 player Compensate 500 -where Realm=7 -why "ticket 5512"
 //
 // runs a step once on every stored actor that matches. "troupe job -h" lists the commands that try,
-// follow, pause, retry and cancel a job. See docs/jobs.md.
+// follow, pause, retry and cancel a job. See docs/guides/data/jobs.md.
 package main
 
 import (

@@ -5,7 +5,7 @@
 //
 //	go run ./examples/bank -chaos 0.05
 //
-// A transfer is a transaction across two accounts (docs/transactions.md). The accounts are
+// A transfer is a transaction across two accounts (docs/guides/data/transactions.md). The accounts are
 // stored in a temporary file. The program exits with status 1 if the audit fails.
 package main
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Package recipes has the code of docs/recipes.md: daily reset, mail with attachments, trading,
+// Package recipes has the code of the manual's recipes: daily reset, mail with attachments, trading,
 // friends and payments. It is meant to be copied, not imported.
 package recipes
 

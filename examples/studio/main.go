@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Command studio is a game server that keeps its own protocol, .proto file and packages. docs/existing-server.md explains it.
+// Command studio is a game server that keeps its own protocol, .proto file and packages. docs/start/existing-server.md explains it.
 //
 //	go run . -bots 20
 package main

@@ -30,13 +30,13 @@ type Account struct {
 	Realm  string
 	Player int64
 	// HTTP defaults to http.DefaultClient. Unless it has its own CheckRedirect, the token follows a redirect
-	// only to the same server; see "Redirects" in docs/accounts.md.
+	// only to the same server; see "Redirects" in docs/reference/accounts.md.
 	HTTP *http.Client
 
 	mu sync.Mutex
 }
 
-// AccountRequest has the fields of all actions; docs/accounts.md lists those of each action.
+// AccountRequest has the fields of all actions; docs/reference/accounts.md lists those of each action.
 type AccountRequest struct {
 	Name        string `json:"name,omitempty"`
 	Email       string `json:"email,omitempty"`

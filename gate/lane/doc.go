@@ -7,7 +7,7 @@
 //	udp, err := lane.Listen(":7070", lane.Config{Addr: "gate-1.game.example:7070"})
 //	g, err := cluster.NewGate(gate.Config{Keys: keys, TLS: cert, Lane: udp})
 //
-// Go clients ask for a lane with client.Config{Lane: lane.Dial}. See docs/mobile.md, and
+// Go clients ask for a lane with client.Config{Lane: lane.Dial}. See docs/guides/players/mobile.md, and
 // gate/PROTOCOL.md for the datagram.
 //
 // Invariants, cited by the tests:

@@ -4,7 +4,7 @@
 // assigns a field of a plain struct, and every client that may see the field receives the
 // new value. After the actor's turn, the package compares the struct with the last state
 // it sent and pushes the fields that differ. The game needs no dirty flags and no update
-// messages. See docs/live.md for the guide.
+// messages. See docs/guides/players/state-sync.md for the guide.
 //
 //	//troupe:live 1
 //	type PlayerData struct {

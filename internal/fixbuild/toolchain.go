@@ -14,7 +14,7 @@ import (
 	"strings"
 )
 
-// testedGo has the Go releases with which CI tests hot fixes. CONTRIBUTING.md describes how to add one.
+// testedGo has the Go releases with which CI tests hot fixes. docs/contributing/maintaining.md describes how to add one.
 var testedGo = []string{"go1.26", "go1.27"}
 
 // finalRelease matches a published release, with the suffixes of experiments and distributors. It does not match a

@@ -195,7 +195,7 @@ const remedies = "correct -db; or, if the database is a copy or its owner is per
 	"to give it to this cluster, or dev-copy to use it on a standalone node"
 
 func refuse(format string, args ...any) error {
-	return &RefusalError{fmt.Sprintf(format, args...) + " (see docs/recovery.md)"}
+	return &RefusalError{fmt.Sprintf(format, args...) + " (see docs/incidents/recovery.md)"}
 }
 
 // Check returns a RefusalError if the relation is Superseded or Foreign.

@@ -70,7 +70,7 @@ func (s *successor) succeedUnknown(ctx context.Context, r Record) (done bool, er
 		return s.take(ctx, r, Lease{})
 	case s.Program.Dev && o.writes && s.HasPlayers:
 		return false, &RefusalError{"a running server is writing to the database, and this is a development server; " +
-			"correct -db, or use a copy of the database (see docs/deploy.md)"}
+			"correct -db, or use a copy of the database (see docs/operate/staging.md)"}
 	case !isDeploy:
 		ended = rest >= Quiet
 	case !o.asked.IsZero():

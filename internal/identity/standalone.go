@@ -161,7 +161,7 @@ func (p Program) refusal(holder Program) error {
 	if holder.Host != "" && !p.Dev {
 		remedy += "; if the game's address has changed, add -former-url https://" + holder.Host
 	}
-	return &RefusalError{fmt.Sprintf("the database belongs to %v, but this is %v; %s (see docs/deploy.md)", holder, p, remedy)}
+	return &RefusalError{fmt.Sprintf("the database belongs to %v, but this is %v; %s (see docs/operate/staging.md)", holder, p, remedy)}
 }
 
 // hostName returns the DNS name in the Host header of a request. It returns "" for an IP address and for a

@@ -16,7 +16,7 @@ import (
 )
 
 // OneReplica is the advice for a process that waits for a database, or has handed it over.
-const OneReplica = "if this is no deploy, the game needs one replica or a cluster (see docs/deploy.md)"
+const OneReplica = "if this is no deploy, the game needs one replica or a cluster (see docs/reference/standalone.md)"
 
 // watcher measures the silence of a lease's holder.
 type watcher struct {
@@ -317,7 +317,7 @@ func (p *Process) KnowsHost(host string) bool {
 // The errors of Ask.
 var (
 	ErrOtherHost = errors.New("the server that uses the database has had no players under this host name")
-	ErrReplica   = errors.New("another replica uses the database; the game needs one replica or a cluster (see docs/deploy.md)")
+	ErrReplica   = errors.New("another replica uses the database; the game needs one replica or a cluster (see docs/reference/standalone.md)")
 )
 
 // Ask makes a waiting process ask for a handover, because a player's request with that Host header has

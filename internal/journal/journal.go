@@ -46,7 +46,7 @@ const (
 	RunsPrefix = "n"
 )
 
-// Record holds the changes of one turn to one document. docs/history.md describes the fields.
+// Record holds the changes of one turn to one document. docs/reference/history.md describes the fields.
 type Record struct {
 	Time    time.Time `json:"time"`
 	Cause   string    `json:"cause"`

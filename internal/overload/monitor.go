@@ -5,7 +5,7 @@
 //
 // The package starts no goroutine, and only Probe reads a clock. The node passes in its monotonic
 // time, in nanoseconds, and a Sample once per SamplePeriod. The invariants OL1 to OL8 are
-// listed in docs/ARCHITECTURE.md.
+// listed in docs/contributing/architecture.md.
 package overload
 
 import (

@@ -2,7 +2,7 @@
 
 // Package syncmap has a sync.Map for the fields that a public type leads to. sync.Map is built on
 // a generic type, which every package that uses the public type would compile again. See
-// "Compile time" in CONTRIBUTING.md.
+// "Compile time" in docs/contributing/tests.md.
 package syncmap
 
 import (

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // Package otel records troupe's work as OpenTelemetry spans: client requests, calls between
-// nodes, handlers, activations, saves, transactions and durable messages. See docs/tracing.md.
+// nodes, handlers, activations, saves, transactions and durable messages. See docs/operate/tracing.md.
 //
 //	tracer, err := otel.New(provider, otel.Options{Ratio: 0.01})
 //	node, err := troupe.New(troupe.Config{Tracer: tracer})

@@ -1,4 +1,4 @@
-# Prometheus alert rules for package prom with the default namespace; see docs/monitoring.md.
+# Prometheus alert rules for package prom with the default namespace; see docs/operate/monitoring.md.
 # Use one Prometheus job for each cluster.
 groups:
   - name: troupe
@@ -9,7 +9,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No node of {{ $labels.job }} reaches a majority of the voters, so the game stands still."
-          description: Start the voters with their data directories. If their disks are lost, follow "Recovering from a lost quorum" in docs/recovery.md.
+          description: Start the voters with their data directories. If their disks are lost, follow "Recovering from a lost quorum" in docs/incidents/recovery.md.
       # A node that is cut off sees only itself, so the nodes with a quorum decide, if there are any.
       - alert: TroupeVoterMissing
         expr: max by (job, voter) ((troupe_voter_voting and on (job, instance, node) troupe_quorum == 1) or (troupe_voter_voting unless on (job) troupe_quorum == 1)) == 0
@@ -17,7 +17,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Voter {{ $labels.voter }} of {{ $labels.job }} is down or does not vote."
-          description: Start it with its usual flags and its data directory. If its disk is lost, follow "Replacing a voter" in docs/recovery.md. Do not stop another voter.
+          description: Start it with its usual flags and its data directory. If its disk is lost, follow "Replacing a voter" in docs/operate/voters.md. Do not stop another voter.
       - alert: TroupeTwoVoters
         expr: max by (job) (count by (job, instance, node) (troupe_voter_voting and on (job, instance, node) troupe_quorum == 1)) == 2
         for: 10m
@@ -53,20 +53,20 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The certificate of {{ $labels.node }} ({{ $labels.use }}) expires in {{ $value | humanizeDuration }}."
-          description: See "Renewing certificates" in docs/security.md. For clients, replace the files of -tls-cert and -tls-key.
+          description: See "Renewing certificates" in docs/operate/certificates.md. For clients, replace the files of -tls-cert and -tls-key.
       - alert: TroupeCertificateExpires
         expr: troupe_certificate_expiry_timestamp_seconds - time() < 2 * 86400
         labels: {severity: critical}
         annotations:
           summary: "The certificate of {{ $labels.node }} ({{ $labels.use }}) expires within 2 days, or has expired. The node cannot serve without it."
-          description: See "Renewing certificates" in docs/security.md. For clients, replace the files of -tls-cert and -tls-key.
+          description: See "Renewing certificates" in docs/operate/certificates.md. For clients, replace the files of -tls-cert and -tls-key.
       - alert: TroupeVoterDiskLow
         expr: troupe_disk_state > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "The disk of voter {{ $labels.node }} is low or full."
-          description: Free disk space. See "A voter's disk is full" in docs/operate.md.
+          description: Free disk space. See "A voter's disk is full" in docs/incidents/nodes.md.
       - alert: TroupeVoterDiskSlow
         expr: troupe_disk_write_seconds > 0.3
         for: 5m
@@ -120,13 +120,13 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "An actor on {{ $labels.instance }} cannot be saved."
-          description: See "A document cannot be saved" in docs/documents.md.
+          description: See "A document cannot be saved" in docs/reference/persistence.md.
       - alert: TroupeTransactionInDoubt
         expr: troupe_transactions_in_doubt_seconds > 30
         labels: {severity: critical}
         annotations:
           summary: "An actor on {{ $labels.node }} is blocked until the database tells the outcome of a transaction."
-          description: Check the database. See docs/transactions.md.
+          description: Check the database. See docs/reference/transactions.md.
       - alert: TroupeDurableMessagesStuck
         expr: max by (job) (troupe_queue_oldest_seconds) > 300
         for: 5m
@@ -140,14 +140,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Dead letters in {{ $labels.job }} wait for an operator."
-          description: Retry or discard them. See "Dead letters" in docs/queue.md.
+          description: See "Retry or discard dead letters" in docs/operate/queue.md.
       - alert: TroupeJobStopped
         expr: sum by (job) (troupe_jobs_open{state=~"paused|waiting|incomplete"}) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "A job in {{ $labels.job }} is paused, waiting or has failed actors."
-          description: Run "troupe job list". See "Failures" in docs/jobs.md.
+          description: Run "troupe job list". See "Failures" in docs/reference/jobs.md.
       - alert: TroupeClientRequestsFail
         expr: sum by (job) (rate(troupe_gate_requests_total{code!~"0|1|1002|1003"}[5m])) / sum by (job) (rate(troupe_gate_requests_total[5m])) > 0.01
         for: 5m

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // Package prom exports the metrics of nodes, databases, gates and queues to Prometheus.
-// docs/monitoring.md lists them.
+// docs/reference/monitoring.md lists them.
 //
 //	metrics := prom.New(prom.Options{})
 //	registry.MustRegister(metrics)

@@ -10,7 +10,7 @@
 //	 ix_...: one field per indexed field, MinKey after a deletion}
 //
 // On a replica set, the documents of one owner are written in one transaction. A standalone server
-// has no transactions, so it can save them in part. See docs/mongodb.md.
+// has no transactions, so it can save them in part. See docs/operate/mongodb.md.
 package mongo
 
 import (

@@ -31,7 +31,7 @@ type Options struct {
 
 // Open returns a store on the server that dsn names: a URL
 // ("mysql://user:password@host:3306/database") or a DSN of github.com/go-sql-driver/mysql
-// ("user:password@tcp(host:3306)/database"). docs/databases.md lists the parameters. Open does not
+// ("user:password@tcp(host:3306)/database"). docs/reference/sql-databases.md lists the parameters. Open does not
 // connect yet. The store opens at most max(MaxConns, 2)+MaxConns+Writers+2 connections, and two more
 // while a statement is slow.
 func Open(dsn string, opts Options) (sqldoc.LaterStore, error) {

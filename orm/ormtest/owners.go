@@ -29,7 +29,7 @@ type ownersTwin struct{ Count, Ticks int64 }
 // dropped, as they may be in a database crash.
 //
 // It checks that every acknowledged Save is visible in every later load (I6 in
-// docs/reliability.md), and that loaded and acknowledged versions never decrease (I3). If fenced is
+// docs/contributing/reliability.md), and that loaded and acknowledged versions never decrease (I3). If fenced is
 // true, each takeover has a newer fence, as in a cluster. Otherwise only load numbers distinguish
 // owners, as on standalone nodes. steps is the number of steps per document.
 func RunOwners(t *testing.T, store orm.Store, fenced bool, steps int) {

@@ -70,7 +70,7 @@ func (s *Store) remedy(err error) string {
 	case (c == "42704" || c == "42602" || c == "08P01") && errors.As(err, &connect):
 		return "; remove that parameter from the DSN"
 	case c == "42501" || c == "3F000":
-		return "; the role needs USAGE and CREATE on an existing schema, and must own the tables to change them (see docs/databases.md)"
+		return "; the role needs USAGE and CREATE on an existing schema, and must own the tables to change them (see docs/operate/databases.md)"
 	case errors.As(err, new(x509.UnknownAuthorityError)):
 		return "; set sslrootcert in the DSN to the PEM file of the server's CA"
 	case errors.As(err, new(x509.HostnameError)):

@@ -77,7 +77,7 @@ type Store struct {
 
 // Open returns a store on the server that dsn names: a URL
 // ("postgres://user:password@host:5432/database") or keywords
-// ("host=... dbname=..."). docs/databases.md lists the parameters. Open does not connect yet.
+// ("host=... dbname=..."). docs/reference/sql-databases.md lists the parameters. Open does not connect yet.
 //
 // The store opens at most Writers+2+LoadConns connections, two more while it changes tables, and
 // two more while a statement is slow.

@@ -158,7 +158,7 @@ namespace Troupe
             return follows ? to.AbsoluteUri.Replace(Probe, path) : null;
         }
 
-        /// <summary>See "Redirects" in docs/accounts.md.</summary>
+        /// <summary>See "Redirects" in docs/reference/accounts.md.</summary>
         internal static bool IsSameServer(Uri from, Uri to, bool known)
         {
             var upgraded = from.Scheme == "http" && to.Scheme == "https";

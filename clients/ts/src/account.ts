@@ -27,7 +27,7 @@ export interface AccountOptions {
 /** The options with a storage that may return promises. */
 export interface AsyncAccountOptions extends Omit<AccountOptions, "storage"> { storage?: AsyncTokenStorage }
 
-/** The fields of all actions; docs/accounts.md lists those of each action. */
+/** The fields of all actions; docs/reference/accounts.md lists those of each action. */
 export type AccountRequest = Partial<Record<
   | "name" | "email" | "password" | "newPassword" | "provider" | "ticket" | "nonce" | "realm" | "device"
   | "proofProvider" | "proofTicket" | "proofNonce" | "code", string>>;
@@ -265,7 +265,7 @@ export class Account {
   }
 
   /**
-   * Returns the new address of path, or "" if that may be another server; see "Redirects" in docs/accounts.md.
+   * Returns the new address of path, or "" if that may be another server; see "Redirects" in docs/reference/accounts.md.
    * Browsers hide the target of a redirect, so a request without secrets follows it first.
    */
   private async relocate(path: string, token: string): Promise<string> {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // What the server's package live writes: protobuf, with groups for structs, maps and lists, in
-// which only what changed is there. See docs/live.md.
+// which only what changed is there. See docs/guides/players/state-sync.md.
 
 import { decodeText } from "./text.js";
 

@@ -8,7 +8,7 @@ const (
 	restInTown = 20
 )
 
-// rest returns how much a player heals in a second. It has a deliberate bug, which docs/hotfix.md fixes while
+// rest returns how much a player heals in a second. It has a deliberate bug, which docs/operate/hotfix.md fixes while
 // the game runs: HP never exceeds MaxHP, so the town's rate never applies.
 func (z *Zone) rest(v *visitor) int32 {
 	if z.inTown(v) && v.c.HP > v.MaxHP {

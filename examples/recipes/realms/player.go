@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Package realms has the recipes of docs/jobs.md: mail to all players, and realms with their merge.
+// Package realms has two recipes of docs/guides/data: mail to all players, and realms with their merge.
 // It is meant to be copied, not imported.
 package realms
 

@@ -27,7 +27,7 @@ const snapshotsDir = "snapshots" // raft's name for it
 
 // damageAdvice is the advice at the end of errors about damaged data.
 const damageAdvice = "If other voters are running, replace this one; " +
-	"otherwise restore a copy of the directory and recover from it, see docs/recovery.md"
+	"otherwise restore a copy of the directory and recover from it, see docs/incidents/recovery.md"
 
 func damaged(path string, err error) error {
 	return fmt.Errorf("%w: %s: %w. %s", ErrDamaged, path, err, damageAdvice)

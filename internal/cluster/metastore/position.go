@@ -132,7 +132,7 @@ func (r *reached) raise(p position) bool {
 
 func staleError(who, id string, own, known position) error {
 	return fmt.Errorf("%w: it ends at term %d, index %d, and %s knows the voter %q to have been at term %d, index %d; "+
-		"was it restored from a copy? Replace the voter; see docs/recovery.md",
+		"was it restored from a copy? Replace the voter; see docs/operate/voters.md",
 		ErrStaleLog, own.term, own.index, who, id, known.term, known.index)
 }
 

@@ -85,7 +85,7 @@
 //
 // # Measurements
 //
-// docs/BENCHMARKS.md compares the queue with others. These techniques reduce the time per message:
+// docs/reference/benchmarks/actors.md compares the queue with others. These techniques reduce the time per message:
 //
 //   - publishing by a plain store instead of XCHG: from 16 to 12 ns (8 bytes, one core);
 //   - looking up the segment before the add instead of after it: from 14 to 9 ns;

@@ -20,5 +20,5 @@
 // gives fake time, not a fixed interleaving of goroutines, so that a seed that
 // failed may need a few repetitions: -count 10.
 //
-// The numbers of the invariants are those of docs/reliability.md.
+// The numbers of the invariants are those of docs/contributing/reliability.md.
 package sim

@@ -13,7 +13,7 @@ import (
 
 // KeepUnknown returns fresh, the encoding of a document, with the members of stored that the
 // type has no field for. stored is the same document as it was last loaded or saved.
-// "Unknown members" in docs/migration.md has the rules.
+// "Unknown members" in docs/reference/migration.md has the rules.
 //
 // Only documents with unknown members come here, so it favors simplicity over speed.
 func (c *Codec) KeepUnknown(p *shadow.Plan, stored, fresh []byte) []byte {

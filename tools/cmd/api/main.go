@@ -81,7 +81,7 @@ func checkAdded(root string, added names) error {
 	if unused := unusedNames(added, m); len(unused) > 0 {
 		return fmt.Errorf("no guide or example uses these new exported names:\n%s\n"+
 			"If a name is for users, write it as `package.Name` or `Type.Member` in a guide in docs/, or use it in an example.\n"+
-			`Otherwise unexport it, or pass it through an internal interface; see "New exported names" in CONTRIBUTING.md`,
+			`Otherwise unexport it, or pass it through an internal interface; see "New exported names" in docs/contributing/compatibility.md`,
 			strings.Join(unused, "\n"))
 	}
 	return nil

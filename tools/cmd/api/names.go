@@ -83,7 +83,7 @@ func fields(t types.Type, outer []*types.Struct) (list []declaration) {
 // standardMethods are called by the standard library, so a program does not name them.
 var standardMethods = []string{"Error", "Is", "Unwrap", "String", "MarshalJSON", "UnmarshalJSON", "MarshalText", "UnmarshalText"}
 
-// unusedNames returns the added names that the manual does not use, sorted. CONTRIBUTING.md has the rules.
+// unusedNames returns the added names that the manual does not use, sorted. docs/contributing/compatibility.md has the rules.
 func unusedNames(added names, m manual) (list []string) {
 	used, promoted := make(objectSet), make(map[name]bool)
 	for n, d := range added {

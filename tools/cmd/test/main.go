@@ -50,7 +50,7 @@ func run(root string, packages, flags []string) error {
 
 func reportOmissions() {
 	if runtime.GOOS != "linux" {
-		fmt.Println("NOT RUN: the packages that are tested only on Linux (see CONTRIBUTING.md)")
+		fmt.Println("NOT RUN: the packages that are tested only on Linux (see docs/contributing/checks.md)")
 		return
 	}
 	for _, store := range []struct{ variable, tests string }{
@@ -58,7 +58,7 @@ func reportOmissions() {
 		{"TROUPE_TEST_MYSQL", "the MySQL store tests in orm/mysql"},
 	} {
 		if os.Getenv(store.variable) == "" {
-			fmt.Printf("SKIPPED: %s, because %s is not set (see CONTRIBUTING.md)\n", store.tests, store.variable)
+			fmt.Printf("SKIPPED: %s, because %s is not set (see docs/contributing/checks.md)\n", store.tests, store.variable)
 		}
 	}
 	fmt.Println("NOT RUN: the MongoDB store tests; make databases runs them")

@@ -53,7 +53,7 @@ type RoomData struct {
 	Players []Avatar `live:"all"` // by seat
 }
 
-// Room follows "Rooms" in docs/live.md.
+// Room follows docs/guides/players/shared-state.md.
 type Room struct {
 	troupe.Actor
 	state   live.Value[RoomData]

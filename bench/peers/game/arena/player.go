@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Package arena is the game of the cases game/arena/* and game/resting, for troupe. It follows docs/rooms.md.
+// Package arena is the game of the cases game/arena/* and game/resting, for troupe. It follows docs/guides/rooms/first-room.md.
 package arena
 
 import (

@@ -59,7 +59,7 @@ func (r *room) enter(who gate.Viewer) {
 	r.space.Tick()
 }
 
-// followSession does the tasks of a player's actor that docs/live.md lists for rooms.
+// followSession does the tasks of a player's actor that docs/guides/players/shared-state.md lists for rooms.
 func (p *Player) followSession(e gate.SessionEvent) {
 	switch r := &p.room; {
 	case p.client.Ended(p, e):

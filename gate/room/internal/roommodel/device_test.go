@@ -120,7 +120,7 @@ func (d *device) screen() screen {
 	if at.Room != "" {
 		s.at = troupe.Name(at.Kind, at.Room)
 	}
-	if state.Room.Key == at.Room { // as docs/rooms.md tells clients
+	if state.Room.Key == at.Room { // as docs/guides/rooms/first-room.md tells clients
 		s.opening, s.steps, s.hasHand, s.over = state.Opening, state.Steps, len(state.Hands) > 0, state.Room.Over
 	}
 	for _, m := range at.Party.Members {

@@ -16,7 +16,7 @@ export const account = new Account({
 
 /**
  * The providers that this page can sign in with, by name. Each function asks the player to sign in there.
- * See "Sign in with X" in troupe's docs/accounts.md.
+ * See "Sign in with X" in troupe's docs/guides/players/providers.md.
  * @type {Record<string, () => Promise<{ ticket: string, nonce?: string }>>}
  */
 export const providers = {};
