@@ -6,7 +6,7 @@ require (
 	github.com/nats-io/nats-server/v2 v2.15.2
 	github.com/nats-io/nats.go v1.55.0
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270101143038-2e698171e61c
+	github.com/troupe-go/troupe v0.0.0-20270101175640-8d9312d7f89e
 	go.uber.org/goleak v1.3.0
 )
 

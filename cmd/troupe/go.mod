@@ -27,8 +27,8 @@ require (
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270101143038-2e698171e61c
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270101143038-2e698171e61c
+	github.com/troupe-go/troupe v0.0.0-20270101175640-8d9312d7f89e
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270101175640-8d9312d7f89e
 	golang.org/x/mod v0.41.0
 	golang.org/x/sys v0.50.0
 )

@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270101143038-2e698171e61c
+	github.com/troupe-go/troupe v0.0.0-20270101175640-8d9312d7f89e
 	go.uber.org/goleak v1.3.0
 	modernc.org/sqlite v1.60.1
 )
