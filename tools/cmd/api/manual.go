@@ -68,7 +68,8 @@ func isGuide(file string) bool {
 			return false
 		}
 	}
-	return file == "README.md" || strings.HasPrefix(file, "docs/") && path.Ext(file) == ".md"
+	isPage := strings.HasPrefix(file, "docs/") && path.Ext(file) == ".md"
+	return isPage || file == "README.md"
 }
 
 func isExample(file string) bool {
