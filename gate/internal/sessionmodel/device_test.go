@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -33,12 +34,20 @@ type device struct {
 func (w *world) login(player troupe.Ref, name string, node int) *device {
 	w.t.Helper()
 	d := &device{w: w, player: player, name: name, span: new(span)}
+	connected := make(chan struct{})
+	markConnected := sync.OnceFunc(func() { close(connected) })
+	onState := func(e client.Event) {
+		d.onState(e)
+		if e.State == client.Connected {
+			markConnected()
+		}
+	}
 	var preferred atomic.Bool
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	var err error
 	d.Client, err = client.Dial(ctx, client.Config{
-		Device: name, OnPush: d.onPush, OnState: d.onState, Dial: d.dial,
+		Device: name, OnPush: d.onPush, OnState: onState, Dial: d.dial,
 		Login: func(ctx context.Context) (client.Ticket, error) {
 			claims := gate.Claims{Player: player}
 			if !preferred.Swap(true) {
@@ -50,6 +59,7 @@ func (w *world) login(player troupe.Ref, name string, node int) *device {
 	})
 	require.NoError(w.t, err)
 	w.t.Cleanup(func() { _ = d.Close() })
+	<-connected // Dial can return before OnState has run
 	return d
 }
 
