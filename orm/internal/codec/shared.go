@@ -20,10 +20,11 @@ func MayShare(p *shadow.Plan) bool { return mayShare(p, false, map[*shadow.Plan]
 // mayShare visits each plan at most twice. repeats is true inside a collection.
 func mayShare(p *shadow.Plan, repeats bool, visits map[*shadow.Plan]int) bool {
 	visits[p]++
+	isRepeated := repeats || visits[p] > 1
 	switch {
 	case visits[p] > 2:
 		return false
-	case p.Form == shadow.FormPointer, p.Form == shadow.FormMap && (repeats || visits[p] > 1):
+	case p.Form == shadow.FormPointer, p.Form == shadow.FormMap && isRepeated:
 		return true
 	case p.Form == shadow.FormStruct:
 		return slices.ContainsFunc(p.Fields, func(f shadow.Field) bool { return mayShare(f.Plan, repeats, visits) })
