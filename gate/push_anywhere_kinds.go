@@ -74,5 +74,6 @@ func hasSessionRef(t reflect.Type, seen typeSet) bool {
 // isLibraryType reports whether the package troupe, gate or live declares t.
 func isLibraryType(t reflect.Type) bool {
 	path, inModule := strings.CutPrefix(t.PkgPath(), reflect.TypeFor[troupe.Ref]().PkgPath())
-	return inModule && (path == "" || path == "/gate" || path == "/gate/live")
+	keepsSessions := path == "" || path == "/gate" || path == "/gate/live"
+	return inModule && keepsSessions
 }
