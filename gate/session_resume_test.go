@@ -140,8 +140,9 @@ func TestResumeTokens(t *testing.T) {
 		addr, c, w, g := setup(t)
 		c.send((&frame.Goodbye{Reason: frame.ReasonBye}).Append(nil))
 		c.expectGoodbye(frame.ReasonBye)
-		require.Zero(t, g.Sessions())
+		// The goodbye can arrive before the gate has removed the closed session. The resume waits for that.
 		refused(t, addr, resumeHello(w, 0), frame.ReasonReload)
+		require.Zero(t, g.Sessions())
 	})
 	t.Run("acknowledged frames asked for again", func(t *testing.T) {
 		addr, c, w, g := setup(t)
