@@ -148,6 +148,8 @@ func (g mmoGame) play(b *compare.B, bots int) (r mmoResult) {
 		args = append(args, "-warm-up", "500ms", "-duration", "2s")
 	case mmoFewBots:
 		args = append(args, "-duration", "5s")
+	default:
+		args = append(args, "-duration", "1m") // in a shorter run, a single pause decides the p99
 	}
 	if _, err := exec.LookPath("taskset"); err == nil && runtime.NumCPU() > 1 {
 		args = append(append([]string{"taskset", "-c", "1"}, args...), "-cores", "0")

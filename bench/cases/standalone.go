@@ -30,7 +30,7 @@ func standaloneCases() []compare.Case {
 		arenaRestartCase(),
 		floodCase("database", "the smallest pool and a round trip of 5 ms limit the server", "-pool=5", "-latency=5ms"),
 		floodCase("quota", "a quota of 1/4 CPU limits the server", quotaFlag),
-		messageCase("latency", 2000, "the median time from sending to the receiver's handler, at 16 senders that each save a message every 50 ms",
+		messageCase("latency", 20_000, "the median time from sending to the receiver's handler, at 16 senders that each save a message every 50 ms",
 			func(r messageResult) time.Duration { return r.Median }, "-senders=16", "-pause=50ms"),
 		messageCase("throughput", 20_000, "the time per message until all effects are stored, at 256 senders that save messages without a pause",
 			func(r messageResult) time.Duration { return r.Elapsed / time.Duration(r.Messages) }, "-senders=256"),

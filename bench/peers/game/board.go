@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 )
 
 const (
@@ -90,12 +91,12 @@ func expectScores(got []entry, want []int64) error {
 }
 
 // onBoard returns the scenario that measures one method of a board, at a total rate per second.
-func onBoard(rate float64, call func(b *board, ctx context.Context, i int) error) scenario {
+func onBoard(rate float64, d time.Duration, call func(b *board, ctx context.Context, i int) error) scenario {
 	return func(ctx context.Context, w *world, players int) error {
 		b, err := openBoard(ctx, w, players)
 		if err != nil {
 			return err
 		}
-		return w.measureCalls(ctx, players, rate, func(ctx context.Context, i int) error { return call(b, ctx, i) })
+		return w.measureCallsFor(ctx, players, rate, d, func(ctx context.Context, i int) error { return call(b, ctx, i) })
 	}
 }

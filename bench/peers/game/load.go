@@ -22,6 +22,8 @@ const (
 	warmUpTime    = time.Second
 	steadyTime    = 3 * time.Second
 	rushTime      = 2 * time.Second
+	// latencyTime is the time of a case whose p99 is published. In 3 s, one pause of 30 ms decides the p99.
+	latencyTime = time.Minute
 )
 
 // An operation is one checked call of player number i.
@@ -82,13 +84,18 @@ func drive(ctx context.Context, players int, rate float64, d time.Duration, op o
 
 // measureCalls warms the server up, and then measures op at a total rate per second.
 func (w *world) measureCalls(ctx context.Context, players int, rate float64, op operation) error {
-	// The calls without pauses fill the server's connection pool, and let Node.js compile the code.
-	if err := drive(ctx, players, withoutPauses, w.scaled(warmUpTime), op); err != nil {
-		return err
-	}
 	d := steadyTime
 	if rate == withoutPauses {
 		d = rushTime
+	}
+	return w.measureCallsFor(ctx, players, rate, d, op)
+}
+
+// measureCallsFor is measureCalls with a stated duration, which excludes the warm-up.
+func (w *world) measureCallsFor(ctx context.Context, players int, rate float64, d time.Duration, op operation) error {
+	// The calls without pauses fill the server's connection pool, and let Node.js compile the code.
+	if err := drive(ctx, players, withoutPauses, w.scaled(warmUpTime), op); err != nil {
+		return err
 	}
 	return w.measure(ctx, func() (float64, error) {
 		var took latencies

@@ -34,9 +34,9 @@ var scenarios = map[string]scenario{
 	"trade/steady":    trades(200),
 	"trade/rush":      trades(withoutPauses),
 	"idle":            idle,
-	"board/submit":    onBoard(400, (*board).submit),
-	"board/top":       onBoard(200, (*board).checkTop),
-	"board/rank":      onBoard(200, (*board).checkRank),
+	"board/submit":    onBoard(400, latencyTime, (*board).submit),
+	"board/top":       onBoard(200, steadyTime, (*board).checkTop),
+	"board/rank":      onBoard(200, steadyTime, (*board).checkRank),
 }
 
 // contendersOf returns the functions that prepare the servers of a scenario, by name.
