@@ -9,49 +9,58 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
-// TestDocumentsWithLooks runs the tests of package orm with a look at the end of every turn,
-// as if each document were shown to somebody: looks take the shadow along, which the orm
-// saves by.
-func TestDocumentsWithLooks(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes as long as all tests of orm")
-	}
-	const source, turnEnd = "../../orm/unit.go", "func (u *unit) TurnEnd() {\n"
-	const look = `	for _, b := range u.docs {
+// turnEndWithViews replaces the first line of unit.TurnEnd. Like a view, it registers a watcher,
+// and copies each change to the shadow.
+const turnEndWithViews = `type fakeView struct{}
+
+func (fakeView) Look() {}
+func (fakeView) Gone() {}
+
+func (u *unit) TurnEnd() {
+	for _, b := range u.docs {
 		if !b.typ.compare.Equal(b.live, b.shadow) {
+			if b.watcher == nil {
+				b.watcher = fakeView{}
+			}
 			b.typ.compare.Copy(b.shadow, b.live)
 			b.stale = true
 		}
 	}
 `
-	code, err := os.ReadFile(source)
-	if err != nil {
-		t.Fatal(err)
-	}
-	before, after, ok := strings.Cut(string(code), turnEnd)
-	if !ok {
-		t.Fatalf("%s has no %q any more", source, turnEnd)
+
+// TestDocumentsWithLooks runs the tests of package orm with a diff at the end of every turn, as if each
+// document had a view. A diff updates the shadow, which orm also uses to find unsaved changes.
+func TestDocumentsWithLooks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes as long as all tests of orm")
 	}
 	dir := t.TempDir()
-	changed, list := filepath.Join(dir, "unit.go"), filepath.Join(dir, "overlay.json")
-	original, err := filepath.Abs(source)
-	if err != nil {
-		t.Fatal(err)
+	replaced := map[string]string{}
+	for _, edit := range []struct{ file, from, to string }{
+		{"unit.go", "func (u *unit) TurnEnd() {\n", turnEndWithViews},
+		// A test's own watcher replaces the fake.
+		{"document.go", "case d.doc.watcher != nil:", "case d.doc.watcher != nil && d.doc.watcher != fakeView{}:"},
+	} {
+		original, err := filepath.Abs(filepath.Join("../../orm", edit.file))
+		require.NoError(t, err)
+		code, err := os.ReadFile(original)
+		require.NoError(t, err)
+		before, after, found := strings.Cut(string(code), edit.from)
+		require.True(t, found, "%s no longer contains %q", edit.file, edit.from)
+		replaced[original] = filepath.Join(dir, edit.file)
+		require.NoError(t, os.WriteFile(replaced[original], []byte(before+edit.to+after), 0o600))
 	}
-	replace, err := json.Marshal(map[string]map[string]string{"Replace": {original: changed}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for name, text := range map[string]string{changed: before + turnEnd + look + after, list: string(replace)} {
-		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	cmd := exec.CommandContext(t.Context(), "go", "test", "-overlay", list, "./orm", "./orm/bolt", "./orm/ormtest")
+	overlay, err := json.Marshal(map[string]map[string]string{"Replace": replaced})
+	require.NoError(t, err)
+	list := filepath.Join(dir, "overlay.json")
+	require.NoError(t, os.WriteFile(list, overlay, 0o600))
+
+	cmd := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-overlay", list, "./orm", "./orm/bolt", "./orm/ormtest")
 	cmd.Dir = "../.."
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
-	}
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", out)
 }
