@@ -204,3 +204,15 @@ func TestShortTimeoutRunsWithoutTheWatchdog(t *testing.T) {
 		assert.Contains(t, ann.seesTable().Tricks, int32(1), "the timeout has completed the first trick")
 	})
 }
+
+// The watchdog has saved only its first check here. Its successor therefore reports an outage
+// that has begun before the other nodes had started.
+func TestCrashOfWatchdogIsNoOutageOnNewNodes(t *testing.T) {
+	inWorld(t, 5, func(t *testing.T, w *world) {
+		ann, nodes := w.spread("table", cards.Blitz)
+		deadline := time.Now().Add(cards.BlitzMoveTime)
+		time.Sleep(1100 * time.Millisecond) // virtual; the room's node asks the watchdog within a second
+		w.Crash(nodes["watchdog"])
+		assert.Less(t, w.delayOf(ann, deadline).Abs(), 300*time.Millisecond)
+	})
+}

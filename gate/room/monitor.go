@@ -48,6 +48,9 @@ type knowledge struct {
 	asked  time.Time
 	// Deadlines pass only before validUntil.
 	validUntil time.Time
+	// available is when this node began to serve in an available cluster, after its last failure.
+	// It is zero until a report has confirmed that.
+	available time.Time
 	// failures has the last failure of each node. The start of this node is its failure with the serial 0.
 	failures map[string]failure
 	serial   int // of the last failure
@@ -94,6 +97,7 @@ func (m *monitor) fail(node string, since time.Time, left bool) {
 		m.set(k, node, failure{outage: outageOf(since, now), serial: k.serial, left: left})
 		if node == m.node.Name() {
 			k.asked, k.validUntil = time.Time{}, time.Time{}
+			k.available = time.Time{}
 		}
 	})
 }
@@ -172,17 +176,42 @@ func (m *monitor) ask(ctx context.Context) {
 	var report outageReport
 	asked := wallClock()
 	err := troupe.CallFrom(ctx, m.node.WhileDraining(), troupe.ID(watchdogKind, 0), "Outages", &report)
-	report.Outages = slices.DeleteFunc(report.Outages, func(o outage) bool { return o.Crash || o.Takeover && m.hasServedSince(o.Start) })
+	report.Outages = m.affectingNode(report.Outages)
 	m.update(func(k *knowledge, now time.Time) {
 		if err == nil {
 			k.report, k.asked = report, asked
 		}
-		inOutage := outages(k.report.Outages).lastEnd().After(k.report.Checked)
+		lastEnd := outages(k.report.Outages).lastEnd()
+		isShortenedTakeover := lastEnd.Equal(k.available)
+		inOutage := lastEnd.After(k.report.Checked) && !isShortenedTakeover
 		k.validUntil = now.Add(maxSampleGap)
 		if inOutage || now.Sub(k.asked) > failoverTime {
 			k.validUntil = time.Time{}
 		}
+		isAvailable := err == nil && !inOutage
+		if isAvailable && k.available.IsZero() {
+			k.available = later(lastEnd, k.failures[m.node.Name()].End)
+		}
 	})
+}
+
+// affectingNode removes the times in which this node has served from the watchdog's outages.
+// A takeover begins at the last saved check, which can be older than this node.
+func (m *monitor) affectingNode(reported []outage) (affecting []outage) {
+	available := m.current.Load().available
+	for _, o := range reported {
+		servedThroughout := o.Takeover && m.hasServedSince(o.Start)
+		if o.Crash || servedThroughout {
+			continue
+		}
+		servedBeforeEnd := !available.Before(o.Start) && available.Before(o.End)
+		if o.Takeover && servedBeforeEnd {
+			o.End = available
+			o.Length = min(o.Length, available.Sub(o.Start))
+		}
+		affecting = append(affecting, o)
+	}
+	return affecting
 }
 
 // want requests a new report.
