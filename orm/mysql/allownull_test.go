@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/proctest"
@@ -79,6 +80,18 @@ func TestAllowNullOutlastsASlowQuery(t *testing.T) {
 	require.Nil(t, r.query(), "the deleted documents have left the index")
 }
 
+// awaitGalera waits until the node accepts statements. It accepts connections earlier.
+func awaitGalera(t *testing.T, dsn string) {
+	db, err := sql.Open("mysql", dsn)
+	require.NoError(t, err)
+	defer db.Close()
+	require.EventuallyWithT(t, func(c *assert.CollectT) {
+		var name, ready string
+		require.NoError(c, db.QueryRowContext(t.Context(), "SHOW STATUS LIKE 'wsrep_ready'").Scan(&name, &ready))
+		require.Equal(c, "ON", ready)
+	}, time.Minute, 20*time.Millisecond)
+}
+
 func TestGaleraLeavesAllowNullToTheOperator(t *testing.T) {
 	const provider = "/usr/lib/galera/libgalera_smm.so"
 	srv := newServer(t)
@@ -91,6 +104,7 @@ func TestGaleraLeavesAllowNullToTheOperator(t *testing.T) {
 		"--wsrep-node-address=" + addr, "--wsrep-provider-options=gcache.size=8M;gmcast.listen_addr=tcp://" + addr,
 	}
 	srv.start()
+	awaitGalera(t, srv.dsn())
 	r := newReleasedTable(t, srv.dsn())
 	err := r.query()(t.Context())
 	require.ErrorIs(t, err, errGalera)
