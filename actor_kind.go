@@ -362,8 +362,11 @@ func (k *kind) configure() error {
 		k.restarting = make([]atomic.Bool, c.shards)
 	}
 	k.direct = c.overflow != DropOldest
-	k.near = k.direct
-	k.plain = k.direct && !c.reentrant && c.retries == 0 && !c.stepsLast
+	k.clustered = k.node.cluster != nil && (k.class == classVirtual || k.class == classStub)
+	k.near = k.direct && !k.clustered
+	sequential := k.direct && !c.reentrant && c.retries == 0 && !c.stepsLast
+	k.plain = sequential && !k.clustered
+	k.inRow = sequential && k.clustered
 	if c.maxBytes > 0 {
 		if _, ok := k.create().(stateSizer); !ok {
 			return fmt.Errorf("%w: kind %q: MaxActiveBytes needs a method StateBytes() int64 on %v", ErrBadConfig, k.name, k.typ)

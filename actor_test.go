@@ -363,11 +363,9 @@ func TestUnencodableIsToldAtStart(t *testing.T) {
 	var log strings.Builder
 	n, err := New(Config{Logger: slog.New(slog.NewTextHandler(&log, nil))})
 	require.NoError(t, err)
+	n.cluster = &cluster{node: n, byHash: map[uint32]*kind{}}
 	require.NoError(t, n.Register(Virtual[confined]("confined"), Local[confined]("here")))
-	cl := &cluster{node: n, byHash: map[uint32]*kind{}}
-	for _, k := range n.sortedKinds() {
-		require.NoError(t, cl.addKind(k))
-	}
+	require.NoError(t, n.cluster.addKinds())
 	require.Equal(t, 1, strings.Count(log.String(), "\n"), log.String())
 	require.Contains(t, log.String(), "kind=confined method=Give")
 	require.Contains(t, log.String(), "unexported fields have no encoding")

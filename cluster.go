@@ -120,8 +120,7 @@ func newCluster(n *Node, cfg ClusterConfig) (*cluster, error) {
 	return cl, nil
 }
 
-// addKinds must run before the node accepts messages, because kind.clustered must not change
-// afterwards.
+// addKinds must run before the node accepts messages, because byHash is read without a lock.
 func (cl *cluster) addKinds() error {
 	for _, k := range cl.node.sortedKinds() {
 		if err := cl.addKind(k); err != nil {
@@ -138,9 +137,6 @@ func (cl *cluster) addKind(k *kind) error {
 		return fmt.Errorf("%w: kinds %q and %q have the same hash; rename one", ErrBadConfig, k.name, other.name)
 	}
 	cl.byHash[k.hash] = k
-	k.clustered = k.class == classVirtual || k.class == classStub
-	k.near = k.direct && !k.clustered
-	k.plain, k.inRow = k.plain && !k.clustered, k.plain && k.clustered
 	k.hosted.Store(!k.disabled && cl.hasRole(k))
 	if k.clustered {
 		k.warnUnencodable()

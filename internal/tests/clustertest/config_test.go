@@ -83,3 +83,26 @@ func TestStopEndsStart(t *testing.T) {
 	}
 	require.ErrorIs(t, <-started, troupe.ErrStopped)
 }
+
+// TestInspectionDuringStart relies on the race detector. A server's memory guard, metrics and console
+// already run when Start begins.
+func TestInspectionDuringStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, err := lonelyNode(t, func(c *troupe.ClusterConfig) {
+			c.Transport = func(tc transport.Config) transport.Config { return memory.New(*Seed).Config("n1", tc) }
+		})
+		require.NoError(t, err)
+		require.NoError(t, n.Register(troupe.Virtual[Notes]("notes")))
+		ctx, cancel := context.WithTimeout(bg, time.Second)
+		defer cancel()
+		started := make(chan error, 1)
+		go func() { started <- n.Start(ctx) }()
+
+		active := n.Active("notes")
+		_, found := n.Inspect().Where(troupe.ID("notes", 1))
+
+		require.Error(t, <-started, "the other voters do not run")
+		require.Zero(t, active)
+		require.False(t, found)
+	})
+}
