@@ -115,7 +115,9 @@ func (s site) serveRealm(t *testing.T, pace jobs.Config, accept game.Policy) rea
 	w := realm{running{harness: newHarness(t)}, s.dir}
 	store, err := s.open(w.ctx, s.address, s.tables)
 	w.check(err)
-	w.Server, err = server.New(w.ctx, game.Assembly(game.Config{Dir: s.dir, Store: store, QueuePort: w.freePort(), Logger: w.logger(), Jobs: pace}))
+	cfg := game.Assembly(game.Config{Dir: s.dir, Store: store, QueuePort: w.freePort(), Logger: w.logger(), Jobs: pace})
+	cfg.Node.Late = -1 // on a busy machine, expectNoLogin would get "the server is full" instead of the stored reason
+	w.Server, err = server.New(w.ctx, cfg)
 	w.check(err)
 	if accept != nil {
 		troupe.Provide(w.Node(), accept)
