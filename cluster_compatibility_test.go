@@ -115,6 +115,8 @@ func announceSample(t *testing.T, withOptions bool) []byte {
 	require.NoError(t, err)
 	t.Cleanup(n.Abort)
 	cl := &cluster{node: n, byHash: make(map[uint32]*kind), incarnation: 1 << 40}
+	n.cluster = cl
+	defer func() { n.cluster = nil }() // Abort needs a complete cluster
 	guild := []Option{Shards(200)}
 	if withOptions {
 		guild = append(guild, StepsLast())
