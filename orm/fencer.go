@@ -73,6 +73,14 @@ type install struct {
 	metLock atomic.Bool
 }
 
+// newInstall returns the fence of a load that has read the token was.
+func newInstall(table *Table, key string, was, first Token) *install {
+	return &install{
+		Install: Install{Table: table, Key: key, Was: was, Token: laterToken(was, first)},
+		done:    make(chan struct{}),
+	}
+}
+
 func (in *install) isDone() bool {
 	select {
 	case <-in.done:
@@ -260,16 +268,16 @@ func (db *DB) readFence(ctx context.Context, owner Owner, typ *Type, key string,
 	switch {
 	case err != nil:
 		return Row{}, nil, err
-	case mayBePurged, row.Token == Token{} && !db.createsLater(row, first):
+	case mayBePurged:
+		row, err = db.fenceEmptyRow(ctx, table, key, row, first)
+		return row, nil, err
+	case row.Token == Token{} && !db.createsLater(row, first):
 		row, err = db.store.LoadFence(ctx, table, key, first)
 		return row, nil, err
 	case !CanLoad(row.Token, first.Fence()):
 		return Row{}, nil, &FencedError{Key: key, Row: row.Token, Owner: first.Fence()}
 	}
-	in := &install{
-		Install: Install{Table: table, Key: key, Was: row.Token, Token: laterToken(row.Token, first)},
-		done:    make(chan struct{}),
-	}
+	in := newInstall(table, key, row.Token, first)
 	if o, ok := owner.(undisturbed); ok && o.Undisturbed(row.Token.Fence()) {
 		in.idle = true
 	} else {

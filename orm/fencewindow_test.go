@@ -191,17 +191,39 @@ func (w *windowWorld) load() *windowOwner {
 	w.owners = append(w.owners, o) // to be closed, whatever happens
 	o.hero = &hero{owner: newOwner(1, generation, epoch)}
 	o.doc.Use(o.db)
-	o.run(func() { err = o.doc.Load(context.Background(), o) })
+	loaded := make(chan error, 1)
+	go o.run(func() { loaded <- o.doc.Load(context.Background(), o) })
+	synctest.Wait()
+	if len(loaded) == 0 {
+		w.finishLoad(o)
+	}
+	err = <-loaded
 	if err != nil || !slices.Equal(o.doc.Data.Notes, w.notes) {
 		w.t.Fatalf("load: got %v, %v, want %v", o.doc.Data.Notes, err, w.notes)
 	}
-	if w.shortLived && len(w.notes) == 0 { // the load has written its fence
-		o.pending, w.owner = false, o
+	if foundNothing := len(o.view) == 0; w.shortLived && foundNothing { // the load has written its fence
+		o.pending, o.view, w.owner = false, slices.Clone(w.notes), o
 		w.version++
 	}
 	time.Sleep(time.Microsecond) // its fence is at the store now
 	synctest.Wait()
 	return o
+}
+
+// finishLoad lets the fence of an empty row through, for which the load waits. The row may change first.
+func (w *windowWorld) finishLoad(o *windowOwner) {
+	hasEmptyRow := len(w.notes) == 0 && len(w.memory.Tokens("player")) == 1
+	if !w.shortLived || !hasEmptyRow {
+		w.t.Fatal("a load without an empty row waits for its fence")
+	}
+	switch w.rand.IntN(3) {
+	case 0:
+		w.list()
+		w.purge()
+	case 1:
+		w.save(w.owner)
+	}
+	o.allow()
 }
 
 // fence lets o's fence through.

@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/clustertime"
@@ -121,6 +122,48 @@ func TestActiveOwnerKeepsItsEmptyRow(t *testing.T) {
 			require.Len(t, memory.Documents("player"), 2)
 		})
 	}
+}
+
+func TestStandaloneLoadsOfEmptyRowsShareTheirFences(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const rows = 100
+		store := newLaterStore()
+		db := openDB(t, store, orm.Config{Types: []*orm.Type{shortLivedType}})
+		addEmptyRows(t, store, shortLivedType, rows)
+		store.onInstall = func() { time.Sleep(40 * time.Millisecond) }
+		before := store.loads.Load() + store.installs.Load()
+
+		var loads sync.WaitGroup
+		for i := range rows {
+			h, key := &hero{owner: newOwner(int64(i+1), 0, 0)}, fmt.Sprint("old/", i)
+			h.doc.Use(db)
+			loads.Go(func() {
+				h.run(func() {
+					assert.NoError(t, h.doc.LoadKey(t.Context(), h, key))
+					assert.Equal(t, h.doc.Token(), store.memory.Tokens("player")[key], "the load waits for its fence")
+				})
+			})
+		}
+		loads.Wait()
+		require.LessOrEqual(t, store.loads.Load()+store.installs.Load()-before, int32(2), "transactions")
+	})
+}
+
+func TestEmptyRowLoadsAfterItsSharedFenceIsRejected(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		store := newLaterStore()
+		store.locked = "old/0"
+		db := openDB(t, store, orm.Config{Types: []*orm.Type{shortLivedType}})
+		addEmptyRows(t, store, shortLivedType, 1)
+		h := &hero{owner: newOwner(1, 0, 0)}
+		h.doc.Use(db)
+		h.run(func() {
+			require.NoError(t, h.doc.LoadKey(t.Context(), h, store.locked))
+			h.doc.Data.Gold = 7
+			require.NoError(t, h.doc.Save(t.Context()))
+		})
+		require.Len(t, store.memory.Documents("player"), 1)
+	})
 }
 
 func TestPurgeContinuesAfterFailuresOnSeveralNodes(t *testing.T) {

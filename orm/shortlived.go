@@ -6,6 +6,7 @@ package orm
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"time"
@@ -37,6 +38,29 @@ func (db *DB) loadNumber(typ *Type, fence Fence, key string) uint32 {
 		return minRandomLoad + rand.Uint32N(minRandomLoad)
 	}
 	return db.loads.next(key)
+}
+
+// fenceEmptyRow completes a load that has read no document. It returns when the fence is in the database.
+//
+// A standalone node loads all its actors at once after a deploy, and each LoadFence would hold a connection
+// for its own commit. The fences of existing rows therefore share the fencer's transactions.
+func (db *DB) fenceEmptyRow(ctx context.Context, table *Table, key string, row Row, first Token) (Row, error) {
+	isStandalone, exists := first.Generation == 0, row.Token != Token{}
+	if !isStandalone || !exists || !CanLoad(row.Token, first.Fence()) {
+		return db.store.LoadFence(ctx, table, key, first)
+	}
+	in := newInstall(table, key, row.Token, first)
+	db.fences.push(in)
+	err := db.fences.await(ctx, in)
+	rowHasChanged, wasRejected := errors.Is(err, ErrFenced), errors.Is(err, errNotInstalled)
+	if rowHasChanged || wasRejected { // LoadFence reads again, and waits for a locked row
+		return db.store.LoadFence(ctx, table, key, first)
+	}
+	if err != nil {
+		return Row{}, err
+	}
+	row.Token = in.Token
+	return row, nil
 }
 
 // renewEvery is how often an owner changes the tokens of its rows without a document, to exclude their purge.
