@@ -25,13 +25,13 @@ func (s *granting) raiseFormat() {
 		return
 	}
 	s.formatChecked = now
-	if s.n.FormatHeld() {
+	common, _ := s.n.commonFormat()
+	if common <= s.n.Format() || s.n.FormatHeld() {
 		return
 	}
-	if common, _ := s.n.commonFormat(); common > s.n.Format() {
-		s.n.log.Info("metastore: all members support a newer log format", "format", common)
-		s.n.packer.submit(core.AppendCommand(nil, core.SetActiveFormat{Format: common}), 1)
-	}
+	// The proposal directly follows the check; see HoldFormat.
+	s.n.packer.submit(core.AppendCommand(nil, core.SetActiveFormat{Format: common}), 1)
+	s.n.log.Info("metastore: all members support a newer log format", "format", common)
 }
 
 // holdPrefix begins the key of each voter that has held or released the format. The value is the
@@ -56,13 +56,30 @@ func (n *Node) heldByKey() bool {
 // HoldFormat keeps the active format until ConfirmFormat, or releases it. A leader that knows holds
 // accepts it only from voters. It returns when this node has applied the change.
 func (s *Session) HoldFormat(ctx context.Context, hold bool) error {
-	value := "0"
-	if hold {
-		value = fmt.Sprint(s.n.Format())
-	} else if !s.n.heldByKey() {
-		return nil
+	if !hold {
+		if !s.n.heldByKey() {
+			return nil
+		}
+		return s.putHold(ctx, 0)
 	}
-	index, err := s.Put(ctx, holdPrefix+s.n.cfg.ID, []byte(value), false)
+	for {
+		// Until the leader applies the first write, it can propose a newer format, which ends that hold.
+		// The second write follows such a proposal in the log.
+		format := s.n.Format()
+		for range 2 {
+			if err := s.putHold(ctx, format); err != nil {
+				return err
+			}
+		}
+		if s.n.Format() == format {
+			return nil
+		}
+	}
+}
+
+// putHold writes this node's key, and waits until this node has applied it.
+func (s *Session) putHold(ctx context.Context, format uint32) error {
+	index, err := s.Put(ctx, holdPrefix+s.n.cfg.ID, fmt.Append(nil, format), false)
 	if err != nil {
 		return err
 	}
