@@ -4,6 +4,7 @@ package cases
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/binary"
 	"fmt"
 	"log/slog"
@@ -43,7 +44,7 @@ func mobileCases() (all []compare.Case) {
 		{"cut", "clean, and after 2 s the open connections go silent: see age_max_ms", badLink{cut: true}},
 	} {
 		all = append(all, compare.Case{
-			Name: "mobile/" + c.name, About: c.about, N: 20, Runs: 1, Long: true, MaxRounds: 3, Timeout: 3 * time.Minute,
+			Name: "mobile/" + c.name, About: c.about, N: 60, Runs: 1, Long: true, MaxRounds: 3, Timeout: 3 * time.Minute,
 			Contenders: []compare.Contender{{Name: compare.Ours, New: mobilePlay(c.link, true)}, {Name: "tcp", New: mobilePlay(c.link, false)}},
 		})
 	}
@@ -139,6 +140,7 @@ func mobileTicks(g *gate.Gate, players []*client.Client, begun time.Time, length
 	defer ticker.Stop()
 	for tick, end := 0, time.Now().Add(length); (<-ticker.C).Before(end); tick++ {
 		state := make([]byte, mobileFrame)
+		rand.Read(state) // the gate would omit bytes that equal those of the previous state
 		binary.BigEndian.PutUint64(state, uint64(time.Since(begun)))
 		_, err := g.Deliver(gate.Push{Event: 1, Data: state, Volatile: true}, sessions...)
 		compare.Must(err)
