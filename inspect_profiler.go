@@ -31,6 +31,7 @@ type Lookout struct {
 	kinds    []kindCells
 	next     time.Duration // node time at which kinds is rebuilt next
 	found    Running
+	jitter   *rand.Rand // varies the pauses, so that scans do not run in step with a game's ticks
 
 	looked time.Duration // total sampling time
 	until  time.Duration // the node time up to which looked is counted
@@ -82,7 +83,9 @@ const (
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Lookout() *Lookout {
-	return &Lookout{node: i.node, found: Running{Kinds: make(map[string]int64)}}
+	// The clock is the seed, so that a test in virtual time gets the same scan times in every run.
+	jitter := rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), 0))
+	return &Lookout{node: i.node, found: Running{Kinds: make(map[string]int64)}, jitter: jitter}
 }
 
 // Running returns the totals of all scans so far.
@@ -104,7 +107,8 @@ type Busy struct {
 }
 
 // Look samples on the caller's goroutine for d, or until ctx ends. It uses less than 1% of a
-// CPU core. After 5 s, the shares are accurate to a few percentage points.
+// CPU core. After 5 s, the shares are accurate to a few percentage points. They are estimates: an
+// actor counts as idle until a scan finds it running, which in rare cases takes seconds.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (l *Lookout) Look(ctx context.Context, d time.Duration) {
@@ -118,7 +122,7 @@ func (l *Lookout) Look(ctx context.Context, d time.Duration) {
 	}()
 	every := lookoutPause
 	for end := l.until + d; l.until < end; {
-		pause.Reset(every/2 + rand.N(every)) // jitter avoids running in step with a game's ticks
+		pause.Reset(every/2 + time.Duration(l.jitter.Int64N(int64(every))))
 		select {
 		case <-ctx.Done():
 			return

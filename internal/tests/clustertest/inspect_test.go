@@ -118,6 +118,67 @@ func TestLookout(t *testing.T) {
 	}
 }
 
+// periodicShares profiles an actor that works for turn in every period. It returns the shares that
+// count profilers report, which sample for 5 s each, one after the other.
+func periodicShares(t *testing.T, turn, period time.Duration, count int) []float64 {
+	t.Helper()
+	shares := make([]float64, count)
+	inBubble(t, troupe.Config{}, func(t *testing.T, n *troupe.Node) {
+		ctx, cancel := context.WithCancel(bg)
+		var caller sync.WaitGroup
+		defer caller.Wait()
+		defer cancel()
+		caller.Go(func() {
+			for ctx.Err() == nil {
+				if !assert.NoError(t, n.Call(bg, troupe.ID("watched", 1), "Work", nil, turn)) {
+					return
+				}
+				time.Sleep(period - turn)
+			}
+		})
+		for i := range shares {
+			l := n.Inspect().Lookout()
+			l.Look(bg, 5*time.Second)
+			if busy := l.Busiest(1); len(busy) > 0 {
+				shares[i] = busy[0].Share
+			}
+		}
+	})
+	return shares
+}
+
+// The other tests of the profiler's accuracy would fail at random without this property.
+func TestLookoutIsDeterministicInVirtualTime(t *testing.T) {
+	const turn, period = 13 * time.Millisecond, 134 * time.Millisecond
+	first := periodicShares(t, turn, period, 5)
+	second := periodicShares(t, turn, period, 5)
+	require.Equal(t, first, second)
+}
+
+// Scans can miss turns that are shorter than their pauses, so the error depends on the scan times.
+// This test checks its distribution.
+func TestLookoutShortTurns(t *testing.T) {
+	const profilers = 200
+	for name, load := range map[string]struct{ turn, period time.Duration }{
+		"slow ticks":                 {13 * time.Millisecond, 134 * time.Millisecond},
+		"ticks at the rate of scans": {4 * time.Millisecond, 40 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) {
+			want := load.turn.Seconds() / load.period.Seconds()
+			var sum float64
+			var outliers int
+			for _, share := range periodicShares(t, load.turn, load.period, profilers) {
+				sum += share
+				if math.Abs(share-want) > 0.05 {
+					outliers++
+				}
+			}
+			assert.InDelta(t, want, sum/profilers, 0.005, "mean share")
+			assert.LessOrEqual(t, outliers, profilers/100, "errors above 5 percentage points")
+		})
+	}
+}
+
 func TestLookoutStuck(t *testing.T) {
 	inBubble(t, troupe.Config{}, func(t *testing.T, n *troupe.Node) {
 		stuck := troupe.ID("watched", 4)
