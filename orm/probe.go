@@ -63,7 +63,12 @@ func (s *identityStore) CheckWritable(ctx context.Context) error {
 	if !decided {
 		err = s.save(ctx, fencedWrite(s.table))
 	}
-	if errors.Is(err, ErrSchema) { // a store may need Migrate in each process before it writes
+	return ignoreSchemaError(err)
+}
+
+// ignoreSchemaError returns nil for ErrSchema, because a store may need Migrate in each process before it writes.
+func ignoreSchemaError(err error) error {
+	if errors.Is(err, ErrSchema) {
 		return nil
 	}
 	return err
@@ -102,7 +107,8 @@ func (s *identityStore) Probe(ctx context.Context, node string) error {
 	if suspected {
 		err = s.probeLargeRow(ctx, node)
 	} else {
-		err = s.CheckWritable(ctx)
+		// This check repeats, so it uses prepared statements. CheckWritable would send its SQL each time.
+		err = ignoreSchemaError(s.save(ctx, fencedWrite(s.table)))
 	}
 	if locked(err) || errors.Is(err, identity.ErrNoTable) { // a restore is in progress
 		err = nil
