@@ -32,8 +32,9 @@ func idleCase(database string, nodes int) compare.Case {
 		return func(n int) {
 			var perSecond struct{ Sent, Received, Binlog float64 }
 			duration := time.Duration(n) * time.Second
+			settle := duration / 3 // excludes the daily purge, which first runs a minute after the start
 			printed := output(b, tree, program, fmt.Sprint("-mysql=", database == "mysql"), fmt.Sprint("-nodes=", nodes),
-				fmt.Sprint("-duration=", duration), fmt.Sprint("-settle=", duration/6))
+				fmt.Sprint("-duration=", duration), fmt.Sprint("-settle=", settle))
 			compare.Must(json.Unmarshal([]byte(printed), &perSecond))
 			b.Elapsed(duration)
 			b.Report("sent_gb_month", perSecond.Sent*30*secondsPerDay/1e9)

@@ -28,7 +28,7 @@ import (
 var (
 	useMySQL = flag.Bool("mysql", false, "use TROUPE_TEST_MYSQL instead of TROUPE_TEST_POSTGRES; nothing else may write to that server's binary log")
 	nodes    = flag.Int("nodes", 1, "1 is a standalone server, and more are a cluster")
-	settle   = flag.Duration("settle", 45*time.Second, "the time between the only player's visit and the measurement")
+	settle   = flag.Duration("settle", 100*time.Second, "the time between the only player's visit and the measurement")
 	duration = flag.Duration("duration", 5*time.Minute, "the length of the measurement")
 )
 
