@@ -6,7 +6,7 @@ require (
 	github.com/nats-io/nats-server/v2 v2.15.2
 	github.com/nats-io/nats.go v1.55.0
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270102054616-649e60e5dba3
+	github.com/troupe-go/troupe v0.0.0-20270102103915-a584b6a6e191
 	go.uber.org/goleak v1.3.0
 )
 

@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270102054616-649e60e5dba3
+	github.com/troupe-go/troupe v0.0.0-20270102103915-a584b6a6e191
 	go.uber.org/goleak v1.3.0
 	modernc.org/sqlite v1.60.1
 )

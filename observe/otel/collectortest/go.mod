@@ -4,8 +4,8 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270102054616-649e60e5dba3
-	github.com/troupe-go/troupe/observe/otel v0.0.0-20270102054616-649e60e5dba3
+	github.com/troupe-go/troupe v0.0.0-20270102103915-a584b6a6e191
+	github.com/troupe-go/troupe/observe/otel v0.0.0-20270102103915-a584b6a6e191
 	go.opentelemetry.io/collector/component/componenttest v0.165.0
 	go.opentelemetry.io/collector/confmap v1.71.0
 	go.opentelemetry.io/collector/consumer/consumertest v0.165.0
@@ -57,7 +57,7 @@ require (
 	github.com/pierrec/lz4/v4 v4.1.33 // indirect
 	github.com/pires/go-proxyproto v0.15.0 // indirect
 	github.com/rs/cors v1.11.1 // indirect
-	github.com/troupe-go/troupe/gate v0.0.0-20270102054616-649e60e5dba3 // indirect
+	github.com/troupe-go/troupe/gate v0.0.0-20270102103915-a584b6a6e191 // indirect
 	go.etcd.io/bbolt v1.5.0 // indirect
 	go.opentelemetry.io/auto/sdk v1.2.2 // indirect
 	go.opentelemetry.io/collector/client v1.71.0 // indirect
