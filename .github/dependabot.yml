@@ -38,6 +38,12 @@ updates:
         patterns: ["*"]
     ignore:
       - dependency-name: github.com/troupe-go/troupe* # make versions sets these
+      # raft-boltdb 2.3.1 does not build with these versions. They would block the whole pull request.
+      - dependency-name: github.com/hashicorp/raft
+        versions: [">= 1.8.0"]
+      - dependency-name: github.com/hashicorp/go-metrics
+        versions: [">= 0.7.0"]
+      - dependency-name: github.com/armon/go-metrics # later versions have another module path
 
   - package-ecosystem: npm
     directories: [/clients/ts, /examples/mmo/web, /examples/room/web, /mq/testdata/shop, /tools/site, /web]

@@ -54,7 +54,7 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - uses: mamba-org/setup-micromamba@v2 # for the servers of `make databases`
+      - uses: mamba-org/setup-micromamba@v3 # for the servers of `make databases`
         if: inputs.targets
         with:
           init-shell: none
