@@ -31,6 +31,7 @@ func TestGenerateAgain(t *testing.T) {
 		{"977a3622", "977a3622", []string{"*.go", "bots/*.go"}, []string{"-go", "bots/bots.go"}},
 		{"3cb83bd7", "3cb83bd7", []string{"*.go", "bots/*.go"}, []string{"-go", "bots/game.go"}},
 		{"af935beb", "af935beb", []string{"*.go", "bots/*.go"}, []string{"-go", "bots/game.go"}},
+		{"c1eded0f", "c1eded0f", []string{"*.go"}, nil},
 	} {
 		t.Run(p.commit, func(t *testing.T) {
 			dir, err := os.MkdirTemp(".", "_again") //nolint:usetesting // in the module, where no pattern finds it
