@@ -22,7 +22,7 @@ type build struct {
 	err error
 }
 
-var built, firstBuilt, secondBuilt build // of C#, and of the released TypeScript clients
+var built, firstBuilt, secondBuilt, latestBuilt build // of C#, and of the released TypeScript clients
 
 // make lets fill write into the directory, once.
 func (b *build) make(t *testing.T, fill func(dir string) error) string {
@@ -45,7 +45,7 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	code := m.Run()
-	for _, b := range []*build{&built, &firstBuilt, &secondBuilt, &cocosBuilt} {
+	for _, b := range []*build{&built, &firstBuilt, &secondBuilt, &latestBuilt, &cocosBuilt} {
 		if b.dir != "" {
 			_ = os.RemoveAll(b.dir)
 		}

@@ -265,8 +265,8 @@ func TestWithGates(t *testing.T) {
 	for _, s := range scripts(t) {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
-			all := clients(t)
-			// Released clients do not empty their mirrors, and wait for three heartbeats.
+			all := append(clients(t), releasedTypeScript(t, &latestBuilt, "c1eded0f")...)
+			// The first released clients do not empty their mirrors, and wait for three heartbeats.
 			suitsReleased := !s.has("mirror") && !s.has("silence")
 			if suitsReleased && !s.has("answer") { // which it does not read
 				all = append(all, releasedTypeScript(t, &firstBuilt, "4f85915")...)
