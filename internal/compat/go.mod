@@ -22,6 +22,7 @@ require (
 	github.com/troupe-go/troupe/mq v0.0.0-20270102103915-a584b6a6e191
 	github.com/troupe-go/troupe/orm/mysql v0.0.0-20270102103915-a584b6a6e191
 	github.com/troupe-go/troupe/orm/postgres v0.0.0-20270102103915-a584b6a6e191
+	google.golang.org/protobuf v1.36.12
 )
 
 require (
@@ -62,5 +63,4 @@ require (
 	golang.org/x/sys v0.51.0 // indirect
 	golang.org/x/text v0.45.0 // indirect
 	golang.org/x/time v0.16.0 // indirect
-	google.golang.org/protobuf v1.36.12 // indirect
 )
