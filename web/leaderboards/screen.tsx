@@ -37,8 +37,7 @@ const listPath = (prefix: string, after = ""): string => `list/${new URLSearchPa
 function Boards({ query, place }: { query: URLSearchParams; place: Place }): JSX.Element {
   const prefix = query.get("prefix") ?? "", after = query.get("after") ?? "";
   const [list, trouble] = useCurrent<{ boards: string[]; more: boolean }>(place, "list", { prefix, after }, 15_000);
-  const [typed, setTyped] = useState(prefix);
-  useEffect(() => setTyped(prefix), [prefix]);
+  const [typed, setTyped] = useState(prefix); // another prefix is another path, which mounts the screen again
   const find = (e: Event): void => {
     e.preventDefault();
     place.go(listPath(typed.trim()));

@@ -70,8 +70,21 @@ async function run(url, browser) {
     await page.getByText("Removed the entry of player/1 from yearly.").waitFor(); // in the player's audit log
   });
   await step("a board of a later page is found by its whole name", async () => {
-    await page.goto(list);
-    await page.getByLabel("Board name").fill("yearly");
+    // The name is typed as soon as the field appears, before the page's effects have run.
+    await page.evaluate((address) => new Promise((resolve) => {
+      const observer = new MutationObserver(() => {
+        const field = document.querySelector(".leaderboards form.line:not(.pages) input");
+        if (!field) return;
+        observer.disconnect();
+        field.value = "yearly";
+        field.dispatchEvent(new Event("input", { bubbles: true }));
+        resolve();
+      });
+      observer.observe(document.body, { childList: true, subtree: true });
+      location.href = address;
+    }), list);
+    await page.waitForSelector("li:has-text('c 01')");
+    assert.equal(await page.getByLabel("Board name").inputValue(), "yearly");
     await click("Find");
     await click("yearly");
     await page.getByRole("combobox", { name: "Season" }).selectOption("1");
