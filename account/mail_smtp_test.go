@@ -21,6 +21,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 // mailServerWith returns the result of readMailServer for the values of SMTP_ADDR, SMTP_FROM, SMTP_USER and SMTP_PASSWORD.

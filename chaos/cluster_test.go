@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 // TestCrashIsNoticed: a node that ended with a panic is a violation; one that gave up,

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 // modules is the module cache of all shells: the real one must not keep the commit of a test.

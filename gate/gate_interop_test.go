@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 // TestTypeScriptClient runs clients/ts against a gate, over a cut connection.

@@ -2,7 +2,11 @@
 
 package main
 
-import "testing"
+import (
+	"testing"
+
+	_ "github.com/troupe-go/troupe/internal/nocache"
+)
 
 // TestEditsApply: a mutant whose edit no longer fits proves nothing.
 func TestEditsApply(t *testing.T) {

@@ -27,6 +27,7 @@ import (
 	"github.com/troupe-go/troupe/console"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
+	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/transport/certs"
 )

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 const toolModule = `module example.com/game

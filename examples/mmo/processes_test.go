@@ -22,6 +22,7 @@ import (
 	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
+	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/internal/proctest"
 )
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate/client"
+	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 // childEnv makes the test binary the program itself.

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/conversations/internal/talk"
+	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 const folder = "../../clients/testdata/conversations"

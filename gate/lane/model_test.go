@@ -21,6 +21,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
+
+	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 // A change of the source in testdata/game: old becomes new in file, or new is put at its end.

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 // turnEndWithViews replaces the first line of unit.TurnEnd. Like a view, it registers a watcher,

@@ -18,6 +18,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 func write(t *testing.T, dir string, files map[string]string) {

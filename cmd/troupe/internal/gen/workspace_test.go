@@ -17,6 +17,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/gen"
+	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 // TestMain sets what all workspaces need; a test that sets it could not run in

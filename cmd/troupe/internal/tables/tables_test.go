@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 const (

@@ -1,0 +1,5 @@
+// SPDX-License-Identifier: MIT
+
+package importer
+
+import _ "github.com/troupe-go/troupe/internal/nocache"
