@@ -15,7 +15,7 @@ STARTER    := $(foreach t,$(TEMPLATES),$(t) $(t)/game $(t)/bots $(t)/cmd/bots)
 # The npm packages that tests use. The examples import the first.
 NPM        := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
 # The commits that count as released, the newest first.
-RELEASES   := af935beb 3cb83bd7 977a3622 47e34258 595afab b20e2b3 4f85915
+RELEASES   := c1eded0f af935beb 3cb83bd7 977a3622 47e34258 595afab b20e2b3 4f85915
 # One version of each supported Go release. The go command downloads those that are not installed.
 TOOLCHAINS := go1.26.8 go1.27.3
 
@@ -27,21 +27,26 @@ TESTFLAGS ?=
 GOLANGCI   := $(CURDIR)/bin/golangci-lint-2.12.2
 ACTIONLINT := $(CURDIR)/bin/actionlint-1.7.12
 # One cache per checkout: cached findings have absolute paths, and those of another checkout
-# would not match the exclusions.
-export GOLANGCI_LINT_CACHE := $(CURDIR)/tmp/lint-cache
+# would not match the exclusions. tmp/cache also has the records of bin/reuse.
+export GOLANGCI_LINT_CACHE := $(CURDIR)/tmp/cache/lint
 
 # All targets use the same flags, so each package is compiled once, also for another checkout. Some tests
 # need -trimpath. Leaving out debugger tables saves 1/6 of the time; stack traces stay complete.
-BUILDFLAGS := -trimpath -gcflags=all=-dwarf=false
+# With -buildvcs, every program would change with every commit.
+BUILDFLAGS := -buildvcs=false -trimpath -gcflags=all=-dwarf=false
 export GOFLAGS := $(filter-out $(BUILDFLAGS),$(shell go env GOFLAGS)) $(BUILDFLAGS)
 
-# `make lint` runs go vet.
-TEST  := go test -vet=off -timeout 30m
+# bin/reuse skips a check that has passed with the same inputs; see docs/contributing/checks.md#reused-results.
+# CHECK decides for a whole command, and TEST for each package. `make lint` runs go vet.
+CHECK := $(CURDIR)/bin/reuse run
+TEST  := $(CURDIR)/bin/reuse test -vet=off -timeout 30m
 # Short tests spend much of their time waiting, so two packages run per CPU.
-SHORT := go test -vet=off -timeout 30m -short -p $$((2 * $$(getconf _NPROCESSORS_ONLN)))
+SHORT := $(TEST) -short -p $$((2 * $$(getconf _NPROCESSORS_ONLN)))
+# The go command does not cache tests with flags of their own, such as -seeds. They run as one check.
+GO_TEST := go test -vet=off -timeout 30m -count=1
 
 # Compiling is half of the time of these targets. With fewer garbage collections it is 12 % faster.
-test test-programs static compat web race-core ci-static: export GOGC ?= 400
+test test-programs static compat web race-core lint-slow compat-all vet: export GOGC ?= 400
 
 # packages turns modules into package patterns.
 packages = $(patsubst %,%/...,$(1))
@@ -49,6 +54,10 @@ packages = $(patsubst %,%/...,$(1))
 TESTED = go -C tools run ./cmd/test -list
 # each runs a command in every directory of a list, and stops at the first failure.
 each = for m in $(1); do echo "== $$m"; (cd $$m && $(2)) || exit 1; done
+# each_game runs a command in the folder of every go:generate line that calls the generator, with that line's flags.
+each_game = failed=0; while IFS=: read -r file line; do \
+		(cd $$(dirname $$file) && $(1) $${line\#\#*troupe gen} </dev/null) || { echo "FAILED: $$file"; failed=1; }; \
+	done < <(git grep --untracked -E '^//go:generate .*troupe gen' -- '*.go' ':!*_test.go'); exit $$failed
 
 .PHONY: help
 help: ## list the targets
@@ -56,44 +65,40 @@ help: ## list the targets
 
 # The landing check: .ci/run calls these targets.
 
+landing := test test-programs static compat web race-core
+
 .PHONY: test
-test: ## short tests of the library's modules
-	@go -C tools run ./cmd/test -- $(TESTFLAGS)
+test: bin/reuse ## short tests of the library's modules
+	@go -C tools run ./cmd/test -with $(CURDIR)/bin/reuse -- $(TESTFLAGS)
 
 .PHONY: test-programs
-test-programs: ## short tests of the example games, account/systemtest, chaos and tools
+test-programs: bin/reuse ## short tests of the example games, account/systemtest, chaos and tools
 	@$(SHORT) $(TESTFLAGS) $(call packages,./account/systemtest ./examples/mmo ./examples/room ./examples/studio ./chaos)
 	@cd tools && $(SHORT) $(TESTFLAGS) ./...
 
 .PHONY: compat
 compat: api ## compatibility with the released commits: API, modules, generated code, stored data
-	@go -C tools run ./cmd/oldmodules -root .. $(wordlist 1,2,$(RELEASES))
+	@$(CHECK) go -C tools run ./cmd/oldmodules -root .. $(firstword $(RELEASES))
 	@$(TEST) $(TESTFLAGS) ./internal/compat/...
 
+# The last release has passed the comparison with the earlier ones. compat-all repeats those comparisons.
+API := $(CHECK) go -C tools run ./cmd/api -root .. -except ../internal/compat/exceptions.txt
 .PHONY: api
-api: ## compare the public API with that of the released commits
-	@go -C tools run ./cmd/api -root .. -since $$(tr ' ' , <<<'$(RELEASES)') -except ../internal/compat/exceptions.txt
+api: bin/reuse ## compare the public API with that of the last released commit
+	@$(API) -since $(firstword $(RELEASES)) -allow-unused
 
 .PHONY: static
 static: verify gen-check lint ## the checks that run no test
 
 .PHONY: verify
-verify: ## module files, dependency budget, documents, workspace
-	@go mod verify
-	@go -C tools run ./cmd/deps -root ..
-	@go -C tools run ./cmd/doccheck -root ..
+verify: bin/reuse ## module files, dependency budget, documents, workspace
+	@$(CHECK) go mod verify
+	@$(CHECK) go -C tools run ./cmd/deps -root ..
+	@$(CHECK) go -C tools run ./cmd/doccheck -root ..
 
-# Every go:generate line that calls the generator is run again, with -check.
 .PHONY: gen-check
-gen-check: bin/troupe ## generated code is up to date and compatible with its lock
-	@failed=0; while IFS=: read -r file line; do d=$$(dirname $$file); flags=$${line##*troupe gen}; \
-		echo "== $$d: troupe gen -check$$flags"; \
-		(cd $$d && $(CURDIR)/bin/troupe gen -check $$flags </dev/null) || failed=1; \
-	done < <(git grep -E '^//go:generate .*troupe gen' -- '*.go' ':!*_test.go'); exit $$failed
-
-.PHONY: bin/troupe
-bin/troupe:
-	@go -C cmd/troupe build -o $(CURDIR)/bin/troupe .
+gen-check: bin/reuse bin/troupe ## generated code is up to date and compatible with its lock
+	@$(call each_game,$(CHECK) $(CURDIR)/bin/troupe gen -check)
 
 # staticcheck and unparam analyze all dependencies of a module. They are left out where those
 # are a whole database or framework, and our own code is a few files.
@@ -104,21 +109,26 @@ SLOW  := ./bench $(LIGHT)
 # checkout that built it first. A flag with this checkout's path gives the package its own entry.
 OWN_CGO := -gcflags=github.com/troupe-go/troupe/hotfix/live=-trimpath=$(CURDIR)
 # Fewer garbage collections make the linter about 25 % faster.
-LINT  := GOFLAGS="$$(go env GOFLAGS) $(OWN_CGO)" GOGC=400 GOMEMLIMIT=6GiB $(GOLANGCI) run --config $(CURDIR)/.golangci.yml
+LINT  := GOFLAGS="$$(go env GOFLAGS) $(OWN_CGO)" GOGC=400 GOMEMLIMIT=6GiB $(CHECK) $(GOLANGCI) run --config $(CURDIR)/.golangci.yml
 .PHONY: lint
-lint: $(GOLANGCI) $(ACTIONLINT) web/node_modules ## lint Go, TypeScript, JavaScript, shell scripts and workflows
-	@$(ACTIONLINT)
-	@shellcheck --external-sources .ci/run .ci/setup .ci/databases .ci/starter
-	@npm --prefix web run --silent lint
+lint: bin/reuse $(GOLANGCI) $(ACTIONLINT) web/node_modules ## lint Go, TypeScript, JavaScript, shell scripts and workflows
+	@$(CHECK) $(ACTIONLINT)
+	@$(CHECK) shellcheck --external-sources .ci/*
+	@$(CHECK) npm --prefix web run --silent lint
 	@$(LINT) $(call packages,$(WORKSPACE)) $(STARTER)
 	@$(call each,$(filter-out $(SLOW),$(SEPARATE)),$(LINT) ./...)
 
+# BROWSER_TESTS prints the test scripts in web/package.json. Each is a check of its own, and two run at a time.
+BROWSER_TESTS := grep -o 'test/[a-z]*\.mjs' web/package.json
 .PHONY: web
-web: node-modules ## npm packages: type checks, client tests, and each page in a browser
-	@$(call each,$(NPM),npm run --silent --if-present check && npm run --silent --if-present test)
+web: bin/reuse node-modules ## npm packages: type checks, client tests, and each page in a browser
+	@$(call each,$(NPM),$(CHECK) npm run --silent --if-present check)
+	@$(call each,$(filter-out web,$(NPM)),$(CHECK) npm run --silent --if-present test)
+	@cd web && $(CHECK) node build.mjs --check
+	@$(BROWSER_TESTS) | (cd web && xargs -n 1 -P 2 $(CHECK) node --test --test-reporter=spec)
 
 .PHONY: race-core
-race-core: ## short tests of the root package, orm, gate and mq under the race detector
+race-core: bin/reuse ## short tests of the root package, orm, gate and mq under the race detector
 	@$(SHORT) -race $(TESTFLAGS) . ./internal/tests/clustertest ./internal/overload ./mq ./gate ./orm ./orm/internal/codec
 
 # The full suite: the landing check and the targets below.
@@ -126,128 +136,146 @@ race-core: ## short tests of the root package, orm, gate and mq under the race d
 # GO_TESTS has a target such as test-go1.27 for each Go release.
 GO_TESTS := $(addprefix test-,$(basename $(TOOLCHAINS)))
 
+# test-all has the landing check's tests, and those of ci-go for the installed Go release.
+ci-static  := static lint-slow compat-all vet site test-site
+ci-tests   := test-all test-386 test-arm64 bench-once
+ci-servers := databases upgrade web proxies mono
+ci-faults  := model drill proof hosts fuzz race
+ci-go      := $(filter-out test-$(basename $(shell go env GOVERSION)),$(GO_TESTS))
+ci         := $(ci-static) $(ci-tests) $(ci-servers) $(ci-faults) $(ci-go)
+
 .PHONY: ci ci-static ci-tests ci-servers ci-faults ci-go
-ci: ci-static ci-tests ci-servers ci-faults ci-go ## the full suite; its five stages can also run separately
-ci-static: node-modules static lint-slow api old-modules vet site test-site
-ci-tests: node-modules test-all test-386 test-arm64 bench-once
-ci-servers: node-modules databases upgrade web proxies mono
-ci-faults: node-modules model drill proof hosts fuzz race
-ci-go: $(GO_TESTS) ## make test, test-hotfix and the stored worlds on each Go release; test-go1.27 selects one
+ci: node-modules $(ci) ## the full suite; its five groups can also run separately
+ci-static: node-modules $(ci-static)
+ci-tests: node-modules $(ci-tests)
+ci-servers: node-modules $(ci-servers)
+ci-faults: node-modules $(ci-faults)
+ci-go: $(ci-go) ## make test, test-hotfix and the stored worlds on the other Go releases; test-go1.27 selects one
+
+# For .ci/stages: print TARGETS, with each group replaced by its targets.
+.PHONY: stages
+stages:
+	@echo $(foreach t,$(TARGETS),$(or $($(t)),$(t)))
 
 .PHONY: $(GO_TESTS)
 $(GO_TESTS): export GOTOOLCHAIN = $(filter $(@:test-%=%).%,$(TOOLCHAINS))
-$(GO_TESTS):
+$(GO_TESTS): bin/reuse
 	@go version
-	@$(MAKE) test test-hotfix
+	@$(MAKE) --assume-old=bin/reuse test test-hotfix
+	@cd tools && $(SHORT) $(TESTFLAGS) ./cmd/reuse
 	@$(TEST) $(TESTFLAGS) -run '^TestStored' ./internal/compat
 
 .PHONY: test-hotfix
-test-hotfix: ## all tests of hot fixes, which depend on internals of the Go compiler
+test-hotfix: bin/reuse ## all tests of hot fixes, which depend on internals of the Go compiler
 	@$(TEST) $(TESTFLAGS) ./internal/fixbuild ./hotfix/... ./cmd/troupe/internal/fix
 
-.PHONY: old-modules
-old-modules: ## compile the modules of all released commits against the current root module
-	@go -C tools run ./cmd/oldmodules -root .. $(RELEASES)
+.PHONY: compat-all
+compat-all: bin/reuse ## compare the API with all released commits, and compile their modules against the current root
+	@$(API) -since $$(tr ' ' , <<<'$(RELEASES)')
+	@for commit in $(RELEASES); do $(CHECK) go -C tools run ./cmd/oldmodules -root .. $$commit; done
 
 .PHONY: lint-slow
-lint-slow: $(GOLANGCI) ## lint the modules that take minutes to compile
+lint-slow: bin/reuse $(GOLANGCI) ## lint the modules that take minutes to compile
 	@$(call each,$(filter-out $(LIGHT),$(SLOW)),$(LINT) ./...)
 	@$(call each,$(filter $(LIGHT),$(SEPARATE)),$(LINT) --disable staticcheck --disable unparam ./...)
 
 # The root module is tested outside the workspace, with the versions that its users get.
 .PHONY: test-all
-test-all: ## all tests of all modules, including the long ones
+test-all: bin/reuse ## all tests of all modules, including the long ones
 	@GOWORK=off $(TEST) $(TESTFLAGS) ./...
 	@$(TEST) $(TESTFLAGS) $(call packages,$(filter-out .,$(WORKSPACE))) $(STARTER)
 	@$(call each,$(SEPARATE),$(TEST) $(TESTFLAGS) ./...)
 
 .PHONY: databases
-databases: ## tests on real MySQL, PostgreSQL, MongoDB, old NATS and Kubernetes (SERVERS selects)
-	@TESTFLAGS="$(TESTFLAGS)" .ci/databases $(SERVERS)
+databases: SERVERS ?= mysql-8.4 mysql-9 postgresql mongodb nats kubernetes
+databases: bin/reuse ## tests on real MySQL, PostgreSQL, MongoDB, old NATS and Kubernetes (SERVERS selects)
+	@for server in $(SERVERS); do TESTFLAGS="$(TESTFLAGS)" $(CHECK) .ci/databases $$server; done
 
 # The modules left out have no goroutines of their own, or dependencies that take minutes to
 # build with the race detector.
 .PHONY: race
-race: ## short tests of the workspace under the race detector
+race: bin/reuse ## short tests of the workspace under the race detector
 	@$(TEST) -short -race $(TESTFLAGS) $(call packages,$(filter-out ./cmd/troupe ./orm/mongo ./orm/sqlite,$(WORKSPACE)))
 
 .PHONY: model
-model: ## the mailbox against its reference model; simulations with connections that open at once; rooms on PostgreSQL
+model: bin/reuse ## the mailbox against its reference model; simulations with connections that open at once; rooms on PostgreSQL
 	@$(TEST) -tags mpscmodel ./internal/core/mpsc
 	@$(TEST) -tags troupemodel ./internal/tests/sim
-	@cd gate/room/internal/roommodel && $(TEST) -overlay testdata/postgres.json -run TestPostgres -seeds 4
+	@cd gate/room/internal/roommodel && $(CHECK) $(GO_TEST) -overlay testdata/postgres.json -run TestPostgres -seeds 4
 
 .PHONY: drill
-drill: ## the operations drill of the examples and of jobs, with SEEDS (30) seeds each
+drill: bin/reuse ## the operations drill of the examples and of jobs, with SEEDS (30) seeds each
 	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; \
-		$(TEST) $(TESTFLAGS) -run '^TestDrill$$' ./examples/bank ./examples/room ./examples/mmo/game ./jobs ./matchmaking -seeds $(SEEDS)
+		printf '%s\n' ./examples/bank ./examples/room ./examples/mmo/game ./jobs ./matchmaking | \
+		xargs -P 2 -I PACKAGE $(CHECK) $(GO_TEST) $(TESTFLAGS) -run '^TestDrill$$' PACKAGE -seeds $(SEEDS)
 
 .PHONY: proxies
-proxies: web/node_modules ## two games in a browser behind nginx, HAProxy and Traefik, which `.ci/run proxies` installs
-	@node web/test/proxies.mjs
+proxies: bin/reuse web/node_modules ## two games in a browser behind nginx, HAProxy and Traefik, which `.ci/run proxies` installs
+	@$(CHECK) node web/test/proxies.mjs
 
 .PHONY: mono
-mono: ## the C# client on Mono, also after code stripping; `.ci/run mono` installs Mono
-	@TROUPE_TEST_MONO=$(CURDIR)/tmp/mono $(TEST) $(TESTFLAGS) -count=1 -run TestCSharpOnMono ./gate/conversations
+mono: bin/reuse ## the C# client on Mono, also after code stripping; `.ci/run mono` installs Mono
+	@TROUPE_TEST_MONO=$(CURDIR)/tmp/mono $(TEST) $(TESTFLAGS) -run TestCSharpOnMono ./gate/conversations
 
 .PHONY: site
-site: tools/site/node_modules ## build the manual as a static site in bin/site; a broken link fails
-	@npm --prefix tools/site run --silent check
-	@npm --prefix tools/site run --silent build
+site: bin/reuse tools/site/node_modules ## build the manual as a static site in bin/site; a broken link fails
+	@$(CHECK) npm --prefix tools/site run --silent check
+	@$(CHECK) npm --prefix tools/site run --silent build
 	@echo "To read it: npm --prefix tools/site run preview"
 
 .PHONY: test-site
-test-site: tools/site/node_modules ## the site's link check, navigation and search, in a browser
-	@npm --prefix tools/site test --silent
+test-site: bin/reuse tools/site/node_modules ## the site's link check, navigation and search, in a browser
+	@$(CHECK) npm --prefix tools/site test --silent
 
 .PHONY: fuzz
-fuzz: ## every fuzz target for FUZZTIME (5s), and for at least 1,000 inputs
-	@go -C tools run ./cmd/fuzz -root .. -time $(FUZZTIME) -jobs $(FUZZJOBS)
+fuzz: bin/reuse ## every fuzz target for FUZZTIME (5s), and for at least 1,000 inputs
+	@$(CHECK) go -C tools run ./cmd/fuzz -root .. -time $(FUZZTIME) -jobs $(FUZZJOBS)
 
 .PHONY: vet
-vet: ## go vet for 32 bits, code behind build tags, and the programs in the documents
-	@CGO_ENABLED=0 GOARCH=386 go vet ./...
-	@go vet -tags mpscmodel ./internal/core/mpsc
-	@go vet -tags hotfix ./examples/mmo/server
-	@go -C tools run ./cmd/doccheck -root .. -vet
+vet: bin/reuse ## go vet for 32 bits, code behind build tags, and the programs in the documents
+	@CGO_ENABLED=0 GOARCH=386 $(CHECK) go vet ./...
+	@$(CHECK) go vet -tags mpscmodel ./internal/core/mpsc
+	@$(CHECK) go vet -tags hotfix ./examples/mmo/server
+	@$(CHECK) go -C tools run ./cmd/doccheck -root .. -vet
 
+# bin/reuse cannot trace 32-bit programs. These tests read only their own module, so the go command's cache is enough.
 .PHONY: test-386
 test-386: export CGO_ENABLED := 0
 test-386: export GOARCH := 386
 test-386: ## tests of the lock-free code on 386, if the kernel runs 32-bit programs
 	@if (go test -vet=off -run '^$$' ./internal/core/mpsc 2>&1 || true) | grep 'exec format error'; then \
 		echo "386: this machine runs 64-bit programs only, the tests are NOT run"; \
-	else $(TEST) -short . ./internal/tests/clustertest ./internal/overload ./internal/core/mpsc/...; fi
+	else go test -vet=off -timeout 30m -short . ./internal/tests/clustertest ./internal/overload ./internal/core/mpsc/...; fi
 
 # The emulator cannot run tests that start their own binary, such as some of gate and server.
 .PHONY: test-arm64
-test-arm64: ## short tests of the core on linux/arm64, under qemu-user
-	@CGO_ENABLED=0 GOARCH=arm64 $(TEST) -short -exec qemu-aarch64 $(TESTFLAGS) \
+test-arm64: bin/reuse ## short tests of the core on linux/arm64, under qemu-user
+	@CGO_ENABLED=0 GOARCH=arm64 $(CHECK) $(GO_TEST) -short -exec qemu-aarch64 $(TESTFLAGS) \
 		. ./internal/core/mpsc ./internal/core/wheel ./internal/shadow ./orm ./transport
 
 .PHONY: upgrade
 upgrade: FROM ?= $(firstword $(RELEASES))
-upgrade: ## upgrade real processes from the previous release (FROM) under load, and roll them back
-	@$(TEST) $(TESTFLAGS) ./chaos/deploys -run '^TestUpgrade$$' -release $(FROM)
+upgrade: bin/reuse ## upgrade real processes from the previous release (FROM) under load, and roll them back
+	@$(CHECK) $(GO_TEST) $(TESTFLAGS) ./chaos/deploys -run '^TestUpgrade$$' -release $(FROM)
 
 .PHONY: bench-once
-bench-once: ## run every benchmark once, without judging its result
-	@$(TEST) -run '^$$' -bench . -benchtime 1x \
+bench-once: bin/reuse ## run every benchmark once, without judging its result
+	@$(CHECK) $(GO_TEST) -run '^$$' -bench . -benchtime 1x \
 		$(patsubst %,./%,$(sort $(dir $(shell git grep -l '^func Benchmark' -- '*_test.go' ':!bench'))))
-	@cd bench/peers/orm && $(TEST) -run '^$$' -bench . -benchtime 1x ./...
-	@go -C bench run ./cmd/compare -smoke
+	@cd bench/peers/orm && $(CHECK) $(GO_TEST) -run '^$$' -bench . -benchtime 1x ./...
+	@$(CHECK) go -C bench run ./cmd/compare -smoke
 
 # Real processes are killed, paused and partitioned; docs/contributing/reliability.md has the invariants.
 .PHONY: proof
-proof: ## two minutes of real faults of all classes, and three mutants
-	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; go run ./chaos -duration 1m -every 500ms -pairs 0 -rate 1500 \
+proof: bin/reuse ## two minutes of real faults of all classes, and three mutants
+	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; $(CHECK) go run ./chaos -duration 1m -every 500ms -pairs 0 -rate 1500 \
 		-faults kill,stop-three-ttl,isolate,lose-quorum -seed 1 -json
-	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; go run ./chaos -duration 1m -faults all -seed 11 -json
-	@go run ./chaos/mutants -fast
+	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; $(CHECK) go run ./chaos -duration 1m -faults all -seed 11 -json
+	@$(CHECK) go run ./chaos/mutants -fast
 
 .PHONY: hosts
-hosts: ## a cluster on hosts in network namespaces: database failovers, firewalls and outdated DNS; needs root
-	@$(TEST) $(TESTFLAGS) ./chaos/hosts -hosts
+hosts: bin/reuse ## a cluster on hosts in network namespaces: database failovers, firewalls and outdated DNS; needs root
+	@$(CHECK) $(GO_TEST) $(TESTFLAGS) ./chaos/hosts -hosts
 
 # Longer checks and measurements, run by hand.
 
@@ -256,11 +284,11 @@ hosts: ## a cluster on hosts in network namespaces: database failovers, firewall
 flakes: ## repeat the short tests of PACKAGES (those of make test) 20 times on busy cores, and print failure rates
 	@go -C tools run ./cmd/flakes -root .. $(FLAKES) $(or $(PACKAGES),$$($(TESTED)))
 
-# The browser tests are the scripts in web/package.json, and one for each example with a page.
+# Each example with a page has a browser test too.
 .PHONY: flakes-web
 flakes-web: node-modules ## the same for the browser tests
 	@go -C tools run ./cmd/flakes -root .. -jobs 3 $(FLAKES) \
-		$$(grep -o 'test/[a-z]*\.mjs' web/package.json | sed 's|^|web/|') examples/*/web/test/browser.mjs
+		$$($(BROWSER_TESTS) | sed 's|^|web/|') examples/*/web/test/browser.mjs
 
 .PHONY: mutants
 mutants: ## break one rule at a time and expect a check to fail (MUTANTS=-fast: three rules)
@@ -296,9 +324,9 @@ vuln: ## known vulnerabilities in the code that the workspace calls; needs Go's 
 fmt: $(GOLANGCI) ## format the Go code; lint checks the format
 	@$(call each,$(WORKSPACE) $(SEPARATE),$(GOLANGCI) fmt --config $(CURDIR)/.golangci.yml ./...)
 
-.PHONY: starter
-starter: bin/troupe web/node_modules ## update the generated files of the games that `troupe new` writes
-	@$(call each,$(TEMPLATES),$(CURDIR)/bin/troupe $$(sed -n 's|^//go:generate go tool troupe ||p' main.go))
+.PHONY: generate
+generate: bin/troupe web/node_modules ## regenerate the code of all games, and build the embedded pages
+	@$(call each_game,$(CURDIR)/bin/troupe gen)
 	@npm --prefix web run --silent build
 
 .PHONY: work
@@ -332,6 +360,16 @@ tidy: work ## align the dependencies of the workspace, and tidy the module files
 	@for m in $(WORKSPACE) $(SEPARATE); do (cd $$m && GOWORK=off go mod tidy) || exit 1; done
 
 # Tools.
+
+.PHONY: bin/troupe
+bin/troupe:
+	@go -C cmd/troupe build -o $(CURDIR)/bin/troupe .
+
+# The records depend on this program, so a target's GOTOOLCHAIN must not change it.
+REUSE_TOOLCHAIN := $(shell go env GOTOOLCHAIN)
+.PHONY: bin/reuse
+bin/reuse:
+	@GOTOOLCHAIN=$(REUSE_TOOLCHAIN) go -C tools build -o $(CURDIR)/bin/reuse ./cmd/reuse
 
 .PHONY: node-modules
 node-modules: $(NPM:%=%/node_modules) clients/ts/dist/index.js ## install the npm packages, and build the TypeScript client

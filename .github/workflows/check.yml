@@ -46,7 +46,6 @@ jobs:
             /go/pkg/mod
           key: go-${{ runner.arch }}-${{ matrix.targets }}-${{ github.sha }}
           restore-keys: go-${{ runner.arch }}-${{ matrix.targets }}-
-      - run: go clean -testcache # the servers that tests use may have changed
       - uses: actions/setup-node@v5
         with:
           node-version: 24
@@ -65,4 +64,4 @@ jobs:
           TARGETS: ${{ matrix.targets }}
         run: |
           read -ra targets <<<"$TARGETS"
-          .ci/run "${targets[@]}"
+          .ci/run -fresh "${targets[@]}"

@@ -21,15 +21,16 @@ func main() {
 	root := flag.String("root", ".", "top of the repository")
 	since := flag.String("since", "", "comma-separated `commits` to compare with")
 	except := flag.String("except", "", "`file` of intended changes, each below a comment with its reason")
+	allowUnused := flag.Bool("allow-unused", false, "accept exceptions that match no change, because -since omits some releases")
 	flag.Parse()
-	if err := run(*root, *since, *except); err != nil {
+	if err := run(*root, *since, *except, *allowUnused); err != nil {
 		fmt.Fprintln(os.Stderr, "api:", err)
 		os.Exit(1)
 	}
 	fmt.Printf("the public API is compatible with %s, and the manual uses its new names\n", *since)
 }
 
-func run(root, since, except string) error {
+func run(root, since, except string, allowUnused bool) error {
 	commits := strings.Split(since, ",")
 	if slices.Contains(commits, "") {
 		return fmt.Errorf("-since %q: want one or more commits, separated by commas", since)
@@ -66,7 +67,7 @@ func run(root, since, except string) error {
 				commit, except, strings.Join(found, "\n")))
 		}
 	}
-	if len(unused) > 0 {
+	if len(unused) > 0 && !allowUnused {
 		errs = append(errs, fmt.Errorf("%s lists changes that no comparison found: %q", except, unused))
 	}
 	return errors.Join(append(errs, checkAdded(root, added))...)

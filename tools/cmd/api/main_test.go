@@ -64,7 +64,7 @@ func TestRun(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			write(t, root, released)
 			write(t, root, c.edits)
-			err := run(root, c.since, filepath.Join(root, "except.txt"))
+			err := run(root, c.since, filepath.Join(root, "except.txt"), false)
 			if (err == nil) != (c.want == nil) {
 				t.Fatalf("got error %v, want %q", err, c.want)
 			}
@@ -75,6 +75,14 @@ func TestRun(t *testing.T) {
 			}
 		})
 	}
+
+	t.Run("exception for an omitted release", func(t *testing.T) {
+		write(t, root, released)
+		write(t, root, map[string]string{"except.txt": "# reason\nNew: removed\n"})
+		if err := run(root, "second", filepath.Join(root, "except.txt"), true); err != nil {
+			t.Fatal(err)
+		}
+	})
 }
 
 func write(t *testing.T, root string, files map[string]string) {

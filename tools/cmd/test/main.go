@@ -2,7 +2,7 @@
 
 // Test runs the short tests of the library. It is "make test", and needs neither make nor a shell:
 //
-//	go -C tools run ./cmd/test [-list] [-- flags of go test]
+//	go -C tools run ./cmd/test [-list] [-with PROGRAM] [-- flags of go test]
 package main
 
 import (
@@ -19,6 +19,7 @@ import (
 func main() {
 	root := flag.String("root", "..", "top of the repository")
 	list := flag.Bool("list", false, "only print the packages")
+	program := flag.String("with", "go", "the `program` whose test command runs the packages, such as cmd/reuse")
 	flag.Parse()
 	began := time.Now()
 	packages, err := testedPackages(*root, runtime.GOOS)
@@ -30,7 +31,7 @@ func main() {
 		fmt.Println(strings.Join(packages, "\n"))
 		return
 	}
-	err = run(*root, packages, flag.Args())
+	err = run(*program, *root, packages, flag.Args())
 	reportOmissions()
 	if err != nil {
 		fmt.Printf("make test: FAILED in %.0f s (%v)\n", time.Since(began).Seconds(), err)
@@ -41,9 +42,9 @@ func main() {
 
 // run tests two packages per CPU, because short tests spend much of their time waiting. The slowest package
 // takes 90 s, and over 3 min on an overloaded machine. At the timeout, go test names the tests that still run.
-func run(root string, packages, flags []string) error {
+func run(program, root string, packages, flags []string) error {
 	args := []string{"test", "-vet=off", "-timeout=10m", "-short", fmt.Sprint("-p=", 2*runtime.NumCPU())}
-	cmd := exec.Command("go", slices.Concat(args, flags, packages)...)
+	cmd := exec.Command(program, slices.Concat(args, flags, packages)...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = root, os.Stdout, os.Stderr
 	return cmd.Run()
 }

@@ -3,7 +3,7 @@
 // Package scaffold is the command "troupe new", which writes a small working game.
 //
 // The templates in _game and _arena are real programs. The underscore keeps their imports out of this module's
-// requirements, so the Makefile names them for tests and lint. "make starter" updates their generated files.
+// requirements, so the Makefile names them for tests and lint. "make generate" updates their generated files.
 // The game runs esbuild as a Go tool, so that go generate updates the page without npm.
 package scaffold
 
