@@ -96,7 +96,9 @@ verify: bin/reuse ## module files, dependency budget, documents, workspace
 	@$(CHECK) go -C tools run ./cmd/deps -root ..
 	@$(CHECK) go -C tools run ./cmd/doccheck -root ..
 
+# The generator reads the history of the lock files, so other commits do not concern it.
 .PHONY: gen-check
+gen-check: export TROUPE_GIT_HISTORY = $(shell git log --full-history --format=%H -- '*troupe.lock.json' | git hash-object --stdin)
 gen-check: bin/reuse bin/troupe ## generated code is up to date and compatible with its lock
 	@$(call each_game,$(CHECK) $(CURDIR)/bin/troupe gen -check)
 

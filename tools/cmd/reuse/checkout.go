@@ -17,9 +17,9 @@ type checkout struct {
 
 	temporary []string // folders outside the checkout
 	state     []string // prefixes of the paths in which programs keep caches, logs and locks
-	goCaches  []string
+	ignored   []string // folders
 
-	states map[input]string // the states that validate has computed
+	states map[input]string // the states that validRecord has computed
 }
 
 // A location is a class of paths.
@@ -57,22 +57,27 @@ func findCheckout() (*checkout, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &checkout{
+	c := &checkout{
 		dir: dir, root: root, cache: filepath.Join(root, "tmp", "cache"),
 		temporary: []string{filepath.Clean(os.TempDir()), "/tmp", "/var/tmp"},
 		state:     []string{home + "/.", userCache + "/", "/var/", "/run/"},
-		goCaches: []string{
+		ignored: []string{
+			filepath.Join(root, ".git", "objects"),
 			os.Getenv("GOCACHE"), filepath.Join(userCache, "go-build"),
 			os.Getenv("GOMODCACHE"), filepath.Join(home, "go", "pkg"),
 		},
 		states: map[input]string{},
-	}, nil
+	}
+	if os.Getenv("TROUPE_GIT_HISTORY") != "" {
+		c.ignored = append(c.ignored, filepath.Join(root, ".git"))
+	}
+	return c, nil
 }
 
 // locate classifies a clean, absolute path.
 func (c *checkout) locate(path string) location {
 	switch {
-	case within(path, c.goCaches...), within(path, c.cache, c.root+"/.git/objects"):
+	case within(path, c.ignored...), within(path, c.cache):
 		return irrelevant
 	case within(path, c.root+"/tmp", c.root+"/bin"):
 		return build

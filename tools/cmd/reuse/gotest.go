@@ -67,11 +67,13 @@ func runTestBinary(configuration string, command []string) error {
 	if err != nil {
 		return err
 	}
-	// The build settings distinguish binaries with -race or with build tags.
-	file := c.recordFile(testRecords, configuration, name, fmt.Sprint(build.Settings, flags))
+	// The build settings distinguish binaries with -race or with build tags. A run with another
+	// configuration replaces the record, which ends the earlier result.
+	file := c.recordFile(testRecords, name, fmt.Sprint(build.GoVersion, build.Settings, flags))
 	// Package nocache suppresses a log only if it has the go command's name.
 	ownLog := filepath.Join(filepath.Dir(binary), "inputs.txt")
-	recorded, err := c.runAndRecord(slices.Concat([]string{binary, "-test.testlogfile=" + ownLog}, flags), name, file)
+	command = slices.Concat([]string{binary, "-test.testlogfile=" + ownLog}, flags)
+	recorded, err := c.runAndRecord(command, record{Name: name, Configuration: configuration}, file)
 	if !recorded {
 		return err // without a log, the go command caches nothing
 	}

@@ -184,7 +184,7 @@ func (c *collector) aspectOf(a access, path string) aspect {
 		return entries
 	case onlyScanned:
 		return existence
-	case within(path, c.root) && !within(path, c.root+"/tmp"):
+	case within(path, c.root, "/etc") && !within(path, c.root+"/tmp"):
 		return content
 	}
 	return metadata

@@ -10,6 +10,9 @@
 // belongs to one configuration: the Go settings, some environment variables and the versions of the
 // database servers. Where the kernel cannot trace, reuse runs the command as it is.
 //
+// A check that reads git's history depends on every commit. If only a part of the history matters, its
+// caller puts a digest of that part in TROUPE_GIT_HISTORY, and the files in .git are then no inputs.
+//
 // A traced command must not call reuse again, because Linux allows one tracer for each process.
 package main
 
@@ -62,17 +65,17 @@ func runCommand(command []string) error {
 		return attach(command).Run()
 	}
 	name := c.relative(c.dir) + ": " + strings.ReplaceAll(strings.Join(command, " "), c.root+"/", "")
-	file := c.recordFile(commandRecords, configuration, name)
-	valid, err := c.validate(file)
+	file := c.recordFile(commandRecords, name)
+	passed, err := c.validRecord(file)
 	if err != nil {
 		return err
 	}
-	if valid {
+	if passed != nil && passed.Configuration == configuration {
 		fmt.Println("reused:", name) // .ci/stages counts these lines
 		return nil
 	}
 	fmt.Println("running:", name)
-	_, err = c.runAndRecord(command, name, file)
+	_, err = c.runAndRecord(command, record{Name: name, Configuration: configuration}, file)
 	return err
 }
 

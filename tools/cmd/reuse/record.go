@@ -19,8 +19,9 @@ const (
 
 // A record says that a check has passed with these inputs.
 type record struct {
-	Name   string
-	Inputs []entry
+	Name          string
+	Configuration string
+	Inputs        []entry
 }
 
 type entry struct {
@@ -32,20 +33,20 @@ func (c *checkout) recordFile(folder string, key ...string) string {
 	return filepath.Join(c.cache, folder, digest(key...)+".json")
 }
 
-// validate reports whether a record exists and its inputs are unchanged. It deletes an outdated or
-// damaged record.
-func (c *checkout) validate(file string) (bool, error) {
+// validRecord returns a record if it exists and its inputs are unchanged, and otherwise nil. It deletes
+// an outdated or damaged record.
+func (c *checkout) validRecord(file string) (*record, error) {
 	text, err := os.ReadFile(file)
 	if errors.Is(err, os.ErrNotExist) {
-		return false, nil
+		return nil, nil
 	}
 	if err != nil {
-		return false, err
+		return nil, err
 	}
 	var r record
 	if err := json.Unmarshal(text, &r); err != nil {
 		report("deleting the damaged record %s: %v", c.relative(file), err)
-		return false, os.RemoveAll(file)
+		return nil, os.RemoveAll(file)
 	}
 	for _, e := range r.Inputs {
 		if _, known := c.states[e.input]; !known {
@@ -53,10 +54,10 @@ func (c *checkout) validate(file string) (bool, error) {
 		}
 		if c.states[e.input] != e.State {
 			report("%s is outdated by %s (%s)", r.Name, c.relative(e.Path), e.Aspect)
-			return false, os.RemoveAll(file)
+			return nil, os.RemoveAll(file)
 		}
 	}
-	return true, nil
+	return &r, nil
 }
 
 // validateAll leaves only the valid records in a folder.
@@ -70,7 +71,7 @@ func (c *checkout) validateAll(folder string) error {
 		if filepath.Ext(file.Name()) != ".json" {
 			continue // another process is writing it
 		}
-		if _, err := c.validate(filepath.Join(dir, file.Name())); err != nil {
+		if _, err := c.validRecord(filepath.Join(dir, file.Name())); err != nil {
 			return err
 		}
 	}
@@ -79,7 +80,7 @@ func (c *checkout) validateAll(folder string) error {
 
 // runAndRecord traces a command, and writes its record if it passes. If the inputs are uncertain, it
 // prints the reason, and returns false without an error.
-func (c *checkout) runAndRecord(command []string, name, file string) (recorded bool, err error) {
+func (c *checkout) runAndRecord(command []string, r record, file string) (recorded bool, err error) {
 	// The cache's folder must not appear in the checkout while a command runs.
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return false, err
@@ -91,11 +92,12 @@ func (c *checkout) runAndRecord(command []string, name, file string) (recorded b
 	}
 	inputs, changed := accesses.finish()
 	if uncertain := errors.Join(gap, changed); uncertain != nil {
-		report("%s will run again: %v", name, uncertain)
+		report("%s will run again: %v", r.Name, uncertain)
 		return false, nil
 	}
 	slices.SortFunc(inputs, func(a, b entry) int { return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Aspect, b.Aspect)) })
-	err = record{name, inputs}.save(file)
+	r.Inputs = inputs
+	err = r.save(file)
 	return err == nil, err
 }
 

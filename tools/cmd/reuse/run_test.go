@@ -78,6 +78,25 @@ func TestResultBelongsToOneConfiguration(t *testing.T) {
 	p.expect(passed, "run", "cat", "word")
 }
 
+func TestGitHistory(t *testing.T) {
+	t.Parallel()
+	const commit = "git -c user.name=test -c user.email=test@example.com commit -q --allow-empty -m empty"
+	p := newProject(t, nil)
+	p.shell("git init -q; " + commit)
+	check := []string{"run", "git", "log"}
+	p.expect(passed, check...)
+	p.expect(reused, check...)
+	p.shell(commit)
+	p.expect(passed, check...)
+
+	p.env = append(p.env, "TROUPE_GIT_HISTORY=first")
+	p.expect(passed, check...)
+	p.shell(commit)
+	p.expect(reused, check...)
+	p.env = append(p.env, "TROUPE_GIT_HISTORY=second")
+	p.expect(passed, check...)
+}
+
 func TestEditDuringTheRunIsNotRecorded(t *testing.T) {
 	for name, edit := range map[string]string{"change": "echo longer >word", "delete": "rm word"} {
 		t.Run(name, func(t *testing.T) {
