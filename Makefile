@@ -14,6 +14,8 @@ TEMPLATES  := $(addprefix ./cmd/troupe/internal/scaffold/,_game _arena)
 STARTER    := $(foreach t,$(TEMPLATES),$(t) $(t)/game $(t)/bots $(t)/cmd/bots)
 # The npm packages that tests use. The examples import the first.
 NPM        := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
+# This file marks a complete installation. An interrupted npm leaves the folder.
+INSTALLED  := node_modules/.installed
 # The commits that count as released, the newest first.
 RELEASES   := c1eded0f af935beb 3cb83bd7 977a3622 47e34258 595afab b20e2b3 4f85915
 # One version of each supported Go release. The go command downloads those that are not installed.
@@ -38,8 +40,8 @@ export GOFLAGS := $(filter-out $(BUILDFLAGS),$(shell go env GOFLAGS)) $(BUILDFLA
 
 # bin/reuse skips a check that has passed with the same inputs; see docs/contributing/checks.md#reused-results.
 # CHECK decides for a whole command, and TEST for each package. `make lint` runs go vet.
-CHECK := $(CURDIR)/bin/reuse run
-TEST  := $(CURDIR)/bin/reuse test -vet=off -timeout 30m
+CHECK := "$(CURDIR)/bin/reuse" run
+TEST  := "$(CURDIR)/bin/reuse" test -vet=off -timeout 30m
 # Short tests spend much of their time waiting, so two packages run per CPU.
 SHORT := $(TEST) -short -p $$((2 * $$(getconf _NPROCESSORS_ONLN)))
 # The go command does not cache tests with flags of their own, such as -seeds. They run as one check.
@@ -69,7 +71,7 @@ landing := test test-programs static compat web race-core
 
 .PHONY: test
 test: bin/reuse ## short tests of the library's modules
-	@go -C tools run ./cmd/test -with $(CURDIR)/bin/reuse -- $(TESTFLAGS)
+	@go -C tools run ./cmd/test -with "$(CURDIR)/bin/reuse" -- $(TESTFLAGS)
 
 .PHONY: test-programs
 test-programs: bin/reuse ## short tests of the example games, account/systemtest, chaos and tools
@@ -100,7 +102,7 @@ verify: bin/reuse ## module files, dependency budget, documents, workspace
 .PHONY: gen-check
 gen-check: export TROUPE_GIT_HISTORY = $(shell git log --full-history --format=%H -- '*troupe.lock.json' | git hash-object --stdin)
 gen-check: bin/reuse bin/troupe ## generated code is up to date and compatible with its lock
-	@$(call each_game,$(CHECK) $(CURDIR)/bin/troupe gen -check)
+	@$(call each_game,$(CHECK) "$(CURDIR)/bin/troupe" gen -check)
 
 # staticcheck and unparam analyze all dependencies of a module. They are left out where those
 # are a whole database or framework, and our own code is a few files.
@@ -113,7 +115,7 @@ OWN_CGO := -gcflags=github.com/troupe-go/troupe/hotfix/live=-trimpath=$(CURDIR)
 # Fewer garbage collections make the linter about 25 % faster.
 LINT  := GOFLAGS="$$(go env GOFLAGS) $(OWN_CGO)" GOGC=400 GOMEMLIMIT=6GiB $(CHECK) $(GOLANGCI) run --config $(CURDIR)/.golangci.yml
 .PHONY: lint
-lint: bin/reuse $(GOLANGCI) $(ACTIONLINT) web/node_modules ## lint Go, TypeScript, JavaScript, shell scripts and workflows
+lint: bin/reuse $(GOLANGCI) $(ACTIONLINT) web/$(INSTALLED) ## lint Go, TypeScript, JavaScript, shell scripts and workflows
 	@$(CHECK) $(ACTIONLINT)
 	@$(CHECK) shellcheck --external-sources .ci/*
 	@$(CHECK) npm --prefix web run --silent lint
@@ -212,7 +214,7 @@ drill: bin/reuse ## the operations drill of the examples and of jobs, with SEEDS
 		xargs -P 2 -I PACKAGE $(CHECK) $(GO_TEST) $(TESTFLAGS) -run '^TestDrill$$' PACKAGE -seeds $(SEEDS)
 
 .PHONY: proxies
-proxies: bin/reuse web/node_modules ## two games in a browser behind nginx, HAProxy and Traefik, which `.ci/run proxies` installs
+proxies: bin/reuse web/$(INSTALLED) ## two games in a browser behind nginx, HAProxy and Traefik, which `.ci/run proxies` installs
 	@$(CHECK) node web/test/proxies.mjs
 
 .PHONY: mono
@@ -220,13 +222,13 @@ mono: bin/reuse ## the C# client on Mono, also after code stripping; `.ci/run mo
 	@TROUPE_TEST_MONO=$(CURDIR)/tmp/mono $(TEST) $(TESTFLAGS) -run TestCSharpOnMono ./gate/conversations
 
 .PHONY: site
-site: bin/reuse tools/site/node_modules ## build the manual as a static site in bin/site; a broken link fails
+site: bin/reuse tools/site/$(INSTALLED) ## build the manual as a static site in bin/site; a broken link fails
 	@$(CHECK) npm --prefix tools/site run --silent check
 	@$(CHECK) npm --prefix tools/site run --silent build
 	@echo "To read it: npm --prefix tools/site run preview"
 
 .PHONY: test-site
-test-site: bin/reuse tools/site/node_modules ## the site's link check, navigation and search, in a browser
+test-site: bin/reuse tools/site/$(INSTALLED) ## the site's link check, navigation and search, in a browser
 	@$(CHECK) npm --prefix tools/site test --silent
 
 .PHONY: fuzz
@@ -327,8 +329,8 @@ fmt: $(GOLANGCI) ## format the Go code; lint checks the format
 	@$(call each,$(WORKSPACE) $(SEPARATE),$(GOLANGCI) fmt --config $(CURDIR)/.golangci.yml ./...)
 
 .PHONY: generate
-generate: bin/troupe web/node_modules ## regenerate the code of all games, and build the embedded pages
-	@$(call each_game,$(CURDIR)/bin/troupe gen)
+generate: bin/troupe web/$(INSTALLED) ## regenerate the code of all games, and build the embedded pages
+	@$(call each_game,"$(CURDIR)/bin/troupe" gen)
 	@npm --prefix web run --silent build
 
 .PHONY: work
@@ -365,22 +367,22 @@ tidy: work ## align the dependencies of the workspace, and tidy the module files
 
 .PHONY: bin/troupe
 bin/troupe:
-	@go -C cmd/troupe build -o $(CURDIR)/bin/troupe .
+	@go -C cmd/troupe build -o "$(CURDIR)/bin/troupe" .
 
 # The records depend on this program, so a target's GOTOOLCHAIN must not change it.
 REUSE_TOOLCHAIN := $(shell go env GOTOOLCHAIN)
 .PHONY: bin/reuse
 bin/reuse:
-	@GOTOOLCHAIN=$(REUSE_TOOLCHAIN) go -C tools build -o $(CURDIR)/bin/reuse ./cmd/reuse
+	@GOTOOLCHAIN=$(REUSE_TOOLCHAIN) go -C tools build -o "$(CURDIR)/bin/reuse" ./cmd/reuse
 
 .PHONY: node-modules
-node-modules: $(NPM:%=%/node_modules) clients/ts/dist/index.js ## install the npm packages, and build the TypeScript client
+node-modules: $(NPM:%=%/$(INSTALLED)) clients/ts/dist/index.js ## install the npm packages, and build the TypeScript client
 
-clients/ts/dist/index.js: $(wildcard clients/ts/src/*) | clients/ts/node_modules
+clients/ts/dist/index.js: $(wildcard clients/ts/src/*) | clients/ts/$(INSTALLED)
 	@npm --prefix clients/ts run --silent build
 
-%/node_modules: %/package-lock.json
-	@cd $* && npm ci --no-audit --no-fund --silent
+%/$(INSTALLED): %/package.json %/package-lock.json
+	@rm -f $@ && cd $* && npm ci --no-audit --no-fund --loglevel=error >/dev/null && touch $(INSTALLED)
 
 # install gets a program from conda-forge, or builds it if there is no micromamba. The arguments
 # are its name and its Go package; the version is the end of the target's name.

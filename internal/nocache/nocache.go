@@ -14,9 +14,6 @@ import (
 )
 
 // The go command caches a result only if the binary has written the log of its inputs.
-// tools/cmd/reuse asks for that log under another name.
 func init() { //nolint:gochecknoinits // the flag must be gone before package testing reads it
-	os.Args = slices.DeleteFunc(os.Args, func(arg string) bool {
-		return strings.HasPrefix(arg, "-test.testlogfile=") && strings.HasSuffix(arg, "testlog.txt")
-	})
+	os.Args = slices.DeleteFunc(os.Args, func(arg string) bool { return strings.HasPrefix(arg, "-test.testlogfile=") })
 }

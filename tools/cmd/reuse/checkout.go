@@ -17,6 +17,7 @@ type checkout struct {
 
 	temporary []string // folders outside the checkout
 	state     []string // prefixes of the paths in which programs keep caches, logs and locks
+	programs  []string // the folders in PATH
 	ignored   []string // folders
 
 	states map[input]string // the states that validRecord has computed
@@ -61,6 +62,7 @@ func findCheckout() (*checkout, error) {
 		dir: dir, root: root, cache: filepath.Join(root, "tmp", "cache"),
 		temporary: []string{filepath.Clean(os.TempDir()), "/tmp", "/var/tmp"},
 		state:     []string{home + "/.", userCache + "/", "/var/", "/run/"},
+		programs:  filepath.SplitList(os.Getenv("PATH")),
 		ignored: []string{
 			filepath.Join(root, ".git", "objects"),
 			os.Getenv("GOCACHE"), filepath.Join(userCache, "go-build"),
@@ -85,6 +87,8 @@ func (c *checkout) locate(path string) location {
 		return build
 	case within(path, c.root):
 		return source
+	case slices.Contains(c.programs, filepath.Dir(path)):
+		return system
 	case within(path, c.temporary...):
 		return temporary
 	case within(path, "/proc", "/sys", "/dev"), path == "/etc/ld.so.cache": // the libraries are inputs themselves

@@ -12,6 +12,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"time"
 
 	_ "github.com/go-sql-driver/mysql"
@@ -20,10 +21,13 @@ import (
 	"github.com/troupe-go/troupe/tools/internal/repo"
 )
 
-// relevantVariable matches the environment variables that can change a result, in addition to those of
-// go env. A Go test also depends on each variable that it reads.
-var relevantVariable = regexp.MustCompile(
-	`^(TROUPE_\w+|NODE_\w+|DOTNET_\w+|LC_\w+|CHROMIUM|CI|GOMAXPROCS|GOMEMLIMIT|GORACE|LANG|PATH|TESTFLAGS|TZ)=`)
+// irrelevantVariable matches the environment variables that differ between runs of the same check.
+// All others count, because a trace does not show which ones a program reads.
+var irrelevantVariable = regexp.MustCompile(`^(` +
+	`_|PWD|OLDPWD|SHLVL|COLUMNS|LINES|WINDOWID|(TERM|TMUX|SSH_|XDG_SESSION_)\w*|` + // of the shell and the terminal
+	`MAKE\w*|MFLAGS|SEEDS|SERVERS|FUZZTIME|FUZZJOBS|FROM|` + // make turns these into arguments
+	`GOGC|GOTOOLCHAIN` + // set by some targets; the settings have GOVERSION
+	`)=`)
 
 // currentConfiguration returns a digest of everything but files that a result depends on.
 // It fails if results cannot be reused safely.
@@ -47,9 +51,9 @@ func currentConfiguration() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	variables := slices.DeleteFunc(os.Environ(), func(v string) bool { return !relevantVariable.MatchString(v) })
+	variables := slices.DeleteFunc(os.Environ(), irrelevantVariable.MatchString)
 	slices.Sort(variables)
-	return digest(slices.Concat([]string{rules, settings}, servers, variables)...), nil
+	return digest(slices.Concat([]string{rules, settings, strconv.Itoa(os.Geteuid())}, servers, variables)...), nil
 }
 
 func goSettings() (string, error) {

@@ -63,40 +63,21 @@ func runTestBinary(configuration string, command []string) error {
 	if name == ownPackage {
 		return attach(slices.Concat([]string{binary, "-test.testlogfile=" + goLog}, flags)).Run()
 	}
+	if slices.ContainsFunc(flags, func(flag string) bool { return strings.HasPrefix(flag, "-test.count=") }) {
+		return attach(command).Run() // the go command does not cache such a run
+	}
 	build, err := buildinfo.ReadFile(binary)
 	if err != nil {
 		return err
 	}
 	// The build settings distinguish binaries with -race or with build tags. A run with another
 	// configuration replaces the record, which ends the earlier result.
-	file := c.recordFile(testRecords, name, fmt.Sprint(build.GoVersion, build.Settings, flags))
-	// Package nocache suppresses a log only if it has the go command's name.
-	ownLog := filepath.Join(filepath.Dir(binary), "inputs.txt")
-	command = slices.Concat([]string{binary, "-test.testlogfile=" + ownLog}, flags)
+	lastingFlags := slices.DeleteFunc(slices.Clone(flags), goWorkFolder.MatchString)
+	file := c.recordFile(testRecords, name, fmt.Sprint(build.GoVersion, build.Settings, lastingFlags))
 	recorded, err := c.runAndRecord(command, record{Name: name, Configuration: configuration}, file)
 	if !recorded {
 		return err // without a log, the go command caches nothing
 	}
-	return writeTestLog(goLog, ownLog, file)
-}
-
-// writeTestLog makes a cached result depend on its record, and on the variables that the test has read.
-func writeTestLog(goLog, ownLog, record string) error {
-	logged, err := os.ReadFile(ownLog)
-	if errors.Is(err, os.ErrNotExist) {
-		return nil // TestMain has not run the tests
-	}
-	if err != nil {
-		return err
-	}
-	var log strings.Builder
-	log.WriteString("# test log\n")
-	for line := range strings.Lines(string(logged)) {
-		if strings.HasPrefix(line, "getenv ") {
-			log.WriteString(line)
-		}
-	}
-	// Of all entries, only chdir makes the go command check a path outside the test's module.
-	log.WriteString("chdir " + record + "\n")
-	return os.WriteFile(goLog, []byte(log.String()), 0o644)
+	// Of all entries of the log, only chdir makes the go command check a path outside the test's module.
+	return os.WriteFile(goLog, []byte("# test log\nchdir "+file+"\n"), 0o644)
 }

@@ -25,11 +25,12 @@ import (
 )
 
 var early, _ = os.ReadFile("../other/early.txt")
+var variable = cmp.Or(os.Getenv("WORD"), "good")
 
 func TestInputs(t *testing.T) {
 	data, _ := os.ReadFile("../other/data.txt")
 	printed, _ := exec.Command("go", "run", "other").CombinedOutput()
-	for _, word := range []string{string(early), string(data), string(printed), cmp.Or(os.Getenv("WORD"), "good")} {
+	for _, word := range []string{string(early), string(data), string(printed), variable} {
 		if word != "good" {
 			t.Fatal(word)
 		}

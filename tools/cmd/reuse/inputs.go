@@ -24,7 +24,7 @@ const (
 	existence aspect = "existence"
 	content   aspect = "content"
 	metadata  aspect = "size and time" // replaces content for installed software, which is large
-	entries   aspect = "entries"       // the names in a folder
+	entries   aspect = "entries"       // the names and types in a folder
 )
 
 // state returns a text that changes with the input.
@@ -54,7 +54,7 @@ func listing(dir string) string {
 	}
 	names := make([]string, len(list))
 	for i, entry := range list {
-		names[i] = entry.Name()
+		names[i] = entry.Type().String() + entry.Name()
 	}
 	return digest(names...)
 }
@@ -97,8 +97,8 @@ type collector struct {
 	inputs map[input]bool
 	// isOutput is true for a file that the run has overwritten without reading it first.
 	isOutput map[string]bool
-	// first has the states of the sources at their first access. The run must not be recorded if
-	// someone has edited one of them since.
+	// first has the states of inputs at their first access. The run must not be recorded if
+	// another process has changed one of them since.
 	first map[input]string
 }
 
@@ -144,8 +144,9 @@ func (c *collector) add(a access, path string) {
 	if _, opened := c.isOutput[path]; !opened && a.operation != stat {
 		c.isOutput[path] = a.operation == write
 	}
-	if where != source {
-		return
+	isProgramInBin := a.operation == execute && within(path, c.root+"/bin")
+	if where != source && where != system && !isProgramInBin {
+		return // the check itself may install or build the other files
 	}
 	if in.Aspect == content {
 		in.Aspect = metadata // the process is waiting, so the file is not read now
@@ -190,7 +191,7 @@ func (c *collector) aspectOf(a access, path string) aspect {
 	return metadata
 }
 
-// finish returns the inputs with their states. It fails if a source has changed during the run.
+// finish returns the inputs with their states. It fails if one has changed during the run.
 func (c *collector) finish() ([]entry, error) {
 	var list []entry
 	for in := range c.inputs {

@@ -7,7 +7,7 @@
 //
 // A check does not declare its inputs. Reuse traces the files that the check and all its child
 // processes access, and stores their states in a record in the checkout's tmp/cache. A record also
-// belongs to one configuration: the Go settings, some environment variables and the versions of the
+// belongs to one configuration: the Go settings, the environment, the user and the versions of the
 // database servers. Where the kernel cannot trace, reuse runs the command as it is.
 //
 // A check that reads git's history depends on every commit. If only a part of the history matters, its

@@ -34,18 +34,18 @@ func (c *checkout) recordFile(folder string, key ...string) string {
 }
 
 // validRecord returns a record if it exists and its inputs are unchanged, and otherwise nil. It deletes
-// an outdated or damaged record.
+// an outdated or unreadable record.
 func (c *checkout) validRecord(file string) (*record, error) {
 	text, err := os.ReadFile(file)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
-	if err != nil {
-		return nil, err
-	}
 	var r record
-	if err := json.Unmarshal(text, &r); err != nil {
-		report("deleting the damaged record %s: %v", c.relative(file), err)
+	if err == nil {
+		err = json.Unmarshal(text, &r)
+	}
+	if err != nil {
+		report("deleting the unreadable record %s: %v", c.relative(file), err)
 		return nil, os.RemoveAll(file)
 	}
 	for _, e := range r.Inputs {

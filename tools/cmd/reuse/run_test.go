@@ -23,6 +23,7 @@ func TestChangedInputFailsTheCheck(t *testing.T) {
 		{"deleted file", `sh good data/word`, `rm data/word`},
 		{"new file", `[ ! -e data/extra ]`, `touch data/extra`},
 		{"new entry of a folder", `[ "$(ls data)" = word ]`, `touch data/extra`},
+		{"folder in place of a file", `[ -z "$(find data -mindepth 1 -type d)" ]`, `rm data/word; mkdir data/word`},
 		{"size of a file", `[ -s data/word ]`, `: >data/word`},
 		{"permission", `./good data/word`, `chmod -x good`},
 		{"other working directory", `cd data && sh ../good word`, `echo evil >data/word`},
@@ -34,6 +35,7 @@ func TestChangedInputFailsTheCheck(t *testing.T) {
 		{"program outside the checkout", `"$OUTSIDE/program"`, `echo 'exit 1' >>"$OUTSIDE/program"`},
 		{"interpreter", `./script`, `cp /bin/false interpreter`},
 		{"earlier program in PATH", `PATH=$PWD/bin:$PATH; env true`, `mkdir bin; cp /bin/false bin/true`},
+		{"new program in PATH", `! command -v tool`, `cp /bin/true "$OUTSIDE/path/tool"`},
 		{"deleted output", `[ ! -e "$OUTSIDE/fault" ] && echo built >output`, `rm output; touch "$OUTSIDE/fault"`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -43,6 +45,8 @@ func TestChangedInputFailsTheCheck(t *testing.T) {
 			})
 			outside := t.TempDir()
 			p.write(outside+"/program", "#!/bin/sh\n")
+			p.write(outside+"/path/other", "")
+			p.env = append(p.env, "PATH="+outside+"/path:"+os.Getenv("PATH"))
 			p.write("script", "#!"+p.root+"/interpreter\n")
 			p.shell("cp /bin/sh interpreter")
 			check := []string{"run", "sh", "-c", strings.ReplaceAll(c.check, "$OUTSIDE", outside)}
@@ -66,13 +70,13 @@ func TestResultBelongsToOneConfiguration(t *testing.T) {
 	p.expect(reused, "run", "cat", "word")
 
 	p.expect(passed, "run", "cat", "-n", "word")
-	for _, variable := range []string{"TROUPE_TEST_MONGOD=mongod", "GOFLAGS=-tags=other", "TZ=Asia/Tokyo"} {
+	for _, variable := range []string{"TROUPE_TEST_MONGOD=mongod", "GOFLAGS=-tags=other", "SITE_BASE=/troupe"} {
 		p.env = append(p.env, variable)
 		p.expect(passed, "run", "cat", "word")
 	}
 
 	p.shell(`for record in tmp/cache/commands/*; do echo '{"Inputs":' >"$record"; done`)
-	contains(t, p.expect(passed, "run", "cat", "word"), "damaged")
+	contains(t, p.expect(passed, "run", "cat", "word"), "unreadable")
 	p.expect(reused, "run", "cat", "word")
 	p.shell("rm -r tmp/cache")
 	p.expect(passed, "run", "cat", "word")
@@ -138,6 +142,29 @@ func TestSignalAndExitStatusArePassedOn(t *testing.T) {
 	text := output()
 	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != 7 {
 		t.Fatalf("got %v, want exit status 7:\n%s", err, text)
+	}
+}
+
+func TestInterruptedCheckIsNotRecorded(t *testing.T) {
+	t.Parallel()
+	cmd := newProject(t, nil).command("run", "sh", "-c", `trap 'exit 0' TERM; echo ready; while sleep 0.05; do :; done`)
+	output := start(t, cmd, "ready\n")
+	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
+		t.Fatal(err)
+	}
+	contains(t, output(), "will run again: interrupted")
+	if err := cmd.Wait(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestIgnoredSignalStaysIgnored(t *testing.T) {
+	t.Parallel()
+	cmd := newProject(t, nil).command("run", "sh", "-c", `kill -HUP $PPID $$`)
+	nohup := exec.Command("nohup", cmd.Args...)
+	nohup.Dir, nohup.Env = cmd.Dir, cmd.Env
+	if out, err := nohup.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
 	}
 }
 

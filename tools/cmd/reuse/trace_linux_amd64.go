@@ -44,13 +44,17 @@ func checkTracing() error {
 const probeArgument = "-probe"
 
 // trace runs a command, and calls observe for each access, from one goroutine at a time. err is the command's
-// failure. gap is not nil if accesses may have been missed.
+// failure. gap is not nil if accesses may have been missed, or if the command may have ended early.
 func trace(command []string, observe func(access)) (gap, err error) {
 	// The kernel sends Pdeathsig when the starting thread ends.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	signals := make(chan os.Signal, 4)
-	signal.Notify(signals, unix.SIGINT, unix.SIGTERM, unix.SIGQUIT, unix.SIGHUP)
+	for _, forwarded := range []os.Signal{unix.SIGINT, unix.SIGTERM, unix.SIGQUIT, unix.SIGHUP} {
+		if !signal.Ignored(forwarded) { // as under nohup
+			signal.Notify(signals, forwarded)
+		}
+	}
 	defer signal.Stop(signals)
 
 	cmd, listener, err := startTracee(command)
@@ -68,13 +72,14 @@ func trace(command []string, observe func(access)) (gap, err error) {
 	for {
 		select {
 		case received := <-signals:
+			gap = fmt.Errorf("interrupted by the signal %q", received)
 			_ = cmd.Process.Signal(received) // fails only if the process has ended
 		case failure := <-served:
 			if failure != nil {
 				_ = cmd.Process.Kill() // it would wait for the supervisor forever
 			}
 			<-exited
-			return s.gap, errors.Join(failure, err)
+			return errors.Join(gap, s.gap), errors.Join(failure, err)
 		}
 	}
 }
