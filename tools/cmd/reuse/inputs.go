@@ -85,6 +85,7 @@ const (
 	stat operation = iota
 	read
 	write
+	makeFolder
 	list
 	execute
 )
@@ -95,7 +96,7 @@ type collector struct {
 	began  time.Time
 	seen   map[access]bool
 	inputs map[input]bool
-	// isOutput is true for a file that the run has overwritten without reading it first.
+	// isOutput is true for a path that the run has created or overwritten without reading it first.
 	isOutput map[string]bool
 	// first has the states of inputs at their first access. The run must not be recorded if
 	// another process has changed one of them since.
@@ -116,6 +117,12 @@ func (c *collector) observe(a access) {
 		return
 	}
 	c.seen[a] = true
+	if a.operation == makeFolder {
+		a.operation = write
+		if exists(path) {
+			a.operation = stat // the call will fail
+		}
+	}
 	c.add(a, path)
 	if target := resolve(a.path); target != path {
 		c.add(a, target)

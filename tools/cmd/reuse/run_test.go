@@ -132,6 +132,14 @@ func TestCheckThatRewritesItsInputIsNotRecorded(t *testing.T) {
 	p.expect(failed, check...)
 }
 
+func TestOwnFolderInTheCheckoutIsNoChange(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, nil)
+	check := []string{"run", "sh", "-c", "mkdir work && echo text >work/file && cat work/* && rm -r work"}
+	p.expect(passed, check...)
+	p.expect(reused, check...)
+}
+
 func TestSignalAndExitStatusArePassedOn(t *testing.T) {
 	t.Parallel()
 	cmd := newProject(t, nil).command("run", "sh", "-c", `trap 'exit 7' TERM; echo ready; while sleep 0.05; do :; done`)

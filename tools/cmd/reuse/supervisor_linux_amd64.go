@@ -57,6 +57,8 @@ var fileCalls = map[uint32]fileCall{
 	unix.SYS_FACCESSAT:  {stat, 0, 1, absent},
 	unix.SYS_FACCESSAT2: {stat, 0, 1, absent},
 	unix.SYS_CHDIR:      {stat, absent, 0, absent},
+	unix.SYS_MKDIR:      {makeFolder, absent, 0, absent},
+	unix.SYS_MKDIRAT:    {makeFolder, 0, 1, absent},
 	unix.SYS_GETDENTS64: {list, 0, absent, absent},
 	unix.SYS_EXECVE:     {execute, absent, 0, absent},
 	unix.SYS_EXECVEAT:   {execute, 0, 1, absent},
