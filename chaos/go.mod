@@ -6,13 +6,13 @@ require (
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/jackc/pgx/v5 v5.14.1
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/account v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/console v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/gate v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/mq v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/observe/prom v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20270102103915-a584b6a6e191
+	github.com/troupe-go/troupe v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/account v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/console v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/gate v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/mq v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/observe/prom v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/orm/postgres v0.0.0-20270102195801-39f7e3c7e2ed
 	golang.org/x/sys v0.51.0
 )
 

@@ -27,8 +27,8 @@ require (
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270102103915-a584b6a6e191
+	github.com/troupe-go/troupe v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270102195801-39f7e3c7e2ed
 	golang.org/x/mod v0.44.0
 	golang.org/x/sys v0.51.0
 )

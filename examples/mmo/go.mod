@@ -6,14 +6,14 @@ require (
 	github.com/go-sql-driver/mysql v1.11.0
 	github.com/jackc/pgx/v5 v5.14.1
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/console v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/flow/editor v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/gate v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/hotfix v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/mq v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/orm/mysql v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20270102103915-a584b6a6e191
+	github.com/troupe-go/troupe v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/console v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/flow/editor v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/gate v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/hotfix v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/mq v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/orm/mysql v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/orm/postgres v0.0.0-20270102195801-39f7e3c7e2ed
 	go.uber.org/goleak v1.3.0
 )
 
@@ -47,7 +47,7 @@ require (
 	github.com/nats-io/nats.go v1.56.0 // indirect
 	github.com/nats-io/nkeys v0.4.18 // indirect
 	github.com/nats-io/nuid v1.0.1 // indirect
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270102103915-a584b6a6e191
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270102195801-39f7e3c7e2ed
 	go.etcd.io/bbolt v1.5.1 // indirect
 	go.yaml.in/yaml/v3 v3.0.6 // indirect
 	golang.org/x/crypto v0.62.0 // indirect

@@ -4,10 +4,10 @@ go 1.26.0
 
 require (
 	github.com/coreos/go-oidc/v3 v3.22.0
-	github.com/troupe-go/troupe v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/account v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/bench v0.0.0-20270102103915-a584b6a6e191
-	github.com/troupe-go/troupe/gate v0.0.0-20270102103915-a584b6a6e191
+	github.com/troupe-go/troupe v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/account v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/bench v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/gate v0.0.0-20270102195801-39f7e3c7e2ed
 )
 
 require (
