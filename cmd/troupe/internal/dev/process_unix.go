@@ -27,19 +27,32 @@ func (d *session) runTree(ctx context.Context, cmd *exec.Cmd) error {
 	// In a background group of the same session, a password prompt would suspend the command for ever.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
-	err := cmd.Start()
+	permission, permit, err := os.Pipe()
+	if err != nil {
+		return err
+	}
+	defer permission.Close()
+	defer permit.Close()
+	cmd.Args = append([]string{"sh", "-c", awaitPermissionScript, "sh", cmd.Path}, cmd.Args[1:]...)
+	cmd.Path = "/bin/sh"
+	cmd.ExtraFiles = []*os.File{permission}
+	err = cmd.Start()
 	if err != nil {
 		return err
 	}
 	group := -cmd.Process.Pid
 	cancelWatchdog := d.guard("the go command", group)
 	defer cancelWatchdog()
+	_, _ = permit.WriteString("\n") // the pipe is empty, and its other end is open
 	err = cmd.Wait()
 	if ctx.Err() != nil {
 		_ = syscall.Kill(group, syscall.SIGKILL) // it fails only if all have ended
 	}
 	return err
 }
+
+// awaitPermissionScript delays a command until its watchdog runs. If this process dies earlier, the command never starts.
+const awaitPermissionScript = `read -r _ <&3 && exec "$@" 3<&-`
 
 // watchdogScript waits for the end of its input. It then stops process $1, kills it after $2 seconds,
 // and removes the folder $3.
