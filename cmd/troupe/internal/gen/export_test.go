@@ -24,3 +24,6 @@ func RunPackage(p *model.Package, check bool) error {
 	}
 	return finish(files, Options{Check: check})
 }
+
+// IgnoreHistory keeps the generator from reading git.
+func (o *Options) IgnoreHistory() { o.withoutHistory = true }

@@ -52,6 +52,8 @@ type Options struct {
 	CSNamespace string
 	// DevSession identifies the "troupe dev" that runs the generator, if any. Its drafts may change.
 	DevSession string
+
+	withoutHistory bool // for tests: do not read the lock files from git
 }
 
 // ParseFlags reads the command line behind "gen". Usage goes to w.
@@ -109,7 +111,7 @@ func Run(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 	if len(pkgs) == 0 {
 		return ErrNothing
 	}
-	units, err := openUnits(ctx, pkgs, stderr)
+	units, err := openUnits(ctx, pkgs, o, stderr)
 	if err != nil {
 		return err
 	}

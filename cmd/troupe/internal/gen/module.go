@@ -33,7 +33,7 @@ type module struct {
 }
 
 // openUnits returns the units of pkgs, and of the packages from which their entries have moved.
-func openUnits(ctx context.Context, pkgs []*model.Package, warnings io.Writer) (units []*unit, err error) {
+func openUnits(ctx context.Context, pkgs []*model.Package, o Options, warnings io.Writer) (units []*unit, err error) {
 	var modules []*module
 	for _, p := range pkgs {
 		old, err := lock.Read(p.Dir)
@@ -48,7 +48,7 @@ func openUnits(ctx context.Context, pkgs []*model.Package, warnings io.Writer) (
 		modules[i].units = append(modules[i].units, &unit{pkg: p, old: old})
 	}
 	for _, m := range modules {
-		err := m.complete(ctx)
+		err := m.complete(ctx, o)
 		if err != nil {
 			return nil, err
 		}
@@ -57,12 +57,15 @@ func openUnits(ctx context.Context, pkgs []*model.Package, warnings io.Writer) (
 	return units, nil
 }
 
-func (m *module) complete(ctx context.Context) error {
+func (m *module) complete(ctx context.Context, o Options) error {
 	err := fs.WalkDir(os.DirFS(m.dir), ".", m.findLock)
 	if err != nil {
 		return err
 	}
-	m.history = lockhistory.Open(ctx, m.dir, m.lockDirs)
+	m.history = new(lockhistory.History)
+	if !o.withoutHistory {
+		m.history = lockhistory.Open(ctx, m.dir, m.lockDirs)
+	}
 	defer func() {
 		err := m.history.Close()
 		if err != nil {

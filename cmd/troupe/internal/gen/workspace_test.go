@@ -103,6 +103,10 @@ func (w workspace) gen(args ...string) (string, error) {
 	var out bytes.Buffer
 	options, err := gen.ParseFlags(append([]string{"-dir", w.dir}, args...), &out)
 	check(w, err)
+	if w.dir == everything {
+		// With this repository's history, these tests would run again after every commit. make gen-check covers it.
+		options.IgnoreHistory()
+	}
 	err = gen.Run(context.Background(), options, &out, &out)
 	return out.String(), err
 }
