@@ -110,8 +110,9 @@ func (c *checkout) relative(path string) string {
 // within reports whether path is one of the folders, or is below one. An empty folder name matches nothing.
 func within(path string, folders ...string) bool {
 	return slices.ContainsFunc(folders, func(folder string) bool {
-		rest, found := strings.CutPrefix(path, folder)
-		return folder != "" && found && (rest == "" || rest[0] == '/')
+		rest, hasPrefix := strings.CutPrefix(path, folder)
+		endsAtName := rest == "" || rest[0] == '/'
+		return folder != "" && hasPrefix && endsAtName
 	})
 }
 
