@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/wire"
 )
 
 func TestNilCallersAndZeroActors(t *testing.T) {
@@ -242,6 +244,34 @@ func TestBadDispatchers(t *testing.T) {
 	require.NoError(t, n.Start(bg))
 	require.NoError(t, n.Call(bg, ID("x", 1), "Add", nil, 1))
 	require.NoError(t, n.Stop(bg))
+}
+
+// Generated code describes Ping without parameters, which the type has gained since.
+type outdatedEmpty struct{ Actor }
+
+func (*outdatedEmpty) Ping(context.Context, int) error { return nil }
+
+func (*outdatedEmpty) TroupeMethods() []AnyMethod { return []AnyMethod{newPing[wire.Empty](1)} }
+
+type outdatedInherited struct{ outdatedEmpty }
+
+func (*outdatedInherited) TroupeMethods() []AnyMethod {
+	return []AnyMethod{&InheritedMethod{Number: 1, New: newPing[struct{ Text string }]}}
+}
+
+func newPing[A any](number int32) AnyMethod {
+	return &Method[A, wire.Empty]{
+		MethodInfo: MethodInfo{Name: "Ping", Number: number},
+		Invoke:     func(context.Context, any, *A, *wire.Empty) error { return nil },
+	}
+}
+
+func TestOutdatedSharedCodeIsRefused(t *testing.T) {
+	n, err := New(Config{})
+	require.NoError(t, err)
+	for _, kind := range []Kind{Virtual[outdatedEmpty]("x"), Virtual[outdatedInherited]("x")} {
+		require.ErrorContains(t, n.Register(kind), `Ping is not what the generated code calls: run "troupe gen"`)
+	}
 }
 
 type breaking struct{ Actor }

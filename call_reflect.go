@@ -13,6 +13,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/core/direct"
 	"github.com/troupe-go/troupe/internal/wire"
+	prim "github.com/troupe-go/troupe/wire"
 )
 
 var (
@@ -70,7 +71,9 @@ func dispatched(d Dispatcher, t reflect.Type) (methods []erased, err error) {
 // generated.
 func upToDate(t reflect.Type, m AnyMethod) bool {
 	args, reply := m.ArgsType(), m.ReplyType()
-	if !generated(args, t, m.Info().Name+"Args") || !generated(reply, t, m.Info().Name+"Reply") {
+	_, isInherited := m.(*InheritedMethod)
+	isGenerated := generated(args, t, m.Info().Name+"Args") && generated(reply, t, m.Info().Name+"Reply")
+	if !isGenerated && !isInherited {
 		return true
 	}
 	handler, ok := t.MethodByName(m.Info().Name)
@@ -88,6 +91,9 @@ func upToDate(t reflect.Type, m AnyMethod) bool {
 
 // generated reports whether s is a struct that troupe gen writes for a handler of actor.
 func generated(s, actor reflect.Type, suffix string) bool {
+	if s == reflect.TypeFor[prim.Empty]() {
+		return true
+	}
 	if s.Kind() != reflect.Struct || s.PkgPath() != actor.Elem().PkgPath() || !strings.HasSuffix(s.Name(), suffix) {
 		return false
 	}
