@@ -50,6 +50,7 @@ func run(root, since, except string, allowUnused bool) error {
 	}
 	var errs []error
 	added := exported(now)
+	added.deleteGenerated(l.fset)
 	unused := slices.Clone(intended)
 	for _, commit := range commits {
 		old, err := l.loadCommit(root, commit)

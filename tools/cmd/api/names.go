@@ -5,7 +5,9 @@
 package main
 
 import (
+	"go/token"
 	"go/types"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -53,6 +55,13 @@ func (all names) add(path, owner string, d declaration) {
 	}
 }
 
+// deleteGenerated deletes the names that the library's generated files declare. Only generated code uses them.
+func (all names) deleteGenerated(fset *token.FileSet) {
+	maps.DeleteFunc(all, func(_ name, d declaration) bool {
+		return strings.HasSuffix(fset.Position(d.object.Pos()).Filename, "_troupe.go")
+	})
+}
+
 func members(t types.Type) []declaration {
 	list := fields(t, nil)
 	for _, method := range typeutil.IntuitiveMethodSet(t, nil) {
@@ -93,6 +102,8 @@ func unusedNames(added names, m manual) (list []string) {
 			used[d.object] = true
 		case isOwnerNew && isPromotedFromPublicPackage(n, d):
 			promoted[n] = true
+		case isOwnerNew && isRequiredByInterface(n, d):
+			used[d.object] = true
 		case d.isJSON, n.owner != "" && !d.isField && slices.Contains(standardMethods, n.ident), m.uses(n, d.object.Pkg().Name()):
 			used[d.object] = true
 			used.addTypes(d.object.Type())
@@ -113,6 +124,26 @@ func unusedNames(added names, m manual) (list []string) {
 func isPromotedFromPublicPackage(n name, d declaration) bool {
 	origin := d.object.Pkg().Path()
 	return n.owner != "" && origin != n.path && !strings.Contains(origin+"/", "/internal/")
+}
+
+// isRequiredByInterface reports whether a method is part of an interface of its package that its type implements.
+func isRequiredByInterface(n name, d declaration) bool {
+	scope := d.object.Pkg().Scope()
+	owner := scope.Lookup(n.owner)
+	if owner == nil || d.isField {
+		return false
+	}
+	for _, ident := range scope.Names() {
+		candidate := scope.Lookup(ident)
+		iface, isInterface := candidate.Type().Underlying().(*types.Interface)
+		if !isInterface || !candidate.Exported() || !types.Implements(types.NewPointer(owner.Type()), iface) {
+			continue
+		}
+		if types.NewMethodSet(iface).Lookup(nil, n.ident) != nil {
+			return true
+		}
+	}
+	return false
 }
 
 type objectSet map[types.Object]bool

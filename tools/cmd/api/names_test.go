@@ -37,6 +37,7 @@ func TestUnusedNames(t *testing.T) {
 		{"method of a variable", method, guide, "`db.Lag()`", ""},
 		{"method of another type", method, guide, "`Queue.Lag`", "orm.DB.Lag"},
 		{"method of a generic type", db + "type Doc[T any] struct{}; func (*Doc[T]) Save() {}", guide, "`orm.Doc`", "orm.Doc.Save"},
+		{"method of an interface", db + "type I interface{ M() }; type T struct{}; func (*T) M() {}; func (T) N() {}", guide, "`orm.I` `I.M` `orm.T`", "orm.T.N"},
 		{"standard method", db + "func (DB) String() string", guide, "", ""},
 		{"promoted members", "type DB struct{ *base }; type base struct{ *base; Key int }; func (base) Lag() {}", guide, "`DB`", "orm.DB.Key orm.DB.Lag"},
 		{"JSON fields", "type DB struct{ A int `json:\"a\"`; B int `json:\"-\"`; C int }", guide, "", "orm.DB.B orm.DB.C"},
@@ -60,6 +61,19 @@ func TestUnusedNames(t *testing.T) {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
+	}
+}
+
+func TestGeneratedNamesNeedNoUse(t *testing.T) {
+	fset := token.NewFileSet()
+	all := make(names)
+	for _, file := range []string{"orm.go", "orm_troupe.go"} {
+		pos := fset.AddFile(file, -1, 1).Pos(0)
+		all[name{path: file}] = declaration{object: types.NewVar(pos, nil, "V", nil)}
+	}
+	all.deleteGenerated(fset)
+	if _, isKept := all[name{path: "orm.go"}]; !isKept || len(all) != 1 {
+		t.Errorf("got %v, want only the name of orm.go", all)
 	}
 }
 
