@@ -2,6 +2,7 @@
 
 // Oldmodules compiles the public modules of released commits against the current root module.
 // Those modules import internal packages of the root, which the API comparison does not cover.
+// With -starters, it also runs the tests of the games that the commit's "troupe new" writes.
 package main
 
 import (
@@ -16,15 +17,16 @@ import (
 
 func main() {
 	root := flag.String("root", ".", "top of the repository")
+	starters := flag.Bool("starters", false, "also test the commit's starter games")
 	flag.Parse()
-	if err := run(*root, flag.Args()); err != nil {
+	if err := run(*root, flag.Args(), *starters); err != nil {
 		fmt.Fprintln(os.Stderr, "oldmodules:", err)
 		os.Exit(1)
 	}
-	fmt.Printf("the modules of %v compile against the current root module\n", flag.Args())
+	fmt.Printf("the modules of %v have passed with the current root module\n", flag.Args())
 }
 
-func run(root string, commits []string) error {
+func run(root string, commits []string, starters bool) error {
 	if len(commits) == 0 {
 		return errors.New("want one or more commits as arguments")
 	}
@@ -34,17 +36,17 @@ func run(root string, commits []string) error {
 	}
 	var errs []error
 	for _, commit := range commits {
-		if err := compile(root, commit); err != nil {
-			errs = append(errs, fmt.Errorf("compile the modules of %s against the current root module: %w", commit, err))
+		if err := check(root, commit, starters); err != nil {
+			errs = append(errs, fmt.Errorf("the modules of %s with the current root module: %w", commit, err))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// compile uses the commit's own workspace, with root in place of its root module. The root's packages
+// check uses the commit's own workspace, with root in place of its root module. The root's packages
 // and most dependencies therefore come from the build cache. With -trimpath in GOFLAGS, so do all
 // packages that have not changed since the commit.
-func compile(root, commit string) (err error) {
+func check(root, commit string, starters bool) (err error) {
 	tmp, err := os.MkdirTemp("", "oldmodules")
 	if err != nil {
 		return err
@@ -64,7 +66,15 @@ func compile(root, commit string) (err error) {
 			list = append(list, "./"+dir+"/...")
 		}
 	}
-	for _, args := range [][]string{{"work", "edit", "-dropuse=."}, {"work", "use", root}, list} {
+	commands := [][]string{{"work", "edit", "-dropuse=."}, {"work", "use", root}, list}
+	if starters {
+		games, err := filepath.Glob(filepath.Join(old, "cmd", "troupe", "internal", "scaffold", "_*"))
+		if err != nil || len(games) == 0 {
+			return errors.Join(errors.New("the commit has no starter game"), err)
+		}
+		commands = append(commands, append([]string{"test", "-vet=off", "-count=1"}, games...))
+	}
+	for _, args := range commands {
 		if _, err := repo.Output(old, []string{"GOWORK="}, "go", args...); err != nil {
 			return err
 		}
