@@ -102,6 +102,7 @@ verify: bin/reuse ## module files, dependency budget, documents, workspace
 .PHONY: gen-check
 gen-check: export TROUPE_GIT_HISTORY = $(shell git log --full-history --format=%H -- '*troupe.lock.json' | git hash-object --stdin)
 gen-check: bin/reuse bin/troupe ## generated code is up to date and compatible with its lock
+	@$(CHECK) go run ./cmd/troupe/internal/librarygen -check
 	@$(call each_game,$(CHECK) "$(CURDIR)/bin/troupe" gen -check)
 
 # staticcheck and unparam analyze all dependencies of a module. They are left out where those
@@ -177,6 +178,7 @@ test-hotfix: bin/reuse ## all tests of hot fixes, which depend on internals of t
 compat-all: bin/reuse ## compare the API with all released commits, and compile their modules against the current root
 	@$(API) -since $$(tr ' ' , <<<'$(RELEASES)')
 	@for commit in $(RELEASES); do $(CHECK) go -C tools run ./cmd/oldmodules -root .. $$commit; done
+	@$(CHECK) go -C tools run ./cmd/oldmodules -root .. -starters $(firstword $(RELEASES))
 
 .PHONY: lint-slow
 lint-slow: bin/reuse $(GOLANGCI) ## lint the modules that take minutes to compile
@@ -329,7 +331,8 @@ fmt: $(GOLANGCI) ## format the Go code; lint checks the format
 	@$(call each,$(WORKSPACE) $(SEPARATE),$(GOLANGCI) fmt --config $(CURDIR)/.golangci.yml ./...)
 
 .PHONY: generate
-generate: bin/troupe web/$(INSTALLED) ## regenerate the code of all games, and build the embedded pages
+generate: bin/troupe web/$(INSTALLED) ## regenerate the code of the library and of all games, and build the embedded pages
+	@go run ./cmd/troupe/internal/librarygen
 	@$(call each_game,"$(CURDIR)/bin/troupe" gen)
 	@npm --prefix web run --silent build
 

@@ -29,6 +29,7 @@ func (s *Surface) Standalone(name string, declared map[string]bool) *model.Packa
 		kind := &model.Kind{Name: k.Name, Type: k.Type, Room: k.Room}
 		for _, m := range k.Methods {
 			method := *m.Method
+			method.Shared = nil
 			base := model.Lower(k.Type) + m.Name
 			c.names = m.Args.names
 			method.Args = &model.Message{Name: base + "Args", Fields: c.fields(m.Args.Fields)}

@@ -47,7 +47,7 @@ func (e *emitter) appendSingle(f *model.Field, expr, depth string) {
 		e.guarded(f.Num, depth, func() {
 			e.p("start := len(b) + %d", tagSize(tag))
 			e.p("b = append(b, %s, 0)", tagBytes(tag))
-			e.p("b = %s%s(b, &%s, %s)", appendPrefix, e.codecName(v.Msg), expr, plusOne(depth))
+			e.p("b = %s(b, &%s, %s)", e.codec("Append", v.Msg), expr, plusOne(depth))
 			if tag < 0x80 {
 				e.p("b = %s(b, start)", e.wire("PutClose"))
 			} else {
@@ -116,7 +116,7 @@ func (e *emitter) appendElement(num int32, wireType int, v *model.Value, expr, d
 		e.guarded(num, depth, func() {
 			e.p("start := len(b) + %d", tagSize(tag))
 			e.p("b = append(b, %s, 0)", tagBytes(tag))
-			e.p("b = %s%s(b, %s, %s)", appendPrefix, e.codecName(v.Msg), expr, plusOne(depth))
+			e.p("b = %s(b, %s, %s)", e.codec("Append", v.Msg), expr, plusOne(depth))
 			e.p("b = %s(b, start)", e.wire("Close"))
 		})
 	default:

@@ -4,18 +4,13 @@ package golang
 
 import (
 	"bytes"
-	_ "embed"
 	"fmt"
 	"go/format"
 	"slices"
-	"text/template"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/load"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
 )
-
-//go:embed client.go.tmpl
-var clientTemplate string
 
 // Client returns the formatted source of a package that calls the methods of p over
 // a session of package gate/client. See export.Surface.Standalone for p.
@@ -25,14 +20,14 @@ func Client(p *model.Package) ([]byte, error) {
 	if len(p.Kinds) > 0 { // first, so that they keep their own names
 		ctx, client = im.use("context", "context"), im.use(model.TroupePath+"/gate/client", "client")
 	}
-	tmpl, err := template.New("client").Parse(clientTemplate)
+	tmpl, err := parseTemplates()
 	if err != nil {
 		return nil, err
 	}
 	e := &emitter{im: im}
 	var body bytes.Buffer
 	for _, k := range p.Kinds {
-		if err := tmpl.Execute(&body, newKindView(e, k, ctx, client)); err != nil {
+		if err := tmpl.ExecuteTemplate(&body, "client.go.tmpl", newKindView(e, k, ctx, client)); err != nil {
 			return nil, fmt.Errorf("kind %s: %w", k.Name, err)
 		}
 		for _, m := range k.Methods {

@@ -13,10 +13,8 @@ import (
 )
 
 const (
-	wirePath     = model.TroupePath + "/wire"
-	topLevel     = "1"
-	parsePrefix  = "troupeParse"
-	appendPrefix = "troupeAppend"
+	wirePath = model.TroupePath + "/wire"
+	topLevel = "1"
 )
 
 // emitter prints codecs. They mirror the reflective ones of troupe's
@@ -28,7 +26,24 @@ type emitter struct {
 	codecSuffix string
 }
 
-func (e *emitter) codecName(m *model.Message) string { return m.Name + e.codecSuffix }
+// codec returns the name of the function that does verb, "Append" or "Parse", with the struct m.
+func (e *emitter) codec(verb string, m *model.Message) string {
+	if m.Shared != nil {
+		return e.sharedFunc(verb, m.Shared)
+	}
+	return "troupe" + verb + m.Name + e.codecSuffix
+}
+
+// sharedFunc returns the name of a function that the library has for a struct or a handler.
+func (e *emitter) sharedFunc(verb string, s *model.Shared) string {
+	if s.IsIn(e.im.self) {
+		return verb + s.Name
+	}
+	return e.im.use(s.Library.Path, s.Library.Name()) + "." + verb + s.Name
+}
+
+// isImported reports whether the code of a struct or a handler is in another package. s may be nil.
+func (e *emitter) isImported(s *model.Shared) bool { return s != nil && !s.IsIn(e.im.self) }
 
 func (e *emitter) p(format string, args ...any) {
 	fmt.Fprintf(&e.out, format+"\n", args...)
@@ -37,19 +52,27 @@ func (e *emitter) p(format string, args ...any) {
 // wire returns the qualified name of a function of package troupe/wire.
 func (e *emitter) wire(name string) string { return e.im.use(wirePath, "wire") + "." + name }
 
-// topLevel prints the codecs of parameters or results, which are never
-// nested: their depth is 1. The part is Args or Reply of the method variable base.
-func (e *emitter) topLevel(m *model.Message, base, part string) {
-	e.topAppend(m, base, part)
-	e.topParse(m, base, part)
+// handlerCodecs prints the codecs of the parameters and results of k's handlers.
+func (e *emitter) handlerCodecs(k *model.Kind) {
+	for _, m := range k.Methods {
+		if e.isImported(m.Shared) {
+			continue
+		}
+		base := model.Lower(k.Type) + m.Name
+		e.topAppend(m.Args, base, "Args")
+		e.topParse(m.Args, base, "Args")
+		e.topAppend(m.Reply, base, "Reply")
+		e.topParse(m.Reply, base, "Reply")
+	}
 }
 
+// topAppend and topParse print a codec of parameters or results, which are never nested: their depth is 1.
+// The part is Args or Reply of the method variable base. An empty part uses the codecs of wire.Empty.
 func (e *emitter) topAppend(m *model.Message, base, part string) {
-	self := "m"
 	if len(m.Fields) == 0 {
-		self = "_"
+		return
 	}
-	e.p("func %sAppend%s(b []byte, %s *%s) []byte {", base, part, self, m.Name)
+	e.p("func %sAppend%s(b []byte, m *%s) []byte {", base, part, m.Name)
 	for _, f := range m.Fields {
 		e.appendField(f, topLevel)
 	}
@@ -57,6 +80,9 @@ func (e *emitter) topAppend(m *model.Message, base, part string) {
 }
 
 func (e *emitter) topParse(m *model.Message, base, part string) {
+	if len(m.Fields) == 0 {
+		return
+	}
 	e.p("func %sParse%s(b []byte, m *%s) error {", base, part, m.Name)
 	e.p("*m = %s{}", m.Name)
 	e.p("if len(b) > %s {\nreturn %s\n}", e.wire("MaxBytes"), e.wire("ErrTooLarge"))
@@ -64,8 +90,11 @@ func (e *emitter) topParse(m *model.Message, base, part string) {
 	e.p("return nil\n}\n")
 }
 
-// nested prints the codecs of a struct.
+// nested prints the codecs of a struct, unless another package has them.
 func (e *emitter) nested(m *model.Message) {
+	if e.isImported(m.Shared) {
+		return
+	}
 	if m.Marked {
 		e.marked(m)
 	}
@@ -79,13 +108,19 @@ func (e *emitter) nested(m *model.Message) {
 		}
 	}
 	name := e.im.typeName(m.Type)
-	e.p("func %s%s(b []byte, %s *%s, %s int) []byte {", appendPrefix, e.codecName(m), self, name, depth)
+	if m.Shared != nil {
+		e.p("// %s appends the fields of m to b. The outermost message has depth 1.", e.codec("Append", m))
+	}
+	e.p("func %s(b []byte, %s *%s, %s int) []byte {", e.codec("Append", m), self, name, depth)
 	for _, f := range m.Fields {
 		e.appendField(f, "depth")
 	}
 	e.p("return b\n}\n")
 
-	e.p("func %s%s(b []byte, %s *%s, depth int) error {", parsePrefix, e.codecName(m), self, name)
+	if m.Shared != nil {
+		e.p("// %s merges the fields in b into m. The outermost message has depth 1.", e.codec("Parse", m))
+	}
+	e.p("func %s(b []byte, %s *%s, depth int) error {", e.codec("Parse", m), self, name)
 	e.p("if depth > %s {\nreturn %s\n}", e.wire("MaxDepth"), e.wire("ErrDepth"))
 	e.parseLoop(m, m.Name, "depth")
 	e.p("return nil\n}\n")
@@ -95,11 +130,11 @@ func (e *emitter) nested(m *model.Message) {
 func (e *emitter) marked(m *model.Message) {
 	name := e.im.typeName(m.Type)
 	e.p("// AppendWire appends the encoding of m to b. It cannot fail.")
-	e.p("func (m *%s) AppendWire(b []byte) []byte {\nreturn %s%s(b, m, 1)\n}\n", name, appendPrefix, e.codecName(m))
+	e.p("func (m *%s) AppendWire(b []byte) []byte {\nreturn %s(b, m, 1)\n}\n", name, e.codec("Append", m))
 	e.p("// ParseWire decodes b into m, replacing its contents. m keeps no reference to b.")
 	e.p("func (m *%s) ParseWire(b []byte) error {", name)
 	e.p("if len(b) > %s {\nreturn %s\n}", e.wire("MaxBytes"), e.wire("ErrTooLarge"))
-	e.p("*m = %s{}\nreturn %s%s(b, m, 1)\n}\n", name, parsePrefix, e.codecName(m))
+	e.p("*m = %s{}\nreturn %s(b, m, 1)\n}\n", name, e.codec("Parse", m))
 }
 
 // usesDepth reports whether appending f needs to know how deep it is.

@@ -5,20 +5,16 @@
 package golang
 
 import (
-	_ "embed"
 	"go/types"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
 )
 
-//go:embed commands.go.tmpl
-var commandsTemplate string
-
 // RoomPackage imports package room, and returns its name in the file.
-func (k *kindView) RoomPackage() string { return k.imports.use(model.RoomPath, "room") }
+func (k *kindView) RoomPackage() string { return k.emitter.im.use(model.RoomPath, "room") }
 
 // Import imports a top-level package of the standard library, and returns its name in the file.
-func (k *kindView) Import(path string) string { return k.imports.use(path, path) }
+func (k *kindView) Import(path string) string { return k.emitter.im.use(path, path) }
 
 // carrier prints the functions with which a Go client wraps commands. ctx and client are package names.
 func (e *emitter) carrier(ctx, client string) {

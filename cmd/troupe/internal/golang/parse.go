@@ -182,7 +182,7 @@ func (e *emitter) parseContent(v *model.Value, expr string, t target) {
 }
 
 func (e *emitter) parseNested(m *model.Message, pointer string, t target) {
-	e.failIf(t, fmt.Sprintf("err := %s%s(content, %s, %s); err != nil", parsePrefix, e.codecName(m), pointer, plusOne(t.depth)), "err")
+	e.failIf(t, fmt.Sprintf("err := %s(content, %s, %s); err != nil", e.codec("Parse", m), pointer, plusOne(t.depth)), "err")
 }
 
 // paren protects a dereference from the operator behind it.

@@ -94,9 +94,10 @@ func Packages(ctx context.Context, w io.Writer, dir string, patterns ...string) 
 	}
 	var errs, warnings Errors
 	var scanners []*scanner
+	libraries := availableLibraries(loaded)
 	for _, pkg := range loaded {
 		if len(pkg.GoFiles) > 0 { // none if there are only tests
-			scanners = append(scanners, &scanner{pkg: pkg, fset: fset, errs: &errs, warnings: &warnings})
+			scanners = append(scanners, &scanner{pkg: pkg, fset: fset, errs: &errs, warnings: &warnings, libraries: libraries})
 		}
 	}
 	inherited, err := inheritedComments(ctx, dir, scanners, &errs)

@@ -32,7 +32,7 @@ func (s *scanner) message(t types.Type, st *types.Struct, path string, pos token
 		return nil, s.fail(pos, path, t, "too many struct types; is a generic type instantiated with itself?")
 	}
 	m := &model.Message{Type: t, Pos: pos, Key: types.TypeString(t, types.RelativeTo(s.pkg.Types))}
-	m.Name = s.messageName(t)
+	m.Name, m.Shared = s.messageName(t), s.libraries.codecsOf(t)
 	s.messages[id] = m
 	short, foreign := path, false
 	if named, ok := types.Unalias(t).(*types.Named); ok {

@@ -24,6 +24,7 @@ type scanner struct {
 	errs     *Errors
 	warnings *Errors
 
+	libraries libraries
 	docs      map[token.Pos]*ast.CommentGroup  // by position of the declared name
 	inherited map[methodName]*ast.CommentGroup // of methods of other packages
 	messages  map[string]*model.Message        // by types.Type string with full paths
@@ -32,10 +33,14 @@ type scanner struct {
 	registered map[types.Object][]registration // by type
 }
 
-func (s *scanner) scan() *model.Package {
+func (s *scanner) reset() {
 	s.docs = declarationDocs(s.pkg.Syntax)
 	s.messages = make(map[string]*model.Message)
 	s.names = make(map[string]bool)
+}
+
+func (s *scanner) scan() *model.Package {
+	s.reset()
 	s.registered = s.registrations()
 	p := &model.Package{
 		Name: s.pkg.Name, Path: s.pkg.PkgPath, Types: s.pkg.Types,
@@ -130,9 +135,16 @@ func (s *scanner) kind(obj *types.TypeName) *model.Kind {
 	s.checkHooks(named)
 	s.checkRoomWiring(named)
 	for _, fn := range s.exportedMethods(named) {
-		if m := s.method(k, fn); m != nil {
-			k.Methods = append(k.Methods, m)
+		m := s.method(k, fn)
+		if m == nil {
+			continue
 		}
+		// The library has calls and one-way messages, but no other forms of a handler.
+		hasOtherForms := m.Durable || m.Step || k.Broadcasts()
+		if !hasOtherForms {
+			m.Shared = s.libraries.handlerOf(named, fn)
+		}
+		k.Methods = append(k.Methods, m)
 	}
 	s.checkNames(k)
 	return k

@@ -193,7 +193,7 @@ func (k *Kind) shared(now *model.Kind) (count int) {
 
 var (
 	// generatedMethod matches the variable and the number of a method in a generated Go file.
-	generatedMethod = regexp.MustCompile(`(?m)^var (\S+) = .*\n.*\n\s*Name:.*\n\s*Number: +(\d+),`)
+	generatedMethod = regexp.MustCompile(`(?m)^var (\S+) = (?:\S+\.InheritedMethod\{|.*\n.*\n\s*Name:.*\n\s*)Number: +(\d+),`)
 	// mergeConflict matches our lines and their lines, without those of the common ancestor.
 	mergeConflict = regexp.MustCompile(`(?ms)^<{7}[^\n]*\n(.*?)(?:^\|{7}.*?)?^={7}\r?\n(.*?)^>{7}[^\n]*\n`)
 )

@@ -61,6 +61,9 @@ type Kind struct {
 	Pos     token.Position
 }
 
+// Broadcasts reports whether there is a reference to all actors of the kind.
+func (k *Kind) Broadcasts() bool { return k.Form == Stub || k.Form == Pool }
+
 // Access is a caller class, as troupe.Access prints it.
 type Access string
 
@@ -90,6 +93,7 @@ type Method struct {
 	Secret    []string // parameters that are never shown
 	Args      *Message // a field per parameter, without the context
 	Reply     *Message // a field per result, without the error
+	Shared    *Shared  // nil unless the library has the code of this inherited handler
 	Doc       string   // without directives
 	Pos       token.Position
 }
@@ -104,6 +108,7 @@ type Message struct {
 	Type   types.Type // nil for parameters and results
 	Marked bool       // //troupe:message: exported codecs
 	Client bool       // //troupe:message client: clients see it
+	Shared *Shared    // nil unless the library has its codecs
 	Fields []*Field   // in order of Num
 	Pos    token.Position
 }
