@@ -36,6 +36,12 @@ type Doc[T any] struct {
 	Data T
 
 	_    noCopy
+	core docCore
+}
+
+// docCore has the logic of a Doc, because the compiler translates generic code again for each document type.
+// The parameter data of its methods is the present address of Doc.Data.
+type docCore struct {
 	unit *unit
 	doc  *binding
 	db   *DB
@@ -51,7 +57,7 @@ func (*noCopy) Unlock() {}
 
 // Use makes Load use db instead of the node's *DB (troupe.Service). It is for
 // actors that keep documents in a second database.
-func (d *Doc[T]) Use(db *DB) { d.db = db }
+func (d *Doc[T]) Use(db *DB) { d.core.db = db }
 
 // Load reads the document of owner into Data and fences all older owners, either immediately or
 // shortly afterward (FenceLater). It blocks on the database; call it in OnActivate. The load of an
@@ -63,6 +69,10 @@ func (d *Doc[T]) Use(db *DB) { d.db = db }
 // database is behind, with ErrNewer, ErrUpgrade or ErrData if the stored document does not match T,
 // or with an error of the database.
 func (d *Doc[T]) Load(ctx context.Context, owner Owner) error {
+	return d.core.Load(ctx, owner, reflect.TypeFor[T](), unsafe.Pointer(&d.Data))
+}
+
+func (d *docCore) Load(ctx context.Context, owner Owner, goType reflect.Type, data unsafe.Pointer) error {
 	owner = resolveOwner(ctx, owner)
 	db, err := d.database(owner)
 	if err != nil {
@@ -75,7 +85,7 @@ func (d *Doc[T]) Load(ctx context.Context, owner Owner) error {
 	if err := db.checkShared(owner, key); err != nil {
 		return err
 	}
-	if err := d.LoadKey(ctx, owner, key); err != nil || d.doc.exists {
+	if err := d.LoadKey(ctx, owner, key, goType, data); err != nil || d.doc.exists {
 		return err
 	}
 	db.watchRenamed(d.doc.typ, owner)
@@ -87,6 +97,10 @@ func (d *Doc[T]) Load(ctx context.Context, owner Owner) error {
 // While one Doc of an owner holds a document, loading it into another Doc fails with ErrLoaded.
 // Keep the first Doc, or Release it.
 func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
+	return d.core.LoadKey(ctx, owner, key, reflect.TypeFor[T](), unsafe.Pointer(&d.Data))
+}
+
+func (d *docCore) LoadKey(ctx context.Context, owner Owner, key string, goType reflect.Type, data unsafe.Pointer) error {
 	if err := checkKey(key); err != nil {
 		return err
 	}
@@ -101,7 +115,7 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 	if err != nil {
 		return err
 	}
-	typ, err := db.typeOf(reflect.TypeFor[T]())
+	typ, err := db.typeOf(goType)
 	if err != nil {
 		return err
 	}
@@ -119,18 +133,17 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 		return fmt.Errorf("load %s %s: %w", typ.name, key, err)
 	}
 	if d.unit == nil {
-		db.checkOverwritten(typ, ownerKey, unsafe.Pointer(&d.Data))
+		db.checkOverwritten(typ, ownerKey, data)
 	}
 	spanned, end := startSpan(ctx, owner, "load", typ)
-	b, err := db.load(spanned, typ, owner, key, unsafe.Pointer(&d.Data))
+	b, err := db.load(spanned, typ, owner, key, data)
 	end(err)
 	if err != nil {
 		return fmt.Errorf("load %s %s: %w", typ.name, key, err)
 	}
 	u, err := db.adopt(ctx, owner, ownerKey, b)
 	if err != nil {
-		var zero T
-		d.Data = zero
+		typ.setZero(data)
 		return err
 	}
 	d.unit, d.doc, d.loadedAt = u, b, b.live
@@ -218,7 +231,7 @@ func (u *unit) has(typ *Type, key string) bool {
 	return false
 }
 
-func (d *Doc[T]) database(owner Owner) (*DB, error) {
+func (d *docCore) database(owner Owner) (*DB, error) {
 	if d.db != nil {
 		return d.db, nil
 	}
@@ -255,14 +268,13 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 	db.stats.add(CountLoads, 1)
 	db.cfg.Metrics.Observe(SampleLoadSeconds, time.Since(start).Seconds())
 	b := &binding{typ: typ, key: key, live: live, shadow: typ.newShadow(), token: row.Token, install: in}
-	value := reflect.NewAt(typ.goType, live).Elem()
-	value.SetZero()
+	typ.setZero(live)
 	if row.Data == nil || private.SkipsData(ctx) {
 		return b, nil
 	}
 	skipped, err := typ.decode(row.Schema, row.Data, live)
 	if err != nil {
-		value.SetZero()
+		typ.setZero(live)
 		return nil, err
 	}
 	if skipped.Present {
@@ -317,16 +329,18 @@ func fenceOf(owner Owner) (Fence, error) {
 //
 // Save does not create a deleted actor again that was only activated for a visit; see "Stored
 // and deleted actors" in docs/reference/persistence.md.
-func (d *Doc[T]) Save(ctx context.Context) error {
+func (d *Doc[T]) Save(ctx context.Context) error { return d.core.Save(ctx, unsafe.Pointer(&d.Data)) }
+
+func (d *docCore) Save(ctx context.Context, data unsafe.Pointer) error {
 	if d.unit == nil {
 		return ErrNotLoaded
 	}
-	return d.save(ctx, "save")
+	return d.save(ctx, "save", data)
 }
 
 // save saves all documents of the owner, in a span that includes the wait for the group commit.
-func (d *Doc[T]) save(ctx context.Context, operation string) error {
-	if err := d.doc.checkCopy(unsafe.Pointer(&d.Data)); err != nil {
+func (d *docCore) save(ctx context.Context, operation string, data unsafe.Pointer) error {
+	if err := d.doc.checkCopy(data); err != nil {
 		return err
 	}
 	if d.unit.inAtomic() {
@@ -352,6 +366,10 @@ func startSpan(ctx context.Context, owner Owner, operation string, typ *Type) (c
 // Outbox stays, otherwise empty, until its messages to others are sent, and until the queue can no
 // longer repeat a message that it has received: normally a minute. Find and Count omit that row.
 func (d *Doc[T]) Delete(ctx context.Context) error {
+	return d.core.Delete(ctx, unsafe.Pointer(&d.Data))
+}
+
+func (d *docCore) Delete(ctx context.Context, data unsafe.Pointer) error {
 	if d.unit == nil {
 		return ErrNotLoaded
 	}
@@ -359,13 +377,12 @@ func (d *Doc[T]) Delete(ctx context.Context) error {
 		return fmt.Errorf("delete %s: %w", d.doc.key, troupe.ErrInStep)
 	}
 	d.unit.history.beforeDelete(d.doc)
-	var zero T
-	d.Data = zero
+	d.doc.typ.setZero(data)
 	d.doc.remove, d.doc.stale, d.doc.stored = true, true, nil
 	if m := d.unit.mail; m != nil && m.doc == d.doc {
 		m.delete()
 	}
-	return d.save(ctx, "delete")
+	return d.save(ctx, "delete", data)
 }
 
 // Release saves all documents of this actor, like Save, and then unloads this document. Data
@@ -374,10 +391,14 @@ func (d *Doc[T]) Delete(ctx context.Context) error {
 // with ErrFenced. Without Release, a document stays loaded as long as its actor is active. If
 // Release fails, the document stays loaded.
 func (d *Doc[T]) Release(ctx context.Context) error {
+	return d.core.Release(ctx, unsafe.Pointer(&d.Data))
+}
+
+func (d *docCore) Release(ctx context.Context, data unsafe.Pointer) error {
 	if d.unit == nil {
 		return ErrNotLoaded
 	}
-	if err := d.doc.checkCopy(unsafe.Pointer(&d.Data)); err != nil {
+	if err := d.doc.checkCopy(data); err != nil {
 		return err
 	}
 	if err := d.unit.release(ctx, d.doc); err != nil {
@@ -386,8 +407,7 @@ func (d *Doc[T]) Release(ctx context.Context) error {
 	if d.doc.watcher != nil {
 		d.doc.watcher.Gone()
 	}
-	var zero T
-	d.Data = zero
+	d.doc.typ.setZero(data)
 	d.unit, d.doc, d.loadedAt = nil, nil, nil
 	return nil
 }
@@ -416,7 +436,9 @@ func (u *unit) letGo(b *binding) {
 
 // Watch is used by package gate/live to synchronize the document to clients: w shares the
 // document's shadow for change detection. A document has at most one watcher.
-func (d *Doc[T]) Watch(w shadow.Watcher) (shadow.Subject, error) {
+func (d *Doc[T]) Watch(w shadow.Watcher) (shadow.Subject, error) { return d.core.Watch(w) }
+
+func (d *docCore) Watch(w shadow.Watcher) (shadow.Subject, error) {
 	switch {
 	case d.doc == nil:
 		return shadow.Subject{}, ErrNotLoaded
@@ -439,7 +461,9 @@ func (d *Doc[T]) Watch(w shadow.Watcher) (shadow.Subject, error) {
 
 // MarkDirty makes the next save write the document even if nothing has changed. Use it to create a
 // document whose fields are all zero.
-func (d *Doc[T]) MarkDirty() {
+func (d *Doc[T]) MarkDirty() { d.core.MarkDirty() }
+
+func (d *docCore) MarkDirty() {
 	if d.doc != nil {
 		d.doc.stale, d.doc.remove = true, false
 		d.unit.list(time.Now())
@@ -448,7 +472,9 @@ func (d *Doc[T]) MarkDirty() {
 
 // Dirty reports whether the database may not hold the current state yet. It
 // compares the document and does not block.
-func (d *Doc[T]) Dirty() bool {
+func (d *Doc[T]) Dirty() bool { return d.core.Dirty() }
+
+func (d *docCore) Dirty() bool {
 	if d.unit == nil {
 		return false
 	}
@@ -473,13 +499,17 @@ func (j *job) has(b *binding) bool {
 // There is one exception. While a row of a deleted actor stays (see Delete), the queue or a job can
 // activate the actor for a visit. Exists is true for all documents of Load during that OnActivate,
 // so that code for new actors does not run.
-func (d *Doc[T]) Exists() bool {
+func (d *Doc[T]) Exists() bool { return d.core.Exists() }
+
+func (d *docCore) Exists() bool {
 	b := d.doc
 	return b != nil && (b.isStored() || b.visit != nil && b.visit.pretends && b.key == d.unit.key)
 }
 
 // Token returns the fencing token of the last load or write.
-func (d *Doc[T]) Token() Token {
+func (d *Doc[T]) Token() Token { return d.core.Token() }
+
+func (d *docCore) Token() Token {
 	if d.doc == nil {
 		return Token{}
 	}

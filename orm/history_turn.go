@@ -32,7 +32,9 @@ const (
 // actor. It applies to the changes before and after the call, except for those that are already saved
 // or were made under another reason. A reason is truncated to 128 bytes. Without fields tagged
 // `orm:"history"`, Because does nothing. See docs/guides/data/history.md.
-func (d *Doc[T]) Because(reason string) {
+func (d *Doc[T]) Because(reason string) { d.core.Because(reason) }
+
+func (d *docCore) Because(reason string) {
 	if d.unit == nil || d.unit.history == nil {
 		return
 	}

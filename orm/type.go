@@ -116,8 +116,12 @@ func compilePlan(name string, t reflect.Type) (*shadow.Plan, error) {
 //	Gold int64    `orm:"was=Copper"`
 //	_    struct{} `orm:"removed=Title"`
 func Document[T any](name string, options ...TypeOption) *Type {
+	return newType(name, reflect.TypeFor[T](), options)
+}
+
+func newType(name string, goType reflect.Type, options []TypeOption) *Type {
 	t := &Type{
-		name: name, goType: reflect.TypeFor[T](), version: 1,
+		name: name, goType: goType, version: 1,
 		upgrades: make(map[int]upgrade), codec: new(codec.Codec),
 	}
 	var err error
@@ -125,7 +129,7 @@ func Document[T any](name string, options ...TypeOption) *Type {
 		t.fail(err)
 		return t
 	}
-	_, t.versioned = any((*T)(nil)).(private.Versioned)
+	t.versioned = reflect.PointerTo(goType).Implements(reflect.TypeFor[private.Versioned]())
 	t.compare = t.plan
 	t.outboxPath = outboxPathOf(t.plan)
 	t.outboxPlan, err = compilePlan(name, reflect.TypeFor[Outbox]())
@@ -146,6 +150,9 @@ func (t *Type) Name() string { return t.name }
 // Table returns the table of the type, for tools and tests that talk to a
 // Store. It is nil when the type is invalid.
 func (t *Type) Table() *Table { return t.table }
+
+// setZero clears the document at an address.
+func (t *Type) setZero(data unsafe.Pointer) { reflect.NewAt(t.goType, data).Elem().SetZero() }
 
 func (t *Type) fail(err error) {
 	if t.err == nil {

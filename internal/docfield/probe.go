@@ -18,8 +18,9 @@ type docLayout struct {
 
 func layoutOf(doc reflect.Type) docLayout {
 	data, _ := doc.FieldByName("Data")
-	loadedAt, _ := doc.FieldByName("loadedAt")
-	return docLayout{typ: data.Type, data: data.Offset, loadedAt: loadedAt.Offset}
+	core, _ := doc.FieldByName("core")
+	loadedAt, _ := core.Type.FieldByName("loadedAt")
+	return docLayout{typ: data.Type, data: data.Offset, loadedAt: core.Offset + loadedAt.Offset}
 }
 
 // check reports whether a Doc has data that no save will write, and whether that is because the Doc was copied
