@@ -28,6 +28,7 @@ type Checker struct {
 	probes        []probe
 	probeReported []atomic.Bool
 
+	actorBytes   uintptr
 	containers   []container
 	shapes       syncmap.Map // reflect.Type to *shape
 	scanReported syncmap.Map // has a Problem as its key
@@ -35,7 +36,7 @@ type Checker struct {
 
 // NewChecker returns the Checker for a pointer type, whose fields Of has returned.
 func NewChecker(actor reflect.Type, fields []Field) *Checker {
-	c := new(Checker)
+	c := &Checker{actorBytes: actor.Elem().Size()}
 	for _, f := range fields {
 		if f.Persistent {
 			c.probes = append(c.probes, probeOf(actor.Elem(), f))

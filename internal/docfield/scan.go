@@ -152,7 +152,7 @@ func (s *scan) visit(v reflect.Value) {
 			s.visit(v.Elem())
 		}
 	case reflect.Pointer:
-		if !v.IsNil() && s.enter(v) {
+		if !v.IsNil() && !s.isInActor(v.UnsafePointer()) && s.enter(v) {
 			s.visit(v.Elem())
 		}
 	case reflect.Slice, reflect.Array:
@@ -169,6 +169,12 @@ func (s *scan) visit(v reflect.Value) {
 	case reflect.Struct:
 		s.visitStruct(v)
 	}
+}
+
+// isInActor reports whether an address is in the actor's own struct, whose documents and containers the Checker already lists.
+func (s *scan) isInActor(address unsafe.Pointer) bool {
+	start := uintptr(s.actor)
+	return start <= uintptr(address) && uintptr(address) < start+s.checker.actorBytes
 }
 
 // enter reports whether the scan meets the target of a pointer, slice or map for the first time.
