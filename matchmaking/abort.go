@@ -54,7 +54,7 @@ func refusedSeats(parties []proposedParty, err error) (seats []int32) {
 }
 
 // requeue continues or ends the search after an aborted offer. seat is the Event.Seat.
-func (s *Seeker[T]) requeue(seat int32) {
+func (s *seekerCore) requeue(seat int32) {
 	if seat != seatRegrouped || s.state.Canceled {
 		s.aborts++
 		s.pausedUntil = time.Now().Add(s.pause())
@@ -77,8 +77,8 @@ func pauseLimit(aborts int, expiry time.Duration) time.Duration {
 
 // pause returns how long the player stays out of its queue after an abort. It differs between parties, or else
 // the rule would form the same group for ever. The members of a party draw the same share of their limits.
-func (s *Seeker[T]) pause() time.Duration {
-	limit := pauseLimit(s.aborts-abortsWithoutPause, s.cfg.Expiry)
+func (s *seekerCore) pause() time.Duration {
+	limit := pauseLimit(s.aborts-abortsWithoutPause, s.service.expiry)
 	party := cmp.Or(strings.Join(s.state.Party, "\x00"), s.actor.Ref().String())
 	draw := sha256.Sum256([]byte(s.state.Offer + party))[0]
 	return limit - limit/512*time.Duration(draw)

@@ -49,9 +49,9 @@ func (d *matchData) event(kind int32, match string, seat int) Event {
 
 // match is the actor that commits or aborts one proposal. Its turns wait only for the database,
 // so a player can call it while it calls the player.
-type match[T any] struct {
+type match struct {
 	troupe.Actor
-	cfg       *Config[T]
+	service   *service
 	doc       orm.Doc[matchData]
 	offering  bool // the responses to the offers are outstanding
 	withdrawn bool // a player has canceled during that time
@@ -59,8 +59,8 @@ type match[T any] struct {
 }
 
 // OnActivate continues a decided match.
-func (m *match[T]) OnActivate(ctx context.Context) (err error) {
-	m.cfg, err = configOf[T](m)
+func (m *match) OnActivate(ctx context.Context) (err error) {
+	m.service, err = serviceOf(m)
 	if err != nil {
 		return err
 	}
@@ -70,10 +70,10 @@ func (m *match[T]) OnActivate(ctx context.Context) (err error) {
 	return m.Do(m.advance)
 }
 
-func (m *match[T]) decided() bool { return len(m.doc.Data.Parties) > 0 }
+func (m *match) decided() bool { return len(m.doc.Data.Parties) > 0 }
 
 // Form offers the match to its players. The queue sends it once, so only this activation can decide the match.
-func (m *match[T]) Form(_ context.Context, queue string, parties []proposedParty) error {
+func (m *match) Form(_ context.Context, queue string, parties []proposedParty) error {
 	members := membersOf(parties)
 	err := offTurn(m, func(ctx context.Context) ([]error, error) {
 		return m.notify(ctx, eventOffer, matchData{Parties: parties}), nil
@@ -93,7 +93,7 @@ func (m *match[T]) Form(_ context.Context, queue string, parties []proposedParty
 
 // abort returns the players who have accepted to the queue. A player who has failed to respond
 // returns later, by Remind or after proposalLimit. The others can find a match without that player meanwhile.
-func (m *match[T]) abort(members []member, responses []error) {
+func (m *match) abort(members []member, responses []error) {
 	for i, err := range responses {
 		if err == nil {
 			_ = troupe.SendFrom(m, members[i].Player, playerHandler, Event{Kind: eventAborted, Match: m.Key()}) // or else by Remind
@@ -105,7 +105,7 @@ func (m *match[T]) abort(members []member, responses []error) {
 }
 
 // advance saves a decided match and then takes its next step.
-func (m *match[T]) advance(ctx context.Context) {
+func (m *match) advance(ctx context.Context) {
 	err := m.save(ctx)
 	switch {
 	case err != nil:
@@ -123,7 +123,7 @@ func (m *match[T]) advance(ctx context.Context) {
 
 // save makes the result, or the lack of one, final. A match without a decision writes a deletion,
 // because only a write excludes a late decision by an earlier activation.
-func (m *match[T]) save(ctx context.Context) error {
+func (m *match) save(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	if !m.decided() {
@@ -132,7 +132,7 @@ func (m *match[T]) save(ctx context.Context) error {
 	return m.doc.Save(ctx)
 }
 
-func (m *match[T]) retry(err error) {
+func (m *match) retry(err error) {
 	pause := backoff.Backoff{Min: minRetryPause, Max: maxRetryPause}.Pause(m.failures)
 	m.failures++
 	if pause < maxRetryPause {
@@ -144,18 +144,14 @@ func (m *match[T]) retry(err error) {
 }
 
 // begin calls Config.Begin, and records its result.
-func (m *match[T]) begin() error {
-	public := Match[T]{ID: m.Key(), Queue: m.doc.Data.Queue}
-	for _, p := range m.doc.Data.Parties {
-		party := Party[T]{Waited: p.Waited, Team: int(p.Team)}
-		for _, member := range p.Members {
-			party.Players = append(party.Players, Player[T]{Ref: member.Player, Ticket: decodeTicket[T](&m.Actor, member.Player, member.Data)})
-		}
-		public.Parties = append(public.Parties, party)
+func (m *match) begin() error {
+	var tickets []any
+	for _, member := range membersOf(m.doc.Data.Parties) {
+		tickets = append(tickets, decodeTicket(&m.Actor, member.Player, member.Data, m.service.game.newTicket()))
 	}
 	decided := m.doc.Data
 	return offTurn(m, func(ctx context.Context) (matchData, error) {
-		return m.callBegin(ctx, public, decided)
+		return m.callBegin(ctx, decided, tickets)
 	}, func(ctx context.Context, ended matchData, err error) {
 		if err != nil {
 			m.retry(err)
@@ -163,38 +159,41 @@ func (m *match[T]) begin() error {
 		}
 		m.doc.Data = ended
 		m.failures = 0
-		m.cfg.stats.countMatch(&ended)
+		m.service.stats.countMatch(&ended)
 		m.advance(ctx)
 	})
 }
 
 // callBegin returns d with the result of Config.Begin. It runs off the turn.
-func (m *match[T]) callBegin(ctx context.Context, public Match[T], d matchData) (matchData, error) {
+func (m *match) callBegin(ctx context.Context, d matchData, tickets []any) (matchData, error) {
 	limited, cancel := context.WithTimeout(ctx, beginTimeout)
 	defer cancel()
-	players := refsOf(public.Parties) // Begin may change its argument
-	err := m.cfg.Begin(limited, m.Node(), public)
+	err := m.service.game.begin(limited, m.Node(), m.Key(), &d, tickets)
 	if !errors.Is(err, ErrAbort) {
 		d.Result = eventSeated
 		return d, err
 	}
-	m.cfg.log.Warn("matchmaking: Begin aborted a match", "actor", m.Ref(), "queue", d.Queue, "error", err)
+	m.service.log.Warn("matchmaking: Begin aborted a match", "actor", m.Ref(), "queue", d.Queue, "error", err)
 	d.Result, d.Refused = eventAborted, refusedSeats(d.Parties, err)
 	if len(d.Refused) == 0 {
-		d.Regrouped = m.reportAbort(ctx, d.Queue, players)
+		d.Regrouped = m.reportAbort(ctx, d.Queue, membersOf(d.Parties))
 	}
 	return d, nil
 }
 
 // reportAbort reports whether the queue has recorded an abort. If it has not, the players pause by themselves.
-func (m *match[T]) reportAbort(ctx context.Context, queue string, players []troupe.Ref) bool {
+func (m *match) reportAbort(ctx context.Context, queue string, members []member) bool {
+	players := make([]troupe.Ref, len(members))
+	for i, member := range members {
+		players[i] = member.Player
+	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	return m.Node().Call(ctx, troupe.Name(queueKind, queue), "Aborted", nil, players) == nil
 }
 
 // finish notifies the players of the result, and deletes the match when all have saved it.
-func (m *match[T]) finish() error {
+func (m *match) finish() error {
 	ended := m.doc.Data
 	return offTurn(m, func(ctx context.Context) (struct{}, error) {
 		return struct{}{}, errors.Join(m.notify(ctx, ended.Result, ended)...)
@@ -209,7 +208,7 @@ func (m *match[T]) finish() error {
 }
 
 // Withdraw aborts the match unless it is decided, and reports whether the match is aborted.
-func (m *match[T]) Withdraw(ctx context.Context) (aborted bool, err error) {
+func (m *match) Withdraw(ctx context.Context) (aborted bool, err error) {
 	if m.offering {
 		m.withdrawn = true
 		return true, nil
@@ -219,7 +218,7 @@ func (m *match[T]) Withdraw(ctx context.Context) (aborted bool, err error) {
 }
 
 // Remind sends the result, if there is one, to a player who holds the offer.
-func (m *match[T]) Remind(ctx context.Context, player troupe.Ref) error {
+func (m *match) Remind(ctx context.Context, player troupe.Ref) error {
 	// While a decided match is unsaved, advance retries it. Reminders would only fill the mailbox.
 	if m.offering || m.doc.Dirty() {
 		return nil
@@ -235,7 +234,7 @@ func (m *match[T]) Remind(ctx context.Context, player troupe.Ref) error {
 
 // result returns the durable value of matchData.Result. A match without a document is aborted: a
 // match that has begun is deleted only when no player holds its offer.
-func (m *match[T]) result(ctx context.Context) (int32, error) {
+func (m *match) result(ctx context.Context) (int32, error) {
 	if err := m.save(ctx); err != nil {
 		return 0, err
 	}
@@ -247,10 +246,10 @@ func (m *match[T]) result(ctx context.Context) (int32, error) {
 }
 
 // Wake is called by the watchdog. OnActivate has done the work.
-func (m *match[T]) Wake(context.Context) error { return nil }
+func (m *match) Wake(context.Context) error { return nil }
 
 // notify calls all players concurrently, and returns the error of each. It runs off the turn.
-func (m *match[T]) notify(ctx context.Context, kind int32, d matchData) []error {
+func (m *match) notify(ctx context.Context, kind int32, d matchData) []error {
 	members := membersOf(d.Parties)
 	responses := make([]error, len(members))
 	var calls sync.WaitGroup
@@ -265,7 +264,7 @@ func (m *match[T]) notify(ctx context.Context, kind int32, d matchData) []error 
 
 // call delivers an event, and runs off the turn. A player whose client is silent gets no offer (MM6). The
 // gateway closes that connection, so Options.Present decides whether the player gets the next offer.
-func (m *match[T]) call(ctx context.Context, player troupe.Ref, e Event) error {
+func (m *match) call(ctx context.Context, player troupe.Ref, e Event) error {
 	clients, hasGates := troupe.Service[clientprobe.Prober](m.Node())
 	if e.Kind == eventOffer && hasGates && clients.Silent(ctx, player) {
 		return errDeclined
@@ -276,7 +275,7 @@ func (m *match[T]) call(ctx context.Context, player troupe.Ref, e Event) error {
 }
 
 // offTurn is troupe.Go with a continuation that can save.
-func offTurn[T, R any](m *match[T], work func(context.Context) (R, error), done func(context.Context, R, error)) error {
+func offTurn[R any](m *match, work func(context.Context) (R, error), done func(context.Context, R, error)) error {
 	return troupe.Go(m, work, func(result R, err error) {
 		_ = m.Do(func(ctx context.Context) { done(ctx, result, err) }) // if the actor has stopped, its next activation continues
 	})

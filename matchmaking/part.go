@@ -51,8 +51,7 @@ type Config[T any] struct {
 	// wait, so it must not block. Defaults to the zero Limits for all queues.
 	Limits func(queue string) Limits
 
-	log   *slog.Logger
-	stats *stats
+	_ struct{} // a literal must name its fields
 }
 
 // Limits are the limits of one queue. A value that is not positive selects the default.
@@ -96,41 +95,61 @@ func (m Match[T]) Players() (all []Player[T]) {
 // Part returns the server part "matchmaking". A server has one such part, for all its queues.
 func Part[T any](cfg Config[T]) server.Part {
 	cfg.MaxParty, cfg.Expiry = cmp.Or(cfg.MaxParty, 1), cmp.Or(cfg.Expiry, time.Minute)
+	return newPart(service{
+		game: &typedConfig[T]{cfg}, hasFunctions: cfg.Rule != nil && cfg.Begin != nil,
+		maxParty: cfg.MaxParty, expiry: cfg.Expiry, maxSeat: cfg.MaxSeat,
+	})
+}
+
+// service is what the players, queues and matches of one node share.
+type service struct {
+	game         gameConfig
+	hasFunctions bool // Config.Rule and Config.Begin are set
+	// These are the values of Config, with their defaults.
+	maxParty        int
+	expiry, maxSeat time.Duration
+
+	log   *slog.Logger
+	stats *stats
+}
+
+func newPart(configured service) server.Part {
 	return server.Part{
 		Name:   "matchmaking",
 		Before: []string{"metrics"},
 		Kinds: []troupe.Kind{
-			troupe.Virtual[queue[T]](queueKind), troupe.Virtual[match[T]](matchKind), troupe.Singleton[watchdog](watchdogKind),
+			troupe.Virtual[queue](queueKind), troupe.Virtual[match](matchKind), troupe.Singleton[watchdog](watchdogKind),
 		},
 		Documents: []*orm.Type{orm.Document[matchData]("troupe_match", orm.ShortLived())},
 		Setup: func(_ context.Context, s *server.Server) error {
-			own := cfg // several servers may share the part
+			own := configured // several servers may share the part
 			own.log, own.stats = s.Node().Logger(), newStats()
 			s.Share(own.stats)
 			troupe.Provide(s.Node(), &own)
-			return cfg.check()
+			own.game.provide(s.Node())
+			return own.check()
 		},
 	}
 }
 
-func (c *Config[T]) check() error {
+func (s *service) check() error {
 	switch {
-	case c.Rule == nil || c.Begin == nil:
+	case !s.hasFunctions:
 		return fmt.Errorf("%w: matchmaking.Config needs Rule and Begin", troupe.ErrBadConfig)
-	case c.MaxParty < 1 || c.MaxParty > maxPlayers:
-		return fmt.Errorf("%w: matchmaking.Config.MaxParty is %d, want 1 to %d", troupe.ErrBadConfig, c.MaxParty, maxPlayers)
-	case c.Expiry < minExpiry:
-		return fmt.Errorf("%w: matchmaking.Config.Expiry is %v, want at least %v", troupe.ErrBadConfig, c.Expiry, minExpiry)
-	case c.MaxSeat < 0:
-		return fmt.Errorf("%w: matchmaking.Config.MaxSeat is %v, want a positive duration, or 0 for no limit", troupe.ErrBadConfig, c.MaxSeat)
+	case s.maxParty < 1 || s.maxParty > maxPlayers:
+		return fmt.Errorf("%w: matchmaking.Config.MaxParty is %d, want 1 to %d", troupe.ErrBadConfig, s.maxParty, maxPlayers)
+	case s.expiry < minExpiry:
+		return fmt.Errorf("%w: matchmaking.Config.Expiry is %v, want at least %v", troupe.ErrBadConfig, s.expiry, minExpiry)
+	case s.maxSeat < 0:
+		return fmt.Errorf("%w: matchmaking.Config.MaxSeat is %v, want a positive duration, or 0 for no limit", troupe.ErrBadConfig, s.maxSeat)
 	}
 	return nil
 }
 
-func configOf[T any](from troupe.Caller) (*Config[T], error) {
-	cfg, ok := troupe.Service[*Config[T]](from)
+func serviceOf(from troupe.Caller) (*service, error) {
+	svc, ok := troupe.Service[*service](from)
 	if !ok {
-		return nil, fmt.Errorf("%w: add matchmaking.Part with a %T to server.Config.Parts", troupe.ErrBadConfig, Config[T]{})
+		return nil, fmt.Errorf("%w: add matchmaking.Part to server.Config.Parts", troupe.ErrBadConfig)
 	}
-	return cfg, nil
+	return svc, nil
 }

@@ -43,10 +43,10 @@ func checkQueueName(queue string) error {
 }
 
 // queue is the actor that runs the rule for one queue name. Its state is only in memory.
-type queue[T any] struct {
+type queue struct {
 	troupe.Actor
-	cfg      *Config[T]
-	entries  map[troupe.Ref]*entry[T]
+	service  *service
+	entries  map[troupe.Ref]*entry
 	warm     time.Time // no round runs before this time
 	ticking  bool
 	proposed int       // the entries that are proposed
@@ -55,9 +55,9 @@ type queue[T any] struct {
 }
 
 // entry is a ticket in a queue.
-type entry[T any] struct {
+type entry struct {
 	ticket
-	value    T
+	value    any       // the decoded ticket; see gameConfig.newTicket
 	partyKey string    // equal for the members of a party; empty for a single player
 	seen     time.Time // the last heartbeat
 	proposed time.Time // zero while the ticket is available
@@ -65,18 +65,18 @@ type entry[T any] struct {
 }
 
 // OnActivate begins the warm-up.
-func (q *queue[T]) OnActivate(context.Context) (err error) {
-	q.entries, q.warm = map[troupe.Ref]*entry[T]{}, time.Now().Add(warmUp)
-	q.cfg, err = configOf[T](q)
+func (q *queue) OnActivate(context.Context) (err error) {
+	q.entries, q.warm = map[troupe.Ref]*entry{}, time.Now().Add(warmUp)
+	q.service, err = serviceOf(q)
 	if err != nil {
 		return err
 	}
-	q.aborts = newAbortHistory(q.cfg.Expiry)
+	q.aborts = newAbortHistory(q.service.expiry)
 	return nil
 }
 
 // Add adds or renews the ticket of a player.
-func (q *queue[T]) Add(_ context.Context, t ticket) error {
+func (q *queue) Add(_ context.Context, t ticket) error {
 	now := time.Now()
 	if e := q.entries[t.Player]; e != nil && e.ID == t.ID {
 		if now.Sub(e.seen) > silenceLimit {
@@ -85,8 +85,8 @@ func (q *queue[T]) Add(_ context.Context, t ticket) error {
 		e.seen = now
 		return nil
 	}
-	e := &entry[T]{ticket: t, partyKey: strings.Join(t.Party, "\x00"), seen: now, complete: now}
-	e.value = decodeTicket[T](&q.Actor, t.Player, t.Data)
+	e := &entry{ticket: t, partyKey: strings.Join(t.Party, "\x00"), seen: now, complete: now}
+	e.value = decodeTicket(&q.Actor, t.Player, t.Data, q.service.game.newTicket())
 	q.drop(t.Player)
 	q.entries[t.Player] = e
 	if !q.ticking {
@@ -96,28 +96,28 @@ func (q *queue[T]) Add(_ context.Context, t ticket) error {
 	return nil
 }
 
-// decodeTicket keeps the fields that fit. Others exist only if a release has changed the ticket's type.
-func decodeTicket[T any](a *troupe.Actor, player troupe.Ref, data string) (value T) {
-	if err := userjson.Unmarshal([]byte(data), &value); err != nil {
+// decodeTicket returns into with the fields that fit. Others exist only if a release has changed the ticket's type.
+func decodeTicket(a *troupe.Actor, player troupe.Ref, data string, into any) any {
+	if err := userjson.Unmarshal([]byte(data), into); err != nil {
 		a.Logger().Warn("matchmaking: ticket decoded in part", "player", player, "error", err)
 	}
-	return value
+	return into
 }
 
 // Remove removes a ticket, unless the player already has a newer one.
-func (q *queue[T]) Remove(_ context.Context, player troupe.Ref, id string) error {
+func (q *queue) Remove(_ context.Context, player troupe.Ref, id string) error {
 	if e := q.entries[player]; e != nil && e.ID == id {
 		q.drop(player)
 	}
 	return nil
 }
 
-func (q *queue[T]) isProposed(player troupe.Ref) bool {
+func (q *queue) isProposed(player troupe.Ref) bool {
 	e := q.entries[player]
 	return e != nil && !e.proposed.IsZero()
 }
 
-func (q *queue[T]) drop(player troupe.Ref) {
+func (q *queue) drop(player troupe.Ref) {
 	if q.isProposed(player) {
 		q.proposed--
 	}
@@ -125,14 +125,14 @@ func (q *queue[T]) drop(player troupe.Ref) {
 }
 
 // Count returns the number of players who wait.
-func (q *queue[T]) Count(context.Context) (int, error) { return len(q.entries) - q.proposed, nil }
+func (q *queue) Count(context.Context) (int, error) { return len(q.entries) - q.proposed, nil }
 
 // round runs the rule and proposes its groups.
-func (q *queue[T]) round(context.Context) {
+func (q *queue) round(context.Context) {
 	now := time.Now()
 	q.dropStale(now)
 	q.aborts.forgetOld(now)
-	q.cfg.stats.setWaiting(q.Key(), len(q.entries)-q.proposed)
+	q.service.stats.setWaiting(q.Key(), len(q.entries)-q.proposed)
 	q.ticking = len(q.entries) > 0
 	if !q.ticking {
 		return
@@ -150,27 +150,33 @@ func (q *queue[T]) round(context.Context) {
 }
 
 // choice is the result of one run of the rule.
-type choice[T any] struct {
-	groups  [][]Party[T] // without the blocked ones
+type choice struct {
+	groups  [][]chosenParty // without the blocked ones
 	blocked []*abortedGroup
-	byFirst map[troupe.Ref]party[T] // the input of the rule, by the first player
+	byFirst map[troupe.Ref]party // the input of the rule, by the first player
+}
+
+// chosenParty is a party as the rule has returned it. The rule may have changed it by mistake.
+type chosenParty struct {
+	players []troupe.Ref
+	team    int
 }
 
 // runRule runs the rule for the parties that are not proposed, do not pause, and whose first player is not omitted.
-func (q *queue[T]) runRule(available []party[T], omitted map[troupe.Ref]bool, now time.Time) choice[T] {
-	waiting := make([]Party[T], 0, len(available))
-	c := choice[T]{byFirst: make(map[troupe.Ref]party[T], len(available))}
+func (q *queue) runRule(available []party, omitted map[troupe.Ref]bool, now time.Time) choice {
+	waiting := make([]party, 0, len(available))
+	c := choice{byFirst: make(map[troupe.Ref]party, len(available))}
 	for _, p := range available {
 		first := p[0].Player
 		withheld := omitted[first] || q.aborts.pauses(first, now)
 		if p[0].proposed.IsZero() && !withheld {
-			waiting, c.byFirst[first] = append(waiting, p.public(now)), p
+			waiting, c.byFirst[first] = append(waiting, p), p
 		}
 	}
 	if len(waiting) == 0 || q.proposed >= maxProposed {
 		return c
 	}
-	for _, group := range q.cfg.Rule(q.Key(), waiting) {
+	for _, group := range q.service.game.runRule(q.Key(), waiting, now) {
 		aborted := q.blocked(group, now)
 		if aborted == nil {
 			c.groups = append(c.groups, group)
@@ -181,7 +187,7 @@ func (q *queue[T]) runRule(available []party[T], omitted map[troupe.Ref]bool, no
 	return c
 }
 
-func (q *queue[T]) proposeAll(c choice[T], now time.Time) {
+func (q *queue) proposeAll(c choice, now time.Time) {
 	var refused error
 	for _, group := range c.groups {
 		if q.proposed >= maxProposed {
@@ -196,7 +202,7 @@ func (q *queue[T]) proposeAll(c choice[T], now time.Time) {
 }
 
 // reportLongWait logs a party that the rule may never be able to seat.
-func (q *queue[T]) reportLongWait(available []party[T], now time.Time) {
+func (q *queue) reportLongWait(available []party, now time.Time) {
 	for _, p := range available {
 		if p.waited(now) < longWait || now.Sub(q.reported) < longWait {
 			return
@@ -211,7 +217,7 @@ func (q *queue[T]) reportLongWait(available []party[T], now time.Time) {
 
 // dropStale removes silent tickets and proposals without a result. The next heartbeat restores
 // the ticket of a player who still waits.
-func (q *queue[T]) dropStale(now time.Time) {
+func (q *queue) dropStale(now time.Time) {
 	for player, e := range q.entries {
 		stale := now.Sub(e.proposed) > proposalLimit
 		if e.proposed.IsZero() {
@@ -225,14 +231,14 @@ func (q *queue[T]) dropStale(now time.Time) {
 
 // available returns the complete parties that are not proposed, longest wait first. It ends the
 // searches of parties that have been incomplete for too long.
-func (q *queue[T]) available(now time.Time) []party[T] {
-	all := make([]party[T], 0, len(q.entries))
-	parties := map[string]party[T]{}
+func (q *queue) available(now time.Time) []party {
+	all := make([]party, 0, len(q.entries))
+	parties := map[string]party{}
 	for _, e := range q.entries {
 		switch {
 		case !e.proposed.IsZero():
 		case e.partyKey == "":
-			all = append(all, party[T]{e})
+			all = append(all, party{e})
 		default:
 			parties[e.partyKey] = append(parties[e.partyKey], e)
 		}
@@ -242,22 +248,22 @@ func (q *queue[T]) available(now time.Time) []party[T] {
 		for _, e := range p {
 			if complete {
 				e.complete = now
-			} else if now.Sub(e.complete) > q.cfg.Expiry {
+			} else if now.Sub(e.complete) > q.service.expiry {
 				_ = troupe.SendFrom(q, e.Player, playerHandler, Event{Kind: eventPartyBroken, Ticket: e.ID}) // the next round repeats it
 			}
 		}
 		if complete {
-			slices.SortFunc(p, compareMembers[T])
+			slices.SortFunc(p, compareMembers)
 			all = append(all, p)
 		}
 	}
-	slices.SortFunc(all, func(a, b party[T]) int { return a.since().Compare(b.since()) })
+	slices.SortFunc(all, func(a, b party) int { return a.since().Compare(b.since()) })
 	return all
 }
 
 // compareMembers orders a party by the start of the searches. Ties are common in virtual time, and must
 // not depend on the order of a map.
-func compareMembers[T any](a, b *entry[T]) int {
+func compareMembers(a, b *entry) int {
 	if order := a.Since.Compare(b.Since); order != 0 {
 		return order
 	}
@@ -265,23 +271,23 @@ func compareMembers[T any](a, b *entry[T]) int {
 }
 
 // propose starts the actor of a match. It removes the group's parties from available.
-func (q *queue[T]) propose(group []Party[T], available map[troupe.Ref]party[T], now time.Time) error {
-	var entries []*entry[T]
+func (q *queue) propose(group []chosenParty, available map[troupe.Ref]party, now time.Time) error {
+	var entries []*entry
 	var parties []proposedParty
 	for _, chosen := range group {
-		if len(chosen.Players) == 0 {
+		if len(chosen.players) == 0 {
 			return errors.New("a party has no players")
 		}
-		first := chosen.Players[0].Ref
+		first := chosen.players[0]
 		p := available[first]
-		if len(p) != len(chosen.Players) {
+		if len(p) != len(chosen.players) {
 			return fmt.Errorf("the party of %v was changed, is used twice, or is not waiting", first)
 		}
-		if chosen.Team < 0 || chosen.Team >= maxPlayers {
-			return fmt.Errorf("a party has the team %d, want 0 to %d", chosen.Team, maxPlayers-1)
+		if chosen.team < 0 || chosen.team >= maxPlayers {
+			return fmt.Errorf("a party has the team %d, want 0 to %d", chosen.team, maxPlayers-1)
 		}
 		delete(available, first)
-		entries, parties = append(entries, p...), append(parties, p.proposal(now, chosen.Team))
+		entries, parties = append(entries, p...), append(parties, p.proposal(now, chosen.team))
 	}
 	if len(entries) == 0 || len(entries) > maxPlayers {
 		return fmt.Errorf("a group has %d players, want 1 to %d", len(entries), maxPlayers)
@@ -295,22 +301,14 @@ func (q *queue[T]) propose(group []Party[T], available map[troupe.Ref]party[T], 
 }
 
 // party has the entries of a party's members, in the order of their searches.
-type party[T any] []*entry[T]
+type party []*entry
 
 // since returns when the last member began to search.
-func (p party[T]) since() time.Time { return p[len(p)-1].Since }
+func (p party) since() time.Time { return p[len(p)-1].Since }
 
-func (p party[T]) waited(now time.Time) time.Duration { return max(0, now.Sub(p.since())) }
+func (p party) waited(now time.Time) time.Duration { return max(0, now.Sub(p.since())) }
 
-func (p party[T]) public(now time.Time) Party[T] {
-	players := make([]Player[T], len(p))
-	for i, e := range p {
-		players[i] = Player[T]{Ref: e.Player, Ticket: e.value}
-	}
-	return Party[T]{Players: players, Waited: p.waited(now)}
-}
-
-func (p party[T]) proposal(now time.Time, team int) proposedParty {
+func (p party) proposal(now time.Time, team int) proposedParty {
 	members := make([]member, len(p))
 	for i, e := range p {
 		members[i] = member{Player: e.Player, Ticket: e.ID, Data: e.Data}

@@ -83,23 +83,23 @@ func (h *abortHistory) pauses(player troupe.Ref, now time.Time) bool {
 }
 
 // Aborted records a match that Config.Begin has aborted without naming a player.
-func (q *queue[T]) Aborted(_ context.Context, players []troupe.Ref) error {
+func (q *queue) Aborted(_ context.Context, players []troupe.Ref) error {
 	q.aborts.record(players, time.Now())
 	return nil
 }
 
 // blocked returns the record of a group that must not be proposed now, or nil. The record has untried parties.
-func (q *queue[T]) blocked(group []Party[T], now time.Time) *abortedGroup {
+func (q *queue) blocked(group []chosenParty, now time.Time) *abortedGroup {
 	if len(q.aborts.groups) == 0 {
 		return nil
 	}
-	var firsts []troupe.Ref
+	var firsts, players []troupe.Ref
 	for _, p := range group {
-		if len(p.Players) > 0 {
-			firsts = append(firsts, p.Players[0].Ref)
+		if len(p.players) > 0 {
+			firsts, players = append(firsts, p.players[0]), append(players, p.players...)
 		}
 	}
-	g := q.aborts.groups[groupKey(refsOf(group))]
+	g := q.aborts.groups[groupKey(players)]
 	if g == nil || !now.Before(g.retry) {
 		return nil
 	}
@@ -110,16 +110,9 @@ func (q *queue[T]) blocked(group []Party[T], now time.Time) *abortedGroup {
 	return g
 }
 
-func refsOf[T any](group []Party[T]) (refs []troupe.Ref) {
-	for _, player := range (Match[T]{Parties: group}).Players() {
-		refs = append(refs, player.Ref)
-	}
-	return refs
-}
-
 // regroup runs the rule again without some parties of each blocked group, and leaves out other parties in the
 // next round. It begins with as many as there are substitutes, and halves that number until the rule finds a group.
-func (q *queue[T]) regroup(blocked []*abortedGroup, available []party[T], now time.Time) {
+func (q *queue) regroup(blocked []*abortedGroup, available []party, now time.Time) {
 	substitutes, largest := len(q.entries)-q.proposed, 0
 	for _, g := range blocked {
 		substitutes -= len(g.players)

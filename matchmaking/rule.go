@@ -63,6 +63,22 @@ const candidatesPerSeat = 16
 // ratings within its spread. The rating of a party is the mean of its members. With a nil rating,
 // players are grouped in the order of their arrival. ByRating panics if r is invalid.
 func ByRating[T any](rating func(ticket T) int, r RatingRule) Rule[T] {
+	r = r.mustComplete()
+	return func(_ string, waiting []Party[T]) (groups [][]Party[T]) {
+		for _, chosen := range r.chooseAll(rateAll(waiting, rating)) {
+			group := make([]Party[T], len(chosen))
+			for i, p := range chosen {
+				group[i] = waiting[p.index]
+				group[i].Team = p.team
+			}
+			groups = append(groups, group)
+		}
+		return groups
+	}
+}
+
+// mustComplete returns r with its defaults, and panics if r is invalid.
+func (r RatingRule) mustComplete() RatingRule {
 	r.MinSize, r.MaxSpread = cmp.Or(r.MinSize, r.Size), cmp.Or(r.MaxSpread, math.Inf(1))
 	validSizes := 1 <= r.MinSize && r.MinSize <= r.Size && r.Size <= maxPlayers
 	validSpread := 0 <= r.Spread && r.Spread <= r.MaxSpread && r.WidenPerSecond >= 0
@@ -75,26 +91,26 @@ func ByRating[T any](rating func(ticket T) int, r RatingRule) Rule[T] {
 	if r.NeedOpponent && r.Size == 1 {
 		panic(fmt.Sprintf("matchmaking: invalid RatingRule %+v: NeedOpponent needs a Size of at least 2", r))
 	}
-	return func(_ string, waiting []Party[T]) (groups [][]Party[T]) {
-		all := linkByRating(waiting, rating)
-		fitting := make([]*rated, r.Size+1)
-		for i := range all {
-			if all[i].taken || all[i].skipped {
-				continue
-			}
-			var group []Party[T]
-			for _, chosen := range r.choose(&all[i], fitting) {
-				chosen.take()
-				party := waiting[chosen.index]
-				party.Team = chosen.team
-				group = append(group, party)
-			}
-			if group != nil {
-				groups = append(groups, group)
-			}
+	return r
+}
+
+// chooseAll returns the groups among all parties, which are sorted by their wait.
+func (r RatingRule) chooseAll(all []rated) (groups [][]*rated) {
+	linkByRating(all)
+	fitting := make([]*rated, r.Size+1)
+	for i := range all {
+		if all[i].taken || all[i].skipped {
+			continue
 		}
-		return groups
+		group := r.choose(&all[i], fitting)
+		for _, chosen := range group {
+			chosen.take()
+		}
+		if len(group) > 0 {
+			groups = append(groups, group)
+		}
 	}
+	return groups
 }
 
 // rated is a party in a list that is sorted by rating.
@@ -107,9 +123,9 @@ type rated struct {
 	skipped           bool // the party starts no group in this round, but can join one
 }
 
-// linkByRating returns the parties in their given order, each linked to its neighbors by rating.
-func linkByRating[T any](waiting []Party[T], rating func(T) int) []rated {
-	all, sorted := make([]rated, len(waiting)), make([]*rated, len(waiting))
+// rateAll returns the parties in their given order. rating may be nil.
+func rateAll[T any](waiting []Party[T], rating func(T) int) []rated {
+	all := make([]rated, len(waiting))
 	for i, party := range waiting {
 		var sum float64
 		if rating != nil {
@@ -118,13 +134,20 @@ func linkByRating[T any](waiting []Party[T], rating func(T) int) []rated {
 			}
 		}
 		all[i] = rated{index: i, size: len(party.Players), rating: sum / float64(len(party.Players)), waited: party.Waited}
+	}
+	return all
+}
+
+// linkByRating links each party to its neighbors by rating.
+func linkByRating(all []rated) {
+	sorted := make([]*rated, len(all))
+	for i := range all {
 		sorted[i] = &all[i]
 	}
 	slices.SortFunc(sorted, func(a, b *rated) int { return cmp.Or(cmp.Compare(a.rating, b.rating), a.index-b.index) })
 	for i := 1; i < len(sorted); i++ {
 		sorted[i-1].higher, sorted[i].lower = sorted[i], sorted[i-1]
 	}
-	return all
 }
 
 // take removes the party from the list.

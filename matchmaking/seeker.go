@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 
@@ -51,12 +52,15 @@ type Options struct {
 //
 // Search, Cancel and Leave save the player's documents. After an error of the database or the
 // cluster, their outcome is unknown, and they can be repeated.
-type Seeker[T any] struct {
-	actor Actor
-	opts  Options
-	cfg   *Config[T]
-	state *State
-	timer troupe.Timer
+type Seeker[T any] struct{ core seekerCore }
+
+// seekerCore has the logic of a Seeker.
+type seekerCore struct {
+	actor   Actor
+	opts    Options
+	service *service
+	state   *State
+	timer   troupe.Timer
 	// The queue listedIn may have the ticket listedID. State can change without the Seeker, by Doc.Delete.
 	listedIn, listedID string
 	aborts             int       // the aborted offers since the last seat; a new search does not escape the pause
@@ -67,15 +71,19 @@ type Seeker[T any] struct {
 // Start continues the stored search, and ends a search or a seat that has expired. Call it in
 // OnActivate, after the document is loaded. It does not block.
 func (s *Seeker[T]) Start(player Actor, opts Options) error {
+	return s.core.Start(player, opts, reflect.TypeFor[Config[T]]())
+}
+
+func (s *seekerCore) Start(player Actor, opts Options, config reflect.Type) error {
 	complete := opts.State != nil && opts.Save != nil && opts.Present != nil
 	if !complete {
 		return fmt.Errorf("%w: matchmaking.Options needs State, Save and Present", troupe.ErrBadConfig)
 	}
-	cfg, err := configOf[T](player)
-	if err != nil {
-		return err
+	svc, ok := troupe.Service[*service](player)
+	if !ok || svc.game.configType() != config {
+		return fmt.Errorf("%w: add matchmaking.Part with a %v to server.Config.Parts", troupe.ErrBadConfig, config)
 	}
-	s.actor, s.opts, s.cfg, s.state = player, opts, cfg, opts.State
+	s.actor, s.opts, s.service, s.state = player, opts, svc, opts.State
 	if s.overdue(time.Now()) { // the player was inactive, so its presence now does not count
 		s.set(State{Expired: true})
 		return nil
@@ -92,6 +100,10 @@ func (s *Seeker[T]) Start(player Actor, opts Options) error {
 // ErrSearching. While the player has a seat, Search fails with ErrMatched. A queue name has 1 to
 // 128 bytes, and a ticket at most 1 KiB as JSON.
 func (s *Seeker[T]) Search(ctx context.Context, queue string, ticket T, party ...troupe.Ref) error {
+	return s.core.Search(ctx, queue, ticket, party)
+}
+
+func (s *seekerCore) Search(ctx context.Context, queue string, ticket any, party []troupe.Ref) error {
 	if s.actor == nil {
 		return errNotStarted
 	}
@@ -117,11 +129,11 @@ func (s *Seeker[T]) Search(ctx context.Context, queue string, ticket T, party ..
 	return s.opts.Save(ctx)
 }
 
-func (s *Seeker[T]) newSearch(queue string, ticket T, party []troupe.Ref) (State, error) {
+func (s *seekerCore) newSearch(queue string, ticket any, party []troupe.Ref) (State, error) {
 	if err := checkQueueName(queue); err != nil {
 		return State{}, err
 	}
-	data, err := encodeTicket(ticket)
+	data, err := encodeTicket(ticket, s.service.game.newTicket())
 	if err != nil {
 		return State{}, err
 	}
@@ -129,14 +141,15 @@ func (s *Seeker[T]) newSearch(queue string, ticket T, party []troupe.Ref) (State
 	if err != nil {
 		return State{}, err
 	}
-	if limit := s.cfg.LimitsOf(queue).MaxParty; len(members) > limit {
+	if limit := s.service.game.limitsOf(queue).MaxParty; len(members) > limit {
 		return State{}, fmt.Errorf("%w: the party exceeds Limits.MaxParty of the queue %q, which is %d", troupe.ErrBadArguments, queue, limit)
 	}
 	now := time.Now()
-	return State{Queue: queue, Since: now, TicketID: rand.Text(), Ticket: data, Party: members, Expires: now.Add(s.cfg.Expiry)}, nil
+	return State{Queue: queue, Since: now, TicketID: rand.Text(), Ticket: data, Party: members, Expires: now.Add(s.service.expiry)}, nil
 }
 
-func encodeTicket[T any](ticket T) (string, error) {
+// encodeTicket also checks that its result can be decoded into the zero ticket that trial points to.
+func encodeTicket(ticket, trial any) (string, error) {
 	plain, forms, err := userjson.MarshalSeparately(ticket)
 	if err != nil { // only Marshal accepts NaN and the infinities
 		plain, err = userjson.Marshal(ticket)
@@ -152,7 +165,7 @@ func encodeTicket[T any](ticket T) (string, error) {
 		data = plain
 	}
 	if err == nil {
-		err = userjson.Unmarshal(data, new(T))
+		err = userjson.Unmarshal(data, trial)
 	}
 	if err != nil {
 		return "", fmt.Errorf("%w: the ticket cannot be stored as JSON: %w", troupe.ErrBadArguments, err)
@@ -161,7 +174,7 @@ func encodeTicket[T any](ticket T) (string, error) {
 }
 
 // members returns the value of State.Party.
-func (s *Seeker[T]) members(party []troupe.Ref) ([]string, error) {
+func (s *seekerCore) members(party []troupe.Ref) ([]string, error) {
 	members := []string{s.actor.Ref().String()}
 	for _, ref := range party {
 		if ref.IsZero() {
@@ -174,8 +187,8 @@ func (s *Seeker[T]) members(party []troupe.Ref) ([]string, error) {
 		if !slices.Contains(members, name) {
 			members = append(members, name)
 		}
-		if len(members) > s.cfg.MaxParty {
-			return nil, fmt.Errorf("%w: the party exceeds matchmaking.Config.MaxParty, which is %d", troupe.ErrBadArguments, s.cfg.MaxParty)
+		if len(members) > s.service.maxParty {
+			return nil, fmt.Errorf("%w: the party exceeds matchmaking.Config.MaxParty, which is %d", troupe.ErrBadArguments, s.service.maxParty)
 		}
 	}
 	if len(members) == 1 {
@@ -188,7 +201,9 @@ func (s *Seeker[T]) members(party []troupe.Ref) ([]string, error) {
 // Cancel ends the search. After nil, the player has no search and gets no seat (MM2). ErrMatched
 // means that the match came first: the player has its seat, or gets it when Config.Begin has
 // succeeded. If Begin aborts that match, the search ends.
-func (s *Seeker[T]) Cancel(ctx context.Context) error {
+func (s *Seeker[T]) Cancel(ctx context.Context) error { return s.core.Cancel(ctx) }
+
+func (s *seekerCore) Cancel(ctx context.Context) error {
 	if s.actor == nil {
 		return errNotStarted
 	}
@@ -205,7 +220,7 @@ func (s *Seeker[T]) Cancel(ctx context.Context) error {
 }
 
 // cancelOffer lets the match decide between the cancellation and its own beginning.
-func (s *Seeker[T]) cancelOffer(ctx context.Context) error {
+func (s *seekerCore) cancelOffer(ctx context.Context) error {
 	s.state.Canceled = true
 	var aborted bool
 	if err := troupe.CallFrom(ctx, s.actor, troupe.Name(matchKind, s.state.Offer), "Withdraw", &aborted); err != nil {
@@ -222,7 +237,9 @@ func (s *Seeker[T]) cancelOffer(ctx context.Context) error {
 
 // Leave frees the player's seat in a match, so that the player can search again. Call it when the
 // game has ended or has removed the player. For any other match, Leave changes nothing.
-func (s *Seeker[T]) Leave(ctx context.Context, match string) error {
+func (s *Seeker[T]) Leave(ctx context.Context, match string) error { return s.core.Leave(ctx, match) }
+
+func (s *seekerCore) Leave(ctx context.Context, match string) error {
 	if s.actor == nil {
 		return errNotStarted
 	}
@@ -236,7 +253,9 @@ func (s *Seeker[T]) Leave(ctx context.Context, match string) error {
 }
 
 // Handle processes an event. The player's handler Matchmaking must return its error.
-func (s *Seeker[T]) Handle(ctx context.Context, e Event) error {
+func (s *Seeker[T]) Handle(ctx context.Context, e Event) error { return s.core.Handle(ctx, e) }
+
+func (s *seekerCore) Handle(ctx context.Context, e Event) error {
 	if s.actor == nil {
 		return errNotStarted
 	}
@@ -273,7 +292,7 @@ func (s *Seeker[T]) Handle(ctx context.Context, e Event) error {
 }
 
 // set begins or ends a search or a seat.
-func (s *Seeker[T]) set(next State) {
+func (s *seekerCore) set(next State) {
 	*s.state = next
 	s.beat()
 	if s.opts.Changed != nil {
@@ -282,7 +301,7 @@ func (s *Seeker[T]) set(next State) {
 }
 
 // beat sends the heartbeat of a waiting player, and schedules the next one.
-func (s *Seeker[T]) beat() {
+func (s *seekerCore) beat() {
 	s.timer.Stop()
 	if !s.state.Waiting() {
 		s.unlist()
@@ -298,12 +317,12 @@ func (s *Seeker[T]) beat() {
 		return
 	}
 	if s.timedOut(now) {
-		s.cfg.stats.countTimeout(s.state.Queue)
+		s.service.stats.countTimeout(s.state.Queue)
 		s.set(State{Expired: true, TimedOut: true})
 		return
 	}
-	if present && s.state.Expires.Sub(now) < s.cfg.Expiry {
-		s.state.Expires = now.Add(s.cfg.Expiry * 3 / 2) // the margin saves a write at each heartbeat
+	if present && s.state.Expires.Sub(now) < s.service.expiry {
+		s.state.Expires = now.Add(s.service.expiry * 3 / 2) // the margin saves a write at each heartbeat
 	}
 	// The next heartbeat repeats a message that is refused or lost.
 	switch {
@@ -317,22 +336,22 @@ func (s *Seeker[T]) beat() {
 	s.scheduleBeat()
 }
 
-func (s *Seeker[T]) scheduleBeat() {
+func (s *seekerCore) scheduleBeat() {
 	s.timer = s.actor.After(heartbeat, func(context.Context) { s.beat() })
 }
 
 // overdue reports whether a search without an offer has passed State.Expires.
-func (s *Seeker[T]) overdue(now time.Time) bool {
+func (s *seekerCore) overdue(now time.Time) bool {
 	return s.state.Waiting() && s.state.Offer == "" && now.After(s.state.Expires)
 }
 
 // timedOut reports whether a search without an offer has reached Limits.MaxWait.
-func (s *Seeker[T]) timedOut(now time.Time) bool {
-	limit := s.cfg.LimitsOf(s.state.Queue).MaxWait
+func (s *seekerCore) timedOut(now time.Time) bool {
+	limit := s.service.game.limitsOf(s.state.Queue).MaxWait
 	return limit > 0 && s.state.Offer == "" && now.Sub(s.state.Since) >= limit
 }
 
-func (s *Seeker[T]) list() {
+func (s *seekerCore) list() {
 	st := s.state
 	s.listedIn, s.listedID = st.Queue, st.TicketID
 	_ = troupe.SendFrom(s.actor, troupe.Name(queueKind, st.Queue), "Add",
@@ -340,7 +359,7 @@ func (s *Seeker[T]) list() {
 }
 
 // unlist removes the ticket from its queue. If the message is lost, the queue drops the ticket after silenceLimit.
-func (s *Seeker[T]) unlist() {
+func (s *seekerCore) unlist() {
 	if s.listedID != "" {
 		_ = troupe.SendFrom(s.actor, troupe.Name(queueKind, s.listedIn), "Remove", s.actor.Ref(), s.listedID)
 		s.listedIn, s.listedID = "", ""
