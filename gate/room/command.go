@@ -31,9 +31,7 @@ var errCommandPanicked = errors.New("room: the command has panicked")
 type Commands func(ctx context.Context, self any, seat Seat, method int32, args []byte) (reply []byte, err error)
 
 // commander is implemented by the types that embed Room.
-type commander interface {
-	runCommand(ctx context.Context, self any, commands Commands, pass int64, method int32, args []byte) ([]byte, error)
-}
+type commander interface{ core() *roomCore }
 
 // Dispatch runs a command for the holder of a pass. self is the game's room. The error of a one-way
 // command is dropped, so that a client cannot fill the log.
@@ -44,7 +42,7 @@ func Dispatch(ctx context.Context, self any, commands Commands, pass int64, meth
 	if !ok {
 		return nil, fmt.Errorf("%w: %T does not embed room.Room", troupe.ErrBadConfig, self)
 	}
-	reply, err := r.runCommand(ctx, self, commands, pass, method, args)
+	reply, err := r.core().runCommand(ctx, self, commands, pass, method, args)
 	if oneWay {
 		return nil, nil
 	}
@@ -52,7 +50,7 @@ func Dispatch(ctx context.Context, self any, commands Commands, pass int64, meth
 }
 
 // runCommand saves no change of a command that panics; see command_panics.go.
-func (r *Room[S, T, R]) runCommand(ctx context.Context, self any, commands Commands, pass int64, method int32, args []byte) (reply []byte, err error) {
+func (r *roomCore) runCommand(ctx context.Context, self any, commands Commands, pass int64, method int32, args []byte) (reply []byte, err error) {
 	seat, ok := r.record.Data.seatOf(pass)
 	session, args := roomlink.CutSession(args)
 	if !ok || !r.record.Data.plays(seat) || r.record.Data.isReplaced(seat, session) {
@@ -78,7 +76,7 @@ func (r *Room[S, T, R]) runCommand(ctx context.Context, self any, commands Comma
 
 // undoCommand discards the changes of a command that has panicked. If it cannot roll them back, the panic
 // continues, and restarts the room. rollBack may be nil.
-func (r *Room[S, T, R]) undoCommand(seat Seat, method int32, cause any, rollBack func() bool) {
+func (r *roomCore) undoCommand(seat Seat, method int32, cause any, rollBack func() bool) {
 	r.service.faulty.add(r.Ref(), method)
 	rolledBack := rollBack != nil && rollBack()
 	if time.Since(r.commands.lastPanic) >= panicLogEvery {
@@ -98,7 +96,11 @@ func (r *Room[S, T, R]) RoomCommand(_ context.Context, pass int64, method int32,
 	if oneWay {
 		return nil, nil
 	}
-	return nil, fmt.Errorf("%w: %s has no command %d; run \"troupe gen\"", troupe.ErrUnknownMethod, r.Ref().Kind, method)
+	return nil, errNoCommand(&r.Actor, method)
+}
+
+func errNoCommand(room *troupe.Actor, method int32) error {
+	return fmt.Errorf("%w: %s has no command %d; run \"troupe gen\"", troupe.ErrUnknownMethod, room.Ref().Kind, method)
 }
 
 // RoomCall passes a command to the player's room, and returns its reply. Generated clients call it.
@@ -108,6 +110,10 @@ func (r *Room[S, T, R]) RoomCommand(_ context.Context, pass int64, method int32,
 //troupe:secret args
 func (p *Player[D, T, R]) RoomCall(ctx context.Context, kind string, method int32, args []byte) (reply []byte, err error) {
 	p.View.Unchanged()
+	return p.core().RoomCall(ctx, kind, method, args)
+}
+
+func (p *playerCore) RoomCall(ctx context.Context, kind string, method int32, args []byte) (reply []byte, err error) {
 	stay, args := roomlink.CutStay(args)
 	if !p.forwards(kind, stay) {
 		return nil, ErrNoSeat
@@ -128,26 +134,30 @@ func (p *Player[D, T, R]) RoomCall(ctx context.Context, kind string, method int3
 //troupe:secret args
 func (p *Player[D, T, R]) RoomSend(_ context.Context, kind string, method int32, args []byte) error {
 	p.View.Unchanged()
+	p.core().RoomSend(kind, method, args)
+	return nil
+}
+
+func (p *playerCore) RoomSend(kind string, method int32, args []byte) {
 	stay, args := roomlink.CutStay(args)
 	if p.forwards(kind, stay) {
 		_ = troupe.SendFrom(p, p.state.Stored.Room, commandHandler, p.state.Stored.Pass, method, args, true) // a one-way command can be lost
 	}
-	return nil
 }
 
 // forwards reports whether a command was sent for the player's current seat.
-func (p *Player[D, T, R]) forwards(kind string, stay roomlink.Stay) bool {
+func (p *playerCore) forwards(kind string, stay roomlink.Stay) bool {
 	hasSeat := p.playsIn(kind) || p.maySeeSeatIn(kind)
 	return hasSeat && p.notice.allows(stay, p.state.Stored.Pass)
 }
 
-func (p *Player[D, T, R]) playsIn(kind string) bool {
+func (p *playerCore) playsIn(kind string) bool {
 	return p.state != nil && p.state.Playing && p.state.Kind == kind
 }
 
 // route returns the player's seat, or nil.
-func (p *Player[D, T, R]) route(ctx context.Context, flush bool) (seat *message, err error) {
-	p.View.Unchanged()
+func (p *playerCore) route(ctx context.Context, flush bool) (seat *message, err error) {
+	p.view.Unchanged()
 	if !p.state.Playing {
 		return nil, nil
 	}

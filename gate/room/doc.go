@@ -38,4 +38,13 @@
 //
 // A client addresses its commands to its player, which adds the pass, so a client cannot activate a room.
 // The gateway asks the player for the room and the pass, and then sends the commands to the room itself.
+//
+// # Typed layer
+//
+// The compiler translates every method of a generic type again in each package that uses the type. The logic is
+// therefore in two plain structs, roomCore and playerCore. The methods of Room and Player only call them. The cores
+// reach the game's types through the interfaces in typed.go.
+//
+// Room and Player embed the fields of their cores, but not the methods. A promoted method would cost four wrappers
+// in each game. A named field would change the names by which the console and "troupe edit" address the room's documents.
 package room

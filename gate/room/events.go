@@ -36,18 +36,22 @@ type Event interface {
 // can lose them. Emit copies the event. It logs an error for nil, and above Rules.MaxSnapshotBytes.
 //
 //troupe:ignore
-func (r *Room[S, T, R]) Emit(event Event) { r.emit(event, troupe.Ref{}) }
+func (r *Room[S, T, R]) Emit(event Event) { r.core().Emit(event) }
+
+func (r *roomCore) Emit(event Event) { r.emit(event, troupe.Ref{}) }
 
 // EmitTo is Emit for the player who has a seat now. It does nothing if there is no such player.
 //
 //troupe:ignore
-func (r *Room[S, T, R]) EmitTo(seat Seat, event Event) {
+func (r *Room[S, T, R]) EmitTo(seat Seat, event Event) { r.core().EmitTo(seat, event) }
+
+func (r *roomCore) EmitTo(seat Seat, event Event) {
 	if player := r.PlayerAt(seat); !player.IsZero() {
 		r.emit(event, player)
 	}
 }
 
-func (r *Room[S, T, R]) emit(event Event, player troupe.Ref) {
+func (r *roomCore) emit(event Event, player troupe.Ref) {
 	q := &r.events
 	if q.view == nil { // the room has not started
 		return
@@ -62,9 +66,9 @@ func (r *Room[S, T, R]) emit(event Event, player troupe.Ref) {
 }
 
 // showState starts the synchronization of Doc and of the events.
-func (r *Room[S, T, R]) showState() error {
+func (r *roomCore) showState() error {
 	r.Attach(&r.events) // before the view, which then sends the events at the end of the same turn
-	err := r.view.Show(r, &r.Doc, live.Every(r.rules.Every), live.MaxBytes(r.rules.MaxSnapshotBytes))
+	err := r.view.Show(r, r.doc, live.Every(r.rules.Every), live.MaxBytes(r.rules.MaxSnapshotBytes))
 	if err != nil {
 		return err
 	}
@@ -189,7 +193,7 @@ func (q *eventQueue) missedBy(player troupe.Ref) (missed [][]byte) {
 }
 
 // addViewer shows the state to a client. isNew reports that its player has had no viewer.
-func (r *Room[S, T, R]) addViewer(who gate.Viewer, isNew bool) {
+func (r *roomCore) addViewer(who gate.Viewer, isNew bool) {
 	if !isNew || len(r.events.kept) == 0 {
 		r.view.Add(who)
 		return

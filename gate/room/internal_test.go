@@ -164,7 +164,7 @@ func TestMissingWiringNamesTheLineToAdd(t *testing.T) {
 	require.ErrorContains(t, p.OnActivate(context.Background()), "p.Start(ctx")
 	require.ErrorContains(t, p.Search(context.Background(), "duel"), "p.Start(ctx")
 	require.ErrorContains(t, p.Start(context.Background(), Options[int, int]{}), "add room.Part")
-	_, err := Rules[int, int]{Grace: 30}.withDefaults()
+	_, err := plainRules{Grace: 30}.withDefaults()
 	require.ErrorContains(t, err, "Grace is 30ns, want at least 10s")
 }
 
@@ -175,15 +175,16 @@ func TestResultWithEmbeddedTimeStaysWhole(t *testing.T) {
 	}
 	want := finish{time.Unix(1e9, 0).UTC(), 2}
 	var r Room[struct{}, struct{}, finish]
+	require.ErrorIs(t, r.Start(t.Context(), Rules[struct{}, finish]{Result: func(Seat) finish { return want }}), errNoPart)
 	r.record.Data.Members = make([]member, 1)
-	r.rules.Result = func(Seat) finish { return want }
 	var got finish
-	var p Player[struct{}, struct{}, finish]
-	p.opts.Result = func(_ context.Context, result Result[finish]) error {
+	apply := func(_ context.Context, result Result[finish]) error {
 		got = result.Value
 		return nil
 	}
-	require.NoError(t, p.callResult(t.Context(), troupe.Ref{}, 1, r.outcomeOf(0)))
+	var p Player[struct{}, struct{}, finish]
+	require.ErrorIs(t, p.Start(t.Context(), Options[struct{}, finish]{Result: apply}), errNoPart)
+	require.NoError(t, p.core().callResult(t.Context(), troupe.Ref{}, 1, r.core().outcomeOf(0)))
 	assert.Equal(t, want, got)
 }
 

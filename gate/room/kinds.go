@@ -108,9 +108,9 @@ func fieldOfType(in, want reflect.Type) (field reflect.StructField, found bool) 
 	return field, false
 }
 
-// fieldOf returns the State or the Info in a document, or nil.
-func fieldOf[F, D any](s *service, data *D) *F {
-	index := s.fields[reflect.TypeFor[D]()]
+// fieldOf returns the State or the Info in the document that data points to, or nil.
+func fieldOf[F any](s *service, data any) *F {
+	index := s.fields[reflect.TypeOf(data).Elem()]
 	if index == nil {
 		return nil
 	}

@@ -21,28 +21,32 @@ import (
 // each match. The room's key is the ID of the match. If the room refuses, the players return to the queue.
 func Begin[T any](kind string) func(ctx context.Context, node *troupe.Node, match matchmaking.Match[T]) error {
 	return func(ctx context.Context, node *troupe.Node, match matchmaking.Match[T]) error {
-		m := message{Op: opOpen, Mode: match.Queue, Matched: true}
+		var entries []entry
 		for i, party := range match.Parties {
 			for _, player := range party.Players {
-				m.Entries = append(m.Entries, entry{Player: player.Ref, Party: i, Team: party.Team})
+				entries = append(entries, entry{Player: player.Ref, Party: i, Team: party.Team})
 			}
 		}
-		room := troupe.Name(kind, match.ID)
-		err := checkOpening(node, room, m)
-		if err != nil { // a repetition would fail too, and its players could not cancel
-			node.Logger().Error("room: not opened", "queue", match.Queue, "error", err)
-			return fmt.Errorf("%w: %w", matchmaking.ErrAbort, err)
-		}
-		reply, err := call(ctx, node, room, m)
-		if err == nil && reply.Refusal != nil {
-			var abort error = &matchmaking.AbortError{Players: reply.Players}
-			if len(reply.Players) == 0 {
-				abort = matchmaking.ErrAbort
-			}
-			return fmt.Errorf("%w: %w", abort, reply.Refusal)
-		}
-		return err
+		return openForMatch(ctx, node, troupe.Name(kind, match.ID), match.Queue, entries)
 	}
+}
+
+func openForMatch(ctx context.Context, node *troupe.Node, room troupe.Ref, queue string, entries []entry) error {
+	m := message{Op: opOpen, Mode: queue, Matched: true, Entries: entries}
+	err := checkOpening(node, room, m)
+	if err != nil { // a repetition would fail too, and its players could not cancel
+		node.Logger().Error("room: not opened", "queue", queue, "error", err)
+		return fmt.Errorf("%w: %w", matchmaking.ErrAbort, err)
+	}
+	reply, err := call(ctx, node, room, m)
+	if err == nil && reply.Refusal != nil {
+		var abort error = &matchmaking.AbortError{Players: reply.Players}
+		if len(reply.Players) == 0 {
+			abort = matchmaking.ErrAbort
+		}
+		return fmt.Errorf("%w: %w", abort, reply.Refusal)
+	}
+	return err
 }
 
 // Open opens a room for 1 to 256 players, who need not be online. room has a string key of the
@@ -68,8 +72,7 @@ func entriesOf(players []troupe.Ref) []entry {
 // turn, so the room cannot call it.
 type host interface {
 	Ref() troupe.Ref
-	reserve(ctx context.Context, e Entry, pass int64) (entry, error)
-	checkSeat(ctx context.Context) error
+	core() *playerCore
 }
 
 func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) error {
@@ -85,7 +88,7 @@ func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) e
 		if err != nil || opened {
 			return err
 		}
-		m.Entries[own], err = self.reserve(ctx, Entry{Room: room, Mode: m.Mode}, newPass())
+		m.Entries[own], err = self.core().reserve(ctx, Entry{Room: room, Mode: m.Mode}, newPass())
 		if err != nil {
 			return err
 		}
@@ -100,7 +103,7 @@ func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) e
 		return err
 	}
 	if own >= 0 {
-		_ = self.checkSeat(ctx) // or else the player's next heartbeat learns the outcome
+		_ = self.core().checkSeat(ctx) // or else the player's next heartbeat learns the outcome
 	}
 	if reply.Refusal != nil {
 		return reply.Refusal

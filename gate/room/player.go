@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/troupe-go/troupe"
@@ -33,6 +34,13 @@ type Options[T, R any] struct {
 	Result func(ctx context.Context, result Result[R]) error
 	// View has further options for the synchronization of Doc, such as live.On.
 	View []live.Option
+}
+
+// plainOptions has the fields of Options that do not depend on the game's types, and that a player needs after Start.
+type plainOptions struct {
+	Name      func() string
+	Enter     func(ctx context.Context, e Entry) error
+	hasResult bool
 }
 
 // Entry describes the room in which a player is about to get a seat.
@@ -82,13 +90,28 @@ type Player[D, T, R any] struct {
 	// View synchronizes Doc.
 	View live.View
 
+	playerFields
+	typed typedPlayer[T, R]
+}
+
+// playerFields is a playerCore without its methods; see "Typed layer" in the package comment.
+type playerFields playerCore
+
+func (p *Player[D, T, R]) core() *playerCore { return (*playerCore)(&p.playerFields) }
+
+// playerCore has the logic of a Player. Start sets its first five fields.
+type playerCore struct {
+	*troupe.Actor
+	doc    document       // Player.Doc
+	client *gate.Presence // Player.Client
+	view   *live.View     // Player.View
+	game   gamePlayer
+
 	service *service
-	opts    Options[T, R]
+	opts    plainOptions
 	state   *State // in Doc.Data; nil until Start has loaded it
 
-	seeker    matchmaking.Seeker[T]
-	queues    *matchmaking.Config[T] // nil without matchmaking
-	deferSave bool                   // the Seeker's change is saved with the next one
+	deferSave bool // the Seeker's change is saved with the next one
 
 	viewer       gate.Viewer // zero until the next heartbeat, if the client needs a snapshot
 	timer        troupe.Timer
@@ -111,43 +134,56 @@ func (p *Player[D, T, R]) OnActivate(context.Context) error { return errPlayerNo
 //
 //troupe:ignore
 func (p *Player[D, T, R]) Start(ctx context.Context, opts Options[T, R]) (err error) {
+	p.typed.onTicket, p.typed.onResult = opts.Ticket, opts.Result
+	p.typed.queues, _ = troupe.Service[*matchmaking.Config[T]](&p.Actor)
+	core := p.core()
+	core.Actor, core.doc, core.client, core.view, core.game = &p.Actor, &p.Doc, &p.Client, &p.View, &p.typed
+	core.opts = plainOptions{Name: opts.Name, Enter: opts.Enter, hasResult: opts.Result != nil}
+	return core.start(ctx, opts.View, &p.Doc.Data)
+}
+
+// start is Player.Start. data points to Doc.Data.
+func (p *playerCore) start(ctx context.Context, viewOptions []live.Option, data any) (err error) {
 	p.service, err = serviceOf(p)
 	if err != nil {
 		return err
 	}
-	err = p.Doc.Load(ctx, p)
+	err = p.doc.Load(ctx, p)
 	if err != nil {
 		return err
 	}
-	p.opts, p.state = opts, fieldOf[State](p.service, &p.Doc.Data)
+	p.state = fieldOf[State](p.service, data)
 	if p.state == nil {
-		return fmt.Errorf("%w: the room.State in %T must not be behind a pointer", troupe.ErrBadConfig, p.Doc.Data)
+		return fmt.Errorf("%w: the room.State in %v must not be behind a pointer", troupe.ErrBadConfig, reflect.TypeOf(data).Elem())
 	}
 	p.notice.pass = p.state.Stored.Pass
-	p.queues, _ = troupe.Service[*matchmaking.Config[T]](p)
-	if p.queues != nil {
-		err = p.seeker.Start(p, matchmaking.Options{State: &p.state.Stored.Search, Save: p.saveSearch, Present: p.acceptsOffers, Changed: p.searchChanged})
+	if p.game.hasQueues() {
+		err = p.game.seeker().Start(p, matchmaking.Options{State: &p.state.Stored.Search, Save: p.saveSearch, Present: p.acceptsOffers, Changed: p.searchChanged})
 		if err != nil {
 			return err
 		}
 	}
 	p.scheduleBeat()
-	return p.View.Show(p, &p.Doc, append([]live.Option{live.Owner(&p.Client)}, opts.View...)...)
+	return p.view.Show(p, p.doc, append([]live.Option{live.Owner(p.client)}, viewOptions...)...)
 }
 
 // Session receives the events of the gateway. The end of a session ends neither a search nor a seat.
 // Both expire, so a reload of the page is a short absence like any other.
-func (p *Player[D, T, R]) Session(_ context.Context, e gate.SessionEvent) error {
+func (p *Player[D, T, R]) Session(ctx context.Context, e gate.SessionEvent) error {
+	return p.core().Session(ctx, e)
+}
+
+func (p *playerCore) Session(_ context.Context, e gate.SessionEvent) error {
 	if p.state == nil {
 		return errPlayerNotStarted
 	}
-	wasOnline := p.Client.Online()
-	err := p.Client.Handle(p, e)
+	wasOnline := p.client.Online()
+	err := p.client.Handle(p, e)
 	if err != nil {
 		return err
 	}
 	p.notice.renew(e)
-	online := p.Client.Online()
+	online := p.client.Online()
 	if online != wasOnline || online && e.Change.Renews() {
 		p.viewer, p.interrupted = gate.Viewer{}, e.Interrupted()
 		p.beat()
@@ -156,7 +192,7 @@ func (p *Player[D, T, R]) Session(_ context.Context, e gate.SessionEvent) error 
 }
 
 // beat reports to the player's room and party.
-func (p *Player[D, T, R]) beat() {
+func (p *playerCore) beat() {
 	p.announceSeat()
 	s := p.state
 	if !s.Stored.Room.IsZero() {
@@ -171,43 +207,36 @@ func (p *Player[D, T, R]) beat() {
 }
 
 // scheduleBeat repeats the heartbeat while the client is connected, or a reservation is open.
-func (p *Player[D, T, R]) scheduleBeat() {
+func (p *playerCore) scheduleBeat() {
 	p.timer.Stop()
 	s := p.state
 	belongs := !s.Stored.Room.IsZero() || s.Party.Code != ""
 	hasReceiver := belongs || slices.ContainsFunc(s.Stored.Past, stay.isLeaving)
-	reportsPresence := hasReceiver && p.Client.Online()
+	reportsPresence := hasReceiver && p.client.Online()
 	if reportsPresence || s.isReserved() {
 		p.timer = p.After(heartbeat, func(context.Context) {
-			p.View.Unchanged()
+			p.view.Unchanged()
 			p.beat()
 		})
 	}
 }
 
 // currentViewer returns the zero Viewer while the client is not connected, or must not see its room yet.
-func (p *Player[D, T, R]) currentViewer() gate.Viewer {
-	if !p.Client.Online() || p.hidesRoom() {
+func (p *playerCore) currentViewer() gate.Viewer {
+	if !p.client.Online() || p.hidesRoom() {
 		p.viewer = gate.Viewer{}
 	} else if p.viewer.IsZero() {
-		p.viewer = p.Client.Viewer(p)
+		p.viewer = p.client.Viewer(p)
 	}
 	return p.viewer
 }
 
 // name returns Options.Name as valid UTF-8 of at most maxNameBytes.
-func (p *Player[D, T, R]) name() string {
+func (p *playerCore) name() string {
 	if p.opts.Name == nil {
 		return ""
 	}
 	return cut(p.opts.Name(), maxNameBytes)
-}
-
-func (p *Player[D, T, R]) ticket(mode string) (ticket T) {
-	if p.opts.Ticket == nil {
-		return ticket
-	}
-	return p.opts.Ticket(mode)
 }
 
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
@@ -215,7 +244,9 @@ func (p *Player[D, T, R]) ticket(mode string) (ticket T) {
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 //
 //troupe:client
-func (p *Player[D, T, R]) Leave(ctx context.Context) error {
+func (p *Player[D, T, R]) Leave(ctx context.Context) error { return p.core().Leave(ctx) }
+
+func (p *playerCore) Leave(ctx context.Context) error {
 	if p.state == nil {
 		return errPlayerNotStarted
 	}
@@ -229,12 +260,14 @@ func (p *Player[D, T, R]) Leave(ctx context.Context) error {
 		}
 	}
 	p.setRoom(troupe.Ref{})
-	return p.Doc.Save(ctx)
+	return p.doc.Save(ctx)
 }
 
 // Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
 // it. A game with other data declares its own Erase, and calls this method last.
-func (p *Player[D, T, R]) Erase(ctx context.Context) error {
+func (p *Player[D, T, R]) Erase(ctx context.Context) error { return p.core().Erase(ctx) }
+
+func (p *playerCore) Erase(ctx context.Context) error {
 	if p.state == nil {
 		return errPlayerNotStarted
 	}
@@ -249,10 +282,10 @@ func (p *Player[D, T, R]) Erase(ctx context.Context) error {
 		return err
 	}
 	p.timer.Stop()
-	return p.Doc.Delete(ctx)
+	return p.doc.Delete(ctx)
 }
 
-func (p *Player[D, T, R]) eraseFromRooms(ctx context.Context) error {
+func (p *playerCore) eraseFromRooms(ctx context.Context) error {
 	s := &p.state.Stored
 	for _, past := range append([]stay{{Room: s.Room}}, s.Past...) {
 		exists, err := p.service.exists(ctx, past.Room)
@@ -279,13 +312,17 @@ func (s *service) exists(ctx context.Context, ref troupe.Ref) (bool, error) {
 
 // RoomMessage receives the messages of this package. Games do not call it.
 func (p *Player[D, T, R]) RoomMessage(ctx context.Context, data []byte) (reply []byte, err error) {
+	return p.core().RoomMessage(ctx, data)
+}
+
+func (p *playerCore) RoomMessage(ctx context.Context, data []byte) (reply []byte, err error) {
 	if p.state == nil {
 		return nil, errPlayerNotStarted
 	}
 	return serve(ctx, data, p.handle)
 }
 
-func (p *Player[D, T, R]) handle(ctx context.Context, m message) (*message, error) {
+func (p *playerCore) handle(ctx context.Context, m message) (*message, error) {
 	current := m.From == p.state.Stored.Room && m.Pass == p.state.Stored.Pass
 	switch m.Op {
 	case opReserve:
@@ -303,7 +340,7 @@ func (p *Player[D, T, R]) handle(ctx context.Context, m message) (*message, erro
 	case opSeated:
 		if current && p.state.isReserved() {
 			p.takeSeat(m.Seat, m.Code)
-		} else if current && p.Client.Online() { // a new instance of the room has no viewers
+		} else if current && p.client.Online() { // a new instance of the room has no viewers
 			p.viewer = gate.Viewer{}
 			p.beat()
 		}

@@ -28,6 +28,10 @@ const joinTries = 5
 //
 //troupe:ignore
 func (p *Player[D, T, R]) JoinOrOpen(ctx context.Context, kind, mode string) error {
+	return p.core().JoinOrOpen(ctx, kind, mode)
+}
+
+func (p *playerCore) JoinOrOpen(ctx context.Context, kind, mode string) error {
 	return p.joinPublic(ctx, kind, mode, true)
 }
 
@@ -36,6 +40,10 @@ func (p *Player[D, T, R]) JoinOrOpen(ctx context.Context, kind, mode string) err
 //
 //troupe:ignore
 func (p *Player[D, T, R]) JoinAny(ctx context.Context, kind, mode string) error {
+	return p.core().JoinAny(ctx, kind, mode)
+}
+
+func (p *playerCore) JoinAny(ctx context.Context, kind, mode string) error {
 	return p.joinPublic(ctx, kind, mode, false)
 }
 
@@ -46,6 +54,10 @@ func (p *Player[D, T, R]) JoinAny(ctx context.Context, kind, mode string) error 
 //
 //troupe:ignore
 func (p *Player[D, T, R]) JoinRoom(ctx context.Context, room troupe.Ref) error {
+	return p.core().JoinRoom(ctx, room)
+}
+
+func (p *playerCore) JoinRoom(ctx context.Context, room troupe.Ref) error {
 	return p.joinKnown(ctx, troupe.Name(room.Kind, room.Name), ByKey)
 }
 
@@ -54,6 +66,10 @@ func (p *Player[D, T, R]) JoinRoom(ctx context.Context, room troupe.Ref) error {
 //
 //troupe:ignore
 func (p *Player[D, T, R]) JoinByCode(ctx context.Context, kind, code string) error {
+	return p.core().JoinByCode(ctx, kind, code)
+}
+
+func (p *playerCore) JoinByCode(ctx context.Context, kind, code string) error {
 	room := troupe.Ref{Kind: kind}
 	if code, valid := parseCode(code); valid {
 		room.Name = keyOfCode(code)
@@ -68,6 +84,10 @@ func (p *Player[D, T, R]) JoinByCode(ctx context.Context, kind, code string) err
 //
 //troupe:ignore
 func (p *Player[D, T, R]) OpenRoom(ctx context.Context, kind, mode string, settings any) error {
+	return p.core().OpenRoom(ctx, kind, mode, settings)
+}
+
+func (p *playerCore) OpenRoom(ctx context.Context, kind, mode string, settings any) error {
 	err := p.requireJoin(&p.refusedOpenings)
 	if err != nil {
 		return err
@@ -87,7 +107,7 @@ func (p *Player[D, T, R]) OpenRoom(ctx context.Context, kind, mode string, setti
 	return p.service.reportConfig(p.Logger(), err)
 }
 
-func (p *Player[D, T, R]) requireJoin(limit *attemptLimit) error {
+func (p *playerCore) requireJoin(limit *attemptLimit) error {
 	switch {
 	case p.state == nil:
 		return errPlayerNotStarted
@@ -100,13 +120,13 @@ func (p *Player[D, T, R]) requireJoin(limit *attemptLimit) error {
 }
 
 // gatherParty returns the player, followed by the other members of its party. Call beatParty afterward.
-func (p *Player[D, T, R]) gatherParty(ctx context.Context) ([]troupe.Ref, error) {
+func (p *playerCore) gatherParty(ctx context.Context) ([]troupe.Ref, error) {
 	members, err := p.askParty(ctx, message{Op: opPlay})
 	others := slices.DeleteFunc(members, func(member troupe.Ref) bool { return member == p.Ref() })
 	return slices.Insert(others, 0, p.Ref()), err
 }
 
-func (p *Player[D, T, R]) joinKnown(ctx context.Context, room troupe.Ref, access Access) error {
+func (p *playerCore) joinKnown(ctx context.Context, room troupe.Ref, access Access) error {
 	if p.playsIn(room.Kind) && p.state.Room == room.Name {
 		return nil
 	}
@@ -130,7 +150,7 @@ func (p *Player[D, T, R]) joinKnown(ctx context.Context, room troupe.Ref, access
 	return err
 }
 
-func (p *Player[D, T, R]) joinPublic(ctx context.Context, kind, mode string, mayOpen bool) error {
+func (p *playerCore) joinPublic(ctx context.Context, kind, mode string, mayOpen bool) error {
 	if p.playsIn(kind) && p.state.Stored.Mode == mode {
 		return nil
 	}
@@ -175,7 +195,7 @@ var errMemberBusy = fmt.Errorf("%w", ErrPartyNotReady)
 var errHoldLost = errors.New("room: the held place was lost, try again")
 
 // join is joinOnce, but repeats a join that a move of the room has interrupted.
-func (p *Player[D, T, R]) join(ctx context.Context, room troupe.Ref, request message, countRefusal func()) (tryNext bool, err error) {
+func (p *playerCore) join(ctx context.Context, room troupe.Ref, request message, countRefusal func()) (tryNext bool, err error) {
 	tryNext, err = p.joinOnce(ctx, room, request, countRefusal)
 	if errors.Is(err, errHoldLost) {
 		return p.joinOnce(ctx, room, request, countRefusal)
@@ -185,7 +205,7 @@ func (p *Player[D, T, R]) join(ctx context.Context, room troupe.Ref, request mes
 
 // joinOnce gets holds, lets each player save its pass with its stake, and takes the seats. tryNext
 // reports that the players are free, and that another room may accept them.
-func (p *Player[D, T, R]) joinOnce(ctx context.Context, room troupe.Ref, request message, countRefusal func()) (tryNext bool, err error) {
+func (p *playerCore) joinOnce(ctx context.Context, room troupe.Ref, request message, countRefusal func()) (tryNext bool, err error) {
 	request.Op, request.From = opHold, p.Ref()
 	limited, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -225,7 +245,7 @@ func (p *Player[D, T, R]) joinOnce(ctx context.Context, room troupe.Ref, request
 }
 
 // reserveHeld runs Options.Enter for the player, and then for the other members of its party.
-func (p *Player[D, T, R]) reserveHeld(ctx context.Context, room troupe.Ref, held message) ([]entry, error) {
+func (p *playerCore) reserveHeld(ctx context.Context, room troupe.Ref, held message) ([]entry, error) {
 	own, err := p.reserve(ctx, Entry{Room: room, Mode: held.Mode}, held.Entries[0].Pass)
 	if err != nil {
 		return nil, err
@@ -250,7 +270,7 @@ func (p *Player[D, T, R]) reserveHeld(ctx context.Context, room troupe.Ref, held
 }
 
 // refundHeld frees the players of passes that are certain to get no seat.
-func (p *Player[D, T, R]) refundHeld(ctx context.Context, room troupe.Ref, held []entry) error {
+func (p *playerCore) refundHeld(ctx context.Context, room troupe.Ref, held []entry) error {
 	if p.state.Stored.Pass != held[0].Pass { // the others were not asked
 		return nil
 	}

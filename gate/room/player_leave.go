@@ -15,7 +15,7 @@ import (
 )
 
 // leaveSeat gives the seat up, and applies its result if the room has one.
-func (p *Player[D, T, R]) leaveSeat(ctx context.Context) error {
+func (p *playerCore) leaveSeat(ctx context.Context) error {
 	room, pass := p.state.Stored.Room, p.state.Stored.Pass
 	reply, err := ask(ctx, p, room, message{Op: opLeave, From: p.Ref(), Pass: pass})
 	switch {
@@ -32,7 +32,7 @@ func (p *Player[D, T, R]) leaveSeat(ctx context.Context) error {
 }
 
 // leaveFailedRoom frees the seat if its room cannot run. Otherwise it returns cause, because the room may still use the seat.
-func (p *Player[D, T, R]) leaveFailedRoom(ctx context.Context, cause error) error {
+func (p *playerCore) leaveFailedRoom(ctx context.Context, cause error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout) // a blocked room uses up the caller's time
 	defer cancel()
 	room := p.state.Stored.Room
@@ -60,7 +60,7 @@ func isStartFailure(err error) bool {
 }
 
 // failsAgain reports whether a room also fails while the database works.
-func (p *Player[D, T, R]) failsAgain(ctx context.Context, room troupe.Ref) bool {
+func (p *playerCore) failsAgain(ctx context.Context, room troupe.Ref) bool {
 	if !p.service.canSave() || p.service.db.CheckSave(ctx) != nil {
 		return false
 	}
@@ -69,7 +69,7 @@ func (p *Player[D, T, R]) failsAgain(ctx context.Context, room troupe.Ref) bool 
 }
 
 // leaveWithoutResult frees the seat, and starts the repetition of opLeave. It does not save.
-func (p *Player[D, T, R]) leaveWithoutResult(seatIsSaved bool) {
+func (p *playerCore) leaveWithoutResult(seatIsSaved bool) {
 	s := &p.state.Stored
 	pass, refund := s.Pass, p.state.refund()
 	p.freeSeat()
@@ -83,7 +83,7 @@ func (p *Player[D, T, R]) leaveWithoutResult(seatIsSaved bool) {
 }
 
 // repeatLeaves runs with each heartbeat. It calls off the turn, so a blocked room does not delay the player's next game.
-func (p *Player[D, T, R]) repeatLeaves() {
+func (p *playerCore) repeatLeaves() {
 	if p.leavesInTransit > 0 {
 		return
 	}
@@ -94,7 +94,7 @@ func (p *Player[D, T, R]) repeatLeaves() {
 	}
 }
 
-func (p *Player[D, T, R]) repeatLeave(room troupe.Ref, pass int64) {
+func (p *playerCore) repeatLeave(room troupe.Ref, pass int64) {
 	node, request := p.Node(), message{Op: opLeave, From: p.Ref(), Pass: pass}
 	err := troupe.Go(p, func(ctx context.Context) (message, error) {
 		ctx, cancel := context.WithTimeout(ctx, resultTimeout)
@@ -112,7 +112,7 @@ func (p *Player[D, T, R]) repeatLeave(room troupe.Ref, pass int64) {
 }
 
 // completeLeave ends the repetition. A room that has a result delivers it. Otherwise the room has never saved the seat.
-func (p *Player[D, T, R]) completeLeave(ctx context.Context, pass int64, hasResult bool) {
+func (p *playerCore) completeLeave(ctx context.Context, pass int64, hasResult bool) {
 	s := &p.state.Stored
 	i := s.owing(pass)
 	if i < 0 { // the result has arrived meanwhile

@@ -60,7 +60,7 @@ func (n *seatNotice) allows(stay roomlink.Stay, pass int64) bool {
 }
 
 // reserveInvited is reserve at the request of a room, or of another member of the party.
-func (p *Player[D, T, R]) reserveInvited(ctx context.Context, e Entry, pass int64) (entry, error) {
+func (p *playerCore) reserveInvited(ctx context.Context, e Entry, pass int64) (entry, error) {
 	s := &p.state.Stored
 	isWatching := s.Pass == 0 && s.Room == e.Room
 	reserved, err := p.reserve(ctx, e, pass)
@@ -74,7 +74,7 @@ func (p *Player[D, T, R]) reserveInvited(ctx context.Context, e Entry, pass int6
 }
 
 // maySeeSeatIn reports whether a room of a kind can show the client its seat before it has told the player.
-func (p *Player[D, T, R]) maySeeSeatIn(kind string) bool {
+func (p *playerCore) maySeeSeatIn(kind string) bool {
 	if p.state == nil || !p.state.isReserved() {
 		return false
 	}
@@ -82,31 +82,31 @@ func (p *Player[D, T, R]) maySeeSeatIn(kind string) bool {
 }
 
 // hidesRoom reports whether the room's snapshot could overtake the notice.
-func (p *Player[D, T, R]) hidesRoom() bool {
+func (p *playerCore) hidesRoom() bool {
 	return p.notice.hidden != 0 && p.notice.hidden == p.state.Stored.Pass
 }
 
 // announceSeat tells the gate of a change of the seat. It must run before the client can learn of a new seat.
-func (p *Player[D, T, R]) announceSeat() {
+func (p *playerCore) announceSeat() {
 	n, s := &p.notice, &p.state.Stored
 	isNew := s.Pass != 0 && s.Pass != n.pass
 	isOwn := isNew && s.Pass != n.invited
 	if isNew {
 		n.pass, n.unknownAt = s.Pass, time.Now()
-		if isOwn || p.Client.Online() {
+		if isOwn || p.client.Online() {
 			n.unknownAt = n.unknownAt.Add(-contactError)
 		}
 	}
 	isUnseen := n.missedStay || isNew && s.Pass != n.watched
 	n.missedStay = false
-	notice, session := roomlink.Notice{Stay: roomlink.StayOf(n.pass), Seated: s.Pass != 0}, p.Client.Session()
+	notice, session := roomlink.Notice{Stay: roomlink.StayOf(n.pass), Seated: s.Pass != 0}, p.client.Session()
 	if n.pass == 0 || notice == n.sent || session.IsZero() {
 		return
 	}
 	gates := roomlink.Of(p)
-	isInOrder := gates != nil && gates.PushesAtOnce(&p.Client)
+	isInOrder := gates != nil && gates.PushesAtOnce(p.client)
 	notice.Replaces, notice.Own = isUnseen && isInOrder && len(s.Past) > 0, isOwn
-	err := p.Client.Push(p, roomlink.NoticeEvent, notice.Encode())
+	err := p.client.Push(p, roomlink.NoticeEvent, notice.Encode())
 	if err != nil { // the next heartbeat or session tries again
 		return
 	}
@@ -121,7 +121,7 @@ func (p *Player[D, T, R]) announceSeat() {
 
 // awaitNotice holds the turn for up to gateTimeout, until a gate has this node's pushes. A reply then follows the
 // notice. The room's snapshot takes another connection, so it waits longer, without holding the turn.
-func (p *Player[D, T, R]) awaitNotice(gates roomlink.Gates, name string) {
+func (p *playerCore) awaitNotice(gates roomlink.Gates, name string) {
 	ctx, cancel := context.WithTimeout(context.Background(), gateTimeout)
 	defer cancel()
 	if gates.Respond(ctx, []string{name}) {

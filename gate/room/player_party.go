@@ -20,6 +20,10 @@ import (
 //
 //troupe:client
 func (p *Player[D, T, R]) CreateParty(ctx context.Context) (code string, err error) {
+	return p.core().CreateParty(ctx)
+}
+
+func (p *playerCore) CreateParty(ctx context.Context) (code string, err error) {
 	err = p.requireParties()
 	if err != nil {
 		return "", err
@@ -49,6 +53,10 @@ func (p *Player[D, T, R]) CreateParty(ctx context.Context) (code string, err err
 //troupe:max 256
 //troupe:secret code
 func (p *Player[D, T, R]) JoinParty(ctx context.Context, code string) error {
+	return p.core().JoinParty(ctx, code)
+}
+
+func (p *playerCore) JoinParty(ctx context.Context, code string) error {
 	err := p.requireParties()
 	if err != nil {
 		return err
@@ -67,7 +75,9 @@ func (p *Player[D, T, R]) JoinParty(ctx context.Context, code string) error {
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
 //
 //troupe:client
-func (p *Player[D, T, R]) LeaveParty(ctx context.Context) error {
+func (p *Player[D, T, R]) LeaveParty(ctx context.Context) error { return p.core().LeaveParty(ctx) }
+
+func (p *playerCore) LeaveParty(ctx context.Context) error {
 	if p.state == nil {
 		return errPlayerNotStarted
 	}
@@ -75,7 +85,7 @@ func (p *Player[D, T, R]) LeaveParty(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return p.Doc.Save(ctx)
+	return p.doc.Save(ctx)
 }
 
 // RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
@@ -85,6 +95,10 @@ func (p *Player[D, T, R]) LeaveParty(ctx context.Context) error {
 //
 //troupe:client
 func (p *Player[D, T, R]) RemoveFromParty(ctx context.Context, member int32) error {
+	return p.core().RemoveFromParty(ctx, member)
+}
+
+func (p *playerCore) RemoveFromParty(ctx context.Context, member int32) error {
 	if p.state == nil || p.state.Party.Code == "" {
 		return ErrNoParty
 	}
@@ -100,6 +114,10 @@ func (p *Player[D, T, R]) RemoveFromParty(ctx context.Context, member int32) err
 //
 //troupe:ignore
 func (p *Player[D, T, R]) PlayPrivately(ctx context.Context, kind, mode string) error {
+	return p.core().PlayPrivately(ctx, kind, mode)
+}
+
+func (p *playerCore) PlayPrivately(ctx context.Context, kind, mode string) error {
 	err := p.requireFree()
 	if err != nil {
 		return err
@@ -113,14 +131,17 @@ func (p *Player[D, T, R]) PlayPrivately(ctx context.Context, kind, mode string) 
 	return p.service.reportConfig(p.Logger(), err)
 }
 
+// core implements host, so that PlayPrivately can pass the playerCore as the caller.
+func (p *playerCore) core() *playerCore { return p }
+
 // denyParty refuses a seat for a party that lists the player by mistake: the player has just left or
 // was erased, or a message between the two was lost.
-func (p *Player[D, T, R]) denyParty(code string) error {
+func (p *playerCore) denyParty(code string) error {
 	send(p, troupe.Name(partyKind, code), message{Op: opLeave, From: p.Ref()})
 	return ErrPartyNotReady
 }
 
-func (p *Player[D, T, R]) requireParties() error {
+func (p *playerCore) requireParties() error {
 	switch {
 	case p.state == nil:
 		return errPlayerNotStarted
@@ -131,7 +152,7 @@ func (p *Player[D, T, R]) requireParties() error {
 }
 
 // lookUp returns missing unless a room or a party is stored, and limits such failures.
-func (p *Player[D, T, R]) lookUp(ctx context.Context, ref troupe.Ref, valid bool, missing error) error {
+func (p *playerCore) lookUp(ctx context.Context, ref troupe.Ref, valid bool, missing error) error {
 	if !p.attempts.allows() {
 		return ErrTooManyAttempts
 	}
@@ -146,10 +167,10 @@ func (p *Player[D, T, R]) lookUp(ctx context.Context, ref troupe.Ref, valid bool
 	return missing
 }
 
-func (p *Player[D, T, R]) party() troupe.Ref { return troupe.Name(partyKind, p.state.Party.Code) }
+func (p *playerCore) party() troupe.Ref { return troupe.Name(partyKind, p.state.Party.Code) }
 
 // enterParty creates or joins a party. After an unknown outcome, the party removes the member when its grace time has passed.
-func (p *Player[D, T, R]) enterParty(ctx context.Context, code string, op operation) error {
+func (p *playerCore) enterParty(ctx context.Context, code string, op operation) error {
 	m := p.partyStatus()
 	m.Op = op
 	reply, err := call(ctx, p, troupe.Name(partyKind, code), m)
@@ -161,11 +182,11 @@ func (p *Player[D, T, R]) enterParty(ctx context.Context, code string, op operat
 	}
 	p.state.Party, p.partyVersion = Party{Code: code, Members: reply.Members}, reply.Version
 	p.scheduleBeat()
-	return p.Doc.Save(ctx)
+	return p.doc.Save(ctx)
 }
 
 // leaveParty does not save the player's document.
-func (p *Player[D, T, R]) leaveParty(ctx context.Context) error {
+func (p *playerCore) leaveParty(ctx context.Context) error {
 	if p.state.Party.Code == "" {
 		return nil
 	}
@@ -181,7 +202,7 @@ func (p *Player[D, T, R]) leaveParty(ctx context.Context) error {
 }
 
 // askParty calls the party, and returns the players of its reply. A player without a party is the only member.
-func (p *Player[D, T, R]) askParty(ctx context.Context, m message) ([]troupe.Ref, error) {
+func (p *playerCore) askParty(ctx context.Context, m message) ([]troupe.Ref, error) {
 	alone := []troupe.Ref{p.Ref()}
 	if p.state.Party.Code == "" {
 		return alone, nil
@@ -195,23 +216,23 @@ func (p *Player[D, T, R]) askParty(ctx context.Context, m message) ([]troupe.Ref
 	return reply.Players, err
 }
 
-func (p *Player[D, T, R]) tellParty(m message) {
+func (p *playerCore) tellParty(m message) {
 	if p.state.Party.Code != "" {
 		m.From = p.Ref()
 		send(p, p.party(), m)
 	}
 }
 
-func (p *Player[D, T, R]) beatParty() {
+func (p *playerCore) beatParty() {
 	if p.state.Party.Code != "" {
 		p.tellParty(p.partyStatus())
 	}
 }
 
 // partyStatus returns the heartbeat for the party.
-func (p *Player[D, T, R]) partyStatus() message {
+func (p *playerCore) partyStatus() message {
 	s := p.state
-	m := message{Op: opBeat, From: p.Ref(), Name: p.name(), Present: p.Client.Online(), Playing: s.Stored.Pass != 0, Version: p.partyVersion}
+	m := message{Op: opBeat, From: p.Ref(), Name: p.name(), Present: p.client.Online(), Playing: s.Stored.Pass != 0, Version: p.partyVersion}
 	if s.Searching {
 		m.Queue = s.Stored.Search.Queue
 	}
@@ -220,7 +241,7 @@ func (p *Player[D, T, R]) partyStatus() message {
 
 // handleParty processes a message of the player's party. All members get its searches and
 // cancellations in the same order, so they agree in the end.
-func (p *Player[D, T, R]) handleParty(ctx context.Context, m message) error {
+func (p *playerCore) handleParty(ctx context.Context, m message) error {
 	if p.state.Party.Code == "" || m.From != p.party() {
 		return nil
 	}
@@ -238,7 +259,7 @@ func (p *Player[D, T, R]) handleParty(ctx context.Context, m message) error {
 
 // doubtParty handles a party's message that it does not know the player. The player may have joined
 // again since, so it asks.
-func (p *Player[D, T, R]) doubtParty(ctx context.Context) error {
+func (p *playerCore) doubtParty(ctx context.Context) error {
 	_, err := p.askParty(ctx, message{Op: opCheck})
 	if err != nil || p.state.Party.Code != "" {
 		return err
@@ -246,7 +267,7 @@ func (p *Player[D, T, R]) doubtParty(ctx context.Context) error {
 	return p.cancelPartySearch(ctx)
 }
 
-func (p *Player[D, T, R]) joinSearch(ctx context.Context, queue string, members []troupe.Ref) error {
+func (p *playerCore) joinSearch(ctx context.Context, queue string, members []troupe.Ref) error {
 	if p.searchesIn(queue) && len(p.state.Stored.Search.Party) == len(members) {
 		return nil
 	}
@@ -258,11 +279,11 @@ func (p *Player[D, T, R]) joinSearch(ctx context.Context, queue string, members 
 }
 
 // cancelPartySearch ends a search with other players, unless it has found a match.
-func (p *Player[D, T, R]) cancelPartySearch(ctx context.Context) error {
+func (p *playerCore) cancelPartySearch(ctx context.Context) error {
 	if !p.state.Searching || len(p.state.Stored.Search.Party) == 0 {
 		return nil
 	}
-	err := p.seeker.Cancel(ctx)
+	err := p.game.seeker().Cancel(ctx)
 	if errors.Is(err, matchmaking.ErrMatched) {
 		return nil
 	}

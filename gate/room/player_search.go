@@ -20,19 +20,24 @@ import (
 //
 //troupe:ignore
 func (p *Player[D, T, R]) Search(ctx context.Context, queue string) error {
+	return p.core().Search(ctx, queue)
+}
+
+func (p *playerCore) Search(ctx context.Context, queue string) error {
 	if p.state != nil && p.searchesIn(queue) {
-		return p.Doc.Save(ctx)
+		return p.doc.Save(ctx)
 	}
 	err := p.requireFree()
 	if err != nil {
 		return err
 	}
-	if p.queues == nil {
-		err = fmt.Errorf("%w: Search needs matchmaking.Part with a %T in server.Config.Parts", troupe.ErrBadConfig, matchmaking.Config[T]{})
+	if !p.game.hasQueues() {
+		err = fmt.Errorf("%w: Search needs matchmaking.Part with a %v in server.Config.Parts", troupe.ErrBadConfig, p.game.configType())
 		return p.service.reportConfig(p.Logger(), err)
 	}
-	members, err := p.askParty(ctx, message{Op: opSearch, Queue: queue, MaxParty: p.queues.LimitsOf(queue).MaxParty})
-	if errors.Is(err, ErrPartyTooLarge) && p.queues.MaxParty == 1 {
+	maxInQueue, maxInAll := p.game.maxParty(queue)
+	members, err := p.askParty(ctx, message{Op: opSearch, Queue: queue, MaxParty: maxInQueue})
+	if errors.Is(err, ErrPartyTooLarge) && maxInAll == 1 {
 		_ = p.service.reportConfig(p.Logger(), errNoPartySearch) // the client gets ErrPartyTooLarge
 	}
 	if err != nil {
@@ -41,20 +46,20 @@ func (p *Player[D, T, R]) Search(ctx context.Context, queue string) error {
 	return p.search(ctx, queue, members)
 }
 
-func (p *Player[D, T, R]) searchesIn(queue string) bool {
+func (p *playerCore) searchesIn(queue string) bool {
 	search := &p.state.Stored.Search
 	return p.state.Searching && search.Queue == queue && !search.Canceled
 }
 
-func (p *Player[D, T, R]) search(ctx context.Context, queue string, members []troupe.Ref) error {
+func (p *playerCore) search(ctx context.Context, queue string, members []troupe.Ref) error {
 	p.endSearch(p.state.Stored.Search.Match) // a free player has no seat in a match
-	return p.seeker.Search(ctx, queue, p.ticket(queue), members...)
+	return p.game.search(ctx, queue, members)
 }
 
 // cancelSearch ends the search of the player and of its party.
-func (p *Player[D, T, R]) cancelSearch(ctx context.Context) error {
+func (p *playerCore) cancelSearch(ctx context.Context) error {
 	together := len(p.state.Stored.Search.Party) > 0
-	err := p.seeker.Cancel(ctx)
+	err := p.game.seeker().Cancel(ctx)
 	if err == nil && together {
 		p.tellParty(message{Op: opCancel})
 	}
@@ -63,14 +68,19 @@ func (p *Player[D, T, R]) cancelSearch(ctx context.Context) error {
 
 // Matchmaking receives the events of package matchmaking.
 func (p *Player[D, T, R]) Matchmaking(ctx context.Context, e matchmaking.Event) error {
-	return p.seeker.Handle(ctx, e)
+	return p.typed.ownSeeker.Handle(ctx, e) // before Start, the core has no Seeker
+}
+
+// Matchmaking implements matchmaking.Actor.
+func (p *playerCore) Matchmaking(ctx context.Context, e matchmaking.Event) error {
+	return p.game.seeker().Handle(ctx, e)
 }
 
 // acceptsOffers is false while the reservation for an aborted match has not been checked.
-func (p *Player[D, T, R]) acceptsOffers() bool { return p.Client.Online() && p.state.Stored.Pass == 0 }
+func (p *playerCore) acceptsOffers() bool { return p.client.Online() && p.state.Stored.Pass == 0 }
 
 // searchChanged copies the search to the fields that the client sees.
-func (p *Player[D, T, R]) searchChanged() {
+func (p *playerCore) searchChanged() {
 	s := p.state
 	s.Searching, s.Expired = s.Stored.Search.Waiting() && !s.Playing, s.Stored.Search.Expired
 	if s.Searching && s.Stored.Pass == 0 {
@@ -80,19 +90,19 @@ func (p *Player[D, T, R]) searchChanged() {
 }
 
 // endSearch ends the search or the seat of a match, without a save of its own.
-func (p *Player[D, T, R]) endSearch(match string) {
-	if p.queues == nil || match == "" {
+func (p *playerCore) endSearch(match string) {
+	if !p.game.hasQueues() || match == "" {
 		return
 	}
 	p.deferSave = true
-	_ = p.seeker.Leave(context.Background(), match) // only its save could fail
+	_ = p.game.seeker().Leave(context.Background(), match) // only its save could fail
 	p.deferSave = false
 }
 
 // saveSearch is the Save of the Seeker.
-func (p *Player[D, T, R]) saveSearch(ctx context.Context) error {
+func (p *playerCore) saveSearch(ctx context.Context) error {
 	if p.deferSave {
 		return nil
 	}
-	return p.Doc.Save(ctx)
+	return p.doc.Save(ctx)
 }

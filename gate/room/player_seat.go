@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strconv"
 
@@ -24,6 +25,10 @@ import (
 //
 //troupe:ignore
 func (p *Player[D, T, R]) Spectate(ctx context.Context, room troupe.Ref) error {
+	return p.core().Spectate(ctx, room)
+}
+
+func (p *playerCore) Spectate(ctx context.Context, room troupe.Ref) error {
 	err := p.requireFree()
 	if err != nil {
 		return err
@@ -50,7 +55,7 @@ func (p *Player[D, T, R]) Spectate(ctx context.Context, room troupe.Ref) error {
 
 // requireFree returns ErrNotFree if the player has a seat or a search. It also asks the room about
 // the seat, which an offline player would otherwise not do.
-func (p *Player[D, T, R]) requireFree() error {
+func (p *playerCore) requireFree() error {
 	if p.state == nil {
 		return errPlayerNotStarted
 	}
@@ -62,7 +67,7 @@ func (p *Player[D, T, R]) requireFree() error {
 }
 
 // setRoom replaces the room of a player without a seat. The client receives the new room after the next heartbeat.
-func (p *Player[D, T, R]) setRoom(room troupe.Ref) {
+func (p *playerCore) setRoom(room troupe.Ref) {
 	s := p.state
 	if !s.Stored.Room.IsZero() && s.Stored.Room != room && !p.viewer.IsZero() {
 		send(p, s.Stored.Room, message{Op: opHide, From: p.Ref()}) // or else the viewer expires
@@ -72,7 +77,7 @@ func (p *Player[D, T, R]) setRoom(room troupe.Ref) {
 }
 
 // reserve saves a pass for a room that is about to open, or has a hold. A repetition returns the first pass.
-func (p *Player[D, T, R]) reserve(ctx context.Context, e Entry, pass int64) (entry, error) {
+func (p *playerCore) reserve(ctx context.Context, e Entry, pass int64) (entry, error) {
 	if p.state == nil {
 		return entry{}, errPlayerNotStarted
 	}
@@ -98,7 +103,7 @@ func (p *Player[D, T, R]) reserve(ctx context.Context, e Entry, pass int64) (ent
 	}
 	p.attempt = 0
 	if repeated {
-		err = p.Doc.Save(ctx)
+		err = p.doc.Save(ctx)
 	} else {
 		err = p.enter(ctx, e, pass)
 	}
@@ -109,7 +114,7 @@ func (p *Player[D, T, R]) reserve(ctx context.Context, e Entry, pass int64) (ent
 var errMatchRefused = errors.New("the player refused its seat")
 
 // enter calls Options.Enter, and saves its changes together with a new pass.
-func (p *Player[D, T, R]) enter(ctx context.Context, e Entry, pass int64) error {
+func (p *playerCore) enter(ctx context.Context, e Entry, pass int64) error {
 	defer p.scheduleBeat()
 	refused := false
 	err := troupe.RunAtomic(ctx, p, func(ctx context.Context) error {
@@ -129,16 +134,16 @@ func (p *Player[D, T, R]) enter(ctx context.Context, e Entry, pass int64) error 
 	return err
 }
 
-func (p *Player[D, T, R]) encodedTicket(e Entry) (json.RawMessage, error) {
+func (p *playerCore) encodedTicket(e Entry) (json.RawMessage, error) {
 	searched := p.state.Stored.Search.Ticket
 	if e.Matched && searched != "" {
 		return json.RawMessage(searched), nil
 	}
-	return userjson.Marshal(p.ticket(e.Mode))
+	return userjson.Marshal(p.game.ticket(e.Mode))
 }
 
 // takeSeat records that the reserved room has opened.
-func (p *Player[D, T, R]) takeSeat(seat Seat, code string) {
+func (p *playerCore) takeSeat(seat Seat, code string) {
 	s := p.state
 	if !s.isReserved() {
 		return
@@ -150,7 +155,7 @@ func (p *Player[D, T, R]) takeSeat(seat Seat, code string) {
 
 // doubtRoom handles a room's message that it does not know the player. The refusal of an attempt to
 // open is final for that attempt. Another message can be outdated, so a player with a seat asks again.
-func (p *Player[D, T, R]) doubtRoom(ctx context.Context, attempt int64) error {
+func (p *playerCore) doubtRoom(ctx context.Context, attempt int64) error {
 	switch {
 	case p.state.Stored.Pass == 0:
 		p.forgetRoom()
@@ -164,13 +169,13 @@ func (p *Player[D, T, R]) doubtRoom(ctx context.Context, attempt int64) error {
 }
 
 // forgetRoom is setRoom for a room that has no viewer to remove.
-func (p *Player[D, T, R]) forgetRoom() {
+func (p *playerCore) forgetRoom() {
 	p.state.Stored.Room = troupe.Ref{}
 	p.setRoom(troupe.Ref{})
 }
 
 // checkSeat asks the room for the player's seat, and frees a seat that does not exist.
-func (p *Player[D, T, R]) checkSeat(ctx context.Context) error {
+func (p *playerCore) checkSeat(ctx context.Context) error {
 	s := &p.state.Stored
 	reply, err := ask(ctx, p, s.Room, message{Op: opCheck, From: p.Ref(), Pass: s.Pass})
 	if err != nil {
@@ -185,7 +190,7 @@ func (p *Player[D, T, R]) checkSeat(ctx context.Context) error {
 
 // dropSeat frees a seat for which no room will send a result. If the aborted result for
 // Options.Enter fails, the seat stays, and the next heartbeat leads here again.
-func (p *Player[D, T, R]) dropSeat(ctx context.Context) error {
+func (p *playerCore) dropSeat(ctx context.Context) error {
 	s := p.state
 	room, pass, refund := s.Stored.Room, s.Stored.Pass, s.refund()
 	if s.Playing {
@@ -212,12 +217,12 @@ func (p *Player[D, T, R]) dropSeat(ctx context.Context) error {
 }
 
 // applyResult frees the seat and applies its result, in one save. A repetition only saves again.
-func (p *Player[D, T, R]) applyResult(ctx context.Context, room troupe.Ref, pass int64, o *outcome) error {
+func (p *playerCore) applyResult(ctx context.Context, room troupe.Ref, pass int64, o *outcome) error {
 	s := &p.state.Stored
 	held := pass != 0 && s.Pass == pass
 	isExpected := held || s.owing(pass) >= 0
 	if o == nil || !isExpected {
-		return p.Doc.Save(ctx)
+		return p.doc.Save(ctx)
 	}
 	if held {
 		p.takeSeat(o.Seat, "") // a short game can end before the player knows its seat
@@ -236,33 +241,31 @@ func (p *Player[D, T, R]) applyResult(ctx context.Context, room troupe.Ref, pass
 	})
 }
 
-func (p *Player[D, T, R]) callResult(ctx context.Context, room troupe.Ref, pass int64, o *outcome) error {
-	result := Result[R]{
-		Room: room, Mode: o.Mode, Seat: o.Seat, Gone: o.Gone, Aborted: o.Aborted, Payout: o.Payout, Paid: o.Paid, ID: strconv.FormatInt(pass, 36),
-	}
+func (p *playerCore) callResult(ctx context.Context, room troupe.Ref, pass int64, o *outcome) error {
+	result, value := p.game.newResult(room, strconv.FormatInt(pass, 36), o)
 	if !o.Aborted {
-		err := userjson.Unmarshal([]byte(o.Value), &result.Value)
+		err := userjson.Unmarshal([]byte(o.Value), value)
 		if err != nil {
-			return fmt.Errorf("room: the result does not fit %T: %w", result.Value, err)
+			return fmt.Errorf("room: the result does not fit %v: %w", reflect.TypeOf(value).Elem(), err)
 		}
 	}
-	if p.opts.Result == nil && o.Payout > 0 {
+	if !p.opts.hasResult && o.Payout > 0 {
 		return errNoResult
 	}
-	if p.opts.Result == nil {
+	if !p.opts.hasResult {
 		return nil
 	}
-	p.Doc.Because("result of " + room.String())
-	return recovered(func() error { return p.opts.Result(ctx, result) })
+	p.doc.Because("result of " + room.String())
+	return recovered(func() error { return p.game.applyResult(ctx, result) })
 }
 
 // callEnter runs Options.Enter, and returns its panic as an error.
-func (p *Player[D, T, R]) callEnter(ctx context.Context, e Entry) error {
+func (p *playerCore) callEnter(ctx context.Context, e Entry) error {
 	p.state.Stored.Stake = 0
 	if p.opts.Enter == nil {
 		return nil
 	}
-	p.Doc.Because("seat in " + e.Room.String())
+	p.doc.Because("seat in " + e.Room.String())
 	p.entering = true
 	err := recovered(func() error { return p.opts.Enter(ctx, e) })
 	p.entering = false
@@ -273,7 +276,7 @@ func (p *Player[D, T, R]) callEnter(ctx context.Context, e Entry) error {
 }
 
 // freeSeat makes the player free, and keeps its pass for the result. It does not save.
-func (p *Player[D, T, R]) freeSeat() {
+func (p *playerCore) freeSeat() {
 	s := &p.state.Stored
 	for _, lost := range s.remember(stay{Room: s.Room, Pass: s.Pass}) {
 		p.Logger().Error("room: result dropped", "room", lost.Room, "error", "the player has failed to apply too many results")
@@ -287,7 +290,9 @@ func (p *Player[D, T, R]) freeSeat() {
 // stake is freed only if the database has that seat.
 //
 //troupe:support
-func (p *Player[D, T, R]) AbortRoom(ctx context.Context) error {
+func (p *Player[D, T, R]) AbortRoom(ctx context.Context) error { return p.core().AbortRoom(ctx) }
+
+func (p *playerCore) AbortRoom(ctx context.Context) error {
 	if p.state == nil {
 		return errPlayerNotStarted
 	}
@@ -314,7 +319,7 @@ func (p *Player[D, T, R]) AbortRoom(ctx context.Context) error {
 }
 
 // abandonSeat frees a seat without its room. A room that has opened can still send the result later.
-func (p *Player[D, T, R]) abandonSeat(ctx context.Context, roomIsMissing bool) error {
+func (p *playerCore) abandonSeat(ctx context.Context, roomIsMissing bool) error {
 	if roomIsMissing {
 		return p.leaveSeat(ctx)
 	}
@@ -331,5 +336,5 @@ func (p *Player[D, T, R]) abandonSeat(ctx context.Context, roomIsMissing bool) e
 	}
 	p.leaveWithoutResult(seatIsSaved)
 	p.forgetRoom()
-	return p.Doc.Save(ctx)
+	return p.doc.Save(ctx)
 }

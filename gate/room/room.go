@@ -27,8 +27,23 @@ type Room[S, T, R any] struct {
 	// Doc is the game's state. Players and spectators see its fields with a live tag.
 	Doc orm.Doc[S]
 
+	roomFields
+	typed typedRules[T, R]
+}
+
+// roomFields is a roomCore without its methods; see "Typed layer" in the package comment.
+type roomFields roomCore
+
+func (r *Room[S, T, R]) core() *roomCore { return (*roomCore)(&r.roomFields) }
+
+// roomCore has the logic of a Room. Start sets its first three fields.
+type roomCore struct {
+	*troupe.Actor
+	doc  document // Room.Doc
+	game gameRules
+
 	service *service // nil until Start has succeeded
-	rules   Rules[T, R]
+	rules   plainRules
 	record  orm.Doc[record]
 	info    *Info // in Doc.Data, or nil
 
@@ -77,6 +92,14 @@ func (r *Room[S, T, R]) OnActivate(context.Context) error { return errRoomNotSta
 //
 //troupe:ignore
 func (r *Room[S, T, R]) Start(ctx context.Context, rules Rules[T, R]) error {
+	r.typed = typedRules[T, R]{onOpen: rules.Open, onJoin: rules.Join, onResult: rules.Result}
+	core := r.core()
+	core.Actor, core.doc, core.game = &r.Actor, &r.Doc, &r.typed
+	return core.start(ctx, rules.plain(), &r.Doc.Data)
+}
+
+// start is Room.Start. data points to Doc.Data.
+func (r *roomCore) start(ctx context.Context, rules plainRules, data any) error {
 	svc, err := serviceOf(r)
 	if err != nil {
 		return err
@@ -88,7 +111,7 @@ func (r *Room[S, T, R]) Start(ctx context.Context, rules Rules[T, R]) error {
 	fault := r.load(ctx, rules)
 	switch {
 	case fault == nil:
-		r.info = fieldOf[Info](svc, &r.Doc.Data)
+		r.info = fieldOf[Info](svc, data)
 	case r.record.Data.exists() && isFaultOfBuild(fault):
 		r.unloaded, r.rules.Tick, r.rules.Spaces, r.rules.Finish = true, nil, nil, nil
 	default:
@@ -113,9 +136,9 @@ func (r *Room[S, T, R]) Start(ctx context.Context, rules Rules[T, R]) error {
 	return r.run()
 }
 
-func (r *Room[S, T, R]) loadRecord(ctx context.Context, svc *service, maxPlayers int) error {
+func (r *roomCore) loadRecord(ctx context.Context, svc *service, maxPlayers int) error {
 	r.Attach(departure{&r.record.Data})
-	r.Attach(handlerGuard[S, T, R]{r})
+	r.Attach(handlerGuard{r})
 	err := r.record.Load(ctx, r)
 	r.listable = svc.cfg.PublicRooms && max(maxPlayers, r.record.Data.MaxPlayers) > 0
 	if err != nil || !r.listable {
@@ -127,13 +150,13 @@ func (r *Room[S, T, R]) loadRecord(ctx context.Context, svc *service, maxPlayers
 }
 
 // load applies the game's rules, and loads its state.
-func (r *Room[S, T, R]) load(ctx context.Context, rules Rules[T, R]) (err error) {
+func (r *roomCore) load(ctx context.Context, rules plainRules) (err error) {
 	r.rules, err = rules.withDefaults()
 	if err != nil {
-		r.rules, _ = Rules[T, R]{}.withDefaults() // the defaults are valid
+		r.rules, _ = plainRules{}.withDefaults() // the defaults are valid
 		return err
 	}
-	err = recovered(func() error { return r.Doc.Load(ctx, r) }) // it runs the game's upgrades
+	err = recovered(func() error { return r.doc.Load(ctx, r) }) // it runs the game's upgrades
 	if err != nil {
 		return err
 	}
@@ -147,7 +170,7 @@ func (r *Room[S, T, R]) load(ctx context.Context, rules Rules[T, R]) (err error)
 }
 
 // run starts the timers of an open room.
-func (r *Room[S, T, R]) run() (err error) {
+func (r *roomCore) run() (err error) {
 	r.changed()
 	if r.rules.Tick != nil && !r.record.Data.ended() {
 		r.ticker, err = r.Every(r.rules.Every, r.tick)
@@ -159,7 +182,7 @@ func (r *Room[S, T, R]) run() (err error) {
 	return err
 }
 
-func (r *Room[S, T, R]) tick(context.Context) {
+func (r *roomCore) tick(context.Context) {
 	d := &r.record.Data
 	awaitsViewers := r.recalling && slices.ContainsFunc(d.Members, r.lacksView)
 	if d.ended() || d.isPaused() || awaitsViewers {
@@ -172,13 +195,17 @@ func (r *Room[S, T, R]) tick(context.Context) {
 // Seats returns the number of seats, including those whose players are Gone. It grows when players join.
 //
 //troupe:ignore
-func (r *Room[S, T, R]) Seats() int { return len(r.record.Data.Members) }
+func (r *Room[S, T, R]) Seats() int { return r.core().Seats() }
+
+func (r *roomCore) Seats() int { return len(r.record.Data.Members) }
 
 // PlayerAt returns the player of a seat, or the zero Ref if the room has no such seat. The ID of
 // the player is its key in a map that is tagged live:"each".
 //
 //troupe:ignore
-func (r *Room[S, T, R]) PlayerAt(seat Seat) troupe.Ref {
+func (r *Room[S, T, R]) PlayerAt(seat Seat) troupe.Ref { return r.core().PlayerAt(seat) }
+
+func (r *roomCore) PlayerAt(seat Seat) troupe.Ref {
 	if seat < 0 || int(seat) >= r.Seats() {
 		return troupe.Ref{}
 	}
@@ -189,7 +216,9 @@ func (r *Room[S, T, R]) PlayerAt(seat Seat) troupe.Ref {
 // The statuses do not change after the room has ended.
 //
 //troupe:ignore
-func (r *Room[S, T, R]) StatusAt(seat Seat) Status {
+func (r *Room[S, T, R]) StatusAt(seat Seat) Status { return r.core().StatusAt(seat) }
+
+func (r *roomCore) StatusAt(seat Seat) Status {
 	if seat < 0 || int(seat) >= r.Seats() {
 		return Gone
 	}
@@ -200,7 +229,9 @@ func (r *Room[S, T, R]) StatusAt(seat Seat) Status {
 // result and is free. The room is deleted after Rules.Keep. A room also ends when all its players are Gone.
 //
 //troupe:ignore
-func (r *Room[S, T, R]) End() {
+func (r *Room[S, T, R]) End() { r.core().End() }
+
+func (r *roomCore) End() {
 	d := &r.record.Data
 	if !d.exists() || d.ended() {
 		return
@@ -213,14 +244,18 @@ func (r *Room[S, T, R]) End() {
 // once. After this turn, the player gets its result and is free, and watches the room until it leaves.
 //
 //troupe:ignore
-func (r *Room[S, T, R]) RemovePlayer(seat Seat) { r.setStatus(seat, Gone) }
+func (r *Room[S, T, R]) RemovePlayer(seat Seat) { r.core().RemovePlayer(seat) }
+
+func (r *roomCore) RemovePlayer(seat Seat) { r.setStatus(seat, Gone) }
 
 // SetTimeout calls Rules.Timeout after d, for example to limit the time of a move. It replaces the
 // previous timeout, and 0 cancels it. A negative d is due at once. Unlike a timer, the timeout is stored with the state, and an
 // outage extends it. Without Rules.Timeout, the timeout ends the room.
 //
 //troupe:ignore
-func (r *Room[S, T, R]) SetTimeout(d time.Duration) {
+func (r *Room[S, T, R]) SetTimeout(d time.Duration) { r.core().SetTimeout(d) }
+
+func (r *roomCore) SetTimeout(d time.Duration) {
 	data := &r.record.Data
 	if !data.exists() || data.ended() {
 		return
@@ -237,7 +272,9 @@ func (r *Room[S, T, R]) SetTimeout(d time.Duration) {
 // nothing after the room has ended, unless the room is paused.
 //
 //troupe:support
-func (r *Room[S, T, R]) AbortRoom(ctx context.Context) error {
+func (r *Room[S, T, R]) AbortRoom(ctx context.Context) error { return r.core().AbortRoom(ctx) }
+
+func (r *roomCore) AbortRoom(ctx context.Context) error {
 	if r.service == nil {
 		return errRoomNotStarted
 	}
@@ -251,12 +288,12 @@ func (r *Room[S, T, R]) AbortRoom(ctx context.Context) error {
 }
 
 // abort ends a room that cannot continue, and tells the operator.
-func (r *Room[S, T, R]) abort(cause string) {
+func (r *roomCore) abort(cause string) {
 	r.Logger().Error("room: aborted", "cause", cause)
 	r.endByAbort()
 }
 
-func (r *Room[S, T, R]) endByAbort() {
+func (r *roomCore) endByAbort() {
 	d := &r.record.Data
 	d.Aborted = true
 	r.reportLostPurchases()
@@ -269,6 +306,10 @@ func (r *Room[S, T, R]) endByAbort() {
 
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r *Room[S, T, R]) RoomMessage(ctx context.Context, data []byte) (reply []byte, err error) {
+	return r.core().RoomMessage(ctx, data)
+}
+
+func (r *roomCore) RoomMessage(ctx context.Context, data []byte) (reply []byte, err error) {
 	if r.service == nil {
 		return nil, errRoomNotStarted
 	}
@@ -276,7 +317,7 @@ func (r *Room[S, T, R]) RoomMessage(ctx context.Context, data []byte) (reply []b
 	return serve(ctx, data, r.handle)
 }
 
-func (r *Room[S, T, R]) handle(ctx context.Context, m message) (*message, error) {
+func (r *roomCore) handle(ctx context.Context, m message) (*message, error) {
 	if !r.record.Data.exists() {
 		defer r.passivateSoon()
 	}
@@ -316,7 +357,7 @@ func (r *Room[S, T, R]) handle(ctx context.Context, m message) (*message, error)
 
 // changed follows each change of the record. It starts nothing but a turn that reads the record
 // again, so the rollback of an atomic command undoes the whole change.
-func (r *Room[S, T, R]) changed() {
+func (r *roomCore) changed() {
 	r.record.Data.renewLease(time.Now())
 	r.publish()
 	if r.advancing {
@@ -330,7 +371,7 @@ func (r *Room[S, T, R]) changed() {
 }
 
 // publish copies the record to the listing, and to the Info of the game's state.
-func (r *Room[S, T, R]) publish() {
+func (r *roomCore) publish() {
 	r.updateListing()
 	if r.info == nil {
 		return
@@ -349,7 +390,7 @@ func (r *Room[S, T, R]) publish() {
 }
 
 // guard runs a function of the rules, and counts its panic.
-func (r *Room[S, T, R]) guard(rule func()) {
+func (r *roomCore) guard(rule func()) {
 	completed := false
 	defer func() {
 		if !completed {

@@ -34,7 +34,9 @@ const (
 // SetAccess changes how players can join. It does not affect spectators.
 //
 //troupe:ignore
-func (r *Room[S, T, R]) SetAccess(access Access) {
+func (r *Room[S, T, R]) SetAccess(access Access) { r.core().SetAccess(access) }
+
+func (r *roomCore) SetAccess(access Access) {
 	if !r.record.Data.exists() {
 		return
 	}
@@ -54,7 +56,9 @@ func (r *Room[S, T, R]) SetAccess(access Access) {
 // SetLabel sets the room's Listing.Label, such as a title or JSON. It is cut to 256 bytes.
 //
 //troupe:ignore
-func (r *Room[S, T, R]) SetLabel(label string) {
+func (r *Room[S, T, R]) SetLabel(label string) { r.core().SetLabel(label) }
+
+func (r *roomCore) SetLabel(label string) {
 	if r.record.Data.exists() {
 		r.record.Data.Label = cut(label, maxLabelBytes)
 		r.changed()
@@ -65,7 +69,9 @@ func (r *Room[S, T, R]) SetLabel(label string) {
 // ErrBanned when it tries to join or watch. A room keeps its last 1,024 bans.
 //
 //troupe:ignore
-func (r *Room[S, T, R]) Ban(player troupe.Ref) {
+func (r *Room[S, T, R]) Ban(player troupe.Ref) { r.core().Ban(player) }
+
+func (r *roomCore) Ban(player troupe.Ref) {
 	d := &r.record.Data
 	if !d.exists() || player.IsZero() || d.bans(player) {
 		return
@@ -78,7 +84,7 @@ func (r *Room[S, T, R]) Ban(player troupe.Ref) {
 func (r *record) bans(player troupe.Ref) bool { return slices.Contains(r.Banned, player) }
 
 // dismissBanned runs after the turn of Ban, which can be rolled back.
-func (r *Room[S, T, R]) dismissBanned() {
+func (r *roomCore) dismissBanned() {
 	for _, player := range r.record.Data.Banned {
 		if r.viewers[player] != nil {
 			r.dismiss(player)
@@ -92,19 +98,26 @@ func (r *Room[S, T, R]) dismissBanned() {
 //troupe:ignore
 func (r *Room[S, T, R]) Spectators() []Entrant[T] {
 	var list []Entrant[T]
+	for _, e := range r.core().connectedSpectators() {
+		list = append(list, Entrant[T]{Player: e.Player, Name: e.Name})
+	}
+	return list
+}
+
+func (r *roomCore) connectedSpectators() (list []entry) {
 	for player, v := range r.viewers {
 		if v.isConnected() && r.StatusAt(Seat(r.record.Data.indexOf(player))) == Gone {
-			list = append(list, Entrant[T]{Player: player, Name: v.name})
+			list = append(list, entry{Player: player, Name: v.name})
 		}
 	}
-	slices.SortFunc(list, func(a, b Entrant[T]) int {
+	slices.SortFunc(list, func(a, b entry) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Player.ID, b.Player.ID), cmp.Compare(a.Player.Name, b.Player.Name))
 	})
 	return list
 }
 
 // updateListing copies the record to the document by which the directory finds the room.
-func (r *Room[S, T, R]) updateListing() {
+func (r *roomCore) updateListing() {
 	if !r.listable {
 		return
 	}
@@ -123,7 +136,7 @@ func (r *Room[S, T, R]) updateListing() {
 }
 
 // report tells the directory of a change, and of the players who have arrived from it.
-func (r *Room[S, T, R]) report(arrived ...troupe.Ref) {
+func (r *roomCore) report(arrived ...troupe.Ref) {
 	if r.directory == "" {
 		return
 	}

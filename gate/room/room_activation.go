@@ -35,7 +35,7 @@ func (w *activationWatch) InstanceEnded() {
 }
 
 // watchActivation counts a failure of this activation, and acts on those before it. Heartbeats and the watchdog cause the next.
-func (r *Room[S, T, R]) watchActivation(ctx context.Context) error {
+func (r *roomCore) watchActivation(ctx context.Context) error {
 	d, ref, failures := &r.record.Data, r.Ref(), &r.service.failedStarts
 	// An instance that fails must not recall its players: their heartbeats would start the next one at once.
 	r.Attach(&activationWatch{succeeded: r.recallPlayers, failed: func() { failures.add(ref) }})
@@ -59,7 +59,7 @@ func (r *Room[S, T, R]) watchActivation(ctx context.Context) error {
 	return nil
 }
 
-func (r *Room[S, T, R]) announcePause(ctx context.Context) error {
+func (r *roomCore) announcePause(ctx context.Context) error {
 	r.publish()
 	r.report()
 	for _, m := range r.record.Data.Members {
@@ -71,7 +71,7 @@ func (r *Room[S, T, R]) announcePause(ctx context.Context) error {
 }
 
 // endInStart delivers the results of a room that has ended, and then deletes it.
-func (r *Room[S, T, R]) endInStart(ctx context.Context) error {
+func (r *roomCore) endInStart(ctx context.Context) error {
 	d := &r.record.Data
 	r.decide(ctx)
 	err := r.save(ctx)

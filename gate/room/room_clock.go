@@ -16,20 +16,20 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/roomlink"
 )
 
-func (r *Room[S, T, R]) outages() outages {
+func (r *roomCore) outages() outages {
 	return r.service.monitor.outages().and(r.record.Data.Pauses)
 }
 
-func (r *Room[S, T, R]) timeoutEnd() time.Time {
+func (r *roomCore) timeoutEnd() time.Time {
 	return r.outages().end(r.record.Data.TimeoutSet, r.record.Data.Timeout, r.returned)
 }
 
-func (r *Room[S, T, R]) graceEnd(m *member) time.Time {
+func (r *roomCore) graceEnd(m *member) time.Time {
 	return r.outages().end(m.Since, r.rules.Grace, m.returned)
 }
 
 // phaseEnd returns when a running room is aborted, an ended one deleted, or a deleted one forgotten.
-func (r *Room[S, T, R]) phaseEnd() time.Time {
+func (r *roomCore) phaseEnd() time.Time {
 	switch d := &r.record.Data; {
 	case !d.Deleted.IsZero():
 		return r.outages().end(d.Deleted, rememberFor, nil)
@@ -41,7 +41,7 @@ func (r *Room[S, T, R]) phaseEnd() time.Time {
 }
 
 // returned returns when the last player was back after an outage, or the present while one is missing.
-func (r *Room[S, T, R]) returned(o outage) (last time.Time) {
+func (r *roomCore) returned(o outage) (last time.Time) {
 	for i := range r.record.Data.Members {
 		m := &r.record.Data.Members[i]
 		if v := r.viewers[m.Player]; v != nil && m.Status == Present {
@@ -53,12 +53,12 @@ func (r *Room[S, T, R]) returned(o outage) (last time.Time) {
 	return last
 }
 
-func (r *Room[S, T, R]) pause(o outage) {
+func (r *roomCore) pause(o outage) {
 	r.record.Data.Pauses = r.record.Data.Pauses.with(o.Start, o.End)
 }
 
 // interrupt makes a present player absent through the server's fault. The clock waits for its return.
-func (r *Room[S, T, R]) interrupt(seat Seat) {
+func (r *roomCore) interrupt(seat Seat) {
 	if d := &r.record.Data; d.plays(seat) && !d.isPaused() && r.StatusAt(seat) == Present {
 		r.setStatus(seat, Absent)
 		r.pause(outageOf(wallClock(), wallClock().Add(time.Millisecond)))
@@ -66,7 +66,7 @@ func (r *Room[S, T, R]) interrupt(seat Seat) {
 }
 
 // takeOver records this node as the room's, and pauses the clock if the previous node has failed.
-func (r *Room[S, T, R]) takeOver() {
+func (r *roomCore) takeOver() {
 	d, k, own := &r.record.Data, r.service.monitor.current.Load(), r.Node().Name()
 	f, known := k.failures[d.Node]
 	switch {
@@ -90,7 +90,7 @@ func (d departure) Deactivate(context.Context) error {
 }
 
 // noteFailures pauses the clock for the new failures of the nodes that the room depends on.
-func (r *Room[S, T, R]) noteFailures() {
+func (r *roomCore) noteFailures() {
 	k, seen := r.service.monitor.current.Load(), r.failureSerial
 	if k.serial == seen || !r.record.Data.exists() {
 		return
@@ -115,7 +115,7 @@ func (r *Room[S, T, R]) noteFailures() {
 }
 
 // settleTimeout stores the extension of the timeout once all players are back, so that a later absence does not add to it.
-func (r *Room[S, T, R]) settleTimeout() {
+func (r *roomCore) settleTimeout() {
 	d, k, now := &r.record.Data, r.service.monitor.current.Load(), time.Now()
 	var resumed time.Time
 	for _, o := range r.outages() {
@@ -141,7 +141,7 @@ const catchUpTime = 500 * time.Millisecond
 
 // reachesPlayers reports whether the nodes of the present players have responded after a deadline. The cluster
 // reports a failure only seconds after it has begun. If they respond later, advance runs again.
-func (r *Room[S, T, R]) reachesPlayers(deadline time.Time) bool {
+func (r *roomCore) reachesPlayers(deadline time.Time) bool {
 	var nodes []string
 	for _, m := range r.record.Data.Members {
 		if v := r.viewers[m.Player]; v != nil && m.Status == Present {
@@ -181,7 +181,7 @@ func (r *Room[S, T, R]) reachesPlayers(deadline time.Time) bool {
 type gateLink struct{ node, gate string }
 
 // playersByLink returns one present player for each link between two other nodes.
-func (r *Room[S, T, R]) playersByLink() map[gateLink]troupe.Ref {
+func (r *roomCore) playersByLink() map[gateLink]troupe.Ref {
 	players, own := map[gateLink]troupe.Ref{}, r.Node().Name()
 	for _, m := range r.record.Data.Members {
 		v := r.viewers[m.Player]
@@ -219,10 +219,10 @@ func reachGates(ctx context.Context, node *troupe.Node, players map[gateLink]tro
 }
 
 // reachesGate returns false if the gate of the player's session does not respond.
-func (p *Player[D, T, R]) reachesGate(ctx context.Context) bool {
-	p.View.Unchanged()
+func (p *playerCore) reachesGate(ctx context.Context) bool {
+	p.view.Unchanged()
 	ctx, cancel := context.WithTimeout(ctx, gateTimeout)
 	defer cancel()
 	gates := roomlink.Of(p)
-	return gates == nil || gates.Respond(ctx, []string{p.Client.Session().Gate})
+	return gates == nil || gates.Respond(ctx, []string{p.client.Session().Gate})
 }

@@ -14,7 +14,7 @@ import (
 const reportTime = 200 * time.Millisecond
 
 // maintain runs once per maintainEvery while an open room is in memory.
-func (r *Room[S, T, R]) maintain(ctx context.Context) {
+func (r *roomCore) maintain(ctx context.Context) {
 	r.idle++
 	r.checks++
 	r.record.Data.correctTimes(time.Now())
@@ -49,7 +49,7 @@ func (r *Room[S, T, R]) maintain(ctx context.Context) {
 }
 
 // advance takes the steps that the record asks for now.
-func (r *Room[S, T, R]) advance(ctx context.Context) {
+func (r *roomCore) advance(ctx context.Context) {
 	d := &r.record.Data
 	if !d.exists() {
 		return
@@ -71,7 +71,7 @@ func (r *Room[S, T, R]) advance(ctx context.Context) {
 }
 
 // expireTimeout calls Rules.Timeout, or sets a timer if it is due before the next check.
-func (r *Room[S, T, R]) expireTimeout() {
+func (r *roomCore) expireTimeout() {
 	d := &r.record.Data
 	r.alarm.Stop()
 	if d.Timeout == 0 {
@@ -103,14 +103,14 @@ func (r *Room[S, T, R]) expireTimeout() {
 }
 
 // isComplete reports whether the room has ended, and has nothing left to deliver.
-func (r *Room[S, T, R]) isComplete() bool {
+func (r *roomCore) isComplete() bool {
 	d := &r.record.Data
 	unconfirmed := len(d.Owed) > 0 || slices.ContainsFunc(d.Members, func(m member) bool { return !m.Done })
 	return d.Finished && !unconfirmed && len(r.delivering) == 0
 }
 
 // nextDeadline returns when the room has to act, if no message arrives.
-func (r *Room[S, T, R]) nextDeadline() (next time.Time) {
+func (r *roomCore) nextDeadline() (next time.Time) {
 	d := &r.record.Data
 	if r.isComplete() {
 		return r.phaseEnd()
@@ -138,7 +138,7 @@ func (r *Room[S, T, R]) nextDeadline() (next time.Time) {
 }
 
 // mayRest reports whether nothing happens in the room before its next deadline.
-func (r *Room[S, T, R]) mayRest() bool {
+func (r *roomCore) mayRest() bool {
 	d := &r.record.Data
 	needsTurns := r.rules.Tick != nil || d.hasPresent()
 	running := d.isRunning() && needsTurns
@@ -149,7 +149,7 @@ func (r *Room[S, T, R]) mayRest() bool {
 }
 
 // rest removes the room from memory until a message arrives, or the watchdog activates it.
-func (r *Room[S, T, R]) rest(until time.Time) {
+func (r *roomCore) rest(until time.Time) {
 	d := &r.record.Data
 	d.Due = until
 	for i := range d.Members {

@@ -13,10 +13,10 @@ import (
 )
 
 // handlerGuard is a troupe.Attachment that implements txn.Guard.
-type handlerGuard[S, T, R any] struct{ room *Room[S, T, R] }
+type handlerGuard struct{ room *roomCore }
 
 // TurnEnd restores the Info of a state that the game has replaced. It precedes the TurnEnd of the view.
-func (g handlerGuard[S, T, R]) TurnEnd() {
+func (g handlerGuard) TurnEnd() {
 	r := g.room
 	infoIsEmpty := r.info != nil && r.info.Key == ""
 	if infoIsEmpty && r.record.Data.exists() {
@@ -24,10 +24,10 @@ func (g handlerGuard[S, T, R]) TurnEnd() {
 	}
 }
 
-func (handlerGuard[S, T, R]) Deactivate(context.Context) error { return nil }
+func (handlerGuard) Deactivate(context.Context) error { return nil }
 
 // AdmitStep gives the first Seat among a step's arguments the checks of a command.
-func (g handlerGuard[S, T, R]) AdmitStep(args reflect.Value, others []string) error {
+func (g handlerGuard) AdmitStep(args reflect.Value, others []string) error {
 	d := &g.room.record.Data
 	field, hasSeat := fieldOfType(args.Type(), reflect.TypeFor[Seat]())
 	if !hasSeat {
@@ -52,7 +52,7 @@ func (g handlerGuard[S, T, R]) AdmitStep(args reflect.Value, others []string) er
 }
 
 // AdmitAtomic refuses changes that would not be saved.
-func (g handlerGuard[S, T, R]) AdmitAtomic() error {
+func (g handlerGuard) AdmitAtomic() error {
 	if g.room.unloaded {
 		return ErrPaused
 	}
@@ -60,12 +60,12 @@ func (g handlerGuard[S, T, R]) AdmitAtomic() error {
 }
 
 // AdmitDurable refuses a message to a room that is not open. It becomes a dead letter unless the room opens soon.
-func (g handlerGuard[S, T, R]) AdmitDurable() error {
+func (g handlerGuard) AdmitDurable() error {
 	r := g.room
 	if r.record.Data.exists() {
 		return nil
 	}
-	if !r.Doc.Exists() { // the offset of a skipped message would create the state
+	if !r.doc.Exists() { // the offset of a skipped message would create the state
 		_ = r.Do(func(ctx context.Context) { // it fails only if the actor has stopped
 			if !r.record.Data.exists() {
 				_ = r.deleteState(ctx) // the write continues, and package orm logs the cause
@@ -77,7 +77,7 @@ func (g handlerGuard[S, T, R]) AdmitDurable() error {
 
 // Postbox stands in for the outbox of a state that is not loaded. The queue then waits for the room, as it does for
 // any unavailable actor, and does not count the deliveries as failures of their handlers.
-func (g handlerGuard[S, T, R]) Postbox() troupe.Postbox {
+func (g handlerGuard) Postbox() troupe.Postbox {
 	if g.room.unloaded {
 		return pausedOutbox{}
 	}

@@ -38,25 +38,25 @@ func (r *record) occupied() (count int) {
 	return count
 }
 
-func (r *Room[S, T, R]) freeSeats() int {
+func (r *roomCore) freeSeats() int {
 	if len(r.record.Data.Owed) >= maxOwed {
 		return 0
 	}
 	return max(0, r.rules.MaxPlayers-r.record.Data.occupied())
 }
 
-func (r *Room[S, T, R]) unheldSeats() int { return max(0, r.freeSeats()-len(r.holds)) }
+func (r *roomCore) unheldSeats() int { return max(0, r.freeSeats()-len(r.holds)) }
 
-func (r *Room[S, T, R]) dropHolds(match func(hold) bool) {
+func (r *roomCore) dropHolds(match func(hold) bool) {
 	maps.DeleteFunc(r.holds, func(_ int64, h hold) bool { return match(h) })
 }
 
-func (r *Room[S, T, R]) expireHolds() {
+func (r *roomCore) expireHolds() {
 	r.dropHolds(func(h hold) bool { return time.Now().After(h.until) })
 }
 
 // hasPlace reports whether a player has a seat or a hold.
-func (r *Room[S, T, R]) hasPlace(player troupe.Ref) bool {
+func (r *roomCore) hasPlace(player troupe.Ref) bool {
 	for _, h := range r.holds {
 		if h.player == player {
 			return true
@@ -78,7 +78,7 @@ func (r *record) owesTooMuch(player troupe.Ref) bool {
 }
 
 // joinRefusal returns why players without holds cannot join now, or nil.
-func (r *Room[S, T, R]) joinRefusal(m message, players []troupe.Ref) *troupe.UserError {
+func (r *roomCore) joinRefusal(m message, players []troupe.Ref) *troupe.UserError {
 	d := &r.record.Data
 	opens := m.Code != "" && d.Opened.IsZero()
 	running := d.exists() && !d.ended()
@@ -102,7 +102,7 @@ func (r *Room[S, T, R]) joinRefusal(m message, players []troupe.Ref) *troupe.Use
 }
 
 // hold keeps a place for each member of a party that has none here, and draws their passes.
-func (r *Room[S, T, R]) hold(m message) (*message, error) {
+func (r *roomCore) hold(m message) (*message, error) {
 	d := &r.record.Data
 	if m.Code != "" && r.rules.MaxPlayers == 0 {
 		return nil, errNoMaxPlayers(r.Ref().Kind)
@@ -130,13 +130,13 @@ func (r *Room[S, T, R]) hold(m message) (*message, error) {
 	return reply, nil
 }
 
-func (r *Room[S, T, R]) refuseJoin(refusal *troupe.UserError) *message {
+func (r *roomCore) refuseJoin(refusal *troupe.UserError) *message {
 	r.service.stats[r.Ref().Kind].joinsRefused.Add(1)
 	return &message{Refusal: refusal}
 }
 
 // release drops the holds of entries, and returns the players that had one.
-func (r *Room[S, T, R]) release(entries []entry) (players []troupe.Ref) {
+func (r *roomCore) release(entries []entry) (players []troupe.Ref) {
 	for _, e := range entries {
 		if r.holds[e.Pass].player == e.Player {
 			players = append(players, e.Player)
@@ -147,7 +147,7 @@ func (r *Room[S, T, R]) release(entries []entry) (players []troupe.Ref) {
 }
 
 // sit turns the holds of a party into saved seats, all or none. A reply without a seat is final.
-func (r *Room[S, T, R]) sit(ctx context.Context, m message) (*message, error) {
+func (r *roomCore) sit(ctx context.Context, m message) (*message, error) {
 	defer r.report()
 	players := r.release(m.Entries)
 	if len(players) == 0 || len(players) < len(m.Entries) { // the request is repeated, or too late
@@ -170,7 +170,7 @@ func (r *Room[S, T, R]) sit(ctx context.Context, m message) (*message, error) {
 }
 
 // admitAll seats a party in a running room. It returns nil, or a reply with a Refusal.
-func (r *Room[S, T, R]) admitAll(ctx context.Context, m message) (*message, error) {
+func (r *roomCore) admitAll(ctx context.Context, m message) (*message, error) {
 	r.refusedAt = time.Time{}
 	rollBack := r.service.documents().Checkpoint(r)
 	for _, e := range m.Entries {
@@ -200,8 +200,8 @@ func (r *Room[S, T, R]) admitAll(ctx context.Context, m message) (*message, erro
 	return nil, nil
 }
 
-func (r *Room[S, T, R]) admit(e entry) error {
-	entrant, err := entrantOf[T](e)
+func (r *roomCore) admit(e entry) error {
+	newcomer, err := r.entrantOf(e)
 	if err != nil {
 		return err
 	}
@@ -209,7 +209,7 @@ func (r *Room[S, T, R]) admit(e entry) error {
 	seat := d.vacate(e.Player)
 	d.Members[seat] = memberOf(e)
 	r.changed()
-	return r.callJoin(seat, entrant)
+	return r.callJoin(seat, newcomer)
 }
 
 // vacate returns the seat for a new player. That is its own former seat if possible, so that no player is in Members twice.
@@ -231,9 +231,6 @@ func (r *record) vacate(player troupe.Ref) Seat {
 	return Seat(i)
 }
 
-func (r *Room[S, T, R]) callJoin(seat Seat, e Entrant[T]) error {
-	if r.rules.Join == nil {
-		return nil
-	}
-	return recovered(func() error { return r.rules.Join(seat, e) })
+func (r *roomCore) callJoin(seat Seat, e entrant) error {
+	return recovered(func() error { return r.game.join(seat, e) })
 }

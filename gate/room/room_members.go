@@ -44,7 +44,7 @@ func (v *viewer) nodes() []string {
 
 // beat records the presence of a player or a spectator, and shows the room to its client. It
 // responds only if the player has to correct its state.
-func (r *Room[S, T, R]) beat(m message) {
+func (r *roomCore) beat(m message) {
 	if _, joining := r.holds[m.Pass]; joining { // a check would drop the hold
 		return
 	}
@@ -81,11 +81,11 @@ func (r *Room[S, T, R]) beat(m message) {
 }
 
 // seated returns the message that tells a player its seat.
-func (r *Room[S, T, R]) seated(pass int64, seat Seat) message {
+func (r *roomCore) seated(pass int64, seat Seat) message {
 	return message{Op: opSeated, From: r.Ref(), Pass: pass, Seated: true, Seat: seat, Code: r.record.Data.Code}
 }
 
-func (r *Room[S, T, R]) tellSeated(entries []entry) {
+func (r *roomCore) tellSeated(entries []entry) {
 	d := &r.record.Data
 	for _, e := range entries {
 		if seat, ok := d.seatOf(e.Pass); ok && !d.Members[seat].Done {
@@ -96,7 +96,7 @@ func (r *Room[S, T, R]) tellSeated(entries []entry) {
 
 // recallPlayers asks the present players for the heartbeats from which a new instance gets its viewers.
 // A player who does not respond is absent until it does.
-func (r *Room[S, T, R]) recallPlayers() {
+func (r *roomCore) recallPlayers() {
 	d := &r.record.Data
 	if d.ended() || !d.hasPresent() {
 		return
@@ -117,12 +117,12 @@ func (r *Room[S, T, R]) recallPlayers() {
 	})
 }
 
-func (r *Room[S, T, R]) lacksView(m member) bool {
+func (r *roomCore) lacksView(m member) bool {
 	return m.Status == Present && r.viewers[m.Player] == nil
 }
 
 // rename updates the name of a player who is not Gone.
-func (r *Room[S, T, R]) rename(player troupe.Ref, name string) {
+func (r *roomCore) rename(player troupe.Ref, name string) {
 	d := &r.record.Data
 	i := d.indexOf(player)
 	if i >= 0 && d.Members[i].Status != Gone && d.Members[i].Name != name {
@@ -133,7 +133,7 @@ func (r *Room[S, T, R]) rename(player troupe.Ref, name string) {
 
 // show makes a client a viewer. A client that is not connected stays one until hideAfter, so that
 // it keeps its picture while it resumes its session.
-func (r *Room[S, T, R]) show(m message) error {
+func (r *roomCore) show(m message) error {
 	player, who, v := m.From, m.Viewer, r.viewers[m.From]
 	if v != nil {
 		v.name, v.offline = m.Name, who.IsZero()
@@ -167,7 +167,7 @@ func (r *Room[S, T, R]) show(m message) error {
 }
 
 // spectators returns the number of viewers that are not in Members.
-func (r *Room[S, T, R]) spectators() int {
+func (r *roomCore) spectators() int {
 	count := len(r.viewers)
 	for _, m := range r.record.Data.Members {
 		if r.viewers[m.Player] != nil {
@@ -177,7 +177,7 @@ func (r *Room[S, T, R]) spectators() int {
 	return count
 }
 
-func (r *Room[S, T, R]) hide(player troupe.Ref) {
+func (r *roomCore) hide(player troupe.Ref) {
 	r.events.exclude(player)
 	delete(r.viewers, player)
 	r.view.Remove(player)
@@ -188,7 +188,7 @@ func (r *Room[S, T, R]) hide(player troupe.Ref) {
 
 // dismiss hides the room from a viewer, and tells its player. A player that is not connected may have
 // been erased, and a message would create it again. That player learns of the dismissal by its next heartbeat.
-func (r *Room[S, T, R]) dismiss(player troupe.Ref) {
+func (r *roomCore) dismiss(player troupe.Ref) {
 	if r.viewers[player].isConnected() {
 		send(r, player, message{Op: opUnknown, From: r.Ref()})
 	}
@@ -196,7 +196,7 @@ func (r *Room[S, T, R]) dismiss(player troupe.Ref) {
 }
 
 // setStatus changes the presence of a player who is still in the game. A paused room cannot tell the rules, and only notes who leaves.
-func (r *Room[S, T, R]) setStatus(seat Seat, status Status) {
+func (r *roomCore) setStatus(seat Seat, status Status) {
 	if !r.record.Data.plays(seat) {
 		return
 	}
@@ -214,7 +214,7 @@ func (r *Room[S, T, R]) setStatus(seat Seat, status Status) {
 }
 
 // reportStatus tells the game of the new status of seats, and then ends a room that has no players left.
-func (r *Room[S, T, R]) reportStatus(seats ...Seat) {
+func (r *roomCore) reportStatus(seats ...Seat) {
 	d := &r.record.Data
 	r.changed()
 	for _, seat := range seats {
@@ -228,7 +228,7 @@ func (r *Room[S, T, R]) reportStatus(seats ...Seat) {
 }
 
 // countSilence counts one check for each player and viewer.
-func (r *Room[S, T, R]) countSilence() {
+func (r *roomCore) countSilence() {
 	for i := range r.record.Data.Members {
 		silent := r.record.Data.Members[i].fallsSilent()
 		if silent {
@@ -245,7 +245,7 @@ func (r *Room[S, T, R]) countSilence() {
 
 // expireGrace makes the players Gone whose grace time has passed. The game learns of the first when
 // all are Gone, so that no player wins by the order of the seats.
-func (r *Room[S, T, R]) expireGrace() {
+func (r *roomCore) expireGrace() {
 	if r.checks < reportWithin { // a panic may have undone the return of a player, who reports again
 		return
 	}
@@ -263,7 +263,7 @@ func (r *Room[S, T, R]) expireGrace() {
 }
 
 // check returns the saved seat of a pass. A reply without a seat is final.
-func (r *Room[S, T, R]) check(ctx context.Context, request message) (*message, error) {
+func (r *roomCore) check(ctx context.Context, request message) (*message, error) {
 	m := r.record.Data.holder(request.Pass)
 	if m == nil {
 		return r.deny(ctx, request)
@@ -277,7 +277,7 @@ func (r *Room[S, T, R]) check(ctx context.Context, request message) (*message, e
 
 // deny makes the lack of a seat final. Only a write excludes a late save by an earlier activation. If
 // players can join, it must be a new write, because a later activation may have seated the player.
-func (r *Room[S, T, R]) deny(ctx context.Context, request message) (*message, error) {
+func (r *roomCore) deny(ctx context.Context, request message) (*message, error) {
 	d := &r.record.Data
 	delete(r.holds, request.Pass)
 	maps.DeleteFunc(r.offers, func(_ troupe.Ref, e entry) bool { return e.Pass == request.Pass })
@@ -297,7 +297,7 @@ func (r *Room[S, T, R]) deny(ctx context.Context, request message) (*message, er
 
 // leave gives a seat up, and returns its saved result. A reply with Paused means that the result
 // follows later. Any other reply without a result is final.
-func (r *Room[S, T, R]) leave(ctx context.Context, request message) (*message, error) {
+func (r *roomCore) leave(ctx context.Context, request message) (*message, error) {
 	d := &r.record.Data
 	m := d.holder(request.Pass)
 	if m == nil {
@@ -319,7 +319,7 @@ func (r *Room[S, T, R]) leave(ctx context.Context, request message) (*message, e
 }
 
 // erase removes a player and its name. The player gets no result, because a message would create it again.
-func (r *Room[S, T, R]) erase(ctx context.Context, player troupe.Ref) error {
+func (r *roomCore) erase(ctx context.Context, player troupe.Ref) error {
 	d := &r.record.Data
 	r.hide(player)
 	r.dropHolds(func(h hold) bool { return h.player == player })

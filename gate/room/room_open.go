@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -27,7 +26,7 @@ const rememberFor = 24 * time.Hour
 const briefReservation = 500 * time.Millisecond
 
 // open opens the room once. The reply has a Refusal only if the room is certain not to have opened.
-func (r *Room[S, T, R]) open(ctx context.Context, m message) (*message, error) {
+func (r *roomCore) open(ctx context.Context, m message) (*message, error) {
 	if !r.record.Data.Opened.IsZero() {
 		return nil, r.save(ctx) // the save of the first call may have failed
 	}
@@ -61,7 +60,7 @@ func (r *Room[S, T, R]) open(ctx context.Context, m message) (*message, error) {
 }
 
 // reserveSeats completes the entries that have no pass yet. It calls their players concurrently.
-func (r *Room[S, T, R]) reserveSeats(ctx context.Context, m message) error {
+func (r *roomCore) reserveSeats(ctx context.Context, m message) error {
 	timeout := callTimeout
 	if m.Polls {
 		timeout = briefReservation
@@ -103,7 +102,7 @@ func (r *Room[S, T, R]) reserveSeats(ctx context.Context, m message) error {
 }
 
 // begin creates the record, and lets the game set up its state and its seats.
-func (r *Room[S, T, R]) begin(ctx context.Context, m message) (err error) {
+func (r *roomCore) begin(ctx context.Context, m message) (err error) {
 	switch limit := r.rules.MaxPlayers; {
 	case r.unloaded:
 		return errors.New("the previous room with this key is being deleted")
@@ -112,9 +111,9 @@ func (r *Room[S, T, R]) begin(ctx context.Context, m message) (err error) {
 	}
 	now := time.Now()
 	d := record{Due: now.Add(lease), Opened: now, Mode: m.Mode, Remember: m.Remember, MaxPlayers: r.rules.MaxPlayers, Access: m.Access, Code: m.Code}
-	players := make([]Entrant[T], len(m.Entries))
+	players := make([]entrant, len(m.Entries))
 	for i, e := range m.Entries {
-		players[i], err = entrantOf[T](e)
+		players[i], err = r.entrantOf(e)
 		if err != nil {
 			return err
 		}
@@ -123,10 +122,7 @@ func (r *Room[S, T, R]) begin(ctx context.Context, m message) (err error) {
 	r.record.Data = d
 	r.takeOver()
 	r.publish()
-	if r.rules.Open != nil {
-		o := Opening[T]{Mode: m.Mode, Matched: m.Matched, Players: slices.Clone(players), settings: m.Settings}
-		err = recovered(func() error { return r.rules.Open(ctx, o) })
-	}
+	err = recovered(func() error { return r.game.open(ctx, &m, players) })
 	r.publish() // Rules.Open may have replaced the state
 	for seat := 0; err == nil && seat < len(players); seat++ {
 		err = r.callJoin(Seat(seat), players[seat])
@@ -134,13 +130,13 @@ func (r *Room[S, T, R]) begin(ctx context.Context, m message) (err error) {
 	return err
 }
 
-func entrantOf[T any](e entry) (Entrant[T], error) {
-	entrant := Entrant[T]{Player: e.Player, Name: e.Name, Party: e.Party, Team: e.Team}
-	err := userjson.Unmarshal(e.Ticket, &entrant.Ticket)
+func (r *roomCore) entrantOf(e entry) (entrant, error) {
+	decoded, ticket := r.game.newEntrant(&e)
+	err := userjson.Unmarshal(e.Ticket, ticket)
 	if err != nil {
-		return entrant, fmt.Errorf("the ticket of %v: %w", e.Player, err)
+		return nil, fmt.Errorf("the ticket of %v: %w", e.Player, err)
 	}
-	return entrant, nil
+	return decoded, nil
 }
 
 func memberOf(e entry) member {
@@ -148,7 +144,7 @@ func memberOf(e entry) member {
 }
 
 // refuse undoes an opening, and frees the seats.
-func (r *Room[S, T, R]) refuse(ctx context.Context, m message, cause error) (*message, error) {
+func (r *roomCore) refuse(ctx context.Context, m message, cause error) (*message, error) {
 	r.record.Data = record{}
 	err := r.deleteDocuments(ctx)
 	if err != nil { // an earlier activation may still open the room
@@ -192,7 +188,7 @@ func isRefusedDocument(err error) bool {
 }
 
 // delete removes a room that has ended and has delivered its results.
-func (r *Room[S, T, R]) delete(ctx context.Context) error {
+func (r *roomCore) delete(ctx context.Context) error {
 	for player := range r.viewers {
 		r.dismiss(player)
 	}
@@ -205,7 +201,7 @@ func (r *Room[S, T, R]) delete(ctx context.Context) error {
 }
 
 // deleteDocuments removes the record last, so that the watchdog finds a deletion that was interrupted.
-func (r *Room[S, T, R]) deleteDocuments(ctx context.Context) error {
+func (r *roomCore) deleteDocuments(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
 	defer cancel()
 	err := r.deleteState(ctx)
@@ -228,20 +224,20 @@ func (r *Room[S, T, R]) deleteDocuments(ctx context.Context) error {
 }
 
 // deleteState deletes the game's document, also one that cannot be decoded.
-func (r *Room[S, T, R]) deleteState(ctx context.Context) error {
+func (r *roomCore) deleteState(ctx context.Context) error {
 	if r.unloaded {
-		err := r.Doc.Load(private.SkipData(ctx), r)
+		err := r.doc.Load(private.SkipData(ctx), r)
 		if err != nil && !errors.Is(err, orm.ErrLoaded) {
 			return err
 		}
-	} else if !r.Doc.Exists() && !r.Doc.Dirty() {
+	} else if !r.doc.Exists() && !r.doc.Dirty() {
 		return nil
 	}
-	return r.Doc.Delete(ctx)
+	return r.doc.Delete(ctx)
 }
 
 // wake deletes the record of a deleted room when it is due. For an open room, Start has done the work.
-func (r *Room[S, T, R]) wake(ctx context.Context) error {
+func (r *roomCore) wake(ctx context.Context) error {
 	d := &r.record.Data
 	if d.exists() || time.Now().Before(d.Due) {
 		return nil
@@ -255,7 +251,7 @@ func (r *Room[S, T, R]) wake(ctx context.Context) error {
 
 // passivateSoon removes an actor without a room from memory, after the players of a refused opening
 // have checked their seats.
-func (r *Room[S, T, R]) passivateSoon() {
+func (r *roomCore) passivateSoon() {
 	r.After(maxSampleGap-reportTime, func(ctx context.Context) {
 		if !r.record.Data.Deleted.IsZero() {
 			_ = r.wake(ctx) // the report has arrived; after an error, the watchdog wakes the room again

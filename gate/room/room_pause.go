@@ -36,7 +36,7 @@ func isFaultOfBuild(err error) bool {
 }
 
 // pauseIfBroken runs at the start of an instance. fault is why the state is not loaded, or nil.
-func (r *Room[S, T, R]) pauseIfBroken(fault error) {
+func (r *roomCore) pauseIfBroken(fault error) {
 	d, panics := &r.record.Data, r.service.panics.take(r.Ref())
 	hasJustResumed := d.isPaused() || panics.last.Sub(d.Resumed) < panicWindow
 	switch {
@@ -48,7 +48,7 @@ func (r *Room[S, T, R]) pauseIfBroken(fault error) {
 	}
 }
 
-func (r *Room[S, T, R]) beginPause(cause string) {
+func (r *roomCore) beginPause(cause string) {
 	d := &r.record.Data
 	r.resumeAt, d.PauseCause = resumeEvery, cut(cause, maxCauseBytes)
 	if d.isPaused() {
@@ -63,13 +63,13 @@ func (r *Room[S, T, R]) beginPause(cause string) {
 }
 
 // pauseEnd returns when a paused room is aborted.
-func (r *Room[S, T, R]) pauseEnd() time.Time {
+func (r *roomCore) pauseEnd() time.Time {
 	d := &r.record.Data
 	return r.service.monitor.outages().end(d.Paused, r.rules.MaxPause-d.PausedFor, nil)
 }
 
 // maintainPause runs at each check of a paused room.
-func (r *Room[S, T, R]) maintainPause(ctx context.Context) {
+func (r *roomCore) maintainPause(ctx context.Context) {
 	due := r.checks >= r.resumeAt
 	switch {
 	case due && !r.unloaded:
@@ -83,7 +83,7 @@ func (r *Room[S, T, R]) maintainPause(ctx context.Context) {
 
 // resume runs all rules that are due in one turn. If one of them panics again, neither the database
 // nor a client has seen the attempt.
-func (r *Room[S, T, R]) resume(ctx context.Context) {
+func (r *roomCore) resume(ctx context.Context) {
 	d := &r.record.Data
 	r.resuming = true
 	defer func() { r.resuming = false }()
@@ -108,7 +108,7 @@ func (r *Room[S, T, R]) resume(ctx context.Context) {
 }
 
 // endPause extends the deadlines by the pause, and returns the seats whose players have left meanwhile, in that order.
-func (r *Room[S, T, R]) endPause() (gone []Seat) {
+func (r *roomCore) endPause() (gone []Seat) {
 	d, now := &r.record.Data, wallClock()
 	r.pause(outageOf(d.Paused, now))
 	d.PausedFor = min(r.rules.MaxPause, r.rules.MaxPause-r.pauseEnd().Sub(now))
@@ -127,7 +127,7 @@ func (r *Room[S, T, R]) endPause() (gone []Seat) {
 }
 
 // tellPause responds to a heartbeat whose player has an outdated State.Paused.
-func (r *Room[S, T, R]) tellPause(beat message) {
+func (r *roomCore) tellPause(beat message) {
 	v, paused := r.viewers[beat.From], r.record.Data.isPaused()
 	if !beat.Polls || !v.isConnected() {
 		return

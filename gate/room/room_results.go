@@ -26,7 +26,7 @@ const (
 )
 
 // finish stops the tick of a room that has ended, and calls Rules.Finish once.
-func (r *Room[S, T, R]) finish() {
+func (r *roomCore) finish() {
 	d := &r.record.Data
 	if !d.ended() || d.Finished {
 		return
@@ -55,7 +55,7 @@ func (r *Room[S, T, R]) finish() {
 //
 // If a rule panics, decide saves the state from before that rule. The restart would otherwise undo the command
 // that has ended the game, and the room would play on instead of pausing.
-func (r *Room[S, T, R]) decide(ctx context.Context) {
+func (r *roomCore) decide(ctx context.Context) {
 	if r.record.Data.isPaused() {
 		return
 	}
@@ -78,7 +78,7 @@ func (r *Room[S, T, R]) decide(ctx context.Context) {
 }
 
 // needsRulesForResults reports whether Rules.Finish or Rules.Result is due.
-func (r *Room[S, T, R]) needsRulesForResults() bool {
+func (r *roomCore) needsRulesForResults() bool {
 	d := &r.record.Data
 	if d.Aborted || d.Finished {
 		return false
@@ -87,7 +87,7 @@ func (r *Room[S, T, R]) needsRulesForResults() bool {
 	return d.ended() || slices.ContainsFunc(d.Members, awaitsResult)
 }
 
-func (r *Room[S, T, R]) fixResults() {
+func (r *roomCore) fixResults() {
 	d := &r.record.Data
 	r.finish()
 	var seats []Seat
@@ -115,15 +115,13 @@ func (r *Room[S, T, R]) fixResults() {
 	}
 }
 
-func (r *Room[S, T, R]) outcomeOf(seat Seat) *outcome {
+func (r *roomCore) outcomeOf(seat Seat) *outcome {
 	o := &outcome{Seat: seat, Mode: r.record.Data.Mode, Gone: r.StatusAt(seat) == Gone, Aborted: r.record.Data.Aborted}
 	if o.Aborted {
 		return o
 	}
-	var value R
-	if r.rules.Result != nil {
-		r.guard(func() { value = r.rules.Result(seat) })
-	}
+	var value any
+	r.guard(func() { value = r.game.result(seat) })
 	data, err := userjson.Marshal(value)
 	if err != nil {
 		r.Logger().Error("room: result cannot be stored, the player gets an aborted result", "player", r.PlayerAt(seat), "error", err)
@@ -133,13 +131,13 @@ func (r *Room[S, T, R]) outcomeOf(seat Seat) *outcome {
 }
 
 // awaitsDelivery reports whether a player has a result that is neither confirmed nor on its way.
-func (r *Room[S, T, R]) awaitsDelivery(m *member) bool {
+func (r *roomCore) awaitsDelivery(m *member) bool {
 	_, begun := r.delivering[m.Pass]
 	return m.Outcome != nil && !m.Done && !begun
 }
 
 // deliver sends the results that are due, once they are saved.
-func (r *Room[S, T, R]) deliver(ctx context.Context) {
+func (r *roomCore) deliver(ctx context.Context) {
 	var due []int64
 	now := time.Now()
 	for m := range r.record.Data.stays {
@@ -163,7 +161,7 @@ func (r *Room[S, T, R]) deliver(ctx context.Context) {
 }
 
 // deliverTo calls a player off the turn, because that player may be calling the room.
-func (r *Room[S, T, R]) deliverTo(pass int64) {
+func (r *roomCore) deliverTo(pass int64) {
 	delete(r.delivering, pass)
 	m := r.record.Data.holder(pass)
 	if m == nil { // the player was erased during the save
@@ -180,7 +178,7 @@ func (r *Room[S, T, R]) deliverTo(pass int64) {
 	}
 }
 
-func (r *Room[S, T, R]) delivered(pass int64, err error) {
+func (r *roomCore) delivered(pass int64, err error) {
 	delete(r.delivering, pass)
 	d := &r.record.Data
 	m := d.holder(pass)

@@ -48,7 +48,7 @@ func (s *saves) expire() {
 
 // replyWhenSaved returns reply once the database has a fact that is true now. Until then, the reply
 // is Pending, and the player repeats its request.
-func (r *Room[S, T, R]) replyWhenSaved(ctx context.Context, request message, kind factKind, reply *message) (*message, error) {
+func (r *roomCore) replyWhenSaved(ctx context.Context, request message, kind factKind, reply *message) (*message, error) {
 	if !request.Polls { // Mixed clusters: a player of af935beb would take Pending for a denial.
 		return reply, r.save(ctx)
 	}
@@ -67,13 +67,13 @@ func (r *Room[S, T, R]) replyWhenSaved(ctx context.Context, request message, kin
 }
 
 // afterSave calls then on the room's turn, once the present state is durable.
-func (r *Room[S, T, R]) afterSave(ctx context.Context, then func()) {
+func (r *roomCore) afterSave(ctx context.Context, then func()) {
 	r.saves.waiting = append(r.saves.waiting, then)
 	r.continueSave(ctx)
 }
 
 // continueSave starts the next write. After a failure, package orm logs the cause, and the next check tries again.
-func (r *Room[S, T, R]) continueSave(ctx context.Context) {
+func (r *roomCore) continueSave(ctx context.Context) {
 	s := &r.saves
 	if s.running || len(s.waiting) == 0 || !r.service.canSave() {
 		return
@@ -112,7 +112,7 @@ func (s *saves) complete(count int) {
 	}
 }
 
-func (r *Room[S, T, R]) startSave(ctx context.Context) (private.AwaitSave, error) {
+func (r *roomCore) startSave(ctx context.Context) (private.AwaitSave, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	await, err := r.service.documents().StartSave(ctx, r)
@@ -123,7 +123,7 @@ func (r *Room[S, T, R]) startSave(ctx context.Context) (private.AwaitSave, error
 }
 
 // save saves all documents, and holds the turn. A room whose state the database refuses could never end, so it is aborted.
-func (r *Room[S, T, R]) save(ctx context.Context) error {
+func (r *roomCore) save(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	err := r.record.Save(ctx)
@@ -135,7 +135,7 @@ func (r *Room[S, T, R]) save(ctx context.Context) error {
 
 // discardState aborts the room, and drops all that may be too large: the game's state, and the values
 // of the results that no player has been sent. The payouts stay.
-func (r *Room[S, T, R]) discardState(ctx context.Context, cause error) error {
+func (r *roomCore) discardState(ctx context.Context, cause error) error {
 	r.discarded = true
 	r.abort(fmt.Sprintf("its state or its results cannot be saved: %v", cause))
 	for m := range r.record.Data.stays {
@@ -144,13 +144,13 @@ func (r *Room[S, T, R]) discardState(ctx context.Context, cause error) error {
 		}
 	}
 	r.decide(ctx)
-	err := r.Doc.Delete(ctx)
+	err := r.doc.Delete(ctx)
 	r.publish()
 	return err
 }
 
 // discardsResultOf reports whether discardState drops the value of a player's result.
-func (r *Room[S, T, R]) discardsResultOf(m *member) bool {
+func (r *roomCore) discardsResultOf(m *member) bool {
 	isUnsent := m.Failures == 0 && r.delivering[m.Pass].IsZero()
 	return r.discarded && m.Outcome != nil && isUnsent
 }

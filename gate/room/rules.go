@@ -95,11 +95,13 @@ type Opening[T any] struct {
 
 // Settings decodes the settings of Player.OpenRoom into the value that into points to. Without settings, it leaves
 // that value unchanged. Check the settings if a client has chosen them.
-func (o Opening[T]) Settings(into any) error {
-	if o.settings == nil {
+func (o Opening[T]) Settings(into any) error { return decodeSettings(o.settings, into) }
+
+func decodeSettings(settings []byte, into any) error {
+	if settings == nil {
 		return nil
 	}
-	err := userjson.Unmarshal(o.settings, into)
+	err := userjson.Unmarshal(settings, into)
 	if err != nil {
 		return fmt.Errorf("room: the settings do not fit %T: %w", into, err)
 	}
@@ -146,8 +148,29 @@ type Member struct {
 	Stake int64
 }
 
+// plainRules has the fields of Rules that do not depend on the game's types.
+type plainRules struct {
+	Tick    func()
+	Spaces  []Space
+	Timeout func()
+	Status  func(seat Seat, status Status)
+	Finish  func(aborted bool)
+
+	Every, Grace, Keep, MaxDuration, MaxPause   time.Duration
+	Endless                                     bool
+	MaxPlayers, MaxSpectators, MaxSnapshotBytes int
+}
+
+func (r *Rules[T, R]) plain() plainRules {
+	return plainRules{
+		Tick: r.Tick, Spaces: r.Spaces, Timeout: r.Timeout, Status: r.Status, Finish: r.Finish,
+		Every: r.Every, Grace: r.Grace, Keep: r.Keep, MaxDuration: r.MaxDuration, MaxPause: r.MaxPause,
+		Endless: r.Endless, MaxPlayers: r.MaxPlayers, MaxSpectators: r.MaxSpectators, MaxSnapshotBytes: r.MaxSnapshotBytes,
+	}
+}
+
 // withDefaults checks the rules, and fills in their defaults.
-func (r Rules[T, R]) withDefaults() (Rules[T, R], error) {
+func (r plainRules) withDefaults() (plainRules, error) {
 	longest := 90 * 24 * time.Hour
 	if r.Tick != nil {
 		longest = 24 * time.Hour

@@ -71,7 +71,7 @@ func (s *sliceSpace[V]) updateValues() {
 	s.shown = append(s.shown[:0], *s.values...)
 }
 
-func (r *Room[S, T, R]) syncSpaces() {
+func (r *roomCore) syncSpaces() {
 	for _, s := range r.rules.Spaces {
 		s.sync()
 	}

@@ -31,11 +31,13 @@ func canAdd(balance, amount int64) bool { return amount >= 0 && amount <= maxSta
 // PayIn fails with ErrAmount.
 //
 //troupe:ignore
-func (p *Player[D, T, R]) PayIn(amount int64) error {
+func (p *Player[D, T, R]) PayIn(amount int64) error { return p.core().PayIn(amount) }
+
+func (p *playerCore) PayIn(amount int64) error {
 	if !p.entering {
 		return errPayInOutsideEnter
 	}
-	if p.opts.Result == nil {
+	if !p.opts.hasResult {
 		return p.service.reportConfig(p.Logger(), errNoResult)
 	}
 	if !canAdd(p.state.Stored.Stake, amount) {
@@ -51,7 +53,9 @@ func (p *Player[D, T, R]) PayIn(amount int64) error {
 // PayIn fails with ErrAmount, and with ErrNoSeat unless the seat's player is still in the game.
 //
 //troupe:ignore
-func (r *Room[S, T, R]) PayIn(seat Seat, amount int64) error {
+func (r *Room[S, T, R]) PayIn(seat Seat, amount int64) error { return r.core().PayIn(seat, amount) }
+
+func (r *roomCore) PayIn(seat Seat, amount int64) error {
 	d := &r.record.Data
 	switch {
 	case !d.plays(seat):
@@ -71,7 +75,7 @@ func (r *Room[S, T, R]) PayIn(seat Seat, amount int64) error {
 }
 
 // reportLostPurchases logs the players of an aborted room who have made purchases without PayIn.
-func (r *Room[S, T, R]) reportLostPurchases() {
+func (r *roomCore) reportLostPurchases() {
 	var players []string
 	for m := range r.record.Data.stays {
 		losesResult := !m.isDecided() || r.discardsResultOf(m)
@@ -92,7 +96,9 @@ func (r *Room[S, T, R]) reportLostPurchases() {
 // StakeAt returns the amount that a seat or the Pot holds. That of a seat is 0 once its result is fixed.
 //
 //troupe:ignore
-func (r *Room[S, T, R]) StakeAt(seat Seat) int64 {
+func (r *Room[S, T, R]) StakeAt(seat Seat) int64 { return r.core().StakeAt(seat) }
+
+func (r *roomCore) StakeAt(seat Seat) int64 {
 	balance := r.record.Data.balanceOf(seat)
 	if balance == nil {
 		return 0
@@ -107,6 +113,10 @@ func (r *Room[S, T, R]) StakeAt(seat Seat) int64 {
 //
 //troupe:ignore
 func (r *Room[S, T, R]) MoveStake(from, to Seat, amount int64) error {
+	return r.core().MoveStake(from, to, amount)
+}
+
+func (r *roomCore) MoveStake(from, to Seat, amount int64) error {
 	err := r.record.Data.move(from, to, amount)
 	if err == nil {
 		r.publish()
