@@ -5,8 +5,8 @@
 // The number of workers is not fixed. A cell takes a parked worker, or starts a new one, so a
 // handler that blocks delays only its own actor. Two optimizations save goroutine wake-ups: an
 // actor that a handler wakes runs next on the same worker (nextSlot), and the timers of one tick
-// share a worker (batch). Both can leave work behind a handler that blocks, so each has a periodic
-// check that passes such work to another worker.
+// share a worker (batch). Both can leave work behind a handler that blocks, so each has a
+// timer that passes such work to another worker.
 
 package troupe
 
@@ -97,9 +97,8 @@ func (s *scheduler) ready(w *worker, c *cell) (_ *worker, made bool) {
 	return w, made
 }
 
-// giveBatch adds a worker to b.
+// giveBatch wakes a worker for b.
 func (s *scheduler) giveBatch(b *batch) {
-	b.workers.Add(1)
 	w := s.idle()
 	made := w == nil
 	if made {
@@ -158,7 +157,7 @@ func (s *scheduler) work(w *worker) {
 	for {
 		if w.batch != nil {
 			w.turn.worker = nil // actors that a timer wakes must not wait for the whole batch
-			w.batch.work(s, &w.turn)
+			w.batch.work(&w.turn)
 			w.batch = nil
 		} else {
 			w.turn.worker = w
@@ -174,13 +173,13 @@ func (s *scheduler) work(w *worker) {
 			continue
 		}
 		if !s.park(w) {
-			s.unlist(w)
+			w.handOn()
 			w.clean = true
 			return
 		}
 		<-w.wake
 		if w.cell == nil && w.batch == nil {
-			s.unlist(w)
+			w.handOn()
 			w.clean = true
 			return
 		}
@@ -291,7 +290,7 @@ func (s *scheduler) beStrictLocked() {
 func (s *scheduler) replace(w *worker) {
 	next := newWorker()
 	next.cell, next.batch = w.cell, w.batch
-	s.unlist(w)
+	w.handOn()
 	t := &w.turn
 	c := t.running
 	if c != nil && t.exited != nil {
@@ -486,16 +485,8 @@ func (s *scheduler) watch(w *worker, period time.Duration) {
 	}
 }
 
-// unlist removes a worker that ends, and passes on the cell in its slot.
-func (s *scheduler) unlist(w *worker) {
-	s.mu.Lock()
-	s.users = slices.DeleteFunc(s.users, func(u *worker) bool { return u == w })
-	s.mu.Unlock()
-	w.handOn()
-}
-
 // checkSlots passes each cell that has been in a slot since the previous check to another worker.
-// It runs on the goroutine of checkTimer.
+// It runs on the goroutine of checkTimer. A worker that has ended stays in users until this check finds it unused.
 func (s *scheduler) checkSlots() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -521,108 +512,4 @@ func (s *scheduler) checkSlots() {
 		s.checkPeriod = min(s.checkPeriod, time.Duration(w.listed.Load()))
 	}
 	s.checkTimer.Reset(s.checkPeriod)
-}
-
-// batch holds the timer firings of one tick. One worker runs them in sequence, which is much
-// cheaper than waking a worker per actor. If the turns are slow, workers add further workers, up to
-// GOMAXPROCS. If a handler blocks, stalled detects that, and another worker continues with the
-// rest.
-type batch struct {
-	items   []timerFiring
-	next    atomic.Int64 // the first item that no worker has taken
-	workers atomic.Int32 // workers that were given the batch and have not finished it
-	seen    int64        // next at the last call of stalled; owned by its caller
-}
-
-const (
-	// batchItems is the size at which a batch is full. Further firings go into another batch.
-	batchItems = 4096
-	// batchCheck is the number of items between two clock readings of a worker. The first readings
-	// come sooner.
-	batchCheck = 16
-	// batchSlow is the time between two such readings above which a worker adds another one.
-	batchSlow = int64(50 * time.Microsecond)
-)
-
-// work takes items until none is left.
-func (b *batch) work(s *scheduler, t *runner) {
-	prefetched, done, checkAt := int64(0), int64(0), int64(1)
-	begun := s.node.now()
-	for {
-		i := b.next.Add(1) - 1
-		if i >= int64(len(b.items)) {
-			break
-		}
-		if i >= prefetched {
-			prefetched = b.prefetch(i)
-		}
-		done += b.fire(t, i)
-		if done >= checkAt {
-			now := s.node.now()
-			if now-begun > batchSlow && !b.done() && b.workers.Load() < int32(runtime.GOMAXPROCS(0)) {
-				s.giveBatch(b)
-			}
-			begun, checkAt = now, done+min(done, batchCheck)
-		}
-	}
-	b.workers.Add(-1) // skipped after runtime.Goexit: the replacement worker inherits the count
-}
-
-// prefetch reads the memory that the next items need, so that their cache misses overlap. It
-// returns the index of the first item that it did not read.
-func (b *batch) prefetch(from int64) int64 {
-	to := min(from+batchCheck, int64(len(b.items)))
-	for _, f := range b.items[from:to] {
-		c := f.Value.base.cell
-		_, _, _ = c.ext.Load(), c.held.Load(), f.Timer.Touch()
-	}
-	return to
-}
-
-// fire runs item i, which the caller has taken, on its actor's turn: directly if the actor is idle,
-// and otherwise through the system lane. It also runs the following items while they belong to the
-// same actor. It returns the number of items.
-func (b *batch) fire(t *runner, i int64) (fired int64) {
-	f := b.items[i]
-	c := f.Value.base.cell
-	if !c.tryAcquire() {
-		queueFiring(f)
-		return 1
-	}
-	c.turn, t.running = t, c
-	for {
-		begun := c.beginTurn()
-		c.runTimer(b.items[i])
-		c.endTurn(begun)
-		fired++
-		i++
-		if i >= int64(len(b.items)) || b.items[i].Value.base.cell != c ||
-			c.state != stateActive || c.sys.Load() != nil || !b.next.CompareAndSwap(i, i+1) {
-			break
-		}
-	}
-	c.turnEnd()
-	c.leaveTurn()
-	return fired
-}
-
-// stalled reports whether items remain and none was taken since the previous call.
-func (b *batch) stalled() bool {
-	next := b.next.Load()
-	stalled := next == b.seen && next < int64(len(b.items))
-	b.seen = next
-	return stalled
-}
-
-func (b *batch) done() bool { return b.next.Load() >= int64(len(b.items)) }
-
-// reuse empties a finished batch. It reports false if a worker still uses the batch.
-func (b *batch) reuse() bool {
-	if b.workers.Load() != 0 {
-		return false
-	}
-	clear(b.items) // do not keep timers alive
-	b.items, b.seen = b.items[:0], 0
-	b.next.Store(0)
-	return true
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -22,7 +23,7 @@ func TestWorkerStartsWhileTheSchedulerWaits(t *testing.T) {
 	timers.Go(func() {
 		defer finished.Store(true)
 		for range 20_000 {
-			s.giveBatch(new(batch))
+			s.giveBatch(&batch{timers: node.timers, lateTimer: time.NewTimer(time.Hour)})
 			runtime.Gosched()
 		}
 	})

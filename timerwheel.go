@@ -4,11 +4,10 @@
 //
 // Each node has one timing wheel (internal/core/wheel), whose driver goroutine collects the timers that
 // expire in a tick into a batch. A worker runs the batch, taking the turn of each actor in sequence
-// (see batch in mailbox_sched.go). A timer therefore needs no goroutine and no runtime timer.
+// (see timerwheel_batch.go). A timer therefore needs no goroutine and no runtime timer.
 //
-// A handler that blocks would delay the rest of its batch, so checkBatches adds a worker to a batch
-// that makes no progress. A timer can outlive its instance: its firings are then ignored, and
-// sweepOrphans frees it. The wheel uses monotonic time, so a CronTimer rechecks the wall clock.
+// A timer can outlive its instance: its firings are then ignored, and sweepOrphans frees it. The
+// wheel uses monotonic time, so a CronTimer rechecks the wall clock.
 
 package troupe
 
@@ -161,20 +160,15 @@ type nodeTimers struct {
 	driver any // see driverOf
 
 	filling *batch // used only by the driver's goroutine
+	stopped atomic.Bool
 
 	mu    sync.Mutex
-	open  []*batch // batches that were unfinished at the last checkBatches
 	spare []*batch // empty batches, at most maxSpareBatches
-	watch wheel.Timer[timerTarget]
-	armed bool // watch is armed
 	sweep wheel.Timer[timerTarget]
 	dirty bool // sweep is armed
 }
 
 const (
-	// stallTicks is the period of checkBatches, in ticks. A batch that makes no progress for that
-	// long gets another worker.
-	stallTicks = 2
 	// maxSpareBatches bounds the empty batches that are kept, 64 KiB each.
 	maxSpareBatches = 4
 	// sweepAfter is how long timers of ended instances may stay in the wheel.
@@ -182,9 +176,9 @@ const (
 )
 
 func newNodeTimers(n *Node) *nodeTimers {
-	nt := &nodeTimers{node: n, filling: &batch{}}
+	nt := &nodeTimers{node: n}
+	nt.filling = nt.emptyBatch()
 	nt.driver = wheel.NewDriver(n.cfg.WheelTick, 0, nt.deliver)
-	nt.watch.Value = timerTarget{fn: func(context.Context) { nt.checkBatches() }}
 	nt.sweep.Value = timerTarget{fn: func(context.Context) { nt.sweepOrphans() }}
 	return nt
 }
@@ -201,11 +195,7 @@ func (nt *nodeTimers) start() { driverOf(nt).Start() }
 // worker.
 func (nt *nodeTimers) stop() {
 	driverOf(nt).Stop()
-	nt.mu.Lock()
-	defer nt.mu.Unlock()
-	for _, b := range nt.open {
-		b.next.Store(int64(len(b.items)))
-	}
+	nt.stopped.Store(true)
 }
 
 // after runs fn on c's system lane, delay from now.
@@ -243,56 +233,32 @@ func (nt *nodeTimers) flush() {
 	if len(b.items) == 0 {
 		return
 	}
-	if len(b.items) == 1 { // it can delay no other timer, so the driver need not wake for checkBatches
+	if len(b.items) == 1 { // it can delay no other timer, so it needs no lateTimer
 		queueFiring(b.items[0])
-		b.reuse()
+		b.reset()
 		return
 	}
-	nt.mu.Lock()
-	nt.open = append(nt.open, b)
-	nt.watchLocked()
-	nt.filling = nt.emptyLocked()
-	nt.mu.Unlock()
-	nt.node.sched.giveBatch(b)
+	nt.filling = nt.emptyBatch()
+	b.start()
 }
 
-func (nt *nodeTimers) emptyLocked() *batch {
+func (nt *nodeTimers) emptyBatch() *batch {
+	nt.mu.Lock()
+	defer nt.mu.Unlock()
 	if n := len(nt.spare); n > 0 {
 		b := nt.spare[n-1]
 		nt.spare = nt.spare[:n-1]
 		return b
 	}
-	return &batch{}
+	return &batch{timers: nt}
 }
 
-func (nt *nodeTimers) watchLocked() {
-	if !nt.armed {
-		nt.armed = true
-		driverOf(nt).After(0, &nt.watch, stallTicks*nt.node.cfg.WheelTick)
-	}
-}
-
-// checkBatches recycles finished batches, and adds a worker to each stalled one.
-func (nt *nodeTimers) checkBatches() {
+// recycle keeps an empty batch for reuse.
+func (nt *nodeTimers) recycle(b *batch) {
 	nt.mu.Lock()
 	defer nt.mu.Unlock()
-	nt.armed = false
-	open := nt.open[:0]
-	for _, b := range nt.open {
-		if b.done() {
-			if len(nt.spare) < maxSpareBatches && b.reuse() {
-				nt.spare = append(nt.spare, b)
-			}
-			continue
-		}
-		open = append(open, b)
-		if b.stalled() {
-			nt.node.sched.giveBatch(b)
-		}
-	}
-	clear(nt.open[len(open):])
-	if nt.open = open; len(open) > 0 {
-		nt.watchLocked()
+	if len(nt.spare) < maxSpareBatches {
+		nt.spare = append(nt.spare, b)
 	}
 }
 

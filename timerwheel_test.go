@@ -44,7 +44,7 @@ func TestTimersOfATickKeepTheirOrder(t *testing.T) {
 	})
 }
 
-// A timer that is alone in its tick wakes the driver only once.
+// A timer that is alone in its tick needs no second timer.
 func TestLoneTimerArmsNoCheck(t *testing.T) {
 	inBothModes(t, func(t *testing.T, cfg Config) {
 		n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
@@ -57,7 +57,7 @@ func TestLoneTimerArmsNoCheck(t *testing.T) {
 		synctest.Wait()
 		n.timers.mu.Lock()
 		defer n.timers.mu.Unlock()
-		require.False(t, n.timers.armed)
+		require.Empty(t, n.timers.spare, "a batch has run, with its lateTimer")
 	})
 }
 
