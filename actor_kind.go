@@ -120,7 +120,8 @@ func IdleAfter(d time.Duration) Option {
 
 // MaxActive limits the number of active virtual actors of the kind on a node. Above the limit,
 // the least recently used actor is passivated. Actors that are busy or have a pending timer of
-// Actor.After are skipped, so the limit can be exceeded temporarily. Defaults to no limit.
+// Actor.After are skipped, so the limit can be exceeded temporarily. If an actor's deactivation
+// fails, the next attempt follows a backoff of 1 s, which doubles up to 1 min. Defaults to no limit.
 func MaxActive(n int) Option {
 	return option("MaxActive", func(c *kindConfig) error { c.maxActive = n; return atLeast(n, 1) })
 }

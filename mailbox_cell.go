@@ -168,5 +168,5 @@ type cellExt struct {
 	lifeExt      // virtual.go, actor_supervisor.go
 	locationExt  // cluster_directory.go: in a cluster
 	relationsExt // actor_watch.go, topic.go
-	useExt       // virtual.go: for the kind's lru
+	useExt       // virtual_lru.go
 }

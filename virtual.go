@@ -3,8 +3,8 @@
 // Virtual actors, and the lifecycle of an instance of any kind: activation, stop and passivation.
 //
 // A message to a fresh cell activates it. Stop and passivation are requests in the system lane,
-// which take effect when the mailbox is empty (finishStop). The lru of a virtual kind requests the
-// passivation of actors that are idle or exceed the kind's bounds.
+// which take effect when the mailbox is empty (finishStop). The lru of a virtual kind (virtual_lru.go)
+// requests the passivation of actors that are idle or exceed the kind's bounds.
 //
 // A message can race with a passivation. The cell leaves the registry only if it can atomically
 // close its empty mailbox (leave). If the message wins, the cell activates again. If the close
@@ -14,13 +14,10 @@
 package troupe
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"runtime"
-	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -224,17 +221,15 @@ func (c *cell) passivate() {
 
 // passivateIdle is passivate for the lru; see stopRequest.idle. An actor with a pending After timer
 // stays in memory.
-func (c *cell) passivateIdle() {
-	c.pushSystem(func(c *cell) {
-		x := c.extra()
-		if x.stopping != nil {
-			return
-		}
-		hasTimers := c.state == stateActive && c.actor.actorBase().pendingTimers.Load() != 0
-		if !hasTimers {
-			x.stopping = &stopRequest{passive: true, idle: true}
-		}
-	})
+func (c *cell) passivateIdle() { c.pushSystem((*cell).requestIdlePassivation) }
+
+// requestIdlePassivation is the system entry of passivateIdle.
+func (c *cell) requestIdlePassivation() {
+	x := c.extra()
+	hasTimers := c.state == stateActive && c.actor.actorBase().pendingTimers.Load() != 0
+	if x.stopping == nil && !hasTimers {
+		x.stopping = &stopRequest{passive: true, idle: true}
+	}
 }
 
 // finishStop executes a pending stop request. It is called when the mailbox is empty; worked
@@ -272,6 +267,9 @@ func (c *cell) finishStop(worked bool) bool {
 	}
 	if err := c.runDeactivate(true); err != nil {
 		c.kind.node.repeats.Warn(c.kind.node.log, "troupe: deactivation failed, actor stays in memory", "actor", c.ref(), "err", err)
+		if c.kind.bounded() {
+			c.kind.lru.stay(c, lruFailed)
+		}
 		return false
 	}
 	c.endInstance()
@@ -424,267 +422,6 @@ func (c *cell) runDeactivate(mayStay bool) (err error) {
 
 func defaultPoolSize() int { return runtime.GOMAXPROCS(0) }
 
-// lru orders the active virtual actors of a kind by their last use, for IdleAfter, MaxActive and
-// MaxActiveBytes.
-//
-// With IdleAfter alone, the order is approximate: a run only sets a flag, and the sweep moves
-// flagged actors to the tail (the CLOCK algorithm). With MaxActive or MaxActiveBytes, each run
-// moves its actor to the tail.
-type lru struct {
-	mu    sync.Mutex
-	head  *cell // least recently used
-	tail  *cell
-	count int
-	bytes int64
-	armed bool // a sweep is scheduled or running
-}
-
-// tracked reports whether the kind needs its lru.
-func (k *kind) tracked() bool {
-	return k.class == classVirtual && (k.idleAfter > 0 || k.bounded())
-}
-
-func (k *kind) bounded() bool { return k.maxActive > 0 || k.maxBytes > 0 }
-
-// add appends an activated cell. If the kind then exceeds a bound, add requests the passivation of
-// other actors.
-func (l *lru) add(c *cell) {
-	k, x := c.kind, c.extra()
-	var leave []*cell
-	size := c.stateBytes(x)
-	l.mu.Lock()
-	if !x.lruIn {
-		l.linkLocked(c, x)
-	}
-	x.lastRun = time.Duration(k.node.now())
-	l.resizeLocked(x, size)
-	leave = l.overLocked(k, c)
-	if k.idleAfter > 0 && !l.armed {
-		l.armed = true
-		l.sweepLater(k)
-	}
-	l.mu.Unlock()
-	for _, old := range leave {
-		old.passivateIdle()
-	}
-}
-
-// touch notes that the cell ran.
-func (l *lru) touch(c *cell, x *cellExt) {
-	if !c.kind.bounded() {
-		if !x.ran.Load() {
-			x.ran.Store(true)
-		}
-		return
-	}
-	size := c.stateBytes(x)
-	l.mu.Lock()
-	if !x.lruIn {
-		l.mu.Unlock()
-		return
-	}
-	l.unlinkLocked(x)
-	l.linkLocked(c, x)
-	x.lastRun = time.Duration(c.kind.node.now())
-	l.resizeLocked(x, size)
-	leave := l.overLocked(c.kind, c)
-	l.mu.Unlock()
-	for _, old := range leave {
-		old.passivateIdle()
-	}
-}
-
-// touchAfterRun is touch, unless the run only served an Inspector or Housekeep: neither may
-// keep an actor in memory.
-func (l *lru) touchAfterRun(c *cell, x *cellExt, turns int) {
-	x.housekeeping = x.housekeeping && turns == 0
-	onlyInspected := x.inspected && x.systemRuns <= 0
-	onlyMaintenance := x.housekeeping || onlyInspected
-	if turns > 0 || !onlyMaintenance {
-		l.touch(c, x)
-	}
-	x.inspected, x.systemRuns = false, 0
-}
-
-// remove takes out a cell whose instance is gone.
-func (l *lru) remove(c *cell) {
-	x := c.extra()
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if x.lruIn {
-		l.unlinkLocked(x)
-		l.bytes -= x.bytesHeld
-		x.bytesHeld = 0
-	}
-}
-
-func (l *lru) linkLocked(c *cell, x *cellExt) {
-	x.lruIn = true
-	x.lruPrev, x.lruNext = l.tail, nil
-	if l.tail != nil {
-		l.tail.ext.Load().lruNext = c
-	} else {
-		l.head = c
-	}
-	l.tail = c
-	l.count++
-}
-
-func (l *lru) unlinkLocked(x *cellExt) {
-	if x.lruPrev != nil {
-		x.lruPrev.ext.Load().lruNext = x.lruNext
-	} else {
-		l.head = x.lruNext
-	}
-	if x.lruNext != nil {
-		x.lruNext.ext.Load().lruPrev = x.lruPrev
-	} else {
-		l.tail = x.lruPrev
-	}
-	x.lruNext, x.lruPrev, x.lruIn = nil, nil, false
-	l.count--
-}
-
-func (l *lru) resizeLocked(x *cellExt, size int64) {
-	l.bytes += size - x.bytesHeld
-	x.bytesHeld = size
-}
-
-// stateBytes returns the actor's StateBytes, or the previous size if that method panics.
-func (c *cell) stateBytes(x *cellExt) (size int64) {
-	if !c.kind.measured {
-		return 0
-	}
-	size = x.bytesHeld
-	defer func() {
-		if v := recover(); v != nil {
-			_ = newPanicError(c, "StateBytes", v) // logged, and counted
-		}
-	}()
-	if s, ok := c.actor.(stateSizer); ok {
-		size = s.StateBytes()
-	}
-	return size
-}
-
-// overLocked returns the least recently used cells whose passivation brings the kind back within
-// its bounds. It never returns the running cell.
-func (l *lru) overLocked(k *kind, running *cell) []*cell {
-	if !k.bounded() {
-		return nil
-	}
-	var leave []*cell
-	count, bytes := l.count, l.bytes
-	for c := l.head; c != nil; {
-		countFits := k.maxActive <= 0 || count <= k.maxActive
-		bytesFit := k.maxBytes <= 0 || bytes <= k.maxBytes
-		if countFits && bytesFit {
-			break
-		}
-		x := c.ext.Load()
-		if c != running {
-			leave = append(leave, c)
-			count--
-			bytes -= x.bytesHeld
-		}
-		c = x.lruNext
-	}
-	return leave
-}
-
-// sweepPeriod returns the time between two sweeps for idle actors.
-func (k *kind) sweepPeriod() time.Duration {
-	return min(max(k.idleAfter/8, k.node.cfg.WheelTick), 10*time.Second)
-}
-
-// sweepLater schedules the next sweep. The sweep gets its own goroutine, because it would delay the
-// timers of all actors on the timer driver's goroutine.
-func (l *lru) sweepLater(k *kind) {
-	work := &k.node.offTurn
-	k.node.afterFunc(k.sweepPeriod(), 0, func() {
-		if work.enter() {
-			go work.run(func() { l.sweep(k) })
-		}
-	})
-}
-
-// sweep passivates the actors that have been idle for IdleAfter. It schedules the next sweep only
-// while the kind has active actors.
-func (l *lru) sweep(k *kind) {
-	l.passivateAll(k.node.offTurn.ctx, l.idle(k, k.idleAfter))
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.armed = l.count > 0; l.armed {
-		l.sweepLater(k)
-	}
-}
-
-// idle returns the actors that have been idle for at least that long. An actor that is running is not idle,
-// however long its turn takes.
-func (l *lru) idle(k *kind, least time.Duration) (leave []*cell) {
-	now := time.Duration(k.node.now())
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	young := l.tail // the scan ends here; cells that it moves to the tail are not visited twice
-	for c, last := l.head, false; c != nil && !last; {
-		x := c.ext.Load()
-		next := x.lruNext
-		last = c == young
-		switch {
-		case x.ran.Swap(false), !c.quiet() && x.inspectors.Load() == 0:
-			x.lastRun = now
-			l.unlinkLocked(x)
-			l.linkLocked(c, x)
-		case now-x.lastRun >= least:
-			leave = append(leave, c)
-		}
-		c = next
-	}
-	return leave
-}
-
-// Idle actors are passivated in groups, because each one occupies a worker and may have to save.
-// The next group starts when half of the previous group is gone, or after leaveTimeout, because
-// some actors may stay.
-const (
-	leaveGroup   = 512
-	leaveTimeout = 100 * time.Millisecond
-)
-
-func (l *lru) passivateAll(ctx context.Context, leave []*cell) {
-	for group := range slices.Chunk(leave, leaveGroup) {
-		for _, c := range group {
-			c.passivateIdle()
-		}
-		for waited := time.Duration(0); waited < leaveTimeout && l.countIn(group) > len(group)/2; waited += time.Millisecond {
-			time.Sleep(time.Millisecond)
-		}
-		if ctx.Err() != nil {
-			return // the node stops
-		}
-	}
-}
-
-// quiet reports whether the cell has neither messages nor a consumer. Any goroutine may call it.
-func (c *cell) quiet() bool {
-	if c.kind.overflow == DropOldest { // testing c.ext would cost a cache miss per cell in a Lookout's scan
-		return asRing(c.ext.Load().ring).Idle()
-	}
-	return asQueue(&c.queue).Idle()
-}
-
-// countIn returns how many cells of group are in the lru.
-func (l *lru) countIn(group []*cell) (n int) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, c := range group {
-		if c.ext.Load().lruIn {
-			n++
-		}
-	}
-	return n
-}
-
 // lifeExt holds the lifecycle state of a cell. Only the consumer accesses it, except for uncommitted.
 type lifeExt struct {
 	// wakeup is nil unless the instance began as a provisional visit, or was erased.
@@ -702,16 +439,4 @@ type lifeExt struct {
 	metLock bool
 	// uncommitted is an uncommittedBy. Any goroutine may read it.
 	uncommitted atomic.Uint32
-}
-
-// useExt holds a cell's entry in the kind's lru. The lru's lock guards the first five fields.
-type useExt struct {
-	lruNext, lruPrev *cell
-	lruIn            bool
-	bytesHeld        int64
-	lastRun          time.Duration
-	ran              atomic.Bool
-	inspectors       atomic.Int32 // inspections and taps in progress
-	inspected        bool         // turn; an inspection has run since the last touchAfterRun
-	systemRuns       int32        // turn; other system entries that have run since then
 }

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: MIT
+
+package troupe
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// saves is the database of a tenant.
+type saves struct {
+	attempts atomic.Int64
+	isDown   atomic.Bool
+}
+
+type tenant struct {
+	Actor
+	timer Timer
+	size  int64
+}
+
+func (*tenant) Ping(context.Context) error { return nil }
+
+func (a *tenant) Grow(_ context.Context, size int64) error {
+	a.size = size
+	return nil
+}
+
+func (a *tenant) StateBytes() int64 { return a.size }
+
+func (a *tenant) StayFor(_ context.Context, d time.Duration) error {
+	a.timer = a.After(d, func(context.Context) {})
+	return nil
+}
+
+func (a *tenant) OnDeactivate(context.Context) error {
+	db, _ := Service[*saves](a)
+	db.attempts.Add(1)
+	if db.isDown.Load() {
+		return errors.New("the database is down")
+	}
+	return nil
+}
+
+func startTenants(t *testing.T, cfg Config, options ...Option) (*Node, *saves) {
+	n, db := startNode(t, cfg, Virtual[tenant]("tenant", options...)), new(saves)
+	Provide(n, db)
+	t.Cleanup(func() { db.isDown.Store(false) })
+	return n, db
+}
+
+// synctest.Wait would never return if the requests caused each other.
+func TestMaxActiveRestsWhileActorsStay(t *testing.T) {
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n, _ := startTenants(t, cfg, MaxActive(10))
+		for id := range int64(15) {
+			require.NoError(t, n.Call(bg, ID("tenant", id), "StayFor", nil, 5*time.Minute))
+		}
+		synctest.Wait()
+		require.Equal(t, 15, n.Active("tenant"))
+		time.Sleep(5*time.Minute + time.Second)
+		require.Equal(t, 10, n.Active("tenant"), "the timers have fired")
+	})
+}
+
+func TestMaxActivePassesOverActorsThatStay(t *testing.T) {
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n, _ := startTenants(t, cfg, MaxActive(3))
+		require.NoError(t, n.Call(bg, ID("tenant", 0), "StayFor", nil, time.Hour))
+		for id := range int64(5) {
+			require.NoError(t, n.Call(bg, ID("tenant", 1+id), "Ping", nil))
+			synctest.Wait()
+		}
+		require.Equal(t, 3, n.Active("tenant"))
+		require.NotNil(t, n.kindOf("tenant").registry.get(0, ""))
+	})
+}
+
+// Timer.Stop on another goroutine causes no turn of the actor.
+func TestMaxActiveAsksAgainAfterATimerIsStopped(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, _ := startTenants(t, Config{}, MaxActive(1))
+		for id := range int64(2) {
+			require.NoError(t, n.Call(bg, ID("tenant", id), "StayFor", nil, time.Hour))
+		}
+		time.Sleep(5 * time.Minute)
+		synctest.Wait()
+		require.True(t, n.kindOf("tenant").registry.get(0, "").actor.(*tenant).timer.Stop())
+		time.Sleep(longestStay + time.Second)
+		require.Equal(t, 1, n.Active("tenant"))
+	})
+}
+
+func TestMaxActiveRepeatsFailedSavesWithBackoff(t *testing.T) {
+	const actors = 15
+	for name, hasTraffic := range map[string]bool{"at rest": false, "with messages": true} {
+		t.Run(name, func(t *testing.T) {
+			inBothModes(t, func(t *testing.T, cfg Config) {
+				n, db := startTenants(t, cfg, MaxActive(10))
+				db.isDown.Store(true)
+				for i := range int64(3000) { // 30 s
+					if hasTraffic || i < actors {
+						require.NoError(t, n.Call(bg, ID("tenant", i%actors), "Ping", nil))
+					}
+					time.Sleep(10 * time.Millisecond)
+				}
+				require.Equal(t, actors, n.Active("tenant"))
+				require.LessOrEqual(t, db.attempts.Load(), int64(5*actors), "at 0, 1, 3, 7 and 15 s")
+				require.Greater(t, db.attempts.Load(), int64(actors))
+
+				db.isDown.Store(false)
+				time.Sleep(longestStay + time.Second)
+				require.Equal(t, 10, n.Active("tenant"))
+			})
+		})
+	}
+}
+
+// Whatever the actors do, the totals of the lru match its cells, and the kind returns to its bounds.
+func TestBoundsAfterRandomUse(t *testing.T) {
+	for seed := range uint64(20) {
+		synctest.Test(t, func(t *testing.T) {
+			n, db := startTenants(t, Config{}, MaxActive(8), MaxActiveBytes(1000), IdleAfter(time.Hour))
+			r := rand.New(rand.NewPCG(seed, 0))
+			for range 500 {
+				ref := ID("tenant", r.Int64N(30))
+				switch r.IntN(8) {
+				case 0:
+					require.NoError(t, n.Send(ref, "StayFor", time.Duration(r.IntN(5000))*time.Millisecond))
+				case 1:
+					db.isDown.Store(r.IntN(3) == 0)
+				case 2:
+					time.Sleep(time.Duration(r.IntN(700)) * time.Millisecond)
+				default:
+					require.NoError(t, n.Send(ref, "Grow", r.Int64N(300)))
+				}
+			}
+			db.isDown.Store(false)
+			time.Sleep(3 * longestStay)
+			synctest.Wait()
+
+			k, bytes := n.kindOf("tenant"), int64(0)
+			k.registry.each(func(c *cell) { bytes += c.actor.(*tenant).size })
+			require.Equal(t, n.Active("tenant"), k.lru.count, "seed %d", seed)
+			require.Equal(t, bytes, k.lru.bytes, "seed %d", seed)
+			require.Zero(t, k.lru.leaving, "seed %d", seed)
+			require.LessOrEqual(t, k.lru.count, 8, "seed %d", seed)
+			require.LessOrEqual(t, bytes, int64(1000), "seed %d", seed)
+
+			time.Sleep(2 * time.Hour)
+			require.Zero(t, n.Active("tenant"), "seed %d: an actor is hidden from the idle sweep", seed)
+		})
+	}
+}
+
+func TestIdleSweepInSlicesFindsEveryActor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const actors = 3*scanSlice + 7
+		n, _ := startTenants(t, Config{}, IdleAfter(time.Hour))
+		k := n.kindOf("tenant")
+		for id := range int64(actors) {
+			require.NoError(t, n.Call(bg, ID("tenant", id), "Ping", nil))
+		}
+		time.Sleep(time.Minute)
+		for id := int64(0); id < actors; id += 3 {
+			require.NoError(t, n.Call(bg, ID("tenant", id), "Ping", nil))
+		}
+		synctest.Wait()
+		idle := k.lru.idle(k, 30*time.Second)
+		require.Len(t, idle, actors-(actors+2)/3)
+		for _, c := range idle {
+			require.NotZero(t, c.id%3)
+		}
+	})
+}
