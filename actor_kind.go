@@ -224,6 +224,8 @@ type kind struct {
 	counts   [numCounters]atomic.Int64
 	// noOutboxLogged limits the error of refuseDurable to one per kind.
 	noOutboxLogged atomic.Bool
+	// nextRefusalLog is the node time from which warnOfRefusal logs again.
+	nextRefusalLog atomic.Int64
 	// emptyNameLogged limits the warning of HandleNamed to one per kind.
 	emptyNameLogged atomic.Bool
 	// direct is true unless the overflow policy is DropOldest. A send can then push straight into the

@@ -91,7 +91,7 @@ func (h Handle) With(ctx context.Context) Handle {
 // Post sends a one-way message. Generated Send methods call it. It returns once the message is
 // in the mailbox, or queued for another node. A nil error does not mean that the handler
 // succeeds. Post allocates nothing for an actor on the same node when the arguments fit into
-// the envelope or their pooled struct. It blocks only under the Wait policy.
+// the envelope or their pooled struct. It blocks only if the mailbox fills; see Overflow.
 //
 // Used by generated code; applications rarely need it.
 func Post[A, R any](h Handle, m *Method[A, R], args A) error {
@@ -115,7 +115,7 @@ func (h *Handle) post(m *typeless, e *envelope) error {
 			h.to.start(e, h.from)
 			return nil
 		case mpsc.PushedAhead:
-			runtime.Gosched()
+			h.to.slowSender(h.from)
 			return nil
 		}
 	}
@@ -239,6 +239,10 @@ func (h *Handle) route(ctx context.Context, e *envelope) error {
 			}
 		case mpsc.Closed:
 		default:
+			if r == mpsc.PushedAhead && ctx != noWaiting {
+				c.slowSender(h.from)
+				return nil
+			}
 			c.afterPush(r, h.from)
 			return nil
 		}

@@ -23,6 +23,7 @@ import (
 	"unsafe"
 
 	"github.com/troupe-go/troupe/internal/core/mpsc"
+	"github.com/troupe-go/troupe/internal/loglimit"
 )
 
 // Overflow is the backpressure policy of a mailbox: what happens to a message when the mailbox
@@ -30,7 +31,8 @@ import (
 type Overflow uint8
 
 const (
-	// Refuse returns ErrMailboxFull to the sender. It is the default.
+	// Refuse returns ErrMailboxFull to the sender, and logs a warning once a minute for each kind. It is the
+	// default. While a large mailbox is more than half full, 1 in 250 sends on its node pauses for 2 ms.
 	Refuse Overflow = iota
 	// DropOldest dead-letters the oldest message to free space. Use it for state updates, where
 	// only the newest matters.
@@ -145,6 +147,24 @@ func (b *mailbox) afterPush(r mpsc.PushResult, from *cell) {
 	}
 }
 
+// senderPause is how long a sender sleeps when it begins a segment of a queue that is more than half full.
+// With the default limit, a consumer can thus go without a CPU for 250 ms before one sender fills its mailbox.
+const senderPause = 2 * time.Millisecond
+
+// slowSender is called after PushedAhead by a sender that may block. from is the sending actor, or nil.
+func (b *mailbox) slowSender(from *cell) {
+	k := b.kind
+	isFilling := k.overflow == Refuse && k.limit > 0 && asQueue(&b.queue).Len() > k.limit/2
+	if !isFilling || from == b.cell() {
+		runtime.Gosched() // let the actor run while its messages are still in the CPU cache
+		return
+	}
+	if from != nil {
+		from.turn.handOn()
+	}
+	time.Sleep(senderPause)
+}
+
 // Every sender calls push, and then full if the result is Full. full applies the kind's Overflow
 // policy. The callers differ in what waits under the Wait policy: Handle.route blocks the sender,
 // deliver queues only the message, and offer refuses the message. The fast path of Post and
@@ -238,7 +258,19 @@ func (b *mailbox) refuse(e *envelope, err error) error {
 	}
 	b.kind.count(CountDropFull, 1)
 	b.kind.node.deadLetter(letter)
+	b.kind.warnOfRefusal(letter)
 	return err
+}
+
+// warnOfRefusal logs at most one refusal of the kind in loglimit.Every. It takes no lock, because all
+// senders call it while a mailbox is full.
+func (k *kind) warnOfRefusal(letter DeadLetter) {
+	now, next := k.node.now(), k.nextRefusalLog.Load()
+	if now < next || !k.nextRefusalLog.CompareAndSwap(next, now+int64(loglimit.Every)) {
+		return
+	}
+	k.node.log.Warn("troupe: mailbox full, message refused", "actor", letter.To, "method", letter.Method, "err", letter.Reason,
+		"refused_total", k.counts[CountDropFull].Load())
 }
 
 // deliver queues a message for a caller that must not block, such as a connection's reader or a
