@@ -3,8 +3,10 @@
 package troupe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -168,7 +170,10 @@ type callTable struct {
 
 	shards [callShards]callShard
 
-	onBurst       func()                                     // called when a shard grows past burstCalls
+	records    atomic.Int64 // of all shards; written only when a record is made or dropped
+	releasedAt int64        // node time of the last releaseUnused; owned by the sweeper
+
+	onBurst       func()                                     // called when records grows to burstCalls
 	sampleLatency func(overload.Sample) (next time.Duration) // see overload.Monitor.Sample
 
 	parked atomic.Bool
@@ -179,8 +184,11 @@ type callTable struct {
 
 const (
 	callShards  = 64
-	burstCalls  = 32                    // calls in one shard: 2,048 in all
+	burstCalls  = 2048
 	sweepPeriod = overload.SamplePeriod // the sweeper also samples scheduler latency
+	// A shard drops the free records above keptCalls that it has not needed for releasePeriod.
+	keptCalls     = 4
+	releasePeriod = 10 * time.Second
 )
 
 type callShard struct {
@@ -190,7 +198,11 @@ type callShard struct {
 	all  []*call // by index / callShards; nil where abandoned
 	free []*call
 	hole []callHole
-	_    [40]byte // a whole number of cache lines
+	// unneeded is the least length of free since the last releaseUnused.
+	unneeded int
+	// serial is the highest one of the slots that were cut from all. New slots continue from it.
+	serial uint32
+	_      [28]byte // a whole number of cache lines
 }
 
 // callHole is the slot of an abandoned call, with that call's last serial.
@@ -233,6 +245,7 @@ func (t *callTable) beginSlow(s *callShard, shard uint32) (c *call) {
 	if n := len(s.free); n > 0 {
 		c = s.free[n-1]
 		s.free = s.free[:n-1]
+		s.unneeded = min(s.unneeded, n-1)
 	} else {
 		c = t.newCallLocked(s, shard)
 	}
@@ -243,8 +256,9 @@ func (t *callTable) beginSlow(s *callShard, shard uint32) (c *call) {
 	return c
 }
 
-// dropLocked leaves a call that was abandoned to the garbage collector.
-func (s *callShard) dropLocked(slot int) {
+// dropLocked leaves a call that is abandoned or free to the garbage collector.
+func (t *callTable) dropLocked(s *callShard, slot int) {
+	t.records.Add(-1)
 	if s.hot.Load() == s.all[slot] {
 		s.hot.Store(nil)
 	}
@@ -253,7 +267,10 @@ func (s *callShard) dropLocked(slot int) {
 }
 
 func (t *callTable) newCallLocked(s *callShard, shard uint32) *call {
-	c := &call{ch: make(chan struct{}, 1), serial: 1}
+	if t.records.Add(1) == burstCalls && t.onBurst != nil {
+		t.onBurst()
+	}
+	c := &call{ch: make(chan struct{}, 1), serial: max(s.serial, 1)}
 	if n := len(s.hole); n > 0 {
 		hole := s.hole[n-1]
 		s.hole = s.hole[:n-1]
@@ -262,9 +279,6 @@ func (t *callTable) newCallLocked(s *callShard, shard uint32) *call {
 		c.serial = hole.serial
 		s.all[hole.slot] = c
 		return c
-	}
-	if len(s.all) == burstCalls && t.onBurst != nil {
-		t.onBurst()
 	}
 	c.index = uint32(len(s.all))*callShards + shard
 	s.all = append(s.all, c)
@@ -330,7 +344,7 @@ func (t *callTable) abandon(c *call) bool {
 func (t *callTable) forget(c *call) {
 	s := &t.shards[c.index%callShards]
 	s.mu.Lock()
-	s.dropLocked(int(c.index / callShards))
+	t.dropLocked(s, int(c.index/callShards))
 	s.mu.Unlock()
 }
 
@@ -367,6 +381,7 @@ func (t *callTable) run() {
 		if t.sampleLatency != nil {
 			nextSample = t.sampleLatency(probe.Measure(due))
 		}
+		t.releaseUnused()
 		if t.sweep() > 0 || nextSample == sweepPeriod {
 			continue
 		}
@@ -377,6 +392,10 @@ func (t *callTable) run() {
 			continue
 		}
 		ticker.Stop()
+		mayRelease := t.records.Load() > callShards*(keptCalls+1) // each shard also has its hot call
+		if nextSample == 0 && mayRelease {
+			nextSample = releasePeriod
+		}
 		if nextSample > 0 {
 			ticker.Reset(nextSample)
 		}
@@ -419,7 +438,7 @@ func (t *callTable) sweep() int {
 			if d == 0 {
 				c.deadline.CompareAndSwap(0, now+t.defaultTimeout)
 			} else if now >= d && c.giveUpAt(word) {
-				s.dropLocked(slot)
+				t.dropLocked(s, slot)
 				c.endWith(endOf(word))
 				continue
 			}
@@ -428,6 +447,48 @@ func (t *callTable) sweep() int {
 		s.mu.Unlock()
 	}
 	return waiting
+}
+
+// releaseUnused shrinks the table after a burst, because each sweep reads all records.
+func (t *callTable) releaseUnused() {
+	now := t.now()
+	if now-t.releasedAt < int64(releasePeriod) {
+		return
+	}
+	t.releasedAt = now
+	for i := range t.shards {
+		s := &t.shards[i]
+		s.mu.Lock()
+		if s.unneeded > keptCalls {
+			t.shrinkLocked(s, s.unneeded-keptCalls)
+		}
+		s.unneeded = len(s.free)
+		s.mu.Unlock()
+	}
+}
+
+// shrinkLocked drops the n free calls with the highest slots, and cuts the empty slots from the end of the shard.
+func (t *callTable) shrinkLocked(s *callShard, n int) {
+	slices.SortFunc(s.free, func(a, b *call) int { return cmp.Compare(b.index, a.index) })
+	for _, c := range s.free[:n] {
+		t.dropLocked(s, int(c.index/callShards))
+	}
+	s.free = slices.Clone(s.free[n:])
+
+	end := len(s.all)
+	for end > 0 && s.all[end-1] == nil {
+		end--
+	}
+	s.all = slices.Clone(s.all[:end])
+	var holes []callHole
+	for _, hole := range s.hole {
+		if int(hole.slot) < end {
+			holes = append(holes, hole)
+		} else {
+			s.serial = max(s.serial, hole.serial)
+		}
+	}
+	s.hole = holes
 }
 
 // wait blocks until the call has ended, or done is closed, which may be nil. It
@@ -492,7 +553,7 @@ func (t *callTable) endSent(over transport.Link, cause error) {
 				continue
 			}
 			if link := c.link.Load(); link != nil && link.Link == over && c.giveUpAt(word) {
-				s.dropLocked(slot)
+				t.dropLocked(s, slot)
 				c.endWith(cause)
 			}
 		}
@@ -507,7 +568,7 @@ func (t *callTable) endAll() {
 		s.mu.Lock()
 		for slot, c := range s.all {
 			if c != nil && c.giveUp() {
-				s.dropLocked(slot)
+				t.dropLocked(s, slot)
 				c.endWith(ErrStopped)
 			}
 		}

@@ -106,6 +106,9 @@ func Post[A, R any](h Handle, m *Method[A, R], args A) error {
 
 // post sends e, a message for m, and takes ownership of it.
 func (h *Handle) post(m *typeless, e *envelope) error {
+	if h.to == nil && h.kind != nil { // the cell may have been created after the handle
+		h.to = h.kind.find(h.ref)
+	}
 	if h.to != nil && h.kind.near && h.ctx == nil && !h.node.draining.Load() && h.from.turnSpan() == nil &&
 		(len(m.sizing) == 0 || h.kind.limitBytes < 0) {
 		switch r := asQueue(&h.to.queue).PushOrAcquire(e); r {
@@ -117,6 +120,9 @@ func (h *Handle) post(m *typeless, e *envelope) error {
 		case mpsc.PushedAhead:
 			h.to.slowSender(h.from)
 			return nil
+		case mpsc.Closed: // the actor was passivated after the handle was made
+			h.to = nil
+			return h.sendSlow(*e)
 		}
 	}
 	if h.goesOut() {
@@ -131,9 +137,6 @@ func (h *Handle) post(m *typeless, e *envelope) error {
 func (h *Handle) goesOut() bool {
 	if h.kind == nil || !h.kind.clustered || h.ctx != nil || h.from.turnSpan() != nil {
 		return false
-	}
-	if h.to == nil { // the cell may have been created after the handle
-		h.to = h.kind.find(h.ref)
 	}
 	return h.to != nil && h.to.where.Load() == whereRemote
 }
@@ -246,9 +249,12 @@ func (h *Handle) route(ctx context.Context, e *envelope) error {
 			c.afterPush(r, h.from)
 			return nil
 		}
-		// The cell is gone: virtual actors and stubs get a new one.
-		runtime.Gosched()
-		c = nil
+		// The cell is gone: virtual actors and stubs get a new one. A kept handle finds its own cell gone at
+		// every message, and must not yield for that.
+		if c != h.to {
+			runtime.Gosched()
+		}
+		c, h.to = nil, nil
 	}
 }
 
@@ -524,11 +530,13 @@ func (h *Handle) callFailed(m erased, err error) error {
 }
 
 // shardHint spreads calls over the shards of the call table: by the calling actor, or else by the
-// goroutine, which its stack address identifies.
+// goroutine. Their addresses identify them, whatever the actor's key is.
 func shardHint(from *cell) uint32 {
 	if from != nil {
-		return uint32(from.id)
+		return uint32(from.hash())
 	}
 	var onStack byte
-	return uint32(uint64(uintptr(pointer(&onStack))) * 0x9e3779b97f4a7c15 >> 40)
+	return uint32(hashAddress(uintptr(pointer(&onStack))))
 }
+
+func hashAddress(address uintptr) uint64 { return uint64(address) * 0x9e3779b97f4a7c15 >> 40 }

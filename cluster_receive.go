@@ -560,7 +560,7 @@ func (cl *cluster) retryCall(call *call, serial uint32, why error, at uint64) {
 // sendAgain returns a call to the cell of its target after a pause, if the call is then still in
 // the given phase.
 func (cl *cluster) sendAgain(call *call, serial, phase uint32, e envelope, target *cell, pause time.Duration) {
-	cl.node.afterFunc(pause, uint64(target.id), func() {
+	cl.node.afterFunc(pause, target.hash(), func() {
 		if !call.move(serial, phase, callWaiting) {
 			e.m.drop(e)
 			return

@@ -84,6 +84,10 @@ func (c *cell) begun() time.Time {
 	return at
 }
 
+// hash returns a constant whose low bits spread cells over shards. Those of id do not: they are 0 for string
+// keys, and for most snowflake IDs.
+func (c *cell) hash() uint64 { return hashAddress(uintptr(pointer(c))) }
+
 // schedule passes the cell to a worker. The caller must be the consumer, and gives up that role.
 func (c *cell) schedule() { c.kind.node.sched.give(c, nil) }
 

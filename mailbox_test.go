@@ -14,28 +14,28 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-type sleeper struct {
+type napper struct {
 	Actor
 	count int
 }
 
-func (*sleeper) Sleep(_ context.Context, d time.Duration) error {
+func (*napper) Sleep(_ context.Context, d time.Duration) error {
 	time.Sleep(d)
 	return nil
 }
 
-func (s *sleeper) Add(context.Context) error {
+func (s *napper) Add(context.Context) error {
 	s.count++
 	return nil
 }
 
-func (s *sleeper) Count(context.Context) (int, error) { return s.count, nil }
+func (s *napper) Count(context.Context) (int, error) { return s.count, nil }
 
 func TestRefusalsAreLoggedOnceAMinuteForEachKind(t *testing.T) {
 	inBothModes(t, func(t *testing.T, cfg Config) {
 		var logs bytes.Buffer
 		cfg.Logger = slog.New(slog.NewTextHandler(&logs, &slog.HandlerOptions{Level: slog.LevelWarn}))
-		n := startNode(t, cfg, Virtual[sleeper]("a", MailboxLimit(1)), Virtual[sleeper]("b", MailboxLimit(1)))
+		n := startNode(t, cfg, Virtual[napper]("a", MailboxLimit(1)), Virtual[napper]("b", MailboxLimit(1)))
 		refs := []Ref{ID("a", 1), ID("b", 1)}
 		for _, ref := range refs {
 			require.NoError(t, n.Call(bg, ref, "Add", nil))
@@ -61,7 +61,7 @@ func TestRefusalsAreLoggedOnceAMinuteForEachKind(t *testing.T) {
 func TestShortStallOfAConsumerLosesNothing(t *testing.T) {
 	inBothModes(t, func(t *testing.T, cfg Config) {
 		const messages = DefaultMailboxLimit + 10_000
-		n, ref := startNode(t, cfg, Virtual[sleeper]("sleeper")), ID("sleeper", 1)
+		n, ref := startNode(t, cfg, Virtual[napper]("napper")), ID("napper", 1)
 		require.NoError(t, n.Call(bg, ref, "Add", nil))
 		require.NoError(t, n.Send(ref, "Sleep", 200*time.Millisecond))
 		for range messages {
@@ -77,7 +77,7 @@ func TestShortStallOfAConsumerLosesNothing(t *testing.T) {
 
 func TestBlockedConsumerDelaysItsSenderOnlyBriefly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n, ref := startNode(t, Config{}, Virtual[sleeper]("sleeper")), ID("sleeper", 1)
+		n, ref := startNode(t, Config{}, Virtual[napper]("napper")), ID("napper", 1)
 		require.NoError(t, n.Send(ref, "Sleep", 10*time.Second))
 		synctest.Wait()
 		start, refused := time.Now(), 0

@@ -98,7 +98,7 @@ func Housekeep(of ActorHolder, d time.Duration, fn func(ctx context.Context)) Ti
 		fn(ctx)
 	}
 	t := Timer{timers: c.kind.node.timers}
-	t.place, t.gen = driverOf(t.timers).Add(uint64(c.id), timerTarget{fn: func(context.Context) {
+	t.place, t.gen = driverOf(t.timers).Add(c.hash(), timerTarget{fn: func(context.Context) {
 		_ = a.Do(turn) // fails only if the actor is gone
 	}}, d, 0, wheel.Skip)
 	return t
@@ -137,7 +137,7 @@ func (a *Actor) addTimer(fn func(ctx context.Context), first, period time.Durati
 		a.pendingTimers.Add(1) // before it can fire
 	}
 	t := Timer{timers: a.cell.kind.node.timers}
-	t.place, t.gen = driverOf(t.timers).Add(uint64(a.cell.id), timerTarget{base: a, fn: fn}, first, period, wheel.Policy(c))
+	t.place, t.gen = driverOf(t.timers).Add(a.cell.hash(), timerTarget{base: a, fn: fn}, first, period, wheel.Policy(c))
 	return t
 }
 
@@ -200,7 +200,7 @@ func (nt *nodeTimers) stop() {
 
 // after runs fn on c's system lane, delay from now.
 func (n *Node) after(delay time.Duration, c *cell, fn func(c *cell)) {
-	n.afterFunc(delay, uint64(c.id), func() { c.pushSystem(fn) })
+	n.afterFunc(delay, c.hash(), func() { c.pushSystem(fn) })
 }
 
 // afterFunc runs fn on the driver's goroutine; it must not block.
@@ -450,7 +450,7 @@ func (t *CronTimer) wait(now time.Time) {
 
 func (t *CronTimer) after(timer *wheel.Timer[timerTarget], d time.Duration) {
 	if !t.stopped.Load() {
-		driverOf(t.node().timers).After(uint64(t.timer.Value.base.cell.id), timer, d)
+		driverOf(t.node().timers).After(t.timer.Value.base.cell.hash(), timer, d)
 	}
 }
 

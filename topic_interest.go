@@ -240,7 +240,7 @@ func (i *interest) renew() {
 	}
 	c.topics().control(i.owner, topicControl{Op: topicSubscribe, Topic: i.topic, Peer: c.ref(), Epoch: i.requested.Load(), Nonce: i.nonce})
 	request := i.requests
-	n.afterFunc(pause, uint64(c.id), func() {
+	n.afterFunc(pause, c.hash(), func() {
 		if i.ended.Load() || i.inEffect() {
 			return
 		}

@@ -161,7 +161,7 @@ func (l *lru) retryLaterLocked(c *cell, x *cellExt) {
 		x.stays++
 	}
 	x.retryArmed, x.retryIsEarly = true, false
-	c.kind.node.afterFunc(min(backoff, longestStay), uint64(c.id), func() { evict(l.retry(c)) })
+	c.kind.node.afterFunc(min(backoff, longestStay), c.hash(), func() { evict(l.retry(c)) })
 }
 
 // retry returns a cell to the list after its backoff. It returns the cells to evict.
