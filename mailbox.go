@@ -32,7 +32,7 @@ type Overflow uint8
 
 const (
 	// Refuse returns ErrMailboxFull to the sender, and logs a warning once a minute for each kind. It is the
-	// default. While a large mailbox is more than half full, 1 in 250 sends on its node pauses for 2 ms.
+	// default. While a large mailbox is more than half full, about 1 in 60 sends on its node pauses for 1 ms.
 	Refuse Overflow = iota
 	// DropOldest dead-letters the oldest message to free space. Use it for state updates, where
 	// only the newest matters.
@@ -148,8 +148,8 @@ func (b *mailbox) afterPush(r mpsc.PushResult, from *cell) {
 }
 
 // senderPause is how long a sender sleeps when it begins a segment of a queue that is more than half full.
-// With the default limit, a consumer can thus go without a CPU for 250 ms before one sender fills its mailbox.
-const senderPause = 2 * time.Millisecond
+// With the default limit, a consumer can thus go without a CPU for 0.5 s before one sender fills its mailbox.
+const senderPause = time.Millisecond
 
 // slowSender is called after PushedAhead by a sender that may block. from is the sending actor, or nil.
 func (b *mailbox) slowSender(from *cell) {

@@ -52,7 +52,7 @@ func TestRefusalsAreLoggedOnceAMinuteForEachKind(t *testing.T) {
 		time.Sleep(time.Minute)
 		synctest.Wait()
 		for _, ref := range refs {
-			require.Equal(t, 2, strings.Count(logs.String(), `message refused" actor=`+ref.String()), logs.String())
+			require.Equal(t, 2, strings.Count(logs.String(), `message refused" node=`+n.name+" actor="+ref.String()), logs.String())
 		}
 	})
 }
@@ -63,7 +63,7 @@ func TestShortStallOfAConsumerLosesNothing(t *testing.T) {
 		const messages = DefaultMailboxLimit + 10_000
 		n, ref := startNode(t, cfg, Virtual[napper]("napper")), ID("napper", 1)
 		require.NoError(t, n.Call(bg, ref, "Add", nil))
-		require.NoError(t, n.Send(ref, "Sleep", 200*time.Millisecond))
+		require.NoError(t, n.Send(ref, "Sleep", 400*time.Millisecond))
 		for range messages {
 			if err := n.Send(ref, "Add"); err != nil {
 				t.Fatal(err)
@@ -87,7 +87,7 @@ func TestBlockedConsumerDelaysItsSenderOnlyBriefly(t *testing.T) {
 			}
 		}
 		require.Equal(t, 10_000, refused)
-		require.Less(t, time.Since(start), 300*time.Millisecond)
+		require.Less(t, time.Since(start), 600*time.Millisecond)
 		time.Sleep(10 * time.Second)
 	})
 }
