@@ -34,9 +34,7 @@ type Library struct {
 	// Spawn prepares the system of spawn.
 	Spawn func(b *compare.B) func(n int)
 	// Remote starts the other process of remote/* and connects to it.
-	// OneCaller says that only one call at a time can be made.
-	Remote    func(b *compare.B) Remote
-	OneCaller bool
+	Remote func(b *compare.B) Remote
 	// Roles are the other processes, by name; see compare.B.Start.
 	Roles map[string]compare.Role
 }
@@ -71,7 +69,7 @@ func All(linked ...Library) []compare.Case {
 	} {
 		all = append(all, group...)
 	}
-	return append(all, slices.Concat(gameCases(), offerCases(), ownCases(), clusterCases(), timerCases(), codecCases(), liveCases(), ormCases(), mqCases(), standaloneCases(), idleCases(), yearCases(), gateCases(), accountCases(), matchmakingCases(), mmoCases(), mobileCases(), overloadCases(), scaleCases())...)
+	return append(all, slices.Concat(gameCases(), ownCases(), clusterCases(), timerCases(), codecCases(), liveCases(), ormCases(), mqCases(), standaloneCases(), idleCases(), yearCases(), gateCases(), matchmakingCases(), mmoCases(), scaleCases())...)
 }
 
 // Plain are the contenders that the main program links: ourselves, and what one
@@ -79,7 +77,7 @@ func All(linked ...Library) []compare.Case {
 func Plain() []Library {
 	return []Library{
 		troupeLibrary(), goroutineLibrary(), channel(100), channel(1024), linkedLibrary(), mutexLibrary(),
-		rawTCP(), remoteInline(), handwritten(),
+		remoteInline(),
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"fmt"
 
-	"github.com/troupe-go/troupe/bench/cases/frames"
 	"github.com/troupe-go/troupe/bench/compare"
 	"github.com/troupe-go/troupe/internal/shadow/space"
 )
@@ -16,13 +15,12 @@ func zoneCases(node compare.Contender) []compare.Case {
 	zone := func(name, about string, moving int, others ...compare.Contender) compare.Case {
 		return compare.Case{Name: name, About: about, N: 2_000, Contenders: append([]compare.Contender{
 			{Name: compare.Ours, New: func(b *compare.B) func(n int) { return spaceTicks(b, moving) }},
-			{Name: "byhand", New: func(b *compare.B) func(n int) { return frameTicks(b, moving) }},
 		}, others...)}
 	}
 	node.Scale = 20
 	return []compare.Case{
 		zone("live/zone/walk", "one tick of a zone: 200 players walk inside of nine cells, and each gets a copy of what is near; "+
-			"byhand are frames written for one type of entity, colyseus has a StateView for each player", zonePlayers, node),
+			"colyseus has a StateView for each player", zonePlayers, node),
 		zone("live/zone/stand", "the same, when all stand", 0),
 		{Name: "live/client", About: "a client on Node.js takes a tick of 200 steps, with a callback for each", N: 5_000, Contenders: []compare.Contender{
 			{Name: compare.Ours, Program: colyseusProgram}, {Name: "colyseus", Program: colyseusProgram, Scale: 10},
@@ -180,35 +178,4 @@ func ZoneFrames(ticks int) [][]byte {
 		area.Tick(zoneHead(t+2), out)
 	}
 	return pushes
-}
-
-func frameTicks(b *compare.B, moving int) func(n int) {
-	var area frames.Area
-	var all []*frames.Entity
-	f := new(fan)
-	for i := range zonePlayers {
-		x, y := spotOf(i)
-		e := &frames.Entity{ID: int64(i), Kind: frames.Player, Name: fmt.Sprint("player ", i), MaxHP: 100, Level: 7}
-		area.Add(e, x, y, 100)
-		all = append(all, e)
-	}
-	personal := func(e *frames.Entity, frame []byte) { f.send(int(e.ID), frame) }
-	shared := func(cell int, frame []byte) {
-		for _, e := range area.Members(cell) {
-			f.send(int(e.ID), frame)
-		}
-	}
-	area.Tick(personal, shared)
-	f.bytes = 0
-	ticks := 0
-	return func(n int) {
-		for range n {
-			ticks++
-			for i, e := range all[:moving] {
-				area.Move(e, e.X()+stride(ticks, i), e.Y()-stride(ticks, i), uint8(ticks))
-			}
-			area.Tick(personal, shared)
-		}
-		f.report(b, n)
-	}
 }

@@ -204,3 +204,16 @@ func output(b *compare.B, dir string, args ...string) string {
 	}
 	return strings.TrimSpace(string(out))
 }
+
+// checkOut returns a temporary tree of a commit, in which the folder own is that of the working tree.
+func checkOut(b *compare.B, root, commit, own string) (tree string) {
+	dir, err := os.MkdirTemp("", "bench-commit")
+	compare.Must(err)
+	b.Cleanup(func() { compare.Must(os.RemoveAll(dir)) })
+	tree = filepath.Join(dir, "tree")
+	output(b, root, "git", "archive", "--prefix=tree/", "-o", tree+".tar", commit)
+	output(b, dir, "tar", "xf", "tree.tar")
+	compare.Must(os.RemoveAll(filepath.Join(tree, own)))
+	compare.Must(os.CopyFS(filepath.Join(tree, own), os.DirFS(filepath.Join(root, own))))
+	return tree
+}

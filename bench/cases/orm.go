@@ -35,7 +35,6 @@ func ormCases() []compare.Case {
 	}
 	if os.Getenv(PostgresVariable) != "" {
 		all = append(all, ormServerCases("postgres")...)
-		all = append(all, guildCases()...)
 		all = append(all, jobCases()...)
 		all = append(all, historyCases()...)
 		all = append(all, checkCases()...)

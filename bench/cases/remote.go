@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/troupe-go/troupe/bench/compare"
@@ -35,26 +34,24 @@ func remoteCases(linked []Library) []compare.Case {
 	for _, s := range []struct {
 		name, about string
 		n           int
-		offers      func(lib Library) bool
 		work        func(b *compare.B, r Remote) func(n int)
 	}{
 		{
 			"remote/call1", "request and reply between two processes, 1 outstanding; compared by the median", 10_000,
-			func(lib Library) bool { return true }, callTimed,
+			callTimed,
 		},
 		{
 			"remote/call64", "request and reply between two processes, 64 outstanding", 50_000,
-			func(lib Library) bool { return !lib.OneCaller },
 			func(_ *compare.B, r Remote) func(n int) { return CallAll(64, r.Call) },
 		},
 		{
 			"remote/send", "one-way messages of 32 bytes from one goroutine to another process, until all are handled", 200_000,
-			func(lib Library) bool { return true }, sendAll,
+			sendAll,
 		},
 	} {
 		c := compare.Case{Name: s.name, About: s.about, N: s.n}
 		add(&c, "remote", linked, func(lib Library) func(b *compare.B) func(n int) {
-			if lib.Remote == nil || !s.offers(lib) {
+			if lib.Remote == nil {
 				return nil
 			}
 			return func(b *compare.B) func(n int) { return s.work(b, lib.Remote(b)) }
@@ -119,35 +116,4 @@ func (s *PayloadSum) Bytes() []byte {
 // ParseTotal reads what PayloadSum.Bytes returned.
 func ParseTotal(b []byte) (sum, count int64) {
 	return int64(binary.LittleEndian.Uint64(b)), int64(binary.LittleEndian.Uint64(b[8:]))
-}
-
-// waiters answers the callers of a contender that has frames and no calls.
-type waiters struct {
-	mu   sync.Mutex
-	next uint64
-	by   map[uint64]chan []byte
-}
-
-// begin returns the number of a call and where its answer comes.
-func (w *waiters) begin() (uint64, chan []byte) {
-	answer := make(chan []byte, 1)
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.by == nil {
-		w.by = map[uint64]chan []byte{}
-	}
-	w.next++
-	w.by[w.next] = answer
-	return w.next, answer
-}
-
-// answer hands over the answer to a call.
-func (w *waiters) answer(number uint64, data []byte) {
-	w.mu.Lock()
-	c := w.by[number]
-	delete(w.by, number)
-	w.mu.Unlock()
-	if c != nil {
-		c <- data
-	}
 }

@@ -19,12 +19,12 @@ import (
 // farKinds are the kinds of the cases with several processes. Their actors live
 // on nodes with the role "far".
 func farKinds() []troupe.Kind {
-	return append(clerkKinds(),
+	return []troupe.Kind{
 		// Flow control is the transport's affair here, not the mailbox's.
 		troupe.Virtual[far.Counter]("counter", troupe.Role("far"), troupe.MailboxLimit(1<<22), troupe.MailboxBytes(1<<32)),
 		troupe.Virtual[far.Counter]("inline", troupe.Role("far"), troupe.MailboxLimit(1<<22), troupe.MailboxBytes(1<<32), troupe.Inline()),
 		troupe.Virtual[far.Counter]("here", troupe.PlaceBy(troupe.PlaceLocal)),
-	)
+	}
 }
 
 // startClusterNode starts a node of the benchmarks' cluster. It is a voter if

@@ -9,13 +9,10 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"runtime"
 	"runtime/pprof"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -29,12 +26,7 @@ func main() {
 	n := flag.Int("n", 0, "operations per run")
 	runs := flag.Int("runs", 0, "runs; 0: as many as fit")
 	profile := flag.String("profile", "", "write a profile of the processor to this file")
-	process := flag.Bool("process", false, "run a node or a server of the cases mq/spread")
 	flag.Parse()
-	if *process {
-		runProcess()
-		return
-	}
 	if *profile != "" {
 		f, err := os.Create(*profile)
 		compare.Must(err)
@@ -51,17 +43,7 @@ func main() {
 // all lists the cases of bench/cases/mq.go with their work.
 func all() []compare.Case {
 	return []compare.Case{
-		{Name: "mq/send", Contenders: []compare.Contender{{Name: compare.Ours, New: durable(true)}, {Name: "event", New: durable(false)}, {Name: "publish", New: publish}}},
-		{Name: "mq/others", Contenders: []compare.Contender{
-			{Name: compare.Ours, New: beside("")},
-			{Name: "failing", New: beside("failing")},
-			{Name: "dead", New: beside("dead")},
-			{Name: "hub", New: beside("hub")},
-			{Name: "spread", New: beside("spread")},
-		}},
-		{Name: "mq/idle", Contenders: []compare.Contender{{Name: compare.Ours, New: idle(true)}, {Name: "without", New: idle(false)}}},
-		spreadCase("mq/spread/separate", true),
-		spreadCase("mq/spread/embedded", false),
+		{Name: "mq/send", Contenders: []compare.Contender{{Name: compare.Ours, New: durable}, {Name: "publish", New: publish}}},
 	}
 }
 
@@ -70,26 +52,7 @@ const senders = 256
 
 // tally is what the queue has stored, which it hears as an mq.Metrics, and what receivers have
 // taken in.
-type tally struct {
-	stored, taken atomic.Int64
-	mu            sync.Mutex
-	took          []time.Duration // of the receivers up to watched
-}
-
-// watched are the receivers whose delays are noted; hub is another one.
-const (
-	watched = 16
-	hub     = 1000
-)
-
-func (t *tally) add(id int64, took time.Duration) {
-	if id <= watched {
-		t.mu.Lock()
-		t.took = append(t.took, took)
-		t.mu.Unlock()
-	}
-	t.taken.Add(1)
-}
+type tally struct{ stored, taken atomic.Int64 }
 
 // Sent implements mq.Metrics.
 func (t *tally) Sent(n int, _ time.Duration) { t.stored.Add(int64(n)) }
@@ -112,32 +75,23 @@ func await(have *atomic.Int64, want int64) {
 	}
 }
 
-// durable sends letters to other actors, until the servers have them, as publish does. Meanwhile
-// they are taken in; all_us is the time for each until all are. Without taken, they are events, and
-// nobody has work with them.
-func durable(taken bool) func(b *compare.B) func(n int) {
-	return func(b *compare.B) func(n int) {
-		w := start(b, 3)
-		sent := int64(0)
-		return func(n int) {
-			begin := time.Now()
-			var wg sync.WaitGroup
-			for s := range int64(senders) {
-				to := s + 1
-				if !taken {
-					to = 0
-				}
-				wg.Go(func() { w.send(b.Context, s+1, to, share(n, int(s))) })
-			}
-			wg.Wait()
-			sent += int64(n)
-			await(&w.tally.stored, sent)
-			b.Elapsed(time.Since(begin))
-			if taken {
-				await(&w.tally.taken, sent)
-				b.Report("all_us", 1e6*time.Since(begin).Seconds()/float64(n))
-			}
+// durable sends messages to other actors until the servers have them, as publish does. The receivers
+// process them meanwhile; all_us is the time per message until all are processed.
+func durable(b *compare.B) func(n int) {
+	w := start(b)
+	sent := int64(0)
+	return func(n int) {
+		begin := time.Now()
+		var wg sync.WaitGroup
+		for s := range int64(senders) {
+			wg.Go(func() { w.send(b.Context, s+1, s+1, share(n, int(s))) })
 		}
+		wg.Wait()
+		sent += int64(n)
+		await(&w.tally.stored, sent)
+		b.Elapsed(time.Since(begin))
+		await(&w.tally.taken, sent)
+		b.Report("all_us", 1e6*time.Since(begin).Seconds()/float64(n))
 	}
 }
 
@@ -157,7 +111,7 @@ func (w *world) send(ctx context.Context, from, to int64, letters int) {
 
 // publish publishes as much to the same servers and waits for each answer, without actors.
 func publish(b *compare.B) func(n int) {
-	w := start(b, 3)
+	w := start(b)
 	nc, err := nats.Connect(w.client)
 	compare.Must(err)
 	b.Cleanup(nc.Close)
@@ -176,89 +130,4 @@ func publish(b *compare.B) func(n int) {
 		}
 		wg.Wait()
 	}
-}
-
-// beside measures the median time from sending to taking in of letters that have nothing to
-// do with the trouble.
-func beside(trouble string) func(b *compare.B) func(n int) {
-	return func(b *compare.B) func(n int) {
-		w := start(b, 3)
-		ctx, cancel := context.WithCancel(b.Context)
-		var others sync.WaitGroup
-		b.Cleanup(func() {
-			cancel()
-			others.Wait()
-		})
-		switch trouble {
-		case "failing", "dead":
-			for s := range int64(10) {
-				compare.Must(senderOf(w.nodes[0], 2000+s).SendTo(ctx, trouble))
-			}
-		case "hub", "spread":
-			const many = 10_000
-			others.Go(func() {
-				for i := int64(0); ctx.Err() == nil; i = (i + 1) % many {
-					to := int64(hub)
-					if trouble == "spread" {
-						to += i
-					}
-					_, _ = senderOf(w.nodes[0], 10_000+i).Send(ctx, to, 1) // it may end in the middle
-					time.Sleep(2 * time.Millisecond)
-				}
-			})
-		}
-		return func(n int) {
-			w.tally.mu.Lock()
-			w.tally.took = nil
-			w.tally.mu.Unlock()
-			var wg sync.WaitGroup
-			for s := range int64(watched) {
-				wg.Go(func() {
-					for i := int(s); i < n; i += watched {
-						w.send(b.Context, s+1, s+1, 1)
-						time.Sleep(100 * time.Millisecond)
-					}
-				})
-			}
-			wg.Wait()
-			var took []time.Duration
-			for len(took) < n {
-				time.Sleep(time.Millisecond)
-				w.tally.mu.Lock()
-				took = slices.Clone(w.tally.took)
-				w.tally.mu.Unlock()
-			}
-			slices.Sort(took)
-			b.Report("p99_us", 1e6*compare.Quantile(took, 0.99))
-			b.Elapsed(took[len(took)/2] * time.Duration(n))
-		}
-	}
-}
-
-// idle measures a node that does nothing, with a queue and without.
-func idle(queue bool) func(b *compare.B) func(n int) {
-	return func(b *compare.B) func(n int) {
-		nodes := 1
-		if !queue {
-			nodes = 0
-		}
-		start(b, nodes)
-		return func(int) {
-			const time0 = 5 * time.Second
-			before := processorTime()
-			time.Sleep(time0)
-			b.Report("core_percent", 100*(processorTime()-before).Seconds()/time0.Seconds())
-			runtime.GC()
-			var m runtime.MemStats
-			runtime.ReadMemStats(&m)
-			b.Report("heap_mb", float64(m.HeapAlloc)/(1<<20))
-			b.Report("system_mb", float64(m.Sys-m.HeapReleased)/(1<<20))
-		}
-	}
-}
-
-func processorTime() time.Duration {
-	var u syscall.Rusage
-	compare.Must(syscall.Getrusage(syscall.RUSAGE_SELF, &u))
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }

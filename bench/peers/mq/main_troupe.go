@@ -10,114 +10,6 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// brokenRef is a typed reference to one actor of kind "broken".
-type brokenRef struct {
-	troupe.Handle
-}
-
-// brokenAt returns a typed reference to the actor that ref identifies.
-func brokenAt(from troupe.Caller, ref troupe.Ref) brokenRef {
-	return brokenRef{troupe.HandleOf(from, ref)}
-}
-
-// brokenOf returns a reference to the broken with the given id.
-func brokenOf(from troupe.Caller, id int64) brokenRef {
-	return brokenRef{troupe.HandleOf(from, troupe.ID("broken", id))}
-}
-
-// brokenNamed returns a reference to the broken with the given name.
-func brokenNamed(from troupe.Caller, name string) brokenRef {
-	return brokenRef{troupe.HandleNamed(from, "broken", name)}
-}
-
-// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
-func (r brokenRef) With(ctx context.Context) brokenRef {
-	return brokenRef{r.Handle.With(ctx)}
-}
-
-// Fail calls the handler broken.Fail and waits for its reply.
-//
-// Fail fails.
-func (r brokenRef) Fail(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &brokenFail, brokenFailArgs{})
-	return err
-}
-
-// SendFail sends a one-way message to broken.Fail without waiting.
-func (r brokenRef) SendFail() error {
-	return troupe.Post(r.Handle, &brokenFail, brokenFailArgs{})
-}
-
-// DurableFail sends a durable message to broken.Fail. The message survives
-// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
-// See PostDurable.
-func (r brokenRef) DurableFail() error {
-	return troupe.PostDurable(r.Handle, &brokenFail, time.Time{}, brokenFailArgs{})
-}
-
-// DurableFail is like brokenRef.DurableFail, but sends at the scheduled time.
-func (r brokenLater) DurableFail() error {
-	return troupe.PostDurable(r.handle, &brokenFail, r.at, brokenFailArgs{})
-}
-
-// WithdrawFail cancels the sender's scheduled messages that have these arguments, and
-// returns the number of canceled messages. See WithdrawDurable.
-func (r brokenRef) WithdrawFail() int {
-	return troupe.WithdrawDurable(r.Handle, &brokenFail, brokenFailArgs{})
-}
-
-// brokenLater schedules durable messages for a future time.
-type brokenLater struct {
-	handle troupe.Handle
-	at     time.Time
-}
-
-// At returns a reference that schedules durable messages for the given time. They are stored
-// in the sender's document and survive crashes. A message to the sender itself is a reminder.
-func (r brokenRef) At(at time.Time) brokenLater {
-	return brokenLater{r.Handle, at}
-}
-
-// brokenHandlers lists the handlers that the dispatcher calls. The interface avoids
-// an initialization cycle between the method variables and the handlers that use them.
-type brokenHandlers interface {
-	Fail(ctx context.Context) error
-}
-
-// If this does not compile, the handlers have changed: run "troupe gen".
-var _ brokenHandlers = (*broken)(nil)
-
-// brokenMethods lists the handlers in order of their numbers.
-var brokenMethods = []troupe.AnyMethod{&brokenFail}
-
-// TroupeMethods implements troupe.Dispatcher.
-func (*broken) TroupeMethods() []troupe.AnyMethod { return brokenMethods }
-
-type brokenFailArgs struct {
-}
-
-type brokenFailReply struct {
-}
-
-var brokenFail = troupe.Method[brokenFailArgs, brokenFailReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "Fail",
-		Number:  1,
-		Access:  troupe.AccessServer,
-		Durable: true,
-	},
-	Invoke:      brokenInvokeFail,
-	AppendArgs:  brokenFailAppendArgs,
-	ParseArgs:   brokenFailParseArgs,
-	AppendReply: brokenFailAppendReply,
-	ParseReply:  brokenFailParseReply,
-}
-
-func brokenInvokeFail(ctx context.Context, self any, _ *brokenFailArgs, _ *brokenFailReply) (err error) {
-	err = self.(brokenHandlers).Fail(ctx)
-	return err
-}
-
 // receiverRef is a typed reference to one actor of kind "receiver".
 type receiverRef struct {
 	troupe.Handle
@@ -145,7 +37,7 @@ func (r receiverRef) With(ctx context.Context) receiverRef {
 
 // Take calls the handler receiver.Take and waits for its reply.
 //
-// Take takes a letter in that was sent at that time, in nanoseconds since 1970.
+// Take counts a durable message. The argument, its send time, is only a payload.
 func (r receiverRef) Take(ctx context.Context, at int64) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &receiverTake, receiverTakeArgs{At: at})
 	return err
@@ -255,8 +147,8 @@ func (r senderRef) With(ctx context.Context) senderRef {
 
 // Send calls the handler sender.Send and waits for its reply.
 //
-// Send sends letters to the receiver of that number, one after the other, and saves each; 0: they
-// are events. It returns how many there was room for.
+// Send sends letters to the receiver of that number, one after the other, and saves each.
+// It returns how many there was room for.
 func (r senderRef) Send(ctx context.Context, to int64, letters int) (int, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &senderSend, senderSendArgs{To: to, Letters: letters})
 	return reply.R0, err
@@ -267,31 +159,17 @@ func (r senderRef) SendSend(to int64, letters int) error {
 	return troupe.Post(r.Handle, &senderSend, senderSendArgs{To: to, Letters: letters})
 }
 
-// SendTo calls the handler sender.SendTo and waits for its reply.
-//
-// SendTo is Send to one in trouble.
-func (r senderRef) SendTo(ctx context.Context, which string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &senderSendTo, senderSendToArgs{Which: which})
-	return err
-}
-
-// SendSendTo sends a one-way message to sender.SendTo without waiting.
-func (r senderRef) SendSendTo(which string) error {
-	return troupe.Post(r.Handle, &senderSendTo, senderSendToArgs{Which: which})
-}
-
 // senderHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type senderHandlers interface {
 	Send(ctx context.Context, to int64, letters int) (int, error)
-	SendTo(ctx context.Context, which string) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ senderHandlers = (*sender)(nil)
 
 // senderMethods lists the handlers in order of their numbers.
-var senderMethods = []troupe.AnyMethod{&senderSend, &senderSendTo}
+var senderMethods = []troupe.AnyMethod{&senderSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*sender) TroupeMethods() []troupe.AnyMethod { return senderMethods }
@@ -322,78 +200,6 @@ var senderSend = troupe.Method[senderSendArgs, senderSendReply]{
 func senderInvokeSend(ctx context.Context, self any, args *senderSendArgs, reply *senderSendReply) (err error) {
 	reply.R0, err = self.(senderHandlers).Send(ctx, args.To, args.Letters)
 	return err
-}
-
-type senderSendToArgs struct {
-	Which string `troupe:"1"`
-}
-
-type senderSendToReply struct {
-}
-
-var senderSendTo = troupe.Method[senderSendToArgs, senderSendToReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "SendTo",
-		Number:   2,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"which"},
-	},
-	Invoke:      senderInvokeSendTo,
-	AppendArgs:  senderSendToAppendArgs,
-	ParseArgs:   senderSendToParseArgs,
-	AppendReply: senderSendToAppendReply,
-	ParseReply:  senderSendToParseReply,
-}
-
-func senderInvokeSendTo(ctx context.Context, self any, args *senderSendToArgs, _ *senderSendToReply) (err error) {
-	err = self.(senderHandlers).SendTo(ctx, args.Which)
-	return err
-}
-
-func brokenFailAppendArgs(b []byte, _ *brokenFailArgs) []byte {
-	return b
-}
-
-func brokenFailParseArgs(b []byte, m *brokenFailArgs) error {
-	*m = brokenFailArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("brokenFailArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func brokenFailAppendReply(b []byte, _ *brokenFailReply) []byte {
-	return b
-}
-
-func brokenFailParseReply(b []byte, m *brokenFailReply) error {
-	*m = brokenFailReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("brokenFailReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func receiverTakeAppendArgs(b []byte, m *receiverTakeArgs) []byte {
@@ -509,57 +315,6 @@ func senderSendParseReply(b []byte, m *senderSendReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("senderSendReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func senderSendToAppendArgs(b []byte, m *senderSendToArgs) []byte {
-	if m.Which != "" {
-		b = wire.PutString(b, 0xa, m.Which)
-	}
-	return b
-}
-
-func senderSendToParseArgs(b []byte, m *senderSendToArgs) error {
-	*m = senderSendToArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Which
-			m.Which, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("senderSendToArgs 1:Which", tag, i)
-		}
-	}
-	return nil
-}
-
-func senderSendToAppendReply(b []byte, _ *senderSendToReply) []byte {
-	return b
-}
-
-func senderSendToParseReply(b []byte, m *senderSendToReply) error {
-	*m = senderSendToReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("senderSendToReply", tag, i)
 		}
 	}
 	return nil

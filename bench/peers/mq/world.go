@@ -29,14 +29,14 @@ type world struct {
 	client string // address of one of the servers
 }
 
-// start starts one node by itself or a cluster of three; with none, a node without a queue.
-func start(b *compare.B, count int) *world {
+// start starts a cluster of three nodes.
+func start(b *compare.B) *world {
 	w := &world{tally: &tally{}}
 	dir, err := os.MkdirTemp("", "mqbench")
 	compare.Must(err)
 	b.Cleanup(func() { _ = os.RemoveAll(dir) })
 	store := ormtest.NewMemory()
-	ports := freePorts(max(count, 1))
+	ports := freePorts(3)
 	w.client = fmt.Sprint("nats://127.0.0.1:", ports[0]+200)
 	var list []troupe.Server
 	for i, port := range ports {
@@ -46,11 +46,8 @@ func start(b *compare.B, count int) *world {
 	queues := make([]*mq.Queue, len(list))
 	var starting sync.WaitGroup
 	for i, s := range list {
-		var cluster *troupe.ClusterConfig
-		if count > 1 {
-			cluster = &troupe.ClusterConfig{
-				Name: "bench", Listen: s.Addr, Dev: true, Voter: true, Bootstrap: list, DataDir: filepath.Join(dir, s.Name), TTL: 10 * time.Second, LowDisk: -1, Ballast: -1,
-			}
+		cluster := &troupe.ClusterConfig{
+			Name: "bench", Listen: s.Addr, Dev: true, Voter: true, Bootstrap: list, DataDir: filepath.Join(dir, s.Name), TTL: 10 * time.Second, LowDisk: -1, Ballast: -1,
 		}
 		log := slog.New(slog.DiscardHandler)
 		node, err := troupe.New(troupe.Config{Name: s.Name, Logger: log, Cluster: cluster, Late: -1})
@@ -59,34 +56,26 @@ func start(b *compare.B, count int) *world {
 		compare.Must(err)
 		troupe.Provide(node, db)
 		troupe.Provide(node, w.tally)
-		if count > 0 {
-			queues[i], err = mq.Join(node, mq.Config{DataDir: filepath.Join(dir, "queue", s.Name), Metrics: w.tally})
-			compare.Must(err)
-		}
-		compare.Must(node.Register(troupe.Virtual[sender]("sender"), troupe.Virtual[receiver]("receiver"), troupe.Virtual[broken]("broken")))
+		queues[i], err = mq.Join(node, mq.Config{DataDir: filepath.Join(dir, "queue", s.Name), Metrics: w.tally})
+		compare.Must(err)
+		compare.Must(node.Register(troupe.Virtual[sender]("sender"), troupe.Virtual[receiver]("receiver")))
 		w.nodes[i] = node
 		b.Cleanup(func() {
 			ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 			defer cancel()
-			err := node.Stop(ctx) // the others may have gone before
-			if queues[i] != nil {
-				err = errors.Join(err, queues[i].Stop(ctx))
-			}
-			_ = errors.Join(err, db.Close(ctx))
+			_ = errors.Join(node.Stop(ctx), queues[i].Stop(ctx), db.Close(ctx)) // the others may have gone before
 		})
 		starting.Go(func() { compare.Must(node.Start(b.Context)) })
 	}
 	starting.Wait()
 	for _, q := range queues {
-		if q != nil {
-			compare.Must(q.Wait(b.Context))
-		}
+		compare.Must(q.Wait(b.Context))
 	}
 	return w
 }
 
 func documents() []*orm.Type {
-	return append(mq.Documents(), orm.Document[senderData]("sender"), orm.Document[receiverData]("receiver"), orm.Document[brokenData]("broken"))
+	return append(mq.Documents(), orm.Document[senderData]("sender"), orm.Document[receiverData]("receiver"))
 }
 
 // freePorts returns ports that are free along with those 100 and 200 above.
