@@ -2229,6 +2229,397 @@ func raceCommands(ctx context.Context, self any, seat room2.Seat, method int32, 
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "race", method)
 }
 
+// RingRef is a typed reference to one actor of kind "ring".
+type RingRef struct {
+	troupe.Handle
+}
+
+// RingAt returns a typed reference to the actor that ref identifies.
+func RingAt(from troupe.Caller, ref troupe.Ref) RingRef {
+	return RingRef{troupe.HandleOf(from, ref)}
+}
+
+// RingOf returns a reference to the ring with the given id.
+func RingOf(from troupe.Caller, id int64) RingRef {
+	return RingRef{troupe.HandleOf(from, troupe.ID("ring", id))}
+}
+
+// RingNamed returns a reference to the ring with the given name.
+func RingNamed(from troupe.Caller, name string) RingRef {
+	return RingRef{troupe.HandleNamed(from, "ring", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r RingRef) With(ctx context.Context) RingRef {
+	return RingRef{r.Handle.With(ctx)}
+}
+
+// RoomCommand calls the handler Ring.RoomCommand and waits for its reply.
+//
+// RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
+// place if the room has commands. Games do not call it.
+func (r RingRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &ringRoomCommand, ringRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return reply.Reply, err
+}
+
+// SendRoomCommand sends a one-way message to Ring.RoomCommand without waiting.
+func (r RingRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
+	return troupe.Post(r.Handle, &ringRoomCommand, ringRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+}
+
+// AbortRoom calls the handler Ring.AbortRoom and waits for its reply.
+//
+// AbortRoom ends the game without results: each player that has none yet gets a Result with
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+func (r RingRef) AbortRoom(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &ringAbortRoom, ringAbortRoomArgs{})
+	return err
+}
+
+// SendAbortRoom sends a one-way message to Ring.AbortRoom without waiting.
+func (r RingRef) SendAbortRoom() error {
+	return troupe.Post(r.Handle, &ringAbortRoom, ringAbortRoomArgs{})
+}
+
+// RoomMessage calls the handler Ring.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r RingRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &ringRoomMessage, ringRoomMessageArgs{Data: data})
+	return reply.Reply, err
+}
+
+// SendRoomMessage sends a one-way message to Ring.RoomMessage without waiting.
+func (r RingRef) SendRoomMessage(data []byte) error {
+	return troupe.Post(r.Handle, &ringRoomMessage, ringRoomMessageArgs{Data: data})
+}
+
+// Punch calls the handler Ring.Punch and waits for its reply.
+//
+// Punch is an ordinary command.
+func (r RingRef) Punch(ctx context.Context, a0 room2.Seat, n int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &ringPunch, ringPunchArgs{A0: a0, N: n})
+	return err
+}
+
+// SendPunch sends a one-way message to Ring.Punch without waiting.
+func (r RingRef) SendPunch(a0 room2.Seat, n int32) error {
+	return troupe.Post(r.Handle, &ringPunch, ringPunchArgs{A0: a0, N: n})
+}
+
+// Kick calls the handler Ring.Kick and waits for its reply.
+//
+// Kick is another one.
+func (r RingRef) Kick(ctx context.Context, a0 room2.Seat, n int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &ringKick, ringKickArgs{A0: a0, N: n})
+	return err
+}
+
+// SendKick sends a one-way message to Ring.Kick without waiting.
+func (r RingRef) SendKick(a0 room2.Seat, n int32) error {
+	return troupe.Post(r.Handle, &ringKick, ringKickArgs{A0: a0, N: n})
+}
+
+// Throw calls the handler Ring.Throw and waits for its reply.
+//
+// Throw is an atomic command.
+func (r RingRef) Throw(ctx context.Context, a0 room2.Seat, n int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &ringThrow, ringThrowArgs{A0: a0, N: n})
+	return err
+}
+
+// SendThrow sends a one-way message to Ring.Throw without waiting.
+func (r RingRef) SendThrow(a0 room2.Seat, n int32) error {
+	return troupe.Post(r.Handle, &ringThrow, ringThrowArgs{A0: a0, N: n})
+}
+
+// Cheer calls the handler Ring.Cheer and waits for its reply.
+//
+// Cheer is a durable message.
+func (r RingRef) Cheer(ctx context.Context, n int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &ringCheer, ringCheerArgs{N: n})
+	return err
+}
+
+// SendCheer sends a one-way message to Ring.Cheer without waiting.
+func (r RingRef) SendCheer(n int32) error {
+	return troupe.Post(r.Handle, &ringCheer, ringCheerArgs{N: n})
+}
+
+// DurableCheer sends a durable message to Ring.Cheer. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
+func (r RingRef) DurableCheer(n int32) error {
+	return troupe.PostDurable(r.Handle, &ringCheer, time.Time{}, ringCheerArgs{N: n})
+}
+
+// DurableCheer is like RingRef.DurableCheer, but sends at the scheduled time.
+func (r RingLater) DurableCheer(n int32) error {
+	return troupe.PostDurable(r.handle, &ringCheer, r.at, ringCheerArgs{N: n})
+}
+
+// WithdrawCheer cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
+func (r RingRef) WithdrawCheer(n int32) int {
+	return troupe.WithdrawDurable(r.Handle, &ringCheer, ringCheerArgs{N: n})
+}
+
+// RingLater schedules durable messages for a future time.
+type RingLater struct {
+	handle troupe.Handle
+	at     time.Time
+}
+
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
+func (r RingRef) At(at time.Time) RingLater {
+	return RingLater{r.Handle, at}
+}
+
+// ringHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type ringHandlers interface {
+	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
+	AbortRoom(ctx context.Context) error
+	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	Punch(ctx context.Context, a0 room2.Seat, n int32) error
+	Kick(ctx context.Context, a0 room2.Seat, n int32) error
+	Throw(ctx context.Context, a0 room2.Seat, n int32) error
+	Cheer(ctx context.Context, n int32) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ ringHandlers = (*Ring)(nil)
+
+// ringMethods lists the handlers in order of their numbers.
+var ringMethods = []troupe.AnyMethod{&ringRoomCommand, &ringAbortRoom, &ringRoomMessage, &ringPunch, &ringKick, &ringThrow, &ringCheer}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Ring) TroupeMethods() []troupe.AnyMethod { return ringMethods }
+
+type ringRoomCommandArgs struct {
+	Pass   int64  `troupe:"1"`
+	Method int32  `troupe:"2"`
+	Args   []byte `troupe:"3"`
+	OneWay bool   `troupe:"4"`
+}
+
+type ringRoomCommandReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+var ringRoomCommand = troupe.Method[ringRoomCommandArgs, ringRoomCommandReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "RoomCommand",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"pass", "method", "args", "oneWay"},
+		Secret:   []string{"args"},
+	},
+	Invoke:      ringInvokeRoomCommand,
+	AppendArgs:  ringRoomCommandAppendArgs,
+	ParseArgs:   ringRoomCommandParseArgs,
+	AppendReply: ringRoomCommandAppendReply,
+	ParseReply:  ringRoomCommandParseReply,
+}
+
+func ringInvokeRoomCommand(ctx context.Context, self any, args *ringRoomCommandArgs, reply *ringRoomCommandReply) (err error) {
+	reply.Reply, err = room2.Dispatch(ctx, self, ringCommands, args.Pass, args.Method, args.Args, args.OneWay)
+	return err
+}
+
+type ringAbortRoomArgs struct {
+}
+
+type ringAbortRoomReply struct {
+}
+
+var ringAbortRoom = troupe.Method[ringAbortRoomArgs, ringAbortRoomReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:    "AbortRoom",
+		Number:  2,
+		Access:  troupe.AccessServer,
+		Support: true,
+	},
+	Invoke:      ringInvokeAbortRoom,
+	AppendArgs:  ringAbortRoomAppendArgs,
+	ParseArgs:   ringAbortRoomParseArgs,
+	AppendReply: ringAbortRoomAppendReply,
+	ParseReply:  ringAbortRoomParseReply,
+}
+
+func ringInvokeAbortRoom(ctx context.Context, self any, _ *ringAbortRoomArgs, _ *ringAbortRoomReply) (err error) {
+	err = self.(ringHandlers).AbortRoom(ctx)
+	return err
+}
+
+type ringRoomMessageArgs struct {
+	Data []byte `troupe:"1"`
+}
+
+type ringRoomMessageReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+var ringRoomMessage = troupe.Method[ringRoomMessageArgs, ringRoomMessageReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "RoomMessage",
+		Number:   3,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"data"},
+	},
+	Invoke:      ringInvokeRoomMessage,
+	AppendArgs:  ringRoomMessageAppendArgs,
+	ParseArgs:   ringRoomMessageParseArgs,
+	AppendReply: ringRoomMessageAppendReply,
+	ParseReply:  ringRoomMessageParseReply,
+}
+
+func ringInvokeRoomMessage(ctx context.Context, self any, args *ringRoomMessageArgs, reply *ringRoomMessageReply) (err error) {
+	reply.Reply, err = self.(ringHandlers).RoomMessage(ctx, args.Data)
+	return err
+}
+
+type ringPunchArgs struct {
+	A0 room2.Seat `troupe:"1"`
+	N  int32      `troupe:"2"`
+}
+
+type ringPunchReply struct {
+}
+
+var ringPunch = troupe.Method[ringPunchArgs, ringPunchReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Punch",
+		Number:   4,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"a0", "n"},
+	},
+	Invoke:      ringInvokePunch,
+	AppendArgs:  ringPunchAppendArgs,
+	ParseArgs:   ringPunchParseArgs,
+	AppendReply: ringPunchAppendReply,
+	ParseReply:  ringPunchParseReply,
+}
+
+func ringInvokePunch(ctx context.Context, self any, args *ringPunchArgs, _ *ringPunchReply) (err error) {
+	err = self.(ringHandlers).Punch(ctx, args.A0, args.N)
+	return err
+}
+
+type ringKickArgs struct {
+	A0 room2.Seat `troupe:"1"`
+	N  int32      `troupe:"2"`
+}
+
+type ringKickReply struct {
+}
+
+var ringKick = troupe.Method[ringKickArgs, ringKickReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Kick",
+		Number:   5,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"a0", "n"},
+	},
+	Invoke:      ringInvokeKick,
+	AppendArgs:  ringKickAppendArgs,
+	ParseArgs:   ringKickParseArgs,
+	AppendReply: ringKickAppendReply,
+	ParseReply:  ringKickParseReply,
+}
+
+func ringInvokeKick(ctx context.Context, self any, args *ringKickArgs, _ *ringKickReply) (err error) {
+	err = self.(ringHandlers).Kick(ctx, args.A0, args.N)
+	return err
+}
+
+type ringThrowArgs struct {
+	A0 room2.Seat `troupe:"1"`
+	N  int32      `troupe:"2"`
+}
+
+type ringThrowReply struct {
+}
+
+var ringThrow = troupe.Method[ringThrowArgs, ringThrowReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Throw",
+		Number:   6,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"a0", "n"},
+	},
+	Invoke:      ringInvokeThrow,
+	AppendArgs:  ringThrowAppendArgs,
+	ParseArgs:   ringThrowParseArgs,
+	AppendReply: ringThrowAppendReply,
+	ParseReply:  ringThrowParseReply,
+}
+
+func ringInvokeThrow(ctx context.Context, self any, args *ringThrowArgs, _ *ringThrowReply) (err error) {
+	return troupe.RunAtomic(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(ringHandlers).Throw(ctx, args.A0, args.N)
+		return err
+	})
+}
+
+type ringCheerArgs struct {
+	N int32 `troupe:"1"`
+}
+
+type ringCheerReply struct {
+}
+
+var ringCheer = troupe.Method[ringCheerArgs, ringCheerReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Cheer",
+		Number:   7,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"n"},
+		Durable:  true,
+	},
+	Invoke:      ringInvokeCheer,
+	AppendArgs:  ringCheerAppendArgs,
+	ParseArgs:   ringCheerParseArgs,
+	AppendReply: ringCheerAppendReply,
+	ParseReply:  ringCheerParseReply,
+}
+
+func ringInvokeCheer(ctx context.Context, self any, args *ringCheerArgs, _ *ringCheerReply) (err error) {
+	err = self.(ringHandlers).Cheer(ctx, args.N)
+	return err
+}
+
+// ringCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
+func ringCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
+	switch method {
+	case 4:
+		var parsed ringPunchArgs
+		if err := ringPunchParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Punch: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.A0 = seat
+		return nil, ringInvokePunch(ctx, self, &parsed, nil)
+	case 5:
+		var parsed ringKickArgs
+		if err := ringKickParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Kick: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.A0 = seat
+		return nil, ringInvokeKick(ctx, self, &parsed, nil)
+	case 6:
+		var parsed ringThrowArgs
+		if err := ringThrowParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Throw: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.A0 = seat
+		return nil, ringInvokeThrow(ctx, self, &parsed, nil)
+	}
+	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "ring", method)
+}
+
 // TableRef is a typed reference to one actor of kind "table".
 type TableRef struct {
 	troupe.Handle
@@ -5078,6 +5469,422 @@ func raceLoadParseReply(b []byte, m *raceLoadReply) error {
 	return nil
 }
 
+func ringRoomCommandAppendArgs(b []byte, m *ringRoomCommandArgs) []byte {
+	if m.Pass != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
+	}
+	if m.Method != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Method))
+	}
+	if len(m.Args) > 0 {
+		b = wire.PutBytes(b, 0x1a, m.Args)
+	}
+	if m.OneWay {
+		b = append(b, 0x20, 1)
+	}
+	return b
+}
+
+func ringRoomCommandParseArgs(b []byte, m *ringRoomCommandArgs) error {
+	*m = ringRoomCommandArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Pass
+			m.Pass = int64(v)
+		case 0x10: // Method
+			m.Method = int32(v)
+			if uint64(m.Method) != v {
+				i = wire.BadRange
+			}
+		case 0x1a: // Args
+			m.Args, i = wire.CloneAt(b, i)
+		case 0x20: // OneWay
+			m.OneWay = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("ringRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringRoomCommandAppendReply(b []byte, m *ringRoomCommandReply) []byte {
+	if len(m.Reply) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Reply)
+	}
+	return b
+}
+
+func ringRoomCommandParseReply(b []byte, m *ringRoomCommandReply) error {
+	*m = ringRoomCommandReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("ringRoomCommandReply 1:Reply", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringAbortRoomAppendArgs(b []byte, _ *ringAbortRoomArgs) []byte {
+	return b
+}
+
+func ringAbortRoomParseArgs(b []byte, m *ringAbortRoomArgs) error {
+	*m = ringAbortRoomArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("ringAbortRoomArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringAbortRoomAppendReply(b []byte, _ *ringAbortRoomReply) []byte {
+	return b
+}
+
+func ringAbortRoomParseReply(b []byte, m *ringAbortRoomReply) error {
+	*m = ringAbortRoomReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("ringAbortRoomReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringRoomMessageAppendArgs(b []byte, m *ringRoomMessageArgs) []byte {
+	if len(m.Data) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Data)
+	}
+	return b
+}
+
+func ringRoomMessageParseArgs(b []byte, m *ringRoomMessageArgs) error {
+	*m = ringRoomMessageArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Data
+			m.Data, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("ringRoomMessageArgs 1:Data", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringRoomMessageAppendReply(b []byte, m *ringRoomMessageReply) []byte {
+	if len(m.Reply) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Reply)
+	}
+	return b
+}
+
+func ringRoomMessageParseReply(b []byte, m *ringRoomMessageReply) error {
+	*m = ringRoomMessageReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("ringRoomMessageReply 1:Reply", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringPunchAppendArgs(b []byte, m *ringPunchArgs) []byte {
+	if m.A0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.A0))
+	}
+	if m.N != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.N))
+	}
+	return b
+}
+
+func ringPunchParseArgs(b []byte, m *ringPunchArgs) error {
+	*m = ringPunchArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // A0
+			m.A0 = room2.Seat(v)
+			if uint64(m.A0) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // N
+			m.N = int32(v)
+			if uint64(m.N) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("ringPunchArgs 1:A0 2:N", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringPunchAppendReply(b []byte, _ *ringPunchReply) []byte {
+	return b
+}
+
+func ringPunchParseReply(b []byte, m *ringPunchReply) error {
+	*m = ringPunchReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("ringPunchReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringKickAppendArgs(b []byte, m *ringKickArgs) []byte {
+	if m.A0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.A0))
+	}
+	if m.N != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.N))
+	}
+	return b
+}
+
+func ringKickParseArgs(b []byte, m *ringKickArgs) error {
+	*m = ringKickArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // A0
+			m.A0 = room2.Seat(v)
+			if uint64(m.A0) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // N
+			m.N = int32(v)
+			if uint64(m.N) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("ringKickArgs 1:A0 2:N", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringKickAppendReply(b []byte, _ *ringKickReply) []byte {
+	return b
+}
+
+func ringKickParseReply(b []byte, m *ringKickReply) error {
+	*m = ringKickReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("ringKickReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringThrowAppendArgs(b []byte, m *ringThrowArgs) []byte {
+	if m.A0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.A0))
+	}
+	if m.N != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.N))
+	}
+	return b
+}
+
+func ringThrowParseArgs(b []byte, m *ringThrowArgs) error {
+	*m = ringThrowArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // A0
+			m.A0 = room2.Seat(v)
+			if uint64(m.A0) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // N
+			m.N = int32(v)
+			if uint64(m.N) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("ringThrowArgs 1:A0 2:N", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringThrowAppendReply(b []byte, _ *ringThrowReply) []byte {
+	return b
+}
+
+func ringThrowParseReply(b []byte, m *ringThrowReply) error {
+	*m = ringThrowReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("ringThrowReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringCheerAppendArgs(b []byte, m *ringCheerArgs) []byte {
+	if m.N != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.N))
+	}
+	return b
+}
+
+func ringCheerParseArgs(b []byte, m *ringCheerArgs) error {
+	*m = ringCheerArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // N
+			m.N = int32(v)
+			if uint64(m.N) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("ringCheerArgs 1:N", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringCheerAppendReply(b []byte, _ *ringCheerReply) []byte {
+	return b
+}
+
+func ringCheerParseReply(b []byte, m *ringCheerReply) error {
+	*m = ringCheerReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("ringCheerReply", tag, i)
+		}
+	}
+	return nil
+}
+
 func tableRoomCommandAppendArgs(b []byte, m *tableRoomCommandArgs) []byte {
 	if m.Pass != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
@@ -5642,6 +6449,15 @@ func (*Car) LiveView() int32 { return 4 }
 func (*CasinoData) LiveView() int32 { return 6 }
 
 // LiveView returns the number that identifies the view to clients.
+func (*Fighter) LiveView() int32 { return 8 }
+
+// LiveView returns the number that identifies the view to clients.
+func (*Hit) LiveView() int32 { return 9 }
+
+// LiveEvent marks the type as a room.Event.
+func (*Hit) LiveEvent() {}
+
+// LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }
 
 // LiveView returns the number that identifies the view to clients.
@@ -5649,6 +6465,9 @@ func (*QuizData) LiveView() int32 { return 5 }
 
 // LiveView returns the number that identifies the view to clients.
 func (*RaceData) LiveView() int32 { return 3 }
+
+// LiveView returns the number that identifies the view to clients.
+func (*RingData) LiveView() int32 { return 7 }
 
 // LiveView returns the number that identifies the view to clients.
 func (*TableData) LiveView() int32 { return 2 }

@@ -16,12 +16,16 @@ import (
 const FirstPayingPlayer = 1000
 
 // Ticket is what a room knows about a player.
-type Ticket struct{ Level int32 }
+type Ticket struct {
+	Level int32
+	Ratio float64
+}
 
 // Prize is the result of a room.
 type Prize struct {
 	Gold    int64
 	Ballast []byte
+	Ratio   float64
 }
 
 // PlayerData is a player's document.
@@ -37,6 +41,7 @@ type PlayerData struct {
 	Fault string
 	Left  int32 // results with Gone
 	Fee   int64
+	Ratio float64 // of the last result
 }
 
 // Player is the actor of one player.
@@ -74,6 +79,7 @@ func (p *Player) charge(context.Context, room.Entry) error {
 func (p *Player) pay(ctx context.Context, result room.Result[Prize]) error {
 	d := &p.Doc.Data
 	d.Gold += result.Value.Gold + result.Payout
+	d.Ratio = result.Value.Ratio
 	d.Results++
 	if result.Aborted {
 		d.Aborted++

@@ -514,6 +514,75 @@ type raceLoadArgs struct {
 type raceLoadReply struct {
 }
 
+// RingClient sends commands to the player's current room, which must be of kind "ring".
+// Its methods return the errors of client.Client.Call.
+type RingClient struct {
+	session *client.Client
+}
+
+// NewRingClient returns a client for the player's current room.
+func NewRingClient(session *client.Client) RingClient { return RingClient{session: session} }
+
+// Punch calls the handler Ring.Punch and waits for its reply.
+//
+// Punch is an ordinary command.
+func (r RingClient) Punch(ctx context.Context, n int32) error {
+	_, err := troupeCallCommand(ctx, r.session, "ring", 4, ringPunchAppendArgs(nil, &ringPunchArgs{N: n}), ringPunchParseReply)
+	return err
+}
+
+// SendPunch sends a one-way message to Ring.Punch without waiting.
+func (r RingClient) SendPunch(n int32) error {
+	return troupeSendCommand(r.session, "ring", 4, ringPunchAppendArgs(nil, &ringPunchArgs{N: n}))
+}
+
+// Kick calls the handler Ring.Kick and waits for its reply.
+//
+// Kick is another one.
+func (r RingClient) Kick(ctx context.Context, n int32) error {
+	_, err := troupeCallCommand(ctx, r.session, "ring", 5, ringKickAppendArgs(nil, &ringKickArgs{N: n}), ringKickParseReply)
+	return err
+}
+
+// SendKick sends a one-way message to Ring.Kick without waiting.
+func (r RingClient) SendKick(n int32) error {
+	return troupeSendCommand(r.session, "ring", 5, ringKickAppendArgs(nil, &ringKickArgs{N: n}))
+}
+
+// Throw calls the handler Ring.Throw and waits for its reply.
+//
+// Throw is an atomic command.
+func (r RingClient) Throw(ctx context.Context, n int32) error {
+	_, err := troupeCallCommand(ctx, r.session, "ring", 6, ringThrowAppendArgs(nil, &ringThrowArgs{N: n}), ringThrowParseReply)
+	return err
+}
+
+// SendThrow sends a one-way message to Ring.Throw without waiting.
+func (r RingClient) SendThrow(n int32) error {
+	return troupeSendCommand(r.session, "ring", 6, ringThrowAppendArgs(nil, &ringThrowArgs{N: n}))
+}
+
+type ringPunchArgs struct {
+	N int32 `troupe:"2"`
+}
+
+type ringPunchReply struct {
+}
+
+type ringKickArgs struct {
+	N int32 `troupe:"2"`
+}
+
+type ringKickReply struct {
+}
+
+type ringThrowArgs struct {
+	N int32 `troupe:"2"`
+}
+
+type ringThrowReply struct {
+}
+
 // TableClient sends commands to the player's current room, which must be of kind "table".
 // Its methods return the errors of client.Client.Call.
 type TableClient struct {
@@ -582,6 +651,23 @@ type CasinoDataState struct {
 
 // LiveView returns the number that identifies the view.
 func (*CasinoDataState) LiveView() int32 { return 6 }
+
+// FighterState is what clients see of Fighter. Receive it with a live.SpaceMirror[FighterState].
+type FighterState struct {
+	Count int32 `troupe:"1" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*FighterState) LiveView() int32 { return 8 }
+
+// HitEvent is what clients see of Hit. Receive it with a live.Events[HitEvent].
+type HitEvent struct {
+	Count int32  `troupe:"1" live:"all"`
+	Text  string `troupe:"2" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*HitEvent) LiveView() int32 { return 9 }
 
 // PlayerDataState is what clients see of PlayerData. Receive it with a live.Mirror[PlayerDataState].
 type PlayerDataState struct {
@@ -669,6 +755,15 @@ type RaceDataState struct {
 
 // LiveView returns the number that identifies the view.
 func (*RaceDataState) LiveView() int32 { return 3 }
+
+// RingDataState is what clients see of RingData. Receive it with a live.Mirror[RingDataState].
+type RingDataState struct {
+	Count int32    `troupe:"1" live:"all"`
+	Chat  []string `troupe:"2" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*RingDataState) LiveView() int32 { return 7 }
 
 // TableDataState is what clients see of TableData. Receive it with a live.Mirror[TableDataState].
 type TableDataState struct {
@@ -1317,6 +1412,84 @@ func raceLoadParseReply(b []byte, m *raceLoadReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("raceLoadReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringPunchAppendArgs(b []byte, m *ringPunchArgs) []byte {
+	if m.N != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.N))
+	}
+	return b
+}
+
+func ringPunchParseReply(b []byte, m *ringPunchReply) error {
+	*m = ringPunchReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("ringPunchReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringKickAppendArgs(b []byte, m *ringKickArgs) []byte {
+	if m.N != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.N))
+	}
+	return b
+}
+
+func ringKickParseReply(b []byte, m *ringKickReply) error {
+	*m = ringKickReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("ringKickReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func ringThrowAppendArgs(b []byte, m *ringThrowArgs) []byte {
+	if m.N != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.N))
+	}
+	return b
+}
+
+func ringThrowParseReply(b []byte, m *ringThrowReply) error {
+	*m = ringThrowReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("ringThrowReply", tag, i)
 		}
 	}
 	return nil

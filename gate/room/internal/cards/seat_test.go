@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package brawl
+package cards_test
 
 import (
 	"context"
@@ -15,6 +15,7 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/gate/room/internal/cards"
 )
 
 func TestCommandDoesNotReachTheNextRoom(t *testing.T) {
@@ -26,7 +27,7 @@ func TestCommandDoesNotReachTheNextRoom(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inWorld(t, 3, Script{Command: move}, func(t *testing.T, w *world) {
+			inWorld(t, 3, cards.Script{Command: move}, func(t *testing.T, w *world) {
 				link := w.Link(gatetest.LinkConfig{RoundTrip: 50 * time.Millisecond})
 				ann, bob := w.connectBy(link.Dial, 1, client.Config{Login: w.firstAt(1, 2)}), w.connect(2)
 				w.open("first", ann, bob)
@@ -44,7 +45,7 @@ func TestCommandDoesNotReachTheNextRoom(t *testing.T) {
 }
 
 func TestCommandDoesNotReachASeatThatTheServerHasRequested(t *testing.T) {
-	inWorld(t, 1, Script{Command: move}, func(t *testing.T, w *world) {
+	inWorld(t, 1, cards.Script{Command: move}, func(t *testing.T, w *world) {
 		link, player := w.Link(gatetest.LinkConfig{}), troupe.ID("player", 1)
 		ann := w.connectBy(link.Dial, 1, client.Config{})
 		w.open("first", ann)
@@ -52,14 +53,14 @@ func TestCommandDoesNotReachASeatThatTheServerHasRequested(t *testing.T) {
 		wait(time.Second)
 		link.Cut()
 		require.NoError(t, w.Node(0).Call(t.Context(), player, "Leave", nil))
-		require.NoError(t, w.Node(0).Call(t.Context(), player, "Practice", nil))
+		require.NoError(t, w.Node(0).Call(t.Context(), player, "Private", nil, "ring", ""))
 		requireNoSeat(t, ann.Punch(t.Context(), succeed))
 		require.NoError(t, ann.Punch(t.Context(), succeed))
 	})
 }
 
 func TestProbeDoesNotShortenASession(t *testing.T) {
-	inWorld(t, 1, Script{Command: move}, func(t *testing.T, w *world) {
+	inWorld(t, 1, cards.Script{Command: move}, func(t *testing.T, w *world) {
 		link := w.Link(gatetest.LinkConfig{})
 		var pause sync.Once
 		onState := func(e client.Event) {
@@ -79,7 +80,7 @@ func TestProbeDoesNotShortenASession(t *testing.T) {
 func TestCommandBetweenSessions(t *testing.T) {
 	for name, hasRematch := range map[string]bool{"same room": false, "next room": true} {
 		t.Run(name, func(t *testing.T) {
-			inWorld(t, 1, Script{Command: move}, func(t *testing.T, w *world) {
+			inWorld(t, 1, cards.Script{Command: move}, func(t *testing.T, w *world) {
 				login, logins := w.firstAt(1, 0), 0
 				slowLogin := func(ctx context.Context) (client.Ticket, error) {
 					time.Sleep(time.Duration(logins) * 4 * time.Second)
@@ -112,11 +113,11 @@ func TestCommandBetweenSessions(t *testing.T) {
 }
 
 func TestCommandRightAfterTheReplyWithTheSeat(t *testing.T) {
-	inWorld(t, 3, Script{Command: move}, func(t *testing.T, w *world) {
+	inWorld(t, 3, cards.Script{Command: move}, func(t *testing.T, w *world) {
 		for node := range 3 {
 			ann := w.connectBy(w.Dial, 1, client.Config{Login: w.firstAt(1, node)})
 			for range 5 {
-				require.NoError(t, ann.Practice(t.Context()))
+				require.NoError(t, ann.Private(t.Context(), "ring", ""))
 				require.NoError(t, ann.Punch(t.Context(), succeed))
 				require.NoError(t, ann.Leave(t.Context()))
 			}
@@ -129,7 +130,7 @@ func TestSilentPlayerIsAbsent(t *testing.T) {
 	for name, bytesPerTick := range map[string]int{"still": 0, "busy": 600} {
 		t.Run(name, func(t *testing.T) {
 			var absent sync.Map
-			script := Script{Rules: func(r *Ring) rules {
+			script := cards.Script{Rules: func(r *cards.Ring) rules {
 				tick := func() {
 					r.Doc.Data.Chat = []string{strings.Repeat(time.Now().Format("05.000"), bytesPerTick/6)}
 				}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package brawl
+package cards_test
 
 import (
 	"context"
@@ -9,10 +9,11 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe/gate/room/internal/cards"
 )
 
 func TestOnlyFirstPanicOfBusyRoomRestartsIt(t *testing.T) {
-	inWorld(t, 1, Script{Command: move}, func(t *testing.T, w *world) {
+	inWorld(t, 1, cards.Script{Command: move}, func(t *testing.T, w *world) {
 		ctx := t.Context()
 		ann, bob := w.pair()
 		for range 10 {
@@ -40,14 +41,14 @@ func TestOnlyFirstPanicOfBusyRoomRestartsIt(t *testing.T) {
 }
 
 func TestPanicInQuietRoomUndoesOnlyItsCommand(t *testing.T) {
-	cheer := func(ctx context.Context, r *Ring, then int32) error {
-		err := RingAt(r, r.Ref()).DurableCheer(100)
+	cheer := func(ctx context.Context, r *cards.Ring, then int32) error {
+		err := cards.RingAt(r, r.Ref()).DurableCheer(100)
 		if err != nil {
 			return err
 		}
 		return move(ctx, r, then)
 	}
-	inWorld(t, 1, Script{Command: cheer}, func(t *testing.T, w *world) {
+	inWorld(t, 1, cards.Script{Command: cheer}, func(t *testing.T, w *world) {
 		ann, bob := w.pair()
 		require.NoError(t, bob.Punch(t.Context(), succeed))
 		require.Error(t, ann.Punch(t.Context(), explode))
@@ -59,11 +60,11 @@ func TestPanicInQuietRoomUndoesOnlyItsCommand(t *testing.T) {
 }
 
 func TestPanicKeepsWhatItsCommandHasSaved(t *testing.T) {
-	saveFirst := func(ctx context.Context, r *Ring, then int32) error {
+	saveFirst := func(ctx context.Context, r *cards.Ring, then int32) error {
 		r.Doc.Data.Count = 100
 		return errors.Join(r.Doc.Save(ctx), move(ctx, r, then))
 	}
-	inWorld(t, 1, Script{Command: saveFirst}, func(t *testing.T, w *world) {
+	inWorld(t, 1, cards.Script{Command: saveFirst}, func(t *testing.T, w *world) {
 		ann, _ := w.pair()
 		require.Error(t, ann.Punch(t.Context(), explode))
 		require.Equal(t, 100, w.savedCount("first"))

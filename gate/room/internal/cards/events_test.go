@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package brawl
+package cards_test
 
 import (
 	"context"
@@ -10,17 +10,18 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/gate/room/internal/cards"
 )
 
 func TestEventsFollowTheState(t *testing.T) {
-	withSpace := func(r *Ring) rules {
-		open := func(context.Context, room.Opening[Score]) error {
-			r.Doc.Data.Fighters = []*Fighter{{}}
+	withSpace := func(r *cards.Ring) rules {
+		open := func(context.Context, room.Opening[cards.Ticket]) error {
+			r.Doc.Data.Fighters = []*cards.Fighter{{}}
 			return nil
 		}
 		return rules{Open: open, Tick: func() {}, Spaces: []room.Space{room.SpaceOf(&r.Doc.Data.Fighters)}}
 	}
-	for name, script := range map[string]Script{"view": {Command: move}, "space": {Command: move, Rules: withSpace}} {
+	for name, script := range map[string]cards.Script{"view": {Command: move}, "space": {Command: move, Rules: withSpace}} {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, 3, script, func(t *testing.T, w *world) {
 				ctx := t.Context()
@@ -43,13 +44,13 @@ func TestEventsFollowTheState(t *testing.T) {
 }
 
 func TestReceiversOfEvents(t *testing.T) {
-	script := Script{
-		Rules: func(r *Ring) rules {
-			return rules{Open: func(ctx context.Context, _ room.Opening[Score]) error { return move(ctx, r, succeed) }}
+	script := cards.Script{
+		Rules: func(r *cards.Ring) rules {
+			return rules{Open: func(ctx context.Context, _ room.Opening[cards.Ticket]) error { return move(ctx, r, succeed) }}
 		},
-		Command: func(ctx context.Context, r *Ring, seat int32) error {
-			r.EmitTo(room.Seat(seat), &Hit{Text: strings.Repeat("in parts", 5000)})
-			r.Emit(&Hit{Text: strings.Repeat("too large", 20000)})
+		Command: func(ctx context.Context, r *cards.Ring, seat int32) error {
+			r.EmitTo(room.Seat(seat), &cards.Hit{Text: strings.Repeat("in parts", 5000)})
+			r.Emit(&cards.Hit{Text: strings.Repeat("too large", 20000)})
 			r.Emit(nil)
 			return move(ctx, r, succeed)
 		},
@@ -57,7 +58,7 @@ func TestReceiversOfEvents(t *testing.T) {
 	inWorld(t, 1, script, func(t *testing.T, w *world) {
 		ann, bob := w.pair()
 		eve := w.connect(3)
-		require.NoError(t, eve.Look(t.Context(), "first"))
+		require.NoError(t, eve.Look(t.Context(), "ring", "first"))
 		require.NoError(t, ann.Punch(t.Context(), 1))
 		require.NoError(t, ann.Punch(t.Context(), int32(room.Spectator)))
 		wait(time.Second)
@@ -69,13 +70,13 @@ func TestReceiversOfEvents(t *testing.T) {
 }
 
 func TestRollingDeployLosesNoEvent(t *testing.T) {
-	script := Script{Rules: func(r *Ring) rules {
+	script := cards.Script{Rules: func(r *cards.Ring) rules {
 		return rules{Tick: func() { _ = move(context.Background(), r, succeed) }}
 	}}
 	inWorld(t, 3, script, func(t *testing.T, w *world) {
 		ann, bob := w.pair()
 		eve := w.connect(3)
-		require.NoError(t, eve.Look(t.Context(), "first"))
+		require.NoError(t, eve.Look(t.Context(), "ring", "first"))
 		for node := range 3 {
 			wait(time.Second)
 			w.Stop(node)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package brawl
+package cards_test
 
 import (
 	"context"
@@ -12,12 +12,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/gate/room/internal/cards"
 )
 
 func TestSnapshotLimit(t *testing.T) {
-	script := Script{
-		Rules: func(*Ring) rules { return rules{MaxSnapshotBytes: 400_000} },
-		Command: func(_ context.Context, r *Ring, kilobytes int32) error {
+	script := cards.Script{
+		Rules: func(*cards.Ring) rules { return rules{MaxSnapshotBytes: 400_000} },
+		Command: func(_ context.Context, r *cards.Ring, kilobytes int32) error {
 			r.Doc.Data.Chat = slices.Repeat([]string{strings.Repeat("x", 1000)}, int(kilobytes))
 			return nil
 		},
@@ -47,26 +48,26 @@ func TestSnapshotLimit(t *testing.T) {
 }
 
 func TestTicketWithNaNAndInfiniteResult(t *testing.T) {
-	script := Script{Command: move, Rules: func(*Ring) rules {
-		return rules{Result: func(room.Seat) Score { return Score{Ratio: math.Inf(1)} }}
+	script := cards.Script{Command: move, Rules: func(*cards.Ring) rules {
+		return rules{Result: func(room.Seat) cards.Prize { return cards.Prize{Ratio: math.Inf(1)} }}
 	}}
 	inWorld(t, 1, script, func(t *testing.T, w *world) {
 		ann := w.connect(1)
-		require.NoError(t, ann.Play(t.Context()))
-		require.NoError(t, w.connect(2).Play(t.Context()))
+		require.NoError(t, ann.Play(t.Context(), "duel"))
+		require.NoError(t, w.connect(2).Play(t.Context(), "duel"))
 		wait(5 * time.Second)
 		require.NoError(t, ann.Punch(t.Context(), finish))
 		wait(time.Second)
-		var saved PlayerData
+		var saved cards.PlayerData
 		_, err := w.Server(0).DB().Read(t.Context(), ann.ref, &saved)
 		require.NoError(t, err)
-		require.Equal(t, math.Inf(1), saved.Last.Ratio)
+		require.Equal(t, math.Inf(1), saved.Ratio)
 	})
 }
 
 func TestSharedPointerIsReportedOnce(t *testing.T) {
-	script := Script{Command: func(_ context.Context, r *Ring, copies int32) error {
-		r.Doc.Data.Fighters = append(slices.Repeat([]*Fighter{{}}, int(copies)), new(Fighter))
+	script := cards.Script{Command: func(_ context.Context, r *cards.Ring, copies int32) error {
+		r.Doc.Data.Fighters = append(slices.Repeat([]*cards.Fighter{{}}, int(copies)), new(cards.Fighter))
 		return nil
 	}}
 	inWorld(t, 1, script, func(t *testing.T, w *world) {

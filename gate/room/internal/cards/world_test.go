@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 
-package brawl
+package cards_test
 
 import (
 	"context"
 	"errors"
 	"log/slog"
+	"math"
 	"net/http"
 	"slices"
 	"strings"
@@ -21,7 +22,8 @@ import (
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/live"
 	"github.com/troupe-go/troupe/gate/room"
-	"github.com/troupe-go/troupe/gate/room/internal/brawl/bots"
+	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/gate/room/internal/cards/bots"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -29,7 +31,7 @@ import (
 	"github.com/troupe-go/troupe/troupetest"
 )
 
-type rules = room.Rules[Score, Score]
+type rules = room.Rules[cards.Ticket, cards.Prize]
 
 // A world is a cluster in virtual time.
 type world struct {
@@ -40,13 +42,13 @@ type world struct {
 	log strings.Builder
 }
 
-func inWorld(t *testing.T, nodes int, script Script, test func(t *testing.T, w *world)) {
+func inWorld(t *testing.T, nodes int, script cards.Script, test func(t *testing.T, w *world)) {
 	t.Helper()
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w, queue := &world{t: t}, troupetest.NewQueue(t)
 		w.Cluster = gatetest.Start(t, troupetest.Config{
-			Nodes: nodes, Server: script.assembly, Store: ormtest.NewMemory(), Disk: true,
+			Nodes: nodes, Server: func(int) server.Config { return assembly(&script) }, Store: ormtest.NewMemory(), Disk: true,
 			Setup:  func(_ int, node *troupe.Node) { queue.Join(node) },
 			Logger: slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: slog.LevelWarn})),
 		})
@@ -54,23 +56,28 @@ func inWorld(t *testing.T, nodes int, script Script, test func(t *testing.T, w *
 	})
 }
 
-func (s *Script) assembly(int) server.Config {
+func assembly(script *cards.Script) server.Config {
 	noLogin := func(context.Context, *http.Request) (gate.Identity, error) {
 		return gate.Identity{}, errors.ErrUnsupported
 	}
-	pairs := matchmaking.ByRating[Score](nil, matchmaking.RatingRule{Size: 2})
+	pairs := matchmaking.ByRating[cards.Ticket](nil, matchmaking.RatingRule{Size: 2})
 	return server.Config{
-		Kinds:     []troupe.Kind{troupe.Virtual[Player]("player"), troupe.Virtual[Ring]("ring")},
-		Documents: []*orm.Type{orm.Document[PlayerData]("player"), orm.Document[RingData]("ring")},
+		Kinds:     []troupe.Kind{troupe.Virtual[cards.Player]("player"), troupe.Virtual[cards.Ring]("ring")},
+		Documents: []*orm.Type{orm.Document[cards.PlayerData]("player"), orm.Document[cards.RingData]("ring")},
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{Authenticate: noLogin}), room.Part(room.Config{}),
-			matchmaking.Part(matchmaking.Config[Score]{Rule: pairs, Begin: room.Begin[Score]("ring")}),
+			matchmaking.Part(matchmaking.Config[cards.Ticket]{Rule: pairs, Begin: room.Begin[cards.Ticket]("ring")}),
 			{Name: "script", Setup: func(_ context.Context, on *server.Server) error {
-				troupe.Provide(on.Node(), s)
+				troupe.Provide(on.Node(), script)
+				troupe.Provide(on.Node(), &cards.Build{Options: ticketWithNaN})
 				return nil
 			}},
 		},
 	}
+}
+
+func ticketWithNaN(_ *cards.Player, opts *room.Options[cards.Ticket, cards.Prize]) {
+	opts.Ticket = func(string) cards.Ticket { return cards.Ticket{Ratio: math.NaN()} }
 }
 
 func (w *world) Write(line []byte) (int, error) {
@@ -111,7 +118,7 @@ func (w *world) pair() (ann, bob *bot) {
 // savedCount returns RingData.Count after the next save.
 func (w *world) savedCount(key string) int {
 	wait(2 * time.Second)
-	var data RingData
+	var data cards.RingData
 	_, err := w.Server(0).DB().Read(w.t.Context(), troupe.Name("ring", key), &data)
 	require.NoError(w.t, err)
 	return int(data.Count)
@@ -180,13 +187,13 @@ const (
 )
 
 // move counts and emits a Hit, and then does what its argument says.
-func move(_ context.Context, r *Ring, then int32) error {
+func move(_ context.Context, r *cards.Ring, then int32) error {
 	d := &r.Doc.Data
 	d.Count++
 	for _, fighter := range d.Fighters {
 		fighter.Count++
 	}
-	r.Emit(&Hit{Count: d.Count})
+	r.Emit(&cards.Hit{Count: d.Count})
 	switch then {
 	case fail:
 		return &troupe.UserError{Code: 1, Text: "refused"}
