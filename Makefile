@@ -74,17 +74,17 @@ test: bin/reuse ## short tests of the library's modules
 	@go -C tools run ./cmd/test -with "$(CURDIR)/bin/reuse" -- $(TESTFLAGS)
 
 .PHONY: test-programs
-test-programs: bin/reuse ## short tests of the example games, account/systemtest, chaos and tools
-	@$(SHORT) $(TESTFLAGS) $(call packages,./account/systemtest ./examples/mmo ./examples/room ./examples/studio ./chaos)
+test-programs: bin/reuse ## short tests of the example games, chaos and tools, except those of `make compat`
+	@$(SHORT) $(TESTFLAGS) $(call packages,./chaos/systemtest ./examples/mmo ./examples/room ./examples/studio) $$(go list -e ./chaos/... | grep -v /chaos/compat)
 	@cd tools && $(SHORT) $(TESTFLAGS) ./...
 
 .PHONY: compat
 compat: api ## compatibility with the released commits: API, modules, generated code, stored data
 	@$(CHECK) go -C tools run ./cmd/oldmodules -root .. $(firstword $(RELEASES))
-	@$(TEST) $(TESTFLAGS) ./internal/compat/...
+	@$(TEST) $(TESTFLAGS) ./chaos/compat/...
 
 # The last release has passed the comparison with the earlier ones. compat-all repeats those comparisons.
-API := $(CHECK) go -C tools run ./cmd/api -root .. -except ../internal/compat/exceptions.txt
+API := $(CHECK) go -C tools run ./cmd/api -root .. -except ../chaos/compat/exceptions.txt
 .PHONY: api
 api: bin/reuse ## compare the public API with that of the last released commit
 	@$(API) -since $(firstword $(RELEASES)) -allow-unused
@@ -168,7 +168,7 @@ $(GO_TESTS): bin/reuse
 	@go version
 	@$(MAKE) --assume-old=bin/reuse test test-hotfix
 	@cd tools && $(SHORT) $(TESTFLAGS) ./cmd/reuse
-	@$(TEST) $(TESTFLAGS) -run '^TestStored' ./internal/compat
+	@$(TEST) $(TESTFLAGS) -run '^TestStored' ./chaos/compat
 
 .PHONY: test-hotfix
 test-hotfix: bin/reuse ## all tests of hot fixes, which depend on internals of the Go compiler

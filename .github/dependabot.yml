@@ -5,7 +5,6 @@ updates:
     directories:
       - /
       - /account
-      - /account/systemtest
       - /chaos
       - /cmd/troupe
       - /console
@@ -15,7 +14,6 @@ updates:
       - /flow/editor
       - /gate
       - /hotfix
-      - /internal/compat
       - /mq
       - /observe/otel
       - /observe/otel/collectortest

@@ -4,21 +4,34 @@ go 1.26.0
 
 require (
 	github.com/anishathalye/porcupine v1.3.1
+	github.com/go-sql-driver/mysql v1.11.0
+	github.com/golang-jwt/jwt/v5 v5.4.0
 	github.com/jackc/pgx/v5 v5.14.1
+	github.com/nats-io/nats-server/v2 v2.15.3
+	github.com/oauth2-proxy/mockoidc v0.0.0-20261103160011-e06ed0b7cb7f
 	github.com/stretchr/testify v1.12.1
 	github.com/troupe-go/troupe v0.0.0-20270102195801-39f7e3c7e2ed
 	github.com/troupe-go/troupe/account v0.0.0-20270102195801-39f7e3c7e2ed
 	github.com/troupe-go/troupe/console v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/flow/editor v0.0.0-20270102195801-39f7e3c7e2ed
 	github.com/troupe-go/troupe/gate v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/hotfix v0.0.0-20270102195801-39f7e3c7e2ed
 	github.com/troupe-go/troupe/mq v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/observe/otel v0.0.0-20270102195801-39f7e3c7e2ed
 	github.com/troupe-go/troupe/observe/prom v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/orm/mongo v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/orm/mysql v0.0.0-20270102195801-39f7e3c7e2ed
 	github.com/troupe-go/troupe/orm/postgres v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe/orm/sqlite v0.0.0-20270102195801-39f7e3c7e2ed
+	go.mongodb.org/mongo-driver/v2 v2.11.0
+	go.opentelemetry.io/otel/trace v1.48.0
+	golang.org/x/oauth2 v0.38.0
 	golang.org/x/sys v0.51.0
+	google.golang.org/protobuf v1.36.12
 )
 
-require filippo.io/edwards25519 v1.2.0 // indirect
-
 require (
+	filippo.io/edwards25519 v1.2.0 // indirect
 	github.com/antithesishq/antithesis-sdk-go v0.9.0-default-no-op // indirect
 	github.com/armon/go-metrics v0.4.1 // indirect
 	github.com/beorn7/perks v1.0.1 // indirect
@@ -27,10 +40,11 @@ require (
 	github.com/cespare/xxhash/v2 v2.3.0 // indirect
 	github.com/coder/websocket v1.8.17 // indirect
 	github.com/coreos/go-oidc/v3 v3.22.0 // indirect
+	github.com/dustin/go-humanize v1.1.0 // indirect
 	github.com/fatih/color v1.13.0 // indirect
 	github.com/go-jose/go-jose/v4 v4.1.9 // indirect
-	github.com/go-sql-driver/mysql v1.11.0
 	github.com/google/go-tpm v0.9.8 // indirect
+	github.com/google/uuid v1.6.0 // indirect
 	github.com/hashicorp/go-hclog v1.6.3 // indirect
 	github.com/hashicorp/go-immutable-radix v1.0.0 // indirect
 	github.com/hashicorp/go-metrics v0.5.4 // indirect
@@ -47,23 +61,32 @@ require (
 	github.com/minio/highwayhash v1.0.4 // indirect
 	github.com/munnerz/goautoneg v0.0.0-20191010083416-a7dc8b61c822 // indirect
 	github.com/nats-io/jwt/v2 v2.8.3 // indirect
-	github.com/nats-io/nats-server/v2 v2.15.3 // indirect
 	github.com/nats-io/nats.go v1.56.0 // indirect
 	github.com/nats-io/nkeys v0.4.18 // indirect
 	github.com/nats-io/nuid v1.0.1 // indirect
+	github.com/ncruces/go-strftime v1.1.0 // indirect
 	github.com/pires/go-proxyproto v0.15.0 // indirect
 	github.com/prometheus/client_golang v1.25.0 // indirect
 	github.com/prometheus/client_model v0.6.3 // indirect
 	github.com/prometheus/common v0.72.0 // indirect
 	github.com/prometheus/procfs v0.22.0 // indirect
+	github.com/remyoudompheng/bigfft v0.0.0-20230129092748-24d4a6f8daec // indirect
+	github.com/xdg-go/scram v1.4.1 // indirect
+	github.com/xdg-go/stringprep v1.0.5 // indirect
+	github.com/youmark/pkcs8 v0.0.0-20240726163527-a2c0da244d78 // indirect
 	go.etcd.io/bbolt v1.5.1 // indirect
+	go.opentelemetry.io/otel v1.48.0 // indirect
 	go.yaml.in/yaml/v3 v3.0.6 // indirect
 	golang.org/x/crypto v0.62.0 // indirect
-	golang.org/x/oauth2 v0.38.0 // indirect
+	golang.org/x/mod v0.44.0 // indirect
+	golang.org/x/net v0.65.0 // indirect
 	golang.org/x/sync v0.25.0 // indirect
 	golang.org/x/text v0.45.0 // indirect
 	golang.org/x/time v0.16.0 // indirect
-	google.golang.org/protobuf v1.36.12 // indirect
+	modernc.org/libc v1.80.1 // indirect
+	modernc.org/mathutil v1.7.1 // indirect
+	modernc.org/memory v1.12.1 // indirect
+	modernc.org/sqlite v1.64.0 // indirect
 	pgregory.net/rapid v1.3.0 // indirect
 )
 
@@ -71,8 +94,14 @@ replace (
 	github.com/troupe-go/troupe => ../
 	github.com/troupe-go/troupe/account => ../account
 	github.com/troupe-go/troupe/console => ../console
+	github.com/troupe-go/troupe/flow/editor => ../flow/editor
 	github.com/troupe-go/troupe/gate => ../gate
+	github.com/troupe-go/troupe/hotfix => ../hotfix
 	github.com/troupe-go/troupe/mq => ../mq
+	github.com/troupe-go/troupe/observe/otel => ../observe/otel
 	github.com/troupe-go/troupe/observe/prom => ../observe/prom
+	github.com/troupe-go/troupe/orm/mongo => ../orm/mongo
+	github.com/troupe-go/troupe/orm/mysql => ../orm/mysql
 	github.com/troupe-go/troupe/orm/postgres => ../orm/postgres
+	github.com/troupe-go/troupe/orm/sqlite => ../orm/sqlite
 )

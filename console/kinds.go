@@ -38,7 +38,7 @@ func isInternal(k troupe.KindInfo) bool {
 		return false
 	}
 	for part := range strings.SplitSeq(path, "/") {
-		if part == "examples" || part == "systemtest" || part == "chaos" || part == "bench" || part == "internal" {
+		if part == "examples" || part == "chaos" || part == "bench" || part == "internal" {
 			return false // games of this repository
 		}
 	}

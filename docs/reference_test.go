@@ -257,7 +257,7 @@ func quantities(cell string) (values []float64) {
 
 var readLibrary = sync.OnceValues(func() (map[string]string, error) {
 	files, root := map[string]string{}, os.DirFS("..")
-	other := []string{".git", "bench", "chaos", "examples", "compat", "node_modules", "testdata", "tmp"}
+	other := []string{".git", "bench", "chaos", "examples", "node_modules", "testdata", "tmp"}
 	return files, fs.WalkDir(root, ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:

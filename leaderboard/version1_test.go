@@ -20,7 +20,7 @@ import (
 )
 
 // TestHeldUpgradeKeepsVersion1 is TestModel for a board of version 1, during a hold and after it.
-// TestBoardsUpgrade in internal/compat gives such boards to the release that has that version.
+// TestBoardsUpgrade in chaos/compat gives such boards to the release that has that version.
 func TestHeldUpgradeKeepsVersion1(t *testing.T) {
 	runs, firstRound, lastRound := *seeds, 0, 11
 	if testing.Short() {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Checks the examples of gate/PROTOCOL.md. Those of HTTP are checked in account/systemtest.
+// Checks the examples of gate/PROTOCOL.md. Those of HTTP are checked in chaos/systemtest.
 
 package conversations
 

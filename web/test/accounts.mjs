@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The page of accounts in a real browser, served by account/systemtest/demo.
+// The page of accounts in a real browser, served by chaos/systemtest/demo.
 //
 //	node test/accounts.mjs
 
@@ -13,7 +13,7 @@ import { desktop, open, overflow, phone, shoot, step, withServer } from "./brows
 const data = await mkdtemp(join(tmpdir(), "accounts-"));
 const name = "<b>Zoë</b>", email = "a.rather.long.address.of.a.player@mail.test";
 
-await withServer("../account/systemtest", ["./demo", "-http", "127.0.0.1:0", "-admin", "127.0.0.1:0", "-data", data], async (url, browser) => {
+await withServer("../chaos/systemtest", ["./demo", "-http", "127.0.0.1:0", "-admin", "127.0.0.1:0", "-data", data], async (url, browser) => {
   const post = (path, body) => fetch(new URL(path, url), { method: "POST", body: JSON.stringify(body) });
   const { token, account } = await (await post("/account/register", { name, email, password: "correct horse" })).json();
   const page = await open(browser, url, "nav a:has-text('Accounts')", desktop);

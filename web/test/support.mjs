@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // The six tickets of docs/operate/support.md in a real browser, and the same actions with the troupe command,
-// on account/systemtest/farm.
+// on chaos/systemtest/farm.
 //
 //	node test/support.mjs
 
@@ -285,7 +285,7 @@ async function run(url, browser) {
 try {
   await execute("go", ["build", "-ldflags=-s -w", "-o", join(dir, "troupe"), "../cmd/troupe"]);
   await writeFile(join(dir, "tokens"), `agent support ${tokens.agent}\nadmin operate ${tokens.admin}\n`);
-  await withServer("../account/systemtest", ["./farm", "-http", "127.0.0.1:0", "-admin", "127.0.0.1:0", "-data", join(dir, "data"), "-admin-tokens", join(dir, "tokens")], run);
+  await withServer("../chaos/systemtest", ["./farm", "-http", "127.0.0.1:0", "-admin", "127.0.0.1:0", "-data", join(dir, "data"), "-admin-tokens", join(dir, "tokens")], run);
 } finally {
   await rm(dir, { recursive: true, force: true, maxRetries: 5 });
 }

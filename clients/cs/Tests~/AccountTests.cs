@@ -60,7 +60,7 @@ namespace Troupe.Tests
             Check.Equal(null, AccountInfo.Read("{}"));
         }
 
-        /// <summary>Plays against the server of account/systemtest, and prints what it sees.</summary>
+        /// <summary>Plays against the server of chaos/systemtest, and prints what it sees.</summary>
         internal static int Play(string url)
         {
             const string password = "пароль \"密码\" \\ \U0001F511";

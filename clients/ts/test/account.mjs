@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Plays against the server of account/systemtest, and prints what it sees.
+// Plays against the server of chaos/systemtest, and prints what it sees.
 
 import { Account, Client } from "../dist/index.js";
 

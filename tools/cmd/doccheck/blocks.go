@@ -134,7 +134,7 @@ func exportedNames(root string, files []string) (map[string]map[string]bool, err
 func isLibrary(file string) bool {
 	for _, part := range strings.Split(path.Dir(file), "/") {
 		switch part {
-		case "internal", "examples", "testdata", "systemtest", "tools", "bench", "chaos":
+		case "internal", "examples", "testdata", "tools", "bench", "chaos":
 			return false
 		}
 	}
