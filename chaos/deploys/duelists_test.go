@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/troupe-go/troupe/chaos/deploys/matches/bots"
+	"github.com/troupe-go/troupe/chaos/internal/roomgame/bots"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/live"
 )
@@ -86,7 +86,7 @@ func (d *duelist) play(ctx context.Context, session *client.Client) {
 		case s.playing:
 			d.move(ctx, match, move{number: number, saved: number%4 == 0})
 		case !s.searching && !d.retiring.Load():
-			_ = player.Play(ctx) // the next round repeats it
+			_ = player.Play(ctx, "duel") // the next round repeats it
 		}
 	}
 }

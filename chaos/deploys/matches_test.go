@@ -22,7 +22,7 @@ import (
 )
 
 const (
-	// matchTicks and matchGrace are those of the command matches.
+	// matchTicks and matchGrace are those of roomgame.Match.
 	matchTicks = 200
 	matchGrace = 15 * time.Second
 	// lostTicks bounds the loss of a crash: the flush interval of 1 s, and 2 s for the commit on a busy machine.

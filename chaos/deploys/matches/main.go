@@ -10,30 +10,28 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/account"
+	"github.com/troupe-go/troupe/chaos/internal/roomgame"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/matchmaking"
-	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/postgres"
 	"github.com/troupe-go/troupe/server"
 )
 
-//go:generate go run github.com/troupe-go/troupe/cmd/troupe gen -go bots/game.go
-
 var tickFile = flag.String("tick-file", os.DevNull, "append the key of the room and the number of each tick to this `file`")
 
 func main() {
-	pairs := matchmaking.ByRating[Ticket](nil, matchmaking.RatingRule{Size: 2})
+	pairs := matchmaking.ByRating[roomgame.Ticket](nil, matchmaking.RatingRule{Size: 2})
 	server.Main(server.WithEnvironment(server.Config{
 		Name:      "matches",
-		Kinds:     []troupe.Kind{troupe.Virtual[Player]("player"), troupe.Virtual[Match]("match")},
-		Documents: []*orm.Type{orm.Document[PlayerData]("player"), orm.Document[MatchData]("match")},
+		Kinds:     []troupe.Kind{troupe.Virtual[roomgame.Player]("player"), troupe.Virtual[roomgame.Match]("match")},
+		Documents: roomgame.MatchDocuments(),
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{}),
 			account.Part(account.Config{}),
 			postgres.Part(postgres.Options{}),
 			room.Part(room.Config{}),
-			matchmaking.Part(matchmaking.Config[Ticket]{Rule: pairs, Begin: room.Begin[Ticket]("match")}),
+			matchmaking.Part(matchmaking.Config[roomgame.Ticket]{Rule: pairs, Begin: room.Begin[roomgame.Ticket]("match")}),
 			{Name: "ticks", Configure: admitAll, Setup: openTickFile},
 		},
 	}))

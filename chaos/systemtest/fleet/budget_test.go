@@ -11,7 +11,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/troupe-go/troupe/chaos/systemtest/fleet/bots"
+	"github.com/troupe-go/troupe/chaos/internal/roomgame"
+	"github.com/troupe-go/troupe/chaos/internal/roomgame/bots"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -77,7 +78,7 @@ func TestBudgets(t *testing.T) {
 }
 
 func (w *world) boundGame(idle cost) {
-	const players, rooms, commands = 96, 96 / seats, 5
+	const players, rooms, commands = 96, 96 / roomgame.Seats, 5
 	all := w.signUp(players)
 	w.measure(idle, func() { w.each(all, (*guest).login) }) // creates the documents
 	w.bound("logout", w.measure(idle, func() { w.logout(all) }).per(players), cost{5, 1, 0.5})

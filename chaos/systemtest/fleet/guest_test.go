@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/chaos/systemtest/fleet/bots"
+	"github.com/troupe-go/troupe/chaos/internal/roomgame/bots"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/live"
 	"github.com/troupe-go/troupe/internal/sleep"
@@ -160,7 +160,9 @@ func (g *guest) uses(node int) bool {
 	return hasRoom || g.w.homeOf(g.ref) == node || slices.Contains(g.gates, g.w.Name(node))
 }
 
-func (g *guest) search() error  { return bots.NewPlayerClient(g.session).Play(g.w.t.Context()) }
+func (g *guest) search() error {
+	return bots.NewPlayerClient(g.session).Play(g.w.t.Context(), queueName)
+}
 func (g *guest) kickoff() error { return bots.NewArenaClient(g.session).Kickoff(g.w.t.Context()) }
 func (g *guest) steer() error   { return bots.NewArenaClient(g.session).Steer(g.w.t.Context()) }
 func (g *guest) quit() error    { return bots.NewArenaClient(g.session).Quit(g.w.t.Context()) }

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/chaos/internal/roomgame"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -99,16 +100,16 @@ func (w *world) checkIsolation(victim int, fail func(*world, int)) {
 		})
 	}
 	actions.Go(func() { w.checkMatches(searching, victim) })
-	time.Sleep(troupe.DefaultTTL + turnTime + time.Second)
+	time.Sleep(troupe.DefaultTTL + roomgame.TurnTime + time.Second)
 	actions.Wait()
 
 	for _, g := range others {
 		e := noticed(g)
-		assert.Less(t, e.Tick, tickEvery+instant, "tick")
+		assert.Less(t, e.Tick, roomgame.TickEvery+instant, "tick")
 		assert.Less(t, e.Command, instant, "command")
 		assert.Zero(t, e.Failed+e.Lossy+e.Reloads, "%+v", e)
 		if !interrupted[g.room()] { // a room's clock waits for each of its players
-			assert.Less(t, e.Turn, turnTime+tickEvery+instant, "turn")
+			assert.Less(t, e.Turn, roomgame.TurnTime+roomgame.TickEvery+instant, "turn")
 		}
 	}
 	t.Logf("%d affected players in %d rooms: %+v", len(affected), len(interrupted), noticed(affected...))
@@ -120,8 +121,8 @@ func (w *world) checkIsolation(victim int, fail func(*world, int)) {
 func (w *world) checkMatches(players []*guest, victim int) {
 	const groups, limit = 5, 600 * time.Millisecond // a queue matches every 500 ms
 	var late []*guest
-	players = players[:min(groups, len(players)/seats)*seats]
-	for group := range slices.Chunk(players, seats) {
+	players = players[:min(groups, len(players)/roomgame.Seats)*roomgame.Seats]
+	for group := range slices.Chunk(players, roomgame.Seats) {
 		for _, g := range group {
 			assert.NoError(w.t, g.search())
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/chaos/internal/roomgame"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -23,7 +24,7 @@ func TestQuickRestartPausesNoRoom(t *testing.T) {
 			time.Sleep(2500 * time.Millisecond)
 			e := noticed(all...)
 			t.Logf("%+v", e)
-			assert.Less(t, e.Tick, 4*tickEvery)
+			assert.Less(t, e.Tick, 4*roomgame.TickEvery)
 		}
 		finish()
 	})
@@ -35,7 +36,7 @@ func TestLargeCluster(t *testing.T) {
 		t.Skip("takes minutes; give it a size, such as -nodes 100")
 	}
 	inWorld(t, troupetest.Config{Nodes: *largeSize, Disk: true}, func(t *testing.T, w *world) {
-		all, finish := w.play(w.Size()/2*seats, time.Second)
+		all, finish := w.play(w.Size()/2*roomgame.Seats, time.Second)
 		playing, began := w.background(), time.Now()
 		rolling := w.measure(playing, func() {
 			for node := range w.Size() {
@@ -51,14 +52,14 @@ func TestLargeCluster(t *testing.T) {
 		victim := w.victim("member")
 		others, affected := split(all, victim)
 		w.kill(victim)
-		time.Sleep(troupe.DefaultTTL + 2*turnTime)
+		time.Sleep(troupe.DefaultTTL + 2*roomgame.TurnTime)
 		e = noticed(others...)
 		t.Logf("crash: %d affected players: %+v; the others: %+v", len(affected), noticed(affected...), e)
-		assert.Less(t, e.Tick, tickEvery+instant)
+		assert.Less(t, e.Tick, roomgame.TickEvery+instant)
 		assert.Zero(t, e.Failed+e.Lossy+e.Reloads)
 
 		finish()
-		top, err := board.Top(t.Context(), w.Node(0), 1)
+		top, err := roomgame.Board.Top(t.Context(), w.Node(0), 1)
 		require.NoError(t, err)
 		require.EqualValues(t, len(all), top.Total)
 		require.EqualValues(t, 1, top.Entries[0].Score)

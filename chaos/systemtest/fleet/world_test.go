@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MIT
 
+// Package fleet tests a whole game, with accounts, matchmaking, rooms and a leaderboard. The tests run many
+// servers in virtual time. They bound the traffic of each action, and the effect of one failing node.
 package fleet
 
 import (
@@ -19,9 +21,16 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/account"
+	"github.com/troupe-go/troupe/chaos/internal/roomgame"
+	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/leaderboard"
+	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
@@ -29,6 +38,24 @@ import (
 
 // hop is the delay between two nodes, one way.
 const hop = 250 * time.Microsecond
+
+const queueName = "ranked"
+
+// assembly returns the configuration of each server.
+func assembly(int) server.Config {
+	rule := matchmaking.ByRating[roomgame.Ticket](nil, matchmaking.RatingRule{Size: roomgame.Seats})
+	return server.Config{
+		Kinds:     []troupe.Kind{troupe.Virtual[roomgame.Player]("player"), troupe.Virtual[roomgame.Arena]("arena")},
+		Documents: roomgame.ArenaDocuments(),
+		Parts: []server.Part{
+			gate.Part(gate.PartConfig{}),
+			account.Part(account.Config{Signups: -1}),
+			room.Part(room.Config{}),
+			matchmaking.Part(matchmaking.Config[roomgame.Ticket]{Rule: rule, Begin: room.Begin[roomgame.Ticket]("arena")}),
+			leaderboard.Part(leaderboard.Config{Boards: map[leaderboard.Board]leaderboard.Rules{roomgame.Board: {Scoring: leaderboard.Sum}}}),
+		},
+	}
+}
 
 // A world is a cluster of whole servers behind a load balancer.
 type world struct {
@@ -47,7 +74,7 @@ func inWorld(t *testing.T, cfg troupetest.Config, test func(t *testing.T, w *wor
 	synctest.Test(t, func(t *testing.T) {
 		w := &world{t: t}
 		w.avoided.Store(-1)
-		cfg.Server, cfg.TTL = Assembly, troupe.DefaultTTL
+		cfg.Server, cfg.TTL = assembly, troupe.DefaultTTL
 		cfg.Store = countingStore{ormtest.NewMemory().Late().(lateStore), w}
 		cfg.Kinds = func(int) []troupe.Kind {
 			return []troupe.Kind{troupe.Virtual[scout]("scout", troupe.PlaceBy(w.placeScout))}
