@@ -13,7 +13,7 @@ SEPARATE   := $(filter-out $(WORKSPACE),$(patsubst %/go.mod,%,$(sort $(shell fin
 TEMPLATES  := $(addprefix ./cmd/troupe/internal/scaffold/,_game _arena)
 STARTER    := $(foreach t,$(TEMPLATES),$(t) $(t)/game $(t)/bots $(t)/cmd/bots)
 # The npm packages that tests use. The examples import the first.
-NPM        := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
+NPM        := clients/ts examples/mmo/web examples/games/room/web mq/testdata/shop web
 # This file marks a complete installation. An interrupted npm leaves the folder.
 INSTALLED  := node_modules/.installed
 # The commits that count as released, the newest first.
@@ -75,7 +75,7 @@ test: bin/reuse ## short tests of the library's modules
 
 .PHONY: test-programs
 test-programs: bin/reuse ## short tests of the example games, chaos and tools, except those of `make compat`
-	@$(SHORT) $(TESTFLAGS) $(call packages,./chaos/systemtest ./examples/mmo ./examples/room ./examples/studio) $$(go list -e ./chaos/... | grep -v /chaos/compat)
+	@$(SHORT) $(TESTFLAGS) $(call packages,./chaos/systemtest ./examples/mmo ./examples/games/room ./examples/studio) $$(go list -e ./chaos/... | grep -v /chaos/compat)
 	@cd tools && $(SHORT) $(TESTFLAGS) ./...
 
 .PHONY: compat
@@ -212,7 +212,7 @@ model: bin/reuse ## the mailbox against its reference model; simulations with co
 .PHONY: drill
 drill: bin/reuse ## the operations drill of the examples and of jobs, with SEEDS (30) seeds each
 	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; \
-		printf '%s\n' ./examples/bank ./examples/room ./examples/mmo/game ./jobs ./matchmaking | \
+		printf '%s\n' ./examples/bank ./examples/games/room ./examples/mmo/game ./jobs ./matchmaking | \
 		xargs -P 2 -I PACKAGE $(CHECK) $(GO_TEST) $(TESTFLAGS) -run '^TestDrill$$' PACKAGE -seeds $(SEEDS)
 
 .PHONY: proxies
@@ -294,7 +294,7 @@ flakes: ## repeat the short tests of PACKAGES (those of make test) 20 times on b
 .PHONY: flakes-web
 flakes-web: node-modules ## the same for the browser tests
 	@go -C tools run ./cmd/flakes -root .. -jobs 3 $(FLAKES) \
-		$$($(BROWSER_TESTS) | sed 's|^|web/|') examples/*/web/test/browser.mjs
+		$$($(BROWSER_TESTS) | sed 's|^|web/|') examples/*/web/test/browser.mjs examples/games/*/web/test/browser.mjs
 
 .PHONY: mutants
 mutants: ## break one rule at a time and expect a check to fail (MUTANTS=-fast: three rules)

@@ -9,7 +9,7 @@ updates:
       - /cmd/troupe
       - /console
       - /examples/mmo
-      - /examples/room
+      - /examples/games/room
       - /examples/studio
       - /flow/editor
       - /gate
@@ -44,7 +44,7 @@ updates:
       - dependency-name: github.com/armon/go-metrics # later versions have another module path
 
   - package-ecosystem: npm
-    directories: [/clients/ts, /examples/mmo/web, /examples/room/web, /mq/testdata/shop, /tools/site, /web]
+    directories: [/clients/ts, /examples/mmo/web, /examples/games/room/web, /mq/testdata/shop, /tools/site, /web]
     schedule:
       interval: monthly
     cooldown:

@@ -1,4 +1,4 @@
-module github.com/troupe-go/troupe/examples/room
+module github.com/troupe-go/troupe/examples/games/room
 
 go 1.26.0
 
@@ -39,8 +39,8 @@ require (
 )
 
 replace (
-	github.com/troupe-go/troupe => ../..
-	github.com/troupe-go/troupe/account => ../../account
-	github.com/troupe-go/troupe/console => ../../console
-	github.com/troupe-go/troupe/gate => ../../gate
+	github.com/troupe-go/troupe => ../../..
+	github.com/troupe-go/troupe/account => ../../../account
+	github.com/troupe-go/troupe/console => ../../../console
+	github.com/troupe-go/troupe/gate => ../../../gate
 )
