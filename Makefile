@@ -75,7 +75,7 @@ test: bin/reuse ## short tests of the library's modules
 
 .PHONY: test-programs
 test-programs: bin/reuse ## short tests of the example games, chaos and tools, except those of `make compat`
-	@$(SHORT) $(TESTFLAGS) $(call packages,./chaos/systemtest ./examples/mmo ./examples/games/room ./examples/studio) $$(go list -e ./chaos/... | grep -v /chaos/compat)
+	@$(SHORT) $(TESTFLAGS) $(call packages,./chaos/systemtest ./examples/mmo ./examples/games/room ./examples/games/studio) $$(go list -e ./chaos/... | grep -v /chaos/compat)
 	@cd tools && $(SHORT) $(TESTFLAGS) ./...
 
 .PHONY: compat

@@ -10,7 +10,7 @@ updates:
       - /console
       - /examples/mmo
       - /examples/games/room
-      - /examples/studio
+      - /examples/games/studio
       - /flow/editor
       - /gate
       - /hotfix

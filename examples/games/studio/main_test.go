@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: MIT
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/troupe-go/troupe/examples/games/studio/bots"
+	"github.com/troupe-go/troupe/examples/games/studio/pb"
+	"github.com/troupe-go/troupe/examples/games/studio/protocol"
+)
+
+func TestBotsPlayThroughACrashAndARestart(t *testing.T) {
+	inWorld(t, func(t *testing.T, w world) {
+		audit := startBots(t, 5, func(context.Context) (net.Conn, error) { return w.dial(gateNode), nil })
+		for _, stop := range []func(int){w.Crash, w.Stop} {
+			time.Sleep(5 * time.Second)
+			stop(homeNode)
+			time.Sleep(10 * time.Second)
+			w.Restart(homeNode)
+		}
+		audit()
+	})
+}
+
+// startBots returns a function that stops the bots, and checks their audit.
+func startBots(t *testing.T, count int, dial func(context.Context) (net.Conn, error)) (audit func()) {
+	var report bots.Report
+	var err error
+	end, done := make(chan time.Time), make(chan struct{})
+	go func() {
+		defer close(done)
+		report, err = bots.Run(t.Context(), bots.Config{Dial: dial, Key: testKey, Count: count}, end)
+	}()
+	t.Cleanup(func() { <-done })
+	return func() {
+		close(end)
+		<-done
+		require.NoError(t, err)
+		require.Greater(t, report.Purchases, count)
+		t.Log(report)
+	}
+}
+
+func TestBadLogins(t *testing.T) {
+	inWorld(t, func(t *testing.T, w world) {
+		expired := testKey.Ticket(1)
+		_, err := protocol.Read(w.dial(gateNode), protocol.MaxBytes)
+		require.Error(t, err, "a silent client is disconnected")
+		time.Sleep(time.Minute)
+		changed := testKey.Ticket(1)
+		changed.Player++
+		for _, first := range []proto.Message{expired, changed, protocol.Key("another").Ticket(1), new(pb.Buy)} {
+			_, err := bots.Ask[*pb.Bag](&bots.Client{Conn: w.dial(gateNode)}, first)
+			require.ErrorContains(t, err, "not a valid login ticket")
+		}
+	})
+}
+
+func TestBadFramesEndOnlyTheirConnection(t *testing.T) {
+	inWorld(t, func(t *testing.T, w world) {
+		other := w.login(gateNode, 2)
+		buy, _ := protocol.ID(new(pb.Buy))
+		for cause, frame := range map[string][]byte{
+			"unknown message ID 99": protocol.Append(nil, 99, nil),
+			"malformed body":        protocol.Append(nil, buy, []byte{0xff}),
+			"100008":                protocol.Append(nil, buy, make([]byte, 100_000))[:16],
+		} {
+			c := w.login(gateNode, 1)
+			got := record(c)
+			_, err := c.Write(frame)
+			require.NoError(t, err)
+			closed := received[*pb.Closed](got)
+			require.Len(t, closed, 1)
+			require.Contains(t, closed[0].Text, cause)
+			require.NoError(t, other.Look())
+		}
+	})
+}
+
+func TestConsoleCountsAttachedClients(t *testing.T) {
+	inWorld(t, func(t *testing.T, w world) {
+		players := func() (sum int) {
+			time.Sleep(5 * time.Second)
+			request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://localhost/admin/api/cluster", nil)
+			request.RemoteAddr = "127.0.0.1:1"
+			response := httptest.NewRecorder()
+			w.Server(voterNode).AdminHandler().ServeHTTP(response, request)
+			require.Equal(t, http.StatusOK, response.Code, response.Body)
+			var cluster struct{ Nodes []struct{ Players int } }
+			require.NoError(t, json.Unmarshal(response.Body.Bytes(), &cluster))
+			for _, node := range cluster.Nodes {
+				sum += node.Players
+			}
+			return sum
+		}
+		first := w.login(gateNode, 1)
+		record(first)
+		record(w.login(homeNode, 2))
+		require.Equal(t, 2, players())
+		require.NoError(t, first.Close())
+		require.Equal(t, 1, players())
+	})
+}

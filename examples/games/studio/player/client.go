@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: MIT
+
+package player
+
+import (
+	"context"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/troupe-go/troupe/examples/games/studio/bag"
+	"github.com/troupe-go/troupe/examples/games/studio/protocol"
+	"github.com/troupe-go/troupe/examples/games/studio/social"
+	"github.com/troupe-go/troupe/gate"
+)
+
+var ids gate.MessageIDs = protocol.ID
+
+var router = gate.NewRouter(ids,
+	gate.HandleModule(func(p *Player) *bag.Module { return &p.bag }, bag.Handlers...),
+	gate.HandleModule(func(p *Player) *social.Module { return &p.social }, social.Handlers...),
+)
+
+// Frame receives the messages of the client, in order.
+func (p *Player) Frame(ctx context.Context, f gate.Frame) error {
+	return router.Dispatch(ctx, p, &p.client, f)
+}
+
+// Session receives logins and logouts. A new login ends the previous session.
+func (p *Player) Session(_ context.Context, e gate.SessionEvent) error {
+	err := p.client.Handle(p, e)
+	needsState := !p.hasSentState || e.Change == gate.Opened || e.Change == gate.Missed
+	if err == nil && needsState && p.client.Online() {
+		p.hasSentState = true
+		p.bag.PushAll()
+	}
+	return err
+}
+
+// push encodes m at once, so m may be a part of a document.
+func (p *Player) push(m proto.Message) {
+	if err := ids.Push(p, &p.client, m); err != nil {
+		p.Logger().Warn("player: push failed", "err", err)
+	}
+}

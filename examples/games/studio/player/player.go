@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: MIT
+
+// Package player assembles the player's actor from its modules.
+//
+//troupe:references playerref
+package player
+
+import (
+	"context"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/examples/games/studio/bag"
+	"github.com/troupe-go/troupe/examples/games/studio/pb"
+	"github.com/troupe-go/troupe/examples/games/studio/social"
+	"github.com/troupe-go/troupe/gate"
+)
+
+// Player has its modules as named fields, so their exported methods are not handlers.
+type Player struct {
+	troupe.Actor
+	client gate.Presence
+	bag    bag.Module
+	social social.Module
+	// hasSentState is false in a new activation, which may have lost changes that the client has seen.
+	hasSentState bool
+}
+
+// OnActivate loads the modules.
+func (p *Player) OnActivate(ctx context.Context) error {
+	if err := p.social.Load(ctx, &p.Actor, &p.bag); err != nil {
+		return err
+	}
+	return p.bag.Load(ctx, &p.Actor, p.push)
+}
+
+// Deliver receives a mail from a player or a guild.
+//
+//troupe:durable
+func (p *Player) Deliver(_ context.Context, mail *pb.Mail) error {
+	if item := mail.GetItem(); item != nil {
+		p.bag.Add(item)
+	}
+	p.bag.Earn(mail.GetGold())
+	p.push(mail)
+	return nil
+}
+
+// Online reports whether the player's client is connected.
+func (p *Player) Online(context.Context) (bool, error) { return p.client.Online(), nil }
