@@ -8,9 +8,7 @@ updates:
       - /chaos
       - /cmd/troupe
       - /console
-      - /examples/mmo
-      - /examples/games/room
-      - /examples/games/studio
+      - /examples/games
       - /flow/editor
       - /gate
       - /hotfix
@@ -44,7 +42,7 @@ updates:
       - dependency-name: github.com/armon/go-metrics # later versions have another module path
 
   - package-ecosystem: npm
-    directories: [/clients/ts, /examples/mmo/web, /examples/games/room/web, /mq/testdata/shop, /tools/site, /web]
+    directories: [/clients/ts, /examples/games/mmo/web, /examples/games/room/web, /mq/testdata/shop, /tools/site, /web]
     schedule:
       interval: monthly
     cooldown:

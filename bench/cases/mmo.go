@@ -18,7 +18,7 @@ import (
 
 const (
 	// mmoLoad is the program that runs the example's server and bots in two processes.
-	mmoLoad = "examples/mmo/internal/load"
+	mmoLoad = "examples/games/mmo/internal/load"
 	// mmoBaseline is the environment variable that names a commit to compare with.
 	mmoBaseline = "TROUPE_BENCH_BASELINE"
 	// mmoNoHistory, in place of a commit, is the working tree without the game's history tags.
@@ -41,7 +41,7 @@ func secureServer(any) {}
 func secureBots(any) {}
 `
 
-// mmoCases measure the server of examples/mmo on one core, with its bots on another.
+// mmoCases measure the server of examples/games/mmo on one core, with its bots on another.
 func mmoCases() (all []compare.Case) {
 	for _, transport := range []string{"tcp", "tls"} {
 		for _, c := range []struct {
@@ -166,17 +166,38 @@ func buildMMO(b *compare.B, commit string) (program string) {
 	compare.Must(err)
 	b.Cleanup(func() { compare.Must(os.RemoveAll(dir)) })
 	program = filepath.Join(dir, "load")
-	tree, build := root, []string{"go", "build", "-trimpath", "-o", program}
+	tree, load, build := root, mmoLoad, []string{"go", "build", "-trimpath", "-o", program}
 	if commit == mmoNoHistory {
-		build = append(build, "-overlay", withoutHistory(filepath.Join(root, "examples/mmo/game/player.go"), dir))
+		build = append(build, "-overlay", withoutHistory(filepath.Join(root, "examples/games/mmo/game/player.go"), dir))
 	} else if commit != "" {
 		tree = checkOut(b, root, commit, mmoLoad)
-		if !strings.Contains(output(b, tree, "cat", "examples/mmo/server/server.go"), "GateTLS") {
-			compare.Must(os.WriteFile(filepath.Join(tree, mmoLoad, "current.go"), []byte(mmoReleased), 0o600))
+		load = adoptOldLayout(tree)
+		if !strings.Contains(output(b, filepath.Join(tree, load), "cat", "../../server/server.go"), "GateTLS") {
+			compare.Must(os.WriteFile(filepath.Join(tree, load, "current.go"), []byte(mmoReleased), 0o600))
 		}
 	}
-	output(b, tree, append(build, "./"+mmoLoad)...)
+	output(b, tree, append(build, "./"+load)...)
 	return program
+}
+
+// adoptOldLayout returns the folder of the load program in a tree from checkOut. Commits without the module
+// examples/games have the game in examples/mmo, so it copies the program there, with those import paths.
+func adoptOldLayout(tree string) (load string) {
+	if _, err := os.Stat(filepath.Join(tree, "examples/games/go.mod")); err == nil {
+		return mmoLoad
+	}
+	toOld := strings.NewReplacer("examples/games/mmo", "examples/mmo").Replace
+	files, err := os.ReadDir(filepath.Join(tree, mmoLoad))
+	compare.Must(err)
+	load = toOld(mmoLoad)
+	compare.Must(os.RemoveAll(filepath.Join(tree, load)))
+	compare.Must(os.MkdirAll(filepath.Join(tree, load), 0o755))
+	for _, file := range files {
+		source, err := os.ReadFile(filepath.Join(tree, mmoLoad, file.Name()))
+		compare.Must(err)
+		compare.Must(os.WriteFile(filepath.Join(tree, load, file.Name()), []byte(toOld(string(source))), 0o600))
+	}
+	return load
 }
 
 // withoutHistory writes an overlay for the compiler into dir, in which a file has no history tags.
