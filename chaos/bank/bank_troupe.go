@@ -7,6 +7,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	"github.com/troupe-go/troupe/wire"
 )
 
@@ -84,26 +85,26 @@ func (r AccountRef) SendPay(t Transfer) error {
 //
 // Peek returns the balance in memory, without a save.
 func (r AccountRef) Peek(ctx context.Context) (Balance, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &accountPeek, accountPeekArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &accountPeek, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendPeek sends a one-way message to Account.Peek without waiting.
 func (r AccountRef) SendPeek() error {
-	return troupe.Post(r.Handle, &accountPeek, accountPeekArgs{})
+	return troupe.Post(r.Handle, &accountPeek, wire.Empty{})
 }
 
 // Close calls the handler Account.Close and waits for its reply.
 //
 // Close makes the account refuse all further transfers, and returns its durable state.
 func (r AccountRef) Close(ctx context.Context) (Closing, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &accountClose, accountCloseArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &accountClose, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendClose sends a one-way message to Account.Close without waiting.
 func (r AccountRef) SendClose() error {
-	return troupe.Post(r.Handle, &accountClose, accountCloseArgs{})
+	return troupe.Post(r.Handle, &accountClose, wire.Empty{})
 }
 
 // accountHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -129,10 +130,7 @@ type accountSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
 }
 
-type accountSessionReply struct {
-}
-
-var accountSession = troupe.Method[accountSessionArgs, accountSessionReply]{
+var accountSession = troupe.Method[accountSessionArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
 		Number:   1,
@@ -142,11 +140,11 @@ var accountSession = troupe.Method[accountSessionArgs, accountSessionReply]{
 	Invoke:      accountInvokeSession,
 	AppendArgs:  accountSessionAppendArgs,
 	ParseArgs:   accountSessionParseArgs,
-	AppendReply: accountSessionAppendReply,
-	ParseReply:  accountSessionParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func accountInvokeSession(ctx context.Context, self any, args *accountSessionArgs, _ *accountSessionReply) (err error) {
+func accountInvokeSession(ctx context.Context, self any, args *accountSessionArgs, _ *wire.Empty) (err error) {
 	err = self.(accountHandlers).Session(ctx, args.E)
 	return err
 }
@@ -155,10 +153,7 @@ type accountBookArgs struct {
 	E Entry `troupe:"1"`
 }
 
-type accountBookReply struct {
-}
-
-var accountBook = troupe.Method[accountBookArgs, accountBookReply]{
+var accountBook = troupe.Method[accountBookArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Book",
 		Number:   2,
@@ -169,11 +164,11 @@ var accountBook = troupe.Method[accountBookArgs, accountBookReply]{
 	Invoke:      accountInvokeBook,
 	AppendArgs:  accountBookAppendArgs,
 	ParseArgs:   accountBookParseArgs,
-	AppendReply: accountBookAppendReply,
-	ParseReply:  accountBookParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func accountInvokeBook(ctx context.Context, self any, args *accountBookArgs, _ *accountBookReply) (err error) {
+func accountInvokeBook(ctx context.Context, self any, args *accountBookArgs, _ *wire.Empty) (err error) {
 	err = self.(accountHandlers).Book(ctx, args.E)
 	return err
 }
@@ -205,52 +200,46 @@ func accountInvokePay(ctx context.Context, self any, args *accountPayArgs, reply
 	return err
 }
 
-type accountPeekArgs struct {
-}
-
 type accountPeekReply struct {
 	R0 Balance `troupe:"1"`
 }
 
-var accountPeek = troupe.Method[accountPeekArgs, accountPeekReply]{
+var accountPeek = troupe.Method[wire.Empty, accountPeekReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Peek",
 		Number: 4,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      accountInvokePeek,
-	AppendArgs:  accountPeekAppendArgs,
-	ParseArgs:   accountPeekParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: accountPeekAppendReply,
 	ParseReply:  accountPeekParseReply,
 }
 
-func accountInvokePeek(ctx context.Context, self any, _ *accountPeekArgs, reply *accountPeekReply) (err error) {
+func accountInvokePeek(ctx context.Context, self any, _ *wire.Empty, reply *accountPeekReply) (err error) {
 	reply.R0, err = self.(accountHandlers).Peek(ctx)
 	return err
-}
-
-type accountCloseArgs struct {
 }
 
 type accountCloseReply struct {
 	R0 Closing `troupe:"1"`
 }
 
-var accountClose = troupe.Method[accountCloseArgs, accountCloseReply]{
+var accountClose = troupe.Method[wire.Empty, accountCloseReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Close",
 		Number: 5,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      accountInvokeClose,
-	AppendArgs:  accountCloseAppendArgs,
-	ParseArgs:   accountCloseParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: accountCloseAppendReply,
 	ParseReply:  accountCloseParseReply,
 }
 
-func accountInvokeClose(ctx context.Context, self any, _ *accountCloseArgs, reply *accountCloseReply) (err error) {
+func accountInvokeClose(ctx context.Context, self any, _ *wire.Empty, reply *accountCloseReply) (err error) {
 	reply.R0, err = self.(accountHandlers).Close(ctx)
 	return err
 }
@@ -259,7 +248,7 @@ func accountSessionAppendArgs(b []byte, m *accountSessionArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
+		b = gatewire.AppendSessionEvent(b, &m.E, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -277,7 +266,7 @@ func accountSessionParseArgs(b []byte, m *accountSessionArgs) error {
 		case 0xa: // E
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+				if err := gatewire.ParseSessionEvent(content, &m.E, 2); err != nil {
 					return wire.InField("accountSessionArgs.E", err)
 				}
 			}
@@ -286,29 +275,6 @@ func accountSessionParseArgs(b []byte, m *accountSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("accountSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func accountSessionAppendReply(b []byte, _ *accountSessionReply) []byte {
-	return b
-}
-
-func accountSessionParseReply(b []byte, m *accountSessionReply) error {
-	*m = accountSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("accountSessionReply", tag, i)
 		}
 	}
 	return nil
@@ -345,29 +311,6 @@ func accountBookParseArgs(b []byte, m *accountBookArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("accountBookArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func accountBookAppendReply(b []byte, _ *accountBookReply) []byte {
-	return b
-}
-
-func accountBookParseReply(b []byte, m *accountBookReply) error {
-	*m = accountBookReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("accountBookReply", tag, i)
 		}
 	}
 	return nil
@@ -437,29 +380,6 @@ func accountPayParseReply(b []byte, m *accountPayReply) error {
 	return nil
 }
 
-func accountPeekAppendArgs(b []byte, _ *accountPeekArgs) []byte {
-	return b
-}
-
-func accountPeekParseArgs(b []byte, m *accountPeekArgs) error {
-	*m = accountPeekArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("accountPeekArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func accountPeekAppendReply(b []byte, m *accountPeekReply) []byte {
 	{
 		start := len(b) + 1
@@ -491,29 +411,6 @@ func accountPeekParseReply(b []byte, m *accountPeekReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("accountPeekReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func accountCloseAppendArgs(b []byte, _ *accountCloseArgs) []byte {
-	return b
-}
-
-func accountCloseParseArgs(b []byte, m *accountCloseArgs) error {
-	*m = accountCloseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("accountCloseArgs", tag, i)
 		}
 	}
 	return nil
@@ -761,221 +658,6 @@ func troupeParseTransfer(b []byte, m *Transfer, depth int) error {
 		}
 		if i < 0 {
 			return wire.Refused("Transfer 1:Number 2:Legs 3:InHandler", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

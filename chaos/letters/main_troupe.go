@@ -145,10 +145,7 @@ type payerPayArgs struct {
 	Gold   int64 `troupe:"3"`
 }
 
-type payerPayReply struct {
-}
-
-var payerPay = troupe.Method[payerPayArgs, payerPayReply]{
+var payerPay = troupe.Method[payerPayArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Pay",
 		Number:   1,
@@ -158,11 +155,11 @@ var payerPay = troupe.Method[payerPayArgs, payerPayReply]{
 	Invoke:      payerInvokePay,
 	AppendArgs:  payerPayAppendArgs,
 	ParseArgs:   payerPayParseArgs,
-	AppendReply: payerPayAppendReply,
-	ParseReply:  payerPayParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func payerInvokePay(ctx context.Context, self any, args *payerPayArgs, _ *payerPayReply) (err error) {
+func payerInvokePay(ctx context.Context, self any, args *payerPayArgs, _ *wire.Empty) (err error) {
 	err = self.(payerHandlers).Pay(ctx, args.Number, args.To, args.Gold)
 	return err
 }
@@ -171,10 +168,7 @@ type payerRemindArgs struct {
 	A0 int64 `troupe:"1"`
 }
 
-type payerRemindReply struct {
-}
-
-var payerRemind = troupe.Method[payerRemindArgs, payerRemindReply]{
+var payerRemind = troupe.Method[payerRemindArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Remind",
 		Number:   2,
@@ -185,11 +179,11 @@ var payerRemind = troupe.Method[payerRemindArgs, payerRemindReply]{
 	Invoke:      payerInvokeRemind,
 	AppendArgs:  payerRemindAppendArgs,
 	ParseArgs:   payerRemindParseArgs,
-	AppendReply: payerRemindAppendReply,
-	ParseReply:  payerRemindParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func payerInvokeRemind(ctx context.Context, self any, args *payerRemindArgs, _ *payerRemindReply) (err error) {
+func payerInvokeRemind(ctx context.Context, self any, args *payerRemindArgs, _ *wire.Empty) (err error) {
 	err = self.(payerHandlers).Remind(ctx, args.A0)
 	return err
 }
@@ -198,10 +192,7 @@ type payerReturnedArgs struct {
 	L Payment `troupe:"1"`
 }
 
-type payerReturnedReply struct {
-}
-
-var payerReturned = troupe.Method[payerReturnedArgs, payerReturnedReply]{
+var payerReturned = troupe.Method[payerReturnedArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Returned",
 		Number:   3,
@@ -212,11 +203,11 @@ var payerReturned = troupe.Method[payerReturnedArgs, payerReturnedReply]{
 	Invoke:      payerInvokeReturned,
 	AppendArgs:  payerReturnedAppendArgs,
 	ParseArgs:   payerReturnedParseArgs,
-	AppendReply: payerReturnedAppendReply,
-	ParseReply:  payerReturnedParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func payerInvokeReturned(ctx context.Context, self any, args *payerReturnedArgs, _ *payerReturnedReply) (err error) {
+func payerInvokeReturned(ctx context.Context, self any, args *payerReturnedArgs, _ *wire.Empty) (err error) {
 	err = self.(payerHandlers).Returned(ctx, args.L)
 	return err
 }
@@ -308,10 +299,7 @@ type purseReceiveArgs struct {
 	L Payment `troupe:"1"`
 }
 
-type purseReceiveReply struct {
-}
-
-var purseReceive = troupe.Method[purseReceiveArgs, purseReceiveReply]{
+var purseReceive = troupe.Method[purseReceiveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Receive",
 		Number:   1,
@@ -322,11 +310,11 @@ var purseReceive = troupe.Method[purseReceiveArgs, purseReceiveReply]{
 	Invoke:      purseInvokeReceive,
 	AppendArgs:  purseReceiveAppendArgs,
 	ParseArgs:   purseReceiveParseArgs,
-	AppendReply: purseReceiveAppendReply,
-	ParseReply:  purseReceiveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func purseInvokeReceive(ctx context.Context, self any, args *purseReceiveArgs, _ *purseReceiveReply) (err error) {
+func purseInvokeReceive(ctx context.Context, self any, args *purseReceiveArgs, _ *wire.Empty) (err error) {
 	err = self.(purseHandlers).Receive(ctx, args.L)
 	return err
 }
@@ -369,29 +357,6 @@ func payerPayParseArgs(b []byte, m *payerPayArgs) error {
 	return nil
 }
 
-func payerPayAppendReply(b []byte, _ *payerPayReply) []byte {
-	return b
-}
-
-func payerPayParseReply(b []byte, m *payerPayReply) error {
-	*m = payerPayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("payerPayReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func payerRemindAppendArgs(b []byte, m *payerRemindArgs) []byte {
 	if m.A0 != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.A0))
@@ -415,29 +380,6 @@ func payerRemindParseArgs(b []byte, m *payerRemindArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("payerRemindArgs 1:A0", tag, i)
-		}
-	}
-	return nil
-}
-
-func payerRemindAppendReply(b []byte, _ *payerRemindReply) []byte {
-	return b
-}
-
-func payerRemindParseReply(b []byte, m *payerRemindReply) error {
-	*m = payerRemindReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("payerRemindReply", tag, i)
 		}
 	}
 	return nil
@@ -479,29 +421,6 @@ func payerReturnedParseArgs(b []byte, m *payerReturnedArgs) error {
 	return nil
 }
 
-func payerReturnedAppendReply(b []byte, _ *payerReturnedReply) []byte {
-	return b
-}
-
-func payerReturnedParseReply(b []byte, m *payerReturnedReply) error {
-	*m = payerReturnedReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("payerReturnedReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func purseReceiveAppendArgs(b []byte, m *purseReceiveArgs) []byte {
 	{
 		start := len(b) + 1
@@ -533,29 +452,6 @@ func purseReceiveParseArgs(b []byte, m *purseReceiveArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("purseReceiveArgs 1:L", tag, i)
-		}
-	}
-	return nil
-}
-
-func purseReceiveAppendReply(b []byte, _ *purseReceiveReply) []byte {
-	return b
-}
-
-func purseReceiveParseReply(b []byte, m *purseReceiveReply) error {
-	*m = purseReceiveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("purseReceiveReply", tag, i)
 		}
 	}
 	return nil

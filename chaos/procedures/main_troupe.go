@@ -39,13 +39,13 @@ func (r PlayerRef) With(ctx context.Context) PlayerRef {
 //
 // Earn adds 1 gold, and returns the total after it is saved.
 func (r PlayerRef) Earn(ctx context.Context) (int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerEarn, playerEarnArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerEarn, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendEarn sends a one-way message to Player.Earn without waiting.
 func (r PlayerRef) SendEarn() error {
-	return troupe.Post(r.Handle, &playerEarn, playerEarnArgs{})
+	return troupe.Post(r.Handle, &playerEarn, wire.Empty{})
 }
 
 // Ping calls the handler Player.Ping and waits for its reply.
@@ -109,13 +109,13 @@ func (r PlayerRef) SendRemind(at time.Time) error {
 //
 // Erase deletes the player of an erased account.
 func (r PlayerRef) Erase(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, wire.Empty{})
 	return err
 }
 
 // SendErase sends a one-way message to Player.Erase without waiting.
 func (r PlayerRef) SendErase() error {
-	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
+	return troupe.Post(r.Handle, &playerErase, wire.Empty{})
 }
 
 // PlayerLater schedules durable messages for a future time.
@@ -149,27 +149,24 @@ var playerMethods = []troupe.AnyMethod{&playerEarn, &playerPing, &playerEcho, &p
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
 
-type playerEarnArgs struct {
-}
-
 type playerEarnReply struct {
 	R0 int64 `troupe:"1"`
 }
 
-var playerEarn = troupe.Method[playerEarnArgs, playerEarnReply]{
+var playerEarn = troupe.Method[wire.Empty, playerEarnReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Earn",
 		Number: 1,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeEarn,
-	AppendArgs:  playerEarnAppendArgs,
-	ParseArgs:   playerEarnParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerEarnAppendReply,
 	ParseReply:  playerEarnParseReply,
 }
 
-func playerInvokeEarn(ctx context.Context, self any, _ *playerEarnArgs, reply *playerEarnReply) (err error) {
+func playerInvokeEarn(ctx context.Context, self any, _ *wire.Empty, reply *playerEarnReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Earn(ctx)
 	return err
 }
@@ -205,10 +202,7 @@ type playerEchoArgs struct {
 	Number int64 `troupe:"1"`
 }
 
-type playerEchoReply struct {
-}
-
-var playerEcho = troupe.Method[playerEchoArgs, playerEchoReply]{
+var playerEcho = troupe.Method[playerEchoArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Echo",
 		Number:   3,
@@ -219,11 +213,11 @@ var playerEcho = troupe.Method[playerEchoArgs, playerEchoReply]{
 	Invoke:      playerInvokeEcho,
 	AppendArgs:  playerEchoAppendArgs,
 	ParseArgs:   playerEchoParseArgs,
-	AppendReply: playerEchoAppendReply,
-	ParseReply:  playerEchoParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeEcho(ctx context.Context, self any, args *playerEchoArgs, _ *playerEchoReply) (err error) {
+func playerInvokeEcho(ctx context.Context, self any, args *playerEchoArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Echo(ctx, args.Number)
 	return err
 }
@@ -255,51 +249,22 @@ func playerInvokeRemind(ctx context.Context, self any, args *playerRemindArgs, r
 	return err
 }
 
-type playerEraseArgs struct {
-}
-
-type playerEraseReply struct {
-}
-
-var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
+var playerErase = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Erase",
 		Number: 5,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeErase,
-	AppendArgs:  playerEraseAppendArgs,
-	ParseArgs:   playerEraseParseArgs,
-	AppendReply: playerEraseAppendReply,
-	ParseReply:  playerEraseParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
+func playerInvokeErase(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Erase(ctx)
 	return err
-}
-
-func playerEarnAppendArgs(b []byte, _ *playerEarnArgs) []byte {
-	return b
-}
-
-func playerEarnParseArgs(b []byte, m *playerEarnArgs) error {
-	*m = playerEarnArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEarnArgs", tag, i)
-		}
-	}
-	return nil
 }
 
 func playerEarnAppendReply(b []byte, m *playerEarnReply) []byte {
@@ -414,29 +379,6 @@ func playerEchoParseArgs(b []byte, m *playerEchoArgs) error {
 	return nil
 }
 
-func playerEchoAppendReply(b []byte, _ *playerEchoReply) []byte {
-	return b
-}
-
-func playerEchoParseReply(b []byte, m *playerEchoReply) error {
-	*m = playerEchoReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEchoReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerRemindAppendArgs(b []byte, m *playerRemindArgs) []byte {
 	if !m.At.IsZero() {
 		b = wire.AppendTime(append(b, 0xa), m.At)
@@ -495,52 +437,6 @@ func playerRemindParseReply(b []byte, m *playerRemindReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerRemindReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
-	return b
-}
-
-func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
-	*m = playerEraseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
-	return b
-}
-
-func playerEraseParseReply(b []byte, m *playerEraseReply) error {
-	*m = playerEraseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseReply", tag, i)
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	"github.com/troupe-go/troupe/wire"
 )
 
@@ -55,19 +56,19 @@ func (r deskRef) With(ctx context.Context) deskRef {
 //
 // Serve says who serves, and sends notes to two others.
 func (r deskRef) Serve(ctx context.Context) (Served, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &deskServe, deskServeArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &deskServe, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendServe sends a one-way message to desk.Serve without waiting.
 func (r deskRef) SendServe() error {
-	return troupe.Post(r.Handle, &deskServe, deskServeArgs{})
+	return troupe.Post(r.Handle, &deskServe, wire.Empty{})
 }
 
 // SendServe sends to all actors of the kind without waiting. It tries every
 // actor and returns the first error.
 func (r deskBroadcast) SendServe() error {
-	return troupe.Broadcast(r.from, "desk", &deskServe, deskServeArgs{})
+	return troupe.Broadcast(r.from, "desk", &deskServe, wire.Empty{})
 }
 
 // Hear calls the handler desk.Hear and waits for its reply.
@@ -107,27 +108,24 @@ var deskMethods = []troupe.AnyMethod{&deskServe, &deskHear}
 // TroupeMethods implements troupe.Dispatcher.
 func (*desk) TroupeMethods() []troupe.AnyMethod { return deskMethods }
 
-type deskServeArgs struct {
-}
-
 type deskServeReply struct {
 	R0 Served `troupe:"1"`
 }
 
-var deskServe = troupe.Method[deskServeArgs, deskServeReply]{
+var deskServe = troupe.Method[wire.Empty, deskServeReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Serve",
 		Number: 1,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      deskInvokeServe,
-	AppendArgs:  deskServeAppendArgs,
-	ParseArgs:   deskServeParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: deskServeAppendReply,
 	ParseReply:  deskServeParseReply,
 }
 
-func deskInvokeServe(ctx context.Context, self any, _ *deskServeArgs, reply *deskServeReply) (err error) {
+func deskInvokeServe(ctx context.Context, self any, _ *wire.Empty, reply *deskServeReply) (err error) {
 	reply.R0, err = self.(deskHandlers).Serve(ctx)
 	return err
 }
@@ -136,10 +134,7 @@ type deskHearArgs struct {
 	N Note `troupe:"1"`
 }
 
-type deskHearReply struct {
-}
-
-var deskHear = troupe.Method[deskHearArgs, deskHearReply]{
+var deskHear = troupe.Method[deskHearArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Hear",
 		Number:   2,
@@ -149,11 +144,11 @@ var deskHear = troupe.Method[deskHearArgs, deskHearReply]{
 	Invoke:      deskInvokeHear,
 	AppendArgs:  deskHearAppendArgs,
 	ParseArgs:   deskHearParseArgs,
-	AppendReply: deskHearAppendReply,
-	ParseReply:  deskHearParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func deskInvokeHear(ctx context.Context, self any, args *deskHearArgs, _ *deskHearReply) (err error) {
+func deskInvokeHear(ctx context.Context, self any, args *deskHearArgs, _ *wire.Empty) (err error) {
 	err = self.(deskHandlers).Hear(ctx, args.N)
 	return err
 }
@@ -200,13 +195,13 @@ func (r entityRef) SendAppend(op int64) error {
 //
 // Read returns what is durable.
 func (r entityRef) Read(ctx context.Context) (Placed, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &entityRead, entityReadArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &entityRead, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendRead sends a one-way message to entity.Read without waiting.
 func (r entityRef) SendRead() error {
-	return troupe.Post(r.Handle, &entityRead, entityReadArgs{})
+	return troupe.Post(r.Handle, &entityRead, wire.Empty{})
 }
 
 // entityHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -252,27 +247,24 @@ func entityInvokeAppend(ctx context.Context, self any, args *entityAppendArgs, r
 	return err
 }
 
-type entityReadArgs struct {
-}
-
 type entityReadReply struct {
 	R0 Placed `troupe:"1"`
 }
 
-var entityRead = troupe.Method[entityReadArgs, entityReadReply]{
+var entityRead = troupe.Method[wire.Empty, entityReadReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Read",
 		Number: 2,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      entityInvokeRead,
-	AppendArgs:  entityReadAppendArgs,
-	ParseArgs:   entityReadParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: entityReadAppendReply,
 	ParseReply:  entityReadParseReply,
 }
 
-func entityInvokeRead(ctx context.Context, self any, _ *entityReadArgs, reply *entityReadReply) (err error) {
+func entityInvokeRead(ctx context.Context, self any, _ *wire.Empty, reply *entityReadReply) (err error) {
 	reply.R0, err = self.(entityHandlers).Read(ctx)
 	return err
 }
@@ -349,10 +341,7 @@ type guestAskArgs struct {
 	Number uint64 `troupe:"2"`
 }
 
-type guestAskReply struct {
-}
-
-var guestAsk = troupe.Method[guestAskArgs, guestAskReply]{
+var guestAsk = troupe.Method[guestAskArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Ask",
 		Number:   1,
@@ -362,11 +351,11 @@ var guestAsk = troupe.Method[guestAskArgs, guestAskReply]{
 	Invoke:      guestInvokeAsk,
 	AppendArgs:  guestAskAppendArgs,
 	ParseArgs:   guestAskParseArgs,
-	AppendReply: guestAskAppendReply,
-	ParseReply:  guestAskParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func guestInvokeAsk(ctx context.Context, self any, args *guestAskArgs, _ *guestAskReply) (err error) {
+func guestInvokeAsk(ctx context.Context, self any, args *guestAskArgs, _ *wire.Empty) (err error) {
 	err = self.(guestHandlers).Ask(ctx, args.Life, args.Number)
 	return err
 }
@@ -375,10 +364,7 @@ type guestSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
 }
 
-type guestSessionReply struct {
-}
-
-var guestSession = troupe.Method[guestSessionArgs, guestSessionReply]{
+var guestSession = troupe.Method[guestSessionArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
 		Number:   2,
@@ -388,11 +374,11 @@ var guestSession = troupe.Method[guestSessionArgs, guestSessionReply]{
 	Invoke:      guestInvokeSession,
 	AppendArgs:  guestSessionAppendArgs,
 	ParseArgs:   guestSessionParseArgs,
-	AppendReply: guestSessionAppendReply,
-	ParseReply:  guestSessionParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func guestInvokeSession(ctx context.Context, self any, args *guestSessionArgs, _ *guestSessionReply) (err error) {
+func guestInvokeSession(ctx context.Context, self any, args *guestSessionArgs, _ *wire.Empty) (err error) {
 	err = self.(guestHandlers).Session(ctx, args.E)
 	return err
 }
@@ -478,29 +464,6 @@ func shelfInvokeApply(ctx context.Context, self any, args *shelfApplyArgs, reply
 	return err
 }
 
-func deskServeAppendArgs(b []byte, _ *deskServeArgs) []byte {
-	return b
-}
-
-func deskServeParseArgs(b []byte, m *deskServeArgs) error {
-	*m = deskServeArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("deskServeArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func deskServeAppendReply(b []byte, m *deskServeReply) []byte {
 	{
 		start := len(b) + 1
@@ -573,29 +536,6 @@ func deskHearParseArgs(b []byte, m *deskHearArgs) error {
 	return nil
 }
 
-func deskHearAppendReply(b []byte, _ *deskHearReply) []byte {
-	return b
-}
-
-func deskHearParseReply(b []byte, m *deskHearReply) error {
-	*m = deskHearReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("deskHearReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func entityAppendAppendArgs(b []byte, m *entityAppendArgs) []byte {
 	if m.Op != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Op))
@@ -655,29 +595,6 @@ func entityAppendParseReply(b []byte, m *entityAppendReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("entityAppendReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func entityReadAppendArgs(b []byte, _ *entityReadArgs) []byte {
-	return b
-}
-
-func entityReadParseArgs(b []byte, m *entityReadArgs) error {
-	*m = entityReadArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("entityReadArgs", tag, i)
 		}
 	}
 	return nil
@@ -752,34 +669,11 @@ func guestAskParseArgs(b []byte, m *guestAskArgs) error {
 	return nil
 }
 
-func guestAskAppendReply(b []byte, _ *guestAskReply) []byte {
-	return b
-}
-
-func guestAskParseReply(b []byte, m *guestAskReply) error {
-	*m = guestAskReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("guestAskReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func guestSessionAppendArgs(b []byte, m *guestSessionArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
+		b = gatewire.AppendSessionEvent(b, &m.E, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -797,7 +691,7 @@ func guestSessionParseArgs(b []byte, m *guestSessionArgs) error {
 		case 0xa: // E
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+				if err := gatewire.ParseSessionEvent(content, &m.E, 2); err != nil {
 					return wire.InField("guestSessionArgs.E", err)
 				}
 			}
@@ -806,29 +700,6 @@ func guestSessionParseArgs(b []byte, m *guestSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("guestSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func guestSessionAppendReply(b []byte, _ *guestSessionReply) []byte {
-	return b
-}
-
-func guestSessionParseReply(b []byte, m *guestSessionReply) error {
-	*m = guestSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("guestSessionReply", tag, i)
 		}
 	}
 	return nil
@@ -1236,221 +1107,6 @@ func troupeParseTxn(b []byte, m *Txn, depth int) error {
 		}
 		if i < 0 {
 			return wire.Refused("Txn 1:Number 2:Appends 3:Reads 4:Durable", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

@@ -90,13 +90,13 @@ func (r AccountRef) StepDeposit(amount int64) troupe.Step {
 //
 // Balance returns what the account holds.
 func (r AccountRef) Balance(ctx context.Context) (int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &accountBalance, accountBalanceArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &accountBalance, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendBalance sends a one-way message to Account.Balance without waiting.
 func (r AccountRef) SendBalance() error {
-	return troupe.Post(r.Handle, &accountBalance, accountBalanceArgs{})
+	return troupe.Post(r.Handle, &accountBalance, wire.Empty{})
 }
 
 // accountHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -148,10 +148,7 @@ type accountWithdrawArgs struct {
 	T Transfer `troupe:"1"`
 }
 
-type accountWithdrawReply struct {
-}
-
-var accountWithdraw = troupe.Method[accountWithdrawArgs, accountWithdrawReply]{
+var accountWithdraw = troupe.Method[accountWithdrawArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Withdraw",
 		Number:   2,
@@ -162,11 +159,11 @@ var accountWithdraw = troupe.Method[accountWithdrawArgs, accountWithdrawReply]{
 	Invoke:      accountInvokeWithdraw,
 	AppendArgs:  accountWithdrawAppendArgs,
 	ParseArgs:   accountWithdrawParseArgs,
-	AppendReply: accountWithdrawAppendReply,
-	ParseReply:  accountWithdrawParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func accountInvokeWithdraw(ctx context.Context, self any, args *accountWithdrawArgs, _ *accountWithdrawReply) (err error) {
+func accountInvokeWithdraw(ctx context.Context, self any, args *accountWithdrawArgs, _ *wire.Empty) (err error) {
 	err = self.(accountHandlers).Withdraw(ctx, args.T)
 	return err
 }
@@ -175,10 +172,7 @@ type accountDepositArgs struct {
 	Amount int64 `troupe:"1"`
 }
 
-type accountDepositReply struct {
-}
-
-var accountDeposit = troupe.Method[accountDepositArgs, accountDepositReply]{
+var accountDeposit = troupe.Method[accountDepositArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Deposit",
 		Number:   3,
@@ -189,36 +183,33 @@ var accountDeposit = troupe.Method[accountDepositArgs, accountDepositReply]{
 	Invoke:      accountInvokeDeposit,
 	AppendArgs:  accountDepositAppendArgs,
 	ParseArgs:   accountDepositParseArgs,
-	AppendReply: accountDepositAppendReply,
-	ParseReply:  accountDepositParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func accountInvokeDeposit(ctx context.Context, self any, args *accountDepositArgs, _ *accountDepositReply) (err error) {
+func accountInvokeDeposit(ctx context.Context, self any, args *accountDepositArgs, _ *wire.Empty) (err error) {
 	err = self.(accountHandlers).Deposit(ctx, args.Amount)
 	return err
-}
-
-type accountBalanceArgs struct {
 }
 
 type accountBalanceReply struct {
 	R0 int64 `troupe:"1"`
 }
 
-var accountBalance = troupe.Method[accountBalanceArgs, accountBalanceReply]{
+var accountBalance = troupe.Method[wire.Empty, accountBalanceReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Balance",
 		Number: 4,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      accountInvokeBalance,
-	AppendArgs:  accountBalanceAppendArgs,
-	ParseArgs:   accountBalanceParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: accountBalanceAppendReply,
 	ParseReply:  accountBalanceParseReply,
 }
 
-func accountInvokeBalance(ctx context.Context, self any, _ *accountBalanceArgs, reply *accountBalanceReply) (err error) {
+func accountInvokeBalance(ctx context.Context, self any, _ *wire.Empty, reply *accountBalanceReply) (err error) {
 	reply.R0, err = self.(accountHandlers).Balance(ctx)
 	return err
 }
@@ -323,29 +314,6 @@ func accountWithdrawParseArgs(b []byte, m *accountWithdrawArgs) error {
 	return nil
 }
 
-func accountWithdrawAppendReply(b []byte, _ *accountWithdrawReply) []byte {
-	return b
-}
-
-func accountWithdrawParseReply(b []byte, m *accountWithdrawReply) error {
-	*m = accountWithdrawReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("accountWithdrawReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func accountDepositAppendArgs(b []byte, m *accountDepositArgs) []byte {
 	if m.Amount != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Amount))
@@ -369,52 +337,6 @@ func accountDepositParseArgs(b []byte, m *accountDepositArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("accountDepositArgs 1:Amount", tag, i)
-		}
-	}
-	return nil
-}
-
-func accountDepositAppendReply(b []byte, _ *accountDepositReply) []byte {
-	return b
-}
-
-func accountDepositParseReply(b []byte, m *accountDepositReply) error {
-	*m = accountDepositReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("accountDepositReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func accountBalanceAppendArgs(b []byte, _ *accountBalanceArgs) []byte {
-	return b
-}
-
-func accountBalanceParseArgs(b []byte, m *accountBalanceArgs) error {
-	*m = accountBalanceArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("accountBalanceArgs", tag, i)
 		}
 	}
 	return nil

@@ -39,13 +39,13 @@ func (r GreeterRef) With(ctx context.Context) GreeterRef {
 //
 // Greet returns a greeting and the number of greetings so far.
 func (r GreeterRef) Greet(ctx context.Context) (string, int, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &greeterGreet, greeterGreetArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &greeterGreet, wire.Empty{})
 	return reply.R0, reply.R1, err
 }
 
 // SendGreet sends a one-way message to Greeter.Greet without waiting.
 func (r GreeterRef) SendGreet() error {
-	return troupe.Post(r.Handle, &greeterGreet, greeterGreetArgs{})
+	return troupe.Post(r.Handle, &greeterGreet, wire.Empty{})
 }
 
 // RemindAfter calls the handler Greeter.RemindAfter and waits for its reply.
@@ -66,13 +66,13 @@ func (r GreeterRef) SendRemindAfter(delay time.Duration) error {
 //
 // Stumble panics. Only this message and the actor's in-memory state are lost.
 func (r GreeterRef) Stumble(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &greeterStumble, greeterStumbleArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &greeterStumble, wire.Empty{})
 	return err
 }
 
 // SendStumble sends a one-way message to Greeter.Stumble without waiting.
 func (r GreeterRef) SendStumble() error {
-	return troupe.Post(r.Handle, &greeterStumble, greeterStumbleArgs{})
+	return troupe.Post(r.Handle, &greeterStumble, wire.Empty{})
 }
 
 // greeterHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -92,28 +92,25 @@ var greeterMethods = []troupe.AnyMethod{&greeterGreet, &greeterRemindAfter, &gre
 // TroupeMethods implements troupe.Dispatcher.
 func (*Greeter) TroupeMethods() []troupe.AnyMethod { return greeterMethods }
 
-type greeterGreetArgs struct {
-}
-
 type greeterGreetReply struct {
 	R0 string `troupe:"1"`
 	R1 int    `troupe:"2"`
 }
 
-var greeterGreet = troupe.Method[greeterGreetArgs, greeterGreetReply]{
+var greeterGreet = troupe.Method[wire.Empty, greeterGreetReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Greet",
 		Number: 1,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      greeterInvokeGreet,
-	AppendArgs:  greeterGreetAppendArgs,
-	ParseArgs:   greeterGreetParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: greeterGreetAppendReply,
 	ParseReply:  greeterGreetParseReply,
 }
 
-func greeterInvokeGreet(ctx context.Context, self any, _ *greeterGreetArgs, reply *greeterGreetReply) (err error) {
+func greeterInvokeGreet(ctx context.Context, self any, _ *wire.Empty, reply *greeterGreetReply) (err error) {
 	reply.R0, reply.R1, err = self.(greeterHandlers).Greet(ctx)
 	return err
 }
@@ -122,10 +119,7 @@ type greeterRemindAfterArgs struct {
 	Delay time.Duration `troupe:"1"`
 }
 
-type greeterRemindAfterReply struct {
-}
-
-var greeterRemindAfter = troupe.Method[greeterRemindAfterArgs, greeterRemindAfterReply]{
+var greeterRemindAfter = troupe.Method[greeterRemindAfterArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "RemindAfter",
 		Number:   2,
@@ -135,60 +129,31 @@ var greeterRemindAfter = troupe.Method[greeterRemindAfterArgs, greeterRemindAfte
 	Invoke:      greeterInvokeRemindAfter,
 	AppendArgs:  greeterRemindAfterAppendArgs,
 	ParseArgs:   greeterRemindAfterParseArgs,
-	AppendReply: greeterRemindAfterAppendReply,
-	ParseReply:  greeterRemindAfterParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func greeterInvokeRemindAfter(ctx context.Context, self any, args *greeterRemindAfterArgs, _ *greeterRemindAfterReply) (err error) {
+func greeterInvokeRemindAfter(ctx context.Context, self any, args *greeterRemindAfterArgs, _ *wire.Empty) (err error) {
 	err = self.(greeterHandlers).RemindAfter(ctx, args.Delay)
 	return err
 }
 
-type greeterStumbleArgs struct {
-}
-
-type greeterStumbleReply struct {
-}
-
-var greeterStumble = troupe.Method[greeterStumbleArgs, greeterStumbleReply]{
+var greeterStumble = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Stumble",
 		Number: 3,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      greeterInvokeStumble,
-	AppendArgs:  greeterStumbleAppendArgs,
-	ParseArgs:   greeterStumbleParseArgs,
-	AppendReply: greeterStumbleAppendReply,
-	ParseReply:  greeterStumbleParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func greeterInvokeStumble(ctx context.Context, self any, _ *greeterStumbleArgs, _ *greeterStumbleReply) (err error) {
+func greeterInvokeStumble(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(greeterHandlers).Stumble(ctx)
 	return err
-}
-
-func greeterGreetAppendArgs(b []byte, _ *greeterGreetArgs) []byte {
-	return b
-}
-
-func greeterGreetParseArgs(b []byte, m *greeterGreetArgs) error {
-	*m = greeterGreetArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("greeterGreetArgs", tag, i)
-		}
-	}
-	return nil
 }
 
 func greeterGreetAppendReply(b []byte, m *greeterGreetReply) []byte {
@@ -257,75 +222,6 @@ func greeterRemindAfterParseArgs(b []byte, m *greeterRemindAfterArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("greeterRemindAfterArgs 1:Delay", tag, i)
-		}
-	}
-	return nil
-}
-
-func greeterRemindAfterAppendReply(b []byte, _ *greeterRemindAfterReply) []byte {
-	return b
-}
-
-func greeterRemindAfterParseReply(b []byte, m *greeterRemindAfterReply) error {
-	*m = greeterRemindAfterReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("greeterRemindAfterReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func greeterStumbleAppendArgs(b []byte, _ *greeterStumbleArgs) []byte {
-	return b
-}
-
-func greeterStumbleParseArgs(b []byte, m *greeterStumbleArgs) error {
-	*m = greeterStumbleArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("greeterStumbleArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func greeterStumbleAppendReply(b []byte, _ *greeterStumbleReply) []byte {
-	return b
-}
-
-func greeterStumbleParseReply(b []byte, m *greeterStumbleReply) error {
-	*m = greeterStumbleReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("greeterStumbleReply", tag, i)
 		}
 	}
 	return nil

@@ -80,13 +80,13 @@ func (r PlayerRef) SendEnchant(item string, name string, power float64) error {
 // Show returns a copy of the inventory. Within a node, results are not copied, and the player will change the
 // original later.
 func (r PlayerRef) Show(ctx context.Context) (Inventory, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerShow, playerShowArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerShow, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendShow sends a one-way message to Player.Show without waiting.
 func (r PlayerRef) SendShow() error {
-	return troupe.Post(r.Handle, &playerShow, playerShowArgs{})
+	return troupe.Post(r.Handle, &playerShow, wire.Empty{})
 }
 
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -111,10 +111,7 @@ type playerFindArgs struct {
 	Item string `troupe:"1"`
 }
 
-type playerFindReply struct {
-}
-
-var playerFind = troupe.Method[playerFindArgs, playerFindReply]{
+var playerFind = troupe.Method[playerFindArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Find",
 		Number:   1,
@@ -124,11 +121,11 @@ var playerFind = troupe.Method[playerFindArgs, playerFindReply]{
 	Invoke:      playerInvokeFind,
 	AppendArgs:  playerFindAppendArgs,
 	ParseArgs:   playerFindParseArgs,
-	AppendReply: playerFindAppendReply,
-	ParseReply:  playerFindParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeFind(ctx context.Context, self any, args *playerFindArgs, _ *playerFindReply) (err error) {
+func playerInvokeFind(ctx context.Context, self any, args *playerFindArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Find(ctx, args.Item)
 	return err
 }
@@ -167,10 +164,7 @@ type playerEnchantArgs struct {
 	Power float64 `troupe:"3"`
 }
 
-type playerEnchantReply struct {
-}
-
-var playerEnchant = troupe.Method[playerEnchantArgs, playerEnchantReply]{
+var playerEnchant = troupe.Method[playerEnchantArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Enchant",
 		Number:   3,
@@ -180,36 +174,33 @@ var playerEnchant = troupe.Method[playerEnchantArgs, playerEnchantReply]{
 	Invoke:      playerInvokeEnchant,
 	AppendArgs:  playerEnchantAppendArgs,
 	ParseArgs:   playerEnchantParseArgs,
-	AppendReply: playerEnchantAppendReply,
-	ParseReply:  playerEnchantParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeEnchant(ctx context.Context, self any, args *playerEnchantArgs, _ *playerEnchantReply) (err error) {
+func playerInvokeEnchant(ctx context.Context, self any, args *playerEnchantArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Enchant(ctx, args.Item, args.Name, args.Power)
 	return err
-}
-
-type playerShowArgs struct {
 }
 
 type playerShowReply struct {
 	R0 Inventory `troupe:"1"`
 }
 
-var playerShow = troupe.Method[playerShowArgs, playerShowReply]{
+var playerShow = troupe.Method[wire.Empty, playerShowReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Show",
 		Number: 4,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeShow,
-	AppendArgs:  playerShowAppendArgs,
-	ParseArgs:   playerShowParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerShowAppendReply,
 	ParseReply:  playerShowParseReply,
 }
 
-func playerInvokeShow(ctx context.Context, self any, _ *playerShowArgs, reply *playerShowReply) (err error) {
+func playerInvokeShow(ctx context.Context, self any, _ *wire.Empty, reply *playerShowReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Show(ctx)
 	return err
 }
@@ -272,10 +263,7 @@ type veteranEarnArgs struct {
 	Items []string `troupe:"2"`
 }
 
-type veteranEarnReply struct {
-}
-
-var veteranEarn = troupe.Method[veteranEarnArgs, veteranEarnReply]{
+var veteranEarn = troupe.Method[veteranEarnArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Earn",
 		Number:   1,
@@ -285,11 +273,11 @@ var veteranEarn = troupe.Method[veteranEarnArgs, veteranEarnReply]{
 	Invoke:      veteranInvokeEarn,
 	AppendArgs:  veteranEarnAppendArgs,
 	ParseArgs:   veteranEarnParseArgs,
-	AppendReply: veteranEarnAppendReply,
-	ParseReply:  veteranEarnParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func veteranInvokeEarn(ctx context.Context, self any, args *veteranEarnArgs, _ *veteranEarnReply) (err error) {
+func veteranInvokeEarn(ctx context.Context, self any, args *veteranEarnArgs, _ *wire.Empty) (err error) {
 	err = self.(veteranHandlers).Earn(ctx, args.Gold, args.Items)
 	return err
 }
@@ -317,29 +305,6 @@ func playerFindParseArgs(b []byte, m *playerFindArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerFindArgs 1:Item", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerFindAppendReply(b []byte, _ *playerFindReply) []byte {
-	return b
-}
-
-func playerFindParseReply(b []byte, m *playerFindReply) error {
-	*m = playerFindReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerFindReply", tag, i)
 		}
 	}
 	return nil
@@ -444,52 +409,6 @@ func playerEnchantParseArgs(b []byte, m *playerEnchantArgs) error {
 	return nil
 }
 
-func playerEnchantAppendReply(b []byte, _ *playerEnchantReply) []byte {
-	return b
-}
-
-func playerEnchantParseReply(b []byte, m *playerEnchantReply) error {
-	*m = playerEnchantReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEnchantReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerShowAppendArgs(b []byte, _ *playerShowArgs) []byte {
-	return b
-}
-
-func playerShowParseArgs(b []byte, m *playerShowArgs) error {
-	*m = playerShowArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerShowArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerShowAppendReply(b []byte, m *playerShowReply) []byte {
 	{
 		start := len(b) + 1
@@ -557,29 +476,6 @@ func veteranEarnParseArgs(b []byte, m *veteranEarnArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("veteranEarnArgs 1:Gold 2:Items", tag, i)
-		}
-	}
-	return nil
-}
-
-func veteranEarnAppendReply(b []byte, _ *veteranEarnReply) []byte {
-	return b
-}
-
-func veteranEarnParseReply(b []byte, m *veteranEarnReply) error {
-	*m = veteranEarnReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("veteranEarnReply", tag, i)
 		}
 	}
 	return nil

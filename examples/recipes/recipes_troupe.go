@@ -72,13 +72,13 @@ func (r InboxRef) WithdrawDeliver(mail Mail) int {
 //
 // List returns a copy of the mails, by id.
 func (r InboxRef) List(ctx context.Context) (map[int64]Mail, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &inboxList, inboxListArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &inboxList, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendList sends a one-way message to Inbox.List without waiting.
 func (r InboxRef) SendList() error {
-	return troupe.Post(r.Handle, &inboxList, inboxListArgs{})
+	return troupe.Post(r.Handle, &inboxList, wire.Empty{})
 }
 
 // Claim calls the handler Inbox.Claim and waits for its reply.
@@ -129,31 +129,31 @@ func (r InboxRef) WithdrawExpire(id int64) int {
 //
 // Erase returns the attachments of other players, and deletes the inbox with its reminders.
 func (r InboxRef) Erase(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &inboxErase, inboxEraseArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &inboxErase, wire.Empty{})
 	return err
 }
 
 // SendErase sends a one-way message to Inbox.Erase without waiting.
 func (r InboxRef) SendErase() error {
-	return troupe.Post(r.Handle, &inboxErase, inboxEraseArgs{})
+	return troupe.Post(r.Handle, &inboxErase, wire.Empty{})
 }
 
 // DurableErase sends a durable message to Inbox.Erase. The message survives
 // crashes and takes effect exactly once. It is sent after the sender's documents are saved.
 // See PostDurable.
 func (r InboxRef) DurableErase() error {
-	return troupe.PostDurable(r.Handle, &inboxErase, time.Time{}, inboxEraseArgs{})
+	return troupe.PostDurable(r.Handle, &inboxErase, time.Time{}, wire.Empty{})
 }
 
 // DurableErase is like InboxRef.DurableErase, but sends at the scheduled time.
 func (r InboxLater) DurableErase() error {
-	return troupe.PostDurable(r.handle, &inboxErase, r.at, inboxEraseArgs{})
+	return troupe.PostDurable(r.handle, &inboxErase, r.at, wire.Empty{})
 }
 
 // WithdrawErase cancels the sender's scheduled messages that have these arguments, and
 // returns the number of canceled messages. See WithdrawDurable.
 func (r InboxRef) WithdrawErase() int {
-	return troupe.WithdrawDurable(r.Handle, &inboxErase, inboxEraseArgs{})
+	return troupe.WithdrawDurable(r.Handle, &inboxErase, wire.Empty{})
 }
 
 // InboxLater schedules durable messages for a future time.
@@ -191,10 +191,7 @@ type inboxDeliverArgs struct {
 	Mail Mail `troupe:"1"`
 }
 
-type inboxDeliverReply struct {
-}
-
-var inboxDeliver = troupe.Method[inboxDeliverArgs, inboxDeliverReply]{
+var inboxDeliver = troupe.Method[inboxDeliverArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Deliver",
 		Number:   1,
@@ -205,36 +202,33 @@ var inboxDeliver = troupe.Method[inboxDeliverArgs, inboxDeliverReply]{
 	Invoke:      inboxInvokeDeliver,
 	AppendArgs:  inboxDeliverAppendArgs,
 	ParseArgs:   inboxDeliverParseArgs,
-	AppendReply: inboxDeliverAppendReply,
-	ParseReply:  inboxDeliverParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func inboxInvokeDeliver(ctx context.Context, self any, args *inboxDeliverArgs, _ *inboxDeliverReply) (err error) {
+func inboxInvokeDeliver(ctx context.Context, self any, args *inboxDeliverArgs, _ *wire.Empty) (err error) {
 	err = self.(inboxHandlers).Deliver(ctx, args.Mail)
 	return err
-}
-
-type inboxListArgs struct {
 }
 
 type inboxListReply struct {
 	R0 map[int64]Mail `troupe:"1"`
 }
 
-var inboxList = troupe.Method[inboxListArgs, inboxListReply]{
+var inboxList = troupe.Method[wire.Empty, inboxListReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "List",
 		Number: 2,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      inboxInvokeList,
-	AppendArgs:  inboxListAppendArgs,
-	ParseArgs:   inboxListParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: inboxListAppendReply,
 	ParseReply:  inboxListParseReply,
 }
 
-func inboxInvokeList(ctx context.Context, self any, _ *inboxListArgs, reply *inboxListReply) (err error) {
+func inboxInvokeList(ctx context.Context, self any, _ *wire.Empty, reply *inboxListReply) (err error) {
 	reply.R0, err = self.(inboxHandlers).List(ctx)
 	return err
 }
@@ -243,10 +237,7 @@ type inboxClaimArgs struct {
 	Id int64 `troupe:"1"`
 }
 
-type inboxClaimReply struct {
-}
-
-var inboxClaim = troupe.Method[inboxClaimArgs, inboxClaimReply]{
+var inboxClaim = troupe.Method[inboxClaimArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Claim",
 		Number:   3,
@@ -256,11 +247,11 @@ var inboxClaim = troupe.Method[inboxClaimArgs, inboxClaimReply]{
 	Invoke:      inboxInvokeClaim,
 	AppendArgs:  inboxClaimAppendArgs,
 	ParseArgs:   inboxClaimParseArgs,
-	AppendReply: inboxClaimAppendReply,
-	ParseReply:  inboxClaimParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func inboxInvokeClaim(ctx context.Context, self any, args *inboxClaimArgs, _ *inboxClaimReply) (err error) {
+func inboxInvokeClaim(ctx context.Context, self any, args *inboxClaimArgs, _ *wire.Empty) (err error) {
 	err = self.(inboxHandlers).Claim(ctx, args.Id)
 	return err
 }
@@ -269,10 +260,7 @@ type inboxExpireArgs struct {
 	Id int64 `troupe:"1"`
 }
 
-type inboxExpireReply struct {
-}
-
-var inboxExpire = troupe.Method[inboxExpireArgs, inboxExpireReply]{
+var inboxExpire = troupe.Method[inboxExpireArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Expire",
 		Number:   4,
@@ -283,22 +271,16 @@ var inboxExpire = troupe.Method[inboxExpireArgs, inboxExpireReply]{
 	Invoke:      inboxInvokeExpire,
 	AppendArgs:  inboxExpireAppendArgs,
 	ParseArgs:   inboxExpireParseArgs,
-	AppendReply: inboxExpireAppendReply,
-	ParseReply:  inboxExpireParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func inboxInvokeExpire(ctx context.Context, self any, args *inboxExpireArgs, _ *inboxExpireReply) (err error) {
+func inboxInvokeExpire(ctx context.Context, self any, args *inboxExpireArgs, _ *wire.Empty) (err error) {
 	err = self.(inboxHandlers).Expire(ctx, args.Id)
 	return err
 }
 
-type inboxEraseArgs struct {
-}
-
-type inboxEraseReply struct {
-}
-
-var inboxErase = troupe.Method[inboxEraseArgs, inboxEraseReply]{
+var inboxErase = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:    "Erase",
 		Number:  5,
@@ -306,13 +288,13 @@ var inboxErase = troupe.Method[inboxEraseArgs, inboxEraseReply]{
 		Durable: true,
 	},
 	Invoke:      inboxInvokeErase,
-	AppendArgs:  inboxEraseAppendArgs,
-	ParseArgs:   inboxEraseParseArgs,
-	AppendReply: inboxEraseAppendReply,
-	ParseReply:  inboxEraseParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func inboxInvokeErase(ctx context.Context, self any, _ *inboxEraseArgs, _ *inboxEraseReply) (err error) {
+func inboxInvokeErase(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(inboxHandlers).Erase(ctx)
 	return err
 }
@@ -417,10 +399,7 @@ type onlineSetArgs struct {
 	Online bool  `troupe:"2"`
 }
 
-type onlineSetReply struct {
-}
-
-var onlineSet = troupe.Method[onlineSetArgs, onlineSetReply]{
+var onlineSet = troupe.Method[onlineSetArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Set",
 		Number:   1,
@@ -430,11 +409,11 @@ var onlineSet = troupe.Method[onlineSetArgs, onlineSetReply]{
 	Invoke:      onlineInvokeSet,
 	AppendArgs:  onlineSetAppendArgs,
 	ParseArgs:   onlineSetParseArgs,
-	AppendReply: onlineSetAppendReply,
-	ParseReply:  onlineSetParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func onlineInvokeSet(ctx context.Context, self any, args *onlineSetArgs, _ *onlineSetReply) (err error) {
+func onlineInvokeSet(ctx context.Context, self any, args *onlineSetArgs, _ *wire.Empty) (err error) {
 	err = self.(onlineHandlers).Set(ctx, args.Player, args.Online)
 	return err
 }
@@ -495,13 +474,13 @@ func (r PlayerRef) With(ctx context.Context) PlayerRef {
 //
 // ClaimDaily grants the daily reward.
 func (r PlayerRef) ClaimDaily(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerClaimDaily, playerClaimDailyArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerClaimDaily, wire.Empty{})
 	return err
 }
 
 // SendClaimDaily sends a one-way message to Player.ClaimDaily without waiting.
 func (r PlayerRef) SendClaimDaily() error {
-	return troupe.Post(r.Handle, &playerClaimDaily, playerClaimDailyArgs{})
+	return troupe.Post(r.Handle, &playerClaimDaily, wire.Empty{})
 }
 
 // SetFriend calls the handler Player.SetFriend and waits for its reply.
@@ -583,13 +562,13 @@ func (r PlayerRef) WithdrawFriendGone(other int64) int {
 //
 // Friends returns the list. It does not activate the friends.
 func (r PlayerRef) Friends(ctx context.Context) ([]Friend, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerFriends, playerFriendsArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerFriends, wire.Empty{})
 	return reply.List, err
 }
 
 // SendFriends sends a one-way message to Player.Friends without waiting.
 func (r PlayerRef) SendFriends() error {
-	return troupe.Post(r.Handle, &playerFriends, playerFriendsArgs{})
+	return troupe.Post(r.Handle, &playerFriends, wire.Empty{})
 }
 
 // SetOnline calls the handler Player.SetOnline and waits for its reply.
@@ -724,13 +703,13 @@ func (r PlayerRef) WithdrawReceive(g Goods) int {
 //
 // Create stores a new player, who can then receive mail, friend requests and payments. Call it at each login.
 func (r PlayerRef) Create(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerCreate, playerCreateArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerCreate, wire.Empty{})
 	return err
 }
 
 // SendCreate sends a one-way message to Player.Create without waiting.
 func (r PlayerRef) SendCreate() error {
-	return troupe.Post(r.Handle, &playerCreate, playerCreateArgs{})
+	return troupe.Post(r.Handle, &playerCreate, wire.Empty{})
 }
 
 // Erase calls the handler Player.Erase and waits for its reply.
@@ -738,26 +717,26 @@ func (r PlayerRef) SendCreate() error {
 // Erase deletes the player. Package account calls it, and repeats it after an
 // error.
 func (r PlayerRef) Erase(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, wire.Empty{})
 	return err
 }
 
 // SendErase sends a one-way message to Player.Erase without waiting.
 func (r PlayerRef) SendErase() error {
-	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
+	return troupe.Post(r.Handle, &playerErase, wire.Empty{})
 }
 
 // Status calls the handler Player.Status and waits for its reply.
 //
 // Status returns the player's state.
 func (r PlayerRef) Status(ctx context.Context) (Status, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerStatus, playerStatusArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerStatus, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendStatus sends a one-way message to Player.Status without waiting.
 func (r PlayerRef) SendStatus() error {
-	return troupe.Post(r.Handle, &playerStatus, playerStatusArgs{})
+	return troupe.Post(r.Handle, &playerStatus, wire.Empty{})
 }
 
 // OfferTrade calls the handler Player.OfferTrade and waits for its reply.
@@ -777,13 +756,13 @@ func (r PlayerRef) SendOfferTrade(buyer int64, goods Goods, price Goods) error {
 //
 // CancelTrade withdraws the open offer, unless the buyer has accepted it first.
 func (r PlayerRef) CancelTrade(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerCancelTrade, playerCancelTradeArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerCancelTrade, wire.Empty{})
 	return err
 }
 
 // SendCancelTrade sends a one-way message to Player.CancelTrade without waiting.
 func (r PlayerRef) SendCancelTrade() error {
-	return troupe.Post(r.Handle, &playerCancelTrade, playerCancelTradeArgs{})
+	return troupe.Post(r.Handle, &playerCancelTrade, wire.Empty{})
 }
 
 // AcceptTrade calls the handler Player.AcceptTrade and waits for its reply.
@@ -884,26 +863,20 @@ var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerWriteMail, &pla
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
 
-type playerClaimDailyArgs struct {
-}
-
-type playerClaimDailyReply struct {
-}
-
-var playerClaimDaily = troupe.Method[playerClaimDailyArgs, playerClaimDailyReply]{
+var playerClaimDaily = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "ClaimDaily",
 		Number: 1,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeClaimDaily,
-	AppendArgs:  playerClaimDailyAppendArgs,
-	ParseArgs:   playerClaimDailyParseArgs,
-	AppendReply: playerClaimDailyAppendReply,
-	ParseReply:  playerClaimDailyParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeClaimDaily(ctx context.Context, self any, _ *playerClaimDailyArgs, _ *playerClaimDailyReply) (err error) {
+func playerInvokeClaimDaily(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).ClaimDaily(ctx)
 	return err
 }
@@ -913,10 +886,7 @@ type playerSetFriendArgs struct {
 	Add   bool  `troupe:"2"`
 }
 
-type playerSetFriendReply struct {
-}
-
-var playerSetFriend = troupe.Method[playerSetFriendArgs, playerSetFriendReply]{
+var playerSetFriend = troupe.Method[playerSetFriendArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "SetFriend",
 		Number:   16,
@@ -926,11 +896,11 @@ var playerSetFriend = troupe.Method[playerSetFriendArgs, playerSetFriendReply]{
 	Invoke:      playerInvokeSetFriend,
 	AppendArgs:  playerSetFriendAppendArgs,
 	ParseArgs:   playerSetFriendParseArgs,
-	AppendReply: playerSetFriendAppendReply,
-	ParseReply:  playerSetFriendParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSetFriend(ctx context.Context, self any, args *playerSetFriendArgs, _ *playerSetFriendReply) (err error) {
+func playerInvokeSetFriend(ctx context.Context, self any, args *playerSetFriendArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).SetFriend(ctx, args.Other, args.Add)
 	return err
 }
@@ -940,10 +910,7 @@ type playerFriendChangedArgs struct {
 	Added bool  `troupe:"2"`
 }
 
-type playerFriendChangedReply struct {
-}
-
-var playerFriendChanged = troupe.Method[playerFriendChangedArgs, playerFriendChangedReply]{
+var playerFriendChanged = troupe.Method[playerFriendChangedArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "FriendChanged",
 		Number:   17,
@@ -954,11 +921,11 @@ var playerFriendChanged = troupe.Method[playerFriendChangedArgs, playerFriendCha
 	Invoke:      playerInvokeFriendChanged,
 	AppendArgs:  playerFriendChangedAppendArgs,
 	ParseArgs:   playerFriendChangedParseArgs,
-	AppendReply: playerFriendChangedAppendReply,
-	ParseReply:  playerFriendChangedParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeFriendChanged(ctx context.Context, self any, args *playerFriendChangedArgs, _ *playerFriendChangedReply) (err error) {
+func playerInvokeFriendChanged(ctx context.Context, self any, args *playerFriendChangedArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).FriendChanged(ctx, args.Other, args.Added)
 	return err
 }
@@ -967,10 +934,7 @@ type playerFriendGoneArgs struct {
 	Other int64 `troupe:"1"`
 }
 
-type playerFriendGoneReply struct {
-}
-
-var playerFriendGone = troupe.Method[playerFriendGoneArgs, playerFriendGoneReply]{
+var playerFriendGone = troupe.Method[playerFriendGoneArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "FriendGone",
 		Number:   21,
@@ -981,36 +945,33 @@ var playerFriendGone = troupe.Method[playerFriendGoneArgs, playerFriendGoneReply
 	Invoke:      playerInvokeFriendGone,
 	AppendArgs:  playerFriendGoneAppendArgs,
 	ParseArgs:   playerFriendGoneParseArgs,
-	AppendReply: playerFriendGoneAppendReply,
-	ParseReply:  playerFriendGoneParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeFriendGone(ctx context.Context, self any, args *playerFriendGoneArgs, _ *playerFriendGoneReply) (err error) {
+func playerInvokeFriendGone(ctx context.Context, self any, args *playerFriendGoneArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).FriendGone(ctx, args.Other)
 	return err
-}
-
-type playerFriendsArgs struct {
 }
 
 type playerFriendsReply struct {
 	List []Friend `troupe:"1"`
 }
 
-var playerFriends = troupe.Method[playerFriendsArgs, playerFriendsReply]{
+var playerFriends = troupe.Method[wire.Empty, playerFriendsReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Friends",
 		Number: 18,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeFriends,
-	AppendArgs:  playerFriendsAppendArgs,
-	ParseArgs:   playerFriendsParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerFriendsAppendReply,
 	ParseReply:  playerFriendsParseReply,
 }
 
-func playerInvokeFriends(ctx context.Context, self any, _ *playerFriendsArgs, reply *playerFriendsReply) (err error) {
+func playerInvokeFriends(ctx context.Context, self any, _ *wire.Empty, reply *playerFriendsReply) (err error) {
 	reply.List, err = self.(playerHandlers).Friends(ctx)
 	return err
 }
@@ -1019,10 +980,7 @@ type playerSetOnlineArgs struct {
 	Online bool `troupe:"1"`
 }
 
-type playerSetOnlineReply struct {
-}
-
-var playerSetOnline = troupe.Method[playerSetOnlineArgs, playerSetOnlineReply]{
+var playerSetOnline = troupe.Method[playerSetOnlineArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "SetOnline",
 		Number:   19,
@@ -1032,11 +990,11 @@ var playerSetOnline = troupe.Method[playerSetOnlineArgs, playerSetOnlineReply]{
 	Invoke:      playerInvokeSetOnline,
 	AppendArgs:  playerSetOnlineAppendArgs,
 	ParseArgs:   playerSetOnlineParseArgs,
-	AppendReply: playerSetOnlineAppendReply,
-	ParseReply:  playerSetOnlineParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSetOnline(ctx context.Context, self any, args *playerSetOnlineArgs, _ *playerSetOnlineReply) (err error) {
+func playerInvokeSetOnline(ctx context.Context, self any, args *playerSetOnlineArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).SetOnline(ctx, args.Online)
 	return err
 }
@@ -1047,10 +1005,7 @@ type playerWriteMailArgs struct {
 	Attachment Goods  `troupe:"3"`
 }
 
-type playerWriteMailReply struct {
-}
-
-var playerWriteMail = troupe.Method[playerWriteMailArgs, playerWriteMailReply]{
+var playerWriteMail = troupe.Method[playerWriteMailArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "WriteMail",
 		Number:   4,
@@ -1060,11 +1015,11 @@ var playerWriteMail = troupe.Method[playerWriteMailArgs, playerWriteMailReply]{
 	Invoke:      playerInvokeWriteMail,
 	AppendArgs:  playerWriteMailAppendArgs,
 	ParseArgs:   playerWriteMailParseArgs,
-	AppendReply: playerWriteMailAppendReply,
-	ParseReply:  playerWriteMailParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeWriteMail(ctx context.Context, self any, args *playerWriteMailArgs, _ *playerWriteMailReply) (err error) {
+func playerInvokeWriteMail(ctx context.Context, self any, args *playerWriteMailArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).WriteMail(ctx, args.To, args.Text, args.Attachment)
 	return err
 }
@@ -1073,10 +1028,7 @@ type playerClaimMailArgs struct {
 	Id int64 `troupe:"1"`
 }
 
-type playerClaimMailReply struct {
-}
-
-var playerClaimMail = troupe.Method[playerClaimMailArgs, playerClaimMailReply]{
+var playerClaimMail = troupe.Method[playerClaimMailArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "ClaimMail",
 		Number:   5,
@@ -1086,11 +1038,11 @@ var playerClaimMail = troupe.Method[playerClaimMailArgs, playerClaimMailReply]{
 	Invoke:      playerInvokeClaimMail,
 	AppendArgs:  playerClaimMailAppendArgs,
 	ParseArgs:   playerClaimMailParseArgs,
-	AppendReply: playerClaimMailAppendReply,
-	ParseReply:  playerClaimMailParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeClaimMail(ctx context.Context, self any, args *playerClaimMailArgs, _ *playerClaimMailReply) (err error) {
+func playerInvokeClaimMail(ctx context.Context, self any, args *playerClaimMailArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).ClaimMail(ctx, args.Id)
 	return err
 }
@@ -1100,10 +1052,7 @@ type playerFulfillArgs struct {
 	G     Goods  `troupe:"2"`
 }
 
-type playerFulfillReply struct {
-}
-
-var playerFulfill = troupe.Method[playerFulfillArgs, playerFulfillReply]{
+var playerFulfill = troupe.Method[playerFulfillArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Fulfill",
 		Number:   20,
@@ -1113,11 +1062,11 @@ var playerFulfill = troupe.Method[playerFulfillArgs, playerFulfillReply]{
 	Invoke:      playerInvokeFulfill,
 	AppendArgs:  playerFulfillAppendArgs,
 	ParseArgs:   playerFulfillParseArgs,
-	AppendReply: playerFulfillAppendReply,
-	ParseReply:  playerFulfillParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeFulfill(ctx context.Context, self any, args *playerFulfillArgs, _ *playerFulfillReply) (err error) {
+func playerInvokeFulfill(ctx context.Context, self any, args *playerFulfillArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Fulfill(ctx, args.Order, args.G)
 	return err
 }
@@ -1127,10 +1076,7 @@ type playerRefundArgs struct {
 	G     Goods  `troupe:"2"`
 }
 
-type playerRefundReply struct {
-}
-
-var playerRefund = troupe.Method[playerRefundArgs, playerRefundReply]{
+var playerRefund = troupe.Method[playerRefundArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Refund",
 		Number:   22,
@@ -1140,11 +1086,11 @@ var playerRefund = troupe.Method[playerRefundArgs, playerRefundReply]{
 	Invoke:      playerInvokeRefund,
 	AppendArgs:  playerRefundAppendArgs,
 	ParseArgs:   playerRefundParseArgs,
-	AppendReply: playerRefundAppendReply,
-	ParseReply:  playerRefundParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeRefund(ctx context.Context, self any, args *playerRefundArgs, _ *playerRefundReply) (err error) {
+func playerInvokeRefund(ctx context.Context, self any, args *playerRefundArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Refund(ctx, args.Order, args.G)
 	return err
 }
@@ -1153,10 +1099,7 @@ type playerGrantArgs struct {
 	G Goods `troupe:"1"`
 }
 
-type playerGrantReply struct {
-}
-
-var playerGrant = troupe.Method[playerGrantArgs, playerGrantReply]{
+var playerGrant = troupe.Method[playerGrantArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Grant",
 		Number:   9,
@@ -1167,11 +1110,11 @@ var playerGrant = troupe.Method[playerGrantArgs, playerGrantReply]{
 	Invoke:      playerInvokeGrant,
 	AppendArgs:  playerGrantAppendArgs,
 	ParseArgs:   playerGrantParseArgs,
-	AppendReply: playerGrantAppendReply,
-	ParseReply:  playerGrantParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeGrant(ctx context.Context, self any, args *playerGrantArgs, _ *playerGrantReply) (err error) {
+func playerInvokeGrant(ctx context.Context, self any, args *playerGrantArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Grant(ctx, args.G)
 	return err
 }
@@ -1180,10 +1123,7 @@ type playerReceiveArgs struct {
 	G Goods `troupe:"1"`
 }
 
-type playerReceiveReply struct {
-}
-
-var playerReceive = troupe.Method[playerReceiveArgs, playerReceiveReply]{
+var playerReceive = troupe.Method[playerReceiveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Receive",
 		Number:   23,
@@ -1194,84 +1134,69 @@ var playerReceive = troupe.Method[playerReceiveArgs, playerReceiveReply]{
 	Invoke:      playerInvokeReceive,
 	AppendArgs:  playerReceiveAppendArgs,
 	ParseArgs:   playerReceiveParseArgs,
-	AppendReply: playerReceiveAppendReply,
-	ParseReply:  playerReceiveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeReceive(ctx context.Context, self any, args *playerReceiveArgs, _ *playerReceiveReply) (err error) {
+func playerInvokeReceive(ctx context.Context, self any, args *playerReceiveArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Receive(ctx, args.G)
 	return err
 }
 
-type playerCreateArgs struct {
-}
-
-type playerCreateReply struct {
-}
-
-var playerCreate = troupe.Method[playerCreateArgs, playerCreateReply]{
+var playerCreate = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Create",
 		Number: 24,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeCreate,
-	AppendArgs:  playerCreateAppendArgs,
-	ParseArgs:   playerCreateParseArgs,
-	AppendReply: playerCreateAppendReply,
-	ParseReply:  playerCreateParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeCreate(ctx context.Context, self any, _ *playerCreateArgs, _ *playerCreateReply) (err error) {
+func playerInvokeCreate(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Create(ctx)
 	return err
 }
 
-type playerEraseArgs struct {
-}
-
-type playerEraseReply struct {
-}
-
-var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
+var playerErase = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Erase",
 		Number: 25,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeErase,
-	AppendArgs:  playerEraseAppendArgs,
-	ParseArgs:   playerEraseParseArgs,
-	AppendReply: playerEraseAppendReply,
-	ParseReply:  playerEraseParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
+func playerInvokeErase(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Erase(ctx)
 	return err
-}
-
-type playerStatusArgs struct {
 }
 
 type playerStatusReply struct {
 	R0 Status `troupe:"1"`
 }
 
-var playerStatus = troupe.Method[playerStatusArgs, playerStatusReply]{
+var playerStatus = troupe.Method[wire.Empty, playerStatusReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Status",
 		Number: 10,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeStatus,
-	AppendArgs:  playerStatusAppendArgs,
-	ParseArgs:   playerStatusParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerStatusAppendReply,
 	ParseReply:  playerStatusParseReply,
 }
 
-func playerInvokeStatus(ctx context.Context, self any, _ *playerStatusArgs, reply *playerStatusReply) (err error) {
+func playerInvokeStatus(ctx context.Context, self any, _ *wire.Empty, reply *playerStatusReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Status(ctx)
 	return err
 }
@@ -1305,26 +1230,20 @@ func playerInvokeOfferTrade(ctx context.Context, self any, args *playerOfferTrad
 	return err
 }
 
-type playerCancelTradeArgs struct {
-}
-
-type playerCancelTradeReply struct {
-}
-
-var playerCancelTrade = troupe.Method[playerCancelTradeArgs, playerCancelTradeReply]{
+var playerCancelTrade = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "CancelTrade",
 		Number: 13,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeCancelTrade,
-	AppendArgs:  playerCancelTradeAppendArgs,
-	ParseArgs:   playerCancelTradeParseArgs,
-	AppendReply: playerCancelTradeAppendReply,
-	ParseReply:  playerCancelTradeParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeCancelTrade(ctx context.Context, self any, _ *playerCancelTradeArgs, _ *playerCancelTradeReply) (err error) {
+func playerInvokeCancelTrade(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).CancelTrade(ctx)
 	return err
 }
@@ -1333,10 +1252,7 @@ type playerAcceptTradeArgs struct {
 	Seen Offer `troupe:"1"`
 }
 
-type playerAcceptTradeReply struct {
-}
-
-var playerAcceptTrade = troupe.Method[playerAcceptTradeArgs, playerAcceptTradeReply]{
+var playerAcceptTrade = troupe.Method[playerAcceptTradeArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "AcceptTrade",
 		Number:   12,
@@ -1346,11 +1262,11 @@ var playerAcceptTrade = troupe.Method[playerAcceptTradeArgs, playerAcceptTradeRe
 	Invoke:      playerInvokeAcceptTrade,
 	AppendArgs:  playerAcceptTradeAppendArgs,
 	ParseArgs:   playerAcceptTradeParseArgs,
-	AppendReply: playerAcceptTradeAppendReply,
-	ParseReply:  playerAcceptTradeParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeAcceptTrade(ctx context.Context, self any, args *playerAcceptTradeArgs, _ *playerAcceptTradeReply) (err error) {
+func playerInvokeAcceptTrade(ctx context.Context, self any, args *playerAcceptTradeArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).AcceptTrade(ctx, args.Seen)
 	return err
 }
@@ -1359,10 +1275,7 @@ type playerCloseOfferArgs struct {
 	O Offer `troupe:"1"`
 }
 
-type playerCloseOfferReply struct {
-}
-
-var playerCloseOffer = troupe.Method[playerCloseOfferArgs, playerCloseOfferReply]{
+var playerCloseOffer = troupe.Method[playerCloseOfferArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "CloseOffer",
 		Number:   14,
@@ -1373,11 +1286,11 @@ var playerCloseOffer = troupe.Method[playerCloseOfferArgs, playerCloseOfferReply
 	Invoke:      playerInvokeCloseOffer,
 	AppendArgs:  playerCloseOfferAppendArgs,
 	ParseArgs:   playerCloseOfferParseArgs,
-	AppendReply: playerCloseOfferAppendReply,
-	ParseReply:  playerCloseOfferParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeCloseOffer(ctx context.Context, self any, args *playerCloseOfferArgs, _ *playerCloseOfferReply) (err error) {
+func playerInvokeCloseOffer(ctx context.Context, self any, args *playerCloseOfferArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).CloseOffer(ctx, args.O)
 	return err
 }
@@ -1387,10 +1300,7 @@ type playerSwapArgs struct {
 	Get  Goods `troupe:"2"`
 }
 
-type playerSwapReply struct {
-}
-
-var playerSwap = troupe.Method[playerSwapArgs, playerSwapReply]{
+var playerSwap = troupe.Method[playerSwapArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Swap",
 		Number:   15,
@@ -1401,11 +1311,11 @@ var playerSwap = troupe.Method[playerSwapArgs, playerSwapReply]{
 	Invoke:      playerInvokeSwap,
 	AppendArgs:  playerSwapAppendArgs,
 	ParseArgs:   playerSwapParseArgs,
-	AppendReply: playerSwapAppendReply,
-	ParseReply:  playerSwapParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSwap(ctx context.Context, self any, args *playerSwapArgs, _ *playerSwapReply) (err error) {
+func playerInvokeSwap(ctx context.Context, self any, args *playerSwapArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Swap(ctx, args.Give, args.Get)
 	return err
 }
@@ -1441,52 +1351,6 @@ func inboxDeliverParseArgs(b []byte, m *inboxDeliverArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("inboxDeliverArgs 1:Mail", tag, i)
-		}
-	}
-	return nil
-}
-
-func inboxDeliverAppendReply(b []byte, _ *inboxDeliverReply) []byte {
-	return b
-}
-
-func inboxDeliverParseReply(b []byte, m *inboxDeliverReply) error {
-	*m = inboxDeliverReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("inboxDeliverReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func inboxListAppendArgs(b []byte, _ *inboxListArgs) []byte {
-	return b
-}
-
-func inboxListParseArgs(b []byte, m *inboxListArgs) error {
-	*m = inboxListArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("inboxListArgs", tag, i)
 		}
 	}
 	return nil
@@ -1594,29 +1458,6 @@ func inboxClaimParseArgs(b []byte, m *inboxClaimArgs) error {
 	return nil
 }
 
-func inboxClaimAppendReply(b []byte, _ *inboxClaimReply) []byte {
-	return b
-}
-
-func inboxClaimParseReply(b []byte, m *inboxClaimReply) error {
-	*m = inboxClaimReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("inboxClaimReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func inboxExpireAppendArgs(b []byte, m *inboxExpireArgs) []byte {
 	if m.Id != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Id))
@@ -1640,75 +1481,6 @@ func inboxExpireParseArgs(b []byte, m *inboxExpireArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("inboxExpireArgs 1:Id", tag, i)
-		}
-	}
-	return nil
-}
-
-func inboxExpireAppendReply(b []byte, _ *inboxExpireReply) []byte {
-	return b
-}
-
-func inboxExpireParseReply(b []byte, m *inboxExpireReply) error {
-	*m = inboxExpireReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("inboxExpireReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func inboxEraseAppendArgs(b []byte, _ *inboxEraseArgs) []byte {
-	return b
-}
-
-func inboxEraseParseArgs(b []byte, m *inboxEraseArgs) error {
-	*m = inboxEraseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("inboxEraseArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func inboxEraseAppendReply(b []byte, _ *inboxEraseReply) []byte {
-	return b
-}
-
-func inboxEraseParseReply(b []byte, m *inboxEraseReply) error {
-	*m = inboxEraseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("inboxEraseReply", tag, i)
 		}
 	}
 	return nil
@@ -1742,29 +1514,6 @@ func onlineSetParseArgs(b []byte, m *onlineSetArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("onlineSetArgs 1:Player 2:Online", tag, i)
-		}
-	}
-	return nil
-}
-
-func onlineSetAppendReply(b []byte, _ *onlineSetReply) []byte {
-	return b
-}
-
-func onlineSetParseReply(b []byte, m *onlineSetReply) error {
-	*m = onlineSetReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("onlineSetReply", tag, i)
 		}
 	}
 	return nil
@@ -1826,52 +1575,6 @@ func onlineHasParseReply(b []byte, m *onlineHasReply) error {
 	return nil
 }
 
-func playerClaimDailyAppendArgs(b []byte, _ *playerClaimDailyArgs) []byte {
-	return b
-}
-
-func playerClaimDailyParseArgs(b []byte, m *playerClaimDailyArgs) error {
-	*m = playerClaimDailyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerClaimDailyArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerClaimDailyAppendReply(b []byte, _ *playerClaimDailyReply) []byte {
-	return b
-}
-
-func playerClaimDailyParseReply(b []byte, m *playerClaimDailyReply) error {
-	*m = playerClaimDailyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerClaimDailyReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerSetFriendAppendArgs(b []byte, m *playerSetFriendArgs) []byte {
 	if m.Other != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Other))
@@ -1900,29 +1603,6 @@ func playerSetFriendParseArgs(b []byte, m *playerSetFriendArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSetFriendArgs 1:Other 2:Add", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSetFriendAppendReply(b []byte, _ *playerSetFriendReply) []byte {
-	return b
-}
-
-func playerSetFriendParseReply(b []byte, m *playerSetFriendReply) error {
-	*m = playerSetFriendReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSetFriendReply", tag, i)
 		}
 	}
 	return nil
@@ -1961,29 +1641,6 @@ func playerFriendChangedParseArgs(b []byte, m *playerFriendChangedArgs) error {
 	return nil
 }
 
-func playerFriendChangedAppendReply(b []byte, _ *playerFriendChangedReply) []byte {
-	return b
-}
-
-func playerFriendChangedParseReply(b []byte, m *playerFriendChangedReply) error {
-	*m = playerFriendChangedReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerFriendChangedReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerFriendGoneAppendArgs(b []byte, m *playerFriendGoneArgs) []byte {
 	if m.Other != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Other))
@@ -2007,52 +1664,6 @@ func playerFriendGoneParseArgs(b []byte, m *playerFriendGoneArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerFriendGoneArgs 1:Other", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerFriendGoneAppendReply(b []byte, _ *playerFriendGoneReply) []byte {
-	return b
-}
-
-func playerFriendGoneParseReply(b []byte, m *playerFriendGoneReply) error {
-	*m = playerFriendGoneReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerFriendGoneReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerFriendsAppendArgs(b []byte, _ *playerFriendsArgs) []byte {
-	return b
-}
-
-func playerFriendsParseArgs(b []byte, m *playerFriendsArgs) error {
-	*m = playerFriendsArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerFriendsArgs", tag, i)
 		}
 	}
 	return nil
@@ -2127,29 +1738,6 @@ func playerSetOnlineParseArgs(b []byte, m *playerSetOnlineArgs) error {
 	return nil
 }
 
-func playerSetOnlineAppendReply(b []byte, _ *playerSetOnlineReply) []byte {
-	return b
-}
-
-func playerSetOnlineParseReply(b []byte, m *playerSetOnlineReply) error {
-	*m = playerSetOnlineReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSetOnlineReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerWriteMailAppendArgs(b []byte, m *playerWriteMailArgs) []byte {
 	if m.To != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.To))
@@ -2196,29 +1784,6 @@ func playerWriteMailParseArgs(b []byte, m *playerWriteMailArgs) error {
 	return nil
 }
 
-func playerWriteMailAppendReply(b []byte, _ *playerWriteMailReply) []byte {
-	return b
-}
-
-func playerWriteMailParseReply(b []byte, m *playerWriteMailReply) error {
-	*m = playerWriteMailReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerWriteMailReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerClaimMailAppendArgs(b []byte, m *playerClaimMailArgs) []byte {
 	if m.Id != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Id))
@@ -2242,29 +1807,6 @@ func playerClaimMailParseArgs(b []byte, m *playerClaimMailArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerClaimMailArgs 1:Id", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerClaimMailAppendReply(b []byte, _ *playerClaimMailReply) []byte {
-	return b
-}
-
-func playerClaimMailParseReply(b []byte, m *playerClaimMailReply) error {
-	*m = playerClaimMailReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerClaimMailReply", tag, i)
 		}
 	}
 	return nil
@@ -2311,29 +1853,6 @@ func playerFulfillParseArgs(b []byte, m *playerFulfillArgs) error {
 	return nil
 }
 
-func playerFulfillAppendReply(b []byte, _ *playerFulfillReply) []byte {
-	return b
-}
-
-func playerFulfillParseReply(b []byte, m *playerFulfillReply) error {
-	*m = playerFulfillReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerFulfillReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerRefundAppendArgs(b []byte, m *playerRefundArgs) []byte {
 	if m.Order != "" {
 		b = wire.PutString(b, 0xa, m.Order)
@@ -2375,29 +1894,6 @@ func playerRefundParseArgs(b []byte, m *playerRefundArgs) error {
 	return nil
 }
 
-func playerRefundAppendReply(b []byte, _ *playerRefundReply) []byte {
-	return b
-}
-
-func playerRefundParseReply(b []byte, m *playerRefundReply) error {
-	*m = playerRefundReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRefundReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerGrantAppendArgs(b []byte, m *playerGrantArgs) []byte {
 	{
 		start := len(b) + 1
@@ -2434,29 +1930,6 @@ func playerGrantParseArgs(b []byte, m *playerGrantArgs) error {
 	return nil
 }
 
-func playerGrantAppendReply(b []byte, _ *playerGrantReply) []byte {
-	return b
-}
-
-func playerGrantParseReply(b []byte, m *playerGrantReply) error {
-	*m = playerGrantReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerGrantReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerReceiveAppendArgs(b []byte, m *playerReceiveArgs) []byte {
 	{
 		start := len(b) + 1
@@ -2488,144 +1961,6 @@ func playerReceiveParseArgs(b []byte, m *playerReceiveArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerReceiveArgs 1:G", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerReceiveAppendReply(b []byte, _ *playerReceiveReply) []byte {
-	return b
-}
-
-func playerReceiveParseReply(b []byte, m *playerReceiveReply) error {
-	*m = playerReceiveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerReceiveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreateAppendArgs(b []byte, _ *playerCreateArgs) []byte {
-	return b
-}
-
-func playerCreateParseArgs(b []byte, m *playerCreateArgs) error {
-	*m = playerCreateArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCreateArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreateAppendReply(b []byte, _ *playerCreateReply) []byte {
-	return b
-}
-
-func playerCreateParseReply(b []byte, m *playerCreateReply) error {
-	*m = playerCreateReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCreateReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
-	return b
-}
-
-func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
-	*m = playerEraseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
-	return b
-}
-
-func playerEraseParseReply(b []byte, m *playerEraseReply) error {
-	*m = playerEraseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerStatusAppendArgs(b []byte, _ *playerStatusArgs) []byte {
-	return b
-}
-
-func playerStatusParseArgs(b []byte, m *playerStatusArgs) error {
-	*m = playerStatusArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerStatusArgs", tag, i)
 		}
 	}
 	return nil
@@ -2757,52 +2092,6 @@ func playerOfferTradeParseReply(b []byte, m *playerOfferTradeReply) error {
 	return nil
 }
 
-func playerCancelTradeAppendArgs(b []byte, _ *playerCancelTradeArgs) []byte {
-	return b
-}
-
-func playerCancelTradeParseArgs(b []byte, m *playerCancelTradeArgs) error {
-	*m = playerCancelTradeArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCancelTradeArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCancelTradeAppendReply(b []byte, _ *playerCancelTradeReply) []byte {
-	return b
-}
-
-func playerCancelTradeParseReply(b []byte, m *playerCancelTradeReply) error {
-	*m = playerCancelTradeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCancelTradeReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerAcceptTradeAppendArgs(b []byte, m *playerAcceptTradeArgs) []byte {
 	{
 		start := len(b) + 1
@@ -2839,29 +2128,6 @@ func playerAcceptTradeParseArgs(b []byte, m *playerAcceptTradeArgs) error {
 	return nil
 }
 
-func playerAcceptTradeAppendReply(b []byte, _ *playerAcceptTradeReply) []byte {
-	return b
-}
-
-func playerAcceptTradeParseReply(b []byte, m *playerAcceptTradeReply) error {
-	*m = playerAcceptTradeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAcceptTradeReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerCloseOfferAppendArgs(b []byte, m *playerCloseOfferArgs) []byte {
 	{
 		start := len(b) + 1
@@ -2893,29 +2159,6 @@ func playerCloseOfferParseArgs(b []byte, m *playerCloseOfferArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerCloseOfferArgs 1:O", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCloseOfferAppendReply(b []byte, _ *playerCloseOfferReply) []byte {
-	return b
-}
-
-func playerCloseOfferParseReply(b []byte, m *playerCloseOfferReply) error {
-	*m = playerCloseOfferReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCloseOfferReply", tag, i)
 		}
 	}
 	return nil
@@ -2965,29 +2208,6 @@ func playerSwapParseArgs(b []byte, m *playerSwapArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSwapArgs 1:Give 2:Get", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSwapAppendReply(b []byte, _ *playerSwapReply) []byte {
-	return b
-}
-
-func playerSwapParseReply(b []byte, m *playerSwapReply) error {
-	*m = playerSwapReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSwapReply", tag, i)
 		}
 	}
 	return nil

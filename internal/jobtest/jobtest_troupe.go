@@ -114,26 +114,26 @@ func (r PlayerRef) StepAdd(gold int64) troupe.Step {
 //
 // Play changes the document, and returns the sum of the compensations.
 func (r PlayerRef) Play(ctx context.Context) (int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerPlay, playerPlayArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerPlay, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendPlay sends a one-way message to Player.Play without waiting.
 func (r PlayerRef) SendPlay() error {
-	return troupe.Post(r.Handle, &playerPlay, playerPlayArgs{})
+	return troupe.Post(r.Handle, &playerPlay, wire.Empty{})
 }
 
 // Delete calls the handler Player.Delete and waits for its reply.
 //
 // Delete deletes the document.
 func (r PlayerRef) Delete(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerDelete, playerDeleteArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerDelete, wire.Empty{})
 	return err
 }
 
 // SendDelete sends a one-way message to Player.Delete without waiting.
 func (r PlayerRef) SendDelete() error {
-	return troupe.Post(r.Handle, &playerDelete, playerDeleteArgs{})
+	return troupe.Post(r.Handle, &playerDelete, wire.Empty{})
 }
 
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -160,10 +160,7 @@ type playerCompensateArgs struct {
 	Gold int64 `troupe:"1"`
 }
 
-type playerCompensateReply struct {
-}
-
-var playerCompensate = troupe.Method[playerCompensateArgs, playerCompensateReply]{
+var playerCompensate = troupe.Method[playerCompensateArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Compensate",
 		Number:   1,
@@ -174,11 +171,11 @@ var playerCompensate = troupe.Method[playerCompensateArgs, playerCompensateReply
 	Invoke:      playerInvokeCompensate,
 	AppendArgs:  playerCompensateAppendArgs,
 	ParseArgs:   playerCompensateParseArgs,
-	AppendReply: playerCompensateAppendReply,
-	ParseReply:  playerCompensateParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeCompensate(ctx context.Context, self any, args *playerCompensateArgs, _ *playerCompensateReply) (err error) {
+func playerInvokeCompensate(ctx context.Context, self any, args *playerCompensateArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Compensate(ctx, args.Gold)
 	return err
 }
@@ -187,10 +184,7 @@ type playerMoveArgs struct {
 	Realm int32 `troupe:"1"`
 }
 
-type playerMoveReply struct {
-}
-
-var playerMove = troupe.Method[playerMoveArgs, playerMoveReply]{
+var playerMove = troupe.Method[playerMoveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Move",
 		Number:   2,
@@ -201,11 +195,11 @@ var playerMove = troupe.Method[playerMoveArgs, playerMoveReply]{
 	Invoke:      playerInvokeMove,
 	AppendArgs:  playerMoveAppendArgs,
 	ParseArgs:   playerMoveParseArgs,
-	AppendReply: playerMoveAppendReply,
-	ParseReply:  playerMoveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeMove(ctx context.Context, self any, args *playerMoveArgs, _ *playerMoveReply) (err error) {
+func playerInvokeMove(ctx context.Context, self any, args *playerMoveArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Move(ctx, args.Realm)
 	return err
 }
@@ -214,10 +208,7 @@ type playerResetArgs struct {
 	Password string `troupe:"1"`
 }
 
-type playerResetReply struct {
-}
-
-var playerReset = troupe.Method[playerResetArgs, playerResetReply]{
+var playerReset = troupe.Method[playerResetArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Reset",
 		Number:   3,
@@ -229,11 +220,11 @@ var playerReset = troupe.Method[playerResetArgs, playerResetReply]{
 	Invoke:      playerInvokeReset,
 	AppendArgs:  playerResetAppendArgs,
 	ParseArgs:   playerResetParseArgs,
-	AppendReply: playerResetAppendReply,
-	ParseReply:  playerResetParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeReset(ctx context.Context, self any, args *playerResetArgs, _ *playerResetReply) (err error) {
+func playerInvokeReset(ctx context.Context, self any, args *playerResetArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Reset(ctx, args.Password)
 	return err
 }
@@ -242,10 +233,7 @@ type playerAddArgs struct {
 	Gold int64 `troupe:"1"`
 }
 
-type playerAddReply struct {
-}
-
-var playerAdd = troupe.Method[playerAddArgs, playerAddReply]{
+var playerAdd = troupe.Method[playerAddArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Add",
 		Number:   4,
@@ -256,60 +244,51 @@ var playerAdd = troupe.Method[playerAddArgs, playerAddReply]{
 	Invoke:      playerInvokeAdd,
 	AppendArgs:  playerAddAppendArgs,
 	ParseArgs:   playerAddParseArgs,
-	AppendReply: playerAddAppendReply,
-	ParseReply:  playerAddParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeAdd(ctx context.Context, self any, args *playerAddArgs, _ *playerAddReply) (err error) {
+func playerInvokeAdd(ctx context.Context, self any, args *playerAddArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Add(ctx, args.Gold)
 	return err
-}
-
-type playerPlayArgs struct {
 }
 
 type playerPlayReply struct {
 	R0 int64 `troupe:"1"`
 }
 
-var playerPlay = troupe.Method[playerPlayArgs, playerPlayReply]{
+var playerPlay = troupe.Method[wire.Empty, playerPlayReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Play",
 		Number: 5,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokePlay,
-	AppendArgs:  playerPlayAppendArgs,
-	ParseArgs:   playerPlayParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerPlayAppendReply,
 	ParseReply:  playerPlayParseReply,
 }
 
-func playerInvokePlay(ctx context.Context, self any, _ *playerPlayArgs, reply *playerPlayReply) (err error) {
+func playerInvokePlay(ctx context.Context, self any, _ *wire.Empty, reply *playerPlayReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Play(ctx)
 	return err
 }
 
-type playerDeleteArgs struct {
-}
-
-type playerDeleteReply struct {
-}
-
-var playerDelete = troupe.Method[playerDeleteArgs, playerDeleteReply]{
+var playerDelete = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Delete",
 		Number: 6,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeDelete,
-	AppendArgs:  playerDeleteAppendArgs,
-	ParseArgs:   playerDeleteParseArgs,
-	AppendReply: playerDeleteAppendReply,
-	ParseReply:  playerDeleteParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeDelete(ctx context.Context, self any, _ *playerDeleteArgs, _ *playerDeleteReply) (err error) {
+func playerInvokeDelete(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Delete(ctx)
 	return err
 }
@@ -337,29 +316,6 @@ func playerCompensateParseArgs(b []byte, m *playerCompensateArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerCompensateArgs 1:Gold", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCompensateAppendReply(b []byte, _ *playerCompensateReply) []byte {
-	return b
-}
-
-func playerCompensateParseReply(b []byte, m *playerCompensateReply) error {
-	*m = playerCompensateReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCompensateReply", tag, i)
 		}
 	}
 	return nil
@@ -396,29 +352,6 @@ func playerMoveParseArgs(b []byte, m *playerMoveArgs) error {
 	return nil
 }
 
-func playerMoveAppendReply(b []byte, _ *playerMoveReply) []byte {
-	return b
-}
-
-func playerMoveParseReply(b []byte, m *playerMoveReply) error {
-	*m = playerMoveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerMoveReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerResetAppendArgs(b []byte, m *playerResetArgs) []byte {
 	if m.Password != "" {
 		b = wire.PutString(b, 0xa, m.Password)
@@ -442,29 +375,6 @@ func playerResetParseArgs(b []byte, m *playerResetArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerResetArgs 1:Password", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerResetAppendReply(b []byte, _ *playerResetReply) []byte {
-	return b
-}
-
-func playerResetParseReply(b []byte, m *playerResetReply) error {
-	*m = playerResetReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerResetReply", tag, i)
 		}
 	}
 	return nil
@@ -498,52 +408,6 @@ func playerAddParseArgs(b []byte, m *playerAddArgs) error {
 	return nil
 }
 
-func playerAddAppendReply(b []byte, _ *playerAddReply) []byte {
-	return b
-}
-
-func playerAddParseReply(b []byte, m *playerAddReply) error {
-	*m = playerAddReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAddReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayAppendArgs(b []byte, _ *playerPlayArgs) []byte {
-	return b
-}
-
-func playerPlayParseArgs(b []byte, m *playerPlayArgs) error {
-	*m = playerPlayArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerPlayAppendReply(b []byte, m *playerPlayReply) []byte {
 	if m.R0 != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.R0))
@@ -567,52 +431,6 @@ func playerPlayParseReply(b []byte, m *playerPlayReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerPlayReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerDeleteAppendArgs(b []byte, _ *playerDeleteArgs) []byte {
-	return b
-}
-
-func playerDeleteParseArgs(b []byte, m *playerDeleteArgs) error {
-	*m = playerDeleteArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerDeleteArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerDeleteAppendReply(b []byte, _ *playerDeleteReply) []byte {
-	return b
-}
-
-func playerDeleteParseReply(b []byte, m *playerDeleteReply) error {
-	*m = playerDeleteReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerDeleteReply", tag, i)
 		}
 	}
 	return nil

@@ -64,26 +64,26 @@ func (r CounterRef) SendAdd(payload []byte) error {
 //
 // Total returns the sum and the number of what Add was told.
 func (r CounterRef) Total(ctx context.Context) (int64, int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &counterTotal, counterTotalArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &counterTotal, wire.Empty{})
 	return reply.Sum, reply.Count, err
 }
 
 // SendTotal sends a one-way message to Counter.Total without waiting.
 func (r CounterRef) SendTotal() error {
-	return troupe.Post(r.Handle, &counterTotal, counterTotalArgs{})
+	return troupe.Post(r.Handle, &counterTotal, wire.Empty{})
 }
 
 // Home calls the handler Counter.Home and waits for its reply.
 //
 // Home returns the name of the node that the actor lives on.
 func (r CounterRef) Home(ctx context.Context) (string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &counterHome, counterHomeArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &counterHome, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendHome sends a one-way message to Counter.Home without waiting.
 func (r CounterRef) SendHome() error {
-	return troupe.Post(r.Handle, &counterHome, counterHomeArgs{})
+	return troupe.Post(r.Handle, &counterHome, wire.Empty{})
 }
 
 // counterHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -135,10 +135,7 @@ type counterAddArgs struct {
 	Payload []byte `troupe:"1"`
 }
 
-type counterAddReply struct {
-}
-
-var counterAdd = troupe.Method[counterAddArgs, counterAddReply]{
+var counterAdd = troupe.Method[counterAddArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Add",
 		Number:   2,
@@ -148,16 +145,13 @@ var counterAdd = troupe.Method[counterAddArgs, counterAddReply]{
 	Invoke:      counterInvokeAdd,
 	AppendArgs:  counterAddAppendArgs,
 	ParseArgs:   counterAddParseArgs,
-	AppendReply: counterAddAppendReply,
-	ParseReply:  counterAddParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func counterInvokeAdd(ctx context.Context, self any, args *counterAddArgs, _ *counterAddReply) (err error) {
+func counterInvokeAdd(ctx context.Context, self any, args *counterAddArgs, _ *wire.Empty) (err error) {
 	err = self.(counterHandlers).Add(ctx, args.Payload)
 	return err
-}
-
-type counterTotalArgs struct {
 }
 
 type counterTotalReply struct {
@@ -165,45 +159,42 @@ type counterTotalReply struct {
 	Count int64 `troupe:"2"`
 }
 
-var counterTotal = troupe.Method[counterTotalArgs, counterTotalReply]{
+var counterTotal = troupe.Method[wire.Empty, counterTotalReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Total",
 		Number: 3,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      counterInvokeTotal,
-	AppendArgs:  counterTotalAppendArgs,
-	ParseArgs:   counterTotalParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: counterTotalAppendReply,
 	ParseReply:  counterTotalParseReply,
 }
 
-func counterInvokeTotal(ctx context.Context, self any, _ *counterTotalArgs, reply *counterTotalReply) (err error) {
+func counterInvokeTotal(ctx context.Context, self any, _ *wire.Empty, reply *counterTotalReply) (err error) {
 	reply.Sum, reply.Count, err = self.(counterHandlers).Total(ctx)
 	return err
-}
-
-type counterHomeArgs struct {
 }
 
 type counterHomeReply struct {
 	R0 string `troupe:"1"`
 }
 
-var counterHome = troupe.Method[counterHomeArgs, counterHomeReply]{
+var counterHome = troupe.Method[wire.Empty, counterHomeReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Home",
 		Number: 4,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      counterInvokeHome,
-	AppendArgs:  counterHomeAppendArgs,
-	ParseArgs:   counterHomeParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: counterHomeAppendReply,
 	ParseReply:  counterHomeParseReply,
 }
 
-func counterInvokeHome(ctx context.Context, self any, _ *counterHomeArgs, reply *counterHomeReply) (err error) {
+func counterInvokeHome(ctx context.Context, self any, _ *wire.Empty, reply *counterHomeReply) (err error) {
 	reply.R0, err = self.(counterHandlers).Home(ctx)
 	return err
 }
@@ -292,52 +283,6 @@ func counterAddParseArgs(b []byte, m *counterAddArgs) error {
 	return nil
 }
 
-func counterAddAppendReply(b []byte, _ *counterAddReply) []byte {
-	return b
-}
-
-func counterAddParseReply(b []byte, m *counterAddReply) error {
-	*m = counterAddReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("counterAddReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func counterTotalAppendArgs(b []byte, _ *counterTotalArgs) []byte {
-	return b
-}
-
-func counterTotalParseArgs(b []byte, m *counterTotalArgs) error {
-	*m = counterTotalArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("counterTotalArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func counterTotalAppendReply(b []byte, m *counterTotalReply) []byte {
 	if m.Sum != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Sum))
@@ -366,29 +311,6 @@ func counterTotalParseReply(b []byte, m *counterTotalReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("counterTotalReply 1:Sum 2:Count", tag, i)
-		}
-	}
-	return nil
-}
-
-func counterHomeAppendArgs(b []byte, _ *counterHomeArgs) []byte {
-	return b
-}
-
-func counterHomeParseArgs(b []byte, m *counterHomeArgs) error {
-	*m = counterHomeArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("counterHomeArgs", tag, i)
 		}
 	}
 	return nil

@@ -67,10 +67,7 @@ type keeperKeepArgs struct {
 	S Sheet `troupe:"1"`
 }
 
-type keeperKeepReply struct {
-}
-
-var keeperKeep = troupe.Method[keeperKeepArgs, keeperKeepReply]{
+var keeperKeep = troupe.Method[keeperKeepArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Keep",
 		Number:   1,
@@ -80,11 +77,11 @@ var keeperKeep = troupe.Method[keeperKeepArgs, keeperKeepReply]{
 	Invoke:      keeperInvokeKeep,
 	AppendArgs:  keeperKeepAppendArgs,
 	ParseArgs:   keeperKeepParseArgs,
-	AppendReply: keeperKeepAppendReply,
-	ParseReply:  keeperKeepParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func keeperInvokeKeep(ctx context.Context, self any, args *keeperKeepArgs, _ *keeperKeepReply) (err error) {
+func keeperInvokeKeep(ctx context.Context, self any, args *keeperKeepArgs, _ *wire.Empty) (err error) {
 	err = self.(keeperHandlers).Keep(ctx, args.S)
 	return err
 }
@@ -120,29 +117,6 @@ func keeperKeepParseArgs(b []byte, m *keeperKeepArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("keeperKeepArgs 1:S", tag, i)
-		}
-	}
-	return nil
-}
-
-func keeperKeepAppendReply(b []byte, _ *keeperKeepReply) []byte {
-	return b
-}
-
-func keeperKeepParseReply(b []byte, m *keeperKeepReply) error {
-	*m = keeperKeepReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("keeperKeepReply", tag, i)
 		}
 	}
 	return nil

@@ -70,10 +70,7 @@ type clerkOfferArgs struct {
 	Items  []Item `troupe:"4"`
 }
 
-type clerkOfferReply struct {
-}
-
-var clerkOffer = troupe.Method[clerkOfferArgs, clerkOfferReply]{
+var clerkOffer = troupe.Method[clerkOfferArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Offer",
 		Number:   1,
@@ -83,11 +80,11 @@ var clerkOffer = troupe.Method[clerkOfferArgs, clerkOfferReply]{
 	Invoke:      clerkInvokeOffer,
 	AppendArgs:  clerkOfferAppendArgs,
 	ParseArgs:   clerkOfferParseArgs,
-	AppendReply: clerkOfferAppendReply,
-	ParseReply:  clerkOfferParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func clerkInvokeOffer(ctx context.Context, self any, args *clerkOfferArgs, _ *clerkOfferReply) (err error) {
+func clerkInvokeOffer(ctx context.Context, self any, args *clerkOfferArgs, _ *wire.Empty) (err error) {
 	err = self.(clerkHandlers).Offer(ctx, args.Player, args.Note, args.At, args.Items)
 	return err
 }
@@ -151,29 +148,6 @@ func clerkOfferParseArgs(b []byte, m *clerkOfferArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("clerkOfferArgs 1:Player 2:Note 3:At 4:Items", tag, i)
-		}
-	}
-	return nil
-}
-
-func clerkOfferAppendReply(b []byte, _ *clerkOfferReply) []byte {
-	return b
-}
-
-func clerkOfferParseReply(b []byte, m *clerkOfferReply) error {
-	*m = clerkOfferReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("clerkOfferReply", tag, i)
 		}
 	}
 	return nil

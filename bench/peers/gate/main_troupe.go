@@ -7,6 +7,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	"github.com/troupe-go/troupe/wire"
 )
 
@@ -109,10 +110,7 @@ type characterFrameArgs struct {
 	F gate.Frame `troupe:"1"`
 }
 
-type characterFrameReply struct {
-}
-
-var characterFrame = troupe.Method[characterFrameArgs, characterFrameReply]{
+var characterFrame = troupe.Method[characterFrameArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Frame",
 		Number:   4,
@@ -122,11 +120,11 @@ var characterFrame = troupe.Method[characterFrameArgs, characterFrameReply]{
 	Invoke:      characterInvokeFrame,
 	AppendArgs:  characterFrameAppendArgs,
 	ParseArgs:   characterFrameParseArgs,
-	AppendReply: characterFrameAppendReply,
-	ParseReply:  characterFrameParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func characterInvokeFrame(ctx context.Context, self any, args *characterFrameArgs, _ *characterFrameReply) (err error) {
+func characterInvokeFrame(ctx context.Context, self any, args *characterFrameArgs, _ *wire.Empty) (err error) {
 	err = self.(characterHandlers).Frame(ctx, args.F)
 	return err
 }
@@ -135,10 +133,7 @@ type characterSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
 }
 
-type characterSessionReply struct {
-}
-
-var characterSession = troupe.Method[characterSessionArgs, characterSessionReply]{
+var characterSession = troupe.Method[characterSessionArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
 		Number:   1,
@@ -148,11 +143,11 @@ var characterSession = troupe.Method[characterSessionArgs, characterSessionReply
 	Invoke:      characterInvokeSession,
 	AppendArgs:  characterSessionAppendArgs,
 	ParseArgs:   characterSessionParseArgs,
-	AppendReply: characterSessionAppendReply,
-	ParseReply:  characterSessionParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func characterInvokeSession(ctx context.Context, self any, args *characterSessionArgs, _ *characterSessionReply) (err error) {
+func characterInvokeSession(ctx context.Context, self any, args *characterSessionArgs, _ *wire.Empty) (err error) {
 	err = self.(characterHandlers).Session(ctx, args.E)
 	return err
 }
@@ -188,10 +183,7 @@ type characterInputArgs struct {
 	Stamp int64 `troupe:"1"`
 }
 
-type characterInputReply struct {
-}
-
-var characterInput = troupe.Method[characterInputArgs, characterInputReply]{
+var characterInput = troupe.Method[characterInputArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Input",
 		Number:   3,
@@ -201,11 +193,11 @@ var characterInput = troupe.Method[characterInputArgs, characterInputReply]{
 	Invoke:      characterInvokeInput,
 	AppendArgs:  characterInputAppendArgs,
 	ParseArgs:   characterInputParseArgs,
-	AppendReply: characterInputAppendReply,
-	ParseReply:  characterInputParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func characterInvokeInput(ctx context.Context, self any, args *characterInputArgs, _ *characterInputReply) (err error) {
+func characterInvokeInput(ctx context.Context, self any, args *characterInputArgs, _ *wire.Empty) (err error) {
 	err = self.(characterHandlers).Input(ctx, args.Stamp)
 	return err
 }
@@ -281,10 +273,7 @@ type roomEnterArgs struct {
 	S gate.SessionRef `troupe:"1"`
 }
 
-type roomEnterReply struct {
-}
-
-var roomEnter = troupe.Method[roomEnterArgs, roomEnterReply]{
+var roomEnter = troupe.Method[roomEnterArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Enter",
 		Number:   1,
@@ -294,11 +283,11 @@ var roomEnter = troupe.Method[roomEnterArgs, roomEnterReply]{
 	Invoke:      roomInvokeEnter,
 	AppendArgs:  roomEnterAppendArgs,
 	ParseArgs:   roomEnterParseArgs,
-	AppendReply: roomEnterAppendReply,
-	ParseReply:  roomEnterParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func roomInvokeEnter(ctx context.Context, self any, args *roomEnterArgs, _ *roomEnterReply) (err error) {
+func roomInvokeEnter(ctx context.Context, self any, args *roomEnterArgs, _ *wire.Empty) (err error) {
 	err = self.(roomHandlers).Enter(ctx, args.S)
 	return err
 }
@@ -308,10 +297,7 @@ type roomInputArgs struct {
 	Stamp int64 `troupe:"2"`
 }
 
-type roomInputReply struct {
-}
-
-var roomInput = troupe.Method[roomInputArgs, roomInputReply]{
+var roomInput = troupe.Method[roomInputArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Input",
 		Number:   2,
@@ -321,11 +307,11 @@ var roomInput = troupe.Method[roomInputArgs, roomInputReply]{
 	Invoke:      roomInvokeInput,
 	AppendArgs:  roomInputAppendArgs,
 	ParseArgs:   roomInputParseArgs,
-	AppendReply: roomInputAppendReply,
-	ParseReply:  roomInputParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func roomInvokeInput(ctx context.Context, self any, args *roomInputArgs, _ *roomInputReply) (err error) {
+func roomInvokeInput(ctx context.Context, self any, args *roomInputArgs, _ *wire.Empty) (err error) {
 	err = self.(roomHandlers).Input(ctx, args.Slot, args.Stamp)
 	return err
 }
@@ -334,7 +320,7 @@ func characterFrameAppendArgs(b []byte, m *characterFrameArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateFrame(b, &m.F, 2)
+		b = gatewire.AppendFrame(b, &m.F, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -352,7 +338,7 @@ func characterFrameParseArgs(b []byte, m *characterFrameArgs) error {
 		case 0xa: // F
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateFrame(content, &m.F, 2); err != nil {
+				if err := gatewire.ParseFrame(content, &m.F, 2); err != nil {
 					return wire.InField("characterFrameArgs.F", err)
 				}
 			}
@@ -366,34 +352,11 @@ func characterFrameParseArgs(b []byte, m *characterFrameArgs) error {
 	return nil
 }
 
-func characterFrameAppendReply(b []byte, _ *characterFrameReply) []byte {
-	return b
-}
-
-func characterFrameParseReply(b []byte, m *characterFrameReply) error {
-	*m = characterFrameReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("characterFrameReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func characterSessionAppendArgs(b []byte, m *characterSessionArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
+		b = gatewire.AppendSessionEvent(b, &m.E, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -411,7 +374,7 @@ func characterSessionParseArgs(b []byte, m *characterSessionArgs) error {
 		case 0xa: // E
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+				if err := gatewire.ParseSessionEvent(content, &m.E, 2); err != nil {
 					return wire.InField("characterSessionArgs.E", err)
 				}
 			}
@@ -420,29 +383,6 @@ func characterSessionParseArgs(b []byte, m *characterSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("characterSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func characterSessionAppendReply(b []byte, _ *characterSessionReply) []byte {
-	return b
-}
-
-func characterSessionParseReply(b []byte, m *characterSessionReply) error {
-	*m = characterSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("characterSessionReply", tag, i)
 		}
 	}
 	return nil
@@ -532,34 +472,11 @@ func characterInputParseArgs(b []byte, m *characterInputArgs) error {
 	return nil
 }
 
-func characterInputAppendReply(b []byte, _ *characterInputReply) []byte {
-	return b
-}
-
-func characterInputParseReply(b []byte, m *characterInputReply) error {
-	*m = characterInputReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("characterInputReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func roomEnterAppendArgs(b []byte, m *roomEnterArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionRef(b, &m.S, 2)
+		b = gatewire.AppendSessionRef(b, &m.S, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -577,7 +494,7 @@ func roomEnterParseArgs(b []byte, m *roomEnterArgs) error {
 		case 0xa: // S
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.S, 2); err != nil {
+				if err := gatewire.ParseSessionRef(content, &m.S, 2); err != nil {
 					return wire.InField("roomEnterArgs.S", err)
 				}
 			}
@@ -586,29 +503,6 @@ func roomEnterParseArgs(b []byte, m *roomEnterArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("roomEnterArgs 1:S", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomEnterAppendReply(b []byte, _ *roomEnterReply) []byte {
-	return b
-}
-
-func roomEnterParseReply(b []byte, m *roomEnterReply) error {
-	*m = roomEnterReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomEnterReply", tag, i)
 		}
 	}
 	return nil
@@ -642,289 +536,6 @@ func roomInputParseArgs(b []byte, m *roomInputArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("roomInputArgs 1:Slot 2:Stamp", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomInputAppendReply(b []byte, _ *roomInputReply) []byte {
-	return b
-}
-
-func roomInputParseReply(b []byte, m *roomInputReply) error {
-	*m = roomInputReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomInputReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateFrame(b []byte, m *gate.Frame, _ int) []byte {
-	if m.Session != 0 {
-		b = wire.PutVarint(b, 0x8, m.Session)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.ID))
-	}
-	if len(m.Body) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Body)
-	}
-	if m.Number != 0 {
-		b = wire.PutVarint(b, 0x20, m.Number)
-	}
-	return b
-}
-
-func troupeParsegateFrame(b []byte, m *gate.Frame, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Session
-			m.Session = v
-		case 0x10: // ID
-			m.ID = uint32(v)
-			if uint64(m.ID) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Body
-			m.Body, i = wire.CloneAt(b, i)
-		case 0x20: // Number
-			m.Number = v
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateFrame 1:Session 2:ID 3:Body 4:Number", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

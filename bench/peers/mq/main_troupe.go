@@ -97,10 +97,7 @@ type receiverTakeArgs struct {
 	At int64 `troupe:"1"`
 }
 
-type receiverTakeReply struct {
-}
-
-var receiverTake = troupe.Method[receiverTakeArgs, receiverTakeReply]{
+var receiverTake = troupe.Method[receiverTakeArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Take",
 		Number:   1,
@@ -111,11 +108,11 @@ var receiverTake = troupe.Method[receiverTakeArgs, receiverTakeReply]{
 	Invoke:      receiverInvokeTake,
 	AppendArgs:  receiverTakeAppendArgs,
 	ParseArgs:   receiverTakeParseArgs,
-	AppendReply: receiverTakeAppendReply,
-	ParseReply:  receiverTakeParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func receiverInvokeTake(ctx context.Context, self any, args *receiverTakeArgs, _ *receiverTakeReply) (err error) {
+func receiverInvokeTake(ctx context.Context, self any, args *receiverTakeArgs, _ *wire.Empty) (err error) {
 	err = self.(receiverHandlers).Take(ctx, args.At)
 	return err
 }
@@ -225,29 +222,6 @@ func receiverTakeParseArgs(b []byte, m *receiverTakeArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("receiverTakeArgs 1:At", tag, i)
-		}
-	}
-	return nil
-}
-
-func receiverTakeAppendReply(b []byte, _ *receiverTakeReply) []byte {
-	return b
-}
-
-func receiverTakeParseReply(b []byte, m *receiverTakeReply) error {
-	*m = receiverTakeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("receiverTakeReply", tag, i)
 		}
 	}
 	return nil

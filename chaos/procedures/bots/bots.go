@@ -30,13 +30,13 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 //
 // Earn adds 1 gold, and returns the total after it is saved.
 func (r PlayerClient) Earn(ctx context.Context) (int64, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 1, playerEarnAppendArgs, playerEarnParseReply, playerEarnArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 1, wire.AppendEmpty, playerEarnParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendEarn sends a one-way message to Player.Earn without waiting.
 func (r PlayerClient) SendEarn() error {
-	return r.session.SendRoute(r.route, 1, playerEarnAppendArgs(nil, &playerEarnArgs{}))
+	return r.session.SendRoute(r.route, 1, nil)
 }
 
 // Ping calls the handler Player.Ping and waits for its reply.
@@ -65,9 +65,6 @@ func (r PlayerClient) SendRemind(at time.Time) error {
 	return r.session.SendRoute(r.route, 4, playerRemindAppendArgs(nil, &playerRemindArgs{At: at}))
 }
 
-type playerEarnArgs struct {
-}
-
 type playerEarnReply struct {
 	R0 int64 `troupe:"1"`
 }
@@ -86,10 +83,6 @@ type playerRemindArgs struct {
 
 type playerRemindReply struct {
 	R0 bool `troupe:"1"`
-}
-
-func playerEarnAppendArgs(b []byte, _ *playerEarnArgs) []byte {
-	return b
 }
 
 func playerEarnParseReply(b []byte, m *playerEarnReply) error {

@@ -29,7 +29,7 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 //
 // Buy stores a receipt before it replies.
 func (r PlayerClient) Buy(ctx context.Context, receipt int64) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 2, playerBuyAppendArgs, playerBuyParseReply, playerBuyArgs{Receipt: receipt})
+	_, err := client.Invoke(ctx, r.session, r.route, 2, playerBuyAppendArgs, wire.ParseEmpty, playerBuyArgs{Receipt: receipt})
 	return err
 }
 
@@ -40,9 +40,6 @@ func (r PlayerClient) SendBuy(receipt int64) error {
 
 type playerBuyArgs struct {
 	Receipt int64 `troupe:"1"`
-}
-
-type playerBuyReply struct {
 }
 
 // PlayerDataState is what clients see of PlayerData. Receive it with a live.Mirror[PlayerDataState].
@@ -57,23 +54,4 @@ func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
 		b = wire.PutVarint(b, 0x8, uint64(m.Receipt))
 	}
 	return b
-}
-
-func playerBuyParseReply(b []byte, m *playerBuyReply) error {
-	*m = playerBuyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBuyReply", tag, i)
-		}
-	}
-	return nil
 }

@@ -9,7 +9,9 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	room2 "github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/gate/room/roomwire"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/wire"
 )
@@ -43,13 +45,13 @@ func (r ContestRef) With(ctx context.Context) ContestRef {
 //
 // Judge ends the contest.
 func (r ContestRef) Judge(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &contestJudge, contestJudgeArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &contestJudge, wire.Empty{})
 	return err
 }
 
 // SendJudge sends a one-way message to Contest.Judge without waiting.
 func (r ContestRef) SendJudge() error {
-	return troupe.Post(r.Handle, &contestJudge, contestJudgeArgs{})
+	return troupe.Post(r.Handle, &contestJudge, wire.Empty{})
 }
 
 // RoomCommand calls the handler Contest.RoomCommand and waits for its reply.
@@ -57,13 +59,12 @@ func (r ContestRef) SendJudge() error {
 // RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
 // place if the room has commands. Games do not call it.
 func (r ContestRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &contestRoomCommand, contestRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &contestRoomCommand, pass, method, args, oneWay)
 }
 
 // SendRoomCommand sends a one-way message to Contest.RoomCommand without waiting.
 func (r ContestRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
-	return troupe.Post(r.Handle, &contestRoomCommand, contestRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return roomwire.SendRoomRoomCommand(r.Handle, &contestRoomCommand, pass, method, args, oneWay)
 }
 
 // AbortRoom calls the handler Contest.AbortRoom and waits for its reply.
@@ -72,26 +73,24 @@ func (r ContestRef) SendRoomCommand(pass int64, method int32, args []byte, oneWa
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
 func (r ContestRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &contestAbortRoom, contestAbortRoomArgs{})
-	return err
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &contestAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Contest.AbortRoom without waiting.
 func (r ContestRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &contestAbortRoom, contestAbortRoomArgs{})
+	return roomwire.SendRoomAbortRoom(r.Handle, &contestAbortRoom)
 }
 
 // RoomMessage calls the handler Contest.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r ContestRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &contestRoomMessage, contestRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &contestRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Contest.RoomMessage without waiting.
 func (r ContestRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &contestRoomMessage, contestRoomMessageArgs{Data: data})
+	return roomwire.SendRoomRoomMessage(r.Handle, &contestRoomMessage, data)
 }
 
 // contestHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -112,112 +111,31 @@ var contestMethods = []troupe.AnyMethod{&contestJudge, &contestRoomCommand, &con
 // TroupeMethods implements troupe.Dispatcher.
 func (*Contest) TroupeMethods() []troupe.AnyMethod { return contestMethods }
 
-type contestJudgeArgs struct {
-}
-
-type contestJudgeReply struct {
-}
-
-var contestJudge = troupe.Method[contestJudgeArgs, contestJudgeReply]{
+var contestJudge = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Judge",
 		Number: 1,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      contestInvokeJudge,
-	AppendArgs:  contestJudgeAppendArgs,
-	ParseArgs:   contestJudgeParseArgs,
-	AppendReply: contestJudgeAppendReply,
-	ParseReply:  contestJudgeParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func contestInvokeJudge(ctx context.Context, self any, _ *contestJudgeArgs, _ *contestJudgeReply) (err error) {
+func contestInvokeJudge(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(contestHandlers).Judge(ctx)
 	return err
 }
 
-type contestRoomCommandArgs struct {
-	Pass   int64  `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-	OneWay bool   `troupe:"4"`
-}
+var contestRoomCommand = troupe.InheritedMethod{Number: 2, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, contestCommands)
+}}
 
-type contestRoomCommandReply struct {
-	Reply []byte `troupe:"1"`
-}
+var contestAbortRoom = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomAbortRoom}
 
-var contestRoomCommand = troupe.Method[contestRoomCommandArgs, contestRoomCommandReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomCommand",
-		Number:   2,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"pass", "method", "args", "oneWay"},
-		Secret:   []string{"args"},
-	},
-	Invoke:      contestInvokeRoomCommand,
-	AppendArgs:  contestRoomCommandAppendArgs,
-	ParseArgs:   contestRoomCommandParseArgs,
-	AppendReply: contestRoomCommandAppendReply,
-	ParseReply:  contestRoomCommandParseReply,
-}
-
-func contestInvokeRoomCommand(ctx context.Context, self any, args *contestRoomCommandArgs, reply *contestRoomCommandReply) (err error) {
-	reply.Reply, err = room2.Dispatch(ctx, self, contestCommands, args.Pass, args.Method, args.Args, args.OneWay)
-	return err
-}
-
-type contestAbortRoomArgs struct {
-}
-
-type contestAbortRoomReply struct {
-}
-
-var contestAbortRoom = troupe.Method[contestAbortRoomArgs, contestAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  3,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      contestInvokeAbortRoom,
-	AppendArgs:  contestAbortRoomAppendArgs,
-	ParseArgs:   contestAbortRoomParseArgs,
-	AppendReply: contestAbortRoomAppendReply,
-	ParseReply:  contestAbortRoomParseReply,
-}
-
-func contestInvokeAbortRoom(ctx context.Context, self any, _ *contestAbortRoomArgs, _ *contestAbortRoomReply) (err error) {
-	err = self.(contestHandlers).AbortRoom(ctx)
-	return err
-}
-
-type contestRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type contestRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var contestRoomMessage = troupe.Method[contestRoomMessageArgs, contestRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   4,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      contestInvokeRoomMessage,
-	AppendArgs:  contestRoomMessageAppendArgs,
-	ParseArgs:   contestRoomMessageParseArgs,
-	AppendReply: contestRoomMessageAppendReply,
-	ParseReply:  contestRoomMessageParseReply,
-}
-
-func contestInvokeRoomMessage(ctx context.Context, self any, args *contestRoomMessageArgs, reply *contestRoomMessageReply) (err error) {
-	reply.Reply, err = self.(contestHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
+var contestRoomMessage = troupe.InheritedMethod{Number: 4, New: roomwire.NewRoomRoomMessage}
 
 // contestCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func contestCommands(_ context.Context, _ any, _ room2.Seat, method int32, _ []byte) ([]byte, error) {
@@ -253,26 +171,26 @@ func (r ExhibitorRef) With(ctx context.Context) ExhibitorRef {
 //
 // Sweep starts a chart.
 func (r ExhibitorRef) Sweep(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorSweep, exhibitorSweepArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorSweep, wire.Empty{})
 	return err
 }
 
 // SendSweep sends a one-way message to Exhibitor.Sweep without waiting.
 func (r ExhibitorRef) SendSweep() error {
-	return troupe.Post(r.Handle, &exhibitorSweep, exhibitorSweepArgs{})
+	return troupe.Post(r.Handle, &exhibitorSweep, wire.Empty{})
 }
 
 // Compete calls the handler Exhibitor.Compete and waits for its reply.
 //
 // Compete searches for a contest.
 func (r ExhibitorRef) Compete(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorCompete, exhibitorCompeteArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorCompete, wire.Empty{})
 	return err
 }
 
 // SendCompete sends a one-way message to Exhibitor.Compete without waiting.
 func (r ExhibitorRef) SendCompete() error {
-	return troupe.Post(r.Handle, &exhibitorCompete, exhibitorCompeteArgs{})
+	return troupe.Post(r.Handle, &exhibitorCompete, wire.Empty{})
 }
 
 // Promise calls the handler Exhibitor.Promise and waits for its reply.
@@ -323,39 +241,37 @@ func (r ExhibitorRef) WithdrawAccept(ribbons int64) int {
 //
 // ReadScale makes a call that times out.
 func (r ExhibitorRef) ReadScale(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorReadScale, exhibitorReadScaleArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorReadScale, wire.Empty{})
 	return err
 }
 
 // SendReadScale sends a one-way message to Exhibitor.ReadScale without waiting.
 func (r ExhibitorRef) SendReadScale() error {
-	return troupe.Post(r.Handle, &exhibitorReadScale, exhibitorReadScaleArgs{})
+	return troupe.Post(r.Handle, &exhibitorReadScale, wire.Empty{})
 }
 
 // RoomCall calls the handler Exhibitor.RoomCall and waits for its reply.
 //
 // RoomCall passes a command to the player's room, and returns its reply. Generated clients call it.
 func (r ExhibitorRef) RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &exhibitorRoomCall, exhibitorRoomCallArgs{Kind: kind, Method: method, Args: args})
-	return reply.Reply, err
+	return roomwire.CallPlayerRoomCall(ctx, r.Handle, &exhibitorRoomCall, kind, method, args)
 }
 
 // SendRoomCall sends a one-way message to Exhibitor.RoomCall without waiting.
 func (r ExhibitorRef) SendRoomCall(kind string, method int32, args []byte) error {
-	return troupe.Post(r.Handle, &exhibitorRoomCall, exhibitorRoomCallArgs{Kind: kind, Method: method, Args: args})
+	return roomwire.SendPlayerRoomCall(r.Handle, &exhibitorRoomCall, kind, method, args)
 }
 
 // RoomSend calls the handler Exhibitor.RoomSend and waits for its reply.
 //
 // RoomSend passes a command to the player's room without waiting. Generated clients call it.
 func (r ExhibitorRef) RoomSend(ctx context.Context, kind string, method int32, args []byte) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorRoomSend, exhibitorRoomSendArgs{Kind: kind, Method: method, Args: args})
-	return err
+	return roomwire.CallPlayerRoomSend(ctx, r.Handle, &exhibitorRoomSend, kind, method, args)
 }
 
 // SendRoomSend sends a one-way message to Exhibitor.RoomSend without waiting.
 func (r ExhibitorRef) SendRoomSend(kind string, method int32, args []byte) error {
-	return troupe.Post(r.Handle, &exhibitorRoomSend, exhibitorRoomSendArgs{Kind: kind, Method: method, Args: args})
+	return roomwire.SendPlayerRoomSend(r.Handle, &exhibitorRoomSend, kind, method, args)
 }
 
 // Session calls the handler Exhibitor.Session and waits for its reply.
@@ -363,13 +279,12 @@ func (r ExhibitorRef) SendRoomSend(kind string, method int32, args []byte) error
 // Session receives the events of the gateway. The end of a session ends neither a search nor a seat.
 // Both expire, so a reload of the page is a short absence like any other.
 func (r ExhibitorRef) Session(ctx context.Context, e gate.SessionEvent) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorSession, exhibitorSessionArgs{E: e})
-	return err
+	return roomwire.CallPlayerSession(ctx, r.Handle, &exhibitorSession, e)
 }
 
 // SendSession sends a one-way message to Exhibitor.Session without waiting.
 func (r ExhibitorRef) SendSession(e gate.SessionEvent) error {
-	return troupe.Post(r.Handle, &exhibitorSession, exhibitorSessionArgs{E: e})
+	return roomwire.SendPlayerSession(r.Handle, &exhibitorSession, e)
 }
 
 // Leave calls the handler Exhibitor.Leave and waits for its reply.
@@ -378,13 +293,12 @@ func (r ExhibitorRef) SendSession(e gate.SessionEvent) error {
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r ExhibitorRef) Leave(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorLeave, exhibitorLeaveArgs{})
-	return err
+	return roomwire.CallPlayerLeave(ctx, r.Handle, &exhibitorLeave)
 }
 
 // SendLeave sends a one-way message to Exhibitor.Leave without waiting.
 func (r ExhibitorRef) SendLeave() error {
-	return troupe.Post(r.Handle, &exhibitorLeave, exhibitorLeaveArgs{})
+	return roomwire.SendPlayerLeave(r.Handle, &exhibitorLeave)
 }
 
 // Erase calls the handler Exhibitor.Erase and waits for its reply.
@@ -392,26 +306,24 @@ func (r ExhibitorRef) SendLeave() error {
 // Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
 // it. A game with other data declares its own Erase, and calls this method last.
 func (r ExhibitorRef) Erase(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorErase, exhibitorEraseArgs{})
-	return err
+	return roomwire.CallPlayerErase(ctx, r.Handle, &exhibitorErase)
 }
 
 // SendErase sends a one-way message to Exhibitor.Erase without waiting.
 func (r ExhibitorRef) SendErase() error {
-	return troupe.Post(r.Handle, &exhibitorErase, exhibitorEraseArgs{})
+	return roomwire.SendPlayerErase(r.Handle, &exhibitorErase)
 }
 
 // RoomMessage calls the handler Exhibitor.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r ExhibitorRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &exhibitorRoomMessage, exhibitorRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallPlayerRoomMessage(ctx, r.Handle, &exhibitorRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Exhibitor.RoomMessage without waiting.
 func (r ExhibitorRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &exhibitorRoomMessage, exhibitorRoomMessageArgs{Data: data})
+	return roomwire.SendPlayerRoomMessage(r.Handle, &exhibitorRoomMessage, data)
 }
 
 // CreateParty calls the handler Exhibitor.CreateParty and waits for its reply.
@@ -421,13 +333,12 @@ func (r ExhibitorRef) SendRoomMessage(data []byte) error {
 //
 // CreateParty fails with ErrTooManyAttempts.
 func (r ExhibitorRef) CreateParty(ctx context.Context) (string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &exhibitorCreateParty, exhibitorCreatePartyArgs{})
-	return reply.Code, err
+	return roomwire.CallPlayerCreateParty(ctx, r.Handle, &exhibitorCreateParty)
 }
 
 // SendCreateParty sends a one-way message to Exhibitor.CreateParty without waiting.
 func (r ExhibitorRef) SendCreateParty() error {
-	return troupe.Post(r.Handle, &exhibitorCreateParty, exhibitorCreatePartyArgs{})
+	return roomwire.SendPlayerCreateParty(r.Handle, &exhibitorCreateParty)
 }
 
 // JoinParty calls the handler Exhibitor.JoinParty and waits for its reply.
@@ -437,26 +348,24 @@ func (r ExhibitorRef) SendCreateParty() error {
 //
 // JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r ExhibitorRef) JoinParty(ctx context.Context, code string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorJoinParty, exhibitorJoinPartyArgs{Code: code})
-	return err
+	return roomwire.CallPlayerJoinParty(ctx, r.Handle, &exhibitorJoinParty, code)
 }
 
 // SendJoinParty sends a one-way message to Exhibitor.JoinParty without waiting.
 func (r ExhibitorRef) SendJoinParty(code string) error {
-	return troupe.Post(r.Handle, &exhibitorJoinParty, exhibitorJoinPartyArgs{Code: code})
+	return roomwire.SendPlayerJoinParty(r.Handle, &exhibitorJoinParty, code)
 }
 
 // LeaveParty calls the handler Exhibitor.LeaveParty and waits for its reply.
 //
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
 func (r ExhibitorRef) LeaveParty(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorLeaveParty, exhibitorLeavePartyArgs{})
-	return err
+	return roomwire.CallPlayerLeaveParty(ctx, r.Handle, &exhibitorLeaveParty)
 }
 
 // SendLeaveParty sends a one-way message to Exhibitor.LeaveParty without waiting.
 func (r ExhibitorRef) SendLeaveParty() error {
-	return troupe.Post(r.Handle, &exhibitorLeaveParty, exhibitorLeavePartyArgs{})
+	return roomwire.SendPlayerLeaveParty(r.Handle, &exhibitorLeaveParty)
 }
 
 // RemoveFromParty calls the handler Exhibitor.RemoveFromParty and waits for its reply.
@@ -466,26 +375,24 @@ func (r ExhibitorRef) SendLeaveParty() error {
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r ExhibitorRef) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorRemoveFromParty, exhibitorRemoveFromPartyArgs{Member: member})
-	return err
+	return roomwire.CallPlayerRemoveFromParty(ctx, r.Handle, &exhibitorRemoveFromParty, member)
 }
 
 // SendRemoveFromParty sends a one-way message to Exhibitor.RemoveFromParty without waiting.
 func (r ExhibitorRef) SendRemoveFromParty(member int32) error {
-	return troupe.Post(r.Handle, &exhibitorRemoveFromParty, exhibitorRemoveFromPartyArgs{Member: member})
+	return roomwire.SendPlayerRemoveFromParty(r.Handle, &exhibitorRemoveFromParty, member)
 }
 
 // Matchmaking calls the handler Exhibitor.Matchmaking and waits for its reply.
 //
 // Matchmaking receives the events of package matchmaking.
 func (r ExhibitorRef) Matchmaking(ctx context.Context, e matchmaking.Event) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorMatchmaking, exhibitorMatchmakingArgs{E: e})
-	return err
+	return roomwire.CallPlayerMatchmaking(ctx, r.Handle, &exhibitorMatchmaking, e)
 }
 
 // SendMatchmaking sends a one-way message to Exhibitor.Matchmaking without waiting.
 func (r ExhibitorRef) SendMatchmaking(e matchmaking.Event) error {
-	return troupe.Post(r.Handle, &exhibitorMatchmaking, exhibitorMatchmakingArgs{E: e})
+	return roomwire.SendPlayerMatchmaking(r.Handle, &exhibitorMatchmaking, e)
 }
 
 // AbortRoom calls the handler Exhibitor.AbortRoom and waits for its reply.
@@ -494,13 +401,12 @@ func (r ExhibitorRef) SendMatchmaking(e matchmaking.Event) error {
 // room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
 // stake is freed only if the database has that seat.
 func (r ExhibitorRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorAbortRoom, exhibitorAbortRoomArgs{})
-	return err
+	return roomwire.CallPlayerAbortRoom(ctx, r.Handle, &exhibitorAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Exhibitor.AbortRoom without waiting.
 func (r ExhibitorRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &exhibitorAbortRoom, exhibitorAbortRoomArgs{})
+	return roomwire.SendPlayerAbortRoom(r.Handle, &exhibitorAbortRoom)
 }
 
 // ExhibitorLater schedules durable messages for a future time.
@@ -546,50 +452,38 @@ var exhibitorMethods = []troupe.AnyMethod{&exhibitorSweep, &exhibitorCompete, &e
 // TroupeMethods implements troupe.Dispatcher.
 func (*Exhibitor) TroupeMethods() []troupe.AnyMethod { return exhibitorMethods }
 
-type exhibitorSweepArgs struct {
-}
-
-type exhibitorSweepReply struct {
-}
-
-var exhibitorSweep = troupe.Method[exhibitorSweepArgs, exhibitorSweepReply]{
+var exhibitorSweep = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Sweep",
 		Number: 1,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      exhibitorInvokeSweep,
-	AppendArgs:  exhibitorSweepAppendArgs,
-	ParseArgs:   exhibitorSweepParseArgs,
-	AppendReply: exhibitorSweepAppendReply,
-	ParseReply:  exhibitorSweepParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func exhibitorInvokeSweep(ctx context.Context, self any, _ *exhibitorSweepArgs, _ *exhibitorSweepReply) (err error) {
+func exhibitorInvokeSweep(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(exhibitorHandlers).Sweep(ctx)
 	return err
 }
 
-type exhibitorCompeteArgs struct {
-}
-
-type exhibitorCompeteReply struct {
-}
-
-var exhibitorCompete = troupe.Method[exhibitorCompeteArgs, exhibitorCompeteReply]{
+var exhibitorCompete = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Compete",
 		Number: 2,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      exhibitorInvokeCompete,
-	AppendArgs:  exhibitorCompeteAppendArgs,
-	ParseArgs:   exhibitorCompeteParseArgs,
-	AppendReply: exhibitorCompeteAppendReply,
-	ParseReply:  exhibitorCompeteParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func exhibitorInvokeCompete(ctx context.Context, self any, _ *exhibitorCompeteArgs, _ *exhibitorCompeteReply) (err error) {
+func exhibitorInvokeCompete(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(exhibitorHandlers).Compete(ctx)
 	return err
 }
@@ -599,10 +493,7 @@ type exhibitorPromiseArgs struct {
 	Ribbons int64 `troupe:"2"`
 }
 
-type exhibitorPromiseReply struct {
-}
-
-var exhibitorPromise = troupe.Method[exhibitorPromiseArgs, exhibitorPromiseReply]{
+var exhibitorPromise = troupe.Method[exhibitorPromiseArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Promise",
 		Number:   3,
@@ -612,11 +503,11 @@ var exhibitorPromise = troupe.Method[exhibitorPromiseArgs, exhibitorPromiseReply
 	Invoke:      exhibitorInvokePromise,
 	AppendArgs:  exhibitorPromiseAppendArgs,
 	ParseArgs:   exhibitorPromiseParseArgs,
-	AppendReply: exhibitorPromiseAppendReply,
-	ParseReply:  exhibitorPromiseParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func exhibitorInvokePromise(ctx context.Context, self any, args *exhibitorPromiseArgs, _ *exhibitorPromiseReply) (err error) {
+func exhibitorInvokePromise(ctx context.Context, self any, args *exhibitorPromiseArgs, _ *wire.Empty) (err error) {
 	err = self.(exhibitorHandlers).Promise(ctx, args.To, args.Ribbons)
 	return err
 }
@@ -625,10 +516,7 @@ type exhibitorAcceptArgs struct {
 	Ribbons int64 `troupe:"1"`
 }
 
-type exhibitorAcceptReply struct {
-}
-
-var exhibitorAccept = troupe.Method[exhibitorAcceptArgs, exhibitorAcceptReply]{
+var exhibitorAccept = troupe.Method[exhibitorAcceptArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Accept",
 		Number:   4,
@@ -639,354 +527,56 @@ var exhibitorAccept = troupe.Method[exhibitorAcceptArgs, exhibitorAcceptReply]{
 	Invoke:      exhibitorInvokeAccept,
 	AppendArgs:  exhibitorAcceptAppendArgs,
 	ParseArgs:   exhibitorAcceptParseArgs,
-	AppendReply: exhibitorAcceptAppendReply,
-	ParseReply:  exhibitorAcceptParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func exhibitorInvokeAccept(ctx context.Context, self any, args *exhibitorAcceptArgs, _ *exhibitorAcceptReply) (err error) {
+func exhibitorInvokeAccept(ctx context.Context, self any, args *exhibitorAcceptArgs, _ *wire.Empty) (err error) {
 	err = self.(exhibitorHandlers).Accept(ctx, args.Ribbons)
 	return err
 }
 
-type exhibitorReadScaleArgs struct {
-}
-
-type exhibitorReadScaleReply struct {
-}
-
-var exhibitorReadScale = troupe.Method[exhibitorReadScaleArgs, exhibitorReadScaleReply]{
+var exhibitorReadScale = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "ReadScale",
 		Number: 15,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      exhibitorInvokeReadScale,
-	AppendArgs:  exhibitorReadScaleAppendArgs,
-	ParseArgs:   exhibitorReadScaleParseArgs,
-	AppendReply: exhibitorReadScaleAppendReply,
-	ParseReply:  exhibitorReadScaleParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func exhibitorInvokeReadScale(ctx context.Context, self any, _ *exhibitorReadScaleArgs, _ *exhibitorReadScaleReply) (err error) {
+func exhibitorInvokeReadScale(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(exhibitorHandlers).ReadScale(ctx)
 	return err
 }
 
-type exhibitorRoomCallArgs struct {
-	Kind   string `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-}
+var exhibitorRoomCall = troupe.InheritedMethod{Number: 16382, New: roomwire.NewPlayerRoomCall}
 
-type exhibitorRoomCallReply struct {
-	Reply []byte `troupe:"1"`
-}
+var exhibitorRoomSend = troupe.InheritedMethod{Number: 16383, New: roomwire.NewPlayerRoomSend}
 
-var exhibitorRoomCall = troupe.Method[exhibitorRoomCallArgs, exhibitorRoomCallReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:      "RoomCall",
-		Number:    16382,
-		Access:    troupe.AccessClient,
-		ArgNames:  []string{"kind", "method", "args"},
-		Secret:    []string{"args"},
-		NoHistory: true,
-	},
-	Invoke:      exhibitorInvokeRoomCall,
-	AppendArgs:  exhibitorRoomCallAppendArgs,
-	ParseArgs:   exhibitorRoomCallParseArgs,
-	AppendReply: exhibitorRoomCallAppendReply,
-	ParseReply:  exhibitorRoomCallParseReply,
-}
+var exhibitorSession = troupe.InheritedMethod{Number: 5, New: roomwire.NewPlayerSession}
 
-func exhibitorInvokeRoomCall(ctx context.Context, self any, args *exhibitorRoomCallArgs, reply *exhibitorRoomCallReply) (err error) {
-	reply.Reply, err = self.(exhibitorHandlers).RoomCall(ctx, args.Kind, args.Method, args.Args)
-	return err
-}
+var exhibitorLeave = troupe.InheritedMethod{Number: 6, New: roomwire.NewPlayerLeave}
 
-type exhibitorRoomSendArgs struct {
-	Kind   string `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-}
+var exhibitorErase = troupe.InheritedMethod{Number: 7, New: roomwire.NewPlayerErase}
 
-type exhibitorRoomSendReply struct {
-}
+var exhibitorRoomMessage = troupe.InheritedMethod{Number: 8, New: roomwire.NewPlayerRoomMessage}
 
-var exhibitorRoomSend = troupe.Method[exhibitorRoomSendArgs, exhibitorRoomSendReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:      "RoomSend",
-		Number:    16383,
-		Access:    troupe.AccessClient,
-		ArgNames:  []string{"kind", "method", "args"},
-		Secret:    []string{"args"},
-		NoHistory: true,
-	},
-	Invoke:      exhibitorInvokeRoomSend,
-	AppendArgs:  exhibitorRoomSendAppendArgs,
-	ParseArgs:   exhibitorRoomSendParseArgs,
-	AppendReply: exhibitorRoomSendAppendReply,
-	ParseReply:  exhibitorRoomSendParseReply,
-}
+var exhibitorCreateParty = troupe.InheritedMethod{Number: 9, New: roomwire.NewPlayerCreateParty}
 
-func exhibitorInvokeRoomSend(ctx context.Context, self any, args *exhibitorRoomSendArgs, _ *exhibitorRoomSendReply) (err error) {
-	err = self.(exhibitorHandlers).RoomSend(ctx, args.Kind, args.Method, args.Args)
-	return err
-}
+var exhibitorJoinParty = troupe.InheritedMethod{Number: 10, New: roomwire.NewPlayerJoinParty}
 
-type exhibitorSessionArgs struct {
-	E gate.SessionEvent `troupe:"1"`
-}
+var exhibitorLeaveParty = troupe.InheritedMethod{Number: 11, New: roomwire.NewPlayerLeaveParty}
 
-type exhibitorSessionReply struct {
-}
+var exhibitorRemoveFromParty = troupe.InheritedMethod{Number: 12, New: roomwire.NewPlayerRemoveFromParty}
 
-var exhibitorSession = troupe.Method[exhibitorSessionArgs, exhibitorSessionReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Session",
-		Number:   5,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"e"},
-	},
-	Invoke:      exhibitorInvokeSession,
-	AppendArgs:  exhibitorSessionAppendArgs,
-	ParseArgs:   exhibitorSessionParseArgs,
-	AppendReply: exhibitorSessionAppendReply,
-	ParseReply:  exhibitorSessionParseReply,
-}
+var exhibitorMatchmaking = troupe.InheritedMethod{Number: 13, New: roomwire.NewPlayerMatchmaking}
 
-func exhibitorInvokeSession(ctx context.Context, self any, args *exhibitorSessionArgs, _ *exhibitorSessionReply) (err error) {
-	err = self.(exhibitorHandlers).Session(ctx, args.E)
-	return err
-}
-
-type exhibitorLeaveArgs struct {
-}
-
-type exhibitorLeaveReply struct {
-}
-
-var exhibitorLeave = troupe.Method[exhibitorLeaveArgs, exhibitorLeaveReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Leave",
-		Number: 6,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      exhibitorInvokeLeave,
-	AppendArgs:  exhibitorLeaveAppendArgs,
-	ParseArgs:   exhibitorLeaveParseArgs,
-	AppendReply: exhibitorLeaveAppendReply,
-	ParseReply:  exhibitorLeaveParseReply,
-}
-
-func exhibitorInvokeLeave(ctx context.Context, self any, _ *exhibitorLeaveArgs, _ *exhibitorLeaveReply) (err error) {
-	err = self.(exhibitorHandlers).Leave(ctx)
-	return err
-}
-
-type exhibitorEraseArgs struct {
-}
-
-type exhibitorEraseReply struct {
-}
-
-var exhibitorErase = troupe.Method[exhibitorEraseArgs, exhibitorEraseReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Erase",
-		Number: 7,
-		Access: troupe.AccessServer,
-	},
-	Invoke:      exhibitorInvokeErase,
-	AppendArgs:  exhibitorEraseAppendArgs,
-	ParseArgs:   exhibitorEraseParseArgs,
-	AppendReply: exhibitorEraseAppendReply,
-	ParseReply:  exhibitorEraseParseReply,
-}
-
-func exhibitorInvokeErase(ctx context.Context, self any, _ *exhibitorEraseArgs, _ *exhibitorEraseReply) (err error) {
-	err = self.(exhibitorHandlers).Erase(ctx)
-	return err
-}
-
-type exhibitorRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type exhibitorRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var exhibitorRoomMessage = troupe.Method[exhibitorRoomMessageArgs, exhibitorRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   8,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      exhibitorInvokeRoomMessage,
-	AppendArgs:  exhibitorRoomMessageAppendArgs,
-	ParseArgs:   exhibitorRoomMessageParseArgs,
-	AppendReply: exhibitorRoomMessageAppendReply,
-	ParseReply:  exhibitorRoomMessageParseReply,
-}
-
-func exhibitorInvokeRoomMessage(ctx context.Context, self any, args *exhibitorRoomMessageArgs, reply *exhibitorRoomMessageReply) (err error) {
-	reply.Reply, err = self.(exhibitorHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
-
-type exhibitorCreatePartyArgs struct {
-}
-
-type exhibitorCreatePartyReply struct {
-	Code string `troupe:"1"`
-}
-
-var exhibitorCreateParty = troupe.Method[exhibitorCreatePartyArgs, exhibitorCreatePartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "CreateParty",
-		Number: 9,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      exhibitorInvokeCreateParty,
-	AppendArgs:  exhibitorCreatePartyAppendArgs,
-	ParseArgs:   exhibitorCreatePartyParseArgs,
-	AppendReply: exhibitorCreatePartyAppendReply,
-	ParseReply:  exhibitorCreatePartyParseReply,
-}
-
-func exhibitorInvokeCreateParty(ctx context.Context, self any, _ *exhibitorCreatePartyArgs, reply *exhibitorCreatePartyReply) (err error) {
-	reply.Code, err = self.(exhibitorHandlers).CreateParty(ctx)
-	return err
-}
-
-type exhibitorJoinPartyArgs struct {
-	Code string `troupe:"1"`
-}
-
-type exhibitorJoinPartyReply struct {
-}
-
-var exhibitorJoinParty = troupe.Method[exhibitorJoinPartyArgs, exhibitorJoinPartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "JoinParty",
-		Number:   10,
-		Access:   troupe.AccessClient,
-		MaxBytes: 256,
-		ArgNames: []string{"code"},
-		Secret:   []string{"code"},
-	},
-	Invoke:      exhibitorInvokeJoinParty,
-	AppendArgs:  exhibitorJoinPartyAppendArgs,
-	ParseArgs:   exhibitorJoinPartyParseArgs,
-	AppendReply: exhibitorJoinPartyAppendReply,
-	ParseReply:  exhibitorJoinPartyParseReply,
-}
-
-func exhibitorInvokeJoinParty(ctx context.Context, self any, args *exhibitorJoinPartyArgs, _ *exhibitorJoinPartyReply) (err error) {
-	err = self.(exhibitorHandlers).JoinParty(ctx, args.Code)
-	return err
-}
-
-type exhibitorLeavePartyArgs struct {
-}
-
-type exhibitorLeavePartyReply struct {
-}
-
-var exhibitorLeaveParty = troupe.Method[exhibitorLeavePartyArgs, exhibitorLeavePartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "LeaveParty",
-		Number: 11,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      exhibitorInvokeLeaveParty,
-	AppendArgs:  exhibitorLeavePartyAppendArgs,
-	ParseArgs:   exhibitorLeavePartyParseArgs,
-	AppendReply: exhibitorLeavePartyAppendReply,
-	ParseReply:  exhibitorLeavePartyParseReply,
-}
-
-func exhibitorInvokeLeaveParty(ctx context.Context, self any, _ *exhibitorLeavePartyArgs, _ *exhibitorLeavePartyReply) (err error) {
-	err = self.(exhibitorHandlers).LeaveParty(ctx)
-	return err
-}
-
-type exhibitorRemoveFromPartyArgs struct {
-	Member int32 `troupe:"1"`
-}
-
-type exhibitorRemoveFromPartyReply struct {
-}
-
-var exhibitorRemoveFromParty = troupe.Method[exhibitorRemoveFromPartyArgs, exhibitorRemoveFromPartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RemoveFromParty",
-		Number:   12,
-		Access:   troupe.AccessClient,
-		ArgNames: []string{"member"},
-	},
-	Invoke:      exhibitorInvokeRemoveFromParty,
-	AppendArgs:  exhibitorRemoveFromPartyAppendArgs,
-	ParseArgs:   exhibitorRemoveFromPartyParseArgs,
-	AppendReply: exhibitorRemoveFromPartyAppendReply,
-	ParseReply:  exhibitorRemoveFromPartyParseReply,
-}
-
-func exhibitorInvokeRemoveFromParty(ctx context.Context, self any, args *exhibitorRemoveFromPartyArgs, _ *exhibitorRemoveFromPartyReply) (err error) {
-	err = self.(exhibitorHandlers).RemoveFromParty(ctx, args.Member)
-	return err
-}
-
-type exhibitorMatchmakingArgs struct {
-	E matchmaking.Event `troupe:"1"`
-}
-
-type exhibitorMatchmakingReply struct {
-}
-
-var exhibitorMatchmaking = troupe.Method[exhibitorMatchmakingArgs, exhibitorMatchmakingReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Matchmaking",
-		Number:   13,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"e"},
-	},
-	Invoke:      exhibitorInvokeMatchmaking,
-	AppendArgs:  exhibitorMatchmakingAppendArgs,
-	ParseArgs:   exhibitorMatchmakingParseArgs,
-	AppendReply: exhibitorMatchmakingAppendReply,
-	ParseReply:  exhibitorMatchmakingParseReply,
-}
-
-func exhibitorInvokeMatchmaking(ctx context.Context, self any, args *exhibitorMatchmakingArgs, _ *exhibitorMatchmakingReply) (err error) {
-	err = self.(exhibitorHandlers).Matchmaking(ctx, args.E)
-	return err
-}
-
-type exhibitorAbortRoomArgs struct {
-}
-
-type exhibitorAbortRoomReply struct {
-}
-
-var exhibitorAbortRoom = troupe.Method[exhibitorAbortRoomArgs, exhibitorAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  14,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      exhibitorInvokeAbortRoom,
-	AppendArgs:  exhibitorAbortRoomAppendArgs,
-	ParseArgs:   exhibitorAbortRoomParseArgs,
-	AppendReply: exhibitorAbortRoomAppendReply,
-	ParseReply:  exhibitorAbortRoomParseReply,
-}
-
-func exhibitorInvokeAbortRoom(ctx context.Context, self any, _ *exhibitorAbortRoomArgs, _ *exhibitorAbortRoomReply) (err error) {
-	err = self.(exhibitorHandlers).AbortRoom(ctx)
-	return err
-}
+var exhibitorAbortRoom = troupe.InheritedMethod{Number: 14, New: roomwire.NewPlayerAbortRoom}
 
 // PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
@@ -1030,13 +620,13 @@ func (r PlayerRef) SendSession(a0 gate.SessionEvent) error {
 //
 // Erase deletes the farm.
 func (r PlayerRef) Erase(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, wire.Empty{})
 	return err
 }
 
 // SendErase sends a one-way message to Player.Erase without waiting.
 func (r PlayerRef) SendErase() error {
-	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
+	return troupe.Post(r.Handle, &playerErase, wire.Empty{})
 }
 
 // Begin calls the handler Player.Begin and waits for its reply.
@@ -1056,31 +646,31 @@ func (r PlayerRef) SendBegin(uid int64) error {
 //
 // Harvest pays for the crop.
 func (r PlayerRef) Harvest(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerHarvest, playerHarvestArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerHarvest, wire.Empty{})
 	return err
 }
 
 // SendHarvest sends a one-way message to Player.Harvest without waiting.
 func (r PlayerRef) SendHarvest() error {
-	return troupe.Post(r.Handle, &playerHarvest, playerHarvestArgs{})
+	return troupe.Post(r.Handle, &playerHarvest, wire.Empty{})
 }
 
 // DurableHarvest sends a durable message to Player.Harvest. The message survives
 // crashes and takes effect exactly once. It is sent after the sender's documents are saved.
 // See PostDurable.
 func (r PlayerRef) DurableHarvest() error {
-	return troupe.PostDurable(r.Handle, &playerHarvest, time.Time{}, playerHarvestArgs{})
+	return troupe.PostDurable(r.Handle, &playerHarvest, time.Time{}, wire.Empty{})
 }
 
 // DurableHarvest is like PlayerRef.DurableHarvest, but sends at the scheduled time.
 func (r PlayerLater) DurableHarvest() error {
-	return troupe.PostDurable(r.handle, &playerHarvest, r.at, playerHarvestArgs{})
+	return troupe.PostDurable(r.handle, &playerHarvest, r.at, wire.Empty{})
 }
 
 // WithdrawHarvest cancels the sender's scheduled messages that have these arguments, and
 // returns the number of canceled messages. See WithdrawDurable.
 func (r PlayerRef) WithdrawHarvest() int {
-	return troupe.WithdrawDurable(r.Handle, &playerHarvest, playerHarvestArgs{})
+	return troupe.WithdrawDurable(r.Handle, &playerHarvest, wire.Empty{})
 }
 
 // Lend calls the handler Player.Lend and waits for its reply.
@@ -1205,10 +795,7 @@ type playerSessionArgs struct {
 	A0 gate.SessionEvent `troupe:"1"`
 }
 
-type playerSessionReply struct {
-}
-
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
+var playerSession = troupe.Method[playerSessionArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
 		Number:   1,
@@ -1218,35 +805,29 @@ var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
 	Invoke:      playerInvokeSession,
 	AppendArgs:  playerSessionAppendArgs,
 	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
+func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Session(ctx, args.A0)
 	return err
 }
 
-type playerEraseArgs struct {
-}
-
-type playerEraseReply struct {
-}
-
-var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
+var playerErase = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Erase",
 		Number: 2,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeErase,
-	AppendArgs:  playerEraseAppendArgs,
-	ParseArgs:   playerEraseParseArgs,
-	AppendReply: playerEraseAppendReply,
-	ParseReply:  playerEraseParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
+func playerInvokeErase(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Erase(ctx)
 	return err
 }
@@ -1255,10 +836,7 @@ type playerBeginArgs struct {
 	Uid int64 `troupe:"1"`
 }
 
-type playerBeginReply struct {
-}
-
-var playerBegin = troupe.Method[playerBeginArgs, playerBeginReply]{
+var playerBegin = troupe.Method[playerBeginArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Begin",
 		Number:   3,
@@ -1268,22 +846,16 @@ var playerBegin = troupe.Method[playerBeginArgs, playerBeginReply]{
 	Invoke:      playerInvokeBegin,
 	AppendArgs:  playerBeginAppendArgs,
 	ParseArgs:   playerBeginParseArgs,
-	AppendReply: playerBeginAppendReply,
-	ParseReply:  playerBeginParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeBegin(ctx context.Context, self any, args *playerBeginArgs, _ *playerBeginReply) (err error) {
+func playerInvokeBegin(ctx context.Context, self any, args *playerBeginArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Begin(ctx, args.Uid)
 	return err
 }
 
-type playerHarvestArgs struct {
-}
-
-type playerHarvestReply struct {
-}
-
-var playerHarvest = troupe.Method[playerHarvestArgs, playerHarvestReply]{
+var playerHarvest = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:    "Harvest",
 		Number:  4,
@@ -1291,13 +863,13 @@ var playerHarvest = troupe.Method[playerHarvestArgs, playerHarvestReply]{
 		Durable: true,
 	},
 	Invoke:      playerInvokeHarvest,
-	AppendArgs:  playerHarvestAppendArgs,
-	ParseArgs:   playerHarvestParseArgs,
-	AppendReply: playerHarvestAppendReply,
-	ParseReply:  playerHarvestParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeHarvest(ctx context.Context, self any, _ *playerHarvestArgs, _ *playerHarvestReply) (err error) {
+func playerInvokeHarvest(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Harvest(ctx)
 	return err
 }
@@ -1306,10 +878,7 @@ type playerLendArgs struct {
 	To int64 `troupe:"1"`
 }
 
-type playerLendReply struct {
-}
-
-var playerLend = troupe.Method[playerLendArgs, playerLendReply]{
+var playerLend = troupe.Method[playerLendArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Lend",
 		Number:   5,
@@ -1319,11 +888,11 @@ var playerLend = troupe.Method[playerLendArgs, playerLendReply]{
 	Invoke:      playerInvokeLend,
 	AppendArgs:  playerLendAppendArgs,
 	ParseArgs:   playerLendParseArgs,
-	AppendReply: playerLendAppendReply,
-	ParseReply:  playerLendParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeLend(ctx context.Context, self any, args *playerLendArgs, _ *playerLendReply) (err error) {
+func playerInvokeLend(ctx context.Context, self any, args *playerLendArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Lend(ctx, args.To)
 	return err
 }
@@ -1332,10 +901,7 @@ type playerRemoveToolArgs struct {
 	Uid int64 `troupe:"1"`
 }
 
-type playerRemoveToolReply struct {
-}
-
-var playerRemoveTool = troupe.Method[playerRemoveToolArgs, playerRemoveToolReply]{
+var playerRemoveTool = troupe.Method[playerRemoveToolArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "RemoveTool",
 		Number:   6,
@@ -1346,11 +912,11 @@ var playerRemoveTool = troupe.Method[playerRemoveToolArgs, playerRemoveToolReply
 	Invoke:      playerInvokeRemoveTool,
 	AppendArgs:  playerRemoveToolAppendArgs,
 	ParseArgs:   playerRemoveToolParseArgs,
-	AppendReply: playerRemoveToolAppendReply,
-	ParseReply:  playerRemoveToolParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeRemoveTool(ctx context.Context, self any, args *playerRemoveToolArgs, _ *playerRemoveToolReply) (err error) {
+func playerInvokeRemoveTool(ctx context.Context, self any, args *playerRemoveToolArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).RemoveTool(ctx, args.Uid)
 	return err
 }
@@ -1360,10 +926,7 @@ type playerGiveToolArgs struct {
 	Name string `troupe:"2"`
 }
 
-type playerGiveToolReply struct {
-}
-
-var playerGiveTool = troupe.Method[playerGiveToolArgs, playerGiveToolReply]{
+var playerGiveTool = troupe.Method[playerGiveToolArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "GiveTool",
 		Number:   7,
@@ -1375,11 +938,11 @@ var playerGiveTool = troupe.Method[playerGiveToolArgs, playerGiveToolReply]{
 	Invoke:      playerInvokeGiveTool,
 	AppendArgs:  playerGiveToolAppendArgs,
 	ParseArgs:   playerGiveToolParseArgs,
-	AppendReply: playerGiveToolAppendReply,
-	ParseReply:  playerGiveToolParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeGiveTool(ctx context.Context, self any, args *playerGiveToolArgs, _ *playerGiveToolReply) (err error) {
+func playerInvokeGiveTool(ctx context.Context, self any, args *playerGiveToolArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).GiveTool(ctx, args.Uid, args.Name)
 	return err
 }
@@ -1389,10 +952,7 @@ type playerReclaimArgs struct {
 	Tool   Tool  `troupe:"2"`
 }
 
-type playerReclaimReply struct {
-}
-
-var playerReclaim = troupe.Method[playerReclaimArgs, playerReclaimReply]{
+var playerReclaim = troupe.Method[playerReclaimArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Reclaim",
 		Number:   9,
@@ -1403,11 +963,11 @@ var playerReclaim = troupe.Method[playerReclaimArgs, playerReclaimReply]{
 	Invoke:      playerInvokeReclaim,
 	AppendArgs:  playerReclaimAppendArgs,
 	ParseArgs:   playerReclaimParseArgs,
-	AppendReply: playerReclaimAppendReply,
-	ParseReply:  playerReclaimParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeReclaim(ctx context.Context, self any, args *playerReclaimArgs, _ *playerReclaimReply) (err error) {
+func playerInvokeReclaim(ctx context.Context, self any, args *playerReclaimArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Reclaim(ctx, args.Holder, args.Tool)
 	return err
 }
@@ -1416,10 +976,7 @@ type playerCompensateArgs struct {
 	Coins int64 `troupe:"1"`
 }
 
-type playerCompensateReply struct {
-}
-
-var playerCompensate = troupe.Method[playerCompensateArgs, playerCompensateReply]{
+var playerCompensate = troupe.Method[playerCompensateArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Compensate",
 		Number:   8,
@@ -1432,11 +989,11 @@ var playerCompensate = troupe.Method[playerCompensateArgs, playerCompensateReply
 	Invoke:      playerInvokeCompensate,
 	AppendArgs:  playerCompensateAppendArgs,
 	ParseArgs:   playerCompensateParseArgs,
-	AppendReply: playerCompensateAppendReply,
-	ParseReply:  playerCompensateParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeCompensate(ctx context.Context, self any, args *playerCompensateArgs, _ *playerCompensateReply) (err error) {
+func playerInvokeCompensate(ctx context.Context, self any, args *playerCompensateArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Compensate(ctx, args.Coins)
 	return err
 }
@@ -1505,38 +1062,38 @@ func (r ScaleBroadcast) SendWeigh(board string, count int64) error {
 //
 // Settle takes as long as its caller waits.
 func (r ScaleRef) Settle(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &scaleSettle, scaleSettleArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &scaleSettle, wire.Empty{})
 	return err
 }
 
 // SendSettle sends a one-way message to Scale.Settle without waiting.
 func (r ScaleRef) SendSettle() error {
-	return troupe.Post(r.Handle, &scaleSettle, scaleSettleArgs{})
+	return troupe.Post(r.Handle, &scaleSettle, wire.Empty{})
 }
 
 // SendSettle sends to all actors of the kind without waiting. It tries every
 // actor and returns the first error.
 func (r ScaleBroadcast) SendSettle() error {
-	return troupe.Broadcast(r.from, "scale", &scaleSettle, scaleSettleArgs{})
+	return troupe.Broadcast(r.from, "scale", &scaleSettle, wire.Empty{})
 }
 
 // Jam calls the handler Scale.Jam and waits for its reply.
 //
 // Jam logs an error.
 func (r ScaleRef) Jam(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &scaleJam, scaleJamArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &scaleJam, wire.Empty{})
 	return err
 }
 
 // SendJam sends a one-way message to Scale.Jam without waiting.
 func (r ScaleRef) SendJam() error {
-	return troupe.Post(r.Handle, &scaleJam, scaleJamArgs{})
+	return troupe.Post(r.Handle, &scaleJam, wire.Empty{})
 }
 
 // SendJam sends to all actors of the kind without waiting. It tries every
 // actor and returns the first error.
 func (r ScaleBroadcast) SendJam() error {
-	return troupe.Broadcast(r.from, "scale", &scaleJam, scaleJamArgs{})
+	return troupe.Broadcast(r.from, "scale", &scaleJam, wire.Empty{})
 }
 
 // scaleHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -1561,10 +1118,7 @@ type scaleWeighArgs struct {
 	Count int64  `troupe:"2"`
 }
 
-type scaleWeighReply struct {
-}
-
-var scaleWeigh = troupe.Method[scaleWeighArgs, scaleWeighReply]{
+var scaleWeigh = troupe.Method[scaleWeighArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Weigh",
 		Number:   1,
@@ -1574,375 +1128,49 @@ var scaleWeigh = troupe.Method[scaleWeighArgs, scaleWeighReply]{
 	Invoke:      scaleInvokeWeigh,
 	AppendArgs:  scaleWeighAppendArgs,
 	ParseArgs:   scaleWeighParseArgs,
-	AppendReply: scaleWeighAppendReply,
-	ParseReply:  scaleWeighParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func scaleInvokeWeigh(ctx context.Context, self any, args *scaleWeighArgs, _ *scaleWeighReply) (err error) {
+func scaleInvokeWeigh(ctx context.Context, self any, args *scaleWeighArgs, _ *wire.Empty) (err error) {
 	err = self.(scaleHandlers).Weigh(ctx, args.Board, args.Count)
 	return err
 }
 
-type scaleSettleArgs struct {
-}
-
-type scaleSettleReply struct {
-}
-
-var scaleSettle = troupe.Method[scaleSettleArgs, scaleSettleReply]{
+var scaleSettle = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Settle",
 		Number: 3,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      scaleInvokeSettle,
-	AppendArgs:  scaleSettleAppendArgs,
-	ParseArgs:   scaleSettleParseArgs,
-	AppendReply: scaleSettleAppendReply,
-	ParseReply:  scaleSettleParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func scaleInvokeSettle(ctx context.Context, self any, _ *scaleSettleArgs, _ *scaleSettleReply) (err error) {
+func scaleInvokeSettle(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(scaleHandlers).Settle(ctx)
 	return err
 }
 
-type scaleJamArgs struct {
-}
-
-type scaleJamReply struct {
-}
-
-var scaleJam = troupe.Method[scaleJamArgs, scaleJamReply]{
+var scaleJam = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Jam",
 		Number: 2,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      scaleInvokeJam,
-	AppendArgs:  scaleJamAppendArgs,
-	ParseArgs:   scaleJamParseArgs,
-	AppendReply: scaleJamAppendReply,
-	ParseReply:  scaleJamParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func scaleInvokeJam(ctx context.Context, self any, _ *scaleJamArgs, _ *scaleJamReply) (err error) {
+func scaleInvokeJam(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(scaleHandlers).Jam(ctx)
 	return err
-}
-
-func contestJudgeAppendArgs(b []byte, _ *contestJudgeArgs) []byte {
-	return b
-}
-
-func contestJudgeParseArgs(b []byte, m *contestJudgeArgs) error {
-	*m = contestJudgeArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("contestJudgeArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func contestJudgeAppendReply(b []byte, _ *contestJudgeReply) []byte {
-	return b
-}
-
-func contestJudgeParseReply(b []byte, m *contestJudgeReply) error {
-	*m = contestJudgeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("contestJudgeReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func contestRoomCommandAppendArgs(b []byte, m *contestRoomCommandArgs) []byte {
-	if m.Pass != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	if m.OneWay {
-		b = append(b, 0x20, 1)
-	}
-	return b
-}
-
-func contestRoomCommandParseArgs(b []byte, m *contestRoomCommandArgs) error {
-	*m = contestRoomCommandArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Pass
-			m.Pass = int64(v)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		case 0x20: // OneWay
-			m.OneWay = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("contestRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
-		}
-	}
-	return nil
-}
-
-func contestRoomCommandAppendReply(b []byte, m *contestRoomCommandReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func contestRoomCommandParseReply(b []byte, m *contestRoomCommandReply) error {
-	*m = contestRoomCommandReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("contestRoomCommandReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func contestAbortRoomAppendArgs(b []byte, _ *contestAbortRoomArgs) []byte {
-	return b
-}
-
-func contestAbortRoomParseArgs(b []byte, m *contestAbortRoomArgs) error {
-	*m = contestAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("contestAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func contestAbortRoomAppendReply(b []byte, _ *contestAbortRoomReply) []byte {
-	return b
-}
-
-func contestAbortRoomParseReply(b []byte, m *contestAbortRoomReply) error {
-	*m = contestAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("contestAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func contestRoomMessageAppendArgs(b []byte, m *contestRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func contestRoomMessageParseArgs(b []byte, m *contestRoomMessageArgs) error {
-	*m = contestRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("contestRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func contestRoomMessageAppendReply(b []byte, m *contestRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func contestRoomMessageParseReply(b []byte, m *contestRoomMessageReply) error {
-	*m = contestRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("contestRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorSweepAppendArgs(b []byte, _ *exhibitorSweepArgs) []byte {
-	return b
-}
-
-func exhibitorSweepParseArgs(b []byte, m *exhibitorSweepArgs) error {
-	*m = exhibitorSweepArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorSweepArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorSweepAppendReply(b []byte, _ *exhibitorSweepReply) []byte {
-	return b
-}
-
-func exhibitorSweepParseReply(b []byte, m *exhibitorSweepReply) error {
-	*m = exhibitorSweepReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorSweepReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorCompeteAppendArgs(b []byte, _ *exhibitorCompeteArgs) []byte {
-	return b
-}
-
-func exhibitorCompeteParseArgs(b []byte, m *exhibitorCompeteArgs) error {
-	*m = exhibitorCompeteArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorCompeteArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorCompeteAppendReply(b []byte, _ *exhibitorCompeteReply) []byte {
-	return b
-}
-
-func exhibitorCompeteParseReply(b []byte, m *exhibitorCompeteReply) error {
-	*m = exhibitorCompeteReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorCompeteReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func exhibitorPromiseAppendArgs(b []byte, m *exhibitorPromiseArgs) []byte {
@@ -1978,29 +1206,6 @@ func exhibitorPromiseParseArgs(b []byte, m *exhibitorPromiseArgs) error {
 	return nil
 }
 
-func exhibitorPromiseAppendReply(b []byte, _ *exhibitorPromiseReply) []byte {
-	return b
-}
-
-func exhibitorPromiseParseReply(b []byte, m *exhibitorPromiseReply) error {
-	*m = exhibitorPromiseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorPromiseReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func exhibitorAcceptAppendArgs(b []byte, m *exhibitorAcceptArgs) []byte {
 	if m.Ribbons != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Ribbons))
@@ -2029,727 +1234,11 @@ func exhibitorAcceptParseArgs(b []byte, m *exhibitorAcceptArgs) error {
 	return nil
 }
 
-func exhibitorAcceptAppendReply(b []byte, _ *exhibitorAcceptReply) []byte {
-	return b
-}
-
-func exhibitorAcceptParseReply(b []byte, m *exhibitorAcceptReply) error {
-	*m = exhibitorAcceptReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorAcceptReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorReadScaleAppendArgs(b []byte, _ *exhibitorReadScaleArgs) []byte {
-	return b
-}
-
-func exhibitorReadScaleParseArgs(b []byte, m *exhibitorReadScaleArgs) error {
-	*m = exhibitorReadScaleArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorReadScaleArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorReadScaleAppendReply(b []byte, _ *exhibitorReadScaleReply) []byte {
-	return b
-}
-
-func exhibitorReadScaleParseReply(b []byte, m *exhibitorReadScaleReply) error {
-	*m = exhibitorReadScaleReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorReadScaleReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorRoomCallAppendArgs(b []byte, m *exhibitorRoomCallArgs) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	return b
-}
-
-func exhibitorRoomCallParseArgs(b []byte, m *exhibitorRoomCallArgs) error {
-	*m = exhibitorRoomCallArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorRoomCallArgs 1:Kind 2:Method 3:Args", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorRoomCallAppendReply(b []byte, m *exhibitorRoomCallReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func exhibitorRoomCallParseReply(b []byte, m *exhibitorRoomCallReply) error {
-	*m = exhibitorRoomCallReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorRoomCallReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorRoomSendAppendArgs(b []byte, m *exhibitorRoomSendArgs) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	return b
-}
-
-func exhibitorRoomSendParseArgs(b []byte, m *exhibitorRoomSendArgs) error {
-	*m = exhibitorRoomSendArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorRoomSendArgs 1:Kind 2:Method 3:Args", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorRoomSendAppendReply(b []byte, _ *exhibitorRoomSendReply) []byte {
-	return b
-}
-
-func exhibitorRoomSendParseReply(b []byte, m *exhibitorRoomSendReply) error {
-	*m = exhibitorRoomSendReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorRoomSendReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorSessionAppendArgs(b []byte, m *exhibitorSessionArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func exhibitorSessionParseArgs(b []byte, m *exhibitorSessionArgs) error {
-	*m = exhibitorSessionArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // E
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
-					return wire.InField("exhibitorSessionArgs.E", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorSessionAppendReply(b []byte, _ *exhibitorSessionReply) []byte {
-	return b
-}
-
-func exhibitorSessionParseReply(b []byte, m *exhibitorSessionReply) error {
-	*m = exhibitorSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorSessionReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorLeaveAppendArgs(b []byte, _ *exhibitorLeaveArgs) []byte {
-	return b
-}
-
-func exhibitorLeaveParseArgs(b []byte, m *exhibitorLeaveArgs) error {
-	*m = exhibitorLeaveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorLeaveArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorLeaveAppendReply(b []byte, _ *exhibitorLeaveReply) []byte {
-	return b
-}
-
-func exhibitorLeaveParseReply(b []byte, m *exhibitorLeaveReply) error {
-	*m = exhibitorLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorEraseAppendArgs(b []byte, _ *exhibitorEraseArgs) []byte {
-	return b
-}
-
-func exhibitorEraseParseArgs(b []byte, m *exhibitorEraseArgs) error {
-	*m = exhibitorEraseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorEraseArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorEraseAppendReply(b []byte, _ *exhibitorEraseReply) []byte {
-	return b
-}
-
-func exhibitorEraseParseReply(b []byte, m *exhibitorEraseReply) error {
-	*m = exhibitorEraseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorEraseReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorRoomMessageAppendArgs(b []byte, m *exhibitorRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func exhibitorRoomMessageParseArgs(b []byte, m *exhibitorRoomMessageArgs) error {
-	*m = exhibitorRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorRoomMessageAppendReply(b []byte, m *exhibitorRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func exhibitorRoomMessageParseReply(b []byte, m *exhibitorRoomMessageReply) error {
-	*m = exhibitorRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorCreatePartyAppendArgs(b []byte, _ *exhibitorCreatePartyArgs) []byte {
-	return b
-}
-
-func exhibitorCreatePartyParseArgs(b []byte, m *exhibitorCreatePartyArgs) error {
-	*m = exhibitorCreatePartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorCreatePartyArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorCreatePartyAppendReply(b []byte, m *exhibitorCreatePartyReply) []byte {
-	if m.Code != "" {
-		b = wire.PutString(b, 0xa, m.Code)
-	}
-	return b
-}
-
-func exhibitorCreatePartyParseReply(b []byte, m *exhibitorCreatePartyReply) error {
-	*m = exhibitorCreatePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorCreatePartyReply 1:Code", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorJoinPartyAppendArgs(b []byte, m *exhibitorJoinPartyArgs) []byte {
-	if m.Code != "" {
-		b = wire.PutString(b, 0xa, m.Code)
-	}
-	return b
-}
-
-func exhibitorJoinPartyParseArgs(b []byte, m *exhibitorJoinPartyArgs) error {
-	*m = exhibitorJoinPartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorJoinPartyArgs 1:Code", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorJoinPartyAppendReply(b []byte, _ *exhibitorJoinPartyReply) []byte {
-	return b
-}
-
-func exhibitorJoinPartyParseReply(b []byte, m *exhibitorJoinPartyReply) error {
-	*m = exhibitorJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorLeavePartyAppendArgs(b []byte, _ *exhibitorLeavePartyArgs) []byte {
-	return b
-}
-
-func exhibitorLeavePartyParseArgs(b []byte, m *exhibitorLeavePartyArgs) error {
-	*m = exhibitorLeavePartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorLeavePartyArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorLeavePartyAppendReply(b []byte, _ *exhibitorLeavePartyReply) []byte {
-	return b
-}
-
-func exhibitorLeavePartyParseReply(b []byte, m *exhibitorLeavePartyReply) error {
-	*m = exhibitorLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorRemoveFromPartyAppendArgs(b []byte, m *exhibitorRemoveFromPartyArgs) []byte {
-	if m.Member != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Member))
-	}
-	return b
-}
-
-func exhibitorRemoveFromPartyParseArgs(b []byte, m *exhibitorRemoveFromPartyArgs) error {
-	*m = exhibitorRemoveFromPartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Member
-			m.Member = int32(v)
-			if uint64(m.Member) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorRemoveFromPartyArgs 1:Member", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorRemoveFromPartyAppendReply(b []byte, _ *exhibitorRemoveFromPartyReply) []byte {
-	return b
-}
-
-func exhibitorRemoveFromPartyParseReply(b []byte, m *exhibitorRemoveFromPartyReply) error {
-	*m = exhibitorRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorMatchmakingAppendArgs(b []byte, m *exhibitorMatchmakingArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendmatchmakingEvent(b, &m.E, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func exhibitorMatchmakingParseArgs(b []byte, m *exhibitorMatchmakingArgs) error {
-	*m = exhibitorMatchmakingArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // E
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsematchmakingEvent(content, &m.E, 2); err != nil {
-					return wire.InField("exhibitorMatchmakingArgs.E", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorMatchmakingArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorMatchmakingAppendReply(b []byte, _ *exhibitorMatchmakingReply) []byte {
-	return b
-}
-
-func exhibitorMatchmakingParseReply(b []byte, m *exhibitorMatchmakingReply) error {
-	*m = exhibitorMatchmakingReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorMatchmakingReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorAbortRoomAppendArgs(b []byte, _ *exhibitorAbortRoomArgs) []byte {
-	return b
-}
-
-func exhibitorAbortRoomParseArgs(b []byte, m *exhibitorAbortRoomArgs) error {
-	*m = exhibitorAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func exhibitorAbortRoomAppendReply(b []byte, _ *exhibitorAbortRoomReply) []byte {
-	return b
-}
-
-func exhibitorAbortRoomParseReply(b []byte, m *exhibitorAbortRoomReply) error {
-	*m = exhibitorAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("exhibitorAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.A0, 2)
+		b = gatewire.AppendSessionEvent(b, &m.A0, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -2767,7 +1256,7 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		case 0xa: // A0
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.A0, 2); err != nil {
+				if err := gatewire.ParseSessionEvent(content, &m.A0, 2); err != nil {
 					return wire.InField("playerSessionArgs.A0", err)
 				}
 			}
@@ -2776,75 +1265,6 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSessionArgs 1:A0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
-	return b
-}
-
-func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
-	*m = playerEraseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
-	return b
-}
-
-func playerEraseParseReply(b []byte, m *playerEraseReply) error {
-	*m = playerEraseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseReply", tag, i)
 		}
 	}
 	return nil
@@ -2878,75 +1298,6 @@ func playerBeginParseArgs(b []byte, m *playerBeginArgs) error {
 	return nil
 }
 
-func playerBeginAppendReply(b []byte, _ *playerBeginReply) []byte {
-	return b
-}
-
-func playerBeginParseReply(b []byte, m *playerBeginReply) error {
-	*m = playerBeginReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBeginReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerHarvestAppendArgs(b []byte, _ *playerHarvestArgs) []byte {
-	return b
-}
-
-func playerHarvestParseArgs(b []byte, m *playerHarvestArgs) error {
-	*m = playerHarvestArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerHarvestArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerHarvestAppendReply(b []byte, _ *playerHarvestReply) []byte {
-	return b
-}
-
-func playerHarvestParseReply(b []byte, m *playerHarvestReply) error {
-	*m = playerHarvestReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerHarvestReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerLendAppendArgs(b []byte, m *playerLendArgs) []byte {
 	if m.To != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.To))
@@ -2970,29 +1321,6 @@ func playerLendParseArgs(b []byte, m *playerLendArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerLendArgs 1:To", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLendAppendReply(b []byte, _ *playerLendReply) []byte {
-	return b
-}
-
-func playerLendParseReply(b []byte, m *playerLendReply) error {
-	*m = playerLendReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLendReply", tag, i)
 		}
 	}
 	return nil
@@ -3026,29 +1354,6 @@ func playerRemoveToolParseArgs(b []byte, m *playerRemoveToolArgs) error {
 	return nil
 }
 
-func playerRemoveToolAppendReply(b []byte, _ *playerRemoveToolReply) []byte {
-	return b
-}
-
-func playerRemoveToolParseReply(b []byte, m *playerRemoveToolReply) error {
-	*m = playerRemoveToolReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveToolReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerGiveToolAppendArgs(b []byte, m *playerGiveToolArgs) []byte {
 	if m.Uid != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Uid))
@@ -3077,29 +1382,6 @@ func playerGiveToolParseArgs(b []byte, m *playerGiveToolArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerGiveToolArgs 1:Uid 2:Name", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerGiveToolAppendReply(b []byte, _ *playerGiveToolReply) []byte {
-	return b
-}
-
-func playerGiveToolParseReply(b []byte, m *playerGiveToolReply) error {
-	*m = playerGiveToolReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerGiveToolReply", tag, i)
 		}
 	}
 	return nil
@@ -3146,29 +1428,6 @@ func playerReclaimParseArgs(b []byte, m *playerReclaimArgs) error {
 	return nil
 }
 
-func playerReclaimAppendReply(b []byte, _ *playerReclaimReply) []byte {
-	return b
-}
-
-func playerReclaimParseReply(b []byte, m *playerReclaimReply) error {
-	*m = playerReclaimReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerReclaimReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerCompensateAppendArgs(b []byte, m *playerCompensateArgs) []byte {
 	if m.Coins != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Coins))
@@ -3192,29 +1451,6 @@ func playerCompensateParseArgs(b []byte, m *playerCompensateArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerCompensateArgs 1:Coins", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCompensateAppendReply(b []byte, _ *playerCompensateReply) []byte {
-	return b
-}
-
-func playerCompensateParseReply(b []byte, m *playerCompensateReply) error {
-	*m = playerCompensateReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCompensateReply", tag, i)
 		}
 	}
 	return nil
@@ -3253,121 +1489,6 @@ func scaleWeighParseArgs(b []byte, m *scaleWeighArgs) error {
 	return nil
 }
 
-func scaleWeighAppendReply(b []byte, _ *scaleWeighReply) []byte {
-	return b
-}
-
-func scaleWeighParseReply(b []byte, m *scaleWeighReply) error {
-	*m = scaleWeighReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("scaleWeighReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func scaleSettleAppendArgs(b []byte, _ *scaleSettleArgs) []byte {
-	return b
-}
-
-func scaleSettleParseArgs(b []byte, m *scaleSettleArgs) error {
-	*m = scaleSettleArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("scaleSettleArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func scaleSettleAppendReply(b []byte, _ *scaleSettleReply) []byte {
-	return b
-}
-
-func scaleSettleParseReply(b []byte, m *scaleSettleReply) error {
-	*m = scaleSettleReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("scaleSettleReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func scaleJamAppendArgs(b []byte, _ *scaleJamArgs) []byte {
-	return b
-}
-
-func scaleJamParseArgs(b []byte, m *scaleJamArgs) error {
-	*m = scaleJamArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("scaleJamArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func scaleJamAppendReply(b []byte, _ *scaleJamReply) []byte {
-	return b
-}
-
-func scaleJamParseReply(b []byte, m *scaleJamReply) error {
-	*m = scaleJamReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("scaleJamReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func troupeAppendTool(b []byte, m *Tool, _ int) []byte {
 	if m.UID != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.UID))
@@ -3395,269 +1516,6 @@ func troupeParseTool(b []byte, m *Tool, depth int) error {
 		}
 		if i < 0 {
 			return wire.Refused("Tool 1:UID 2:Name", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendmatchmakingEvent(b []byte, m *matchmaking.Event, _ int) []byte {
-	if m.Kind != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Kind))
-	}
-	if m.Ticket != "" {
-		b = wire.PutString(b, 0x12, m.Ticket)
-	}
-	if m.Match != "" {
-		b = wire.PutString(b, 0x1a, m.Match)
-	}
-	if m.Seat != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Seat))
-	}
-	return b
-}
-
-func troupeParsematchmakingEvent(b []byte, m *matchmaking.Event, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Kind
-			m.Kind = int32(v)
-			if uint64(m.Kind) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Ticket
-			m.Ticket, i = wire.StringAt(b, i)
-		case 0x1a: // Match
-			m.Match, i = wire.StringAt(b, i)
-		case 0x20: // Seat
-			m.Seat = int32(v)
-			if uint64(m.Seat) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("matchmakingEvent 1:Kind 2:Ticket 3:Match 4:Seat", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

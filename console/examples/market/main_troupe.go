@@ -92,10 +92,7 @@ type auctionOpenArgs struct {
 	Lot Lot `troupe:"1"`
 }
 
-type auctionOpenReply struct {
-}
-
-var auctionOpen = troupe.Method[auctionOpenArgs, auctionOpenReply]{
+var auctionOpen = troupe.Method[auctionOpenArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Open",
 		Number:   1,
@@ -106,11 +103,11 @@ var auctionOpen = troupe.Method[auctionOpenArgs, auctionOpenReply]{
 	Invoke:      auctionInvokeOpen,
 	AppendArgs:  auctionOpenAppendArgs,
 	ParseArgs:   auctionOpenParseArgs,
-	AppendReply: auctionOpenAppendReply,
-	ParseReply:  auctionOpenParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func auctionInvokeOpen(ctx context.Context, self any, args *auctionOpenArgs, _ *auctionOpenReply) (err error) {
+func auctionInvokeOpen(ctx context.Context, self any, args *auctionOpenArgs, _ *wire.Empty) (err error) {
 	err = self.(auctionHandlers).Open(ctx, args.Lot)
 	return err
 }
@@ -119,10 +116,7 @@ type auctionCloseArgs struct {
 	Lot Lot `troupe:"1"`
 }
 
-type auctionCloseReply struct {
-}
-
-var auctionClose = troupe.Method[auctionCloseArgs, auctionCloseReply]{
+var auctionClose = troupe.Method[auctionCloseArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Close",
 		Number:   2,
@@ -133,11 +127,11 @@ var auctionClose = troupe.Method[auctionCloseArgs, auctionCloseReply]{
 	Invoke:      auctionInvokeClose,
 	AppendArgs:  auctionCloseAppendArgs,
 	ParseArgs:   auctionCloseParseArgs,
-	AppendReply: auctionCloseAppendReply,
-	ParseReply:  auctionCloseParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func auctionInvokeClose(ctx context.Context, self any, args *auctionCloseArgs, _ *auctionCloseReply) (err error) {
+func auctionInvokeClose(ctx context.Context, self any, args *auctionCloseArgs, _ *wire.Empty) (err error) {
 	err = self.(auctionHandlers).Close(ctx, args.Lot)
 	return err
 }
@@ -267,10 +261,7 @@ type playerRenameArgs struct {
 	Name string `troupe:"1"`
 }
 
-type playerRenameReply struct {
-}
-
-var playerRename = troupe.Method[playerRenameArgs, playerRenameReply]{
+var playerRename = troupe.Method[playerRenameArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:      "Rename",
 		Number:    1,
@@ -281,11 +272,11 @@ var playerRename = troupe.Method[playerRenameArgs, playerRenameReply]{
 	Invoke:      playerInvokeRename,
 	AppendArgs:  playerRenameAppendArgs,
 	ParseArgs:   playerRenameParseArgs,
-	AppendReply: playerRenameAppendReply,
-	ParseReply:  playerRenameParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeRename(ctx context.Context, self any, args *playerRenameArgs, _ *playerRenameReply) (err error) {
+func playerInvokeRename(ctx context.Context, self any, args *playerRenameArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Rename(ctx, args.Name)
 	return err
 }
@@ -295,10 +286,7 @@ type playerEarnArgs struct {
 	Reason string `troupe:"2"`
 }
 
-type playerEarnReply struct {
-}
-
-var playerEarn = troupe.Method[playerEarnArgs, playerEarnReply]{
+var playerEarn = troupe.Method[playerEarnArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Earn",
 		Number:   2,
@@ -308,11 +296,11 @@ var playerEarn = troupe.Method[playerEarnArgs, playerEarnReply]{
 	Invoke:      playerInvokeEarn,
 	AppendArgs:  playerEarnAppendArgs,
 	ParseArgs:   playerEarnParseArgs,
-	AppendReply: playerEarnAppendReply,
-	ParseReply:  playerEarnParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeEarn(ctx context.Context, self any, args *playerEarnArgs, _ *playerEarnReply) (err error) {
+func playerInvokeEarn(ctx context.Context, self any, args *playerEarnArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Earn(ctx, args.Gold, args.Reason)
 	return err
 }
@@ -322,10 +310,7 @@ type playerDrawArgs struct {
 	Name string `troupe:"2"`
 }
 
-type playerDrawReply struct {
-}
-
-var playerDraw = troupe.Method[playerDrawArgs, playerDrawReply]{
+var playerDraw = troupe.Method[playerDrawArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Draw",
 		Number:   3,
@@ -335,11 +320,11 @@ var playerDraw = troupe.Method[playerDrawArgs, playerDrawReply]{
 	Invoke:      playerInvokeDraw,
 	AppendArgs:  playerDrawAppendArgs,
 	ParseArgs:   playerDrawParseArgs,
-	AppendReply: playerDrawAppendReply,
-	ParseReply:  playerDrawParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeDraw(ctx context.Context, self any, args *playerDrawArgs, _ *playerDrawReply) (err error) {
+func playerInvokeDraw(ctx context.Context, self any, args *playerDrawArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Draw(ctx, args.Uid, args.Name)
 	return err
 }
@@ -348,10 +333,7 @@ type playerGiveArgs struct {
 	Card Card `troupe:"1"`
 }
 
-type playerGiveReply struct {
-}
-
-var playerGive = troupe.Method[playerGiveArgs, playerGiveReply]{
+var playerGive = troupe.Method[playerGiveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Give",
 		Number:   4,
@@ -362,11 +344,11 @@ var playerGive = troupe.Method[playerGiveArgs, playerGiveReply]{
 	Invoke:      playerInvokeGive,
 	AppendArgs:  playerGiveAppendArgs,
 	ParseArgs:   playerGiveParseArgs,
-	AppendReply: playerGiveAppendReply,
-	ParseReply:  playerGiveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeGive(ctx context.Context, self any, args *playerGiveArgs, _ *playerGiveReply) (err error) {
+func playerInvokeGive(ctx context.Context, self any, args *playerGiveArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Give(ctx, args.Card)
 	return err
 }
@@ -375,10 +357,7 @@ type playerSettleArgs struct {
 	Lot Lot `troupe:"1"`
 }
 
-type playerSettleReply struct {
-}
-
-var playerSettle = troupe.Method[playerSettleArgs, playerSettleReply]{
+var playerSettle = troupe.Method[playerSettleArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Settle",
 		Number:   5,
@@ -389,11 +368,11 @@ var playerSettle = troupe.Method[playerSettleArgs, playerSettleReply]{
 	Invoke:      playerInvokeSettle,
 	AppendArgs:  playerSettleAppendArgs,
 	ParseArgs:   playerSettleParseArgs,
-	AppendReply: playerSettleAppendReply,
-	ParseReply:  playerSettleParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSettle(ctx context.Context, self any, args *playerSettleArgs, _ *playerSettleReply) (err error) {
+func playerInvokeSettle(ctx context.Context, self any, args *playerSettleArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Settle(ctx, args.Lot)
 	return err
 }
@@ -429,29 +408,6 @@ func auctionOpenParseArgs(b []byte, m *auctionOpenArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("auctionOpenArgs 1:Lot", tag, i)
-		}
-	}
-	return nil
-}
-
-func auctionOpenAppendReply(b []byte, _ *auctionOpenReply) []byte {
-	return b
-}
-
-func auctionOpenParseReply(b []byte, m *auctionOpenReply) error {
-	*m = auctionOpenReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("auctionOpenReply", tag, i)
 		}
 	}
 	return nil
@@ -493,29 +449,6 @@ func auctionCloseParseArgs(b []byte, m *auctionCloseArgs) error {
 	return nil
 }
 
-func auctionCloseAppendReply(b []byte, _ *auctionCloseReply) []byte {
-	return b
-}
-
-func auctionCloseParseReply(b []byte, m *auctionCloseReply) error {
-	*m = auctionCloseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("auctionCloseReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerRenameAppendArgs(b []byte, m *playerRenameArgs) []byte {
 	if m.Name != "" {
 		b = wire.PutString(b, 0xa, m.Name)
@@ -539,29 +472,6 @@ func playerRenameParseArgs(b []byte, m *playerRenameArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerRenameArgs 1:Name", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRenameAppendReply(b []byte, _ *playerRenameReply) []byte {
-	return b
-}
-
-func playerRenameParseReply(b []byte, m *playerRenameReply) error {
-	*m = playerRenameReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRenameReply", tag, i)
 		}
 	}
 	return nil
@@ -600,29 +510,6 @@ func playerEarnParseArgs(b []byte, m *playerEarnArgs) error {
 	return nil
 }
 
-func playerEarnAppendReply(b []byte, _ *playerEarnReply) []byte {
-	return b
-}
-
-func playerEarnParseReply(b []byte, m *playerEarnReply) error {
-	*m = playerEarnReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEarnReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerDrawAppendArgs(b []byte, m *playerDrawArgs) []byte {
 	if m.Uid != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Uid))
@@ -651,29 +538,6 @@ func playerDrawParseArgs(b []byte, m *playerDrawArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerDrawArgs 1:Uid 2:Name", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerDrawAppendReply(b []byte, _ *playerDrawReply) []byte {
-	return b
-}
-
-func playerDrawParseReply(b []byte, m *playerDrawReply) error {
-	*m = playerDrawReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerDrawReply", tag, i)
 		}
 	}
 	return nil
@@ -715,29 +579,6 @@ func playerGiveParseArgs(b []byte, m *playerGiveArgs) error {
 	return nil
 }
 
-func playerGiveAppendReply(b []byte, _ *playerGiveReply) []byte {
-	return b
-}
-
-func playerGiveParseReply(b []byte, m *playerGiveReply) error {
-	*m = playerGiveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerGiveReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerSettleAppendArgs(b []byte, m *playerSettleArgs) []byte {
 	{
 		start := len(b) + 1
@@ -769,29 +610,6 @@ func playerSettleParseArgs(b []byte, m *playerSettleArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSettleArgs 1:Lot", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSettleAppendReply(b []byte, _ *playerSettleReply) []byte {
-	return b
-}
-
-func playerSettleParseReply(b []byte, m *playerSettleReply) error {
-	*m = playerSettleReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSettleReply", tag, i)
 		}
 	}
 	return nil

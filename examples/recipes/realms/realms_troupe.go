@@ -75,10 +75,7 @@ type giftsAddArgs struct {
 	Gift Gift `troupe:"1"`
 }
 
-type giftsAddReply struct {
-}
-
-var giftsAdd = troupe.Method[giftsAddArgs, giftsAddReply]{
+var giftsAdd = troupe.Method[giftsAddArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Add",
 		Number:   1,
@@ -88,11 +85,11 @@ var giftsAdd = troupe.Method[giftsAddArgs, giftsAddReply]{
 	Invoke:      giftsInvokeAdd,
 	AppendArgs:  giftsAddAppendArgs,
 	ParseArgs:   giftsAddParseArgs,
-	AppendReply: giftsAddAppendReply,
-	ParseReply:  giftsAddParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func giftsInvokeAdd(ctx context.Context, self any, args *giftsAddArgs, _ *giftsAddReply) (err error) {
+func giftsInvokeAdd(ctx context.Context, self any, args *giftsAddArgs, _ *wire.Empty) (err error) {
 	err = self.(giftsHandlers).Add(ctx, args.Gift)
 	return err
 }
@@ -153,39 +150,39 @@ func (r PlayerRef) With(ctx context.Context) PlayerRef {
 //
 // CollectGifts pays the new gifts. The client calls it after each login.
 func (r PlayerRef) CollectGifts(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerCollectGifts, playerCollectGiftsArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerCollectGifts, wire.Empty{})
 	return err
 }
 
 // SendCollectGifts sends a one-way message to Player.CollectGifts without waiting.
 func (r PlayerRef) SendCollectGifts() error {
-	return troupe.Post(r.Handle, &playerCollectGifts, playerCollectGiftsArgs{})
+	return troupe.Post(r.Handle, &playerCollectGifts, wire.Empty{})
 }
 
 // Erase calls the handler Player.Erase and waits for its reply.
 //
 // Erase deletes the player. Package account calls it. The list of gifts names no player.
 func (r PlayerRef) Erase(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, wire.Empty{})
 	return err
 }
 
 // SendErase sends a one-way message to Player.Erase without waiting.
 func (r PlayerRef) SendErase() error {
-	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
+	return troupe.Post(r.Handle, &playerErase, wire.Empty{})
 }
 
 // Profile calls the handler Player.Profile and waits for its reply.
 //
 // Profile returns the player's profile.
 func (r PlayerRef) Profile(ctx context.Context) (Profile, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerProfile, playerProfileArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerProfile, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendProfile sends a one-way message to Player.Profile without waiting.
 func (r PlayerRef) SendProfile() error {
-	return troupe.Post(r.Handle, &playerProfile, playerProfileArgs{})
+	return troupe.Post(r.Handle, &playerProfile, wire.Empty{})
 }
 
 // JoinRealm calls the handler Player.JoinRealm and waits for its reply.
@@ -239,75 +236,60 @@ var playerMethods = []troupe.AnyMethod{&playerCollectGifts, &playerProfile, &pla
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
 
-type playerCollectGiftsArgs struct {
-}
-
-type playerCollectGiftsReply struct {
-}
-
-var playerCollectGifts = troupe.Method[playerCollectGiftsArgs, playerCollectGiftsReply]{
+var playerCollectGifts = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "CollectGifts",
 		Number: 1,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeCollectGifts,
-	AppendArgs:  playerCollectGiftsAppendArgs,
-	ParseArgs:   playerCollectGiftsParseArgs,
-	AppendReply: playerCollectGiftsAppendReply,
-	ParseReply:  playerCollectGiftsParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeCollectGifts(ctx context.Context, self any, _ *playerCollectGiftsArgs, _ *playerCollectGiftsReply) (err error) {
+func playerInvokeCollectGifts(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).CollectGifts(ctx)
 	return err
 }
 
-type playerEraseArgs struct {
-}
-
-type playerEraseReply struct {
-}
-
-var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
+var playerErase = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Erase",
 		Number: 5,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeErase,
-	AppendArgs:  playerEraseAppendArgs,
-	ParseArgs:   playerEraseParseArgs,
-	AppendReply: playerEraseAppendReply,
-	ParseReply:  playerEraseParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
+func playerInvokeErase(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Erase(ctx)
 	return err
-}
-
-type playerProfileArgs struct {
 }
 
 type playerProfileReply struct {
 	R0 Profile `troupe:"1"`
 }
 
-var playerProfile = troupe.Method[playerProfileArgs, playerProfileReply]{
+var playerProfile = troupe.Method[wire.Empty, playerProfileReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Profile",
 		Number: 2,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeProfile,
-	AppendArgs:  playerProfileAppendArgs,
-	ParseArgs:   playerProfileParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerProfileAppendReply,
 	ParseReply:  playerProfileParseReply,
 }
 
-func playerInvokeProfile(ctx context.Context, self any, _ *playerProfileArgs, reply *playerProfileReply) (err error) {
+func playerInvokeProfile(ctx context.Context, self any, _ *wire.Empty, reply *playerProfileReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Profile(ctx)
 	return err
 }
@@ -316,10 +298,7 @@ type playerJoinRealmArgs struct {
 	Realm int32 `troupe:"1"`
 }
 
-type playerJoinRealmReply struct {
-}
-
-var playerJoinRealm = troupe.Method[playerJoinRealmArgs, playerJoinRealmReply]{
+var playerJoinRealm = troupe.Method[playerJoinRealmArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "JoinRealm",
 		Number:   3,
@@ -329,11 +308,11 @@ var playerJoinRealm = troupe.Method[playerJoinRealmArgs, playerJoinRealmReply]{
 	Invoke:      playerInvokeJoinRealm,
 	AppendArgs:  playerJoinRealmAppendArgs,
 	ParseArgs:   playerJoinRealmParseArgs,
-	AppendReply: playerJoinRealmAppendReply,
-	ParseReply:  playerJoinRealmParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeJoinRealm(ctx context.Context, self any, args *playerJoinRealmArgs, _ *playerJoinRealmReply) (err error) {
+func playerInvokeJoinRealm(ctx context.Context, self any, args *playerJoinRealmArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).JoinRealm(ctx, args.Realm)
 	return err
 }
@@ -343,10 +322,7 @@ type playerMoveRealmArgs struct {
 	To   int32 `troupe:"2"`
 }
 
-type playerMoveRealmReply struct {
-}
-
-var playerMoveRealm = troupe.Method[playerMoveRealmArgs, playerMoveRealmReply]{
+var playerMoveRealm = troupe.Method[playerMoveRealmArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "MoveRealm",
 		Number:   4,
@@ -357,11 +333,11 @@ var playerMoveRealm = troupe.Method[playerMoveRealmArgs, playerMoveRealmReply]{
 	Invoke:      playerInvokeMoveRealm,
 	AppendArgs:  playerMoveRealmAppendArgs,
 	ParseArgs:   playerMoveRealmParseArgs,
-	AppendReply: playerMoveRealmAppendReply,
-	ParseReply:  playerMoveRealmParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeMoveRealm(ctx context.Context, self any, args *playerMoveRealmArgs, _ *playerMoveRealmReply) (err error) {
+func playerInvokeMoveRealm(ctx context.Context, self any, args *playerMoveRealmArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).MoveRealm(ctx, args.From, args.To)
 	return err
 }
@@ -397,29 +373,6 @@ func giftsAddParseArgs(b []byte, m *giftsAddArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("giftsAddArgs 1:Gift", tag, i)
-		}
-	}
-	return nil
-}
-
-func giftsAddAppendReply(b []byte, _ *giftsAddReply) []byte {
-	return b
-}
-
-func giftsAddParseReply(b []byte, m *giftsAddReply) error {
-	*m = giftsAddReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("giftsAddReply", tag, i)
 		}
 	}
 	return nil
@@ -497,121 +450,6 @@ func giftsSinceParseReply(b []byte, m *giftsSinceReply) error {
 	return nil
 }
 
-func playerCollectGiftsAppendArgs(b []byte, _ *playerCollectGiftsArgs) []byte {
-	return b
-}
-
-func playerCollectGiftsParseArgs(b []byte, m *playerCollectGiftsArgs) error {
-	*m = playerCollectGiftsArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCollectGiftsArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCollectGiftsAppendReply(b []byte, _ *playerCollectGiftsReply) []byte {
-	return b
-}
-
-func playerCollectGiftsParseReply(b []byte, m *playerCollectGiftsReply) error {
-	*m = playerCollectGiftsReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCollectGiftsReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
-	return b
-}
-
-func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
-	*m = playerEraseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
-	return b
-}
-
-func playerEraseParseReply(b []byte, m *playerEraseReply) error {
-	*m = playerEraseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerProfileAppendArgs(b []byte, _ *playerProfileArgs) []byte {
-	return b
-}
-
-func playerProfileParseArgs(b []byte, m *playerProfileArgs) error {
-	*m = playerProfileArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerProfileArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerProfileAppendReply(b []byte, m *playerProfileReply) []byte {
 	{
 		start := len(b) + 1
@@ -679,29 +517,6 @@ func playerJoinRealmParseArgs(b []byte, m *playerJoinRealmArgs) error {
 	return nil
 }
 
-func playerJoinRealmAppendReply(b []byte, _ *playerJoinRealmReply) []byte {
-	return b
-}
-
-func playerJoinRealmParseReply(b []byte, m *playerJoinRealmReply) error {
-	*m = playerJoinRealmReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinRealmReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerMoveRealmAppendArgs(b []byte, m *playerMoveRealmArgs) []byte {
 	if m.From != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.From))
@@ -736,29 +551,6 @@ func playerMoveRealmParseArgs(b []byte, m *playerMoveRealmArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerMoveRealmArgs 1:From 2:To", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerMoveRealmAppendReply(b []byte, _ *playerMoveRealmReply) []byte {
-	return b
-}
-
-func playerMoveRealmParseReply(b []byte, m *playerMoveRealmReply) error {
-	*m = playerMoveRealmReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerMoveRealmReply", tag, i)
 		}
 	}
 	return nil

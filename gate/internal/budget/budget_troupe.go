@@ -8,6 +8,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	"github.com/troupe-go/troupe/wire"
 )
 
@@ -40,13 +41,13 @@ func (r BankRef) With(ctx context.Context) BankRef {
 //
 // Earn adds gold and saves.
 func (r BankRef) Earn(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &bankEarn, bankEarnArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &bankEarn, wire.Empty{})
 	return err
 }
 
 // SendEarn sends a one-way message to Bank.Earn without waiting.
 func (r BankRef) SendEarn() error {
-	return troupe.Post(r.Handle, &bankEarn, bankEarnArgs{})
+	return troupe.Post(r.Handle, &bankEarn, wire.Empty{})
 }
 
 // Notify calls the handler Bank.Notify and waits for its reply.
@@ -66,44 +67,44 @@ func (r BankRef) SendNotify(to int64) error {
 //
 // Receive counts a message.
 func (r BankRef) Receive(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &bankReceive, bankReceiveArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &bankReceive, wire.Empty{})
 	return err
 }
 
 // SendReceive sends a one-way message to Bank.Receive without waiting.
 func (r BankRef) SendReceive() error {
-	return troupe.Post(r.Handle, &bankReceive, bankReceiveArgs{})
+	return troupe.Post(r.Handle, &bankReceive, wire.Empty{})
 }
 
 // DurableReceive sends a durable message to Bank.Receive. The message survives
 // crashes and takes effect exactly once. It is sent after the sender's documents are saved.
 // See PostDurable.
 func (r BankRef) DurableReceive() error {
-	return troupe.PostDurable(r.Handle, &bankReceive, time.Time{}, bankReceiveArgs{})
+	return troupe.PostDurable(r.Handle, &bankReceive, time.Time{}, wire.Empty{})
 }
 
 // DurableReceive is like BankRef.DurableReceive, but sends at the scheduled time.
 func (r BankLater) DurableReceive() error {
-	return troupe.PostDurable(r.handle, &bankReceive, r.at, bankReceiveArgs{})
+	return troupe.PostDurable(r.handle, &bankReceive, r.at, wire.Empty{})
 }
 
 // WithdrawReceive cancels the sender's scheduled messages that have these arguments, and
 // returns the number of canceled messages. See WithdrawDurable.
 func (r BankRef) WithdrawReceive() int {
-	return troupe.WithdrawDurable(r.Handle, &bankReceive, bankReceiveArgs{})
+	return troupe.WithdrawDurable(r.Handle, &bankReceive, wire.Empty{})
 }
 
 // Received calls the handler Bank.Received and waits for its reply.
 //
 // Received returns the number of messages.
 func (r BankRef) Received(ctx context.Context) (int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &bankReceived, bankReceivedArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &bankReceived, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendReceived sends a one-way message to Bank.Received without waiting.
 func (r BankRef) SendReceived() error {
-	return troupe.Post(r.Handle, &bankReceived, bankReceivedArgs{})
+	return troupe.Post(r.Handle, &bankReceived, wire.Empty{})
 }
 
 // BankLater schedules durable messages for a future time.
@@ -136,26 +137,20 @@ var bankMethods = []troupe.AnyMethod{&bankEarn, &bankNotify, &bankReceive, &bank
 // TroupeMethods implements troupe.Dispatcher.
 func (*Bank) TroupeMethods() []troupe.AnyMethod { return bankMethods }
 
-type bankEarnArgs struct {
-}
-
-type bankEarnReply struct {
-}
-
-var bankEarn = troupe.Method[bankEarnArgs, bankEarnReply]{
+var bankEarn = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Earn",
 		Number: 1,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      bankInvokeEarn,
-	AppendArgs:  bankEarnAppendArgs,
-	ParseArgs:   bankEarnParseArgs,
-	AppendReply: bankEarnAppendReply,
-	ParseReply:  bankEarnParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func bankInvokeEarn(ctx context.Context, self any, _ *bankEarnArgs, _ *bankEarnReply) (err error) {
+func bankInvokeEarn(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(bankHandlers).Earn(ctx)
 	return err
 }
@@ -164,10 +159,7 @@ type bankNotifyArgs struct {
 	To int64 `troupe:"1"`
 }
 
-type bankNotifyReply struct {
-}
-
-var bankNotify = troupe.Method[bankNotifyArgs, bankNotifyReply]{
+var bankNotify = troupe.Method[bankNotifyArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Notify",
 		Number:   2,
@@ -177,22 +169,16 @@ var bankNotify = troupe.Method[bankNotifyArgs, bankNotifyReply]{
 	Invoke:      bankInvokeNotify,
 	AppendArgs:  bankNotifyAppendArgs,
 	ParseArgs:   bankNotifyParseArgs,
-	AppendReply: bankNotifyAppendReply,
-	ParseReply:  bankNotifyParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func bankInvokeNotify(ctx context.Context, self any, args *bankNotifyArgs, _ *bankNotifyReply) (err error) {
+func bankInvokeNotify(ctx context.Context, self any, args *bankNotifyArgs, _ *wire.Empty) (err error) {
 	err = self.(bankHandlers).Notify(ctx, args.To)
 	return err
 }
 
-type bankReceiveArgs struct {
-}
-
-type bankReceiveReply struct {
-}
-
-var bankReceive = troupe.Method[bankReceiveArgs, bankReceiveReply]{
+var bankReceive = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:    "Receive",
 		Number:  3,
@@ -200,38 +186,35 @@ var bankReceive = troupe.Method[bankReceiveArgs, bankReceiveReply]{
 		Durable: true,
 	},
 	Invoke:      bankInvokeReceive,
-	AppendArgs:  bankReceiveAppendArgs,
-	ParseArgs:   bankReceiveParseArgs,
-	AppendReply: bankReceiveAppendReply,
-	ParseReply:  bankReceiveParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func bankInvokeReceive(ctx context.Context, self any, _ *bankReceiveArgs, _ *bankReceiveReply) (err error) {
+func bankInvokeReceive(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(bankHandlers).Receive(ctx)
 	return err
-}
-
-type bankReceivedArgs struct {
 }
 
 type bankReceivedReply struct {
 	R0 int64 `troupe:"1"`
 }
 
-var bankReceived = troupe.Method[bankReceivedArgs, bankReceivedReply]{
+var bankReceived = troupe.Method[wire.Empty, bankReceivedReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Received",
 		Number: 4,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      bankInvokeReceived,
-	AppendArgs:  bankReceivedAppendArgs,
-	ParseArgs:   bankReceivedParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: bankReceivedAppendReply,
 	ParseReply:  bankReceivedParseReply,
 }
 
-func bankInvokeReceived(ctx context.Context, self any, _ *bankReceivedArgs, reply *bankReceivedReply) (err error) {
+func bankInvokeReceived(ctx context.Context, self any, _ *wire.Empty, reply *bankReceivedReply) (err error) {
 	reply.R0, err = self.(bankHandlers).Received(ctx)
 	return err
 }
@@ -265,13 +248,13 @@ func (r MarkerRef) With(ctx context.Context) MarkerRef {
 //
 // LogIndex returns the index of the Raft entry that has claimed the actor.
 func (r MarkerRef) LogIndex(ctx context.Context) (uint64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &markerLogIndex, markerLogIndexArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &markerLogIndex, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendLogIndex sends a one-way message to Marker.LogIndex without waiting.
 func (r MarkerRef) SendLogIndex() error {
-	return troupe.Post(r.Handle, &markerLogIndex, markerLogIndexArgs{})
+	return troupe.Post(r.Handle, &markerLogIndex, wire.Empty{})
 }
 
 // markerHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -289,27 +272,24 @@ var markerMethods = []troupe.AnyMethod{&markerLogIndex}
 // TroupeMethods implements troupe.Dispatcher.
 func (*Marker) TroupeMethods() []troupe.AnyMethod { return markerMethods }
 
-type markerLogIndexArgs struct {
-}
-
 type markerLogIndexReply struct {
 	R0 uint64 `troupe:"1"`
 }
 
-var markerLogIndex = troupe.Method[markerLogIndexArgs, markerLogIndexReply]{
+var markerLogIndex = troupe.Method[wire.Empty, markerLogIndexReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "LogIndex",
 		Number: 1,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      markerInvokeLogIndex,
-	AppendArgs:  markerLogIndexAppendArgs,
-	ParseArgs:   markerLogIndexParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: markerLogIndexAppendReply,
 	ParseReply:  markerLogIndexParseReply,
 }
 
-func markerInvokeLogIndex(ctx context.Context, self any, _ *markerLogIndexArgs, reply *markerLogIndexReply) (err error) {
+func markerInvokeLogIndex(ctx context.Context, self any, _ *wire.Empty, reply *markerLogIndexReply) (err error) {
 	reply.R0, err = self.(markerHandlers).LogIndex(ctx)
 	return err
 }
@@ -356,13 +336,13 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 //
 // Ping returns the number of pings.
 func (r PlayerRef) Ping(ctx context.Context) (int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerPing, playerPingArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerPing, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendPing sends a one-way message to Player.Ping without waiting.
 func (r PlayerRef) SendPing() error {
-	return troupe.Post(r.Handle, &playerPing, playerPingArgs{})
+	return troupe.Post(r.Handle, &playerPing, wire.Empty{})
 }
 
 // Add calls the handler Player.Add and waits for its reply.
@@ -388,13 +368,13 @@ func (r PlayerRef) StepAdd(gold int64) troupe.Step {
 //
 // Earn adds gold and saves.
 func (r PlayerRef) Earn(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerEarn, playerEarnArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerEarn, wire.Empty{})
 	return err
 }
 
 // SendEarn sends a one-way message to Player.Earn without waiting.
 func (r PlayerRef) SendEarn() error {
-	return troupe.Post(r.Handle, &playerEarn, playerEarnArgs{})
+	return troupe.Post(r.Handle, &playerEarn, wire.Empty{})
 }
 
 // Enter calls the handler Player.Enter and waits for its reply.
@@ -414,13 +394,13 @@ func (r PlayerRef) SendEnter(zone int64) error {
 //
 // Move takes a step in the zone.
 func (r PlayerRef) Move(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerMove, playerMoveArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerMove, wire.Empty{})
 	return err
 }
 
 // SendMove sends a one-way message to Player.Move without waiting.
 func (r PlayerRef) SendMove() error {
-	return troupe.Post(r.Handle, &playerMove, playerMoveArgs{})
+	return troupe.Post(r.Handle, &playerMove, wire.Empty{})
 }
 
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -447,10 +427,7 @@ type playerSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
 }
 
-type playerSessionReply struct {
-}
-
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
+var playerSession = troupe.Method[playerSessionArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
 		Number:   1,
@@ -460,36 +437,33 @@ var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
 	Invoke:      playerInvokeSession,
 	AppendArgs:  playerSessionAppendArgs,
 	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
+func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Session(ctx, args.E)
 	return err
-}
-
-type playerPingArgs struct {
 }
 
 type playerPingReply struct {
 	R0 int64 `troupe:"1"`
 }
 
-var playerPing = troupe.Method[playerPingArgs, playerPingReply]{
+var playerPing = troupe.Method[wire.Empty, playerPingReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Ping",
 		Number: 2,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokePing,
-	AppendArgs:  playerPingAppendArgs,
-	ParseArgs:   playerPingParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerPingAppendReply,
 	ParseReply:  playerPingParseReply,
 }
 
-func playerInvokePing(ctx context.Context, self any, _ *playerPingArgs, reply *playerPingReply) (err error) {
+func playerInvokePing(ctx context.Context, self any, _ *wire.Empty, reply *playerPingReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Ping(ctx)
 	return err
 }
@@ -498,10 +472,7 @@ type playerAddArgs struct {
 	Gold int64 `troupe:"1"`
 }
 
-type playerAddReply struct {
-}
-
-var playerAdd = troupe.Method[playerAddArgs, playerAddReply]{
+var playerAdd = troupe.Method[playerAddArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Add",
 		Number:   3,
@@ -512,35 +483,29 @@ var playerAdd = troupe.Method[playerAddArgs, playerAddReply]{
 	Invoke:      playerInvokeAdd,
 	AppendArgs:  playerAddAppendArgs,
 	ParseArgs:   playerAddParseArgs,
-	AppendReply: playerAddAppendReply,
-	ParseReply:  playerAddParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeAdd(ctx context.Context, self any, args *playerAddArgs, _ *playerAddReply) (err error) {
+func playerInvokeAdd(ctx context.Context, self any, args *playerAddArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Add(ctx, args.Gold)
 	return err
 }
 
-type playerEarnArgs struct {
-}
-
-type playerEarnReply struct {
-}
-
-var playerEarn = troupe.Method[playerEarnArgs, playerEarnReply]{
+var playerEarn = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Earn",
 		Number: 4,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeEarn,
-	AppendArgs:  playerEarnAppendArgs,
-	ParseArgs:   playerEarnParseArgs,
-	AppendReply: playerEarnAppendReply,
-	ParseReply:  playerEarnParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeEarn(ctx context.Context, self any, _ *playerEarnArgs, _ *playerEarnReply) (err error) {
+func playerInvokeEarn(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Earn(ctx)
 	return err
 }
@@ -549,10 +514,7 @@ type playerEnterArgs struct {
 	Zone int64 `troupe:"1"`
 }
 
-type playerEnterReply struct {
-}
-
-var playerEnter = troupe.Method[playerEnterArgs, playerEnterReply]{
+var playerEnter = troupe.Method[playerEnterArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Enter",
 		Number:   5,
@@ -562,35 +524,29 @@ var playerEnter = troupe.Method[playerEnterArgs, playerEnterReply]{
 	Invoke:      playerInvokeEnter,
 	AppendArgs:  playerEnterAppendArgs,
 	ParseArgs:   playerEnterParseArgs,
-	AppendReply: playerEnterAppendReply,
-	ParseReply:  playerEnterParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeEnter(ctx context.Context, self any, args *playerEnterArgs, _ *playerEnterReply) (err error) {
+func playerInvokeEnter(ctx context.Context, self any, args *playerEnterArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Enter(ctx, args.Zone)
 	return err
 }
 
-type playerMoveArgs struct {
-}
-
-type playerMoveReply struct {
-}
-
-var playerMove = troupe.Method[playerMoveArgs, playerMoveReply]{
+var playerMove = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Move",
 		Number: 6,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeMove,
-	AppendArgs:  playerMoveAppendArgs,
-	ParseArgs:   playerMoveParseArgs,
-	AppendReply: playerMoveAppendReply,
-	ParseReply:  playerMoveParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeMove(ctx context.Context, self any, _ *playerMoveArgs, _ *playerMoveReply) (err error) {
+func playerInvokeMove(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Move(ctx)
 	return err
 }
@@ -650,13 +606,13 @@ func (r ZoneRef) SendMove(player int64) error {
 //
 // Tick sends the moves to the clients.
 func (r ZoneRef) Tick(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &zoneTick, zoneTickArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &zoneTick, wire.Empty{})
 	return err
 }
 
 // SendTick sends a one-way message to Zone.Tick without waiting.
 func (r ZoneRef) SendTick() error {
-	return troupe.Post(r.Handle, &zoneTick, zoneTickArgs{})
+	return troupe.Post(r.Handle, &zoneTick, wire.Empty{})
 }
 
 // zoneHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -680,10 +636,7 @@ type zoneEnterArgs struct {
 	Who gate.Viewer `troupe:"1"`
 }
 
-type zoneEnterReply struct {
-}
-
-var zoneEnter = troupe.Method[zoneEnterArgs, zoneEnterReply]{
+var zoneEnter = troupe.Method[zoneEnterArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Enter",
 		Number:   1,
@@ -693,11 +646,11 @@ var zoneEnter = troupe.Method[zoneEnterArgs, zoneEnterReply]{
 	Invoke:      zoneInvokeEnter,
 	AppendArgs:  zoneEnterAppendArgs,
 	ParseArgs:   zoneEnterParseArgs,
-	AppendReply: zoneEnterAppendReply,
-	ParseReply:  zoneEnterParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func zoneInvokeEnter(ctx context.Context, self any, args *zoneEnterArgs, _ *zoneEnterReply) (err error) {
+func zoneInvokeEnter(ctx context.Context, self any, args *zoneEnterArgs, _ *wire.Empty) (err error) {
 	err = self.(zoneHandlers).Enter(ctx, args.Who)
 	return err
 }
@@ -706,10 +659,7 @@ type zoneMoveArgs struct {
 	Player int64 `troupe:"1"`
 }
 
-type zoneMoveReply struct {
-}
-
-var zoneMove = troupe.Method[zoneMoveArgs, zoneMoveReply]{
+var zoneMove = troupe.Method[zoneMoveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Move",
 		Number:   2,
@@ -719,83 +669,31 @@ var zoneMove = troupe.Method[zoneMoveArgs, zoneMoveReply]{
 	Invoke:      zoneInvokeMove,
 	AppendArgs:  zoneMoveAppendArgs,
 	ParseArgs:   zoneMoveParseArgs,
-	AppendReply: zoneMoveAppendReply,
-	ParseReply:  zoneMoveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func zoneInvokeMove(ctx context.Context, self any, args *zoneMoveArgs, _ *zoneMoveReply) (err error) {
+func zoneInvokeMove(ctx context.Context, self any, args *zoneMoveArgs, _ *wire.Empty) (err error) {
 	err = self.(zoneHandlers).Move(ctx, args.Player)
 	return err
 }
 
-type zoneTickArgs struct {
-}
-
-type zoneTickReply struct {
-}
-
-var zoneTick = troupe.Method[zoneTickArgs, zoneTickReply]{
+var zoneTick = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Tick",
 		Number: 3,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      zoneInvokeTick,
-	AppendArgs:  zoneTickAppendArgs,
-	ParseArgs:   zoneTickParseArgs,
-	AppendReply: zoneTickAppendReply,
-	ParseReply:  zoneTickParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func zoneInvokeTick(ctx context.Context, self any, _ *zoneTickArgs, _ *zoneTickReply) (err error) {
+func zoneInvokeTick(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(zoneHandlers).Tick(ctx)
 	return err
-}
-
-func bankEarnAppendArgs(b []byte, _ *bankEarnArgs) []byte {
-	return b
-}
-
-func bankEarnParseArgs(b []byte, m *bankEarnArgs) error {
-	*m = bankEarnArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankEarnArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func bankEarnAppendReply(b []byte, _ *bankEarnReply) []byte {
-	return b
-}
-
-func bankEarnParseReply(b []byte, m *bankEarnReply) error {
-	*m = bankEarnReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankEarnReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func bankNotifyAppendArgs(b []byte, m *bankNotifyArgs) []byte {
@@ -826,98 +724,6 @@ func bankNotifyParseArgs(b []byte, m *bankNotifyArgs) error {
 	return nil
 }
 
-func bankNotifyAppendReply(b []byte, _ *bankNotifyReply) []byte {
-	return b
-}
-
-func bankNotifyParseReply(b []byte, m *bankNotifyReply) error {
-	*m = bankNotifyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankNotifyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func bankReceiveAppendArgs(b []byte, _ *bankReceiveArgs) []byte {
-	return b
-}
-
-func bankReceiveParseArgs(b []byte, m *bankReceiveArgs) error {
-	*m = bankReceiveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankReceiveArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func bankReceiveAppendReply(b []byte, _ *bankReceiveReply) []byte {
-	return b
-}
-
-func bankReceiveParseReply(b []byte, m *bankReceiveReply) error {
-	*m = bankReceiveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankReceiveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func bankReceivedAppendArgs(b []byte, _ *bankReceivedArgs) []byte {
-	return b
-}
-
-func bankReceivedParseArgs(b []byte, m *bankReceivedArgs) error {
-	*m = bankReceivedArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankReceivedArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func bankReceivedAppendReply(b []byte, m *bankReceivedReply) []byte {
 	if m.R0 != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.R0))
@@ -941,29 +747,6 @@ func bankReceivedParseReply(b []byte, m *bankReceivedReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("bankReceivedReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func markerLogIndexAppendArgs(b []byte, _ *markerLogIndexArgs) []byte {
-	return b
-}
-
-func markerLogIndexParseArgs(b []byte, m *markerLogIndexArgs) error {
-	*m = markerLogIndexArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("markerLogIndexArgs", tag, i)
 		}
 	}
 	return nil
@@ -1001,7 +784,7 @@ func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
+		b = gatewire.AppendSessionEvent(b, &m.E, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -1019,7 +802,7 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		case 0xa: // E
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+				if err := gatewire.ParseSessionEvent(content, &m.E, 2); err != nil {
 					return wire.InField("playerSessionArgs.E", err)
 				}
 			}
@@ -1028,52 +811,6 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPingAppendArgs(b []byte, _ *playerPingArgs) []byte {
-	return b
-}
-
-func playerPingParseArgs(b []byte, m *playerPingArgs) error {
-	*m = playerPingArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPingArgs", tag, i)
 		}
 	}
 	return nil
@@ -1135,75 +872,6 @@ func playerAddParseArgs(b []byte, m *playerAddArgs) error {
 	return nil
 }
 
-func playerAddAppendReply(b []byte, _ *playerAddReply) []byte {
-	return b
-}
-
-func playerAddParseReply(b []byte, m *playerAddReply) error {
-	*m = playerAddReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAddReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEarnAppendArgs(b []byte, _ *playerEarnArgs) []byte {
-	return b
-}
-
-func playerEarnParseArgs(b []byte, m *playerEarnArgs) error {
-	*m = playerEarnArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEarnArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEarnAppendReply(b []byte, _ *playerEarnReply) []byte {
-	return b
-}
-
-func playerEarnParseReply(b []byte, m *playerEarnReply) error {
-	*m = playerEarnReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEarnReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerEnterAppendArgs(b []byte, m *playerEnterArgs) []byte {
 	if m.Zone != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Zone))
@@ -1232,80 +900,11 @@ func playerEnterParseArgs(b []byte, m *playerEnterArgs) error {
 	return nil
 }
 
-func playerEnterAppendReply(b []byte, _ *playerEnterReply) []byte {
-	return b
-}
-
-func playerEnterParseReply(b []byte, m *playerEnterReply) error {
-	*m = playerEnterReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEnterReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerMoveAppendArgs(b []byte, _ *playerMoveArgs) []byte {
-	return b
-}
-
-func playerMoveParseArgs(b []byte, m *playerMoveArgs) error {
-	*m = playerMoveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerMoveArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerMoveAppendReply(b []byte, _ *playerMoveReply) []byte {
-	return b
-}
-
-func playerMoveParseReply(b []byte, m *playerMoveReply) error {
-	*m = playerMoveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerMoveReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func zoneEnterAppendArgs(b []byte, m *zoneEnterArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateViewer(b, &m.Who, 2)
+		b = gatewire.AppendViewer(b, &m.Who, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -1323,7 +922,7 @@ func zoneEnterParseArgs(b []byte, m *zoneEnterArgs) error {
 		case 0xa: // Who
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateViewer(content, &m.Who, 2); err != nil {
+				if err := gatewire.ParseViewer(content, &m.Who, 2); err != nil {
 					return wire.InField("zoneEnterArgs.Who", err)
 				}
 			}
@@ -1332,29 +931,6 @@ func zoneEnterParseArgs(b []byte, m *zoneEnterArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("zoneEnterArgs 1:Who", tag, i)
-		}
-	}
-	return nil
-}
-
-func zoneEnterAppendReply(b []byte, _ *zoneEnterReply) []byte {
-	return b
-}
-
-func zoneEnterParseReply(b []byte, m *zoneEnterReply) error {
-	*m = zoneEnterReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("zoneEnterReply", tag, i)
 		}
 	}
 	return nil
@@ -1383,418 +959,6 @@ func zoneMoveParseArgs(b []byte, m *zoneMoveArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("zoneMoveArgs 1:Player", tag, i)
-		}
-	}
-	return nil
-}
-
-func zoneMoveAppendReply(b []byte, _ *zoneMoveReply) []byte {
-	return b
-}
-
-func zoneMoveParseReply(b []byte, m *zoneMoveReply) error {
-	*m = zoneMoveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("zoneMoveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func zoneTickAppendArgs(b []byte, _ *zoneTickArgs) []byte {
-	return b
-}
-
-func zoneTickParseArgs(b []byte, m *zoneTickArgs) error {
-	*m = zoneTickArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("zoneTickArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func zoneTickAppendReply(b []byte, _ *zoneTickReply) []byte {
-	return b
-}
-
-func zoneTickParseReply(b []byte, m *zoneTickReply) error {
-	*m = zoneTickReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("zoneTickReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateFence(b []byte, m *gate.Fence, _ int) []byte {
-	if m.Generation != 0 {
-		b = wire.PutVarint(b, 0x8, m.Generation)
-	}
-	if m.Epoch != 0 {
-		b = wire.PutVarint(b, 0x10, m.Epoch)
-	}
-	return b
-}
-
-func troupeParsegateFence(b []byte, m *gate.Fence, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Generation
-			m.Generation = v
-		case 0x10: // Epoch
-			m.Epoch = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateFence 1:Generation 2:Epoch", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateViewer(b []byte, m *gate.Viewer, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateFence(b, &m.Fence, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Number != 0 {
-		b = wire.PutVarint(b, 0x20, m.Number)
-	}
-	if m.Slot != 0 {
-		b = wire.PutVarint(b, 0x28, uint64(m.Slot))
-	}
-	if m.ListEdits {
-		b = append(b, 0x30, 1)
-	}
-	if m.Owned != "" {
-		b = wire.PutString(b, 0x3a, m.Owned)
-	}
-	return b
-}
-
-func troupeParsegateViewer(b []byte, m *gate.Viewer, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateViewer.Player", err)
-				}
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateViewer.Session", err)
-				}
-			}
-		case 0x1a: // Fence
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateFence(content, &m.Fence, depth+1); err != nil {
-					return wire.InField("gateViewer.Fence", err)
-				}
-			}
-		case 0x20: // Number
-			m.Number = v
-		case 0x28: // Slot
-			m.Slot = uint8(v)
-			if uint64(m.Slot) != v {
-				i = wire.BadRange
-			}
-		case 0x30: // ListEdits
-			m.ListEdits = v != 0
-		case 0x3a: // Owned
-			m.Owned, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateViewer 1:Player 2:Session 3:Fence 4:Number 5:Slot 6:ListEdits 7:Owned", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

@@ -54,19 +54,19 @@ func (r deskRef) With(ctx context.Context) deskRef {
 //
 // Serve answers with the node that serves the desk, and sends notes to two others.
 func (r deskRef) Serve(ctx context.Context) (string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &deskServe, deskServeArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &deskServe, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendServe sends a one-way message to desk.Serve without waiting.
 func (r deskRef) SendServe() error {
-	return troupe.Post(r.Handle, &deskServe, deskServeArgs{})
+	return troupe.Post(r.Handle, &deskServe, wire.Empty{})
 }
 
 // SendServe sends to all actors of the kind without waiting. It tries every
 // actor and returns the first error.
 func (r deskBroadcast) SendServe() error {
-	return troupe.Broadcast(r.from, "desk", &deskServe, deskServeArgs{})
+	return troupe.Broadcast(r.from, "desk", &deskServe, wire.Empty{})
 }
 
 // Hear calls the handler desk.Hear and waits for its reply.
@@ -104,27 +104,24 @@ var deskMethods = []troupe.AnyMethod{&deskServe, &deskHear}
 // TroupeMethods implements troupe.Dispatcher.
 func (*desk) TroupeMethods() []troupe.AnyMethod { return deskMethods }
 
-type deskServeArgs struct {
-}
-
 type deskServeReply struct {
 	R0 string `troupe:"1"`
 }
 
-var deskServe = troupe.Method[deskServeArgs, deskServeReply]{
+var deskServe = troupe.Method[wire.Empty, deskServeReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Serve",
 		Number: 1,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      deskInvokeServe,
-	AppendArgs:  deskServeAppendArgs,
-	ParseArgs:   deskServeParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: deskServeAppendReply,
 	ParseReply:  deskServeParseReply,
 }
 
-func deskInvokeServe(ctx context.Context, self any, _ *deskServeArgs, reply *deskServeReply) (err error) {
+func deskInvokeServe(ctx context.Context, self any, _ *wire.Empty, reply *deskServeReply) (err error) {
 	reply.R0, err = self.(deskHandlers).Serve(ctx)
 	return err
 }
@@ -135,10 +132,7 @@ type deskHearArgs struct {
 	Said  int64  `troupe:"3"`
 }
 
-type deskHearReply struct {
-}
-
-var deskHear = troupe.Method[deskHearArgs, deskHearReply]{
+var deskHear = troupe.Method[deskHearArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Hear",
 		Number:   2,
@@ -148,11 +142,11 @@ var deskHear = troupe.Method[deskHearArgs, deskHearReply]{
 	Invoke:      deskInvokeHear,
 	AppendArgs:  deskHearAppendArgs,
 	ParseArgs:   deskHearParseArgs,
-	AppendReply: deskHearAppendReply,
-	ParseReply:  deskHearParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func deskInvokeHear(ctx context.Context, self any, args *deskHearArgs, _ *deskHearReply) (err error) {
+func deskInvokeHear(ctx context.Context, self any, args *deskHearArgs, _ *wire.Empty) (err error) {
 	err = self.(deskHandlers).Hear(ctx, args.From, args.Epoch, args.Said)
 	return err
 }
@@ -213,26 +207,26 @@ func (r entityRef) SendNote(op int64) error {
 //
 // Read returns the durable operations.
 func (r entityRef) Read(ctx context.Context) ([]int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &entityRead, entityReadArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &entityRead, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendRead sends a one-way message to entity.Read without waiting.
 func (r entityRef) SendRead() error {
-	return troupe.Post(r.Handle, &entityRead, entityReadArgs{})
+	return troupe.Post(r.Handle, &entityRead, wire.Empty{})
 }
 
 // Notes calls the handler entity.Notes and waits for its reply.
 //
 // Notes returns the operations of Note.
 func (r entityRef) Notes(ctx context.Context) ([]int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &entityNotes, entityNotesArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &entityNotes, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendNotes sends a one-way message to entity.Notes without waiting.
 func (r entityRef) SendNotes() error {
-	return troupe.Post(r.Handle, &entityNotes, entityNotesArgs{})
+	return troupe.Post(r.Handle, &entityNotes, wire.Empty{})
 }
 
 // entityHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -307,52 +301,46 @@ func entityInvokeNote(ctx context.Context, self any, args *entityNoteArgs, reply
 	return err
 }
 
-type entityReadArgs struct {
-}
-
 type entityReadReply struct {
 	R0 []int64 `troupe:"1"`
 }
 
-var entityRead = troupe.Method[entityReadArgs, entityReadReply]{
+var entityRead = troupe.Method[wire.Empty, entityReadReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Read",
 		Number: 3,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      entityInvokeRead,
-	AppendArgs:  entityReadAppendArgs,
-	ParseArgs:   entityReadParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: entityReadAppendReply,
 	ParseReply:  entityReadParseReply,
 }
 
-func entityInvokeRead(ctx context.Context, self any, _ *entityReadArgs, reply *entityReadReply) (err error) {
+func entityInvokeRead(ctx context.Context, self any, _ *wire.Empty, reply *entityReadReply) (err error) {
 	reply.R0, err = self.(entityHandlers).Read(ctx)
 	return err
-}
-
-type entityNotesArgs struct {
 }
 
 type entityNotesReply struct {
 	R0 []int64 `troupe:"1"`
 }
 
-var entityNotes = troupe.Method[entityNotesArgs, entityNotesReply]{
+var entityNotes = troupe.Method[wire.Empty, entityNotesReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Notes",
 		Number: 4,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      entityInvokeNotes,
-	AppendArgs:  entityNotesAppendArgs,
-	ParseArgs:   entityNotesParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: entityNotesAppendReply,
 	ParseReply:  entityNotesParseReply,
 }
 
-func entityInvokeNotes(ctx context.Context, self any, _ *entityNotesArgs, reply *entityNotesReply) (err error) {
+func entityInvokeNotes(ctx context.Context, self any, _ *wire.Empty, reply *entityNotesReply) (err error) {
 	reply.R0, err = self.(entityHandlers).Notes(ctx)
 	return err
 }
@@ -416,10 +404,7 @@ type witnessHearArgs struct {
 	Said   int64  `troupe:"3"`
 }
 
-type witnessHearReply struct {
-}
-
-var witnessHear = troupe.Method[witnessHearArgs, witnessHearReply]{
+var witnessHear = troupe.Method[witnessHearArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Hear",
 		Number:   1,
@@ -429,36 +414,13 @@ var witnessHear = troupe.Method[witnessHearArgs, witnessHearReply]{
 	Invoke:      witnessInvokeHear,
 	AppendArgs:  witnessHearAppendArgs,
 	ParseArgs:   witnessHearParseArgs,
-	AppendReply: witnessHearAppendReply,
-	ParseReply:  witnessHearParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func witnessInvokeHear(ctx context.Context, self any, args *witnessHearArgs, _ *witnessHearReply) (err error) {
+func witnessInvokeHear(ctx context.Context, self any, args *witnessHearArgs, _ *wire.Empty) (err error) {
 	err = self.(witnessHandlers).Hear(ctx, args.Entity, args.Epoch, args.Said)
 	return err
-}
-
-func deskServeAppendArgs(b []byte, _ *deskServeArgs) []byte {
-	return b
-}
-
-func deskServeParseArgs(b []byte, m *deskServeArgs) error {
-	*m = deskServeArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("deskServeArgs", tag, i)
-		}
-	}
-	return nil
 }
 
 func deskServeAppendReply(b []byte, m *deskServeReply) []byte {
@@ -522,29 +484,6 @@ func deskHearParseArgs(b []byte, m *deskHearArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("deskHearArgs 1:From 2:Epoch 3:Said", tag, i)
-		}
-	}
-	return nil
-}
-
-func deskHearAppendReply(b []byte, _ *deskHearReply) []byte {
-	return b
-}
-
-func deskHearParseReply(b []byte, m *deskHearReply) error {
-	*m = deskHearReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("deskHearReply", tag, i)
 		}
 	}
 	return nil
@@ -678,29 +617,6 @@ func entityNoteParseReply(b []byte, m *entityNoteReply) error {
 	return nil
 }
 
-func entityReadAppendArgs(b []byte, _ *entityReadArgs) []byte {
-	return b
-}
-
-func entityReadParseArgs(b []byte, m *entityReadArgs) error {
-	*m = entityReadArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("entityReadArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func entityReadAppendReply(b []byte, m *entityReadReply) []byte {
 	b = wire.PutNumbers(b, 0xa, m.R0)
 	return b
@@ -722,29 +638,6 @@ func entityReadParseReply(b []byte, m *entityReadReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("entityReadReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func entityNotesAppendArgs(b []byte, _ *entityNotesArgs) []byte {
-	return b
-}
-
-func entityNotesParseArgs(b []byte, m *entityNotesArgs) error {
-	*m = entityNotesArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("entityNotesArgs", tag, i)
 		}
 	}
 	return nil
@@ -809,29 +702,6 @@ func witnessHearParseArgs(b []byte, m *witnessHearArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("witnessHearArgs 1:Entity 2:Epoch 3:Said", tag, i)
-		}
-	}
-	return nil
-}
-
-func witnessHearAppendReply(b []byte, _ *witnessHearReply) []byte {
-	return b
-}
-
-func witnessHearParseReply(b []byte, m *witnessHearReply) error {
-	*m = witnessHearReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("witnessHearReply", tag, i)
 		}
 	}
 	return nil

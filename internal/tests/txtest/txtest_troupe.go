@@ -151,10 +151,7 @@ type accountRunArgs struct {
 	Script int64 `troupe:"1"`
 }
 
-type accountRunReply struct {
-}
-
-var accountRun = troupe.Method[accountRunArgs, accountRunReply]{
+var accountRun = troupe.Method[accountRunArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Run",
 		Number:   1,
@@ -164,11 +161,11 @@ var accountRun = troupe.Method[accountRunArgs, accountRunReply]{
 	Invoke:      accountInvokeRun,
 	AppendArgs:  accountRunAppendArgs,
 	ParseArgs:   accountRunParseArgs,
-	AppendReply: accountRunAppendReply,
-	ParseReply:  accountRunParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func accountInvokeRun(ctx context.Context, self any, args *accountRunArgs, _ *accountRunReply) (err error) {
+func accountInvokeRun(ctx context.Context, self any, args *accountRunArgs, _ *wire.Empty) (err error) {
 	err = self.(accountHandlers).Run(ctx, args.Script)
 	return err
 }
@@ -177,10 +174,7 @@ type accountApplyArgs struct {
 	Script int64 `troupe:"1"`
 }
 
-type accountApplyReply struct {
-}
-
-var accountApply = troupe.Method[accountApplyArgs, accountApplyReply]{
+var accountApply = troupe.Method[accountApplyArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Apply",
 		Number:   2,
@@ -191,11 +185,11 @@ var accountApply = troupe.Method[accountApplyArgs, accountApplyReply]{
 	Invoke:      accountInvokeApply,
 	AppendArgs:  accountApplyAppendArgs,
 	ParseArgs:   accountApplyParseArgs,
-	AppendReply: accountApplyAppendReply,
-	ParseReply:  accountApplyParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func accountInvokeApply(ctx context.Context, self any, args *accountApplyArgs, _ *accountApplyReply) (err error) {
+func accountInvokeApply(ctx context.Context, self any, args *accountApplyArgs, _ *wire.Empty) (err error) {
 	err = self.(accountHandlers).Apply(ctx, args.Script)
 	return err
 }
@@ -204,10 +198,7 @@ type accountDeliverArgs struct {
 	Script int64 `troupe:"1"`
 }
 
-type accountDeliverReply struct {
-}
-
-var accountDeliver = troupe.Method[accountDeliverArgs, accountDeliverReply]{
+var accountDeliver = troupe.Method[accountDeliverArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Deliver",
 		Number:   3,
@@ -218,11 +209,11 @@ var accountDeliver = troupe.Method[accountDeliverArgs, accountDeliverReply]{
 	Invoke:      accountInvokeDeliver,
 	AppendArgs:  accountDeliverAppendArgs,
 	ParseArgs:   accountDeliverParseArgs,
-	AppendReply: accountDeliverAppendReply,
-	ParseReply:  accountDeliverParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func accountInvokeDeliver(ctx context.Context, self any, args *accountDeliverArgs, _ *accountDeliverReply) (err error) {
+func accountInvokeDeliver(ctx context.Context, self any, args *accountDeliverArgs, _ *wire.Empty) (err error) {
 	err = self.(accountHandlers).Deliver(ctx, args.Script)
 	return err
 }
@@ -231,10 +222,7 @@ type accountKeepArgs struct {
 	Note string `troupe:"1"`
 }
 
-type accountKeepReply struct {
-}
-
-var accountKeep = troupe.Method[accountKeepArgs, accountKeepReply]{
+var accountKeep = troupe.Method[accountKeepArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Keep",
 		Number:   4,
@@ -246,11 +234,11 @@ var accountKeep = troupe.Method[accountKeepArgs, accountKeepReply]{
 	Invoke:      accountInvokeKeep,
 	AppendArgs:  accountKeepAppendArgs,
 	ParseArgs:   accountKeepParseArgs,
-	AppendReply: accountKeepAppendReply,
-	ParseReply:  accountKeepParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func accountInvokeKeep(ctx context.Context, self any, args *accountKeepArgs, _ *accountKeepReply) (err error) {
+func accountInvokeKeep(ctx context.Context, self any, args *accountKeepArgs, _ *wire.Empty) (err error) {
 	err = self.(accountHandlers).Keep(ctx, args.Note)
 	return err
 }
@@ -278,29 +266,6 @@ func accountRunParseArgs(b []byte, m *accountRunArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("accountRunArgs 1:Script", tag, i)
-		}
-	}
-	return nil
-}
-
-func accountRunAppendReply(b []byte, _ *accountRunReply) []byte {
-	return b
-}
-
-func accountRunParseReply(b []byte, m *accountRunReply) error {
-	*m = accountRunReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("accountRunReply", tag, i)
 		}
 	}
 	return nil
@@ -334,29 +299,6 @@ func accountApplyParseArgs(b []byte, m *accountApplyArgs) error {
 	return nil
 }
 
-func accountApplyAppendReply(b []byte, _ *accountApplyReply) []byte {
-	return b
-}
-
-func accountApplyParseReply(b []byte, m *accountApplyReply) error {
-	*m = accountApplyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("accountApplyReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func accountDeliverAppendArgs(b []byte, m *accountDeliverArgs) []byte {
 	if m.Script != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Script))
@@ -385,29 +327,6 @@ func accountDeliverParseArgs(b []byte, m *accountDeliverArgs) error {
 	return nil
 }
 
-func accountDeliverAppendReply(b []byte, _ *accountDeliverReply) []byte {
-	return b
-}
-
-func accountDeliverParseReply(b []byte, m *accountDeliverReply) error {
-	*m = accountDeliverReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("accountDeliverReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func accountKeepAppendArgs(b []byte, m *accountKeepArgs) []byte {
 	if m.Note != "" {
 		b = wire.PutString(b, 0xa, m.Note)
@@ -431,29 +350,6 @@ func accountKeepParseArgs(b []byte, m *accountKeepArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("accountKeepArgs 1:Note", tag, i)
-		}
-	}
-	return nil
-}
-
-func accountKeepAppendReply(b []byte, _ *accountKeepReply) []byte {
-	return b
-}
-
-func accountKeepParseReply(b []byte, m *accountKeepReply) error {
-	*m = accountKeepReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("accountKeepReply", tag, i)
 		}
 	}
 	return nil

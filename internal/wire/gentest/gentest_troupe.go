@@ -10,6 +10,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/wire"
+	"github.com/troupe-go/troupe/wire/troupewire"
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/structpb"
 )
@@ -122,13 +123,13 @@ func (r GameRef) SendSay(words ...string) error {
 // Ping has neither arguments nor results. It uses its own reference: the
 // generated variables must not depend on the code of handlers.
 func (r GameRef) Ping(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &gamePing, gamePingArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &gamePing, wire.Empty{})
 	return err
 }
 
 // SendPing sends a one-way message to Game.Ping without waiting.
 func (r GameRef) SendPing() error {
-	return troupe.Post(r.Handle, &gamePing, gamePingArgs{})
+	return troupe.Post(r.Handle, &gamePing, wire.Empty{})
 }
 
 // Odd calls the handler Game.Odd and waits for its reply.
@@ -185,10 +186,7 @@ type gameTravelArgs struct {
 	Caller int64   `troupe:"2"`
 }
 
-type gameTravelReply struct {
-}
-
-var gameTravel = troupe.Method[gameTravelArgs, gameTravelReply]{
+var gameTravel = troupe.Method[gameTravelArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Travel",
 		Number:   8,
@@ -198,11 +196,11 @@ var gameTravel = troupe.Method[gameTravelArgs, gameTravelReply]{
 	Invoke:      gameInvokeTravel,
 	AppendArgs:  gameTravelAppendArgs,
 	ParseArgs:   gameTravelParseArgs,
-	AppendReply: gameTravelAppendReply,
-	ParseReply:  gameTravelParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func gameInvokeTravel(ctx context.Context, self any, args *gameTravelArgs, _ *gameTravelReply) (err error) {
+func gameInvokeTravel(ctx context.Context, self any, args *gameTravelArgs, _ *wire.Empty) (err error) {
 	err = self.(gameHandlers).Travel(ctx, args.Route, args.Caller)
 	return err
 }
@@ -326,10 +324,7 @@ type gameSayArgs struct {
 	Words []string `troupe:"1"`
 }
 
-type gameSayReply struct {
-}
-
-var gameSay = troupe.Method[gameSayArgs, gameSayReply]{
+var gameSay = troupe.Method[gameSayArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Say",
 		Number:   4,
@@ -339,35 +334,29 @@ var gameSay = troupe.Method[gameSayArgs, gameSayReply]{
 	Invoke:      gameInvokeSay,
 	AppendArgs:  gameSayAppendArgs,
 	ParseArgs:   gameSayParseArgs,
-	AppendReply: gameSayAppendReply,
-	ParseReply:  gameSayParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func gameInvokeSay(ctx context.Context, self any, args *gameSayArgs, _ *gameSayReply) (err error) {
+func gameInvokeSay(ctx context.Context, self any, args *gameSayArgs, _ *wire.Empty) (err error) {
 	err = self.(gameHandlers).Say(ctx, args.Words...)
 	return err
 }
 
-type gamePingArgs struct {
-}
-
-type gamePingReply struct {
-}
-
-var gamePing = troupe.Method[gamePingArgs, gamePingReply]{
+var gamePing = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Ping",
 		Number: 5,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      gameInvokePing,
-	AppendArgs:  gamePingAppendArgs,
-	ParseArgs:   gamePingParseArgs,
-	AppendReply: gamePingAppendReply,
-	ParseReply:  gamePingParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func gameInvokePing(ctx context.Context, self any, _ *gamePingArgs, _ *gamePingReply) (err error) {
+func gameInvokePing(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(gameHandlers).Ping(ctx)
 	return err
 }
@@ -410,10 +399,7 @@ type gameTreesArgs struct {
 	List   []*Tree         `troupe:"3"`
 }
 
-type gameTreesReply struct {
-}
-
-var gameTrees = troupe.Method[gameTreesArgs, gameTreesReply]{
+var gameTrees = troupe.Method[gameTreesArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Trees",
 		Number:   7,
@@ -423,11 +409,11 @@ var gameTrees = troupe.Method[gameTreesArgs, gameTreesReply]{
 	Invoke:      gameInvokeTrees,
 	AppendArgs:  gameTreesAppendArgs,
 	ParseArgs:   gameTreesParseArgs,
-	AppendReply: gameTreesAppendReply,
-	ParseReply:  gameTreesParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func gameInvokeTrees(ctx context.Context, self any, args *gameTreesArgs, _ *gameTreesReply) (err error) {
+func gameInvokeTrees(ctx context.Context, self any, args *gameTreesArgs, _ *wire.Empty) (err error) {
 	err = self.(gameHandlers).Trees(ctx, args.Tree, args.ByName, args.List)
 	return err
 }
@@ -687,10 +673,7 @@ type workerWorkArgs struct {
 	D *durationpb.Duration `troupe:"1"`
 }
 
-type workerWorkReply struct {
-}
-
-var workerWork = troupe.Method[workerWorkArgs, workerWorkReply]{
+var workerWork = troupe.Method[workerWorkArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Work",
 		Number:   1,
@@ -700,11 +683,11 @@ var workerWork = troupe.Method[workerWorkArgs, workerWorkReply]{
 	Invoke:      workerInvokeWork,
 	AppendArgs:  workerWorkAppendArgs,
 	ParseArgs:   workerWorkParseArgs,
-	AppendReply: workerWorkAppendReply,
-	ParseReply:  workerWorkParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func workerInvokeWork(ctx context.Context, self any, args *workerWorkArgs, _ *workerWorkReply) (err error) {
+func workerInvokeWork(ctx context.Context, self any, args *workerWorkArgs, _ *wire.Empty) (err error) {
 	err = self.(workerHandlers).Work(ctx, args.D)
 	return err
 }
@@ -733,13 +716,13 @@ func (r WorldRef) With(ctx context.Context) WorldRef {
 //
 // Time has results only.
 func (r WorldRef) Time(ctx context.Context) (time.Time, time.Duration, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &worldTime, worldTimeArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &worldTime, wire.Empty{})
 	return reply.Now, reply.Since, err
 }
 
 // SendTime sends a one-way message to World.Time without waiting.
 func (r WorldRef) SendTime() error {
-	return troupe.Post(r.Handle, &worldTime, worldTimeArgs{})
+	return troupe.Post(r.Handle, &worldTime, wire.Empty{})
 }
 
 // worldHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -757,28 +740,25 @@ var worldMethods = []troupe.AnyMethod{&worldTime}
 // TroupeMethods implements troupe.Dispatcher.
 func (*World) TroupeMethods() []troupe.AnyMethod { return worldMethods }
 
-type worldTimeArgs struct {
-}
-
 type worldTimeReply struct {
 	Now   time.Time     `troupe:"1"`
 	Since time.Duration `troupe:"2"`
 }
 
-var worldTime = troupe.Method[worldTimeArgs, worldTimeReply]{
+var worldTime = troupe.Method[wire.Empty, worldTimeReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Time",
 		Number: 1,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      worldInvokeTime,
-	AppendArgs:  worldTimeAppendArgs,
-	ParseArgs:   worldTimeParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: worldTimeAppendReply,
 	ParseReply:  worldTimeParseReply,
 }
 
-func worldInvokeTime(ctx context.Context, self any, _ *worldTimeArgs, reply *worldTimeReply) (err error) {
+func worldInvokeTime(ctx context.Context, self any, _ *wire.Empty, reply *worldTimeReply) (err error) {
 	reply.Now, reply.Since, err = self.(worldHandlers).Time(ctx)
 	return err
 }
@@ -809,29 +789,6 @@ func gameTravelParseArgs(b []byte, m *gameTravelArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("gameTravelArgs 1:Route 2:Caller", tag, i)
-		}
-	}
-	return nil
-}
-
-func gameTravelAppendReply(b []byte, _ *gameTravelReply) []byte {
-	return b
-}
-
-func gameTravelParseReply(b []byte, m *gameTravelReply) error {
-	*m = gameTravelReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("gameTravelReply", tag, i)
 		}
 	}
 	return nil
@@ -1205,75 +1162,6 @@ func gameSayParseArgs(b []byte, m *gameSayArgs) error {
 	return nil
 }
 
-func gameSayAppendReply(b []byte, _ *gameSayReply) []byte {
-	return b
-}
-
-func gameSayParseReply(b []byte, m *gameSayReply) error {
-	*m = gameSayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("gameSayReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func gamePingAppendArgs(b []byte, _ *gamePingArgs) []byte {
-	return b
-}
-
-func gamePingParseArgs(b []byte, m *gamePingArgs) error {
-	*m = gamePingArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("gamePingArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func gamePingAppendReply(b []byte, _ *gamePingReply) []byte {
-	return b
-}
-
-func gamePingParseReply(b []byte, m *gamePingReply) error {
-	*m = gamePingReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("gamePingReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func gameOddAppendArgs(b []byte, m *gameOddArgs) []byte {
 	if m.R != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.R))
@@ -1479,29 +1367,6 @@ func gameTreesParseArgs(b []byte, m *gameTreesArgs) error {
 	return nil
 }
 
-func gameTreesAppendReply(b []byte, _ *gameTreesReply) []byte {
-	return b
-}
-
-func gameTreesParseReply(b []byte, m *gameTreesReply) error {
-	*m = gameTreesReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("gameTreesReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func hasherHashAppendArgs(b []byte, m *hasherHashArgs) []byte {
 	if len(m.Data) > 0 {
 		b = wire.PutBytes(b, 0xa, m.Data)
@@ -1695,52 +1560,6 @@ func workerWorkParseArgs(b []byte, m *workerWorkArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("workerWorkArgs 1:D", tag, i)
-		}
-	}
-	return nil
-}
-
-func workerWorkAppendReply(b []byte, _ *workerWorkReply) []byte {
-	return b
-}
-
-func workerWorkParseReply(b []byte, m *workerWorkReply) error {
-	*m = workerWorkReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("workerWorkReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func worldTimeAppendArgs(b []byte, _ *worldTimeArgs) []byte {
-	return b
-}
-
-func worldTimeParseArgs(b []byte, m *worldTimeArgs) error {
-	*m = worldTimeArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("worldTimeArgs", tag, i)
 		}
 	}
 	return nil
@@ -2083,7 +1902,7 @@ func troupeAppendEverything(b []byte, m *Everything, depth int) []byte {
 		} else {
 			start := len(b) + 2
 			b = append(b, 0xe2, 0x1, 0)
-			b = troupeAppendtroupeRef(b, &m.Ref, depth+1)
+			b = troupewire.AppendRef(b, &m.Ref, depth+1)
 			if len(b) > start+1 {
 				b = wire.Close(b, start)
 			} else {
@@ -2713,7 +2532,7 @@ func troupeParseEverything(b []byte, m *Everything, depth int) error {
 		case 0xe2: // Ref
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Ref, depth+1); err != nil {
+				if err := troupewire.ParseRef(content, &m.Ref, depth+1); err != nil {
 					return wire.InField("Everything.Ref", err)
 				}
 			}
@@ -4279,48 +4098,6 @@ func troupeParseTree(b []byte, m *Tree, depth int) error {
 		}
 		if i < 0 {
 			return wire.Refused("Tree 1:Value 2:Left 3:Kids 4:Named 5:Byte", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

@@ -8,7 +8,9 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	"github.com/troupe-go/troupe/wire"
+	"github.com/troupe-go/troupe/wire/troupewire"
 )
 
 // PlayerRef is a typed reference to one actor of kind "player".
@@ -54,26 +56,26 @@ func (r PlayerRef) SendSubmit(score int64) error {
 //
 // Top returns the 100 best players.
 func (r PlayerRef) Top(ctx context.Context) ([]Entry, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerTop, playerTopArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerTop, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendTop sends a one-way message to Player.Top without waiting.
 func (r PlayerRef) SendTop() error {
-	return troupe.Post(r.Handle, &playerTop, playerTopArgs{})
+	return troupe.Post(r.Handle, &playerTop, wire.Empty{})
 }
 
 // Rank calls the handler Player.Rank and waits for its reply.
 //
 // Rank returns the player's standing.
 func (r PlayerRef) Rank(ctx context.Context) (Standing, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerRank, playerRankArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerRank, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendRank sends a one-way message to Player.Rank without waiting.
 func (r PlayerRef) SendRank() error {
-	return troupe.Post(r.Handle, &playerRank, playerRankArgs{})
+	return troupe.Post(r.Handle, &playerRank, wire.Empty{})
 }
 
 // Session calls the handler Player.Session and waits for its reply.
@@ -93,13 +95,13 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 //
 // Erase is called when the player's account is deleted.
 func (r PlayerRef) Erase(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, wire.Empty{})
 	return err
 }
 
 // SendErase sends a one-way message to Player.Erase without waiting.
 func (r PlayerRef) SendErase() error {
-	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
+	return troupe.Post(r.Handle, &playerErase, wire.Empty{})
 }
 
 // Echo calls the handler Player.Echo and waits for its reply.
@@ -119,13 +121,13 @@ func (r PlayerRef) SendEcho(ping Ping) error {
 //
 // Buy buys a sword. The purchase and its history entry are in the database before the reply.
 func (r PlayerRef) Buy(ctx context.Context) (Wallet, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerBuy, playerBuyArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerBuy, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendBuy sends a one-way message to Player.Buy without waiting.
 func (r PlayerRef) SendBuy() error {
-	return troupe.Post(r.Handle, &playerBuy, playerBuyArgs{})
+	return troupe.Post(r.Handle, &playerBuy, wire.Empty{})
 }
 
 // Trade calls the handler Player.Trade and waits for its reply.
@@ -238,52 +240,46 @@ func playerInvokeSubmit(ctx context.Context, self any, args *playerSubmitArgs, r
 	return err
 }
 
-type playerTopArgs struct {
-}
-
 type playerTopReply struct {
 	R0 []Entry `troupe:"1"`
 }
 
-var playerTop = troupe.Method[playerTopArgs, playerTopReply]{
+var playerTop = troupe.Method[wire.Empty, playerTopReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Top",
 		Number: 2,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeTop,
-	AppendArgs:  playerTopAppendArgs,
-	ParseArgs:   playerTopParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerTopAppendReply,
 	ParseReply:  playerTopParseReply,
 }
 
-func playerInvokeTop(ctx context.Context, self any, _ *playerTopArgs, reply *playerTopReply) (err error) {
+func playerInvokeTop(ctx context.Context, self any, _ *wire.Empty, reply *playerTopReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Top(ctx)
 	return err
-}
-
-type playerRankArgs struct {
 }
 
 type playerRankReply struct {
 	R0 Standing `troupe:"1"`
 }
 
-var playerRank = troupe.Method[playerRankArgs, playerRankReply]{
+var playerRank = troupe.Method[wire.Empty, playerRankReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Rank",
 		Number: 3,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeRank,
-	AppendArgs:  playerRankAppendArgs,
-	ParseArgs:   playerRankParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerRankAppendReply,
 	ParseReply:  playerRankParseReply,
 }
 
-func playerInvokeRank(ctx context.Context, self any, _ *playerRankArgs, reply *playerRankReply) (err error) {
+func playerInvokeRank(ctx context.Context, self any, _ *wire.Empty, reply *playerRankReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Rank(ctx)
 	return err
 }
@@ -292,10 +288,7 @@ type playerSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
 }
 
-type playerSessionReply struct {
-}
-
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
+var playerSession = troupe.Method[playerSessionArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
 		Number:   4,
@@ -305,35 +298,29 @@ var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
 	Invoke:      playerInvokeSession,
 	AppendArgs:  playerSessionAppendArgs,
 	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
+func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Session(ctx, args.E)
 	return err
 }
 
-type playerEraseArgs struct {
-}
-
-type playerEraseReply struct {
-}
-
-var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
+var playerErase = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Erase",
 		Number: 5,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeErase,
-	AppendArgs:  playerEraseAppendArgs,
-	ParseArgs:   playerEraseParseArgs,
-	AppendReply: playerEraseAppendReply,
-	ParseReply:  playerEraseParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
+func playerInvokeErase(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Erase(ctx)
 	return err
 }
@@ -365,27 +352,24 @@ func playerInvokeEcho(ctx context.Context, self any, args *playerEchoArgs, reply
 	return err
 }
 
-type playerBuyArgs struct {
-}
-
 type playerBuyReply struct {
 	R0 Wallet `troupe:"1"`
 }
 
-var playerBuy = troupe.Method[playerBuyArgs, playerBuyReply]{
+var playerBuy = troupe.Method[wire.Empty, playerBuyReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Buy",
 		Number: 7,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeBuy,
-	AppendArgs:  playerBuyAppendArgs,
-	ParseArgs:   playerBuyParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerBuyAppendReply,
 	ParseReply:  playerBuyParseReply,
 }
 
-func playerInvokeBuy(ctx context.Context, self any, _ *playerBuyArgs, reply *playerBuyReply) (err error) {
+func playerInvokeBuy(ctx context.Context, self any, _ *wire.Empty, reply *playerBuyReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Buy(ctx)
 	return err
 }
@@ -422,10 +406,7 @@ type playerSwapArgs struct {
 	Swords int64 `troupe:"2"`
 }
 
-type playerSwapReply struct {
-}
-
-var playerSwap = troupe.Method[playerSwapArgs, playerSwapReply]{
+var playerSwap = troupe.Method[playerSwapArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Swap",
 		Number:   9,
@@ -436,11 +417,11 @@ var playerSwap = troupe.Method[playerSwapArgs, playerSwapReply]{
 	Invoke:      playerInvokeSwap,
 	AppendArgs:  playerSwapAppendArgs,
 	ParseArgs:   playerSwapParseArgs,
-	AppendReply: playerSwapAppendReply,
-	ParseReply:  playerSwapParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSwap(ctx context.Context, self any, args *playerSwapArgs, _ *playerSwapReply) (err error) {
+func playerInvokeSwap(ctx context.Context, self any, args *playerSwapArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Swap(ctx, args.Gold, args.Swords)
 	return err
 }
@@ -450,10 +431,7 @@ type playerJoinArgs struct {
 	Seat int32 `troupe:"2"`
 }
 
-type playerJoinReply struct {
-}
-
-var playerJoin = troupe.Method[playerJoinArgs, playerJoinReply]{
+var playerJoin = troupe.Method[playerJoinArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Join",
 		Number:   10,
@@ -463,11 +441,11 @@ var playerJoin = troupe.Method[playerJoinArgs, playerJoinReply]{
 	Invoke:      playerInvokeJoin,
 	AppendArgs:  playerJoinAppendArgs,
 	ParseArgs:   playerJoinParseArgs,
-	AppendReply: playerJoinAppendReply,
-	ParseReply:  playerJoinParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeJoin(ctx context.Context, self any, args *playerJoinArgs, _ *playerJoinReply) (err error) {
+func playerInvokeJoin(ctx context.Context, self any, args *playerJoinArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Join(ctx, args.Room, args.Seat)
 	return err
 }
@@ -477,10 +455,7 @@ type playerMoveArgs struct {
 	Y float32 `troupe:"2"`
 }
 
-type playerMoveReply struct {
-}
-
-var playerMove = troupe.Method[playerMoveArgs, playerMoveReply]{
+var playerMove = troupe.Method[playerMoveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Move",
 		Number:   11,
@@ -490,11 +465,11 @@ var playerMove = troupe.Method[playerMoveArgs, playerMoveReply]{
 	Invoke:      playerInvokeMove,
 	AppendArgs:  playerMoveAppendArgs,
 	ParseArgs:   playerMoveParseArgs,
-	AppendReply: playerMoveAppendReply,
-	ParseReply:  playerMoveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeMove(ctx context.Context, self any, args *playerMoveArgs, _ *playerMoveReply) (err error) {
+func playerInvokeMove(ctx context.Context, self any, args *playerMoveArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Move(ctx, args.X, args.Y)
 	return err
 }
@@ -584,10 +559,7 @@ type roomEnterArgs struct {
 	Who gate.Viewer `troupe:"1"`
 }
 
-type roomEnterReply struct {
-}
-
-var roomEnter = troupe.Method[roomEnterArgs, roomEnterReply]{
+var roomEnter = troupe.Method[roomEnterArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Enter",
 		Number:   1,
@@ -597,11 +569,11 @@ var roomEnter = troupe.Method[roomEnterArgs, roomEnterReply]{
 	Invoke:      roomInvokeEnter,
 	AppendArgs:  roomEnterAppendArgs,
 	ParseArgs:   roomEnterParseArgs,
-	AppendReply: roomEnterAppendReply,
-	ParseReply:  roomEnterParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func roomInvokeEnter(ctx context.Context, self any, args *roomEnterArgs, _ *roomEnterReply) (err error) {
+func roomInvokeEnter(ctx context.Context, self any, args *roomEnterArgs, _ *wire.Empty) (err error) {
 	err = self.(roomHandlers).Enter(ctx, args.Who)
 	return err
 }
@@ -610,10 +582,7 @@ type roomLeaveArgs struct {
 	Who troupe.Ref `troupe:"1"`
 }
 
-type roomLeaveReply struct {
-}
-
-var roomLeave = troupe.Method[roomLeaveArgs, roomLeaveReply]{
+var roomLeave = troupe.Method[roomLeaveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Leave",
 		Number:   2,
@@ -623,11 +592,11 @@ var roomLeave = troupe.Method[roomLeaveArgs, roomLeaveReply]{
 	Invoke:      roomInvokeLeave,
 	AppendArgs:  roomLeaveAppendArgs,
 	ParseArgs:   roomLeaveParseArgs,
-	AppendReply: roomLeaveAppendReply,
-	ParseReply:  roomLeaveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func roomInvokeLeave(ctx context.Context, self any, args *roomLeaveArgs, _ *roomLeaveReply) (err error) {
+func roomInvokeLeave(ctx context.Context, self any, args *roomLeaveArgs, _ *wire.Empty) (err error) {
 	err = self.(roomHandlers).Leave(ctx, args.Who)
 	return err
 }
@@ -638,10 +607,7 @@ type roomMoveArgs struct {
 	Y    float32 `troupe:"3"`
 }
 
-type roomMoveReply struct {
-}
-
-var roomMove = troupe.Method[roomMoveArgs, roomMoveReply]{
+var roomMove = troupe.Method[roomMoveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Move",
 		Number:   3,
@@ -651,11 +617,11 @@ var roomMove = troupe.Method[roomMoveArgs, roomMoveReply]{
 	Invoke:      roomInvokeMove,
 	AppendArgs:  roomMoveAppendArgs,
 	ParseArgs:   roomMoveParseArgs,
-	AppendReply: roomMoveAppendReply,
-	ParseReply:  roomMoveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func roomInvokeMove(ctx context.Context, self any, args *roomMoveArgs, _ *roomMoveReply) (err error) {
+func roomInvokeMove(ctx context.Context, self any, args *roomMoveArgs, _ *wire.Empty) (err error) {
 	err = self.(roomHandlers).Move(ctx, args.Seat, args.X, args.Y)
 	return err
 }
@@ -716,29 +682,6 @@ func playerSubmitParseReply(b []byte, m *playerSubmitReply) error {
 	return nil
 }
 
-func playerTopAppendArgs(b []byte, _ *playerTopArgs) []byte {
-	return b
-}
-
-func playerTopParseArgs(b []byte, m *playerTopArgs) error {
-	*m = playerTopArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerTopArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerTopAppendReply(b []byte, m *playerTopReply) []byte {
 	for i := range m.R0 {
 		start := len(b) + 1
@@ -775,29 +718,6 @@ func playerTopParseReply(b []byte, m *playerTopReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerTopReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRankAppendArgs(b []byte, _ *playerRankArgs) []byte {
-	return b
-}
-
-func playerRankParseArgs(b []byte, m *playerRankArgs) error {
-	*m = playerRankArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRankArgs", tag, i)
 		}
 	}
 	return nil
@@ -843,7 +763,7 @@ func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
+		b = gatewire.AppendSessionEvent(b, &m.E, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -861,7 +781,7 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		case 0xa: // E
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+				if err := gatewire.ParseSessionEvent(content, &m.E, 2); err != nil {
 					return wire.InField("playerSessionArgs.E", err)
 				}
 			}
@@ -870,75 +790,6 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
-	return b
-}
-
-func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
-	*m = playerEraseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
-	return b
-}
-
-func playerEraseParseReply(b []byte, m *playerEraseReply) error {
-	*m = playerEraseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseReply", tag, i)
 		}
 	}
 	return nil
@@ -1011,29 +862,6 @@ func playerEchoParseReply(b []byte, m *playerEchoReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerEchoReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerBuyAppendArgs(b []byte, _ *playerBuyArgs) []byte {
-	return b
-}
-
-func playerBuyParseArgs(b []byte, m *playerBuyArgs) error {
-	*m = playerBuyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBuyArgs", tag, i)
 		}
 	}
 	return nil
@@ -1172,29 +1000,6 @@ func playerSwapParseArgs(b []byte, m *playerSwapArgs) error {
 	return nil
 }
 
-func playerSwapAppendReply(b []byte, _ *playerSwapReply) []byte {
-	return b
-}
-
-func playerSwapParseReply(b []byte, m *playerSwapReply) error {
-	*m = playerSwapReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSwapReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerJoinAppendArgs(b []byte, m *playerJoinArgs) []byte {
 	if m.Room != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Room))
@@ -1226,29 +1031,6 @@ func playerJoinParseArgs(b []byte, m *playerJoinArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerJoinArgs 1:Room 2:Seat", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerJoinAppendReply(b []byte, _ *playerJoinReply) []byte {
-	return b
-}
-
-func playerJoinParseReply(b []byte, m *playerJoinReply) error {
-	*m = playerJoinReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinReply", tag, i)
 		}
 	}
 	return nil
@@ -1287,34 +1069,11 @@ func playerMoveParseArgs(b []byte, m *playerMoveArgs) error {
 	return nil
 }
 
-func playerMoveAppendReply(b []byte, _ *playerMoveReply) []byte {
-	return b
-}
-
-func playerMoveParseReply(b []byte, m *playerMoveReply) error {
-	*m = playerMoveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerMoveReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func roomEnterAppendArgs(b []byte, m *roomEnterArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateViewer(b, &m.Who, 2)
+		b = gatewire.AppendViewer(b, &m.Who, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -1332,7 +1091,7 @@ func roomEnterParseArgs(b []byte, m *roomEnterArgs) error {
 		case 0xa: // Who
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateViewer(content, &m.Who, 2); err != nil {
+				if err := gatewire.ParseViewer(content, &m.Who, 2); err != nil {
 					return wire.InField("roomEnterArgs.Who", err)
 				}
 			}
@@ -1346,34 +1105,11 @@ func roomEnterParseArgs(b []byte, m *roomEnterArgs) error {
 	return nil
 }
 
-func roomEnterAppendReply(b []byte, _ *roomEnterReply) []byte {
-	return b
-}
-
-func roomEnterParseReply(b []byte, m *roomEnterReply) error {
-	*m = roomEnterReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomEnterReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func roomLeaveAppendArgs(b []byte, m *roomLeaveArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendtroupeRef(b, &m.Who, 2)
+		b = troupewire.AppendRef(b, &m.Who, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -1391,7 +1127,7 @@ func roomLeaveParseArgs(b []byte, m *roomLeaveArgs) error {
 		case 0xa: // Who
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Who, 2); err != nil {
+				if err := troupewire.ParseRef(content, &m.Who, 2); err != nil {
 					return wire.InField("roomLeaveArgs.Who", err)
 				}
 			}
@@ -1400,29 +1136,6 @@ func roomLeaveParseArgs(b []byte, m *roomLeaveArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("roomLeaveArgs 1:Who", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomLeaveAppendReply(b []byte, _ *roomLeaveReply) []byte {
-	return b
-}
-
-func roomLeaveParseReply(b []byte, m *roomLeaveReply) error {
-	*m = roomLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomLeaveReply", tag, i)
 		}
 	}
 	return nil
@@ -1464,29 +1177,6 @@ func roomMoveParseArgs(b []byte, m *roomMoveArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("roomMoveArgs 1:Seat 2:X 3:Y", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomMoveAppendReply(b []byte, _ *roomMoveReply) []byte {
-	return b
-}
-
-func roomMoveParseReply(b []byte, m *roomMoveReply) error {
-	*m = roomMoveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomMoveReply", tag, i)
 		}
 	}
 	return nil
@@ -1645,349 +1335,6 @@ func troupeParseWallet(b []byte, m *Wallet, depth int) error {
 		}
 		if i < 0 {
 			return wire.Refused("Wallet 1:Gold 2:Swords", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateFence(b []byte, m *gate.Fence, _ int) []byte {
-	if m.Generation != 0 {
-		b = wire.PutVarint(b, 0x8, m.Generation)
-	}
-	if m.Epoch != 0 {
-		b = wire.PutVarint(b, 0x10, m.Epoch)
-	}
-	return b
-}
-
-func troupeParsegateFence(b []byte, m *gate.Fence, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Generation
-			m.Generation = v
-		case 0x10: // Epoch
-			m.Epoch = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateFence 1:Generation 2:Epoch", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateViewer(b []byte, m *gate.Viewer, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateFence(b, &m.Fence, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Number != 0 {
-		b = wire.PutVarint(b, 0x20, m.Number)
-	}
-	if m.Slot != 0 {
-		b = wire.PutVarint(b, 0x28, uint64(m.Slot))
-	}
-	if m.ListEdits {
-		b = append(b, 0x30, 1)
-	}
-	if m.Owned != "" {
-		b = wire.PutString(b, 0x3a, m.Owned)
-	}
-	return b
-}
-
-func troupeParsegateViewer(b []byte, m *gate.Viewer, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateViewer.Player", err)
-				}
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateViewer.Session", err)
-				}
-			}
-		case 0x1a: // Fence
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateFence(content, &m.Fence, depth+1); err != nil {
-					return wire.InField("gateViewer.Fence", err)
-				}
-			}
-		case 0x20: // Number
-			m.Number = v
-		case 0x28: // Slot
-			m.Slot = uint8(v)
-			if uint64(m.Slot) != v {
-				i = wire.BadRange
-			}
-		case 0x30: // ListEdits
-			m.ListEdits = v != 0
-		case 0x3a: // Owned
-			m.Owned, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateViewer 1:Player 2:Session 3:Fence 4:Number 5:Slot 6:ListEdits 7:Owned", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

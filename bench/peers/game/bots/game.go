@@ -44,26 +44,26 @@ func (r PlayerClient) SendSubmit(score int64) error {
 //
 // Top returns the 100 best players.
 func (r PlayerClient) Top(ctx context.Context) ([]Entry, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 2, playerTopAppendArgs, playerTopParseReply, playerTopArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 2, wire.AppendEmpty, playerTopParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendTop sends a one-way message to Player.Top without waiting.
 func (r PlayerClient) SendTop() error {
-	return r.session.SendRoute(r.route, 2, playerTopAppendArgs(nil, &playerTopArgs{}))
+	return r.session.SendRoute(r.route, 2, nil)
 }
 
 // Rank calls the handler Player.Rank and waits for its reply.
 //
 // Rank returns the player's standing.
 func (r PlayerClient) Rank(ctx context.Context) (Standing, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 3, playerRankAppendArgs, playerRankParseReply, playerRankArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 3, wire.AppendEmpty, playerRankParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendRank sends a one-way message to Player.Rank without waiting.
 func (r PlayerClient) SendRank() error {
-	return r.session.SendRoute(r.route, 3, playerRankAppendArgs(nil, &playerRankArgs{}))
+	return r.session.SendRoute(r.route, 3, nil)
 }
 
 // Echo calls the handler Player.Echo and waits for its reply.
@@ -83,13 +83,13 @@ func (r PlayerClient) SendEcho(ping Ping) error {
 //
 // Buy buys a sword. The purchase and its history entry are in the database before the reply.
 func (r PlayerClient) Buy(ctx context.Context) (Wallet, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 7, playerBuyAppendArgs, playerBuyParseReply, playerBuyArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 7, wire.AppendEmpty, playerBuyParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendBuy sends a one-way message to Player.Buy without waiting.
 func (r PlayerClient) SendBuy() error {
-	return r.session.SendRoute(r.route, 7, playerBuyAppendArgs(nil, &playerBuyArgs{}))
+	return r.session.SendRoute(r.route, 7, nil)
 }
 
 // Trade calls the handler Player.Trade and waits for its reply.
@@ -109,7 +109,7 @@ func (r PlayerClient) SendTrade(seller int64) error {
 //
 // Join takes a seat in a room. Rooms are numbered from 1.
 func (r PlayerClient) Join(ctx context.Context, room int64, seat int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 10, playerJoinAppendArgs, playerJoinParseReply, playerJoinArgs{Room: room, Seat: seat})
+	_, err := client.Invoke(ctx, r.session, r.route, 10, playerJoinAppendArgs, wire.ParseEmpty, playerJoinArgs{Room: room, Seat: seat})
 	return err
 }
 
@@ -122,7 +122,7 @@ func (r PlayerClient) SendJoin(room int64, seat int32) error {
 //
 // Move passes a move to the room.
 func (r PlayerClient) Move(ctx context.Context, x float32, y float32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 11, playerMoveAppendArgs, playerMoveParseReply, playerMoveArgs{X: x, Y: y})
+	_, err := client.Invoke(ctx, r.session, r.route, 11, playerMoveAppendArgs, wire.ParseEmpty, playerMoveArgs{X: x, Y: y})
 	return err
 }
 
@@ -139,14 +139,8 @@ type playerSubmitReply struct {
 	R0 int64 `troupe:"1"`
 }
 
-type playerTopArgs struct {
-}
-
 type playerTopReply struct {
 	R0 []Entry `troupe:"1"`
-}
-
-type playerRankArgs struct {
 }
 
 type playerRankReply struct {
@@ -159,9 +153,6 @@ type playerEchoArgs struct {
 
 type playerEchoReply struct {
 	R0 Ping `troupe:"1"`
-}
-
-type playerBuyArgs struct {
 }
 
 type playerBuyReply struct {
@@ -181,15 +172,9 @@ type playerJoinArgs struct {
 	Seat int32 `troupe:"2"`
 }
 
-type playerJoinReply struct {
-}
-
 type playerMoveArgs struct {
 	X float32 `troupe:"1"`
 	Y float32 `troupe:"2"`
-}
-
-type playerMoveReply struct {
 }
 
 // Entry is used in messages between clients and the server.
@@ -266,10 +251,6 @@ func playerSubmitParseReply(b []byte, m *playerSubmitReply) error {
 	return nil
 }
 
-func playerTopAppendArgs(b []byte, _ *playerTopArgs) []byte {
-	return b
-}
-
 func playerTopParseReply(b []byte, m *playerTopReply) error {
 	*m = playerTopReply{}
 	if len(b) > wire.MaxBytes {
@@ -299,10 +280,6 @@ func playerTopParseReply(b []byte, m *playerTopReply) error {
 		}
 	}
 	return nil
-}
-
-func playerRankAppendArgs(b []byte, _ *playerRankArgs) []byte {
-	return b
 }
 
 func playerRankParseReply(b []byte, m *playerRankReply) error {
@@ -365,10 +342,6 @@ func playerEchoParseReply(b []byte, m *playerEchoReply) error {
 		}
 	}
 	return nil
-}
-
-func playerBuyAppendArgs(b []byte, _ *playerBuyArgs) []byte {
-	return b
 }
 
 func playerBuyParseReply(b []byte, m *playerBuyReply) error {
@@ -440,25 +413,6 @@ func playerJoinAppendArgs(b []byte, m *playerJoinArgs) []byte {
 	return b
 }
 
-func playerJoinParseReply(b []byte, m *playerJoinReply) error {
-	*m = playerJoinReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerMoveAppendArgs(b []byte, m *playerMoveArgs) []byte {
 	if v := math.Float32bits(m.X); v != 0 {
 		b = wire.PutFixed32(b, 0xd, v)
@@ -467,25 +421,6 @@ func playerMoveAppendArgs(b []byte, m *playerMoveArgs) []byte {
 		b = wire.PutFixed32(b, 0x15, v)
 	}
 	return b
-}
-
-func playerMoveParseReply(b []byte, m *playerMoveReply) error {
-	*m = playerMoveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerMoveReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func troupeAppendEntry(b []byte, m *Entry, _ int) []byte {

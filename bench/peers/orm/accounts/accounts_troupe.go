@@ -86,10 +86,7 @@ type accountAddArgs struct {
 	Gold int64 `troupe:"1"`
 }
 
-type accountAddReply struct {
-}
-
-var accountAdd = troupe.Method[accountAddArgs, accountAddReply]{
+var accountAdd = troupe.Method[accountAddArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Add",
 		Number:   1,
@@ -100,11 +97,11 @@ var accountAdd = troupe.Method[accountAddArgs, accountAddReply]{
 	Invoke:      accountInvokeAdd,
 	AppendArgs:  accountAddAppendArgs,
 	ParseArgs:   accountAddParseArgs,
-	AppendReply: accountAddAppendReply,
-	ParseReply:  accountAddParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func accountInvokeAdd(ctx context.Context, self any, args *accountAddArgs, _ *accountAddReply) (err error) {
+func accountInvokeAdd(ctx context.Context, self any, args *accountAddArgs, _ *wire.Empty) (err error) {
 	err = self.(accountHandlers).Add(ctx, args.Gold)
 	return err
 }
@@ -159,29 +156,6 @@ func accountAddParseArgs(b []byte, m *accountAddArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("accountAddArgs 1:Gold", tag, i)
-		}
-	}
-	return nil
-}
-
-func accountAddAppendReply(b []byte, _ *accountAddReply) []byte {
-	return b
-}
-
-func accountAddParseReply(b []byte, m *accountAddReply) error {
-	*m = accountAddReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("accountAddReply", tag, i)
 		}
 	}
 	return nil

@@ -24,57 +24,39 @@ func NewArenaClient(session *client.Client) ArenaClient { return ArenaClient{ses
 //
 // Kickoff starts the play, so that a test can count the opening without ticks.
 func (r ArenaClient) Kickoff(ctx context.Context) error {
-	_, err := troupeCallCommand(ctx, r.session, "arena", 1, arenaKickoffAppendArgs(nil, &arenaKickoffArgs{}), arenaKickoffParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "arena", 1, nil, wire.ParseEmpty)
 	return err
 }
 
 // SendKickoff sends a one-way message to Arena.Kickoff without waiting.
 func (r ArenaClient) SendKickoff() error {
-	return troupeSendCommand(r.session, "arena", 1, arenaKickoffAppendArgs(nil, &arenaKickoffArgs{}))
+	return troupeSendCommand(r.session, "arena", 1, nil)
 }
 
 // Steer calls the handler Arena.Steer and waits for its reply.
 //
 // Steer is the command of a player.
 func (r ArenaClient) Steer(ctx context.Context) error {
-	_, err := troupeCallCommand(ctx, r.session, "arena", 2, arenaSteerAppendArgs(nil, &arenaSteerArgs{}), arenaSteerParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "arena", 2, nil, wire.ParseEmpty)
 	return err
 }
 
 // SendSteer sends a one-way message to Arena.Steer without waiting.
 func (r ArenaClient) SendSteer() error {
-	return troupeSendCommand(r.session, "arena", 2, arenaSteerAppendArgs(nil, &arenaSteerArgs{}))
+	return troupeSendCommand(r.session, "arena", 2, nil)
 }
 
 // Quit calls the handler Arena.Quit and waits for its reply.
 //
 // Quit ends the match.
 func (r ArenaClient) Quit(ctx context.Context) error {
-	_, err := troupeCallCommand(ctx, r.session, "arena", 3, arenaQuitAppendArgs(nil, &arenaQuitArgs{}), arenaQuitParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "arena", 3, nil, wire.ParseEmpty)
 	return err
 }
 
 // SendQuit sends a one-way message to Arena.Quit without waiting.
 func (r ArenaClient) SendQuit() error {
-	return troupeSendCommand(r.session, "arena", 3, arenaQuitAppendArgs(nil, &arenaQuitArgs{}))
-}
-
-type arenaKickoffArgs struct {
-}
-
-type arenaKickoffReply struct {
-}
-
-type arenaSteerArgs struct {
-}
-
-type arenaSteerReply struct {
-}
-
-type arenaQuitArgs struct {
-}
-
-type arenaQuitReply struct {
+	return troupeSendCommand(r.session, "arena", 3, nil)
 }
 
 // MatchClient sends commands to the player's current room, which must be of kind "match".
@@ -147,7 +129,7 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 //
 // Play searches in a queue.
 func (r PlayerClient) Play(ctx context.Context, queue string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 1, playerPlayAppendArgs, playerPlayParseReply, playerPlayArgs{Queue: queue})
+	_, err := client.Invoke(ctx, r.session, r.route, 1, playerPlayAppendArgs, wire.ParseEmpty, playerPlayArgs{Queue: queue})
 	return err
 }
 
@@ -162,13 +144,13 @@ func (r PlayerClient) SendPlay(queue string) error {
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerClient) Leave(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 3, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 3, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeave sends a one-way message to Player.Leave without waiting.
 func (r PlayerClient) SendLeave() error {
-	return r.session.SendRoute(r.route, 3, playerLeaveAppendArgs(nil, &playerLeaveArgs{}))
+	return r.session.SendRoute(r.route, 3, nil)
 }
 
 // CreateParty calls the handler Player.CreateParty and waits for its reply.
@@ -178,13 +160,13 @@ func (r PlayerClient) SendLeave() error {
 //
 // CreateParty fails with ErrTooManyAttempts.
 func (r PlayerClient) CreateParty(ctx context.Context) (string, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 6, playerCreatePartyAppendArgs, playerCreatePartyParseReply, playerCreatePartyArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 6, wire.AppendEmpty, playerCreatePartyParseReply, wire.Empty{})
 	return reply.Code, err
 }
 
 // SendCreateParty sends a one-way message to Player.CreateParty without waiting.
 func (r PlayerClient) SendCreateParty() error {
-	return r.session.SendRoute(r.route, 6, playerCreatePartyAppendArgs(nil, &playerCreatePartyArgs{}))
+	return r.session.SendRoute(r.route, 6, nil)
 }
 
 // JoinParty calls the handler Player.JoinParty and waits for its reply.
@@ -194,7 +176,7 @@ func (r PlayerClient) SendCreateParty() error {
 //
 // JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r PlayerClient) JoinParty(ctx context.Context, code string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 7, playerJoinPartyAppendArgs, playerJoinPartyParseReply, playerJoinPartyArgs{Code: code})
+	_, err := client.Invoke(ctx, r.session, r.route, 7, playerJoinPartyAppendArgs, wire.ParseEmpty, playerJoinPartyArgs{Code: code})
 	return err
 }
 
@@ -207,13 +189,13 @@ func (r PlayerClient) SendJoinParty(code string) error {
 //
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
 func (r PlayerClient) LeaveParty(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 8, playerLeavePartyAppendArgs, playerLeavePartyParseReply, playerLeavePartyArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 8, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
 func (r PlayerClient) SendLeaveParty() error {
-	return r.session.SendRoute(r.route, 8, playerLeavePartyAppendArgs(nil, &playerLeavePartyArgs{}))
+	return r.session.SendRoute(r.route, 8, nil)
 }
 
 // RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
@@ -223,7 +205,7 @@ func (r PlayerClient) SendLeaveParty() error {
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r PlayerClient) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 9, playerRemoveFromPartyAppendArgs, playerRemoveFromPartyParseReply, playerRemoveFromPartyArgs{Member: member})
+	_, err := client.Invoke(ctx, r.session, r.route, 9, playerRemoveFromPartyAppendArgs, wire.ParseEmpty, playerRemoveFromPartyArgs{Member: member})
 	return err
 }
 
@@ -236,18 +218,6 @@ type playerPlayArgs struct {
 	Queue string `troupe:"1"`
 }
 
-type playerPlayReply struct {
-}
-
-type playerLeaveArgs struct {
-}
-
-type playerLeaveReply struct {
-}
-
-type playerCreatePartyArgs struct {
-}
-
 type playerCreatePartyReply struct {
 	Code string `troupe:"1"`
 }
@@ -256,20 +226,8 @@ type playerJoinPartyArgs struct {
 	Code string `troupe:"1"`
 }
 
-type playerJoinPartyReply struct {
-}
-
-type playerLeavePartyArgs struct {
-}
-
-type playerLeavePartyReply struct {
-}
-
 type playerRemoveFromPartyArgs struct {
 	Member int32 `troupe:"1"`
-}
-
-type playerRemoveFromPartyReply struct {
 }
 
 // ArenaDataState is what clients see of ArenaData. Receive it with a live.Mirror[ArenaDataState].
@@ -374,75 +332,6 @@ const (
 	Gone    = 2
 )
 
-func arenaKickoffAppendArgs(b []byte, _ *arenaKickoffArgs) []byte {
-	return b
-}
-
-func arenaKickoffParseReply(b []byte, m *arenaKickoffReply) error {
-	*m = arenaKickoffReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("arenaKickoffReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func arenaSteerAppendArgs(b []byte, _ *arenaSteerArgs) []byte {
-	return b
-}
-
-func arenaSteerParseReply(b []byte, m *arenaSteerReply) error {
-	*m = arenaSteerReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("arenaSteerReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func arenaQuitAppendArgs(b []byte, _ *arenaQuitArgs) []byte {
-	return b
-}
-
-func arenaQuitParseReply(b []byte, m *arenaQuitReply) error {
-	*m = arenaQuitReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("arenaQuitReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func matchMoveAppendArgs(b []byte, m *matchMoveArgs) []byte {
 	if m.Number != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Number))
@@ -506,52 +395,6 @@ func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
 	return b
 }
 
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
-	return b
-}
-
 func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
 	*m = playerCreatePartyReply{}
 	if len(b) > wire.MaxBytes {
@@ -580,72 +423,11 @@ func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
 	return b
 }
 
-func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
-	*m = playerJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
-	return b
-}
-
-func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
-	*m = playerLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
 	if m.Member != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Member))
 	}
 	return b
-}
-
-func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
-	*m = playerRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
 }
 
 // troupeCallCommand calls a command through the player's own actor.

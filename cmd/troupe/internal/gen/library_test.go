@@ -108,6 +108,7 @@ func TestGameGetsItsOwnCodeIfTheLibraryLacksIt(t *testing.T) {
 	check(t, os.CopyFS(older, os.DirFS(gate)))
 	check(t, os.RemoveAll(filepath.Join(older, "gatewire")))
 	check(t, os.RemoveAll(filepath.Join(older, "room", "roomwire")))
+	workspace{t, older}.replace("go.mod", "=> ..", "=> "+strconv.Quote(filepath.Dir(gate))+" //")
 	w.replace("go.work", strconv.Quote(gate), strconv.Quote(older))
 
 	w.mustGen(".")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	"github.com/troupe-go/troupe/wire"
 )
 
@@ -153,10 +154,7 @@ type chatJoinArgs struct {
 	Session gate.SessionRef `troupe:"3"`
 }
 
-type chatJoinReply struct {
-}
-
-var chatJoin = troupe.Method[chatJoinArgs, chatJoinReply]{
+var chatJoin = troupe.Method[chatJoinArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Join",
 		Number:   1,
@@ -166,11 +164,11 @@ var chatJoin = troupe.Method[chatJoinArgs, chatJoinReply]{
 	Invoke:      chatInvokeJoin,
 	AppendArgs:  chatJoinAppendArgs,
 	ParseArgs:   chatJoinParseArgs,
-	AppendReply: chatJoinAppendReply,
-	ParseReply:  chatJoinParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func chatInvokeJoin(ctx context.Context, self any, args *chatJoinArgs, _ *chatJoinReply) (err error) {
+func chatInvokeJoin(ctx context.Context, self any, args *chatJoinArgs, _ *wire.Empty) (err error) {
 	err = self.(chatHandlers).Join(ctx, args.Name, args.Player, args.Session)
 	return err
 }
@@ -180,10 +178,7 @@ type chatLeaveArgs struct {
 	Player int64  `troupe:"2"`
 }
 
-type chatLeaveReply struct {
-}
-
-var chatLeave = troupe.Method[chatLeaveArgs, chatLeaveReply]{
+var chatLeave = troupe.Method[chatLeaveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Leave",
 		Number:   2,
@@ -193,11 +188,11 @@ var chatLeave = troupe.Method[chatLeaveArgs, chatLeaveReply]{
 	Invoke:      chatInvokeLeave,
 	AppendArgs:  chatLeaveAppendArgs,
 	ParseArgs:   chatLeaveParseArgs,
-	AppendReply: chatLeaveAppendReply,
-	ParseReply:  chatLeaveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func chatInvokeLeave(ctx context.Context, self any, args *chatLeaveArgs, _ *chatLeaveReply) (err error) {
+func chatInvokeLeave(ctx context.Context, self any, args *chatLeaveArgs, _ *wire.Empty) (err error) {
 	err = self.(chatHandlers).Leave(ctx, args.Name, args.Player)
 	return err
 }
@@ -206,10 +201,7 @@ type chatForgetArgs struct {
 	Name string `troupe:"1"`
 }
 
-type chatForgetReply struct {
-}
-
-var chatForget = troupe.Method[chatForgetArgs, chatForgetReply]{
+var chatForget = troupe.Method[chatForgetArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Forget",
 		Number:   4,
@@ -219,11 +211,11 @@ var chatForget = troupe.Method[chatForgetArgs, chatForgetReply]{
 	Invoke:      chatInvokeForget,
 	AppendArgs:  chatForgetAppendArgs,
 	ParseArgs:   chatForgetParseArgs,
-	AppendReply: chatForgetAppendReply,
-	ParseReply:  chatForgetParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func chatInvokeForget(ctx context.Context, self any, args *chatForgetArgs, _ *chatForgetReply) (err error) {
+func chatInvokeForget(ctx context.Context, self any, args *chatForgetArgs, _ *wire.Empty) (err error) {
 	err = self.(chatHandlers).Forget(ctx, args.Name)
 	return err
 }
@@ -233,10 +225,7 @@ type chatSayArgs struct {
 	Line ChatEvent `troupe:"2"`
 }
 
-type chatSayReply struct {
-}
-
-var chatSay = troupe.Method[chatSayArgs, chatSayReply]{
+var chatSay = troupe.Method[chatSayArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Say",
 		Number:   3,
@@ -246,11 +235,11 @@ var chatSay = troupe.Method[chatSayArgs, chatSayReply]{
 	Invoke:      chatInvokeSay,
 	AppendArgs:  chatSayAppendArgs,
 	ParseArgs:   chatSayParseArgs,
-	AppendReply: chatSayAppendReply,
-	ParseReply:  chatSayParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func chatInvokeSay(ctx context.Context, self any, args *chatSayArgs, _ *chatSayReply) (err error) {
+func chatInvokeSay(ctx context.Context, self any, args *chatSayArgs, _ *wire.Empty) (err error) {
 	err = self.(chatHandlers).Say(ctx, args.Name, args.Line)
 	return err
 }
@@ -310,13 +299,13 @@ func (r GuildRef) SendLeave(id int64) error {
 //
 // Members lists the names, in order.
 func (r GuildRef) Members(ctx context.Context) ([]string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &guildMembers, guildMembersArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &guildMembers, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendMembers sends a one-way message to Guild.Members without waiting.
 func (r GuildRef) SendMembers() error {
-	return troupe.Post(r.Handle, &guildMembers, guildMembersArgs{})
+	return troupe.Post(r.Handle, &guildMembers, wire.Empty{})
 }
 
 // guildHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -343,10 +332,7 @@ type guildJoinArgs struct {
 	Found  bool   `troupe:"4"`
 }
 
-type guildJoinReply struct {
-}
-
-var guildJoin = troupe.Method[guildJoinArgs, guildJoinReply]{
+var guildJoin = troupe.Method[guildJoinArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Join",
 		Number:   1,
@@ -356,11 +342,11 @@ var guildJoin = troupe.Method[guildJoinArgs, guildJoinReply]{
 	Invoke:      guildInvokeJoin,
 	AppendArgs:  guildJoinAppendArgs,
 	ParseArgs:   guildJoinParseArgs,
-	AppendReply: guildJoinAppendReply,
-	ParseReply:  guildJoinParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func guildInvokeJoin(ctx context.Context, self any, args *guildJoinArgs, _ *guildJoinReply) (err error) {
+func guildInvokeJoin(ctx context.Context, self any, args *guildJoinArgs, _ *wire.Empty) (err error) {
 	err = self.(guildHandlers).Join(ctx, args.Name, args.Id, args.Member, args.Found)
 	return err
 }
@@ -369,10 +355,7 @@ type guildLeaveArgs struct {
 	Id int64 `troupe:"1"`
 }
 
-type guildLeaveReply struct {
-}
-
-var guildLeave = troupe.Method[guildLeaveArgs, guildLeaveReply]{
+var guildLeave = troupe.Method[guildLeaveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Leave",
 		Number:   2,
@@ -382,36 +365,33 @@ var guildLeave = troupe.Method[guildLeaveArgs, guildLeaveReply]{
 	Invoke:      guildInvokeLeave,
 	AppendArgs:  guildLeaveAppendArgs,
 	ParseArgs:   guildLeaveParseArgs,
-	AppendReply: guildLeaveAppendReply,
-	ParseReply:  guildLeaveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func guildInvokeLeave(ctx context.Context, self any, args *guildLeaveArgs, _ *guildLeaveReply) (err error) {
+func guildInvokeLeave(ctx context.Context, self any, args *guildLeaveArgs, _ *wire.Empty) (err error) {
 	err = self.(guildHandlers).Leave(ctx, args.Id)
 	return err
-}
-
-type guildMembersArgs struct {
 }
 
 type guildMembersReply struct {
 	R0 []string `troupe:"1"`
 }
 
-var guildMembers = troupe.Method[guildMembersArgs, guildMembersReply]{
+var guildMembers = troupe.Method[wire.Empty, guildMembersReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Members",
 		Number: 3,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      guildInvokeMembers,
-	AppendArgs:  guildMembersAppendArgs,
-	ParseArgs:   guildMembersParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: guildMembersAppendReply,
 	ParseReply:  guildMembersParseReply,
 }
 
-func guildInvokeMembers(ctx context.Context, self any, _ *guildMembersArgs, reply *guildMembersReply) (err error) {
+func guildInvokeMembers(ctx context.Context, self any, _ *wire.Empty, reply *guildMembersReply) (err error) {
 	reply.R0, err = self.(guildHandlers).Members(ctx)
 	return err
 }
@@ -476,13 +456,13 @@ func (r MailboxRef) WithdrawReceive(sender int64, l Letter) int {
 //
 // List returns the letters, the oldest first.
 func (r MailboxRef) List(ctx context.Context) ([]Letter, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &mailboxList, mailboxListArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &mailboxList, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendList sends a one-way message to Mailbox.List without waiting.
 func (r MailboxRef) SendList() error {
-	return troupe.Post(r.Handle, &mailboxList, mailboxListArgs{})
+	return troupe.Post(r.Handle, &mailboxList, wire.Empty{})
 }
 
 // Read calls the handler Mailbox.Read and waits for its reply.
@@ -546,10 +526,7 @@ type mailboxReceiveArgs struct {
 	L      Letter `troupe:"2"`
 }
 
-type mailboxReceiveReply struct {
-}
-
-var mailboxReceive = troupe.Method[mailboxReceiveArgs, mailboxReceiveReply]{
+var mailboxReceive = troupe.Method[mailboxReceiveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Receive",
 		Number:   6,
@@ -560,36 +537,33 @@ var mailboxReceive = troupe.Method[mailboxReceiveArgs, mailboxReceiveReply]{
 	Invoke:      mailboxInvokeReceive,
 	AppendArgs:  mailboxReceiveAppendArgs,
 	ParseArgs:   mailboxReceiveParseArgs,
-	AppendReply: mailboxReceiveAppendReply,
-	ParseReply:  mailboxReceiveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func mailboxInvokeReceive(ctx context.Context, self any, args *mailboxReceiveArgs, _ *mailboxReceiveReply) (err error) {
+func mailboxInvokeReceive(ctx context.Context, self any, args *mailboxReceiveArgs, _ *wire.Empty) (err error) {
 	err = self.(mailboxHandlers).Receive(ctx, args.Sender, args.L)
 	return err
-}
-
-type mailboxListArgs struct {
 }
 
 type mailboxListReply struct {
 	R0 []Letter `troupe:"1"`
 }
 
-var mailboxList = troupe.Method[mailboxListArgs, mailboxListReply]{
+var mailboxList = troupe.Method[wire.Empty, mailboxListReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "List",
 		Number: 2,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      mailboxInvokeList,
-	AppendArgs:  mailboxListAppendArgs,
-	ParseArgs:   mailboxListParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: mailboxListAppendReply,
 	ParseReply:  mailboxListParseReply,
 }
 
-func mailboxInvokeList(ctx context.Context, self any, _ *mailboxListArgs, reply *mailboxListReply) (err error) {
+func mailboxInvokeList(ctx context.Context, self any, _ *wire.Empty, reply *mailboxListReply) (err error) {
 	reply.R0, err = self.(mailboxHandlers).List(ctx)
 	return err
 }
@@ -625,10 +599,7 @@ type mailboxRemoveArgs struct {
 	Letter int64 `troupe:"1"`
 }
 
-type mailboxRemoveReply struct {
-}
-
-var mailboxRemove = troupe.Method[mailboxRemoveArgs, mailboxRemoveReply]{
+var mailboxRemove = troupe.Method[mailboxRemoveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Remove",
 		Number:   4,
@@ -638,11 +609,11 @@ var mailboxRemove = troupe.Method[mailboxRemoveArgs, mailboxRemoveReply]{
 	Invoke:      mailboxInvokeRemove,
 	AppendArgs:  mailboxRemoveAppendArgs,
 	ParseArgs:   mailboxRemoveParseArgs,
-	AppendReply: mailboxRemoveAppendReply,
-	ParseReply:  mailboxRemoveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func mailboxInvokeRemove(ctx context.Context, self any, args *mailboxRemoveArgs, _ *mailboxRemoveReply) (err error) {
+func mailboxInvokeRemove(ctx context.Context, self any, args *mailboxRemoveArgs, _ *wire.Empty) (err error) {
 	err = self.(mailboxHandlers).Remove(ctx, args.Letter)
 	return err
 }
@@ -854,26 +825,26 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 //
 // Join puts the player into the world and returns its state.
 func (r PlayerRef) Join(ctx context.Context) (Self, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerJoin, playerJoinArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerJoin, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendJoin sends a one-way message to Player.Join without waiting.
 func (r PlayerRef) SendJoin() error {
-	return troupe.Post(r.Handle, &playerJoin, playerJoinArgs{})
+	return troupe.Post(r.Handle, &playerJoin, wire.Empty{})
 }
 
 // Sheet calls the handler Player.Sheet and waits for its reply.
 //
 // Sheet returns the player's own state.
 func (r PlayerRef) Sheet(ctx context.Context) (Self, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerSheet, playerSheetArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerSheet, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendSheet sends a one-way message to Player.Sheet without waiting.
 func (r PlayerRef) SendSheet() error {
-	return troupe.Post(r.Handle, &playerSheet, playerSheetArgs{})
+	return troupe.Post(r.Handle, &playerSheet, wire.Empty{})
 }
 
 // Compensate calls the handler Player.Compensate and waits for its reply.
@@ -912,13 +883,13 @@ func (r PlayerRef) SendSlew(monster int32) error {
 //
 // SkipTasks ends the quest firstSteps, because the player has closed its list.
 func (r PlayerRef) SkipTasks(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerSkipTasks, playerSkipTasksArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerSkipTasks, wire.Empty{})
 	return err
 }
 
 // SendSkipTasks sends a one-way message to Player.SkipTasks without waiting.
 func (r PlayerRef) SendSkipTasks() error {
-	return troupe.Post(r.Handle, &playerSkipTasks, playerSkipTasksArgs{})
+	return troupe.Post(r.Handle, &playerSkipTasks, wire.Empty{})
 }
 
 // Buy calls the handler Player.Buy and waits for its reply.
@@ -965,13 +936,13 @@ func (r PlayerRef) SendUse(item int32) error {
 //
 // Wares lists the items of the game.
 func (r PlayerRef) Wares(ctx context.Context) ([]Ware, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerWares, playerWaresArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerWares, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendWares sends a one-way message to Player.Wares without waiting.
 func (r PlayerRef) SendWares() error {
-	return troupe.Post(r.Handle, &playerWares, playerWaresArgs{})
+	return troupe.Post(r.Handle, &playerWares, wire.Empty{})
 }
 
 // Grant calls the handler Player.Grant and waits for its reply.
@@ -1069,39 +1040,39 @@ func (r PlayerRef) SendJoinGuild(name string) error {
 //
 // LeaveGuild leaves the guild.
 func (r PlayerRef) LeaveGuild(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerLeaveGuild, playerLeaveGuildArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerLeaveGuild, wire.Empty{})
 	return err
 }
 
 // SendLeaveGuild sends a one-way message to Player.LeaveGuild without waiting.
 func (r PlayerRef) SendLeaveGuild() error {
-	return troupe.Post(r.Handle, &playerLeaveGuild, playerLeaveGuildArgs{})
+	return troupe.Post(r.Handle, &playerLeaveGuild, wire.Empty{})
 }
 
 // GuildMembers calls the handler Player.GuildMembers and waits for its reply.
 //
 // GuildMembers lists the names in the player's guild.
 func (r PlayerRef) GuildMembers(ctx context.Context) ([]string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerGuildMembers, playerGuildMembersArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerGuildMembers, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendGuildMembers sends a one-way message to Player.GuildMembers without waiting.
 func (r PlayerRef) SendGuildMembers() error {
-	return troupe.Post(r.Handle, &playerGuildMembers, playerGuildMembersArgs{})
+	return troupe.Post(r.Handle, &playerGuildMembers, wire.Empty{})
 }
 
 // Ranking calls the handler Player.Ranking and waits for its reply.
 //
 // Ranking returns the best players.
 func (r PlayerRef) Ranking(ctx context.Context) ([]Standing, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerRanking, playerRankingArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerRanking, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendRanking sends a one-way message to Player.Ranking without waiting.
 func (r PlayerRef) SendRanking() error {
-	return troupe.Post(r.Handle, &playerRanking, playerRankingArgs{})
+	return troupe.Post(r.Handle, &playerRanking, wire.Empty{})
 }
 
 // Write calls the handler Player.Write and waits for its reply.
@@ -1166,13 +1137,13 @@ func (r PlayerRef) SendNotified(from string, subject string) error {
 //
 // Inbox lists the letters.
 func (r PlayerRef) Inbox(ctx context.Context) ([]Letter, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerInbox, playerInboxArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerInbox, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendInbox sends a one-way message to Player.Inbox without waiting.
 func (r PlayerRef) SendInbox() error {
-	return troupe.Post(r.Handle, &playerInbox, playerInboxArgs{})
+	return troupe.Post(r.Handle, &playerInbox, wire.Empty{})
 }
 
 // Claim calls the handler Player.Claim and waits for its reply.
@@ -1370,13 +1341,13 @@ func (r PlayerRef) SendEntered(e ZoneEvent) error {
 //
 // Where returns the nodes of the player and of its zone.
 func (r PlayerRef) Where(ctx context.Context) (Place, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerWhere, playerWhereArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerWhere, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendWhere sends a one-way message to Player.Where without waiting.
 func (r PlayerRef) SendWhere() error {
-	return troupe.Post(r.Handle, &playerWhere, playerWhereArgs{})
+	return troupe.Post(r.Handle, &playerWhere, wire.Empty{})
 }
 
 // Attack calls the handler Player.Attack and waits for its reply.
@@ -1505,10 +1476,7 @@ type playerBornArgs struct {
 	Name string `troupe:"1"`
 }
 
-type playerBornReply struct {
-}
-
-var playerBorn = troupe.Method[playerBornArgs, playerBornReply]{
+var playerBorn = troupe.Method[playerBornArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Born",
 		Number:   1,
@@ -1518,11 +1486,11 @@ var playerBorn = troupe.Method[playerBornArgs, playerBornReply]{
 	Invoke:      playerInvokeBorn,
 	AppendArgs:  playerBornAppendArgs,
 	ParseArgs:   playerBornParseArgs,
-	AppendReply: playerBornAppendReply,
-	ParseReply:  playerBornParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeBorn(ctx context.Context, self any, args *playerBornArgs, _ *playerBornReply) (err error) {
+func playerInvokeBorn(ctx context.Context, self any, args *playerBornArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Born(ctx, args.Name)
 	return err
 }
@@ -1531,10 +1499,7 @@ type playerSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
 }
 
-type playerSessionReply struct {
-}
-
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
+var playerSession = troupe.Method[playerSessionArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
 		Number:   2,
@@ -1544,61 +1509,55 @@ var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
 	Invoke:      playerInvokeSession,
 	AppendArgs:  playerSessionAppendArgs,
 	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
+func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Session(ctx, args.E)
 	return err
-}
-
-type playerJoinArgs struct {
 }
 
 type playerJoinReply struct {
 	R0 Self `troupe:"1"`
 }
 
-var playerJoin = troupe.Method[playerJoinArgs, playerJoinReply]{
+var playerJoin = troupe.Method[wire.Empty, playerJoinReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Join",
 		Number: 3,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeJoin,
-	AppendArgs:  playerJoinAppendArgs,
-	ParseArgs:   playerJoinParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerJoinAppendReply,
 	ParseReply:  playerJoinParseReply,
 }
 
-func playerInvokeJoin(ctx context.Context, self any, _ *playerJoinArgs, reply *playerJoinReply) (err error) {
+func playerInvokeJoin(ctx context.Context, self any, _ *wire.Empty, reply *playerJoinReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Join(ctx)
 	return err
-}
-
-type playerSheetArgs struct {
 }
 
 type playerSheetReply struct {
 	R0 Self `troupe:"1"`
 }
 
-var playerSheet = troupe.Method[playerSheetArgs, playerSheetReply]{
+var playerSheet = troupe.Method[wire.Empty, playerSheetReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Sheet",
 		Number: 4,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeSheet,
-	AppendArgs:  playerSheetAppendArgs,
-	ParseArgs:   playerSheetParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerSheetAppendReply,
 	ParseReply:  playerSheetParseReply,
 }
 
-func playerInvokeSheet(ctx context.Context, self any, _ *playerSheetArgs, reply *playerSheetReply) (err error) {
+func playerInvokeSheet(ctx context.Context, self any, _ *wire.Empty, reply *playerSheetReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Sheet(ctx)
 	return err
 }
@@ -1607,10 +1566,7 @@ type playerCompensateArgs struct {
 	Gold int64 `troupe:"1"`
 }
 
-type playerCompensateReply struct {
-}
-
-var playerCompensate = troupe.Method[playerCompensateArgs, playerCompensateReply]{
+var playerCompensate = troupe.Method[playerCompensateArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Compensate",
 		Number:   44,
@@ -1623,11 +1579,11 @@ var playerCompensate = troupe.Method[playerCompensateArgs, playerCompensateReply
 	Invoke:      playerInvokeCompensate,
 	AppendArgs:  playerCompensateAppendArgs,
 	ParseArgs:   playerCompensateParseArgs,
-	AppendReply: playerCompensateAppendReply,
-	ParseReply:  playerCompensateParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeCompensate(ctx context.Context, self any, args *playerCompensateArgs, _ *playerCompensateReply) (err error) {
+func playerInvokeCompensate(ctx context.Context, self any, args *playerCompensateArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Compensate(ctx, args.Gold)
 	return err
 }
@@ -1636,10 +1592,7 @@ type playerSlewArgs struct {
 	Monster int32 `troupe:"1"`
 }
 
-type playerSlewReply struct {
-}
-
-var playerSlew = troupe.Method[playerSlewArgs, playerSlewReply]{
+var playerSlew = troupe.Method[playerSlewArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Slew",
 		Number:   33,
@@ -1649,35 +1602,29 @@ var playerSlew = troupe.Method[playerSlewArgs, playerSlewReply]{
 	Invoke:      playerInvokeSlew,
 	AppendArgs:  playerSlewAppendArgs,
 	ParseArgs:   playerSlewParseArgs,
-	AppendReply: playerSlewAppendReply,
-	ParseReply:  playerSlewParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSlew(ctx context.Context, self any, args *playerSlewArgs, _ *playerSlewReply) (err error) {
+func playerInvokeSlew(ctx context.Context, self any, args *playerSlewArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Slew(ctx, args.Monster)
 	return err
 }
 
-type playerSkipTasksArgs struct {
-}
-
-type playerSkipTasksReply struct {
-}
-
-var playerSkipTasks = troupe.Method[playerSkipTasksArgs, playerSkipTasksReply]{
+var playerSkipTasks = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "SkipTasks",
 		Number: 35,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeSkipTasks,
-	AppendArgs:  playerSkipTasksAppendArgs,
-	ParseArgs:   playerSkipTasksParseArgs,
-	AppendReply: playerSkipTasksAppendReply,
-	ParseReply:  playerSkipTasksParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSkipTasks(ctx context.Context, self any, _ *playerSkipTasksArgs, _ *playerSkipTasksReply) (err error) {
+func playerInvokeSkipTasks(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).SkipTasks(ctx)
 	return err
 }
@@ -1744,10 +1691,7 @@ type playerUseArgs struct {
 	Item int32 `troupe:"1"`
 }
 
-type playerUseReply struct {
-}
-
-var playerUse = troupe.Method[playerUseArgs, playerUseReply]{
+var playerUse = troupe.Method[playerUseArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Use",
 		Number:   19,
@@ -1757,36 +1701,33 @@ var playerUse = troupe.Method[playerUseArgs, playerUseReply]{
 	Invoke:      playerInvokeUse,
 	AppendArgs:  playerUseAppendArgs,
 	ParseArgs:   playerUseParseArgs,
-	AppendReply: playerUseAppendReply,
-	ParseReply:  playerUseParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeUse(ctx context.Context, self any, args *playerUseArgs, _ *playerUseReply) (err error) {
+func playerInvokeUse(ctx context.Context, self any, args *playerUseArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Use(ctx, args.Item)
 	return err
-}
-
-type playerWaresArgs struct {
 }
 
 type playerWaresReply struct {
 	R0 []Ware `troupe:"1"`
 }
 
-var playerWares = troupe.Method[playerWaresArgs, playerWaresReply]{
+var playerWares = troupe.Method[wire.Empty, playerWaresReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Wares",
 		Number: 20,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeWares,
-	AppendArgs:  playerWaresAppendArgs,
-	ParseArgs:   playerWaresParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerWaresAppendReply,
 	ParseReply:  playerWaresParseReply,
 }
 
-func playerInvokeWares(ctx context.Context, self any, _ *playerWaresArgs, reply *playerWaresReply) (err error) {
+func playerInvokeWares(ctx context.Context, self any, _ *wire.Empty, reply *playerWaresReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Wares(ctx)
 	return err
 }
@@ -1826,10 +1767,7 @@ type playerTeleportArgs struct {
 	Y    float32 `troupe:"3"`
 }
 
-type playerTeleportReply struct {
-}
-
-var playerTeleport = troupe.Method[playerTeleportArgs, playerTeleportReply]{
+var playerTeleport = troupe.Method[playerTeleportArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Teleport",
 		Number:   22,
@@ -1839,11 +1777,11 @@ var playerTeleport = troupe.Method[playerTeleportArgs, playerTeleportReply]{
 	Invoke:      playerInvokeTeleport,
 	AppendArgs:  playerTeleportAppendArgs,
 	ParseArgs:   playerTeleportParseArgs,
-	AppendReply: playerTeleportAppendReply,
-	ParseReply:  playerTeleportParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeTeleport(ctx context.Context, self any, args *playerTeleportArgs, _ *playerTeleportReply) (err error) {
+func playerInvokeTeleport(ctx context.Context, self any, args *playerTeleportArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Teleport(ctx, args.Zone, args.X, args.Y)
 	return err
 }
@@ -1854,10 +1792,7 @@ type playerSayArgs struct {
 	Text    string `troupe:"3"`
 }
 
-type playerSayReply struct {
-}
-
-var playerSay = troupe.Method[playerSayArgs, playerSayReply]{
+var playerSay = troupe.Method[playerSayArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Say",
 		Number:   5,
@@ -1868,11 +1803,11 @@ var playerSay = troupe.Method[playerSayArgs, playerSayReply]{
 	Invoke:      playerInvokeSay,
 	AppendArgs:  playerSayAppendArgs,
 	ParseArgs:   playerSayParseArgs,
-	AppendReply: playerSayAppendReply,
-	ParseReply:  playerSayParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSay(ctx context.Context, self any, args *playerSayArgs, _ *playerSayReply) (err error) {
+func playerInvokeSay(ctx context.Context, self any, args *playerSayArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Say(ctx, args.Channel, args.To, args.Text)
 	return err
 }
@@ -1882,10 +1817,7 @@ type playerHearArgs struct {
 	From int64     `troupe:"2"`
 }
 
-type playerHearReply struct {
-}
-
-var playerHear = troupe.Method[playerHearArgs, playerHearReply]{
+var playerHear = troupe.Method[playerHearArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Hear",
 		Number:   6,
@@ -1895,11 +1827,11 @@ var playerHear = troupe.Method[playerHearArgs, playerHearReply]{
 	Invoke:      playerInvokeHear,
 	AppendArgs:  playerHearAppendArgs,
 	ParseArgs:   playerHearParseArgs,
-	AppendReply: playerHearAppendReply,
-	ParseReply:  playerHearParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeHear(ctx context.Context, self any, args *playerHearArgs, _ *playerHearReply) (err error) {
+func playerInvokeHear(ctx context.Context, self any, args *playerHearArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Hear(ctx, args.Line, args.From)
 	return err
 }
@@ -1908,10 +1840,7 @@ type playerUnheardArgs struct {
 	Name string `troupe:"1"`
 }
 
-type playerUnheardReply struct {
-}
-
-var playerUnheard = troupe.Method[playerUnheardArgs, playerUnheardReply]{
+var playerUnheard = troupe.Method[playerUnheardArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Unheard",
 		Number:   31,
@@ -1921,11 +1850,11 @@ var playerUnheard = troupe.Method[playerUnheardArgs, playerUnheardReply]{
 	Invoke:      playerInvokeUnheard,
 	AppendArgs:  playerUnheardAppendArgs,
 	ParseArgs:   playerUnheardParseArgs,
-	AppendReply: playerUnheardAppendReply,
-	ParseReply:  playerUnheardParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeUnheard(ctx context.Context, self any, args *playerUnheardArgs, _ *playerUnheardReply) (err error) {
+func playerInvokeUnheard(ctx context.Context, self any, args *playerUnheardArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Unheard(ctx, args.Name)
 	return err
 }
@@ -1934,10 +1863,7 @@ type playerFoundGuildArgs struct {
 	Name string `troupe:"1"`
 }
 
-type playerFoundGuildReply struct {
-}
-
-var playerFoundGuild = troupe.Method[playerFoundGuildArgs, playerFoundGuildReply]{
+var playerFoundGuild = troupe.Method[playerFoundGuildArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "FoundGuild",
 		Number:   7,
@@ -1947,11 +1873,11 @@ var playerFoundGuild = troupe.Method[playerFoundGuildArgs, playerFoundGuildReply
 	Invoke:      playerInvokeFoundGuild,
 	AppendArgs:  playerFoundGuildAppendArgs,
 	ParseArgs:   playerFoundGuildParseArgs,
-	AppendReply: playerFoundGuildAppendReply,
-	ParseReply:  playerFoundGuildParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeFoundGuild(ctx context.Context, self any, args *playerFoundGuildArgs, _ *playerFoundGuildReply) (err error) {
+func playerInvokeFoundGuild(ctx context.Context, self any, args *playerFoundGuildArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).FoundGuild(ctx, args.Name)
 	return err
 }
@@ -1960,10 +1886,7 @@ type playerJoinGuildArgs struct {
 	Name string `troupe:"1"`
 }
 
-type playerJoinGuildReply struct {
-}
-
-var playerJoinGuild = troupe.Method[playerJoinGuildArgs, playerJoinGuildReply]{
+var playerJoinGuild = troupe.Method[playerJoinGuildArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "JoinGuild",
 		Number:   8,
@@ -1973,85 +1896,73 @@ var playerJoinGuild = troupe.Method[playerJoinGuildArgs, playerJoinGuildReply]{
 	Invoke:      playerInvokeJoinGuild,
 	AppendArgs:  playerJoinGuildAppendArgs,
 	ParseArgs:   playerJoinGuildParseArgs,
-	AppendReply: playerJoinGuildAppendReply,
-	ParseReply:  playerJoinGuildParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeJoinGuild(ctx context.Context, self any, args *playerJoinGuildArgs, _ *playerJoinGuildReply) (err error) {
+func playerInvokeJoinGuild(ctx context.Context, self any, args *playerJoinGuildArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).JoinGuild(ctx, args.Name)
 	return err
 }
 
-type playerLeaveGuildArgs struct {
-}
-
-type playerLeaveGuildReply struct {
-}
-
-var playerLeaveGuild = troupe.Method[playerLeaveGuildArgs, playerLeaveGuildReply]{
+var playerLeaveGuild = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "LeaveGuild",
 		Number: 9,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeLeaveGuild,
-	AppendArgs:  playerLeaveGuildAppendArgs,
-	ParseArgs:   playerLeaveGuildParseArgs,
-	AppendReply: playerLeaveGuildAppendReply,
-	ParseReply:  playerLeaveGuildParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeLeaveGuild(ctx context.Context, self any, _ *playerLeaveGuildArgs, _ *playerLeaveGuildReply) (err error) {
+func playerInvokeLeaveGuild(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).LeaveGuild(ctx)
 	return err
-}
-
-type playerGuildMembersArgs struct {
 }
 
 type playerGuildMembersReply struct {
 	R0 []string `troupe:"1"`
 }
 
-var playerGuildMembers = troupe.Method[playerGuildMembersArgs, playerGuildMembersReply]{
+var playerGuildMembers = troupe.Method[wire.Empty, playerGuildMembersReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "GuildMembers",
 		Number: 10,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeGuildMembers,
-	AppendArgs:  playerGuildMembersAppendArgs,
-	ParseArgs:   playerGuildMembersParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerGuildMembersAppendReply,
 	ParseReply:  playerGuildMembersParseReply,
 }
 
-func playerInvokeGuildMembers(ctx context.Context, self any, _ *playerGuildMembersArgs, reply *playerGuildMembersReply) (err error) {
+func playerInvokeGuildMembers(ctx context.Context, self any, _ *wire.Empty, reply *playerGuildMembersReply) (err error) {
 	reply.R0, err = self.(playerHandlers).GuildMembers(ctx)
 	return err
-}
-
-type playerRankingArgs struct {
 }
 
 type playerRankingReply struct {
 	R0 []Standing `troupe:"1"`
 }
 
-var playerRanking = troupe.Method[playerRankingArgs, playerRankingReply]{
+var playerRanking = troupe.Method[wire.Empty, playerRankingReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Ranking",
 		Number: 11,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeRanking,
-	AppendArgs:  playerRankingAppendArgs,
-	ParseArgs:   playerRankingParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerRankingAppendReply,
 	ParseReply:  playerRankingParseReply,
 }
 
-func playerInvokeRanking(ctx context.Context, self any, _ *playerRankingArgs, reply *playerRankingReply) (err error) {
+func playerInvokeRanking(ctx context.Context, self any, _ *wire.Empty, reply *playerRankingReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Ranking(ctx)
 	return err
 }
@@ -2065,10 +1976,7 @@ type playerWriteArgs struct {
 	Count   int32  `troupe:"6"`
 }
 
-type playerWriteReply struct {
-}
-
-var playerWrite = troupe.Method[playerWriteArgs, playerWriteReply]{
+var playerWrite = troupe.Method[playerWriteArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Write",
 		Number:   12,
@@ -2079,11 +1987,11 @@ var playerWrite = troupe.Method[playerWriteArgs, playerWriteReply]{
 	Invoke:      playerInvokeWrite,
 	AppendArgs:  playerWriteAppendArgs,
 	ParseArgs:   playerWriteParseArgs,
-	AppendReply: playerWriteAppendReply,
-	ParseReply:  playerWriteParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeWrite(ctx context.Context, self any, args *playerWriteArgs, _ *playerWriteReply) (err error) {
+func playerInvokeWrite(ctx context.Context, self any, args *playerWriteArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Write(ctx, args.To, args.Subject, args.Text, args.Gold, args.Item, args.Count)
 	return err
 }
@@ -2092,10 +2000,7 @@ type playerReturnedArgs struct {
 	L Letter `troupe:"1"`
 }
 
-type playerReturnedReply struct {
-}
-
-var playerReturned = troupe.Method[playerReturnedArgs, playerReturnedReply]{
+var playerReturned = troupe.Method[playerReturnedArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Returned",
 		Number:   34,
@@ -2106,11 +2011,11 @@ var playerReturned = troupe.Method[playerReturnedArgs, playerReturnedReply]{
 	Invoke:      playerInvokeReturned,
 	AppendArgs:  playerReturnedAppendArgs,
 	ParseArgs:   playerReturnedParseArgs,
-	AppendReply: playerReturnedAppendReply,
-	ParseReply:  playerReturnedParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeReturned(ctx context.Context, self any, args *playerReturnedArgs, _ *playerReturnedReply) (err error) {
+func playerInvokeReturned(ctx context.Context, self any, args *playerReturnedArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Returned(ctx, args.L)
 	return err
 }
@@ -2120,10 +2025,7 @@ type playerNotifiedArgs struct {
 	Subject string `troupe:"2"`
 }
 
-type playerNotifiedReply struct {
-}
-
-var playerNotified = troupe.Method[playerNotifiedArgs, playerNotifiedReply]{
+var playerNotified = troupe.Method[playerNotifiedArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Notified",
 		Number:   14,
@@ -2133,36 +2035,33 @@ var playerNotified = troupe.Method[playerNotifiedArgs, playerNotifiedReply]{
 	Invoke:      playerInvokeNotified,
 	AppendArgs:  playerNotifiedAppendArgs,
 	ParseArgs:   playerNotifiedParseArgs,
-	AppendReply: playerNotifiedAppendReply,
-	ParseReply:  playerNotifiedParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeNotified(ctx context.Context, self any, args *playerNotifiedArgs, _ *playerNotifiedReply) (err error) {
+func playerInvokeNotified(ctx context.Context, self any, args *playerNotifiedArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Notified(ctx, args.From, args.Subject)
 	return err
-}
-
-type playerInboxArgs struct {
 }
 
 type playerInboxReply struct {
 	R0 []Letter `troupe:"1"`
 }
 
-var playerInbox = troupe.Method[playerInboxArgs, playerInboxReply]{
+var playerInbox = troupe.Method[wire.Empty, playerInboxReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Inbox",
 		Number: 15,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeInbox,
-	AppendArgs:  playerInboxAppendArgs,
-	ParseArgs:   playerInboxParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerInboxAppendReply,
 	ParseReply:  playerInboxParseReply,
 }
 
-func playerInvokeInbox(ctx context.Context, self any, _ *playerInboxArgs, reply *playerInboxReply) (err error) {
+func playerInvokeInbox(ctx context.Context, self any, _ *wire.Empty, reply *playerInboxReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Inbox(ctx)
 	return err
 }
@@ -2171,10 +2070,7 @@ type playerClaimArgs struct {
 	Letter int64 `troupe:"1"`
 }
 
-type playerClaimReply struct {
-}
-
-var playerClaim = troupe.Method[playerClaimArgs, playerClaimReply]{
+var playerClaim = troupe.Method[playerClaimArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Claim",
 		Number:   16,
@@ -2184,11 +2080,11 @@ var playerClaim = troupe.Method[playerClaimArgs, playerClaimReply]{
 	Invoke:      playerInvokeClaim,
 	AppendArgs:  playerClaimAppendArgs,
 	ParseArgs:   playerClaimParseArgs,
-	AppendReply: playerClaimAppendReply,
-	ParseReply:  playerClaimParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeClaim(ctx context.Context, self any, args *playerClaimArgs, _ *playerClaimReply) (err error) {
+func playerInvokeClaim(ctx context.Context, self any, args *playerClaimArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Claim(ctx, args.Letter)
 	return err
 }
@@ -2197,10 +2093,7 @@ type playerOpenTradeArgs struct {
 	Name string `troupe:"1"`
 }
 
-type playerOpenTradeReply struct {
-}
-
-var playerOpenTrade = troupe.Method[playerOpenTradeArgs, playerOpenTradeReply]{
+var playerOpenTrade = troupe.Method[playerOpenTradeArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "OpenTrade",
 		Number:   36,
@@ -2211,11 +2104,11 @@ var playerOpenTrade = troupe.Method[playerOpenTradeArgs, playerOpenTradeReply]{
 	Invoke:      playerInvokeOpenTrade,
 	AppendArgs:  playerOpenTradeAppendArgs,
 	ParseArgs:   playerOpenTradeParseArgs,
-	AppendReply: playerOpenTradeAppendReply,
-	ParseReply:  playerOpenTradeParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeOpenTrade(ctx context.Context, self any, args *playerOpenTradeArgs, _ *playerOpenTradeReply) (err error) {
+func playerInvokeOpenTrade(ctx context.Context, self any, args *playerOpenTradeArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).OpenTrade(ctx, args.Name)
 	return err
 }
@@ -2225,10 +2118,7 @@ type playerOfferTradeArgs struct {
 	Offer Goods `troupe:"2"`
 }
 
-type playerOfferTradeReply struct {
-}
-
-var playerOfferTrade = troupe.Method[playerOfferTradeArgs, playerOfferTradeReply]{
+var playerOfferTrade = troupe.Method[playerOfferTradeArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "OfferTrade",
 		Number:   37,
@@ -2239,11 +2129,11 @@ var playerOfferTrade = troupe.Method[playerOfferTradeArgs, playerOfferTradeReply
 	Invoke:      playerInvokeOfferTrade,
 	AppendArgs:  playerOfferTradeAppendArgs,
 	ParseArgs:   playerOfferTradeParseArgs,
-	AppendReply: playerOfferTradeAppendReply,
-	ParseReply:  playerOfferTradeParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeOfferTrade(ctx context.Context, self any, args *playerOfferTradeArgs, _ *playerOfferTradeReply) (err error) {
+func playerInvokeOfferTrade(ctx context.Context, self any, args *playerOfferTradeArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).OfferTrade(ctx, args.Trade, args.Offer)
 	return err
 }
@@ -2253,10 +2143,7 @@ type playerConfirmTradeArgs struct {
 	Revision int32 `troupe:"2"`
 }
 
-type playerConfirmTradeReply struct {
-}
-
-var playerConfirmTrade = troupe.Method[playerConfirmTradeArgs, playerConfirmTradeReply]{
+var playerConfirmTrade = troupe.Method[playerConfirmTradeArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "ConfirmTrade",
 		Number:   38,
@@ -2267,11 +2154,11 @@ var playerConfirmTrade = troupe.Method[playerConfirmTradeArgs, playerConfirmTrad
 	Invoke:      playerInvokeConfirmTrade,
 	AppendArgs:  playerConfirmTradeAppendArgs,
 	ParseArgs:   playerConfirmTradeParseArgs,
-	AppendReply: playerConfirmTradeAppendReply,
-	ParseReply:  playerConfirmTradeParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeConfirmTrade(ctx context.Context, self any, args *playerConfirmTradeArgs, _ *playerConfirmTradeReply) (err error) {
+func playerInvokeConfirmTrade(ctx context.Context, self any, args *playerConfirmTradeArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).ConfirmTrade(ctx, args.Trade, args.Revision)
 	return err
 }
@@ -2280,10 +2167,7 @@ type playerCancelTradeArgs struct {
 	Trade int64 `troupe:"1"`
 }
 
-type playerCancelTradeReply struct {
-}
-
-var playerCancelTrade = troupe.Method[playerCancelTradeArgs, playerCancelTradeReply]{
+var playerCancelTrade = troupe.Method[playerCancelTradeArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "CancelTrade",
 		Number:   39,
@@ -2294,11 +2178,11 @@ var playerCancelTrade = troupe.Method[playerCancelTradeArgs, playerCancelTradeRe
 	Invoke:      playerInvokeCancelTrade,
 	AppendArgs:  playerCancelTradeAppendArgs,
 	ParseArgs:   playerCancelTradeParseArgs,
-	AppendReply: playerCancelTradeAppendReply,
-	ParseReply:  playerCancelTradeParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeCancelTrade(ctx context.Context, self any, args *playerCancelTradeArgs, _ *playerCancelTradeReply) (err error) {
+func playerInvokeCancelTrade(ctx context.Context, self any, args *playerCancelTradeArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).CancelTrade(ctx, args.Trade)
 	return err
 }
@@ -2307,10 +2191,7 @@ type playerTradeClosedArgs struct {
 	Trade int64 `troupe:"1"`
 }
 
-type playerTradeClosedReply struct {
-}
-
-var playerTradeClosed = troupe.Method[playerTradeClosedArgs, playerTradeClosedReply]{
+var playerTradeClosed = troupe.Method[playerTradeClosedArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "TradeClosed",
 		Number:   40,
@@ -2320,11 +2201,11 @@ var playerTradeClosed = troupe.Method[playerTradeClosedArgs, playerTradeClosedRe
 	Invoke:      playerInvokeTradeClosed,
 	AppendArgs:  playerTradeClosedAppendArgs,
 	ParseArgs:   playerTradeClosedParseArgs,
-	AppendReply: playerTradeClosedAppendReply,
-	ParseReply:  playerTradeClosedParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeTradeClosed(ctx context.Context, self any, args *playerTradeClosedArgs, _ *playerTradeClosedReply) (err error) {
+func playerInvokeTradeClosed(ctx context.Context, self any, args *playerTradeClosedArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).TradeClosed(ctx, args.Trade)
 	return err
 }
@@ -2335,10 +2216,7 @@ type playerBeginTradeArgs struct {
 	Name    string `troupe:"3"`
 }
 
-type playerBeginTradeReply struct {
-}
-
-var playerBeginTrade = troupe.Method[playerBeginTradeArgs, playerBeginTradeReply]{
+var playerBeginTrade = troupe.Method[playerBeginTradeArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "BeginTrade",
 		Number:   41,
@@ -2349,11 +2227,11 @@ var playerBeginTrade = troupe.Method[playerBeginTradeArgs, playerBeginTradeReply
 	Invoke:      playerInvokeBeginTrade,
 	AppendArgs:  playerBeginTradeAppendArgs,
 	ParseArgs:   playerBeginTradeParseArgs,
-	AppendReply: playerBeginTradeAppendReply,
-	ParseReply:  playerBeginTradeParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeBeginTrade(ctx context.Context, self any, args *playerBeginTradeArgs, _ *playerBeginTradeReply) (err error) {
+func playerInvokeBeginTrade(ctx context.Context, self any, args *playerBeginTradeArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).BeginTrade(ctx, args.Trade, args.Partner, args.Name)
 	return err
 }
@@ -2364,10 +2242,7 @@ type playerSetOfferArgs struct {
 	Offer Goods `troupe:"3"`
 }
 
-type playerSetOfferReply struct {
-}
-
-var playerSetOffer = troupe.Method[playerSetOfferArgs, playerSetOfferReply]{
+var playerSetOffer = troupe.Method[playerSetOfferArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "SetOffer",
 		Number:   42,
@@ -2378,11 +2253,11 @@ var playerSetOffer = troupe.Method[playerSetOfferArgs, playerSetOfferReply]{
 	Invoke:      playerInvokeSetOffer,
 	AppendArgs:  playerSetOfferAppendArgs,
 	ParseArgs:   playerSetOfferParseArgs,
-	AppendReply: playerSetOfferAppendReply,
-	ParseReply:  playerSetOfferParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSetOffer(ctx context.Context, self any, args *playerSetOfferArgs, _ *playerSetOfferReply) (err error) {
+func playerInvokeSetOffer(ctx context.Context, self any, args *playerSetOfferArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).SetOffer(ctx, args.Trade, args.By, args.Offer)
 	return err
 }
@@ -2393,10 +2268,7 @@ type playerAgreeArgs struct {
 	Revision int32 `troupe:"3"`
 }
 
-type playerAgreeReply struct {
-}
-
-var playerAgree = troupe.Method[playerAgreeArgs, playerAgreeReply]{
+var playerAgree = troupe.Method[playerAgreeArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Agree",
 		Number:   43,
@@ -2407,11 +2279,11 @@ var playerAgree = troupe.Method[playerAgreeArgs, playerAgreeReply]{
 	Invoke:      playerInvokeAgree,
 	AppendArgs:  playerAgreeAppendArgs,
 	ParseArgs:   playerAgreeParseArgs,
-	AppendReply: playerAgreeAppendReply,
-	ParseReply:  playerAgreeParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeAgree(ctx context.Context, self any, args *playerAgreeArgs, _ *playerAgreeReply) (err error) {
+func playerInvokeAgree(ctx context.Context, self any, args *playerAgreeArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Agree(ctx, args.Trade, args.By, args.Revision)
 	return err
 }
@@ -2422,10 +2294,7 @@ type playerMoveArgs struct {
 	Seq int32 `troupe:"3"`
 }
 
-type playerMoveReply struct {
-}
-
-var playerMove = troupe.Method[playerMoveArgs, playerMoveReply]{
+var playerMove = troupe.Method[playerMoveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:      "Move",
 		Number:    23,
@@ -2437,11 +2306,11 @@ var playerMove = troupe.Method[playerMoveArgs, playerMoveReply]{
 	Invoke:      playerInvokeMove,
 	AppendArgs:  playerMoveAppendArgs,
 	ParseArgs:   playerMoveParseArgs,
-	AppendReply: playerMoveAppendReply,
-	ParseReply:  playerMoveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeMove(ctx context.Context, self any, args *playerMoveArgs, _ *playerMoveReply) (err error) {
+func playerInvokeMove(ctx context.Context, self any, args *playerMoveArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Move(ctx, args.X, args.Y, args.Seq)
 	return err
 }
@@ -2453,10 +2322,7 @@ type playerCrossArgs struct {
 	Y    float32 `troupe:"4"`
 }
 
-type playerCrossReply struct {
-}
-
-var playerCross = troupe.Method[playerCrossArgs, playerCrossReply]{
+var playerCross = troupe.Method[playerCrossArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Cross",
 		Number:   32,
@@ -2466,11 +2332,11 @@ var playerCross = troupe.Method[playerCrossArgs, playerCrossReply]{
 	Invoke:      playerInvokeCross,
 	AppendArgs:  playerCrossAppendArgs,
 	ParseArgs:   playerCrossParseArgs,
-	AppendReply: playerCrossAppendReply,
-	ParseReply:  playerCrossParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeCross(ctx context.Context, self any, args *playerCrossArgs, _ *playerCrossReply) (err error) {
+func playerInvokeCross(ctx context.Context, self any, args *playerCrossArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Cross(ctx, args.From, args.To, args.X, args.Y)
 	return err
 }
@@ -2479,10 +2345,7 @@ type playerUnknownArgs struct {
 	Zone int64 `troupe:"1"`
 }
 
-type playerUnknownReply struct {
-}
-
-var playerUnknown = troupe.Method[playerUnknownArgs, playerUnknownReply]{
+var playerUnknown = troupe.Method[playerUnknownArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Unknown",
 		Number:   24,
@@ -2492,11 +2355,11 @@ var playerUnknown = troupe.Method[playerUnknownArgs, playerUnknownReply]{
 	Invoke:      playerInvokeUnknown,
 	AppendArgs:  playerUnknownAppendArgs,
 	ParseArgs:   playerUnknownParseArgs,
-	AppendReply: playerUnknownAppendReply,
-	ParseReply:  playerUnknownParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeUnknown(ctx context.Context, self any, args *playerUnknownArgs, _ *playerUnknownReply) (err error) {
+func playerInvokeUnknown(ctx context.Context, self any, args *playerUnknownArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Unknown(ctx, args.Zone)
 	return err
 }
@@ -2505,10 +2368,7 @@ type playerEnteredArgs struct {
 	E ZoneEvent `troupe:"1"`
 }
 
-type playerEnteredReply struct {
-}
-
-var playerEntered = troupe.Method[playerEnteredArgs, playerEnteredReply]{
+var playerEntered = troupe.Method[playerEnteredArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Entered",
 		Number:   25,
@@ -2518,36 +2378,33 @@ var playerEntered = troupe.Method[playerEnteredArgs, playerEnteredReply]{
 	Invoke:      playerInvokeEntered,
 	AppendArgs:  playerEnteredAppendArgs,
 	ParseArgs:   playerEnteredParseArgs,
-	AppendReply: playerEnteredAppendReply,
-	ParseReply:  playerEnteredParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeEntered(ctx context.Context, self any, args *playerEnteredArgs, _ *playerEnteredReply) (err error) {
+func playerInvokeEntered(ctx context.Context, self any, args *playerEnteredArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Entered(ctx, args.E)
 	return err
-}
-
-type playerWhereArgs struct {
 }
 
 type playerWhereReply struct {
 	R0 Place `troupe:"1"`
 }
 
-var playerWhere = troupe.Method[playerWhereArgs, playerWhereReply]{
+var playerWhere = troupe.Method[wire.Empty, playerWhereReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Where",
 		Number: 26,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeWhere,
-	AppendArgs:  playerWhereAppendArgs,
-	ParseArgs:   playerWhereParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerWhereAppendReply,
 	ParseReply:  playerWhereParseReply,
 }
 
-func playerInvokeWhere(ctx context.Context, self any, _ *playerWhereArgs, reply *playerWhereReply) (err error) {
+func playerInvokeWhere(ctx context.Context, self any, _ *wire.Empty, reply *playerWhereReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Where(ctx)
 	return err
 }
@@ -2556,10 +2413,7 @@ type playerAttackArgs struct {
 	Handle int32 `troupe:"1"`
 }
 
-type playerAttackReply struct {
-}
-
-var playerAttack = troupe.Method[playerAttackArgs, playerAttackReply]{
+var playerAttack = troupe.Method[playerAttackArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Attack",
 		Number:   27,
@@ -2570,11 +2424,11 @@ var playerAttack = troupe.Method[playerAttackArgs, playerAttackReply]{
 	Invoke:      playerInvokeAttack,
 	AppendArgs:  playerAttackAppendArgs,
 	ParseArgs:   playerAttackParseArgs,
-	AppendReply: playerAttackAppendReply,
-	ParseReply:  playerAttackParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeAttack(ctx context.Context, self any, args *playerAttackArgs, _ *playerAttackReply) (err error) {
+func playerInvokeAttack(ctx context.Context, self any, args *playerAttackArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Attack(ctx, args.Handle)
 	return err
 }
@@ -2586,10 +2440,7 @@ type playerRewardArgs struct {
 	Count int32 `troupe:"4"`
 }
 
-type playerRewardReply struct {
-}
-
-var playerReward = troupe.Method[playerRewardArgs, playerRewardReply]{
+var playerReward = troupe.Method[playerRewardArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Reward",
 		Number:   28,
@@ -2599,11 +2450,11 @@ var playerReward = troupe.Method[playerRewardArgs, playerRewardReply]{
 	Invoke:      playerInvokeReward,
 	AppendArgs:  playerRewardAppendArgs,
 	ParseArgs:   playerRewardParseArgs,
-	AppendReply: playerRewardAppendReply,
-	ParseReply:  playerRewardParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeReward(ctx context.Context, self any, args *playerRewardArgs, _ *playerRewardReply) (err error) {
+func playerInvokeReward(ctx context.Context, self any, args *playerRewardArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Reward(ctx, args.Gold, args.Xp, args.Item, args.Count)
 	return err
 }
@@ -2613,10 +2464,7 @@ type playerHealthArgs struct {
 	Died bool  `troupe:"2"`
 }
 
-type playerHealthReply struct {
-}
-
-var playerHealth = troupe.Method[playerHealthArgs, playerHealthReply]{
+var playerHealth = troupe.Method[playerHealthArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Health",
 		Number:   29,
@@ -2626,11 +2474,11 @@ var playerHealth = troupe.Method[playerHealthArgs, playerHealthReply]{
 	Invoke:      playerInvokeHealth,
 	AppendArgs:  playerHealthAppendArgs,
 	ParseArgs:   playerHealthParseArgs,
-	AppendReply: playerHealthAppendReply,
-	ParseReply:  playerHealthParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeHealth(ctx context.Context, self any, args *playerHealthArgs, _ *playerHealthReply) (err error) {
+func playerInvokeHealth(ctx context.Context, self any, args *playerHealthArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Health(ctx, args.Hp, args.Died)
 	return err
 }
@@ -2640,10 +2488,7 @@ type playerPlacedArgs struct {
 	Y float32 `troupe:"2"`
 }
 
-type playerPlacedReply struct {
-}
-
-var playerPlaced = troupe.Method[playerPlacedArgs, playerPlacedReply]{
+var playerPlaced = troupe.Method[playerPlacedArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Placed",
 		Number:   30,
@@ -2653,11 +2498,11 @@ var playerPlaced = troupe.Method[playerPlacedArgs, playerPlacedReply]{
 	Invoke:      playerInvokePlaced,
 	AppendArgs:  playerPlacedAppendArgs,
 	ParseArgs:   playerPlacedParseArgs,
-	AppendReply: playerPlacedAppendReply,
-	ParseReply:  playerPlacedParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokePlaced(ctx context.Context, self any, args *playerPlacedArgs, _ *playerPlacedReply) (err error) {
+func playerInvokePlaced(ctx context.Context, self any, args *playerPlacedArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Placed(ctx, args.X, args.Y)
 	return err
 }
@@ -2728,10 +2573,7 @@ type rankScoreArgs struct {
 	S Standing `troupe:"1"`
 }
 
-type rankScoreReply struct {
-}
-
-var rankScore = troupe.Method[rankScoreArgs, rankScoreReply]{
+var rankScore = troupe.Method[rankScoreArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Score",
 		Number:   1,
@@ -2741,11 +2583,11 @@ var rankScore = troupe.Method[rankScoreArgs, rankScoreReply]{
 	Invoke:      rankInvokeScore,
 	AppendArgs:  rankScoreAppendArgs,
 	ParseArgs:   rankScoreParseArgs,
-	AppendReply: rankScoreAppendReply,
-	ParseReply:  rankScoreParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func rankInvokeScore(ctx context.Context, self any, args *rankScoreArgs, _ *rankScoreReply) (err error) {
+func rankInvokeScore(ctx context.Context, self any, args *rankScoreArgs, _ *wire.Empty) (err error) {
 	err = self.(rankHandlers).Score(ctx, args.S)
 	return err
 }
@@ -2801,13 +2643,13 @@ func (r VaultRef) With(ctx context.Context) VaultRef {
 //
 // Secret returns the secret. The first call creates and saves it.
 func (r VaultRef) Secret(ctx context.Context) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &vaultSecret, vaultSecretArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &vaultSecret, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendSecret sends a one-way message to Vault.Secret without waiting.
 func (r VaultRef) SendSecret() error {
-	return troupe.Post(r.Handle, &vaultSecret, vaultSecretArgs{})
+	return troupe.Post(r.Handle, &vaultSecret, wire.Empty{})
 }
 
 // vaultHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -2825,27 +2667,24 @@ var vaultMethods = []troupe.AnyMethod{&vaultSecret}
 // TroupeMethods implements troupe.Dispatcher.
 func (*Vault) TroupeMethods() []troupe.AnyMethod { return vaultMethods }
 
-type vaultSecretArgs struct {
-}
-
 type vaultSecretReply struct {
 	R0 []byte `troupe:"1"`
 }
 
-var vaultSecret = troupe.Method[vaultSecretArgs, vaultSecretReply]{
+var vaultSecret = troupe.Method[wire.Empty, vaultSecretReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Secret",
 		Number: 1,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      vaultInvokeSecret,
-	AppendArgs:  vaultSecretAppendArgs,
-	ParseArgs:   vaultSecretParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: vaultSecretAppendReply,
 	ParseReply:  vaultSecretParseReply,
 }
 
-func vaultInvokeSecret(ctx context.Context, self any, _ *vaultSecretArgs, reply *vaultSecretReply) (err error) {
+func vaultInvokeSecret(ctx context.Context, self any, _ *wire.Empty, reply *vaultSecretReply) (err error) {
 	reply.R0, err = self.(vaultHandlers).Secret(ctx)
 	return err
 }
@@ -2931,13 +2770,13 @@ func (r ZoneRef) SendHeal(player int64, hp int32) error {
 //
 // Status is for the console.
 func (r ZoneRef) Status(ctx context.Context) (ZoneStatus, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &zoneStatus, zoneStatusArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &zoneStatus, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendStatus sends a one-way message to Zone.Status without waiting.
 func (r ZoneRef) SendStatus() error {
-	return troupe.Post(r.Handle, &zoneStatus, zoneStatusArgs{})
+	return troupe.Post(r.Handle, &zoneStatus, wire.Empty{})
 }
 
 // Spawn calls the handler Zone.Spawn and waits for its reply.
@@ -3006,10 +2845,7 @@ type zoneEnterArgs struct {
 	V Visitor `troupe:"1"`
 }
 
-type zoneEnterReply struct {
-}
-
-var zoneEnter = troupe.Method[zoneEnterArgs, zoneEnterReply]{
+var zoneEnter = troupe.Method[zoneEnterArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Enter",
 		Number:   1,
@@ -3019,11 +2855,11 @@ var zoneEnter = troupe.Method[zoneEnterArgs, zoneEnterReply]{
 	Invoke:      zoneInvokeEnter,
 	AppendArgs:  zoneEnterAppendArgs,
 	ParseArgs:   zoneEnterParseArgs,
-	AppendReply: zoneEnterAppendReply,
-	ParseReply:  zoneEnterParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func zoneInvokeEnter(ctx context.Context, self any, args *zoneEnterArgs, _ *zoneEnterReply) (err error) {
+func zoneInvokeEnter(ctx context.Context, self any, args *zoneEnterArgs, _ *wire.Empty) (err error) {
 	err = self.(zoneHandlers).Enter(ctx, args.V)
 	return err
 }
@@ -3032,10 +2868,7 @@ type zoneLeaveArgs struct {
 	Player int64 `troupe:"1"`
 }
 
-type zoneLeaveReply struct {
-}
-
-var zoneLeave = troupe.Method[zoneLeaveArgs, zoneLeaveReply]{
+var zoneLeave = troupe.Method[zoneLeaveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Leave",
 		Number:   2,
@@ -3045,11 +2878,11 @@ var zoneLeave = troupe.Method[zoneLeaveArgs, zoneLeaveReply]{
 	Invoke:      zoneInvokeLeave,
 	AppendArgs:  zoneLeaveAppendArgs,
 	ParseArgs:   zoneLeaveParseArgs,
-	AppendReply: zoneLeaveAppendReply,
-	ParseReply:  zoneLeaveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func zoneInvokeLeave(ctx context.Context, self any, args *zoneLeaveArgs, _ *zoneLeaveReply) (err error) {
+func zoneInvokeLeave(ctx context.Context, self any, args *zoneLeaveArgs, _ *wire.Empty) (err error) {
 	err = self.(zoneHandlers).Leave(ctx, args.Player)
 	return err
 }
@@ -3059,10 +2892,7 @@ type zoneTouchArgs struct {
 	Session gate.SessionRef `troupe:"2"`
 }
 
-type zoneTouchReply struct {
-}
-
-var zoneTouch = troupe.Method[zoneTouchArgs, zoneTouchReply]{
+var zoneTouch = troupe.Method[zoneTouchArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Touch",
 		Number:   3,
@@ -3072,11 +2902,11 @@ var zoneTouch = troupe.Method[zoneTouchArgs, zoneTouchReply]{
 	Invoke:      zoneInvokeTouch,
 	AppendArgs:  zoneTouchAppendArgs,
 	ParseArgs:   zoneTouchParseArgs,
-	AppendReply: zoneTouchAppendReply,
-	ParseReply:  zoneTouchParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func zoneInvokeTouch(ctx context.Context, self any, args *zoneTouchArgs, _ *zoneTouchReply) (err error) {
+func zoneInvokeTouch(ctx context.Context, self any, args *zoneTouchArgs, _ *wire.Empty) (err error) {
 	err = self.(zoneHandlers).Touch(ctx, args.Player, args.Session)
 	return err
 }
@@ -3086,10 +2916,7 @@ type zoneHealArgs struct {
 	Hp     int32 `troupe:"2"`
 }
 
-type zoneHealReply struct {
-}
-
-var zoneHeal = troupe.Method[zoneHealArgs, zoneHealReply]{
+var zoneHeal = troupe.Method[zoneHealArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Heal",
 		Number:   5,
@@ -3099,36 +2926,33 @@ var zoneHeal = troupe.Method[zoneHealArgs, zoneHealReply]{
 	Invoke:      zoneInvokeHeal,
 	AppendArgs:  zoneHealAppendArgs,
 	ParseArgs:   zoneHealParseArgs,
-	AppendReply: zoneHealAppendReply,
-	ParseReply:  zoneHealParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func zoneInvokeHeal(ctx context.Context, self any, args *zoneHealArgs, _ *zoneHealReply) (err error) {
+func zoneInvokeHeal(ctx context.Context, self any, args *zoneHealArgs, _ *wire.Empty) (err error) {
 	err = self.(zoneHandlers).Heal(ctx, args.Player, args.Hp)
 	return err
-}
-
-type zoneStatusArgs struct {
 }
 
 type zoneStatusReply struct {
 	R0 ZoneStatus `troupe:"1"`
 }
 
-var zoneStatus = troupe.Method[zoneStatusArgs, zoneStatusReply]{
+var zoneStatus = troupe.Method[wire.Empty, zoneStatusReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Status",
 		Number: 6,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      zoneInvokeStatus,
-	AppendArgs:  zoneStatusAppendArgs,
-	ParseArgs:   zoneStatusParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: zoneStatusAppendReply,
 	ParseReply:  zoneStatusParseReply,
 }
 
-func zoneInvokeStatus(ctx context.Context, self any, _ *zoneStatusArgs, reply *zoneStatusReply) (err error) {
+func zoneInvokeStatus(ctx context.Context, self any, _ *wire.Empty, reply *zoneStatusReply) (err error) {
 	reply.R0, err = self.(zoneHandlers).Status(ctx)
 	return err
 }
@@ -3140,10 +2964,7 @@ type zoneSpawnArgs struct {
 	Y       float32 `troupe:"4"`
 }
 
-type zoneSpawnReply struct {
-}
-
-var zoneSpawn = troupe.Method[zoneSpawnArgs, zoneSpawnReply]{
+var zoneSpawn = troupe.Method[zoneSpawnArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Spawn",
 		Number:   7,
@@ -3153,11 +2974,11 @@ var zoneSpawn = troupe.Method[zoneSpawnArgs, zoneSpawnReply]{
 	Invoke:      zoneInvokeSpawn,
 	AppendArgs:  zoneSpawnAppendArgs,
 	ParseArgs:   zoneSpawnParseArgs,
-	AppendReply: zoneSpawnAppendReply,
-	ParseReply:  zoneSpawnParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func zoneInvokeSpawn(ctx context.Context, self any, args *zoneSpawnArgs, _ *zoneSpawnReply) (err error) {
+func zoneInvokeSpawn(ctx context.Context, self any, args *zoneSpawnArgs, _ *wire.Empty) (err error) {
 	err = self.(zoneHandlers).Spawn(ctx, args.Monster, args.Count, args.X, args.Y)
 	return err
 }
@@ -3167,10 +2988,7 @@ type zoneAttackArgs struct {
 	Handle int32 `troupe:"2"`
 }
 
-type zoneAttackReply struct {
-}
-
-var zoneAttack = troupe.Method[zoneAttackArgs, zoneAttackReply]{
+var zoneAttack = troupe.Method[zoneAttackArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Attack",
 		Number:   8,
@@ -3180,11 +2998,11 @@ var zoneAttack = troupe.Method[zoneAttackArgs, zoneAttackReply]{
 	Invoke:      zoneInvokeAttack,
 	AppendArgs:  zoneAttackAppendArgs,
 	ParseArgs:   zoneAttackParseArgs,
-	AppendReply: zoneAttackAppendReply,
-	ParseReply:  zoneAttackParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func zoneInvokeAttack(ctx context.Context, self any, args *zoneAttackArgs, _ *zoneAttackReply) (err error) {
+func zoneInvokeAttack(ctx context.Context, self any, args *zoneAttackArgs, _ *wire.Empty) (err error) {
 	err = self.(zoneHandlers).Attack(ctx, args.Player, args.Handle)
 	return err
 }
@@ -3196,10 +3014,7 @@ type zoneMoveArgs struct {
 	A3     int32 `troupe:"4"`
 }
 
-type zoneMoveReply struct {
-}
-
-var zoneMove = troupe.Method[zoneMoveArgs, zoneMoveReply]{
+var zoneMove = troupe.Method[zoneMoveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Move",
 		Number:   4,
@@ -3209,11 +3024,11 @@ var zoneMove = troupe.Method[zoneMoveArgs, zoneMoveReply]{
 	Invoke:      zoneInvokeMove,
 	AppendArgs:  zoneMoveAppendArgs,
 	ParseArgs:   zoneMoveParseArgs,
-	AppendReply: zoneMoveAppendReply,
-	ParseReply:  zoneMoveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func zoneInvokeMove(ctx context.Context, self any, args *zoneMoveArgs, _ *zoneMoveReply) (err error) {
+func zoneInvokeMove(ctx context.Context, self any, args *zoneMoveArgs, _ *wire.Empty) (err error) {
 	err = self.(zoneHandlers).Move(ctx, args.Player, args.X, args.Y, args.A3)
 	return err
 }
@@ -3228,7 +3043,7 @@ func chatJoinAppendArgs(b []byte, m *chatJoinArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0x1a, 0)
-		b = troupeAppendgateSessionRef(b, &m.Session, 2)
+		b = gatewire.AppendSessionRef(b, &m.Session, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -3250,7 +3065,7 @@ func chatJoinParseArgs(b []byte, m *chatJoinArgs) error {
 		case 0x1a: // Session
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, 2); err != nil {
+				if err := gatewire.ParseSessionRef(content, &m.Session, 2); err != nil {
 					return wire.InField("chatJoinArgs.Session", err)
 				}
 			}
@@ -3259,29 +3074,6 @@ func chatJoinParseArgs(b []byte, m *chatJoinArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("chatJoinArgs 1:Name 2:Player 3:Session", tag, i)
-		}
-	}
-	return nil
-}
-
-func chatJoinAppendReply(b []byte, _ *chatJoinReply) []byte {
-	return b
-}
-
-func chatJoinParseReply(b []byte, m *chatJoinReply) error {
-	*m = chatJoinReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("chatJoinReply", tag, i)
 		}
 	}
 	return nil
@@ -3320,29 +3112,6 @@ func chatLeaveParseArgs(b []byte, m *chatLeaveArgs) error {
 	return nil
 }
 
-func chatLeaveAppendReply(b []byte, _ *chatLeaveReply) []byte {
-	return b
-}
-
-func chatLeaveParseReply(b []byte, m *chatLeaveReply) error {
-	*m = chatLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("chatLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func chatForgetAppendArgs(b []byte, m *chatForgetArgs) []byte {
 	if m.Name != "" {
 		b = wire.PutString(b, 0xa, m.Name)
@@ -3366,29 +3135,6 @@ func chatForgetParseArgs(b []byte, m *chatForgetArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("chatForgetArgs 1:Name", tag, i)
-		}
-	}
-	return nil
-}
-
-func chatForgetAppendReply(b []byte, _ *chatForgetReply) []byte {
-	return b
-}
-
-func chatForgetParseReply(b []byte, m *chatForgetReply) error {
-	*m = chatForgetReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("chatForgetReply", tag, i)
 		}
 	}
 	return nil
@@ -3430,29 +3176,6 @@ func chatSayParseArgs(b []byte, m *chatSayArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("chatSayArgs 1:Name 2:Line", tag, i)
-		}
-	}
-	return nil
-}
-
-func chatSayAppendReply(b []byte, _ *chatSayReply) []byte {
-	return b
-}
-
-func chatSayParseReply(b []byte, m *chatSayReply) error {
-	*m = chatSayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("chatSayReply", tag, i)
 		}
 	}
 	return nil
@@ -3501,29 +3224,6 @@ func guildJoinParseArgs(b []byte, m *guildJoinArgs) error {
 	return nil
 }
 
-func guildJoinAppendReply(b []byte, _ *guildJoinReply) []byte {
-	return b
-}
-
-func guildJoinParseReply(b []byte, m *guildJoinReply) error {
-	*m = guildJoinReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("guildJoinReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func guildLeaveAppendArgs(b []byte, m *guildLeaveArgs) []byte {
 	if m.Id != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Id))
@@ -3547,52 +3247,6 @@ func guildLeaveParseArgs(b []byte, m *guildLeaveArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("guildLeaveArgs 1:Id", tag, i)
-		}
-	}
-	return nil
-}
-
-func guildLeaveAppendReply(b []byte, _ *guildLeaveReply) []byte {
-	return b
-}
-
-func guildLeaveParseReply(b []byte, m *guildLeaveReply) error {
-	*m = guildLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("guildLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func guildMembersAppendArgs(b []byte, _ *guildMembersArgs) []byte {
-	return b
-}
-
-func guildMembersParseArgs(b []byte, m *guildMembersArgs) error {
-	*m = guildMembersArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("guildMembersArgs", tag, i)
 		}
 	}
 	return nil
@@ -3662,52 +3316,6 @@ func mailboxReceiveParseArgs(b []byte, m *mailboxReceiveArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("mailboxReceiveArgs 1:Sender 2:L", tag, i)
-		}
-	}
-	return nil
-}
-
-func mailboxReceiveAppendReply(b []byte, _ *mailboxReceiveReply) []byte {
-	return b
-}
-
-func mailboxReceiveParseReply(b []byte, m *mailboxReceiveReply) error {
-	*m = mailboxReceiveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("mailboxReceiveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func mailboxListAppendArgs(b []byte, _ *mailboxListArgs) []byte {
-	return b
-}
-
-func mailboxListParseArgs(b []byte, m *mailboxListArgs) error {
-	*m = mailboxListArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("mailboxListArgs", tag, i)
 		}
 	}
 	return nil
@@ -3841,29 +3449,6 @@ func mailboxRemoveParseArgs(b []byte, m *mailboxRemoveArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("mailboxRemoveArgs 1:Letter", tag, i)
-		}
-	}
-	return nil
-}
-
-func mailboxRemoveAppendReply(b []byte, _ *mailboxRemoveReply) []byte {
-	return b
-}
-
-func mailboxRemoveParseReply(b []byte, m *mailboxRemoveReply) error {
-	*m = mailboxRemoveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("mailboxRemoveReply", tag, i)
 		}
 	}
 	return nil
@@ -4014,34 +3599,11 @@ func playerBornParseArgs(b []byte, m *playerBornArgs) error {
 	return nil
 }
 
-func playerBornAppendReply(b []byte, _ *playerBornReply) []byte {
-	return b
-}
-
-func playerBornParseReply(b []byte, m *playerBornReply) error {
-	*m = playerBornReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBornReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
+		b = gatewire.AppendSessionEvent(b, &m.E, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -4059,7 +3621,7 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		case 0xa: // E
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+				if err := gatewire.ParseSessionEvent(content, &m.E, 2); err != nil {
 					return wire.InField("playerSessionArgs.E", err)
 				}
 			}
@@ -4068,52 +3630,6 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerJoinAppendArgs(b []byte, _ *playerJoinArgs) []byte {
-	return b
-}
-
-func playerJoinParseArgs(b []byte, m *playerJoinArgs) error {
-	*m = playerJoinArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinArgs", tag, i)
 		}
 	}
 	return nil
@@ -4150,29 +3666,6 @@ func playerJoinParseReply(b []byte, m *playerJoinReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerJoinReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSheetAppendArgs(b []byte, _ *playerSheetArgs) []byte {
-	return b
-}
-
-func playerSheetParseArgs(b []byte, m *playerSheetArgs) error {
-	*m = playerSheetArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSheetArgs", tag, i)
 		}
 	}
 	return nil
@@ -4242,29 +3735,6 @@ func playerCompensateParseArgs(b []byte, m *playerCompensateArgs) error {
 	return nil
 }
 
-func playerCompensateAppendReply(b []byte, _ *playerCompensateReply) []byte {
-	return b
-}
-
-func playerCompensateParseReply(b []byte, m *playerCompensateReply) error {
-	*m = playerCompensateReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCompensateReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerSlewAppendArgs(b []byte, m *playerSlewArgs) []byte {
 	if m.Monster != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Monster))
@@ -4291,75 +3761,6 @@ func playerSlewParseArgs(b []byte, m *playerSlewArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSlewArgs 1:Monster", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSlewAppendReply(b []byte, _ *playerSlewReply) []byte {
-	return b
-}
-
-func playerSlewParseReply(b []byte, m *playerSlewReply) error {
-	*m = playerSlewReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSlewReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSkipTasksAppendArgs(b []byte, _ *playerSkipTasksArgs) []byte {
-	return b
-}
-
-func playerSkipTasksParseArgs(b []byte, m *playerSkipTasksArgs) error {
-	*m = playerSkipTasksArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSkipTasksArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSkipTasksAppendReply(b []byte, _ *playerSkipTasksReply) []byte {
-	return b
-}
-
-func playerSkipTasksParseReply(b []byte, m *playerSkipTasksReply) error {
-	*m = playerSkipTasksReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSkipTasksReply", tag, i)
 		}
 	}
 	return nil
@@ -4543,52 +3944,6 @@ func playerUseParseArgs(b []byte, m *playerUseArgs) error {
 	return nil
 }
 
-func playerUseAppendReply(b []byte, _ *playerUseReply) []byte {
-	return b
-}
-
-func playerUseParseReply(b []byte, m *playerUseReply) error {
-	*m = playerUseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerUseReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerWaresAppendArgs(b []byte, _ *playerWaresArgs) []byte {
-	return b
-}
-
-func playerWaresParseArgs(b []byte, m *playerWaresArgs) error {
-	*m = playerWaresArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerWaresArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerWaresAppendReply(b []byte, m *playerWaresReply) []byte {
 	for i := range m.R0 {
 		start := len(b) + 1
@@ -4740,29 +4095,6 @@ func playerTeleportParseArgs(b []byte, m *playerTeleportArgs) error {
 	return nil
 }
 
-func playerTeleportAppendReply(b []byte, _ *playerTeleportReply) []byte {
-	return b
-}
-
-func playerTeleportParseReply(b []byte, m *playerTeleportReply) error {
-	*m = playerTeleportReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerTeleportReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerSayAppendArgs(b []byte, m *playerSayArgs) []byte {
 	if m.Channel != "" {
 		b = wire.PutString(b, 0xa, m.Channel)
@@ -4796,29 +4128,6 @@ func playerSayParseArgs(b []byte, m *playerSayArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSayArgs 1:Channel 2:To 3:Text", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSayAppendReply(b []byte, _ *playerSayReply) []byte {
-	return b
-}
-
-func playerSayParseReply(b []byte, m *playerSayReply) error {
-	*m = playerSayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSayReply", tag, i)
 		}
 	}
 	return nil
@@ -4865,29 +4174,6 @@ func playerHearParseArgs(b []byte, m *playerHearArgs) error {
 	return nil
 }
 
-func playerHearAppendReply(b []byte, _ *playerHearReply) []byte {
-	return b
-}
-
-func playerHearParseReply(b []byte, m *playerHearReply) error {
-	*m = playerHearReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerHearReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerUnheardAppendArgs(b []byte, m *playerUnheardArgs) []byte {
 	if m.Name != "" {
 		b = wire.PutString(b, 0xa, m.Name)
@@ -4911,29 +4197,6 @@ func playerUnheardParseArgs(b []byte, m *playerUnheardArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerUnheardArgs 1:Name", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerUnheardAppendReply(b []byte, _ *playerUnheardReply) []byte {
-	return b
-}
-
-func playerUnheardParseReply(b []byte, m *playerUnheardReply) error {
-	*m = playerUnheardReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerUnheardReply", tag, i)
 		}
 	}
 	return nil
@@ -4967,29 +4230,6 @@ func playerFoundGuildParseArgs(b []byte, m *playerFoundGuildArgs) error {
 	return nil
 }
 
-func playerFoundGuildAppendReply(b []byte, _ *playerFoundGuildReply) []byte {
-	return b
-}
-
-func playerFoundGuildParseReply(b []byte, m *playerFoundGuildReply) error {
-	*m = playerFoundGuildReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerFoundGuildReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerJoinGuildAppendArgs(b []byte, m *playerJoinGuildArgs) []byte {
 	if m.Name != "" {
 		b = wire.PutString(b, 0xa, m.Name)
@@ -5018,98 +4258,6 @@ func playerJoinGuildParseArgs(b []byte, m *playerJoinGuildArgs) error {
 	return nil
 }
 
-func playerJoinGuildAppendReply(b []byte, _ *playerJoinGuildReply) []byte {
-	return b
-}
-
-func playerJoinGuildParseReply(b []byte, m *playerJoinGuildReply) error {
-	*m = playerJoinGuildReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinGuildReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveGuildAppendArgs(b []byte, _ *playerLeaveGuildArgs) []byte {
-	return b
-}
-
-func playerLeaveGuildParseArgs(b []byte, m *playerLeaveGuildArgs) error {
-	*m = playerLeaveGuildArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveGuildArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveGuildAppendReply(b []byte, _ *playerLeaveGuildReply) []byte {
-	return b
-}
-
-func playerLeaveGuildParseReply(b []byte, m *playerLeaveGuildReply) error {
-	*m = playerLeaveGuildReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveGuildReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerGuildMembersAppendArgs(b []byte, _ *playerGuildMembersArgs) []byte {
-	return b
-}
-
-func playerGuildMembersParseArgs(b []byte, m *playerGuildMembersArgs) error {
-	*m = playerGuildMembersArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerGuildMembersArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerGuildMembersAppendReply(b []byte, m *playerGuildMembersReply) []byte {
 	for i := range m.R0 {
 		b = wire.PutString(b, 0xa, m.R0[i])
@@ -5133,29 +4281,6 @@ func playerGuildMembersParseReply(b []byte, m *playerGuildMembersReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerGuildMembersReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRankingAppendArgs(b []byte, _ *playerRankingArgs) []byte {
-	return b
-}
-
-func playerRankingParseArgs(b []byte, m *playerRankingArgs) error {
-	*m = playerRankingArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRankingArgs", tag, i)
 		}
 	}
 	return nil
@@ -5261,29 +4386,6 @@ func playerWriteParseArgs(b []byte, m *playerWriteArgs) error {
 	return nil
 }
 
-func playerWriteAppendReply(b []byte, _ *playerWriteReply) []byte {
-	return b
-}
-
-func playerWriteParseReply(b []byte, m *playerWriteReply) error {
-	*m = playerWriteReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerWriteReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerReturnedAppendArgs(b []byte, m *playerReturnedArgs) []byte {
 	{
 		start := len(b) + 1
@@ -5320,29 +4422,6 @@ func playerReturnedParseArgs(b []byte, m *playerReturnedArgs) error {
 	return nil
 }
 
-func playerReturnedAppendReply(b []byte, _ *playerReturnedReply) []byte {
-	return b
-}
-
-func playerReturnedParseReply(b []byte, m *playerReturnedReply) error {
-	*m = playerReturnedReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerReturnedReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerNotifiedAppendArgs(b []byte, m *playerNotifiedArgs) []byte {
 	if m.From != "" {
 		b = wire.PutString(b, 0xa, m.From)
@@ -5371,52 +4450,6 @@ func playerNotifiedParseArgs(b []byte, m *playerNotifiedArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerNotifiedArgs 1:From 2:Subject", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerNotifiedAppendReply(b []byte, _ *playerNotifiedReply) []byte {
-	return b
-}
-
-func playerNotifiedParseReply(b []byte, m *playerNotifiedReply) error {
-	*m = playerNotifiedReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerNotifiedReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerInboxAppendArgs(b []byte, _ *playerInboxArgs) []byte {
-	return b
-}
-
-func playerInboxParseArgs(b []byte, m *playerInboxArgs) error {
-	*m = playerInboxArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerInboxArgs", tag, i)
 		}
 	}
 	return nil
@@ -5491,29 +4524,6 @@ func playerClaimParseArgs(b []byte, m *playerClaimArgs) error {
 	return nil
 }
 
-func playerClaimAppendReply(b []byte, _ *playerClaimReply) []byte {
-	return b
-}
-
-func playerClaimParseReply(b []byte, m *playerClaimReply) error {
-	*m = playerClaimReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerClaimReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerOpenTradeAppendArgs(b []byte, m *playerOpenTradeArgs) []byte {
 	if m.Name != "" {
 		b = wire.PutString(b, 0xa, m.Name)
@@ -5537,29 +4547,6 @@ func playerOpenTradeParseArgs(b []byte, m *playerOpenTradeArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerOpenTradeArgs 1:Name", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerOpenTradeAppendReply(b []byte, _ *playerOpenTradeReply) []byte {
-	return b
-}
-
-func playerOpenTradeParseReply(b []byte, m *playerOpenTradeReply) error {
-	*m = playerOpenTradeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerOpenTradeReply", tag, i)
 		}
 	}
 	return nil
@@ -5606,29 +4593,6 @@ func playerOfferTradeParseArgs(b []byte, m *playerOfferTradeArgs) error {
 	return nil
 }
 
-func playerOfferTradeAppendReply(b []byte, _ *playerOfferTradeReply) []byte {
-	return b
-}
-
-func playerOfferTradeParseReply(b []byte, m *playerOfferTradeReply) error {
-	*m = playerOfferTradeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerOfferTradeReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerConfirmTradeAppendArgs(b []byte, m *playerConfirmTradeArgs) []byte {
 	if m.Trade != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
@@ -5665,29 +4629,6 @@ func playerConfirmTradeParseArgs(b []byte, m *playerConfirmTradeArgs) error {
 	return nil
 }
 
-func playerConfirmTradeAppendReply(b []byte, _ *playerConfirmTradeReply) []byte {
-	return b
-}
-
-func playerConfirmTradeParseReply(b []byte, m *playerConfirmTradeReply) error {
-	*m = playerConfirmTradeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerConfirmTradeReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerCancelTradeAppendArgs(b []byte, m *playerCancelTradeArgs) []byte {
 	if m.Trade != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
@@ -5716,29 +4657,6 @@ func playerCancelTradeParseArgs(b []byte, m *playerCancelTradeArgs) error {
 	return nil
 }
 
-func playerCancelTradeAppendReply(b []byte, _ *playerCancelTradeReply) []byte {
-	return b
-}
-
-func playerCancelTradeParseReply(b []byte, m *playerCancelTradeReply) error {
-	*m = playerCancelTradeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCancelTradeReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerTradeClosedAppendArgs(b []byte, m *playerTradeClosedArgs) []byte {
 	if m.Trade != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
@@ -5762,29 +4680,6 @@ func playerTradeClosedParseArgs(b []byte, m *playerTradeClosedArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerTradeClosedArgs 1:Trade", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerTradeClosedAppendReply(b []byte, _ *playerTradeClosedReply) []byte {
-	return b
-}
-
-func playerTradeClosedParseReply(b []byte, m *playerTradeClosedReply) error {
-	*m = playerTradeClosedReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerTradeClosedReply", tag, i)
 		}
 	}
 	return nil
@@ -5823,29 +4718,6 @@ func playerBeginTradeParseArgs(b []byte, m *playerBeginTradeArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerBeginTradeArgs 1:Trade 2:Partner 3:Name", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerBeginTradeAppendReply(b []byte, _ *playerBeginTradeReply) []byte {
-	return b
-}
-
-func playerBeginTradeParseReply(b []byte, m *playerBeginTradeReply) error {
-	*m = playerBeginTradeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBeginTradeReply", tag, i)
 		}
 	}
 	return nil
@@ -5897,29 +4769,6 @@ func playerSetOfferParseArgs(b []byte, m *playerSetOfferArgs) error {
 	return nil
 }
 
-func playerSetOfferAppendReply(b []byte, _ *playerSetOfferReply) []byte {
-	return b
-}
-
-func playerSetOfferParseReply(b []byte, m *playerSetOfferReply) error {
-	*m = playerSetOfferReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSetOfferReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerAgreeAppendArgs(b []byte, m *playerAgreeArgs) []byte {
 	if m.Trade != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
@@ -5956,29 +4805,6 @@ func playerAgreeParseArgs(b []byte, m *playerAgreeArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerAgreeArgs 1:Trade 2:By 3:Revision", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAgreeAppendReply(b []byte, _ *playerAgreeReply) []byte {
-	return b
-}
-
-func playerAgreeParseReply(b []byte, m *playerAgreeReply) error {
-	*m = playerAgreeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAgreeReply", tag, i)
 		}
 	}
 	return nil
@@ -6031,29 +4857,6 @@ func playerMoveParseArgs(b []byte, m *playerMoveArgs) error {
 	return nil
 }
 
-func playerMoveAppendReply(b []byte, _ *playerMoveReply) []byte {
-	return b
-}
-
-func playerMoveParseReply(b []byte, m *playerMoveReply) error {
-	*m = playerMoveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerMoveReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerCrossAppendArgs(b []byte, m *playerCrossArgs) []byte {
 	if m.From != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.From))
@@ -6097,29 +4900,6 @@ func playerCrossParseArgs(b []byte, m *playerCrossArgs) error {
 	return nil
 }
 
-func playerCrossAppendReply(b []byte, _ *playerCrossReply) []byte {
-	return b
-}
-
-func playerCrossParseReply(b []byte, m *playerCrossReply) error {
-	*m = playerCrossReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCrossReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerUnknownAppendArgs(b []byte, m *playerUnknownArgs) []byte {
 	if m.Zone != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Zone))
@@ -6143,29 +4923,6 @@ func playerUnknownParseArgs(b []byte, m *playerUnknownArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerUnknownArgs 1:Zone", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerUnknownAppendReply(b []byte, _ *playerUnknownReply) []byte {
-	return b
-}
-
-func playerUnknownParseReply(b []byte, m *playerUnknownReply) error {
-	*m = playerUnknownReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerUnknownReply", tag, i)
 		}
 	}
 	return nil
@@ -6202,52 +4959,6 @@ func playerEnteredParseArgs(b []byte, m *playerEnteredArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerEnteredArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEnteredAppendReply(b []byte, _ *playerEnteredReply) []byte {
-	return b
-}
-
-func playerEnteredParseReply(b []byte, m *playerEnteredReply) error {
-	*m = playerEnteredReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEnteredReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerWhereAppendArgs(b []byte, _ *playerWhereArgs) []byte {
-	return b
-}
-
-func playerWhereParseArgs(b []byte, m *playerWhereArgs) error {
-	*m = playerWhereArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerWhereArgs", tag, i)
 		}
 	}
 	return nil
@@ -6320,29 +5031,6 @@ func playerAttackParseArgs(b []byte, m *playerAttackArgs) error {
 	return nil
 }
 
-func playerAttackAppendReply(b []byte, _ *playerAttackReply) []byte {
-	return b
-}
-
-func playerAttackParseReply(b []byte, m *playerAttackReply) error {
-	*m = playerAttackReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAttackReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerRewardAppendArgs(b []byte, m *playerRewardArgs) []byte {
 	if m.Gold != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
@@ -6392,29 +5080,6 @@ func playerRewardParseArgs(b []byte, m *playerRewardArgs) error {
 	return nil
 }
 
-func playerRewardAppendReply(b []byte, _ *playerRewardReply) []byte {
-	return b
-}
-
-func playerRewardParseReply(b []byte, m *playerRewardReply) error {
-	*m = playerRewardReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRewardReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerHealthAppendArgs(b []byte, m *playerHealthArgs) []byte {
 	if m.Hp != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Hp))
@@ -6446,29 +5111,6 @@ func playerHealthParseArgs(b []byte, m *playerHealthArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerHealthArgs 1:Hp 2:Died", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerHealthAppendReply(b []byte, _ *playerHealthReply) []byte {
-	return b
-}
-
-func playerHealthParseReply(b []byte, m *playerHealthReply) error {
-	*m = playerHealthReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerHealthReply", tag, i)
 		}
 	}
 	return nil
@@ -6507,29 +5149,6 @@ func playerPlacedParseArgs(b []byte, m *playerPlacedArgs) error {
 	return nil
 }
 
-func playerPlacedAppendReply(b []byte, _ *playerPlacedReply) []byte {
-	return b
-}
-
-func playerPlacedParseReply(b []byte, m *playerPlacedReply) error {
-	*m = playerPlacedReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlacedReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func rankScoreAppendArgs(b []byte, m *rankScoreArgs) []byte {
 	{
 		start := len(b) + 1
@@ -6561,29 +5180,6 @@ func rankScoreParseArgs(b []byte, m *rankScoreArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("rankScoreArgs 1:S", tag, i)
-		}
-	}
-	return nil
-}
-
-func rankScoreAppendReply(b []byte, _ *rankScoreReply) []byte {
-	return b
-}
-
-func rankScoreParseReply(b []byte, m *rankScoreReply) error {
-	*m = rankScoreReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("rankScoreReply", tag, i)
 		}
 	}
 	return nil
@@ -6661,29 +5257,6 @@ func rankTopParseReply(b []byte, m *rankTopReply) error {
 	return nil
 }
 
-func vaultSecretAppendArgs(b []byte, _ *vaultSecretArgs) []byte {
-	return b
-}
-
-func vaultSecretParseArgs(b []byte, m *vaultSecretArgs) error {
-	*m = vaultSecretArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("vaultSecretArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func vaultSecretAppendReply(b []byte, m *vaultSecretReply) []byte {
 	if len(m.R0) > 0 {
 		b = wire.PutBytes(b, 0xa, m.R0)
@@ -6748,29 +5321,6 @@ func zoneEnterParseArgs(b []byte, m *zoneEnterArgs) error {
 	return nil
 }
 
-func zoneEnterAppendReply(b []byte, _ *zoneEnterReply) []byte {
-	return b
-}
-
-func zoneEnterParseReply(b []byte, m *zoneEnterReply) error {
-	*m = zoneEnterReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("zoneEnterReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func zoneLeaveAppendArgs(b []byte, m *zoneLeaveArgs) []byte {
 	if m.Player != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Player))
@@ -6799,29 +5349,6 @@ func zoneLeaveParseArgs(b []byte, m *zoneLeaveArgs) error {
 	return nil
 }
 
-func zoneLeaveAppendReply(b []byte, _ *zoneLeaveReply) []byte {
-	return b
-}
-
-func zoneLeaveParseReply(b []byte, m *zoneLeaveReply) error {
-	*m = zoneLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("zoneLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func zoneTouchAppendArgs(b []byte, m *zoneTouchArgs) []byte {
 	if m.Player != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Player))
@@ -6829,7 +5356,7 @@ func zoneTouchAppendArgs(b []byte, m *zoneTouchArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0x12, 0)
-		b = troupeAppendgateSessionRef(b, &m.Session, 2)
+		b = gatewire.AppendSessionRef(b, &m.Session, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -6849,7 +5376,7 @@ func zoneTouchParseArgs(b []byte, m *zoneTouchArgs) error {
 		case 0x12: // Session
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, 2); err != nil {
+				if err := gatewire.ParseSessionRef(content, &m.Session, 2); err != nil {
 					return wire.InField("zoneTouchArgs.Session", err)
 				}
 			}
@@ -6858,29 +5385,6 @@ func zoneTouchParseArgs(b []byte, m *zoneTouchArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("zoneTouchArgs 1:Player 2:Session", tag, i)
-		}
-	}
-	return nil
-}
-
-func zoneTouchAppendReply(b []byte, _ *zoneTouchReply) []byte {
-	return b
-}
-
-func zoneTouchParseReply(b []byte, m *zoneTouchReply) error {
-	*m = zoneTouchReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("zoneTouchReply", tag, i)
 		}
 	}
 	return nil
@@ -6917,52 +5421,6 @@ func zoneHealParseArgs(b []byte, m *zoneHealArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("zoneHealArgs 1:Player 2:Hp", tag, i)
-		}
-	}
-	return nil
-}
-
-func zoneHealAppendReply(b []byte, _ *zoneHealReply) []byte {
-	return b
-}
-
-func zoneHealParseReply(b []byte, m *zoneHealReply) error {
-	*m = zoneHealReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("zoneHealReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func zoneStatusAppendArgs(b []byte, _ *zoneStatusArgs) []byte {
-	return b
-}
-
-func zoneStatusParseArgs(b []byte, m *zoneStatusArgs) error {
-	*m = zoneStatusArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("zoneStatusArgs", tag, i)
 		}
 	}
 	return nil
@@ -7053,29 +5511,6 @@ func zoneSpawnParseArgs(b []byte, m *zoneSpawnArgs) error {
 	return nil
 }
 
-func zoneSpawnAppendReply(b []byte, _ *zoneSpawnReply) []byte {
-	return b
-}
-
-func zoneSpawnParseReply(b []byte, m *zoneSpawnReply) error {
-	*m = zoneSpawnReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("zoneSpawnReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func zoneAttackAppendArgs(b []byte, m *zoneAttackArgs) []byte {
 	if m.Player != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Player))
@@ -7107,29 +5542,6 @@ func zoneAttackParseArgs(b []byte, m *zoneAttackArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("zoneAttackArgs 1:Player 2:Handle", tag, i)
-		}
-	}
-	return nil
-}
-
-func zoneAttackAppendReply(b []byte, _ *zoneAttackReply) []byte {
-	return b
-}
-
-func zoneAttackParseReply(b []byte, m *zoneAttackReply) error {
-	*m = zoneAttackReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("zoneAttackReply", tag, i)
 		}
 	}
 	return nil
@@ -7182,29 +5594,6 @@ func zoneMoveParseArgs(b []byte, m *zoneMoveArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("zoneMoveArgs 1:Player 2:X 3:Y 4:A3", tag, i)
-		}
-	}
-	return nil
-}
-
-func zoneMoveAppendReply(b []byte, _ *zoneMoveReply) []byte {
-	return b
-}
-
-func zoneMoveParseReply(b []byte, m *zoneMoveReply) error {
-	*m = zoneMoveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("zoneMoveReply", tag, i)
 		}
 	}
 	return nil
@@ -7742,7 +6131,7 @@ func troupeAppendVisitor(b []byte, m *Visitor, depth int) []byte {
 		} else {
 			start := len(b) + 1
 			b = append(b, 0x5a, 0)
-			b = troupeAppendgateViewer(b, &m.Viewer, depth+1)
+			b = gatewire.AppendViewer(b, &m.Viewer, depth+1)
 			b = wire.PutClose(b, start)
 		}
 	}
@@ -7798,7 +6187,7 @@ func troupeParseVisitor(b []byte, m *Visitor, depth int) error {
 		case 0x5a: // Viewer
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateViewer(content, &m.Viewer, depth+1); err != nil {
+				if err := gatewire.ParseViewer(content, &m.Viewer, depth+1); err != nil {
 					return wire.InField("Visitor.Viewer", err)
 				}
 			}
@@ -8076,349 +6465,6 @@ func troupeParseZoneStatus(b []byte, m *ZoneStatus, depth int) error {
 		}
 		if i < 0 {
 			return wire.Refused("ZoneStatus 1:ID 2:Name 3:Node 4:Players 5:Monsters 6:Moves 7:Ticks 8:TickMean 9:TickMax", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateFence(b []byte, m *gate.Fence, _ int) []byte {
-	if m.Generation != 0 {
-		b = wire.PutVarint(b, 0x8, m.Generation)
-	}
-	if m.Epoch != 0 {
-		b = wire.PutVarint(b, 0x10, m.Epoch)
-	}
-	return b
-}
-
-func troupeParsegateFence(b []byte, m *gate.Fence, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Generation
-			m.Generation = v
-		case 0x10: // Epoch
-			m.Epoch = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateFence 1:Generation 2:Epoch", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateViewer(b []byte, m *gate.Viewer, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateFence(b, &m.Fence, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Number != 0 {
-		b = wire.PutVarint(b, 0x20, m.Number)
-	}
-	if m.Slot != 0 {
-		b = wire.PutVarint(b, 0x28, uint64(m.Slot))
-	}
-	if m.ListEdits {
-		b = append(b, 0x30, 1)
-	}
-	if m.Owned != "" {
-		b = wire.PutString(b, 0x3a, m.Owned)
-	}
-	return b
-}
-
-func troupeParsegateViewer(b []byte, m *gate.Viewer, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateViewer.Player", err)
-				}
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateViewer.Session", err)
-				}
-			}
-		case 0x1a: // Fence
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateFence(content, &m.Fence, depth+1); err != nil {
-					return wire.InField("gateViewer.Fence", err)
-				}
-			}
-		case 0x20: // Number
-			m.Number = v
-		case 0x28: // Slot
-			m.Slot = uint8(v)
-			if uint64(m.Slot) != v {
-				i = wire.BadRange
-			}
-		case 0x30: // ListEdits
-			m.ListEdits = v != 0
-		case 0x3a: // Owned
-			m.Owned, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateViewer 1:Player 2:Session 3:Fence 4:Number 5:Slot 6:ListEdits 7:Owned", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

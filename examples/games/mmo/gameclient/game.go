@@ -31,39 +31,39 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 //
 // Join puts the player into the world and returns its state.
 func (r PlayerClient) Join(ctx context.Context) (Self, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 3, playerJoinAppendArgs, playerJoinParseReply, playerJoinArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 3, wire.AppendEmpty, playerJoinParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendJoin sends a one-way message to Player.Join without waiting.
 func (r PlayerClient) SendJoin() error {
-	return r.session.SendRoute(r.route, 3, playerJoinAppendArgs(nil, &playerJoinArgs{}))
+	return r.session.SendRoute(r.route, 3, nil)
 }
 
 // Sheet calls the handler Player.Sheet and waits for its reply.
 //
 // Sheet returns the player's own state.
 func (r PlayerClient) Sheet(ctx context.Context) (Self, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 4, playerSheetAppendArgs, playerSheetParseReply, playerSheetArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 4, wire.AppendEmpty, playerSheetParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendSheet sends a one-way message to Player.Sheet without waiting.
 func (r PlayerClient) SendSheet() error {
-	return r.session.SendRoute(r.route, 4, playerSheetAppendArgs(nil, &playerSheetArgs{}))
+	return r.session.SendRoute(r.route, 4, nil)
 }
 
 // SkipTasks calls the handler Player.SkipTasks and waits for its reply.
 //
 // SkipTasks ends the quest firstSteps, because the player has closed its list.
 func (r PlayerClient) SkipTasks(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 35, playerSkipTasksAppendArgs, playerSkipTasksParseReply, playerSkipTasksArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 35, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendSkipTasks sends a one-way message to Player.SkipTasks without waiting.
 func (r PlayerClient) SendSkipTasks() error {
-	return r.session.SendRoute(r.route, 35, playerSkipTasksAppendArgs(nil, &playerSkipTasksArgs{}))
+	return r.session.SendRoute(r.route, 35, nil)
 }
 
 // Buy calls the handler Player.Buy and waits for its reply.
@@ -97,7 +97,7 @@ func (r PlayerClient) SendSell(item int32, count int32) error {
 //
 // Use consumes one item.
 func (r PlayerClient) Use(ctx context.Context, item int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 19, playerUseAppendArgs, playerUseParseReply, playerUseArgs{Item: item})
+	_, err := client.Invoke(ctx, r.session, r.route, 19, playerUseAppendArgs, wire.ParseEmpty, playerUseArgs{Item: item})
 	return err
 }
 
@@ -110,20 +110,20 @@ func (r PlayerClient) SendUse(item int32) error {
 //
 // Wares lists the items of the game.
 func (r PlayerClient) Wares(ctx context.Context) ([]Ware, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 20, playerWaresAppendArgs, playerWaresParseReply, playerWaresArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 20, wire.AppendEmpty, playerWaresParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendWares sends a one-way message to Player.Wares without waiting.
 func (r PlayerClient) SendWares() error {
-	return r.session.SendRoute(r.route, 20, playerWaresAppendArgs(nil, &playerWaresArgs{}))
+	return r.session.SendRoute(r.route, 20, nil)
 }
 
 // Say calls the handler Player.Say and waits for its reply.
 //
 // Say speaks on a channel. to is a name, for whispers only.
 func (r PlayerClient) Say(ctx context.Context, channel string, to string, text string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 5, playerSayAppendArgs, playerSayParseReply, playerSayArgs{Channel: channel, To: to, Text: text})
+	_, err := client.Invoke(ctx, r.session, r.route, 5, playerSayAppendArgs, wire.ParseEmpty, playerSayArgs{Channel: channel, To: to, Text: text})
 	return err
 }
 
@@ -136,7 +136,7 @@ func (r PlayerClient) SendSay(channel string, to string, text string) error {
 //
 // FoundGuild makes a guild and joins it.
 func (r PlayerClient) FoundGuild(ctx context.Context, name string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 7, playerFoundGuildAppendArgs, playerFoundGuildParseReply, playerFoundGuildArgs{Name: name})
+	_, err := client.Invoke(ctx, r.session, r.route, 7, playerFoundGuildAppendArgs, wire.ParseEmpty, playerFoundGuildArgs{Name: name})
 	return err
 }
 
@@ -149,7 +149,7 @@ func (r PlayerClient) SendFoundGuild(name string) error {
 //
 // JoinGuild joins a guild that exists.
 func (r PlayerClient) JoinGuild(ctx context.Context, name string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 8, playerJoinGuildAppendArgs, playerJoinGuildParseReply, playerJoinGuildArgs{Name: name})
+	_, err := client.Invoke(ctx, r.session, r.route, 8, playerJoinGuildAppendArgs, wire.ParseEmpty, playerJoinGuildArgs{Name: name})
 	return err
 }
 
@@ -162,39 +162,39 @@ func (r PlayerClient) SendJoinGuild(name string) error {
 //
 // LeaveGuild leaves the guild.
 func (r PlayerClient) LeaveGuild(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 9, playerLeaveGuildAppendArgs, playerLeaveGuildParseReply, playerLeaveGuildArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 9, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeaveGuild sends a one-way message to Player.LeaveGuild without waiting.
 func (r PlayerClient) SendLeaveGuild() error {
-	return r.session.SendRoute(r.route, 9, playerLeaveGuildAppendArgs(nil, &playerLeaveGuildArgs{}))
+	return r.session.SendRoute(r.route, 9, nil)
 }
 
 // GuildMembers calls the handler Player.GuildMembers and waits for its reply.
 //
 // GuildMembers lists the names in the player's guild.
 func (r PlayerClient) GuildMembers(ctx context.Context) ([]string, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 10, playerGuildMembersAppendArgs, playerGuildMembersParseReply, playerGuildMembersArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 10, wire.AppendEmpty, playerGuildMembersParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendGuildMembers sends a one-way message to Player.GuildMembers without waiting.
 func (r PlayerClient) SendGuildMembers() error {
-	return r.session.SendRoute(r.route, 10, playerGuildMembersAppendArgs(nil, &playerGuildMembersArgs{}))
+	return r.session.SendRoute(r.route, 10, nil)
 }
 
 // Ranking calls the handler Player.Ranking and waits for its reply.
 //
 // Ranking returns the best players.
 func (r PlayerClient) Ranking(ctx context.Context) ([]Standing, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 11, playerRankingAppendArgs, playerRankingParseReply, playerRankingArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 11, wire.AppendEmpty, playerRankingParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendRanking sends a one-way message to Player.Ranking without waiting.
 func (r PlayerClient) SendRanking() error {
-	return r.session.SendRoute(r.route, 11, playerRankingAppendArgs(nil, &playerRankingArgs{}))
+	return r.session.SendRoute(r.route, 11, nil)
 }
 
 // Write calls the handler Player.Write and waits for its reply.
@@ -202,7 +202,7 @@ func (r PlayerClient) SendRanking() error {
 // Write sends a letter, which may carry gold and items. It saves before it replies. The letter arrives even
 // if the recipient is offline or a node crashes.
 func (r PlayerClient) Write(ctx context.Context, to string, subject string, text string, gold int64, item int32, count int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 12, playerWriteAppendArgs, playerWriteParseReply, playerWriteArgs{To: to, Subject: subject, Text: text, Gold: gold, Item: item, Count: count})
+	_, err := client.Invoke(ctx, r.session, r.route, 12, playerWriteAppendArgs, wire.ParseEmpty, playerWriteArgs{To: to, Subject: subject, Text: text, Gold: gold, Item: item, Count: count})
 	return err
 }
 
@@ -215,13 +215,13 @@ func (r PlayerClient) SendWrite(to string, subject string, text string, gold int
 //
 // Inbox lists the letters.
 func (r PlayerClient) Inbox(ctx context.Context) ([]Letter, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 15, playerInboxAppendArgs, playerInboxParseReply, playerInboxArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 15, wire.AppendEmpty, playerInboxParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendInbox sends a one-way message to Player.Inbox without waiting.
 func (r PlayerClient) SendInbox() error {
-	return r.session.SendRoute(r.route, 15, playerInboxAppendArgs(nil, &playerInboxArgs{}))
+	return r.session.SendRoute(r.route, 15, nil)
 }
 
 // Claim calls the handler Player.Claim and waits for its reply.
@@ -229,7 +229,7 @@ func (r PlayerClient) SendInbox() error {
 // Claim moves a letter's attachments into the bag and deletes the letter. It saves before it replies, and
 // takes effect once, however often it is called (G4).
 func (r PlayerClient) Claim(ctx context.Context, letter int64) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 16, playerClaimAppendArgs, playerClaimParseReply, playerClaimArgs{Letter: letter})
+	_, err := client.Invoke(ctx, r.session, r.route, 16, playerClaimAppendArgs, wire.ParseEmpty, playerClaimArgs{Letter: letter})
 	return err
 }
 
@@ -242,7 +242,7 @@ func (r PlayerClient) SendClaim(letter int64) error {
 //
 // OpenTrade opens a trade window for this player and for another player who is online.
 func (r PlayerClient) OpenTrade(ctx context.Context, name string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 36, playerOpenTradeAppendArgs, playerOpenTradeParseReply, playerOpenTradeArgs{Name: name})
+	_, err := client.Invoke(ctx, r.session, r.route, 36, playerOpenTradeAppendArgs, wire.ParseEmpty, playerOpenTradeArgs{Name: name})
 	return err
 }
 
@@ -255,7 +255,7 @@ func (r PlayerClient) SendOpenTrade(name string) error {
 //
 // OfferTrade replaces the player's offer, which withdraws the confirmations of both players.
 func (r PlayerClient) OfferTrade(ctx context.Context, trade int64, offer Goods) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 37, playerOfferTradeAppendArgs, playerOfferTradeParseReply, playerOfferTradeArgs{Trade: trade, Offer: offer})
+	_, err := client.Invoke(ctx, r.session, r.route, 37, playerOfferTradeAppendArgs, wire.ParseEmpty, playerOfferTradeArgs{Trade: trade, Offer: offer})
 	return err
 }
 
@@ -269,7 +269,7 @@ func (r PlayerClient) SendOfferTrade(trade int64, offer Goods) error {
 // ConfirmTrade accepts the revision that the player has seen. The second confirmation exchanges
 // the goods. A client may repeat the call after an unknown outcome.
 func (r PlayerClient) ConfirmTrade(ctx context.Context, trade int64, revision int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 38, playerConfirmTradeAppendArgs, playerConfirmTradeParseReply, playerConfirmTradeArgs{Trade: trade, Revision: revision})
+	_, err := client.Invoke(ctx, r.session, r.route, 38, playerConfirmTradeAppendArgs, wire.ParseEmpty, playerConfirmTradeArgs{Trade: trade, Revision: revision})
 	return err
 }
 
@@ -282,7 +282,7 @@ func (r PlayerClient) SendConfirmTrade(trade int64, revision int32) error {
 //
 // CancelTrade closes the trade, unless it has completed. It works while the partner is unreachable.
 func (r PlayerClient) CancelTrade(ctx context.Context, trade int64) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 39, playerCancelTradeAppendArgs, playerCancelTradeParseReply, playerCancelTradeArgs{Trade: trade})
+	_, err := client.Invoke(ctx, r.session, r.route, 39, playerCancelTradeAppendArgs, wire.ParseEmpty, playerCancelTradeArgs{Trade: trade})
 	return err
 }
 
@@ -295,7 +295,7 @@ func (r PlayerClient) SendCancelTrade(trade int64) error {
 //
 // Move reports the client's position, in 1/32 units. seq numbers the move.
 func (r PlayerClient) Move(ctx context.Context, x int32, y int32, seq int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 23, playerMoveAppendArgs, playerMoveParseReply, playerMoveArgs{X: x, Y: y, Seq: seq})
+	_, err := client.Invoke(ctx, r.session, r.route, 23, playerMoveAppendArgs, wire.ParseEmpty, playerMoveArgs{X: x, Y: y, Seq: seq})
 	return err
 }
 
@@ -308,20 +308,20 @@ func (r PlayerClient) SendMove(x int32, y int32, seq int32) error {
 //
 // Where returns the nodes of the player and of its zone.
 func (r PlayerClient) Where(ctx context.Context) (Place, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 26, playerWhereAppendArgs, playerWhereParseReply, playerWhereArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 26, wire.AppendEmpty, playerWhereParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendWhere sends a one-way message to Player.Where without waiting.
 func (r PlayerClient) SendWhere() error {
-	return r.session.SendRoute(r.route, 26, playerWhereAppendArgs(nil, &playerWhereArgs{}))
+	return r.session.SendRoute(r.route, 26, nil)
 }
 
 // Attack calls the handler Player.Attack and waits for its reply.
 //
 // Attack strikes the monster with this handle once.
 func (r PlayerClient) Attack(ctx context.Context, handle int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 27, playerAttackAppendArgs, playerAttackParseReply, playerAttackArgs{Handle: handle})
+	_, err := client.Invoke(ctx, r.session, r.route, 27, playerAttackAppendArgs, wire.ParseEmpty, playerAttackArgs{Handle: handle})
 	return err
 }
 
@@ -330,24 +330,12 @@ func (r PlayerClient) SendAttack(handle int32) error {
 	return r.session.SendRoute(r.route, 27, playerAttackAppendArgs(nil, &playerAttackArgs{Handle: handle}))
 }
 
-type playerJoinArgs struct {
-}
-
 type playerJoinReply struct {
 	R0 Self `troupe:"1"`
 }
 
-type playerSheetArgs struct {
-}
-
 type playerSheetReply struct {
 	R0 Self `troupe:"1"`
-}
-
-type playerSkipTasksArgs struct {
-}
-
-type playerSkipTasksReply struct {
 }
 
 type playerBuyArgs struct {
@@ -373,12 +361,6 @@ type playerUseArgs struct {
 	Item int32 `troupe:"1"`
 }
 
-type playerUseReply struct {
-}
-
-type playerWaresArgs struct {
-}
-
 type playerWaresReply struct {
 	R0 []Ware `troupe:"1"`
 }
@@ -389,37 +371,16 @@ type playerSayArgs struct {
 	Text    string `troupe:"3"`
 }
 
-type playerSayReply struct {
-}
-
 type playerFoundGuildArgs struct {
 	Name string `troupe:"1"`
-}
-
-type playerFoundGuildReply struct {
 }
 
 type playerJoinGuildArgs struct {
 	Name string `troupe:"1"`
 }
 
-type playerJoinGuildReply struct {
-}
-
-type playerLeaveGuildArgs struct {
-}
-
-type playerLeaveGuildReply struct {
-}
-
-type playerGuildMembersArgs struct {
-}
-
 type playerGuildMembersReply struct {
 	R0 []string `troupe:"1"`
-}
-
-type playerRankingArgs struct {
 }
 
 type playerRankingReply struct {
@@ -435,12 +396,6 @@ type playerWriteArgs struct {
 	Count   int32  `troupe:"6"`
 }
 
-type playerWriteReply struct {
-}
-
-type playerInboxArgs struct {
-}
-
 type playerInboxReply struct {
 	R0 []Letter `troupe:"1"`
 }
@@ -449,14 +404,8 @@ type playerClaimArgs struct {
 	Letter int64 `troupe:"1"`
 }
 
-type playerClaimReply struct {
-}
-
 type playerOpenTradeArgs struct {
 	Name string `troupe:"1"`
-}
-
-type playerOpenTradeReply struct {
 }
 
 type playerOfferTradeArgs struct {
@@ -464,22 +413,13 @@ type playerOfferTradeArgs struct {
 	Offer Goods `troupe:"2"`
 }
 
-type playerOfferTradeReply struct {
-}
-
 type playerConfirmTradeArgs struct {
 	Trade    int64 `troupe:"1"`
 	Revision int32 `troupe:"2"`
 }
 
-type playerConfirmTradeReply struct {
-}
-
 type playerCancelTradeArgs struct {
 	Trade int64 `troupe:"1"`
-}
-
-type playerCancelTradeReply struct {
 }
 
 type playerMoveArgs struct {
@@ -488,21 +428,12 @@ type playerMoveArgs struct {
 	Seq int32 `troupe:"3"`
 }
 
-type playerMoveReply struct {
-}
-
-type playerWhereArgs struct {
-}
-
 type playerWhereReply struct {
 	R0 Place `troupe:"1"`
 }
 
 type playerAttackArgs struct {
 	Handle int32 `troupe:"1"`
-}
-
-type playerAttackReply struct {
 }
 
 // Goods is used in messages between clients and the server.
@@ -646,10 +577,6 @@ type PlayerDataState struct {
 
 // LiveView returns the number that identifies the view.
 func (*PlayerDataState) LiveView() int32 { return 1 }
-func playerJoinAppendArgs(b []byte, _ *playerJoinArgs) []byte {
-	return b
-}
-
 func playerJoinParseReply(b []byte, m *playerJoinReply) error {
 	*m = playerJoinReply{}
 	if len(b) > wire.MaxBytes {
@@ -676,10 +603,6 @@ func playerJoinParseReply(b []byte, m *playerJoinReply) error {
 	return nil
 }
 
-func playerSheetAppendArgs(b []byte, _ *playerSheetArgs) []byte {
-	return b
-}
-
 func playerSheetParseReply(b []byte, m *playerSheetReply) error {
 	*m = playerSheetReply{}
 	if len(b) > wire.MaxBytes {
@@ -701,29 +624,6 @@ func playerSheetParseReply(b []byte, m *playerSheetReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSheetReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSkipTasksAppendArgs(b []byte, _ *playerSkipTasksArgs) []byte {
-	return b
-}
-
-func playerSkipTasksParseReply(b []byte, m *playerSkipTasksReply) error {
-	*m = playerSkipTasksReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSkipTasksReply", tag, i)
 		}
 	}
 	return nil
@@ -806,29 +706,6 @@ func playerUseAppendArgs(b []byte, m *playerUseArgs) []byte {
 	return b
 }
 
-func playerUseParseReply(b []byte, m *playerUseReply) error {
-	*m = playerUseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerUseReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerWaresAppendArgs(b []byte, _ *playerWaresArgs) []byte {
-	return b
-}
-
 func playerWaresParseReply(b []byte, m *playerWaresReply) error {
 	*m = playerWaresReply{}
 	if len(b) > wire.MaxBytes {
@@ -873,25 +750,6 @@ func playerSayAppendArgs(b []byte, m *playerSayArgs) []byte {
 	return b
 }
 
-func playerSayParseReply(b []byte, m *playerSayReply) error {
-	*m = playerSayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSayReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerFoundGuildAppendArgs(b []byte, m *playerFoundGuildArgs) []byte {
 	if m.Name != "" {
 		b = wire.PutString(b, 0xa, m.Name)
@@ -899,75 +757,10 @@ func playerFoundGuildAppendArgs(b []byte, m *playerFoundGuildArgs) []byte {
 	return b
 }
 
-func playerFoundGuildParseReply(b []byte, m *playerFoundGuildReply) error {
-	*m = playerFoundGuildReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerFoundGuildReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerJoinGuildAppendArgs(b []byte, m *playerJoinGuildArgs) []byte {
 	if m.Name != "" {
 		b = wire.PutString(b, 0xa, m.Name)
 	}
-	return b
-}
-
-func playerJoinGuildParseReply(b []byte, m *playerJoinGuildReply) error {
-	*m = playerJoinGuildReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinGuildReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveGuildAppendArgs(b []byte, _ *playerLeaveGuildArgs) []byte {
-	return b
-}
-
-func playerLeaveGuildParseReply(b []byte, m *playerLeaveGuildReply) error {
-	*m = playerLeaveGuildReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveGuildReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerGuildMembersAppendArgs(b []byte, _ *playerGuildMembersArgs) []byte {
 	return b
 }
 
@@ -990,10 +783,6 @@ func playerGuildMembersParseReply(b []byte, m *playerGuildMembersReply) error {
 		}
 	}
 	return nil
-}
-
-func playerRankingAppendArgs(b []byte, _ *playerRankingArgs) []byte {
-	return b
 }
 
 func playerRankingParseReply(b []byte, m *playerRankingReply) error {
@@ -1049,29 +838,6 @@ func playerWriteAppendArgs(b []byte, m *playerWriteArgs) []byte {
 	return b
 }
 
-func playerWriteParseReply(b []byte, m *playerWriteReply) error {
-	*m = playerWriteReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerWriteReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerInboxAppendArgs(b []byte, _ *playerInboxArgs) []byte {
-	return b
-}
-
 func playerInboxParseReply(b []byte, m *playerInboxReply) error {
 	*m = playerInboxReply{}
 	if len(b) > wire.MaxBytes {
@@ -1110,49 +876,11 @@ func playerClaimAppendArgs(b []byte, m *playerClaimArgs) []byte {
 	return b
 }
 
-func playerClaimParseReply(b []byte, m *playerClaimReply) error {
-	*m = playerClaimReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerClaimReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerOpenTradeAppendArgs(b []byte, m *playerOpenTradeArgs) []byte {
 	if m.Name != "" {
 		b = wire.PutString(b, 0xa, m.Name)
 	}
 	return b
-}
-
-func playerOpenTradeParseReply(b []byte, m *playerOpenTradeReply) error {
-	*m = playerOpenTradeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerOpenTradeReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func playerOfferTradeAppendArgs(b []byte, m *playerOfferTradeArgs) []byte {
@@ -1168,25 +896,6 @@ func playerOfferTradeAppendArgs(b []byte, m *playerOfferTradeArgs) []byte {
 	return b
 }
 
-func playerOfferTradeParseReply(b []byte, m *playerOfferTradeReply) error {
-	*m = playerOfferTradeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerOfferTradeReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerConfirmTradeAppendArgs(b []byte, m *playerConfirmTradeArgs) []byte {
 	if m.Trade != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
@@ -1197,49 +906,11 @@ func playerConfirmTradeAppendArgs(b []byte, m *playerConfirmTradeArgs) []byte {
 	return b
 }
 
-func playerConfirmTradeParseReply(b []byte, m *playerConfirmTradeReply) error {
-	*m = playerConfirmTradeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerConfirmTradeReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerCancelTradeAppendArgs(b []byte, m *playerCancelTradeArgs) []byte {
 	if m.Trade != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
 	}
 	return b
-}
-
-func playerCancelTradeParseReply(b []byte, m *playerCancelTradeReply) error {
-	*m = playerCancelTradeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCancelTradeReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func playerMoveAppendArgs(b []byte, m *playerMoveArgs) []byte {
@@ -1252,29 +923,6 @@ func playerMoveAppendArgs(b []byte, m *playerMoveArgs) []byte {
 	if m.Seq != 0 {
 		b = wire.PutVarint(b, 0x18, uint64(m.Seq))
 	}
-	return b
-}
-
-func playerMoveParseReply(b []byte, m *playerMoveReply) error {
-	*m = playerMoveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerMoveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerWhereAppendArgs(b []byte, _ *playerWhereArgs) []byte {
 	return b
 }
 
@@ -1309,25 +957,6 @@ func playerAttackAppendArgs(b []byte, m *playerAttackArgs) []byte {
 		b = wire.PutVarint(b, 0x8, uint64(m.Handle))
 	}
 	return b
-}
-
-func playerAttackParseReply(b []byte, m *playerAttackReply) error {
-	*m = playerAttackReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAttackReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func troupeAppendGoods(b []byte, m *Goods, depth int) []byte {

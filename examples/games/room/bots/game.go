@@ -25,7 +25,7 @@ func NewGameClient(session *client.Client) GameClient { return GameClient{sessio
 // Pick chooses a colour for the move with that number. The number prevents a delayed request, such as one from a
 // phone that has slept, from counting for a later turn. The move is saved before the reply.
 func (r GameClient) Pick(ctx context.Context, move int32, colour int32) error {
-	_, err := troupeCallCommand(ctx, r.session, "game", 1, gamePickAppendArgs(nil, &gamePickArgs{Move: move, Colour: colour}), gamePickParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "game", 1, gamePickAppendArgs(nil, &gamePickArgs{Move: move, Colour: colour}), wire.ParseEmpty)
 	return err
 }
 
@@ -38,27 +38,18 @@ func (r GameClient) SendPick(move int32, colour int32) error {
 //
 // Back ends the computer's moves for a player who has missed turns.
 func (r GameClient) Back(ctx context.Context) error {
-	_, err := troupeCallCommand(ctx, r.session, "game", 2, gameBackAppendArgs(nil, &gameBackArgs{}), gameBackParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "game", 2, nil, wire.ParseEmpty)
 	return err
 }
 
 // SendBack sends a one-way message to Game.Back without waiting.
 func (r GameClient) SendBack() error {
-	return troupeSendCommand(r.session, "game", 2, gameBackAppendArgs(nil, &gameBackArgs{}))
+	return troupeSendCommand(r.session, "game", 2, nil)
 }
 
 type gamePickArgs struct {
 	Move   int32 `troupe:"2"`
 	Colour int32 `troupe:"3"`
-}
-
-type gamePickReply struct {
-}
-
-type gameBackArgs struct {
-}
-
-type gameBackReply struct {
 }
 
 // PlayerClient calls actors of kind "player". Its methods return the
@@ -80,33 +71,33 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 //
 // Play searches for a game, together with the player's party.
 func (r PlayerClient) Play(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 1, playerPlayAppendArgs, playerPlayParseReply, playerPlayArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 1, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendPlay sends a one-way message to Player.Play without waiting.
 func (r PlayerClient) SendPlay() error {
-	return r.session.SendRoute(r.route, 1, playerPlayAppendArgs(nil, &playerPlayArgs{}))
+	return r.session.SendRoute(r.route, 1, nil)
 }
 
 // PlayWithFriends calls the handler Player.PlayWithFriends and waits for its reply.
 //
 // PlayWithFriends begins a game for only the player's party.
 func (r PlayerClient) PlayWithFriends(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 2, playerPlayWithFriendsAppendArgs, playerPlayWithFriendsParseReply, playerPlayWithFriendsArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 2, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendPlayWithFriends sends a one-way message to Player.PlayWithFriends without waiting.
 func (r PlayerClient) SendPlayWithFriends() error {
-	return r.session.SendRoute(r.route, 2, playerPlayWithFriendsAppendArgs(nil, &playerPlayWithFriendsArgs{}))
+	return r.session.SendRoute(r.route, 2, nil)
 }
 
 // Rename calls the handler Player.Rename and waits for its reply.
 //
 // Rename sets the name that games, the party and the ranking show. Moderators call it in the console.
 func (r PlayerClient) Rename(ctx context.Context, name string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 3, playerRenameAppendArgs, playerRenameParseReply, playerRenameArgs{Name: name})
+	_, err := client.Invoke(ctx, r.session, r.route, 3, playerRenameAppendArgs, wire.ParseEmpty, playerRenameArgs{Name: name})
 	return err
 }
 
@@ -119,13 +110,13 @@ func (r PlayerClient) SendRename(name string) error {
 //
 // Ranking returns the best players and the player's own place.
 func (r PlayerClient) Ranking(ctx context.Context) (Ranking, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 4, playerRankingAppendArgs, playerRankingParseReply, playerRankingArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 4, wire.AppendEmpty, playerRankingParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendRanking sends a one-way message to Player.Ranking without waiting.
 func (r PlayerClient) SendRanking() error {
-	return r.session.SendRoute(r.route, 4, playerRankingAppendArgs(nil, &playerRankingArgs{}))
+	return r.session.SendRoute(r.route, 4, nil)
 }
 
 // Leave calls the handler Player.Leave and waits for its reply.
@@ -134,13 +125,13 @@ func (r PlayerClient) SendRanking() error {
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerClient) Leave(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 6, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 6, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeave sends a one-way message to Player.Leave without waiting.
 func (r PlayerClient) SendLeave() error {
-	return r.session.SendRoute(r.route, 6, playerLeaveAppendArgs(nil, &playerLeaveArgs{}))
+	return r.session.SendRoute(r.route, 6, nil)
 }
 
 // CreateParty calls the handler Player.CreateParty and waits for its reply.
@@ -150,13 +141,13 @@ func (r PlayerClient) SendLeave() error {
 //
 // CreateParty fails with ErrTooManyAttempts.
 func (r PlayerClient) CreateParty(ctx context.Context) (string, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 9, playerCreatePartyAppendArgs, playerCreatePartyParseReply, playerCreatePartyArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 9, wire.AppendEmpty, playerCreatePartyParseReply, wire.Empty{})
 	return reply.Code, err
 }
 
 // SendCreateParty sends a one-way message to Player.CreateParty without waiting.
 func (r PlayerClient) SendCreateParty() error {
-	return r.session.SendRoute(r.route, 9, playerCreatePartyAppendArgs(nil, &playerCreatePartyArgs{}))
+	return r.session.SendRoute(r.route, 9, nil)
 }
 
 // JoinParty calls the handler Player.JoinParty and waits for its reply.
@@ -166,7 +157,7 @@ func (r PlayerClient) SendCreateParty() error {
 //
 // JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r PlayerClient) JoinParty(ctx context.Context, code string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 10, playerJoinPartyAppendArgs, playerJoinPartyParseReply, playerJoinPartyArgs{Code: code})
+	_, err := client.Invoke(ctx, r.session, r.route, 10, playerJoinPartyAppendArgs, wire.ParseEmpty, playerJoinPartyArgs{Code: code})
 	return err
 }
 
@@ -179,13 +170,13 @@ func (r PlayerClient) SendJoinParty(code string) error {
 //
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
 func (r PlayerClient) LeaveParty(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 11, playerLeavePartyAppendArgs, playerLeavePartyParseReply, playerLeavePartyArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 11, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
 func (r PlayerClient) SendLeaveParty() error {
-	return r.session.SendRoute(r.route, 11, playerLeavePartyAppendArgs(nil, &playerLeavePartyArgs{}))
+	return r.session.SendRoute(r.route, 11, nil)
 }
 
 // RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
@@ -195,7 +186,7 @@ func (r PlayerClient) SendLeaveParty() error {
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r PlayerClient) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 12, playerRemoveFromPartyAppendArgs, playerRemoveFromPartyParseReply, playerRemoveFromPartyArgs{Member: member})
+	_, err := client.Invoke(ctx, r.session, r.route, 12, playerRemoveFromPartyAppendArgs, wire.ParseEmpty, playerRemoveFromPartyArgs{Member: member})
 	return err
 }
 
@@ -204,39 +195,12 @@ func (r PlayerClient) SendRemoveFromParty(member int32) error {
 	return r.session.SendRoute(r.route, 12, playerRemoveFromPartyAppendArgs(nil, &playerRemoveFromPartyArgs{Member: member}))
 }
 
-type playerPlayArgs struct {
-}
-
-type playerPlayReply struct {
-}
-
-type playerPlayWithFriendsArgs struct {
-}
-
-type playerPlayWithFriendsReply struct {
-}
-
 type playerRenameArgs struct {
 	Name string `troupe:"1"`
 }
 
-type playerRenameReply struct {
-}
-
-type playerRankingArgs struct {
-}
-
 type playerRankingReply struct {
 	R0 Ranking `troupe:"1"`
-}
-
-type playerLeaveArgs struct {
-}
-
-type playerLeaveReply struct {
-}
-
-type playerCreatePartyArgs struct {
 }
 
 type playerCreatePartyReply struct {
@@ -247,20 +211,8 @@ type playerJoinPartyArgs struct {
 	Code string `troupe:"1"`
 }
 
-type playerJoinPartyReply struct {
-}
-
-type playerLeavePartyArgs struct {
-}
-
-type playerLeavePartyReply struct {
-}
-
 type playerRemoveFromPartyArgs struct {
 	Member int32 `troupe:"1"`
-}
-
-type playerRemoveFromPartyReply struct {
 }
 
 // Ranking is used in messages between clients and the server.
@@ -370,121 +322,10 @@ func gamePickAppendArgs(b []byte, m *gamePickArgs) []byte {
 	return b
 }
 
-func gamePickParseReply(b []byte, m *gamePickReply) error {
-	*m = gamePickReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("gamePickReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func gameBackAppendArgs(b []byte, _ *gameBackArgs) []byte {
-	return b
-}
-
-func gameBackParseReply(b []byte, m *gameBackReply) error {
-	*m = gameBackReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("gameBackReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayAppendArgs(b []byte, _ *playerPlayArgs) []byte {
-	return b
-}
-
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayWithFriendsAppendArgs(b []byte, _ *playerPlayWithFriendsArgs) []byte {
-	return b
-}
-
-func playerPlayWithFriendsParseReply(b []byte, m *playerPlayWithFriendsReply) error {
-	*m = playerPlayWithFriendsReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayWithFriendsReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerRenameAppendArgs(b []byte, m *playerRenameArgs) []byte {
 	if m.Name != "" {
 		b = wire.PutString(b, 0xa, m.Name)
 	}
-	return b
-}
-
-func playerRenameParseReply(b []byte, m *playerRenameReply) error {
-	*m = playerRenameReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRenameReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRankingAppendArgs(b []byte, _ *playerRankingArgs) []byte {
 	return b
 }
 
@@ -512,33 +353,6 @@ func playerRankingParseReply(b []byte, m *playerRankingReply) error {
 		}
 	}
 	return nil
-}
-
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
-	return b
 }
 
 func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
@@ -569,72 +383,11 @@ func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
 	return b
 }
 
-func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
-	*m = playerJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
-	return b
-}
-
-func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
-	*m = playerLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
 	if m.Member != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Member))
 	}
 	return b
-}
-
-func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
-	*m = playerRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
 }
 
 // troupeCallCommand calls a command through the player's own actor.

@@ -68,10 +68,7 @@ type heroBuyArgs struct {
 	Price int64  `troupe:"3"`
 }
 
-type heroBuyReply struct {
-}
-
-var heroBuy = troupe.Method[heroBuyArgs, heroBuyReply]{
+var heroBuy = troupe.Method[heroBuyArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Buy",
 		Number:   1,
@@ -81,11 +78,11 @@ var heroBuy = troupe.Method[heroBuyArgs, heroBuyReply]{
 	Invoke:      heroInvokeBuy,
 	AppendArgs:  heroBuyAppendArgs,
 	ParseArgs:   heroBuyParseArgs,
-	AppendReply: heroBuyAppendReply,
-	ParseReply:  heroBuyParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func heroInvokeBuy(ctx context.Context, self any, args *heroBuyArgs, _ *heroBuyReply) (err error) {
+func heroInvokeBuy(ctx context.Context, self any, args *heroBuyArgs, _ *wire.Empty) (err error) {
 	err = self.(heroHandlers).Buy(ctx, args.Item, args.Name, args.Price)
 	return err
 }
@@ -123,29 +120,6 @@ func heroBuyParseArgs(b []byte, m *heroBuyArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("heroBuyArgs 1:Item 2:Name 3:Price", tag, i)
-		}
-	}
-	return nil
-}
-
-func heroBuyAppendReply(b []byte, _ *heroBuyReply) []byte {
-	return b
-}
-
-func heroBuyParseReply(b []byte, m *heroBuyReply) error {
-	*m = heroBuyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("heroBuyReply", tag, i)
 		}
 	}
 	return nil

@@ -38,13 +38,13 @@ func (r PlayerRef) With(ctx context.Context) PlayerRef {
 //
 // Wake brings the player to life.
 func (r PlayerRef) Wake(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerWake, playerWakeArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerWake, wire.Empty{})
 	return err
 }
 
 // SendWake sends a one-way message to Player.Wake without waiting.
 func (r PlayerRef) SendWake() error {
-	return troupe.Post(r.Handle, &playerWake, playerWakeArgs{})
+	return troupe.Post(r.Handle, &playerWake, wire.Empty{})
 }
 
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -62,26 +62,20 @@ var playerMethods = []troupe.AnyMethod{&playerWake}
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
 
-type playerWakeArgs struct {
-}
-
-type playerWakeReply struct {
-}
-
-var playerWake = troupe.Method[playerWakeArgs, playerWakeReply]{
+var playerWake = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Wake",
 		Number: 1,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeWake,
-	AppendArgs:  playerWakeAppendArgs,
-	ParseArgs:   playerWakeParseArgs,
-	AppendReply: playerWakeAppendReply,
-	ParseReply:  playerWakeParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeWake(ctx context.Context, self any, _ *playerWakeArgs, _ *playerWakeReply) (err error) {
+func playerInvokeWake(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Wake(ctx)
 	return err
 }
@@ -115,13 +109,13 @@ func (r WoodRef) With(ctx context.Context) WoodRef {
 //
 // Wake brings the wood to life.
 func (r WoodRef) Wake(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &woodWake, woodWakeArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &woodWake, wire.Empty{})
 	return err
 }
 
 // SendWake sends a one-way message to Wood.Wake without waiting.
 func (r WoodRef) SendWake() error {
-	return troupe.Post(r.Handle, &woodWake, woodWakeArgs{})
+	return troupe.Post(r.Handle, &woodWake, wire.Empty{})
 }
 
 // woodHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -139,120 +133,22 @@ var woodMethods = []troupe.AnyMethod{&woodWake}
 // TroupeMethods implements troupe.Dispatcher.
 func (*Wood) TroupeMethods() []troupe.AnyMethod { return woodMethods }
 
-type woodWakeArgs struct {
-}
-
-type woodWakeReply struct {
-}
-
-var woodWake = troupe.Method[woodWakeArgs, woodWakeReply]{
+var woodWake = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Wake",
 		Number: 1,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      woodInvokeWake,
-	AppendArgs:  woodWakeAppendArgs,
-	ParseArgs:   woodWakeParseArgs,
-	AppendReply: woodWakeAppendReply,
-	ParseReply:  woodWakeParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func woodInvokeWake(ctx context.Context, self any, _ *woodWakeArgs, _ *woodWakeReply) (err error) {
+func woodInvokeWake(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(woodHandlers).Wake(ctx)
 	return err
-}
-
-func playerWakeAppendArgs(b []byte, _ *playerWakeArgs) []byte {
-	return b
-}
-
-func playerWakeParseArgs(b []byte, m *playerWakeArgs) error {
-	*m = playerWakeArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerWakeArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerWakeAppendReply(b []byte, _ *playerWakeReply) []byte {
-	return b
-}
-
-func playerWakeParseReply(b []byte, m *playerWakeReply) error {
-	*m = playerWakeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerWakeReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func woodWakeAppendArgs(b []byte, _ *woodWakeArgs) []byte {
-	return b
-}
-
-func woodWakeParseArgs(b []byte, m *woodWakeArgs) error {
-	*m = woodWakeArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("woodWakeArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func woodWakeAppendReply(b []byte, _ *woodWakeReply) []byte {
-	return b
-}
-
-func woodWakeParseReply(b []byte, m *woodWakeReply) error {
-	*m = woodWakeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("woodWakeReply", tag, i)
-		}
-	}
-	return nil
 }
 
 // troupeConstants has the names of constants, by type and value.

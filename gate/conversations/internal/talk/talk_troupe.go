@@ -7,6 +7,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	"github.com/troupe-go/troupe/wire"
 )
 
@@ -130,13 +131,13 @@ func (r PlayerRef) SendMumble(text string) error {
 //
 // Silence is for those who keep order.
 func (r PlayerRef) Silence(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerSilence, playerSilenceArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerSilence, wire.Empty{})
 	return err
 }
 
 // SendSilence sends a one-way message to Player.Silence without waiting.
 func (r PlayerRef) SendSilence() error {
-	return troupe.Post(r.Handle, &playerSilence, playerSilenceArgs{})
+	return troupe.Post(r.Handle, &playerSilence, wire.Empty{})
 }
 
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -165,10 +166,7 @@ type playerVisitArgs struct {
 	Text string `troupe:"1"`
 }
 
-type playerVisitReply struct {
-}
-
-var playerVisit = troupe.Method[playerVisitArgs, playerVisitReply]{
+var playerVisit = troupe.Method[playerVisitArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Visit",
 		Number:   6,
@@ -178,11 +176,11 @@ var playerVisit = troupe.Method[playerVisitArgs, playerVisitReply]{
 	Invoke:      playerInvokeVisit,
 	AppendArgs:  playerVisitAppendArgs,
 	ParseArgs:   playerVisitParseArgs,
-	AppendReply: playerVisitAppendReply,
-	ParseReply:  playerVisitParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeVisit(ctx context.Context, self any, args *playerVisitArgs, _ *playerVisitReply) (err error) {
+func playerInvokeVisit(ctx context.Context, self any, args *playerVisitArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Visit(ctx, args.Text)
 	return err
 }
@@ -191,10 +189,7 @@ type playerStayArgs struct {
 	Text string `troupe:"1"`
 }
 
-type playerStayReply struct {
-}
-
-var playerStay = troupe.Method[playerStayArgs, playerStayReply]{
+var playerStay = troupe.Method[playerStayArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Stay",
 		Number:   7,
@@ -204,11 +199,11 @@ var playerStay = troupe.Method[playerStayArgs, playerStayReply]{
 	Invoke:      playerInvokeStay,
 	AppendArgs:  playerStayAppendArgs,
 	ParseArgs:   playerStayParseArgs,
-	AppendReply: playerStayAppendReply,
-	ParseReply:  playerStayParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeStay(ctx context.Context, self any, args *playerStayArgs, _ *playerStayReply) (err error) {
+func playerInvokeStay(ctx context.Context, self any, args *playerStayArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Stay(ctx, args.Text)
 	return err
 }
@@ -217,10 +212,7 @@ type playerTickArgs struct {
 	Interval string `troupe:"1"`
 }
 
-type playerTickReply struct {
-}
-
-var playerTick = troupe.Method[playerTickArgs, playerTickReply]{
+var playerTick = troupe.Method[playerTickArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Tick",
 		Number:   8,
@@ -230,11 +222,11 @@ var playerTick = troupe.Method[playerTickArgs, playerTickReply]{
 	Invoke:      playerInvokeTick,
 	AppendArgs:  playerTickAppendArgs,
 	ParseArgs:   playerTickParseArgs,
-	AppendReply: playerTickAppendReply,
-	ParseReply:  playerTickParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeTick(ctx context.Context, self any, args *playerTickArgs, _ *playerTickReply) (err error) {
+func playerInvokeTick(ctx context.Context, self any, args *playerTickArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Tick(ctx, args.Interval)
 	return err
 }
@@ -243,10 +235,7 @@ type playerSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
 }
 
-type playerSessionReply struct {
-}
-
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
+var playerSession = troupe.Method[playerSessionArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
 		Number:   1,
@@ -256,11 +245,11 @@ var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
 	Invoke:      playerInvokeSession,
 	AppendArgs:  playerSessionAppendArgs,
 	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
+func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Session(ctx, args.E)
 	return err
 }
@@ -297,10 +286,7 @@ type playerShoutArgs struct {
 	Text string `troupe:"1"`
 }
 
-type playerShoutReply struct {
-}
-
-var playerShout = troupe.Method[playerShoutArgs, playerShoutReply]{
+var playerShout = troupe.Method[playerShoutArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Shout",
 		Number:   3,
@@ -310,11 +296,11 @@ var playerShout = troupe.Method[playerShoutArgs, playerShoutReply]{
 	Invoke:      playerInvokeShout,
 	AppendArgs:  playerShoutAppendArgs,
 	ParseArgs:   playerShoutParseArgs,
-	AppendReply: playerShoutAppendReply,
-	ParseReply:  playerShoutParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeShout(ctx context.Context, self any, args *playerShoutArgs, _ *playerShoutReply) (err error) {
+func playerInvokeShout(ctx context.Context, self any, args *playerShoutArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Shout(ctx, args.Text)
 	return err
 }
@@ -347,13 +333,7 @@ func playerInvokeMumble(ctx context.Context, self any, args *playerMumbleArgs, r
 	return err
 }
 
-type playerSilenceArgs struct {
-}
-
-type playerSilenceReply struct {
-}
-
-var playerSilence = troupe.Method[playerSilenceArgs, playerSilenceReply]{
+var playerSilence = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Silence",
 		Number: 5,
@@ -361,13 +341,13 @@ var playerSilence = troupe.Method[playerSilenceArgs, playerSilenceReply]{
 		Level:  3,
 	},
 	Invoke:      playerInvokeSilence,
-	AppendArgs:  playerSilenceAppendArgs,
-	ParseArgs:   playerSilenceParseArgs,
-	AppendReply: playerSilenceAppendReply,
-	ParseReply:  playerSilenceParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSilence(ctx context.Context, self any, _ *playerSilenceArgs, _ *playerSilenceReply) (err error) {
+func playerInvokeSilence(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Silence(ctx)
 	return err
 }
@@ -395,29 +375,6 @@ func playerVisitParseArgs(b []byte, m *playerVisitArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerVisitArgs 1:Text", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerVisitAppendReply(b []byte, _ *playerVisitReply) []byte {
-	return b
-}
-
-func playerVisitParseReply(b []byte, m *playerVisitReply) error {
-	*m = playerVisitReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerVisitReply", tag, i)
 		}
 	}
 	return nil
@@ -451,29 +408,6 @@ func playerStayParseArgs(b []byte, m *playerStayArgs) error {
 	return nil
 }
 
-func playerStayAppendReply(b []byte, _ *playerStayReply) []byte {
-	return b
-}
-
-func playerStayParseReply(b []byte, m *playerStayReply) error {
-	*m = playerStayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerStayReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerTickAppendArgs(b []byte, m *playerTickArgs) []byte {
 	if m.Interval != "" {
 		b = wire.PutString(b, 0xa, m.Interval)
@@ -502,34 +436,11 @@ func playerTickParseArgs(b []byte, m *playerTickArgs) error {
 	return nil
 }
 
-func playerTickAppendReply(b []byte, _ *playerTickReply) []byte {
-	return b
-}
-
-func playerTickParseReply(b []byte, m *playerTickReply) error {
-	*m = playerTickReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerTickReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
+		b = gatewire.AppendSessionEvent(b, &m.E, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -547,7 +458,7 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		case 0xa: // E
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+				if err := gatewire.ParseSessionEvent(content, &m.E, 2); err != nil {
 					return wire.InField("playerSessionArgs.E", err)
 				}
 			}
@@ -556,29 +467,6 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
 		}
 	}
 	return nil
@@ -676,29 +564,6 @@ func playerShoutParseArgs(b []byte, m *playerShoutArgs) error {
 	return nil
 }
 
-func playerShoutAppendReply(b []byte, _ *playerShoutReply) []byte {
-	return b
-}
-
-func playerShoutParseReply(b []byte, m *playerShoutReply) error {
-	*m = playerShoutReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerShoutReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerMumbleAppendArgs(b []byte, m *playerMumbleArgs) []byte {
 	if m.Text != "" {
 		b = wire.PutString(b, 0xa, m.Text)
@@ -763,52 +628,6 @@ func playerMumbleParseReply(b []byte, m *playerMumbleReply) error {
 	return nil
 }
 
-func playerSilenceAppendArgs(b []byte, _ *playerSilenceArgs) []byte {
-	return b
-}
-
-func playerSilenceParseArgs(b []byte, m *playerSilenceArgs) error {
-	*m = playerSilenceArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSilenceArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSilenceAppendReply(b []byte, _ *playerSilenceReply) []byte {
-	return b
-}
-
-func playerSilenceParseReply(b []byte, m *playerSilenceReply) error {
-	*m = playerSilenceReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSilenceReply", tag, i)
-		}
-	}
-	return nil
-}
-
 // AppendWire appends the encoding of m to b. It cannot fail.
 func (m *Line) AppendWire(b []byte) []byte {
 	return troupeAppendLine(b, m, 1)
@@ -853,221 +672,6 @@ func troupeParseLine(b []byte, m *Line, depth int) error {
 		}
 		if i < 0 {
 			return wire.Refused("Line 1:Text 2:Count", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

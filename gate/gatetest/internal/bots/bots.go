@@ -56,13 +56,13 @@ func (r PlayerClient) SendEcho(data []byte, pause time.Duration) error {
 //
 // Forget makes the total zero. It is for game masters.
 func (r PlayerClient) Forget(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 3, playerForgetAppendArgs, playerForgetParseReply, playerForgetArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 3, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendForget sends a one-way message to Player.Forget without waiting.
 func (r PlayerClient) SendForget() error {
-	return r.session.SendRoute(r.route, 3, playerForgetAppendArgs(nil, &playerForgetArgs{}))
+	return r.session.SendRoute(r.route, 3, nil)
 }
 
 type playerAddArgs struct {
@@ -80,12 +80,6 @@ type playerEchoArgs struct {
 
 type playerEchoReply struct {
 	R0 []byte `troupe:"1"`
-}
-
-type playerForgetArgs struct {
-}
-
-type playerForgetReply struct {
 }
 
 // Sum is a message that the server pushes or a client sends. Decode it with ParseWire.
@@ -148,29 +142,6 @@ func playerEchoParseReply(b []byte, m *playerEchoReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerEchoReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerForgetAppendArgs(b []byte, _ *playerForgetArgs) []byte {
-	return b
-}
-
-func playerForgetParseReply(b []byte, m *playerForgetReply) error {
-	*m = playerForgetReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerForgetReply", tag, i)
 		}
 	}
 	return nil

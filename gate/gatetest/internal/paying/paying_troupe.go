@@ -70,13 +70,13 @@ func (r PlayerRef) SendPay(trouble string) error {
 //
 // Gold returns the gold.
 func (r PlayerRef) Gold(ctx context.Context) (int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerGold, playerGoldArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerGold, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendGold sends a one-way message to Player.Gold without waiting.
 func (r PlayerRef) SendGold() error {
-	return troupe.Post(r.Handle, &playerGold, playerGoldArgs{})
+	return troupe.Post(r.Handle, &playerGold, wire.Empty{})
 }
 
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -100,10 +100,7 @@ type playerAddArgs struct {
 	Trouble string `troupe:"1"`
 }
 
-type playerAddReply struct {
-}
-
-var playerAdd = troupe.Method[playerAddArgs, playerAddReply]{
+var playerAdd = troupe.Method[playerAddArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Add",
 		Number:   1,
@@ -114,11 +111,11 @@ var playerAdd = troupe.Method[playerAddArgs, playerAddReply]{
 	Invoke:      playerInvokeAdd,
 	AppendArgs:  playerAddAppendArgs,
 	ParseArgs:   playerAddParseArgs,
-	AppendReply: playerAddAppendReply,
-	ParseReply:  playerAddParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeAdd(ctx context.Context, self any, args *playerAddArgs, _ *playerAddReply) (err error) {
+func playerInvokeAdd(ctx context.Context, self any, args *playerAddArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Add(ctx, args.Trouble)
 	return err
 }
@@ -127,10 +124,7 @@ type playerPayArgs struct {
 	Trouble string `troupe:"1"`
 }
 
-type playerPayReply struct {
-}
-
-var playerPay = troupe.Method[playerPayArgs, playerPayReply]{
+var playerPay = troupe.Method[playerPayArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Pay",
 		Number:   2,
@@ -140,36 +134,33 @@ var playerPay = troupe.Method[playerPayArgs, playerPayReply]{
 	Invoke:      playerInvokePay,
 	AppendArgs:  playerPayAppendArgs,
 	ParseArgs:   playerPayParseArgs,
-	AppendReply: playerPayAppendReply,
-	ParseReply:  playerPayParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokePay(ctx context.Context, self any, args *playerPayArgs, _ *playerPayReply) (err error) {
+func playerInvokePay(ctx context.Context, self any, args *playerPayArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Pay(ctx, args.Trouble)
 	return err
-}
-
-type playerGoldArgs struct {
 }
 
 type playerGoldReply struct {
 	R0 int64 `troupe:"1"`
 }
 
-var playerGold = troupe.Method[playerGoldArgs, playerGoldReply]{
+var playerGold = troupe.Method[wire.Empty, playerGoldReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Gold",
 		Number: 3,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeGold,
-	AppendArgs:  playerGoldAppendArgs,
-	ParseArgs:   playerGoldParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerGoldAppendReply,
 	ParseReply:  playerGoldParseReply,
 }
 
-func playerInvokeGold(ctx context.Context, self any, _ *playerGoldArgs, reply *playerGoldReply) (err error) {
+func playerInvokeGold(ctx context.Context, self any, _ *wire.Empty, reply *playerGoldReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Gold(ctx)
 	return err
 }
@@ -202,29 +193,6 @@ func playerAddParseArgs(b []byte, m *playerAddArgs) error {
 	return nil
 }
 
-func playerAddAppendReply(b []byte, _ *playerAddReply) []byte {
-	return b
-}
-
-func playerAddParseReply(b []byte, m *playerAddReply) error {
-	*m = playerAddReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAddReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerPayAppendArgs(b []byte, m *playerPayArgs) []byte {
 	if m.Trouble != "" {
 		b = wire.PutString(b, 0xa, m.Trouble)
@@ -248,52 +216,6 @@ func playerPayParseArgs(b []byte, m *playerPayArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerPayArgs 1:Trouble", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPayAppendReply(b []byte, _ *playerPayReply) []byte {
-	return b
-}
-
-func playerPayParseReply(b []byte, m *playerPayReply) error {
-	*m = playerPayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPayReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerGoldAppendArgs(b []byte, _ *playerGoldArgs) []byte {
-	return b
-}
-
-func playerGoldParseArgs(b []byte, m *playerGoldArgs) error {
-	*m = playerGoldArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerGoldArgs", tag, i)
 		}
 	}
 	return nil

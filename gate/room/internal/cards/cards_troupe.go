@@ -11,6 +11,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	room2 "github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/gate/room/roomwire"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/wire"
 )
@@ -45,13 +46,12 @@ func (r CasinoRef) With(ctx context.Context) CasinoRef {
 // RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
 // place if the room has commands. Games do not call it.
 func (r CasinoRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &casinoRoomCommand, casinoRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &casinoRoomCommand, pass, method, args, oneWay)
 }
 
 // SendRoomCommand sends a one-way message to Casino.RoomCommand without waiting.
 func (r CasinoRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
-	return troupe.Post(r.Handle, &casinoRoomCommand, casinoRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return roomwire.SendRoomRoomCommand(r.Handle, &casinoRoomCommand, pass, method, args, oneWay)
 }
 
 // AbortRoom calls the handler Casino.AbortRoom and waits for its reply.
@@ -60,39 +60,37 @@ func (r CasinoRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
 func (r CasinoRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &casinoAbortRoom, casinoAbortRoomArgs{})
-	return err
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &casinoAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Casino.AbortRoom without waiting.
 func (r CasinoRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &casinoAbortRoom, casinoAbortRoomArgs{})
+	return roomwire.SendRoomAbortRoom(r.Handle, &casinoAbortRoom)
 }
 
 // RoomMessage calls the handler Casino.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r CasinoRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &casinoRoomMessage, casinoRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &casinoRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Casino.RoomMessage without waiting.
 func (r CasinoRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &casinoRoomMessage, casinoRoomMessageArgs{Data: data})
+	return roomwire.SendRoomRoomMessage(r.Handle, &casinoRoomMessage, data)
 }
 
 // Run calls the handler Casino.Run and waits for its reply.
 //
 // Run runs a function of the test.
 func (r CasinoRef) Run(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &casinoRun, casinoRunArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &casinoRun, wire.Empty{})
 	return err
 }
 
 // SendRun sends a one-way message to Casino.Run without waiting.
 func (r CasinoRef) SendRun() error {
-	return troupe.Post(r.Handle, &casinoRun, casinoRunArgs{})
+	return troupe.Post(r.Handle, &casinoRun, wire.Empty{})
 }
 
 // Bet calls the handler Casino.Bet and waits for its reply.
@@ -150,31 +148,31 @@ func (r CasinoRef) StepAddCount(gold int64, seat room2.Seat) troupe.Step {
 //
 // Cheer receives a durable message.
 func (r CasinoRef) Cheer(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &casinoCheer, casinoCheerArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &casinoCheer, wire.Empty{})
 	return err
 }
 
 // SendCheer sends a one-way message to Casino.Cheer without waiting.
 func (r CasinoRef) SendCheer() error {
-	return troupe.Post(r.Handle, &casinoCheer, casinoCheerArgs{})
+	return troupe.Post(r.Handle, &casinoCheer, wire.Empty{})
 }
 
 // DurableCheer sends a durable message to Casino.Cheer. The message survives
 // crashes and takes effect exactly once. It is sent after the sender's documents are saved.
 // See PostDurable.
 func (r CasinoRef) DurableCheer() error {
-	return troupe.PostDurable(r.Handle, &casinoCheer, time.Time{}, casinoCheerArgs{})
+	return troupe.PostDurable(r.Handle, &casinoCheer, time.Time{}, wire.Empty{})
 }
 
 // DurableCheer is like CasinoRef.DurableCheer, but sends at the scheduled time.
 func (r CasinoLater) DurableCheer() error {
-	return troupe.PostDurable(r.handle, &casinoCheer, r.at, casinoCheerArgs{})
+	return troupe.PostDurable(r.handle, &casinoCheer, r.at, wire.Empty{})
 }
 
 // WithdrawCheer cancels the sender's scheduled messages that have these arguments, and
 // returns the number of canceled messages. See WithdrawDurable.
 func (r CasinoRef) WithdrawCheer() int {
-	return troupe.WithdrawDurable(r.Handle, &casinoCheer, casinoCheerArgs{})
+	return troupe.WithdrawDurable(r.Handle, &casinoCheer, wire.Empty{})
 }
 
 // CasinoLater schedules durable messages for a future time.
@@ -211,109 +209,28 @@ var casinoMethods = []troupe.AnyMethod{&casinoRoomCommand, &casinoAbortRoom, &ca
 // TroupeMethods implements troupe.Dispatcher.
 func (*Casino) TroupeMethods() []troupe.AnyMethod { return casinoMethods }
 
-type casinoRoomCommandArgs struct {
-	Pass   int64  `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-	OneWay bool   `troupe:"4"`
-}
+var casinoRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, casinoCommands)
+}}
 
-type casinoRoomCommandReply struct {
-	Reply []byte `troupe:"1"`
-}
+var casinoAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
-var casinoRoomCommand = troupe.Method[casinoRoomCommandArgs, casinoRoomCommandReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomCommand",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"pass", "method", "args", "oneWay"},
-		Secret:   []string{"args"},
-	},
-	Invoke:      casinoInvokeRoomCommand,
-	AppendArgs:  casinoRoomCommandAppendArgs,
-	ParseArgs:   casinoRoomCommandParseArgs,
-	AppendReply: casinoRoomCommandAppendReply,
-	ParseReply:  casinoRoomCommandParseReply,
-}
+var casinoRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
 
-func casinoInvokeRoomCommand(ctx context.Context, self any, args *casinoRoomCommandArgs, reply *casinoRoomCommandReply) (err error) {
-	reply.Reply, err = room2.Dispatch(ctx, self, casinoCommands, args.Pass, args.Method, args.Args, args.OneWay)
-	return err
-}
-
-type casinoAbortRoomArgs struct {
-}
-
-type casinoAbortRoomReply struct {
-}
-
-var casinoAbortRoom = troupe.Method[casinoAbortRoomArgs, casinoAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  2,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      casinoInvokeAbortRoom,
-	AppendArgs:  casinoAbortRoomAppendArgs,
-	ParseArgs:   casinoAbortRoomParseArgs,
-	AppendReply: casinoAbortRoomAppendReply,
-	ParseReply:  casinoAbortRoomParseReply,
-}
-
-func casinoInvokeAbortRoom(ctx context.Context, self any, _ *casinoAbortRoomArgs, _ *casinoAbortRoomReply) (err error) {
-	err = self.(casinoHandlers).AbortRoom(ctx)
-	return err
-}
-
-type casinoRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type casinoRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var casinoRoomMessage = troupe.Method[casinoRoomMessageArgs, casinoRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   3,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      casinoInvokeRoomMessage,
-	AppendArgs:  casinoRoomMessageAppendArgs,
-	ParseArgs:   casinoRoomMessageParseArgs,
-	AppendReply: casinoRoomMessageAppendReply,
-	ParseReply:  casinoRoomMessageParseReply,
-}
-
-func casinoInvokeRoomMessage(ctx context.Context, self any, args *casinoRoomMessageArgs, reply *casinoRoomMessageReply) (err error) {
-	reply.Reply, err = self.(casinoHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
-
-type casinoRunArgs struct {
-}
-
-type casinoRunReply struct {
-}
-
-var casinoRun = troupe.Method[casinoRunArgs, casinoRunReply]{
+var casinoRun = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Run",
 		Number: 4,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      casinoInvokeRun,
-	AppendArgs:  casinoRunAppendArgs,
-	ParseArgs:   casinoRunParseArgs,
-	AppendReply: casinoRunAppendReply,
-	ParseReply:  casinoRunParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func casinoInvokeRun(ctx context.Context, self any, _ *casinoRunArgs, _ *casinoRunReply) (err error) {
+func casinoInvokeRun(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(casinoHandlers).Run(ctx)
 	return err
 }
@@ -323,10 +240,7 @@ type casinoBetArgs struct {
 	Amount int64      `troupe:"2"`
 }
 
-type casinoBetReply struct {
-}
-
-var casinoBet = troupe.Method[casinoBetArgs, casinoBetReply]{
+var casinoBet = troupe.Method[casinoBetArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Bet",
 		Number:   5,
@@ -336,11 +250,11 @@ var casinoBet = troupe.Method[casinoBetArgs, casinoBetReply]{
 	Invoke:      casinoInvokeBet,
 	AppendArgs:  casinoBetAppendArgs,
 	ParseArgs:   casinoBetParseArgs,
-	AppendReply: casinoBetAppendReply,
-	ParseReply:  casinoBetParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func casinoInvokeBet(ctx context.Context, self any, args *casinoBetArgs, _ *casinoBetReply) (err error) {
+func casinoInvokeBet(ctx context.Context, self any, args *casinoBetArgs, _ *wire.Empty) (err error) {
 	err = self.(casinoHandlers).Bet(ctx, args.Seat, args.Amount)
 	return err
 }
@@ -350,10 +264,7 @@ type casinoAddChipsArgs struct {
 	Gold int64      `troupe:"2"`
 }
 
-type casinoAddChipsReply struct {
-}
-
-var casinoAddChips = troupe.Method[casinoAddChipsArgs, casinoAddChipsReply]{
+var casinoAddChips = troupe.Method[casinoAddChipsArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "AddChips",
 		Number:   6,
@@ -364,11 +275,11 @@ var casinoAddChips = troupe.Method[casinoAddChipsArgs, casinoAddChipsReply]{
 	Invoke:      casinoInvokeAddChips,
 	AppendArgs:  casinoAddChipsAppendArgs,
 	ParseArgs:   casinoAddChipsParseArgs,
-	AppendReply: casinoAddChipsAppendReply,
-	ParseReply:  casinoAddChipsParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func casinoInvokeAddChips(ctx context.Context, self any, args *casinoAddChipsArgs, _ *casinoAddChipsReply) (err error) {
+func casinoInvokeAddChips(ctx context.Context, self any, args *casinoAddChipsArgs, _ *wire.Empty) (err error) {
 	err = self.(casinoHandlers).AddChips(ctx, args.Seat, args.Gold)
 	return err
 }
@@ -378,10 +289,7 @@ type casinoAddCountArgs struct {
 	Seat room2.Seat `troupe:"2"`
 }
 
-type casinoAddCountReply struct {
-}
-
-var casinoAddCount = troupe.Method[casinoAddCountArgs, casinoAddCountReply]{
+var casinoAddCount = troupe.Method[casinoAddCountArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "AddCount",
 		Number:   7,
@@ -392,22 +300,16 @@ var casinoAddCount = troupe.Method[casinoAddCountArgs, casinoAddCountReply]{
 	Invoke:      casinoInvokeAddCount,
 	AppendArgs:  casinoAddCountAppendArgs,
 	ParseArgs:   casinoAddCountParseArgs,
-	AppendReply: casinoAddCountAppendReply,
-	ParseReply:  casinoAddCountParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func casinoInvokeAddCount(ctx context.Context, self any, args *casinoAddCountArgs, _ *casinoAddCountReply) (err error) {
+func casinoInvokeAddCount(ctx context.Context, self any, args *casinoAddCountArgs, _ *wire.Empty) (err error) {
 	err = self.(casinoHandlers).AddCount(ctx, args.Gold, args.Seat)
 	return err
 }
 
-type casinoCheerArgs struct {
-}
-
-type casinoCheerReply struct {
-}
-
-var casinoCheer = troupe.Method[casinoCheerArgs, casinoCheerReply]{
+var casinoCheer = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:    "Cheer",
 		Number:  8,
@@ -415,13 +317,13 @@ var casinoCheer = troupe.Method[casinoCheerArgs, casinoCheerReply]{
 		Durable: true,
 	},
 	Invoke:      casinoInvokeCheer,
-	AppendArgs:  casinoCheerAppendArgs,
-	ParseArgs:   casinoCheerParseArgs,
-	AppendReply: casinoCheerAppendReply,
-	ParseReply:  casinoCheerParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func casinoInvokeCheer(ctx context.Context, self any, _ *casinoCheerArgs, _ *casinoCheerReply) (err error) {
+func casinoInvokeCheer(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(casinoHandlers).Cheer(ctx)
 	return err
 }
@@ -469,26 +371,24 @@ func (r PlayerRef) With(ctx context.Context) PlayerRef {
 //
 // RoomCall passes a command to the player's room, and returns its reply. Generated clients call it.
 func (r PlayerRef) RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerRoomCall, playerRoomCallArgs{Kind: kind, Method: method, Args: args})
-	return reply.Reply, err
+	return roomwire.CallPlayerRoomCall(ctx, r.Handle, &playerRoomCall, kind, method, args)
 }
 
 // SendRoomCall sends a one-way message to Player.RoomCall without waiting.
 func (r PlayerRef) SendRoomCall(kind string, method int32, args []byte) error {
-	return troupe.Post(r.Handle, &playerRoomCall, playerRoomCallArgs{Kind: kind, Method: method, Args: args})
+	return roomwire.SendPlayerRoomCall(r.Handle, &playerRoomCall, kind, method, args)
 }
 
 // RoomSend calls the handler Player.RoomSend and waits for its reply.
 //
 // RoomSend passes a command to the player's room without waiting. Generated clients call it.
 func (r PlayerRef) RoomSend(ctx context.Context, kind string, method int32, args []byte) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerRoomSend, playerRoomSendArgs{Kind: kind, Method: method, Args: args})
-	return err
+	return roomwire.CallPlayerRoomSend(ctx, r.Handle, &playerRoomSend, kind, method, args)
 }
 
 // SendRoomSend sends a one-way message to Player.RoomSend without waiting.
 func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
-	return troupe.Post(r.Handle, &playerRoomSend, playerRoomSendArgs{Kind: kind, Method: method, Args: args})
+	return roomwire.SendPlayerRoomSend(r.Handle, &playerRoomSend, kind, method, args)
 }
 
 // Session calls the handler Player.Session and waits for its reply.
@@ -496,13 +396,12 @@ func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
 // Session receives the events of the gateway. The end of a session ends neither a search nor a seat.
 // Both expire, so a reload of the page is a short absence like any other.
 func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerSession, playerSessionArgs{E: e})
-	return err
+	return roomwire.CallPlayerSession(ctx, r.Handle, &playerSession, e)
 }
 
 // SendSession sends a one-way message to Player.Session without waiting.
 func (r PlayerRef) SendSession(e gate.SessionEvent) error {
-	return troupe.Post(r.Handle, &playerSession, playerSessionArgs{E: e})
+	return roomwire.SendPlayerSession(r.Handle, &playerSession, e)
 }
 
 // Leave calls the handler Player.Leave and waits for its reply.
@@ -511,13 +410,12 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerRef) Leave(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerLeave, playerLeaveArgs{})
-	return err
+	return roomwire.CallPlayerLeave(ctx, r.Handle, &playerLeave)
 }
 
 // SendLeave sends a one-way message to Player.Leave without waiting.
 func (r PlayerRef) SendLeave() error {
-	return troupe.Post(r.Handle, &playerLeave, playerLeaveArgs{})
+	return roomwire.SendPlayerLeave(r.Handle, &playerLeave)
 }
 
 // Erase calls the handler Player.Erase and waits for its reply.
@@ -525,26 +423,24 @@ func (r PlayerRef) SendLeave() error {
 // Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
 // it. A game with other data declares its own Erase, and calls this method last.
 func (r PlayerRef) Erase(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
-	return err
+	return roomwire.CallPlayerErase(ctx, r.Handle, &playerErase)
 }
 
 // SendErase sends a one-way message to Player.Erase without waiting.
 func (r PlayerRef) SendErase() error {
-	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
+	return roomwire.SendPlayerErase(r.Handle, &playerErase)
 }
 
 // RoomMessage calls the handler Player.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r PlayerRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerRoomMessage, playerRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallPlayerRoomMessage(ctx, r.Handle, &playerRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Player.RoomMessage without waiting.
 func (r PlayerRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &playerRoomMessage, playerRoomMessageArgs{Data: data})
+	return roomwire.SendPlayerRoomMessage(r.Handle, &playerRoomMessage, data)
 }
 
 // CreateParty calls the handler Player.CreateParty and waits for its reply.
@@ -554,13 +450,12 @@ func (r PlayerRef) SendRoomMessage(data []byte) error {
 //
 // CreateParty fails with ErrTooManyAttempts.
 func (r PlayerRef) CreateParty(ctx context.Context) (string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerCreateParty, playerCreatePartyArgs{})
-	return reply.Code, err
+	return roomwire.CallPlayerCreateParty(ctx, r.Handle, &playerCreateParty)
 }
 
 // SendCreateParty sends a one-way message to Player.CreateParty without waiting.
 func (r PlayerRef) SendCreateParty() error {
-	return troupe.Post(r.Handle, &playerCreateParty, playerCreatePartyArgs{})
+	return roomwire.SendPlayerCreateParty(r.Handle, &playerCreateParty)
 }
 
 // JoinParty calls the handler Player.JoinParty and waits for its reply.
@@ -570,26 +465,24 @@ func (r PlayerRef) SendCreateParty() error {
 //
 // JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r PlayerRef) JoinParty(ctx context.Context, code string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerJoinParty, playerJoinPartyArgs{Code: code})
-	return err
+	return roomwire.CallPlayerJoinParty(ctx, r.Handle, &playerJoinParty, code)
 }
 
 // SendJoinParty sends a one-way message to Player.JoinParty without waiting.
 func (r PlayerRef) SendJoinParty(code string) error {
-	return troupe.Post(r.Handle, &playerJoinParty, playerJoinPartyArgs{Code: code})
+	return roomwire.SendPlayerJoinParty(r.Handle, &playerJoinParty, code)
 }
 
 // LeaveParty calls the handler Player.LeaveParty and waits for its reply.
 //
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
 func (r PlayerRef) LeaveParty(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerLeaveParty, playerLeavePartyArgs{})
-	return err
+	return roomwire.CallPlayerLeaveParty(ctx, r.Handle, &playerLeaveParty)
 }
 
 // SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
 func (r PlayerRef) SendLeaveParty() error {
-	return troupe.Post(r.Handle, &playerLeaveParty, playerLeavePartyArgs{})
+	return roomwire.SendPlayerLeaveParty(r.Handle, &playerLeaveParty)
 }
 
 // RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
@@ -599,26 +492,24 @@ func (r PlayerRef) SendLeaveParty() error {
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r PlayerRef) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerRemoveFromParty, playerRemoveFromPartyArgs{Member: member})
-	return err
+	return roomwire.CallPlayerRemoveFromParty(ctx, r.Handle, &playerRemoveFromParty, member)
 }
 
 // SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
 func (r PlayerRef) SendRemoveFromParty(member int32) error {
-	return troupe.Post(r.Handle, &playerRemoveFromParty, playerRemoveFromPartyArgs{Member: member})
+	return roomwire.SendPlayerRemoveFromParty(r.Handle, &playerRemoveFromParty, member)
 }
 
 // Matchmaking calls the handler Player.Matchmaking and waits for its reply.
 //
 // Matchmaking receives the events of package matchmaking.
 func (r PlayerRef) Matchmaking(ctx context.Context, e matchmaking.Event) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerMatchmaking, playerMatchmakingArgs{E: e})
-	return err
+	return roomwire.CallPlayerMatchmaking(ctx, r.Handle, &playerMatchmaking, e)
 }
 
 // SendMatchmaking sends a one-way message to Player.Matchmaking without waiting.
 func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
-	return troupe.Post(r.Handle, &playerMatchmaking, playerMatchmakingArgs{E: e})
+	return roomwire.SendPlayerMatchmaking(r.Handle, &playerMatchmaking, e)
 }
 
 // AbortRoom calls the handler Player.AbortRoom and waits for its reply.
@@ -627,26 +518,25 @@ func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
 // room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
 // stake is freed only if the database has that seat.
 func (r PlayerRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
-	return err
+	return roomwire.CallPlayerAbortRoom(ctx, r.Handle, &playerAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Player.AbortRoom without waiting.
 func (r PlayerRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
+	return roomwire.SendPlayerAbortRoom(r.Handle, &playerAbortRoom)
 }
 
 // Run calls the handler Player.Run and waits for its reply.
 //
 // Run runs a function of the test.
 func (r PlayerRef) Run(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerRun, playerRunArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerRun, wire.Empty{})
 	return err
 }
 
 // SendRun sends a one-way message to Player.Run without waiting.
 func (r PlayerRef) SendRun() error {
-	return troupe.Post(r.Handle, &playerRun, playerRunArgs{})
+	return troupe.Post(r.Handle, &playerRun, wire.Empty{})
 }
 
 // Spend calls the handler Player.Spend and waits for its reply.
@@ -672,13 +562,13 @@ func (r PlayerRef) StepSpend(gold int64) troupe.Step {
 //
 // Gamble joins or opens a Casino.
 func (r PlayerRef) Gamble(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerGamble, playerGambleArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerGamble, wire.Empty{})
 	return err
 }
 
 // SendGamble sends a one-way message to Player.Gamble without waiting.
 func (r PlayerRef) SendGamble() error {
-	return troupe.Post(r.Handle, &playerGamble, playerGambleArgs{})
+	return troupe.Post(r.Handle, &playerGamble, wire.Empty{})
 }
 
 // Sit calls the handler Player.Sit and waits for its reply.
@@ -698,13 +588,13 @@ func (r PlayerRef) SendSit(kind string, key string) error {
 //
 // Casinos lists the rooms of Gamble.
 func (r PlayerRef) Casinos(ctx context.Context) ([]room2.Listing, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerCasinos, playerCasinosArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerCasinos, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendCasinos sends a one-way message to Player.Casinos without waiting.
 func (r PlayerRef) SendCasinos() error {
-	return troupe.Post(r.Handle, &playerCasinos, playerCasinosArgs{})
+	return troupe.Post(r.Handle, &playerCasinos, wire.Empty{})
 }
 
 // Host calls the handler Player.Host and waits for its reply.
@@ -846,342 +736,44 @@ var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerEras
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
 
-type playerRoomCallArgs struct {
-	Kind   string `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-}
+var playerRoomCall = troupe.InheritedMethod{Number: 16382, New: roomwire.NewPlayerRoomCall}
 
-type playerRoomCallReply struct {
-	Reply []byte `troupe:"1"`
-}
+var playerRoomSend = troupe.InheritedMethod{Number: 16383, New: roomwire.NewPlayerRoomSend}
 
-var playerRoomCall = troupe.Method[playerRoomCallArgs, playerRoomCallReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:      "RoomCall",
-		Number:    16382,
-		Access:    troupe.AccessClient,
-		ArgNames:  []string{"kind", "method", "args"},
-		Secret:    []string{"args"},
-		NoHistory: true,
-	},
-	Invoke:      playerInvokeRoomCall,
-	AppendArgs:  playerRoomCallAppendArgs,
-	ParseArgs:   playerRoomCallParseArgs,
-	AppendReply: playerRoomCallAppendReply,
-	ParseReply:  playerRoomCallParseReply,
-}
+var playerSession = troupe.InheritedMethod{Number: 1, New: roomwire.NewPlayerSession}
 
-func playerInvokeRoomCall(ctx context.Context, self any, args *playerRoomCallArgs, reply *playerRoomCallReply) (err error) {
-	reply.Reply, err = self.(playerHandlers).RoomCall(ctx, args.Kind, args.Method, args.Args)
-	return err
-}
+var playerLeave = troupe.InheritedMethod{Number: 2, New: roomwire.NewPlayerLeave}
 
-type playerRoomSendArgs struct {
-	Kind   string `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-}
+var playerErase = troupe.InheritedMethod{Number: 3, New: roomwire.NewPlayerErase}
 
-type playerRoomSendReply struct {
-}
+var playerRoomMessage = troupe.InheritedMethod{Number: 4, New: roomwire.NewPlayerRoomMessage}
 
-var playerRoomSend = troupe.Method[playerRoomSendArgs, playerRoomSendReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:      "RoomSend",
-		Number:    16383,
-		Access:    troupe.AccessClient,
-		ArgNames:  []string{"kind", "method", "args"},
-		Secret:    []string{"args"},
-		NoHistory: true,
-	},
-	Invoke:      playerInvokeRoomSend,
-	AppendArgs:  playerRoomSendAppendArgs,
-	ParseArgs:   playerRoomSendParseArgs,
-	AppendReply: playerRoomSendAppendReply,
-	ParseReply:  playerRoomSendParseReply,
-}
+var playerCreateParty = troupe.InheritedMethod{Number: 5, New: roomwire.NewPlayerCreateParty}
 
-func playerInvokeRoomSend(ctx context.Context, self any, args *playerRoomSendArgs, _ *playerRoomSendReply) (err error) {
-	err = self.(playerHandlers).RoomSend(ctx, args.Kind, args.Method, args.Args)
-	return err
-}
+var playerJoinParty = troupe.InheritedMethod{Number: 6, New: roomwire.NewPlayerJoinParty}
 
-type playerSessionArgs struct {
-	E gate.SessionEvent `troupe:"1"`
-}
+var playerLeaveParty = troupe.InheritedMethod{Number: 7, New: roomwire.NewPlayerLeaveParty}
 
-type playerSessionReply struct {
-}
+var playerRemoveFromParty = troupe.InheritedMethod{Number: 8, New: roomwire.NewPlayerRemoveFromParty}
 
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Session",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"e"},
-	},
-	Invoke:      playerInvokeSession,
-	AppendArgs:  playerSessionAppendArgs,
-	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
-}
+var playerMatchmaking = troupe.InheritedMethod{Number: 9, New: roomwire.NewPlayerMatchmaking}
 
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
-	err = self.(playerHandlers).Session(ctx, args.E)
-	return err
-}
+var playerAbortRoom = troupe.InheritedMethod{Number: 10, New: roomwire.NewPlayerAbortRoom}
 
-type playerLeaveArgs struct {
-}
-
-type playerLeaveReply struct {
-}
-
-var playerLeave = troupe.Method[playerLeaveArgs, playerLeaveReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Leave",
-		Number: 2,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeLeave,
-	AppendArgs:  playerLeaveAppendArgs,
-	ParseArgs:   playerLeaveParseArgs,
-	AppendReply: playerLeaveAppendReply,
-	ParseReply:  playerLeaveParseReply,
-}
-
-func playerInvokeLeave(ctx context.Context, self any, _ *playerLeaveArgs, _ *playerLeaveReply) (err error) {
-	err = self.(playerHandlers).Leave(ctx)
-	return err
-}
-
-type playerEraseArgs struct {
-}
-
-type playerEraseReply struct {
-}
-
-var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Erase",
-		Number: 3,
-		Access: troupe.AccessServer,
-	},
-	Invoke:      playerInvokeErase,
-	AppendArgs:  playerEraseAppendArgs,
-	ParseArgs:   playerEraseParseArgs,
-	AppendReply: playerEraseAppendReply,
-	ParseReply:  playerEraseParseReply,
-}
-
-func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
-	err = self.(playerHandlers).Erase(ctx)
-	return err
-}
-
-type playerRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type playerRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var playerRoomMessage = troupe.Method[playerRoomMessageArgs, playerRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   4,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      playerInvokeRoomMessage,
-	AppendArgs:  playerRoomMessageAppendArgs,
-	ParseArgs:   playerRoomMessageParseArgs,
-	AppendReply: playerRoomMessageAppendReply,
-	ParseReply:  playerRoomMessageParseReply,
-}
-
-func playerInvokeRoomMessage(ctx context.Context, self any, args *playerRoomMessageArgs, reply *playerRoomMessageReply) (err error) {
-	reply.Reply, err = self.(playerHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
-
-type playerCreatePartyArgs struct {
-}
-
-type playerCreatePartyReply struct {
-	Code string `troupe:"1"`
-}
-
-var playerCreateParty = troupe.Method[playerCreatePartyArgs, playerCreatePartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "CreateParty",
-		Number: 5,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeCreateParty,
-	AppendArgs:  playerCreatePartyAppendArgs,
-	ParseArgs:   playerCreatePartyParseArgs,
-	AppendReply: playerCreatePartyAppendReply,
-	ParseReply:  playerCreatePartyParseReply,
-}
-
-func playerInvokeCreateParty(ctx context.Context, self any, _ *playerCreatePartyArgs, reply *playerCreatePartyReply) (err error) {
-	reply.Code, err = self.(playerHandlers).CreateParty(ctx)
-	return err
-}
-
-type playerJoinPartyArgs struct {
-	Code string `troupe:"1"`
-}
-
-type playerJoinPartyReply struct {
-}
-
-var playerJoinParty = troupe.Method[playerJoinPartyArgs, playerJoinPartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "JoinParty",
-		Number:   6,
-		Access:   troupe.AccessClient,
-		MaxBytes: 256,
-		ArgNames: []string{"code"},
-		Secret:   []string{"code"},
-	},
-	Invoke:      playerInvokeJoinParty,
-	AppendArgs:  playerJoinPartyAppendArgs,
-	ParseArgs:   playerJoinPartyParseArgs,
-	AppendReply: playerJoinPartyAppendReply,
-	ParseReply:  playerJoinPartyParseReply,
-}
-
-func playerInvokeJoinParty(ctx context.Context, self any, args *playerJoinPartyArgs, _ *playerJoinPartyReply) (err error) {
-	err = self.(playerHandlers).JoinParty(ctx, args.Code)
-	return err
-}
-
-type playerLeavePartyArgs struct {
-}
-
-type playerLeavePartyReply struct {
-}
-
-var playerLeaveParty = troupe.Method[playerLeavePartyArgs, playerLeavePartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "LeaveParty",
-		Number: 7,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeLeaveParty,
-	AppendArgs:  playerLeavePartyAppendArgs,
-	ParseArgs:   playerLeavePartyParseArgs,
-	AppendReply: playerLeavePartyAppendReply,
-	ParseReply:  playerLeavePartyParseReply,
-}
-
-func playerInvokeLeaveParty(ctx context.Context, self any, _ *playerLeavePartyArgs, _ *playerLeavePartyReply) (err error) {
-	err = self.(playerHandlers).LeaveParty(ctx)
-	return err
-}
-
-type playerRemoveFromPartyArgs struct {
-	Member int32 `troupe:"1"`
-}
-
-type playerRemoveFromPartyReply struct {
-}
-
-var playerRemoveFromParty = troupe.Method[playerRemoveFromPartyArgs, playerRemoveFromPartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RemoveFromParty",
-		Number:   8,
-		Access:   troupe.AccessClient,
-		ArgNames: []string{"member"},
-	},
-	Invoke:      playerInvokeRemoveFromParty,
-	AppendArgs:  playerRemoveFromPartyAppendArgs,
-	ParseArgs:   playerRemoveFromPartyParseArgs,
-	AppendReply: playerRemoveFromPartyAppendReply,
-	ParseReply:  playerRemoveFromPartyParseReply,
-}
-
-func playerInvokeRemoveFromParty(ctx context.Context, self any, args *playerRemoveFromPartyArgs, _ *playerRemoveFromPartyReply) (err error) {
-	err = self.(playerHandlers).RemoveFromParty(ctx, args.Member)
-	return err
-}
-
-type playerMatchmakingArgs struct {
-	E matchmaking.Event `troupe:"1"`
-}
-
-type playerMatchmakingReply struct {
-}
-
-var playerMatchmaking = troupe.Method[playerMatchmakingArgs, playerMatchmakingReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Matchmaking",
-		Number:   9,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"e"},
-	},
-	Invoke:      playerInvokeMatchmaking,
-	AppendArgs:  playerMatchmakingAppendArgs,
-	ParseArgs:   playerMatchmakingParseArgs,
-	AppendReply: playerMatchmakingAppendReply,
-	ParseReply:  playerMatchmakingParseReply,
-}
-
-func playerInvokeMatchmaking(ctx context.Context, self any, args *playerMatchmakingArgs, _ *playerMatchmakingReply) (err error) {
-	err = self.(playerHandlers).Matchmaking(ctx, args.E)
-	return err
-}
-
-type playerAbortRoomArgs struct {
-}
-
-type playerAbortRoomReply struct {
-}
-
-var playerAbortRoom = troupe.Method[playerAbortRoomArgs, playerAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  10,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      playerInvokeAbortRoom,
-	AppendArgs:  playerAbortRoomAppendArgs,
-	ParseArgs:   playerAbortRoomParseArgs,
-	AppendReply: playerAbortRoomAppendReply,
-	ParseReply:  playerAbortRoomParseReply,
-}
-
-func playerInvokeAbortRoom(ctx context.Context, self any, _ *playerAbortRoomArgs, _ *playerAbortRoomReply) (err error) {
-	err = self.(playerHandlers).AbortRoom(ctx)
-	return err
-}
-
-type playerRunArgs struct {
-}
-
-type playerRunReply struct {
-}
-
-var playerRun = troupe.Method[playerRunArgs, playerRunReply]{
+var playerRun = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Run",
 		Number: 17,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeRun,
-	AppendArgs:  playerRunAppendArgs,
-	ParseArgs:   playerRunParseArgs,
-	AppendReply: playerRunAppendReply,
-	ParseReply:  playerRunParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeRun(ctx context.Context, self any, _ *playerRunArgs, _ *playerRunReply) (err error) {
+func playerInvokeRun(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Run(ctx)
 	return err
 }
@@ -1190,10 +782,7 @@ type playerSpendArgs struct {
 	Gold int64 `troupe:"1"`
 }
 
-type playerSpendReply struct {
-}
-
-var playerSpend = troupe.Method[playerSpendArgs, playerSpendReply]{
+var playerSpend = troupe.Method[playerSpendArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Spend",
 		Number:   18,
@@ -1204,35 +793,29 @@ var playerSpend = troupe.Method[playerSpendArgs, playerSpendReply]{
 	Invoke:      playerInvokeSpend,
 	AppendArgs:  playerSpendAppendArgs,
 	ParseArgs:   playerSpendParseArgs,
-	AppendReply: playerSpendAppendReply,
-	ParseReply:  playerSpendParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSpend(ctx context.Context, self any, args *playerSpendArgs, _ *playerSpendReply) (err error) {
+func playerInvokeSpend(ctx context.Context, self any, args *playerSpendArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Spend(ctx, args.Gold)
 	return err
 }
 
-type playerGambleArgs struct {
-}
-
-type playerGambleReply struct {
-}
-
-var playerGamble = troupe.Method[playerGambleArgs, playerGambleReply]{
+var playerGamble = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Gamble",
 		Number: 19,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeGamble,
-	AppendArgs:  playerGambleAppendArgs,
-	ParseArgs:   playerGambleParseArgs,
-	AppendReply: playerGambleAppendReply,
-	ParseReply:  playerGambleParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeGamble(ctx context.Context, self any, _ *playerGambleArgs, _ *playerGambleReply) (err error) {
+func playerInvokeGamble(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Gamble(ctx)
 	return err
 }
@@ -1242,10 +825,7 @@ type playerSitArgs struct {
 	Key  string `troupe:"2"`
 }
 
-type playerSitReply struct {
-}
-
-var playerSit = troupe.Method[playerSitArgs, playerSitReply]{
+var playerSit = troupe.Method[playerSitArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Sit",
 		Number:   20,
@@ -1255,36 +835,33 @@ var playerSit = troupe.Method[playerSitArgs, playerSitReply]{
 	Invoke:      playerInvokeSit,
 	AppendArgs:  playerSitAppendArgs,
 	ParseArgs:   playerSitParseArgs,
-	AppendReply: playerSitAppendReply,
-	ParseReply:  playerSitParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSit(ctx context.Context, self any, args *playerSitArgs, _ *playerSitReply) (err error) {
+func playerInvokeSit(ctx context.Context, self any, args *playerSitArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Sit(ctx, args.Kind, args.Key)
 	return err
-}
-
-type playerCasinosArgs struct {
 }
 
 type playerCasinosReply struct {
 	R0 []room2.Listing `troupe:"1"`
 }
 
-var playerCasinos = troupe.Method[playerCasinosArgs, playerCasinosReply]{
+var playerCasinos = troupe.Method[wire.Empty, playerCasinosReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Casinos",
 		Number: 21,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeCasinos,
-	AppendArgs:  playerCasinosAppendArgs,
-	ParseArgs:   playerCasinosParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerCasinosAppendReply,
 	ParseReply:  playerCasinosParseReply,
 }
 
-func playerInvokeCasinos(ctx context.Context, self any, _ *playerCasinosArgs, reply *playerCasinosReply) (err error) {
+func playerInvokeCasinos(ctx context.Context, self any, _ *wire.Empty, reply *playerCasinosReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Casinos(ctx)
 	return err
 }
@@ -1293,10 +870,7 @@ type playerHostArgs struct {
 	Rounds int32 `troupe:"1"`
 }
 
-type playerHostReply struct {
-}
-
-var playerHost = troupe.Method[playerHostArgs, playerHostReply]{
+var playerHost = troupe.Method[playerHostArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Host",
 		Number:   22,
@@ -1306,11 +880,11 @@ var playerHost = troupe.Method[playerHostArgs, playerHostReply]{
 	Invoke:      playerInvokeHost,
 	AppendArgs:  playerHostAppendArgs,
 	ParseArgs:   playerHostParseArgs,
-	AppendReply: playerHostAppendReply,
-	ParseReply:  playerHostParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeHost(ctx context.Context, self any, args *playerHostArgs, _ *playerHostReply) (err error) {
+func playerInvokeHost(ctx context.Context, self any, args *playerHostArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Host(ctx, args.Rounds)
 	return err
 }
@@ -1319,10 +893,7 @@ type playerAcceptArgs struct {
 	Code string `troupe:"1"`
 }
 
-type playerAcceptReply struct {
-}
-
-var playerAccept = troupe.Method[playerAcceptArgs, playerAcceptReply]{
+var playerAccept = troupe.Method[playerAcceptArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Accept",
 		Number:   23,
@@ -1333,11 +904,11 @@ var playerAccept = troupe.Method[playerAcceptArgs, playerAcceptReply]{
 	Invoke:      playerInvokeAccept,
 	AppendArgs:  playerAcceptAppendArgs,
 	ParseArgs:   playerAcceptParseArgs,
-	AppendReply: playerAcceptAppendReply,
-	ParseReply:  playerAcceptParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeAccept(ctx context.Context, self any, args *playerAcceptArgs, _ *playerAcceptReply) (err error) {
+func playerInvokeAccept(ctx context.Context, self any, args *playerAcceptArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Accept(ctx, args.Code)
 	return err
 }
@@ -1346,10 +917,7 @@ type playerPlayArgs struct {
 	Queue string `troupe:"1"`
 }
 
-type playerPlayReply struct {
-}
-
-var playerPlay = troupe.Method[playerPlayArgs, playerPlayReply]{
+var playerPlay = troupe.Method[playerPlayArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Play",
 		Number:   11,
@@ -1359,11 +927,11 @@ var playerPlay = troupe.Method[playerPlayArgs, playerPlayReply]{
 	Invoke:      playerInvokePlay,
 	AppendArgs:  playerPlayAppendArgs,
 	ParseArgs:   playerPlayParseArgs,
-	AppendReply: playerPlayAppendReply,
-	ParseReply:  playerPlayParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokePlay(ctx context.Context, self any, args *playerPlayArgs, _ *playerPlayReply) (err error) {
+func playerInvokePlay(ctx context.Context, self any, args *playerPlayArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Play(ctx, args.Queue)
 	return err
 }
@@ -1373,10 +941,7 @@ type playerPrivateArgs struct {
 	Mode string `troupe:"2"`
 }
 
-type playerPrivateReply struct {
-}
-
-var playerPrivate = troupe.Method[playerPrivateArgs, playerPrivateReply]{
+var playerPrivate = troupe.Method[playerPrivateArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Private",
 		Number:   12,
@@ -1386,11 +951,11 @@ var playerPrivate = troupe.Method[playerPrivateArgs, playerPrivateReply]{
 	Invoke:      playerInvokePrivate,
 	AppendArgs:  playerPrivateAppendArgs,
 	ParseArgs:   playerPrivateParseArgs,
-	AppendReply: playerPrivateAppendReply,
-	ParseReply:  playerPrivateParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokePrivate(ctx context.Context, self any, args *playerPrivateArgs, _ *playerPrivateReply) (err error) {
+func playerInvokePrivate(ctx context.Context, self any, args *playerPrivateArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Private(ctx, args.Kind, args.Mode)
 	return err
 }
@@ -1400,10 +965,7 @@ type playerChallengeArgs struct {
 	Other int64  `troupe:"2"`
 }
 
-type playerChallengeReply struct {
-}
-
-var playerChallenge = troupe.Method[playerChallengeArgs, playerChallengeReply]{
+var playerChallenge = troupe.Method[playerChallengeArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Challenge",
 		Number:   13,
@@ -1413,11 +975,11 @@ var playerChallenge = troupe.Method[playerChallengeArgs, playerChallengeReply]{
 	Invoke:      playerInvokeChallenge,
 	AppendArgs:  playerChallengeAppendArgs,
 	ParseArgs:   playerChallengeParseArgs,
-	AppendReply: playerChallengeAppendReply,
-	ParseReply:  playerChallengeParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeChallenge(ctx context.Context, self any, args *playerChallengeArgs, _ *playerChallengeReply) (err error) {
+func playerInvokeChallenge(ctx context.Context, self any, args *playerChallengeArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Challenge(ctx, args.Key, args.Other)
 	return err
 }
@@ -1427,10 +989,7 @@ type playerLookArgs struct {
 	Key  string `troupe:"2"`
 }
 
-type playerLookReply struct {
-}
-
-var playerLook = troupe.Method[playerLookArgs, playerLookReply]{
+var playerLook = troupe.Method[playerLookArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Look",
 		Number:   14,
@@ -1440,11 +999,11 @@ var playerLook = troupe.Method[playerLookArgs, playerLookReply]{
 	Invoke:      playerInvokeLook,
 	AppendArgs:  playerLookAppendArgs,
 	ParseArgs:   playerLookParseArgs,
-	AppendReply: playerLookAppendReply,
-	ParseReply:  playerLookParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeLook(ctx context.Context, self any, args *playerLookArgs, _ *playerLookReply) (err error) {
+func playerInvokeLook(ctx context.Context, self any, args *playerLookArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Look(ctx, args.Kind, args.Key)
 	return err
 }
@@ -1454,10 +1013,7 @@ type playerSetArgs struct {
 	Fault string `troupe:"2"`
 }
 
-type playerSetReply struct {
-}
-
-var playerSet = troupe.Method[playerSetArgs, playerSetReply]{
+var playerSet = troupe.Method[playerSetArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Set",
 		Number:   15,
@@ -1467,11 +1023,11 @@ var playerSet = troupe.Method[playerSetArgs, playerSetReply]{
 	Invoke:      playerInvokeSet,
 	AppendArgs:  playerSetAppendArgs,
 	ParseArgs:   playerSetParseArgs,
-	AppendReply: playerSetAppendReply,
-	ParseReply:  playerSetParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSet(ctx context.Context, self any, args *playerSetArgs, _ *playerSetReply) (err error) {
+func playerInvokeSet(ctx context.Context, self any, args *playerSetArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Set(ctx, args.Level, args.Fault)
 	return err
 }
@@ -1481,10 +1037,7 @@ type playerSetPurseArgs struct {
 	Fee  int64 `troupe:"2"`
 }
 
-type playerSetPurseReply struct {
-}
-
-var playerSetPurse = troupe.Method[playerSetPurseArgs, playerSetPurseReply]{
+var playerSetPurse = troupe.Method[playerSetPurseArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "SetPurse",
 		Number:   16,
@@ -1494,11 +1047,11 @@ var playerSetPurse = troupe.Method[playerSetPurseArgs, playerSetPurseReply]{
 	Invoke:      playerInvokeSetPurse,
 	AppendArgs:  playerSetPurseAppendArgs,
 	ParseArgs:   playerSetPurseParseArgs,
-	AppendReply: playerSetPurseAppendReply,
-	ParseReply:  playerSetPurseParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSetPurse(ctx context.Context, self any, args *playerSetPurseArgs, _ *playerSetPurseReply) (err error) {
+func playerInvokeSetPurse(ctx context.Context, self any, args *playerSetPurseArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).SetPurse(ctx, args.Gold, args.Fee)
 	return err
 }
@@ -1533,13 +1086,12 @@ func (r QuizRef) With(ctx context.Context) QuizRef {
 // RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
 // place if the room has commands. Games do not call it.
 func (r QuizRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &quizRoomCommand, quizRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &quizRoomCommand, pass, method, args, oneWay)
 }
 
 // SendRoomCommand sends a one-way message to Quiz.RoomCommand without waiting.
 func (r QuizRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
-	return troupe.Post(r.Handle, &quizRoomCommand, quizRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return roomwire.SendRoomRoomCommand(r.Handle, &quizRoomCommand, pass, method, args, oneWay)
 }
 
 // AbortRoom calls the handler Quiz.AbortRoom and waits for its reply.
@@ -1548,26 +1100,24 @@ func (r QuizRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
 func (r QuizRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &quizAbortRoom, quizAbortRoomArgs{})
-	return err
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &quizAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Quiz.AbortRoom without waiting.
 func (r QuizRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &quizAbortRoom, quizAbortRoomArgs{})
+	return roomwire.SendRoomAbortRoom(r.Handle, &quizAbortRoom)
 }
 
 // RoomMessage calls the handler Quiz.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r QuizRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &quizRoomMessage, quizRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &quizRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Quiz.RoomMessage without waiting.
 func (r QuizRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &quizRoomMessage, quizRoomMessageArgs{Data: data})
+	return roomwire.SendRoomRoomMessage(r.Handle, &quizRoomMessage, data)
 }
 
 // SetReady calls the handler Quiz.SetReady and waits for its reply.
@@ -1623,98 +1173,20 @@ var quizMethods = []troupe.AnyMethod{&quizRoomCommand, &quizAbortRoom, &quizRoom
 // TroupeMethods implements troupe.Dispatcher.
 func (*Quiz) TroupeMethods() []troupe.AnyMethod { return quizMethods }
 
-type quizRoomCommandArgs struct {
-	Pass   int64  `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-	OneWay bool   `troupe:"4"`
-}
+var quizRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, quizCommands)
+}}
 
-type quizRoomCommandReply struct {
-	Reply []byte `troupe:"1"`
-}
+var quizAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
-var quizRoomCommand = troupe.Method[quizRoomCommandArgs, quizRoomCommandReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomCommand",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"pass", "method", "args", "oneWay"},
-		Secret:   []string{"args"},
-	},
-	Invoke:      quizInvokeRoomCommand,
-	AppendArgs:  quizRoomCommandAppendArgs,
-	ParseArgs:   quizRoomCommandParseArgs,
-	AppendReply: quizRoomCommandAppendReply,
-	ParseReply:  quizRoomCommandParseReply,
-}
-
-func quizInvokeRoomCommand(ctx context.Context, self any, args *quizRoomCommandArgs, reply *quizRoomCommandReply) (err error) {
-	reply.Reply, err = room2.Dispatch(ctx, self, quizCommands, args.Pass, args.Method, args.Args, args.OneWay)
-	return err
-}
-
-type quizAbortRoomArgs struct {
-}
-
-type quizAbortRoomReply struct {
-}
-
-var quizAbortRoom = troupe.Method[quizAbortRoomArgs, quizAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  2,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      quizInvokeAbortRoom,
-	AppendArgs:  quizAbortRoomAppendArgs,
-	ParseArgs:   quizAbortRoomParseArgs,
-	AppendReply: quizAbortRoomAppendReply,
-	ParseReply:  quizAbortRoomParseReply,
-}
-
-func quizInvokeAbortRoom(ctx context.Context, self any, _ *quizAbortRoomArgs, _ *quizAbortRoomReply) (err error) {
-	err = self.(quizHandlers).AbortRoom(ctx)
-	return err
-}
-
-type quizRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type quizRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var quizRoomMessage = troupe.Method[quizRoomMessageArgs, quizRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   3,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      quizInvokeRoomMessage,
-	AppendArgs:  quizRoomMessageAppendArgs,
-	ParseArgs:   quizRoomMessageParseArgs,
-	AppendReply: quizRoomMessageAppendReply,
-	ParseReply:  quizRoomMessageParseReply,
-}
-
-func quizInvokeRoomMessage(ctx context.Context, self any, args *quizRoomMessageArgs, reply *quizRoomMessageReply) (err error) {
-	reply.Reply, err = self.(quizHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
+var quizRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
 
 type quizSetReadyArgs struct {
 	Seat  room2.Seat `troupe:"1"`
 	Ready bool       `troupe:"2"`
 }
 
-type quizSetReadyReply struct {
-}
-
-var quizSetReady = troupe.Method[quizSetReadyArgs, quizSetReadyReply]{
+var quizSetReady = troupe.Method[quizSetReadyArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "SetReady",
 		Number:   4,
@@ -1724,11 +1196,11 @@ var quizSetReady = troupe.Method[quizSetReadyArgs, quizSetReadyReply]{
 	Invoke:      quizInvokeSetReady,
 	AppendArgs:  quizSetReadyAppendArgs,
 	ParseArgs:   quizSetReadyParseArgs,
-	AppendReply: quizSetReadyAppendReply,
-	ParseReply:  quizSetReadyParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func quizInvokeSetReady(ctx context.Context, self any, args *quizSetReadyArgs, _ *quizSetReadyReply) (err error) {
+func quizInvokeSetReady(ctx context.Context, self any, args *quizSetReadyArgs, _ *wire.Empty) (err error) {
 	err = self.(quizHandlers).SetReady(ctx, args.Seat, args.Ready)
 	return err
 }
@@ -1737,10 +1209,7 @@ type quizBeginArgs struct {
 	Seat room2.Seat `troupe:"1"`
 }
 
-type quizBeginReply struct {
-}
-
-var quizBegin = troupe.Method[quizBeginArgs, quizBeginReply]{
+var quizBegin = troupe.Method[quizBeginArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Begin",
 		Number:   5,
@@ -1750,11 +1219,11 @@ var quizBegin = troupe.Method[quizBeginArgs, quizBeginReply]{
 	Invoke:      quizInvokeBegin,
 	AppendArgs:  quizBeginAppendArgs,
 	ParseArgs:   quizBeginParseArgs,
-	AppendReply: quizBeginAppendReply,
-	ParseReply:  quizBeginParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func quizInvokeBegin(ctx context.Context, self any, args *quizBeginArgs, _ *quizBeginReply) (err error) {
+func quizInvokeBegin(ctx context.Context, self any, args *quizBeginArgs, _ *wire.Empty) (err error) {
 	err = self.(quizHandlers).Begin(ctx, args.Seat)
 	return err
 }
@@ -1765,10 +1234,7 @@ type quizKickArgs struct {
 	Joins int32      `troupe:"3"`
 }
 
-type quizKickReply struct {
-}
-
-var quizKick = troupe.Method[quizKickArgs, quizKickReply]{
+var quizKick = troupe.Method[quizKickArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Kick",
 		Number:   6,
@@ -1778,11 +1244,11 @@ var quizKick = troupe.Method[quizKickArgs, quizKickReply]{
 	Invoke:      quizInvokeKick,
 	AppendArgs:  quizKickAppendArgs,
 	ParseArgs:   quizKickParseArgs,
-	AppendReply: quizKickAppendReply,
-	ParseReply:  quizKickParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func quizInvokeKick(ctx context.Context, self any, args *quizKickArgs, _ *quizKickReply) (err error) {
+func quizInvokeKick(ctx context.Context, self any, args *quizKickArgs, _ *wire.Empty) (err error) {
 	err = self.(quizHandlers).Kick(ctx, args.Seat, args.Other, args.Joins)
 	return err
 }
@@ -1845,13 +1311,12 @@ func (r RaceRef) With(ctx context.Context) RaceRef {
 // RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
 // place if the room has commands. Games do not call it.
 func (r RaceRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &raceRoomCommand, raceRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &raceRoomCommand, pass, method, args, oneWay)
 }
 
 // SendRoomCommand sends a one-way message to Race.RoomCommand without waiting.
 func (r RaceRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
-	return troupe.Post(r.Handle, &raceRoomCommand, raceRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return roomwire.SendRoomRoomCommand(r.Handle, &raceRoomCommand, pass, method, args, oneWay)
 }
 
 // AbortRoom calls the handler Race.AbortRoom and waits for its reply.
@@ -1860,26 +1325,24 @@ func (r RaceRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
 func (r RaceRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &raceAbortRoom, raceAbortRoomArgs{})
-	return err
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &raceAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Race.AbortRoom without waiting.
 func (r RaceRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &raceAbortRoom, raceAbortRoomArgs{})
+	return roomwire.SendRoomAbortRoom(r.Handle, &raceAbortRoom)
 }
 
 // RoomMessage calls the handler Race.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r RaceRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &raceRoomMessage, raceRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &raceRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Race.RoomMessage without waiting.
 func (r RaceRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &raceRoomMessage, raceRoomMessageArgs{Data: data})
+	return roomwire.SendRoomRoomMessage(r.Handle, &raceRoomMessage, data)
 }
 
 // Drive calls the handler Race.Drive and waits for its reply.
@@ -1969,98 +1432,20 @@ var raceMethods = []troupe.AnyMethod{&raceRoomCommand, &raceAbortRoom, &raceRoom
 // TroupeMethods implements troupe.Dispatcher.
 func (*Race) TroupeMethods() []troupe.AnyMethod { return raceMethods }
 
-type raceRoomCommandArgs struct {
-	Pass   int64  `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-	OneWay bool   `troupe:"4"`
-}
+var raceRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, raceCommands)
+}}
 
-type raceRoomCommandReply struct {
-	Reply []byte `troupe:"1"`
-}
+var raceAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
-var raceRoomCommand = troupe.Method[raceRoomCommandArgs, raceRoomCommandReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomCommand",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"pass", "method", "args", "oneWay"},
-		Secret:   []string{"args"},
-	},
-	Invoke:      raceInvokeRoomCommand,
-	AppendArgs:  raceRoomCommandAppendArgs,
-	ParseArgs:   raceRoomCommandParseArgs,
-	AppendReply: raceRoomCommandAppendReply,
-	ParseReply:  raceRoomCommandParseReply,
-}
-
-func raceInvokeRoomCommand(ctx context.Context, self any, args *raceRoomCommandArgs, reply *raceRoomCommandReply) (err error) {
-	reply.Reply, err = room2.Dispatch(ctx, self, raceCommands, args.Pass, args.Method, args.Args, args.OneWay)
-	return err
-}
-
-type raceAbortRoomArgs struct {
-}
-
-type raceAbortRoomReply struct {
-}
-
-var raceAbortRoom = troupe.Method[raceAbortRoomArgs, raceAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  2,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      raceInvokeAbortRoom,
-	AppendArgs:  raceAbortRoomAppendArgs,
-	ParseArgs:   raceAbortRoomParseArgs,
-	AppendReply: raceAbortRoomAppendReply,
-	ParseReply:  raceAbortRoomParseReply,
-}
-
-func raceInvokeAbortRoom(ctx context.Context, self any, _ *raceAbortRoomArgs, _ *raceAbortRoomReply) (err error) {
-	err = self.(raceHandlers).AbortRoom(ctx)
-	return err
-}
-
-type raceRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type raceRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var raceRoomMessage = troupe.Method[raceRoomMessageArgs, raceRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   3,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      raceInvokeRoomMessage,
-	AppendArgs:  raceRoomMessageAppendArgs,
-	ParseArgs:   raceRoomMessageParseArgs,
-	AppendReply: raceRoomMessageAppendReply,
-	ParseReply:  raceRoomMessageParseReply,
-}
-
-func raceInvokeRoomMessage(ctx context.Context, self any, args *raceRoomMessageArgs, reply *raceRoomMessageReply) (err error) {
-	reply.Reply, err = self.(raceHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
+var raceRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
 
 type raceDriveArgs struct {
 	Seat  room2.Seat `troupe:"1"`
 	Speed float32    `troupe:"2"`
 }
 
-type raceDriveReply struct {
-}
-
-var raceDrive = troupe.Method[raceDriveArgs, raceDriveReply]{
+var raceDrive = troupe.Method[raceDriveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Drive",
 		Number:   4,
@@ -2070,11 +1455,11 @@ var raceDrive = troupe.Method[raceDriveArgs, raceDriveReply]{
 	Invoke:      raceInvokeDrive,
 	AppendArgs:  raceDriveAppendArgs,
 	ParseArgs:   raceDriveParseArgs,
-	AppendReply: raceDriveAppendReply,
-	ParseReply:  raceDriveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func raceInvokeDrive(ctx context.Context, self any, args *raceDriveArgs, _ *raceDriveReply) (err error) {
+func raceInvokeDrive(ctx context.Context, self any, args *raceDriveArgs, _ *wire.Empty) (err error) {
 	err = self.(raceHandlers).Drive(ctx, args.Seat, args.Speed)
 	return err
 }
@@ -2084,10 +1469,7 @@ type raceBumpArgs struct {
 	Other room2.Seat `troupe:"2"`
 }
 
-type raceBumpReply struct {
-}
-
-var raceBump = troupe.Method[raceBumpArgs, raceBumpReply]{
+var raceBump = troupe.Method[raceBumpArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Bump",
 		Number:   5,
@@ -2097,11 +1479,11 @@ var raceBump = troupe.Method[raceBumpArgs, raceBumpReply]{
 	Invoke:      raceInvokeBump,
 	AppendArgs:  raceBumpAppendArgs,
 	ParseArgs:   raceBumpParseArgs,
-	AppendReply: raceBumpAppendReply,
-	ParseReply:  raceBumpParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func raceInvokeBump(ctx context.Context, self any, args *raceBumpArgs, _ *raceBumpReply) (err error) {
+func raceInvokeBump(ctx context.Context, self any, args *raceBumpArgs, _ *wire.Empty) (err error) {
 	err = self.(raceHandlers).Bump(ctx, args.A0, args.Other)
 	return err
 }
@@ -2110,10 +1492,7 @@ type raceQuitArgs struct {
 	A0 room2.Seat `troupe:"1"`
 }
 
-type raceQuitReply struct {
-}
-
-var raceQuit = troupe.Method[raceQuitArgs, raceQuitReply]{
+var raceQuit = troupe.Method[raceQuitArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Quit",
 		Number:   6,
@@ -2123,11 +1502,11 @@ var raceQuit = troupe.Method[raceQuitArgs, raceQuitReply]{
 	Invoke:      raceInvokeQuit,
 	AppendArgs:  raceQuitAppendArgs,
 	ParseArgs:   raceQuitParseArgs,
-	AppendReply: raceQuitAppendReply,
-	ParseReply:  raceQuitParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func raceInvokeQuit(ctx context.Context, self any, args *raceQuitArgs, _ *raceQuitReply) (err error) {
+func raceInvokeQuit(ctx context.Context, self any, args *raceQuitArgs, _ *wire.Empty) (err error) {
 	err = self.(raceHandlers).Quit(ctx, args.A0)
 	return err
 }
@@ -2136,10 +1515,7 @@ type raceFailArgs struct {
 	Seat room2.Seat `troupe:"1"`
 }
 
-type raceFailReply struct {
-}
-
-var raceFail = troupe.Method[raceFailArgs, raceFailReply]{
+var raceFail = troupe.Method[raceFailArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Fail",
 		Number:   7,
@@ -2149,11 +1525,11 @@ var raceFail = troupe.Method[raceFailArgs, raceFailReply]{
 	Invoke:      raceInvokeFail,
 	AppendArgs:  raceFailAppendArgs,
 	ParseArgs:   raceFailParseArgs,
-	AppendReply: raceFailAppendReply,
-	ParseReply:  raceFailParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func raceInvokeFail(ctx context.Context, self any, args *raceFailArgs, _ *raceFailReply) (err error) {
+func raceInvokeFail(ctx context.Context, self any, args *raceFailArgs, _ *wire.Empty) (err error) {
 	return troupe.RunAtomic(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
 		err = self.(raceHandlers).Fail(ctx, args.Seat)
 		return err
@@ -2165,10 +1541,7 @@ type raceLoadArgs struct {
 	Bytes int32      `troupe:"2"`
 }
 
-type raceLoadReply struct {
-}
-
-var raceLoad = troupe.Method[raceLoadArgs, raceLoadReply]{
+var raceLoad = troupe.Method[raceLoadArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Load",
 		Number:   8,
@@ -2178,11 +1551,11 @@ var raceLoad = troupe.Method[raceLoadArgs, raceLoadReply]{
 	Invoke:      raceInvokeLoad,
 	AppendArgs:  raceLoadAppendArgs,
 	ParseArgs:   raceLoadParseArgs,
-	AppendReply: raceLoadAppendReply,
-	ParseReply:  raceLoadParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func raceInvokeLoad(ctx context.Context, self any, args *raceLoadArgs, _ *raceLoadReply) (err error) {
+func raceInvokeLoad(ctx context.Context, self any, args *raceLoadArgs, _ *wire.Empty) (err error) {
 	err = self.(raceHandlers).Load(ctx, args.A0, args.Bytes)
 	return err
 }
@@ -2259,13 +1632,12 @@ func (r RingRef) With(ctx context.Context) RingRef {
 // RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
 // place if the room has commands. Games do not call it.
 func (r RingRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &ringRoomCommand, ringRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &ringRoomCommand, pass, method, args, oneWay)
 }
 
 // SendRoomCommand sends a one-way message to Ring.RoomCommand without waiting.
 func (r RingRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
-	return troupe.Post(r.Handle, &ringRoomCommand, ringRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return roomwire.SendRoomRoomCommand(r.Handle, &ringRoomCommand, pass, method, args, oneWay)
 }
 
 // AbortRoom calls the handler Ring.AbortRoom and waits for its reply.
@@ -2274,26 +1646,24 @@ func (r RingRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
 func (r RingRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &ringAbortRoom, ringAbortRoomArgs{})
-	return err
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &ringAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Ring.AbortRoom without waiting.
 func (r RingRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &ringAbortRoom, ringAbortRoomArgs{})
+	return roomwire.SendRoomAbortRoom(r.Handle, &ringAbortRoom)
 }
 
 // RoomMessage calls the handler Ring.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r RingRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &ringRoomMessage, ringRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &ringRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Ring.RoomMessage without waiting.
 func (r RingRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &ringRoomMessage, ringRoomMessageArgs{Data: data})
+	return roomwire.SendRoomRoomMessage(r.Handle, &ringRoomMessage, data)
 }
 
 // Punch calls the handler Ring.Punch and waits for its reply.
@@ -2399,98 +1769,20 @@ var ringMethods = []troupe.AnyMethod{&ringRoomCommand, &ringAbortRoom, &ringRoom
 // TroupeMethods implements troupe.Dispatcher.
 func (*Ring) TroupeMethods() []troupe.AnyMethod { return ringMethods }
 
-type ringRoomCommandArgs struct {
-	Pass   int64  `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-	OneWay bool   `troupe:"4"`
-}
+var ringRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, ringCommands)
+}}
 
-type ringRoomCommandReply struct {
-	Reply []byte `troupe:"1"`
-}
+var ringAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
-var ringRoomCommand = troupe.Method[ringRoomCommandArgs, ringRoomCommandReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomCommand",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"pass", "method", "args", "oneWay"},
-		Secret:   []string{"args"},
-	},
-	Invoke:      ringInvokeRoomCommand,
-	AppendArgs:  ringRoomCommandAppendArgs,
-	ParseArgs:   ringRoomCommandParseArgs,
-	AppendReply: ringRoomCommandAppendReply,
-	ParseReply:  ringRoomCommandParseReply,
-}
-
-func ringInvokeRoomCommand(ctx context.Context, self any, args *ringRoomCommandArgs, reply *ringRoomCommandReply) (err error) {
-	reply.Reply, err = room2.Dispatch(ctx, self, ringCommands, args.Pass, args.Method, args.Args, args.OneWay)
-	return err
-}
-
-type ringAbortRoomArgs struct {
-}
-
-type ringAbortRoomReply struct {
-}
-
-var ringAbortRoom = troupe.Method[ringAbortRoomArgs, ringAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  2,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      ringInvokeAbortRoom,
-	AppendArgs:  ringAbortRoomAppendArgs,
-	ParseArgs:   ringAbortRoomParseArgs,
-	AppendReply: ringAbortRoomAppendReply,
-	ParseReply:  ringAbortRoomParseReply,
-}
-
-func ringInvokeAbortRoom(ctx context.Context, self any, _ *ringAbortRoomArgs, _ *ringAbortRoomReply) (err error) {
-	err = self.(ringHandlers).AbortRoom(ctx)
-	return err
-}
-
-type ringRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type ringRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var ringRoomMessage = troupe.Method[ringRoomMessageArgs, ringRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   3,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      ringInvokeRoomMessage,
-	AppendArgs:  ringRoomMessageAppendArgs,
-	ParseArgs:   ringRoomMessageParseArgs,
-	AppendReply: ringRoomMessageAppendReply,
-	ParseReply:  ringRoomMessageParseReply,
-}
-
-func ringInvokeRoomMessage(ctx context.Context, self any, args *ringRoomMessageArgs, reply *ringRoomMessageReply) (err error) {
-	reply.Reply, err = self.(ringHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
+var ringRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
 
 type ringPunchArgs struct {
 	A0 room2.Seat `troupe:"1"`
 	N  int32      `troupe:"2"`
 }
 
-type ringPunchReply struct {
-}
-
-var ringPunch = troupe.Method[ringPunchArgs, ringPunchReply]{
+var ringPunch = troupe.Method[ringPunchArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Punch",
 		Number:   4,
@@ -2500,11 +1792,11 @@ var ringPunch = troupe.Method[ringPunchArgs, ringPunchReply]{
 	Invoke:      ringInvokePunch,
 	AppendArgs:  ringPunchAppendArgs,
 	ParseArgs:   ringPunchParseArgs,
-	AppendReply: ringPunchAppendReply,
-	ParseReply:  ringPunchParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func ringInvokePunch(ctx context.Context, self any, args *ringPunchArgs, _ *ringPunchReply) (err error) {
+func ringInvokePunch(ctx context.Context, self any, args *ringPunchArgs, _ *wire.Empty) (err error) {
 	err = self.(ringHandlers).Punch(ctx, args.A0, args.N)
 	return err
 }
@@ -2514,10 +1806,7 @@ type ringKickArgs struct {
 	N  int32      `troupe:"2"`
 }
 
-type ringKickReply struct {
-}
-
-var ringKick = troupe.Method[ringKickArgs, ringKickReply]{
+var ringKick = troupe.Method[ringKickArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Kick",
 		Number:   5,
@@ -2527,11 +1816,11 @@ var ringKick = troupe.Method[ringKickArgs, ringKickReply]{
 	Invoke:      ringInvokeKick,
 	AppendArgs:  ringKickAppendArgs,
 	ParseArgs:   ringKickParseArgs,
-	AppendReply: ringKickAppendReply,
-	ParseReply:  ringKickParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func ringInvokeKick(ctx context.Context, self any, args *ringKickArgs, _ *ringKickReply) (err error) {
+func ringInvokeKick(ctx context.Context, self any, args *ringKickArgs, _ *wire.Empty) (err error) {
 	err = self.(ringHandlers).Kick(ctx, args.A0, args.N)
 	return err
 }
@@ -2541,10 +1830,7 @@ type ringThrowArgs struct {
 	N  int32      `troupe:"2"`
 }
 
-type ringThrowReply struct {
-}
-
-var ringThrow = troupe.Method[ringThrowArgs, ringThrowReply]{
+var ringThrow = troupe.Method[ringThrowArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Throw",
 		Number:   6,
@@ -2554,11 +1840,11 @@ var ringThrow = troupe.Method[ringThrowArgs, ringThrowReply]{
 	Invoke:      ringInvokeThrow,
 	AppendArgs:  ringThrowAppendArgs,
 	ParseArgs:   ringThrowParseArgs,
-	AppendReply: ringThrowAppendReply,
-	ParseReply:  ringThrowParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func ringInvokeThrow(ctx context.Context, self any, args *ringThrowArgs, _ *ringThrowReply) (err error) {
+func ringInvokeThrow(ctx context.Context, self any, args *ringThrowArgs, _ *wire.Empty) (err error) {
 	return troupe.RunAtomic(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
 		err = self.(ringHandlers).Throw(ctx, args.A0, args.N)
 		return err
@@ -2569,10 +1855,7 @@ type ringCheerArgs struct {
 	N int32 `troupe:"1"`
 }
 
-type ringCheerReply struct {
-}
-
-var ringCheer = troupe.Method[ringCheerArgs, ringCheerReply]{
+var ringCheer = troupe.Method[ringCheerArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Cheer",
 		Number:   7,
@@ -2583,11 +1866,11 @@ var ringCheer = troupe.Method[ringCheerArgs, ringCheerReply]{
 	Invoke:      ringInvokeCheer,
 	AppendArgs:  ringCheerAppendArgs,
 	ParseArgs:   ringCheerParseArgs,
-	AppendReply: ringCheerAppendReply,
-	ParseReply:  ringCheerParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func ringInvokeCheer(ctx context.Context, self any, args *ringCheerArgs, _ *ringCheerReply) (err error) {
+func ringInvokeCheer(ctx context.Context, self any, args *ringCheerArgs, _ *wire.Empty) (err error) {
 	err = self.(ringHandlers).Cheer(ctx, args.N)
 	return err
 }
@@ -2650,13 +1933,12 @@ func (r TableRef) With(ctx context.Context) TableRef {
 // RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
 // place if the room has commands. Games do not call it.
 func (r TableRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &tableRoomCommand, tableRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &tableRoomCommand, pass, method, args, oneWay)
 }
 
 // SendRoomCommand sends a one-way message to Table.RoomCommand without waiting.
 func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
-	return troupe.Post(r.Handle, &tableRoomCommand, tableRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return roomwire.SendRoomRoomCommand(r.Handle, &tableRoomCommand, pass, method, args, oneWay)
 }
 
 // AbortRoom calls the handler Table.AbortRoom and waits for its reply.
@@ -2665,26 +1947,24 @@ func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
 func (r TableRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &tableAbortRoom, tableAbortRoomArgs{})
-	return err
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &tableAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Table.AbortRoom without waiting.
 func (r TableRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &tableAbortRoom, tableAbortRoomArgs{})
+	return roomwire.SendRoomAbortRoom(r.Handle, &tableAbortRoom)
 }
 
 // RoomMessage calls the handler Table.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r TableRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &tableRoomMessage, tableRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &tableRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Table.RoomMessage without waiting.
 func (r TableRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &tableRoomMessage, tableRoomMessageArgs{Data: data})
+	return roomwire.SendRoomRoomMessage(r.Handle, &tableRoomMessage, data)
 }
 
 // Lay calls the handler Table.Lay and waits for its reply.
@@ -2718,88 +1998,13 @@ var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &table
 // TroupeMethods implements troupe.Dispatcher.
 func (*Table) TroupeMethods() []troupe.AnyMethod { return tableMethods }
 
-type tableRoomCommandArgs struct {
-	Pass   int64  `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-	OneWay bool   `troupe:"4"`
-}
+var tableRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, tableCommands)
+}}
 
-type tableRoomCommandReply struct {
-	Reply []byte `troupe:"1"`
-}
+var tableAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
-var tableRoomCommand = troupe.Method[tableRoomCommandArgs, tableRoomCommandReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomCommand",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"pass", "method", "args", "oneWay"},
-		Secret:   []string{"args"},
-	},
-	Invoke:      tableInvokeRoomCommand,
-	AppendArgs:  tableRoomCommandAppendArgs,
-	ParseArgs:   tableRoomCommandParseArgs,
-	AppendReply: tableRoomCommandAppendReply,
-	ParseReply:  tableRoomCommandParseReply,
-}
-
-func tableInvokeRoomCommand(ctx context.Context, self any, args *tableRoomCommandArgs, reply *tableRoomCommandReply) (err error) {
-	reply.Reply, err = room2.Dispatch(ctx, self, tableCommands, args.Pass, args.Method, args.Args, args.OneWay)
-	return err
-}
-
-type tableAbortRoomArgs struct {
-}
-
-type tableAbortRoomReply struct {
-}
-
-var tableAbortRoom = troupe.Method[tableAbortRoomArgs, tableAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  2,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      tableInvokeAbortRoom,
-	AppendArgs:  tableAbortRoomAppendArgs,
-	ParseArgs:   tableAbortRoomParseArgs,
-	AppendReply: tableAbortRoomAppendReply,
-	ParseReply:  tableAbortRoomParseReply,
-}
-
-func tableInvokeAbortRoom(ctx context.Context, self any, _ *tableAbortRoomArgs, _ *tableAbortRoomReply) (err error) {
-	err = self.(tableHandlers).AbortRoom(ctx)
-	return err
-}
-
-type tableRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type tableRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var tableRoomMessage = troupe.Method[tableRoomMessageArgs, tableRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   3,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      tableInvokeRoomMessage,
-	AppendArgs:  tableRoomMessageAppendArgs,
-	ParseArgs:   tableRoomMessageParseArgs,
-	AppendReply: tableRoomMessageAppendReply,
-	ParseReply:  tableRoomMessageParseReply,
-}
-
-func tableInvokeRoomMessage(ctx context.Context, self any, args *tableRoomMessageArgs, reply *tableRoomMessageReply) (err error) {
-	reply.Reply, err = self.(tableHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
+var tableRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
 
 type tableLayArgs struct {
 	Seat room2.Seat `troupe:"1"`
@@ -2849,228 +2054,6 @@ func tableCommands(ctx context.Context, self any, seat room2.Seat, method int32,
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "table", method)
 }
 
-func casinoRoomCommandAppendArgs(b []byte, m *casinoRoomCommandArgs) []byte {
-	if m.Pass != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	if m.OneWay {
-		b = append(b, 0x20, 1)
-	}
-	return b
-}
-
-func casinoRoomCommandParseArgs(b []byte, m *casinoRoomCommandArgs) error {
-	*m = casinoRoomCommandArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Pass
-			m.Pass = int64(v)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		case 0x20: // OneWay
-			m.OneWay = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("casinoRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
-		}
-	}
-	return nil
-}
-
-func casinoRoomCommandAppendReply(b []byte, m *casinoRoomCommandReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func casinoRoomCommandParseReply(b []byte, m *casinoRoomCommandReply) error {
-	*m = casinoRoomCommandReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("casinoRoomCommandReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func casinoAbortRoomAppendArgs(b []byte, _ *casinoAbortRoomArgs) []byte {
-	return b
-}
-
-func casinoAbortRoomParseArgs(b []byte, m *casinoAbortRoomArgs) error {
-	*m = casinoAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("casinoAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func casinoAbortRoomAppendReply(b []byte, _ *casinoAbortRoomReply) []byte {
-	return b
-}
-
-func casinoAbortRoomParseReply(b []byte, m *casinoAbortRoomReply) error {
-	*m = casinoAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("casinoAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func casinoRoomMessageAppendArgs(b []byte, m *casinoRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func casinoRoomMessageParseArgs(b []byte, m *casinoRoomMessageArgs) error {
-	*m = casinoRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("casinoRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func casinoRoomMessageAppendReply(b []byte, m *casinoRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func casinoRoomMessageParseReply(b []byte, m *casinoRoomMessageReply) error {
-	*m = casinoRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("casinoRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func casinoRunAppendArgs(b []byte, _ *casinoRunArgs) []byte {
-	return b
-}
-
-func casinoRunParseArgs(b []byte, m *casinoRunArgs) error {
-	*m = casinoRunArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("casinoRunArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func casinoRunAppendReply(b []byte, _ *casinoRunReply) []byte {
-	return b
-}
-
-func casinoRunParseReply(b []byte, m *casinoRunReply) error {
-	*m = casinoRunReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("casinoRunReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func casinoBetAppendArgs(b []byte, m *casinoBetArgs) []byte {
 	if m.Seat != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
@@ -3102,29 +2085,6 @@ func casinoBetParseArgs(b []byte, m *casinoBetArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("casinoBetArgs 1:Seat 2:Amount", tag, i)
-		}
-	}
-	return nil
-}
-
-func casinoBetAppendReply(b []byte, _ *casinoBetReply) []byte {
-	return b
-}
-
-func casinoBetParseReply(b []byte, m *casinoBetReply) error {
-	*m = casinoBetReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("casinoBetReply", tag, i)
 		}
 	}
 	return nil
@@ -3166,29 +2126,6 @@ func casinoAddChipsParseArgs(b []byte, m *casinoAddChipsArgs) error {
 	return nil
 }
 
-func casinoAddChipsAppendReply(b []byte, _ *casinoAddChipsReply) []byte {
-	return b
-}
-
-func casinoAddChipsParseReply(b []byte, m *casinoAddChipsReply) error {
-	*m = casinoAddChipsReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("casinoAddChipsReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func casinoAddCountAppendArgs(b []byte, m *casinoAddCountArgs) []byte {
 	if m.Gold != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
@@ -3225,768 +2162,6 @@ func casinoAddCountParseArgs(b []byte, m *casinoAddCountArgs) error {
 	return nil
 }
 
-func casinoAddCountAppendReply(b []byte, _ *casinoAddCountReply) []byte {
-	return b
-}
-
-func casinoAddCountParseReply(b []byte, m *casinoAddCountReply) error {
-	*m = casinoAddCountReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("casinoAddCountReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func casinoCheerAppendArgs(b []byte, _ *casinoCheerArgs) []byte {
-	return b
-}
-
-func casinoCheerParseArgs(b []byte, m *casinoCheerArgs) error {
-	*m = casinoCheerArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("casinoCheerArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func casinoCheerAppendReply(b []byte, _ *casinoCheerReply) []byte {
-	return b
-}
-
-func casinoCheerParseReply(b []byte, m *casinoCheerReply) error {
-	*m = casinoCheerReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("casinoCheerReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomCallAppendArgs(b []byte, m *playerRoomCallArgs) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	return b
-}
-
-func playerRoomCallParseArgs(b []byte, m *playerRoomCallArgs) error {
-	*m = playerRoomCallArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomCallArgs 1:Kind 2:Method 3:Args", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomCallAppendReply(b []byte, m *playerRoomCallReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func playerRoomCallParseReply(b []byte, m *playerRoomCallReply) error {
-	*m = playerRoomCallReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomCallReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomSendAppendArgs(b []byte, m *playerRoomSendArgs) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	return b
-}
-
-func playerRoomSendParseArgs(b []byte, m *playerRoomSendArgs) error {
-	*m = playerRoomSendArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomSendArgs 1:Kind 2:Method 3:Args", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomSendAppendReply(b []byte, _ *playerRoomSendReply) []byte {
-	return b
-}
-
-func playerRoomSendParseReply(b []byte, m *playerRoomSendReply) error {
-	*m = playerRoomSendReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomSendReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
-	*m = playerSessionArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // E
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
-					return wire.InField("playerSessionArgs.E", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseArgs(b []byte, m *playerLeaveArgs) error {
-	*m = playerLeaveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendReply(b []byte, _ *playerLeaveReply) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
-	return b
-}
-
-func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
-	*m = playerEraseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
-	return b
-}
-
-func playerEraseParseReply(b []byte, m *playerEraseReply) error {
-	*m = playerEraseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomMessageAppendArgs(b []byte, m *playerRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func playerRoomMessageParseArgs(b []byte, m *playerRoomMessageArgs) error {
-	*m = playerRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomMessageAppendReply(b []byte, m *playerRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func playerRoomMessageParseReply(b []byte, m *playerRoomMessageReply) error {
-	*m = playerRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
-	return b
-}
-
-func playerCreatePartyParseArgs(b []byte, m *playerCreatePartyArgs) error {
-	*m = playerCreatePartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCreatePartyArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendReply(b []byte, m *playerCreatePartyReply) []byte {
-	if m.Code != "" {
-		b = wire.PutString(b, 0xa, m.Code)
-	}
-	return b
-}
-
-func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
-	*m = playerCreatePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerCreatePartyReply 1:Code", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
-	if m.Code != "" {
-		b = wire.PutString(b, 0xa, m.Code)
-	}
-	return b
-}
-
-func playerJoinPartyParseArgs(b []byte, m *playerJoinPartyArgs) error {
-	*m = playerJoinPartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyArgs 1:Code", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerJoinPartyAppendReply(b []byte, _ *playerJoinPartyReply) []byte {
-	return b
-}
-
-func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
-	*m = playerJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
-	return b
-}
-
-func playerLeavePartyParseArgs(b []byte, m *playerLeavePartyArgs) error {
-	*m = playerLeavePartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendReply(b []byte, _ *playerLeavePartyReply) []byte {
-	return b
-}
-
-func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
-	*m = playerLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
-	if m.Member != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Member))
-	}
-	return b
-}
-
-func playerRemoveFromPartyParseArgs(b []byte, m *playerRemoveFromPartyArgs) error {
-	*m = playerRemoveFromPartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Member
-			m.Member = int32(v)
-			if uint64(m.Member) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyArgs 1:Member", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRemoveFromPartyAppendReply(b []byte, _ *playerRemoveFromPartyReply) []byte {
-	return b
-}
-
-func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
-	*m = playerRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerMatchmakingAppendArgs(b []byte, m *playerMatchmakingArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendmatchmakingEvent(b, &m.E, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func playerMatchmakingParseArgs(b []byte, m *playerMatchmakingArgs) error {
-	*m = playerMatchmakingArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // E
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsematchmakingEvent(content, &m.E, 2); err != nil {
-					return wire.InField("playerMatchmakingArgs.E", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerMatchmakingArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerMatchmakingAppendReply(b []byte, _ *playerMatchmakingReply) []byte {
-	return b
-}
-
-func playerMatchmakingParseReply(b []byte, m *playerMatchmakingReply) error {
-	*m = playerMatchmakingReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerMatchmakingReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAbortRoomAppendArgs(b []byte, _ *playerAbortRoomArgs) []byte {
-	return b
-}
-
-func playerAbortRoomParseArgs(b []byte, m *playerAbortRoomArgs) error {
-	*m = playerAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAbortRoomAppendReply(b []byte, _ *playerAbortRoomReply) []byte {
-	return b
-}
-
-func playerAbortRoomParseReply(b []byte, m *playerAbortRoomReply) error {
-	*m = playerAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRunAppendArgs(b []byte, _ *playerRunArgs) []byte {
-	return b
-}
-
-func playerRunParseArgs(b []byte, m *playerRunArgs) error {
-	*m = playerRunArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRunArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRunAppendReply(b []byte, _ *playerRunReply) []byte {
-	return b
-}
-
-func playerRunParseReply(b []byte, m *playerRunReply) error {
-	*m = playerRunReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRunReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerSpendAppendArgs(b []byte, m *playerSpendArgs) []byte {
 	if m.Gold != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
@@ -4010,75 +2185,6 @@ func playerSpendParseArgs(b []byte, m *playerSpendArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSpendArgs 1:Gold", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSpendAppendReply(b []byte, _ *playerSpendReply) []byte {
-	return b
-}
-
-func playerSpendParseReply(b []byte, m *playerSpendReply) error {
-	*m = playerSpendReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSpendReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerGambleAppendArgs(b []byte, _ *playerGambleArgs) []byte {
-	return b
-}
-
-func playerGambleParseArgs(b []byte, m *playerGambleArgs) error {
-	*m = playerGambleArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerGambleArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerGambleAppendReply(b []byte, _ *playerGambleReply) []byte {
-	return b
-}
-
-func playerGambleParseReply(b []byte, m *playerGambleReply) error {
-	*m = playerGambleReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerGambleReply", tag, i)
 		}
 	}
 	return nil
@@ -4117,57 +2223,11 @@ func playerSitParseArgs(b []byte, m *playerSitArgs) error {
 	return nil
 }
 
-func playerSitAppendReply(b []byte, _ *playerSitReply) []byte {
-	return b
-}
-
-func playerSitParseReply(b []byte, m *playerSitReply) error {
-	*m = playerSitReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSitReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCasinosAppendArgs(b []byte, _ *playerCasinosArgs) []byte {
-	return b
-}
-
-func playerCasinosParseArgs(b []byte, m *playerCasinosArgs) error {
-	*m = playerCasinosArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCasinosArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerCasinosAppendReply(b []byte, m *playerCasinosReply) []byte {
 	for i := range m.R0 {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendroomListing(b, &m.R0[i], 2)
+		b = roomwire.AppendListing(b, &m.R0[i], 2)
 		b = wire.Close(b, start)
 	}
 	return b
@@ -4190,7 +2250,7 @@ func playerCasinosParseReply(b []byte, m *playerCasinosReply) error {
 			m.R0 = m.R0[:n+1]
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParseroomListing(content, &m.R0[n], 2); err != nil {
+				if err := roomwire.ParseListing(content, &m.R0[n], 2); err != nil {
 					return wire.InField("playerCasinosReply.R0", err)
 				}
 			}
@@ -4235,29 +2295,6 @@ func playerHostParseArgs(b []byte, m *playerHostArgs) error {
 	return nil
 }
 
-func playerHostAppendReply(b []byte, _ *playerHostReply) []byte {
-	return b
-}
-
-func playerHostParseReply(b []byte, m *playerHostReply) error {
-	*m = playerHostReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerHostReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerAcceptAppendArgs(b []byte, m *playerAcceptArgs) []byte {
 	if m.Code != "" {
 		b = wire.PutString(b, 0xa, m.Code)
@@ -4286,29 +2323,6 @@ func playerAcceptParseArgs(b []byte, m *playerAcceptArgs) error {
 	return nil
 }
 
-func playerAcceptAppendReply(b []byte, _ *playerAcceptReply) []byte {
-	return b
-}
-
-func playerAcceptParseReply(b []byte, m *playerAcceptReply) error {
-	*m = playerAcceptReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAcceptReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
 	if m.Queue != "" {
 		b = wire.PutString(b, 0xa, m.Queue)
@@ -4332,29 +2346,6 @@ func playerPlayParseArgs(b []byte, m *playerPlayArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerPlayArgs 1:Queue", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayAppendReply(b []byte, _ *playerPlayReply) []byte {
-	return b
-}
-
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
 		}
 	}
 	return nil
@@ -4393,29 +2384,6 @@ func playerPrivateParseArgs(b []byte, m *playerPrivateArgs) error {
 	return nil
 }
 
-func playerPrivateAppendReply(b []byte, _ *playerPrivateReply) []byte {
-	return b
-}
-
-func playerPrivateParseReply(b []byte, m *playerPrivateReply) error {
-	*m = playerPrivateReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPrivateReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerChallengeAppendArgs(b []byte, m *playerChallengeArgs) []byte {
 	if m.Key != "" {
 		b = wire.PutString(b, 0xa, m.Key)
@@ -4449,29 +2417,6 @@ func playerChallengeParseArgs(b []byte, m *playerChallengeArgs) error {
 	return nil
 }
 
-func playerChallengeAppendReply(b []byte, _ *playerChallengeReply) []byte {
-	return b
-}
-
-func playerChallengeParseReply(b []byte, m *playerChallengeReply) error {
-	*m = playerChallengeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerChallengeReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerLookAppendArgs(b []byte, m *playerLookArgs) []byte {
 	if m.Kind != "" {
 		b = wire.PutString(b, 0xa, m.Kind)
@@ -4500,29 +2445,6 @@ func playerLookParseArgs(b []byte, m *playerLookArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerLookArgs 1:Kind 2:Key", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLookAppendReply(b []byte, _ *playerLookReply) []byte {
-	return b
-}
-
-func playerLookParseReply(b []byte, m *playerLookReply) error {
-	*m = playerLookReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLookReply", tag, i)
 		}
 	}
 	return nil
@@ -4564,29 +2486,6 @@ func playerSetParseArgs(b []byte, m *playerSetArgs) error {
 	return nil
 }
 
-func playerSetAppendReply(b []byte, _ *playerSetReply) []byte {
-	return b
-}
-
-func playerSetParseReply(b []byte, m *playerSetReply) error {
-	*m = playerSetReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSetReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerSetPurseAppendArgs(b []byte, m *playerSetPurseArgs) []byte {
 	if m.Gold != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
@@ -4615,205 +2514,6 @@ func playerSetPurseParseArgs(b []byte, m *playerSetPurseArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSetPurseArgs 1:Gold 2:Fee", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSetPurseAppendReply(b []byte, _ *playerSetPurseReply) []byte {
-	return b
-}
-
-func playerSetPurseParseReply(b []byte, m *playerSetPurseReply) error {
-	*m = playerSetPurseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSetPurseReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func quizRoomCommandAppendArgs(b []byte, m *quizRoomCommandArgs) []byte {
-	if m.Pass != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	if m.OneWay {
-		b = append(b, 0x20, 1)
-	}
-	return b
-}
-
-func quizRoomCommandParseArgs(b []byte, m *quizRoomCommandArgs) error {
-	*m = quizRoomCommandArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Pass
-			m.Pass = int64(v)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		case 0x20: // OneWay
-			m.OneWay = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("quizRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
-		}
-	}
-	return nil
-}
-
-func quizRoomCommandAppendReply(b []byte, m *quizRoomCommandReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func quizRoomCommandParseReply(b []byte, m *quizRoomCommandReply) error {
-	*m = quizRoomCommandReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("quizRoomCommandReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func quizAbortRoomAppendArgs(b []byte, _ *quizAbortRoomArgs) []byte {
-	return b
-}
-
-func quizAbortRoomParseArgs(b []byte, m *quizAbortRoomArgs) error {
-	*m = quizAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("quizAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func quizAbortRoomAppendReply(b []byte, _ *quizAbortRoomReply) []byte {
-	return b
-}
-
-func quizAbortRoomParseReply(b []byte, m *quizAbortRoomReply) error {
-	*m = quizAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("quizAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func quizRoomMessageAppendArgs(b []byte, m *quizRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func quizRoomMessageParseArgs(b []byte, m *quizRoomMessageArgs) error {
-	*m = quizRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("quizRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func quizRoomMessageAppendReply(b []byte, m *quizRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func quizRoomMessageParseReply(b []byte, m *quizRoomMessageReply) error {
-	*m = quizRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("quizRoomMessageReply 1:Reply", tag, i)
 		}
 	}
 	return nil
@@ -4855,29 +2555,6 @@ func quizSetReadyParseArgs(b []byte, m *quizSetReadyArgs) error {
 	return nil
 }
 
-func quizSetReadyAppendReply(b []byte, _ *quizSetReadyReply) []byte {
-	return b
-}
-
-func quizSetReadyParseReply(b []byte, m *quizSetReadyReply) error {
-	*m = quizSetReadyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("quizSetReadyReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func quizBeginAppendArgs(b []byte, m *quizBeginArgs) []byte {
 	if m.Seat != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
@@ -4904,29 +2581,6 @@ func quizBeginParseArgs(b []byte, m *quizBeginArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("quizBeginArgs 1:Seat", tag, i)
-		}
-	}
-	return nil
-}
-
-func quizBeginAppendReply(b []byte, _ *quizBeginReply) []byte {
-	return b
-}
-
-func quizBeginParseReply(b []byte, m *quizBeginReply) error {
-	*m = quizBeginReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("quizBeginReply", tag, i)
 		}
 	}
 	return nil
@@ -4979,205 +2633,6 @@ func quizKickParseArgs(b []byte, m *quizKickArgs) error {
 	return nil
 }
 
-func quizKickAppendReply(b []byte, _ *quizKickReply) []byte {
-	return b
-}
-
-func quizKickParseReply(b []byte, m *quizKickReply) error {
-	*m = quizKickReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("quizKickReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceRoomCommandAppendArgs(b []byte, m *raceRoomCommandArgs) []byte {
-	if m.Pass != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	if m.OneWay {
-		b = append(b, 0x20, 1)
-	}
-	return b
-}
-
-func raceRoomCommandParseArgs(b []byte, m *raceRoomCommandArgs) error {
-	*m = raceRoomCommandArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Pass
-			m.Pass = int64(v)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		case 0x20: // OneWay
-			m.OneWay = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("raceRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceRoomCommandAppendReply(b []byte, m *raceRoomCommandReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func raceRoomCommandParseReply(b []byte, m *raceRoomCommandReply) error {
-	*m = raceRoomCommandReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("raceRoomCommandReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceAbortRoomAppendArgs(b []byte, _ *raceAbortRoomArgs) []byte {
-	return b
-}
-
-func raceAbortRoomParseArgs(b []byte, m *raceAbortRoomArgs) error {
-	*m = raceAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceAbortRoomAppendReply(b []byte, _ *raceAbortRoomReply) []byte {
-	return b
-}
-
-func raceAbortRoomParseReply(b []byte, m *raceAbortRoomReply) error {
-	*m = raceAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceRoomMessageAppendArgs(b []byte, m *raceRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func raceRoomMessageParseArgs(b []byte, m *raceRoomMessageArgs) error {
-	*m = raceRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("raceRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceRoomMessageAppendReply(b []byte, m *raceRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func raceRoomMessageParseReply(b []byte, m *raceRoomMessageReply) error {
-	*m = raceRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("raceRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
 func raceDriveAppendArgs(b []byte, m *raceDriveArgs) []byte {
 	if m.Seat != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
@@ -5209,29 +2664,6 @@ func raceDriveParseArgs(b []byte, m *raceDriveArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("raceDriveArgs 1:Seat 2:Speed", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceDriveAppendReply(b []byte, _ *raceDriveReply) []byte {
-	return b
-}
-
-func raceDriveParseReply(b []byte, m *raceDriveReply) error {
-	*m = raceDriveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceDriveReply", tag, i)
 		}
 	}
 	return nil
@@ -5276,29 +2708,6 @@ func raceBumpParseArgs(b []byte, m *raceBumpArgs) error {
 	return nil
 }
 
-func raceBumpAppendReply(b []byte, _ *raceBumpReply) []byte {
-	return b
-}
-
-func raceBumpParseReply(b []byte, m *raceBumpReply) error {
-	*m = raceBumpReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceBumpReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func raceQuitAppendArgs(b []byte, m *raceQuitArgs) []byte {
 	if m.A0 != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.A0))
@@ -5330,29 +2739,6 @@ func raceQuitParseArgs(b []byte, m *raceQuitArgs) error {
 	return nil
 }
 
-func raceQuitAppendReply(b []byte, _ *raceQuitReply) []byte {
-	return b
-}
-
-func raceQuitParseReply(b []byte, m *raceQuitReply) error {
-	*m = raceQuitReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceQuitReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func raceFailAppendArgs(b []byte, m *raceFailArgs) []byte {
 	if m.Seat != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
@@ -5379,29 +2765,6 @@ func raceFailParseArgs(b []byte, m *raceFailArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("raceFailArgs 1:Seat", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceFailAppendReply(b []byte, _ *raceFailReply) []byte {
-	return b
-}
-
-func raceFailParseReply(b []byte, m *raceFailReply) error {
-	*m = raceFailReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceFailReply", tag, i)
 		}
 	}
 	return nil
@@ -5446,205 +2809,6 @@ func raceLoadParseArgs(b []byte, m *raceLoadArgs) error {
 	return nil
 }
 
-func raceLoadAppendReply(b []byte, _ *raceLoadReply) []byte {
-	return b
-}
-
-func raceLoadParseReply(b []byte, m *raceLoadReply) error {
-	*m = raceLoadReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceLoadReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func ringRoomCommandAppendArgs(b []byte, m *ringRoomCommandArgs) []byte {
-	if m.Pass != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	if m.OneWay {
-		b = append(b, 0x20, 1)
-	}
-	return b
-}
-
-func ringRoomCommandParseArgs(b []byte, m *ringRoomCommandArgs) error {
-	*m = ringRoomCommandArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Pass
-			m.Pass = int64(v)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		case 0x20: // OneWay
-			m.OneWay = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("ringRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
-		}
-	}
-	return nil
-}
-
-func ringRoomCommandAppendReply(b []byte, m *ringRoomCommandReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func ringRoomCommandParseReply(b []byte, m *ringRoomCommandReply) error {
-	*m = ringRoomCommandReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("ringRoomCommandReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func ringAbortRoomAppendArgs(b []byte, _ *ringAbortRoomArgs) []byte {
-	return b
-}
-
-func ringAbortRoomParseArgs(b []byte, m *ringAbortRoomArgs) error {
-	*m = ringAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("ringAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func ringAbortRoomAppendReply(b []byte, _ *ringAbortRoomReply) []byte {
-	return b
-}
-
-func ringAbortRoomParseReply(b []byte, m *ringAbortRoomReply) error {
-	*m = ringAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("ringAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func ringRoomMessageAppendArgs(b []byte, m *ringRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func ringRoomMessageParseArgs(b []byte, m *ringRoomMessageArgs) error {
-	*m = ringRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("ringRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func ringRoomMessageAppendReply(b []byte, m *ringRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func ringRoomMessageParseReply(b []byte, m *ringRoomMessageReply) error {
-	*m = ringRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("ringRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
 func ringPunchAppendArgs(b []byte, m *ringPunchArgs) []byte {
 	if m.A0 != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.A0))
@@ -5679,29 +2843,6 @@ func ringPunchParseArgs(b []byte, m *ringPunchArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("ringPunchArgs 1:A0 2:N", tag, i)
-		}
-	}
-	return nil
-}
-
-func ringPunchAppendReply(b []byte, _ *ringPunchReply) []byte {
-	return b
-}
-
-func ringPunchParseReply(b []byte, m *ringPunchReply) error {
-	*m = ringPunchReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("ringPunchReply", tag, i)
 		}
 	}
 	return nil
@@ -5746,29 +2887,6 @@ func ringKickParseArgs(b []byte, m *ringKickArgs) error {
 	return nil
 }
 
-func ringKickAppendReply(b []byte, _ *ringKickReply) []byte {
-	return b
-}
-
-func ringKickParseReply(b []byte, m *ringKickReply) error {
-	*m = ringKickReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("ringKickReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func ringThrowAppendArgs(b []byte, m *ringThrowArgs) []byte {
 	if m.A0 != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.A0))
@@ -5808,29 +2926,6 @@ func ringThrowParseArgs(b []byte, m *ringThrowArgs) error {
 	return nil
 }
 
-func ringThrowAppendReply(b []byte, _ *ringThrowReply) []byte {
-	return b
-}
-
-func ringThrowParseReply(b []byte, m *ringThrowReply) error {
-	*m = ringThrowReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("ringThrowReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func ringCheerAppendArgs(b []byte, m *ringCheerArgs) []byte {
 	if m.N != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.N))
@@ -5857,205 +2952,6 @@ func ringCheerParseArgs(b []byte, m *ringCheerArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("ringCheerArgs 1:N", tag, i)
-		}
-	}
-	return nil
-}
-
-func ringCheerAppendReply(b []byte, _ *ringCheerReply) []byte {
-	return b
-}
-
-func ringCheerParseReply(b []byte, m *ringCheerReply) error {
-	*m = ringCheerReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("ringCheerReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomCommandAppendArgs(b []byte, m *tableRoomCommandArgs) []byte {
-	if m.Pass != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	if m.OneWay {
-		b = append(b, 0x20, 1)
-	}
-	return b
-}
-
-func tableRoomCommandParseArgs(b []byte, m *tableRoomCommandArgs) error {
-	*m = tableRoomCommandArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Pass
-			m.Pass = int64(v)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		case 0x20: // OneWay
-			m.OneWay = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomCommandAppendReply(b []byte, m *tableRoomCommandReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func tableRoomCommandParseReply(b []byte, m *tableRoomCommandReply) error {
-	*m = tableRoomCommandReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomCommandReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableAbortRoomAppendArgs(b []byte, _ *tableAbortRoomArgs) []byte {
-	return b
-}
-
-func tableAbortRoomParseArgs(b []byte, m *tableAbortRoomArgs) error {
-	*m = tableAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableAbortRoomAppendReply(b []byte, _ *tableAbortRoomReply) []byte {
-	return b
-}
-
-func tableAbortRoomParseReply(b []byte, m *tableAbortRoomReply) error {
-	*m = tableAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomMessageAppendArgs(b []byte, m *tableRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func tableRoomMessageParseArgs(b []byte, m *tableRoomMessageArgs) error {
-	*m = tableRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomMessageAppendReply(b []byte, m *tableRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func tableRoomMessageParseReply(b []byte, m *tableRoomMessageReply) error {
-	*m = tableRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomMessageReply 1:Reply", tag, i)
 		}
 	}
 	return nil
@@ -6126,317 +3022,6 @@ func tableLayParseReply(b []byte, m *tableLayReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("tableLayReply 1:Left", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendmatchmakingEvent(b []byte, m *matchmaking.Event, _ int) []byte {
-	if m.Kind != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Kind))
-	}
-	if m.Ticket != "" {
-		b = wire.PutString(b, 0x12, m.Ticket)
-	}
-	if m.Match != "" {
-		b = wire.PutString(b, 0x1a, m.Match)
-	}
-	if m.Seat != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Seat))
-	}
-	return b
-}
-
-func troupeParsematchmakingEvent(b []byte, m *matchmaking.Event, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Kind
-			m.Kind = int32(v)
-			if uint64(m.Kind) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Ticket
-			m.Ticket, i = wire.StringAt(b, i)
-		case 0x1a: // Match
-			m.Match, i = wire.StringAt(b, i)
-		case 0x20: // Seat
-			m.Seat = int32(v)
-			if uint64(m.Seat) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("matchmakingEvent 1:Kind 2:Ticket 3:Match 4:Seat", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendroomListing(b []byte, m *room2.Listing, _ int) []byte {
-	if m.Key != "" {
-		b = wire.PutString(b, 0xa, m.Key)
-	}
-	if m.Label != "" {
-		b = wire.PutString(b, 0x12, m.Label)
-	}
-	if m.Players != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Players))
-	}
-	if m.MaxPlayers != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.MaxPlayers))
-	}
-	return b
-}
-
-func troupeParseroomListing(b []byte, m *room2.Listing, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Key
-			m.Key, i = wire.StringAt(b, i)
-		case 0x12: // Label
-			m.Label, i = wire.StringAt(b, i)
-		case 0x18: // Players
-			m.Players = int32(v)
-			if uint64(m.Players) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // MaxPlayers
-			m.MaxPlayers = int32(v)
-			if uint64(m.MaxPlayers) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("roomListing 1:Key 2:Label 3:Players 4:MaxPlayers", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

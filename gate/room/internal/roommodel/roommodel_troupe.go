@@ -9,6 +9,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	room2 "github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/gate/room/roomwire"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/wire"
 )
@@ -42,26 +43,24 @@ func (r PlayerRef) With(ctx context.Context) PlayerRef {
 //
 // RoomCall passes a command to the player's room, and returns its reply. Generated clients call it.
 func (r PlayerRef) RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerRoomCall, playerRoomCallArgs{Kind: kind, Method: method, Args: args})
-	return reply.Reply, err
+	return roomwire.CallPlayerRoomCall(ctx, r.Handle, &playerRoomCall, kind, method, args)
 }
 
 // SendRoomCall sends a one-way message to Player.RoomCall without waiting.
 func (r PlayerRef) SendRoomCall(kind string, method int32, args []byte) error {
-	return troupe.Post(r.Handle, &playerRoomCall, playerRoomCallArgs{Kind: kind, Method: method, Args: args})
+	return roomwire.SendPlayerRoomCall(r.Handle, &playerRoomCall, kind, method, args)
 }
 
 // RoomSend calls the handler Player.RoomSend and waits for its reply.
 //
 // RoomSend passes a command to the player's room without waiting. Generated clients call it.
 func (r PlayerRef) RoomSend(ctx context.Context, kind string, method int32, args []byte) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerRoomSend, playerRoomSendArgs{Kind: kind, Method: method, Args: args})
-	return err
+	return roomwire.CallPlayerRoomSend(ctx, r.Handle, &playerRoomSend, kind, method, args)
 }
 
 // SendRoomSend sends a one-way message to Player.RoomSend without waiting.
 func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
-	return troupe.Post(r.Handle, &playerRoomSend, playerRoomSendArgs{Kind: kind, Method: method, Args: args})
+	return roomwire.SendPlayerRoomSend(r.Handle, &playerRoomSend, kind, method, args)
 }
 
 // Session calls the handler Player.Session and waits for its reply.
@@ -69,13 +68,12 @@ func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
 // Session receives the events of the gateway. The end of a session ends neither a search nor a seat.
 // Both expire, so a reload of the page is a short absence like any other.
 func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerSession, playerSessionArgs{E: e})
-	return err
+	return roomwire.CallPlayerSession(ctx, r.Handle, &playerSession, e)
 }
 
 // SendSession sends a one-way message to Player.Session without waiting.
 func (r PlayerRef) SendSession(e gate.SessionEvent) error {
-	return troupe.Post(r.Handle, &playerSession, playerSessionArgs{E: e})
+	return roomwire.SendPlayerSession(r.Handle, &playerSession, e)
 }
 
 // Leave calls the handler Player.Leave and waits for its reply.
@@ -84,13 +82,12 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerRef) Leave(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerLeave, playerLeaveArgs{})
-	return err
+	return roomwire.CallPlayerLeave(ctx, r.Handle, &playerLeave)
 }
 
 // SendLeave sends a one-way message to Player.Leave without waiting.
 func (r PlayerRef) SendLeave() error {
-	return troupe.Post(r.Handle, &playerLeave, playerLeaveArgs{})
+	return roomwire.SendPlayerLeave(r.Handle, &playerLeave)
 }
 
 // Erase calls the handler Player.Erase and waits for its reply.
@@ -98,26 +95,24 @@ func (r PlayerRef) SendLeave() error {
 // Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
 // it. A game with other data declares its own Erase, and calls this method last.
 func (r PlayerRef) Erase(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
-	return err
+	return roomwire.CallPlayerErase(ctx, r.Handle, &playerErase)
 }
 
 // SendErase sends a one-way message to Player.Erase without waiting.
 func (r PlayerRef) SendErase() error {
-	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
+	return roomwire.SendPlayerErase(r.Handle, &playerErase)
 }
 
 // RoomMessage calls the handler Player.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r PlayerRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerRoomMessage, playerRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallPlayerRoomMessage(ctx, r.Handle, &playerRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Player.RoomMessage without waiting.
 func (r PlayerRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &playerRoomMessage, playerRoomMessageArgs{Data: data})
+	return roomwire.SendPlayerRoomMessage(r.Handle, &playerRoomMessage, data)
 }
 
 // CreateParty calls the handler Player.CreateParty and waits for its reply.
@@ -127,13 +122,12 @@ func (r PlayerRef) SendRoomMessage(data []byte) error {
 //
 // CreateParty fails with ErrTooManyAttempts.
 func (r PlayerRef) CreateParty(ctx context.Context) (string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerCreateParty, playerCreatePartyArgs{})
-	return reply.Code, err
+	return roomwire.CallPlayerCreateParty(ctx, r.Handle, &playerCreateParty)
 }
 
 // SendCreateParty sends a one-way message to Player.CreateParty without waiting.
 func (r PlayerRef) SendCreateParty() error {
-	return troupe.Post(r.Handle, &playerCreateParty, playerCreatePartyArgs{})
+	return roomwire.SendPlayerCreateParty(r.Handle, &playerCreateParty)
 }
 
 // JoinParty calls the handler Player.JoinParty and waits for its reply.
@@ -143,26 +137,24 @@ func (r PlayerRef) SendCreateParty() error {
 //
 // JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r PlayerRef) JoinParty(ctx context.Context, code string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerJoinParty, playerJoinPartyArgs{Code: code})
-	return err
+	return roomwire.CallPlayerJoinParty(ctx, r.Handle, &playerJoinParty, code)
 }
 
 // SendJoinParty sends a one-way message to Player.JoinParty without waiting.
 func (r PlayerRef) SendJoinParty(code string) error {
-	return troupe.Post(r.Handle, &playerJoinParty, playerJoinPartyArgs{Code: code})
+	return roomwire.SendPlayerJoinParty(r.Handle, &playerJoinParty, code)
 }
 
 // LeaveParty calls the handler Player.LeaveParty and waits for its reply.
 //
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
 func (r PlayerRef) LeaveParty(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerLeaveParty, playerLeavePartyArgs{})
-	return err
+	return roomwire.CallPlayerLeaveParty(ctx, r.Handle, &playerLeaveParty)
 }
 
 // SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
 func (r PlayerRef) SendLeaveParty() error {
-	return troupe.Post(r.Handle, &playerLeaveParty, playerLeavePartyArgs{})
+	return roomwire.SendPlayerLeaveParty(r.Handle, &playerLeaveParty)
 }
 
 // RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
@@ -172,26 +164,24 @@ func (r PlayerRef) SendLeaveParty() error {
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r PlayerRef) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerRemoveFromParty, playerRemoveFromPartyArgs{Member: member})
-	return err
+	return roomwire.CallPlayerRemoveFromParty(ctx, r.Handle, &playerRemoveFromParty, member)
 }
 
 // SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
 func (r PlayerRef) SendRemoveFromParty(member int32) error {
-	return troupe.Post(r.Handle, &playerRemoveFromParty, playerRemoveFromPartyArgs{Member: member})
+	return roomwire.SendPlayerRemoveFromParty(r.Handle, &playerRemoveFromParty, member)
 }
 
 // Matchmaking calls the handler Player.Matchmaking and waits for its reply.
 //
 // Matchmaking receives the events of package matchmaking.
 func (r PlayerRef) Matchmaking(ctx context.Context, e matchmaking.Event) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerMatchmaking, playerMatchmakingArgs{E: e})
-	return err
+	return roomwire.CallPlayerMatchmaking(ctx, r.Handle, &playerMatchmaking, e)
 }
 
 // SendMatchmaking sends a one-way message to Player.Matchmaking without waiting.
 func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
-	return troupe.Post(r.Handle, &playerMatchmaking, playerMatchmakingArgs{E: e})
+	return roomwire.SendPlayerMatchmaking(r.Handle, &playerMatchmaking, e)
 }
 
 // AbortRoom calls the handler Player.AbortRoom and waits for its reply.
@@ -200,13 +190,12 @@ func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
 // room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
 // stake is freed only if the database has that seat.
 func (r PlayerRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
-	return err
+	return roomwire.CallPlayerAbortRoom(ctx, r.Handle, &playerAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Player.AbortRoom without waiting.
 func (r PlayerRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
+	return roomwire.SendPlayerAbortRoom(r.Handle, &playerAbortRoom)
 }
 
 // Play calls the handler Player.Play and waits for its reply.
@@ -265,13 +254,13 @@ func (r PlayerRef) SendLook(kind string, key string) error {
 //
 // Idle does nothing, but changes the path of the session's commands.
 func (r PlayerRef) Idle(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerIdle, playerIdleArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerIdle, wire.Empty{})
 	return err
 }
 
 // SendIdle sends a one-way message to Player.Idle without waiting.
 func (r PlayerRef) SendIdle() error {
-	return troupe.Post(r.Handle, &playerIdle, playerIdleArgs{})
+	return troupe.Post(r.Handle, &playerIdle, wire.Empty{})
 }
 
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -305,330 +294,35 @@ var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerEras
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
 
-type playerRoomCallArgs struct {
-	Kind   string `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-}
+var playerRoomCall = troupe.InheritedMethod{Number: 16382, New: roomwire.NewPlayerRoomCall}
 
-type playerRoomCallReply struct {
-	Reply []byte `troupe:"1"`
-}
+var playerRoomSend = troupe.InheritedMethod{Number: 16383, New: roomwire.NewPlayerRoomSend}
 
-var playerRoomCall = troupe.Method[playerRoomCallArgs, playerRoomCallReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:      "RoomCall",
-		Number:    16382,
-		Access:    troupe.AccessClient,
-		ArgNames:  []string{"kind", "method", "args"},
-		Secret:    []string{"args"},
-		NoHistory: true,
-	},
-	Invoke:      playerInvokeRoomCall,
-	AppendArgs:  playerRoomCallAppendArgs,
-	ParseArgs:   playerRoomCallParseArgs,
-	AppendReply: playerRoomCallAppendReply,
-	ParseReply:  playerRoomCallParseReply,
-}
+var playerSession = troupe.InheritedMethod{Number: 1, New: roomwire.NewPlayerSession}
 
-func playerInvokeRoomCall(ctx context.Context, self any, args *playerRoomCallArgs, reply *playerRoomCallReply) (err error) {
-	reply.Reply, err = self.(playerHandlers).RoomCall(ctx, args.Kind, args.Method, args.Args)
-	return err
-}
+var playerLeave = troupe.InheritedMethod{Number: 2, New: roomwire.NewPlayerLeave}
 
-type playerRoomSendArgs struct {
-	Kind   string `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-}
+var playerErase = troupe.InheritedMethod{Number: 3, New: roomwire.NewPlayerErase}
 
-type playerRoomSendReply struct {
-}
+var playerRoomMessage = troupe.InheritedMethod{Number: 4, New: roomwire.NewPlayerRoomMessage}
 
-var playerRoomSend = troupe.Method[playerRoomSendArgs, playerRoomSendReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:      "RoomSend",
-		Number:    16383,
-		Access:    troupe.AccessClient,
-		ArgNames:  []string{"kind", "method", "args"},
-		Secret:    []string{"args"},
-		NoHistory: true,
-	},
-	Invoke:      playerInvokeRoomSend,
-	AppendArgs:  playerRoomSendAppendArgs,
-	ParseArgs:   playerRoomSendParseArgs,
-	AppendReply: playerRoomSendAppendReply,
-	ParseReply:  playerRoomSendParseReply,
-}
+var playerCreateParty = troupe.InheritedMethod{Number: 5, New: roomwire.NewPlayerCreateParty}
 
-func playerInvokeRoomSend(ctx context.Context, self any, args *playerRoomSendArgs, _ *playerRoomSendReply) (err error) {
-	err = self.(playerHandlers).RoomSend(ctx, args.Kind, args.Method, args.Args)
-	return err
-}
+var playerJoinParty = troupe.InheritedMethod{Number: 6, New: roomwire.NewPlayerJoinParty}
 
-type playerSessionArgs struct {
-	E gate.SessionEvent `troupe:"1"`
-}
+var playerLeaveParty = troupe.InheritedMethod{Number: 7, New: roomwire.NewPlayerLeaveParty}
 
-type playerSessionReply struct {
-}
+var playerRemoveFromParty = troupe.InheritedMethod{Number: 8, New: roomwire.NewPlayerRemoveFromParty}
 
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Session",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"e"},
-	},
-	Invoke:      playerInvokeSession,
-	AppendArgs:  playerSessionAppendArgs,
-	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
-}
+var playerMatchmaking = troupe.InheritedMethod{Number: 9, New: roomwire.NewPlayerMatchmaking}
 
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
-	err = self.(playerHandlers).Session(ctx, args.E)
-	return err
-}
-
-type playerLeaveArgs struct {
-}
-
-type playerLeaveReply struct {
-}
-
-var playerLeave = troupe.Method[playerLeaveArgs, playerLeaveReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Leave",
-		Number: 2,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeLeave,
-	AppendArgs:  playerLeaveAppendArgs,
-	ParseArgs:   playerLeaveParseArgs,
-	AppendReply: playerLeaveAppendReply,
-	ParseReply:  playerLeaveParseReply,
-}
-
-func playerInvokeLeave(ctx context.Context, self any, _ *playerLeaveArgs, _ *playerLeaveReply) (err error) {
-	err = self.(playerHandlers).Leave(ctx)
-	return err
-}
-
-type playerEraseArgs struct {
-}
-
-type playerEraseReply struct {
-}
-
-var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Erase",
-		Number: 3,
-		Access: troupe.AccessServer,
-	},
-	Invoke:      playerInvokeErase,
-	AppendArgs:  playerEraseAppendArgs,
-	ParseArgs:   playerEraseParseArgs,
-	AppendReply: playerEraseAppendReply,
-	ParseReply:  playerEraseParseReply,
-}
-
-func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
-	err = self.(playerHandlers).Erase(ctx)
-	return err
-}
-
-type playerRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type playerRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var playerRoomMessage = troupe.Method[playerRoomMessageArgs, playerRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   4,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      playerInvokeRoomMessage,
-	AppendArgs:  playerRoomMessageAppendArgs,
-	ParseArgs:   playerRoomMessageParseArgs,
-	AppendReply: playerRoomMessageAppendReply,
-	ParseReply:  playerRoomMessageParseReply,
-}
-
-func playerInvokeRoomMessage(ctx context.Context, self any, args *playerRoomMessageArgs, reply *playerRoomMessageReply) (err error) {
-	reply.Reply, err = self.(playerHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
-
-type playerCreatePartyArgs struct {
-}
-
-type playerCreatePartyReply struct {
-	Code string `troupe:"1"`
-}
-
-var playerCreateParty = troupe.Method[playerCreatePartyArgs, playerCreatePartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "CreateParty",
-		Number: 5,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeCreateParty,
-	AppendArgs:  playerCreatePartyAppendArgs,
-	ParseArgs:   playerCreatePartyParseArgs,
-	AppendReply: playerCreatePartyAppendReply,
-	ParseReply:  playerCreatePartyParseReply,
-}
-
-func playerInvokeCreateParty(ctx context.Context, self any, _ *playerCreatePartyArgs, reply *playerCreatePartyReply) (err error) {
-	reply.Code, err = self.(playerHandlers).CreateParty(ctx)
-	return err
-}
-
-type playerJoinPartyArgs struct {
-	Code string `troupe:"1"`
-}
-
-type playerJoinPartyReply struct {
-}
-
-var playerJoinParty = troupe.Method[playerJoinPartyArgs, playerJoinPartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "JoinParty",
-		Number:   6,
-		Access:   troupe.AccessClient,
-		MaxBytes: 256,
-		ArgNames: []string{"code"},
-		Secret:   []string{"code"},
-	},
-	Invoke:      playerInvokeJoinParty,
-	AppendArgs:  playerJoinPartyAppendArgs,
-	ParseArgs:   playerJoinPartyParseArgs,
-	AppendReply: playerJoinPartyAppendReply,
-	ParseReply:  playerJoinPartyParseReply,
-}
-
-func playerInvokeJoinParty(ctx context.Context, self any, args *playerJoinPartyArgs, _ *playerJoinPartyReply) (err error) {
-	err = self.(playerHandlers).JoinParty(ctx, args.Code)
-	return err
-}
-
-type playerLeavePartyArgs struct {
-}
-
-type playerLeavePartyReply struct {
-}
-
-var playerLeaveParty = troupe.Method[playerLeavePartyArgs, playerLeavePartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "LeaveParty",
-		Number: 7,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeLeaveParty,
-	AppendArgs:  playerLeavePartyAppendArgs,
-	ParseArgs:   playerLeavePartyParseArgs,
-	AppendReply: playerLeavePartyAppendReply,
-	ParseReply:  playerLeavePartyParseReply,
-}
-
-func playerInvokeLeaveParty(ctx context.Context, self any, _ *playerLeavePartyArgs, _ *playerLeavePartyReply) (err error) {
-	err = self.(playerHandlers).LeaveParty(ctx)
-	return err
-}
-
-type playerRemoveFromPartyArgs struct {
-	Member int32 `troupe:"1"`
-}
-
-type playerRemoveFromPartyReply struct {
-}
-
-var playerRemoveFromParty = troupe.Method[playerRemoveFromPartyArgs, playerRemoveFromPartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RemoveFromParty",
-		Number:   8,
-		Access:   troupe.AccessClient,
-		ArgNames: []string{"member"},
-	},
-	Invoke:      playerInvokeRemoveFromParty,
-	AppendArgs:  playerRemoveFromPartyAppendArgs,
-	ParseArgs:   playerRemoveFromPartyParseArgs,
-	AppendReply: playerRemoveFromPartyAppendReply,
-	ParseReply:  playerRemoveFromPartyParseReply,
-}
-
-func playerInvokeRemoveFromParty(ctx context.Context, self any, args *playerRemoveFromPartyArgs, _ *playerRemoveFromPartyReply) (err error) {
-	err = self.(playerHandlers).RemoveFromParty(ctx, args.Member)
-	return err
-}
-
-type playerMatchmakingArgs struct {
-	E matchmaking.Event `troupe:"1"`
-}
-
-type playerMatchmakingReply struct {
-}
-
-var playerMatchmaking = troupe.Method[playerMatchmakingArgs, playerMatchmakingReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Matchmaking",
-		Number:   9,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"e"},
-	},
-	Invoke:      playerInvokeMatchmaking,
-	AppendArgs:  playerMatchmakingAppendArgs,
-	ParseArgs:   playerMatchmakingParseArgs,
-	AppendReply: playerMatchmakingAppendReply,
-	ParseReply:  playerMatchmakingParseReply,
-}
-
-func playerInvokeMatchmaking(ctx context.Context, self any, args *playerMatchmakingArgs, _ *playerMatchmakingReply) (err error) {
-	err = self.(playerHandlers).Matchmaking(ctx, args.E)
-	return err
-}
-
-type playerAbortRoomArgs struct {
-}
-
-type playerAbortRoomReply struct {
-}
-
-var playerAbortRoom = troupe.Method[playerAbortRoomArgs, playerAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  10,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      playerInvokeAbortRoom,
-	AppendArgs:  playerAbortRoomAppendArgs,
-	ParseArgs:   playerAbortRoomParseArgs,
-	AppendReply: playerAbortRoomAppendReply,
-	ParseReply:  playerAbortRoomParseReply,
-}
-
-func playerInvokeAbortRoom(ctx context.Context, self any, _ *playerAbortRoomArgs, _ *playerAbortRoomReply) (err error) {
-	err = self.(playerHandlers).AbortRoom(ctx)
-	return err
-}
+var playerAbortRoom = troupe.InheritedMethod{Number: 10, New: roomwire.NewPlayerAbortRoom}
 
 type playerPlayArgs struct {
 	Queue string `troupe:"1"`
 }
 
-type playerPlayReply struct {
-}
-
-var playerPlay = troupe.Method[playerPlayArgs, playerPlayReply]{
+var playerPlay = troupe.Method[playerPlayArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Play",
 		Number:   11,
@@ -638,11 +332,11 @@ var playerPlay = troupe.Method[playerPlayArgs, playerPlayReply]{
 	Invoke:      playerInvokePlay,
 	AppendArgs:  playerPlayAppendArgs,
 	ParseArgs:   playerPlayParseArgs,
-	AppendReply: playerPlayAppendReply,
-	ParseReply:  playerPlayParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokePlay(ctx context.Context, self any, args *playerPlayArgs, _ *playerPlayReply) (err error) {
+func playerInvokePlay(ctx context.Context, self any, args *playerPlayArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Play(ctx, args.Queue)
 	return err
 }
@@ -652,10 +346,7 @@ type playerPrivateArgs struct {
 	Mode string `troupe:"2"`
 }
 
-type playerPrivateReply struct {
-}
-
-var playerPrivate = troupe.Method[playerPrivateArgs, playerPrivateReply]{
+var playerPrivate = troupe.Method[playerPrivateArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Private",
 		Number:   12,
@@ -665,11 +356,11 @@ var playerPrivate = troupe.Method[playerPrivateArgs, playerPrivateReply]{
 	Invoke:      playerInvokePrivate,
 	AppendArgs:  playerPrivateAppendArgs,
 	ParseArgs:   playerPrivateParseArgs,
-	AppendReply: playerPrivateAppendReply,
-	ParseReply:  playerPrivateParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokePrivate(ctx context.Context, self any, args *playerPrivateArgs, _ *playerPrivateReply) (err error) {
+func playerInvokePrivate(ctx context.Context, self any, args *playerPrivateArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Private(ctx, args.Kind, args.Mode)
 	return err
 }
@@ -680,10 +371,7 @@ type playerChallengeArgs struct {
 	Other int64  `troupe:"3"`
 }
 
-type playerChallengeReply struct {
-}
-
-var playerChallenge = troupe.Method[playerChallengeArgs, playerChallengeReply]{
+var playerChallenge = troupe.Method[playerChallengeArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Challenge",
 		Number:   13,
@@ -693,11 +381,11 @@ var playerChallenge = troupe.Method[playerChallengeArgs, playerChallengeReply]{
 	Invoke:      playerInvokeChallenge,
 	AppendArgs:  playerChallengeAppendArgs,
 	ParseArgs:   playerChallengeParseArgs,
-	AppendReply: playerChallengeAppendReply,
-	ParseReply:  playerChallengeParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeChallenge(ctx context.Context, self any, args *playerChallengeArgs, _ *playerChallengeReply) (err error) {
+func playerInvokeChallenge(ctx context.Context, self any, args *playerChallengeArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Challenge(ctx, args.Kind, args.Key, args.Other)
 	return err
 }
@@ -707,10 +395,7 @@ type playerLookArgs struct {
 	Key  string `troupe:"2"`
 }
 
-type playerLookReply struct {
-}
-
-var playerLook = troupe.Method[playerLookArgs, playerLookReply]{
+var playerLook = troupe.Method[playerLookArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Look",
 		Number:   14,
@@ -720,35 +405,29 @@ var playerLook = troupe.Method[playerLookArgs, playerLookReply]{
 	Invoke:      playerInvokeLook,
 	AppendArgs:  playerLookAppendArgs,
 	ParseArgs:   playerLookParseArgs,
-	AppendReply: playerLookAppendReply,
-	ParseReply:  playerLookParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeLook(ctx context.Context, self any, args *playerLookArgs, _ *playerLookReply) (err error) {
+func playerInvokeLook(ctx context.Context, self any, args *playerLookArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Look(ctx, args.Kind, args.Key)
 	return err
 }
 
-type playerIdleArgs struct {
-}
-
-type playerIdleReply struct {
-}
-
-var playerIdle = troupe.Method[playerIdleArgs, playerIdleReply]{
+var playerIdle = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Idle",
 		Number: 15,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeIdle,
-	AppendArgs:  playerIdleAppendArgs,
-	ParseArgs:   playerIdleParseArgs,
-	AppendReply: playerIdleAppendReply,
-	ParseReply:  playerIdleParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeIdle(ctx context.Context, self any, _ *playerIdleArgs, _ *playerIdleReply) (err error) {
+func playerInvokeIdle(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Idle(ctx)
 	return err
 }
@@ -783,13 +462,12 @@ func (r RaceRef) With(ctx context.Context) RaceRef {
 // RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
 // place if the room has commands. Games do not call it.
 func (r RaceRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &raceRoomCommand, raceRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &raceRoomCommand, pass, method, args, oneWay)
 }
 
 // SendRoomCommand sends a one-way message to Race.RoomCommand without waiting.
 func (r RaceRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
-	return troupe.Post(r.Handle, &raceRoomCommand, raceRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return roomwire.SendRoomRoomCommand(r.Handle, &raceRoomCommand, pass, method, args, oneWay)
 }
 
 // AbortRoom calls the handler Race.AbortRoom and waits for its reply.
@@ -798,26 +476,24 @@ func (r RaceRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
 func (r RaceRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &raceAbortRoom, raceAbortRoomArgs{})
-	return err
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &raceAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Race.AbortRoom without waiting.
 func (r RaceRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &raceAbortRoom, raceAbortRoomArgs{})
+	return roomwire.SendRoomAbortRoom(r.Handle, &raceAbortRoom)
 }
 
 // RoomMessage calls the handler Race.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r RaceRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &raceRoomMessage, raceRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &raceRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Race.RoomMessage without waiting.
 func (r RaceRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &raceRoomMessage, raceRoomMessageArgs{Data: data})
+	return roomwire.SendRoomRoomMessage(r.Handle, &raceRoomMessage, data)
 }
 
 // Step calls the handler Race.Step and waits for its reply.
@@ -893,97 +569,19 @@ var raceMethods = []troupe.AnyMethod{&raceRoomCommand, &raceAbortRoom, &raceRoom
 // TroupeMethods implements troupe.Dispatcher.
 func (*Race) TroupeMethods() []troupe.AnyMethod { return raceMethods }
 
-type raceRoomCommandArgs struct {
-	Pass   int64  `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-	OneWay bool   `troupe:"4"`
-}
+var raceRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, raceCommands)
+}}
 
-type raceRoomCommandReply struct {
-	Reply []byte `troupe:"1"`
-}
+var raceAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
-var raceRoomCommand = troupe.Method[raceRoomCommandArgs, raceRoomCommandReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomCommand",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"pass", "method", "args", "oneWay"},
-		Secret:   []string{"args"},
-	},
-	Invoke:      raceInvokeRoomCommand,
-	AppendArgs:  raceRoomCommandAppendArgs,
-	ParseArgs:   raceRoomCommandParseArgs,
-	AppendReply: raceRoomCommandAppendReply,
-	ParseReply:  raceRoomCommandParseReply,
-}
-
-func raceInvokeRoomCommand(ctx context.Context, self any, args *raceRoomCommandArgs, reply *raceRoomCommandReply) (err error) {
-	reply.Reply, err = room2.Dispatch(ctx, self, raceCommands, args.Pass, args.Method, args.Args, args.OneWay)
-	return err
-}
-
-type raceAbortRoomArgs struct {
-}
-
-type raceAbortRoomReply struct {
-}
-
-var raceAbortRoom = troupe.Method[raceAbortRoomArgs, raceAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  2,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      raceInvokeAbortRoom,
-	AppendArgs:  raceAbortRoomAppendArgs,
-	ParseArgs:   raceAbortRoomParseArgs,
-	AppendReply: raceAbortRoomAppendReply,
-	ParseReply:  raceAbortRoomParseReply,
-}
-
-func raceInvokeAbortRoom(ctx context.Context, self any, _ *raceAbortRoomArgs, _ *raceAbortRoomReply) (err error) {
-	err = self.(raceHandlers).AbortRoom(ctx)
-	return err
-}
-
-type raceRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type raceRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var raceRoomMessage = troupe.Method[raceRoomMessageArgs, raceRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   3,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      raceInvokeRoomMessage,
-	AppendArgs:  raceRoomMessageAppendArgs,
-	ParseArgs:   raceRoomMessageParseArgs,
-	AppendReply: raceRoomMessageAppendReply,
-	ParseReply:  raceRoomMessageParseReply,
-}
-
-func raceInvokeRoomMessage(ctx context.Context, self any, args *raceRoomMessageArgs, reply *raceRoomMessageReply) (err error) {
-	reply.Reply, err = self.(raceHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
+var raceRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
 
 type raceStepArgs struct {
 	A0 room2.Seat `troupe:"1"`
 }
 
-type raceStepReply struct {
-}
-
-var raceStep = troupe.Method[raceStepArgs, raceStepReply]{
+var raceStep = troupe.Method[raceStepArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Step",
 		Number:   4,
@@ -993,11 +591,11 @@ var raceStep = troupe.Method[raceStepArgs, raceStepReply]{
 	Invoke:      raceInvokeStep,
 	AppendArgs:  raceStepAppendArgs,
 	ParseArgs:   raceStepParseArgs,
-	AppendReply: raceStepAppendReply,
-	ParseReply:  raceStepParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func raceInvokeStep(ctx context.Context, self any, args *raceStepArgs, _ *raceStepReply) (err error) {
+func raceInvokeStep(ctx context.Context, self any, args *raceStepArgs, _ *wire.Empty) (err error) {
 	err = self.(raceHandlers).Step(ctx, args.A0)
 	return err
 }
@@ -1038,10 +636,7 @@ type raceCountArgs struct {
 	Index  int32      `troupe:"3"`
 }
 
-type raceCountReply struct {
-}
-
-var raceCount = troupe.Method[raceCountArgs, raceCountReply]{
+var raceCount = troupe.Method[raceCountArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Count",
 		Number:   7,
@@ -1051,11 +646,11 @@ var raceCount = troupe.Method[raceCountArgs, raceCountReply]{
 	Invoke:      raceInvokeCount,
 	AppendArgs:  raceCountAppendArgs,
 	ParseArgs:   raceCountParseArgs,
-	AppendReply: raceCountAppendReply,
-	ParseReply:  raceCountParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func raceInvokeCount(ctx context.Context, self any, args *raceCountArgs, _ *raceCountReply) (err error) {
+func raceInvokeCount(ctx context.Context, self any, args *raceCountArgs, _ *wire.Empty) (err error) {
 	err = self.(raceHandlers).Count(ctx, args.A0, args.Series, args.Index)
 	return err
 }
@@ -1064,10 +659,7 @@ type raceBumpArgs struct {
 	Seat room2.Seat `troupe:"1"`
 }
 
-type raceBumpReply struct {
-}
-
-var raceBump = troupe.Method[raceBumpArgs, raceBumpReply]{
+var raceBump = troupe.Method[raceBumpArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Bump",
 		Number:   6,
@@ -1077,11 +669,11 @@ var raceBump = troupe.Method[raceBumpArgs, raceBumpReply]{
 	Invoke:      raceInvokeBump,
 	AppendArgs:  raceBumpAppendArgs,
 	ParseArgs:   raceBumpParseArgs,
-	AppendReply: raceBumpAppendReply,
-	ParseReply:  raceBumpParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func raceInvokeBump(ctx context.Context, self any, args *raceBumpArgs, _ *raceBumpReply) (err error) {
+func raceInvokeBump(ctx context.Context, self any, args *raceBumpArgs, _ *wire.Empty) (err error) {
 	err = self.(raceHandlers).Bump(ctx, args.Seat)
 	return err
 }
@@ -1155,13 +747,12 @@ func (r TableRef) With(ctx context.Context) TableRef {
 // RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
 // place if the room has commands. Games do not call it.
 func (r TableRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &tableRoomCommand, tableRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &tableRoomCommand, pass, method, args, oneWay)
 }
 
 // SendRoomCommand sends a one-way message to Table.RoomCommand without waiting.
 func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
-	return troupe.Post(r.Handle, &tableRoomCommand, tableRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return roomwire.SendRoomRoomCommand(r.Handle, &tableRoomCommand, pass, method, args, oneWay)
 }
 
 // AbortRoom calls the handler Table.AbortRoom and waits for its reply.
@@ -1170,26 +761,24 @@ func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
 func (r TableRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &tableAbortRoom, tableAbortRoomArgs{})
-	return err
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &tableAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Table.AbortRoom without waiting.
 func (r TableRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &tableAbortRoom, tableAbortRoomArgs{})
+	return roomwire.SendRoomAbortRoom(r.Handle, &tableAbortRoom)
 }
 
 // RoomMessage calls the handler Table.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r TableRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &tableRoomMessage, tableRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &tableRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Table.RoomMessage without waiting.
 func (r TableRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &tableRoomMessage, tableRoomMessageArgs{Data: data})
+	return roomwire.SendRoomRoomMessage(r.Handle, &tableRoomMessage, data)
 }
 
 // Step calls the handler Table.Step and waits for its reply.
@@ -1251,97 +840,19 @@ var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &table
 // TroupeMethods implements troupe.Dispatcher.
 func (*Table) TroupeMethods() []troupe.AnyMethod { return tableMethods }
 
-type tableRoomCommandArgs struct {
-	Pass   int64  `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-	OneWay bool   `troupe:"4"`
-}
+var tableRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, tableCommands)
+}}
 
-type tableRoomCommandReply struct {
-	Reply []byte `troupe:"1"`
-}
+var tableAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
-var tableRoomCommand = troupe.Method[tableRoomCommandArgs, tableRoomCommandReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomCommand",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"pass", "method", "args", "oneWay"},
-		Secret:   []string{"args"},
-	},
-	Invoke:      tableInvokeRoomCommand,
-	AppendArgs:  tableRoomCommandAppendArgs,
-	ParseArgs:   tableRoomCommandParseArgs,
-	AppendReply: tableRoomCommandAppendReply,
-	ParseReply:  tableRoomCommandParseReply,
-}
-
-func tableInvokeRoomCommand(ctx context.Context, self any, args *tableRoomCommandArgs, reply *tableRoomCommandReply) (err error) {
-	reply.Reply, err = room2.Dispatch(ctx, self, tableCommands, args.Pass, args.Method, args.Args, args.OneWay)
-	return err
-}
-
-type tableAbortRoomArgs struct {
-}
-
-type tableAbortRoomReply struct {
-}
-
-var tableAbortRoom = troupe.Method[tableAbortRoomArgs, tableAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  2,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      tableInvokeAbortRoom,
-	AppendArgs:  tableAbortRoomAppendArgs,
-	ParseArgs:   tableAbortRoomParseArgs,
-	AppendReply: tableAbortRoomAppendReply,
-	ParseReply:  tableAbortRoomParseReply,
-}
-
-func tableInvokeAbortRoom(ctx context.Context, self any, _ *tableAbortRoomArgs, _ *tableAbortRoomReply) (err error) {
-	err = self.(tableHandlers).AbortRoom(ctx)
-	return err
-}
-
-type tableRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type tableRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var tableRoomMessage = troupe.Method[tableRoomMessageArgs, tableRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   3,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      tableInvokeRoomMessage,
-	AppendArgs:  tableRoomMessageAppendArgs,
-	ParseArgs:   tableRoomMessageParseArgs,
-	AppendReply: tableRoomMessageAppendReply,
-	ParseReply:  tableRoomMessageParseReply,
-}
-
-func tableInvokeRoomMessage(ctx context.Context, self any, args *tableRoomMessageArgs, reply *tableRoomMessageReply) (err error) {
-	reply.Reply, err = self.(tableHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
+var tableRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
 
 type tableStepArgs struct {
 	A0 room2.Seat `troupe:"1"`
 }
 
-type tableStepReply struct {
-}
-
-var tableStep = troupe.Method[tableStepArgs, tableStepReply]{
+var tableStep = troupe.Method[tableStepArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Step",
 		Number:   4,
@@ -1351,11 +862,11 @@ var tableStep = troupe.Method[tableStepArgs, tableStepReply]{
 	Invoke:      tableInvokeStep,
 	AppendArgs:  tableStepAppendArgs,
 	ParseArgs:   tableStepParseArgs,
-	AppendReply: tableStepAppendReply,
-	ParseReply:  tableStepParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func tableInvokeStep(ctx context.Context, self any, args *tableStepArgs, _ *tableStepReply) (err error) {
+func tableInvokeStep(ctx context.Context, self any, args *tableStepArgs, _ *wire.Empty) (err error) {
 	err = self.(tableHandlers).Step(ctx, args.A0)
 	return err
 }
@@ -1396,10 +907,7 @@ type tableCountArgs struct {
 	Index  int32      `troupe:"3"`
 }
 
-type tableCountReply struct {
-}
-
-var tableCount = troupe.Method[tableCountArgs, tableCountReply]{
+var tableCount = troupe.Method[tableCountArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Count",
 		Number:   6,
@@ -1409,11 +917,11 @@ var tableCount = troupe.Method[tableCountArgs, tableCountReply]{
 	Invoke:      tableInvokeCount,
 	AppendArgs:  tableCountAppendArgs,
 	ParseArgs:   tableCountParseArgs,
-	AppendReply: tableCountAppendReply,
-	ParseReply:  tableCountParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func tableInvokeCount(ctx context.Context, self any, args *tableCountArgs, _ *tableCountReply) (err error) {
+func tableInvokeCount(ctx context.Context, self any, args *tableCountArgs, _ *wire.Empty) (err error) {
 	err = self.(tableHandlers).Count(ctx, args.A0, args.Series, args.Index)
 	return err
 }
@@ -1450,653 +958,6 @@ func tableCommands(ctx context.Context, self any, seat room2.Seat, method int32,
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "table", method)
 }
 
-func playerRoomCallAppendArgs(b []byte, m *playerRoomCallArgs) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	return b
-}
-
-func playerRoomCallParseArgs(b []byte, m *playerRoomCallArgs) error {
-	*m = playerRoomCallArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomCallArgs 1:Kind 2:Method 3:Args", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomCallAppendReply(b []byte, m *playerRoomCallReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func playerRoomCallParseReply(b []byte, m *playerRoomCallReply) error {
-	*m = playerRoomCallReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomCallReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomSendAppendArgs(b []byte, m *playerRoomSendArgs) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	return b
-}
-
-func playerRoomSendParseArgs(b []byte, m *playerRoomSendArgs) error {
-	*m = playerRoomSendArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomSendArgs 1:Kind 2:Method 3:Args", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomSendAppendReply(b []byte, _ *playerRoomSendReply) []byte {
-	return b
-}
-
-func playerRoomSendParseReply(b []byte, m *playerRoomSendReply) error {
-	*m = playerRoomSendReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomSendReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
-	*m = playerSessionArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // E
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
-					return wire.InField("playerSessionArgs.E", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseArgs(b []byte, m *playerLeaveArgs) error {
-	*m = playerLeaveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendReply(b []byte, _ *playerLeaveReply) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
-	return b
-}
-
-func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
-	*m = playerEraseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
-	return b
-}
-
-func playerEraseParseReply(b []byte, m *playerEraseReply) error {
-	*m = playerEraseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomMessageAppendArgs(b []byte, m *playerRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func playerRoomMessageParseArgs(b []byte, m *playerRoomMessageArgs) error {
-	*m = playerRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomMessageAppendReply(b []byte, m *playerRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func playerRoomMessageParseReply(b []byte, m *playerRoomMessageReply) error {
-	*m = playerRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
-	return b
-}
-
-func playerCreatePartyParseArgs(b []byte, m *playerCreatePartyArgs) error {
-	*m = playerCreatePartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCreatePartyArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendReply(b []byte, m *playerCreatePartyReply) []byte {
-	if m.Code != "" {
-		b = wire.PutString(b, 0xa, m.Code)
-	}
-	return b
-}
-
-func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
-	*m = playerCreatePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerCreatePartyReply 1:Code", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
-	if m.Code != "" {
-		b = wire.PutString(b, 0xa, m.Code)
-	}
-	return b
-}
-
-func playerJoinPartyParseArgs(b []byte, m *playerJoinPartyArgs) error {
-	*m = playerJoinPartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyArgs 1:Code", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerJoinPartyAppendReply(b []byte, _ *playerJoinPartyReply) []byte {
-	return b
-}
-
-func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
-	*m = playerJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
-	return b
-}
-
-func playerLeavePartyParseArgs(b []byte, m *playerLeavePartyArgs) error {
-	*m = playerLeavePartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendReply(b []byte, _ *playerLeavePartyReply) []byte {
-	return b
-}
-
-func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
-	*m = playerLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
-	if m.Member != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Member))
-	}
-	return b
-}
-
-func playerRemoveFromPartyParseArgs(b []byte, m *playerRemoveFromPartyArgs) error {
-	*m = playerRemoveFromPartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Member
-			m.Member = int32(v)
-			if uint64(m.Member) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyArgs 1:Member", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRemoveFromPartyAppendReply(b []byte, _ *playerRemoveFromPartyReply) []byte {
-	return b
-}
-
-func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
-	*m = playerRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerMatchmakingAppendArgs(b []byte, m *playerMatchmakingArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendmatchmakingEvent(b, &m.E, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func playerMatchmakingParseArgs(b []byte, m *playerMatchmakingArgs) error {
-	*m = playerMatchmakingArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // E
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsematchmakingEvent(content, &m.E, 2); err != nil {
-					return wire.InField("playerMatchmakingArgs.E", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerMatchmakingArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerMatchmakingAppendReply(b []byte, _ *playerMatchmakingReply) []byte {
-	return b
-}
-
-func playerMatchmakingParseReply(b []byte, m *playerMatchmakingReply) error {
-	*m = playerMatchmakingReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerMatchmakingReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAbortRoomAppendArgs(b []byte, _ *playerAbortRoomArgs) []byte {
-	return b
-}
-
-func playerAbortRoomParseArgs(b []byte, m *playerAbortRoomArgs) error {
-	*m = playerAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAbortRoomAppendReply(b []byte, _ *playerAbortRoomReply) []byte {
-	return b
-}
-
-func playerAbortRoomParseReply(b []byte, m *playerAbortRoomReply) error {
-	*m = playerAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
 	if m.Queue != "" {
 		b = wire.PutString(b, 0xa, m.Queue)
@@ -2120,29 +981,6 @@ func playerPlayParseArgs(b []byte, m *playerPlayArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerPlayArgs 1:Queue", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayAppendReply(b []byte, _ *playerPlayReply) []byte {
-	return b
-}
-
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
 		}
 	}
 	return nil
@@ -2176,29 +1014,6 @@ func playerPrivateParseArgs(b []byte, m *playerPrivateArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerPrivateArgs 1:Kind 2:Mode", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPrivateAppendReply(b []byte, _ *playerPrivateReply) []byte {
-	return b
-}
-
-func playerPrivateParseReply(b []byte, m *playerPrivateReply) error {
-	*m = playerPrivateReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPrivateReply", tag, i)
 		}
 	}
 	return nil
@@ -2242,29 +1057,6 @@ func playerChallengeParseArgs(b []byte, m *playerChallengeArgs) error {
 	return nil
 }
 
-func playerChallengeAppendReply(b []byte, _ *playerChallengeReply) []byte {
-	return b
-}
-
-func playerChallengeParseReply(b []byte, m *playerChallengeReply) error {
-	*m = playerChallengeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerChallengeReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerLookAppendArgs(b []byte, m *playerLookArgs) []byte {
 	if m.Kind != "" {
 		b = wire.PutString(b, 0xa, m.Kind)
@@ -2298,251 +1090,6 @@ func playerLookParseArgs(b []byte, m *playerLookArgs) error {
 	return nil
 }
 
-func playerLookAppendReply(b []byte, _ *playerLookReply) []byte {
-	return b
-}
-
-func playerLookParseReply(b []byte, m *playerLookReply) error {
-	*m = playerLookReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLookReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerIdleAppendArgs(b []byte, _ *playerIdleArgs) []byte {
-	return b
-}
-
-func playerIdleParseArgs(b []byte, m *playerIdleArgs) error {
-	*m = playerIdleArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerIdleArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerIdleAppendReply(b []byte, _ *playerIdleReply) []byte {
-	return b
-}
-
-func playerIdleParseReply(b []byte, m *playerIdleReply) error {
-	*m = playerIdleReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerIdleReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceRoomCommandAppendArgs(b []byte, m *raceRoomCommandArgs) []byte {
-	if m.Pass != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	if m.OneWay {
-		b = append(b, 0x20, 1)
-	}
-	return b
-}
-
-func raceRoomCommandParseArgs(b []byte, m *raceRoomCommandArgs) error {
-	*m = raceRoomCommandArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Pass
-			m.Pass = int64(v)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		case 0x20: // OneWay
-			m.OneWay = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("raceRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceRoomCommandAppendReply(b []byte, m *raceRoomCommandReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func raceRoomCommandParseReply(b []byte, m *raceRoomCommandReply) error {
-	*m = raceRoomCommandReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("raceRoomCommandReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceAbortRoomAppendArgs(b []byte, _ *raceAbortRoomArgs) []byte {
-	return b
-}
-
-func raceAbortRoomParseArgs(b []byte, m *raceAbortRoomArgs) error {
-	*m = raceAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceAbortRoomAppendReply(b []byte, _ *raceAbortRoomReply) []byte {
-	return b
-}
-
-func raceAbortRoomParseReply(b []byte, m *raceAbortRoomReply) error {
-	*m = raceAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceRoomMessageAppendArgs(b []byte, m *raceRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func raceRoomMessageParseArgs(b []byte, m *raceRoomMessageArgs) error {
-	*m = raceRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("raceRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceRoomMessageAppendReply(b []byte, m *raceRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func raceRoomMessageParseReply(b []byte, m *raceRoomMessageReply) error {
-	*m = raceRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("raceRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
 func raceStepAppendArgs(b []byte, m *raceStepArgs) []byte {
 	if m.A0 != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.A0))
@@ -2569,29 +1116,6 @@ func raceStepParseArgs(b []byte, m *raceStepArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("raceStepArgs 1:A0", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceStepAppendReply(b []byte, _ *raceStepReply) []byte {
-	return b
-}
-
-func raceStepParseReply(b []byte, m *raceStepReply) error {
-	*m = raceStepReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceStepReply", tag, i)
 		}
 	}
 	return nil
@@ -2705,29 +1229,6 @@ func raceCountParseArgs(b []byte, m *raceCountArgs) error {
 	return nil
 }
 
-func raceCountAppendReply(b []byte, _ *raceCountReply) []byte {
-	return b
-}
-
-func raceCountParseReply(b []byte, m *raceCountReply) error {
-	*m = raceCountReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceCountReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func raceBumpAppendArgs(b []byte, m *raceBumpArgs) []byte {
 	if m.Seat != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
@@ -2759,205 +1260,6 @@ func raceBumpParseArgs(b []byte, m *raceBumpArgs) error {
 	return nil
 }
 
-func raceBumpAppendReply(b []byte, _ *raceBumpReply) []byte {
-	return b
-}
-
-func raceBumpParseReply(b []byte, m *raceBumpReply) error {
-	*m = raceBumpReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceBumpReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomCommandAppendArgs(b []byte, m *tableRoomCommandArgs) []byte {
-	if m.Pass != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	if m.OneWay {
-		b = append(b, 0x20, 1)
-	}
-	return b
-}
-
-func tableRoomCommandParseArgs(b []byte, m *tableRoomCommandArgs) error {
-	*m = tableRoomCommandArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Pass
-			m.Pass = int64(v)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		case 0x20: // OneWay
-			m.OneWay = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomCommandAppendReply(b []byte, m *tableRoomCommandReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func tableRoomCommandParseReply(b []byte, m *tableRoomCommandReply) error {
-	*m = tableRoomCommandReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomCommandReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableAbortRoomAppendArgs(b []byte, _ *tableAbortRoomArgs) []byte {
-	return b
-}
-
-func tableAbortRoomParseArgs(b []byte, m *tableAbortRoomArgs) error {
-	*m = tableAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableAbortRoomAppendReply(b []byte, _ *tableAbortRoomReply) []byte {
-	return b
-}
-
-func tableAbortRoomParseReply(b []byte, m *tableAbortRoomReply) error {
-	*m = tableAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomMessageAppendArgs(b []byte, m *tableRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func tableRoomMessageParseArgs(b []byte, m *tableRoomMessageArgs) error {
-	*m = tableRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomMessageAppendReply(b []byte, m *tableRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func tableRoomMessageParseReply(b []byte, m *tableRoomMessageReply) error {
-	*m = tableRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
 func tableStepAppendArgs(b []byte, m *tableStepArgs) []byte {
 	if m.A0 != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.A0))
@@ -2984,29 +1286,6 @@ func tableStepParseArgs(b []byte, m *tableStepArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("tableStepArgs 1:A0", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableStepAppendReply(b []byte, _ *tableStepReply) []byte {
-	return b
-}
-
-func tableStepParseReply(b []byte, m *tableStepReply) error {
-	*m = tableStepReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableStepReply", tag, i)
 		}
 	}
 	return nil
@@ -3115,292 +1394,6 @@ func tableCountParseArgs(b []byte, m *tableCountArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("tableCountArgs 1:A0 2:Series 3:Index", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableCountAppendReply(b []byte, _ *tableCountReply) []byte {
-	return b
-}
-
-func tableCountParseReply(b []byte, m *tableCountReply) error {
-	*m = tableCountReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableCountReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendmatchmakingEvent(b []byte, m *matchmaking.Event, _ int) []byte {
-	if m.Kind != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Kind))
-	}
-	if m.Ticket != "" {
-		b = wire.PutString(b, 0x12, m.Ticket)
-	}
-	if m.Match != "" {
-		b = wire.PutString(b, 0x1a, m.Match)
-	}
-	if m.Seat != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Seat))
-	}
-	return b
-}
-
-func troupeParsematchmakingEvent(b []byte, m *matchmaking.Event, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Kind
-			m.Kind = int32(v)
-			if uint64(m.Kind) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Ticket
-			m.Ticket, i = wire.StringAt(b, i)
-		case 0x1a: // Match
-			m.Match, i = wire.StringAt(b, i)
-		case 0x20: // Seat
-			m.Seat = int32(v)
-			if uint64(m.Seat) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("matchmakingEvent 1:Kind 2:Ticket 3:Match 4:Seat", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

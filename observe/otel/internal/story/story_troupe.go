@@ -8,6 +8,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	"github.com/troupe-go/troupe/wire"
 )
 
@@ -40,76 +41,76 @@ func (r BankRef) With(ctx context.Context) BankRef {
 //
 // Pay records a payment.
 func (r BankRef) Pay(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &bankPay, bankPayArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &bankPay, wire.Empty{})
 	return err
 }
 
 // SendPay sends a one-way message to Bank.Pay without waiting.
 func (r BankRef) SendPay() error {
-	return troupe.Post(r.Handle, &bankPay, bankPayArgs{})
+	return troupe.Post(r.Handle, &bankPay, wire.Empty{})
 }
 
 // DurablePay sends a durable message to Bank.Pay. The message survives
 // crashes and takes effect exactly once. It is sent after the sender's documents are saved.
 // See PostDurable.
 func (r BankRef) DurablePay() error {
-	return troupe.PostDurable(r.Handle, &bankPay, time.Time{}, bankPayArgs{})
+	return troupe.PostDurable(r.Handle, &bankPay, time.Time{}, wire.Empty{})
 }
 
 // DurablePay is like BankRef.DurablePay, but sends at the scheduled time.
 func (r BankLater) DurablePay() error {
-	return troupe.PostDurable(r.handle, &bankPay, r.at, bankPayArgs{})
+	return troupe.PostDurable(r.handle, &bankPay, r.at, wire.Empty{})
 }
 
 // WithdrawPay cancels the sender's scheduled messages that have these arguments, and
 // returns the number of canceled messages. See WithdrawDurable.
 func (r BankRef) WithdrawPay() int {
-	return troupe.WithdrawDurable(r.Handle, &bankPay, bankPayArgs{})
+	return troupe.WithdrawDurable(r.Handle, &bankPay, wire.Empty{})
 }
 
 // Lend calls the handler Bank.Lend and waits for its reply.
 //
 // Lend is the bank's side of a transaction.
 func (r BankRef) Lend(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &bankLend, bankLendArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &bankLend, wire.Empty{})
 	return err
 }
 
 // SendLend sends a one-way message to Bank.Lend without waiting.
 func (r BankRef) SendLend() error {
-	return troupe.Post(r.Handle, &bankLend, bankLendArgs{})
+	return troupe.Post(r.Handle, &bankLend, wire.Empty{})
 }
 
 // StepLend returns a call of Bank.Lend as a step of a transaction. Nothing happens
 // until the step is passed to Atomically.
 func (r BankRef) StepLend() troupe.Step {
-	return troupe.StepOf(r.Handle, &bankLend, bankLendArgs{})
+	return troupe.StepOf(r.Handle, &bankLend, wire.Empty{})
 }
 
 // Count calls the handler Bank.Count and waits for its reply.
 //
 // Count is the target of calls.
 func (r BankRef) Count(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &bankCount, bankCountArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &bankCount, wire.Empty{})
 	return err
 }
 
 // SendCount sends a one-way message to Bank.Count without waiting.
 func (r BankRef) SendCount() error {
-	return troupe.Post(r.Handle, &bankCount, bankCountArgs{})
+	return troupe.Post(r.Handle, &bankCount, wire.Empty{})
 }
 
 // Note calls the handler Bank.Note and waits for its reply.
 //
 // Note is the target of one-way messages.
 func (r BankRef) Note(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &bankNote, bankNoteArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &bankNote, wire.Empty{})
 	return err
 }
 
 // SendNote sends a one-way message to Bank.Note without waiting.
 func (r BankRef) SendNote() error {
-	return troupe.Post(r.Handle, &bankNote, bankNoteArgs{})
+	return troupe.Post(r.Handle, &bankNote, wire.Empty{})
 }
 
 // BankLater schedules durable messages for a future time.
@@ -142,13 +143,7 @@ var bankMethods = []troupe.AnyMethod{&bankPay, &bankCount, &bankNote, &bankLend}
 // TroupeMethods implements troupe.Dispatcher.
 func (*Bank) TroupeMethods() []troupe.AnyMethod { return bankMethods }
 
-type bankPayArgs struct {
-}
-
-type bankPayReply struct {
-}
-
-var bankPay = troupe.Method[bankPayArgs, bankPayReply]{
+var bankPay = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:    "Pay",
 		Number:  1,
@@ -156,24 +151,18 @@ var bankPay = troupe.Method[bankPayArgs, bankPayReply]{
 		Durable: true,
 	},
 	Invoke:      bankInvokePay,
-	AppendArgs:  bankPayAppendArgs,
-	ParseArgs:   bankPayParseArgs,
-	AppendReply: bankPayAppendReply,
-	ParseReply:  bankPayParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func bankInvokePay(ctx context.Context, self any, _ *bankPayArgs, _ *bankPayReply) (err error) {
+func bankInvokePay(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(bankHandlers).Pay(ctx)
 	return err
 }
 
-type bankLendArgs struct {
-}
-
-type bankLendReply struct {
-}
-
-var bankLend = troupe.Method[bankLendArgs, bankLendReply]{
+var bankLend = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Lend",
 		Number: 4,
@@ -181,61 +170,49 @@ var bankLend = troupe.Method[bankLendArgs, bankLendReply]{
 		Step:   true,
 	},
 	Invoke:      bankInvokeLend,
-	AppendArgs:  bankLendAppendArgs,
-	ParseArgs:   bankLendParseArgs,
-	AppendReply: bankLendAppendReply,
-	ParseReply:  bankLendParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func bankInvokeLend(ctx context.Context, self any, _ *bankLendArgs, _ *bankLendReply) (err error) {
+func bankInvokeLend(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(bankHandlers).Lend(ctx)
 	return err
 }
 
-type bankCountArgs struct {
-}
-
-type bankCountReply struct {
-}
-
-var bankCount = troupe.Method[bankCountArgs, bankCountReply]{
+var bankCount = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Count",
 		Number: 2,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      bankInvokeCount,
-	AppendArgs:  bankCountAppendArgs,
-	ParseArgs:   bankCountParseArgs,
-	AppendReply: bankCountAppendReply,
-	ParseReply:  bankCountParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func bankInvokeCount(ctx context.Context, self any, _ *bankCountArgs, _ *bankCountReply) (err error) {
+func bankInvokeCount(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(bankHandlers).Count(ctx)
 	return err
 }
 
-type bankNoteArgs struct {
-}
-
-type bankNoteReply struct {
-}
-
-var bankNote = troupe.Method[bankNoteArgs, bankNoteReply]{
+var bankNote = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Note",
 		Number: 3,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      bankInvokeNote,
-	AppendArgs:  bankNoteAppendArgs,
-	ParseArgs:   bankNoteParseArgs,
-	AppendReply: bankNoteAppendReply,
-	ParseReply:  bankNoteParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func bankInvokeNote(ctx context.Context, self any, _ *bankNoteArgs, _ *bankNoteReply) (err error) {
+func bankInvokeNote(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(bankHandlers).Note(ctx)
 	return err
 }
@@ -282,44 +259,44 @@ func (r GuildRef) SendJoin(ending int32) error {
 //
 // Hear sets a reminder.
 func (r GuildRef) Hear(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &guildHear, guildHearArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &guildHear, wire.Empty{})
 	return err
 }
 
 // SendHear sends a one-way message to Guild.Hear without waiting.
 func (r GuildRef) SendHear() error {
-	return troupe.Post(r.Handle, &guildHear, guildHearArgs{})
+	return troupe.Post(r.Handle, &guildHear, wire.Empty{})
 }
 
 // Expire calls the handler Guild.Expire and waits for its reply.
 //
 // Expire sets itself again forever.
 func (r GuildRef) Expire(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &guildExpire, guildExpireArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &guildExpire, wire.Empty{})
 	return err
 }
 
 // SendExpire sends a one-way message to Guild.Expire without waiting.
 func (r GuildRef) SendExpire() error {
-	return troupe.Post(r.Handle, &guildExpire, guildExpireArgs{})
+	return troupe.Post(r.Handle, &guildExpire, wire.Empty{})
 }
 
 // DurableExpire sends a durable message to Guild.Expire. The message survives
 // crashes and takes effect exactly once. It is sent after the sender's documents are saved.
 // See PostDurable.
 func (r GuildRef) DurableExpire() error {
-	return troupe.PostDurable(r.Handle, &guildExpire, time.Time{}, guildExpireArgs{})
+	return troupe.PostDurable(r.Handle, &guildExpire, time.Time{}, wire.Empty{})
 }
 
 // DurableExpire is like GuildRef.DurableExpire, but sends at the scheduled time.
 func (r GuildLater) DurableExpire() error {
-	return troupe.PostDurable(r.handle, &guildExpire, r.at, guildExpireArgs{})
+	return troupe.PostDurable(r.handle, &guildExpire, r.at, wire.Empty{})
 }
 
 // WithdrawExpire cancels the sender's scheduled messages that have these arguments, and
 // returns the number of canceled messages. See WithdrawDurable.
 func (r GuildRef) WithdrawExpire() int {
-	return troupe.WithdrawDurable(r.Handle, &guildExpire, guildExpireArgs{})
+	return troupe.WithdrawDurable(r.Handle, &guildExpire, wire.Empty{})
 }
 
 // Borrow calls the handler Guild.Borrow and waits for its reply.
@@ -389,10 +366,7 @@ type guildJoinArgs struct {
 	Ending int32 `troupe:"1"`
 }
 
-type guildJoinReply struct {
-}
-
-var guildJoin = troupe.Method[guildJoinArgs, guildJoinReply]{
+var guildJoin = troupe.Method[guildJoinArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Join",
 		Number:   1,
@@ -402,46 +376,34 @@ var guildJoin = troupe.Method[guildJoinArgs, guildJoinReply]{
 	Invoke:      guildInvokeJoin,
 	AppendArgs:  guildJoinAppendArgs,
 	ParseArgs:   guildJoinParseArgs,
-	AppendReply: guildJoinAppendReply,
-	ParseReply:  guildJoinParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func guildInvokeJoin(ctx context.Context, self any, args *guildJoinArgs, _ *guildJoinReply) (err error) {
+func guildInvokeJoin(ctx context.Context, self any, args *guildJoinArgs, _ *wire.Empty) (err error) {
 	err = self.(guildHandlers).Join(ctx, args.Ending)
 	return err
 }
 
-type guildHearArgs struct {
-}
-
-type guildHearReply struct {
-}
-
-var guildHear = troupe.Method[guildHearArgs, guildHearReply]{
+var guildHear = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Hear",
 		Number: 2,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      guildInvokeHear,
-	AppendArgs:  guildHearAppendArgs,
-	ParseArgs:   guildHearParseArgs,
-	AppendReply: guildHearAppendReply,
-	ParseReply:  guildHearParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func guildInvokeHear(ctx context.Context, self any, _ *guildHearArgs, _ *guildHearReply) (err error) {
+func guildInvokeHear(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(guildHandlers).Hear(ctx)
 	return err
 }
 
-type guildExpireArgs struct {
-}
-
-type guildExpireReply struct {
-}
-
-var guildExpire = troupe.Method[guildExpireArgs, guildExpireReply]{
+var guildExpire = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:    "Expire",
 		Number:  3,
@@ -449,13 +411,13 @@ var guildExpire = troupe.Method[guildExpireArgs, guildExpireReply]{
 		Durable: true,
 	},
 	Invoke:      guildInvokeExpire,
-	AppendArgs:  guildExpireAppendArgs,
-	ParseArgs:   guildExpireParseArgs,
-	AppendReply: guildExpireAppendReply,
-	ParseReply:  guildExpireParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func guildInvokeExpire(ctx context.Context, self any, _ *guildExpireArgs, _ *guildExpireReply) (err error) {
+func guildInvokeExpire(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(guildHandlers).Expire(ctx)
 	return err
 }
@@ -464,10 +426,7 @@ type guildBorrowArgs struct {
 	Refuse bool `troupe:"1"`
 }
 
-type guildBorrowReply struct {
-}
-
-var guildBorrow = troupe.Method[guildBorrowArgs, guildBorrowReply]{
+var guildBorrow = troupe.Method[guildBorrowArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Borrow",
 		Number:   5,
@@ -478,11 +437,11 @@ var guildBorrow = troupe.Method[guildBorrowArgs, guildBorrowReply]{
 	Invoke:      guildInvokeBorrow,
 	AppendArgs:  guildBorrowAppendArgs,
 	ParseArgs:   guildBorrowParseArgs,
-	AppendReply: guildBorrowAppendReply,
-	ParseReply:  guildBorrowParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func guildInvokeBorrow(ctx context.Context, self any, args *guildBorrowArgs, _ *guildBorrowReply) (err error) {
+func guildInvokeBorrow(ctx context.Context, self any, args *guildBorrowArgs, _ *wire.Empty) (err error) {
 	err = self.(guildHandlers).Borrow(ctx, args.Refuse)
 	return err
 }
@@ -491,10 +450,7 @@ type guildChatArgs struct {
 	Player int64 `troupe:"1"`
 }
 
-type guildChatReply struct {
-}
-
-var guildChat = troupe.Method[guildChatArgs, guildChatReply]{
+var guildChat = troupe.Method[guildChatArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Chat",
 		Number:   4,
@@ -504,11 +460,11 @@ var guildChat = troupe.Method[guildChatArgs, guildChatReply]{
 	Invoke:      guildInvokeChat,
 	AppendArgs:  guildChatAppendArgs,
 	ParseArgs:   guildChatParseArgs,
-	AppendReply: guildChatAppendReply,
-	ParseReply:  guildChatParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func guildInvokeChat(ctx context.Context, self any, args *guildChatArgs, _ *guildChatReply) (err error) {
+func guildInvokeChat(ctx context.Context, self any, args *guildChatArgs, _ *wire.Empty) (err error) {
 	err = self.(guildHandlers).Chat(ctx, args.Player)
 	return err
 }
@@ -568,26 +524,26 @@ func (r PlayerRef) SendBuy(ending int32) error {
 //
 // Shout uses every way to pass work on without waiting for it.
 func (r PlayerRef) Shout(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerShout, playerShoutArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerShout, wire.Empty{})
 	return err
 }
 
 // SendShout sends a one-way message to Player.Shout without waiting.
 func (r PlayerRef) SendShout() error {
-	return troupe.Post(r.Handle, &playerShout, playerShoutArgs{})
+	return troupe.Post(r.Handle, &playerShout, wire.Empty{})
 }
 
 // Chat calls the handler Player.Chat and waits for its reply.
 //
 // Chat starts an endless exchange with a guild.
 func (r PlayerRef) Chat(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerChat, playerChatArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerChat, wire.Empty{})
 	return err
 }
 
 // SendChat sends a one-way message to Player.Chat without waiting.
 func (r PlayerRef) SendChat() error {
-	return troupe.Post(r.Handle, &playerChat, playerChatArgs{})
+	return troupe.Post(r.Handle, &playerChat, wire.Empty{})
 }
 
 // Trade calls the handler Player.Trade and waits for its reply.
@@ -607,13 +563,13 @@ func (r PlayerRef) SendTrade(refuse bool) error {
 //
 // Idle does nothing.
 func (r PlayerRef) Idle(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerIdle, playerIdleArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerIdle, wire.Empty{})
 	return err
 }
 
 // SendIdle sends a one-way message to Player.Idle without waiting.
 func (r PlayerRef) SendIdle() error {
-	return troupe.Post(r.Handle, &playerIdle, playerIdleArgs{})
+	return troupe.Post(r.Handle, &playerIdle, wire.Empty{})
 }
 
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -640,10 +596,7 @@ type playerSessionArgs struct {
 	A0 gate.SessionEvent `troupe:"1"`
 }
 
-type playerSessionReply struct {
-}
-
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
+var playerSession = troupe.Method[playerSessionArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
 		Number:   1,
@@ -653,11 +606,11 @@ var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
 	Invoke:      playerInvokeSession,
 	AppendArgs:  playerSessionAppendArgs,
 	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
+func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Session(ctx, args.A0)
 	return err
 }
@@ -666,10 +619,7 @@ type playerBuyArgs struct {
 	Ending int32 `troupe:"1"`
 }
 
-type playerBuyReply struct {
-}
-
-var playerBuy = troupe.Method[playerBuyArgs, playerBuyReply]{
+var playerBuy = troupe.Method[playerBuyArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Buy",
 		Number:   2,
@@ -679,59 +629,47 @@ var playerBuy = troupe.Method[playerBuyArgs, playerBuyReply]{
 	Invoke:      playerInvokeBuy,
 	AppendArgs:  playerBuyAppendArgs,
 	ParseArgs:   playerBuyParseArgs,
-	AppendReply: playerBuyAppendReply,
-	ParseReply:  playerBuyParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeBuy(ctx context.Context, self any, args *playerBuyArgs, _ *playerBuyReply) (err error) {
+func playerInvokeBuy(ctx context.Context, self any, args *playerBuyArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Buy(ctx, args.Ending)
 	return err
 }
 
-type playerShoutArgs struct {
-}
-
-type playerShoutReply struct {
-}
-
-var playerShout = troupe.Method[playerShoutArgs, playerShoutReply]{
+var playerShout = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Shout",
 		Number: 3,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeShout,
-	AppendArgs:  playerShoutAppendArgs,
-	ParseArgs:   playerShoutParseArgs,
-	AppendReply: playerShoutAppendReply,
-	ParseReply:  playerShoutParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeShout(ctx context.Context, self any, _ *playerShoutArgs, _ *playerShoutReply) (err error) {
+func playerInvokeShout(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Shout(ctx)
 	return err
 }
 
-type playerChatArgs struct {
-}
-
-type playerChatReply struct {
-}
-
-var playerChat = troupe.Method[playerChatArgs, playerChatReply]{
+var playerChat = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Chat",
 		Number: 4,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeChat,
-	AppendArgs:  playerChatAppendArgs,
-	ParseArgs:   playerChatParseArgs,
-	AppendReply: playerChatAppendReply,
-	ParseReply:  playerChatParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeChat(ctx context.Context, self any, _ *playerChatArgs, _ *playerChatReply) (err error) {
+func playerInvokeChat(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Chat(ctx)
 	return err
 }
@@ -740,10 +678,7 @@ type playerTradeArgs struct {
 	Refuse bool `troupe:"1"`
 }
 
-type playerTradeReply struct {
-}
-
-var playerTrade = troupe.Method[playerTradeArgs, playerTradeReply]{
+var playerTrade = troupe.Method[playerTradeArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Trade",
 		Number:   6,
@@ -753,221 +688,31 @@ var playerTrade = troupe.Method[playerTradeArgs, playerTradeReply]{
 	Invoke:      playerInvokeTrade,
 	AppendArgs:  playerTradeAppendArgs,
 	ParseArgs:   playerTradeParseArgs,
-	AppendReply: playerTradeAppendReply,
-	ParseReply:  playerTradeParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeTrade(ctx context.Context, self any, args *playerTradeArgs, _ *playerTradeReply) (err error) {
+func playerInvokeTrade(ctx context.Context, self any, args *playerTradeArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Trade(ctx, args.Refuse)
 	return err
 }
 
-type playerIdleArgs struct {
-}
-
-type playerIdleReply struct {
-}
-
-var playerIdle = troupe.Method[playerIdleArgs, playerIdleReply]{
+var playerIdle = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Idle",
 		Number: 5,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeIdle,
-	AppendArgs:  playerIdleAppendArgs,
-	ParseArgs:   playerIdleParseArgs,
-	AppendReply: playerIdleAppendReply,
-	ParseReply:  playerIdleParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeIdle(ctx context.Context, self any, _ *playerIdleArgs, _ *playerIdleReply) (err error) {
+func playerInvokeIdle(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Idle(ctx)
 	return err
-}
-
-func bankPayAppendArgs(b []byte, _ *bankPayArgs) []byte {
-	return b
-}
-
-func bankPayParseArgs(b []byte, m *bankPayArgs) error {
-	*m = bankPayArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankPayArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func bankPayAppendReply(b []byte, _ *bankPayReply) []byte {
-	return b
-}
-
-func bankPayParseReply(b []byte, m *bankPayReply) error {
-	*m = bankPayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankPayReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func bankLendAppendArgs(b []byte, _ *bankLendArgs) []byte {
-	return b
-}
-
-func bankLendParseArgs(b []byte, m *bankLendArgs) error {
-	*m = bankLendArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankLendArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func bankLendAppendReply(b []byte, _ *bankLendReply) []byte {
-	return b
-}
-
-func bankLendParseReply(b []byte, m *bankLendReply) error {
-	*m = bankLendReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankLendReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func bankCountAppendArgs(b []byte, _ *bankCountArgs) []byte {
-	return b
-}
-
-func bankCountParseArgs(b []byte, m *bankCountArgs) error {
-	*m = bankCountArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankCountArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func bankCountAppendReply(b []byte, _ *bankCountReply) []byte {
-	return b
-}
-
-func bankCountParseReply(b []byte, m *bankCountReply) error {
-	*m = bankCountReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankCountReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func bankNoteAppendArgs(b []byte, _ *bankNoteArgs) []byte {
-	return b
-}
-
-func bankNoteParseArgs(b []byte, m *bankNoteArgs) error {
-	*m = bankNoteArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankNoteArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func bankNoteAppendReply(b []byte, _ *bankNoteReply) []byte {
-	return b
-}
-
-func bankNoteParseReply(b []byte, m *bankNoteReply) error {
-	*m = bankNoteReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankNoteReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func guildJoinAppendArgs(b []byte, m *guildJoinArgs) []byte {
@@ -1001,121 +746,6 @@ func guildJoinParseArgs(b []byte, m *guildJoinArgs) error {
 	return nil
 }
 
-func guildJoinAppendReply(b []byte, _ *guildJoinReply) []byte {
-	return b
-}
-
-func guildJoinParseReply(b []byte, m *guildJoinReply) error {
-	*m = guildJoinReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("guildJoinReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func guildHearAppendArgs(b []byte, _ *guildHearArgs) []byte {
-	return b
-}
-
-func guildHearParseArgs(b []byte, m *guildHearArgs) error {
-	*m = guildHearArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("guildHearArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func guildHearAppendReply(b []byte, _ *guildHearReply) []byte {
-	return b
-}
-
-func guildHearParseReply(b []byte, m *guildHearReply) error {
-	*m = guildHearReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("guildHearReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func guildExpireAppendArgs(b []byte, _ *guildExpireArgs) []byte {
-	return b
-}
-
-func guildExpireParseArgs(b []byte, m *guildExpireArgs) error {
-	*m = guildExpireArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("guildExpireArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func guildExpireAppendReply(b []byte, _ *guildExpireReply) []byte {
-	return b
-}
-
-func guildExpireParseReply(b []byte, m *guildExpireReply) error {
-	*m = guildExpireReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("guildExpireReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func guildBorrowAppendArgs(b []byte, m *guildBorrowArgs) []byte {
 	if m.Refuse {
 		b = append(b, 0x8, 1)
@@ -1139,29 +769,6 @@ func guildBorrowParseArgs(b []byte, m *guildBorrowArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("guildBorrowArgs 1:Refuse", tag, i)
-		}
-	}
-	return nil
-}
-
-func guildBorrowAppendReply(b []byte, _ *guildBorrowReply) []byte {
-	return b
-}
-
-func guildBorrowParseReply(b []byte, m *guildBorrowReply) error {
-	*m = guildBorrowReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("guildBorrowReply", tag, i)
 		}
 	}
 	return nil
@@ -1195,34 +802,11 @@ func guildChatParseArgs(b []byte, m *guildChatArgs) error {
 	return nil
 }
 
-func guildChatAppendReply(b []byte, _ *guildChatReply) []byte {
-	return b
-}
-
-func guildChatParseReply(b []byte, m *guildChatReply) error {
-	*m = guildChatReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("guildChatReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.A0, 2)
+		b = gatewire.AppendSessionEvent(b, &m.A0, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -1240,7 +824,7 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		case 0xa: // A0
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.A0, 2); err != nil {
+				if err := gatewire.ParseSessionEvent(content, &m.A0, 2); err != nil {
 					return wire.InField("playerSessionArgs.A0", err)
 				}
 			}
@@ -1249,29 +833,6 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSessionArgs 1:A0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
 		}
 	}
 	return nil
@@ -1308,121 +869,6 @@ func playerBuyParseArgs(b []byte, m *playerBuyArgs) error {
 	return nil
 }
 
-func playerBuyAppendReply(b []byte, _ *playerBuyReply) []byte {
-	return b
-}
-
-func playerBuyParseReply(b []byte, m *playerBuyReply) error {
-	*m = playerBuyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBuyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerShoutAppendArgs(b []byte, _ *playerShoutArgs) []byte {
-	return b
-}
-
-func playerShoutParseArgs(b []byte, m *playerShoutArgs) error {
-	*m = playerShoutArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerShoutArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerShoutAppendReply(b []byte, _ *playerShoutReply) []byte {
-	return b
-}
-
-func playerShoutParseReply(b []byte, m *playerShoutReply) error {
-	*m = playerShoutReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerShoutReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerChatAppendArgs(b []byte, _ *playerChatArgs) []byte {
-	return b
-}
-
-func playerChatParseArgs(b []byte, m *playerChatArgs) error {
-	*m = playerChatArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerChatArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerChatAppendReply(b []byte, _ *playerChatReply) []byte {
-	return b
-}
-
-func playerChatParseReply(b []byte, m *playerChatReply) error {
-	*m = playerChatReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerChatReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerTradeAppendArgs(b []byte, m *playerTradeArgs) []byte {
 	if m.Refuse {
 		b = append(b, 0x8, 1)
@@ -1446,290 +892,6 @@ func playerTradeParseArgs(b []byte, m *playerTradeArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerTradeArgs 1:Refuse", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerTradeAppendReply(b []byte, _ *playerTradeReply) []byte {
-	return b
-}
-
-func playerTradeParseReply(b []byte, m *playerTradeReply) error {
-	*m = playerTradeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerTradeReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerIdleAppendArgs(b []byte, _ *playerIdleArgs) []byte {
-	return b
-}
-
-func playerIdleParseArgs(b []byte, m *playerIdleArgs) error {
-	*m = playerIdleArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerIdleArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerIdleAppendReply(b []byte, _ *playerIdleReply) []byte {
-	return b
-}
-
-func playerIdleParseReply(b []byte, m *playerIdleReply) error {
-	*m = playerIdleReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerIdleReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

@@ -25,7 +25,7 @@ func NewArenaClient(session *client.Client) ArenaClient { return ArenaClient{ses
 //
 // Steer sets the direction of the caller's runner.
 func (r ArenaClient) Steer(ctx context.Context, x float32, y float32) error {
-	_, err := troupeCallCommand(ctx, r.session, "arena", 1, arenaSteerAppendArgs(nil, &arenaSteerArgs{X: x, Y: y}), arenaSteerParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "arena", 1, arenaSteerAppendArgs(nil, &arenaSteerArgs{X: x, Y: y}), wire.ParseEmpty)
 	return err
 }
 
@@ -37,9 +37,6 @@ func (r ArenaClient) SendSteer(x float32, y float32) error {
 type arenaSteerArgs struct {
 	X float32 `troupe:"2"`
 	Y float32 `troupe:"3"`
-}
-
-type arenaSteerReply struct {
 }
 
 // PlayerClient calls actors of kind "player". Its methods return the
@@ -61,7 +58,7 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 //
 // OpenRoom opens a room for the players with the given IDs. A real game would first need their consent.
 func (r PlayerClient) OpenRoom(ctx context.Context, kind string, key string, ids []int64) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 1, playerOpenRoomAppendArgs, playerOpenRoomParseReply, playerOpenRoomArgs{Kind: kind, Key: key, Ids: ids})
+	_, err := client.Invoke(ctx, r.session, r.route, 1, playerOpenRoomAppendArgs, wire.ParseEmpty, playerOpenRoomArgs{Kind: kind, Key: key, Ids: ids})
 	return err
 }
 
@@ -76,13 +73,13 @@ func (r PlayerClient) SendOpenRoom(kind string, key string, ids []int64) error {
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerClient) Leave(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 3, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 3, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeave sends a one-way message to Player.Leave without waiting.
 func (r PlayerClient) SendLeave() error {
-	return r.session.SendRoute(r.route, 3, playerLeaveAppendArgs(nil, &playerLeaveArgs{}))
+	return r.session.SendRoute(r.route, 3, nil)
 }
 
 // CreateParty calls the handler Player.CreateParty and waits for its reply.
@@ -92,13 +89,13 @@ func (r PlayerClient) SendLeave() error {
 //
 // CreateParty fails with ErrTooManyAttempts.
 func (r PlayerClient) CreateParty(ctx context.Context) (string, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 6, playerCreatePartyAppendArgs, playerCreatePartyParseReply, playerCreatePartyArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 6, wire.AppendEmpty, playerCreatePartyParseReply, wire.Empty{})
 	return reply.Code, err
 }
 
 // SendCreateParty sends a one-way message to Player.CreateParty without waiting.
 func (r PlayerClient) SendCreateParty() error {
-	return r.session.SendRoute(r.route, 6, playerCreatePartyAppendArgs(nil, &playerCreatePartyArgs{}))
+	return r.session.SendRoute(r.route, 6, nil)
 }
 
 // JoinParty calls the handler Player.JoinParty and waits for its reply.
@@ -108,7 +105,7 @@ func (r PlayerClient) SendCreateParty() error {
 //
 // JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r PlayerClient) JoinParty(ctx context.Context, code string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 7, playerJoinPartyAppendArgs, playerJoinPartyParseReply, playerJoinPartyArgs{Code: code})
+	_, err := client.Invoke(ctx, r.session, r.route, 7, playerJoinPartyAppendArgs, wire.ParseEmpty, playerJoinPartyArgs{Code: code})
 	return err
 }
 
@@ -121,13 +118,13 @@ func (r PlayerClient) SendJoinParty(code string) error {
 //
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
 func (r PlayerClient) LeaveParty(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 8, playerLeavePartyAppendArgs, playerLeavePartyParseReply, playerLeavePartyArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 8, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
 func (r PlayerClient) SendLeaveParty() error {
-	return r.session.SendRoute(r.route, 8, playerLeavePartyAppendArgs(nil, &playerLeavePartyArgs{}))
+	return r.session.SendRoute(r.route, 8, nil)
 }
 
 // RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
@@ -137,7 +134,7 @@ func (r PlayerClient) SendLeaveParty() error {
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r PlayerClient) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 9, playerRemoveFromPartyAppendArgs, playerRemoveFromPartyParseReply, playerRemoveFromPartyArgs{Member: member})
+	_, err := client.Invoke(ctx, r.session, r.route, 9, playerRemoveFromPartyAppendArgs, wire.ParseEmpty, playerRemoveFromPartyArgs{Member: member})
 	return err
 }
 
@@ -152,18 +149,6 @@ type playerOpenRoomArgs struct {
 	Ids  []int64 `troupe:"3"`
 }
 
-type playerOpenRoomReply struct {
-}
-
-type playerLeaveArgs struct {
-}
-
-type playerLeaveReply struct {
-}
-
-type playerCreatePartyArgs struct {
-}
-
 type playerCreatePartyReply struct {
 	Code string `troupe:"1"`
 }
@@ -172,20 +157,8 @@ type playerJoinPartyArgs struct {
 	Code string `troupe:"1"`
 }
 
-type playerJoinPartyReply struct {
-}
-
-type playerLeavePartyArgs struct {
-}
-
-type playerLeavePartyReply struct {
-}
-
 type playerRemoveFromPartyArgs struct {
 	Member int32 `troupe:"1"`
-}
-
-type playerRemoveFromPartyReply struct {
 }
 
 // TableClient sends commands to the player's current room, which must be of kind "table".
@@ -201,19 +174,13 @@ func NewTableClient(session *client.Client) TableClient { return TableClient{ses
 //
 // Move counts a move.
 func (r TableClient) Move(ctx context.Context) error {
-	_, err := troupeCallCommand(ctx, r.session, "table", 1, tableMoveAppendArgs(nil, &tableMoveArgs{}), tableMoveParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "table", 1, nil, wire.ParseEmpty)
 	return err
 }
 
 // SendMove sends a one-way message to Table.Move without waiting.
 func (r TableClient) SendMove() error {
-	return troupeSendCommand(r.session, "table", 1, tableMoveAppendArgs(nil, &tableMoveArgs{}))
-}
-
-type tableMoveArgs struct {
-}
-
-type tableMoveReply struct {
+	return troupeSendCommand(r.session, "table", 1, nil)
 }
 
 // ArenaDataState is what clients see of ArenaData. Receive it with a live.Mirror[ArenaDataState].
@@ -320,25 +287,6 @@ func arenaSteerAppendArgs(b []byte, m *arenaSteerArgs) []byte {
 	return b
 }
 
-func arenaSteerParseReply(b []byte, m *arenaSteerReply) error {
-	*m = arenaSteerReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("arenaSteerReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerOpenRoomAppendArgs(b []byte, m *playerOpenRoomArgs) []byte {
 	if m.Kind != "" {
 		b = wire.PutString(b, 0xa, m.Kind)
@@ -347,52 +295,6 @@ func playerOpenRoomAppendArgs(b []byte, m *playerOpenRoomArgs) []byte {
 		b = wire.PutString(b, 0x12, m.Key)
 	}
 	b = wire.PutNumbers(b, 0x1a, m.Ids)
-	return b
-}
-
-func playerOpenRoomParseReply(b []byte, m *playerOpenRoomReply) error {
-	*m = playerOpenRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerOpenRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
 	return b
 }
 
@@ -424,95 +326,11 @@ func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
 	return b
 }
 
-func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
-	*m = playerJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
-	return b
-}
-
-func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
-	*m = playerLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
 	if m.Member != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Member))
 	}
 	return b
-}
-
-func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
-	*m = playerRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableMoveAppendArgs(b []byte, _ *tableMoveArgs) []byte {
-	return b
-}
-
-func tableMoveParseReply(b []byte, m *tableMoveReply) error {
-	*m = tableMoveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableMoveReply", tag, i)
-		}
-	}
-	return nil
 }
 
 // troupeCallCommand calls a command through the player's own actor.

@@ -29,13 +29,13 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 //
 // Play searches for an opponent.
 func (r PlayerClient) Play(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 1, playerPlayAppendArgs, playerPlayParseReply, playerPlayArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 1, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendPlay sends a one-way message to Player.Play without waiting.
 func (r PlayerClient) SendPlay() error {
-	return r.session.SendRoute(r.route, 1, playerPlayAppendArgs(nil, &playerPlayArgs{}))
+	return r.session.SendRoute(r.route, 1, nil)
 }
 
 // Score calls the handler Player.Score and waits for its reply.
@@ -57,13 +57,13 @@ func (r PlayerClient) SendScore(id string) error {
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerClient) Leave(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 5, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 5, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeave sends a one-way message to Player.Leave without waiting.
 func (r PlayerClient) SendLeave() error {
-	return r.session.SendRoute(r.route, 5, playerLeaveAppendArgs(nil, &playerLeaveArgs{}))
+	return r.session.SendRoute(r.route, 5, nil)
 }
 
 // CreateParty calls the handler Player.CreateParty and waits for its reply.
@@ -73,13 +73,13 @@ func (r PlayerClient) SendLeave() error {
 //
 // CreateParty fails with ErrTooManyAttempts.
 func (r PlayerClient) CreateParty(ctx context.Context) (string, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 8, playerCreatePartyAppendArgs, playerCreatePartyParseReply, playerCreatePartyArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 8, wire.AppendEmpty, playerCreatePartyParseReply, wire.Empty{})
 	return reply.Code, err
 }
 
 // SendCreateParty sends a one-way message to Player.CreateParty without waiting.
 func (r PlayerClient) SendCreateParty() error {
-	return r.session.SendRoute(r.route, 8, playerCreatePartyAppendArgs(nil, &playerCreatePartyArgs{}))
+	return r.session.SendRoute(r.route, 8, nil)
 }
 
 // JoinParty calls the handler Player.JoinParty and waits for its reply.
@@ -89,7 +89,7 @@ func (r PlayerClient) SendCreateParty() error {
 //
 // JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r PlayerClient) JoinParty(ctx context.Context, code string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 9, playerJoinPartyAppendArgs, playerJoinPartyParseReply, playerJoinPartyArgs{Code: code})
+	_, err := client.Invoke(ctx, r.session, r.route, 9, playerJoinPartyAppendArgs, wire.ParseEmpty, playerJoinPartyArgs{Code: code})
 	return err
 }
 
@@ -102,13 +102,13 @@ func (r PlayerClient) SendJoinParty(code string) error {
 //
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
 func (r PlayerClient) LeaveParty(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 10, playerLeavePartyAppendArgs, playerLeavePartyParseReply, playerLeavePartyArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 10, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
 func (r PlayerClient) SendLeaveParty() error {
-	return r.session.SendRoute(r.route, 10, playerLeavePartyAppendArgs(nil, &playerLeavePartyArgs{}))
+	return r.session.SendRoute(r.route, 10, nil)
 }
 
 // RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
@@ -118,19 +118,13 @@ func (r PlayerClient) SendLeaveParty() error {
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r PlayerClient) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 11, playerRemoveFromPartyAppendArgs, playerRemoveFromPartyParseReply, playerRemoveFromPartyArgs{Member: member})
+	_, err := client.Invoke(ctx, r.session, r.route, 11, playerRemoveFromPartyAppendArgs, wire.ParseEmpty, playerRemoveFromPartyArgs{Member: member})
 	return err
 }
 
 // SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
 func (r PlayerClient) SendRemoveFromParty(member int32) error {
 	return r.session.SendRoute(r.route, 11, playerRemoveFromPartyAppendArgs(nil, &playerRemoveFromPartyArgs{Member: member}))
-}
-
-type playerPlayArgs struct {
-}
-
-type playerPlayReply struct {
 }
 
 type playerScoreArgs struct {
@@ -141,15 +135,6 @@ type playerScoreReply struct {
 	R0 int64 `troupe:"1"`
 }
 
-type playerLeaveArgs struct {
-}
-
-type playerLeaveReply struct {
-}
-
-type playerCreatePartyArgs struct {
-}
-
 type playerCreatePartyReply struct {
 	Code string `troupe:"1"`
 }
@@ -158,20 +143,8 @@ type playerJoinPartyArgs struct {
 	Code string `troupe:"1"`
 }
 
-type playerJoinPartyReply struct {
-}
-
-type playerLeavePartyArgs struct {
-}
-
-type playerLeavePartyReply struct {
-}
-
 type playerRemoveFromPartyArgs struct {
 	Member int32 `troupe:"1"`
-}
-
-type playerRemoveFromPartyReply struct {
 }
 
 // DuelDataState is what clients see of DuelData. Receive it with a live.Mirror[DuelDataState].
@@ -218,29 +191,6 @@ const (
 	House     = -3
 )
 
-func playerPlayAppendArgs(b []byte, _ *playerPlayArgs) []byte {
-	return b
-}
-
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerScoreAppendArgs(b []byte, m *playerScoreArgs) []byte {
 	if m.Id != "" {
 		b = wire.PutString(b, 0xa, m.Id)
@@ -267,33 +217,6 @@ func playerScoreParseReply(b []byte, m *playerScoreReply) error {
 		}
 	}
 	return nil
-}
-
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
-	return b
 }
 
 func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
@@ -324,70 +247,9 @@ func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
 	return b
 }
 
-func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
-	*m = playerJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
-	return b
-}
-
-func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
-	*m = playerLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
 	if m.Member != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Member))
 	}
 	return b
-}
-
-func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
-	*m = playerRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
 }

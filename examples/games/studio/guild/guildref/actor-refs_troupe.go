@@ -170,10 +170,7 @@ type guildDepositArgs struct {
 	Gold  int64 `troupe:"3"`
 }
 
-type guildDepositReply struct {
-}
-
-var guildDeposit = troupe.Method[guildDepositArgs, guildDepositReply]{
+var guildDeposit = troupe.Method[guildDepositArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Deposit",
 		Number:   2,
@@ -184,11 +181,11 @@ var guildDeposit = troupe.Method[guildDepositArgs, guildDepositReply]{
 	Invoke:      guildInvokeDeposit,
 	AppendArgs:  guildDepositAppendArgs,
 	ParseArgs:   guildDepositParseArgs,
-	AppendReply: guildDepositAppendReply,
-	ParseReply:  guildDepositParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func guildInvokeDeposit(ctx context.Context, self any, args *guildDepositArgs, _ *guildDepositReply) (err error) {
+func guildInvokeDeposit(ctx context.Context, self any, args *guildDepositArgs, _ *wire.Empty) (err error) {
 	err = self.(guildHandlers).Deposit(ctx, args.Id, args.Donor, args.Gold)
 	return err
 }
@@ -303,29 +300,6 @@ func guildDepositParseArgs(b []byte, m *guildDepositArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("guildDepositArgs 1:Id 2:Donor 3:Gold", tag, i)
-		}
-	}
-	return nil
-}
-
-func guildDepositAppendReply(b []byte, _ *guildDepositReply) []byte {
-	return b
-}
-
-func guildDepositParseReply(b []byte, m *guildDepositReply) error {
-	*m = guildDepositReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("guildDepositReply", tag, i)
 		}
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/games/studio/pb"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	"github.com/troupe-go/troupe/wire"
 )
 
@@ -99,13 +100,13 @@ func (r PlayerRef) WithdrawDeliver(mail *pb.Mail) int {
 //
 // Online reports whether the player's client is connected.
 func (r PlayerRef) Online(ctx context.Context) (bool, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerOnline, playerOnlineArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerOnline, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendOnline sends a one-way message to Player.Online without waiting.
 func (r PlayerRef) SendOnline() error {
-	return troupe.Post(r.Handle, &playerOnline, playerOnlineArgs{})
+	return troupe.Post(r.Handle, &playerOnline, wire.Empty{})
 }
 
 // PlayerLater schedules durable messages for a future time.
@@ -139,10 +140,7 @@ type playerFrameArgs struct {
 	F gate.Frame `troupe:"1"`
 }
 
-type playerFrameReply struct {
-}
-
-var playerFrame = troupe.Method[playerFrameArgs, playerFrameReply]{
+var playerFrame = troupe.Method[playerFrameArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Frame",
 		Number:   1,
@@ -152,11 +150,11 @@ var playerFrame = troupe.Method[playerFrameArgs, playerFrameReply]{
 	Invoke:      playerInvokeFrame,
 	AppendArgs:  playerFrameAppendArgs,
 	ParseArgs:   playerFrameParseArgs,
-	AppendReply: playerFrameAppendReply,
-	ParseReply:  playerFrameParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeFrame(ctx context.Context, self any, args *playerFrameArgs, _ *playerFrameReply) (err error) {
+func playerInvokeFrame(ctx context.Context, self any, args *playerFrameArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Frame(ctx, args.F)
 	return err
 }
@@ -165,10 +163,7 @@ type playerSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
 }
 
-type playerSessionReply struct {
-}
-
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
+var playerSession = troupe.Method[playerSessionArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
 		Number:   2,
@@ -178,11 +173,11 @@ var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
 	Invoke:      playerInvokeSession,
 	AppendArgs:  playerSessionAppendArgs,
 	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
+func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Session(ctx, args.E)
 	return err
 }
@@ -191,10 +186,7 @@ type playerDeliverArgs struct {
 	Mail *pb.Mail `troupe:"1"`
 }
 
-type playerDeliverReply struct {
-}
-
-var playerDeliver = troupe.Method[playerDeliverArgs, playerDeliverReply]{
+var playerDeliver = troupe.Method[playerDeliverArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Deliver",
 		Number:   3,
@@ -205,36 +197,33 @@ var playerDeliver = troupe.Method[playerDeliverArgs, playerDeliverReply]{
 	Invoke:      playerInvokeDeliver,
 	AppendArgs:  playerDeliverAppendArgs,
 	ParseArgs:   playerDeliverParseArgs,
-	AppendReply: playerDeliverAppendReply,
-	ParseReply:  playerDeliverParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeDeliver(ctx context.Context, self any, args *playerDeliverArgs, _ *playerDeliverReply) (err error) {
+func playerInvokeDeliver(ctx context.Context, self any, args *playerDeliverArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Deliver(ctx, args.Mail)
 	return err
-}
-
-type playerOnlineArgs struct {
 }
 
 type playerOnlineReply struct {
 	R0 bool `troupe:"1"`
 }
 
-var playerOnline = troupe.Method[playerOnlineArgs, playerOnlineReply]{
+var playerOnline = troupe.Method[wire.Empty, playerOnlineReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Online",
 		Number: 4,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeOnline,
-	AppendArgs:  playerOnlineAppendArgs,
-	ParseArgs:   playerOnlineParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerOnlineAppendReply,
 	ParseReply:  playerOnlineParseReply,
 }
 
-func playerInvokeOnline(ctx context.Context, self any, _ *playerOnlineArgs, reply *playerOnlineReply) (err error) {
+func playerInvokeOnline(ctx context.Context, self any, _ *wire.Empty, reply *playerOnlineReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Online(ctx)
 	return err
 }
@@ -243,7 +232,7 @@ func playerFrameAppendArgs(b []byte, m *playerFrameArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateFrame_ref(b, &m.F, 2)
+		b = gatewire.AppendFrame(b, &m.F, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -261,7 +250,7 @@ func playerFrameParseArgs(b []byte, m *playerFrameArgs) error {
 		case 0xa: // F
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateFrame_ref(content, &m.F, 2); err != nil {
+				if err := gatewire.ParseFrame(content, &m.F, 2); err != nil {
 					return wire.InField("playerFrameArgs.F", err)
 				}
 			}
@@ -275,34 +264,11 @@ func playerFrameParseArgs(b []byte, m *playerFrameArgs) error {
 	return nil
 }
 
-func playerFrameAppendReply(b []byte, _ *playerFrameReply) []byte {
-	return b
-}
-
-func playerFrameParseReply(b []byte, m *playerFrameReply) error {
-	*m = playerFrameReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerFrameReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent_ref(b, &m.E, 2)
+		b = gatewire.AppendSessionEvent(b, &m.E, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -320,7 +286,7 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		case 0xa: // E
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent_ref(content, &m.E, 2); err != nil {
+				if err := gatewire.ParseSessionEvent(content, &m.E, 2); err != nil {
 					return wire.InField("playerSessionArgs.E", err)
 				}
 			}
@@ -329,29 +295,6 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
 		}
 	}
 	return nil
@@ -393,52 +336,6 @@ func playerDeliverParseArgs(b []byte, m *playerDeliverArgs) error {
 	return nil
 }
 
-func playerDeliverAppendReply(b []byte, _ *playerDeliverReply) []byte {
-	return b
-}
-
-func playerDeliverParseReply(b []byte, m *playerDeliverReply) error {
-	*m = playerDeliverReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerDeliverReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerOnlineAppendArgs(b []byte, _ *playerOnlineArgs) []byte {
-	return b
-}
-
-func playerOnlineParseArgs(b []byte, m *playerOnlineArgs) error {
-	*m = playerOnlineArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerOnlineArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerOnlineAppendReply(b []byte, m *playerOnlineReply) []byte {
 	if m.R0 {
 		b = append(b, 0x8, 1)
@@ -462,266 +359,6 @@ func playerOnlineParseReply(b []byte, m *playerOnlineReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerOnlineReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateFrame_ref(b []byte, m *gate.Frame, _ int) []byte {
-	if m.Session != 0 {
-		b = wire.PutVarint(b, 0x8, m.Session)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.ID))
-	}
-	if len(m.Body) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Body)
-	}
-	if m.Number != 0 {
-		b = wire.PutVarint(b, 0x20, m.Number)
-	}
-	return b
-}
-
-func troupeParsegateFrame_ref(b []byte, m *gate.Frame, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Session
-			m.Session = v
-		case 0x10: // ID
-			m.ID = uint32(v)
-			if uint64(m.ID) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Body
-			m.Body, i = wire.CloneAt(b, i)
-		case 0x20: // Number
-			m.Number = v
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateFrame 1:Session 2:ID 3:Body 4:Number", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity_ref(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef_ref(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity_ref(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef_ref(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent_ref(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef_ref(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity_ref(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent_ref(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef_ref(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity_ref(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef_ref(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef_ref(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef_ref(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef_ref(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	room2 "github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/gate/room/roomwire"
 	"github.com/troupe-go/troupe/wire"
 )
 
@@ -120,13 +121,12 @@ func (r DuelRef) SendRig(a0 room2.Seat, pot int32) error {
 // RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
 // place if the room has commands. Games do not call it.
 func (r DuelRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &duelRoomCommand, duelRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &duelRoomCommand, pass, method, args, oneWay)
 }
 
 // SendRoomCommand sends a one-way message to Duel.RoomCommand without waiting.
 func (r DuelRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
-	return troupe.Post(r.Handle, &duelRoomCommand, duelRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return roomwire.SendRoomRoomCommand(r.Handle, &duelRoomCommand, pass, method, args, oneWay)
 }
 
 // AbortRoom calls the handler Duel.AbortRoom and waits for its reply.
@@ -135,26 +135,24 @@ func (r DuelRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
 func (r DuelRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &duelAbortRoom, duelAbortRoomArgs{})
-	return err
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &duelAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Duel.AbortRoom without waiting.
 func (r DuelRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &duelAbortRoom, duelAbortRoomArgs{})
+	return roomwire.SendRoomAbortRoom(r.Handle, &duelAbortRoom)
 }
 
 // RoomMessage calls the handler Duel.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r DuelRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &duelRoomMessage, duelRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &duelRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Duel.RoomMessage without waiting.
 func (r DuelRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &duelRoomMessage, duelRoomMessageArgs{Data: data})
+	return roomwire.SendRoomRoomMessage(r.Handle, &duelRoomMessage, data)
 }
 
 // duelHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -186,10 +184,7 @@ type duelSteerArgs struct {
 	Y    float32    `troupe:"3"`
 }
 
-type duelSteerReply struct {
-}
-
-var duelSteer = troupe.Method[duelSteerArgs, duelSteerReply]{
+var duelSteer = troupe.Method[duelSteerArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Steer",
 		Number:   1,
@@ -199,11 +194,11 @@ var duelSteer = troupe.Method[duelSteerArgs, duelSteerReply]{
 	Invoke:      duelInvokeSteer,
 	AppendArgs:  duelSteerAppendArgs,
 	ParseArgs:   duelSteerParseArgs,
-	AppendReply: duelSteerAppendReply,
-	ParseReply:  duelSteerParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func duelInvokeSteer(ctx context.Context, self any, args *duelSteerArgs, _ *duelSteerReply) (err error) {
+func duelInvokeSteer(ctx context.Context, self any, args *duelSteerArgs, _ *wire.Empty) (err error) {
 	err = self.(duelHandlers).Steer(ctx, args.Seat, args.X, args.Y)
 	return err
 }
@@ -328,10 +323,7 @@ type duelRigArgs struct {
 	Pot int32      `troupe:"2"`
 }
 
-type duelRigReply struct {
-}
-
-var duelRig = troupe.Method[duelRigArgs, duelRigReply]{
+var duelRig = troupe.Method[duelRigArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Rig",
 		Number:   6,
@@ -341,97 +333,22 @@ var duelRig = troupe.Method[duelRigArgs, duelRigReply]{
 	Invoke:      duelInvokeRig,
 	AppendArgs:  duelRigAppendArgs,
 	ParseArgs:   duelRigParseArgs,
-	AppendReply: duelRigAppendReply,
-	ParseReply:  duelRigParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func duelInvokeRig(ctx context.Context, self any, args *duelRigArgs, _ *duelRigReply) (err error) {
+func duelInvokeRig(ctx context.Context, self any, args *duelRigArgs, _ *wire.Empty) (err error) {
 	err = self.(duelHandlers).Rig(ctx, args.A0, args.Pot)
 	return err
 }
 
-type duelRoomCommandArgs struct {
-	Pass   int64  `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-	OneWay bool   `troupe:"4"`
-}
+var duelRoomCommand = troupe.InheritedMethod{Number: 7, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, duelCommands)
+}}
 
-type duelRoomCommandReply struct {
-	Reply []byte `troupe:"1"`
-}
+var duelAbortRoom = troupe.InheritedMethod{Number: 8, New: roomwire.NewRoomAbortRoom}
 
-var duelRoomCommand = troupe.Method[duelRoomCommandArgs, duelRoomCommandReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomCommand",
-		Number:   7,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"pass", "method", "args", "oneWay"},
-		Secret:   []string{"args"},
-	},
-	Invoke:      duelInvokeRoomCommand,
-	AppendArgs:  duelRoomCommandAppendArgs,
-	ParseArgs:   duelRoomCommandParseArgs,
-	AppendReply: duelRoomCommandAppendReply,
-	ParseReply:  duelRoomCommandParseReply,
-}
-
-func duelInvokeRoomCommand(ctx context.Context, self any, args *duelRoomCommandArgs, reply *duelRoomCommandReply) (err error) {
-	reply.Reply, err = room2.Dispatch(ctx, self, duelCommands, args.Pass, args.Method, args.Args, args.OneWay)
-	return err
-}
-
-type duelAbortRoomArgs struct {
-}
-
-type duelAbortRoomReply struct {
-}
-
-var duelAbortRoom = troupe.Method[duelAbortRoomArgs, duelAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  8,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      duelInvokeAbortRoom,
-	AppendArgs:  duelAbortRoomAppendArgs,
-	ParseArgs:   duelAbortRoomParseArgs,
-	AppendReply: duelAbortRoomAppendReply,
-	ParseReply:  duelAbortRoomParseReply,
-}
-
-func duelInvokeAbortRoom(ctx context.Context, self any, _ *duelAbortRoomArgs, _ *duelAbortRoomReply) (err error) {
-	err = self.(duelHandlers).AbortRoom(ctx)
-	return err
-}
-
-type duelRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type duelRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var duelRoomMessage = troupe.Method[duelRoomMessageArgs, duelRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   9,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      duelInvokeRoomMessage,
-	AppendArgs:  duelRoomMessageAppendArgs,
-	ParseArgs:   duelRoomMessageParseArgs,
-	AppendReply: duelRoomMessageAppendReply,
-	ParseReply:  duelRoomMessageParseReply,
-}
-
-func duelInvokeRoomMessage(ctx context.Context, self any, args *duelRoomMessageArgs, reply *duelRoomMessageReply) (err error) {
-	reply.Reply, err = self.(duelHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
+var duelRoomMessage = troupe.InheritedMethod{Number: 9, New: roomwire.NewRoomRoomMessage}
 
 // duelCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func duelCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
@@ -530,29 +447,6 @@ func duelSteerParseArgs(b []byte, m *duelSteerArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("duelSteerArgs 1:Seat 2:X 3:Y", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelSteerAppendReply(b []byte, _ *duelSteerReply) []byte {
-	return b
-}
-
-func duelSteerParseReply(b []byte, m *duelSteerReply) error {
-	*m = duelSteerReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelSteerReply", tag, i)
 		}
 	}
 	return nil
@@ -866,205 +760,6 @@ func duelRigParseArgs(b []byte, m *duelRigArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("duelRigArgs 1:A0 2:Pot", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelRigAppendReply(b []byte, _ *duelRigReply) []byte {
-	return b
-}
-
-func duelRigParseReply(b []byte, m *duelRigReply) error {
-	*m = duelRigReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelRigReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelRoomCommandAppendArgs(b []byte, m *duelRoomCommandArgs) []byte {
-	if m.Pass != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	if m.OneWay {
-		b = append(b, 0x20, 1)
-	}
-	return b
-}
-
-func duelRoomCommandParseArgs(b []byte, m *duelRoomCommandArgs) error {
-	*m = duelRoomCommandArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Pass
-			m.Pass = int64(v)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		case 0x20: // OneWay
-			m.OneWay = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("duelRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelRoomCommandAppendReply(b []byte, m *duelRoomCommandReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func duelRoomCommandParseReply(b []byte, m *duelRoomCommandReply) error {
-	*m = duelRoomCommandReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("duelRoomCommandReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelAbortRoomAppendArgs(b []byte, _ *duelAbortRoomArgs) []byte {
-	return b
-}
-
-func duelAbortRoomParseArgs(b []byte, m *duelAbortRoomArgs) error {
-	*m = duelAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelAbortRoomAppendReply(b []byte, _ *duelAbortRoomReply) []byte {
-	return b
-}
-
-func duelAbortRoomParseReply(b []byte, m *duelAbortRoomReply) error {
-	*m = duelAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelRoomMessageAppendArgs(b []byte, m *duelRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func duelRoomMessageParseArgs(b []byte, m *duelRoomMessageArgs) error {
-	*m = duelRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("duelRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelRoomMessageAppendReply(b []byte, m *duelRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func duelRoomMessageParseReply(b []byte, m *duelRoomMessageReply) error {
-	*m = duelRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("duelRoomMessageReply 1:Reply", tag, i)
 		}
 	}
 	return nil

@@ -25,7 +25,7 @@ func NewDuelClient(session *client.Client) DuelClient { return DuelClient{sessio
 //
 // Steer has no results.
 func (r DuelClient) Steer(ctx context.Context, x float32, y float32) error {
-	_, err := troupeCallCommand(ctx, r.session, "duel", 1, duelSteerAppendArgs(nil, &duelSteerArgs{X: x, Y: y}), duelSteerParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "duel", 1, duelSteerAppendArgs(nil, &duelSteerArgs{X: x, Y: y}), wire.ParseEmpty)
 	return err
 }
 
@@ -51,13 +51,13 @@ func (r DuelClient) SendPick(card int32) error {
 //
 // Pot has no arguments, and its reply is empty while the pot is.
 func (r DuelClient) Pot(ctx context.Context) (int32, error) {
-	reply, err := troupeCallCommand(ctx, r.session, "duel", 3, duelPotAppendArgs(nil, &duelPotArgs{}), duelPotParseReply)
+	reply, err := troupeCallCommand(ctx, r.session, "duel", 3, nil, duelPotParseReply)
 	return reply.R0, err
 }
 
 // SendPot sends a one-way message to Duel.Pot without waiting.
 func (r DuelClient) SendPot() error {
-	return troupeSendCommand(r.session, "duel", 3, duelPotAppendArgs(nil, &duelPotArgs{}))
+	return troupeSendCommand(r.session, "duel", 3, nil)
 }
 
 // Say calls the handler Duel.Say and waits for its reply.
@@ -91,9 +91,6 @@ type duelSteerArgs struct {
 	Y float32 `troupe:"3"`
 }
 
-type duelSteerReply struct {
-}
-
 type duelPickArgs struct {
 	Card int32 `troupe:"2"`
 }
@@ -101,9 +98,6 @@ type duelPickArgs struct {
 type duelPickReply struct {
 	By     int32 `troupe:"1"`
 	Picked int32 `troupe:"2"`
-}
-
-type duelPotArgs struct {
 }
 
 type duelPotReply struct {
@@ -147,13 +141,13 @@ func NewDuelistClientAt(session *client.Client, route client.Route) DuelistClien
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r DuelistClient) Leave(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 3, duelistLeaveAppendArgs, duelistLeaveParseReply, duelistLeaveArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 3, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeave sends a one-way message to Duelist.Leave without waiting.
 func (r DuelistClient) SendLeave() error {
-	return r.session.SendRoute(r.route, 3, duelistLeaveAppendArgs(nil, &duelistLeaveArgs{}))
+	return r.session.SendRoute(r.route, 3, nil)
 }
 
 // CreateParty calls the handler Duelist.CreateParty and waits for its reply.
@@ -163,13 +157,13 @@ func (r DuelistClient) SendLeave() error {
 //
 // CreateParty fails with ErrTooManyAttempts.
 func (r DuelistClient) CreateParty(ctx context.Context) (string, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 6, duelistCreatePartyAppendArgs, duelistCreatePartyParseReply, duelistCreatePartyArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 6, wire.AppendEmpty, duelistCreatePartyParseReply, wire.Empty{})
 	return reply.Code, err
 }
 
 // SendCreateParty sends a one-way message to Duelist.CreateParty without waiting.
 func (r DuelistClient) SendCreateParty() error {
-	return r.session.SendRoute(r.route, 6, duelistCreatePartyAppendArgs(nil, &duelistCreatePartyArgs{}))
+	return r.session.SendRoute(r.route, 6, nil)
 }
 
 // JoinParty calls the handler Duelist.JoinParty and waits for its reply.
@@ -179,7 +173,7 @@ func (r DuelistClient) SendCreateParty() error {
 //
 // JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r DuelistClient) JoinParty(ctx context.Context, code string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 7, duelistJoinPartyAppendArgs, duelistJoinPartyParseReply, duelistJoinPartyArgs{Code: code})
+	_, err := client.Invoke(ctx, r.session, r.route, 7, duelistJoinPartyAppendArgs, wire.ParseEmpty, duelistJoinPartyArgs{Code: code})
 	return err
 }
 
@@ -192,13 +186,13 @@ func (r DuelistClient) SendJoinParty(code string) error {
 //
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
 func (r DuelistClient) LeaveParty(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 8, duelistLeavePartyAppendArgs, duelistLeavePartyParseReply, duelistLeavePartyArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 8, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeaveParty sends a one-way message to Duelist.LeaveParty without waiting.
 func (r DuelistClient) SendLeaveParty() error {
-	return r.session.SendRoute(r.route, 8, duelistLeavePartyAppendArgs(nil, &duelistLeavePartyArgs{}))
+	return r.session.SendRoute(r.route, 8, nil)
 }
 
 // RemoveFromParty calls the handler Duelist.RemoveFromParty and waits for its reply.
@@ -208,22 +202,13 @@ func (r DuelistClient) SendLeaveParty() error {
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r DuelistClient) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 9, duelistRemoveFromPartyAppendArgs, duelistRemoveFromPartyParseReply, duelistRemoveFromPartyArgs{Member: member})
+	_, err := client.Invoke(ctx, r.session, r.route, 9, duelistRemoveFromPartyAppendArgs, wire.ParseEmpty, duelistRemoveFromPartyArgs{Member: member})
 	return err
 }
 
 // SendRemoveFromParty sends a one-way message to Duelist.RemoveFromParty without waiting.
 func (r DuelistClient) SendRemoveFromParty(member int32) error {
 	return r.session.SendRoute(r.route, 9, duelistRemoveFromPartyAppendArgs(nil, &duelistRemoveFromPartyArgs{Member: member}))
-}
-
-type duelistLeaveArgs struct {
-}
-
-type duelistLeaveReply struct {
-}
-
-type duelistCreatePartyArgs struct {
 }
 
 type duelistCreatePartyReply struct {
@@ -234,20 +219,8 @@ type duelistJoinPartyArgs struct {
 	Code string `troupe:"1"`
 }
 
-type duelistJoinPartyReply struct {
-}
-
-type duelistLeavePartyArgs struct {
-}
-
-type duelistLeavePartyReply struct {
-}
-
 type duelistRemoveFromPartyArgs struct {
 	Member int32 `troupe:"1"`
-}
-
-type duelistRemoveFromPartyReply struct {
 }
 
 // RaiseEvent is what clients see of Raise. Receive it with a live.Events[RaiseEvent].
@@ -350,25 +323,6 @@ func duelSteerAppendArgs(b []byte, m *duelSteerArgs) []byte {
 	return b
 }
 
-func duelSteerParseReply(b []byte, m *duelSteerReply) error {
-	*m = duelSteerReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelSteerReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func duelPickAppendArgs(b []byte, m *duelPickArgs) []byte {
 	if m.Card != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Card))
@@ -403,10 +357,6 @@ func duelPickParseReply(b []byte, m *duelPickReply) error {
 		}
 	}
 	return nil
-}
-
-func duelPotAppendArgs(b []byte, _ *duelPotArgs) []byte {
-	return b
 }
 
 func duelPotParseReply(b []byte, m *duelPotReply) error {
@@ -492,33 +442,6 @@ func duelBidParseReply(b []byte, m *duelBidReply) error {
 	return nil
 }
 
-func duelistLeaveAppendArgs(b []byte, _ *duelistLeaveArgs) []byte {
-	return b
-}
-
-func duelistLeaveParseReply(b []byte, m *duelistLeaveReply) error {
-	*m = duelistLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistCreatePartyAppendArgs(b []byte, _ *duelistCreatePartyArgs) []byte {
-	return b
-}
-
 func duelistCreatePartyParseReply(b []byte, m *duelistCreatePartyReply) error {
 	*m = duelistCreatePartyReply{}
 	if len(b) > wire.MaxBytes {
@@ -547,72 +470,11 @@ func duelistJoinPartyAppendArgs(b []byte, m *duelistJoinPartyArgs) []byte {
 	return b
 }
 
-func duelistJoinPartyParseReply(b []byte, m *duelistJoinPartyReply) error {
-	*m = duelistJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistLeavePartyAppendArgs(b []byte, _ *duelistLeavePartyArgs) []byte {
-	return b
-}
-
-func duelistLeavePartyParseReply(b []byte, m *duelistLeavePartyReply) error {
-	*m = duelistLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func duelistRemoveFromPartyAppendArgs(b []byte, m *duelistRemoveFromPartyArgs) []byte {
 	if m.Member != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Member))
 	}
 	return b
-}
-
-func duelistRemoveFromPartyParseReply(b []byte, m *duelistRemoveFromPartyReply) error {
-	*m = duelistRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
 }
 
 // troupeCallCommand calls a command through the player's own actor.

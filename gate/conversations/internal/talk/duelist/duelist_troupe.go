@@ -7,6 +7,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/room/roomwire"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/wire"
 )
@@ -53,26 +54,24 @@ func (r DuelistRef) SendBorrow(amount int32) error {
 //
 // RoomCall passes a command to the player's room, and returns its reply. Generated clients call it.
 func (r DuelistRef) RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &duelistRoomCall, duelistRoomCallArgs{Kind: kind, Method: method, Args: args})
-	return reply.Reply, err
+	return roomwire.CallPlayerRoomCall(ctx, r.Handle, &duelistRoomCall, kind, method, args)
 }
 
 // SendRoomCall sends a one-way message to Duelist.RoomCall without waiting.
 func (r DuelistRef) SendRoomCall(kind string, method int32, args []byte) error {
-	return troupe.Post(r.Handle, &duelistRoomCall, duelistRoomCallArgs{Kind: kind, Method: method, Args: args})
+	return roomwire.SendPlayerRoomCall(r.Handle, &duelistRoomCall, kind, method, args)
 }
 
 // RoomSend calls the handler Duelist.RoomSend and waits for its reply.
 //
 // RoomSend passes a command to the player's room without waiting. Generated clients call it.
 func (r DuelistRef) RoomSend(ctx context.Context, kind string, method int32, args []byte) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &duelistRoomSend, duelistRoomSendArgs{Kind: kind, Method: method, Args: args})
-	return err
+	return roomwire.CallPlayerRoomSend(ctx, r.Handle, &duelistRoomSend, kind, method, args)
 }
 
 // SendRoomSend sends a one-way message to Duelist.RoomSend without waiting.
 func (r DuelistRef) SendRoomSend(kind string, method int32, args []byte) error {
-	return troupe.Post(r.Handle, &duelistRoomSend, duelistRoomSendArgs{Kind: kind, Method: method, Args: args})
+	return roomwire.SendPlayerRoomSend(r.Handle, &duelistRoomSend, kind, method, args)
 }
 
 // Session calls the handler Duelist.Session and waits for its reply.
@@ -80,13 +79,12 @@ func (r DuelistRef) SendRoomSend(kind string, method int32, args []byte) error {
 // Session receives the events of the gateway. The end of a session ends neither a search nor a seat.
 // Both expire, so a reload of the page is a short absence like any other.
 func (r DuelistRef) Session(ctx context.Context, e gate.SessionEvent) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &duelistSession, duelistSessionArgs{E: e})
-	return err
+	return roomwire.CallPlayerSession(ctx, r.Handle, &duelistSession, e)
 }
 
 // SendSession sends a one-way message to Duelist.Session without waiting.
 func (r DuelistRef) SendSession(e gate.SessionEvent) error {
-	return troupe.Post(r.Handle, &duelistSession, duelistSessionArgs{E: e})
+	return roomwire.SendPlayerSession(r.Handle, &duelistSession, e)
 }
 
 // Leave calls the handler Duelist.Leave and waits for its reply.
@@ -95,13 +93,12 @@ func (r DuelistRef) SendSession(e gate.SessionEvent) error {
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r DuelistRef) Leave(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &duelistLeave, duelistLeaveArgs{})
-	return err
+	return roomwire.CallPlayerLeave(ctx, r.Handle, &duelistLeave)
 }
 
 // SendLeave sends a one-way message to Duelist.Leave without waiting.
 func (r DuelistRef) SendLeave() error {
-	return troupe.Post(r.Handle, &duelistLeave, duelistLeaveArgs{})
+	return roomwire.SendPlayerLeave(r.Handle, &duelistLeave)
 }
 
 // Erase calls the handler Duelist.Erase and waits for its reply.
@@ -109,26 +106,24 @@ func (r DuelistRef) SendLeave() error {
 // Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
 // it. A game with other data declares its own Erase, and calls this method last.
 func (r DuelistRef) Erase(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &duelistErase, duelistEraseArgs{})
-	return err
+	return roomwire.CallPlayerErase(ctx, r.Handle, &duelistErase)
 }
 
 // SendErase sends a one-way message to Duelist.Erase without waiting.
 func (r DuelistRef) SendErase() error {
-	return troupe.Post(r.Handle, &duelistErase, duelistEraseArgs{})
+	return roomwire.SendPlayerErase(r.Handle, &duelistErase)
 }
 
 // RoomMessage calls the handler Duelist.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r DuelistRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &duelistRoomMessage, duelistRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallPlayerRoomMessage(ctx, r.Handle, &duelistRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Duelist.RoomMessage without waiting.
 func (r DuelistRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &duelistRoomMessage, duelistRoomMessageArgs{Data: data})
+	return roomwire.SendPlayerRoomMessage(r.Handle, &duelistRoomMessage, data)
 }
 
 // CreateParty calls the handler Duelist.CreateParty and waits for its reply.
@@ -138,13 +133,12 @@ func (r DuelistRef) SendRoomMessage(data []byte) error {
 //
 // CreateParty fails with ErrTooManyAttempts.
 func (r DuelistRef) CreateParty(ctx context.Context) (string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &duelistCreateParty, duelistCreatePartyArgs{})
-	return reply.Code, err
+	return roomwire.CallPlayerCreateParty(ctx, r.Handle, &duelistCreateParty)
 }
 
 // SendCreateParty sends a one-way message to Duelist.CreateParty without waiting.
 func (r DuelistRef) SendCreateParty() error {
-	return troupe.Post(r.Handle, &duelistCreateParty, duelistCreatePartyArgs{})
+	return roomwire.SendPlayerCreateParty(r.Handle, &duelistCreateParty)
 }
 
 // JoinParty calls the handler Duelist.JoinParty and waits for its reply.
@@ -154,26 +148,24 @@ func (r DuelistRef) SendCreateParty() error {
 //
 // JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r DuelistRef) JoinParty(ctx context.Context, code string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &duelistJoinParty, duelistJoinPartyArgs{Code: code})
-	return err
+	return roomwire.CallPlayerJoinParty(ctx, r.Handle, &duelistJoinParty, code)
 }
 
 // SendJoinParty sends a one-way message to Duelist.JoinParty without waiting.
 func (r DuelistRef) SendJoinParty(code string) error {
-	return troupe.Post(r.Handle, &duelistJoinParty, duelistJoinPartyArgs{Code: code})
+	return roomwire.SendPlayerJoinParty(r.Handle, &duelistJoinParty, code)
 }
 
 // LeaveParty calls the handler Duelist.LeaveParty and waits for its reply.
 //
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
 func (r DuelistRef) LeaveParty(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &duelistLeaveParty, duelistLeavePartyArgs{})
-	return err
+	return roomwire.CallPlayerLeaveParty(ctx, r.Handle, &duelistLeaveParty)
 }
 
 // SendLeaveParty sends a one-way message to Duelist.LeaveParty without waiting.
 func (r DuelistRef) SendLeaveParty() error {
-	return troupe.Post(r.Handle, &duelistLeaveParty, duelistLeavePartyArgs{})
+	return roomwire.SendPlayerLeaveParty(r.Handle, &duelistLeaveParty)
 }
 
 // RemoveFromParty calls the handler Duelist.RemoveFromParty and waits for its reply.
@@ -183,26 +175,24 @@ func (r DuelistRef) SendLeaveParty() error {
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r DuelistRef) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &duelistRemoveFromParty, duelistRemoveFromPartyArgs{Member: member})
-	return err
+	return roomwire.CallPlayerRemoveFromParty(ctx, r.Handle, &duelistRemoveFromParty, member)
 }
 
 // SendRemoveFromParty sends a one-way message to Duelist.RemoveFromParty without waiting.
 func (r DuelistRef) SendRemoveFromParty(member int32) error {
-	return troupe.Post(r.Handle, &duelistRemoveFromParty, duelistRemoveFromPartyArgs{Member: member})
+	return roomwire.SendPlayerRemoveFromParty(r.Handle, &duelistRemoveFromParty, member)
 }
 
 // Matchmaking calls the handler Duelist.Matchmaking and waits for its reply.
 //
 // Matchmaking receives the events of package matchmaking.
 func (r DuelistRef) Matchmaking(ctx context.Context, e matchmaking.Event) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &duelistMatchmaking, duelistMatchmakingArgs{E: e})
-	return err
+	return roomwire.CallPlayerMatchmaking(ctx, r.Handle, &duelistMatchmaking, e)
 }
 
 // SendMatchmaking sends a one-way message to Duelist.Matchmaking without waiting.
 func (r DuelistRef) SendMatchmaking(e matchmaking.Event) error {
-	return troupe.Post(r.Handle, &duelistMatchmaking, duelistMatchmakingArgs{E: e})
+	return roomwire.SendPlayerMatchmaking(r.Handle, &duelistMatchmaking, e)
 }
 
 // AbortRoom calls the handler Duelist.AbortRoom and waits for its reply.
@@ -211,13 +201,12 @@ func (r DuelistRef) SendMatchmaking(e matchmaking.Event) error {
 // room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
 // stake is freed only if the database has that seat.
 func (r DuelistRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &duelistAbortRoom, duelistAbortRoomArgs{})
-	return err
+	return roomwire.CallPlayerAbortRoom(ctx, r.Handle, &duelistAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Duelist.AbortRoom without waiting.
 func (r DuelistRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &duelistAbortRoom, duelistAbortRoomArgs{})
+	return roomwire.SendPlayerAbortRoom(r.Handle, &duelistAbortRoom)
 }
 
 // duelistHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -251,10 +240,7 @@ type duelistBorrowArgs struct {
 	Amount int32 `troupe:"1"`
 }
 
-type duelistBorrowReply struct {
-}
-
-var duelistBorrow = troupe.Method[duelistBorrowArgs, duelistBorrowReply]{
+var duelistBorrow = troupe.Method[duelistBorrowArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Borrow",
 		Number:   1,
@@ -264,332 +250,40 @@ var duelistBorrow = troupe.Method[duelistBorrowArgs, duelistBorrowReply]{
 	Invoke:      duelistInvokeBorrow,
 	AppendArgs:  duelistBorrowAppendArgs,
 	ParseArgs:   duelistBorrowParseArgs,
-	AppendReply: duelistBorrowAppendReply,
-	ParseReply:  duelistBorrowParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func duelistInvokeBorrow(ctx context.Context, self any, args *duelistBorrowArgs, _ *duelistBorrowReply) (err error) {
+func duelistInvokeBorrow(ctx context.Context, self any, args *duelistBorrowArgs, _ *wire.Empty) (err error) {
 	return troupe.RunAtomic(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
 		err = self.(duelistHandlers).Borrow(ctx, args.Amount)
 		return err
 	})
 }
 
-type duelistRoomCallArgs struct {
-	Kind   string `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-}
+var duelistRoomCall = troupe.InheritedMethod{Number: 16382, New: roomwire.NewPlayerRoomCall}
 
-type duelistRoomCallReply struct {
-	Reply []byte `troupe:"1"`
-}
+var duelistRoomSend = troupe.InheritedMethod{Number: 16383, New: roomwire.NewPlayerRoomSend}
 
-var duelistRoomCall = troupe.Method[duelistRoomCallArgs, duelistRoomCallReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:      "RoomCall",
-		Number:    16382,
-		Access:    troupe.AccessClient,
-		ArgNames:  []string{"kind", "method", "args"},
-		Secret:    []string{"args"},
-		NoHistory: true,
-	},
-	Invoke:      duelistInvokeRoomCall,
-	AppendArgs:  duelistRoomCallAppendArgs,
-	ParseArgs:   duelistRoomCallParseArgs,
-	AppendReply: duelistRoomCallAppendReply,
-	ParseReply:  duelistRoomCallParseReply,
-}
+var duelistSession = troupe.InheritedMethod{Number: 2, New: roomwire.NewPlayerSession}
 
-func duelistInvokeRoomCall(ctx context.Context, self any, args *duelistRoomCallArgs, reply *duelistRoomCallReply) (err error) {
-	reply.Reply, err = self.(duelistHandlers).RoomCall(ctx, args.Kind, args.Method, args.Args)
-	return err
-}
+var duelistLeave = troupe.InheritedMethod{Number: 3, New: roomwire.NewPlayerLeave}
 
-type duelistRoomSendArgs struct {
-	Kind   string `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-}
+var duelistErase = troupe.InheritedMethod{Number: 4, New: roomwire.NewPlayerErase}
 
-type duelistRoomSendReply struct {
-}
+var duelistRoomMessage = troupe.InheritedMethod{Number: 5, New: roomwire.NewPlayerRoomMessage}
 
-var duelistRoomSend = troupe.Method[duelistRoomSendArgs, duelistRoomSendReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:      "RoomSend",
-		Number:    16383,
-		Access:    troupe.AccessClient,
-		ArgNames:  []string{"kind", "method", "args"},
-		Secret:    []string{"args"},
-		NoHistory: true,
-	},
-	Invoke:      duelistInvokeRoomSend,
-	AppendArgs:  duelistRoomSendAppendArgs,
-	ParseArgs:   duelistRoomSendParseArgs,
-	AppendReply: duelistRoomSendAppendReply,
-	ParseReply:  duelistRoomSendParseReply,
-}
+var duelistCreateParty = troupe.InheritedMethod{Number: 6, New: roomwire.NewPlayerCreateParty}
 
-func duelistInvokeRoomSend(ctx context.Context, self any, args *duelistRoomSendArgs, _ *duelistRoomSendReply) (err error) {
-	err = self.(duelistHandlers).RoomSend(ctx, args.Kind, args.Method, args.Args)
-	return err
-}
+var duelistJoinParty = troupe.InheritedMethod{Number: 7, New: roomwire.NewPlayerJoinParty}
 
-type duelistSessionArgs struct {
-	E gate.SessionEvent `troupe:"1"`
-}
+var duelistLeaveParty = troupe.InheritedMethod{Number: 8, New: roomwire.NewPlayerLeaveParty}
 
-type duelistSessionReply struct {
-}
+var duelistRemoveFromParty = troupe.InheritedMethod{Number: 9, New: roomwire.NewPlayerRemoveFromParty}
 
-var duelistSession = troupe.Method[duelistSessionArgs, duelistSessionReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Session",
-		Number:   2,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"e"},
-	},
-	Invoke:      duelistInvokeSession,
-	AppendArgs:  duelistSessionAppendArgs,
-	ParseArgs:   duelistSessionParseArgs,
-	AppendReply: duelistSessionAppendReply,
-	ParseReply:  duelistSessionParseReply,
-}
+var duelistMatchmaking = troupe.InheritedMethod{Number: 10, New: roomwire.NewPlayerMatchmaking}
 
-func duelistInvokeSession(ctx context.Context, self any, args *duelistSessionArgs, _ *duelistSessionReply) (err error) {
-	err = self.(duelistHandlers).Session(ctx, args.E)
-	return err
-}
-
-type duelistLeaveArgs struct {
-}
-
-type duelistLeaveReply struct {
-}
-
-var duelistLeave = troupe.Method[duelistLeaveArgs, duelistLeaveReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Leave",
-		Number: 3,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      duelistInvokeLeave,
-	AppendArgs:  duelistLeaveAppendArgs,
-	ParseArgs:   duelistLeaveParseArgs,
-	AppendReply: duelistLeaveAppendReply,
-	ParseReply:  duelistLeaveParseReply,
-}
-
-func duelistInvokeLeave(ctx context.Context, self any, _ *duelistLeaveArgs, _ *duelistLeaveReply) (err error) {
-	err = self.(duelistHandlers).Leave(ctx)
-	return err
-}
-
-type duelistEraseArgs struct {
-}
-
-type duelistEraseReply struct {
-}
-
-var duelistErase = troupe.Method[duelistEraseArgs, duelistEraseReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Erase",
-		Number: 4,
-		Access: troupe.AccessServer,
-	},
-	Invoke:      duelistInvokeErase,
-	AppendArgs:  duelistEraseAppendArgs,
-	ParseArgs:   duelistEraseParseArgs,
-	AppendReply: duelistEraseAppendReply,
-	ParseReply:  duelistEraseParseReply,
-}
-
-func duelistInvokeErase(ctx context.Context, self any, _ *duelistEraseArgs, _ *duelistEraseReply) (err error) {
-	err = self.(duelistHandlers).Erase(ctx)
-	return err
-}
-
-type duelistRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type duelistRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var duelistRoomMessage = troupe.Method[duelistRoomMessageArgs, duelistRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   5,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      duelistInvokeRoomMessage,
-	AppendArgs:  duelistRoomMessageAppendArgs,
-	ParseArgs:   duelistRoomMessageParseArgs,
-	AppendReply: duelistRoomMessageAppendReply,
-	ParseReply:  duelistRoomMessageParseReply,
-}
-
-func duelistInvokeRoomMessage(ctx context.Context, self any, args *duelistRoomMessageArgs, reply *duelistRoomMessageReply) (err error) {
-	reply.Reply, err = self.(duelistHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
-
-type duelistCreatePartyArgs struct {
-}
-
-type duelistCreatePartyReply struct {
-	Code string `troupe:"1"`
-}
-
-var duelistCreateParty = troupe.Method[duelistCreatePartyArgs, duelistCreatePartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "CreateParty",
-		Number: 6,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      duelistInvokeCreateParty,
-	AppendArgs:  duelistCreatePartyAppendArgs,
-	ParseArgs:   duelistCreatePartyParseArgs,
-	AppendReply: duelistCreatePartyAppendReply,
-	ParseReply:  duelistCreatePartyParseReply,
-}
-
-func duelistInvokeCreateParty(ctx context.Context, self any, _ *duelistCreatePartyArgs, reply *duelistCreatePartyReply) (err error) {
-	reply.Code, err = self.(duelistHandlers).CreateParty(ctx)
-	return err
-}
-
-type duelistJoinPartyArgs struct {
-	Code string `troupe:"1"`
-}
-
-type duelistJoinPartyReply struct {
-}
-
-var duelistJoinParty = troupe.Method[duelistJoinPartyArgs, duelistJoinPartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "JoinParty",
-		Number:   7,
-		Access:   troupe.AccessClient,
-		MaxBytes: 256,
-		ArgNames: []string{"code"},
-		Secret:   []string{"code"},
-	},
-	Invoke:      duelistInvokeJoinParty,
-	AppendArgs:  duelistJoinPartyAppendArgs,
-	ParseArgs:   duelistJoinPartyParseArgs,
-	AppendReply: duelistJoinPartyAppendReply,
-	ParseReply:  duelistJoinPartyParseReply,
-}
-
-func duelistInvokeJoinParty(ctx context.Context, self any, args *duelistJoinPartyArgs, _ *duelistJoinPartyReply) (err error) {
-	err = self.(duelistHandlers).JoinParty(ctx, args.Code)
-	return err
-}
-
-type duelistLeavePartyArgs struct {
-}
-
-type duelistLeavePartyReply struct {
-}
-
-var duelistLeaveParty = troupe.Method[duelistLeavePartyArgs, duelistLeavePartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "LeaveParty",
-		Number: 8,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      duelistInvokeLeaveParty,
-	AppendArgs:  duelistLeavePartyAppendArgs,
-	ParseArgs:   duelistLeavePartyParseArgs,
-	AppendReply: duelistLeavePartyAppendReply,
-	ParseReply:  duelistLeavePartyParseReply,
-}
-
-func duelistInvokeLeaveParty(ctx context.Context, self any, _ *duelistLeavePartyArgs, _ *duelistLeavePartyReply) (err error) {
-	err = self.(duelistHandlers).LeaveParty(ctx)
-	return err
-}
-
-type duelistRemoveFromPartyArgs struct {
-	Member int32 `troupe:"1"`
-}
-
-type duelistRemoveFromPartyReply struct {
-}
-
-var duelistRemoveFromParty = troupe.Method[duelistRemoveFromPartyArgs, duelistRemoveFromPartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RemoveFromParty",
-		Number:   9,
-		Access:   troupe.AccessClient,
-		ArgNames: []string{"member"},
-	},
-	Invoke:      duelistInvokeRemoveFromParty,
-	AppendArgs:  duelistRemoveFromPartyAppendArgs,
-	ParseArgs:   duelistRemoveFromPartyParseArgs,
-	AppendReply: duelistRemoveFromPartyAppendReply,
-	ParseReply:  duelistRemoveFromPartyParseReply,
-}
-
-func duelistInvokeRemoveFromParty(ctx context.Context, self any, args *duelistRemoveFromPartyArgs, _ *duelistRemoveFromPartyReply) (err error) {
-	err = self.(duelistHandlers).RemoveFromParty(ctx, args.Member)
-	return err
-}
-
-type duelistMatchmakingArgs struct {
-	E matchmaking.Event `troupe:"1"`
-}
-
-type duelistMatchmakingReply struct {
-}
-
-var duelistMatchmaking = troupe.Method[duelistMatchmakingArgs, duelistMatchmakingReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Matchmaking",
-		Number:   10,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"e"},
-	},
-	Invoke:      duelistInvokeMatchmaking,
-	AppendArgs:  duelistMatchmakingAppendArgs,
-	ParseArgs:   duelistMatchmakingParseArgs,
-	AppendReply: duelistMatchmakingAppendReply,
-	ParseReply:  duelistMatchmakingParseReply,
-}
-
-func duelistInvokeMatchmaking(ctx context.Context, self any, args *duelistMatchmakingArgs, _ *duelistMatchmakingReply) (err error) {
-	err = self.(duelistHandlers).Matchmaking(ctx, args.E)
-	return err
-}
-
-type duelistAbortRoomArgs struct {
-}
-
-type duelistAbortRoomReply struct {
-}
-
-var duelistAbortRoom = troupe.Method[duelistAbortRoomArgs, duelistAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  11,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      duelistInvokeAbortRoom,
-	AppendArgs:  duelistAbortRoomAppendArgs,
-	ParseArgs:   duelistAbortRoomParseArgs,
-	AppendReply: duelistAbortRoomAppendReply,
-	ParseReply:  duelistAbortRoomParseReply,
-}
-
-func duelistInvokeAbortRoom(ctx context.Context, self any, _ *duelistAbortRoomArgs, _ *duelistAbortRoomReply) (err error) {
-	err = self.(duelistHandlers).AbortRoom(ctx)
-	return err
-}
+var duelistAbortRoom = troupe.InheritedMethod{Number: 11, New: roomwire.NewPlayerAbortRoom}
 
 func duelistBorrowAppendArgs(b []byte, m *duelistBorrowArgs) []byte {
 	if m.Amount != 0 {
@@ -617,939 +311,6 @@ func duelistBorrowParseArgs(b []byte, m *duelistBorrowArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("duelistBorrowArgs 1:Amount", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistBorrowAppendReply(b []byte, _ *duelistBorrowReply) []byte {
-	return b
-}
-
-func duelistBorrowParseReply(b []byte, m *duelistBorrowReply) error {
-	*m = duelistBorrowReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistBorrowReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistRoomCallAppendArgs(b []byte, m *duelistRoomCallArgs) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	return b
-}
-
-func duelistRoomCallParseArgs(b []byte, m *duelistRoomCallArgs) error {
-	*m = duelistRoomCallArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("duelistRoomCallArgs 1:Kind 2:Method 3:Args", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistRoomCallAppendReply(b []byte, m *duelistRoomCallReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func duelistRoomCallParseReply(b []byte, m *duelistRoomCallReply) error {
-	*m = duelistRoomCallReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("duelistRoomCallReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistRoomSendAppendArgs(b []byte, m *duelistRoomSendArgs) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	return b
-}
-
-func duelistRoomSendParseArgs(b []byte, m *duelistRoomSendArgs) error {
-	*m = duelistRoomSendArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("duelistRoomSendArgs 1:Kind 2:Method 3:Args", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistRoomSendAppendReply(b []byte, _ *duelistRoomSendReply) []byte {
-	return b
-}
-
-func duelistRoomSendParseReply(b []byte, m *duelistRoomSendReply) error {
-	*m = duelistRoomSendReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistRoomSendReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistSessionAppendArgs(b []byte, m *duelistSessionArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func duelistSessionParseArgs(b []byte, m *duelistSessionArgs) error {
-	*m = duelistSessionArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // E
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
-					return wire.InField("duelistSessionArgs.E", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("duelistSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistSessionAppendReply(b []byte, _ *duelistSessionReply) []byte {
-	return b
-}
-
-func duelistSessionParseReply(b []byte, m *duelistSessionReply) error {
-	*m = duelistSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistSessionReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistLeaveAppendArgs(b []byte, _ *duelistLeaveArgs) []byte {
-	return b
-}
-
-func duelistLeaveParseArgs(b []byte, m *duelistLeaveArgs) error {
-	*m = duelistLeaveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistLeaveArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistLeaveAppendReply(b []byte, _ *duelistLeaveReply) []byte {
-	return b
-}
-
-func duelistLeaveParseReply(b []byte, m *duelistLeaveReply) error {
-	*m = duelistLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistEraseAppendArgs(b []byte, _ *duelistEraseArgs) []byte {
-	return b
-}
-
-func duelistEraseParseArgs(b []byte, m *duelistEraseArgs) error {
-	*m = duelistEraseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistEraseArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistEraseAppendReply(b []byte, _ *duelistEraseReply) []byte {
-	return b
-}
-
-func duelistEraseParseReply(b []byte, m *duelistEraseReply) error {
-	*m = duelistEraseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistEraseReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistRoomMessageAppendArgs(b []byte, m *duelistRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func duelistRoomMessageParseArgs(b []byte, m *duelistRoomMessageArgs) error {
-	*m = duelistRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("duelistRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistRoomMessageAppendReply(b []byte, m *duelistRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func duelistRoomMessageParseReply(b []byte, m *duelistRoomMessageReply) error {
-	*m = duelistRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("duelistRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistCreatePartyAppendArgs(b []byte, _ *duelistCreatePartyArgs) []byte {
-	return b
-}
-
-func duelistCreatePartyParseArgs(b []byte, m *duelistCreatePartyArgs) error {
-	*m = duelistCreatePartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistCreatePartyArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistCreatePartyAppendReply(b []byte, m *duelistCreatePartyReply) []byte {
-	if m.Code != "" {
-		b = wire.PutString(b, 0xa, m.Code)
-	}
-	return b
-}
-
-func duelistCreatePartyParseReply(b []byte, m *duelistCreatePartyReply) error {
-	*m = duelistCreatePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("duelistCreatePartyReply 1:Code", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistJoinPartyAppendArgs(b []byte, m *duelistJoinPartyArgs) []byte {
-	if m.Code != "" {
-		b = wire.PutString(b, 0xa, m.Code)
-	}
-	return b
-}
-
-func duelistJoinPartyParseArgs(b []byte, m *duelistJoinPartyArgs) error {
-	*m = duelistJoinPartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("duelistJoinPartyArgs 1:Code", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistJoinPartyAppendReply(b []byte, _ *duelistJoinPartyReply) []byte {
-	return b
-}
-
-func duelistJoinPartyParseReply(b []byte, m *duelistJoinPartyReply) error {
-	*m = duelistJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistLeavePartyAppendArgs(b []byte, _ *duelistLeavePartyArgs) []byte {
-	return b
-}
-
-func duelistLeavePartyParseArgs(b []byte, m *duelistLeavePartyArgs) error {
-	*m = duelistLeavePartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistLeavePartyArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistLeavePartyAppendReply(b []byte, _ *duelistLeavePartyReply) []byte {
-	return b
-}
-
-func duelistLeavePartyParseReply(b []byte, m *duelistLeavePartyReply) error {
-	*m = duelistLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistRemoveFromPartyAppendArgs(b []byte, m *duelistRemoveFromPartyArgs) []byte {
-	if m.Member != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Member))
-	}
-	return b
-}
-
-func duelistRemoveFromPartyParseArgs(b []byte, m *duelistRemoveFromPartyArgs) error {
-	*m = duelistRemoveFromPartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Member
-			m.Member = int32(v)
-			if uint64(m.Member) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("duelistRemoveFromPartyArgs 1:Member", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistRemoveFromPartyAppendReply(b []byte, _ *duelistRemoveFromPartyReply) []byte {
-	return b
-}
-
-func duelistRemoveFromPartyParseReply(b []byte, m *duelistRemoveFromPartyReply) error {
-	*m = duelistRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistMatchmakingAppendArgs(b []byte, m *duelistMatchmakingArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendmatchmakingEvent(b, &m.E, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func duelistMatchmakingParseArgs(b []byte, m *duelistMatchmakingArgs) error {
-	*m = duelistMatchmakingArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // E
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsematchmakingEvent(content, &m.E, 2); err != nil {
-					return wire.InField("duelistMatchmakingArgs.E", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("duelistMatchmakingArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistMatchmakingAppendReply(b []byte, _ *duelistMatchmakingReply) []byte {
-	return b
-}
-
-func duelistMatchmakingParseReply(b []byte, m *duelistMatchmakingReply) error {
-	*m = duelistMatchmakingReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistMatchmakingReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistAbortRoomAppendArgs(b []byte, _ *duelistAbortRoomArgs) []byte {
-	return b
-}
-
-func duelistAbortRoomParseArgs(b []byte, m *duelistAbortRoomArgs) error {
-	*m = duelistAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func duelistAbortRoomAppendReply(b []byte, _ *duelistAbortRoomReply) []byte {
-	return b
-}
-
-func duelistAbortRoomParseReply(b []byte, m *duelistAbortRoomReply) error {
-	*m = duelistAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("duelistAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendmatchmakingEvent(b []byte, m *matchmaking.Event, _ int) []byte {
-	if m.Kind != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Kind))
-	}
-	if m.Ticket != "" {
-		b = wire.PutString(b, 0x12, m.Ticket)
-	}
-	if m.Match != "" {
-		b = wire.PutString(b, 0x1a, m.Match)
-	}
-	if m.Seat != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Seat))
-	}
-	return b
-}
-
-func troupeParsematchmakingEvent(b []byte, m *matchmaking.Event, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Kind
-			m.Kind = int32(v)
-			if uint64(m.Kind) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Ticket
-			m.Ticket, i = wire.StringAt(b, i)
-		case 0x1a: // Match
-			m.Match, i = wire.StringAt(b, i)
-		case 0x20: // Seat
-			m.Seat = int32(v)
-			if uint64(m.Seat) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("matchmakingEvent 1:Kind 2:Ticket 3:Match 4:Seat", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

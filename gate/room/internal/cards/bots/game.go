@@ -25,7 +25,7 @@ func NewCasinoClient(session *client.Client) CasinoClient { return CasinoClient{
 //
 // Bet moves an amount to the pot.
 func (r CasinoClient) Bet(ctx context.Context, amount int64) error {
-	_, err := troupeCallCommand(ctx, r.session, "casino", 5, casinoBetAppendArgs(nil, &casinoBetArgs{Amount: amount}), casinoBetParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "casino", 5, casinoBetAppendArgs(nil, &casinoBetArgs{Amount: amount}), wire.ParseEmpty)
 	return err
 }
 
@@ -36,9 +36,6 @@ func (r CasinoClient) SendBet(amount int64) error {
 
 type casinoBetArgs struct {
 	Amount int64 `troupe:"2"`
-}
-
-type casinoBetReply struct {
 }
 
 // PlayerClient calls actors of kind "player". Its methods return the
@@ -62,13 +59,13 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerClient) Leave(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 2, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 2, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeave sends a one-way message to Player.Leave without waiting.
 func (r PlayerClient) SendLeave() error {
-	return r.session.SendRoute(r.route, 2, playerLeaveAppendArgs(nil, &playerLeaveArgs{}))
+	return r.session.SendRoute(r.route, 2, nil)
 }
 
 // CreateParty calls the handler Player.CreateParty and waits for its reply.
@@ -78,13 +75,13 @@ func (r PlayerClient) SendLeave() error {
 //
 // CreateParty fails with ErrTooManyAttempts.
 func (r PlayerClient) CreateParty(ctx context.Context) (string, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 5, playerCreatePartyAppendArgs, playerCreatePartyParseReply, playerCreatePartyArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 5, wire.AppendEmpty, playerCreatePartyParseReply, wire.Empty{})
 	return reply.Code, err
 }
 
 // SendCreateParty sends a one-way message to Player.CreateParty without waiting.
 func (r PlayerClient) SendCreateParty() error {
-	return r.session.SendRoute(r.route, 5, playerCreatePartyAppendArgs(nil, &playerCreatePartyArgs{}))
+	return r.session.SendRoute(r.route, 5, nil)
 }
 
 // JoinParty calls the handler Player.JoinParty and waits for its reply.
@@ -94,7 +91,7 @@ func (r PlayerClient) SendCreateParty() error {
 //
 // JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r PlayerClient) JoinParty(ctx context.Context, code string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 6, playerJoinPartyAppendArgs, playerJoinPartyParseReply, playerJoinPartyArgs{Code: code})
+	_, err := client.Invoke(ctx, r.session, r.route, 6, playerJoinPartyAppendArgs, wire.ParseEmpty, playerJoinPartyArgs{Code: code})
 	return err
 }
 
@@ -107,13 +104,13 @@ func (r PlayerClient) SendJoinParty(code string) error {
 //
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
 func (r PlayerClient) LeaveParty(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 7, playerLeavePartyAppendArgs, playerLeavePartyParseReply, playerLeavePartyArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 7, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
 func (r PlayerClient) SendLeaveParty() error {
-	return r.session.SendRoute(r.route, 7, playerLeavePartyAppendArgs(nil, &playerLeavePartyArgs{}))
+	return r.session.SendRoute(r.route, 7, nil)
 }
 
 // RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
@@ -123,7 +120,7 @@ func (r PlayerClient) SendLeaveParty() error {
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r PlayerClient) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 8, playerRemoveFromPartyAppendArgs, playerRemoveFromPartyParseReply, playerRemoveFromPartyArgs{Member: member})
+	_, err := client.Invoke(ctx, r.session, r.route, 8, playerRemoveFromPartyAppendArgs, wire.ParseEmpty, playerRemoveFromPartyArgs{Member: member})
 	return err
 }
 
@@ -136,20 +133,20 @@ func (r PlayerClient) SendRemoveFromParty(member int32) error {
 //
 // Gamble joins or opens a Casino.
 func (r PlayerClient) Gamble(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 19, playerGambleAppendArgs, playerGambleParseReply, playerGambleArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 19, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendGamble sends a one-way message to Player.Gamble without waiting.
 func (r PlayerClient) SendGamble() error {
-	return r.session.SendRoute(r.route, 19, playerGambleAppendArgs(nil, &playerGambleArgs{}))
+	return r.session.SendRoute(r.route, 19, nil)
 }
 
 // Sit calls the handler Player.Sit and waits for its reply.
 //
 // Sit joins a room by its key.
 func (r PlayerClient) Sit(ctx context.Context, kind string, key string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 20, playerSitAppendArgs, playerSitParseReply, playerSitArgs{Kind: kind, Key: key})
+	_, err := client.Invoke(ctx, r.session, r.route, 20, playerSitAppendArgs, wire.ParseEmpty, playerSitArgs{Kind: kind, Key: key})
 	return err
 }
 
@@ -162,18 +159,18 @@ func (r PlayerClient) SendSit(kind string, key string) error {
 //
 // Casinos lists the rooms of Gamble.
 func (r PlayerClient) Casinos(ctx context.Context) ([]Listing, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 21, playerCasinosAppendArgs, playerCasinosParseReply, playerCasinosArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 21, wire.AppendEmpty, playerCasinosParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendCasinos sends a one-way message to Player.Casinos without waiting.
 func (r PlayerClient) SendCasinos() error {
-	return r.session.SendRoute(r.route, 21, playerCasinosAppendArgs(nil, &playerCasinosArgs{}))
+	return r.session.SendRoute(r.route, 21, nil)
 }
 
 // Host calls the handler Player.Host and waits for its reply.
 func (r PlayerClient) Host(ctx context.Context, rounds int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 22, playerHostAppendArgs, playerHostParseReply, playerHostArgs{Rounds: rounds})
+	_, err := client.Invoke(ctx, r.session, r.route, 22, playerHostAppendArgs, wire.ParseEmpty, playerHostArgs{Rounds: rounds})
 	return err
 }
 
@@ -184,7 +181,7 @@ func (r PlayerClient) SendHost(rounds int32) error {
 
 // Accept calls the handler Player.Accept and waits for its reply.
 func (r PlayerClient) Accept(ctx context.Context, code string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 23, playerAcceptAppendArgs, playerAcceptParseReply, playerAcceptArgs{Code: code})
+	_, err := client.Invoke(ctx, r.session, r.route, 23, playerAcceptAppendArgs, wire.ParseEmpty, playerAcceptArgs{Code: code})
 	return err
 }
 
@@ -197,7 +194,7 @@ func (r PlayerClient) SendAccept(code string) error {
 //
 // Play searches in a queue, whose name is the kind of its rooms.
 func (r PlayerClient) Play(ctx context.Context, queue string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 11, playerPlayAppendArgs, playerPlayParseReply, playerPlayArgs{Queue: queue})
+	_, err := client.Invoke(ctx, r.session, r.route, 11, playerPlayAppendArgs, wire.ParseEmpty, playerPlayArgs{Queue: queue})
 	return err
 }
 
@@ -210,7 +207,7 @@ func (r PlayerClient) SendPlay(queue string) error {
 //
 // Private opens a room for the player's party.
 func (r PlayerClient) Private(ctx context.Context, kind string, mode string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 12, playerPrivateAppendArgs, playerPrivateParseReply, playerPrivateArgs{Kind: kind, Mode: mode})
+	_, err := client.Invoke(ctx, r.session, r.route, 12, playerPrivateAppendArgs, wire.ParseEmpty, playerPrivateArgs{Kind: kind, Mode: mode})
 	return err
 }
 
@@ -223,7 +220,7 @@ func (r PlayerClient) SendPrivate(kind string, mode string) error {
 //
 // Challenge opens a table for the player and another one.
 func (r PlayerClient) Challenge(ctx context.Context, key string, other int64) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 13, playerChallengeAppendArgs, playerChallengeParseReply, playerChallengeArgs{Key: key, Other: other})
+	_, err := client.Invoke(ctx, r.session, r.route, 13, playerChallengeAppendArgs, wire.ParseEmpty, playerChallengeArgs{Key: key, Other: other})
 	return err
 }
 
@@ -236,22 +233,13 @@ func (r PlayerClient) SendChallenge(key string, other int64) error {
 //
 // Look shows a room to the player.
 func (r PlayerClient) Look(ctx context.Context, kind string, key string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 14, playerLookAppendArgs, playerLookParseReply, playerLookArgs{Kind: kind, Key: key})
+	_, err := client.Invoke(ctx, r.session, r.route, 14, playerLookAppendArgs, wire.ParseEmpty, playerLookArgs{Kind: kind, Key: key})
 	return err
 }
 
 // SendLook sends a one-way message to Player.Look without waiting.
 func (r PlayerClient) SendLook(kind string, key string) error {
 	return r.session.SendRoute(r.route, 14, playerLookAppendArgs(nil, &playerLookArgs{Kind: kind, Key: key}))
-}
-
-type playerLeaveArgs struct {
-}
-
-type playerLeaveReply struct {
-}
-
-type playerCreatePartyArgs struct {
 }
 
 type playerCreatePartyReply struct {
@@ -262,37 +250,13 @@ type playerJoinPartyArgs struct {
 	Code string `troupe:"1"`
 }
 
-type playerJoinPartyReply struct {
-}
-
-type playerLeavePartyArgs struct {
-}
-
-type playerLeavePartyReply struct {
-}
-
 type playerRemoveFromPartyArgs struct {
 	Member int32 `troupe:"1"`
-}
-
-type playerRemoveFromPartyReply struct {
-}
-
-type playerGambleArgs struct {
-}
-
-type playerGambleReply struct {
 }
 
 type playerSitArgs struct {
 	Kind string `troupe:"1"`
 	Key  string `troupe:"2"`
-}
-
-type playerSitReply struct {
-}
-
-type playerCasinosArgs struct {
 }
 
 type playerCasinosReply struct {
@@ -303,21 +267,12 @@ type playerHostArgs struct {
 	Rounds int32 `troupe:"1"`
 }
 
-type playerHostReply struct {
-}
-
 type playerAcceptArgs struct {
 	Code string `troupe:"1"`
 }
 
-type playerAcceptReply struct {
-}
-
 type playerPlayArgs struct {
 	Queue string `troupe:"1"`
-}
-
-type playerPlayReply struct {
 }
 
 type playerPrivateArgs struct {
@@ -325,23 +280,14 @@ type playerPrivateArgs struct {
 	Mode string `troupe:"2"`
 }
 
-type playerPrivateReply struct {
-}
-
 type playerChallengeArgs struct {
 	Key   string `troupe:"1"`
 	Other int64  `troupe:"2"`
 }
 
-type playerChallengeReply struct {
-}
-
 type playerLookArgs struct {
 	Kind string `troupe:"1"`
 	Key  string `troupe:"2"`
-}
-
-type playerLookReply struct {
 }
 
 // QuizClient sends commands to the player's current room, which must be of kind "quiz".
@@ -355,7 +301,7 @@ func NewQuizClient(session *client.Client) QuizClient { return QuizClient{sessio
 
 // SetReady calls the handler Quiz.SetReady and waits for its reply.
 func (r QuizClient) SetReady(ctx context.Context, ready bool) error {
-	_, err := troupeCallCommand(ctx, r.session, "quiz", 4, quizSetReadyAppendArgs(nil, &quizSetReadyArgs{Ready: ready}), quizSetReadyParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "quiz", 4, quizSetReadyAppendArgs(nil, &quizSetReadyArgs{Ready: ready}), wire.ParseEmpty)
 	return err
 }
 
@@ -366,18 +312,18 @@ func (r QuizClient) SendSetReady(ready bool) error {
 
 // Begin calls the handler Quiz.Begin and waits for its reply.
 func (r QuizClient) Begin(ctx context.Context) error {
-	_, err := troupeCallCommand(ctx, r.session, "quiz", 5, quizBeginAppendArgs(nil, &quizBeginArgs{}), quizBeginParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "quiz", 5, nil, wire.ParseEmpty)
 	return err
 }
 
 // SendBegin sends a one-way message to Quiz.Begin without waiting.
 func (r QuizClient) SendBegin() error {
-	return troupeSendCommand(r.session, "quiz", 5, quizBeginAppendArgs(nil, &quizBeginArgs{}))
+	return troupeSendCommand(r.session, "quiz", 5, nil)
 }
 
 // Kick calls the handler Quiz.Kick and waits for its reply.
 func (r QuizClient) Kick(ctx context.Context, other int32, joins int32) error {
-	_, err := troupeCallCommand(ctx, r.session, "quiz", 6, quizKickAppendArgs(nil, &quizKickArgs{Other: other, Joins: joins}), quizKickParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "quiz", 6, quizKickAppendArgs(nil, &quizKickArgs{Other: other, Joins: joins}), wire.ParseEmpty)
 	return err
 }
 
@@ -390,21 +336,9 @@ type quizSetReadyArgs struct {
 	Ready bool `troupe:"2"`
 }
 
-type quizSetReadyReply struct {
-}
-
-type quizBeginArgs struct {
-}
-
-type quizBeginReply struct {
-}
-
 type quizKickArgs struct {
 	Other int32 `troupe:"2"`
 	Joins int32 `troupe:"3"`
-}
-
-type quizKickReply struct {
 }
 
 // RaceClient sends commands to the player's current room, which must be of kind "race".
@@ -420,7 +354,7 @@ func NewRaceClient(session *client.Client) RaceClient { return RaceClient{sessio
 //
 // Drive sets the speed of the caller's car.
 func (r RaceClient) Drive(ctx context.Context, speed float32) error {
-	_, err := troupeCallCommand(ctx, r.session, "race", 4, raceDriveAppendArgs(nil, &raceDriveArgs{Speed: speed}), raceDriveParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "race", 4, raceDriveAppendArgs(nil, &raceDriveArgs{Speed: speed}), wire.ParseEmpty)
 	return err
 }
 
@@ -433,7 +367,7 @@ func (r RaceClient) SendDrive(speed float32) error {
 //
 // Bump removes a player. It panics for a seat that does not exist.
 func (r RaceClient) Bump(ctx context.Context, other int32) error {
-	_, err := troupeCallCommand(ctx, r.session, "race", 5, raceBumpAppendArgs(nil, &raceBumpArgs{Other: other}), raceBumpParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "race", 5, raceBumpAppendArgs(nil, &raceBumpArgs{Other: other}), wire.ParseEmpty)
 	return err
 }
 
@@ -446,33 +380,33 @@ func (r RaceClient) SendBump(other int32) error {
 //
 // Quit ends the race.
 func (r RaceClient) Quit(ctx context.Context) error {
-	_, err := troupeCallCommand(ctx, r.session, "race", 6, raceQuitAppendArgs(nil, &raceQuitArgs{}), raceQuitParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "race", 6, nil, wire.ParseEmpty)
 	return err
 }
 
 // SendQuit sends a one-way message to Race.Quit without waiting.
 func (r RaceClient) SendQuit() error {
-	return troupeSendCommand(r.session, "race", 6, raceQuitAppendArgs(nil, &raceQuitArgs{}))
+	return troupeSendCommand(r.session, "race", 6, nil)
 }
 
 // Fail calls the handler Race.Fail and waits for its reply.
 //
 // Fail changes everything that it can, and is then rolled back.
 func (r RaceClient) Fail(ctx context.Context) error {
-	_, err := troupeCallCommand(ctx, r.session, "race", 7, raceFailAppendArgs(nil, &raceFailArgs{}), raceFailParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "race", 7, nil, wire.ParseEmpty)
 	return err
 }
 
 // SendFail sends a one-way message to Race.Fail without waiting.
 func (r RaceClient) SendFail() error {
-	return troupeSendCommand(r.session, "race", 7, raceFailAppendArgs(nil, &raceFailArgs{}))
+	return troupeSendCommand(r.session, "race", 7, nil)
 }
 
 // Load calls the handler Race.Load and waits for its reply.
 //
 // Load makes the state larger.
 func (r RaceClient) Load(ctx context.Context, bytes int32) error {
-	_, err := troupeCallCommand(ctx, r.session, "race", 8, raceLoadAppendArgs(nil, &raceLoadArgs{Bytes: bytes}), raceLoadParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "race", 8, raceLoadAppendArgs(nil, &raceLoadArgs{Bytes: bytes}), wire.ParseEmpty)
 	return err
 }
 
@@ -485,33 +419,12 @@ type raceDriveArgs struct {
 	Speed float32 `troupe:"2"`
 }
 
-type raceDriveReply struct {
-}
-
 type raceBumpArgs struct {
 	Other int32 `troupe:"2"`
 }
 
-type raceBumpReply struct {
-}
-
-type raceQuitArgs struct {
-}
-
-type raceQuitReply struct {
-}
-
-type raceFailArgs struct {
-}
-
-type raceFailReply struct {
-}
-
 type raceLoadArgs struct {
 	Bytes int32 `troupe:"2"`
-}
-
-type raceLoadReply struct {
 }
 
 // RingClient sends commands to the player's current room, which must be of kind "ring".
@@ -527,7 +440,7 @@ func NewRingClient(session *client.Client) RingClient { return RingClient{sessio
 //
 // Punch is an ordinary command.
 func (r RingClient) Punch(ctx context.Context, n int32) error {
-	_, err := troupeCallCommand(ctx, r.session, "ring", 4, ringPunchAppendArgs(nil, &ringPunchArgs{N: n}), ringPunchParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "ring", 4, ringPunchAppendArgs(nil, &ringPunchArgs{N: n}), wire.ParseEmpty)
 	return err
 }
 
@@ -540,7 +453,7 @@ func (r RingClient) SendPunch(n int32) error {
 //
 // Kick is another one.
 func (r RingClient) Kick(ctx context.Context, n int32) error {
-	_, err := troupeCallCommand(ctx, r.session, "ring", 5, ringKickAppendArgs(nil, &ringKickArgs{N: n}), ringKickParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "ring", 5, ringKickAppendArgs(nil, &ringKickArgs{N: n}), wire.ParseEmpty)
 	return err
 }
 
@@ -553,7 +466,7 @@ func (r RingClient) SendKick(n int32) error {
 //
 // Throw is an atomic command.
 func (r RingClient) Throw(ctx context.Context, n int32) error {
-	_, err := troupeCallCommand(ctx, r.session, "ring", 6, ringThrowAppendArgs(nil, &ringThrowArgs{N: n}), ringThrowParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "ring", 6, ringThrowAppendArgs(nil, &ringThrowArgs{N: n}), wire.ParseEmpty)
 	return err
 }
 
@@ -566,21 +479,12 @@ type ringPunchArgs struct {
 	N int32 `troupe:"2"`
 }
 
-type ringPunchReply struct {
-}
-
 type ringKickArgs struct {
 	N int32 `troupe:"2"`
 }
 
-type ringKickReply struct {
-}
-
 type ringThrowArgs struct {
 	N int32 `troupe:"2"`
-}
-
-type ringThrowReply struct {
 }
 
 // TableClient sends commands to the player's current room, which must be of kind "table".
@@ -821,52 +725,6 @@ func casinoBetAppendArgs(b []byte, m *casinoBetArgs) []byte {
 	return b
 }
 
-func casinoBetParseReply(b []byte, m *casinoBetReply) error {
-	*m = casinoBetReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("casinoBetReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
-	return b
-}
-
 func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
 	*m = playerCreatePartyReply{}
 	if len(b) > wire.MaxBytes {
@@ -895,95 +753,11 @@ func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
 	return b
 }
 
-func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
-	*m = playerJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
-	return b
-}
-
-func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
-	*m = playerLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
 	if m.Member != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Member))
 	}
 	return b
-}
-
-func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
-	*m = playerRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerGambleAppendArgs(b []byte, _ *playerGambleArgs) []byte {
-	return b
-}
-
-func playerGambleParseReply(b []byte, m *playerGambleReply) error {
-	*m = playerGambleReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerGambleReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func playerSitAppendArgs(b []byte, m *playerSitArgs) []byte {
@@ -993,29 +767,6 @@ func playerSitAppendArgs(b []byte, m *playerSitArgs) []byte {
 	if m.Key != "" {
 		b = wire.PutString(b, 0x12, m.Key)
 	}
-	return b
-}
-
-func playerSitParseReply(b []byte, m *playerSitReply) error {
-	*m = playerSitReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSitReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCasinosAppendArgs(b []byte, _ *playerCasinosArgs) []byte {
 	return b
 }
 
@@ -1057,25 +808,6 @@ func playerHostAppendArgs(b []byte, m *playerHostArgs) []byte {
 	return b
 }
 
-func playerHostParseReply(b []byte, m *playerHostReply) error {
-	*m = playerHostReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerHostReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerAcceptAppendArgs(b []byte, m *playerAcceptArgs) []byte {
 	if m.Code != "" {
 		b = wire.PutString(b, 0xa, m.Code)
@@ -1083,49 +815,11 @@ func playerAcceptAppendArgs(b []byte, m *playerAcceptArgs) []byte {
 	return b
 }
 
-func playerAcceptParseReply(b []byte, m *playerAcceptReply) error {
-	*m = playerAcceptReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAcceptReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
 	if m.Queue != "" {
 		b = wire.PutString(b, 0xa, m.Queue)
 	}
 	return b
-}
-
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func playerPrivateAppendArgs(b []byte, m *playerPrivateArgs) []byte {
@@ -1138,25 +832,6 @@ func playerPrivateAppendArgs(b []byte, m *playerPrivateArgs) []byte {
 	return b
 }
 
-func playerPrivateParseReply(b []byte, m *playerPrivateReply) error {
-	*m = playerPrivateReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPrivateReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerChallengeAppendArgs(b []byte, m *playerChallengeArgs) []byte {
 	if m.Key != "" {
 		b = wire.PutString(b, 0xa, m.Key)
@@ -1165,25 +840,6 @@ func playerChallengeAppendArgs(b []byte, m *playerChallengeArgs) []byte {
 		b = wire.PutVarint(b, 0x10, uint64(m.Other))
 	}
 	return b
-}
-
-func playerChallengeParseReply(b []byte, m *playerChallengeReply) error {
-	*m = playerChallengeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerChallengeReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func playerLookAppendArgs(b []byte, m *playerLookArgs) []byte {
@@ -1196,72 +852,11 @@ func playerLookAppendArgs(b []byte, m *playerLookArgs) []byte {
 	return b
 }
 
-func playerLookParseReply(b []byte, m *playerLookReply) error {
-	*m = playerLookReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLookReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func quizSetReadyAppendArgs(b []byte, m *quizSetReadyArgs) []byte {
 	if m.Ready {
 		b = append(b, 0x10, 1)
 	}
 	return b
-}
-
-func quizSetReadyParseReply(b []byte, m *quizSetReadyReply) error {
-	*m = quizSetReadyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("quizSetReadyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func quizBeginAppendArgs(b []byte, _ *quizBeginArgs) []byte {
-	return b
-}
-
-func quizBeginParseReply(b []byte, m *quizBeginReply) error {
-	*m = quizBeginReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("quizBeginReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func quizKickAppendArgs(b []byte, m *quizKickArgs) []byte {
@@ -1274,49 +869,11 @@ func quizKickAppendArgs(b []byte, m *quizKickArgs) []byte {
 	return b
 }
 
-func quizKickParseReply(b []byte, m *quizKickReply) error {
-	*m = quizKickReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("quizKickReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func raceDriveAppendArgs(b []byte, m *raceDriveArgs) []byte {
 	if v := math.Float32bits(m.Speed); v != 0 {
 		b = wire.PutFixed32(b, 0x15, v)
 	}
 	return b
-}
-
-func raceDriveParseReply(b []byte, m *raceDriveReply) error {
-	*m = raceDriveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceDriveReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func raceBumpAppendArgs(b []byte, m *raceBumpArgs) []byte {
@@ -1326,95 +883,11 @@ func raceBumpAppendArgs(b []byte, m *raceBumpArgs) []byte {
 	return b
 }
 
-func raceBumpParseReply(b []byte, m *raceBumpReply) error {
-	*m = raceBumpReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceBumpReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceQuitAppendArgs(b []byte, _ *raceQuitArgs) []byte {
-	return b
-}
-
-func raceQuitParseReply(b []byte, m *raceQuitReply) error {
-	*m = raceQuitReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceQuitReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceFailAppendArgs(b []byte, _ *raceFailArgs) []byte {
-	return b
-}
-
-func raceFailParseReply(b []byte, m *raceFailReply) error {
-	*m = raceFailReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceFailReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func raceLoadAppendArgs(b []byte, m *raceLoadArgs) []byte {
 	if m.Bytes != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Bytes))
 	}
 	return b
-}
-
-func raceLoadParseReply(b []byte, m *raceLoadReply) error {
-	*m = raceLoadReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceLoadReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func ringPunchAppendArgs(b []byte, m *ringPunchArgs) []byte {
@@ -1424,25 +897,6 @@ func ringPunchAppendArgs(b []byte, m *ringPunchArgs) []byte {
 	return b
 }
 
-func ringPunchParseReply(b []byte, m *ringPunchReply) error {
-	*m = ringPunchReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("ringPunchReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func ringKickAppendArgs(b []byte, m *ringKickArgs) []byte {
 	if m.N != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.N))
@@ -1450,49 +904,11 @@ func ringKickAppendArgs(b []byte, m *ringKickArgs) []byte {
 	return b
 }
 
-func ringKickParseReply(b []byte, m *ringKickReply) error {
-	*m = ringKickReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("ringKickReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func ringThrowAppendArgs(b []byte, m *ringThrowArgs) []byte {
 	if m.N != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.N))
 	}
 	return b
-}
-
-func ringThrowParseReply(b []byte, m *ringThrowReply) error {
-	*m = ringThrowReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("ringThrowReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func tableLayAppendArgs(b []byte, m *tableLayArgs) []byte {

@@ -32,13 +32,13 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerClient) Leave(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 2, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 2, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeave sends a one-way message to Player.Leave without waiting.
 func (r PlayerClient) SendLeave() error {
-	return r.session.SendRoute(r.route, 2, playerLeaveAppendArgs(nil, &playerLeaveArgs{}))
+	return r.session.SendRoute(r.route, 2, nil)
 }
 
 // CreateParty calls the handler Player.CreateParty and waits for its reply.
@@ -48,13 +48,13 @@ func (r PlayerClient) SendLeave() error {
 //
 // CreateParty fails with ErrTooManyAttempts.
 func (r PlayerClient) CreateParty(ctx context.Context) (string, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 5, playerCreatePartyAppendArgs, playerCreatePartyParseReply, playerCreatePartyArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 5, wire.AppendEmpty, playerCreatePartyParseReply, wire.Empty{})
 	return reply.Code, err
 }
 
 // SendCreateParty sends a one-way message to Player.CreateParty without waiting.
 func (r PlayerClient) SendCreateParty() error {
-	return r.session.SendRoute(r.route, 5, playerCreatePartyAppendArgs(nil, &playerCreatePartyArgs{}))
+	return r.session.SendRoute(r.route, 5, nil)
 }
 
 // JoinParty calls the handler Player.JoinParty and waits for its reply.
@@ -64,7 +64,7 @@ func (r PlayerClient) SendCreateParty() error {
 //
 // JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r PlayerClient) JoinParty(ctx context.Context, code string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 6, playerJoinPartyAppendArgs, playerJoinPartyParseReply, playerJoinPartyArgs{Code: code})
+	_, err := client.Invoke(ctx, r.session, r.route, 6, playerJoinPartyAppendArgs, wire.ParseEmpty, playerJoinPartyArgs{Code: code})
 	return err
 }
 
@@ -77,13 +77,13 @@ func (r PlayerClient) SendJoinParty(code string) error {
 //
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
 func (r PlayerClient) LeaveParty(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 7, playerLeavePartyAppendArgs, playerLeavePartyParseReply, playerLeavePartyArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 7, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
 func (r PlayerClient) SendLeaveParty() error {
-	return r.session.SendRoute(r.route, 7, playerLeavePartyAppendArgs(nil, &playerLeavePartyArgs{}))
+	return r.session.SendRoute(r.route, 7, nil)
 }
 
 // RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
@@ -93,7 +93,7 @@ func (r PlayerClient) SendLeaveParty() error {
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r PlayerClient) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 8, playerRemoveFromPartyAppendArgs, playerRemoveFromPartyParseReply, playerRemoveFromPartyArgs{Member: member})
+	_, err := client.Invoke(ctx, r.session, r.route, 8, playerRemoveFromPartyAppendArgs, wire.ParseEmpty, playerRemoveFromPartyArgs{Member: member})
 	return err
 }
 
@@ -106,7 +106,7 @@ func (r PlayerClient) SendRemoveFromParty(member int32) error {
 //
 // Play searches in a queue, whose name is the kind of its rooms.
 func (r PlayerClient) Play(ctx context.Context, queue string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 11, playerPlayAppendArgs, playerPlayParseReply, playerPlayArgs{Queue: queue})
+	_, err := client.Invoke(ctx, r.session, r.route, 11, playerPlayAppendArgs, wire.ParseEmpty, playerPlayArgs{Queue: queue})
 	return err
 }
 
@@ -119,7 +119,7 @@ func (r PlayerClient) SendPlay(queue string) error {
 //
 // Private opens a room for the player's party.
 func (r PlayerClient) Private(ctx context.Context, kind string, mode string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 12, playerPrivateAppendArgs, playerPrivateParseReply, playerPrivateArgs{Kind: kind, Mode: mode})
+	_, err := client.Invoke(ctx, r.session, r.route, 12, playerPrivateAppendArgs, wire.ParseEmpty, playerPrivateArgs{Kind: kind, Mode: mode})
 	return err
 }
 
@@ -132,7 +132,7 @@ func (r PlayerClient) SendPrivate(kind string, mode string) error {
 //
 // Challenge opens a room for the player and another one.
 func (r PlayerClient) Challenge(ctx context.Context, kind string, key string, other int64) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 13, playerChallengeAppendArgs, playerChallengeParseReply, playerChallengeArgs{Kind: kind, Key: key, Other: other})
+	_, err := client.Invoke(ctx, r.session, r.route, 13, playerChallengeAppendArgs, wire.ParseEmpty, playerChallengeArgs{Kind: kind, Key: key, Other: other})
 	return err
 }
 
@@ -145,7 +145,7 @@ func (r PlayerClient) SendChallenge(kind string, key string, other int64) error 
 //
 // Look shows a room to the player.
 func (r PlayerClient) Look(ctx context.Context, kind string, key string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 14, playerLookAppendArgs, playerLookParseReply, playerLookArgs{Kind: kind, Key: key})
+	_, err := client.Invoke(ctx, r.session, r.route, 14, playerLookAppendArgs, wire.ParseEmpty, playerLookArgs{Kind: kind, Key: key})
 	return err
 }
 
@@ -158,22 +158,13 @@ func (r PlayerClient) SendLook(kind string, key string) error {
 //
 // Idle does nothing, but changes the path of the session's commands.
 func (r PlayerClient) Idle(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 15, playerIdleAppendArgs, playerIdleParseReply, playerIdleArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 15, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendIdle sends a one-way message to Player.Idle without waiting.
 func (r PlayerClient) SendIdle() error {
-	return r.session.SendRoute(r.route, 15, playerIdleAppendArgs(nil, &playerIdleArgs{}))
-}
-
-type playerLeaveArgs struct {
-}
-
-type playerLeaveReply struct {
-}
-
-type playerCreatePartyArgs struct {
+	return r.session.SendRoute(r.route, 15, nil)
 }
 
 type playerCreatePartyReply struct {
@@ -184,35 +175,17 @@ type playerJoinPartyArgs struct {
 	Code string `troupe:"1"`
 }
 
-type playerJoinPartyReply struct {
-}
-
-type playerLeavePartyArgs struct {
-}
-
-type playerLeavePartyReply struct {
-}
-
 type playerRemoveFromPartyArgs struct {
 	Member int32 `troupe:"1"`
-}
-
-type playerRemoveFromPartyReply struct {
 }
 
 type playerPlayArgs struct {
 	Queue string `troupe:"1"`
 }
 
-type playerPlayReply struct {
-}
-
 type playerPrivateArgs struct {
 	Kind string `troupe:"1"`
 	Mode string `troupe:"2"`
-}
-
-type playerPrivateReply struct {
 }
 
 type playerChallengeArgs struct {
@@ -221,21 +194,9 @@ type playerChallengeArgs struct {
 	Other int64  `troupe:"3"`
 }
 
-type playerChallengeReply struct {
-}
-
 type playerLookArgs struct {
 	Kind string `troupe:"1"`
 	Key  string `troupe:"2"`
-}
-
-type playerLookReply struct {
-}
-
-type playerIdleArgs struct {
-}
-
-type playerIdleReply struct {
 }
 
 // RaceClient sends commands to the player's current room, which must be of kind "race".
@@ -251,13 +212,13 @@ func NewRaceClient(session *client.Client) RaceClient { return RaceClient{sessio
 //
 // Step is an ordinary command.
 func (r RaceClient) Step(ctx context.Context) error {
-	_, err := troupeCallCommand(ctx, r.session, "race", 4, raceStepAppendArgs(nil, &raceStepArgs{}), raceStepParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "race", 4, nil, wire.ParseEmpty)
 	return err
 }
 
 // SendStep sends a one-way message to Race.Step without waiting.
 func (r RaceClient) SendStep() error {
-	return troupeSendCommand(r.session, "race", 4, raceStepAppendArgs(nil, &raceStepArgs{}))
+	return troupeSendCommand(r.session, "race", 4, nil)
 }
 
 // Move calls the handler Race.Move and waits for its reply.
@@ -277,7 +238,7 @@ func (r RaceClient) SendMove(number int64) error {
 //
 // Count reports the order of commands.
 func (r RaceClient) Count(ctx context.Context, series int64, index int32) error {
-	_, err := troupeCallCommand(ctx, r.session, "race", 7, raceCountAppendArgs(nil, &raceCountArgs{Series: series, Index: index}), raceCountParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "race", 7, raceCountAppendArgs(nil, &raceCountArgs{Series: series, Index: index}), wire.ParseEmpty)
 	return err
 }
 
@@ -290,19 +251,13 @@ func (r RaceClient) SendCount(series int64, index int32) error {
 //
 // Bump removes the player of the next seat.
 func (r RaceClient) Bump(ctx context.Context) error {
-	_, err := troupeCallCommand(ctx, r.session, "race", 6, raceBumpAppendArgs(nil, &raceBumpArgs{}), raceBumpParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "race", 6, nil, wire.ParseEmpty)
 	return err
 }
 
 // SendBump sends a one-way message to Race.Bump without waiting.
 func (r RaceClient) SendBump() error {
-	return troupeSendCommand(r.session, "race", 6, raceBumpAppendArgs(nil, &raceBumpArgs{}))
-}
-
-type raceStepArgs struct {
-}
-
-type raceStepReply struct {
+	return troupeSendCommand(r.session, "race", 6, nil)
 }
 
 type raceMoveArgs struct {
@@ -318,15 +273,6 @@ type raceCountArgs struct {
 	Index  int32 `troupe:"3"`
 }
 
-type raceCountReply struct {
-}
-
-type raceBumpArgs struct {
-}
-
-type raceBumpReply struct {
-}
-
 // TableClient sends commands to the player's current room, which must be of kind "table".
 // Its methods return the errors of client.Client.Call.
 type TableClient struct {
@@ -340,13 +286,13 @@ func NewTableClient(session *client.Client) TableClient { return TableClient{ses
 //
 // Step is an ordinary command.
 func (r TableClient) Step(ctx context.Context) error {
-	_, err := troupeCallCommand(ctx, r.session, "table", 4, tableStepAppendArgs(nil, &tableStepArgs{}), tableStepParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "table", 4, nil, wire.ParseEmpty)
 	return err
 }
 
 // SendStep sends a one-way message to Table.Step without waiting.
 func (r TableClient) SendStep() error {
-	return troupeSendCommand(r.session, "table", 4, tableStepAppendArgs(nil, &tableStepArgs{}))
+	return troupeSendCommand(r.session, "table", 4, nil)
 }
 
 // Move calls the handler Table.Move and waits for its reply.
@@ -366,19 +312,13 @@ func (r TableClient) SendMove(number int64) error {
 //
 // Count reports the order of commands.
 func (r TableClient) Count(ctx context.Context, series int64, index int32) error {
-	_, err := troupeCallCommand(ctx, r.session, "table", 6, tableCountAppendArgs(nil, &tableCountArgs{Series: series, Index: index}), tableCountParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "table", 6, tableCountAppendArgs(nil, &tableCountArgs{Series: series, Index: index}), wire.ParseEmpty)
 	return err
 }
 
 // SendCount sends a one-way message to Table.Count without waiting.
 func (r TableClient) SendCount(series int64, index int32) error {
 	return troupeSendCommand(r.session, "table", 6, tableCountAppendArgs(nil, &tableCountArgs{Series: series, Index: index}))
-}
-
-type tableStepArgs struct {
-}
-
-type tableStepReply struct {
 }
 
 type tableMoveArgs struct {
@@ -392,9 +332,6 @@ type tableMoveReply struct {
 type tableCountArgs struct {
 	Series int64 `troupe:"2"`
 	Index  int32 `troupe:"3"`
-}
-
-type tableCountReply struct {
 }
 
 // PlayerDataState is what clients see of PlayerData. Receive it with a live.Mirror[PlayerDataState].
@@ -472,33 +409,6 @@ const (
 	Gone    = 2
 )
 
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
-	return b
-}
-
 func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
 	*m = playerCreatePartyReply{}
 	if len(b) > wire.MaxBytes {
@@ -527,48 +437,6 @@ func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
 	return b
 }
 
-func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
-	*m = playerJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
-	return b
-}
-
-func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
-	*m = playerLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
 	if m.Member != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Member))
@@ -576,49 +444,11 @@ func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []b
 	return b
 }
 
-func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
-	*m = playerRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
 	if m.Queue != "" {
 		b = wire.PutString(b, 0xa, m.Queue)
 	}
 	return b
-}
-
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func playerPrivateAppendArgs(b []byte, m *playerPrivateArgs) []byte {
@@ -629,25 +459,6 @@ func playerPrivateAppendArgs(b []byte, m *playerPrivateArgs) []byte {
 		b = wire.PutString(b, 0x12, m.Mode)
 	}
 	return b
-}
-
-func playerPrivateParseReply(b []byte, m *playerPrivateReply) error {
-	*m = playerPrivateReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPrivateReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func playerChallengeAppendArgs(b []byte, m *playerChallengeArgs) []byte {
@@ -663,25 +474,6 @@ func playerChallengeAppendArgs(b []byte, m *playerChallengeArgs) []byte {
 	return b
 }
 
-func playerChallengeParseReply(b []byte, m *playerChallengeReply) error {
-	*m = playerChallengeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerChallengeReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerLookAppendArgs(b []byte, m *playerLookArgs) []byte {
 	if m.Kind != "" {
 		b = wire.PutString(b, 0xa, m.Kind)
@@ -690,71 +482,6 @@ func playerLookAppendArgs(b []byte, m *playerLookArgs) []byte {
 		b = wire.PutString(b, 0x12, m.Key)
 	}
 	return b
-}
-
-func playerLookParseReply(b []byte, m *playerLookReply) error {
-	*m = playerLookReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLookReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerIdleAppendArgs(b []byte, _ *playerIdleArgs) []byte {
-	return b
-}
-
-func playerIdleParseReply(b []byte, m *playerIdleReply) error {
-	*m = playerIdleReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerIdleReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceStepAppendArgs(b []byte, _ *raceStepArgs) []byte {
-	return b
-}
-
-func raceStepParseReply(b []byte, m *raceStepReply) error {
-	*m = raceStepReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceStepReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func raceMoveAppendArgs(b []byte, m *raceMoveArgs) []byte {
@@ -795,71 +522,6 @@ func raceCountAppendArgs(b []byte, m *raceCountArgs) []byte {
 	return b
 }
 
-func raceCountParseReply(b []byte, m *raceCountReply) error {
-	*m = raceCountReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceCountReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func raceBumpAppendArgs(b []byte, _ *raceBumpArgs) []byte {
-	return b
-}
-
-func raceBumpParseReply(b []byte, m *raceBumpReply) error {
-	*m = raceBumpReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("raceBumpReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableStepAppendArgs(b []byte, _ *tableStepArgs) []byte {
-	return b
-}
-
-func tableStepParseReply(b []byte, m *tableStepReply) error {
-	*m = tableStepReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableStepReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func tableMoveAppendArgs(b []byte, m *tableMoveArgs) []byte {
 	if m.Number != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Number))
@@ -896,25 +558,6 @@ func tableCountAppendArgs(b []byte, m *tableCountArgs) []byte {
 		b = wire.PutVarint(b, 0x18, uint64(m.Index))
 	}
 	return b
-}
-
-func tableCountParseReply(b []byte, m *tableCountReply) error {
-	*m = tableCountReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableCountReply", tag, i)
-		}
-	}
-	return nil
 }
 
 // troupeCallCommand calls a command through the player's own actor.

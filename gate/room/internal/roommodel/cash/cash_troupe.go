@@ -10,6 +10,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	room2 "github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/gate/room/roomwire"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/wire"
 )
@@ -44,13 +45,12 @@ func (r MatchRef) With(ctx context.Context) MatchRef {
 // RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
 // place if the room has commands. Games do not call it.
 func (r MatchRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &matchRoomCommand, matchRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &matchRoomCommand, pass, method, args, oneWay)
 }
 
 // SendRoomCommand sends a one-way message to Match.RoomCommand without waiting.
 func (r MatchRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
-	return troupe.Post(r.Handle, &matchRoomCommand, matchRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return roomwire.SendRoomRoomCommand(r.Handle, &matchRoomCommand, pass, method, args, oneWay)
 }
 
 // AbortRoom calls the handler Match.AbortRoom and waits for its reply.
@@ -59,26 +59,24 @@ func (r MatchRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
 func (r MatchRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &matchAbortRoom, matchAbortRoomArgs{})
-	return err
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &matchAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Match.AbortRoom without waiting.
 func (r MatchRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &matchAbortRoom, matchAbortRoomArgs{})
+	return roomwire.SendRoomAbortRoom(r.Handle, &matchAbortRoom)
 }
 
 // RoomMessage calls the handler Match.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r MatchRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &matchRoomMessage, matchRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &matchRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Match.RoomMessage without waiting.
 func (r MatchRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &matchRoomMessage, matchRoomMessageArgs{Data: data})
+	return roomwire.SendRoomRoomMessage(r.Handle, &matchRoomMessage, data)
 }
 
 // matchHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -98,88 +96,13 @@ var matchMethods = []troupe.AnyMethod{&matchRoomCommand, &matchAbortRoom, &match
 // TroupeMethods implements troupe.Dispatcher.
 func (*Match) TroupeMethods() []troupe.AnyMethod { return matchMethods }
 
-type matchRoomCommandArgs struct {
-	Pass   int64  `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-	OneWay bool   `troupe:"4"`
-}
+var matchRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, matchCommands)
+}}
 
-type matchRoomCommandReply struct {
-	Reply []byte `troupe:"1"`
-}
+var matchAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
-var matchRoomCommand = troupe.Method[matchRoomCommandArgs, matchRoomCommandReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomCommand",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"pass", "method", "args", "oneWay"},
-		Secret:   []string{"args"},
-	},
-	Invoke:      matchInvokeRoomCommand,
-	AppendArgs:  matchRoomCommandAppendArgs,
-	ParseArgs:   matchRoomCommandParseArgs,
-	AppendReply: matchRoomCommandAppendReply,
-	ParseReply:  matchRoomCommandParseReply,
-}
-
-func matchInvokeRoomCommand(ctx context.Context, self any, args *matchRoomCommandArgs, reply *matchRoomCommandReply) (err error) {
-	reply.Reply, err = room2.Dispatch(ctx, self, matchCommands, args.Pass, args.Method, args.Args, args.OneWay)
-	return err
-}
-
-type matchAbortRoomArgs struct {
-}
-
-type matchAbortRoomReply struct {
-}
-
-var matchAbortRoom = troupe.Method[matchAbortRoomArgs, matchAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  2,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      matchInvokeAbortRoom,
-	AppendArgs:  matchAbortRoomAppendArgs,
-	ParseArgs:   matchAbortRoomParseArgs,
-	AppendReply: matchAbortRoomAppendReply,
-	ParseReply:  matchAbortRoomParseReply,
-}
-
-func matchInvokeAbortRoom(ctx context.Context, self any, _ *matchAbortRoomArgs, _ *matchAbortRoomReply) (err error) {
-	err = self.(matchHandlers).AbortRoom(ctx)
-	return err
-}
-
-type matchRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type matchRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var matchRoomMessage = troupe.Method[matchRoomMessageArgs, matchRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   3,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      matchInvokeRoomMessage,
-	AppendArgs:  matchRoomMessageAppendArgs,
-	ParseArgs:   matchRoomMessageParseArgs,
-	AppendReply: matchRoomMessageAppendReply,
-	ParseReply:  matchRoomMessageParseReply,
-}
-
-func matchInvokeRoomMessage(ctx context.Context, self any, args *matchRoomMessageArgs, reply *matchRoomMessageReply) (err error) {
-	reply.Reply, err = self.(matchHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
+var matchRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
 
 // matchCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func matchCommands(_ context.Context, _ any, _ room2.Seat, method int32, _ []byte) ([]byte, error) {
@@ -215,26 +138,24 @@ func (r PlayerRef) With(ctx context.Context) PlayerRef {
 //
 // RoomCall passes a command to the player's room, and returns its reply. Generated clients call it.
 func (r PlayerRef) RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerRoomCall, playerRoomCallArgs{Kind: kind, Method: method, Args: args})
-	return reply.Reply, err
+	return roomwire.CallPlayerRoomCall(ctx, r.Handle, &playerRoomCall, kind, method, args)
 }
 
 // SendRoomCall sends a one-way message to Player.RoomCall without waiting.
 func (r PlayerRef) SendRoomCall(kind string, method int32, args []byte) error {
-	return troupe.Post(r.Handle, &playerRoomCall, playerRoomCallArgs{Kind: kind, Method: method, Args: args})
+	return roomwire.SendPlayerRoomCall(r.Handle, &playerRoomCall, kind, method, args)
 }
 
 // RoomSend calls the handler Player.RoomSend and waits for its reply.
 //
 // RoomSend passes a command to the player's room without waiting. Generated clients call it.
 func (r PlayerRef) RoomSend(ctx context.Context, kind string, method int32, args []byte) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerRoomSend, playerRoomSendArgs{Kind: kind, Method: method, Args: args})
-	return err
+	return roomwire.CallPlayerRoomSend(ctx, r.Handle, &playerRoomSend, kind, method, args)
 }
 
 // SendRoomSend sends a one-way message to Player.RoomSend without waiting.
 func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
-	return troupe.Post(r.Handle, &playerRoomSend, playerRoomSendArgs{Kind: kind, Method: method, Args: args})
+	return roomwire.SendPlayerRoomSend(r.Handle, &playerRoomSend, kind, method, args)
 }
 
 // Session calls the handler Player.Session and waits for its reply.
@@ -242,13 +163,12 @@ func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
 // Session receives the events of the gateway. The end of a session ends neither a search nor a seat.
 // Both expire, so a reload of the page is a short absence like any other.
 func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerSession, playerSessionArgs{E: e})
-	return err
+	return roomwire.CallPlayerSession(ctx, r.Handle, &playerSession, e)
 }
 
 // SendSession sends a one-way message to Player.Session without waiting.
 func (r PlayerRef) SendSession(e gate.SessionEvent) error {
-	return troupe.Post(r.Handle, &playerSession, playerSessionArgs{E: e})
+	return roomwire.SendPlayerSession(r.Handle, &playerSession, e)
 }
 
 // Leave calls the handler Player.Leave and waits for its reply.
@@ -257,13 +177,12 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerRef) Leave(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerLeave, playerLeaveArgs{})
-	return err
+	return roomwire.CallPlayerLeave(ctx, r.Handle, &playerLeave)
 }
 
 // SendLeave sends a one-way message to Player.Leave without waiting.
 func (r PlayerRef) SendLeave() error {
-	return troupe.Post(r.Handle, &playerLeave, playerLeaveArgs{})
+	return roomwire.SendPlayerLeave(r.Handle, &playerLeave)
 }
 
 // Erase calls the handler Player.Erase and waits for its reply.
@@ -271,26 +190,24 @@ func (r PlayerRef) SendLeave() error {
 // Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
 // it. A game with other data declares its own Erase, and calls this method last.
 func (r PlayerRef) Erase(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
-	return err
+	return roomwire.CallPlayerErase(ctx, r.Handle, &playerErase)
 }
 
 // SendErase sends a one-way message to Player.Erase without waiting.
 func (r PlayerRef) SendErase() error {
-	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
+	return roomwire.SendPlayerErase(r.Handle, &playerErase)
 }
 
 // RoomMessage calls the handler Player.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r PlayerRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerRoomMessage, playerRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallPlayerRoomMessage(ctx, r.Handle, &playerRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Player.RoomMessage without waiting.
 func (r PlayerRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &playerRoomMessage, playerRoomMessageArgs{Data: data})
+	return roomwire.SendPlayerRoomMessage(r.Handle, &playerRoomMessage, data)
 }
 
 // CreateParty calls the handler Player.CreateParty and waits for its reply.
@@ -300,13 +217,12 @@ func (r PlayerRef) SendRoomMessage(data []byte) error {
 //
 // CreateParty fails with ErrTooManyAttempts.
 func (r PlayerRef) CreateParty(ctx context.Context) (string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerCreateParty, playerCreatePartyArgs{})
-	return reply.Code, err
+	return roomwire.CallPlayerCreateParty(ctx, r.Handle, &playerCreateParty)
 }
 
 // SendCreateParty sends a one-way message to Player.CreateParty without waiting.
 func (r PlayerRef) SendCreateParty() error {
-	return troupe.Post(r.Handle, &playerCreateParty, playerCreatePartyArgs{})
+	return roomwire.SendPlayerCreateParty(r.Handle, &playerCreateParty)
 }
 
 // JoinParty calls the handler Player.JoinParty and waits for its reply.
@@ -316,26 +232,24 @@ func (r PlayerRef) SendCreateParty() error {
 //
 // JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r PlayerRef) JoinParty(ctx context.Context, code string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerJoinParty, playerJoinPartyArgs{Code: code})
-	return err
+	return roomwire.CallPlayerJoinParty(ctx, r.Handle, &playerJoinParty, code)
 }
 
 // SendJoinParty sends a one-way message to Player.JoinParty without waiting.
 func (r PlayerRef) SendJoinParty(code string) error {
-	return troupe.Post(r.Handle, &playerJoinParty, playerJoinPartyArgs{Code: code})
+	return roomwire.SendPlayerJoinParty(r.Handle, &playerJoinParty, code)
 }
 
 // LeaveParty calls the handler Player.LeaveParty and waits for its reply.
 //
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
 func (r PlayerRef) LeaveParty(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerLeaveParty, playerLeavePartyArgs{})
-	return err
+	return roomwire.CallPlayerLeaveParty(ctx, r.Handle, &playerLeaveParty)
 }
 
 // SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
 func (r PlayerRef) SendLeaveParty() error {
-	return troupe.Post(r.Handle, &playerLeaveParty, playerLeavePartyArgs{})
+	return roomwire.SendPlayerLeaveParty(r.Handle, &playerLeaveParty)
 }
 
 // RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
@@ -345,26 +259,24 @@ func (r PlayerRef) SendLeaveParty() error {
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r PlayerRef) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerRemoveFromParty, playerRemoveFromPartyArgs{Member: member})
-	return err
+	return roomwire.CallPlayerRemoveFromParty(ctx, r.Handle, &playerRemoveFromParty, member)
 }
 
 // SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
 func (r PlayerRef) SendRemoveFromParty(member int32) error {
-	return troupe.Post(r.Handle, &playerRemoveFromParty, playerRemoveFromPartyArgs{Member: member})
+	return roomwire.SendPlayerRemoveFromParty(r.Handle, &playerRemoveFromParty, member)
 }
 
 // Matchmaking calls the handler Player.Matchmaking and waits for its reply.
 //
 // Matchmaking receives the events of package matchmaking.
 func (r PlayerRef) Matchmaking(ctx context.Context, e matchmaking.Event) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerMatchmaking, playerMatchmakingArgs{E: e})
-	return err
+	return roomwire.CallPlayerMatchmaking(ctx, r.Handle, &playerMatchmaking, e)
 }
 
 // SendMatchmaking sends a one-way message to Player.Matchmaking without waiting.
 func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
-	return troupe.Post(r.Handle, &playerMatchmaking, playerMatchmakingArgs{E: e})
+	return roomwire.SendPlayerMatchmaking(r.Handle, &playerMatchmaking, e)
 }
 
 // AbortRoom calls the handler Player.AbortRoom and waits for its reply.
@@ -373,13 +285,12 @@ func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
 // room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
 // stake is freed only if the database has that seat.
 func (r PlayerRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
-	return err
+	return roomwire.CallPlayerAbortRoom(ctx, r.Handle, &playerAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Player.AbortRoom without waiting.
 func (r PlayerRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
+	return roomwire.SendPlayerAbortRoom(r.Handle, &playerAbortRoom)
 }
 
 // Sit calls the handler Player.Sit and waits for its reply.
@@ -399,13 +310,13 @@ func (r PlayerRef) SendSit(way string, target string) error {
 //
 // Tables lists the public tables.
 func (r PlayerRef) Tables(ctx context.Context) ([]room2.Listing, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerTables, playerTablesArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerTables, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendTables sends a one-way message to Player.Tables without waiting.
 func (r PlayerRef) SendTables() error {
-	return troupe.Post(r.Handle, &playerTables, playerTablesArgs{})
+	return troupe.Post(r.Handle, &playerTables, wire.Empty{})
 }
 
 // BuyLate calls the handler Player.BuyLate and waits for its reply.
@@ -425,13 +336,13 @@ func (r PlayerRef) SendBuyLate(gold int64, delay time.Duration) error {
 //
 // Play seats the player and its party at a table.
 func (r PlayerRef) Play(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerPlay, playerPlayArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerPlay, wire.Empty{})
 	return err
 }
 
 // SendPlay sends a one-way message to Player.Play without waiting.
 func (r PlayerRef) SendPlay() error {
-	return troupe.Post(r.Handle, &playerPlay, playerPlayArgs{})
+	return troupe.Post(r.Handle, &playerPlay, wire.Empty{})
 }
 
 // BuyChips calls the handler Player.BuyChips and waits for its reply.
@@ -498,331 +409,36 @@ var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerEras
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
 
-type playerRoomCallArgs struct {
-	Kind   string `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-}
+var playerRoomCall = troupe.InheritedMethod{Number: 16382, New: roomwire.NewPlayerRoomCall}
 
-type playerRoomCallReply struct {
-	Reply []byte `troupe:"1"`
-}
+var playerRoomSend = troupe.InheritedMethod{Number: 16383, New: roomwire.NewPlayerRoomSend}
 
-var playerRoomCall = troupe.Method[playerRoomCallArgs, playerRoomCallReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:      "RoomCall",
-		Number:    16382,
-		Access:    troupe.AccessClient,
-		ArgNames:  []string{"kind", "method", "args"},
-		Secret:    []string{"args"},
-		NoHistory: true,
-	},
-	Invoke:      playerInvokeRoomCall,
-	AppendArgs:  playerRoomCallAppendArgs,
-	ParseArgs:   playerRoomCallParseArgs,
-	AppendReply: playerRoomCallAppendReply,
-	ParseReply:  playerRoomCallParseReply,
-}
+var playerSession = troupe.InheritedMethod{Number: 1, New: roomwire.NewPlayerSession}
 
-func playerInvokeRoomCall(ctx context.Context, self any, args *playerRoomCallArgs, reply *playerRoomCallReply) (err error) {
-	reply.Reply, err = self.(playerHandlers).RoomCall(ctx, args.Kind, args.Method, args.Args)
-	return err
-}
+var playerLeave = troupe.InheritedMethod{Number: 2, New: roomwire.NewPlayerLeave}
 
-type playerRoomSendArgs struct {
-	Kind   string `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-}
+var playerErase = troupe.InheritedMethod{Number: 3, New: roomwire.NewPlayerErase}
 
-type playerRoomSendReply struct {
-}
+var playerRoomMessage = troupe.InheritedMethod{Number: 4, New: roomwire.NewPlayerRoomMessage}
 
-var playerRoomSend = troupe.Method[playerRoomSendArgs, playerRoomSendReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:      "RoomSend",
-		Number:    16383,
-		Access:    troupe.AccessClient,
-		ArgNames:  []string{"kind", "method", "args"},
-		Secret:    []string{"args"},
-		NoHistory: true,
-	},
-	Invoke:      playerInvokeRoomSend,
-	AppendArgs:  playerRoomSendAppendArgs,
-	ParseArgs:   playerRoomSendParseArgs,
-	AppendReply: playerRoomSendAppendReply,
-	ParseReply:  playerRoomSendParseReply,
-}
+var playerCreateParty = troupe.InheritedMethod{Number: 5, New: roomwire.NewPlayerCreateParty}
 
-func playerInvokeRoomSend(ctx context.Context, self any, args *playerRoomSendArgs, _ *playerRoomSendReply) (err error) {
-	err = self.(playerHandlers).RoomSend(ctx, args.Kind, args.Method, args.Args)
-	return err
-}
+var playerJoinParty = troupe.InheritedMethod{Number: 6, New: roomwire.NewPlayerJoinParty}
 
-type playerSessionArgs struct {
-	E gate.SessionEvent `troupe:"1"`
-}
+var playerLeaveParty = troupe.InheritedMethod{Number: 7, New: roomwire.NewPlayerLeaveParty}
 
-type playerSessionReply struct {
-}
+var playerRemoveFromParty = troupe.InheritedMethod{Number: 8, New: roomwire.NewPlayerRemoveFromParty}
 
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Session",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"e"},
-	},
-	Invoke:      playerInvokeSession,
-	AppendArgs:  playerSessionAppendArgs,
-	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
-}
+var playerMatchmaking = troupe.InheritedMethod{Number: 9, New: roomwire.NewPlayerMatchmaking}
 
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
-	err = self.(playerHandlers).Session(ctx, args.E)
-	return err
-}
-
-type playerLeaveArgs struct {
-}
-
-type playerLeaveReply struct {
-}
-
-var playerLeave = troupe.Method[playerLeaveArgs, playerLeaveReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Leave",
-		Number: 2,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeLeave,
-	AppendArgs:  playerLeaveAppendArgs,
-	ParseArgs:   playerLeaveParseArgs,
-	AppendReply: playerLeaveAppendReply,
-	ParseReply:  playerLeaveParseReply,
-}
-
-func playerInvokeLeave(ctx context.Context, self any, _ *playerLeaveArgs, _ *playerLeaveReply) (err error) {
-	err = self.(playerHandlers).Leave(ctx)
-	return err
-}
-
-type playerEraseArgs struct {
-}
-
-type playerEraseReply struct {
-}
-
-var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Erase",
-		Number: 3,
-		Access: troupe.AccessServer,
-	},
-	Invoke:      playerInvokeErase,
-	AppendArgs:  playerEraseAppendArgs,
-	ParseArgs:   playerEraseParseArgs,
-	AppendReply: playerEraseAppendReply,
-	ParseReply:  playerEraseParseReply,
-}
-
-func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
-	err = self.(playerHandlers).Erase(ctx)
-	return err
-}
-
-type playerRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type playerRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var playerRoomMessage = troupe.Method[playerRoomMessageArgs, playerRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   4,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      playerInvokeRoomMessage,
-	AppendArgs:  playerRoomMessageAppendArgs,
-	ParseArgs:   playerRoomMessageParseArgs,
-	AppendReply: playerRoomMessageAppendReply,
-	ParseReply:  playerRoomMessageParseReply,
-}
-
-func playerInvokeRoomMessage(ctx context.Context, self any, args *playerRoomMessageArgs, reply *playerRoomMessageReply) (err error) {
-	reply.Reply, err = self.(playerHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
-
-type playerCreatePartyArgs struct {
-}
-
-type playerCreatePartyReply struct {
-	Code string `troupe:"1"`
-}
-
-var playerCreateParty = troupe.Method[playerCreatePartyArgs, playerCreatePartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "CreateParty",
-		Number: 5,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeCreateParty,
-	AppendArgs:  playerCreatePartyAppendArgs,
-	ParseArgs:   playerCreatePartyParseArgs,
-	AppendReply: playerCreatePartyAppendReply,
-	ParseReply:  playerCreatePartyParseReply,
-}
-
-func playerInvokeCreateParty(ctx context.Context, self any, _ *playerCreatePartyArgs, reply *playerCreatePartyReply) (err error) {
-	reply.Code, err = self.(playerHandlers).CreateParty(ctx)
-	return err
-}
-
-type playerJoinPartyArgs struct {
-	Code string `troupe:"1"`
-}
-
-type playerJoinPartyReply struct {
-}
-
-var playerJoinParty = troupe.Method[playerJoinPartyArgs, playerJoinPartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "JoinParty",
-		Number:   6,
-		Access:   troupe.AccessClient,
-		MaxBytes: 256,
-		ArgNames: []string{"code"},
-		Secret:   []string{"code"},
-	},
-	Invoke:      playerInvokeJoinParty,
-	AppendArgs:  playerJoinPartyAppendArgs,
-	ParseArgs:   playerJoinPartyParseArgs,
-	AppendReply: playerJoinPartyAppendReply,
-	ParseReply:  playerJoinPartyParseReply,
-}
-
-func playerInvokeJoinParty(ctx context.Context, self any, args *playerJoinPartyArgs, _ *playerJoinPartyReply) (err error) {
-	err = self.(playerHandlers).JoinParty(ctx, args.Code)
-	return err
-}
-
-type playerLeavePartyArgs struct {
-}
-
-type playerLeavePartyReply struct {
-}
-
-var playerLeaveParty = troupe.Method[playerLeavePartyArgs, playerLeavePartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "LeaveParty",
-		Number: 7,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeLeaveParty,
-	AppendArgs:  playerLeavePartyAppendArgs,
-	ParseArgs:   playerLeavePartyParseArgs,
-	AppendReply: playerLeavePartyAppendReply,
-	ParseReply:  playerLeavePartyParseReply,
-}
-
-func playerInvokeLeaveParty(ctx context.Context, self any, _ *playerLeavePartyArgs, _ *playerLeavePartyReply) (err error) {
-	err = self.(playerHandlers).LeaveParty(ctx)
-	return err
-}
-
-type playerRemoveFromPartyArgs struct {
-	Member int32 `troupe:"1"`
-}
-
-type playerRemoveFromPartyReply struct {
-}
-
-var playerRemoveFromParty = troupe.Method[playerRemoveFromPartyArgs, playerRemoveFromPartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RemoveFromParty",
-		Number:   8,
-		Access:   troupe.AccessClient,
-		ArgNames: []string{"member"},
-	},
-	Invoke:      playerInvokeRemoveFromParty,
-	AppendArgs:  playerRemoveFromPartyAppendArgs,
-	ParseArgs:   playerRemoveFromPartyParseArgs,
-	AppendReply: playerRemoveFromPartyAppendReply,
-	ParseReply:  playerRemoveFromPartyParseReply,
-}
-
-func playerInvokeRemoveFromParty(ctx context.Context, self any, args *playerRemoveFromPartyArgs, _ *playerRemoveFromPartyReply) (err error) {
-	err = self.(playerHandlers).RemoveFromParty(ctx, args.Member)
-	return err
-}
-
-type playerMatchmakingArgs struct {
-	E matchmaking.Event `troupe:"1"`
-}
-
-type playerMatchmakingReply struct {
-}
-
-var playerMatchmaking = troupe.Method[playerMatchmakingArgs, playerMatchmakingReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Matchmaking",
-		Number:   9,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"e"},
-	},
-	Invoke:      playerInvokeMatchmaking,
-	AppendArgs:  playerMatchmakingAppendArgs,
-	ParseArgs:   playerMatchmakingParseArgs,
-	AppendReply: playerMatchmakingAppendReply,
-	ParseReply:  playerMatchmakingParseReply,
-}
-
-func playerInvokeMatchmaking(ctx context.Context, self any, args *playerMatchmakingArgs, _ *playerMatchmakingReply) (err error) {
-	err = self.(playerHandlers).Matchmaking(ctx, args.E)
-	return err
-}
-
-type playerAbortRoomArgs struct {
-}
-
-type playerAbortRoomReply struct {
-}
-
-var playerAbortRoom = troupe.Method[playerAbortRoomArgs, playerAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  10,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      playerInvokeAbortRoom,
-	AppendArgs:  playerAbortRoomAppendArgs,
-	ParseArgs:   playerAbortRoomParseArgs,
-	AppendReply: playerAbortRoomAppendReply,
-	ParseReply:  playerAbortRoomParseReply,
-}
-
-func playerInvokeAbortRoom(ctx context.Context, self any, _ *playerAbortRoomArgs, _ *playerAbortRoomReply) (err error) {
-	err = self.(playerHandlers).AbortRoom(ctx)
-	return err
-}
+var playerAbortRoom = troupe.InheritedMethod{Number: 10, New: roomwire.NewPlayerAbortRoom}
 
 type playerSitArgs struct {
 	Way    string `troupe:"1"`
 	Target string `troupe:"2"`
 }
 
-type playerSitReply struct {
-}
-
-var playerSit = troupe.Method[playerSitArgs, playerSitReply]{
+var playerSit = troupe.Method[playerSitArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Sit",
 		Number:   11,
@@ -832,36 +448,33 @@ var playerSit = troupe.Method[playerSitArgs, playerSitReply]{
 	Invoke:      playerInvokeSit,
 	AppendArgs:  playerSitAppendArgs,
 	ParseArgs:   playerSitParseArgs,
-	AppendReply: playerSitAppendReply,
-	ParseReply:  playerSitParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSit(ctx context.Context, self any, args *playerSitArgs, _ *playerSitReply) (err error) {
+func playerInvokeSit(ctx context.Context, self any, args *playerSitArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Sit(ctx, args.Way, args.Target)
 	return err
-}
-
-type playerTablesArgs struct {
 }
 
 type playerTablesReply struct {
 	R0 []room2.Listing `troupe:"1"`
 }
 
-var playerTables = troupe.Method[playerTablesArgs, playerTablesReply]{
+var playerTables = troupe.Method[wire.Empty, playerTablesReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Tables",
 		Number: 12,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeTables,
-	AppendArgs:  playerTablesAppendArgs,
-	ParseArgs:   playerTablesParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerTablesAppendReply,
 	ParseReply:  playerTablesParseReply,
 }
 
-func playerInvokeTables(ctx context.Context, self any, _ *playerTablesArgs, reply *playerTablesReply) (err error) {
+func playerInvokeTables(ctx context.Context, self any, _ *wire.Empty, reply *playerTablesReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Tables(ctx)
 	return err
 }
@@ -871,10 +484,7 @@ type playerBuyLateArgs struct {
 	Delay time.Duration `troupe:"2"`
 }
 
-type playerBuyLateReply struct {
-}
-
-var playerBuyLate = troupe.Method[playerBuyLateArgs, playerBuyLateReply]{
+var playerBuyLate = troupe.Method[playerBuyLateArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "BuyLate",
 		Number:   13,
@@ -884,35 +494,29 @@ var playerBuyLate = troupe.Method[playerBuyLateArgs, playerBuyLateReply]{
 	Invoke:      playerInvokeBuyLate,
 	AppendArgs:  playerBuyLateAppendArgs,
 	ParseArgs:   playerBuyLateParseArgs,
-	AppendReply: playerBuyLateAppendReply,
-	ParseReply:  playerBuyLateParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeBuyLate(ctx context.Context, self any, args *playerBuyLateArgs, _ *playerBuyLateReply) (err error) {
+func playerInvokeBuyLate(ctx context.Context, self any, args *playerBuyLateArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).BuyLate(ctx, args.Gold, args.Delay)
 	return err
 }
 
-type playerPlayArgs struct {
-}
-
-type playerPlayReply struct {
-}
-
-var playerPlay = troupe.Method[playerPlayArgs, playerPlayReply]{
+var playerPlay = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Play",
 		Number: 14,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokePlay,
-	AppendArgs:  playerPlayAppendArgs,
-	ParseArgs:   playerPlayParseArgs,
-	AppendReply: playerPlayAppendReply,
-	ParseReply:  playerPlayParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokePlay(ctx context.Context, self any, _ *playerPlayArgs, _ *playerPlayReply) (err error) {
+func playerInvokePlay(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Play(ctx)
 	return err
 }
@@ -921,10 +525,7 @@ type playerBuyChipsArgs struct {
 	Gold int64 `troupe:"1"`
 }
 
-type playerBuyChipsReply struct {
-}
-
-var playerBuyChips = troupe.Method[playerBuyChipsArgs, playerBuyChipsReply]{
+var playerBuyChips = troupe.Method[playerBuyChipsArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "BuyChips",
 		Number:   15,
@@ -934,11 +535,11 @@ var playerBuyChips = troupe.Method[playerBuyChipsArgs, playerBuyChipsReply]{
 	Invoke:      playerInvokeBuyChips,
 	AppendArgs:  playerBuyChipsAppendArgs,
 	ParseArgs:   playerBuyChipsParseArgs,
-	AppendReply: playerBuyChipsAppendReply,
-	ParseReply:  playerBuyChipsParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeBuyChips(ctx context.Context, self any, args *playerBuyChipsArgs, _ *playerBuyChipsReply) (err error) {
+func playerInvokeBuyChips(ctx context.Context, self any, args *playerBuyChipsArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).BuyChips(ctx, args.Gold)
 	return err
 }
@@ -947,10 +548,7 @@ type playerSpendArgs struct {
 	Gold int64 `troupe:"1"`
 }
 
-type playerSpendReply struct {
-}
-
-var playerSpend = troupe.Method[playerSpendArgs, playerSpendReply]{
+var playerSpend = troupe.Method[playerSpendArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Spend",
 		Number:   16,
@@ -961,11 +559,11 @@ var playerSpend = troupe.Method[playerSpendArgs, playerSpendReply]{
 	Invoke:      playerInvokeSpend,
 	AppendArgs:  playerSpendAppendArgs,
 	ParseArgs:   playerSpendParseArgs,
-	AppendReply: playerSpendAppendReply,
-	ParseReply:  playerSpendParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSpend(ctx context.Context, self any, args *playerSpendArgs, _ *playerSpendReply) (err error) {
+func playerInvokeSpend(ctx context.Context, self any, args *playerSpendArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Spend(ctx, args.Gold)
 	return err
 }
@@ -1000,13 +598,12 @@ func (r TableRef) With(ctx context.Context) TableRef {
 // RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
 // place if the room has commands. Games do not call it.
 func (r TableRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &tableRoomCommand, tableRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &tableRoomCommand, pass, method, args, oneWay)
 }
 
 // SendRoomCommand sends a one-way message to Table.RoomCommand without waiting.
 func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
-	return troupe.Post(r.Handle, &tableRoomCommand, tableRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
+	return roomwire.SendRoomRoomCommand(r.Handle, &tableRoomCommand, pass, method, args, oneWay)
 }
 
 // AbortRoom calls the handler Table.AbortRoom and waits for its reply.
@@ -1015,26 +612,24 @@ func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
 func (r TableRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &tableAbortRoom, tableAbortRoomArgs{})
-	return err
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &tableAbortRoom)
 }
 
 // SendAbortRoom sends a one-way message to Table.AbortRoom without waiting.
 func (r TableRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &tableAbortRoom, tableAbortRoomArgs{})
+	return roomwire.SendRoomAbortRoom(r.Handle, &tableAbortRoom)
 }
 
 // RoomMessage calls the handler Table.RoomMessage and waits for its reply.
 //
 // RoomMessage receives the messages of this package. Games do not call it.
 func (r TableRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &tableRoomMessage, tableRoomMessageArgs{Data: data})
-	return reply.Reply, err
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &tableRoomMessage, data)
 }
 
 // SendRoomMessage sends a one-way message to Table.RoomMessage without waiting.
 func (r TableRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &tableRoomMessage, tableRoomMessageArgs{Data: data})
+	return roomwire.SendRoomRoomMessage(r.Handle, &tableRoomMessage, data)
 }
 
 // Wager calls the handler Table.Wager and waits for its reply.
@@ -1158,88 +753,13 @@ var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &table
 // TroupeMethods implements troupe.Dispatcher.
 func (*Table) TroupeMethods() []troupe.AnyMethod { return tableMethods }
 
-type tableRoomCommandArgs struct {
-	Pass   int64  `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-	OneWay bool   `troupe:"4"`
-}
+var tableRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, tableCommands)
+}}
 
-type tableRoomCommandReply struct {
-	Reply []byte `troupe:"1"`
-}
+var tableAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
-var tableRoomCommand = troupe.Method[tableRoomCommandArgs, tableRoomCommandReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomCommand",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"pass", "method", "args", "oneWay"},
-		Secret:   []string{"args"},
-	},
-	Invoke:      tableInvokeRoomCommand,
-	AppendArgs:  tableRoomCommandAppendArgs,
-	ParseArgs:   tableRoomCommandParseArgs,
-	AppendReply: tableRoomCommandAppendReply,
-	ParseReply:  tableRoomCommandParseReply,
-}
-
-func tableInvokeRoomCommand(ctx context.Context, self any, args *tableRoomCommandArgs, reply *tableRoomCommandReply) (err error) {
-	reply.Reply, err = room2.Dispatch(ctx, self, tableCommands, args.Pass, args.Method, args.Args, args.OneWay)
-	return err
-}
-
-type tableAbortRoomArgs struct {
-}
-
-type tableAbortRoomReply struct {
-}
-
-var tableAbortRoom = troupe.Method[tableAbortRoomArgs, tableAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  2,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      tableInvokeAbortRoom,
-	AppendArgs:  tableAbortRoomAppendArgs,
-	ParseArgs:   tableAbortRoomParseArgs,
-	AppendReply: tableAbortRoomAppendReply,
-	ParseReply:  tableAbortRoomParseReply,
-}
-
-func tableInvokeAbortRoom(ctx context.Context, self any, _ *tableAbortRoomArgs, _ *tableAbortRoomReply) (err error) {
-	err = self.(tableHandlers).AbortRoom(ctx)
-	return err
-}
-
-type tableRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type tableRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var tableRoomMessage = troupe.Method[tableRoomMessageArgs, tableRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   3,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      tableInvokeRoomMessage,
-	AppendArgs:  tableRoomMessageAppendArgs,
-	ParseArgs:   tableRoomMessageParseArgs,
-	AppendReply: tableRoomMessageAppendReply,
-	ParseReply:  tableRoomMessageParseReply,
-}
-
-func tableInvokeRoomMessage(ctx context.Context, self any, args *tableRoomMessageArgs, reply *tableRoomMessageReply) (err error) {
-	reply.Reply, err = self.(tableHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
+var tableRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
 
 type tableWagerArgs struct {
 	Seat   room2.Seat `troupe:"1"`
@@ -1247,10 +767,7 @@ type tableWagerArgs struct {
 	Chips  int64      `troupe:"3"`
 }
 
-type tableWagerReply struct {
-}
-
-var tableWager = troupe.Method[tableWagerArgs, tableWagerReply]{
+var tableWager = troupe.Method[tableWagerArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Wager",
 		Number:   4,
@@ -1260,11 +777,11 @@ var tableWager = troupe.Method[tableWagerArgs, tableWagerReply]{
 	Invoke:      tableInvokeWager,
 	AppendArgs:  tableWagerAppendArgs,
 	ParseArgs:   tableWagerParseArgs,
-	AppendReply: tableWagerAppendReply,
-	ParseReply:  tableWagerParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func tableInvokeWager(ctx context.Context, self any, args *tableWagerArgs, _ *tableWagerReply) (err error) {
+func tableInvokeWager(ctx context.Context, self any, args *tableWagerArgs, _ *wire.Empty) (err error) {
 	err = self.(tableHandlers).Wager(ctx, args.Seat, args.Player, args.Chips)
 	return err
 }
@@ -1273,10 +790,7 @@ type tableFumbleArgs struct {
 	Seat room2.Seat `troupe:"1"`
 }
 
-type tableFumbleReply struct {
-}
-
-var tableFumble = troupe.Method[tableFumbleArgs, tableFumbleReply]{
+var tableFumble = troupe.Method[tableFumbleArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Fumble",
 		Number:   5,
@@ -1286,11 +800,11 @@ var tableFumble = troupe.Method[tableFumbleArgs, tableFumbleReply]{
 	Invoke:      tableInvokeFumble,
 	AppendArgs:  tableFumbleAppendArgs,
 	ParseArgs:   tableFumbleParseArgs,
-	AppendReply: tableFumbleAppendReply,
-	ParseReply:  tableFumbleParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func tableInvokeFumble(ctx context.Context, self any, args *tableFumbleArgs, _ *tableFumbleReply) (err error) {
+func tableInvokeFumble(ctx context.Context, self any, args *tableFumbleArgs, _ *wire.Empty) (err error) {
 	err = self.(tableHandlers).Fumble(ctx, args.Seat)
 	return err
 }
@@ -1299,10 +813,7 @@ type tableBanNextArgs struct {
 	Seat room2.Seat `troupe:"1"`
 }
 
-type tableBanNextReply struct {
-}
-
-var tableBanNext = troupe.Method[tableBanNextArgs, tableBanNextReply]{
+var tableBanNext = troupe.Method[tableBanNextArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "BanNext",
 		Number:   6,
@@ -1312,11 +823,11 @@ var tableBanNext = troupe.Method[tableBanNextArgs, tableBanNextReply]{
 	Invoke:      tableInvokeBanNext,
 	AppendArgs:  tableBanNextAppendArgs,
 	ParseArgs:   tableBanNextParseArgs,
-	AppendReply: tableBanNextAppendReply,
-	ParseReply:  tableBanNextParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func tableInvokeBanNext(ctx context.Context, self any, args *tableBanNextArgs, _ *tableBanNextReply) (err error) {
+func tableInvokeBanNext(ctx context.Context, self any, args *tableBanNextArgs, _ *wire.Empty) (err error) {
 	err = self.(tableHandlers).BanNext(ctx, args.Seat)
 	return err
 }
@@ -1326,10 +837,7 @@ type tableAdmitArgs struct {
 	Access int32      `troupe:"2"`
 }
 
-type tableAdmitReply struct {
-}
-
-var tableAdmit = troupe.Method[tableAdmitArgs, tableAdmitReply]{
+var tableAdmit = troupe.Method[tableAdmitArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Admit",
 		Number:   7,
@@ -1339,11 +847,11 @@ var tableAdmit = troupe.Method[tableAdmitArgs, tableAdmitReply]{
 	Invoke:      tableInvokeAdmit,
 	AppendArgs:  tableAdmitAppendArgs,
 	ParseArgs:   tableAdmitParseArgs,
-	AppendReply: tableAdmitAppendReply,
-	ParseReply:  tableAdmitParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func tableInvokeAdmit(ctx context.Context, self any, args *tableAdmitArgs, _ *tableAdmitReply) (err error) {
+func tableInvokeAdmit(ctx context.Context, self any, args *tableAdmitArgs, _ *wire.Empty) (err error) {
 	err = self.(tableHandlers).Admit(ctx, args.A0, args.Access)
 	return err
 }
@@ -1353,10 +861,7 @@ type tableUnseatArgs struct {
 	End    bool  `troupe:"2"`
 }
 
-type tableUnseatReply struct {
-}
-
-var tableUnseat = troupe.Method[tableUnseatArgs, tableUnseatReply]{
+var tableUnseat = troupe.Method[tableUnseatArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Unseat",
 		Number:   8,
@@ -1366,11 +871,11 @@ var tableUnseat = troupe.Method[tableUnseatArgs, tableUnseatReply]{
 	Invoke:      tableInvokeUnseat,
 	AppendArgs:  tableUnseatAppendArgs,
 	ParseArgs:   tableUnseatParseArgs,
-	AppendReply: tableUnseatAppendReply,
-	ParseReply:  tableUnseatParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func tableInvokeUnseat(ctx context.Context, self any, args *tableUnseatArgs, _ *tableUnseatReply) (err error) {
+func tableInvokeUnseat(ctx context.Context, self any, args *tableUnseatArgs, _ *wire.Empty) (err error) {
 	err = self.(tableHandlers).Unseat(ctx, args.Player, args.End)
 	return err
 }
@@ -1380,10 +885,7 @@ type tableAddChipsArgs struct {
 	Gold int64      `troupe:"2"`
 }
 
-type tableAddChipsReply struct {
-}
-
-var tableAddChips = troupe.Method[tableAddChipsArgs, tableAddChipsReply]{
+var tableAddChips = troupe.Method[tableAddChipsArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "AddChips",
 		Number:   9,
@@ -1394,11 +896,11 @@ var tableAddChips = troupe.Method[tableAddChipsArgs, tableAddChipsReply]{
 	Invoke:      tableInvokeAddChips,
 	AppendArgs:  tableAddChipsAppendArgs,
 	ParseArgs:   tableAddChipsParseArgs,
-	AppendReply: tableAddChipsAppendReply,
-	ParseReply:  tableAddChipsParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func tableInvokeAddChips(ctx context.Context, self any, args *tableAddChipsArgs, _ *tableAddChipsReply) (err error) {
+func tableInvokeAddChips(ctx context.Context, self any, args *tableAddChipsArgs, _ *wire.Empty) (err error) {
 	err = self.(tableHandlers).AddChips(ctx, args.Seat, args.Gold)
 	return err
 }
@@ -1408,10 +910,7 @@ type tableBetArgs struct {
 	Chips int64      `troupe:"2"`
 }
 
-type tableBetReply struct {
-}
-
-var tableBet = troupe.Method[tableBetArgs, tableBetReply]{
+var tableBet = troupe.Method[tableBetArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Bet",
 		Number:   10,
@@ -1421,11 +920,11 @@ var tableBet = troupe.Method[tableBetArgs, tableBetReply]{
 	Invoke:      tableInvokeBet,
 	AppendArgs:  tableBetAppendArgs,
 	ParseArgs:   tableBetParseArgs,
-	AppendReply: tableBetAppendReply,
-	ParseReply:  tableBetParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func tableInvokeBet(ctx context.Context, self any, args *tableBetArgs, _ *tableBetReply) (err error) {
+func tableInvokeBet(ctx context.Context, self any, args *tableBetArgs, _ *wire.Empty) (err error) {
 	err = self.(tableHandlers).Bet(ctx, args.Seat, args.Chips)
 	return err
 }
@@ -1472,829 +971,6 @@ func tableCommands(ctx context.Context, self any, seat room2.Seat, method int32,
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "table", method)
 }
 
-func matchRoomCommandAppendArgs(b []byte, m *matchRoomCommandArgs) []byte {
-	if m.Pass != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	if m.OneWay {
-		b = append(b, 0x20, 1)
-	}
-	return b
-}
-
-func matchRoomCommandParseArgs(b []byte, m *matchRoomCommandArgs) error {
-	*m = matchRoomCommandArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Pass
-			m.Pass = int64(v)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		case 0x20: // OneWay
-			m.OneWay = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("matchRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
-		}
-	}
-	return nil
-}
-
-func matchRoomCommandAppendReply(b []byte, m *matchRoomCommandReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func matchRoomCommandParseReply(b []byte, m *matchRoomCommandReply) error {
-	*m = matchRoomCommandReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("matchRoomCommandReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func matchAbortRoomAppendArgs(b []byte, _ *matchAbortRoomArgs) []byte {
-	return b
-}
-
-func matchAbortRoomParseArgs(b []byte, m *matchAbortRoomArgs) error {
-	*m = matchAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("matchAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func matchAbortRoomAppendReply(b []byte, _ *matchAbortRoomReply) []byte {
-	return b
-}
-
-func matchAbortRoomParseReply(b []byte, m *matchAbortRoomReply) error {
-	*m = matchAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("matchAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func matchRoomMessageAppendArgs(b []byte, m *matchRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func matchRoomMessageParseArgs(b []byte, m *matchRoomMessageArgs) error {
-	*m = matchRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("matchRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func matchRoomMessageAppendReply(b []byte, m *matchRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func matchRoomMessageParseReply(b []byte, m *matchRoomMessageReply) error {
-	*m = matchRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("matchRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomCallAppendArgs(b []byte, m *playerRoomCallArgs) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	return b
-}
-
-func playerRoomCallParseArgs(b []byte, m *playerRoomCallArgs) error {
-	*m = playerRoomCallArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomCallArgs 1:Kind 2:Method 3:Args", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomCallAppendReply(b []byte, m *playerRoomCallReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func playerRoomCallParseReply(b []byte, m *playerRoomCallReply) error {
-	*m = playerRoomCallReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomCallReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomSendAppendArgs(b []byte, m *playerRoomSendArgs) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	return b
-}
-
-func playerRoomSendParseArgs(b []byte, m *playerRoomSendArgs) error {
-	*m = playerRoomSendArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomSendArgs 1:Kind 2:Method 3:Args", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomSendAppendReply(b []byte, _ *playerRoomSendReply) []byte {
-	return b
-}
-
-func playerRoomSendParseReply(b []byte, m *playerRoomSendReply) error {
-	*m = playerRoomSendReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomSendReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
-	*m = playerSessionArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // E
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
-					return wire.InField("playerSessionArgs.E", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseArgs(b []byte, m *playerLeaveArgs) error {
-	*m = playerLeaveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendReply(b []byte, _ *playerLeaveReply) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
-	return b
-}
-
-func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
-	*m = playerEraseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
-	return b
-}
-
-func playerEraseParseReply(b []byte, m *playerEraseReply) error {
-	*m = playerEraseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomMessageAppendArgs(b []byte, m *playerRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func playerRoomMessageParseArgs(b []byte, m *playerRoomMessageArgs) error {
-	*m = playerRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomMessageAppendReply(b []byte, m *playerRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func playerRoomMessageParseReply(b []byte, m *playerRoomMessageReply) error {
-	*m = playerRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
-	return b
-}
-
-func playerCreatePartyParseArgs(b []byte, m *playerCreatePartyArgs) error {
-	*m = playerCreatePartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCreatePartyArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendReply(b []byte, m *playerCreatePartyReply) []byte {
-	if m.Code != "" {
-		b = wire.PutString(b, 0xa, m.Code)
-	}
-	return b
-}
-
-func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
-	*m = playerCreatePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerCreatePartyReply 1:Code", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
-	if m.Code != "" {
-		b = wire.PutString(b, 0xa, m.Code)
-	}
-	return b
-}
-
-func playerJoinPartyParseArgs(b []byte, m *playerJoinPartyArgs) error {
-	*m = playerJoinPartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyArgs 1:Code", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerJoinPartyAppendReply(b []byte, _ *playerJoinPartyReply) []byte {
-	return b
-}
-
-func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
-	*m = playerJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
-	return b
-}
-
-func playerLeavePartyParseArgs(b []byte, m *playerLeavePartyArgs) error {
-	*m = playerLeavePartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendReply(b []byte, _ *playerLeavePartyReply) []byte {
-	return b
-}
-
-func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
-	*m = playerLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
-	if m.Member != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Member))
-	}
-	return b
-}
-
-func playerRemoveFromPartyParseArgs(b []byte, m *playerRemoveFromPartyArgs) error {
-	*m = playerRemoveFromPartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Member
-			m.Member = int32(v)
-			if uint64(m.Member) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyArgs 1:Member", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRemoveFromPartyAppendReply(b []byte, _ *playerRemoveFromPartyReply) []byte {
-	return b
-}
-
-func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
-	*m = playerRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerMatchmakingAppendArgs(b []byte, m *playerMatchmakingArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendmatchmakingEvent(b, &m.E, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func playerMatchmakingParseArgs(b []byte, m *playerMatchmakingArgs) error {
-	*m = playerMatchmakingArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // E
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsematchmakingEvent(content, &m.E, 2); err != nil {
-					return wire.InField("playerMatchmakingArgs.E", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerMatchmakingArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerMatchmakingAppendReply(b []byte, _ *playerMatchmakingReply) []byte {
-	return b
-}
-
-func playerMatchmakingParseReply(b []byte, m *playerMatchmakingReply) error {
-	*m = playerMatchmakingReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerMatchmakingReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAbortRoomAppendArgs(b []byte, _ *playerAbortRoomArgs) []byte {
-	return b
-}
-
-func playerAbortRoomParseArgs(b []byte, m *playerAbortRoomArgs) error {
-	*m = playerAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAbortRoomAppendReply(b []byte, _ *playerAbortRoomReply) []byte {
-	return b
-}
-
-func playerAbortRoomParseReply(b []byte, m *playerAbortRoomReply) error {
-	*m = playerAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerSitAppendArgs(b []byte, m *playerSitArgs) []byte {
 	if m.Way != "" {
 		b = wire.PutString(b, 0xa, m.Way)
@@ -2328,57 +1004,11 @@ func playerSitParseArgs(b []byte, m *playerSitArgs) error {
 	return nil
 }
 
-func playerSitAppendReply(b []byte, _ *playerSitReply) []byte {
-	return b
-}
-
-func playerSitParseReply(b []byte, m *playerSitReply) error {
-	*m = playerSitReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSitReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerTablesAppendArgs(b []byte, _ *playerTablesArgs) []byte {
-	return b
-}
-
-func playerTablesParseArgs(b []byte, m *playerTablesArgs) error {
-	*m = playerTablesArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerTablesArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerTablesAppendReply(b []byte, m *playerTablesReply) []byte {
 	for i := range m.R0 {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendroomListing(b, &m.R0[i], 2)
+		b = roomwire.AppendListing(b, &m.R0[i], 2)
 		b = wire.Close(b, start)
 	}
 	return b
@@ -2401,7 +1031,7 @@ func playerTablesParseReply(b []byte, m *playerTablesReply) error {
 			m.R0 = m.R0[:n+1]
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParseroomListing(content, &m.R0[n], 2); err != nil {
+				if err := roomwire.ParseListing(content, &m.R0[n], 2); err != nil {
 					return wire.InField("playerTablesReply.R0", err)
 				}
 			}
@@ -2455,75 +1085,6 @@ func playerBuyLateParseArgs(b []byte, m *playerBuyLateArgs) error {
 	return nil
 }
 
-func playerBuyLateAppendReply(b []byte, _ *playerBuyLateReply) []byte {
-	return b
-}
-
-func playerBuyLateParseReply(b []byte, m *playerBuyLateReply) error {
-	*m = playerBuyLateReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBuyLateReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayAppendArgs(b []byte, _ *playerPlayArgs) []byte {
-	return b
-}
-
-func playerPlayParseArgs(b []byte, m *playerPlayArgs) error {
-	*m = playerPlayArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayAppendReply(b []byte, _ *playerPlayReply) []byte {
-	return b
-}
-
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerBuyChipsAppendArgs(b []byte, m *playerBuyChipsArgs) []byte {
 	if m.Gold != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
@@ -2552,29 +1113,6 @@ func playerBuyChipsParseArgs(b []byte, m *playerBuyChipsArgs) error {
 	return nil
 }
 
-func playerBuyChipsAppendReply(b []byte, _ *playerBuyChipsReply) []byte {
-	return b
-}
-
-func playerBuyChipsParseReply(b []byte, m *playerBuyChipsReply) error {
-	*m = playerBuyChipsReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBuyChipsReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerSpendAppendArgs(b []byte, m *playerSpendArgs) []byte {
 	if m.Gold != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
@@ -2598,205 +1136,6 @@ func playerSpendParseArgs(b []byte, m *playerSpendArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSpendArgs 1:Gold", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSpendAppendReply(b []byte, _ *playerSpendReply) []byte {
-	return b
-}
-
-func playerSpendParseReply(b []byte, m *playerSpendReply) error {
-	*m = playerSpendReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSpendReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomCommandAppendArgs(b []byte, m *tableRoomCommandArgs) []byte {
-	if m.Pass != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	if m.OneWay {
-		b = append(b, 0x20, 1)
-	}
-	return b
-}
-
-func tableRoomCommandParseArgs(b []byte, m *tableRoomCommandArgs) error {
-	*m = tableRoomCommandArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Pass
-			m.Pass = int64(v)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		case 0x20: // OneWay
-			m.OneWay = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomCommandAppendReply(b []byte, m *tableRoomCommandReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func tableRoomCommandParseReply(b []byte, m *tableRoomCommandReply) error {
-	*m = tableRoomCommandReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomCommandReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableAbortRoomAppendArgs(b []byte, _ *tableAbortRoomArgs) []byte {
-	return b
-}
-
-func tableAbortRoomParseArgs(b []byte, m *tableAbortRoomArgs) error {
-	*m = tableAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableAbortRoomAppendReply(b []byte, _ *tableAbortRoomReply) []byte {
-	return b
-}
-
-func tableAbortRoomParseReply(b []byte, m *tableAbortRoomReply) error {
-	*m = tableAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomMessageAppendArgs(b []byte, m *tableRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func tableRoomMessageParseArgs(b []byte, m *tableRoomMessageArgs) error {
-	*m = tableRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomMessageAppendReply(b []byte, m *tableRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func tableRoomMessageParseReply(b []byte, m *tableRoomMessageReply) error {
-	*m = tableRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomMessageReply 1:Reply", tag, i)
 		}
 	}
 	return nil
@@ -2843,29 +1182,6 @@ func tableWagerParseArgs(b []byte, m *tableWagerArgs) error {
 	return nil
 }
 
-func tableWagerAppendReply(b []byte, _ *tableWagerReply) []byte {
-	return b
-}
-
-func tableWagerParseReply(b []byte, m *tableWagerReply) error {
-	*m = tableWagerReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableWagerReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func tableFumbleAppendArgs(b []byte, m *tableFumbleArgs) []byte {
 	if m.Seat != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
@@ -2897,29 +1213,6 @@ func tableFumbleParseArgs(b []byte, m *tableFumbleArgs) error {
 	return nil
 }
 
-func tableFumbleAppendReply(b []byte, _ *tableFumbleReply) []byte {
-	return b
-}
-
-func tableFumbleParseReply(b []byte, m *tableFumbleReply) error {
-	*m = tableFumbleReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableFumbleReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func tableBanNextAppendArgs(b []byte, m *tableBanNextArgs) []byte {
 	if m.Seat != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
@@ -2946,29 +1239,6 @@ func tableBanNextParseArgs(b []byte, m *tableBanNextArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("tableBanNextArgs 1:Seat", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableBanNextAppendReply(b []byte, _ *tableBanNextReply) []byte {
-	return b
-}
-
-func tableBanNextParseReply(b []byte, m *tableBanNextReply) error {
-	*m = tableBanNextReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableBanNextReply", tag, i)
 		}
 	}
 	return nil
@@ -3013,29 +1283,6 @@ func tableAdmitParseArgs(b []byte, m *tableAdmitArgs) error {
 	return nil
 }
 
-func tableAdmitAppendReply(b []byte, _ *tableAdmitReply) []byte {
-	return b
-}
-
-func tableAdmitParseReply(b []byte, m *tableAdmitReply) error {
-	*m = tableAdmitReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableAdmitReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func tableUnseatAppendArgs(b []byte, m *tableUnseatArgs) []byte {
 	if m.Player != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Player))
@@ -3064,29 +1311,6 @@ func tableUnseatParseArgs(b []byte, m *tableUnseatArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("tableUnseatArgs 1:Player 2:End", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableUnseatAppendReply(b []byte, _ *tableUnseatReply) []byte {
-	return b
-}
-
-func tableUnseatParseReply(b []byte, m *tableUnseatReply) error {
-	*m = tableUnseatReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableUnseatReply", tag, i)
 		}
 	}
 	return nil
@@ -3128,29 +1352,6 @@ func tableAddChipsParseArgs(b []byte, m *tableAddChipsArgs) error {
 	return nil
 }
 
-func tableAddChipsAppendReply(b []byte, _ *tableAddChipsReply) []byte {
-	return b
-}
-
-func tableAddChipsParseReply(b []byte, m *tableAddChipsReply) error {
-	*m = tableAddChipsReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableAddChipsReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func tableBetAppendArgs(b []byte, m *tableBetArgs) []byte {
 	if m.Seat != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
@@ -3182,340 +1383,6 @@ func tableBetParseArgs(b []byte, m *tableBetArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("tableBetArgs 1:Seat 2:Chips", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableBetAppendReply(b []byte, _ *tableBetReply) []byte {
-	return b
-}
-
-func tableBetParseReply(b []byte, m *tableBetReply) error {
-	*m = tableBetReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableBetReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendmatchmakingEvent(b []byte, m *matchmaking.Event, _ int) []byte {
-	if m.Kind != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Kind))
-	}
-	if m.Ticket != "" {
-		b = wire.PutString(b, 0x12, m.Ticket)
-	}
-	if m.Match != "" {
-		b = wire.PutString(b, 0x1a, m.Match)
-	}
-	if m.Seat != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Seat))
-	}
-	return b
-}
-
-func troupeParsematchmakingEvent(b []byte, m *matchmaking.Event, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Kind
-			m.Kind = int32(v)
-			if uint64(m.Kind) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Ticket
-			m.Ticket, i = wire.StringAt(b, i)
-		case 0x1a: // Match
-			m.Match, i = wire.StringAt(b, i)
-		case 0x20: // Seat
-			m.Seat = int32(v)
-			if uint64(m.Seat) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("matchmakingEvent 1:Kind 2:Ticket 3:Match 4:Seat", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendroomListing(b []byte, m *room2.Listing, _ int) []byte {
-	if m.Key != "" {
-		b = wire.PutString(b, 0xa, m.Key)
-	}
-	if m.Label != "" {
-		b = wire.PutString(b, 0x12, m.Label)
-	}
-	if m.Players != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Players))
-	}
-	if m.MaxPlayers != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.MaxPlayers))
-	}
-	return b
-}
-
-func troupeParseroomListing(b []byte, m *room2.Listing, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Key
-			m.Key, i = wire.StringAt(b, i)
-		case 0x12: // Label
-			m.Label, i = wire.StringAt(b, i)
-		case 0x18: // Players
-			m.Players = int32(v)
-			if uint64(m.Players) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // MaxPlayers
-			m.MaxPlayers = int32(v)
-			if uint64(m.MaxPlayers) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("roomListing 1:Key 2:Label 3:Players 4:MaxPlayers", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

@@ -38,13 +38,13 @@ func (r BankRef) With(ctx context.Context) BankRef {
 //
 // Audit is new.
 func (r BankRef) Audit(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &bankAudit, bankAuditArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &bankAudit, wire.Empty{})
 	return err
 }
 
 // SendAudit sends a one-way message to Bank.Audit without waiting.
 func (r BankRef) SendAudit() error {
-	return troupe.Post(r.Handle, &bankAudit, bankAuditArgs{})
+	return troupe.Post(r.Handle, &bankAudit, wire.Empty{})
 }
 
 // Move calls the handler Bank.Move and waits for its reply.
@@ -76,26 +76,20 @@ var bankMethods = []troupe.AnyMethod{&bankMove, &bankAudit}
 // TroupeMethods implements troupe.Dispatcher.
 func (*Bank) TroupeMethods() []troupe.AnyMethod { return bankMethods }
 
-type bankAuditArgs struct {
-}
-
-type bankAuditReply struct {
-}
-
-var bankAudit = troupe.Method[bankAuditArgs, bankAuditReply]{
+var bankAudit = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Audit",
 		Number: 2,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      bankInvokeAudit,
-	AppendArgs:  bankAuditAppendArgs,
-	ParseArgs:   bankAuditParseArgs,
-	AppendReply: bankAuditAppendReply,
-	ParseReply:  bankAuditParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func bankInvokeAudit(ctx context.Context, self any, _ *bankAuditArgs, _ *bankAuditReply) (err error) {
+func bankInvokeAudit(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(bankHandlers).Audit(ctx)
 	return err
 }
@@ -128,52 +122,6 @@ var bankMove = troupe.Method[bankMoveArgs, bankMoveReply]{
 func bankInvokeMove(ctx context.Context, self any, args *bankMoveArgs, reply *bankMoveReply) (err error) {
 	reply.Done, reply.Fee, err = self.(bankHandlers).Move(ctx, args.T, args.Labels, args.Dry)
 	return err
-}
-
-func bankAuditAppendArgs(b []byte, _ *bankAuditArgs) []byte {
-	return b
-}
-
-func bankAuditParseArgs(b []byte, m *bankAuditArgs) error {
-	*m = bankAuditArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankAuditArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func bankAuditAppendReply(b []byte, _ *bankAuditReply) []byte {
-	return b
-}
-
-func bankAuditParseReply(b []byte, m *bankAuditReply) error {
-	*m = bankAuditReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("bankAuditReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func bankMoveAppendArgs(b []byte, m *bankMoveArgs) []byte {

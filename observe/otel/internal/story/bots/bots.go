@@ -29,7 +29,7 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 //
 // Buy calls a guild.
 func (r PlayerClient) Buy(ctx context.Context, ending int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 2, playerBuyAppendArgs, playerBuyParseReply, playerBuyArgs{Ending: ending})
+	_, err := client.Invoke(ctx, r.session, r.route, 2, playerBuyAppendArgs, wire.ParseEmpty, playerBuyArgs{Ending: ending})
 	return err
 }
 
@@ -42,33 +42,33 @@ func (r PlayerClient) SendBuy(ending int32) error {
 //
 // Shout uses every way to pass work on without waiting for it.
 func (r PlayerClient) Shout(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 3, playerShoutAppendArgs, playerShoutParseReply, playerShoutArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 3, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendShout sends a one-way message to Player.Shout without waiting.
 func (r PlayerClient) SendShout() error {
-	return r.session.SendRoute(r.route, 3, playerShoutAppendArgs(nil, &playerShoutArgs{}))
+	return r.session.SendRoute(r.route, 3, nil)
 }
 
 // Chat calls the handler Player.Chat and waits for its reply.
 //
 // Chat starts an endless exchange with a guild.
 func (r PlayerClient) Chat(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 4, playerChatAppendArgs, playerChatParseReply, playerChatArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 4, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendChat sends a one-way message to Player.Chat without waiting.
 func (r PlayerClient) SendChat() error {
-	return r.session.SendRoute(r.route, 4, playerChatAppendArgs(nil, &playerChatArgs{}))
+	return r.session.SendRoute(r.route, 4, nil)
 }
 
 // Trade calls the handler Player.Trade and waits for its reply.
 //
 // Trade runs a transaction of a guild and a bank.
 func (r PlayerClient) Trade(ctx context.Context, refuse bool) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 6, playerTradeAppendArgs, playerTradeParseReply, playerTradeArgs{Refuse: refuse})
+	_, err := client.Invoke(ctx, r.session, r.route, 6, playerTradeAppendArgs, wire.ParseEmpty, playerTradeArgs{Refuse: refuse})
 	return err
 }
 
@@ -81,45 +81,21 @@ func (r PlayerClient) SendTrade(refuse bool) error {
 //
 // Idle does nothing.
 func (r PlayerClient) Idle(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 5, playerIdleAppendArgs, playerIdleParseReply, playerIdleArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 5, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendIdle sends a one-way message to Player.Idle without waiting.
 func (r PlayerClient) SendIdle() error {
-	return r.session.SendRoute(r.route, 5, playerIdleAppendArgs(nil, &playerIdleArgs{}))
+	return r.session.SendRoute(r.route, 5, nil)
 }
 
 type playerBuyArgs struct {
 	Ending int32 `troupe:"1"`
 }
 
-type playerBuyReply struct {
-}
-
-type playerShoutArgs struct {
-}
-
-type playerShoutReply struct {
-}
-
-type playerChatArgs struct {
-}
-
-type playerChatReply struct {
-}
-
 type playerTradeArgs struct {
 	Refuse bool `troupe:"1"`
-}
-
-type playerTradeReply struct {
-}
-
-type playerIdleArgs struct {
-}
-
-type playerIdleReply struct {
 }
 
 func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
@@ -129,116 +105,9 @@ func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
 	return b
 }
 
-func playerBuyParseReply(b []byte, m *playerBuyReply) error {
-	*m = playerBuyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBuyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerShoutAppendArgs(b []byte, _ *playerShoutArgs) []byte {
-	return b
-}
-
-func playerShoutParseReply(b []byte, m *playerShoutReply) error {
-	*m = playerShoutReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerShoutReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerChatAppendArgs(b []byte, _ *playerChatArgs) []byte {
-	return b
-}
-
-func playerChatParseReply(b []byte, m *playerChatReply) error {
-	*m = playerChatReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerChatReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerTradeAppendArgs(b []byte, m *playerTradeArgs) []byte {
 	if m.Refuse {
 		b = append(b, 0x8, 1)
 	}
 	return b
-}
-
-func playerTradeParseReply(b []byte, m *playerTradeReply) error {
-	*m = playerTradeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerTradeReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerIdleAppendArgs(b []byte, _ *playerIdleArgs) []byte {
-	return b
-}
-
-func playerIdleParseReply(b []byte, m *playerIdleReply) error {
-	*m = playerIdleReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerIdleReply", tag, i)
-		}
-	}
-	return nil
 }

@@ -26,7 +26,7 @@ func NewArenaClient(session *client.Client) ArenaClient { return ArenaClient{ses
 // Walk queues one step of the caller's runner. A length of 1 or more is full speed.
 // The server fills in seat, but a client can send any number, x and y.
 func (r ArenaClient) Walk(ctx context.Context, number int32, x float32, y float32) error {
-	_, err := troupeCallCommand(ctx, r.session, "arena", 5, arenaWalkAppendArgs(nil, &arenaWalkArgs{Number: number, X: x, Y: y}), arenaWalkParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "arena", 5, arenaWalkAppendArgs(nil, &arenaWalkArgs{Number: number, X: x, Y: y}), wire.ParseEmpty)
 	return err
 }
 
@@ -39,9 +39,6 @@ type arenaWalkArgs struct {
 	Number int32   `troupe:"2"`
 	X      float32 `troupe:"3"`
 	Y      float32 `troupe:"4"`
-}
-
-type arenaWalkReply struct {
 }
 
 // PlayerClient calls actors of kind "player". Its methods return the
@@ -63,7 +60,7 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 //
 // Rename sets the name that other players see. The directive allows clients to call it.
 func (r PlayerClient) Rename(ctx context.Context, name string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 1, playerRenameAppendArgs, playerRenameParseReply, playerRenameArgs{Name: name})
+	_, err := client.Invoke(ctx, r.session, r.route, 1, playerRenameAppendArgs, wire.ParseEmpty, playerRenameArgs{Name: name})
 	return err
 }
 
@@ -76,46 +73,46 @@ func (r PlayerClient) SendRename(name string) error {
 //
 // Play joins an open arena at once, together with the player's party. If all are full, it opens another.
 func (r PlayerClient) Play(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 16, playerPlayAppendArgs, playerPlayParseReply, playerPlayArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 16, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendPlay sends a one-way message to Player.Play without waiting.
 func (r PlayerClient) SendPlay() error {
-	return r.session.SendRoute(r.route, 16, playerPlayAppendArgs(nil, &playerPlayArgs{}))
+	return r.session.SendRoute(r.route, 16, nil)
 }
 
 // PlayRanked calls the handler Player.PlayRanked and waits for its reply.
 //
 // PlayRanked searches for a match, together with the player's party.
 func (r PlayerClient) PlayRanked(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 2, playerPlayRankedAppendArgs, playerPlayRankedParseReply, playerPlayRankedArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 2, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendPlayRanked sends a one-way message to Player.PlayRanked without waiting.
 func (r PlayerClient) SendPlayRanked() error {
-	return r.session.SendRoute(r.route, 2, playerPlayRankedAppendArgs(nil, &playerPlayRankedArgs{}))
+	return r.session.SendRoute(r.route, 2, nil)
 }
 
 // PlayPrivate calls the handler Player.PlayPrivate and waits for its reply.
 //
 // PlayPrivate opens an arena for the player's party, or for the player alone.
 func (r PlayerClient) PlayPrivate(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 3, playerPlayPrivateAppendArgs, playerPlayPrivateParseReply, playerPlayPrivateArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 3, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendPlayPrivate sends a one-way message to Player.PlayPrivate without waiting.
 func (r PlayerClient) SendPlayPrivate() error {
-	return r.session.SendRoute(r.route, 3, playerPlayPrivateAppendArgs(nil, &playerPlayPrivateArgs{}))
+	return r.session.SendRoute(r.route, 3, nil)
 }
 
 // Watch calls the handler Player.Watch and waits for its reply.
 //
 // Watch shows the arena with a key. Anyone with the link to a match may watch it.
 func (r PlayerClient) Watch(ctx context.Context, key string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 4, playerWatchAppendArgs, playerWatchParseReply, playerWatchArgs{Key: key})
+	_, err := client.Invoke(ctx, r.session, r.route, 4, playerWatchAppendArgs, wire.ParseEmpty, playerWatchArgs{Key: key})
 	return err
 }
 
@@ -128,13 +125,13 @@ func (r PlayerClient) SendWatch(key string) error {
 //
 // Top returns the best five players of the week.
 func (r PlayerClient) Top(ctx context.Context) ([]Standing, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 5, playerTopAppendArgs, playerTopParseReply, playerTopArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 5, wire.AppendEmpty, playerTopParseReply, wire.Empty{})
 	return reply.Lines, err
 }
 
 // SendTop sends a one-way message to Player.Top without waiting.
 func (r PlayerClient) SendTop() error {
-	return r.session.SendRoute(r.route, 5, playerTopAppendArgs(nil, &playerTopArgs{}))
+	return r.session.SendRoute(r.route, 5, nil)
 }
 
 // Leave calls the handler Player.Leave and waits for its reply.
@@ -143,13 +140,13 @@ func (r PlayerClient) SendTop() error {
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerClient) Leave(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 7, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 7, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeave sends a one-way message to Player.Leave without waiting.
 func (r PlayerClient) SendLeave() error {
-	return r.session.SendRoute(r.route, 7, playerLeaveAppendArgs(nil, &playerLeaveArgs{}))
+	return r.session.SendRoute(r.route, 7, nil)
 }
 
 // CreateParty calls the handler Player.CreateParty and waits for its reply.
@@ -159,13 +156,13 @@ func (r PlayerClient) SendLeave() error {
 //
 // CreateParty fails with ErrTooManyAttempts.
 func (r PlayerClient) CreateParty(ctx context.Context) (string, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 10, playerCreatePartyAppendArgs, playerCreatePartyParseReply, playerCreatePartyArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 10, wire.AppendEmpty, playerCreatePartyParseReply, wire.Empty{})
 	return reply.Code, err
 }
 
 // SendCreateParty sends a one-way message to Player.CreateParty without waiting.
 func (r PlayerClient) SendCreateParty() error {
-	return r.session.SendRoute(r.route, 10, playerCreatePartyAppendArgs(nil, &playerCreatePartyArgs{}))
+	return r.session.SendRoute(r.route, 10, nil)
 }
 
 // JoinParty calls the handler Player.JoinParty and waits for its reply.
@@ -175,7 +172,7 @@ func (r PlayerClient) SendCreateParty() error {
 //
 // JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r PlayerClient) JoinParty(ctx context.Context, code string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 11, playerJoinPartyAppendArgs, playerJoinPartyParseReply, playerJoinPartyArgs{Code: code})
+	_, err := client.Invoke(ctx, r.session, r.route, 11, playerJoinPartyAppendArgs, wire.ParseEmpty, playerJoinPartyArgs{Code: code})
 	return err
 }
 
@@ -188,13 +185,13 @@ func (r PlayerClient) SendJoinParty(code string) error {
 //
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
 func (r PlayerClient) LeaveParty(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 12, playerLeavePartyAppendArgs, playerLeavePartyParseReply, playerLeavePartyArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 12, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
 func (r PlayerClient) SendLeaveParty() error {
-	return r.session.SendRoute(r.route, 12, playerLeavePartyAppendArgs(nil, &playerLeavePartyArgs{}))
+	return r.session.SendRoute(r.route, 12, nil)
 }
 
 // RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
@@ -204,7 +201,7 @@ func (r PlayerClient) SendLeaveParty() error {
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r PlayerClient) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 13, playerRemoveFromPartyAppendArgs, playerRemoveFromPartyParseReply, playerRemoveFromPartyArgs{Member: member})
+	_, err := client.Invoke(ctx, r.session, r.route, 13, playerRemoveFromPartyAppendArgs, wire.ParseEmpty, playerRemoveFromPartyArgs{Member: member})
 	return err
 }
 
@@ -217,48 +214,12 @@ type playerRenameArgs struct {
 	Name string `troupe:"1"`
 }
 
-type playerRenameReply struct {
-}
-
-type playerPlayArgs struct {
-}
-
-type playerPlayReply struct {
-}
-
-type playerPlayRankedArgs struct {
-}
-
-type playerPlayRankedReply struct {
-}
-
-type playerPlayPrivateArgs struct {
-}
-
-type playerPlayPrivateReply struct {
-}
-
 type playerWatchArgs struct {
 	Key string `troupe:"1"`
 }
 
-type playerWatchReply struct {
-}
-
-type playerTopArgs struct {
-}
-
 type playerTopReply struct {
 	Lines []Standing `troupe:"1"`
-}
-
-type playerLeaveArgs struct {
-}
-
-type playerLeaveReply struct {
-}
-
-type playerCreatePartyArgs struct {
 }
 
 type playerCreatePartyReply struct {
@@ -269,20 +230,8 @@ type playerJoinPartyArgs struct {
 	Code string `troupe:"1"`
 }
 
-type playerJoinPartyReply struct {
-}
-
-type playerLeavePartyArgs struct {
-}
-
-type playerLeavePartyReply struct {
-}
-
 type playerRemoveFromPartyArgs struct {
 	Member int32 `troupe:"1"`
-}
-
-type playerRemoveFromPartyReply struct {
 }
 
 // Standing is used in messages between clients and the server.
@@ -401,25 +350,6 @@ func arenaWalkAppendArgs(b []byte, m *arenaWalkArgs) []byte {
 	return b
 }
 
-func arenaWalkParseReply(b []byte, m *arenaWalkReply) error {
-	*m = arenaWalkReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("arenaWalkReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerRenameAppendArgs(b []byte, m *playerRenameArgs) []byte {
 	if m.Name != "" {
 		b = wire.PutString(b, 0xa, m.Name)
@@ -427,121 +357,10 @@ func playerRenameAppendArgs(b []byte, m *playerRenameArgs) []byte {
 	return b
 }
 
-func playerRenameParseReply(b []byte, m *playerRenameReply) error {
-	*m = playerRenameReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRenameReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayAppendArgs(b []byte, _ *playerPlayArgs) []byte {
-	return b
-}
-
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayRankedAppendArgs(b []byte, _ *playerPlayRankedArgs) []byte {
-	return b
-}
-
-func playerPlayRankedParseReply(b []byte, m *playerPlayRankedReply) error {
-	*m = playerPlayRankedReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayRankedReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayPrivateAppendArgs(b []byte, _ *playerPlayPrivateArgs) []byte {
-	return b
-}
-
-func playerPlayPrivateParseReply(b []byte, m *playerPlayPrivateReply) error {
-	*m = playerPlayPrivateReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayPrivateReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerWatchAppendArgs(b []byte, m *playerWatchArgs) []byte {
 	if m.Key != "" {
 		b = wire.PutString(b, 0xa, m.Key)
 	}
-	return b
-}
-
-func playerWatchParseReply(b []byte, m *playerWatchReply) error {
-	*m = playerWatchReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerWatchReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerTopAppendArgs(b []byte, _ *playerTopArgs) []byte {
 	return b
 }
 
@@ -576,33 +395,6 @@ func playerTopParseReply(b []byte, m *playerTopReply) error {
 	return nil
 }
 
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
-	return b
-}
-
 func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
 	*m = playerCreatePartyReply{}
 	if len(b) > wire.MaxBytes {
@@ -631,72 +423,11 @@ func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
 	return b
 }
 
-func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
-	*m = playerJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
-	return b
-}
-
-func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
-	*m = playerLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
 	if m.Member != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Member))
 	}
 	return b
-}
-
-func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
-	*m = playerRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
 }
 
 // troupeCallCommand calls a command through the player's own actor.

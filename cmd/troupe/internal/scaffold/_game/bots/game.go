@@ -29,38 +29,26 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 //
 // Dig earns 1 gold. The directive allows clients to call it.
 func (r PlayerClient) Dig(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 2, playerDigAppendArgs, playerDigParseReply, playerDigArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 2, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendDig sends a one-way message to Player.Dig without waiting.
 func (r PlayerClient) SendDig() error {
-	return r.session.SendRoute(r.route, 2, playerDigAppendArgs(nil, &playerDigArgs{}))
+	return r.session.SendRoute(r.route, 2, nil)
 }
 
 // Hire calls the handler Player.Hire and waits for its reply.
 //
 // Hire buys a miner. It is atomic: its changes are saved before the reply, or rolled back after an error.
 func (r PlayerClient) Hire(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 3, playerHireAppendArgs, playerHireParseReply, playerHireArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 3, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendHire sends a one-way message to Player.Hire without waiting.
 func (r PlayerClient) SendHire() error {
-	return r.session.SendRoute(r.route, 3, playerHireAppendArgs(nil, &playerHireArgs{}))
-}
-
-type playerDigArgs struct {
-}
-
-type playerDigReply struct {
-}
-
-type playerHireArgs struct {
-}
-
-type playerHireReply struct {
+	return r.session.SendRoute(r.route, 3, nil)
 }
 
 // PlayerDataState is what clients see of PlayerData. Receive it with a live.Mirror[PlayerDataState].
@@ -72,48 +60,3 @@ type PlayerDataState struct {
 
 // LiveView returns the number that identifies the view.
 func (*PlayerDataState) LiveView() int32 { return 1 }
-func playerDigAppendArgs(b []byte, _ *playerDigArgs) []byte {
-	return b
-}
-
-func playerDigParseReply(b []byte, m *playerDigReply) error {
-	*m = playerDigReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerDigReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerHireAppendArgs(b []byte, _ *playerHireArgs) []byte {
-	return b
-}
-
-func playerHireParseReply(b []byte, m *playerHireReply) error {
-	*m = playerHireReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerHireReply", tag, i)
-		}
-	}
-	return nil
-}

@@ -32,13 +32,13 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerClient) Leave(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 2, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 2, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeave sends a one-way message to Player.Leave without waiting.
 func (r PlayerClient) SendLeave() error {
-	return r.session.SendRoute(r.route, 2, playerLeaveAppendArgs(nil, &playerLeaveArgs{}))
+	return r.session.SendRoute(r.route, 2, nil)
 }
 
 // CreateParty calls the handler Player.CreateParty and waits for its reply.
@@ -48,13 +48,13 @@ func (r PlayerClient) SendLeave() error {
 //
 // CreateParty fails with ErrTooManyAttempts.
 func (r PlayerClient) CreateParty(ctx context.Context) (string, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 5, playerCreatePartyAppendArgs, playerCreatePartyParseReply, playerCreatePartyArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 5, wire.AppendEmpty, playerCreatePartyParseReply, wire.Empty{})
 	return reply.Code, err
 }
 
 // SendCreateParty sends a one-way message to Player.CreateParty without waiting.
 func (r PlayerClient) SendCreateParty() error {
-	return r.session.SendRoute(r.route, 5, playerCreatePartyAppendArgs(nil, &playerCreatePartyArgs{}))
+	return r.session.SendRoute(r.route, 5, nil)
 }
 
 // JoinParty calls the handler Player.JoinParty and waits for its reply.
@@ -64,7 +64,7 @@ func (r PlayerClient) SendCreateParty() error {
 //
 // JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
 func (r PlayerClient) JoinParty(ctx context.Context, code string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 6, playerJoinPartyAppendArgs, playerJoinPartyParseReply, playerJoinPartyArgs{Code: code})
+	_, err := client.Invoke(ctx, r.session, r.route, 6, playerJoinPartyAppendArgs, wire.ParseEmpty, playerJoinPartyArgs{Code: code})
 	return err
 }
 
@@ -77,13 +77,13 @@ func (r PlayerClient) SendJoinParty(code string) error {
 //
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
 func (r PlayerClient) LeaveParty(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 7, playerLeavePartyAppendArgs, playerLeavePartyParseReply, playerLeavePartyArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 7, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
 func (r PlayerClient) SendLeaveParty() error {
-	return r.session.SendRoute(r.route, 7, playerLeavePartyAppendArgs(nil, &playerLeavePartyArgs{}))
+	return r.session.SendRoute(r.route, 7, nil)
 }
 
 // RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
@@ -93,7 +93,7 @@ func (r PlayerClient) SendLeaveParty() error {
 //
 // RemoveFromParty fails with ErrNoParty or ErrNotLeader.
 func (r PlayerClient) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 8, playerRemoveFromPartyAppendArgs, playerRemoveFromPartyParseReply, playerRemoveFromPartyArgs{Member: member})
+	_, err := client.Invoke(ctx, r.session, r.route, 8, playerRemoveFromPartyAppendArgs, wire.ParseEmpty, playerRemoveFromPartyArgs{Member: member})
 	return err
 }
 
@@ -106,7 +106,7 @@ func (r PlayerClient) SendRemoveFromParty(member int32) error {
 //
 // Sit asks for a seat in one of the ways. target is the key or the code of a table.
 func (r PlayerClient) Sit(ctx context.Context, way string, target string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 11, playerSitAppendArgs, playerSitParseReply, playerSitArgs{Way: way, Target: target})
+	_, err := client.Invoke(ctx, r.session, r.route, 11, playerSitAppendArgs, wire.ParseEmpty, playerSitArgs{Way: way, Target: target})
 	return err
 }
 
@@ -119,20 +119,20 @@ func (r PlayerClient) SendSit(way string, target string) error {
 //
 // Tables lists the public tables.
 func (r PlayerClient) Tables(ctx context.Context) ([]Listing, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 12, playerTablesAppendArgs, playerTablesParseReply, playerTablesArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 12, wire.AppendEmpty, playerTablesParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendTables sends a one-way message to Player.Tables without waiting.
 func (r PlayerClient) SendTables() error {
-	return r.session.SendRoute(r.route, 12, playerTablesAppendArgs(nil, &playerTablesArgs{}))
+	return r.session.SendRoute(r.route, 12, nil)
 }
 
 // BuyLate calls the handler Player.BuyLate and waits for its reply.
 //
 // BuyLate holds the turn before BuyChips, so the player does not learn what happens to its seat meanwhile.
 func (r PlayerClient) BuyLate(ctx context.Context, gold int64, delay time.Duration) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 13, playerBuyLateAppendArgs, playerBuyLateParseReply, playerBuyLateArgs{Gold: gold, Delay: delay})
+	_, err := client.Invoke(ctx, r.session, r.route, 13, playerBuyLateAppendArgs, wire.ParseEmpty, playerBuyLateArgs{Gold: gold, Delay: delay})
 	return err
 }
 
@@ -145,35 +145,26 @@ func (r PlayerClient) SendBuyLate(gold int64, delay time.Duration) error {
 //
 // Play seats the player and its party at a table.
 func (r PlayerClient) Play(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 14, playerPlayAppendArgs, playerPlayParseReply, playerPlayArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 14, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendPlay sends a one-way message to Player.Play without waiting.
 func (r PlayerClient) SendPlay() error {
-	return r.session.SendRoute(r.route, 14, playerPlayAppendArgs(nil, &playerPlayArgs{}))
+	return r.session.SendRoute(r.route, 14, nil)
 }
 
 // BuyChips calls the handler Player.BuyChips and waits for its reply.
 //
 // BuyChips moves gold from the player to its seat.
 func (r PlayerClient) BuyChips(ctx context.Context, gold int64) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 15, playerBuyChipsAppendArgs, playerBuyChipsParseReply, playerBuyChipsArgs{Gold: gold})
+	_, err := client.Invoke(ctx, r.session, r.route, 15, playerBuyChipsAppendArgs, wire.ParseEmpty, playerBuyChipsArgs{Gold: gold})
 	return err
 }
 
 // SendBuyChips sends a one-way message to Player.BuyChips without waiting.
 func (r PlayerClient) SendBuyChips(gold int64) error {
 	return r.session.SendRoute(r.route, 15, playerBuyChipsAppendArgs(nil, &playerBuyChipsArgs{Gold: gold}))
-}
-
-type playerLeaveArgs struct {
-}
-
-type playerLeaveReply struct {
-}
-
-type playerCreatePartyArgs struct {
 }
 
 type playerCreatePartyReply struct {
@@ -184,31 +175,13 @@ type playerJoinPartyArgs struct {
 	Code string `troupe:"1"`
 }
 
-type playerJoinPartyReply struct {
-}
-
-type playerLeavePartyArgs struct {
-}
-
-type playerLeavePartyReply struct {
-}
-
 type playerRemoveFromPartyArgs struct {
 	Member int32 `troupe:"1"`
-}
-
-type playerRemoveFromPartyReply struct {
 }
 
 type playerSitArgs struct {
 	Way    string `troupe:"1"`
 	Target string `troupe:"2"`
-}
-
-type playerSitReply struct {
-}
-
-type playerTablesArgs struct {
 }
 
 type playerTablesReply struct {
@@ -220,20 +193,8 @@ type playerBuyLateArgs struct {
 	Delay time.Duration `troupe:"2"`
 }
 
-type playerBuyLateReply struct {
-}
-
-type playerPlayArgs struct {
-}
-
-type playerPlayReply struct {
-}
-
 type playerBuyChipsArgs struct {
 	Gold int64 `troupe:"1"`
-}
-
-type playerBuyChipsReply struct {
 }
 
 // TableClient sends commands to the player's current room, which must be of kind "table".
@@ -249,7 +210,7 @@ func NewTableClient(session *client.Client) TableClient { return TableClient{ses
 //
 // Wager is Bet with an entry in the journal. player is the sender.
 func (r TableClient) Wager(ctx context.Context, player int64, chips int64) error {
-	_, err := troupeCallCommand(ctx, r.session, "table", 4, tableWagerAppendArgs(nil, &tableWagerArgs{Player: player, Chips: chips}), tableWagerParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "table", 4, tableWagerAppendArgs(nil, &tableWagerArgs{Player: player, Chips: chips}), wire.ParseEmpty)
 	return err
 }
 
@@ -262,33 +223,33 @@ func (r TableClient) SendWager(player int64, chips int64) error {
 //
 // Fumble creates gold, and then panics.
 func (r TableClient) Fumble(ctx context.Context) error {
-	_, err := troupeCallCommand(ctx, r.session, "table", 5, tableFumbleAppendArgs(nil, &tableFumbleArgs{}), tableFumbleParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "table", 5, nil, wire.ParseEmpty)
 	return err
 }
 
 // SendFumble sends a one-way message to Table.Fumble without waiting.
 func (r TableClient) SendFumble() error {
-	return troupeSendCommand(r.session, "table", 5, tableFumbleAppendArgs(nil, &tableFumbleArgs{}))
+	return troupeSendCommand(r.session, "table", 5, nil)
 }
 
 // BanNext calls the handler Table.BanNext and waits for its reply.
 //
 // BanNext bans the last player of the next seat.
 func (r TableClient) BanNext(ctx context.Context) error {
-	_, err := troupeCallCommand(ctx, r.session, "table", 6, tableBanNextAppendArgs(nil, &tableBanNextArgs{}), tableBanNextParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "table", 6, nil, wire.ParseEmpty)
 	return err
 }
 
 // SendBanNext sends a one-way message to Table.BanNext without waiting.
 func (r TableClient) SendBanNext() error {
-	return troupeSendCommand(r.session, "table", 6, tableBanNextAppendArgs(nil, &tableBanNextArgs{}))
+	return troupeSendCommand(r.session, "table", 6, nil)
 }
 
 // Admit calls the handler Table.Admit and waits for its reply.
 //
 // Admit sets the table's room.Access.
 func (r TableClient) Admit(ctx context.Context, access int32) error {
-	_, err := troupeCallCommand(ctx, r.session, "table", 7, tableAdmitAppendArgs(nil, &tableAdmitArgs{Access: access}), tableAdmitParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "table", 7, tableAdmitAppendArgs(nil, &tableAdmitArgs{Access: access}), wire.ParseEmpty)
 	return err
 }
 
@@ -301,7 +262,7 @@ func (r TableClient) SendAdmit(access int32) error {
 //
 // Bet puts chips into the pot, and scores them times the roll of a die.
 func (r TableClient) Bet(ctx context.Context, chips int64) error {
-	_, err := troupeCallCommand(ctx, r.session, "table", 10, tableBetAppendArgs(nil, &tableBetArgs{Chips: chips}), tableBetParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "table", 10, tableBetAppendArgs(nil, &tableBetArgs{Chips: chips}), wire.ParseEmpty)
 	return err
 }
 
@@ -315,33 +276,12 @@ type tableWagerArgs struct {
 	Chips  int64 `troupe:"3"`
 }
 
-type tableWagerReply struct {
-}
-
-type tableFumbleArgs struct {
-}
-
-type tableFumbleReply struct {
-}
-
-type tableBanNextArgs struct {
-}
-
-type tableBanNextReply struct {
-}
-
 type tableAdmitArgs struct {
 	Access int32 `troupe:"2"`
 }
 
-type tableAdmitReply struct {
-}
-
 type tableBetArgs struct {
 	Chips int64 `troupe:"2"`
-}
-
-type tableBetReply struct {
 }
 
 // Listing is used in messages between clients and the server.
@@ -423,33 +363,6 @@ const (
 	Gone    = 2
 )
 
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
-	return b
-}
-
 func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
 	*m = playerCreatePartyReply{}
 	if len(b) > wire.MaxBytes {
@@ -478,72 +391,11 @@ func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
 	return b
 }
 
-func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
-	*m = playerJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
-	return b
-}
-
-func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
-	*m = playerLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
 	if m.Member != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Member))
 	}
 	return b
-}
-
-func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
-	*m = playerRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func playerSitAppendArgs(b []byte, m *playerSitArgs) []byte {
@@ -553,29 +405,6 @@ func playerSitAppendArgs(b []byte, m *playerSitArgs) []byte {
 	if m.Target != "" {
 		b = wire.PutString(b, 0x12, m.Target)
 	}
-	return b
-}
-
-func playerSitParseReply(b []byte, m *playerSitReply) error {
-	*m = playerSitReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSitReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerTablesAppendArgs(b []byte, _ *playerTablesArgs) []byte {
 	return b
 }
 
@@ -620,72 +449,11 @@ func playerBuyLateAppendArgs(b []byte, m *playerBuyLateArgs) []byte {
 	return b
 }
 
-func playerBuyLateParseReply(b []byte, m *playerBuyLateReply) error {
-	*m = playerBuyLateReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBuyLateReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayAppendArgs(b []byte, _ *playerPlayArgs) []byte {
-	return b
-}
-
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerBuyChipsAppendArgs(b []byte, m *playerBuyChipsArgs) []byte {
 	if m.Gold != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
 	}
 	return b
-}
-
-func playerBuyChipsParseReply(b []byte, m *playerBuyChipsReply) error {
-	*m = playerBuyChipsReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBuyChipsReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func tableWagerAppendArgs(b []byte, m *tableWagerArgs) []byte {
@@ -698,71 +466,6 @@ func tableWagerAppendArgs(b []byte, m *tableWagerArgs) []byte {
 	return b
 }
 
-func tableWagerParseReply(b []byte, m *tableWagerReply) error {
-	*m = tableWagerReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableWagerReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableFumbleAppendArgs(b []byte, _ *tableFumbleArgs) []byte {
-	return b
-}
-
-func tableFumbleParseReply(b []byte, m *tableFumbleReply) error {
-	*m = tableFumbleReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableFumbleReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableBanNextAppendArgs(b []byte, _ *tableBanNextArgs) []byte {
-	return b
-}
-
-func tableBanNextParseReply(b []byte, m *tableBanNextReply) error {
-	*m = tableBanNextReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableBanNextReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func tableAdmitAppendArgs(b []byte, m *tableAdmitArgs) []byte {
 	if m.Access != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Access))
@@ -770,49 +473,11 @@ func tableAdmitAppendArgs(b []byte, m *tableAdmitArgs) []byte {
 	return b
 }
 
-func tableAdmitParseReply(b []byte, m *tableAdmitReply) error {
-	*m = tableAdmitReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableAdmitReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func tableBetAppendArgs(b []byte, m *tableBetArgs) []byte {
 	if m.Chips != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Chips))
 	}
 	return b
-}
-
-func tableBetParseReply(b []byte, m *tableBetReply) error {
-	*m = tableBetReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableBetReply", tag, i)
-		}
-	}
-	return nil
 }
 
 // troupeCallCommand calls a command through the player's own actor.
