@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270102195801-39f7e3c7e2ed
+	github.com/troupe-go/troupe v0.0.0-20270102223957-772ff01be91c
 	go.uber.org/goleak v1.3.0
 	golang.org/x/text v0.45.0
 )
