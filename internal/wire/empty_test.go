@@ -20,7 +20,7 @@ func FuzzEmpty(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		var empty prim.Empty
 		want := codec.Parse(b, reflect.ValueOf(&empty).Elem())
-		require.ErrorIs(t, prim.ParseEmpty(b, &empty), want)
+		require.Equal(t, want, prim.ParseEmpty(b, &empty))
 		require.Equal(t, b, prim.AppendEmpty(b, &empty))
 	})
 }
