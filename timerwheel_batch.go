@@ -10,7 +10,7 @@ import (
 // batch holds the timer firings of one tick. One worker runs them in sequence, which is much
 // cheaper than waking a worker per actor.
 //
-// A batch that is unfinished after batchLate is late. From then on, one more worker is always runnable for it:
+// If a batch is unfinished after batchLate, one more worker is always runnable for it:
 // each worker that starts wakes the next one before it takes an item. That worker starts as soon as a CPU is free.
 // So a firing waits only for a CPU, and never for another firing that blocks. Firings that use the CPU
 // get about one worker for each CPU.

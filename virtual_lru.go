@@ -321,7 +321,8 @@ func (l *lru) sweep(k *kind) {
 	l.passivateAll(k.node.offTurn.ctx, l.idle(k, k.idleAfter))
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.armed = l.count > 0; l.armed {
+	l.armed = l.count > 0
+	if l.armed {
 		l.sweepLater(k)
 	}
 }
