@@ -134,7 +134,7 @@ web: bin/reuse node-modules ## npm packages: type checks, client tests, and each
 
 .PHONY: race-core
 race-core: bin/reuse ## short tests of the root package, orm, gate and mq under the race detector
-	@$(SHORT) -race $(TESTFLAGS) . ./internal/tests/clustertest ./internal/overload ./mq ./gate ./orm ./orm/internal/codec
+	@$(SHORT) -race $(TESTFLAGS) . ./internal/tests/clustertest ./internal/overload ./internal/core/... ./mq ./gate ./orm ./orm/internal/codec
 
 # The full suite: the landing check and the targets below.
 
@@ -257,7 +257,7 @@ test-386: ## tests of the lock-free code on 386, if the kernel runs 32-bit progr
 .PHONY: test-arm64
 test-arm64: bin/reuse ## short tests of the core on linux/arm64, under qemu-user
 	@CGO_ENABLED=0 GOARCH=arm64 $(CHECK) $(GO_TEST) -short -exec qemu-aarch64 $(TESTFLAGS) \
-		. ./internal/core/mpsc ./internal/core/wheel ./internal/shadow ./orm ./transport
+		. ./internal/core/... ./internal/shadow ./orm ./transport
 
 .PHONY: upgrade
 upgrade: FROM ?= $(firstword $(RELEASES))

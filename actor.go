@@ -59,7 +59,12 @@ func (a *Actor) Ref() Ref {
 }
 
 // ID returns the integer key, 0 for an actor with a string key.
-func (a *Actor) ID() int64 { return a.Ref().ID }
+func (a *Actor) ID() int64 {
+	if a.cell == nil {
+		return 0
+	}
+	return a.cell.key.ID
+}
 
 // Key returns the string key, empty for an actor with an integer key.
 func (a *Actor) Key() string { return a.Ref().Name }
@@ -128,7 +133,7 @@ func (a *Actor) Undisturbed(since Fence) bool {
 // again by itself. Any goroutine may call it.
 func (a *Actor) Stop() {
 	if a.cell != nil {
-		a.cell.stop(nil)
+		a.cell.pushSystem((*cell).stopItself)
 	}
 }
 

@@ -11,8 +11,8 @@ import (
 	"github.com/troupe-go/troupe/internal/instance"
 )
 
-// turnContext is the context of a handler whose message has a deadline or a caller. It comes from a
-// slab, and starts a runtime timer only if Done is called.
+// turnContext is the context of a hook, or of a handler whose message has a deadline or a caller. It
+// starts a runtime timer only if Done is called.
 type turnContext struct {
 	cell     *cell
 	chain    *chainLink    // the actors that wait for this turn
@@ -104,7 +104,7 @@ func (t *turnContext) context() context.Context {
 	}
 	d, _ := t.Deadline()
 	made := &innerContext{}
-	made.Context, made.cancel = context.WithDeadline(t.cell.kind.node.base, d)
+	made.Context, made.cancel = context.WithDeadline(t.cell.kind.node.stripeOf(t.cell.hash()).base, d)
 	if !t.inner.CompareAndSwap(nil, made) {
 		made.cancel()
 	}

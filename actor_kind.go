@@ -12,6 +12,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/troupe-go/troupe/internal/core/lru"
 	"github.com/troupe-go/troupe/internal/docfield"
 	"github.com/troupe-go/troupe/internal/promoted"
 	"github.com/troupe-go/troupe/internal/syncmap"
@@ -119,7 +120,7 @@ func IdleAfter(d time.Duration) Option {
 }
 
 // MaxActive limits the number of active virtual actors of the kind on a node. Above the limit,
-// the least recently used actor is passivated. Actors that are busy or have a pending timer of
+// the least recently used of 16 sampled actors is passivated. Actors that are busy or have a pending timer of
 // Actor.After are skipped, so the limit can be exceeded temporarily. If an actor's deactivation
 // fails, the next attempt follows a backoff of 1 s, which doubles up to 1 min. Defaults to no limit.
 func MaxActive(n int) Option {
@@ -219,9 +220,11 @@ type kind struct {
 	byNumber map[int32]erased
 	numbers  []int32            // of methods
 	forGates map[int32]struct{} // numbers of methods that are openToGates
-	registry registry
-	lru      lru
-	counts   [numCounters]atomic.Int64
+	registry cellSet
+	bounds   *lru.List   // nil without MaxActive and MaxActiveBytes
+	sweeping atomic.Bool // a sweep for idle actors is scheduled or running
+	counts   []countStripe
+	reports  []reportStripe // nil without Config.Metrics
 	// noOutboxLogged limits the error of refuseDurable to one per kind.
 	noOutboxLogged atomic.Bool
 	// nextRefusalLog is the node time from which warnOfRefusal logs again.
@@ -303,7 +306,11 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 	}
 	kd.registerTopics()
 	kd.numberByName()
-	kd.registry.init()
+	kd.registry.Init()
+	kd.initCounts()
+	if kd.maxActive > 0 || kd.maxBytes > 0 {
+		kd.bounds = lru.New(kd.maxActive, kd.maxBytes)
+	}
 	return kd, nil
 }
 
@@ -395,17 +402,6 @@ const (
 // stateSizer is implemented by actors of a kind with MaxActiveBytes.
 type stateSizer interface{ StateBytes() int64 }
 
-// count adds to a counter of the kind.
-func (k *kind) count(c Counter, n int64) {
-	if n == 0 {
-		return
-	}
-	k.counts[c].Add(n)
-	if k.node.sampler.on {
-		k.node.metrics.Add(c, k.name, n)
-	}
-}
-
 // method returns a handler by its wire number. Generated code numbers handlers
 // from 1 and lists them in that order.
 func (k *kind) method(number int32) (erased, bool) {
@@ -418,9 +414,16 @@ func (k *kind) method(number int32) (erased, bool) {
 
 // newCell returns a cell of the kind that is not in the registry yet.
 func (k *kind) newCell(id int64, name string) *cell {
-	c := &cell{mailbox: mailbox{kind: k, id: id}}
-	if name != "" {
-		c.extra().name = name
+	c := new(cell)
+	k.initCell(c, id, name)
+	return c
+}
+
+func (k *kind) initCell(c *cell, id int64, name string) {
+	c.kind, c.key.ID = k, id
+	c.key.SetName(name)
+	if k.bounds != nil {
+		c.extra().bound = new(lru.Entry)
 	}
 	limit := uint32(0)
 	if k.limit > 0 {
@@ -432,7 +435,6 @@ func (k *kind) newCell(id int64, name string) *cell {
 		asRing(r).Init(limit)
 		c.extra().ring = r
 	}
-	return c
 }
 
 // KindInfo describes a registered kind.

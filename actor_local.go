@@ -55,29 +55,19 @@ func (k *kind) spawn(parent *cell, init initFunc) (*cell, error) {
 	if err := n.admit(parent != nil); err != nil {
 		return nil, err
 	}
-	c := k.newCell(n.nextLocal.Add(1), "")
-	c.init = init
-	if parent != nil {
-		c.extra().parent = parent
-		px := parent.extra()
-		px.mu.Lock()
-		if px.children == nil {
-			px.children = make(map[*cell]struct{})
-		}
-		px.children[c] = struct{}{}
-		px.mu.Unlock()
-	}
+	c := k.newSpawned(n.nextLocal(parent), parent, init)
 	c.tryAcquire()
-	k.registry.add(c)
+	k.registry.Add(&c.key)
 	t := n.turns.Get().(*runner)
 	defer n.putRunner(t)
 	c.turn = t
 	if parent != nil && parent.turn != nil {
-		t.meta = &meta{chain: &chainLink{ref: parent.ref(), cell: parent, epoch: parent.epoch.Load()}}
+		t.inline.chain = &chainLink{ref: parent.ref(), cell: parent, epoch: parent.epoch.Load()}
 		if m := parent.turn.meta; m != nil {
-			t.meta.chain.next = m.chain
+			t.inline.chain.next = m.chain
 		}
-		t.meta.trace = parent.turnSpan().context()
+		t.inline.trace = parent.turnSpan().context()
+		t.meta = &t.inline
 	}
 	var cause error
 	if !c.activateSpawned(&cause) {
@@ -87,6 +77,24 @@ func (k *kind) spawn(parent *cell, init initFunc) (*cell, error) {
 	return c, nil
 }
 
+// newSpawned returns the cell of a Local actor. parent and init may be nil.
+func (k *kind) newSpawned(id int64, parent *cell, init initFunc) *cell {
+	if parent == nil && init == nil {
+		return k.newCell(id, "")
+	}
+	both := &struct {
+		cell   cell
+		family family
+	}{family: family{parent: parent, init: init}}
+	c := &both.cell
+	k.initCell(c, id, "")
+	c.family = pointer(&both.family)
+	if parent != nil {
+		parent.addChild(c)
+	}
+	return c
+}
+
 func (c *cell) activateSpawned(cause *error) bool {
 	c.create()
 	if err := c.runActivate(); err != nil {
@@ -94,9 +102,7 @@ func (c *cell) activateSpawned(cause *error) bool {
 		c.kind.count(CountActivationErrors, 1)
 		announceFailure(c, instance.FailedActivation)
 		c.endInstance()
-		for _, child := range c.takeChildren() {
-			child.stop(ErrActorStopped)
-		}
+		c.stopChildren()
 		c.actor = nil
 		c.terminateCell(CountDropActivation, *cause)
 		return false

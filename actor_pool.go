@@ -12,7 +12,7 @@ func Pool[T any, P ActorPtr[T]](name string, options ...Option) Kind {
 func (k *kind) startPool() {
 	for i := range k.size {
 		id := int64(i) // the cell may exist: a kind that started earlier can call the pool
-		k.registry.getOrAdd(id, "", func() *cell { return k.newCell(id, "") })
+		k.getOrAdd(id, "")
 	}
 }
 

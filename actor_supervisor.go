@@ -178,7 +178,7 @@ func (c *cell) fail(cause error) {
 			c.pushSystemOwned((*cell).restart)
 		}
 	case Escalate:
-		parent := x.parent
+		parent := c.parent()
 		c.terminate(cause, false)
 		if parent != nil {
 			parent.pushSystem(func(p *cell) { p.fail(cause) })
@@ -208,9 +208,7 @@ func (c *cell) restart() {
 // OnDeactivate, because the instance's state may be corrupt.
 func (c *cell) dropInstance() {
 	c.endInstance()
-	for _, child := range c.takeChildren() {
-		child.stop(ErrActorStopped)
-	}
+	c.stopChildren()
 	c.actor = nil
 	if x := c.ext.Load(); x != nil && x.deferred != nil {
 		deferred := x.deferred
@@ -221,21 +219,19 @@ func (c *cell) dropInstance() {
 	}
 }
 
-// endActivation drops the instance, and counts the deactivation. Unlike a restart, it removes the
-// actor from the lru.
+// endActivation drops the instance, and counts the deactivation. Unlike a restart, it stops tracking
+// the actor's use.
 func (c *cell) endActivation() {
 	c.dropInstance()
 	c.kind.count(CountDeactivations, 1)
-	if c.kind.tracked() {
-		c.kind.lru.remove(c)
-	}
+	c.untrack()
 }
 
 // endInstance cancels the timers and subscriptions of the instance.
 func (c *cell) endInstance() {
 	c.actor.actorBase().ended.Store(true)
 	if k := c.kind; k.class == classStub && !k.clustered {
-		k.shardEnded(c.id)
+		k.shardEnded(c.key.ID)
 	}
 	if c.timed {
 		c.timed = false
@@ -263,19 +259,4 @@ func (c *cell) endInstance() {
 	}
 	x.attachments, x.wakeup, c.observed = nil, nil, false
 	x.timerGap = 0
-}
-
-func (c *cell) takeChildren() []*cell {
-	x := c.ext.Load()
-	if x == nil {
-		return nil
-	}
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	children := make([]*cell, 0, len(x.children))
-	for child := range x.children {
-		children = append(children, child)
-	}
-	x.children = nil
-	return children
 }

@@ -176,12 +176,9 @@ func TestRestartedActorsAreForgotten(t *testing.T) {
 			require.NoError(t, n.Call(bg, ID("probe", id), "Note", nil, 1))
 			require.ErrorIs(t, do(t, n, ID("probe", id), panics), ErrPanic)
 		}
-		k := n.kindOf("probe")
 		require.Equal(t, n.Count("probe", CountActivations), n.Count("probe", CountDeactivations))
 		time.Sleep(10 * time.Minute)
-		k.lru.mu.Lock()
-		defer k.lru.mu.Unlock()
-		require.Zero(t, k.lru.count)
+		require.False(t, n.kindOf("probe").sweeping.Load(), "an actor is left for the idle sweep")
 		require.Zero(t, n.Active("probe"))
 	})
 }

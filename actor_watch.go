@@ -151,10 +151,9 @@ func (n *Node) notifyTerminated(watcher, ref Ref, cause error) {
 	})
 }
 
-// relationsExt holds an actor's children, subscriptions and watchers, guarded by mu.
+// relationsExt holds an actor's subscriptions and watchers, guarded by mu.
 type relationsExt struct {
 	mu         sync.Mutex
-	children   map[*cell]struct{}
 	subscribed map[*subscription]struct{}
 	watchers   map[watcher]uint64     // the value is watcher.request, which is 0 in the key
 	interests  map[*interest]struct{} // turn, not mu

@@ -182,7 +182,9 @@ func (n *Node) SendEncodedHere(ref Ref, number int32, args []byte, access Access
 	c := h.to
 	near := c != nil && (ref.Node == "" || ref.Node == n.name) && (!c.kind.clustered || c.where.Load() == whereHere)
 	if near && h.admit() == nil && c.kind.everFits(&e) && c.tryAcquire() {
-		return n.sched.lend(c, &e), nil
+		j := job{env: e}
+		c.assign(&j)
+		return schedulerOf(n).Lend(&j), nil
 	}
 	return nil, h.sendSlow(e)
 }

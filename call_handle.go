@@ -46,17 +46,19 @@ type Handle struct {
 // by the first message.
 //
 // Used by generated code; applications rarely need it.
-func HandleOf(from Caller, ref Ref) Handle {
+func HandleOf(from Caller, ref Ref) (h Handle) {
+	// The fields are assigned one by one. A copy of a whole struct that was just written stalls the CPU.
+	h.ref.Kind, h.ref.ID, h.ref.Name, h.ref.Node = ref.Kind, ref.ID, ref.Name, ref.Node
 	if from == nil {
-		return Handle{ref: ref}
+		return h
 	}
-	n, c := from.callerOf()
-	h := Handle{node: n, from: c, ref: ref, whileDraining: takenWhileDraining(from, c)}
-	if n != nil {
-		h.kind = n.kindOf(ref.Kind)
-		if h.kind != nil {
-			h.to = h.kind.find(ref)
-		}
+	h.node, h.from = from.callerOf()
+	h.whileDraining = takenWhileDraining(from, h.from)
+	if h.node == nil {
+		return h
+	}
+	if h.kind = h.node.kindOf(ref.Kind); h.kind != nil {
+		h.to = h.kind.peek(&h.ref)
 	}
 	return h
 }
@@ -95,34 +97,36 @@ func (h Handle) With(ctx context.Context) Handle {
 //
 // Used by generated code; applications rarely need it.
 func Post[A, R any](h Handle, m *Method[A, R], args A) error {
-	e := envelope{m: &m.core}
-	at := m.core.inside(&e)
+	var j job
+	j.env.m = &m.core
+	at := m.core.inside(&j.env)
 	if at == nil {
-		at = argsOutside(m, &e)
+		at = argsOutside(m, &j.env)
 	}
 	*(*A)(at) = args
-	return h.post(&m.core, &e)
+	return h.post(&m.core, &j)
 }
 
-// post sends e, a message for m, and takes ownership of it.
-func (h *Handle) post(m *typeless, e *envelope) error {
-	if h.to == nil && h.kind != nil { // the cell may have been created after the handle
-		h.to = h.kind.find(h.ref)
+// isStale reports whether the target's cell may have been created or replaced after the handle.
+func (h *Handle) isStale() bool { return h.to == nil || asQueue(&h.to.queue).IsClosed() }
+
+// post sends j.env, a message for m, and takes ownership of it.
+func (h *Handle) post(m *typeless, j *job) error {
+	if h.isStale() && h.kind != nil {
+		h.to = h.kind.peek(&h.ref)
 	}
+	e := &j.env
 	if h.to != nil && h.kind.near && h.ctx == nil && !h.node.draining.Load() && h.from.turnSpan() == nil &&
 		(len(m.sizing) == 0 || h.kind.limitBytes < 0) {
 		switch r := asQueue(&h.to.queue).PushOrAcquire(e); r {
 		case mpsc.Pushed:
 			return nil
 		case mpsc.Acquired:
-			h.to.start(e, h.from)
+			h.to.start(j, h.from)
 			return nil
 		case mpsc.PushedAhead:
 			h.to.slowSender(h.from)
 			return nil
-		case mpsc.Closed: // the actor was passivated after the handle was made
-			h.to = nil
-			return h.sendSlow(*e)
 		}
 	}
 	if h.goesOut() {
@@ -156,7 +160,7 @@ func Invoke[A, R any](ctx context.Context, h Handle, m *Method[A, R], args A) (r
 	if c := h.ask(ctx, &e, &w); c != nil {
 		// The receive is inlined here. After a goroutine switch, the CPU mispredicts the return to
 		// each frame that was entered before it.
-		<-c.ch
+		<-c.Ended
 	}
 	r, err := h.answered(ctx, &m.core, &w)
 	if err != nil {
@@ -232,7 +236,7 @@ func (h *Handle) route(ctx context.Context, e *envelope) error {
 			h.stamp(e)
 		}
 		if e.meta != nil && e.meta.call != nil && c.kind.everFits(e) && c.tryAcquire() {
-			c.kind.node.sched.give(c, e)
+			c.startCall(&job{env: *e})
 			return nil // a call to an idle actor bypasses the queue
 		}
 		switch r := c.push(e); r {
@@ -278,7 +282,7 @@ type waiting struct {
 	inline   result // the result of a call that ran inline
 	done     <-chan struct{}
 	release  func()               // takes back the turn of a Reentrant caller
-	received bool                 // call.ch has been received from
+	received bool                 // call.Ended has been received from
 	err      error                // the call was not sent, or has failed inline
 	slots    [2]*overload.Limiter // limiters in which the call holds a slot: the target node's, this node's
 	span     *span                // of a traced call to another node
@@ -299,24 +303,22 @@ func (w *waiting) leave() {
 func (h *Handle) call(ctx context.Context, e *envelope) (result, error) {
 	w, m := waiting{}, e.m
 	if c := h.ask(ctx, e, &w); c != nil {
-		<-c.ch
+		<-c.Ended
 	}
 	return h.answered(ctx, m, &w)
 }
 
 // ask sends e and takes ownership of it. If it returns a call, the caller must receive from the
-// call's ch. In any case, answered then returns the outcome.
+// call's Ended. In any case, answered then returns the outcome.
 func (h *Handle) ask(ctx context.Context, e *envelope, w *waiting) *call {
 	if h.isSimpleCall(ctx) {
-		// If the actor is idle, write the message directly into the worker's runner.
+		// If the actor is idle, the message bypasses its mailbox.
 		c := h.to
 		w.call = h.begin(e.m)
 		if (c.ext.Load() == nil || c.kind.inRow) && c.kind.everFits(e) && asQueue(&c.queue).TryAcquire() {
-			s := &h.node.sched
-			to, made := s.ready(s.idle(), c)
-			to.turn.env = *e
-			to.turn.env.meta = &w.call.meta
-			s.wake(to, made)
+			j := job{env: *e}
+			j.env.meta = &w.call.meta
+			c.startCall(&j)
 		} else {
 			w.err = h.submit(ctx, e, w.call)
 		}
@@ -336,8 +338,8 @@ func (h *Handle) isSimpleCall(ctx context.Context) bool {
 	if h.from != nil || typeOf(ctx) != background || h.kind == nil {
 		return false
 	}
-	if h.to == nil { // the cell may have been created after the handle
-		h.to = h.kind.find(h.ref)
+	if h.isStale() {
+		h.to = h.kind.peek(&h.ref)
 	}
 	c, k := h.to, h.kind
 	return c != nil && !h.node.monitor.Local.Active() && (k.plain || k.inRow && c.where.Load() == whereHere) && !k.inline && h.admit() == nil
@@ -345,7 +347,7 @@ func (h *Handle) isSimpleCall(ctx context.Context) bool {
 
 // begin returns the record of a simple call.
 func (h *Handle) begin(m erased) *call {
-	c := h.node.calls.begin(shardHint(nil), 0)
+	c := h.node.beginCall(nil, 0, nil)
 	c.m, c.target = m, h.to // needed if the call is forwarded, or a reply from another node names it
 	c.meta.client = h.client
 	return c
@@ -386,6 +388,9 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 	if from.deadline == 0 && ctx.Err() != nil {
 		return h.failed(*e, contextError(ctx))
 	}
+	if h.isStale() {
+		h.to = h.kind.peek(&h.ref)
+	}
 	c := h.to
 	if c == nil {
 		var err error
@@ -410,7 +415,7 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 			return err
 		}
 	}
-	cl := n.calls.begin(shardHint(from.cell), from.deadline)
+	cl := n.beginCall(from.cell, from.deadline, nil)
 	cl.meta.chain, cl.meta.client = chain, h.client
 	cl.meta.deadline = from.deadline
 	if from.trace != nil {
@@ -421,11 +426,11 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 	}
 	cl.m, cl.target = e.m, c
 	h.to = c
-	if err := h.submit(ctx, e, cl); err != nil {
-		return err
-	}
 	if h.from != nil {
 		h.from.turn.handOn()
+	}
+	if err := h.submit(ctx, e, cl); err != nil {
+		return err
 	}
 	if from.cell != nil {
 		w.release = from.cell.releaseTurn(from.chain)
@@ -473,7 +478,7 @@ func (h *Handle) submit(ctx context.Context, e *envelope, cl *call) error {
 	e.meta = &cl.meta
 	err := h.route(ctx, e)
 	if err != nil {
-		h.node.calls.discard(cl)
+		h.node.discardCall(cl)
 		e.meta = nil
 		return h.failed(*e, err)
 	}
@@ -493,12 +498,11 @@ func (h *Handle) answered(ctx context.Context, m erased, w *waiting) (result, er
 		w.leave()
 		return w.inline, w.err
 	}
-	calls := h.node.calls
 	r, err := result{}, error(nil)
-	if w.received || calls.wait(w.call, w.done) {
-		r, err = calls.outcome(w.call)
+	if w.received || h.node.waitForCall(w.call, w.done) {
+		r, err = h.node.outcome(w.call)
 	} else if err = contextError(ctx); err == ErrTimeout { //nolint:errorlint // as it is
-		err = w.call.err
+		err = w.call.Err
 	}
 	if w.slots[0] != nil || w.slots[1] != nil {
 		w.leave()
@@ -528,15 +532,3 @@ func (h *Handle) callFailed(m erased, err error) error {
 	}
 	return h.reportFailure(failed)
 }
-
-// shardHint spreads calls over the shards of the call table: by the calling actor, or else by the
-// goroutine. Their addresses identify them, whatever the actor's key is.
-func shardHint(from *cell) uint32 {
-	if from != nil {
-		return uint32(from.hash())
-	}
-	var onStack byte
-	return uint32(hashAddress(uintptr(pointer(&onStack))))
-}
-
-func hashAddress(address uintptr) uint64 { return uint64(address) * 0x9e3779b97f4a7c15 >> 40 }

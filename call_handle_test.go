@@ -116,12 +116,10 @@ func TestEveryCallKnowsItsMethod(t *testing.T) {
 	require.NoError(t, err)
 	calls := 0
 	_, err = Invoke(bg, HandleOf(n, ref), &doMethod, doArgs{func() error {
-		for i := range n.calls.shards {
-			for _, c := range n.calls.shards[i].all {
-				calls++
-				require.Equal(t, doMethod.untyped(), c.m)
-				require.NotNil(t, c.target)
-			}
+		for _, c := range waitingCalls(n) {
+			calls++
+			require.Equal(t, doMethod.untyped(), c.m)
+			require.NotNil(t, c.target)
 		}
 		return nil
 	}})

@@ -8,12 +8,15 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/core/pending"
 )
 
 type shopper struct{ Actor }
@@ -36,47 +39,20 @@ func TestFewCallsAreNoBurstWithAnyKeys(t *testing.T) {
 				for i := range int64(1000) {
 					require.NoError(t, n.Send(key(i), "Shop", i))
 				}
+				synctest.Wait()
+				calls := waitingCalls(n)
+				require.Len(t, calls, 1000)
+				var inShard [pending.Shards]int
+				for _, c := range calls {
+					inShard[c.Number()>>32%pending.Shards]++
+				}
+				require.Less(t, slices.Max(inShard[:]), 100, "1,000 calls in 64 shards")
 				time.Sleep(time.Second)
 				synctest.Wait()
 				require.NotContains(t, logs.String(), "overloaded")
-				for i := range n.calls.shards {
-					require.Less(t, len(n.calls.shards[i].all), 100, "1,000 calls in 64 shards")
-				}
 			})
 		})
 	}
-}
-
-func TestCallTableShrinksAndDetectsEachBurst(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		start, bursts := time.Now(), 0
-		table := newCallTable(func() int64 { return int64(time.Since(start)) }, time.Minute)
-		table.onBurst = func() { bursts++ }
-		go table.run()
-		defer close(table.stop)
-
-		used := make(map[uint64]bool)
-		for round := 1; round <= 3; round++ {
-			var calls []*call
-			for i := range uint32(2 * burstCalls) {
-				c := table.begin(i, 0)
-				require.False(t, used[c.number()], "a late reply would complete another call")
-				used[c.number()] = true
-				calls = append(calls, c)
-			}
-			for _, c := range calls {
-				require.Same(t, c, table.find(c.number()))
-				table.discard(c)
-			}
-			require.Equal(t, round, bursts)
-
-			time.Sleep(3 * releasePeriod)
-			synctest.Wait()
-			for i := range table.shards {
-				require.LessOrEqual(t, len(table.shards[i].all), 1+keptCalls)
-			}
-		}
-	})
 }
 
 func TestKeptHandleDoesNotYield(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/internal/cluster/frame"
-	"github.com/troupe-go/troupe/internal/overload"
+	"github.com/troupe-go/troupe/internal/core/sched"
 )
 
 // An OnActivate that calls the actor whose call activates it waits for itself.
@@ -288,9 +288,9 @@ func TestWokenActorOfALentWorker(t *testing.T) {
 		time.Sleep(time.Second)
 		require.Zero(t, delay(lend))
 		blocks = true
-		require.LessOrEqual(t, delay(send), 2*slotCheckPeriod)
+		require.LessOrEqual(t, delay(send), 2*sched.CheckPeriod)
 		time.Sleep(time.Minute)
-		require.Equal(t, 2*lentCheckPeriod, delay(lend))
+		require.Equal(t, 2*sched.LentCheckPeriod, delay(lend))
 		time.Sleep(time.Minute)
 	})
 }
@@ -335,7 +335,7 @@ func TestSendEncodedHere(t *testing.T) {
 	})
 	run("a worker goes on with a long row", 10, slow, func(t *testing.T, _ *Node, send func() func()) {
 		send()()
-		require.LessOrEqual(t, turns.Load(), int32(lentCells))
+		require.LessOrEqual(t, turns.Load(), int32(sched.LentJobs))
 		time.Sleep(time.Minute)
 		require.EqualValues(t, 10, turns.Swap(0))
 	})
@@ -566,35 +566,5 @@ func BenchmarkCallByName(b *testing.B) {
 		if err := n.Call(context.Background(), ref, "Add", &out, int64(1)); err != nil {
 			b.Fatal(err)
 		}
-	}
-}
-
-func TestSweeperSleepsUntilTheNextSample(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		begun := time.Now()
-		var samples []time.Duration
-		pauses := []time.Duration{sweepPeriod, time.Minute, 0}
-		calls := newCallTable(func() int64 { return int64(time.Since(begun)) }, time.Second)
-		calls.sampleLatency = func(overload.Sample) time.Duration {
-			samples = append(samples, time.Since(begun))
-			return pauses[min(len(samples), len(pauses))-1]
-		}
-		go calls.run()
-		time.Sleep(time.Hour)
-		close(calls.stop)
-		<-calls.done
-		require.Equal(t, []time.Duration{sweepPeriod, 2 * sweepPeriod, time.Minute + 3*sweepPeriod}, samples)
-	})
-}
-
-// The clock of Windows stands still for milliseconds.
-func TestLateReplyFindsNoLaterCall(t *testing.T) {
-	calls := newCallTable(func() int64 { return 1000 }, time.Second)
-	var abandoned []uint64
-	for range 5 {
-		c := calls.begin(0, 0)
-		require.NotContains(t, abandoned, c.number())
-		abandoned = append(abandoned, c.number())
-		require.True(t, calls.abandon(c))
 	}
 }

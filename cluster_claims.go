@@ -102,7 +102,7 @@ func (q *claimQueue) claim(batch []claimRequest) {
 	slots := map[string][]uint32{}
 	for _, r := range batch {
 		if r.cell.kind.class == classStub {
-			slots[r.cell.kind.name] = append(slots[r.cell.kind.name], uint32(r.cell.id))
+			slots[r.cell.kind.name] = append(slots[r.cell.kind.name], uint32(r.cell.key.ID))
 		} else {
 			ids = append(ids, r.cell.coreID())
 		}

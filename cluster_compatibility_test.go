@@ -133,7 +133,7 @@ func announceSample(t *testing.T, withOptions bool) []byte {
 	}
 	require.NoError(t, n.Register(Virtual[announcedActor]("player"), Stub[announcedActor]("guild", guild...)))
 	require.NoError(t, cl.addKinds())
-	cl.byHash[playerKindHash].counts[CountActivations].Add(300)
+	cl.byHash[playerKindHash].count(CountActivations, 300)
 	return cl.info().Meta
 }
 

@@ -44,11 +44,11 @@ func (c *cell) owned() bool {
 }
 
 // coreID is the id in the metadata store.
-func (c *cell) coreID() core.ID { return core.ID{Kind: c.kind.name, Key: c.id, Name: c.name()} }
+func (c *cell) coreID() core.ID { return core.ID{Kind: c.kind.name, Key: c.key.ID, Name: c.name()} }
 
 // lookup is ownerOf for the cell's id.
 func (c *cell) lookup() (core.Owner, bool) {
-	return c.kind.node.cluster.ownerOf(c.kind, c.id, c.name())
+	return c.kind.node.cluster.ownerOf(c.kind, c.key.ID, c.name())
 }
 
 // ownerOf reads this node's copy of the directory.
@@ -85,7 +85,7 @@ func (c *cell) ready(t *runner) bool {
 			c.locateLater(err)
 			return false
 		}
-		if m := t.env.meta; m != nil && m.call != nil && !m.call.waiting() { // the caller has given up (OL7)
+		if m := t.env.meta; m != nil && m.call != nil && !m.call.IsWaiting() { // the caller has given up (OL7)
 			c.discard(&t.env, CountDropExpired, ErrTimeout)
 			return false
 		}
@@ -499,7 +499,7 @@ func (c *cell) place(s *metastore.Session) {
 func (cl *cluster) choose(c *cell, hosts []Host, self int) int {
 	k := c.kind
 	if k.class == classStub {
-		return max(cl.propose(k, hosts)[c.id], 0)
+		return max(cl.propose(k, hosts)[c.key.ID], 0)
 	}
 	return min(max(c.placeBy(hosts, self), 0), len(hosts)-1)
 }
@@ -682,6 +682,7 @@ type locationExt struct {
 	disturbed    uint64                      // core.State.Disturbed at the time of the claim
 	moving       *move
 	tries        int
+	since        uint32               // the node time of the activation in seconds; see begun
 	deferred     []func(*cell)        // see whenLeaseLive
 	releasing    atomic.Bool          // the cell is in the releaseQueue
 	answered     atomic.Uint64        // the newest epoch in a reply from another node

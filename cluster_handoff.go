@@ -397,7 +397,7 @@ func (h *handOff) transfer(target uint64, cells []outgoingClaim) {
 func (h *handOff) transferShard(s *metastore.Session, target uint64, l outgoingClaim) {
 	var g metastore.Grant
 	g.Err = h.cl.untilKnown(s, func(ctx context.Context) (err error) {
-		g.Epoch, err = s.MoveSlot(ctx, l.kind.name, uint32(l.id), l.claim, target)
+		g.Epoch, err = s.MoveSlot(ctx, l.kind.name, uint32(l.key.ID), l.claim, target)
 		return err
 	})
 	h.transferred(target, l, g)

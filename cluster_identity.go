@@ -82,7 +82,7 @@ func (n *Node) acquireDatabases(ctx context.Context) error {
 		}
 	}
 	if len(n.databases.pending) > 0 {
-		n.lastEpoch.Store(uint64(p.Now().UnixMicro())) // the predecessor's clock may be ahead
+		n.startEpochsAt(p.Now()) // the predecessor's clock may be ahead
 		p.Renew(n.log, n.supersede)
 	}
 	if p.Predecessor().Players > 0 {

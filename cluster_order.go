@@ -200,18 +200,18 @@ func (cl *cluster) ask(e envelope, link *peerLink, c *cell, epoch, hops uint64, 
 	ctx, cancel := context.WithTimeout(cl.ctx, timeout)
 	defer cancel()
 	n := cl.node
-	call := n.calls.begin(0, n.now()+int64(timeout))
+	call := n.beginCall(nil, n.now()+int64(timeout), nil)
 	call.m, call.target = flushMethod, c
-	// call.meta is not used, because finish does not reset hops for the next call.
+	// call.meta is not used, because finishCall does not reset hops for the next call.
 	e.meta = &meta{call: call, hops: hops}
 	if err := cl.send(link, c, &e, epoch, Ref{}, 0); err != nil {
-		n.calls.discard(call)
+		n.discardCall(call)
 		return err
 	}
-	if !n.calls.wait(call, ctx.Done()) {
+	if !n.waitForCall(call, ctx.Done()) {
 		return contextError(ctx)
 	}
-	r, err := n.calls.outcome(call)
+	r, err := n.outcome(call)
 	if err == nil {
 		n.release(flushMethod, r)
 	}
@@ -226,18 +226,18 @@ const syncTimeout = 3 * time.Second
 // without a kind. Older versions refuse it at once, which leaves the round trip.
 func (cl *cluster) sync(ctx context.Context, link *peerLink, index uint64) error {
 	n := cl.node
-	call := n.calls.begin(0, n.now()+int64(syncTimeout))
+	call := n.beginCall(nil, n.now()+int64(syncTimeout), nil)
 	call.m, call.env = flushMethod, envelope{m: flushMethod}
 	call.link.Store(link)
-	m := frame.Message{Epoch: index, Hops: 1, Call: call.number()}
+	m := frame.Message{Epoch: index, Hops: 1, Call: call.Number()}
 	if err := link.Send(transport.Meta{Lane: transport.LaneMessages, Now: true}, m.AppendHead(nil)); err != nil {
-		n.calls.discard(call)
+		n.discardCall(call)
 		return sendError(err)
 	}
-	if !n.calls.wait(call, ctx.Done()) {
+	if !n.waitForCall(call, ctx.Done()) {
 		return contextError(ctx)
 	}
-	r, err := n.calls.outcome(call)
+	r, err := n.outcome(call)
 	if err == nil {
 		n.release(flushMethod, r)
 	} else if errors.Is(err, ErrUnknownKind) {

@@ -305,7 +305,7 @@ func (cl *cluster) load() int64 {
 	var n int64
 	for _, k := range cl.node.sortedKinds() {
 		if k.class == classVirtual {
-			n += k.counts[CountActivations].Load() - k.counts[CountDeactivations].Load()
+			n += k.instances()
 		}
 	}
 	return n

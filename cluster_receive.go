@@ -24,6 +24,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/cluster/frame"
 	"github.com/troupe-go/troupe/internal/cluster/metastore"
+	"github.com/troupe-go/troupe/internal/core/pending"
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/overload"
 	"github.com/troupe-go/troupe/transport"
@@ -224,9 +225,7 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 // methods are never shed.
 func (cl *cluster) shedCall(from transport.Link, msg *frame.Message) (slot *overload.Limiter, shed bool) {
 	n := cl.node
-	if n.calls.parked.Load() {
-		n.calls.unpark() // the sweeper measures the scheduler latency
-	}
+	n.calls.Wake() // the sweeper measures the scheduler latency
 	limiter := &n.monitor.Remote
 	if !limiter.Active() || msg.Method == flushNumber || msg.From.Kind != 0 || len(msg.Chain) > 0 {
 		return nil, false
@@ -260,14 +259,14 @@ func (cl *cluster) retryShedCall(call *call, serial uint32, rest []byte) {
 			cl.node.monitor.Peers.Add(1)
 		}
 	}
-	if !call.again(serial, callShed) {
+	if !call.Again(serial, pending.Shed) {
 		return
 	}
 	serial++
 	e, target := call.env, call.target
 	call.env = envelope{}
 	call.link.Store(nil)
-	cl.sendAgain(call, serial, callShed, e, target, after+rand.N(after/2+time.Millisecond))
+	cl.sendAgain(call, serial, pending.Shed, e, target, after+rand.N(after/2+time.Millisecond))
 }
 
 // samplePeerLimiters is called every sweepPeriod while the limiter for any peer is active.
@@ -466,7 +465,7 @@ func (cl *cluster) deliverInline(c *cell, e *envelope) bool {
 	}
 	t := cl.node.turns.Get().(*runner)
 	t.env = *e
-	c.turn, t.running = t, c
+	c.turn, t.cell = t, c
 	if c.prepare(t) {
 		c.handle(t)
 		c.kind.count(CountTurns, 1)
@@ -484,7 +483,7 @@ func (cl *cluster) onReply(from transport.Link, b []byte) error {
 	if err := frame.ParseReply(b, &p); err != nil {
 		return err
 	}
-	call := cl.node.calls.find(p.Call)
+	call := callOf(cl.node.calls.Find(p.Call))
 	if call == nil {
 		return nil // its caller has given up
 	}
@@ -502,7 +501,7 @@ func (cl *cluster) onReply(from transport.Link, b []byte) error {
 		cl.retryShedCall(call, serial, p.Rest)
 		return nil
 	}
-	if !call.move(serial, callWaiting, callDone) {
+	if !call.Move(serial, pending.Waiting, pending.Done) {
 		return nil
 	}
 	// The call cannot be reused before settle. A duplicate reply finds it done.
@@ -538,7 +537,7 @@ const maxMoves = 10
 // node that refused the call. The retry waits for that index, because an outdated directory would
 // send the call to the same node again.
 func (cl *cluster) retryCall(call *call, serial uint32, why error, at uint64) {
-	if !call.again(serial, callMoving) {
+	if !call.Again(serial, pending.Moving) {
 		return
 	}
 	serial++
@@ -547,21 +546,21 @@ func (cl *cluster) retryCall(call *call, serial uint32, why error, at uint64) {
 	call.link.Store(nil)
 	call.moves++
 	if call.moves > maxMoves || call.m == flushMethod { // a flush is valid only on its own route
-		if call.move(serial, callMoving, callWaiting) {
+		if call.Move(serial, pending.Moving, pending.Waiting) {
 			e.m.drop(e)
 			call.completeSerial(serial, nil, &refusal{why})
 		}
 		return
 	}
 	pause := time.Millisecond << min(call.moves, 8)
-	cl.whenApplied(at, func() { cl.sendAgain(call, serial, callMoving, e, target, pause) })
+	cl.whenApplied(at, func() { cl.sendAgain(call, serial, pending.Moving, e, target, pause) })
 }
 
 // sendAgain returns a call to the cell of its target after a pause, if the call is then still in
 // the given phase.
-func (cl *cluster) sendAgain(call *call, serial, phase uint32, e envelope, target *cell, pause time.Duration) {
+func (cl *cluster) sendAgain(call *call, serial uint32, phase pending.Phase, e envelope, target *cell, pause time.Duration) {
 	cl.node.afterFunc(pause, target.hash(), func() {
-		if !call.move(serial, phase, callWaiting) {
+		if !call.Move(serial, phase, pending.Waiting) {
 			e.m.drop(e)
 			return
 		}
@@ -629,7 +628,7 @@ func (cl *cluster) HandleDrop(_ transport.Link, _ transport.Lane, b []byte, reas
 // cluster, or is unreachable and the target can move, the call returns to the target's cell and
 // waits for an owner. Otherwise it fails.
 func (cl *cluster) callDropped(number uint64, reason error, mayMove bool) {
-	call := cl.node.calls.find(number)
+	call := callOf(cl.node.calls.Find(number))
 	if call == nil {
 		return
 	}
@@ -655,7 +654,7 @@ func (cl *cluster) HandlePeer(ev transport.PeerEvent) {
 	if ev.Up {
 		return
 	}
-	cl.node.calls.endSent(ev.Link, fmt.Errorf("%w: %w", ErrUnreachable, ev.Err))
+	cl.node.endSentCalls(ev.Link, fmt.Errorf("%w: %w", ErrUnreachable, ev.Err))
 }
 
 // streak is a sequence of one-way messages in one read whose headers are identical, so they have

@@ -230,7 +230,7 @@ func (cl *cluster) send(link *peerLink, c *cell, e *envelope, epoch uint64, from
 	if x.unused.Load() != 0 {
 		x.unused.Store(0)
 	}
-	m := frame.Message{Kind: c.kind.hash, ID: c.id, Name: c.name(), Method: e.m.Info().Number, Epoch: epoch, Hops: 1}
+	m := frame.Message{Kind: c.kind.hash, ID: c.key.ID, Name: c.name(), Method: e.m.Info().Number, Epoch: epoch, Hops: 1}
 	if e.m != flushMethod { // a flush is sent off the turn, and must not read x.route
 		m.Way = x.route
 	}
@@ -247,8 +247,8 @@ func (cl *cluster) send(link *peerLink, c *cell, e *envelope, epoch uint64, from
 			m.FromSession = meta.fromSession
 		}
 		if waiting = meta.call; waiting != nil {
-			m.Call = waiting.number()
-			if d := waiting.deadline.Load(); d != 0 {
+			m.Call = waiting.Number()
+			if d := waiting.Deadline(); d != 0 {
 				m.Budget = uint64(max(d-cl.node.now(), int64(time.Millisecond))) / uint64(time.Millisecond)
 			}
 			m.Chain = chainOf(meta.chain)
@@ -576,14 +576,14 @@ func (x *cellExt) postHead(c, from *cell, number int32) *postHead {
 	k.from, k.fence = remoteSender(from)
 	h := x.posted
 	if h == nil {
-		h = &postHead{key: orderKey(c.kind.hash, c.id, x.name)}
+		h = &postHead{key: orderKey(c.kind.hash, c.key.ID, c.name())}
 		x.posted = h
 	}
 	if h.head != nil && h.postKey == k {
 		h.uses++
 		return h
 	}
-	m := frame.Message{Kind: c.kind.hash, ID: c.id, Name: x.name, Method: number, Epoch: k.epoch, Hops: 1, Way: x.route}
+	m := frame.Message{Kind: c.kind.hash, ID: c.key.ID, Name: c.name(), Method: number, Epoch: k.epoch, Hops: 1, Way: x.route}
 	if k.from != nil {
 		m.From, m.FromEpoch = frameRefOf(from.ref()), k.fence
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/cluster/frame"
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
+	"github.com/troupe-go/troupe/internal/core/pending"
 	"github.com/troupe-go/troupe/internal/syncmap"
 	"github.com/troupe-go/troupe/transport"
 )
@@ -45,7 +46,15 @@ func CountAnnouncements(n *Node) *atomic.Int64 {
 
 // Cells returns how many cells of a kind a node has, of actors here and
 // elsewhere.
-func Cells(n *Node, kindName string) int { return int(n.kindOf(kindName).registry.count.Load()) }
+func Cells(n *Node, kindName string) int { return n.kindOf(kindName).registry.Len() }
+
+func waitingCalls(n *Node) (calls []*call) {
+	n.calls.End(func(c *pending.Call, _ pending.Phase) error {
+		calls = append(calls, callOf(c))
+		return nil
+	})
+	return calls
+}
 
 // Leftovers counts what a node of a cluster keeps for work and for other nodes.
 func Leftovers(n *Node) map[string]int {
@@ -54,21 +63,11 @@ func Leftovers(n *Node) map[string]int {
 		"members":   len(n.Members()),
 		"transport": cl.ep.Links(),
 		"claims":    0,
-		"calls":     0,
+		"calls":     len(waitingCalls(n)),
 	}
 	left["timers"], _ = driverOf(n.timers).Armed()
 	for _, k := range n.sortedKinds() {
-		left["cells of "+k.name] = int(k.registry.count.Load() + k.foreignCount.Load())
-	}
-	for i := range n.calls.shards {
-		s := &n.calls.shards[i]
-		s.mu.Lock()
-		for _, c := range s.all {
-			if c != nil && c.waiting() {
-				left["calls"]++
-			}
-		}
-		s.mu.Unlock()
+		left["cells of "+k.name] = k.registry.Len() + int(k.foreignCount.Load())
 	}
 	cl.mu.Lock()
 	left["links"], left["held"] = len(cl.links), len(cl.leaseWaiters)
@@ -271,17 +270,9 @@ func Answer(n *Node, node string) (calls int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	for i := range n.calls.shards {
-		s := &n.calls.shards[i]
-		s.mu.Lock()
-		all := slices.Clone(s.all)
-		s.mu.Unlock()
-		for _, c := range all {
-			if c != nil && c.waiting() {
-				calls++
-				cl.HandleFrame(link.Link, transport.LaneMessages, (&frame.Reply{Call: c.number()}).AppendHead(nil))
-			}
-		}
+	for _, c := range waitingCalls(n) {
+		calls++
+		cl.HandleFrame(link.Link, transport.LaneMessages, (&frame.Reply{Call: c.Number()}).AppendHead(nil))
 	}
 	return calls, nil
 }

@@ -85,9 +85,9 @@ func (i Inspector) onTurn(ctx context.Context, ref Ref, f func(c *cell)) error {
 	var claimed atomic.Bool // set by the turn that runs f, or by the caller when it stops waiting
 	var failed error
 	done := make(chan struct{})
-	if x := c.ext.Load(); x != nil {
-		x.inspectors.Add(1)
-		defer x.inspectors.Add(-1)
+	if c.kind.class == classVirtual {
+		c.extra().inspectors.Add(1)
+		defer c.extra().inspectors.Add(-1)
 	}
 	ok := c.pushSystem(func(c *cell) {
 		defer close(done)
@@ -117,7 +117,7 @@ func (i Inspector) onTurn(ctx context.Context, ref Ref, f func(c *cell)) error {
 	}
 }
 
-// markInspected tells the kind's lru that the running entry of the system lane is an inspection.
+// markInspected tells touchAfterRun that the running entry of the system lane is an inspection.
 func (c *cell) markInspected() {
 	if x := c.ext.Load(); x != nil {
 		x.inspected = true
@@ -530,8 +530,8 @@ func (t *tap) run(c *cell) {
 	if !t.wanted(c) {
 		return
 	}
-	if c.kind.tracked() && c.state == stateActive {
-		c.kind.lru.touchAfterRun(c, c.extra(), 0) // the run does not end while the tap lasts
+	if c.state == stateActive {
+		c.touchAfterRun(0) // the run does not end while the tap lasts
 	}
 	if r.handOn(); empty {
 		c.turnEnd()

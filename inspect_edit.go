@@ -221,8 +221,8 @@ func (f *docField) save(c *cell, before, value reflect.Value) error {
 	if !ok {
 		return nil
 	}
-	ctx, cancel := c.hookContext()
-	defer cancel()
+	ctx := c.hookContext()
+	defer ctx.end()
 	err := doc.Save(ctx)
 	if err != nil {
 		f.path.Set(f.doc.data(), before)

@@ -329,7 +329,7 @@ func (t *localLeases) acquire(n *Node, name string) (*Lease, error) {
 	if t.held == nil {
 		t.held = make(map[string]*Lease)
 	}
-	l := &Lease{name: name, epoch: n.nextEpoch(), done: make(chan struct{})}
+	l := &Lease{name: name, epoch: n.nextEpoch(0), done: make(chan struct{})}
 	l.end = func(context.Context) error {
 		t.mu.Lock()
 		defer t.mu.Unlock()

@@ -23,6 +23,7 @@ import (
 	"unsafe"
 
 	"github.com/troupe-go/troupe/internal/core/mpsc"
+	"github.com/troupe-go/troupe/internal/core/registry"
 	"github.com/troupe-go/troupe/internal/loglimit"
 )
 
@@ -76,12 +77,12 @@ func (k *kind) everFits(e *envelope) bool {
 // mailbox holds an actor's address and everything that is queued for the actor. It is always the
 // first field of a cell.
 type mailbox struct {
+	key   registry.Entry // must be the first field; see cellOf
 	queue queueState
 	// sys is the system lane, a stack of continuations, timer firings and stop requests. It is
 	// unbounded and runs before the queue.
 	sys  atomic.Pointer[sysMsg]
-	kind *kind // has the bounds and the overflow policy
-	id   int64
+	kind *kind                   // has the bounds and the overflow policy
 	ext  atomic.Pointer[cellExt] // rarely needed fields, including mailboxExt
 }
 
@@ -102,12 +103,12 @@ type (
 // cell returns the cell whose first field is b. Storing a pointer would cost 16 bytes per actor.
 func (b *mailbox) cell() *cell { return (*cell)(unsafe.Pointer(b)) }
 
-// This does not compile unless a cell begins with its mailbox.
-var _ [0]struct{} = [unsafe.Offsetof(cell{}.mailbox)]struct{}{}
+// This does not compile unless a cell begins with its mailbox, and that with its key.
+var _ [0]struct{} = [unsafe.Offsetof(cell{}.mailbox) + unsafe.Offsetof(mailbox{}.key)]struct{}{}
 
 // ref returns the actor's Ref.
 func (b *mailbox) ref() Ref {
-	r := Ref{Kind: b.kind.name, ID: b.id, Name: b.name()}
+	r := Ref{Kind: b.kind.name, ID: b.key.ID, Name: b.name()}
 	if b.kind.class == classLocal || b.kind.class == classPool {
 		r.Node = b.kind.node.name
 		if x := b.ext.Load(); x != nil && x.foreign != "" {
@@ -117,13 +118,8 @@ func (b *mailbox) ref() Ref {
 	return r
 }
 
-// name returns the string key, or "" if id is the key.
-func (b *mailbox) name() string {
-	if x := b.ext.Load(); x != nil {
-		return x.name
-	}
-	return ""
-}
+// name returns the string key, or "" if the key is an integer.
+func (b *mailbox) name() string { return b.key.Name() }
 
 // extra returns the cell's cellExt, making it on first use. Any goroutine may
 // call it.
@@ -139,7 +135,7 @@ func (b *mailbox) extra() *cellExt {
 func (b *mailbox) afterPush(r mpsc.PushResult, from *cell) {
 	switch r {
 	case mpsc.PushedFirst:
-		b.cell().start(nil, from)
+		b.cell().start(&job{}, from)
 	case mpsc.PushedAhead:
 		// The sender is far ahead of the actor. Let the actor run while its messages are still in
 		// the CPU cache.
@@ -153,14 +149,14 @@ const senderPause = time.Millisecond
 
 // slowSender is called after PushedAhead by a sender that may block. from is the sending actor, or nil.
 func (b *mailbox) slowSender(from *cell) {
+	if from != nil {
+		from.turn.handOn()
+	}
 	k := b.kind
 	isFilling := k.overflow == Refuse && k.limit > 0 && asQueue(&b.queue).Len() > k.limit/2
 	if !isFilling || from == b.cell() {
 		runtime.Gosched() // let the actor run while its messages are still in the CPU cache
 		return
-	}
-	if from != nil {
-		from.turn.handOn()
 	}
 	time.Sleep(senderPause)
 }
@@ -270,7 +266,7 @@ func (k *kind) warnOfRefusal(letter DeadLetter) {
 		return
 	}
 	k.node.log.Warn("troupe: mailbox full, message refused", "actor", letter.To, "method", letter.Method, "err", letter.Reason,
-		"refused_total", k.counts[CountDropFull].Load())
+		"refused_total", k.total(CountDropFull))
 }
 
 // deliver queues a message for a caller that must not block, such as a connection's reader or a

@@ -3,10 +3,12 @@
 package troupe
 
 import (
-	"context"
 	"sync/atomic"
 	"time"
 	"unsafe"
+
+	"github.com/troupe-go/troupe/internal/core/lru"
+	"github.com/troupe-go/troupe/internal/core/stripe"
 )
 
 // cell is one actor's entry on a node. It holds the mailbox and, while the actor is active, the
@@ -43,8 +45,8 @@ type cell struct {
 	observed bool
 	where    atomic.Uint32 // in a cluster: a hint for senders, see cluster_directory.go
 	held     atomic.Uint32 // 1 while the cell waits without a consumer (see hold), or tapWaits
-	since    uint32        // turn; in a cluster: node time of the activation in seconds, see begun
-	init     initFunc      // the init function passed to Spawn, or nil; constant
+	use      lru.Use       // of a virtual actor with IdleAfter
+	family   pointer       // a *family, or nil; see loadFamily
 	epoch    atomic.Uint64 // fencing epoch of the activation; written on the turn
 }
 
@@ -75,7 +77,7 @@ func (c *cell) waits() bool { return c.state >= waitsBackoff }
 func (c *cell) begun() time.Time {
 	n := c.kind.node
 	if c.kind.clustered {
-		return n.begin.Add(time.Duration(c.since) * time.Second)
+		return n.begin.Add(time.Duration(c.extra().since) * time.Second)
 	}
 	at, now := time.UnixMicro(int64(c.epoch.Load())), time.Now()
 	if at.After(now) {
@@ -84,12 +86,9 @@ func (c *cell) begun() time.Time {
 	return at
 }
 
-// hash returns a constant whose low bits spread cells over shards. Those of id do not: they are 0 for string
+// hash returns a constant whose low bits spread cells over shards. Those of the ID do not: they are 0 for string
 // keys, and for most snowflake IDs.
-func (c *cell) hash() uint64 { return hashAddress(uintptr(pointer(c))) }
-
-// schedule passes the cell to a worker. The caller must be the consumer, and gives up that role.
-func (c *cell) schedule() { c.kind.node.sched.give(c, nil) }
+func (c *cell) hash() uint64 { return uint64(stripe.OfAddress(pointer(c))) }
 
 // hold leaves a waiting cell without a consumer until unhold. It reports false if the system lane
 // is not empty; the caller is then still the consumer.
@@ -145,14 +144,16 @@ func (c *cell) closeLane() {
 }
 
 // hookContext returns the context of OnActivate and OnDeactivate. While the node stops, it lasts as
-// long as Stop allows, because this is the actor's last chance to save.
-func (c *cell) hookContext() (context.Context, context.CancelFunc) {
+// long as Stop allows, because this is the actor's last chance to save. The caller must end it.
+func (c *cell) hookContext() *turnContext {
 	n := c.kind.node
 	limit := n.cfg.HookTimeout
 	if until := n.hooksUntil.Load(); until != 0 {
 		limit = max(limit, time.Duration(until-n.now()))
 	}
-	return context.WithTimeout((*cellContext)(c), limit)
+	ctx := &turnContext{cell: c}
+	ctx.deadline.Store(n.now() + int64(limit))
+	return ctx
 }
 
 type pointer = unsafe.Pointer
@@ -160,8 +161,6 @@ type pointer = unsafe.Pointer
 // cellExt holds the fields that most actors never need, so that an idle cell stays small. It is
 // allocated on first use and is never replaced.
 type cellExt struct {
-	// name is the string key. Constant.
-	name string
 	// foreign names the other node of a Local actor or pool member. Such a cell is only an address:
 	// its mailbox is not used. Constant.
 	foreign string

@@ -4,9 +4,8 @@ package troupe
 
 import (
 	"fmt"
-	"math/rand/v2"
-	"sync"
-	"sync/atomic"
+
+	"github.com/troupe-go/troupe/internal/core/registry"
 )
 
 // resolve finds or makes the cell for ref.
@@ -37,8 +36,7 @@ func (k *kind) resolve(ref Ref) (*cell, error) {
 	if k.node.stopping.Load() {
 		return nil, ErrStopped
 	}
-	c := k.registry.getOrAdd(ref.ID, ref.Name, func() *cell { return k.newCell(ref.ID, ref.Name) })
-	return c, nil
+	return k.getOrAdd(ref.ID, ref.Name), nil
 }
 
 // find returns the cell of ref if it is here already.
@@ -53,7 +51,15 @@ func (k *kind) find(ref Ref) *cell {
 	return k.registry.get(ref.ID, ref.Name)
 }
 
-// hashKey spreads refs over the members of a pool.
+// peek is find for a cache, such as Handle.to. It takes no lock, and may miss the cell.
+func (k *kind) peek(ref *Ref) *cell {
+	if ref.Node != "" && ref.Node != k.node.name {
+		return nil
+	}
+	return cellOf(k.registry.Peek(ref.ID, ref.Name))
+}
+
+// hashKey returns a hash of ref's key that is the same on every node.
 func hashKey(ref Ref) uint64 {
 	if ref.Name != "" {
 		return hashName(ref.Name)
@@ -61,146 +67,19 @@ func hashKey(ref Ref) uint64 {
 	return mix64(uint64(ref.ID))
 }
 
-// registry holds the cells of a kind by key. It is sharded by a hash of the key, to reduce lock
-// contention.
-type registry struct {
-	shards [registryShards]registryShard
-	count  atomic.Int64
-}
+// cellSet holds the cells of a kind by key. Its methods convert those of registry.Set.
+type cellSet struct{ registry.Set }
 
-const registryShards = 32
+// cellOf returns the cell that begins with e, or nil.
+func cellOf(e *registry.Entry) *cell { return (*cell)(pointer(e)) }
 
-type registryShard struct {
-	mu    sync.RWMutex
-	ids   map[int64]*cell
-	names map[string]*cell
-	// hot is a frequently used cell of ids, or nil. get finds it without the lock. It is stored
-	// under at least a read lock of mu, and cleared under mu before the cell is removed.
-	hot atomic.Pointer[cell]
-	_   [16]byte
-}
+func (s *cellSet) get(id int64, name string) *cell { return cellOf(s.Get(id, name)) }
 
-// hotOdds: one in this many locked lookups makes its cell the hot one. Storing it on every lookup
-// would cost other CPUs more than it saves.
-const hotOdds = 16
-
-func (r *registry) init() {
-	for i := range r.shards {
-		r.shards[i].ids = make(map[int64]*cell)
-	}
-}
-
-func (r *registry) shard(id int64, name string) *registryShard {
-	if name != "" {
-		return &r.shards[hashName(name)%registryShards]
-	}
-	return &r.shards[mix64(uint64(id))%registryShards]
-}
-
-func (s *registryShard) getLocked(id int64, name string) *cell {
-	if name != "" {
-		return s.names[name]
-	}
-	return s.ids[id]
-}
-
-func (s *registryShard) putLocked(c *cell) {
-	name := c.name()
-	if name == "" {
-		s.ids[c.id] = c
-		return
-	}
-	if s.names == nil {
-		s.names = make(map[string]*cell)
-	}
-	s.names[name] = c
-}
-
-// get returns the cell of a key, or nil.
-func (r *registry) get(id int64, name string) *cell {
-	s := r.shard(id, name)
-	if name == "" {
-		if c := s.hot.Load(); c != nil && c.id == id {
-			return c
-		}
-	}
-	s.mu.RLock()
-	c := s.getLocked(id, name) // the unlock is not deferred, because this is a hot path
-	if c != nil && name == "" && rand.Uint32()%hotOdds == 0 {
-		s.hot.Store(c)
-	}
-	s.mu.RUnlock()
-	return c
-}
+func (s *cellSet) each(f func(*cell)) { s.Each(func(e *registry.Entry) { f(cellOf(e)) }) }
 
 // getOrAdd returns the cell of a key, making it if there is none.
-func (r *registry) getOrAdd(id int64, name string, create func() *cell) *cell {
-	if c := r.get(id, name); c != nil {
-		return c
-	}
-	s := r.shard(id, name)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if c := s.getLocked(id, name); c != nil {
-		return c
-	}
-	c := create()
-	s.putLocked(c)
-	r.count.Add(1)
-	return c
-}
-
-// add inserts c, whose key must be unused.
-func (r *registry) add(c *cell) {
-	name := c.name()
-	s := r.shard(c.id, name)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.putLocked(c)
-	r.count.Add(1)
-}
-
-// removeIf removes c if it is still the cell of its key and cond is nil or returns true. cond runs
-// under the shard's lock.
-func (r *registry) removeIf(c *cell, cond func() bool) bool {
-	name := c.name()
-	s := r.shard(c.id, name)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.hot.CompareAndSwap(c, nil) // before cond, which may close c
-	if s.getLocked(c.id, name) != c {
-		return false
-	}
-	if cond != nil && !cond() {
-		return false
-	}
-	if name != "" {
-		delete(s.names, name)
-	} else {
-		delete(s.ids, c.id)
-	}
-	r.count.Add(-1)
-	return true
-}
-
-// each calls f for a snapshot of the cells, shard by shard, without locks held.
-func (r *registry) each(f func(*cell)) {
-	var cells []*cell
-	for i := range r.shards {
-		s := &r.shards[i]
-		cells = cells[:0]
-		s.mu.RLock()
-		for _, c := range s.ids {
-			cells = append(cells, c)
-		}
-		for _, c := range s.names {
-			cells = append(cells, c)
-		}
-		s.mu.RUnlock()
-		for _, c := range cells {
-			f(c)
-		}
-	}
+func (k *kind) getOrAdd(id int64, name string) *cell {
+	return cellOf(k.registry.GetOrAdd(id, name, func() *registry.Entry { return &k.newCell(id, name).key }))
 }
 
 // mix64 is the finalizer of splitmix64 (Steele, Lea, Flood 2014).
@@ -260,7 +139,5 @@ func (k *kind) pick(ref Ref) (*cell, error) {
 	if k.node.stopping.Load() {
 		return nil, ErrStopped
 	}
-	// The member was stopped, so create a new cell.
-	c := k.registry.getOrAdd(ref.ID, "", func() *cell { return k.newCell(ref.ID, "") })
-	return c, nil
+	return k.getOrAdd(ref.ID, ""), nil // the member was stopped
 }

@@ -37,19 +37,6 @@ func (c *cell) stamp() *meta {
 	return m
 }
 
-// start schedules the cell. The caller must be its consumer, and gives up that role. If first is
-// not nil, it is handled before the mailbox. from is the sending actor, or nil.
-func (c *cell) start(first *envelope, from *cell) {
-	if from.runNext(c, first) {
-		return
-	}
-	if c.kind.node.sched.give(c, first) {
-		// No worker was parked, so the sender may be waking many idle actors. Yield, so that they
-		// reuse a few workers instead of starting one each.
-		runtime.Gosched()
-	}
-}
-
 // failLater is called after a reentrant call. If that handler panicked, the actor fails once the
 // outer handler has ended.
 func (c *cell) failLater(t *runner) {
@@ -92,7 +79,7 @@ func (h *Handle) callBack(c *cell, e envelope, from callFrom, chain *chainLink) 
 	defer interrupt(c)()
 	outer := c.turn
 	defer func() { c.turn = outer }()
-	t := &runner{env: e, meta: &meta{chain: chain, deadline: from.deadline, trace: from.trace}}
+	t := &runner{job: job{env: e}, meta: &meta{chain: chain, deadline: from.deadline, trace: from.trace}}
 	c.turn = t
 	tc := t.newTurnContext(c, t.meta)
 	defer tc.end()
@@ -180,9 +167,11 @@ func (n *Node) putRunner(t *runner) {
 // there is more work.
 func (c *cell) leaveTurn() {
 	c.turn = nil
-	if x := c.ext.Load(); x != nil && c.state == stateActive && c.kind.tracked() {
-		x.housekeeping = false
-		c.kind.lru.touch(c, x)
+	if c.state == stateActive {
+		if x := c.ext.Load(); x != nil {
+			x.housekeeping = false
+		}
+		c.touch()
 	}
 	if c.sys.Load() != nil || !c.tryIdle() || c.sys.Load() != nil && c.tryAcquire() {
 		c.schedule()
@@ -191,11 +180,10 @@ func (c *cell) leaveTurn() {
 
 // runner is the state of a goroutine that runs turns. It is reused from cell to cell.
 type runner struct {
-	env     envelope
-	worker  *worker // the worker that runs the turn and can run another cell next, or nil
-	running *cell
-	inline  meta
-	meta    *meta // of the current message; nil for a plain send
+	job            // env is the message to handle, and cell is the running cell of a worker
+	worker pointer // see workerOf; nil unless a worker runs the turn and can run another cell next
+	inline meta
+	meta   *meta // of the current message; nil for a plain send
 	// at is the message whose handler is running. ctx is its context, if it has its own.
 	at  *envelope
 	ctx *turnContext
@@ -214,6 +202,8 @@ type runner struct {
 	depth   int // nesting depth of inline turns
 	// counted reports that the hotfix turnstile has counted the running turn.
 	counted bool
+	// isLastEntry reports that runSystem has taken no entry after the running one.
+	isLastEntry bool
 	// doing is for history; see hook_cause.go.
 	doing doing
 }
@@ -224,7 +214,7 @@ func (c *cell) run(t *runner) {
 	sampled := c.kind.node.sampler.begin(c)
 	turns, left := 0, c.kind.budget
 	spins := 0
-	c.turn, t.running = t, c
+	c.turn = t
 	if c.where.Load() == whereRemote {
 		c.ext.Load().closeDirectRoute()
 	}
@@ -368,8 +358,8 @@ func (c *cell) goIdle(t *runner, turns int, sampled *runSample) bool {
 		return false
 	}
 	k := c.kind
-	if x := c.ext.Load(); x != nil && k.tracked() && c.state == stateActive {
-		k.lru.touchAfterRun(c, x, turns)
+	if c.state == stateActive {
+		c.touchAfterRun(turns)
 	}
 	if turns > 1 {
 		c.contended = contendedRuns
@@ -433,8 +423,9 @@ func (c *cell) runOne(t *runner) (idle bool) {
 		return false
 	}
 	sampled := c.kind.node.sampler.begin(c)
-	c.turn, t.running = t, c
+	c.turn = t
 	c.serveGuarded(t)
+	c.use.Mark()
 	c.endRun(1, &sampled)
 	if t.exited != nil {
 		c.panicked(t)
@@ -555,7 +546,7 @@ func (c *cell) serve(t *runner, e *envelope) {
 		}
 		return
 	}
-	abandoned := m.call != nil && !m.call.waiting()
+	abandoned := m.call != nil && !m.call.IsWaiting()
 	expired := m.remote != nil && m.deadline != 0 && c.kind.node.now() > m.deadline
 	if abandoned || expired {
 		c.discard(e, CountDropExpired, ErrTimeout)
@@ -610,7 +601,7 @@ func (t *runner) count(m *meta, turn func()) {
 }
 
 // guard must be deferred around serve. If the handler panicked or called runtime.Goexit, guard
-// records that in t.exited. scheduler.replace continues after a Goexit.
+// records that in t.exited. workerRunner.Exited continues after a Goexit.
 func (c *cell) guard(t *runner) {
 	e := t.at
 	if e == nil {
@@ -843,15 +834,6 @@ func (c *cell) resumeTurn(r *reentry, v *handlerCall) {
 	}
 }
 
-// runNext schedules woken to run after the current turn of c, on the same worker. It reports false
-// if woken needs another worker. It is called on c's turn; c may be nil.
-func (c *cell) runNext(woken *cell, first *envelope) bool {
-	if c == nil || c.turn == nil || c.turn.worker == nil {
-		return false
-	}
-	return c.turn.worker.keep(woken, first)
-}
-
 // redeliver handles a message that was set aside, or that is retried after a restart.
 func (c *cell) redeliver(e envelope) {
 	t := c.turn
@@ -896,7 +878,7 @@ func (c *cell) runReentrant(e envelope, m *meta) {
 	defer interrupt(c)()
 	outer := c.turn
 	defer func() { c.turn = outer }()
-	t := &runner{env: e, meta: m}
+	t := &runner{job: job{env: e}, meta: m}
 	c.turn = t
 	tc := t.newTurnContext(c, m)
 	defer tc.end()
@@ -921,6 +903,9 @@ func (c *cell) runSystem() {
 			m, m.next, oldest = m.next, oldest, m
 		}
 		for m := oldest; m != nil; m = m.next {
+			if c.turn != nil {
+				c.turn.isLastEntry = m.next == nil
+			}
 			c.runOneSystem(m)
 		}
 	}

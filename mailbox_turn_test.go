@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/core/sched"
 )
 
 func TestGoexitInHandler(t *testing.T) {
@@ -245,7 +247,7 @@ func TestWokenActorDoesNotWait(t *testing.T) {
 				<-ran
 				return err
 			}
-		}, 2 * slotCheckPeriod},
+		}, 2 * sched.CheckPeriod},
 		"by a call": {func(_ *Node, ran chan struct{}) runFunc {
 			return func(ctx context.Context, p *probe) error {
 				if err := SendFrom(p, b, "Run", signals(ran)); err != nil {
@@ -349,7 +351,7 @@ func TestWokenActorsHammer(t *testing.T) {
 			}
 			err := SendFrom(p, ID("probe", rand.Int64N(actors)), "Run", throw(left-1))
 			if left%500 == 0 {
-				time.Sleep(2 * slotCheckPeriod)
+				time.Sleep(2 * sched.CheckPeriod)
 			}
 			return err
 		}
@@ -359,7 +361,6 @@ func TestWokenActorsHammer(t *testing.T) {
 	}
 	landed.Wait()
 	require.NoError(t, n.Stop(bg))
-	require.Zero(t, n.sched.total)
 }
 
 // TestDiscardEmptiesEnvelope: a worker that finds a message in its envelope

@@ -4,6 +4,7 @@ package troupe
 
 import (
 	"encoding/json"
+	"math/rand/v2"
 	"net/http"
 	"sync"
 	"sync/atomic"
@@ -88,7 +89,7 @@ func Samples() []Sample { return enum.Below(numSamples) }
 // paths: they must be quick and must not block. observe/prom adapts it to
 // Prometheus. Embed NoMetrics to stay compatible with later additions.
 type Metrics interface {
-	// Add adds n to a counter.
+	// Add adds n to a counter. After many calls, a node adds up counts for 100 ms before it calls Add again.
 	Add(c Counter, kind string, n int64)
 	// Observe records one value of a sample.
 	Observe(s Sample, kind string, value float64)
@@ -240,10 +241,8 @@ func (n *Node) HealthHandler() http.Handler {
 // sampler decides which runs are measured: a sample for Metrics, and every run of the actors that a
 // Lookout watches.
 type sampler struct {
-	on    bool // Config.Metrics is set
-	runs  atomic.Uint32
-	wakes atomic.Uint32
-	now   func() time.Duration
+	on  bool // Config.Metrics is set
+	now func() time.Duration
 
 	works   atomic.Uint32 // 0 while nothing is measured
 	mu      sync.Mutex    // guards the replacement of watches
@@ -282,7 +281,7 @@ func (s *sampler) begin(c *cell) (r runSample) {
 }
 
 func (s *sampler) measure(c *cell) (r runSample) {
-	if s.on && s.runs.Add(1)%sampleEvery == 0 {
+	if s.on && rand.Uint32()%sampleEvery == 0 {
 		c.kind.node.metrics.Observe(SampleMailboxDepth, c.kind.name, float64(c.depth()))
 		r.on, r.start = true, s.now()
 	}
@@ -304,15 +303,14 @@ func (r *runSample) end(k *kind, turns int) {
 
 // stamp returns the time at which a cell was scheduled, if it is to be sampled.
 func (s *sampler) stamp() time.Duration {
-	if !s.on || s.wakes.Add(1)%sampleEvery != 0 {
+	if !s.on || rand.Uint32()%sampleEvery != 0 {
 		return 0
 	}
 	return s.now()
 }
 
 // age notes how long the cell of a sampled job has waited for its worker.
-func (s *sampler) age(w *worker) {
-	k := w.cell.kind
-	k.node.metrics.Observe(SampleMailboxAgeSeconds, k.name, (s.now() - w.at).Seconds())
-	w.at = 0
+func (s *sampler) age(j *job) {
+	k := j.cell.kind
+	k.node.metrics.Observe(SampleMailboxAgeSeconds, k.name, (s.now() - j.queuedAt).Seconds())
 }

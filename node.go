@@ -18,6 +18,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/internal/core/mpsc"
+	"github.com/troupe-go/troupe/internal/core/pending"
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/instance"
 	"github.com/troupe-go/troupe/internal/loglimit"
@@ -40,14 +41,15 @@ type Node struct {
 	begin   time.Time        // zero of node time; keeps its monotonic reading
 	wall    func() time.Time // the wall clock; tests replace it
 
-	kinds    map[string]*kind                     // written before Start only
-	services atomic.Pointer[map[reflect.Type]any] // copied on write
+	kinds     map[string]*kind                     // written before Start only
+	kindCache [256]*kind                           // like kinds
+	services  atomic.Pointer[map[reflect.Type]any] // copied on write
 
 	segments  *mpsc.Pool[envelope]
 	turns     sync.Pool // of *runner, for turns on callers' goroutines
-	sched     scheduler
+	sched     pointer   // see schedulerOf
 	sampler   sampler
-	calls     *callTable
+	calls     *pending.Table
 	monitor   overload.Monitor
 	timers    *nodeTimers
 	topics    topicTable
@@ -70,8 +72,7 @@ type Node struct {
 	// than HookTimeout allows.
 	hooksUntil atomic.Int64
 
-	nextLocal atomic.Int64
-	lastEpoch atomic.Uint64
+	stripes   []nodeStripe
 	state     atomic.Uint32
 	draining  atomic.Bool // external messages are refused
 	traced    atomic.Bool // a turn has had a span, so sends look for the span of their sender
@@ -85,6 +86,8 @@ type Node struct {
 	stopped   chan struct{}
 
 	cluster *cluster // nil on a standalone node
+
+	localBlocks atomic.Int64 // see nextLocal; apart from the fields that each send reads
 }
 
 // The states of a node, in this order.
@@ -117,28 +120,19 @@ func New(cfg Config) (*Node, error) {
 	Provide[instance.Resolver[Caller, Actor]](n, instanceResolver{})
 	Provide[memlimit.Unloader](n, (*unloader)(n))
 	Provide[memlimit.Wakeups[Ref]](n, (*wakeups)(n))
-	// IDs of Local actors start at the current time, so a Ref from before a restart matches no
-	// actor.
-	n.nextLocal.Store(n.begin.UnixMicro())
 	n.turns.New = func() any { return new(runner) }
 	n.base, n.cancel = context.WithCancel(context.Background())
 	n.offTurn.ctx, n.offTurn.cancel = context.WithCancel(n.base)
-	n.sched = scheduler{node: n, maxParked: cfg.MaxParked}
+	n.initStripes()
+	n.sched = newScheduler(cfg.MaxParked)
 	_, off := cfg.Metrics.(noMetrics)
 	if !off {
 		n.metrics = &guardedMetrics{cfg.Metrics, n}
 	}
 	n.sampler.on, n.sampler.now = !off, func() time.Duration { return time.Duration(n.now()) }
 	n.sampler.watch(nil)
-	n.calls = newCallTable(n.now, cfg.CallTimeout)
+	n.calls = newCallTable(n)
 	n.monitor.SetThresholds(cfg.Late, cfg.FullAt)
-	n.calls.sampleLatency = func(s overload.Sample) time.Duration {
-		if n.monitor.Peers.Load() > 0 {
-			n.cluster.samplePeerLimiters(n.now())
-		}
-		return n.monitor.Sample(s, n.now(), n.log)
-	}
-	n.calls.onBurst = func() { n.monitor.Burst(n.now()) }
 	n.timers = newNodeTimers(n)
 	n.topics.init(n)
 	n.actorTopics.node = n
@@ -194,6 +188,7 @@ func (n *Node) Register(kinds ...Kind) error {
 	}
 	for name, kd := range added {
 		n.kinds[name] = kd
+		n.kindCache[kindCacheIndex(name)] = kd
 	}
 	return nil
 }
@@ -237,7 +232,7 @@ func (n *Node) startLocked(ctx context.Context) (err error) {
 		return err
 	}
 	n.state.Store(nodeRunning)
-	go n.calls.run()
+	n.calls.Start()
 	n.timers.start()
 	if err == nil && n.cluster != nil {
 		err = n.cluster.start(ctx)
@@ -352,19 +347,18 @@ func (n *Node) stopLocked(ctx context.Context) error {
 		err = errors.Join(err, n.cluster.unsavedError())
 	}
 	n.cancel()
-	n.calls.endAll()
-	close(n.calls.stop)
-	<-n.calls.done
+	n.endAllCalls()
+	n.calls.Stop()
 	err = errors.Join(err, n.offTurn.close(ctx))
 	n.leases.endAll()
 	if n.cluster != nil {
 		err = errors.Join(err, n.cluster.stop(ctx))
 	}
 	n.databases.watching.Wait()
-	n.sched.close()
-	if e := n.sched.wait(ctx); err == nil {
+	if e := closeScheduler(ctx, n); err == nil {
 		err = e
 	}
+	n.endReportPauses()
 	n.releaseDatabases(ctx)
 	n.state.Store(nodeStopped)
 	close(n.stopped)
@@ -406,7 +400,7 @@ func (n *Node) finishWork(ctx context.Context) error {
 	limit := time.NewTimer(maxFinishTime)
 	defer limit.Stop()
 	select {
-	case <-n.sched.waitQuiet():
+	case <-schedulerOf(n).Quiet():
 		return nil
 	case <-limit.C:
 	case <-share.Done():
@@ -439,9 +433,9 @@ func (n *Node) stopCells(ctx context.Context) error {
 	// The time is up. End the calls, then cancel the contexts, and abandon the handlers that react
 	// to neither. In the opposite order, a canceled handler would return and the next queued call
 	// would start.
-	n.calls.endAll()
+	n.endAllCalls()
 	n.cancel()
-	n.calls.endAll() // calls that were made meanwhile
+	n.endAllCalls() // calls that were made meanwhile
 	grace, cancelGrace := context.WithTimeout(context.Background(), stopGrace)
 	defer cancelGrace()
 	r.run(grace)
@@ -474,7 +468,20 @@ func (n *Node) notRunning() error {
 	return ErrStopped
 }
 
-func (n *Node) kindOf(name string) *kind { return n.kinds[name] }
+// kindOf returns a registered kind, or nil. Each new reference needs it, so it tries kindCache before the map.
+func (n *Node) kindOf(name string) *kind {
+	if k := n.kindCache[kindCacheIndex(name)]; k != nil && k.name == name {
+		return k
+	}
+	return n.kinds[name]
+}
+
+func kindCacheIndex(name string) uint8 {
+	if name == "" {
+		return 0
+	}
+	return uint8(len(name))*31 + name[0]*7 + name[len(name)-1]
+}
 
 // Provide registers a dependency, such as a database or a configuration, that the node's actors
 // look up with Service. Call it before Start: the first actor then finds the value, and a Saver
@@ -527,7 +534,7 @@ func (n *Node) Count(kindName string, c Counter) int64 {
 	if k == nil || c >= numCounters {
 		return 0
 	}
-	return k.counts[c].Load()
+	return k.total(c)
 }
 
 // Active returns the number of actors of a kind on this node, including those that are being
@@ -538,9 +545,9 @@ func (n *Node) Active(kindName string) int {
 		return 0
 	}
 	if k.clustered { // the registry also has the cells of actors on other nodes
-		return int(k.counts[CountActivations].Load() - k.counts[CountDeactivations].Load())
+		return int(k.instances())
 	}
-	return int(k.registry.count.Load())
+	return k.registry.Len()
 }
 
 // fenceOf returns the token of c's activation. Generation 0 belongs to standalone nodes, whose
@@ -551,19 +558,6 @@ func (n *Node) fenceOf(c *cell) Fence {
 		f.Generation = n.cluster.meta.Generation() + 1
 	}
 	return f
-}
-
-// nextEpoch returns the next epoch of a standalone node. Epochs are derived from the clock, so that
-// they keep increasing after a restart.
-func (n *Node) nextEpoch() uint64 {
-	now := uint64(time.Now().UnixMicro())
-	for {
-		last := n.lastEpoch.Load()
-		next := max(now, last+1)
-		if n.lastEpoch.CompareAndSwap(last, next) {
-			return next
-		}
-	}
 }
 
 // leaveCluster hands the actors over, and then keeps forwarding messages until the other nodes know
@@ -764,7 +758,7 @@ func inside() bool {
 }
 
 // insideTurn reports whether the current goroutine is running an actor's turn.
-func insideTurn() bool { return calledBy((*scheduler).work, (*cell).invoke) }
+func insideTurn() bool { return calledBy((*workerRunner).Run, (*cell).invoke) }
 
 // calledBy reports whether one of functions is on the stack.
 func calledBy(functions ...any) bool {

@@ -510,11 +510,11 @@ func TestMetrics(t *testing.T) {
 	n := startNode(t, Config{Metrics: r}, Virtual[probe]("probe"))
 	// Nothing is sampled at node time 0, which lasts for milliseconds on Windows.
 	require.Eventually(t, func() bool { return n.now() > 0 }, time.Minute, time.Millisecond)
-	for range 100 {
+	for range 2000 {
 		require.NoError(t, n.Call(bg, ID("probe", 1), "Note", nil, 1))
 	}
 	require.NoError(t, n.Stop(bg))
-	require.EqualValues(t, 100, r.counts[CountTurns])
+	require.EqualValues(t, 2000, r.counts[CountTurns])
 	require.EqualValues(t, 1, r.counts[CountActivations])
 	require.EqualValues(t, 1, r.counts[CountDeactivations])
 	require.NotZero(t, r.values[SampleTurnSeconds])
@@ -525,8 +525,8 @@ func TestMetrics(t *testing.T) {
 // after.
 func TestLate(t *testing.T) {
 	n := startNode(t, Config{CallTimeout: time.Minute}, Virtual[probe]("probe"))
-	under := n.calls.begin(0, n.now()+int64(time.Hour))
-	defer n.calls.discard(under)
+	under := n.beginCall(nil, n.now()+int64(time.Hour), nil)
+	defer n.discardCall(under)
 	var spin atomic.Bool
 	spin.Store(true)
 	for range 16 * runtime.GOMAXPROCS(0) {

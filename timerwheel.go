@@ -164,8 +164,9 @@ type nodeTimers struct {
 
 	mu    sync.Mutex
 	spare []*batch // empty batches, at most maxSpareBatches
+
 	sweep wheel.Timer[timerTarget]
-	dirty bool // sweep is armed
+	dirty atomic.Bool // sweep is armed
 }
 
 const (
@@ -264,10 +265,7 @@ func (nt *nodeTimers) recycle(b *batch) {
 
 // orphans schedules sweepOrphans. It is called when an instance with timers has ended.
 func (nt *nodeTimers) orphans() {
-	nt.mu.Lock()
-	defer nt.mu.Unlock()
-	if !nt.dirty {
-		nt.dirty = true
+	if !nt.dirty.Load() && nt.dirty.CompareAndSwap(false, true) {
 		driverOf(nt).After(0, &nt.sweep, sweepAfter)
 	}
 }
@@ -275,9 +273,7 @@ func (nt *nodeTimers) orphans() {
 // sweepOrphans removes the timers of ended instances from the wheel. They would not fire, but a
 // timer with a long delay would keep its instance in memory.
 func (nt *nodeTimers) sweepOrphans() {
-	nt.mu.Lock()
-	nt.dirty = false
-	nt.mu.Unlock()
+	nt.dirty.Store(false)
 	driverOf(nt).Sweep(func(v timerTarget) bool { return v.base != nil && v.base.ended.Load() })
 }
 

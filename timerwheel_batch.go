@@ -53,7 +53,7 @@ func (b *batch) becomeLate() {
 func (b *batch) addWorker() {
 	if b.next.Load() < int64(len(b.items)) && !b.timers.stopped.Load() {
 		b.users.Add(1)
-		b.timers.node.sched.giveBatch(b)
+		schedulerOf(b.timers.node).Start(&job{env: envelope{ptr: pointer(b)}})
 	}
 }
 
@@ -100,7 +100,7 @@ func (b *batch) fire(t *runner, i int64) {
 		queueFiring(f)
 		return
 	}
-	c.turn, t.running = t, c
+	c.turn, t.cell = t, c
 	for {
 		begun := c.beginTurn()
 		c.runTimer(b.items[i])

@@ -121,7 +121,7 @@ func (b *txBatch) addFollower() (more bool) {
 	if c.kind.clustered && !c.allowed(c.extra(), m, new(metastore.Row)) {
 		return false
 	}
-	if m.call != nil && !m.call.waiting() {
+	if m.call != nil && !m.call.IsWaiting() {
 		e := b.backlog.take()
 		c.discard(&e, CountDropExpired, ErrTimeout)
 		b.countForMove()

@@ -3,7 +3,7 @@
 // Virtual actors, and the lifecycle of an instance of any kind: activation, stop and passivation.
 //
 // A message to a fresh cell activates it. Stop and passivation are requests in the system lane,
-// which take effect when the mailbox is empty (finishStop). The lru of a virtual kind (virtual_lru.go)
+// which take effect when the mailbox is empty (finishStop). virtual_lru.go
 // requests the passivation of actors that are idle or exceed the kind's bounds.
 //
 // A message can race with a passivation. The cell leaves the registry only if it can atomically
@@ -14,6 +14,7 @@
 package troupe
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -85,9 +86,7 @@ func (c *cell) activate(t *runner) bool {
 		return false
 	}
 	k.count(CountActivations, 1)
-	if k.tracked() {
-		k.lru.add(c)
-	}
+	c.track()
 	if x := c.ext.Load(); x != nil && x.stopping != nil && x.stopping.visited {
 		x.stopping = nil // it was meant for the previous instance
 	}
@@ -103,9 +102,9 @@ func (c *cell) create() {
 	c.actor.actorBase().cell = c
 	c.state = stateActive
 	if c.kind.clustered {
-		c.since = uint32(c.kind.node.now() / int64(time.Second))
+		c.extra().since = uint32(c.kind.node.now() / int64(time.Second))
 	} else {
-		c.epoch.Store(c.kind.node.nextEpoch())
+		c.epoch.Store(c.kind.node.nextEpoch(hashKey(Ref{ID: c.key.ID, Name: c.name()})))
 	}
 }
 
@@ -119,16 +118,17 @@ func (c *cell) runActivate() (err error) {
 	}()
 	defer c.endTurn(c.beginTurn())
 	defer attribute(c, attribute(c, doing{kind: cause.Activate}))
-	if c.init != nil {
-		c.kind.setUp(c.actor, c.init)
+	if f := c.loadFamily(); f != nil && f.init != nil {
+		c.kind.setUp(c.actor, f.init)
 	}
 	watchUnloaded(c)
 	a, ok := c.actor.(Activator)
 	if !ok {
 		return nil
 	}
-	ctx, cancel := c.hookContext()
-	defer cancel()
+	hook := c.hookContext()
+	defer hook.end()
+	ctx := context.Context(hook)
 	visit := wakeupFor(c, &t.env)
 	if visit != nil {
 		ctx = wakeup.With(ctx, visit)
@@ -172,7 +172,7 @@ func (c *cell) refuseFresh(t *runner, reason Counter, err error) {
 type stopRequest struct {
 	cause   error
 	passive bool // a passivation: the cell stays if more messages arrive
-	idle    bool // a passivation requested by the lru; it is canceled if a message is handled first
+	idle    bool // a passivation of an idle or evicted actor; it is canceled if a message is handled first
 	visited bool // a passivation of an actor that a job has activated; any other message cancels it
 	done    []func()
 }
@@ -183,31 +183,44 @@ func (c *cell) stop(cause error) { c.stopThen(cause, nil) }
 
 // stopThen is stop, and calls done when the cell is gone. done may be nil.
 func (c *cell) stopThen(cause error, done func()) {
-	ok := c.pushSystem(func(c *cell) {
-		if c.state == stateGone { // an earlier system entry has ended the cell
-			if done != nil {
-				done()
-			}
-			return
-		}
-		x := c.extra()
-		if x.stopping == nil || x.stopping.passive {
-			old := x.stopping
-			x.stopping = &stopRequest{cause: cause}
-			if old != nil {
-				x.stopping.done = old.done
-			}
-		}
-		if done != nil {
-			x.stopping.done = append(x.stopping.done, done)
-		}
-		if c.kind.node.aborted.Load() {
-			c.terminate(cause, false)
-		}
-	})
-	if !ok && done != nil {
+	if !c.pushSystem(func(c *cell) { c.requestStop(cause, done) }) && done != nil {
 		done()
 	}
+}
+
+// requestStop is the system entry of stopThen.
+func (c *cell) requestStop(cause error, done func()) {
+	if c.state == stateGone { // an earlier system entry has ended the cell
+		if done != nil {
+			done()
+		}
+		return
+	}
+	x := c.extra()
+	if x.stopping == nil || x.stopping.passive {
+		old := x.stopping
+		x.stopping = &stopRequest{cause: cause}
+		if old != nil {
+			x.stopping.done = old.done
+		}
+	}
+	if done != nil {
+		x.stopping.done = append(x.stopping.done, done)
+	}
+	if c.kind.node.aborted.Load() {
+		c.terminate(cause, false)
+	}
+}
+
+// stopItself is the system entry of Actor.Stop. An actor with nothing else to do stops at once, because a
+// stopRequest would need a cellExt.
+func (c *cell) stopItself() {
+	isSimple := c.state == stateActive && c.ext.Load() == nil
+	if isSimple && c.turn.isLastEntry && c.sys.Load() == nil && c.depth() == 0 {
+		c.terminate(nil, true)
+		return
+	}
+	c.requestStop(nil, nil)
 }
 
 // passivate requests a passivation, which happens when the mailbox is empty.
@@ -219,7 +232,7 @@ func (c *cell) passivate() {
 	})
 }
 
-// passivateIdle is passivate for the lru; see stopRequest.idle. An actor with a pending After timer
+// passivateIdle is passivate for an idle actor; see stopRequest.idle. An actor with a pending After timer
 // stays in memory.
 func (c *cell) passivateIdle() { c.pushSystem((*cell).requestIdlePassivation) }
 
@@ -267,8 +280,8 @@ func (c *cell) finishStop(worked bool) bool {
 	}
 	if err := c.runDeactivate(true); err != nil {
 		c.kind.node.repeats.Warn(c.kind.node.log, "troupe: deactivation failed, actor stays in memory", "actor", c.ref(), "err", err)
-		if c.kind.bounded() {
-			c.kind.lru.stay(c, lruFailed)
+		if c.kind.bounds != nil {
+			c.kind.bounds.Stay(x.bound, true)
 		}
 		return false
 	}
@@ -277,12 +290,8 @@ func (c *cell) finishStop(worked bool) bool {
 	if req.idle {
 		c.kind.count(CountPassivations, 1)
 	}
-	if c.kind.tracked() {
-		c.kind.lru.remove(c)
-	}
-	for _, child := range c.takeChildren() {
-		child.stop(ErrActorStopped)
-	}
+	c.untrack()
+	c.stopChildren()
 	c.actor, c.state = nil, stateFresh
 	if c.kind.clustered && c.owned() {
 		c.startRelease()
@@ -309,22 +318,15 @@ func (c *cell) leave() bool {
 	if c.sys.Load() != nil {
 		return false
 	}
-	if !c.kind.registry.removeIf(c, c.tryClose) {
+	if !c.kind.registry.RemoveIf(&c.key, c.tryClose) {
 		return false
 	}
 	c.state = stateGone
 	c.endMove()
 	c.closeLane()
 	c.notifyWatchers(nil)
-	c.forget()
+	c.untrack() // after a restart, it is tracked without an instance
 	return true
-}
-
-// forget removes a gone cell from the lru.
-func (c *cell) forget() {
-	if c.ext.Load() != nil && c.kind.tracked() {
-		c.kind.lru.remove(c) // a restart may have left it there
-	}
 }
 
 // terminate stops the actor now: messages that are still queued are refused.
@@ -377,20 +379,11 @@ func (c *cell) terminateCell(reason Counter, err error) {
 	if c.kind.clustered {
 		c.leaveClaim()
 	}
-	c.kind.registry.removeIf(c, nil)
+	c.kind.registry.RemoveIf(&c.key, nil)
 	c.endMove()
 	c.close(reason, err)
-	c.forget()
-	x := c.ext.Load()
-	if x == nil {
-		return
-	}
-	if p := x.parent; p != nil {
-		px := p.extra()
-		px.mu.Lock()
-		delete(px.children, c)
-		px.mu.Unlock()
-	}
+	c.untrack()
+	c.leaveParent()
 }
 
 // runDeactivate runs OnDeactivate and then deactivates the attachments, and returns all errors.
@@ -402,10 +395,15 @@ func (c *cell) runDeactivate(mayStay bool) (err error) {
 			err = errors.Join(err, newPanicError(c, "OnDeactivate", v))
 		}
 	}()
-	ctx, cancel := c.hookContext()
-	defer cancel()
+	d, hasHook := c.actor.(Deactivator)
+	if x := c.ext.Load(); !hasHook && (x == nil || len(x.attachments) == 0) {
+		checkAllDocuments(c)
+		return nil
+	}
+	ctx := c.hookContext()
+	defer ctx.end()
 	defer attribute(c, attribute(c, doing{kind: cause.Deactivate}))
-	if d, ok := c.actor.(Deactivator); ok && !isIncomplete(c) {
+	if hasHook && !isIncomplete(c) {
 		err = d.OnDeactivate(ctx)
 		if observe(c, cause.TurnEnd); err != nil && mayStay {
 			return err
@@ -428,7 +426,6 @@ type lifeExt struct {
 	wakeup *wakeup.Visit
 
 	attachments []Attachment
-	parent      *cell
 	pending     int // off-turn work whose done has not run
 	stopping    *stopRequest
 	restarts    restartState

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/core/lru"
 )
 
 // saves is the database of a tenant.
@@ -93,7 +95,7 @@ func TestMaxActiveAsksAgainAfterATimerIsStopped(t *testing.T) {
 		time.Sleep(5 * time.Minute)
 		synctest.Wait()
 		require.True(t, n.kindOf("tenant").registry.get(0, "").actor.(*tenant).timer.Stop())
-		time.Sleep(longestStay + time.Second)
+		time.Sleep(lru.LongestStay + time.Second)
 		require.Equal(t, 1, n.Active("tenant"))
 	})
 }
@@ -116,7 +118,7 @@ func TestMaxActiveRepeatsFailedSavesWithBackoff(t *testing.T) {
 				require.Greater(t, db.attempts.Load(), int64(actors))
 
 				db.isDown.Store(false)
-				time.Sleep(longestStay + time.Second)
+				time.Sleep(lru.LongestStay + time.Second)
 				require.Equal(t, 10, n.Active("tenant"))
 			})
 		})
@@ -143,15 +145,15 @@ func TestBoundsAfterRandomUse(t *testing.T) {
 				}
 			}
 			db.isDown.Store(false)
-			time.Sleep(3 * longestStay)
+			time.Sleep(3 * lru.LongestStay)
 			synctest.Wait()
 
 			k, bytes := n.kindOf("tenant"), int64(0)
 			k.registry.each(func(c *cell) { bytes += c.actor.(*tenant).size })
-			require.Equal(t, n.Active("tenant"), k.lru.count, "seed %d", seed)
-			require.Equal(t, bytes, k.lru.bytes, "seed %d", seed)
-			require.Zero(t, k.lru.leaving, "seed %d", seed)
-			require.LessOrEqual(t, k.lru.count, 8, "seed %d", seed)
+			count, size := k.bounds.Totals()
+			require.EqualValues(t, n.Active("tenant"), count, "seed %d", seed)
+			require.Equal(t, bytes, size, "seed %d", seed)
+			require.LessOrEqual(t, count, int64(8), "seed %d", seed)
 			require.LessOrEqual(t, bytes, int64(1000), "seed %d", seed)
 
 			time.Sleep(2 * time.Hour)
@@ -173,10 +175,10 @@ func TestIdleSweepInSlicesFindsEveryActor(t *testing.T) {
 			require.NoError(t, n.Call(bg, ID("tenant", id), "Ping", nil))
 		}
 		synctest.Wait()
-		idle := k.lru.idle(k, 30*time.Second)
+		idle := k.idleCells(30 * time.Second)
 		require.Len(t, idle, actors-(actors+2)/3)
 		for _, c := range idle {
-			require.NotZero(t, c.id%3)
+			require.NotZero(t, c.key.ID%3)
 		}
 	})
 }

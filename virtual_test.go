@@ -368,36 +368,6 @@ func TestIdleLeaveInGroups(t *testing.T) {
 	})
 }
 
-// A cell that is looked up again and again is found without the lock: not after it
-// was taken out, and not in place of another one.
-func TestRegistryForgetsOftenUsed(t *testing.T) {
-	var r registry
-	r.init()
-	var readers sync.WaitGroup
-	for range 500 {
-		c := &cell{mailbox: mailbox{id: 7}}
-		r.add(c)
-		for range 4 * hotOdds {
-			require.Same(t, c, r.get(7, ""))
-		}
-		for id := range int64(2 * registryShards) {
-			if id != 7 {
-				require.Nil(t, r.get(id, ""))
-			}
-		}
-		readers.Go(func() { // may meet the removal
-			for r.get(7, "") == c {
-				runtime.Gosched()
-			}
-		})
-		require.False(t, r.removeIf(c, func() bool { return false }))
-		require.Same(t, c, r.get(7, ""))
-		require.True(t, r.removeIf(c, func() bool { return true }))
-		require.Nil(t, r.get(7, ""))
-		readers.Wait()
-	}
-}
-
 func TestStubsPoolsAndSingletons(t *testing.T) {
 	inBothModes(t, func(t *testing.T, cfg Config) {
 		n := startNode(t, cfg, Stub[probe]("chat", Shards(8)), Singleton[probe]("world"), Pool[probe]("crew", Size(3)))

@@ -65,9 +65,10 @@ func (n *Node) idleActors() (candidates []idleActor, active int) {
 			continue
 		}
 		active += n.Active(k.name)
-		for _, c := range k.lru.idle(k, minIdle) {
-			if !hasGate || !sessions.HasSession(c.ref()) {
-				candidates = append(candidates, idleActor{c, k.lru.idleTime(c)})
+		for _, c := range k.idleCells(minIdle) {
+			mayHaveDocuments := c.ext.Load() != nil
+			if mayHaveDocuments && (!hasGate || !sessions.HasSession(c.ref())) {
+				candidates = append(candidates, idleActor{c, c.idleTime()})
 			}
 		}
 	}
@@ -115,13 +116,8 @@ func (c *cell) unload() bool {
 func (c *cell) hasWork() bool {
 	x := c.extra()
 	// Each firing is a use. After a longer idle time, the frequent timers have therefore been stopped.
-	inUse := c.kind.lru.idleTime(c) < x.timerGap+minIdle
-	if inUse || x.pending > 0 || c.actor.actorBase().pendingTimers.Load() != 0 {
-		return true
-	}
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	return len(x.children) > 0
+	inUse := c.idleTime() < x.timerGap+minIdle
+	return inUse || x.pending > 0 || c.actor.actorBase().pendingTimers.Load() != 0 || c.hasChildren()
 }
 
 // isSaved reports whether the actor has documents, and the database has confirmed all their changes.
@@ -144,15 +140,4 @@ func (c *cell) noteTimerGap(gap time.Duration) {
 		x := c.extra()
 		x.timerGap = max(x.timerGap, gap)
 	}
-}
-
-// idleTime returns how long a cell has been idle at least.
-func (l *lru) idleTime(c *cell) time.Duration {
-	x := c.extra()
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if x.ran.Load() {
-		return 0
-	}
-	return time.Duration(c.kind.node.now()) - x.lastRun
 }

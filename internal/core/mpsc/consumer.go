@@ -22,6 +22,9 @@ func (q *Queue[T]) TryAcquire() bool {
 // earlier pushes have been popped. Any goroutine may call it.
 func (q *Queue[T]) Idle() bool { return q.load().handle() == handleIdle }
 
+// IsClosed reports whether the queue refuses all pushes. Any goroutine may call it.
+func (q *Queue[T]) IsClosed() bool { return word(q.tail.Load()).handle() == handleClosed }
+
 // TryIdle makes an empty queue idle, so that the caller is no longer its consumer. If a message is
 // queued or being pushed, it returns false and the caller remains the consumer.
 func (q *Queue[T]) TryIdle() bool { return q.tryRest(handleIdle) }

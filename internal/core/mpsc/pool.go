@@ -37,10 +37,9 @@ const (
 // Free segments are on Treiber stacks. A tag in each stack's head word detects that a segment was
 // popped and pushed again during a compare-and-swap (the ABA problem).
 type Pool[T any] struct {
-	dir      [dirSize]atomic.Pointer[chunk[T]]
-	free     [classes][tuning.Shards]freeList
-	share    uint64 // maximum length of each free list
-	lastInit atomic.Uint32
+	dir   [dirSize]atomic.Pointer[chunk[T]]
+	free  [classes][tuning.Shards]freeList
+	share uint64 // maximum length of each free list
 
 	mu     sync.Mutex
 	unused []ref  // handles of dropped segments with their next generation

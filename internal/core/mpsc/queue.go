@@ -4,7 +4,9 @@ package mpsc
 
 import (
 	"sync/atomic"
+	"unsafe"
 
+	"github.com/troupe-go/troupe/internal/core/stripe"
 	"github.com/troupe-go/troupe/internal/tuning"
 )
 
@@ -101,7 +103,7 @@ type Queue[T any] struct {
 // Init must be called before the queue is shared, and once.
 func (q *Queue[T]) Init(pool *Pool[T], limit uint32) {
 	q.pool, q.limit = pool, limit
-	q.shard = pool.lastInit.Add(1) & (tuning.Shards - 1)
+	q.shard = stripe.OfAddress(unsafe.Pointer(q)) & (tuning.Shards - 1)
 	q.tail.Store(uint64(restWord(handleIdle, 0)))
 }
 
@@ -112,7 +114,12 @@ func (q *Queue[T]) Push(v *T) PushResult { return q.push(v, false) }
 // PushOrAcquire is like Push, except on an idle queue. There it makes the caller the consumer and
 // returns Acquired without queuing the message. The caller would have to start a consumer anyway,
 // and a queue that never holds a message needs no segment.
-func (q *Queue[T]) PushOrAcquire(v *T) PushResult { return q.push(v, true) }
+func (q *Queue[T]) PushOrAcquire(v *T) PushResult {
+	if w := q.load(); w.handle() == handleIdle && q.swap(w, restWord(handleOwned, w.gen())) {
+		return Acquired // without the add of push, which is a second locked instruction
+	}
+	return q.push(v, true)
+}
 
 func (q *Queue[T]) push(v *T, acquire bool) PushResult {
 	// One add both reads the end of the queue and claims that slot. The segment that the word names
