@@ -249,6 +249,7 @@ func (c *cell) endInstance() {
 		s.cancel()
 	}
 	c.endInterests(x)
+	x.failReplies()
 	if c.kind.node.aborted.Load() {
 		announceFailure(c, instance.Abort)
 	}

@@ -19,8 +19,9 @@ import (
 type call struct {
 	pending.Call // must be the first field; see callOf
 
-	meta  meta
-	reply pointer
+	meta    meta
+	reply   pointer
+	isAsync atomic.Bool // the caller is a future
 
 	// These fields are for calls to other nodes. m decodes the reply. While the request is in
 	// flight, env owns the arguments, for a retry, and link is its connection; otherwise link is
@@ -162,19 +163,21 @@ func (n *Node) finishCall(c *call) {
 	if c.link.Load() != nil {
 		c.link.Store(nil)
 	}
-	if m := &c.meta; m.fromEpoch != 0 || m.chain != nil || m.trace != nil || m.queued != 0 || m.deadline != 0 || m.tries != 0 {
+	if c.isAsync.Load() {
+		c.isAsync.Store(false)
+		c.meta = meta{}
+	}
+	if m := &c.meta; m.chain != nil || m.trace != nil || m.queued != 0 || m.deadline != 0 || m.tries != 0 {
 		*m = meta{}
 	}
 	n.calls.Recycle(&c.Call)
 }
 
-// discardCall recycles a call whose request was not sent. It reports false if the table has ended the call already.
-func (n *Node) discardCall(c *call) bool {
-	if !c.Move(c.Serial(), pending.Waiting, pending.Done) {
-		return false
+// discardCall recycles a call whose request was not sent, unless the table has abandoned it.
+func (n *Node) discardCall(c *call) {
+	if c.Move(c.Serial(), pending.Waiting, pending.Done) {
+		n.finishCall(c)
 	}
-	n.finishCall(c)
-	return true
 }
 
 // endSentCalls abandons the calls whose request was sent over a broken connection. They must not be

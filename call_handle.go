@@ -236,7 +236,11 @@ func (h *Handle) route(ctx context.Context, e *envelope) error {
 			h.stamp(e)
 		}
 		if e.meta != nil && e.meta.call != nil && c.kind.everFits(e) && c.tryAcquire() {
-			c.startCall(&job{env: *e})
+			if e.meta.call.OnEnd == nil {
+				c.startCall(&job{env: *e})
+			} else {
+				c.start(&job{env: *e}, h.from) // the caller goes on
+			}
 			return nil // a call to an idle actor bypasses the queue
 		}
 		switch r := c.push(e); r {
@@ -388,15 +392,9 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 	if from.deadline == 0 && ctx.Err() != nil {
 		return h.failed(*e, contextError(ctx))
 	}
-	if h.isStale() {
-		h.to = h.kind.peek(&h.ref)
-	}
-	c := h.to
-	if c == nil {
-		var err error
-		if c, err = h.kind.resolve(h.ref); err != nil {
-			return h.failed(*e, err)
-		}
+	c, err := h.target()
+	if err != nil {
+		return h.failed(*e, err)
 	}
 	if chain != nil && !c.idleHere() && (c.waitsIn(chain) || h.kind.clustered && chain.contains(h.ref)) {
 		if !c.allowsCallBack() {
@@ -410,8 +408,11 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 		}
 	}
 	if (h.kind.inline || h.here && !h.kind.reentrant) && (h.ref.Node == "" || h.ref.Node == n.name) && c.where.Load() != whereRemote {
-		if r, err, ok := h.callInline(c, e, from, chain); ok {
-			w.inline = r
+		if ran, err := h.callInline(c, e, from, chain, w); ran {
+			if w.call != nil { // the reply is deferred
+				h.handOn()
+				h.prepareWait(ctx, from, w)
+			}
 			return err
 		}
 	}
@@ -425,21 +426,37 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 		cl.meta.from, cl.meta.fromEpoch = chain.ref, chain.epoch
 	}
 	cl.m, cl.target = e.m, c
-	h.to = c
-	if h.from != nil {
-		h.from.turn.handOn()
-	}
+	h.handOn()
 	if err := h.submit(ctx, e, cl); err != nil {
 		return err
 	}
+	w.call = cl
+	h.prepareWait(ctx, from, w)
+	return nil
+}
+
+// target returns the current cell of the handle's actor, and caches it.
+func (h *Handle) target() (c *cell, err error) {
+	if h.isStale() {
+		h.to, err = h.kind.resolve(h.ref)
+	}
+	return h.to, err
+}
+
+func (h *Handle) handOn() {
+	if h.from != nil {
+		h.from.turn.handOn()
+	}
+}
+
+// prepareWait is called before the caller blocks for w.call.
+func (h *Handle) prepareWait(ctx context.Context, from callFrom, w *waiting) {
 	if from.cell != nil {
 		w.release = from.cell.releaseTurn(from.chain)
 	}
-	w.call = cl
 	if !isTurnContext(ctx) {
 		w.done = ctx.Done()
 	}
-	return nil
 }
 
 // acquireSlots waits until an external call is admitted: first by the limiter for the target's

@@ -177,6 +177,9 @@ type erased interface {
 	invoke(ctx context.Context, self any, e *envelope, room *scratch) (reply unsafe.Pointer, err error)
 	// drop releases the arguments of an envelope that will not be invoked.
 	drop(e envelope)
+	// emptyReply returns a reply with zero results, and resultsIn returns the address of a reply's R.
+	emptyReply() unsafe.Pointer
+	resultsIn(reply unsafe.Pointer) unsafe.Pointer
 	putReply(reply unsafe.Pointer)
 	// payloadBytes is the size of the strings and slices directly in the arguments, which counts toward a
 	// mailbox's byte limit. It takes ptr and words[0] of the envelope, because passing the envelope would
@@ -336,7 +339,7 @@ func (m *typeless) invoke(ctx context.Context, self any, e *envelope, s *scratch
 		*s = scratch{}
 		r = unsafe.Pointer(s)
 	} else {
-		r = m.newReply()
+		r = m.emptyReply()
 		reply = r
 	}
 	if at := m.inlineAt.Load(); at != 0 {
@@ -351,13 +354,15 @@ func (m *typeless) invoke(ctx context.Context, self any, e *envelope, s *scratch
 	return reply, err
 }
 
-// newReply returns a pointer to a zero R.
-func (m *typeless) newReply() unsafe.Pointer {
+// emptyReply returns a pointer to a zero R.
+func (m *typeless) emptyReply() unsafe.Pointer {
 	if p, ok := m.reply.Get().(unsafe.Pointer); ok {
 		return p
 	}
 	return reflect.New(m.replyType).UnsafePointer()
 }
+
+func (m *typeless) resultsIn(reply unsafe.Pointer) unsafe.Pointer { return reply }
 
 func (m *typeless) release(a unsafe.Pointer, pooled bool) {
 	wipe(a, m.argsSize, m.argsPtrs)
@@ -510,7 +515,7 @@ func (m *typeless) encodeReply(b []byte, reply unsafe.Pointer) ([]byte, error) {
 }
 
 func (m *typeless) decodeReply(b []byte) (unsafe.Pointer, error) {
-	r := m.newReply()
+	r := m.emptyReply()
 	if w := m.whole(); w.ParseReply != nil {
 		return r, parseGuarded(w.ParseReply, b, r)
 	}

@@ -263,6 +263,12 @@ func (m *reflectMethod) newReply() *reflectStruct {
 	return newReflectStruct(m.reply)
 }
 
+func (m *reflectMethod) emptyReply() unsafe.Pointer { return unsafe.Pointer(m.newReply()) }
+
+func (m *reflectMethod) resultsIn(reply unsafe.Pointer) unsafe.Pointer {
+	return (*reflectStruct)(reply).data
+}
+
 func (m *reflectMethod) untyped() erased { return m }
 
 func (m *reflectMethod) putReply(p unsafe.Pointer) {
@@ -397,7 +403,9 @@ func directFields(t reflect.Type) []directField {
 
 func (m *directMethod) newArgs() unsafe.Pointer { return takeMemory(&m.argsPool, m.args) }
 
-func (m *directMethod) newReply() unsafe.Pointer { return takeMemory(&m.replyPool, m.reply) }
+func (m *directMethod) emptyReply() unsafe.Pointer { return takeMemory(&m.replyPool, m.reply) }
+
+func (m *directMethod) resultsIn(reply unsafe.Pointer) unsafe.Pointer { return reply }
 
 func takeMemory(pool *sync.Pool, t reflect.Type) unsafe.Pointer {
 	if p, ok := pool.Get().(unsafe.Pointer); ok {
@@ -428,7 +436,7 @@ func (m *directMethod) invoke(ctx context.Context, self any, e *envelope, room *
 	var reply unsafe.Pointer
 	at := unsafe.Pointer(room)
 	if room == nil || !m.small {
-		reply = m.newReply()
+		reply = m.emptyReply()
 		at = reply
 	}
 	err := m.call(ctx, reflect.ValueOf(self).UnsafePointer(), args, at)
@@ -521,7 +529,7 @@ func (m *directMethod) encodeReply(b []byte, reply unsafe.Pointer) ([]byte, erro
 }
 
 func (m *directMethod) decodeReply(b []byte) (unsafe.Pointer, error) {
-	p := m.newReply()
+	p := m.emptyReply()
 	err := m.codecs.reply.parse(b, m.replyAt(p))
 	return p, err
 }

@@ -234,7 +234,7 @@ func (c *cell) finishMove(empty bool) bool {
 		}
 	}
 	if x.pending > 0 && c.state == stateActive {
-		return false // the continuation of Go must run on this instance
+		return false // the continuation of Go or of a Future must run on this instance
 	}
 	if !c.owned() || c.leaseOver() {
 		c.endMove()
@@ -514,7 +514,10 @@ func (cl *cluster) drain(ctx context.Context) error {
 	cl.wg.Go(func() { h.run(run) })
 	// An actor does not move while its off-turn work runs, and some work ends only with its
 	// context.
-	timeout := time.AfterFunc(offTurnTimeout(ctx), cl.node.offTurn.cancel)
+	timeout := time.AfterFunc(offTurnTimeout(ctx), func() {
+		cl.node.offTurn.cancel()
+		cl.node.cancelAsyncCalls()
+	})
 	defer timeout.Stop()
 	majority := func() bool { return s.Left() >= cl.cfg.TTL/leaseKept-slack(took) }
 	for ctx.Err() == nil {

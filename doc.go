@@ -58,6 +58,7 @@
 //   - Errors: [UserError] for the game's own, and [CallError] for the outcome of a failed call.
 //   - Dependencies: [Provide], [Service].
 //   - Timers, slow work and child actors: [Timer], [Go], [Spawn].
+//   - Calls without blocking, and deferred replies: [Future], [WhenAll], [DeferReply].
 //   - Transactions: [Atomically], [ErrConflict].
 //   - Publish/subscribe: [Subscribe], [Publish], [ActorTopic].
 //   - Unique IDs: [IDSource].
@@ -84,8 +85,8 @@
 // follow the same compatibility policy as the rest, and each doc comment names its audience.
 // A first reading can skip them:
 //
-//   - Generated code: [Handle], [HandleOf], [Invoke], [Post], [Broadcast], [PostDurable],
-//     [WithdrawDurable], [StepOf], [Method], [MethodInfo], [AnyMethod], [Dispatcher].
+//   - Generated code: [Handle], [HandleOf], [Invoke], [InvokeAsync], [Post], [Broadcast],
+//     [PostDurable], [WithdrawDurable], [StepOf], [Method], [MethodInfo], [AnyMethod], [Dispatcher].
 //   - Tests and operations tools: [Node.Inspect], [Inspector], [Lookout],
 //     [ActorInfo], [Argument], [Busy], [Depth], [Document], [Fault], [Message], [Running], [Text].
 //   - Durable messages in packages mq and orm: [Postbox], [WithPostbox], [Carrier], [Letter],

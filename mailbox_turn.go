@@ -79,7 +79,7 @@ func (h *Handle) callBack(c *cell, e envelope, from callFrom, chain *chainLink) 
 	defer interrupt(c)()
 	outer := c.turn
 	defer func() { c.turn = outer }()
-	t := &runner{job: job{env: e}, meta: &meta{chain: chain, deadline: from.deadline, trace: from.trace}}
+	t := &runner{job: job{env: e}, isCallBack: true, meta: &meta{chain: chain, deadline: from.deadline, trace: from.trace}}
 	c.turn = t
 	tc := t.newTurnContext(c, t.meta)
 	defer tc.end()
@@ -96,8 +96,8 @@ func (h *Handle) callBack(c *cell, e envelope, from callFrom, chain *chainLink) 
 const maxInlineDepth = 16
 
 // callInline runs the turn of an idle target on the caller's goroutine. It reports false if that is
-// not possible; the caller then still owns the message.
-func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLink) (result, error, bool) {
+// not possible; the caller then still owns the message. It sets w.inline, or w.call if the reply is deferred.
+func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLink, w *waiting) (ran bool, err error) {
 	depth := 0
 	if from.cell != nil {
 		if t := from.cell.turn; t != nil {
@@ -105,7 +105,7 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 		}
 	}
 	if depth > maxInlineDepth || c.kind.retries > 0 || from.cell.outlived() || !c.tryAcquire() {
-		return result{}, nil, false
+		return false, nil
 	}
 	n := h.node
 	t := n.turns.Get().(*runner)
@@ -115,7 +115,7 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 		// The cell needs other work first, which is left to a worker.
 		n.turns.Put(t)
 		c.schedule()
-		return result{}, nil, false
+		return false, nil
 	}
 	m := e.m
 	t.env, t.depth = *e, depth
@@ -127,6 +127,7 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 	returned := false
 	defer func() {
 		if !returned { // runtime.Goexit in the handler; t is not used again
+			t.endInlineDeferral(t.exited)
 			c.turn = nil
 			c.failFirst(t.exited)
 			c.schedule()
@@ -137,6 +138,7 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 	reply, err := c.invoke(tc, t, &t.scratch)
 	c.endTurn(begun)
 	returned = true
+	w.call = t.endInlineDeferral(err)
 	tc.end()
 	c.kind.endRun(1, &sampled)
 	if t.exited != nil {
@@ -145,15 +147,21 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 		c.turnEnd()
 	}
 	c.leaveTurn()
-	if err == nil && reply == nil {
-		return result{at: pointer(&t.scratch), turn: t}, nil, true
+	if err == nil && reply == nil && w.call == nil {
+		w.inline = result{at: pointer(&t.scratch), turn: t}
+		return true, nil
 	}
 	n.putRunner(t)
-	if err != nil {
+	switch {
+	case err != nil:
 		m.putReply(reply)
-		return result{}, h.callFailed(m, err), true
+		return true, h.callFailed(m, err)
+	case w.call != nil:
+		m.putReply(reply)
+	default:
+		w.inline = result{at: reply}
 	}
-	return result{at: reply}, nil, true
+	return true, nil
 }
 
 // putRunner returns t to Node.turns. It clears all references except the slab.
@@ -202,6 +210,10 @@ type runner struct {
 	depth   int // nesting depth of inline turns
 	// counted reports that the hotfix turnstile has counted the running turn.
 	counted bool
+	// deferred is set once the running handler has called DeferReply.
+	deferred *deferredReply
+	// isCallBack reports that the turn interrupts a waiting handler of a Reentrant actor.
+	isCallBack bool
 	// isLastEntry reports that runSystem has taken no entry after the running one.
 	isLastEntry bool
 	// doing is for history; see hook_cause.go.
@@ -537,7 +549,7 @@ func (c *cell) serve(t *runner, e *envelope) {
 		if c.observed {
 			(*causes)(c).handled(e)
 		}
-		t.at = nil
+		t.at, t.deferred = nil, nil
 		if reply != nil {
 			e.m.putReply(reply)
 		}
@@ -573,6 +585,10 @@ func (c *cell) serve(t *runner, e *envelope) {
 	t.meta, t.at, e.meta = nil, nil, nil
 	t.endSpan(err)
 	t.endContext()
+	if t.deferred != nil && t.endDeferral(err) {
+		e.m.putReply(reply)
+		return
+	}
 	waits := m.call != nil || m.remote != nil
 	if err != nil && !waits {
 		logOneWayFailure(c, e, err)
@@ -609,6 +625,9 @@ func (c *cell) guard(t *runner) {
 	}
 	t.exited = newPanicError(c, e.m.Info().Name, recover())
 	t.at = nil
+	if t.deferred != nil {
+		t.endDeferral(t.exited)
+	}
 	t.endSpan(t.exited)
 	t.endContext()
 	if e != &t.env {
@@ -639,8 +658,9 @@ func (c *cell) panicked(t *runner) {
 	}
 }
 
-// answer passes the outcome of a message to its local or remote caller, if there is one.
-func answer(method erased, m *meta, reply pointer, err error) {
+// answer passes the outcome of a message to its local or remote caller, if there is one. It reports false if a
+// local caller has given up.
+func answer(method erased, m *meta, reply pointer, err error) bool {
 	switch {
 	case m.call != nil:
 		if err != nil {
@@ -649,12 +669,14 @@ func answer(method erased, m *meta, reply pointer, err error) {
 		}
 		if !m.call.complete(reply, err) {
 			method.putReply(reply)
+			return false
 		}
 	case m.remote != nil:
 		m.remote.reply(method, reply, soundError(err))
 	default:
 		method.putReply(reply)
 	}
+	return true
 }
 
 // invoke calls the handler of t.env for a caller on this goroutine. If reply is nil and room is
@@ -878,7 +900,7 @@ func (c *cell) runReentrant(e envelope, m *meta) {
 	defer interrupt(c)()
 	outer := c.turn
 	defer func() { c.turn = outer }()
-	t := &runner{job: job{env: e}, meta: m}
+	t := &runner{job: job{env: e}, isCallBack: true, meta: m}
 	c.turn = t
 	tc := t.newTurnContext(c, m)
 	defer tc.end()

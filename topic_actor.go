@@ -334,7 +334,7 @@ func (c *cell) handledWithoutInstance(r *runner) bool {
 	}
 	isCall := e.meta != nil && (e.meta.call != nil || e.meta.remote != nil)
 	if isCall {
-		answer(e.m, e.meta, e.m.(*typeless).newReply(), nil)
+		answer(e.m, e.meta, e.m.(*typeless).emptyReply(), nil)
 	}
 	if e.isTopicTouch() && !isCall { // see ClaimAhead
 		c.kind.node.after(claimAheadFor, c, (*cell).leaveUnused)

@@ -221,7 +221,7 @@ func (b *txBatch) finish(began time.Time) {
 func (b *txBatch) answer(f *txFollower, result txResult, err error) {
 	f.span.finish(err)
 	b.cell.kind.count(CountTurns, 1)
-	reply := txMethod.core.newReply()
+	reply := txMethod.core.emptyReply()
 	*(*txResult)(reply) = result
 	if leader, ok := b.cell.turn.at.m.(*tapped); ok {
 		tapFollower(leader.tap, &f.envelope, reply, err)

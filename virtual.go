@@ -233,14 +233,14 @@ func (c *cell) passivate() {
 }
 
 // passivateIdle is passivate for an idle actor; see stopRequest.idle. An actor with a pending After timer
-// stays in memory.
+// or a deferred reply stays in memory.
 func (c *cell) passivateIdle() { c.pushSystem((*cell).requestIdlePassivation) }
 
 // requestIdlePassivation is the system entry of passivateIdle.
 func (c *cell) requestIdlePassivation() {
 	x := c.extra()
 	hasTimers := c.state == stateActive && c.actor.actorBase().pendingTimers.Load() != 0
-	if x.stopping == nil && !hasTimers {
+	if x.stopping == nil && !hasTimers && !x.hasWaitingCallers() {
 		x.stopping = &stopRequest{passive: true, idle: true}
 	}
 }
@@ -426,7 +426,8 @@ type lifeExt struct {
 	wakeup *wakeup.Visit
 
 	attachments []Attachment
-	pending     int // off-turn work whose done has not run
+	pending     int              // off-turn work and asynchronous calls that have not ended
+	replies     []*deferredReply // of the instance; may include closed ones
 	stopping    *stopRequest
 	restarts    restartState
 	timerGap    time.Duration // the longest gap of the instance's frequent timers; see noteTimerGap

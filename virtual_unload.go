@@ -111,13 +111,14 @@ func (c *cell) unload() bool {
 	return true
 }
 
-// hasWork reports whether the actor was just used, or has timers, background work or children that a
+// hasWork reports whether the actor was just used, or has timers, background work, callers or children that a
 // passivation would end.
 func (c *cell) hasWork() bool {
 	x := c.extra()
 	// Each firing is a use. After a longer idle time, the frequent timers have therefore been stopped.
 	inUse := c.idleTime() < x.timerGap+minIdle
-	return inUse || x.pending > 0 || c.actor.actorBase().pendingTimers.Load() != 0 || c.hasChildren()
+	hasTimers := c.actor.actorBase().pendingTimers.Load() != 0
+	return inUse || x.pending > 0 || hasTimers || c.hasChildren() || x.hasWaitingCallers()
 }
 
 // isSaved reports whether the actor has documents, and the database has confirmed all their changes.

@@ -44,6 +44,7 @@
 //	//troupe:system            only gm and system nodes may call it
 //	//troupe:atomic            its changes are saved before the reply, or rolled back if it fails
 //	//troupe:override          it replaces an inherited handler on purpose
+//	//troupe:ask               actors can also call it without blocking
 //	//troupe:durable           it also accepts durable messages
 //	//troupe:step              it can be a step of a transaction or a job
 //	//troupe:job               with step: operators can start jobs only with such steps

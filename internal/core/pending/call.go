@@ -29,8 +29,9 @@ type Call struct {
 	// OnEnd replaces Ended. It must not block or use the table. Begin sets it.
 	OnEnd Listener
 	// Err is the callee's error, or why the call was abandoned.
-	Err  error
-	busy atomic.Bool // the call is in use; meaningful only while it is shard.hot
+	Err     error
+	busy    atomic.Bool // the call is in use; meaningful only while it is shard.hot
+	inBurst bool        // the record was made for a caller that blocks
 	// index is the call's position in the table. Together with serial it forms the call's number.
 	index    uint32
 	serial   uint32

@@ -23,7 +23,7 @@ type Config struct {
 	NewCall func() *Call
 	// ErrTimeout is the error of a call that reaches its deadline, and ErrShed is that in the phase Shed.
 	ErrTimeout, ErrShed error
-	// OnBurst is called when the table grows to BurstCalls records.
+	// OnBurst is called when the table grows to BurstCalls records, without those that were made for a Listener.
 	OnBurst func()
 	// OnSweep is called before each sweep, with the time at which it was due. It returns the time until the next
 	// sweep if no call waits, or 0 for none.
@@ -41,8 +41,9 @@ type Table struct {
 
 	shards [Shards]shard
 
-	records    atomic.Int64 // of all shards; written only when a record is made or dropped
-	releasedAt int64        // the time of the last releaseUnused; owned by the sweeper
+	records      atomic.Int64 // of all shards; written only when a record is made or dropped
+	burstRecords atomic.Int64 // those of them with Call.inBurst
+	releasedAt   int64        // the time of the last releaseUnused; owned by the sweeper
 }
 
 const (
@@ -86,7 +87,7 @@ func (t *Table) Begin(callerHash uint32, deadline int64, onEnd Listener) *Call {
 	s := &t.shards[callerHash%Shards]
 	c := s.hotCall()
 	if c == nil || !c.busy.CompareAndSwap(false, true) {
-		c = t.beginSlow(s, callerHash%Shards)
+		c = t.beginSlow(s, callerHash%Shards, onEnd == nil)
 	}
 	c.serial++
 	c.OnEnd = onEnd
@@ -99,7 +100,7 @@ func (t *Table) Begin(callerHash uint32, deadline int64, onEnd Listener) *Call {
 }
 
 // beginSlow takes a call from the free list, or makes one.
-func (t *Table) beginSlow(s *shard, index uint32) (c *Call) {
+func (t *Table) beginSlow(s *shard, index uint32, blocks bool) (c *Call) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if n := len(s.free); n > 0 {
@@ -107,7 +108,7 @@ func (t *Table) beginSlow(s *shard, index uint32) (c *Call) {
 		s.free = s.free[:n-1]
 		s.unneeded = min(s.unneeded, n-1)
 	} else {
-		c = t.newCallLocked(s, index)
+		c = t.newCallLocked(s, index, blocks)
 	}
 	if s.hotCall() == nil {
 		c.busy.Store(true)
@@ -116,12 +117,13 @@ func (t *Table) beginSlow(s *shard, index uint32) (c *Call) {
 	return c
 }
 
-func (t *Table) newCallLocked(s *shard, index uint32) *Call {
-	if t.records.Add(1) == BurstCalls && t.cfg.OnBurst != nil {
+func (t *Table) newCallLocked(s *shard, index uint32, blocks bool) *Call {
+	t.records.Add(1)
+	if blocks && t.burstRecords.Add(1) == BurstCalls && t.cfg.OnBurst != nil {
 		t.cfg.OnBurst()
 	}
 	c := t.cfg.NewCall()
-	c.Ended = make(chan struct{}, 1)
+	c.Ended, c.inBurst = make(chan struct{}, 1), blocks
 	if n := len(s.holes); n > 0 {
 		hole := s.holes[n-1]
 		s.holes = s.holes[:n-1]
@@ -139,6 +141,9 @@ func (t *Table) newCallLocked(s *shard, index uint32) *Call {
 // dropLocked leaves a call that is abandoned or free to the garbage collector.
 func (t *Table) dropLocked(s *shard, c *Call) {
 	t.records.Add(-1)
+	if c.inBurst {
+		t.burstRecords.Add(-1)
+	}
 	if s.hotCall() == c {
 		atomic.StorePointer(&s.hot, nil)
 	}

@@ -143,6 +143,19 @@ func (m *methodView) Signature() string {
 func (m *methodView) ArgsType() string  { return m.partName("Args", "") }
 func (m *methodView) ReplyType() string { return m.partName("Reply", "") }
 
+// FutureType returns the type that stands for the results in a troupe.Future.
+func (m *methodView) FutureType() string {
+	im := m.Kind.emitter.im
+	if len(m.Reply.Fields) == 1 {
+		return im.typeName(m.Reply.Fields[0].Type)
+	}
+	var fields []string
+	for _, f := range m.Reply.Fields {
+		fields = append(fields, f.Name+" "+im.typeName(f.Type))
+	}
+	return "struct{" + strings.Join(fields, "; ") + "}"
+}
+
 // ArgStruct and ReplyStruct return the fields of those structs.
 func (m *methodView) ArgStruct() string   { return m.Kind.emitter.structBody(m.Args) }
 func (m *methodView) ReplyStruct() string { return m.Kind.emitter.structBody(m.Reply) }

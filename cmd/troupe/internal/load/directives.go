@@ -41,6 +41,7 @@ type directives struct {
 	max       int
 	level     int32
 	ignore    bool
+	ask       bool
 	durable   bool
 	step      bool
 	atomic    bool
@@ -92,6 +93,11 @@ func (d *directives) apply(name string, args []string) (err error) {
 	switch name {
 	case "ignore":
 		d.ignore = true
+	case "ask":
+		d.ask = true
+		if len(args) > 0 {
+			return fmt.Errorf("//troupe:ask takes no arguments")
+		}
 	case "durable":
 		if d.durable = true; len(args) > 0 {
 			return fmt.Errorf("//troupe:durable takes no arguments")

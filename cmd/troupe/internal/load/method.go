@@ -10,7 +10,7 @@ import (
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
 )
 
-var methodDirectives = []string{"client", "level", "system", "max", "durable", "step", "nohistory", "secret", "ignore", "job", "support", "atomic", "override"}
+var methodDirectives = []string{"client", "level", "system", "max", "durable", "step", "nohistory", "secret", "ignore", "job", "support", "atomic", "override", "ask"}
 
 // method describes a handler, or returns nil and reports why fn is none.
 func (s *scanner) method(k *model.Kind, fn *types.Func) *model.Method {
@@ -53,7 +53,7 @@ func (s *scanner) method(k *model.Kind, fn *types.Func) *model.Method {
 	m := &model.Method{
 		Name: fn.Name(), Access: d.access, MaxBytes: d.max, Level: d.level, Variadic: sig.Variadic(), Durable: d.durable,
 		Step: d.step, NoHistory: d.noHistory, Job: d.job, Support: d.support, Secret: d.secret, Doc: d.doc, Pos: pos,
-		Atomic: d.atomic, Number: carrierNumber(fn),
+		Atomic: d.atomic, Ask: d.ask, Number: carrierNumber(fn),
 	}
 	m.Carrier = m.Number != 0
 	if k.Room && d.access == model.Client {

@@ -23,6 +23,8 @@ func (s *scanner) checkNames(k *model.Kind) {
 			s.errs.add(m.Pos, "%s.%s: the name is used by the generated reference; rename the method", k.Type, m.Name)
 		case taken["Send"+m.Name]:
 			s.errs.add(m.Pos, "%s.%s: duplicate name Send%s: it is the one-way form of %s and a handler; rename one", k.Type, m.Name, m.Name, m.Name)
+		case m.Ask && taken["Ask"+m.Name]:
+			s.errs.add(m.Pos, "%s.%s: duplicate name Ask%s: it is the asynchronous call of %s and a handler; rename one", k.Type, m.Name, m.Name, m.Name)
 		case m.Step && taken["Step"+m.Name]:
 			s.errs.add(m.Pos, "%s.%s: duplicate name Step%s: it is the transaction step of %s and a handler; rename one", k.Type, m.Name, m.Name, m.Name)
 		}

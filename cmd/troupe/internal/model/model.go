@@ -85,6 +85,7 @@ type Method struct {
 	Command   bool     // clients call it through their players; the first parameter is the seat
 	Carrier   bool     // it takes commands to the player's room; its Number is fixed
 	Atomic    bool     // its changes are saved if it succeeds, and rolled back if it fails
+	Ask       bool     // references can call it without blocking
 	Durable   bool     // it takes durable messages
 	Step      bool     // it can be a step of a transaction
 	NoHistory bool     // marked fields are not compared after it
