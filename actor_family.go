@@ -7,11 +7,10 @@ import (
 	"sync/atomic"
 )
 
-// family holds what Spawn adds to an actor and to its parent. It is apart from cellExt, which is ten times as large.
+// family holds the parent and the children of an actor. It is apart from cellExt, which is ten times as large.
 type family struct {
-	parent *cell    // constant
-	init   initFunc // constant; may be nil
-	index  int      // in the parent's children, and guarded by the parent's mu
+	parent *cell // constant
+	index  int   // in the parent's children, and guarded by the parent's mu
 
 	mu       sync.Mutex
 	children []*cell

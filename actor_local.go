@@ -55,7 +55,8 @@ func (k *kind) spawn(parent *cell, init initFunc) (*cell, error) {
 	if err := n.admit(parent != nil); err != nil {
 		return nil, err
 	}
-	c := k.newSpawned(n.nextLocal(parent), parent, init)
+	c := k.newSpawned(n.nextLocal(parent), parent)
+	c.init = init
 	c.tryAcquire()
 	k.registry.Add(&c.key)
 	t := n.turns.Get().(*runner)
@@ -77,21 +78,19 @@ func (k *kind) spawn(parent *cell, init initFunc) (*cell, error) {
 	return c, nil
 }
 
-// newSpawned returns the cell of a Local actor. parent and init may be nil.
-func (k *kind) newSpawned(id int64, parent *cell, init initFunc) *cell {
-	if parent == nil && init == nil {
+// newSpawned returns the cell of a Local actor. parent may be nil.
+func (k *kind) newSpawned(id int64, parent *cell) *cell {
+	if parent == nil {
 		return k.newCell(id, "")
 	}
 	both := &struct {
 		cell   cell
 		family family
-	}{family: family{parent: parent, init: init}}
+	}{family: family{parent: parent}}
 	c := &both.cell
 	k.initCell(c, id, "")
 	c.family = pointer(&both.family)
-	if parent != nil {
-		parent.addChild(c)
-	}
+	parent.addChild(c)
 	return c
 }
 

@@ -14,7 +14,7 @@ import (
 )
 
 // deferredCall calls broker 1 from a goroutine, and returns when its handler has deferred the reply.
-func deferredCall(t *testing.T, n *Node, ctx context.Context) (Reply[int64], chan outcomeOf[int64]) { //nolint:revive // t comes first
+func deferredCall(t *testing.T, n *Node, ctx context.Context) (Reply[int64], chan outcomeOf[int64]) {
 	deferred, responded := make(chan Reply[int64]), make(chan outcomeOf[int64], 1)
 	go func() {
 		var got outcomeOf[int64]
@@ -115,7 +115,7 @@ func TestDeferredReplyKeepsTheCallersDeadline(t *testing.T) {
 	})
 }
 
-func expectTimeout(t *testing.T, n *Node, ctx context.Context, limit time.Duration) { //nolint:revive // t comes first
+func expectTimeout(t *testing.T, n *Node, ctx context.Context, limit time.Duration) {
 	begun := time.Now()
 	reply, responded := deferredCall(t, n, ctx)
 	require.ErrorIs(t, (<-responded).err, ErrTimeout)

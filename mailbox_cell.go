@@ -46,6 +46,7 @@ type cell struct {
 	where    atomic.Uint32 // in a cluster: a hint for senders, see cluster_directory.go
 	held     atomic.Uint32 // 1 while the cell waits without a consumer (see hold), or tapWaits
 	use      lru.Use       // of a virtual actor with IdleAfter
+	init     initFunc      // the init function passed to Spawn, or nil; constant
 	family   pointer       // a *family, or nil; see loadFamily
 	epoch    atomic.Uint64 // fencing epoch of the activation; written on the turn
 }

@@ -118,8 +118,8 @@ func (c *cell) runActivate() (err error) {
 	}()
 	defer c.endTurn(c.beginTurn())
 	defer attribute(c, attribute(c, doing{kind: cause.Activate}))
-	if f := c.loadFamily(); f != nil && f.init != nil {
-		c.kind.setUp(c.actor, f.init)
+	if c.init != nil {
+		c.kind.setUp(c.actor, c.init)
 	}
 	watchUnloaded(c)
 	a, ok := c.actor.(Activator)

@@ -63,7 +63,7 @@ const (
 // message. A TryIdle that returns true synchronizes before the next push or TryAcquire that finds
 // the queue idle.
 //
-// A Queue must be initialized by Init and must not be copied. It is 96 bytes, and owns no other
+// A Queue must be initialized by Init and must not be copied. It is 88 bytes, and owns no other
 // memory while at rest.
 type Queue[T any] struct {
 	// tail is the shared state, see word. Written by producers and consumer.
@@ -84,7 +84,9 @@ type Queue[T any] struct {
 	// alive.
 	hint atomic.Pointer[segment[T]]
 
-	_ [24]byte // keeps the consumer's fields off the cache line of tail
+	rests uint32 // number of rests so far; owned by the consumer, which writes tail at the same time
+
+	_ [20]byte // keeps the consumer's fields off the cache line of tail
 
 	// consumed counts the pops. Written by the consumer.
 	consumed atomic.Uint64
@@ -94,7 +96,6 @@ type Queue[T any] struct {
 	seg   *segment[T] // the segment that is read, nil at rest
 	end   uint32      // number of the message after the last in seg
 	known uint32      // number of the first message not known to be published
-	rests uint32      // number of rests so far
 }
 
 // Init prepares an idle queue that draws its segments from pool. A push is

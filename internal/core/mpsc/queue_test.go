@@ -260,8 +260,8 @@ func TestSizes(t *testing.T) {
 	if unsafe.Sizeof(uintptr(0)) != 8 {
 		t.Skip("sizes of 64-bit platforms")
 	}
-	if got := unsafe.Sizeof(Queue[msg]{}); got != 96 {
-		t.Errorf("Queue has %d bytes, want 96", got)
+	if got := unsafe.Sizeof(Queue[msg]{}); got != 88 {
+		t.Errorf("Queue has %d bytes, want 88", got)
 	}
 	if got := unsafe.Sizeof(largeSegment[wide]{}); got != 4096-8 {
 		t.Errorf("large segment has %d bytes, want 4088", got)
