@@ -94,7 +94,8 @@ func (c *call) completeSerial(serial uint32, reply pointer, err error) bool {
 	if !c.Move(serial, pending.Waiting, pending.Done) {
 		return false
 	}
-	c.settle(reply, err)
+	c.reply = reply
+	c.Settle(err)
 	return true
 }
 

@@ -4,7 +4,10 @@
 
 package troupe
 
-import "fmt"
+import (
+	"fmt"
+	"sync/atomic"
+)
 
 // chainLink is one actor that waits for its call to return. Links are
 // immutable, so that chains can share their tails.
@@ -14,6 +17,23 @@ type chainLink struct {
 	epoch uint64
 	next  *chainLink
 	depth int // the length of the chain, including this link
+}
+
+// extendChain returns the chain of a call that an actor makes. A worker reuses the link of an actor that begins
+// one chain after another. A Reentrant actor does not, because it tells its handlers apart by their chains.
+func (h *Handle) extendChain(from callFrom) *chainLink {
+	c, epoch := from.cell, from.cell.epoch.Load()
+	mayReuse := h.from != nil && from.chain == nil && !c.kind.reentrant && c.turn != nil
+	if mayReuse {
+		if l := (*chainLink)(atomic.LoadPointer(&c.turn.firstLink)); l != nil && l.cell == c && l.epoch == epoch {
+			return l
+		}
+	}
+	l := &chainLink{ref: c.ref(), cell: c, epoch: epoch, next: from.chain, depth: from.chain.length() + 1}
+	if mayReuse {
+		atomic.StorePointer(&c.turn.firstLink, pointer(l))
+	}
+	return l
 }
 
 // waitsIn reports whether c waits in the chain. It compares pointers only and

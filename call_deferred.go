@@ -31,7 +31,8 @@ func DeferReply[R any](actor ActorHolder) (Reply[R], error) {
 
 // Send responds with a result. It fails with ErrCanceled if the Reply is no longer waiting, and the caller then
 // does not get this result. A nil error does not prove that a caller on another node gets it. In a step or an atomic
-// handler, Send fails with ErrInStep and the Reply stays open.
+// handler, Send fails with ErrInStep and the Reply stays open. Within the handler that has deferred, the response
+// is sent when that handler returns nil.
 func (r Reply[R]) Send(result R) error {
 	if err := r.state.check(); err != nil {
 		return err
@@ -101,6 +102,7 @@ func deferReply(c *cell, result reflect.Type) (*deferredReply, error) {
 		return r, nil
 	}
 	x := c.extra()
+	x.defers.Store(true)
 	if len(x.replies) == cap(x.replies) {
 		x.dropClosedReplies()
 		x.replies = slices.Grow(x.replies, len(x.replies)) // so that the next scan is far away
@@ -203,9 +205,6 @@ func (t *runner) endDeferral(err error) (isDeferred bool) {
 // endInlineDeferral is endDeferral for a turn on the caller's goroutine. It returns the call for which that
 // caller must wait, or nil if the reply is not deferred.
 func (t *runner) endInlineDeferral(err error) *call {
-	if t.deferred == nil {
-		return nil
-	}
 	n, cl := t.deferred.cell.kind.node, t.deferred.to.call
 	if !t.endDeferral(err) {
 		n.discardCall(cl)
@@ -224,7 +223,19 @@ func (x *cellExt) hasWaitingCallers() bool {
 	return len(x.replies) > 0
 }
 
-// failReplies is called when the instance ends.
+// failAllReplies is called by a stopping node whose actors do not become idle. Some of them may wait for deferred
+// replies that only a timer or an external message would send.
+func (n *Node) failAllReplies() {
+	for _, k := range n.kinds {
+		k.registry.each(func(c *cell) {
+			if x := c.ext.Load(); x != nil && x.defers.Load() {
+				c.pushSystem(func(*cell) { x.failReplies() })
+			}
+		})
+	}
+}
+
+// failReplies is called when the instance ends, or is about to.
 func (x *cellExt) failReplies() {
 	for _, r := range x.replies {
 		if r.to != nil && r.early == nil {

@@ -218,3 +218,22 @@ func TestOneWayMessageHasNoCaller(t *testing.T) {
 		}
 	})
 }
+
+func TestStopDoesNotWaitLongForDeferredReplies(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, responded := startBrokers(t, Config{CallTimeout: time.Hour}), make(chan error, 1)
+		keep := brokerFunc(func(_ context.Context, b *broker) (int64, error) {
+			_, err := DeferReply[int64](b)
+			return 0, err
+		})
+		require.NoError(t, n.Send(ID("broker", 1), "Run", brokerFunc(func(ctx context.Context, b *broker) (int64, error) {
+			responded <- CallFrom(ctx, b, ID("broker", 2), "Run", nil, keep)
+			return 0, nil
+		})))
+		synctest.Wait()
+		begun := time.Now()
+		require.NoError(t, n.Stop(bg))
+		require.Equal(t, deferredReplyGrace, time.Since(begun))
+		require.ErrorIs(t, <-responded, ErrCanceled)
+	})
+}

@@ -18,8 +18,8 @@ import (
 //
 // R is the handler's result: struct{} if it has none, and a struct with one field for each if it has several.
 //
-// The call has the deadline and the trace of its context, or else Config.CallTimeout. Canceling the context has no
-// effect. The actor is neither passivated nor moved until the call has ended. When a node of a cluster stops, its
+// The call has the deadline and the trace of its context, or else Config.CallTimeout. Canceling the context afterward
+// has no effect. The actor is neither passivated nor moved until the call has ended. When a node of a cluster stops, its
 // calls fail with ErrCanceled after the time that Go's work gets. Like a one-way message, the call blocks its
 // sender only for a mailbox that fills; see Overflow.
 //
@@ -31,7 +31,7 @@ type Future[R any] struct {
 }
 
 // Then calls done on the actor's turn, ahead of queued messages, after the call has succeeded or failed. That is
-// always a later turn. done is not called if the actor has been stopped or restarted by then. If the caller was no
+// always a later turn, whose context has the trace but no deadline. done is not called if the actor has been stopped or restarted by then. If the caller was no
 // actor, Then calls done at once, with an error.
 func (f Future[R]) Then(done func(ctx context.Context, result R, err error)) {
 	f.state.then(func(ctx context.Context) {
@@ -253,6 +253,8 @@ func (f *future) admit(ctx context.Context, h *Handle) error {
 		return errNotAnActor
 	case h.from.uncommitted() != byNothing:
 		return fmt.Errorf("%w: an asynchronous call would outlive a rollback", ErrInStep)
+	case isTurnContext(ctx) && ctx.Err() == context.Canceled:
+		return fmt.Errorf("%w: the context of a handler ends with its turn; in the function of Then, use that function's context", ErrCanceled)
 	case ctx.Err() != nil:
 		return contextError(ctx)
 	}

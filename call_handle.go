@@ -112,9 +112,6 @@ func (h *Handle) isStale() bool { return h.to == nil || asQueue(&h.to.queue).IsC
 
 // post sends j.env, a message for m, and takes ownership of it.
 func (h *Handle) post(m *typeless, j *job) error {
-	if h.isStale() && h.kind != nil {
-		h.to = h.kind.peek(&h.ref)
-	}
 	e := &j.env
 	if h.to != nil && h.kind.near && h.ctx == nil && !h.node.draining.Load() && h.from.turnSpan() == nil &&
 		(len(m.sizing) == 0 || h.kind.limitBytes < 0) {
@@ -127,6 +124,12 @@ func (h *Handle) post(m *typeless, j *job) error {
 		case mpsc.PushedAhead:
 			h.to.slowSender(h.from)
 			return nil
+		}
+	}
+	if h.kind != nil && h.isStale() {
+		h.to = h.kind.peek(&h.ref)
+		if !h.isStale() {
+			return h.post(m, j)
 		}
 	}
 	if h.goesOut() {
@@ -384,7 +387,7 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 		if from.cell.inStep() {
 			return h.failed(*e, ErrInStep)
 		}
-		chain = &chainLink{ref: from.cell.ref(), cell: from.cell, epoch: from.cell.epoch.Load(), next: from.chain, depth: from.chain.length() + 1}
+		chain = h.extendChain(from)
 		if chain.depth > maxCallDepth {
 			return h.failed(*e, chain.tooDeep(h.ref))
 		}
@@ -437,9 +440,10 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 
 // target returns the current cell of the handle's actor, and caches it.
 func (h *Handle) target() (c *cell, err error) {
-	if h.isStale() {
-		h.to, err = h.kind.resolve(h.ref)
+	if !h.isStale() {
+		return h.to, nil
 	}
+	h.to, err = h.kind.resolve(h.ref)
 	return h.to, err
 }
 

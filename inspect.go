@@ -521,7 +521,6 @@ func (t *tap) run(c *cell) {
 			r.handOn()
 			if e.m != flushMethod {
 				e.m = &tapped{e.m, t}
-				c.kind.count(CountTurns, 1)
 			}
 			c.extra().systemRuns++ // a message resets the idle time
 			c.redeliver(e)

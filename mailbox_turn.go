@@ -127,7 +127,9 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 	returned := false
 	defer func() {
 		if !returned { // runtime.Goexit in the handler; t is not used again
-			t.endInlineDeferral(t.exited)
+			if t.deferred != nil {
+				t.endInlineDeferral(t.exited)
+			}
 			c.turn = nil
 			c.failFirst(t.exited)
 			c.schedule()
@@ -138,7 +140,9 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 	reply, err := c.invoke(tc, t, &t.scratch)
 	c.endTurn(begun)
 	returned = true
-	w.call = t.endInlineDeferral(err)
+	if t.deferred != nil {
+		w.call = t.endInlineDeferral(err)
+	}
 	tc.end()
 	c.kind.endRun(1, &sampled)
 	if t.exited != nil {
@@ -210,6 +214,8 @@ type runner struct {
 	depth   int // nesting depth of inline turns
 	// counted reports that the hotfix turnstile has counted the running turn.
 	counted bool
+	// firstLink is a *chainLink, or nil; see extendChain. Several goroutines of a handler may access it.
+	firstLink pointer
 	// deferred is set once the running handler has called DeferReply.
 	deferred *deferredReply
 	// isCallBack reports that the turn interrupts a waiting handler of a Reentrant actor.
@@ -868,8 +874,13 @@ func (c *cell) redeliver(e envelope) {
 		c.discard(&t.env, CountDropStopped, stopError(c.kind.node))
 		return
 	}
-	if c.prepare(t) {
-		c.handle(t)
+	if !c.prepare(t) {
+		return
+	}
+	isMessage := t.env.m != flushMethod
+	c.handle(t)
+	if isMessage {
+		c.kind.count(CountTurns, 1)
 	}
 }
 

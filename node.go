@@ -399,17 +399,28 @@ func (n *Node) finishWork(ctx context.Context) error {
 	defer cancel()
 	limit := time.NewTimer(maxFinishTime)
 	defer limit.Stop()
-	select {
-	case <-schedulerOf(n).Quiet():
-		return nil
-	case <-limit.C:
-	case <-share.Done():
+	replies := time.NewTicker(deferredReplyGrace)
+	defer replies.Stop()
+	for quiet, waits := schedulerOf(n).Quiet(), true; waits; {
+		select {
+		case <-quiet:
+			return nil
+		case <-replies.C:
+			n.failAllReplies()
+		case <-limit.C:
+			waits = false
+		case <-share.Done():
+			waits = false
+		}
 	}
 	if !n.aborted.Load() {
 		n.log.Warn("troupe: actors still busy during shutdown, refusing their further messages")
 	}
 	return nil
 }
+
+// deferredReplyGrace is how long a stopping node with busy actors waits for deferred replies.
+const deferredReplyGrace = time.Second
 
 // stopCells stops all actors and waits for them.
 func (n *Node) stopCells(ctx context.Context) error {

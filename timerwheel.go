@@ -309,6 +309,7 @@ func (c *cell) runDue(f timerFiring) {
 		return
 	}
 	c.kind.count(CountTimers, int64(n))
+	c.use.Mark() // for a sweep whose request is next in the system lane
 	if x := c.ext.Load(); x != nil {
 		x.housekeeping = false
 		observeTick(x, f.Period)

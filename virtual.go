@@ -232,11 +232,15 @@ func (c *cell) passivate() {
 	})
 }
 
-// passivateIdle is passivate for an idle actor; see stopRequest.idle. An actor with a pending After timer
-// or a deferred reply stays in memory.
-func (c *cell) passivateIdle() { c.pushSystem((*cell).requestIdlePassivation) }
+// passivateIfIdle is the system entry of the sweep. The actor may have been used since the sweep found it.
+func (c *cell) passivateIfIdle() {
+	if c.idleTime() >= c.kind.idleAfter {
+		c.requestIdlePassivation()
+	}
+}
 
-// requestIdlePassivation is the system entry of passivateIdle.
+// requestIdlePassivation is passivate for an idle or evicted actor; see stopRequest.idle. An actor with a pending
+// After timer or a deferred reply stays in memory. It is called on the turn.
 func (c *cell) requestIdlePassivation() {
 	x := c.extra()
 	hasTimers := c.state == stateActive && c.actor.actorBase().pendingTimers.Load() != 0
@@ -420,7 +424,7 @@ func (c *cell) runDeactivate(mayStay bool) (err error) {
 
 func defaultPoolSize() int { return runtime.GOMAXPROCS(0) }
 
-// lifeExt holds the lifecycle state of a cell. Only the consumer accesses it, except for uncommitted.
+// lifeExt holds the lifecycle state of a cell. Only the consumer accesses it, except for the atomic fields.
 type lifeExt struct {
 	// wakeup is nil unless the instance began as a provisional visit, or was erased.
 	wakeup *wakeup.Visit
@@ -435,6 +439,8 @@ type lifeExt struct {
 	housekeeping bool
 	// metLock: a row of the actor may be locked; see transaction_locked.go.
 	metLock bool
+	// defers: an instance has deferred a reply. Any goroutine may read it.
+	defers atomic.Bool
 	// uncommitted is an uncommittedBy. Any goroutine may read it.
 	uncommitted atomic.Uint32
 }

@@ -38,8 +38,14 @@ func (c *cell) track() {
 	if k.bounds != nil {
 		x := c.extra()
 		k.bounds.Add(x.bound, (*boundedCell)(c), time.Duration(k.node.now()), c.stateBytes(x))
+		if k.bounds.Leaving() > mostLeaving {
+			runtime.Gosched() // callers and their actors wake each other, which keeps the evicted actors from a CPU
+		}
 	}
 }
+
+// mostLeaving is the number of unfinished evictions above which an activation yields.
+const mostLeaving = 32
 
 // untrack is called when the instance is gone, except for a restart.
 func (c *cell) untrack() {
@@ -54,10 +60,14 @@ func (c *cell) untrack() {
 // touch notes a use of an active actor.
 func (c *cell) touch() {
 	c.use.Mark()
-	if k := c.kind; k.bounds != nil {
-		x := c.extra()
-		k.bounds.Touch(x.bound, time.Duration(k.node.now()), c.stateBytes(x))
+	if c.kind.bounds != nil {
+		c.touchBounded()
 	}
+}
+
+func (c *cell) touchBounded() {
+	x := c.extra()
+	c.kind.bounds.Touch(x.bound, time.Duration(c.kind.node.now()), c.stateBytes(x))
 }
 
 // touchAfterRun is touch, unless the run only served an Inspector or Housekeep: neither may
@@ -181,8 +191,7 @@ func (c *cell) quiet() bool {
 }
 
 // Idle actors are passivated in groups, because each one occupies a worker and may have to save.
-// The next group starts when half of the previous group is gone, or after leaveTimeout, because
-// some actors may stay.
+// The next group starts when half of the previous group has left or refused, or after leaveTimeout.
 const (
 	leaveGroup   = 512
 	leaveTimeout = 100 * time.Millisecond
@@ -191,9 +200,9 @@ const (
 func passivateAll(ctx context.Context, leave []*cell) {
 	for group := range slices.Chunk(leave, leaveGroup) {
 		for _, c := range group {
-			c.passivateIdle()
+			c.pushSystem((*cell).passivateIfIdle)
 		}
-		for waited := time.Duration(0); waited < leaveTimeout && countTracked(group) > len(group)/2; waited += time.Millisecond {
+		for waited := time.Duration(0); waited < leaveTimeout && countUnanswered(group) > len(group)/2; waited += time.Millisecond {
 			time.Sleep(time.Millisecond)
 		}
 		if ctx.Err() != nil {
@@ -202,9 +211,10 @@ func passivateAll(ctx context.Context, leave []*cell) {
 	}
 }
 
-func countTracked(cells []*cell) (n int) {
+// countUnanswered counts the cells that have neither left nor run. A refusal is a use.
+func countUnanswered(cells []*cell) (n int) {
 	for _, c := range cells {
-		if c.use.IsTracked() {
+		if c.use.IsUnused() {
 			n++
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"runtime"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -180,5 +181,64 @@ func TestIdleSweepInSlicesFindsEveryActor(t *testing.T) {
 		for _, c := range idle {
 			require.NotZero(t, c.key.ID%3)
 		}
+	})
+}
+
+func TestIdleSweepSparesActorsThatWereUsedMeanwhile(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, _ := startTenants(t, Config{}, IdleAfter(time.Hour))
+		k := n.kindOf("tenant")
+		require.NoError(t, n.Call(bg, ID("tenant", 0), "Ping", nil))
+		require.NoError(t, n.Call(bg, ID("tenant", 1), "StayFor", nil, 2*time.Minute))
+		time.Sleep(time.Minute)
+		found := k.idleCells(30 * time.Second)
+		require.Len(t, found, 2)
+
+		time.Sleep(time.Minute + time.Second) // the timer fires
+		require.NoError(t, n.Call(bg, ID("tenant", 0), "Ping", nil))
+		synctest.Wait()
+		passivateAll(bg, found)
+		synctest.Wait()
+		require.Equal(t, 2, n.Active("tenant"))
+	})
+}
+
+func TestActorsThatStayDoNotDelayTheIdleSweep(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const staying, idle = 20 * leaveGroup, 100
+		n, _ := startTenants(t, Config{}, IdleAfter(time.Second))
+		for id := range int64(staying + idle) {
+			if id < staying {
+				require.NoError(t, n.Send(ID("tenant", id), "StayFor", time.Hour))
+			} else {
+				require.NoError(t, n.Send(ID("tenant", id), "Ping"))
+			}
+		}
+		time.Sleep(1400 * time.Millisecond)
+		require.Equal(t, staying, n.Active("tenant"))
+	})
+}
+
+func TestMaxActiveKeepsUpWithAFastCaller(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	n, _ := startTenants(t, Config{}, MaxActive(100))
+	for id := range int64(20_000) {
+		require.NoError(t, n.Call(bg, ID("tenant", id), "Ping", nil))
+		require.Less(t, n.Active("tenant"), 100+4*mostLeaving)
+	}
+}
+
+func TestMessageBehindASystemEntryIsCounted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, _ := startTenants(t, Config{})
+		require.NoError(t, n.Call(bg, ID("tenant", 1), "Ping", nil))
+		synctest.Wait()
+		h, e, err := prepare(n, ID("tenant", 1), "Ping", nil)
+		require.NoError(t, err)
+		require.True(t, h.to.tryAcquire())
+		h.to.pushSystemOwned(func(*cell) {})
+		h.to.start(&job{env: e}, nil)
+		synctest.Wait()
+		require.EqualValues(t, 2, n.Count("tenant", CountTurns))
 	})
 }

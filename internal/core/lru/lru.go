@@ -88,12 +88,13 @@ type List struct {
 }
 
 type shard struct {
-	count atomic.Int64 // written under mu, like size
-	size  atomic.Int64
+	count   atomic.Int64 // written under mu, like size and leaving
+	size    atomic.Int64
+	leaving atomic.Int64
 
 	mu     sync.Mutex
 	listed []*Entry
-	_      [16]byte
+	_      [8]byte
 }
 
 // New returns an empty list. A bound of 0 means none.
@@ -108,6 +109,14 @@ func (l *List) Totals() (count, size int64) {
 		size += l.shards[i].size.Load()
 	}
 	return count, size
+}
+
+// Leaving returns the number of evictions that have no answer yet.
+func (l *List) Leaving() (count int64) {
+	for i := range l.shards {
+		count += l.shards[i].leaving.Load()
+	}
+	return count
 }
 
 func (l *List) isOver() bool {
@@ -230,6 +239,12 @@ func (e *Entry) moveLocked(to uint32) {
 	case isCounted(from) && !isCounted(to):
 		s.count.Add(-1)
 		s.size.Add(-e.size)
+	}
+	switch {
+	case to == leaving:
+		s.leaving.Add(1)
+	case from == leaving:
+		s.leaving.Add(-1)
 	}
 	switch {
 	case to == listed && from != listed:

@@ -89,11 +89,14 @@ func (w *world) advance(d time.Duration) {
 }
 
 func (w *world) check() {
-	var count, size, candidates int64
+	var count, size, candidates, asked int64
 	for _, o := range w.objects {
 		if isCounted(o.state) {
 			count++
 			size += o.size
+		}
+		if o.state == leaving {
+			asked++
 		}
 		if o.entry.state.Load() == listed {
 			candidates++
@@ -101,6 +104,7 @@ func (w *world) check() {
 	}
 	gotCount, gotSize := w.list.Totals()
 	require.Equal(w.t, []int64{count, size}, []int64{gotCount, gotSize}, "LR3")
+	require.Equal(w.t, asked, w.list.Leaving())
 	require.True(w.t, !w.list.isOver() || candidates <= 1, "LR4")
 }
 

@@ -34,9 +34,12 @@ func (u *Use) End() { u.word.Store(untracked) }
 // IsTracked reports whether Begin was called after the last End.
 func (u *Use) IsTracked() bool { return u.word.Load() != untracked }
 
+// IsUnused reports whether the object is tracked, and has not been used since the last Idle.
+func (u *Use) IsUnused() bool { return u.word.Load() >= stamped }
+
 // Mark notes a use, if the object is tracked.
 func (u *Use) Mark() {
-	if u.word.Load() >= stamped {
+	if u.IsUnused() {
 		u.word.Store(marked)
 	}
 }

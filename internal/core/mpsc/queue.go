@@ -115,18 +115,21 @@ func (q *Queue[T]) Push(v *T) PushResult { return q.push(v, false) }
 // PushOrAcquire is like Push, except on an idle queue. There it makes the caller the consumer and
 // returns Acquired without queuing the message. The caller would have to start a consumer anyway,
 // and a queue that never holds a message needs no segment.
-func (q *Queue[T]) PushOrAcquire(v *T) PushResult {
-	if w := q.load(); w.handle() == handleIdle && q.swap(w, restWord(handleOwned, w.gen())) {
-		return Acquired // without the add of push, which is a second locked instruction
-	}
-	return q.push(v, true)
-}
+func (q *Queue[T]) PushOrAcquire(v *T) PushResult { return q.push(v, true) }
 
 func (q *Queue[T]) push(v *T, acquire bool) PushResult {
 	// One add both reads the end of the queue and claims that slot. The segment that the word names
 	// cannot be recycled before the claimed slot is published (MP2).
 	tuning.Point()
 	s := q.hint.Load()
+	if acquire && s == nil { // the queue may be at rest, where the add would be a useless locked instruction
+		switch w := q.load(); {
+		case w.handle() == handleClosed:
+			return Closed
+		case w.handle() == handleIdle && q.swap(w, restWord(handleOwned, w.gen())):
+			return Acquired
+		}
+	}
 	tuning.Point()
 	w := word(q.tail.Add(1) - 1)
 	if i := w.index(); i < segmentEnd {

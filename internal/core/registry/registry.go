@@ -10,8 +10,8 @@
 //	RG1  A key has at most one entry.
 //	RG2  An entry never moves within a table, and a table that was replaced never changes. So Each sees every
 //	     entry that is in the set for the whole call, exactly once.
-//	RG3  A slot that has had an entry keeps a hash other than 0, and each table has a slot that never had one.
-//	     So a search passes removed entries, and ends.
+//	RG3  No slot between an entry's first choice and its slot has the hash 0, and each table has a slot with that
+//	     hash. So a search passes removed entries, and ends.
 //	RG4  A lookup that begins after the condition of RemoveIf has begun finds the entry only if it has stayed.
 package registry
 
@@ -99,15 +99,15 @@ func (s *Set) Init() {
 }
 
 func (s *Set) hash(id int64, name string) uint64 {
-	var hash uint64
-	if name != "" {
-		hash = maphash.String(s.nameSeed, name)
-	} else {
-		high, low := bits.Mul64(uint64(id)^s.idSeed, 0x9e3779b97f4a7c15)
-		hash = (high ^ low) * 0xbf58476d1ce4e5b9
-		hash ^= hash >> 32
+	if name == "" {
+		return s.hashID(id)
 	}
-	return hash&^hashLeaving | hashUsed
+	return maphash.String(s.nameSeed, name)&^hashLeaving | hashUsed
+}
+
+func (s *Set) hashID(id int64) uint64 {
+	high, low := bits.Mul64(uint64(id)^s.idSeed, 0x9e3779b97f4a7c15)
+	return bits.RotateLeft64(high^low, 32)&^hashLeaving | hashUsed
 }
 
 func (s *Set) shardOf(hash uint64) int { return int(hash>>56) & (len(s.tables) - 1) }
@@ -136,8 +136,31 @@ func (t *table) vacancy(hash uint64) *slot {
 	}
 }
 
+// trimRun frees the slots without an entry at the end of the run of used slots that contains the first choice of
+// hash. It returns their number. Short-lived entries then cause no rebuild.
+func (t *table) trimRun(hash uint64) (freed int) {
+	i, mask := hash>>hashFlags, uint64(len(t.slots)-1)
+	for t.slots[(i+1)&mask].hash.Load() != 0 {
+		i++
+	}
+	for s := &t.slots[i&mask]; s.hash.Load() != 0 && s.entry.load() == nil; s = &t.slots[i&mask] {
+		s.hash.Store(0)
+		freed++
+		i--
+	}
+	return freed
+}
+
 // Peek is Get without any lock. It can miss an entry that RemoveIf is about to keep.
 func (s *Set) Peek(id int64, name string) *Entry {
+	if name == "" { // most entries are in their first slot, which this finds without a call
+		hash := s.hashID(id)
+		slots := s.tables[s.shardOf(hash)].load().slots
+		first := &slots[hash>>hashFlags&uint64(len(slots)-1)]
+		if e := first.entry.load(); first.hash.Load() == hash && e != nil && e.has(id, "") {
+			return e
+		}
+	}
 	hash := s.hash(id, name)
 	_, e := s.tables[s.shardOf(hash)].load().find(hash, id, name)
 	return e
@@ -146,21 +169,27 @@ func (s *Set) Peek(id int64, name string) *Entry {
 // Get returns the entry of a key, or nil. The key is name, unless that is empty.
 func (s *Set) Get(id int64, name string) *Entry { return s.GetOrAdd(id, name, nil) }
 
-// GetOrAdd is Get, but adds the result of create if the key has no entry. create runs under a lock.
+// GetOrAdd is Get, but adds the result of create if the key has no entry. That result is dropped if another
+// goroutine adds the key first.
 func (s *Set) GetOrAdd(id int64, name string, create func() *Entry) *Entry {
 	hash := s.hash(id, name)
 	i := s.shardOf(hash)
 	if _, e := s.tables[i].load().find(hash, id, name); e != nil {
 		return e
 	}
+	var created *Entry
+	if create != nil {
+		created = create() // before the lock, because an allocation can wait for the garbage collector
+	}
 	s.shards[i].mu.Lock()
 	defer s.shards[i].mu.Unlock()
-	_, e := s.tables[i].load().find(hash, id, name)
-	if e == nil && create != nil {
-		e = create()
-		s.addLocked(i, hash, e)
+	if _, e := s.tables[i].load().find(hash, id, name); e != nil {
+		return e
 	}
-	return e
+	if created != nil {
+		s.addLocked(i, hash, created)
+	}
+	return created
 }
 
 // Add inserts an entry whose key has none.
@@ -219,6 +248,7 @@ func (s *Set) RemoveIf(e *Entry, cond func() bool) (removed bool) {
 		}
 	}
 	slot.entry.store(nil)
+	shard.used -= t.trimRun(hash)
 	entries := int(shard.entries.Add(-1))
 	if isSparse := len(t.slots) > 16*max(entries, minSlots); isSparse {
 		s.rebuildLocked(i)

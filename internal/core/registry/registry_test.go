@@ -151,6 +151,17 @@ func TestLookupWaitsForTheCondition(t *testing.T) {
 	}
 }
 
+func TestShortLivedEntriesDoNotAllocate(t *testing.T) {
+	s, e := newSet(), new(Entry)
+	require.Zero(t, testing.AllocsPerRun(1, func() {
+		for range 100_000 {
+			e.ID++
+			s.Add(e)
+			s.RemoveIf(e, nil)
+		}
+	}))
+}
+
 func TestLookupDoesNotAllocate(t *testing.T) {
 	s := newSet()
 	s.Add(key{name: "alice"}.entry())
