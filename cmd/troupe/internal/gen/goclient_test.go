@@ -3,6 +3,7 @@
 package gen_test
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -67,5 +68,29 @@ func TestGoClientPlace(t *testing.T) {
 		if got := gen.PackageIn(filepath.Join(w.dir, dir), ""); got != want {
 			t.Errorf("%s: package %s, want %s", dir, got, want)
 		}
+	}
+}
+
+func TestGoClientImportsNothingForDurableHandlers(t *testing.T) {
+	t.Parallel()
+	w := newWorkspace(t, nil)
+	w.write("game/game.go", `package game
+
+import (
+	"context"
+
+	"github.com/troupe-go/troupe"
+)
+
+type Player struct{ troupe.Actor }
+
+//troupe:client
+//troupe:durable
+func (p *Player) Ping(context.Context) error { return nil }
+`)
+	w.mustGen("-go", "bots/game.go", "./game")
+	client, err := os.ReadFile(filepath.Join(w.dir, "bots", "game.go"))
+	if err != nil || strings.Contains(string(client), `"time"`) {
+		t.Errorf("error %v, or an unused import in:\n%s", err, client)
 	}
 }

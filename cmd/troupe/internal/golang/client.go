@@ -27,7 +27,7 @@ func Client(p *model.Package) ([]byte, error) {
 	e := &emitter{im: im}
 	var body bytes.Buffer
 	for _, k := range p.Kinds {
-		if err := tmpl.ExecuteTemplate(&body, "client.go.tmpl", newKindView(e, k, ctx, client)); err != nil {
+		if err := tmpl.ExecuteTemplate(&body, "client.go.tmpl", newKindView(e, k, ctx, client, true)); err != nil {
 			return nil, fmt.Errorf("kind %s: %w", k.Name, err)
 		}
 		for _, m := range k.Methods {

@@ -61,7 +61,7 @@ func (e *emitter) kinds(p *model.Package) ([]byte, error) {
 	}
 	var body bytes.Buffer
 	for _, k := range p.Kinds {
-		view := newKindView(e, k, ctx, troupe)
+		view := newKindView(e, k, ctx, troupe, false)
 		view.IsSeparate = p.References != nil
 		if err := tmpl.ExecuteTemplate(&body, "kind.go.tmpl", view); err != nil {
 			return nil, fmt.Errorf("kind %s: %w", k.Name, err)

@@ -18,7 +18,7 @@ func Library(p *model.Package) ([]byte, error) {
 	}
 	var body bytes.Buffer
 	for _, k := range p.Kinds {
-		view := newKindView(e, k, e.im.use("context", "context"), e.im.use(model.TroupePath, "troupe"))
+		view := newKindView(e, k, e.im.use("context", "context"), e.im.use(model.TroupePath, "troupe"), false)
 		if err := tmpl.ExecuteTemplate(&body, "library.go.tmpl", view); err != nil {
 			return nil, fmt.Errorf("type %s: %w", k.Type, err)
 		}

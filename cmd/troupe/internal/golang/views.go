@@ -45,9 +45,10 @@ type methodView struct {
 	Dispatches           bool   // it is the handler of a room that receives all commands
 }
 
-func newKindView(e *emitter, k *model.Kind, ctx, troupe string) *kindView {
+// newKindView returns the view of k. A client has no durable methods, so isClient omits their import.
+func newKindView(e *emitter, k *model.Kind, ctx, troupe string, isClient bool) *kindView {
 	v := &kindView{Kind: k, Lower: model.Lower(k.Type), Ctx: ctx, Troupe: troupe, emitter: e}
-	if slices.ContainsFunc(k.Methods, func(m *model.Method) bool { return m.Durable }) {
+	if !isClient && slices.ContainsFunc(k.Methods, func(m *model.Method) bool { return m.Durable }) {
 		v.Time = e.im.use("time", "time")
 	}
 	for _, m := range k.Methods {
