@@ -22,7 +22,7 @@ type Caller interface {
 // Handle is a resolved reference to one actor. Generated references embed it. It is a small
 // value that caches the location of an actor on this node, so keep it if you send often. A
 // handle does not keep its actor in memory, and stays valid when the actor is passivated,
-// restarted or moved.
+// restarted or moved. After a passivation, each message through it costs a lookup.
 //
 // The zero Handle refuses every message with ErrNoActor.
 //

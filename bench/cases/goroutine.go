@@ -5,6 +5,8 @@ package cases
 import (
 	"sync"
 
+	"github.com/troupe-go/troupe/bench/cases/savina"
+	"github.com/troupe-go/troupe/bench/cases/savina/withchannels"
 	"github.com/troupe-go/troupe/bench/compare"
 )
 
@@ -16,6 +18,7 @@ func goroutineLibrary() Library {
 	return Library{
 		Name: "goroutine", Send: goroutineSend, Call: goroutineCall,
 		PingPong: goroutinePingPong, Spawn: goroutineSpawn,
+		Savina: func(_ *compare.B, workload string) savina.Run { return withchannels.Prepare(workload) },
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/troupe-go/troupe/bench/cases/savina"
 	"github.com/troupe-go/troupe/bench/compare"
 )
 
@@ -33,6 +34,8 @@ type Library struct {
 	PingPong func(b *compare.B) func(n int)
 	// Spawn prepares the system of spawn.
 	Spawn func(b *compare.B) func(n int)
+	// Savina starts the framework for one run of a workload of savina/*.
+	Savina func(b *compare.B, workload string) savina.Run
 	// Remote starts the other process of remote/* and connects to it.
 	Remote func(b *compare.B) Remote
 	// Roles are the other processes, by name; see compare.B.Start.
@@ -50,12 +53,12 @@ type peer struct {
 var peerPrograms = []peer{
 	// Which of protoactor-go's mailboxes is the fastest depends on the number
 	// of senders; the best one is reported.
-	{name: "protoactor", variant: "default", program: "protoactor", groups: "mailbox send call pingpong spawn remote"},
+	{name: "protoactor", variant: "default", program: "protoactor", groups: "mailbox send call pingpong spawn savina remote"},
 	{name: "protoactor", variant: "lockfree", program: "protoactor", groups: "mailbox send call pingpong"},
 	{name: "protoactor", variant: "bounded", program: "protoactor", groups: "mailbox send call pingpong"},
-	{name: "hollywood", program: "hollywood", groups: "mailbox send call pingpong spawn", spawnScale: 4},
-	{name: "ergo", program: "ergo", groups: "mailbox send call pingpong spawn", spawnScale: 2},
-	{name: "goakt", program: "goakt", groups: "mailbox send call pingpong spawn", spawnScale: 10},
+	{name: "hollywood", program: "hollywood", groups: "mailbox send call pingpong spawn savina", spawnScale: 4},
+	{name: "ergo", program: "ergo", groups: "mailbox send call pingpong spawn savina", spawnScale: 2},
+	{name: "goakt", program: "goakt", groups: "mailbox send call pingpong spawn savina", spawnScale: 10},
 	{name: "nats", program: "nats", groups: "remote"},
 }
 
@@ -65,11 +68,11 @@ func All(linked ...Library) []compare.Case {
 	var all []compare.Case
 	for _, group := range [][]compare.Case{
 		mailboxCases(linked), sendCases(linked), callCases(linked), pingPongCases(linked),
-		spawnCases(linked), remoteCases(linked),
+		spawnCases(linked), savinaCases(linked), remoteCases(linked),
 	} {
 		all = append(all, group...)
 	}
-	return append(all, slices.Concat(gameCases(), ownCases(), clusterCases(), timerCases(), codecCases(), liveCases(), ormCases(), mqCases(), standaloneCases(), idleCases(), yearCases(), gateCases(), matchmakingCases(), mmoCases(), scaleCases())...)
+	return append(all, slices.Concat(gameCases(), ownCases(), lifeCases(), isolationCases(), groupCases(), clusterCases(), timerCases(), codecCases(), liveCases(), ormCases(), mqCases(), standaloneCases(), idleCases(), yearCases(), gateCases(), matchmakingCases(), mmoCases(), scaleCases())...)
 }
 
 // Plain are the contenders that the main program links: ourselves, and what one

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/bench/cases/savina/withtroupe"
 	"github.com/troupe-go/troupe/bench/compare"
 	"github.com/troupe-go/troupe/internal/core/mpsc"
 )
@@ -16,7 +17,7 @@ import (
 func troupeLibrary() Library {
 	return Library{
 		Name: compare.Ours, Mailbox: troupeMailbox, Send: troupeSend,
-		Call: troupeCall("member"), PingPong: troupePingPong, Spawn: troupeSpawn,
+		Call: troupeCall("member"), PingPong: troupePingPong, Spawn: troupeSpawn, Savina: troupeSavina(withtroupe.Numbers),
 		Remote: troupeRemote("counter"), Roles: map[string]compare.Role{"troupe": troupeFar, "host": host},
 	}
 }

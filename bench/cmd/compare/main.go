@@ -18,6 +18,8 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"runtime"
+	"runtime/pprof"
 	"strings"
 
 	"github.com/troupe-go/troupe/bench/cases"
@@ -28,6 +30,7 @@ type options struct {
 	json, table, markdown bool
 	list, quiet, role     bool
 	cases, only, child    string
+	mutexProfile          string
 	n, runs               int
 	compare.Options
 }
@@ -45,6 +48,7 @@ func main() {
 	flag.IntVar(&o.Procs, "cpu", 0, "GOMAXPROCS of the measuring processes; default the machine's")
 	flag.BoolVar(&o.Smoke, "smoke", false, "run everything once with little work; fail if anything of ours does")
 	flag.StringVar(&o.child, "child", "", "internal: measure CASE,CONTENDER in this process")
+	flag.StringVar(&o.mutexProfile, "mutexprofile", "", "with -child: write a mutex profile to this file")
 	flag.BoolVar(&o.role, "role", false, "internal: be another process of a contender, in the ROLE that follows")
 	flag.IntVar(&o.n, "n", 0, "internal: operations per run")
 	flag.IntVar(&o.runs, "runs", 0, "internal: runs")
@@ -63,8 +67,7 @@ func run(ctx context.Context, w io.Writer, o options) error {
 		return compare.RunRole(cases.Roles(cases.Plain()...), flag.Args())
 	}
 	if o.child != "" {
-		name, who, _ := strings.Cut(o.child, ",")
-		return compare.RunChild(w, all, name, who, o.n, o.runs)
+		return runChild(w, all, o)
 	}
 	if o.table && o.cases == "" {
 		o.cases = "mailbox"
@@ -101,10 +104,27 @@ func run(ctx context.Context, w io.Writer, o options) error {
 	default:
 		err = compare.WriteText(w, results)
 	}
+	if err == nil && !o.json && !o.Smoke {
+		err = cases.WriteSavinaSummary(w, results)
+	}
 	if err == nil && o.Smoke {
 		err = ourFailures(results)
 	}
 	return err
+}
+
+func runChild(w io.Writer, all []compare.Case, o options) error {
+	name, who, _ := strings.Cut(o.child, ",")
+	if o.mutexProfile == "" {
+		return compare.RunChild(w, all, name, who, o.n, o.runs)
+	}
+	file, err := os.Create(o.mutexProfile)
+	if err != nil {
+		return err
+	}
+	runtime.SetMutexProfileFraction(1)
+	err = compare.RunChild(w, all, name, who, o.n, o.runs)
+	return errors.Join(err, pprof.Lookup("mutex").WriteTo(file, 0), file.Close())
 }
 
 // ourFailures is the verdict of a smoke run: a peer that fails is its affair.

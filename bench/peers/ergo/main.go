@@ -17,7 +17,7 @@ import (
 
 func main() {
 	cases.Serve(cases.Library{
-		Name: "ergo", Mailbox: mailbox, Send: send, Call: call, PingPong: pingPong, Spawn: spawn,
+		Name: "ergo", Mailbox: mailbox, Send: send, Call: call, PingPong: pingPong, Spawn: spawn, Savina: prepareSavina,
 	})
 }
 

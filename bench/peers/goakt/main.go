@@ -20,7 +20,7 @@ import (
 
 func main() {
 	cases.Serve(cases.Library{
-		Name: "goakt", Mailbox: mailbox, Send: send, Call: call, PingPong: pingPong, Spawn: spawn,
+		Name: "goakt", Mailbox: mailbox, Send: send, Call: call, PingPong: pingPong, Spawn: spawn, Savina: prepareSavina,
 	})
 }
 

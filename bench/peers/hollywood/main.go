@@ -19,7 +19,7 @@ func main() {
 	// The library logs through the default logger.
 	slog.SetDefault(slog.New(slog.NewTextHandler(io.Discard, nil)))
 	cases.Serve(cases.Library{
-		Name: "hollywood", Mailbox: mailbox, Send: send, Call: call, PingPong: pingPong, Spawn: spawn,
+		Name: "hollywood", Mailbox: mailbox, Send: send, Call: call, PingPong: pingPong, Spawn: spawn, Savina: prepareSavina,
 	})
 }
 
