@@ -60,6 +60,8 @@ type MethodInfo struct {
 	Secret []string
 	// Durable reports that the handler also accepts durable messages; see PostDurable.
 	Durable bool
+	// Existing reports that a message for the handler never creates its receiver. Invoke must call RunIfStored.
+	Existing bool
 	// Step reports that the handler can be a step of a transaction; see Atomically.
 	Step bool
 	// NoHistory reports that the handler changes no field tagged `orm:"history"`, so these fields

@@ -163,12 +163,15 @@ type Postbox interface {
 // and not before at. The zero time means now.
 //
 // It fails with ErrNoOutbox, ErrOutboxFull, ErrTooLarge, with ErrBadArguments if no database
-// can store the receiver's key, and with the errors of a message that cannot be sent at all.
-// Nothing has changed after an error.
+// can store the receiver's key, with ErrEncoding for arguments such as invalid UTF-8, and with the
+// errors of a message that cannot be sent at all. Nothing has changed after an error.
 //
 // Used by generated code; applications rarely need it.
 func PostDurable[A, R any](h Handle, m *Method[A, R], at time.Time, args A) error {
 	l, box, err := letterFor(&h, m, &args)
+	if err == nil {
+		err = checkArgs(m.untyped(), l.Args)
+	}
 	if err == nil {
 		if !at.IsZero() {
 			l.At = at.UnixMicro()
@@ -397,6 +400,9 @@ func (k *kind) open(ctx context.Context, self any, a *Arrival) error {
 	}
 	reply, err := m.invoke(ctx, self, &e, nil)
 	m.putReply(reply)
+	if err == errNotStored { //nolint:errorlint // a wrapped one is the result of a call that the handler has made
+		return nil
+	}
 	return err
 }
 

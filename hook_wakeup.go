@@ -31,7 +31,8 @@ func (w *wakeups) Admit(ctx context.Context, actor Ref) (done func(), err error)
 	return func() { pacer.End(work) }, nil
 }
 
-// wakeupFor describes the activation for a message of the library. It returns nil for one of the game.
+// wakeupFor describes the activation for a message of the library, or for one that must not create the actor.
+// It returns nil for other messages.
 func wakeupFor(c *cell, e *envelope) *wakeup.Visit {
 	if c.kind.class != classVirtual {
 		return nil
@@ -51,12 +52,16 @@ func wakeupFor(c *cell, e *envelope) *wakeup.Visit {
 			why = wakeup.Restart
 		}
 	default:
-		if !isLogout(c.kind.node, e) {
+		switch {
+		case e.m != nil && e.m.Info().Existing:
+			why = wakeup.Message
+		case isLogout(c.kind.node, e):
+			why = wakeup.Logout
+		default:
 			return nil
 		}
-		why = wakeup.Logout
 	}
-	return &wakeup.Visit{Cause: why, Actor: c.ref(), Letters: letters, Documents: c.kind.documentTypes}
+	return &wakeup.Visit{Cause: why, Actor: c.ref(), Letters: letters, NeedsStored: c.kind.needsStored, Documents: c.kind.documentTypes}
 }
 
 // isLogout reports whether e is the Closed event of an interrupted session, which can arrive after its player's erasure.

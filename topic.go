@@ -78,7 +78,8 @@ func Subscribe[M any](a ActorHolder, topic string, fn func(ctx context.Context, 
 // letter.
 //
 // ErrUnreachable and ErrBackpressure are partial failures: one node has missed the message, and
-// the other nodes get it. A retry repeats the message for them.
+// the other nodes get it. A retry repeats the message for them. After ErrEncoding and ErrTooLarge,
+// only the subscribers on this node have the message.
 func Publish[M any](from Caller, topic string, message M) error {
 	_, err := PublishCounted(from, topic, message)
 	return err
@@ -510,9 +511,14 @@ func (t *clusterTopics) publish(topic string, message reflect.Value, trace *Trac
 		return 0, fmt.Errorf("publish %q: %w: %w", topic, ErrEncoding, err)
 	}
 	b := append([]byte{frame.TypePublish}, binary.AppendUvarint(nil, uint64(len(topic)))...)
-	b = codec.Append(frame.AppendTopicTrace(append(b, topic...), (*frame.Trace)(trace)), message)
+	b = frame.AppendTopicTrace(append(b, topic...), (*frame.Trace)(trace))
+	header := len(b)
+	b = codec.Append(b, message)
 	if len(b) > t.cl.node.cfg.MaxMessageBytes {
 		return 0, fmt.Errorf("publish %q: %w: %d bytes", topic, ErrTooLarge, len(b))
+	}
+	if err := checkValue(codec, b[header:]); err != nil {
+		return 0, fmt.Errorf("publish %q: %w", topic, err)
 	}
 	var first error
 	for _, s := range targets {

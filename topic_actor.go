@@ -67,13 +67,13 @@ func (t ActorTopic[M]) Subscribe(subscriber ActorHolder, owner Ref, fn func(ctx 
 // it on the owner's turn. It never blocks. A message that a subscriber cannot take, for example
 // because its mailbox is full, becomes a dead letter and does not affect other subscribers.
 //
-// Publish fails with ErrBadArguments for a bad name or owner, with ErrEncoding if M is not
-// serializable, and with ErrTooLarge above Config.MaxMessageBytes. No subscriber gets the
+// Publish fails with ErrBadArguments for a bad name or owner, with ErrEncoding if M or the message
+// is not serializable, and with ErrTooLarge above Config.MaxMessageBytes. No subscriber gets the
 // message then.
 func (t ActorTopic[M]) Publish(owner ActorHolder, message M) error {
 	c, codec, err := t.prepare(owner)
 	if err == nil {
-		err = c.publishOwn(string(t), codec.Append(nil, reflect.ValueOf(&message).Elem()))
+		err = c.publishOwn(string(t), codec, codec.Append(nil, reflect.ValueOf(&message).Elem()))
 	}
 	if err != nil {
 		return fmt.Errorf("publish %.255q: %w", string(t), err)
@@ -266,7 +266,7 @@ func (t *actorTopics) control(to Ref, m topicControl) {
 }
 
 // publishOwn sends an encoded message to the subscribers of one of c's topics.
-func (c *cell) publishOwn(topic string, body []byte) error {
+func (c *cell) publishOwn(topic string, codec *wire.Codec, body []byte) error {
 	n, t, owner := c.kind.node, c.topics(), c.ref()
 	if err := c.kind.checkTopicOwner(); err != nil {
 		return err
@@ -276,6 +276,9 @@ func (c *cell) publishOwn(topic string, body []byte) error {
 	}
 	if len(body) > n.cfg.MaxMessageBytes {
 		return fmt.Errorf("%w: %d bytes, Config.MaxMessageBytes is %d", ErrTooLarge, len(body), n.cfg.MaxMessageBytes)
+	}
+	if err := checkValue(codec, body); err != nil {
+		return err
 	}
 	var trace *TraceContext
 	if parent := c.turnSpan(); parent != nil {

@@ -112,6 +112,7 @@ func TestActorTopicErrors(t *testing.T) {
 		require.ErrorIs(t, n.Call(bg, desk, "Tick", nil), troupe.ErrBadArguments)
 		require.ErrorIs(t, run(roomRef(1), func(a *ticker) error { return troupe.ActorTopic[chan int]("x").Publish(a, nil) }), troupe.ErrEncoding)
 		require.ErrorIs(t, run(roomRef(1), func(a *ticker) error { return troupe.ActorTopic[string]("x").Publish(a, huge) }), troupe.ErrTooLarge)
+		require.ErrorIs(t, run(roomRef(1), func(a *ticker) error { return troupe.ActorTopic[string]("x").Publish(a, "七海"[:4]) }), troupe.ErrEncoding)
 		require.Error(t, ticks.Publish(&ticker{}, 1))
 		require.ErrorIs(t, run(userRef(1), func(a *ticker) error {
 			_, err := ticks.Subscribe(a, roomRef(1), nil)

@@ -107,6 +107,7 @@ const (
 	byNothing uncommittedBy = iota
 	byStep
 	byAtomic
+	byFallback // of RunIfStored
 )
 
 // uncommitted may be called on any goroutine, and with a nil cell.

@@ -6,7 +6,8 @@
 //   - An actor is stored if at least one of them exists under the actor's key, loaded or not. A
 //     tombstone does not count.
 //   - Otherwise the actor is deleted, which is the same as never stored.
-//   - An actor is activated for a visit if the library activates it without a message of the game.
+//   - An actor is activated for a visit if the library activates it without a message of the game, or for
+//     a handler that never creates its receiver (existing.go).
 //
 // The visit of a stored actor is an ordinary activation. The visit of a deleted actor is provisional:
 // it creates no document, history entry or durable message, and its instance ends before the next
@@ -137,6 +138,8 @@ type visit struct {
 	// held has the durable messages that a deleted actor has sent through mail.
 	held []troupe.Letter
 	mail *mailer
+	// needsStored is wakeup.Visit.NeedsStored. It is nil after an erasure.
+	needsStored func(method string) bool
 }
 
 // Provisional reports whether the visit creates no documents. v may be nil.
@@ -154,6 +157,14 @@ func (v *visit) keep() {
 		}
 	}
 	v.held = nil
+}
+
+// keepFor is called before the handler of a durable message. v may be nil.
+func (v *visit) keepFor(method string) {
+	decidesItself := v != nil && v.needsStored != nil && v.needsStored(method) // see unit.Stored
+	if !decidesItself {
+		v.keep()
+	}
 }
 
 // keepIfStored is called when the owner saves or sends. v may be nil.
@@ -216,7 +227,7 @@ func (u *unit) interruptCleanup(ctx context.Context, b *binding) error {
 // beginVisit decides at the owner's first load whether a visit is provisional. It reads the other
 // documents only if the first one leaves that open, so the order of the loads does not matter.
 func (u *unit) beginVisit(ctx context.Context, w *wakeup.Visit, first *binding) (*visit, error) {
-	v, own := &visit{cause: w.Cause}, first.key == u.key
+	v, own := &visit{cause: w.Cause, needsStored: w.NeedsStored}, first.key == u.key
 	stored := own && first.isStored()
 	if stored && (w.Cause != wakeup.Queue || first.typ.hasOutbox()) {
 		return v, nil
@@ -264,6 +275,9 @@ func createsActor(w *wakeup.Visit, tombstone *Outbox) bool {
 		return tombstone == nil
 	}
 	return slices.ContainsFunc(w.Letters.([]troupe.Arrival), func(l troupe.Arrival) bool {
+		if w.NeedsStored(l.Method) {
+			return false
+		}
 		if tombstone == nil {
 			return new(Outbox).isNew(&l)
 		}

@@ -41,6 +41,8 @@ type mailer struct {
 	// Until then the queue may redeliver a message or deliver a reminder. The queue confirms the removal
 	// by waking the actor without messages. 0: nothing is expected.
 	keepUntil int64
+	// inFallback is true while the actor responds to a message that must not create it; see existing.go.
+	inFallback bool
 }
 
 // keepDeleted is how long after a delivery a deleted document waits before it is due.
@@ -109,7 +111,7 @@ func (m *mailer) Post(l troupe.Letter) error {
 		return fmt.Errorf("%w: arguments of %d bytes, the limit of an outbox is %d", ErrTooLarge, len(l.Args), MaxLetterBytes)
 	}
 	m.unit.visit.keepIfStored()
-	if v := m.unit.visit; v.Provisional() {
+	if v := m.unit.visit; v.Provisional() && !m.inFallback {
 		v.held, v.mail = append(v.held, l), m
 		return nil
 	}
@@ -133,8 +135,12 @@ func (m *mailer) Post(l troupe.Letter) error {
 	if immediate.protoBytes+len(l.Proto.Forms) > m.unit.db.cfg.MaxDocBytes/4 {
 		l.Proto.Forms = "" // optional, so it must not fill the document
 	}
+	if m.inFallback {
+		m.useTombstone()
+	} else {
+		m.unit.history.posted(&l)
+	}
 	m.put(append(m.box.Out, l))
-	m.unit.history.posted(&l)
 	return nil
 }
 
@@ -213,7 +219,7 @@ func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func
 // write already contains them.
 func (m *mailer) handle(l *troupe.Arrival, handle func(*troupe.Arrival) error) error {
 	if !l.Skip {
-		m.unit.visit.keep()
+		m.unit.visit.keepFor(l.Method)
 	}
 	before, saves := m.box, m.saves
 	m.box.advance(l)

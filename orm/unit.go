@@ -119,13 +119,15 @@ type binding struct {
 	stored []byte
 	// tombstone: the row that was sent or loaded last is that of a deleted document.
 	tombstone bool
+	// hasFallbackMail: the outbox is written, also in a provisional visit; see existing.go.
+	hasFallbackMail bool
 	// visit is nil unless a provisional visit has found the document missing or deleted.
 	visit   *visit
 	history *recorder // nil unless the type has marked fields
 }
 
 func (b *binding) changed() bool {
-	if b.visit.Provisional() && !b.exists {
+	if b.visit.Provisional() && !b.exists && !b.hasFallbackMail {
 		return false
 	}
 	return b.stale || b.history.hasUnsent() || !b.typ.compare.Equal(b.content(), b.shadow)

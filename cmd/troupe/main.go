@@ -46,6 +46,7 @@
 //	//troupe:override          it replaces an inherited handler on purpose
 //	//troupe:ask               actors can also call it without blocking
 //	//troupe:durable           it also accepts durable messages
+//	//troupe:existing [else F] it never creates its receiver; the handler F runs for one that is not stored
 //	//troupe:step              it can be a step of a transaction or a job
 //	//troupe:job               with step: operators can start jobs only with such steps
 //	//troupe:support           the support role may call it in the console

@@ -19,6 +19,7 @@ const (
 	Move                     // the renewal of subscriptions after a move
 	Restart                  // the same after a panic
 	Logout                   // the end of an interrupted session
+	Message                  // a call or a one-way message for a handler that never creates its receiver
 )
 
 // SessionHandler is gate.SessionMethod.
@@ -32,6 +33,8 @@ type Visit struct {
 	Cause Cause
 	// Actor is a troupe.Ref, and Letters is the []troupe.Arrival that the queue delivers.
 	Actor, Letters any
+	// NeedsStored reports whether the handler with a name never creates its receiver.
+	NeedsStored func(method string) bool
 	// Documents are the document types of the actor's kind.
 	Documents []reflect.Type
 	// State is set by package orm at the first load.

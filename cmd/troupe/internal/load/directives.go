@@ -45,6 +45,8 @@ type directives struct {
 	durable   bool
 	step      bool
 	atomic    bool
+	existing  bool
+	fallback  string // the handler for an actor that is not stored
 	noHistory bool
 	job       bool
 	support   bool
@@ -110,6 +112,13 @@ func (d *directives) apply(name string, args []string) (err error) {
 		d.atomic = true
 		if len(args) > 0 {
 			return fmt.Errorf("//troupe:atomic takes no arguments")
+		}
+	case "existing":
+		d.existing = true
+		if len(args) == 2 && args[0] == "else" {
+			d.fallback = args[1]
+		} else if len(args) > 0 {
+			return fmt.Errorf("//troupe:existing takes no arguments, or the word else followed by the name of a handler")
 		}
 	case "override":
 		d.override = true

@@ -6,11 +6,12 @@ import (
 	"fmt"
 	"go/token"
 	"go/types"
+	"slices"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
 )
 
-var methodDirectives = []string{"client", "level", "system", "max", "durable", "step", "nohistory", "secret", "ignore", "job", "support", "atomic", "override", "ask"}
+var methodDirectives = []string{"client", "level", "system", "max", "durable", "step", "nohistory", "secret", "ignore", "job", "support", "atomic", "override", "ask", "existing"}
 
 // method describes a handler, or returns nil and reports why fn is none.
 func (s *scanner) method(k *model.Kind, fn *types.Func) *model.Method {
@@ -44,6 +45,11 @@ func (s *scanner) method(k *model.Kind, fn *types.Func) *model.Method {
 			s.errs.add(pos, "%s.%s: //troupe:atomic: %s", k.Type, fn.Name(), why)
 		}
 	}
+	if d.existing {
+		if why := notExisting(k, &d); why != "" {
+			s.errs.add(pos, "%s.%s: //troupe:existing: %s", k.Type, fn.Name(), why)
+		}
+	}
 	for _, name := range d.secret {
 		if !hasParameter(sig, name) {
 			s.errs.add(pos, "%s.%s: //troupe:secret %s: there is no such parameter", k.Type, fn.Name(), name)
@@ -53,7 +59,7 @@ func (s *scanner) method(k *model.Kind, fn *types.Func) *model.Method {
 	m := &model.Method{
 		Name: fn.Name(), Access: d.access, MaxBytes: d.max, Level: d.level, Variadic: sig.Variadic(), Durable: d.durable,
 		Step: d.step, NoHistory: d.noHistory, Job: d.job, Support: d.support, Secret: d.secret, Doc: d.doc, Pos: pos,
-		Atomic: d.atomic, Ask: d.ask, Number: carrierNumber(fn),
+		Atomic: d.atomic, Ask: d.ask, Existing: d.existing, Fallback: d.fallback, Number: carrierNumber(fn),
 	}
 	m.Carrier = m.Number != 0
 	if k.Room && d.access == model.Client {
@@ -130,6 +136,42 @@ func notAtomic(k *model.Kind, d *directives) string {
 		return "the members of a pool are interchangeable and have no stored state to roll back; remove the directive"
 	}
 	return ""
+}
+
+// notExisting says why a handler cannot depend on whether its actor is stored.
+func notExisting(k *model.Kind, d *directives) string {
+	switch {
+	case d.step:
+		return "a step that fails stores nothing; remove the directive, and return an error if the document does not exist"
+	case k.Room:
+		return "a room is created only when it is opened; remove the directive"
+	case k.Form != model.Virtual:
+		return "only a virtual actor is created by a message; remove the directive"
+	}
+	return ""
+}
+
+// checkFallbacks checks the handlers that //troupe:existing names.
+func (s *scanner) checkFallbacks(k *model.Kind, named *types.Named) {
+	signature := func(name string) types.Type {
+		fn, _, _ := types.LookupFieldOrMethod(named, true, named.Obj().Pkg(), name)
+		return fn.Type()
+	}
+	for _, m := range k.Methods {
+		i := slices.IndexFunc(k.Methods, func(other *model.Method) bool { return other.Name == m.Fallback })
+		var why string
+		switch {
+		case m.Fallback == "":
+			continue
+		case i < 0 || k.Methods[i] == m:
+			why = "the actor has no other handler with that name"
+		case !types.Identical(signature(m.Name), signature(m.Fallback)):
+			why = "both handlers need the same parameters and results"
+		default:
+			continue
+		}
+		s.errs.add(m.Pos, "%s.%s: //troupe:existing else %s: %s", k.Type, m.Name, m.Fallback, why)
+	}
 }
 
 func isNamed(t types.Type, path, name string) bool {

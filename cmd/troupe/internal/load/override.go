@@ -108,7 +108,7 @@ func (s *scanner) checkMethodOverride(named *types.Named, method *types.Func, h 
 }
 
 // keptDirectives are the directives whose absence in an override changes who can call it, or its guarantees.
-var keptDirectives = []string{"client", "level", "system", "durable", "step", "atomic", "secret"}
+var keptDirectives = []string{"client", "level", "system", "durable", "step", "atomic", "secret", "existing"}
 
 // droppedDirectives returns the keptDirectives that an override has lost without confirming it.
 func droppedDirectives(was, is *directives) []string {
@@ -117,13 +117,14 @@ func droppedDirectives(was, is *directives) []string {
 	}
 	dropsClient := is.access == model.System || slices.Contains(is.without, "client")
 	lost := map[string]bool{
-		"client":  was.access == model.Client && is.access == model.Server,
-		"level":   was.level > 0 && is.level == 0 && !dropsClient,
-		"system":  was.access == model.System && is.access == model.Server,
-		"durable": was.durable && !is.durable,
-		"step":    was.step && !is.step,
-		"atomic":  was.atomic && !is.atomic,
-		"secret":  len(was.secret) > 0 && len(is.secret) == 0,
+		"client":   was.access == model.Client && is.access == model.Server,
+		"level":    was.level > 0 && is.level == 0 && !dropsClient,
+		"system":   was.access == model.System && is.access == model.Server,
+		"durable":  was.durable && !is.durable,
+		"step":     was.step && !is.step,
+		"atomic":   was.atomic && !is.atomic,
+		"existing": was.existing && !is.existing,
+		"secret":   len(was.secret) > 0 && len(is.secret) == 0,
 	}
 	return slices.DeleteFunc(slices.Clone(keptDirectives), func(name string) bool {
 		return !lost[name] || slices.Contains(is.without, name)

@@ -146,6 +146,7 @@ func (s *scanner) kind(obj *types.TypeName) *model.Kind {
 		}
 		k.Methods = append(k.Methods, m)
 	}
+	s.checkFallbacks(k, named)
 	s.checkNames(k)
 	return k
 }

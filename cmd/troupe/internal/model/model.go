@@ -87,6 +87,8 @@ type Method struct {
 	Atomic    bool     // its changes are saved if it succeeds, and rolled back if it fails
 	Ask       bool     // references can call it without blocking
 	Durable   bool     // it takes durable messages
+	Existing  bool     // it never creates its receiver
+	Fallback  string   // the handler that replaces it for an actor that is not stored, if any
 	Step      bool     // it can be a step of a transaction
 	NoHistory bool     // marked fields are not compared after it
 	Job       bool     // the step is meant for jobs
