@@ -22,12 +22,9 @@ func (p *Player) startDailyReset() (err error) {
 }
 
 func (p *Player) resetIfDue() {
-	d, now := &p.doc.Data, time.Now()
-	if !p.exists() || now.Before(d.NextReset) {
-		return
+	if d := &p.doc.Data; !time.Now().Before(d.NextReset) {
+		d.Claimed = false
 	}
-	d.NextReset, _ = p.reset.Next(now)
-	d.Claimed = false
 }
 
 // ClaimDaily grants the daily reward.
@@ -40,6 +37,7 @@ func (p *Player) ClaimDaily(ctx context.Context) error {
 		return ErrClaimed
 	}
 	d.Claimed = true
+	d.NextReset, _ = p.reset.Next(time.Now())
 	d.Items["gold"] += 100
 	return p.doc.Save(ctx)
 }

@@ -46,6 +46,7 @@ func (p *Player) SetFriend(ctx context.Context, other int64, add bool) error {
 // FriendChanged records that another player has added or removed this one.
 //
 //troupe:durable
+//troupe:existing else DeclineFriend
 func (p *Player) FriendChanged(
 	ctx context.Context, other int64, added bool,
 ) error {
@@ -64,26 +65,29 @@ func (p *Player) FriendChanged(
 // FriendGone records that this player is no longer in the other player's Added.
 //
 //troupe:durable
-func (p *Player) FriendGone(ctx context.Context, other int64) error {
-	if !p.exists() {
-		return p.doc.Delete(ctx) // see Receive
-	}
+//troupe:existing
+func (p *Player) FriendGone(_ context.Context, other int64) error {
 	delete(p.doc.Data.AddedBy, other)
 	return nil
 }
 
-// addedBy records an addition. It declines a request to a player who does not exist or has too many.
+// DeclineFriend responds to a request with a removal.
+func (p *Player) DeclineFriend(_ context.Context, other int64, added bool) error {
+	if !added {
+		return nil
+	}
+	return PlayerOf(p, other).DurableFriendChanged(p.ID(), false)
+}
+
+// addedBy records an addition. It declines a request to a player who has too many.
 func (p *Player) addedBy(ctx context.Context, other int64) error {
 	d := &p.doc.Data
 	hasSpace := d.Added[other] || d.AddedBy[other] || len(d.AddedBy) < maxAddedBy
-	if p.exists() && hasSpace {
+	if hasSpace {
 		p.data().AddedBy[other] = true
 		return nil
 	}
-	if err := PlayerOf(p, other).DurableFriendChanged(p.ID(), false); err != nil {
-		return err
-	}
-	return p.FriendGone(ctx, other)
+	return p.DeclineFriend(ctx, other, true)
 }
 
 // leaveFriends removes the player from the lists of all other players, for Erase.

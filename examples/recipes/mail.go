@@ -157,10 +157,8 @@ func (b *Inbox) Claim(ctx context.Context, id int64) error {
 // Expire returns the attachment of an unclaimed mail to the sender.
 //
 //troupe:durable
-func (b *Inbox) Expire(ctx context.Context, id int64) error {
-	if b.doc.Data.LastID == 0 {
-		return b.doc.Delete(ctx) // erased while the reminder was in flight
-	}
+//troupe:existing
+func (b *Inbox) Expire(_ context.Context, id int64) error {
 	mail, ok := b.doc.Data.Mails[id]
 	if !ok || mail.From == 0 {
 		return nil // claimed while the reminder was in flight; mail from the game never expires

@@ -16,10 +16,9 @@ import (
 )
 
 // Fulfill grants the goods of an order once. The order and the goods are saved together.
+//
+//troupe:existing else RefuseOrder
 func (p *Player) Fulfill(ctx context.Context, order string, g Goods) error {
-	if !p.exists() {
-		return ErrNotFound
-	}
 	d := p.data()
 	if !d.Orders[order] && !d.Refunded[order] {
 		d.Orders[order] = true
@@ -29,10 +28,9 @@ func (p *Player) Fulfill(ctx context.Context, order string, g Goods) error {
 }
 
 // Refund takes the goods of an order back once. A player who has spent them gets a negative count.
+//
+//troupe:existing else RefuseOrder
 func (p *Player) Refund(ctx context.Context, order string, g Goods) error {
-	if !p.exists() {
-		return ErrNotFound
-	}
 	d := p.data()
 	if d.Orders[order] {
 		delete(d.Orders, order)
@@ -41,6 +39,9 @@ func (p *Player) Refund(ctx context.Context, order string, g Goods) error {
 	d.Refunded[order] = true // the payment's callback may still arrive, or arrive again
 	return p.doc.Save(ctx)
 }
+
+// RefuseOrder replaces Fulfill and Refund for an unknown or erased player.
+func (p *Player) RefuseOrder(context.Context, string, Goods) error { return ErrNotFound }
 
 // payment is the body of a callback.
 type payment struct {

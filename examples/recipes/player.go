@@ -74,11 +74,8 @@ func (p *Player) Grant(_ context.Context, g Goods) error {
 // Receive is Grant for goods from another actor. It does not create the player.
 //
 //troupe:durable
+//troupe:existing
 func (p *Player) Receive(ctx context.Context, g Goods) error {
-	if !p.exists() {
-		// Otherwise the receipt of this message would create the document.
-		return p.doc.Delete(ctx)
-	}
 	return p.Grant(ctx, g)
 }
 
@@ -114,16 +111,10 @@ func (p *Player) OnActivate(ctx context.Context) error {
 	return p.startDailyReset()
 }
 
-// exists reports whether the player has been created, and not erased.
-func (p *Player) exists() bool { return !p.doc.Data.NextReset.IsZero() }
-
 // data returns the player's state for a change, and creates the player if
-// necessary. A handler that another player can cause must check exists first.
+// necessary. A handler that another player can cause needs //troupe:existing.
 func (p *Player) data() *PlayerData {
 	d := &p.doc.Data
-	if !p.exists() {
-		d.NextReset, _ = p.reset.Next(time.Now())
-	}
 	d.Items = orEmpty(d.Items)
 	d.Added, d.AddedBy = orEmpty(d.Added), orEmpty(d.AddedBy)
 	d.Orders, d.Refunded = orEmpty(d.Orders), orEmpty(d.Refunded)
@@ -137,7 +128,7 @@ func orEmpty[K comparable, V any](m map[K]V) map[K]V {
 	return m
 }
 
-// Create stores a new player, who can then receive mail, friend requests and payments. Call it at each login.
+// Create stores a player who has not changed anything yet, so that it can receive mail, friend requests and payments.
 func (p *Player) Create(ctx context.Context) error {
 	p.data()
 	return p.doc.Save(ctx)

@@ -277,3 +277,51 @@ func TestTrade(t *testing.T) {
 		})
 	}
 }
+
+// veteran is the player of a release without the recipes.
+type veteran struct {
+	troupe.Actor
+	doc orm.Doc[veteranData]
+}
+
+type veteranData struct{ Items map[string]int64 }
+
+func (v *veteran) Earn(ctx context.Context) error {
+	if err := v.doc.Load(ctx, v); err != nil {
+		return err
+	}
+	v.doc.Data.Items = map[string]int64{"gold": 5000}
+	return v.doc.Save(ctx)
+}
+
+func TestPlayerFromBeforeTheRecipesExists(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		ctx := t.Context()
+		w.crash()
+		db, err := orm.Open(ctx, w.store, orm.Config{Types: []*orm.Type{orm.Document[veteranData]("player")}})
+		require.NoError(t, err)
+		node, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
+		require.NoError(t, err)
+		troupe.Provide(node, db)
+		require.NoError(t, node.Register(troupe.Virtual[veteran]("player")))
+		require.NoError(t, node.Start(ctx))
+		for id := int64(2); id <= 4; id++ {
+			require.NoError(t, node.Call(ctx, troupe.ID("player", id), "Earn", nil))
+		}
+		require.NoError(t, node.Stop(ctx))
+		require.NoError(t, db.Close(ctx))
+
+		w.start()
+		require.NoError(t, w.player(1).SetFriend(ctx, 2, true))
+		require.NoError(t, w.player(3).Receive(ctx, gold(1)))
+		require.NoError(t, w.player(4).Fulfill(ctx, "order", gold(2)))
+		settle()
+		w.outage(time.Second)
+		w.owns(2, 5000, 0)
+		w.owns(3, 5001, 0)
+		w.owns(4, 5002, 0)
+		friends, err := w.player(2).Friends(ctx)
+		require.NoError(t, err)
+		require.Equal(t, []Friend{{ID: 1}}, friends)
+	})
+}

@@ -267,6 +267,7 @@ var inboxExpire = troupe.Method[inboxExpireArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"id"},
 		Durable:  true,
+		Existing: true,
 	},
 	Invoke:      inboxInvokeExpire,
 	AppendArgs:  inboxExpireAppendArgs,
@@ -276,8 +277,10 @@ var inboxExpire = troupe.Method[inboxExpireArgs, wire.Empty]{
 }
 
 func inboxInvokeExpire(ctx context.Context, self any, args *inboxExpireArgs, _ *wire.Empty) (err error) {
-	err = self.(inboxHandlers).Expire(ctx, args.Id)
-	return err
+	return troupe.RunIfStored(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(inboxHandlers).Expire(ctx, args.Id)
+		return err
+	}, nil)
 }
 
 var inboxErase = troupe.Method[wire.Empty, wire.Empty]{
@@ -558,6 +561,19 @@ func (r PlayerRef) WithdrawFriendGone(other int64) int {
 	return troupe.WithdrawDurable(r.Handle, &playerFriendGone, playerFriendGoneArgs{Other: other})
 }
 
+// DeclineFriend calls the handler Player.DeclineFriend and waits for its reply.
+//
+// DeclineFriend responds to a request with a removal.
+func (r PlayerRef) DeclineFriend(ctx context.Context, other int64, added bool) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerDeclineFriend, playerDeclineFriendArgs{Other: other, Added: added})
+	return err
+}
+
+// SendDeclineFriend sends a one-way message to Player.DeclineFriend without waiting.
+func (r PlayerRef) SendDeclineFriend(other int64, added bool) error {
+	return troupe.Post(r.Handle, &playerDeclineFriend, playerDeclineFriendArgs{Other: other, Added: added})
+}
+
 // Friends calls the handler Player.Friends and waits for its reply.
 //
 // Friends returns the list. It does not activate the friends.
@@ -636,6 +652,19 @@ func (r PlayerRef) SendRefund(order string, g Goods) error {
 	return troupe.Post(r.Handle, &playerRefund, playerRefundArgs{Order: order, G: g})
 }
 
+// RefuseOrder calls the handler Player.RefuseOrder and waits for its reply.
+//
+// RefuseOrder replaces Fulfill and Refund for an unknown or erased player.
+func (r PlayerRef) RefuseOrder(ctx context.Context, a0 string, a1 Goods) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerRefuseOrder, playerRefuseOrderArgs{A0: a0, A1: a1})
+	return err
+}
+
+// SendRefuseOrder sends a one-way message to Player.RefuseOrder without waiting.
+func (r PlayerRef) SendRefuseOrder(a0 string, a1 Goods) error {
+	return troupe.Post(r.Handle, &playerRefuseOrder, playerRefuseOrderArgs{A0: a0, A1: a1})
+}
+
 // Grant calls the handler Player.Grant and waits for its reply.
 //
 // Grant adds goods to the player's items, and creates the player if necessary.
@@ -701,7 +730,7 @@ func (r PlayerRef) WithdrawReceive(g Goods) int {
 
 // Create calls the handler Player.Create and waits for its reply.
 //
-// Create stores a new player, who can then receive mail, friend requests and payments. Call it at each login.
+// Create stores a player who has not changed anything yet, so that it can receive mail, friend requests and payments.
 func (r PlayerRef) Create(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerCreate, wire.Empty{})
 	return err
@@ -836,12 +865,14 @@ type playerHandlers interface {
 	SetFriend(ctx context.Context, other int64, add bool) error
 	FriendChanged(ctx context.Context, other int64, added bool) error
 	FriendGone(ctx context.Context, other int64) error
+	DeclineFriend(ctx context.Context, other int64, added bool) error
 	Friends(ctx context.Context) ([]Friend, error)
 	SetOnline(ctx context.Context, online bool) error
 	WriteMail(ctx context.Context, to int64, text string, attachment Goods) error
 	ClaimMail(ctx context.Context, id int64) error
 	Fulfill(ctx context.Context, order string, g Goods) error
 	Refund(ctx context.Context, order string, g Goods) error
+	RefuseOrder(ctx context.Context, a0 string, a1 Goods) error
 	Grant(ctx context.Context, g Goods) error
 	Receive(ctx context.Context, g Goods) error
 	Create(ctx context.Context) error
@@ -858,7 +889,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerWriteMail, &playerClaimMail, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade, &playerCloseOffer, &playerSwap, &playerSetFriend, &playerFriendChanged, &playerFriends, &playerSetOnline, &playerFulfill, &playerFriendGone, &playerRefund, &playerReceive, &playerCreate, &playerErase}
+var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerWriteMail, &playerClaimMail, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade, &playerCloseOffer, &playerSwap, &playerSetFriend, &playerFriendChanged, &playerFriends, &playerSetOnline, &playerFulfill, &playerFriendGone, &playerRefund, &playerReceive, &playerCreate, &playerErase, &playerDeclineFriend, &playerRefuseOrder}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -917,6 +948,7 @@ var playerFriendChanged = troupe.Method[playerFriendChangedArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"other", "added"},
 		Durable:  true,
+		Existing: true,
 	},
 	Invoke:      playerInvokeFriendChanged,
 	AppendArgs:  playerFriendChangedAppendArgs,
@@ -926,8 +958,13 @@ var playerFriendChanged = troupe.Method[playerFriendChangedArgs, wire.Empty]{
 }
 
 func playerInvokeFriendChanged(ctx context.Context, self any, args *playerFriendChangedArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).FriendChanged(ctx, args.Other, args.Added)
-	return err
+	return troupe.RunIfStored(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).FriendChanged(ctx, args.Other, args.Added)
+		return err
+	}, func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).DeclineFriend(ctx, args.Other, args.Added)
+		return err
+	})
 }
 
 type playerFriendGoneArgs struct {
@@ -941,6 +978,7 @@ var playerFriendGone = troupe.Method[playerFriendGoneArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"other"},
 		Durable:  true,
+		Existing: true,
 	},
 	Invoke:      playerInvokeFriendGone,
 	AppendArgs:  playerFriendGoneAppendArgs,
@@ -950,7 +988,33 @@ var playerFriendGone = troupe.Method[playerFriendGoneArgs, wire.Empty]{
 }
 
 func playerInvokeFriendGone(ctx context.Context, self any, args *playerFriendGoneArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).FriendGone(ctx, args.Other)
+	return troupe.RunIfStored(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).FriendGone(ctx, args.Other)
+		return err
+	}, nil)
+}
+
+type playerDeclineFriendArgs struct {
+	Other int64 `troupe:"1"`
+	Added bool  `troupe:"2"`
+}
+
+var playerDeclineFriend = troupe.Method[playerDeclineFriendArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "DeclineFriend",
+		Number:   26,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"other", "added"},
+	},
+	Invoke:      playerInvokeDeclineFriend,
+	AppendArgs:  playerDeclineFriendAppendArgs,
+	ParseArgs:   playerDeclineFriendParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeDeclineFriend(ctx context.Context, self any, args *playerDeclineFriendArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).DeclineFriend(ctx, args.Other, args.Added)
 	return err
 }
 
@@ -1058,6 +1122,7 @@ var playerFulfill = troupe.Method[playerFulfillArgs, wire.Empty]{
 		Number:   20,
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"order", "g"},
+		Existing: true,
 	},
 	Invoke:      playerInvokeFulfill,
 	AppendArgs:  playerFulfillAppendArgs,
@@ -1067,8 +1132,13 @@ var playerFulfill = troupe.Method[playerFulfillArgs, wire.Empty]{
 }
 
 func playerInvokeFulfill(ctx context.Context, self any, args *playerFulfillArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Fulfill(ctx, args.Order, args.G)
-	return err
+	return troupe.RunIfStored(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).Fulfill(ctx, args.Order, args.G)
+		return err
+	}, func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).RefuseOrder(ctx, args.Order, args.G)
+		return err
+	})
 }
 
 type playerRefundArgs struct {
@@ -1082,6 +1152,7 @@ var playerRefund = troupe.Method[playerRefundArgs, wire.Empty]{
 		Number:   22,
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"order", "g"},
+		Existing: true,
 	},
 	Invoke:      playerInvokeRefund,
 	AppendArgs:  playerRefundAppendArgs,
@@ -1091,7 +1162,36 @@ var playerRefund = troupe.Method[playerRefundArgs, wire.Empty]{
 }
 
 func playerInvokeRefund(ctx context.Context, self any, args *playerRefundArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Refund(ctx, args.Order, args.G)
+	return troupe.RunIfStored(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).Refund(ctx, args.Order, args.G)
+		return err
+	}, func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).RefuseOrder(ctx, args.Order, args.G)
+		return err
+	})
+}
+
+type playerRefuseOrderArgs struct {
+	A0 string `troupe:"1"`
+	A1 Goods  `troupe:"2"`
+}
+
+var playerRefuseOrder = troupe.Method[playerRefuseOrderArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "RefuseOrder",
+		Number:   27,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"a0", "a1"},
+	},
+	Invoke:      playerInvokeRefuseOrder,
+	AppendArgs:  playerRefuseOrderAppendArgs,
+	ParseArgs:   playerRefuseOrderParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeRefuseOrder(ctx context.Context, self any, args *playerRefuseOrderArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).RefuseOrder(ctx, args.A0, args.A1)
 	return err
 }
 
@@ -1130,6 +1230,7 @@ var playerReceive = troupe.Method[playerReceiveArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"g"},
 		Durable:  true,
+		Existing: true,
 	},
 	Invoke:      playerInvokeReceive,
 	AppendArgs:  playerReceiveAppendArgs,
@@ -1139,8 +1240,10 @@ var playerReceive = troupe.Method[playerReceiveArgs, wire.Empty]{
 }
 
 func playerInvokeReceive(ctx context.Context, self any, args *playerReceiveArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Receive(ctx, args.G)
-	return err
+	return troupe.RunIfStored(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).Receive(ctx, args.G)
+		return err
+	}, nil)
 }
 
 var playerCreate = troupe.Method[wire.Empty, wire.Empty]{
@@ -1669,6 +1772,39 @@ func playerFriendGoneParseArgs(b []byte, m *playerFriendGoneArgs) error {
 	return nil
 }
 
+func playerDeclineFriendAppendArgs(b []byte, m *playerDeclineFriendArgs) []byte {
+	if m.Other != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Other))
+	}
+	if m.Added {
+		b = append(b, 0x10, 1)
+	}
+	return b
+}
+
+func playerDeclineFriendParseArgs(b []byte, m *playerDeclineFriendArgs) error {
+	*m = playerDeclineFriendArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Other
+			m.Other = int64(v)
+		case 0x10: // Added
+			m.Added = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerDeclineFriendArgs 1:Other 2:Added", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerFriendsAppendReply(b []byte, m *playerFriendsReply) []byte {
 	for i := range m.List {
 		start := len(b) + 1
@@ -1889,6 +2025,47 @@ func playerRefundParseArgs(b []byte, m *playerRefundArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerRefundArgs 1:Order 2:G", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRefuseOrderAppendArgs(b []byte, m *playerRefuseOrderArgs) []byte {
+	if m.A0 != "" {
+		b = wire.PutString(b, 0xa, m.A0)
+	}
+	{
+		start := len(b) + 1
+		b = append(b, 0x12, 0)
+		b = troupeAppendGoods(b, &m.A1, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerRefuseOrderParseArgs(b []byte, m *playerRefuseOrderArgs) error {
+	*m = playerRefuseOrderArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // A0
+			m.A0, i = wire.StringAt(b, i)
+		case 0x12: // A1
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseGoods(content, &m.A1, 2); err != nil {
+					return wire.InField("playerRefuseOrderArgs.A1", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerRefuseOrderArgs 1:A0 2:A1", tag, i)
 		}
 	}
 	return nil
