@@ -46,8 +46,16 @@ func isWithin(m protoreflect.Message, levels int) bool {
 }
 
 // Marshal returns the same bytes for equal messages. Required fields may be missing. It fails for invalid UTF-8.
+// Unknown fields come first, so that a newer version reads the case of a oneof that this version has set.
 func Marshal(m proto.Message) ([]byte, error) {
-	return proto.MarshalOptions{Deterministic: true, AllowPartial: true}.Marshal(m)
+	data, err := proto.MarshalOptions{Deterministic: true, AllowPartial: true}.Marshal(m)
+	if err != nil {
+		return nil, err
+	}
+	if desc := m.ProtoReflect().Descriptor(); hasUnknown(data, desc) {
+		return appendUnknownFirst(make([]byte, 0, len(data)), data, desc), nil
+	}
+	return data, nil
 }
 
 // MarshalReplacing is Marshal for a copy of m after ReplaceStrings.
@@ -57,9 +65,12 @@ func MarshalReplacing(m proto.Message, replace func(string) string) ([]byte, err
 	return Marshal(m)
 }
 
-// Unmarshal reads a result of Marshal. It keeps unknown fields.
+// Unmarshal reads a result of Marshal. It keeps unknown fields, and fails for a value that m cannot represent.
 func Unmarshal(data []byte, m proto.Message) error {
-	return proto.UnmarshalOptions{AllowPartial: true, NoLazyDecoding: true}.Unmarshal(data, m)
+	if err := (proto.UnmarshalOptions{AllowPartial: true, NoLazyDecoding: true}).Unmarshal(data, m); err != nil {
+		return err
+	}
+	return checkFits(data, m.ProtoReflect().Descriptor())
 }
 
 // ReplaceStrings replaces each string of a message, including map keys, at any depth.

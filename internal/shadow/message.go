@@ -12,6 +12,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/troupe-go/troupe/internal/promoted"
 	"github.com/troupe-go/troupe/internal/protomsg"
 )
 
@@ -55,11 +56,30 @@ func describeMessage(t reflect.Type) *Message {
 	return m
 }
 
+// checkLayout refuses a struct whose private fields may hold values that the body does not cover.
+func checkLayout(t reflect.Type) error {
+	knownKinds := map[string]reflect.Kind{
+		"state": reflect.Struct, "sizeCache": reflect.Int32, "unknownFields": reflect.Slice, "extensionFields": reflect.Map,
+		"weakFields": reflect.Map, "XXX_presence": reflect.Array, "XXX_lazyUnmarshalInfo": reflect.Pointer, "XXX_raceDetectHookData": reflect.Struct,
+	}
+	for sf := range t.Fields() {
+		kind, isKnown := knownKinds[sf.Name]
+		isOfRuntime := strings.HasPrefix(promoted.Pointee(sf.Type).PkgPath(), "google.golang.org/protobuf/internal/")
+		if isKnown && kind != sf.Type.Kind() || !isKnown && isOfRuntime {
+			return fmt.Errorf("its private field %s is unknown, so changes could be missed: upgrade troupe, or use an older version of protobuf and protoc-gen-go", sf.Name)
+		}
+	}
+	return nil
+}
+
 // message compiles the body with a second compiler, because a body may have types that other structs may not.
 func (c *compiler) message(p *Plan, path string) (err error) {
 	if c.bodies == nil {
 		c.bodies = &compiler{prefix: c.prefix, seen: make(map[reflect.Type]*Plan), oneofs: make(map[reflect.Type][]reflect.Type)}
 		c.bodies.bodies = c.bodies
+	}
+	if err := checkLayout(p.Type); err != nil {
+		return c.fail(path, err.Error())
 	}
 	m := describeMessage(p.Type)
 	p.Form, p.Message = FormMessage, m

@@ -25,6 +25,8 @@ type MessageField struct {
 	Type  string `json:"type"`
 	Group bool   `json:"group,omitempty"`
 	Oneof string `json:"oneof,omitempty"`
+	// Default is the value of a field that is not stored, as the struct tag has it. It is empty for the zero value.
+	Default string `json:"default,omitempty"`
 	// Removed is true if only stored messages still have the field.
 	Removed bool `json:"removed,omitempty"`
 }
@@ -75,6 +77,7 @@ func (s *Shape) AddMessages(sourceOf func(path string) (*types.Package, error)) 
 	for _, st := range s.declared {
 		b.checkTags(st.name)
 	}
+	s.HasDefaults = len(s.Messages) > 0
 	return errors.Join(b.errs...)
 }
 
@@ -148,9 +151,45 @@ func (b *messageBuilder) addField(owner string, fields *types.Struct, i int, one
 	}
 	number, _ := strconv.Atoi(parts[1])
 	b.shape.messageTypes[owner+"."+parts[1]] = v.Type()
-	b.shape.Messages[owner][number] = MessageField{
+	f := MessageField{
 		Name: strings.TrimPrefix(parts[name], "name="), Type: b.typeOf(v.Type(), tag, "protobuf"), Group: parts[0] == "group", Oneof: oneof,
 	}
+	_, f.Default, _ = strings.Cut(tag.Get("protobuf"), ",def=") // the last option, which may contain commas
+	if f.Type == "enum" && f.Default == "" && !slices.Contains(parts, "proto3") {
+		f.Default = b.firstValue(v.Type())
+	}
+	if f.Default == "0" && f.Type != "string" && f.Type != "bytes" {
+		f.Default = ""
+	}
+	b.shape.Messages[owner][number] = f
+}
+
+// firstValue returns the number that an enum declares first. It is the default of a proto2 field without its own.
+func (b *messageBuilder) firstValue(t types.Type) string {
+	if pointer, ok := t.(*types.Pointer); ok {
+		t = pointer.Elem()
+	}
+	enum, ok := types.Unalias(t).(*types.Named)
+	if !ok {
+		return ""
+	}
+	pkg, err := b.sourceOf(enum.Obj().Pkg().Path())
+	if err != nil {
+		b.errs = append(b.errs, err)
+		return ""
+	}
+	var first *types.Const
+	for _, name := range pkg.Scope().Names() {
+		c, isConstant := pkg.Scope().Lookup(name).(*types.Const)
+		isValue := isConstant && c.Type().String() == enum.String() && !strings.HasPrefix(name, "Default_")
+		if isValue && (first == nil || c.Pos() < first.Pos()) {
+			first = c
+		}
+	}
+	if first == nil {
+		return ""
+	}
+	return first.Val().String()
 }
 
 // scalarTypes has the types whose names differ in Go and protobuf, by Go type and encoding.

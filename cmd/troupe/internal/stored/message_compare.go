@@ -56,6 +56,9 @@ func (c *comparison) fieldProblem(old, now string, number int) string {
 		return "changed between a group and a message, whose encodings differ: add a field with a new number"
 	case !c.messageFieldLoads(was.Type, is.Type):
 		return fmt.Sprintf("changed from %s to %s, which its stored values may not survive: add a field with a new number", was.Type, is.Type)
+	case c.old.HasDefaults && c.now.HasDefaults && was.Default != is.Default:
+		return fmt.Sprintf("changed its default from %q to %q, which changes each stored message without the field: restore the default, or add a field with a new number",
+			was.Default, is.Default)
 	}
 	return ""
 }

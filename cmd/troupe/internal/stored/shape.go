@@ -43,6 +43,8 @@ type Shape struct {
 	Identities map[string]string `json:"identities,omitempty"`
 	// Messages has the protobuf messages. In a document, their entries in Structs are empty. Earlier releases did not write it.
 	Messages map[string]Message `json:"messages,omitempty"`
+	// HasDefaults is false if Messages comes from a release that did not record MessageField.Default.
+	HasDefaults bool `json:"defaults,omitempty"`
 
 	source       map[string]*sourceStruct // nil if the shape comes from a lock file
 	declared     []namedStruct            // in the order of their discovery
