@@ -27,6 +27,7 @@ import (
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/structpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
@@ -35,6 +36,7 @@ const (
 	idText      = 0xfedcba98 // a command, or a message to the client
 	idBuy       = 127        // also the event of package live
 	idScript    = 128
+	idList      = 129
 	headerBytes = 8
 )
 
@@ -52,6 +54,8 @@ var testIDs gate.MessageIDs = func(m proto.Message) (uint32, bool) {
 		return idBuy, true
 	case *scriptMessage:
 		return idScript, true
+	case *structpb.ListValue:
+		return idList, true
 	}
 	return 0, false
 }
@@ -158,6 +162,9 @@ type hero struct {
 
 var heroRouter = gate.NewRouter(testIDs,
 	gate.Handle((*hero).command),
+	gate.Handle(func(*hero, context.Context, *structpb.ListValue) (*textMessage, error) {
+		return wrapperspb.String("list"), nil
+	}),
 	gate.HandleAtomic(func(h *hero, ctx context.Context, _ *scriptMessage) (*textMessage, error) {
 		return wrapperspb.String("done"), h.Run(ctx)
 	}),

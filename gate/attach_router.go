@@ -10,6 +10,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/wire"
 	"google.golang.org/protobuf/proto"
 )
 
@@ -102,11 +103,14 @@ func NewRouter[P troupe.Caller](ids MessageIDs, handlers ...Handler[P]) *Router[
 	return r
 }
 
+// maxRequestDepth is the deepest request that a handler can store, or pass on as an argument of a message.
+const maxRequestDepth = wire.MaxDepth - 1
+
 var errOtherSession = &troupe.UserError{Code: otherSessionCode, Text: "gate: the frame is not from the session of the Presence; the handler Session must call Presence.Handle"}
 
 // Dispatch runs the handler of a frame and pushes its reply. client is the player's Presence. Return the error
 // unchanged from the handler Frame, because the gate acts on it. A frame of a replaced session reaches no handler.
-// An unknown ID or a malformed body ends the connection.
+// An unknown ID, a malformed body or one with more than 63 levels of messages ends the connection.
 func (r *Router[P]) Dispatch(ctx context.Context, player P, client *Presence, f Frame) error {
 	isCurrent := client.hasSession() && client.session.ID == f.Session && client.certainty != verifying
 	if !isCurrent {
@@ -117,7 +121,7 @@ func (r *Router[P]) Dispatch(ctx context.Context, player P, client *Presence, f 
 		return &troupe.UserError{Code: badMessageCode, Text: fmt.Sprintf("unknown message ID %d", f.ID)}
 	}
 	request := route.newRequest()
-	if err := proto.Unmarshal(f.Body, request); err != nil {
+	if err := (proto.UnmarshalOptions{RecursionLimit: maxRequestDepth}).Unmarshal(f.Body, request); err != nil {
 		return &troupe.UserError{Code: badMessageCode, Text: fmt.Sprintf("malformed body of message %d (%s): %v", f.ID, proto.MessageName(request), err)}
 	}
 	var response envelope

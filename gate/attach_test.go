@@ -23,6 +23,7 @@ import (
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/transport/memory"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/structpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
@@ -74,6 +75,20 @@ func TestAttachedFailures(t *testing.T) {
 			time.Sleep(15 * time.Second)
 			require.Equal(t, []string{command, "interrupted"}, s.take())
 		}
+	})
+}
+
+func TestAttachedRequestHasAtMost63Levels(t *testing.T) {
+	inEachStudio(t, func(t *testing.T, s *studio) {
+		list := new(structpb.ListValue)
+		for range 31 { // each adds two levels
+			list = &structpb.ListValue{Values: []*structpb.Value{structpb.NewListValue(list)}}
+		}
+		c := s.login(hero1)
+		c.Write(frameOf(list))
+		c.expect("list")
+		c.Write(frameOf(&structpb.ListValue{Values: []*structpb.Value{structpb.NewListValue(list)}}))
+		require.Contains(t, c.next(), "bye protocol: malformed body of message 129")
 	})
 }
 
