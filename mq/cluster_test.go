@@ -42,6 +42,15 @@ type member struct {
 
 // startMemberNode starts node i. The first node bootstraps the cluster, and the next two become its other voters.
 func startMemberNode(t *testing.T, store orm.Store, dir string, ports []int, i int, cfg Config) *member {
+	m := newMemberWithoutQueue(t, store, dir, ports, i, cfg)
+	cfg.DataDir = filepath.Join(dir, "queue", m.node.Name())
+	var err error
+	m.queue, err = Join(m.node, cfg)
+	require.NoError(t, err)
+	return m
+}
+
+func newMemberWithoutQueue(t *testing.T, store orm.Store, dir string, ports []int, i int, cfg Config) *member {
 	name := func(i int) string { return fmt.Sprint("n", i+1) }
 	addr := func(i int) string { return fmt.Sprint("127.0.0.1:", ports[i]) }
 	log := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelError}))
@@ -66,17 +75,18 @@ func startMemberNode(t *testing.T, store orm.Store, dir string, ports []int, i i
 	db, err := orm.Open(t.Context(), store, orm.Config{Types: append(Documents(), orm.Document[boxData]("box")), Logger: log})
 	require.NoError(t, err)
 	troupe.Provide(node, db)
-	cfg.DataDir = filepath.Join(dir, "queue", name(i))
-	queue, err := Join(node, cfg)
-	require.NoError(t, err)
 	require.NoError(t, node.Register(troupe.Virtual[box]("box")))
-	return &member{node, db, queue}
+	return &member{node: node, db: db}
 }
 
 func (m *member) stop(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	defer cancel()
-	if err := errors.Join(m.node.Stop(ctx), m.queue.Stop(ctx), m.db.Close(ctx)); err != nil {
+	err := m.node.Stop(ctx)
+	if m.queue != nil {
+		err = errors.Join(err, m.queue.Stop(ctx))
+	}
+	if err = errors.Join(err, m.db.Close(ctx)); err != nil {
 		t.Log(err)
 	}
 }

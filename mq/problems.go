@@ -71,6 +71,7 @@ var (
 	faultHosting     = fault{what: "queue server cannot run on this node", remedy: "correct the cause; messages wait in their senders' outboxes"}
 	faultUnavailable = fault{what: "queue unavailable", remedy: checkServer, after: 20 * time.Second}
 	faultRoutes      = fault{what: "queue servers cannot reach each other", remedy: "read that node's log, and open the nodes' port plus mq.Config.RoutePort between the voters", after: 45 * time.Second}
+	faultIncomplete  = fault{what: "a voter has no queue", remedy: "deploy the program with mq.Part to all voters; messages wait in their senders' outboxes", after: 10 * time.Minute}
 	faultConnection  = fault{what: "NATS connection error", remedy: "check the server's log", lasts: time.Minute}
 	faultSend        = fault{what: "server refuses messages", remedy: checkServer, after: 12 * time.Second, lasts: 10 * time.Second}
 	faultFull        = fault{what: "queue full", remedy: raiseLimit + ", or lower mq.Config.Keep"}

@@ -48,6 +48,7 @@ type Queue struct {
 	pinged atomic.Pointer[pingedPath]
 	// unavailable is true if the last check of the queue has failed. Only host uses it.
 	unavailable bool
+	missing     missingParts
 	// triedStart: the first start of a standalone node's server has succeeded or failed.
 	triedStart atomic.Bool
 	// Only host uses inherited and hasOldBackup; see inheritBackup.

@@ -36,16 +36,21 @@ func (q *Queue) checkReach(hostErr error) error {
 		q.reach.End(nil)
 		return nil
 	}
+	var incomplete error
+	if names := q.votersWithoutQueue(); len(names) > 0 {
+		incomplete = fmt.Errorf("the program of %s has no queue", strings.Join(names, ", "))
+	}
+	q.problems.set(faultIncomplete, incomplete)
 	if at.nc == nil {
 		err := errors.Join(hostErr, errNoServer)
-		q.reach.End(err)
+		q.reach.End(q.missing.excuse(err))
 		return err
 	}
 	err := q.checkAvailable()
-	q.reach.End(err)
+	q.reach.End(q.missing.excuse(err))
 	if q.changeServer(at, err) {
 		err = q.checkAvailable()
-		q.reach.End(err)
+		q.reach.End(q.missing.excuse(err))
 	}
 	return err
 }
@@ -66,6 +71,9 @@ func (q *Queue) checkAvailable() error {
 	f := faultUnavailable
 	if err != nil && len(q.cfg.Servers) > 0 && remedyFor(err) != "" {
 		f.after = refusalDelay
+	}
+	if len(q.votersWithoutQueue()) > 0 {
+		f.remedy = faultIncomplete.remedy
 	}
 	if q.ctx.Err() == nil {
 		q.problems.set(f, err)

@@ -20,7 +20,7 @@ type restartCheck struct{ q *Queue }
 
 // CheckNode fails unless this node can send, and its readers receive new messages.
 func (c restartCheck) CheckNode(ctx context.Context) error {
-	if c.q.isUnused() {
+	if c.q.isUnused() || len(c.q.votersWithoutQueue()) > 0 {
 		return nil
 	}
 	if _, err := c.q.openForSenders(ctx, mainStream); err != nil {
@@ -67,6 +67,9 @@ func (r *reading) awaitBarrier(ctx context.Context) error {
 
 // CheckCluster fails unless every stream has a reader, a leader and current copies on all its servers.
 func (c restartCheck) CheckCluster(ctx context.Context) error {
+	if len(c.q.votersWithoutQueue()) > 0 { // a rolling upgrade adds or removes the queue
+		return nil
+	}
 	o := c.q.overview(ctx)
 	if o.Trouble != "" {
 		return fmt.Errorf("the queue is not ready: %s", o.Trouble)

@@ -246,7 +246,8 @@ func unrouted(s *server.Server, servers []string, members []troupe.Member) error
 		return err
 	}
 	for _, m := range members {
-		if m.Name != s.Name() && !m.Draining && slices.Contains(servers, m.Name) &&
+		hasServer := slices.Contains(servers, m.Name) && slices.Contains(m.Kinds, kindName)
+		if m.Name != s.Name() && !m.Draining && hasServer &&
 			!slices.ContainsFunc(routes.Routes, func(r *server.RouteInfo) bool { return r.RemoteName == m.Name }) {
 			return fmt.Errorf("%s has no route to the server on %s, although that node runs at %s", s.Name(), m.Name, m.Addr)
 		}
