@@ -256,6 +256,10 @@ func (s *sheet) combine(rows map[int][]string, levels []int) (columns []column) 
 		}
 		columns = append(columns, c)
 	}
+	hasUnnamed := slices.ContainsFunc(columns, func(c column) bool { return c.name == unnamedColumn })
+	if path := resolve(s.table.row, unnamedColumn); path != nil && !hasUnnamed && len(columns) > 0 && isUnnamed(columns[0].name) {
+		columns[0].name, columns[0].path = unnamedColumn, path
+	}
 	return columns
 }
 

@@ -162,7 +162,9 @@ func (s *sheet) checkBelowTypes(note *tablefile.Reader) {
 // checkTitle refuses an entry above the header, which results from sorting the whole sheet.
 func (s *sheet) checkTitle(r *tablefile.Reader) {
 	_, numeric := s.numericKey(r)
-	if s.incomplete {
+	hasStatedLayout := s.table.header != nil || s.table.data != 0
+	onlyZeros := !slices.ContainsFunc(r.Cells, func(cell string) bool { return strings.Trim(tablefile.Trim(cell), "0.") != "" })
+	if s.incomplete || hasStatedLayout && onlyZeros {
 		return
 	}
 	row := s.profile(r)

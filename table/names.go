@@ -31,6 +31,19 @@ func undecorated(name string) string {
 	return name
 }
 
+// unnamedColumn is Unreal's name for the column of keys. It also stands for a first column without a name, as Godot has.
+const unnamedColumn = "---"
+
+func isUnnamed(name string) bool { return name == "" || name == "#" || name == unnamedColumn }
+
+// foldColumn is fold for the name of a column.
+func foldColumn(name string) string {
+	if tablefile.Trim(name) == unnamedColumn {
+		return unnamedColumn
+	}
+	return fold(name)
+}
+
 // resolve returns the path to the field that a column name means, or nil. The path may end at a
 // struct, and may lack the numbers of elements.
 func resolve(row *field, name string) []step {
@@ -44,7 +57,7 @@ func resolve(row *field, name string) []step {
 }
 
 func resolveExact(f *field, name string) (path []step) {
-	for part := range strings.SplitSeq(fold(name), ".") {
+	for part := range strings.SplitSeq(foldColumn(name), ".") {
 		steps := resolvePart(f, part)
 		if steps == nil {
 			return nil

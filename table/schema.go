@@ -313,7 +313,7 @@ func (s *schema) addFields(parent *field, t reflect.Type, path []int, outer []re
 		if err != nil {
 			return fmt.Errorf("field %s: %w", sf.Name, err)
 		}
-		if f.folded = fold(f.name); parent.child(f.folded) != nil || slices.ContainsFunc(parent.fields, func(c *field) bool { return c.goName == f.goName }) {
+		if f.folded = foldColumn(f.name); parent.child(f.folded) != nil || slices.ContainsFunc(parent.fields, func(c *field) bool { return c.goName == f.goName }) {
 			return fmt.Errorf("two fields have the name %s", f.name)
 		}
 		f.index = index
@@ -369,8 +369,12 @@ func (s *schema) setOption(f *field, option string) error {
 		return fmt.Errorf("it does not apply to %s", f.elem)
 	case flags[option] != nil:
 		*flags[option] = true
+	case name == "name" && option != "name" && isUnnamed(value):
+		f.name = unnamedColumn
 	case name == "name" && fold(value) != "" && !strings.ContainsAny(value, ".[]#"):
 		f.name = value
+	case name == "name":
+		return errors.New("the name of a column needs a letter or a digit, and cannot contain . [ ] or #")
 	case name == "sep" && f.kind != kindStruct && (!f.list || utf8.RuneCountInString(value) > 1):
 		return errors.New("it applies to lists, with one separator, and to structs")
 	case name == "sep":
