@@ -240,6 +240,11 @@ func TestBudget(t *testing.T) {
 	}
 }
 
+func TestMachineWithoutAvailableMemoryIsFull(t *testing.T) {
+	files := filesOf(map[string]string{"proc/meminfo": "MemTotal: 1024000 kB\nMemAvailable: 0 kB\nSwapTotal: 0 kB\nSwapFree: 0 kB\n"})
+	require.EqualValues(t, 1000*mib, machine{}.usage(files))
+}
+
 func TestStatedLimit(t *testing.T) {
 	for want, files := range map[int64]map[string]string{
 		300 * mib: {"proc/meminfo": "MemTotal: 1024000 kB\nMemAvailable: 1024 kB\n"},

@@ -5,6 +5,7 @@
 package memlimit
 
 import (
+	"cmp"
 	"io/fs"
 	"math"
 	"os"
@@ -53,17 +54,17 @@ func roomIn(root fs.FS) (room, limit int64) {
 }
 
 // number returns the number after a label in a file, or math.MaxInt64. Systems other than Linux lack
-// the files, and "max" is no number.
+// the files, and "max" is no number. An emulated kernel reports 0 for what it does not know.
 func number(root fs.FS, file, label string, unit int64) int64 {
 	data, _ := fs.ReadFile(root, file)
-	return numberIn(string(data), label, unit)
+	return cmp.Or(numberIn(string(data), label, unit), math.MaxInt64)
 }
 
 func numberIn(text, label string, unit int64) int64 {
 	_, rest, _ := strings.Cut(text, label)
 	line, _, _ := strings.Cut(rest, "\n")
 	if words := strings.Fields(line); len(words) > 0 {
-		if n, err := strconv.ParseInt(words[0], 10, 64); err == nil && n > 0 {
+		if n, err := strconv.ParseInt(words[0], 10, 64); err == nil && n >= 0 {
 			return n * unit
 		}
 	}

@@ -3,6 +3,7 @@
 package memlimit
 
 import (
+	"cmp"
 	"io/fs"
 	"math"
 )
@@ -57,7 +58,7 @@ func readMeminfo(root fs.FS) (total, available int64) {
 		}
 		return memory + swap
 	}
-	return withSwap("MemTotal:", "SwapTotal:"), withSwap("MemAvailable:", "SwapFree:")
+	return cmp.Or(withSwap("MemTotal:", "SwapTotal:"), math.MaxInt64), withSwap("MemAvailable:", "SwapFree:")
 }
 
 // statedLimit is the operator's limit for this process alone.
