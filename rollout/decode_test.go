@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: MIT
+
+package rollout_test
+
+import (
+	"encoding/binary"
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf16"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/rollout"
+)
+
+type eventRules struct {
+	Title    string
+	MaxLevel int8
+	Length   time.Duration
+	Drops    []struct{ Weight int }
+	Omitted  int
+}
+
+func decodeRules(text string) (eventRules, error) {
+	rules := eventRules{Omitted: 7}
+	err := rollout.DecodeJSON(map[string][]byte{"rules.json": []byte(text)}, "rules.json", &rules)
+	return rules, err
+}
+
+func TestDecodeJSONReadsWhatEditorsSave(t *testing.T) {
+	const clean = "{\n\t\"Title\": \"双倍经验\",\n\t\"maxLevel\": 60,\n\t\"Length\": \"48h\"\n}\n"
+	inUTF16 := func(order binary.AppendByteOrder) string {
+		var data []byte
+		for _, unit := range utf16.Encode([]rune("\ufeff" + clean)) {
+			data = order.AppendUint16(data, unit)
+		}
+		return string(data)
+	}
+	for name, text := range map[string]string{
+		"clean": clean, "byte order mark": "\ufeff" + clean, "CRLF": strings.ReplaceAll(clean, "\n", "\r\n"),
+		"UTF-16 LE": inUTF16(binary.LittleEndian), "UTF-16 BE": inUTF16(binary.BigEndian),
+		"GBK": strings.Replace(clean, "双倍经验", "\xcb\xab\xb1\xb6\xbe\xad\xd1\xe9", 1),
+	} {
+		rules, err := decodeRules(text)
+		require.NoError(t, err, name)
+		require.Equal(t, eventRules{Title: "双倍经验", MaxLevel: 60, Length: 48 * time.Hour, Omitted: 7}, rules, name)
+	}
+}
+
+func TestDecodeJSONNamesFileAndLine(t *testing.T) {
+	for text, want := range map[string]string{
+		"{\n\"MaxLevl\": 1\n}":                   `rules.json:2: unknown member "MaxLevl"; the members are Title, MaxLevel`,
+		"{\r\"Title\": \"a\",\r\"Title\": \"\"}": `rules.json:3: member "Title" is given twice`,
+		"{\r\n\r\n\"MaxLevel\": 300\r\n}":        "rules.json:3: MaxLevel: ",
+		"{\"MaxLevel\": null}":                   "rules.json:1: MaxLevel: null is not a value",
+		"{\"Drops\": [{},\n{\"Wieght\": 1}]}":    `rules.json:2: Drops: element 2: unknown member "Wieght"`,
+		"{\n\"MaxLevel\": 1\n\"Title\": \"\"}":   "rules.json:3: invalid JSON",
+		"{}\n{}":                                 "rules.json:2: invalid JSON",
+		"{\n\"MaxLevel\": 1":                     "rules.json:2: invalid JSON",
+		"":                                       "rules.json",
+		"\ufeff":                                 "rules.json",
+	} {
+		_, err := decodeRules(text)
+		require.ErrorContains(t, err, want, "%q", text)
+	}
+	err := rollout.DecodeJSON(map[string][]byte{"Rules.json": nil}, "rules.json", new(eventRules))
+	require.ErrorContains(t, err, `rules.json: the file is missing; the version has ["Rules.json"]`)
+	require.ErrorContains(t, rollout.DecodeJSON(nil, "rules.json", eventRules{}), "needs a pointer")
+}
