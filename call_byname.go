@@ -37,6 +37,13 @@ func SendFrom(from Caller, ref Ref, method string, args ...any) error {
 	if err != nil {
 		return &CallError{To: ref, Method: method, Err: err}
 	}
+	if h.mayLeaveNode() {
+		outgoing := e // escapes to the heap
+		args := e.m.(interface{ argsIn(*envelope) reflect.Value }).argsIn(&outgoing)
+		if err := h.checkOutgoing(e.m.codecsOf().args.wire, &outgoing, args.Addr().UnsafePointer()); err != nil {
+			return h.failed(e, err)
+		}
+	}
 	return h.sendSlow(e)
 }
 
@@ -131,7 +138,12 @@ func (n *Node) callEncoded(ctx context.Context, here bool, ref Ref, number int32
 	if err != nil {
 		return nil, err
 	}
-	b, err := m.encodeReply(nil, r.at)
+	var b []byte
+	if h.client {
+		b, err = encodeClientReply(nil, m, r.at)
+	} else {
+		b, err = m.encodeReply(nil, r.at)
+	}
 	n.release(m, r)
 	if err == nil && len(b) > n.cfg.MaxMessageBytes {
 		err = fmt.Errorf("%w: results of %d bytes", ErrTooLarge, len(b))

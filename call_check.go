@@ -1,20 +1,45 @@
 // SPDX-License-Identifier: MIT
 
-// Checks of encoded values. An encoder cannot fail: it writes invalid text or too many levels in a form that
-// decoders refuse (package wire). A sender that gets no reply therefore decodes the value once itself.
+// Checks of values before they leave their sender. An encoder cannot fail: it writes invalid text or too many levels
+// in a form that decoders refuse (package wire). A sender that gets no reply therefore tests the value itself.
 
 package troupe
 
 import (
 	"fmt"
 	"reflect"
+	"unsafe"
 
 	"github.com/troupe-go/troupe/internal/wire"
 )
 
+// mayLeaveNode reports whether a message is for another node, or for an actor whose node is not known yet.
+func (h *Handle) mayLeaveNode() bool {
+	switch {
+	case h.kind == nil || h.node.cluster == nil:
+		return false
+	case h.ref.Node != "":
+		return h.ref.Node != h.node.name
+	}
+	return h.kind.clustered && (h.to == nil || h.to.where.Load() != whereHere)
+}
+
+// checkOutgoing fails with ErrEncoding if another node would refuse a one-way message. args points to the
+// arguments of e. codec is nil if they have no encoding, which the send reports.
+func (h *Handle) checkOutgoing(codec *wire.Codec, e *envelope, args unsafe.Pointer) error {
+	if codec == nil || codec.IsNeverRefused() || !h.mayLeaveNode() || !codec.MayBeRefused(args) {
+		return nil
+	}
+	encoded, err := e.m.encodeArgs(nil, *e)
+	if err != nil {
+		return err
+	}
+	return checkArgs(e.m, encoded)
+}
+
 // checkArgs fails with ErrEncoding if the receiver would refuse the encoded arguments.
-func checkArgs(m erased, args []byte) error {
-	e, err := m.decodeArgs(args)
+func checkArgs(m erased, encoded []byte) error {
+	e, err := m.decodeArgs(encoded)
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrEncoding, err)
 	}
@@ -22,10 +47,25 @@ func checkArgs(m erased, args []byte) error {
 	return nil
 }
 
-// checkValue is checkArgs for the message of a topic.
-func checkValue(codec *wire.Codec, value []byte) error {
-	if err := codec.Parse(value, reflect.New(codec.Type()).Elem()); err != nil {
+// checkTopicMessage is checkArgs for the message of a topic, which must be addressable.
+func checkTopicMessage(codec *wire.Codec, message reflect.Value, encoded []byte) error {
+	if !codec.MayBeRefused(message.Addr().UnsafePointer()) {
+		return nil
+	}
+	if err := codec.Parse(encoded, reflect.New(codec.Type()).Elem()); err != nil {
 		return fmt.Errorf("%w: %w", ErrEncoding, err)
 	}
 	return nil
+}
+
+// encodeClientReply is encodeReply for a client, which gets U+FFFD in place of invalid UTF-8. The handler has run,
+// and one cut name must not fail a whole list.
+func encodeClientReply(b []byte, m erased, reply unsafe.Pointer) ([]byte, error) {
+	start := len(b)
+	b, err := m.encodeReply(b, reply)
+	codec := m.codecsOf().reply.wire
+	if err != nil || codec == nil || codec.IsNeverRefused() || !codec.MayBeRefused(m.resultsIn(reply)) {
+		return b, err
+	}
+	return append(b[:start], codec.ReplaceInvalidText(b[start:])...), nil
 }

@@ -93,7 +93,8 @@ func (h Handle) With(ctx context.Context) Handle {
 // Post sends a one-way message. Generated Send methods call it. It returns once the message is
 // in the mailbox, or queued for another node. A nil error does not mean that the handler
 // succeeds. Post allocates nothing for an actor on the same node when the arguments fit into
-// the envelope or their pooled struct. It blocks only if the mailbox fills; see Overflow.
+// the envelope or their pooled struct. It blocks only if the mailbox fills; see Overflow. Unless the
+// actor is on this node, Post fails with ErrEncoding for arguments such as invalid UTF-8.
 //
 // Used by generated code; applications rarely need it.
 func Post[A, R any](h Handle, m *Method[A, R], args A) error {
@@ -131,6 +132,13 @@ func (h *Handle) post(m *typeless, j *job) error {
 		if !h.isStale() {
 			return h.post(m, j)
 		}
+	}
+	args := m.inside(e)
+	if args == nil {
+		args = e.ptr
+	}
+	if err := h.checkOutgoing(m.codecs.args.wire, e, args); err != nil {
+		return h.failed(*e, err)
 	}
 	if h.goesOut() {
 		if sent, err := m.postOut(h, e); sent {

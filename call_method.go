@@ -168,6 +168,7 @@ type erased interface {
 	// resultTypes lists the types of the fields of R.
 	resultTypes() []reflect.Type
 
+	codecsOf() *codecPair
 	// unencodable returns an error if the method cannot be called from other nodes.
 	unencodable() error
 	// omitted returns the fields that the encoding of the arguments and results lacks, or nil.
@@ -295,6 +296,8 @@ func parseGuarded(parse func([]byte, unsafe.Pointer) error, b []byte, p unsafe.P
 	defer wire.Recover(&err)
 	return parse(b, p)
 }
+
+func (m *typeless) codecsOf() *codecPair { return &m.codecs }
 
 func (m *typeless) omitted() error { return m.codecs.omitted() }
 

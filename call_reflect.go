@@ -116,6 +116,8 @@ type handlerTypes struct {
 	codecs  codecPair
 }
 
+func (m *handlerTypes) codecsOf() *codecPair { return &m.codecs }
+
 // newHandler checks the signature of a handler:
 // func(ctx context.Context, args...) (results..., error).
 func newHandler(rm reflect.Method) (erased, error) {

@@ -404,7 +404,7 @@ func (cl *cluster) metaOf(from transport.Link, msg *frame.Message, c *cell) *met
 	in := &incoming{meta: head}
 	m := &in.meta
 	if msg.Call != 0 {
-		in.reply = remoteReply{cl: cl, link: from, call: msg.Call, target: c}
+		in.reply = remoteReply{cl: cl, link: from, call: msg.Call, target: c, forClient: msg.Client}
 		m.remote = &in.reply
 		if msg.Budget != 0 {
 			m.deadline = cl.node.now() + int64(time.Duration(msg.Budget)*time.Millisecond)

@@ -366,6 +366,8 @@ type remoteReply struct {
 	call   uint64
 	target *cell
 	slot   *overload.Limiter // limiter in which the call holds a slot, or nil
+	// forClient: the caller is a gateway.
+	forClient bool
 }
 
 // leave releases the limiter slot that the call holds.
@@ -431,10 +433,12 @@ func (r *remoteReply) sendOnce(p *frame.Reply, m erased, result pointer, cause e
 	w := r.cl.buffer()
 	defer r.cl.done(w)
 	b := p.AppendHead(w.b[:0])
-	switch p.Status {
-	case frame.ReplyOK:
+	switch {
+	case p.Status == frame.ReplyOK && r.forClient:
+		b, err = encodeClientReply(b, m, result)
+	case p.Status == frame.ReplyOK:
 		b, err = m.encodeReply(b, result)
-	case frame.ReplyFailed, frame.ReplyRefused:
+	case p.Status == frame.ReplyFailed, p.Status == frame.ReplyRefused:
 		b = appendError(b, cause)
 	}
 	if err = r.cl.finish(w, b, err); err != nil {

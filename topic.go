@@ -517,7 +517,7 @@ func (t *clusterTopics) publish(topic string, message reflect.Value, trace *Trac
 	if len(b) > t.cl.node.cfg.MaxMessageBytes {
 		return 0, fmt.Errorf("publish %q: %w: %d bytes", topic, ErrTooLarge, len(b))
 	}
-	if err := checkValue(codec, b[header:]); err != nil {
+	if err := checkTopicMessage(codec, message, b[header:]); err != nil {
 		return 0, fmt.Errorf("publish %q: %w", topic, err)
 	}
 	var first error

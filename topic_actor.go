@@ -73,7 +73,7 @@ func (t ActorTopic[M]) Subscribe(subscriber ActorHolder, owner Ref, fn func(ctx 
 func (t ActorTopic[M]) Publish(owner ActorHolder, message M) error {
 	c, codec, err := t.prepare(owner)
 	if err == nil {
-		err = c.publishOwn(string(t), codec, codec.Append(nil, reflect.ValueOf(&message).Elem()))
+		err = c.publishOwn(string(t), codec, reflect.ValueOf(&message).Elem())
 	}
 	if err != nil {
 		return fmt.Errorf("publish %.255q: %w", string(t), err)
@@ -266,7 +266,7 @@ func (t *actorTopics) control(to Ref, m topicControl) {
 }
 
 // publishOwn sends an encoded message to the subscribers of one of c's topics.
-func (c *cell) publishOwn(topic string, codec *wire.Codec, body []byte) error {
+func (c *cell) publishOwn(topic string, codec *wire.Codec, message reflect.Value) error {
 	n, t, owner := c.kind.node, c.topics(), c.ref()
 	if err := c.kind.checkTopicOwner(); err != nil {
 		return err
@@ -274,10 +274,11 @@ func (c *cell) publishOwn(topic string, codec *wire.Codec, body []byte) error {
 	if err := n.admit(true); err != nil {
 		return err
 	}
+	body := codec.Append(nil, message)
 	if len(body) > n.cfg.MaxMessageBytes {
 		return fmt.Errorf("%w: %d bytes, Config.MaxMessageBytes is %d", ErrTooLarge, len(body), n.cfg.MaxMessageBytes)
 	}
-	if err := checkValue(codec, body); err != nil {
+	if err := checkTopicMessage(codec, message, body); err != nil {
 		return err
 	}
 	var trace *TraceContext

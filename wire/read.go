@@ -130,6 +130,15 @@ func StringAt(b []byte, i int) (string, int) {
 	return string(raw), next
 }
 
+// TextAt is StringAt for a client, which shows U+FFFD in place of invalid UTF-8.
+func TextAt(b []byte, i int) (string, int) {
+	raw, next := BytesAt(b, i)
+	if !utf8.Valid(raw) {
+		return strings.ToValidUTF8(string(raw), "\uFFFD"), next
+	}
+	return string(raw), next
+}
+
 // CloneAt is BytesAt for a copy of the bytes; nil if there are none.
 func CloneAt(b []byte, i int) ([]byte, int) {
 	raw, next := BytesAt(b, i)
@@ -310,6 +319,18 @@ func fixedAt(b []byte, i int, tag uint64, size int) ([]byte, int) {
 // follow.
 func Strings[S ~[]E, E ~string](s S, b []byte, i int, tag uint64) (S, int) {
 	v, next := StringAt(b, i)
+	if next < 0 {
+		return s, next
+	}
+	if len(s) == cap(s) {
+		s = slices.Grow(s, 1+CountFields(b[next:], tag))
+	}
+	return append(s, E(v)), next
+}
+
+// Texts is Strings with TextAt.
+func Texts[S ~[]E, E ~string](s S, b []byte, i int, tag uint64) (S, int) {
+	v, next := TextAt(b, i)
 	if next < 0 {
 		return s, next
 	}

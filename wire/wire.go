@@ -8,8 +8,8 @@
 //
 //   - Appending cannot fail. A value without an encoding (invalid UTF-8, a cyclic value, a
 //     proto.Message that does not marshal) is written in a form that every decoder refuses; see
-//     AppendRefused. The sender gets the receiver's error. The value never silently becomes
-//     zero.
+//     AppendRefused. The sender gets an error. The value never silently becomes zero. Only
+//     clients accept invalid UTF-8, as U+FFFD.
 //   - Parsing never panics and never keeps a reference to the input. It allocates at most the
 //     size of the decoded elements. Each element takes at least one byte (a scalar) or two
 //     bytes (all others) of input.

@@ -39,6 +39,9 @@ func MarshalSeparately(value any) (data []byte, forms string, err error) {
 	if err == nil && !all.isNonstandard { // consumers get exactly the bytes of encoding/json
 		data, err = json.Marshal(value)
 	}
+	if err == nil {
+		err = checkDepth(data)
+	}
 	if err != nil || all.Types == nil {
 		return data, "", err
 	}
@@ -78,9 +81,21 @@ func Marshal(value any) (data []byte, err error) {
 		data, err = json.Marshal(value)
 	}
 	if isNonFinite(err) {
-		return encoder{namesFloats: true}.value(copyOf(v))
+		data, err = encoder{namesFloats: true}.value(copyOf(v))
 	}
-	return data, err
+	if err != nil {
+		return nil, err
+	}
+	return data, checkDepth(data)
+}
+
+// checkDepth fails for JSON that encoding/json writes, but cannot read.
+func checkDepth(data []byte) error {
+	const maxDepth = 10_000
+	if len(data) > 2*maxDepth && !json.Valid(data) {
+		return fmt.Errorf("the value has more than %d levels", maxDepth)
+	}
+	return nil
 }
 
 // Unmarshal decodes data into the zero value that target points to. It ignores unknown members.

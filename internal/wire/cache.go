@@ -30,7 +30,8 @@ type Codec struct {
 	plan *message
 	// bare is set when typ is not an ordinary struct: the message has it as
 	// its only field, number 1, as in google.protobuf.Int64Value.
-	bare bool
+	bare   bool
+	screen *screen
 
 	// HasWrapper is true if the type contains a struct that embeds a proto message.
 	HasWrapper bool
@@ -59,6 +60,7 @@ func (c *Cache) For(t reflect.Type) (*Codec, error) {
 	if err != nil {
 		return nil, err
 	}
+	codec.screen = make(screens).of(t)
 	if c.messages == nil {
 		c.messages = make(map[reflect.Type]*message)
 	}
