@@ -10,9 +10,11 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/internal/protomsg"
 	"google.golang.org/protobuf/proto"
 )
 
@@ -51,13 +53,18 @@ func (ids MessageIDs) Push(from troupe.Caller, to interface {
 }
 
 // Encode returns m as a push that only attached clients receive, for Multicast, Gate.Broadcast, a Batch or a volatile push.
-// It fails if m has no ID, cannot be encoded, or exceeds MaxPushBytes.
+// It fails if m has no ID, cannot be encoded, or exceeds MaxPushBytes. U+FFFD replaces invalid UTF-8.
 func (ids MessageIDs) Encode(m proto.Message) (Push, error) {
 	id, ok := ids(m)
 	if !ok {
 		return Push{}, fmt.Errorf("gate: message %T has no ID", m)
 	}
 	data, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(newEnvelope(id, proto.Size(m)), m)
+	if err != nil {
+		valid := proto.Clone(m)
+		protomsg.ReplaceStrings(valid, func(s string) string { return strings.ToValidUTF8(s, "\uFFFD") })
+		data, err = proto.MarshalOptions{}.MarshalAppend(newEnvelope(id, proto.Size(valid)), valid)
+	}
 	if err != nil {
 		return Push{}, fmt.Errorf("gate: message %T: %w", m, err)
 	}

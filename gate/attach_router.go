@@ -132,6 +132,9 @@ func (r *Router[P]) Dispatch(ctx context.Context, player P, client *Presence, f 
 			return err
 		}
 		encoded, err := r.ids.Encode(reply)
+		if err != nil && route.atomic { // the error rolls the handler back
+			return fmt.Errorf("%w: %w", troupe.ErrNotCommitted, err)
+		}
 		response = encoded.Data
 		return err
 	}

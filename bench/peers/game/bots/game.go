@@ -442,7 +442,7 @@ func troupeParseEntry(b []byte, m *Entry, depth int) error {
 		i = next
 		switch tag {
 		case 0xa: // Player
-			m.Player, i = wire.StringAt(b, i)
+			m.Player, i = wire.TextAt(b, i)
 		case 0x10: // Score
 			m.Score = int64(v)
 		default:
@@ -489,7 +489,7 @@ func troupeParsePing(b []byte, m *Ping, depth int) error {
 		case 0x1d: // Y
 			m.Y, i = wire.Float32At(b, i)
 		case 0x22: // Text
-			m.Text, i = wire.StringAt(b, i)
+			m.Text, i = wire.TextAt(b, i)
 		default:
 			i = wire.SkipAt(b, i, tag, 4)
 		}

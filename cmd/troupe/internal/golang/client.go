@@ -24,7 +24,7 @@ func Client(p *model.Package) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	e := &emitter{im: im}
+	e := &emitter{im: im, isClient: true}
 	var body bytes.Buffer
 	for _, k := range p.Kinds {
 		if err := tmpl.ExecuteTemplate(&body, "client.go.tmpl", newKindView(e, k, ctx, client, true)); err != nil {

@@ -24,6 +24,16 @@ type emitter struct {
 	out bytes.Buffer
 	// codecSuffix keeps the codecs of two generated files in one package apart.
 	codecSuffix string
+	// isClient makes the parsers replace invalid UTF-8, as those of the other languages do.
+	isClient bool
+}
+
+// stringReader returns the stem of the functions of package wire that read strings.
+func (e *emitter) stringReader() string {
+	if e.isClient {
+		return "Text"
+	}
+	return "String"
 }
 
 // codec returns the name of the function that does verb, "Append" or "Parse", with the struct m.

@@ -118,7 +118,7 @@ func (e *emitter) numbers(v *model.Value, expr string) string {
 
 func (e *emitter) parseListElement(f *model.Field, expr string, t target) {
 	if f.Elem.Kind == model.String {
-		e.p("%s, i = %s(%s, b, i, tag)", expr, e.wire("Strings"), expr)
+		e.p("%s, i = %s(%s, b, i, tag)", expr, e.wire(e.stringReader()+"s"), expr)
 		return
 	}
 	// What lies behind the end of a list is zero: a list never gets shorter.
@@ -136,7 +136,7 @@ func (e *emitter) parseElement(v *model.Value, expr string, t target) {
 	case model.Bool, model.Int, model.Uint, model.ZigZag, model.FixedInt, model.FixedUint, model.Float:
 		e.parseNumber(v, expr)
 	case model.String:
-		e.read(v.Type, "string", expr, "StringAt")
+		e.read(v.Type, "string", expr, e.stringReader()+"At")
 	case model.Bytes:
 		e.p("%s, i = %s(b, i)", expr, e.wire("CloneAt"))
 	case model.ByteArray:

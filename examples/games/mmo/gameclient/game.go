@@ -774,7 +774,7 @@ func playerGuildMembersParseReply(b []byte, m *playerGuildMembersReply) error {
 		i = next
 		switch tag {
 		case 0xa: // R0
-			m.R0, i = wire.Strings(m.R0, b, i, tag)
+			m.R0, i = wire.Texts(m.R0, b, i, tag)
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}
@@ -1050,13 +1050,13 @@ func troupeParseLetter(b []byte, m *Letter, depth int) error {
 		case 0x8: // ID
 			m.ID = int64(v)
 		case 0x12: // From
-			m.From, i = wire.StringAt(b, i)
+			m.From, i = wire.TextAt(b, i)
 		case 0x18: // To
 			m.To = int64(v)
 		case 0x22: // Subject
-			m.Subject, i = wire.StringAt(b, i)
+			m.Subject, i = wire.TextAt(b, i)
 		case 0x2a: // Text
-			m.Text, i = wire.StringAt(b, i)
+			m.Text, i = wire.TextAt(b, i)
 		case 0x30: // Gold
 			m.Gold = int64(v)
 		case 0x38: // Item
@@ -1114,13 +1114,13 @@ func troupeParsePlace(b []byte, m *Place, depth int) error {
 		i = next
 		switch tag {
 		case 0xa: // PlayerNode
-			m.PlayerNode, i = wire.StringAt(b, i)
+			m.PlayerNode, i = wire.TextAt(b, i)
 		case 0x10: // Zone
 			m.Zone = int64(v)
 		case 0x1a: // ZoneName
-			m.ZoneName, i = wire.StringAt(b, i)
+			m.ZoneName, i = wire.TextAt(b, i)
 		case 0x22: // ZoneNode
-			m.ZoneNode, i = wire.StringAt(b, i)
+			m.ZoneNode, i = wire.TextAt(b, i)
 		case 0x2a, 0x28: // Neighbours
 			m.Neighbours, i = wire.Numbers(m.Neighbours, b, i, tag, v)
 		default:
@@ -1265,7 +1265,7 @@ func troupeParseSelf(b []byte, m *Self, depth int) error {
 		case 0x8: // ID
 			m.ID = int64(v)
 		case 0x12: // Name
-			m.Name, i = wire.StringAt(b, i)
+			m.Name, i = wire.TextAt(b, i)
 		case 0x18: // Look
 			m.Look = int32(v)
 			if uint64(m.Look) != v {
@@ -1299,7 +1299,7 @@ func troupeParseSelf(b []byte, m *Self, depth int) error {
 		case 0x65: // Y
 			m.Y, i = wire.Float32At(b, i)
 		case 0x6a: // Guild
-			m.Guild, i = wire.StringAt(b, i)
+			m.Guild, i = wire.TextAt(b, i)
 		case 0x72: // Bag
 			n := len(m.Bag)
 			if n == cap(m.Bag) {
@@ -1313,7 +1313,7 @@ func troupeParseSelf(b []byte, m *Self, depth int) error {
 				}
 			}
 		case 0x7a: // Node
-			m.Node, i = wire.StringAt(b, i)
+			m.Node, i = wire.TextAt(b, i)
 		default:
 			i = wire.SkipAt(b, i, tag, 15)
 		}
@@ -1392,7 +1392,7 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 		case 0x8: // ID
 			m.ID = int64(v)
 		case 0x12: // Name
-			m.Name, i = wire.StringAt(b, i)
+			m.Name, i = wire.TextAt(b, i)
 		case 0x18: // Level
 			m.Level = int32(v)
 			if uint64(m.Level) != v {
@@ -1401,7 +1401,7 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 		case 0x20: // XP
 			m.XP = int64(v)
 		case 0x2a: // Guild
-			m.Guild, i = wire.StringAt(b, i)
+			m.Guild, i = wire.TextAt(b, i)
 		default:
 			i = wire.SkipAt(b, i, tag, 5)
 		}
@@ -1454,9 +1454,9 @@ func troupeParseWare(b []byte, m *Ware, depth int) error {
 				i = wire.BadRange
 			}
 		case 0x12: // Name
-			m.Name, i = wire.StringAt(b, i)
+			m.Name, i = wire.TextAt(b, i)
 		case 0x1a: // Icon
-			m.Icon, i = wire.StringAt(b, i)
+			m.Icon, i = wire.TextAt(b, i)
 		case 0x20: // Price
 			m.Price = int64(v)
 		case 0x28: // Heal

@@ -182,7 +182,7 @@ func troupeParseSum(b []byte, m *Sum, depth int) error {
 		case 0x8: // Total
 			m.Total = int64(v)
 		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
+			m.Node, i = wire.TextAt(b, i)
 		default:
 			i = wire.SkipAt(b, i, tag, 2)
 		}

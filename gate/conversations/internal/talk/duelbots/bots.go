@@ -400,7 +400,7 @@ func duelSayParseReply(b []byte, m *duelSayReply) error {
 		i = next
 		switch tag {
 		case 0xa: // R0
-			m.R0, i = wire.StringAt(b, i)
+			m.R0, i = wire.TextAt(b, i)
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}
@@ -452,7 +452,7 @@ func duelistCreatePartyParseReply(b []byte, m *duelistCreatePartyReply) error {
 		i = next
 		switch tag {
 		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
+			m.Code, i = wire.TextAt(b, i)
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}

@@ -735,7 +735,7 @@ func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
 		i = next
 		switch tag {
 		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
+			m.Code, i = wire.TextAt(b, i)
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}
@@ -1025,9 +1025,9 @@ func troupeParseListing(b []byte, m *Listing, depth int) error {
 		i = next
 		switch tag {
 		case 0xa: // Key
-			m.Key, i = wire.StringAt(b, i)
+			m.Key, i = wire.TextAt(b, i)
 		case 0x12: // Label
-			m.Label, i = wire.StringAt(b, i)
+			m.Label, i = wire.TextAt(b, i)
 		case 0x18: // Players
 			m.Players = int32(v)
 			if uint64(m.Players) != v {

@@ -419,7 +419,7 @@ func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
 		i = next
 		switch tag {
 		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
+			m.Code, i = wire.TextAt(b, i)
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}

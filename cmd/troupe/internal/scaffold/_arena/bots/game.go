@@ -405,7 +405,7 @@ func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
 		i = next
 		switch tag {
 		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
+			m.Code, i = wire.TextAt(b, i)
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}
@@ -507,7 +507,7 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 		i = next
 		switch tag {
 		case 0xa: // Name
-			m.Name, i = wire.StringAt(b, i)
+			m.Name, i = wire.TextAt(b, i)
 		case 0x10: // Coins
 			m.Coins = int64(v)
 		default:
