@@ -244,6 +244,9 @@ func (a *Accounts) erasePlayer(ctx context.Context, player troupe.Ref) error {
 	if gates, ok := troupe.Service[private.Gates](a.node); ok {
 		gates.CloseInterrupted(ctx, player) // a later event could create the document again
 	}
+	if err := a.eraseEntries(ctx, player); err != nil { // so could a reward
+		return err
+	}
 	err := a.node.Call(ctx, player, wakeup.EraseMethod, nil)
 	if errors.Is(err, troupe.ErrUnknownMethod) { // the player is on an older node
 		err = a.node.Call(ctx, player, wakeup.EraseHandler, nil)
@@ -258,11 +261,17 @@ func (a *Accounts) erasePlayer(ctx context.Context, player troupe.Ref) error {
 	for field := range left {
 		return fmt.Errorf("the handler Erase of %v has not deleted the document in its field %s", player, field)
 	}
-	if boards, ok := server.Shared[leaderboards](a.server); ok {
-		if err := boards.EraseEntries(ctx, player); err != nil {
-			return err
-		}
+	if err := a.eraseEntries(ctx, player); err != nil { // the player may have submitted a score until its erasure
+		return err
 	}
 	_, err = history.Erase(ctx, a.db, player)
 	return err
+}
+
+func (a *Accounts) eraseEntries(ctx context.Context, player troupe.Ref) error {
+	boards, ok := server.Shared[leaderboards](a.server)
+	if !ok {
+		return nil
+	}
+	return boards.EraseEntries(ctx, player)
 }

@@ -125,9 +125,19 @@ func (v *service) visitBoard(ctx context.Context, board Board, seasons []Season,
 	return nil
 }
 
-// EraseEntries is Erase for package account, which finds the service with server.Shared.
+// EraseEntries is Erase for package account, which finds the service with server.Shared. It also waits
+// for the payments that may activate the player. Erase cannot, because its caller may be that player.
 func (v *service) EraseEntries(ctx context.Context, player troupe.Ref) error {
-	return Erase(ctx, v.node, player)
+	return eachSeason(ctx, v.node, player, func(ctx context.Context, from troupe.Caller, s Season) error {
+		if _, err := s.Remove(ctx, from, player); err != nil {
+			return err
+		}
+		_, err := call(ctx, from, s.Board, stoppedMethod, struct{}{})
+		if errors.Is(err, troupe.ErrUnknownMethod) { // Mixed clusters: the board is on a node of c1eded0f
+			return nil
+		}
+		return err
+	})
 }
 
 // ExportEntries is Export for package account.

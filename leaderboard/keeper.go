@@ -35,10 +35,12 @@ type keeper struct {
 	progress *progress
 	waiter   troupe.Ref
 
-	paying, purging bool               // a background task is running
-	purged          []private.RowWrite // for the next commit
-	backfilled      uint32             // the next slot of the season before head.IndexedFrom
-	pausedUntil     time.Time          // of background tasks, after a failed read, or while a node stops
+	paying, purging bool // a background task is running
+	// paysWithdrawn: the running payment has read its winners before an entry was withdrawn.
+	paysWithdrawn bool
+	purged        []private.RowWrite // for the next commit
+	backfilled    uint32             // the next slot of the season before head.IndexedFrom
+	pausedUntil   time.Time          // of background tasks, after a failed read, or while a node stops
 
 	used  time.Time // of the game's last request
 	timer troupe.Timer

@@ -129,11 +129,12 @@ var (
 	endMethod         = method(12, "EndSeason", (*keeper).endSeason, "season")
 	deleteBoardMethod = method(13, "DeleteBoard", (*keeper).deleteBoard)
 	deletedMethod     = method(14, "Deleted", (*keeper).checkDeleted)
+	stoppedMethod     = method(15, "PaymentStopped", (*keeper).checkPaymentStopped)
 )
 
 var methods = []troupe.AnyMethod{
 	submitMethod, pageMethod, rankMethod, ranksMethod, seasonsMethod, deleteMethod, wakeMethod, paidMethod,
-	rewardedMethod, scrubbedMethod, labelMethod, endMethod, deleteBoardMethod, deletedMethod,
+	rewardedMethod, scrubbedMethod, labelMethod, endMethod, deleteBoardMethod, deletedMethod, stoppedMethod,
 }
 
 // TroupeMethods implements troupe.Dispatcher.

@@ -114,7 +114,7 @@ func (k *keeper) run(p *payment) {
 		defer cancel()
 		return none, p.run(ctx)
 	}, func(_ struct{}, err error) {
-		k.paying = false
+		k.paying, k.paysWithdrawn = false, false
 		k.resume()
 		s := k.archive.Data.find(p.season.Number)
 		outdated := s == nil || !k.owes(s) || errors.Is(err, errPaid)
@@ -200,7 +200,17 @@ func (k *keeper) withdraw(t *table, slot uint32) error {
 		return fmt.Errorf("leaderboard: %d entries were removed from unpaid seasons of %s; more can follow when these are paid", total, k.board)
 	}
 	s.Withdrawn = append(s.Withdrawn, withdrawnEntry{r.player.ref(), r.score, r.order})
+	k.paysWithdrawn = k.paying
 	return nil
+}
+
+// checkPaymentStopped returns errLoading while a payment may still activate a withdrawn winner. Its transaction
+// cannot commit, but the activation would create an erased player again.
+func (k *keeper) checkPaymentStopped(context.Context, struct{}) (none struct{}, err error) {
+	if k.paysWithdrawn {
+		return none, errLoading
+	}
+	return none, nil
 }
 
 // restoreWithdrawn gives a table the ranks of its season's end, until the call of undo in the same turn.

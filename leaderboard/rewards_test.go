@@ -13,6 +13,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/leaderboard"
+	"github.com/troupe-go/troupe/server"
 )
 
 // rewardRank is a Rules.Reward for entries of wallets, which record the rank.
@@ -143,5 +144,33 @@ func TestRestartDuringPaymentIsNoFailure(t *testing.T) {
 			require.Equal(t, []int64{1}, s.rewardsOf(id))
 		}
 		require.NotContains(t, s.logged(), "rewards failed")
+	})
+}
+
+// A payment that has read its winners must not reach a player after the erasure of its entries has returned.
+func TestErasureOfEntriesWaitsForRunningPayment(t *testing.T) {
+	var reached atomic.Bool
+	rules := leaderboard.Rules{}
+	rules.Reward = func(from troupe.Caller, season leaderboard.Season, winner leaderboard.Entry) troupe.Step {
+		if winner.Rank == 2 && !reached.Load() {
+			time.Sleep(3 * time.Second)
+			reached.Store(true)
+		}
+		return rewardRank(from, season, winner)
+	}
+	runStandalone(t, rules, func(t *testing.T, s *standalone) {
+		s.rankWallets(3, "a")
+		require.NoError(t, board.EndSeason(t.Context(), s.Node(), 1))
+		time.Sleep(time.Second)
+		boards, ok := server.Shared[interface {
+			EraseEntries(ctx context.Context, player troupe.Ref) error
+		}](s.Server)
+		require.True(t, ok)
+		require.NoError(t, boards.EraseEntries(t.Context(), walletOf(2)))
+		require.True(t, reached.Load(), "the payment was still running")
+		time.Sleep(2 * time.Minute)
+		for id, want := range map[int][]int64{1: {1}, 2: nil, 3: {3}} {
+			require.Equal(t, want, s.rewardsOf(id))
+		}
 	})
 }
