@@ -51,6 +51,8 @@ type Guard struct {
 
 	limit, budget, reserve int64
 	sourcesAt              time.Time
+	// followsEnvironment makes GOMEMLIMIT a limit. It is false if the operator has stated another one.
+	followsEnvironment bool
 	// ownLimit is the limit of the runtime while the Guard may change it, and otherwise 0.
 	ownLimit int64
 	// unloadedIn is the number of collections after the last unloading, which the live heap does not show
@@ -90,6 +92,7 @@ func newGuard(root fs.FS, stated int64, unloader Unloader, ownsProcess bool, run
 		return nil
 	}
 	g := &Guard{root: root, sources: limits, runtime: runtime, unloader: unloader, started: make(chan reading, 1)}
+	g.followsEnvironment = stated == 0 && runtime.limitInEnvironment()
 	if ownsProcess && !runtime.limitInEnvironment() {
 		g.ownLimit = math.MaxInt64
 	}
@@ -121,6 +124,7 @@ func (g *Guard) Check(ctx context.Context) (status Status, pause time.Duration) 
 	select {
 	case m := <-g.started:
 		g.fixed.reset(m)
+		g.sourcesAt = time.Time{}
 	default:
 	}
 	m := g.runtime.read()
@@ -166,6 +170,11 @@ func (g *Guard) readSources(m reading) {
 		if budget := available - reserve; budget < g.budget {
 			g.limit, g.budget, g.reserve = limit, budget, reserve
 		}
+	}
+	// Fixed data that fills GOMEMLIMIT shows that the process can use more. Players must not be locked out then.
+	holdsFixedData := g.fixed.bytes <= m.limit-m.limit/10
+	if g.followsEnvironment && holdsFixedData && m.limit < g.budget {
+		g.limit, g.budget, g.reserve = m.limit, m.limit, 0
 	}
 }
 

@@ -181,6 +181,23 @@ func TestLimitOfTheUserStays(t *testing.T) {
 	})
 }
 
+func TestLimitInEnvironmentRefusesLogins(t *testing.T) {
+	const limit = 100 * mib
+	for fixed, isLimit := range map[int64]bool{0: true, limit: false} {
+		p := &process{environment: true, fixed: fixed, reading: reading{limit: limit}}
+		inContainer(t, p, true, func(t *testing.T, run func(time.Duration)) {
+			p.allocate(fixed)
+			p.collect()
+			p.guard.Started()
+			p.arrive(t, run, &p.online)
+			require.True(t, p.status.Full)
+			require.Greater(t, p.online, int64(limit/2))
+			require.Equal(t, isLimit, p.fixed+p.online < limit)
+			require.Equal(t, isLimit, p.status.Limit == limit)
+		})
+	}
+}
+
 func TestGuardAtRest(t *testing.T) {
 	p := &process{online: 20 * mib}
 	inContainer(t, p, true, func(t *testing.T, run func(time.Duration)) {
