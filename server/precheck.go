@@ -66,6 +66,9 @@ func (s *Server) checkSocket() error {
 	if path == "" || s.cfg.Offline {
 		return nil
 	}
+	if err := s.createSocketFolder(); err != nil {
+		return err
+	}
 	info, err := os.Lstat(path)
 	switch {
 	case err == nil && info.Mode()&fs.ModeSocket == 0:

@@ -48,6 +48,15 @@ func TestSuccessorChecksItsSocketBeforeItWaits(t *testing.T) {
 	deploy(t, withSocket("admin.sock")) // the predecessor's socket is no obstacle
 }
 
+func TestSocketInNewDataDirectory(t *testing.T) {
+	t.Parallel()
+	cfg := hostedGame(t, storetest.New())
+	cfg.DataDir = filepath.Join(shortDir(t), "data")
+	cfg.AdminSocket = filepath.Join(cfg.DataDir, "admin.sock")
+	require.Equal(t, "200 1", deploy(t, cfg).play())
+	require.FileExists(t, cfg.AdminSocket)
+}
+
 func TestSuccessorEndsWhenAGoroutineOfSetupFails(t *testing.T) {
 	t.Parallel()
 	db, fail, broken := storetest.New(), make(chan error, 1), errors.New("the shop's listener has failed")

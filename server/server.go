@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"sync"
@@ -289,10 +290,27 @@ func (s *Server) serveSocket() error {
 	if s.cfg.AdminSocket == "" || s.cfg.Offline {
 		return nil
 	}
-	if err := s.desk.ServeUnix(s.cfg.AdminSocket); err != nil {
+	err := s.createSocketFolder()
+	if err == nil {
+		err = s.desk.ServeUnix(s.cfg.AdminSocket)
+	}
+	if err != nil {
 		return fmt.Errorf("%w; check -admin-socket", err)
 	}
 	return nil
+}
+
+// createSocketFolder creates the data directory if the socket is in it. A server with a database may have no other use for it.
+func (s *Server) createSocketFolder() error {
+	folder, err := filepath.Abs(filepath.Dir(s.cfg.AdminSocket))
+	if err != nil {
+		return err
+	}
+	data, err := filepath.Abs(s.cfg.DataDir)
+	if err != nil || folder != data {
+		return err
+	}
+	return os.MkdirAll(folder, 0o700)
 }
 
 // withRemedy adds the flags to check to an error of Node.Start.
