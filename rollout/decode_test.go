@@ -4,6 +4,7 @@ package rollout_test
 
 import (
 	"encoding/binary"
+	"log/slog"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/rollout"
 )
 
@@ -46,6 +48,17 @@ func TestDecodeJSONReadsWhatEditorsSave(t *testing.T) {
 		require.NoError(t, err, name)
 		require.Equal(t, eventRules{Title: "双倍经验", MaxLevel: 60, Length: 48 * time.Hour, Omitted: 7}, rules, name)
 	}
+}
+
+func TestApplyWithoutDatabaseLogsNoError(t *testing.T) {
+	node, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
+	require.NoError(t, err)
+	set, err := rollout.Join(node, "rules")
+	require.NoError(t, err)
+	require.NoError(t, node.Start(t.Context()))
+	require.NoError(t, set.Apply(t.Context(), rules("a"), "", rollout.AtOnce()))
+	require.NoError(t, node.Stop(t.Context()))
+	require.Empty(t, node.Inspect().Faults())
 }
 
 func TestDecodeJSONNamesFileAndLine(t *testing.T) {

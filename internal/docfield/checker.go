@@ -34,9 +34,17 @@ type Checker struct {
 	scanReported syncmap.Map // has a Problem as its key
 }
 
+// MayBeUnloaded is embedded by an actor of the library that keeps its document in memory if the node has no database.
+type MayBeUnloaded struct{}
+
+func (MayBeUnloaded) mayBeUnloaded() {}
+
 // NewChecker returns the Checker for a pointer type, whose fields Of has returned.
 func NewChecker(actor reflect.Type, fields []Field) *Checker {
 	c := &Checker{actorBytes: actor.Elem().Size()}
+	if actor.Implements(reflect.TypeFor[interface{ mayBeUnloaded() }]()) {
+		return c
+	}
 	for _, f := range fields {
 		if f.Persistent {
 			c.probes = append(c.probes, probeOf(actor.Elem(), f))
