@@ -34,6 +34,9 @@ The server gets the environment variable TROUPE_DEV=1.
 
 const (
 	pollEvery = 100 * time.Millisecond
+	// While nothing changes, a pause is idleFactor times as long as a scan, so that a large workspace does not keep a CPU busy.
+	idleFactor   = 40
+	maxPollPause = 500 * time.Millisecond
 	// stopTimeout is longer than a server's default shutdown, which saves the actors.
 	stopTimeout = time.Minute
 	// maxRepeats bounds the further builds that one file causes, for generators whose output differs each time.
@@ -118,7 +121,12 @@ func (d *session) watch(ctx context.Context) {
 	_, _ = d.listPackages(ctx) // update reports the error
 	for {
 		// Two equal scans in a row, because an editor may save several files, each in several steps.
+		began := time.Now()
 		now := d.sources.scan()
+		pause := pollEvery
+		if maps.Equal(now, handled) {
+			pause = min(max(pollEvery, idleFactor*time.Since(began)), maxPollPause)
+		}
 		if maps.Equal(now, previous) && !maps.Equal(now, handled) {
 			var edited []string
 			if handled != nil {
@@ -136,7 +144,7 @@ func (d *session) watch(ctx context.Context) {
 			if d.forgetServer(); ctx.Err() == nil { // the terminal sends Ctrl-C to the server too
 				d.say("the server has stopped (%v); it starts again after the next change", state)
 			}
-		case <-time.After(pollEvery):
+		case <-time.After(pause):
 		}
 	}
 }
