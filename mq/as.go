@@ -38,13 +38,19 @@ type outside struct {
 	sent sync.Map
 }
 
-var errLater = errors.New("only actors can send for later")
+var (
+	errLater    = errors.New("only actors can send for later")
+	errNilQueue = fmt.Errorf("%w: the *Queue is nil: the server has no mq.Part, or it runs in troupetest, whose Cluster.Queue replaces it", ErrConfig)
+)
 
 // Post implements troupe.Postbox. Unlike an actor's outbox, it blocks until the
 // message is stored.
 func (o *outside) Post(l troupe.Letter) error {
 	if l.At > time.Now().UnixMicro() {
 		return fmt.Errorf("%w: %w", troupe.ErrNoOutbox, errLater)
+	}
+	if o.q == nil {
+		return errNilQueue
 	}
 	if o.role == "" || o.id == "" {
 		return fmt.Errorf("%w: As needs a role and an id", ErrConfig)

@@ -49,6 +49,9 @@ const (
 //
 // Work returns at once, and fails with ErrConfig only. The work ends with Stop.
 func Work[T any](q *Queue, group, name string, do func(ctx context.Context, event T) error) error {
+	if q == nil {
+		return errNilQueue
+	}
 	if err := checkGroup(group, name); err != nil {
 		return err
 	}
