@@ -47,7 +47,12 @@ func (db *DB) refillExcept(ctx context.Context, filled columnList) error {
 	if len(tables) == 0 {
 		return nil
 	}
-	if err := db.store.Migrate(ctx, tables); err != nil {
+	err := db.store.Migrate(ctx, tables)
+	if errors.Is(err, ErrData) {
+		return fmt.Errorf("orm: reindex: %w; if the type has not changed, that row is damaged: repair or delete it, and run reindex again. "+
+			"The command check-documents lists all such rows", err)
+	}
+	if err != nil {
 		return fmt.Errorf("orm: reindex: %w", err)
 	}
 	return nil
