@@ -196,13 +196,25 @@ func (c *documentChecker) inspectStruct(p *shadow.Plan, value []byte, at valuePl
 		case at.strict:
 			c.record(inner.path, true, fmt.Sprintf("%s has no such field, so the upgrade fails; add the field, or declare it with removed=", p.Type))
 		case !isZeroJSON(member.Value):
-			_, outbox := findOutbox(member.Value) // this build would neither send nor receive its messages
+			if _, outbox := findOutbox(member.Value); hasPendingWork(outbox) {
+				c.record(inner.path, false, fmt.Sprintf(
+					"%s has no Outbox, so this build would not send the pending messages and reminders; wait for their delivery, or keep the field", p.Type))
+				continue
+			}
 			c.add(CheckProblem{
-				Field: inner.path, Preserved: outbox == nil,
+				Field: inner.path, Preserved: true,
 				Cause: fmt.Sprintf("%s has no such field; declare a rename with was=, or a removal with removed=", p.Type),
 			})
 		}
 	}
+}
+
+// hasPendingWork reports whether an encoded Outbox needs a build that knows it. An idle Outbox has only offsets
+// and receipts, which a build without the field preserves like any unknown member.
+func hasPendingWork(outbox []byte) bool {
+	return slices.ContainsFunc(codec.Members(outbox), func(member codec.Part) bool {
+		return (member.Name == "Due" || member.Name == "Out") && !isZeroJSON(member.Value)
+	})
 }
 
 // describe returns a description of a value for a report. It omits players' texts and secrets.

@@ -79,3 +79,20 @@ func TestCheckPendingMessages(t *testing.T) {
 	put(game("").Documents[0], "counter/3", "")
 	requireTyped(t, dir, "check-documents -db copy.db -rollback", 1, "counter.Outbox: 1 document would leave a value behind")
 }
+
+func TestCheckRollbackOfTheFirstOutbox(t *testing.T) {
+	dir := t.TempDir()
+	put := func(due int, letters string) {
+		store, err := bolt.Open(filepath.Join(dir, "copy.db"), bolt.Options{})
+		require.NoError(t, err)
+		doc := fmt.Sprintf(`{"N":0,"Outbox":{"Due":%d,"Sent":1,"SentAt":1,"Last":{},"In":{},"Out":[%s]}}`, due, letters)
+		require.NoError(t, jobtest.Put(t.Context(), store, game("").Documents[0], map[string]string{fmt.Sprint("counter/", due+1): doc}))
+		require.NoError(t, store.Close())
+	}
+	put(0, "")
+	requireTyped(t, dir, "check-documents -db copy.db -rollback", 0, "counter.Outbox: unknown to this build, and preserved in 1 document")
+	requireTyped(t, dir, "check-documents -db copy.db", 1, "counter.Outbox: 1 document would leave a value behind")
+
+	put(1, `{"Number":1,"Method":"sale"}`)
+	requireTyped(t, dir, "check-documents -db copy.db -rollback", 1, "this build would not send the pending messages and reminders")
+}
