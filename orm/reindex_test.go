@@ -84,3 +84,21 @@ func TestSuccessorFillsOnlyChangedTables(t *testing.T) {
 	startReleased("guild ix_size\n")
 	require.Len(t, start(level), 3, "the predecessor's indexes are unknown")
 }
+
+func TestReindexAdvisesOnADamagedRow(t *testing.T) {
+	type hero struct {
+		Level int64 `orm:"index"`
+	}
+	store := &refillStore{Shared: storetest.New()}
+	db, err := orm.Open(t.Context(), store, orm.Config{Types: []*orm.Type{orm.Document[hero]("hero")}})
+	require.NoError(t, err)
+	defer db.Close(t.Context())
+
+	store.err = orm.ErrData
+	err = db.Reindex(t.Context())
+	require.ErrorIs(t, err, orm.ErrData)
+	require.ErrorContains(t, err, "repair or delete it")
+
+	store.err = context.Canceled
+	require.EqualError(t, db.Reindex(t.Context()), "orm: reindex: context canceled")
+}

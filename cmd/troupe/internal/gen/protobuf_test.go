@@ -116,3 +116,21 @@ func TestRoomWithMessages(t *testing.T) {
 	w.mustGen(".")
 	w.goTest(".")
 }
+
+func TestLockRefusesAnotherDefault(t *testing.T) {
+	long(t)
+	t.Parallel()
+	w := newWorkspace(t, nil)
+	w.write("game.go", questHeader+`import "example.com/game/pb"
+type Hero struct { troupe.Actor; doc orm.Doc[Sheet] }
+type Sheet struct { Worn *pb.Item }`)
+	w.useMessages("nextpb")
+	w.mustGen(".")
+
+	w.useMessages("nextpb", "def=smith", "def=elf")
+	w.refused(`changed its default from "smith" to "elf"`, ".")
+
+	const plain, fine = "Grade_PLAIN Grade = 0", "Grade_FINE  Grade = 1"
+	w.useMessages("nextpb", plain, fine, fine, plain)
+	w.refused(`changed its default from "" to "1"`, ".")
+}
