@@ -304,7 +304,19 @@ func DeliverLetters(ctx context.Context, from Caller, to Ref, letters []Arrival)
 	if len(letters) > 0 && letters[0].Partitions != 0 {
 		m = takePartitionMethod
 	}
-	return Invoke(ctx, HandleOf(from, to), m, takeArgs{letters})
+	h := HandleOf(from, to)
+	if cut := h.kind.firstCreating(letters); cut > 0 {
+		taken, err := Invoke(ctx, h, m, takeArgs{letters[:cut]})
+		if err != nil || taken.Failed != "" {
+			return taken, err
+		}
+		rest, err := Invoke(ctx, h, m, takeArgs{letters[cut:]})
+		if rest.Done.Less(taken.Done) {
+			rest.Done = taken.Done
+		}
+		return rest, err
+	}
+	return Invoke(ctx, h, m, takeArgs{letters})
 }
 
 type takeArgs struct {

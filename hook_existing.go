@@ -62,3 +62,18 @@ func (k *kind) needsStored(method string) bool {
 	m, known := k.byName[method]
 	return known && m.Info().Existing
 }
+
+// firstCreating returns the index of the first message that may create its receiver behind one that must not, or 0.
+// It needs an activation of its own, or the earlier message would find the starting values of OnActivate. k may be nil.
+func (k *kind) firstCreating(letters []Arrival) int {
+	followsExisting := false
+	for i := 0; k != nil && i < len(letters); i++ {
+		switch l := &letters[i]; {
+		case k.needsStored(l.Method):
+			followsExisting = true
+		case followsExisting && !l.Skip && !l.Self:
+			return i
+		}
+	}
+	return 0
+}

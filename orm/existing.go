@@ -59,6 +59,10 @@ func (u *unit) BeginFallback() {
 
 // EndFallback implements wakeup.Existence.
 func (u *unit) EndFallback() {
+	if slices.ContainsFunc(u.docs, func(b *binding) bool { return b.key == u.key && b.storesOwner() }) {
+		u.db.log.Error("orm: a fallback changed a document, which creates its actor", "actor", u.key,
+			"remedy", "in the handler after //troupe:existing else, only send messages")
+	}
 	m := u.mail
 	if m == nil {
 		return

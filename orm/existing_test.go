@@ -73,7 +73,13 @@ var (
 		return troupe.PostDurable(donorOf(d, gift.From), donorRefund, time.Time{}, *gift)
 	})
 	donorBroken = existingMethod("Broken", 3, func(*donor, *donation) error { return errors.New("broken") })
-	donorRun    = &troupe.Method[donorScript, struct{}]{
+	donorErase  = &troupe.Method[donation, struct{}]{
+		MethodInfo: troupe.MethodInfo{Name: "Erase", Number: 5, Durable: true},
+		Invoke: func(ctx context.Context, self any, _ *donation, _ *struct{}) error {
+			return self.(*donor).doc.Delete(ctx)
+		},
+	}
+	donorRun = &troupe.Method[donorScript, struct{}]{
 		MethodInfo: troupe.MethodInfo{Name: "Run", Number: 4},
 		Invoke: func(ctx context.Context, self any, args *donorScript, _ *struct{}) error {
 			return args.Run(ctx, self.(*donor))
@@ -86,7 +92,7 @@ type donorScript struct {
 }
 
 func (*donor) TroupeMethods() []troupe.AnyMethod {
-	return []troupe.AnyMethod{donorRefund, donorGift, donorBroken, donorRun}
+	return []troupe.AnyMethod{donorRefund, donorGift, donorBroken, donorRun, donorErase}
 }
 
 func donorOf(from troupe.Caller, id int64) troupe.Handle {
@@ -210,6 +216,33 @@ func TestFailedFallbackIsDeadLetterAndCreatesNoActor(t *testing.T) {
 		time.Sleep(time.Hour)
 		require.Len(t, w.queue.Dead(), 1)
 		require.Equal(t, map[int64]int64{1: startingGold - 1}, w.stored())
+	})
+}
+
+func TestLaterMessageOfBatchCreatesNoReceiverForEarlierOnes(t *testing.T) {
+	withDonors(t, func(t *testing.T, w *donors) {
+		require.NoError(t, w.run(1, func(ctx context.Context, d *donor) error {
+			for _, m := range []*troupe.Method[donation, struct{}]{donorGift, donorGift, donorErase} {
+				require.NoError(t, troupe.PostDurable(donorOf(d, 2), m, time.Time{}, donation{From: 1, Gold: 1}))
+			}
+			d.doc.Data.Gold -= 2
+			return d.doc.Save(ctx)
+		}))
+		time.Sleep(10 * time.Minute)
+		require.Equal(t, map[int64]int64{1: startingGold}, w.stored())
+	})
+}
+
+func TestRefundInTheMicrosecondOfTheLastMessage(t *testing.T) {
+	withDonors(t, func(t *testing.T, w *donors) {
+		w.activate(1)
+		require.NoError(t, w.run(2, func(ctx context.Context, d *donor) error {
+			return errors.Join(troupe.PostDurable(donorOf(d, 1), donorRefund, time.Time{}, donation{}), d.doc.Delete(ctx))
+		}))
+		synctest.Wait()
+		require.NoError(t, w.give(1, 2, donorGift, ""))
+		time.Sleep(10 * time.Minute)
+		require.Equal(t, map[int64]int64{1: startingGold}, w.stored())
 	})
 }
 

@@ -412,6 +412,9 @@ func (m *mailer) remove() {
 		m.put(nil)
 		return
 	}
+	if m.keepUntil == 0 && m.box.SentAt >= time.Now().UnixMicro() {
+		m.expectDelivery() // the broker tells the messages of a new outbox from the old ones only by their later time
+	}
 	if m.keepUntil != 0 {
 		if int64(m.box.Due) != m.keepUntil {
 			m.put(nil)
