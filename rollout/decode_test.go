@@ -69,6 +69,7 @@ func TestDecodeJSONNamesFileAndLine(t *testing.T) {
 		"{\"MaxLevel\": null}":                   "rules.json:1: MaxLevel: null is not a value",
 		"{\"Drops\": [{},\n{\"Wieght\": 1}]}":    `rules.json:2: Drops: element 2: unknown member "Wieght"`,
 		"{\n\"MaxLevel\": 1\n\"Title\": \"\"}":   "rules.json:3: invalid JSON",
+		"{\"Length\": 30}":                       "rules.json:1: Length: ",
 		"{}\n{}":                                 "rules.json:2: invalid JSON",
 		"{\n\"MaxLevel\": 1":                     "rules.json:2: invalid JSON",
 		"":                                       "rules.json",

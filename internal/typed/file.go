@@ -15,7 +15,7 @@ func File(dst reflect.Value, data []byte) (line int, err error) {
 	if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(data, new(json.RawMessage))); ok {
 		return lineAt(data, syntax.Offset), fmt.Errorf("invalid JSON: %w", syntax)
 	}
-	d := &decoder{json.NewDecoder(bytes.NewReader(data)), data, true}
+	d := &decoder{json.NewDecoder(bytes.NewReader(data)), data, true, true}
 	if err := d.value(dst, 0); err != nil {
 		return lineAt(data, d.InputOffset()), err
 	}

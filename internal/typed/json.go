@@ -58,6 +58,7 @@ type decoder struct {
 	*json.Decoder
 	data   []byte
 	person bool // the text was typed
+	isFile bool // a duration needs its unit
 }
 
 func newDecoder(data []byte, person bool) (*decoder, error) {
@@ -71,7 +72,7 @@ func newDecoder(data []byte, person bool) (*decoder, error) {
 		}
 		return nil, fmt.Errorf("invalid JSON at byte %d; names and strings need double quotes", syntax.Offset)
 	}
-	return &decoder{json.NewDecoder(bytes.NewReader(data)), data, person}, nil
+	return &decoder{json.NewDecoder(bytes.NewReader(data)), data, person, false}, nil
 }
 
 func decode(dst reflect.Value, data []byte, person bool) error {
@@ -90,7 +91,7 @@ func (d *decoder) rest() []byte { return bytes.TrimLeft(d.data[d.InputOffset():]
 
 // over returns a decoder that reads a result of raw again.
 func (d *decoder) over(raw []byte) *decoder {
-	return &decoder{json.NewDecoder(bytes.NewReader(raw)), raw, d.person}
+	return &decoder{json.NewDecoder(bytes.NewReader(raw)), raw, d.person, d.isFile}
 }
 
 func (d *decoder) raw() (raw json.RawMessage) {
@@ -151,7 +152,7 @@ func (d *decoder) leaf(dst reflect.Value, raw []byte, depth int) error {
 	switch {
 	case t == timeType && quoted && d.person:
 		return setScalar(dst, text)
-	case t == durationType && !quoted && depth > 0: // nanoseconds, as encoding/json writes them
+	case t == durationType && !quoted && depth > 0 && !d.isFile: // nanoseconds, as encoding/json writes them
 	case isScalar(t) && !hasOwnForm(t):
 		return setScalar(dst, text)
 	}
