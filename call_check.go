@@ -6,6 +6,7 @@
 package troupe
 
 import (
+	"errors"
 	"fmt"
 	"reflect"
 	"unsafe"
@@ -24,10 +25,18 @@ func (h *Handle) mayLeaveNode() bool {
 	return h.kind.clustered && (h.to == nil || h.to.where.Load() != whereHere)
 }
 
-// checkOutgoing fails with ErrEncoding if another node would refuse a one-way message. args points to the
+// checkOutgoing fails if another node would refuse a one-way message. args points to the
 // arguments of e. codec is nil if they have no encoding, which the send reports.
 func (h *Handle) checkOutgoing(codec *wire.Codec, e *envelope, args unsafe.Pointer) error {
-	if codec == nil || codec.IsNeverRefused() || !h.mayLeaveNode() || !codec.MayBeRefused(args) {
+	if codec == nil || !h.mayLeaveNode() {
+		return nil
+	}
+	if isPlaced := h.ref.Node != "" || h.to != nil && h.to.where.Load() == whereRemote; !isPlaced {
+		if err := h.checkSizeBeforePlacement(e); err != nil {
+			return err
+		}
+	}
+	if !codec.MayBeRefused(args) {
 		return nil
 	}
 	encoded, err := e.m.encodeArgs(nil, *e)
@@ -35,6 +44,22 @@ func (h *Handle) checkOutgoing(codec *wire.Codec, e *envelope, args unsafe.Point
 		return err
 	}
 	return checkArgs(e.m, encoded)
+}
+
+// checkSizeBeforePlacement fails with ErrTooLarge for a message that would wait for the placement of its receiver, and
+// then not fit into a frame. The only member of a cluster needs no frame.
+func (h *Handle) checkSizeBeforePlacement(e *envelope) error {
+	if e.ptr == nil { // the arguments are a few words in the envelope
+		return nil
+	}
+	cl := h.node.cluster
+	w := cl.buffer()
+	defer cl.done(w)
+	b, err := e.m.encodeArgs(w.b[:0], *e)
+	if err = cl.finish(w, b, err); errors.Is(err, ErrTooLarge) && len(h.node.Members()) > 1 {
+		return err
+	}
+	return nil
 }
 
 // checkArgs fails with ErrEncoding if the receiver would refuse the encoded arguments.
@@ -67,5 +92,11 @@ func encodeClientReply(b []byte, m erased, reply unsafe.Pointer) ([]byte, error)
 	if err != nil || codec == nil || codec.IsNeverRefused() || !codec.MayBeRefused(m.resultsIn(reply)) {
 		return b, err
 	}
-	return append(b[:start], codec.ReplaceInvalidText(b[start:])...), nil
+	b = append(b[:start], codec.ReplaceInvalidText(b[start:])...)
+	if codec.Parse(b[start:], reflect.New(codec.Type()).Elem()) == nil {
+		return b, nil
+	}
+	// A protobuf message with invalid text has no bytes that could be corrected.
+	again := codec.AppendWithValidMessages(nil, reflect.NewAt(codec.Type(), m.resultsIn(reply)).Elem())
+	return append(b[:start], codec.ReplaceInvalidText(again)...), nil
 }

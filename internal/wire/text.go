@@ -4,8 +4,14 @@ package wire
 
 import (
 	"bytes"
+	"reflect"
+	"strings"
 
 	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/troupe-go/troupe/internal/protomsg"
+	prim "github.com/troupe-go/troupe/wire"
 )
 
 // mapKeyNumber is the number of the key in the entry of a map.
@@ -14,6 +20,53 @@ const mapKeyNumber = 1
 // ReplaceInvalidText returns a copy of a result of Append, in whose strings U+FFFD replaces invalid UTF-8. It does not
 // change protobuf messages, or anything behind a refused field.
 func (c *Codec) ReplaceInvalidText(b []byte) []byte { return withValidText(b, c.plan.find) }
+
+// AppendWithValidMessages is Append with U+FFFD in place of the invalid UTF-8 in protobuf messages. It does not change v.
+func (c *Codec) AppendWithValidMessages(b []byte, v reflect.Value) []byte {
+	return c.Append(b, withValidMessages(v, 0))
+}
+
+// withValidMessages returns an addressable copy of v, which has depth structs above it.
+func withValidMessages(v reflect.Value, depth int) reflect.Value {
+	t := v.Type()
+	valid := reflect.New(t).Elem()
+	valid.Set(v)
+	if depth > prim.MaxDepth || v.IsZero() {
+		return valid
+	}
+	switch t.Kind() {
+	case reflect.Pointer:
+		if m, ok := v.Interface().(proto.Message); ok && protomsg.Is(t.Elem()) {
+			m = proto.Clone(m)
+			protomsg.ReplaceStrings(m, func(s string) string { return strings.ToValidUTF8(s, "\uFFFD") })
+			valid.Set(reflect.ValueOf(m))
+		} else {
+			valid.Set(withValidMessages(v.Elem(), depth).Addr())
+		}
+	case reflect.Struct:
+		for _, sf := range encodedFields(t) {
+			if sf.IsExported() {
+				valid.FieldByIndex(sf.Index).Set(withValidMessages(v.FieldByIndex(sf.Index), depth+1))
+			}
+		}
+	case reflect.Slice, reflect.Array:
+		if kind := t.Elem().Kind(); kind != reflect.Pointer && kind != reflect.Struct {
+			break
+		}
+		if t.Kind() == reflect.Slice {
+			valid.Set(reflect.MakeSlice(t, v.Len(), v.Len()))
+		}
+		for i := range v.Len() {
+			valid.Index(i).Set(withValidMessages(v.Index(i), depth))
+		}
+	case reflect.Map:
+		valid.Set(reflect.MakeMapWithSize(t, v.Len()))
+		for key, elem := range v.Seq2() {
+			valid.SetMapIndex(key, withValidMessages(elem, depth))
+		}
+	}
+	return valid
+}
 
 func withValidText(b []byte, find func(number uint64) *field) (valid []byte) {
 	for len(b) > 0 {
