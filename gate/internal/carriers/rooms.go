@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: MIT
+
+package carriers
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/internal/hardvalues"
+)
+
+// GuestData is the document of a Guest.
+//
+//troupe:live 2
+type GuestData struct {
+	At room.State `live:"owner"`
+}
+
+// A Guest brings a ticket to a Booth, and gets a result.
+type Guest struct {
+	room.Player[GuestData, hardvalues.Value, hardvalues.Value]
+}
+
+// The modes of a table say which value it carries.
+const ticketMode, resultMode = "ticket", "result"
+
+// OnActivate starts the player.
+func (p *Guest) OnActivate(ctx context.Context) error {
+	probe := probeOf(p)
+	return p.Start(ctx, room.Options[hardvalues.Value, hardvalues.Value]{
+		Ticket: func(mode string) (ticket hardvalues.Value) {
+			if mode == ticketMode {
+				ticket = probe.current()
+			}
+			return ticket
+		},
+		Result: func(_ context.Context, r room.Result[hardvalues.Value]) error {
+			switch {
+			case r.Mode != resultMode:
+			case r.Aborted:
+				probe.locked(func() { probe.outcome.Err = errors.New("the result is aborted") })
+			default:
+				probe.arrive(r.Value)
+			}
+			return nil
+		},
+	})
+}
+
+// BoothData is the document of a Booth.
+//
+//troupe:live 3
+type BoothData struct {
+	Room room.Info `live:"all"`
+}
+
+// A Booth is a room that ends at once.
+type Booth struct {
+	room.Room[BoothData, hardvalues.Value, hardvalues.Value]
+}
+
+// OnActivate starts the room.
+func (t *Booth) OnActivate(ctx context.Context) error {
+	return t.Start(ctx, room.Rules[hardvalues.Value, hardvalues.Value]{
+		Open: func(_ context.Context, o room.Opening[hardvalues.Value]) error {
+			if o.Mode == ticketMode {
+				probeOf(t).arrive(o.Players[0].Ticket)
+			}
+			t.SetTimeout(100 * time.Millisecond)
+			return nil
+		},
+		Timeout: t.End,
+		Result:  func(room.Seat) hardvalues.Value { return probeOf(t).current() },
+	})
+}
