@@ -6,7 +6,7 @@ require (
 	github.com/nats-io/nats-server/v2 v2.15.3
 	github.com/nats-io/nats.go v1.56.0
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270102223957-772ff01be91c
+	github.com/troupe-go/troupe v0.0.0-20270103030154-91cfbee28049
 	go.uber.org/goleak v1.3.0
 )
 

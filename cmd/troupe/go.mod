@@ -27,8 +27,8 @@ require (
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270102223957-772ff01be91c
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270102223957-772ff01be91c
+	github.com/troupe-go/troupe v0.0.0-20270103030154-91cfbee28049
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270103030154-91cfbee28049
 	golang.org/x/mod v0.44.0
 	golang.org/x/sys v0.51.0
 )
