@@ -97,8 +97,9 @@ func TestHandlerThatDefersAndExits(t *testing.T) {
 		go func() {
 			assert.ErrorIs(t, n.Call(bg, ID("broker", 1), "Run", nil, brokerFunc(func(_ context.Context, b *broker) (int64, error) {
 				_, err := DeferReply[int64](b)
+				assert.NoError(t, err)
 				runtime.Goexit()
-				return 0, err
+				return 0, nil
 			})), ErrPanic)
 		}()
 		synctest.Wait()
