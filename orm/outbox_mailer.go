@@ -413,7 +413,7 @@ func (m *mailer) remove() {
 		return
 	}
 	if m.keepUntil == 0 && m.box.SentAt >= time.Now().UnixMicro() {
-		m.expectDelivery() // the broker tells the messages of a new outbox from the old ones only by their later time
+		m.keepUntil = m.box.SentAt + 1 // the broker tells the messages of a new outbox from the old ones only by their later time
 	}
 	if m.keepUntil != 0 {
 		if int64(m.box.Due) != m.keepUntil {
