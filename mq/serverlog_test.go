@@ -36,6 +36,8 @@ func TestMissingRouteIsAFaultOnlyWhileItsNodeRuns(t *testing.T) {
 	require.NoError(t, err)
 	defer stopServer(s)
 	servers := []string{"n1", "n2", "n3"}
-	require.NoError(t, unrouted(s, servers, []troupe.Member{{Name: "n1"}, {Name: "n2", Draining: true}, {Name: "n4"}}))
-	require.ErrorContains(t, unrouted(s, servers, []troupe.Member{{Name: "n1"}, {Name: "n3"}}), "no route to the server on n3")
+	queue := []string{kindName}
+	require.NoError(t, unrouted(s, servers, []troupe.Member{{Name: "n1"}, {Name: "n2", Kinds: queue, Draining: true}, {Name: "n4", Kinds: queue}}))
+	require.NoError(t, unrouted(s, servers, []troupe.Member{{Name: "n1"}, {Name: "n3"}}), "n3 runs a program without the queue")
+	require.ErrorContains(t, unrouted(s, servers, []troupe.Member{{Name: "n1"}, {Name: "n3", Kinds: queue}}), "no route to the server on n3")
 }

@@ -67,7 +67,6 @@ var Exceptions = map[string]Exception{
 
 	"mq: queue server cannot run on this node":          queueProblem,
 	"mq: queue unavailable":                             queueProblem,
-	"mq: a voter has no queue":                          queueProblem,
 	"mq: queue servers cannot reach each other":         queueProblem,
 	"mq: NATS connection error":                         queueProblem,
 	"mq: server refuses messages":                       queueProblem,
