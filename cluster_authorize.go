@@ -153,6 +153,9 @@ type fenceTable struct {
 	mu      sync.Mutex
 	seen    map[Ref]uint64 // newest epoch accepted
 	version atomic.Uint64  // counts changes of seen
+	// delivering is read-locked from the last check of a one-way message until it is in its mailbox. Two connections
+	// can have messages of two activations, and the older ones must not be queued behind the newer ones.
+	delivering sync.RWMutex
 }
 
 // maxFences bounds the table. A full table is cleared, and the directory alone then decides about
@@ -209,7 +212,34 @@ func (f *fenceTable) pass(cl *cluster, k *kind, ref Ref, epoch uint64, held bool
 		f.noteLocked(ref, epoch)
 	}
 	f.mu.Unlock()
+	f.awaitOlder(seen, epoch)
 	return checkFence(ref, epoch, max(newest, seen))
+}
+
+// awaitOlder waits for the deliveries in progress, if epoch has replaced the one that was seen. They never block.
+func (f *fenceTable) awaitOlder(seen, epoch uint64) {
+	if seen == 0 || epoch <= seen {
+		return
+	}
+	f.delivering.Lock()
+	defer f.delivering.Unlock()
+}
+
+// deliver queues a one-way message that has passed check. version is that of the table before the check.
+func (f *fenceTable) deliver(c *cell, e envelope, version uint64) error {
+	f.delivering.RLock()
+	defer f.delivering.RUnlock()
+	if f.version.Load() != version {
+		f.mu.Lock()
+		seen := f.seen[e.meta.from]
+		f.mu.Unlock()
+		if err := checkFence(e.meta.from, e.meta.fromEpoch, seen); err != nil {
+			c.kind.node.kindOf(e.meta.from.Kind).count(CountDropStale, 1)
+			e.m.drop(e)
+			return err
+		}
+	}
+	return c.deliver(e)
 }
 
 // noteLocalSender records that an activation on this node sends its first one-way message. Local
@@ -217,8 +247,10 @@ func (f *fenceTable) pass(cl *cluster, k *kind, ref Ref, epoch uint64, held bool
 // activation afterwards.
 func (f *fenceTable) noteLocalSender(ref Ref, epoch uint64) {
 	f.mu.Lock()
-	defer f.mu.Unlock()
+	seen := f.seen[ref]
 	f.noteLocked(ref, epoch)
+	f.mu.Unlock()
+	f.awaitOlder(seen, epoch)
 }
 
 func (f *fenceTable) noteLocked(ref Ref, epoch uint64) {

@@ -190,13 +190,14 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 		}
 	}
 	s.snapshot(cl)
+	fences := cl.fences.version.Load()
 	e, c, err := cl.accept(from, &msg)
 	if err == nil {
 		s.begin(b, &msg, c, &e)
 		if slot != nil {
 			e.meta.remote.(*remoteReply).slot = slot
 		}
-		err = cl.receive(c, e)
+		err = cl.receive(c, e, fences)
 	}
 	if err == nil {
 		return nil
@@ -433,8 +434,9 @@ func (cl *cluster) refOf(f frame.Ref) Ref {
 	return r
 }
 
-// receive puts a decoded message into a mailbox. It never blocks.
-func (cl *cluster) receive(c *cell, e envelope) error {
+// receive puts a decoded message into a mailbox. It never blocks. fences is the version of the
+// fence table before the message was accepted.
+func (cl *cluster) receive(c *cell, e envelope, fences uint64) error {
 	switch {
 	case e.wantsRoom():
 		return c.answerRoom(e)
@@ -449,6 +451,8 @@ func (cl *cluster) receive(c *cell, e envelope) error {
 		return cl.node.transactions.onProbe(c, e)
 	case c.kind.inline && e.meta.remote != nil && cl.deliverInline(c, &e):
 		return nil
+	case e.meta != nil && e.meta.remote == nil && e.meta.fromEpoch != 0:
+		return cl.fences.deliver(c, e, fences)
 	}
 	return c.deliver(e)
 }
@@ -737,7 +741,7 @@ func (s *streak) flush(cl *cluster, from transport.Link, before [][]byte) {
 		return
 	}
 	s.n = 0
-	if s.seen != cl.streakView() || cl.node.stopping.Load() {
+	if !s.deliver(cl, n) {
 		s.head = nil
 		for i := range n {
 			s.m.drop(s.taken[i])
@@ -745,10 +749,21 @@ func (s *streak) flush(cl *cluster, from transport.Link, before [][]byte) {
 		for _, b := range before[len(before)-n:] {
 			cl.onFrame(from, b, nil)
 		}
-	} else {
-		s.cell.deliverMany(s.taken[:n])
 	}
 	clear(s.taken[:n])
+}
+
+// deliver queues the first n taken messages. It reports false if they need the full checks.
+func (s *streak) deliver(cl *cluster, n int) bool {
+	if s.meta != nil && s.meta.fromEpoch != 0 {
+		cl.fences.delivering.RLock()
+		defer cl.fences.delivering.RUnlock()
+	}
+	if s.seen != cl.streakView() || cl.node.stopping.Load() {
+		return false
+	}
+	s.cell.deliverMany(s.taken[:n])
+	return true
 }
 
 // end clears the references, so that a pooled streak keeps nothing alive.

@@ -148,6 +148,11 @@ func TestFenceKnowsWhoSpokeHere(t *testing.T) {
 	require.ErrorIs(t, cl.fences.pass(cl, k, ref, 5, true), ErrFenced)
 	c.stamp()
 	require.NoError(t, cl.fences.pass(cl, k, ref, 6, true), "the first message counts, not each")
+
+	checkedAt := cl.fences.version.Load()
+	require.NoError(t, cl.fences.pass(cl, k, ref, 7, true), "another connection is faster")
+	checked := envelope{m: flushMethod, meta: &meta{from: ref, fromEpoch: 6}}
+	require.ErrorIs(t, cl.fences.deliver(c, checked, checkedAt), ErrFenced, "it would be queued behind the newer message")
 }
 
 func TestRelayBook(t *testing.T) {
