@@ -89,6 +89,13 @@ func readLock(t *testing.T, file string) (v any) {
 
 // keeps reports what is in old and not, or otherwise, in now.
 func keeps(t *testing.T, at string, old, now any) {
+	was, _ := old.([]any)
+	if is, _ := now.([]any); len(was) > 0 && len(was) == len(is) {
+		for i := range was {
+			keeps(t, at+"[]", was[i], is[i])
+		}
+		return
+	}
 	fields, ok := old.(map[string]any)
 	if !ok {
 		if !reflect.DeepEqual(old, now) {
