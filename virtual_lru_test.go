@@ -149,8 +149,10 @@ func TestBoundsAfterRandomUse(t *testing.T) {
 			time.Sleep(3 * lru.LongestStay)
 			synctest.Wait()
 
-			k, bytes := n.kindOf("tenant"), int64(0)
-			k.registry.each(func(c *cell) { bytes += c.actor.(*tenant).size })
+			k, sum := n.kindOf("tenant"), new(atomic.Int64)
+			k.registry.each(func(c *cell) { c.pushSystem(func(c *cell) { sum.Add(c.actor.(*tenant).size) }) })
+			synctest.Wait()
+			bytes := sum.Load()
 			count, size := k.bounds.Totals()
 			require.EqualValues(t, n.Active("tenant"), count, "seed %d", seed)
 			require.Equal(t, bytes, size, "seed %d", seed)
