@@ -57,7 +57,8 @@ func HandleOf(from Caller, ref Ref) (h Handle) {
 	if h.node == nil {
 		return h
 	}
-	if h.kind = h.node.kindOf(ref.Kind); h.kind != nil {
+	h.kind = h.node.kindOf(ref.Kind)
+	if h.kind != nil {
 		h.to = h.kind.peek(&h.ref)
 	}
 	return h

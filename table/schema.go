@@ -313,7 +313,8 @@ func (s *schema) addFields(parent *field, t reflect.Type, path []int, outer []re
 		if err != nil {
 			return fmt.Errorf("field %s: %w", sf.Name, err)
 		}
-		if f.folded = foldColumn(f.name); parent.child(f.folded) != nil || slices.ContainsFunc(parent.fields, func(c *field) bool { return c.goName == f.goName }) {
+		f.folded = foldColumn(f.name)
+		if parent.child(f.folded) != nil || slices.ContainsFunc(parent.fields, func(c *field) bool { return c.goName == f.goName }) {
 			return fmt.Errorf("two fields have the name %s", f.name)
 		}
 		f.index = index

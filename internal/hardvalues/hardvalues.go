@@ -127,7 +127,9 @@ type Outcome struct {
 
 // Check returns an error if the outcome breaks the rule.
 func (c Case) Check(text Text, o Outcome) error {
-	mustArrive := c.Ordinary || c.Cut && text != KeptOrRefused && (text != ReplacedInJSON || c.Value.Message == nil)
+	mayRefuseMessage := text == ReplacedInJSON && c.Value.Message != nil
+	takesCutText := text != KeptOrRefused && !mayRefuseMessage
+	mustArrive := c.Ordinary || c.Cut && takesCutText
 	switch {
 	case o.SaveErr != nil:
 		return fmt.Errorf("an actor is no longer saved: %w", o.SaveErr)

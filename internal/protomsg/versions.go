@@ -72,7 +72,11 @@ func (f encodedField) isPacked() bool {
 
 // isKnown reports whether package proto reads f into a field of the struct.
 func (f encodedField) isKnown() bool {
-	return f.desc != nil && (f.typ == wireType(f.desc) || f.desc.IsList() && f.isPacked())
+	if f.desc == nil {
+		return false
+	}
+	isPackedList := f.desc.IsList() && f.isPacked()
+	return f.typ == wireType(f.desc) || isPackedList
 }
 
 // checkFits fails if the message cannot represent a value of its valid binary form, at any depth.

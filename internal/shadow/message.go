@@ -65,7 +65,9 @@ func checkLayout(t reflect.Type) error {
 	for sf := range t.Fields() {
 		kind, isKnown := knownKinds[sf.Name]
 		isOfRuntime := strings.HasPrefix(promoted.Pointee(sf.Type).PkgPath(), "google.golang.org/protobuf/internal/")
-		if isKnown && kind != sf.Type.Kind() || !isKnown && isOfRuntime {
+		hasOtherKind := isKnown && kind != sf.Type.Kind()
+		isNew := !isKnown && isOfRuntime
+		if hasOtherKind || isNew {
 			return fmt.Errorf("its private field %s is unknown, so changes could be missed: upgrade troupe, or use an older version of protobuf and protoc-gen-go", sf.Name)
 		}
 	}

@@ -165,7 +165,9 @@ func (s *screen) doubtsEntries(entries unsafe.Pointer, depth int) bool {
 	for it := reflect.NewAt(s.typ, unsafe.Pointer(&entries)).Elem().MapRange(); it.Next(); {
 		key.Elem().SetIterKey(it)
 		elem.Elem().SetIterValue(it)
-		if s.key != nil && s.key.doubts(key.UnsafePointer(), depth) || s.elem != nil && s.elem.doubts(elem.UnsafePointer(), depth) {
+		doubtsKey := s.key != nil && s.key.doubts(key.UnsafePointer(), depth)
+		doubtsValue := s.elem != nil && s.elem.doubts(elem.UnsafePointer(), depth)
+		if doubtsKey || doubtsValue {
 			return true
 		}
 	}

@@ -121,7 +121,9 @@ func (l *List) Leaving() (count int64) {
 
 func (l *List) isOver() bool {
 	count, size := l.Totals()
-	return l.maxCount > 0 && count > l.maxCount || l.maxSize > 0 && size > l.maxSize
+	tooMany := l.maxCount > 0 && count > l.maxCount
+	tooLarge := l.maxSize > 0 && size > l.maxSize
+	return tooMany || tooLarge
 }
 
 // Add lists an entry in any state. now is the time of the use, on any monotonic clock.
