@@ -92,6 +92,10 @@ func TestIndex(t *testing.T) {
 		if page != index && !slices.Contains(linkedPages(index, readPage(t, index)), page) {
 			t.Errorf("add %s to docs/%s", page, index)
 		}
+		if strings.HasPrefix(page, "guides/") {
+			listed := linkedPages("zh-CN/README.md", readPage(t, "zh-CN/README.md"))
+			assert.True(t, slices.Contains(listed, page) || slices.Contains(listed, "zh-CN/"+page), "add %s to docs/zh-CN/README.md", page)
+		}
 		for _, target := range linkedPages(page, readPage(t, page)) {
 			assert.False(t, isForwarding(target), "%s links to %s, which has moved", page, target)
 		}

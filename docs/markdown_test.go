@@ -118,7 +118,7 @@ func anchors(text string) []string {
 
 // TestRecipes checks that each Go block of a recipe is an excerpt of the tested code.
 func TestRecipes(t *testing.T) {
-	for _, name := range []string{"items", "daily-reset", "mail", "trading", "friends"} {
+	for _, name := range []string{"items", "daily-reset", "stamina", "offline-earnings", "mail", "trading", "friends", "guilds"} {
 		checkRecipes(t, readPage(t, "guides/gameplay/"+name+".md"), "../examples/recipes/*.go")
 	}
 	payments, _, _ := strings.Cut(readPage(t, "guides/data/payments.md"), "\n## Receive the webhook\n")
@@ -152,7 +152,8 @@ func checkRecipes(t *testing.T, recipes string, patterns ...string) {
 	require.NotEmpty(t, blocks)
 	for _, block := range blocks {
 		isCode := block[1] == "go" || block[1] == "sql"
-		if isCode && !strings.Contains(source.String(), "\n"+block[2]) {
+		isAddition := strings.Contains(block[2], "\t// ...\n") // chaos/systemtest/launched pastes those
+		if isCode && !isAddition && !strings.Contains(source.String(), "\n"+block[2]) {
 			first, _, _ := strings.Cut(block[2], "\n")
 			t.Errorf("the block that starts with %q differs from %s", first, patterns[0])
 		}

@@ -17,7 +17,7 @@ import (
 // A player mails gold to another player. Durable handlers need generated code, so the actors are
 // those of examples/recipes. Its WriteMail deducts the gold, and sends it in the same save with
 //
-//	InboxOf(p, to).DurableDeliver(mail)
+//	PlayerOf(p, to).DurableReceiveMail(mail)
 func Example() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()

@@ -22,7 +22,7 @@ func (p *Player) startDailyReset() (err error) {
 }
 
 func (p *Player) resetIfDue() {
-	if d := &p.doc.Data; !time.Now().Before(d.NextReset) {
+	if d := &p.Doc.Data; !time.Now().Before(d.NextReset) {
 		d.Claimed = false
 	}
 }
@@ -32,12 +32,12 @@ func (p *Player) resetIfDue() {
 //troupe:client
 func (p *Player) ClaimDaily(ctx context.Context) error {
 	p.resetIfDue() // the timer may fire a moment after 05:00
-	d := p.data()
+	d := &p.Doc.Data
 	if d.Claimed {
 		return ErrClaimed
 	}
 	d.Claimed = true
 	d.NextReset, _ = p.reset.Next(time.Now())
-	d.Items["gold"] += 100
-	return p.doc.Save(ctx)
+	d.Gold += 100
+	return p.Doc.Save(ctx)
 }

@@ -21,7 +21,7 @@ const (
 //
 //troupe:client
 func (p *Player) SetFriend(ctx context.Context, other int64, add bool) error {
-	d := p.data()
+	d := &p.Doc.Data
 	known := d.Added[other] || d.AddedBy[other]
 	switch {
 	case other == p.ID():
@@ -29,18 +29,19 @@ func (p *Player) SetFriend(ctx context.Context, other int64, add bool) error {
 	case add && !d.Added[other] && len(d.Added) >= maxFriends:
 		return ErrFull
 	case !add && !known:
-		return p.doc.Save(ctx) // the save of an earlier removal may have failed
+		return p.Doc.Save(ctx) // the save of an earlier removal may have failed
 	}
 	if err := PlayerOf(p, other).DurableFriendChanged(p.ID(), add); err != nil {
 		return err
 	}
 	if add {
+		d.Added = orEmpty(d.Added)
 		d.Added[other] = true
 	} else {
 		delete(d.Added, other)
 		delete(d.AddedBy, other) // this also declines a request
 	}
-	return p.doc.Save(ctx)
+	return p.Doc.Save(ctx)
 }
 
 // FriendChanged records that another player has added or removed this one.
@@ -53,11 +54,11 @@ func (p *Player) FriendChanged(
 	if added {
 		return p.addedBy(ctx, other)
 	}
-	if p.doc.Data.Added[other] { // a removal ends both directions
+	if p.Doc.Data.Added[other] { // a removal ends both directions
 		if err := PlayerOf(p, other).DurableFriendGone(p.ID()); err != nil {
 			return err
 		}
-		delete(p.doc.Data.Added, other)
+		delete(p.Doc.Data.Added, other)
 	}
 	return p.FriendGone(ctx, other)
 }
@@ -67,7 +68,7 @@ func (p *Player) FriendChanged(
 //troupe:durable
 //troupe:existing
 func (p *Player) FriendGone(_ context.Context, other int64) error {
-	delete(p.doc.Data.AddedBy, other)
+	delete(p.Doc.Data.AddedBy, other)
 	return nil
 }
 
@@ -81,10 +82,11 @@ func (p *Player) DeclineFriend(_ context.Context, other int64, added bool) error
 
 // addedBy records an addition. It declines a request to a player who has too many.
 func (p *Player) addedBy(ctx context.Context, other int64) error {
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	hasSpace := d.Added[other] || d.AddedBy[other] || len(d.AddedBy) < maxAddedBy
 	if hasSpace {
-		p.data().AddedBy[other] = true
+		d.AddedBy = orEmpty(d.AddedBy)
+		d.AddedBy[other] = true
 		return nil
 	}
 	return p.DeclineFriend(ctx, other, true)
@@ -93,14 +95,14 @@ func (p *Player) addedBy(ctx context.Context, other int64) error {
 // leaveFriends removes the player from the lists of all other players, for Erase.
 func (p *Player) leaveFriends(ctx context.Context) error {
 	others := map[int64]bool{}
-	maps.Copy(others, p.doc.Data.Added)
-	maps.Copy(others, p.doc.Data.AddedBy)
+	maps.Copy(others, p.Doc.Data.Added)
+	maps.Copy(others, p.Doc.Data.AddedBy)
 	for other := range others {
 		if err := PlayerOf(p, other).DurableFriendChanged(p.ID(), false); err != nil {
 			return err
 		}
-		delete(p.doc.Data.Added, other) // if the outbox fills up, the next Erase continues here
-		delete(p.doc.Data.AddedBy, other)
+		delete(p.Doc.Data.Added, other) // if the outbox fills up, the next Erase continues here
+		delete(p.Doc.Data.AddedBy, other)
 	}
 	return p.SetOnline(ctx, false)
 }
@@ -115,8 +117,8 @@ type Friend struct {
 //
 //troupe:client
 func (p *Player) Friends(ctx context.Context) (list []Friend, err error) {
-	for _, id := range slices.Sorted(maps.Keys(p.doc.Data.AddedBy)) {
-		f := Friend{ID: id, Accepted: p.doc.Data.Added[id]}
+	for _, id := range slices.Sorted(maps.Keys(p.Doc.Data.AddedBy)) {
+		f := Friend{ID: id, Accepted: p.Doc.Data.Added[id]}
 		if f.Accepted {
 			if f.Online, err = OnlineFor(p, id).Has(ctx, id); err != nil {
 				return nil, err
@@ -127,7 +129,7 @@ func (p *Player) Friends(ctx context.Context) (list []Friend, err error) {
 	return list, nil
 }
 
-// SetOnline starts or stops the heartbeat. In a game, the handler Session calls it with Presence.Online.
+// SetOnline starts or stops the heartbeat. The handler Session calls it.
 func (p *Player) SetOnline(ctx context.Context, online bool) (err error) {
 	p.beat.Stop()
 	report := func(context.Context) { _ = OnlineFor(p, p.ID()).SendSet(p.ID(), online) } // the next beat, or the expiry, corrects a loss

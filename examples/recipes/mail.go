@@ -4,7 +4,6 @@ package recipes
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"time"
 
@@ -42,9 +41,31 @@ func (p *Player) WriteMail(
 	if !mail.valid() {
 		return ErrInvalid
 	}
-	return p.pay(ctx, attachment, func() error {
-		return InboxOf(p, to).DurableDeliver(mail)
+	return p.spend(ctx, attachment, func() error {
+		return PlayerOf(p, to).DurableReceiveMail(mail)
 	})
+}
+
+// ReceiveMail passes a mail on to the player's inbox.
+//
+//troupe:durable
+//troupe:existing else ReturnMail
+func (p *Player) ReceiveMail(ctx context.Context, mail Mail) error {
+	if !mail.valid() {
+		return ErrInvalid
+	}
+	if err := InboxOf(p, p.ID()).DurableDeliver(mail); err != nil {
+		return err
+	}
+	return p.Doc.Save(ctx) // a direct call must not return before the save
+}
+
+// ReturnMail replaces ReceiveMail for an unknown or erased player.
+func (p *Player) ReturnMail(_ context.Context, mail Mail) error {
+	if mail.From == 0 {
+		return ErrNotFound
+	}
+	return hand(p, mail, mail.From)
 }
 
 // InboxData is the persistent state of an inbox.
@@ -58,81 +79,41 @@ type InboxData struct {
 type Inbox struct {
 	troupe.Actor
 	doc orm.Doc[InboxData]
-	db  *orm.DB
 }
 
 // OnActivate loads the inbox.
 func (b *Inbox) OnActivate(ctx context.Context) error {
-	db, ok := troupe.Service[*orm.DB](b)
-	if !ok {
-		return errors.New("the node has no *orm.DB")
-	}
-	b.db = db
 	return b.doc.Load(ctx, b)
 }
 
-// Deliver stores a mail. If the owner does not exist or the inbox is full, a
-// player's attachment is returned.
+// Deliver stores a mail. Only the owner's ReceiveMail sends it.
 //
 //troupe:durable
-func (b *Inbox) Deliver(ctx context.Context, mail Mail) error {
-	// A call to the owner could deadlock with ClaimMail, and would load the
-	// player.
-	hasOwner, err := b.db.Read(ctx, PlayerOf(b, b.ID()).Ref(), new(PlayerData))
+func (b *Inbox) Deliver(_ context.Context, mail Mail) error {
+	d := &b.doc.Data
 	switch {
-	case err != nil:
-		return err
-	case mail.From == 0:
-		return b.deliverFromGame(ctx, mail, hasOwner)
-	case !hasOwner:
-		if err := b.hand(mail, mail.From); err != nil {
+	case mail.From == 0 && len(d.Mails) >= maxShopMails:
+		return ErrFull // the mail has no sender to return to
+	case mail.From != 0 && len(d.Mails) >= maxMails:
+		return hand(b, mail, mail.From)
+	case mail.From != 0:
+		later := InboxOf(b, b.ID()).At(time.Now().Add(mailLifetime))
+		if err := later.DurableExpire(d.LastID + 1); err != nil {
 			return err
 		}
-		// Otherwise the receipt of this message would create the inbox.
-		return b.Erase(ctx)
-	case len(b.doc.Data.Mails) >= maxMails:
-		return b.hand(mail, mail.From)
 	}
-	later := InboxOf(b, b.ID()).At(time.Now().Add(mailLifetime))
-	if err := later.DurableExpire(b.doc.Data.LastID + 1); err != nil {
-		return err
-	}
-	b.store(mail)
-	return nil
-}
-
-// deliverFromGame stores a mail that never expires. The mail has no sender to
-// return to, so a refusal is an error: the caller receives it, or the durable
-// message becomes a dead letter.
-func (b *Inbox) deliverFromGame(
-	ctx context.Context, mail Mail, hasOwner bool,
-) error {
-	switch {
-	case !mail.valid():
-		return ErrInvalid
-	case !hasOwner:
-		return ErrNotFound
-	case len(b.doc.Data.Mails) >= maxShopMails:
-		return ErrFull
-	}
-	b.store(mail)
-	// A direct call must not return before the mail is safe.
-	return b.doc.Save(ctx)
-}
-
-func (b *Inbox) store(mail Mail) {
-	d := &b.doc.Data
 	d.LastID++
 	d.Mails = orEmpty(d.Mails)
 	d.Mails[d.LastID] = mail
+	return nil
 }
 
 // hand sends the attachment of a mail, if it has one, to a player.
-func (b *Inbox) hand(mail Mail, player int64) error {
+func hand(from troupe.Caller, mail Mail, player int64) error {
 	if !mail.hasAttachment() {
 		return nil
 	}
-	return PlayerOf(b, player).DurableReceive(mail.Attachment)
+	return PlayerOf(from, player).DurableReceive(mail.Attachment)
 }
 
 // List returns a copy of the mails, by id.
@@ -146,7 +127,7 @@ func (b *Inbox) Claim(ctx context.Context, id int64) error {
 	if !ok {
 		return ErrNotFound
 	}
-	if err := b.hand(mail, b.ID()); err != nil {
+	if err := hand(b, mail, b.ID()); err != nil {
 		return err
 	}
 	InboxOf(b, b.ID()).WithdrawExpire(id)
@@ -163,7 +144,7 @@ func (b *Inbox) Expire(_ context.Context, id int64) error {
 	if !ok || mail.From == 0 {
 		return nil // claimed while the reminder was in flight; mail from the game never expires
 	}
-	if err := b.hand(mail, mail.From); err != nil {
+	if err := hand(b, mail, mail.From); err != nil {
 		return err
 	}
 	delete(b.doc.Data.Mails, id)
@@ -173,16 +154,24 @@ func (b *Inbox) Expire(_ context.Context, id int64) error {
 // Erase returns the attachments of other players, and deletes the inbox with its reminders.
 //
 //troupe:durable
+//troupe:existing
 func (b *Inbox) Erase(ctx context.Context) error {
 	for _, mail := range b.doc.Data.Mails {
 		if mail.From == 0 {
 			continue
 		}
-		if err := b.hand(mail, mail.From); err != nil {
+		if err := hand(b, mail, mail.From); err != nil {
 			return err
 		}
 	}
 	return b.doc.Delete(ctx)
+}
+
+// Mails returns the player's mails, by id.
+//
+//troupe:client
+func (p *Player) Mails(ctx context.Context) (map[int64]Mail, error) {
+	return InboxOf(p, p.ID()).List(ctx)
 }
 
 // ClaimMail claims a mail in the player's own inbox.

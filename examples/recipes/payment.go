@@ -19,25 +19,27 @@ import (
 //
 //troupe:existing else RefuseOrder
 func (p *Player) Fulfill(ctx context.Context, order string, g Goods) error {
-	d := p.data()
+	d := &p.Doc.Data
 	if !d.Orders[order] && !d.Refunded[order] {
+		d.Orders = orEmpty(d.Orders)
 		d.Orders[order] = true
-		d.Items[g.Item] += g.Count
+		p.add(g.Item, g.Count)
 	}
-	return p.doc.Save(ctx) // also for a duplicate, because the first save may have failed
+	return p.Doc.Save(ctx) // also for a duplicate, because the first save may have failed
 }
 
 // Refund takes the goods of an order back once. A player who has spent them gets a negative count.
 //
 //troupe:existing else RefuseOrder
 func (p *Player) Refund(ctx context.Context, order string, g Goods) error {
-	d := p.data()
+	d := &p.Doc.Data
 	if d.Orders[order] {
 		delete(d.Orders, order)
-		d.Items[g.Item] -= g.Count
+		p.add(g.Item, -g.Count)
 	}
+	d.Refunded = orEmpty(d.Refunded)
 	d.Refunded[order] = true // the payment's callback may still arrive, or arrive again
-	return p.doc.Save(ctx)
+	return p.Doc.Save(ctx)
 }
 
 // RefuseOrder replaces Fulfill and Refund for an unknown or erased player.

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -106,6 +107,8 @@ func (s *story) total() map[string]int64 {
 	sum := map[string]int64{}
 	for id := int64(1); id <= survivors; id++ {
 		d, _ := s.stored(id)
+		require.GreaterOrEqual(s.t, d.Gold, int64(0), "gold of player %d", id)
+		sum["gold"] += d.Gold
 		for item, count := range d.Items {
 			require.GreaterOrEqual(s.t, count, int64(0), "%s of player %d", item, id)
 			sum[item] += count
@@ -152,7 +155,7 @@ func TestRandomMail(t *testing.T) {
 		purchases := 0
 		s.play(func() call {
 			from, to, mail := s.client(), s.anyID(), 1+s.Int64N(5)
-			player, inbox := s.player(from), InboxOf(s.node, to)
+			player, recipient := s.player(from), s.player(to)
 			attachment := []Goods{{}, gold(1), gold(7)}[s.IntN(3)]
 			switch action := s.IntN(4); {
 			case from == erased:
@@ -163,7 +166,7 @@ func TestRandomMail(t *testing.T) {
 				purchases++
 				item := fmt.Sprint("purchase ", purchases)
 				return func(ctx context.Context) error {
-					err := inbox.Deliver(ctx, Mail{Attachment: Goods{item, 1}})
+					err := recipient.ReceiveMail(ctx, Mail{Attachment: Goods{item, 1}})
 					confirmed.Store(item, err == nil && to <= survivors)
 					return err
 				}
@@ -213,7 +216,7 @@ func TestRandomTrades(t *testing.T) {
 		require.EqualValues(t, survivors, s.total()["sword"])
 		for id := int64(1); id <= survivors; id++ {
 			d, _ := s.stored(id)
-			require.EqualValues(t, 40, d.Items["gold"]+10*(d.Items["sword"]+d.Items["shield"]), "player %d", id)
+			require.EqualValues(t, 40, d.Gold+10*(d.Items["sword"]+d.Items["shield"]), "player %d", id)
 		}
 	})
 }
@@ -229,6 +232,29 @@ func TestRandomFriends(t *testing.T) {
 				one, _ := s.stored(a)
 				other, _ := s.stored(b)
 				require.Equal(t, one.Added[b], other.AddedBy[a], "player %d has added player %d", a, b)
+			}
+		}
+	})
+}
+
+func TestRandomGuilds(t *testing.T) {
+	names := []string{"Diggers", "Miners"}
+	stories(t, func(t *testing.T, s *story) {
+		s.play(func() call {
+			player, other, name, action := s.player(s.client()), s.anyID(), names[s.IntN(2)], s.IntN(5)
+			return func(ctx context.Context) error {
+				if action == 0 {
+					return player.RemoveMember(ctx, other)
+				}
+				return player.JoinGuild(ctx, name, action == 1)
+			}
+		})
+		for _, name := range names {
+			members, err := GuildNamed(s.node, name).Members(t.Context())
+			require.NoError(t, err)
+			for id := int64(1); id <= unknown; id++ {
+				d, _ := s.stored(id)
+				require.Equal(t, d.Guild == name, slices.Contains(members, id), "player %d in %s", id, name)
 			}
 		}
 	})

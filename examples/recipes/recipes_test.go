@@ -111,7 +111,7 @@ func (w *world) absent(ids ...int64) {
 }
 
 func (w *world) mails(id int64) map[int64]Mail {
-	mails, err := InboxOf(w.node, id).List(w.t.Context())
+	mails, err := w.player(id).Mails(w.t.Context())
 	require.NoError(w.t, err)
 	return mails
 }
@@ -152,6 +152,48 @@ func TestDailyReset(t *testing.T) {
 	})
 }
 
+func TestStamina(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		has := func(points int64, wait time.Duration) {
+			t.Helper()
+			gotPoints, seconds, err := w.player(1).Stamina(t.Context())
+			require.NoError(t, err)
+			require.Equal(t, points, gotPoints)
+			require.InDelta(t, wait.Seconds(), seconds, 1)
+		}
+		has(maxStamina, 0)
+		for range 4 {
+			require.NoError(t, w.player(1).Explore(t.Context()))
+		}
+		w.outage(24 * time.Minute)
+		has(4, 76*time.Minute)
+		require.ErrorIs(t, w.player(1).Explore(t.Context()), ErrNoStamina)
+		w.outage(2 * time.Minute)
+		require.NoError(t, w.player(1).Explore(t.Context()))
+		has(0, 99*time.Minute) // the minute toward the next point is kept
+		w.outage(48 * time.Hour)
+		has(maxStamina, 0)
+		w.owns(1, 100, 0)
+	})
+}
+
+func TestOfflineEarnings(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		w.saveVeterans(veteranData{Miners: 3}, 1)
+		for _, c := range []struct {
+			absence time.Duration
+			earned  int64
+		}{{time.Hour, 0}, {90*time.Minute + 30*time.Second, 270}, {time.Second, 0}, {72 * time.Hour, 1440}} {
+			w.outage(c.absence)
+			w.create(1)
+			earned, err := w.player(1).ClaimOffline(t.Context())
+			require.NoError(t, err)
+			require.Equal(t, c.earned, earned, "after %v", c.absence)
+		}
+		w.owns(1, 1710, 0)
+	})
+}
+
 func TestMail(t *testing.T) {
 	shortenMailLifetime(t)
 	run(t, func(t *testing.T, w *world) {
@@ -159,7 +201,7 @@ func TestMail(t *testing.T) {
 		w.create(2)
 		require.NoError(t, w.player(1).Grant(ctx, gold(1000)))
 		require.ErrorIs(t, w.player(1).WriteMail(ctx, 2, "", gold(-1)), ErrInvalid)
-		require.ErrorIs(t, w.player(1).WriteMail(ctx, 2, "", gold(1001)), ErrNotEnough)
+		require.ErrorIs(t, w.player(1).WriteMail(ctx, 2, "", gold(1001)), ErrNotEnoughGold)
 		for range maxMails + 1 { // the last one finds the inbox full
 			require.NoError(t, w.player(1).WriteMail(ctx, 2, "a gift", gold(5)))
 		}
@@ -185,17 +227,19 @@ func TestMailFromAShop(t *testing.T) {
 	shortenMailLifetime(t)
 	run(t, func(t *testing.T, w *world) {
 		ctx, purchase := t.Context(), Mail{Text: "your purchase", Attachment: sword}
-		require.ErrorIs(t, InboxOf(w.node, 2).Deliver(ctx, purchase), ErrNotFound)
+		require.ErrorIs(t, w.player(2).ReceiveMail(ctx, purchase), ErrNotFound)
+		settle()
+		w.absent(2)
 		w.create(2)
 		for range maxMails {
 			require.NoError(t, w.player(1).WriteMail(ctx, 2, "no attachment", Goods{}))
 		}
 		settle()
 		require.Len(t, w.mails(2), maxMails)
-		require.ErrorIs(t, InboxOf(w.node, 2).Deliver(ctx, Mail{Attachment: gold(-1)}), ErrInvalid)
-		require.NoError(t, InboxOf(w.node, 2).Deliver(ctx, purchase))
+		require.ErrorIs(t, w.player(2).ReceiveMail(ctx, Mail{Attachment: gold(-1)}), ErrInvalid)
+		require.NoError(t, w.player(2).ReceiveMail(ctx, purchase))
 		w.outage(2 * mailLifetime)
-		settle()
+		time.Sleep(time.Minute) // the queue repeats the delivery that the crash has interrupted
 		require.Equal(t, map[int64]Mail{maxMails + 1: purchase}, w.mails(2))
 		require.NoError(t, w.player(2).ClaimMail(ctx, maxMails+1))
 		settle()
@@ -206,6 +250,21 @@ func TestMailFromAShop(t *testing.T) {
 			require.NoError(t, InboxOf(w.node, 2).Deliver(ctx, purchase))
 		}
 		require.ErrorIs(t, InboxOf(w.node, 2).Deliver(ctx, purchase), ErrFull)
+	})
+}
+
+func TestMailToAnErasedPlayerReturns(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		ctx := t.Context()
+		w.create(2)
+		require.NoError(t, w.player(1).Grant(ctx, gold(10)))
+		require.NoError(t, w.player(1).WriteMail(ctx, 2, "before", gold(3)))
+		settle()
+		require.NoError(t, w.player(2).Erase(ctx))
+		require.NoError(t, w.player(1).WriteMail(ctx, 2, "after", gold(4)))
+		settle()
+		w.absent(2)
+		w.owns(1, 10, 0)
 	})
 }
 
@@ -220,6 +279,8 @@ func TestClientsCreateNoOtherPlayers(t *testing.T) {
 		require.ErrorIs(t, ann.AcceptTrade(ctx, Offer{Seller: 5, Buyer: 1, Goods: sword, Price: gold(1)}), ErrNotFound)
 		_, err := ann.OfferTrade(ctx, 6, gold(1), sword)
 		require.NoError(t, err)
+		require.NoError(t, ann.JoinGuild(ctx, "Diggers", true))
+		require.ErrorIs(t, ann.RemoveMember(ctx, 6), ErrNotFound)
 		for range 30 { // also while the emptied rows are removed
 			time.Sleep(10 * time.Second)
 			w.absent(0, 2, 3, 4, 5, 6)
@@ -263,6 +324,9 @@ func TestTrade(t *testing.T) {
 				require.NoError(t, err)
 				require.Equal(t, offer, got)
 				settle()
+				got, err = w.player(2).LastOffer(ctx)
+				require.NoError(t, err)
+				require.Equal(t, offer, got)
 
 				require.ErrorIs(t, c.do(w), c.want)
 				w.outage(time.Second)
@@ -284,34 +348,42 @@ type veteran struct {
 	doc orm.Doc[veteranData]
 }
 
-type veteranData struct{ Items map[string]int64 }
+type veteranData struct {
+	Miners int64
+	Items  map[string]int64
+}
 
-func (v *veteran) Earn(ctx context.Context) error {
+func (v *veteran) Set(ctx context.Context, d veteranData) error {
 	if err := v.doc.Load(ctx, v); err != nil {
 		return err
 	}
-	v.doc.Data.Items = map[string]int64{"gold": 5000}
+	v.doc.Data = d
 	return v.doc.Save(ctx)
+}
+
+// saveVeterans stores players with a release that lacks the recipes.
+func (w *world) saveVeterans(d veteranData, ids ...int64) {
+	t, ctx := w.t, w.t.Context()
+	w.crash()
+	db, err := orm.Open(ctx, w.store, orm.Config{Types: []*orm.Type{orm.Document[veteranData]("player")}})
+	require.NoError(t, err)
+	node, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
+	require.NoError(t, err)
+	troupe.Provide(node, db)
+	require.NoError(t, node.Register(troupe.Virtual[veteran]("player")))
+	require.NoError(t, node.Start(ctx))
+	for _, id := range ids {
+		require.NoError(t, node.Call(ctx, troupe.ID("player", id), "Set", nil, d))
+	}
+	require.NoError(t, node.Stop(ctx))
+	require.NoError(t, db.Close(ctx))
+	w.start()
 }
 
 func TestPlayerFromBeforeTheRecipesExists(t *testing.T) {
 	run(t, func(t *testing.T, w *world) {
 		ctx := t.Context()
-		w.crash()
-		db, err := orm.Open(ctx, w.store, orm.Config{Types: []*orm.Type{orm.Document[veteranData]("player")}})
-		require.NoError(t, err)
-		node, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
-		require.NoError(t, err)
-		troupe.Provide(node, db)
-		require.NoError(t, node.Register(troupe.Virtual[veteran]("player")))
-		require.NoError(t, node.Start(ctx))
-		for id := int64(2); id <= 4; id++ {
-			require.NoError(t, node.Call(ctx, troupe.ID("player", id), "Earn", nil))
-		}
-		require.NoError(t, node.Stop(ctx))
-		require.NoError(t, db.Close(ctx))
-
-		w.start()
+		w.saveVeterans(veteranData{Items: map[string]int64{"gold": 5000}}, 2, 3, 4)
 		require.NoError(t, w.player(1).SetFriend(ctx, 2, true))
 		require.NoError(t, w.player(3).Receive(ctx, gold(1)))
 		require.NoError(t, w.player(4).Fulfill(ctx, "order", gold(2)))

@@ -11,6 +11,171 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
+// GuildRef is a typed reference to one actor of kind "guild".
+type GuildRef struct {
+	troupe.Handle
+}
+
+// GuildAt returns a typed reference to the actor that ref identifies.
+func GuildAt(from troupe.Caller, ref troupe.Ref) GuildRef {
+	return GuildRef{troupe.HandleOf(from, ref)}
+}
+
+// GuildOf returns a reference to the guild with the given id.
+func GuildOf(from troupe.Caller, id int64) GuildRef {
+	return GuildRef{troupe.HandleOf(from, troupe.ID("guild", id))}
+}
+
+// GuildNamed returns a reference to the guild with the given name.
+func GuildNamed(from troupe.Caller, name string) GuildRef {
+	return GuildRef{troupe.HandleNamed(from, "guild", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r GuildRef) With(ctx context.Context) GuildRef {
+	return GuildRef{r.Handle.With(ctx)}
+}
+
+// Admit calls the handler Guild.Admit and waits for its reply.
+//
+// Admit is the guild's side of JoinGuild. A guild exists while it has members.
+func (r GuildRef) Admit(ctx context.Context, player int64, found bool) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &guildAdmit, guildAdmitArgs{Player: player, Found: found})
+	return err
+}
+
+// SendAdmit sends a one-way message to Guild.Admit without waiting.
+func (r GuildRef) SendAdmit(player int64, found bool) error {
+	return troupe.Post(r.Handle, &guildAdmit, guildAdmitArgs{Player: player, Found: found})
+}
+
+// StepAdmit returns a call of Guild.Admit as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r GuildRef) StepAdmit(player int64, found bool) troupe.Step {
+	return troupe.StepOf(r.Handle, &guildAdmit, guildAdmitArgs{Player: player, Found: found})
+}
+
+// Dismiss calls the handler Guild.Dismiss and waits for its reply.
+//
+// Dismiss is the guild's side of RemoveMember.
+func (r GuildRef) Dismiss(ctx context.Context, by int64, member int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &guildDismiss, guildDismissArgs{By: by, Member: member})
+	return err
+}
+
+// SendDismiss sends a one-way message to Guild.Dismiss without waiting.
+func (r GuildRef) SendDismiss(by int64, member int64) error {
+	return troupe.Post(r.Handle, &guildDismiss, guildDismissArgs{By: by, Member: member})
+}
+
+// StepDismiss returns a call of Guild.Dismiss as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r GuildRef) StepDismiss(by int64, member int64) troupe.Step {
+	return troupe.StepOf(r.Handle, &guildDismiss, guildDismissArgs{By: by, Member: member})
+}
+
+// Members calls the handler Guild.Members and waits for its reply.
+//
+// Members returns a copy of the list.
+func (r GuildRef) Members(ctx context.Context) ([]int64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &guildMembers, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendMembers sends a one-way message to Guild.Members without waiting.
+func (r GuildRef) SendMembers() error {
+	return troupe.Post(r.Handle, &guildMembers, wire.Empty{})
+}
+
+// guildHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type guildHandlers interface {
+	Admit(ctx context.Context, player int64, found bool) error
+	Dismiss(ctx context.Context, by int64, member int64) error
+	Members(ctx context.Context) ([]int64, error)
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ guildHandlers = (*Guild)(nil)
+
+// guildMethods lists the handlers in order of their numbers.
+var guildMethods = []troupe.AnyMethod{&guildAdmit, &guildDismiss, &guildMembers}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Guild) TroupeMethods() []troupe.AnyMethod { return guildMethods }
+
+type guildAdmitArgs struct {
+	Player int64 `troupe:"1"`
+	Found  bool  `troupe:"2"`
+}
+
+var guildAdmit = troupe.Method[guildAdmitArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Admit",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"player", "found"},
+		Step:     true,
+	},
+	Invoke:      guildInvokeAdmit,
+	AppendArgs:  guildAdmitAppendArgs,
+	ParseArgs:   guildAdmitParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func guildInvokeAdmit(ctx context.Context, self any, args *guildAdmitArgs, _ *wire.Empty) (err error) {
+	err = self.(guildHandlers).Admit(ctx, args.Player, args.Found)
+	return err
+}
+
+type guildDismissArgs struct {
+	By     int64 `troupe:"1"`
+	Member int64 `troupe:"2"`
+}
+
+var guildDismiss = troupe.Method[guildDismissArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Dismiss",
+		Number:   2,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"by", "member"},
+		Step:     true,
+	},
+	Invoke:      guildInvokeDismiss,
+	AppendArgs:  guildDismissAppendArgs,
+	ParseArgs:   guildDismissParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func guildInvokeDismiss(ctx context.Context, self any, args *guildDismissArgs, _ *wire.Empty) (err error) {
+	err = self.(guildHandlers).Dismiss(ctx, args.By, args.Member)
+	return err
+}
+
+type guildMembersReply struct {
+	R0 []int64 `troupe:"1"`
+}
+
+var guildMembers = troupe.Method[wire.Empty, guildMembersReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Members",
+		Number: 3,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      guildInvokeMembers,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: guildMembersAppendReply,
+	ParseReply:  guildMembersParseReply,
+}
+
+func guildInvokeMembers(ctx context.Context, self any, _ *wire.Empty, reply *guildMembersReply) (err error) {
+	reply.R0, err = self.(guildHandlers).Members(ctx)
+	return err
+}
+
 // InboxRef is a typed reference to one actor of kind "inbox".
 type InboxRef struct {
 	troupe.Handle
@@ -38,8 +203,7 @@ func (r InboxRef) With(ctx context.Context) InboxRef {
 
 // Deliver calls the handler Inbox.Deliver and waits for its reply.
 //
-// Deliver stores a mail. If the owner does not exist or the inbox is full, a
-// player's attachment is returned.
+// Deliver stores a mail. Only the owner's ReceiveMail sends it.
 func (r InboxRef) Deliver(ctx context.Context, mail Mail) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &inboxDeliver, inboxDeliverArgs{Mail: mail})
 	return err
@@ -285,10 +449,11 @@ func inboxInvokeExpire(ctx context.Context, self any, args *inboxExpireArgs, _ *
 
 var inboxErase = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
-		Name:    "Erase",
-		Number:  5,
-		Access:  troupe.AccessServer,
-		Durable: true,
+		Name:     "Erase",
+		Number:   5,
+		Access:   troupe.AccessServer,
+		Durable:  true,
+		Existing: true,
 	},
 	Invoke:      inboxInvokeErase,
 	AppendArgs:  wire.AppendEmpty,
@@ -298,8 +463,10 @@ var inboxErase = troupe.Method[wire.Empty, wire.Empty]{
 }
 
 func inboxInvokeErase(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
-	err = self.(inboxHandlers).Erase(ctx)
-	return err
+	return troupe.RunIfStored(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(inboxHandlers).Erase(ctx)
+		return err
+	}, nil)
 }
 
 // OnlineRef is a typed reference to one actor of kind "online".
@@ -589,7 +756,7 @@ func (r PlayerRef) SendFriends() error {
 
 // SetOnline calls the handler Player.SetOnline and waits for its reply.
 //
-// SetOnline starts or stops the heartbeat. In a game, the handler Session calls it with Presence.Online.
+// SetOnline starts or stops the heartbeat. The handler Session calls it.
 func (r PlayerRef) SetOnline(ctx context.Context, online bool) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerSetOnline, playerSetOnlineArgs{Online: online})
 	return err
@@ -600,75 +767,100 @@ func (r PlayerRef) SendSetOnline(online bool) error {
 	return troupe.Post(r.Handle, &playerSetOnline, playerSetOnlineArgs{Online: online})
 }
 
-// WriteMail calls the handler Player.WriteMail and waits for its reply.
+// JoinGuild calls the handler Player.JoinGuild and waits for its reply.
 //
-// WriteMail takes the attachment from the player and sends the mail.
-func (r PlayerRef) WriteMail(ctx context.Context, to int64, text string, attachment Goods) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerWriteMail, playerWriteMailArgs{To: to, Text: text, Attachment: attachment})
+// JoinGuild joins a guild. With found, it founds the guild instead.
+func (r PlayerRef) JoinGuild(ctx context.Context, name string, found bool) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerJoinGuild, playerJoinGuildArgs{Name: name, Found: found})
 	return err
 }
 
-// SendWriteMail sends a one-way message to Player.WriteMail without waiting.
-func (r PlayerRef) SendWriteMail(to int64, text string, attachment Goods) error {
-	return troupe.Post(r.Handle, &playerWriteMail, playerWriteMailArgs{To: to, Text: text, Attachment: attachment})
+// SendJoinGuild sends a one-way message to Player.JoinGuild without waiting.
+func (r PlayerRef) SendJoinGuild(name string, found bool) error {
+	return troupe.Post(r.Handle, &playerJoinGuild, playerJoinGuildArgs{Name: name, Found: found})
 }
 
-// ClaimMail calls the handler Player.ClaimMail and waits for its reply.
+// EnterGuild calls the handler Player.EnterGuild and waits for its reply.
 //
-// ClaimMail claims a mail in the player's own inbox.
-func (r PlayerRef) ClaimMail(ctx context.Context, id int64) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerClaimMail, playerClaimMailArgs{Id: id})
+// EnterGuild is the player's side of JoinGuild.
+func (r PlayerRef) EnterGuild(ctx context.Context, name string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerEnterGuild, playerEnterGuildArgs{Name: name})
 	return err
 }
 
-// SendClaimMail sends a one-way message to Player.ClaimMail without waiting.
-func (r PlayerRef) SendClaimMail(id int64) error {
-	return troupe.Post(r.Handle, &playerClaimMail, playerClaimMailArgs{Id: id})
+// SendEnterGuild sends a one-way message to Player.EnterGuild without waiting.
+func (r PlayerRef) SendEnterGuild(name string) error {
+	return troupe.Post(r.Handle, &playerEnterGuild, playerEnterGuildArgs{Name: name})
 }
 
-// Fulfill calls the handler Player.Fulfill and waits for its reply.
+// StepEnterGuild returns a call of Player.EnterGuild as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r PlayerRef) StepEnterGuild(name string) troupe.Step {
+	return troupe.StepOf(r.Handle, &playerEnterGuild, playerEnterGuildArgs{Name: name})
+}
+
+// LeaveGuild calls the handler Player.LeaveGuild and waits for its reply.
 //
-// Fulfill grants the goods of an order once. The order and the goods are saved together.
-func (r PlayerRef) Fulfill(ctx context.Context, order string, g Goods) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerFulfill, playerFulfillArgs{Order: order, G: g})
+// LeaveGuild leaves the player's guild, if there is one.
+func (r PlayerRef) LeaveGuild(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerLeaveGuild, wire.Empty{})
 	return err
 }
 
-// SendFulfill sends a one-way message to Player.Fulfill without waiting.
-func (r PlayerRef) SendFulfill(order string, g Goods) error {
-	return troupe.Post(r.Handle, &playerFulfill, playerFulfillArgs{Order: order, G: g})
+// SendLeaveGuild sends a one-way message to Player.LeaveGuild without waiting.
+func (r PlayerRef) SendLeaveGuild() error {
+	return troupe.Post(r.Handle, &playerLeaveGuild, wire.Empty{})
 }
 
-// Refund calls the handler Player.Refund and waits for its reply.
+// RemoveMember calls the handler Player.RemoveMember and waits for its reply.
 //
-// Refund takes the goods of an order back once. A player who has spent them gets a negative count.
-func (r PlayerRef) Refund(ctx context.Context, order string, g Goods) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerRefund, playerRefundArgs{Order: order, G: g})
+// RemoveMember removes a member of the player's guild. Only the leader may remove another player.
+func (r PlayerRef) RemoveMember(ctx context.Context, member int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerRemoveMember, playerRemoveMemberArgs{Member: member})
 	return err
 }
 
-// SendRefund sends a one-way message to Player.Refund without waiting.
-func (r PlayerRef) SendRefund(order string, g Goods) error {
-	return troupe.Post(r.Handle, &playerRefund, playerRefundArgs{Order: order, G: g})
+// SendRemoveMember sends a one-way message to Player.RemoveMember without waiting.
+func (r PlayerRef) SendRemoveMember(member int64) error {
+	return troupe.Post(r.Handle, &playerRemoveMember, playerRemoveMemberArgs{Member: member})
 }
 
-// RefuseOrder calls the handler Player.RefuseOrder and waits for its reply.
+// ExitGuild calls the handler Player.ExitGuild and waits for its reply.
 //
-// RefuseOrder replaces Fulfill and Refund for an unknown or erased player.
-func (r PlayerRef) RefuseOrder(ctx context.Context, a0 string, a1 Goods) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerRefuseOrder, playerRefuseOrderArgs{A0: a0, A1: a1})
+// ExitGuild is the member's side of RemoveMember.
+func (r PlayerRef) ExitGuild(ctx context.Context, name string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerExitGuild, playerExitGuildArgs{Name: name})
 	return err
 }
 
-// SendRefuseOrder sends a one-way message to Player.RefuseOrder without waiting.
-func (r PlayerRef) SendRefuseOrder(a0 string, a1 Goods) error {
-	return troupe.Post(r.Handle, &playerRefuseOrder, playerRefuseOrderArgs{A0: a0, A1: a1})
+// SendExitGuild sends a one-way message to Player.ExitGuild without waiting.
+func (r PlayerRef) SendExitGuild(name string) error {
+	return troupe.Post(r.Handle, &playerExitGuild, playerExitGuildArgs{Name: name})
+}
+
+// StepExitGuild returns a call of Player.ExitGuild as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r PlayerRef) StepExitGuild(name string) troupe.Step {
+	return troupe.StepOf(r.Handle, &playerExitGuild, playerExitGuildArgs{Name: name})
+}
+
+// GuildMembers calls the handler Player.GuildMembers and waits for its reply.
+//
+// GuildMembers returns the members of the player's guild, the leader first.
+func (r PlayerRef) GuildMembers(ctx context.Context) ([]int64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerGuildMembers, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendGuildMembers sends a one-way message to Player.GuildMembers without waiting.
+func (r PlayerRef) SendGuildMembers() error {
+	return troupe.Post(r.Handle, &playerGuildMembers, wire.Empty{})
 }
 
 // Grant calls the handler Player.Grant and waits for its reply.
 //
-// Grant adds goods to the player's items, and creates the player if necessary.
-// Clients must not be able to call it.
+// Grant adds goods, and creates the player if necessary. Clients must not be
+// able to call it.
 func (r PlayerRef) Grant(ctx context.Context, g Goods) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerGrant, playerGrantArgs{G: g})
 	return err
@@ -728,9 +920,145 @@ func (r PlayerRef) WithdrawReceive(g Goods) int {
 	return troupe.WithdrawDurable(r.Handle, &playerReceive, playerReceiveArgs{G: g})
 }
 
+// WriteMail calls the handler Player.WriteMail and waits for its reply.
+//
+// WriteMail takes the attachment from the player and sends the mail.
+func (r PlayerRef) WriteMail(ctx context.Context, to int64, text string, attachment Goods) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerWriteMail, playerWriteMailArgs{To: to, Text: text, Attachment: attachment})
+	return err
+}
+
+// SendWriteMail sends a one-way message to Player.WriteMail without waiting.
+func (r PlayerRef) SendWriteMail(to int64, text string, attachment Goods) error {
+	return troupe.Post(r.Handle, &playerWriteMail, playerWriteMailArgs{To: to, Text: text, Attachment: attachment})
+}
+
+// ReceiveMail calls the handler Player.ReceiveMail and waits for its reply.
+//
+// ReceiveMail passes a mail on to the player's inbox.
+func (r PlayerRef) ReceiveMail(ctx context.Context, mail Mail) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerReceiveMail, playerReceiveMailArgs{Mail: mail})
+	return err
+}
+
+// SendReceiveMail sends a one-way message to Player.ReceiveMail without waiting.
+func (r PlayerRef) SendReceiveMail(mail Mail) error {
+	return troupe.Post(r.Handle, &playerReceiveMail, playerReceiveMailArgs{Mail: mail})
+}
+
+// DurableReceiveMail sends a durable message to Player.ReceiveMail. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
+func (r PlayerRef) DurableReceiveMail(mail Mail) error {
+	return troupe.PostDurable(r.Handle, &playerReceiveMail, time.Time{}, playerReceiveMailArgs{Mail: mail})
+}
+
+// DurableReceiveMail is like PlayerRef.DurableReceiveMail, but sends at the scheduled time.
+func (r PlayerLater) DurableReceiveMail(mail Mail) error {
+	return troupe.PostDurable(r.handle, &playerReceiveMail, r.at, playerReceiveMailArgs{Mail: mail})
+}
+
+// WithdrawReceiveMail cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
+func (r PlayerRef) WithdrawReceiveMail(mail Mail) int {
+	return troupe.WithdrawDurable(r.Handle, &playerReceiveMail, playerReceiveMailArgs{Mail: mail})
+}
+
+// ReturnMail calls the handler Player.ReturnMail and waits for its reply.
+//
+// ReturnMail replaces ReceiveMail for an unknown or erased player.
+func (r PlayerRef) ReturnMail(ctx context.Context, mail Mail) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerReturnMail, playerReturnMailArgs{Mail: mail})
+	return err
+}
+
+// SendReturnMail sends a one-way message to Player.ReturnMail without waiting.
+func (r PlayerRef) SendReturnMail(mail Mail) error {
+	return troupe.Post(r.Handle, &playerReturnMail, playerReturnMailArgs{Mail: mail})
+}
+
+// Mails calls the handler Player.Mails and waits for its reply.
+//
+// Mails returns the player's mails, by id.
+func (r PlayerRef) Mails(ctx context.Context) (map[int64]Mail, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerMails, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendMails sends a one-way message to Player.Mails without waiting.
+func (r PlayerRef) SendMails() error {
+	return troupe.Post(r.Handle, &playerMails, wire.Empty{})
+}
+
+// ClaimMail calls the handler Player.ClaimMail and waits for its reply.
+//
+// ClaimMail claims a mail in the player's own inbox.
+func (r PlayerRef) ClaimMail(ctx context.Context, id int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerClaimMail, playerClaimMailArgs{Id: id})
+	return err
+}
+
+// SendClaimMail sends a one-way message to Player.ClaimMail without waiting.
+func (r PlayerRef) SendClaimMail(id int64) error {
+	return troupe.Post(r.Handle, &playerClaimMail, playerClaimMailArgs{Id: id})
+}
+
+// ClaimOffline calls the handler Player.ClaimOffline and waits for its reply.
+//
+// ClaimOffline moves the offline earnings to the player's gold, and returns
+// them.
+func (r PlayerRef) ClaimOffline(ctx context.Context) (int64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerClaimOffline, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendClaimOffline sends a one-way message to Player.ClaimOffline without waiting.
+func (r PlayerRef) SendClaimOffline() error {
+	return troupe.Post(r.Handle, &playerClaimOffline, wire.Empty{})
+}
+
+// Fulfill calls the handler Player.Fulfill and waits for its reply.
+//
+// Fulfill grants the goods of an order once. The order and the goods are saved together.
+func (r PlayerRef) Fulfill(ctx context.Context, order string, g Goods) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerFulfill, playerFulfillArgs{Order: order, G: g})
+	return err
+}
+
+// SendFulfill sends a one-way message to Player.Fulfill without waiting.
+func (r PlayerRef) SendFulfill(order string, g Goods) error {
+	return troupe.Post(r.Handle, &playerFulfill, playerFulfillArgs{Order: order, G: g})
+}
+
+// Refund calls the handler Player.Refund and waits for its reply.
+//
+// Refund takes the goods of an order back once. A player who has spent them gets a negative count.
+func (r PlayerRef) Refund(ctx context.Context, order string, g Goods) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerRefund, playerRefundArgs{Order: order, G: g})
+	return err
+}
+
+// SendRefund sends a one-way message to Player.Refund without waiting.
+func (r PlayerRef) SendRefund(order string, g Goods) error {
+	return troupe.Post(r.Handle, &playerRefund, playerRefundArgs{Order: order, G: g})
+}
+
+// RefuseOrder calls the handler Player.RefuseOrder and waits for its reply.
+//
+// RefuseOrder replaces Fulfill and Refund for an unknown or erased player.
+func (r PlayerRef) RefuseOrder(ctx context.Context, a0 string, a1 Goods) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerRefuseOrder, playerRefuseOrderArgs{A0: a0, A1: a1})
+	return err
+}
+
+// SendRefuseOrder sends a one-way message to Player.RefuseOrder without waiting.
+func (r PlayerRef) SendRefuseOrder(a0 string, a1 Goods) error {
+	return troupe.Post(r.Handle, &playerRefuseOrder, playerRefuseOrderArgs{A0: a0, A1: a1})
+}
+
 // Create calls the handler Player.Create and waits for its reply.
 //
-// Create stores a player who has not changed anything yet, so that it can receive mail, friend requests and payments.
+// Create stands in for a login, which stores a new player.
 func (r PlayerRef) Create(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerCreate, wire.Empty{})
 	return err
@@ -743,8 +1071,7 @@ func (r PlayerRef) SendCreate() error {
 
 // Erase calls the handler Player.Erase and waits for its reply.
 //
-// Erase deletes the player. Package account calls it, and repeats it after an
-// error.
+// Erase deletes the player. Package account calls it, and repeats it after an error.
 func (r PlayerRef) Erase(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, wire.Empty{})
 	return err
@@ -768,9 +1095,35 @@ func (r PlayerRef) SendStatus() error {
 	return troupe.Post(r.Handle, &playerStatus, wire.Empty{})
 }
 
+// Stamina calls the handler Player.Stamina and waits for its reply.
+//
+// Stamina returns the player's points, and the time until all have returned.
+func (r PlayerRef) Stamina(ctx context.Context) (int64, int64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerStamina, wire.Empty{})
+	return reply.Points, reply.Seconds, err
+}
+
+// SendStamina sends a one-way message to Player.Stamina without waiting.
+func (r PlayerRef) SendStamina() error {
+	return troupe.Post(r.Handle, &playerStamina, wire.Empty{})
+}
+
+// Explore calls the handler Player.Explore and waits for its reply.
+//
+// Explore costs 5 points of stamina, and earns 20 gold.
+func (r PlayerRef) Explore(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerExplore, wire.Empty{})
+	return err
+}
+
+// SendExplore sends a one-way message to Player.Explore without waiting.
+func (r PlayerRef) SendExplore() error {
+	return troupe.Post(r.Handle, &playerExplore, wire.Empty{})
+}
+
 // OfferTrade calls the handler Player.OfferTrade and waits for its reply.
 //
-// OfferTrade replaces the player's open offer, and returns the new one.
+// OfferTrade replaces the player's open offer, sends the new one to the buyer, and returns it.
 func (r PlayerRef) OfferTrade(ctx context.Context, buyer int64, goods Goods, price Goods) (Offer, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerOfferTrade, playerOfferTradeArgs{Buyer: buyer, Goods: goods, Price: price})
 	return reply.R0, err
@@ -779,6 +1132,32 @@ func (r PlayerRef) OfferTrade(ctx context.Context, buyer int64, goods Goods, pri
 // SendOfferTrade sends a one-way message to Player.OfferTrade without waiting.
 func (r PlayerRef) SendOfferTrade(buyer int64, goods Goods, price Goods) error {
 	return troupe.Post(r.Handle, &playerOfferTrade, playerOfferTradeArgs{Buyer: buyer, Goods: goods, Price: price})
+}
+
+// Offered calls the handler Player.Offered and waits for its reply.
+//
+// Offered tells the buyer about an offer.
+func (r PlayerRef) Offered(ctx context.Context, o Offer) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerOffered, playerOfferedArgs{O: o})
+	return err
+}
+
+// SendOffered sends a one-way message to Player.Offered without waiting.
+func (r PlayerRef) SendOffered(o Offer) error {
+	return troupe.Post(r.Handle, &playerOffered, playerOfferedArgs{O: o})
+}
+
+// LastOffer calls the handler Player.LastOffer and waits for its reply.
+//
+// LastOffer returns the last offer to the player. It may be closed by now. Its Number is 0 if there is none.
+func (r PlayerRef) LastOffer(ctx context.Context) (Offer, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerLastOffer, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendLastOffer sends a one-way message to Player.LastOffer without waiting.
+func (r PlayerRef) SendLastOffer() error {
+	return troupe.Post(r.Handle, &playerLastOffer, wire.Empty{})
 }
 
 // CancelTrade calls the handler Player.CancelTrade and waits for its reply.
@@ -868,17 +1247,31 @@ type playerHandlers interface {
 	DeclineFriend(ctx context.Context, other int64, added bool) error
 	Friends(ctx context.Context) ([]Friend, error)
 	SetOnline(ctx context.Context, online bool) error
+	JoinGuild(ctx context.Context, name string, found bool) error
+	EnterGuild(ctx context.Context, name string) error
+	LeaveGuild(ctx context.Context) error
+	RemoveMember(ctx context.Context, member int64) error
+	ExitGuild(ctx context.Context, name string) error
+	GuildMembers(ctx context.Context) ([]int64, error)
+	Grant(ctx context.Context, g Goods) error
+	Receive(ctx context.Context, g Goods) error
 	WriteMail(ctx context.Context, to int64, text string, attachment Goods) error
+	ReceiveMail(ctx context.Context, mail Mail) error
+	ReturnMail(ctx context.Context, mail Mail) error
+	Mails(ctx context.Context) (map[int64]Mail, error)
 	ClaimMail(ctx context.Context, id int64) error
+	ClaimOffline(ctx context.Context) (int64, error)
 	Fulfill(ctx context.Context, order string, g Goods) error
 	Refund(ctx context.Context, order string, g Goods) error
 	RefuseOrder(ctx context.Context, a0 string, a1 Goods) error
-	Grant(ctx context.Context, g Goods) error
-	Receive(ctx context.Context, g Goods) error
 	Create(ctx context.Context) error
 	Erase(ctx context.Context) error
 	Status(ctx context.Context) (Status, error)
+	Stamina(ctx context.Context) (int64, int64, error)
+	Explore(ctx context.Context) error
 	OfferTrade(ctx context.Context, buyer int64, goods Goods, price Goods) (Offer, error)
+	Offered(ctx context.Context, o Offer) error
+	LastOffer(ctx context.Context) (Offer, error)
 	CancelTrade(ctx context.Context) error
 	AcceptTrade(ctx context.Context, seen Offer) error
 	CloseOffer(ctx context.Context, o Offer) error
@@ -889,7 +1282,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerWriteMail, &playerClaimMail, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade, &playerCloseOffer, &playerSwap, &playerSetFriend, &playerFriendChanged, &playerFriends, &playerSetOnline, &playerFulfill, &playerFriendGone, &playerRefund, &playerReceive, &playerCreate, &playerErase, &playerDeclineFriend, &playerRefuseOrder}
+var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerWriteMail, &playerClaimMail, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade, &playerCloseOffer, &playerSwap, &playerSetFriend, &playerFriendChanged, &playerFriends, &playerSetOnline, &playerFulfill, &playerFriendGone, &playerRefund, &playerReceive, &playerCreate, &playerErase, &playerDeclineFriend, &playerRefuseOrder, &playerJoinGuild, &playerEnterGuild, &playerLeaveGuild, &playerRemoveMember, &playerExitGuild, &playerGuildMembers, &playerReceiveMail, &playerReturnMail, &playerMails, &playerClaimOffline, &playerStamina, &playerExplore, &playerOffered, &playerLastOffer}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -1063,6 +1456,192 @@ func playerInvokeSetOnline(ctx context.Context, self any, args *playerSetOnlineA
 	return err
 }
 
+type playerJoinGuildArgs struct {
+	Name  string `troupe:"1"`
+	Found bool   `troupe:"2"`
+}
+
+var playerJoinGuild = troupe.Method[playerJoinGuildArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "JoinGuild",
+		Number:   28,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"name", "found"},
+	},
+	Invoke:      playerInvokeJoinGuild,
+	AppendArgs:  playerJoinGuildAppendArgs,
+	ParseArgs:   playerJoinGuildParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeJoinGuild(ctx context.Context, self any, args *playerJoinGuildArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).JoinGuild(ctx, args.Name, args.Found)
+	return err
+}
+
+type playerEnterGuildArgs struct {
+	Name string `troupe:"1"`
+}
+
+var playerEnterGuild = troupe.Method[playerEnterGuildArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "EnterGuild",
+		Number:   29,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"name"},
+		Step:     true,
+	},
+	Invoke:      playerInvokeEnterGuild,
+	AppendArgs:  playerEnterGuildAppendArgs,
+	ParseArgs:   playerEnterGuildParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeEnterGuild(ctx context.Context, self any, args *playerEnterGuildArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).EnterGuild(ctx, args.Name)
+	return err
+}
+
+var playerLeaveGuild = troupe.Method[wire.Empty, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "LeaveGuild",
+		Number: 30,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeLeaveGuild,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeLeaveGuild(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).LeaveGuild(ctx)
+	return err
+}
+
+type playerRemoveMemberArgs struct {
+	Member int64 `troupe:"1"`
+}
+
+var playerRemoveMember = troupe.Method[playerRemoveMemberArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "RemoveMember",
+		Number:   31,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"member"},
+	},
+	Invoke:      playerInvokeRemoveMember,
+	AppendArgs:  playerRemoveMemberAppendArgs,
+	ParseArgs:   playerRemoveMemberParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeRemoveMember(ctx context.Context, self any, args *playerRemoveMemberArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).RemoveMember(ctx, args.Member)
+	return err
+}
+
+type playerExitGuildArgs struct {
+	Name string `troupe:"1"`
+}
+
+var playerExitGuild = troupe.Method[playerExitGuildArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "ExitGuild",
+		Number:   32,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"name"},
+		Step:     true,
+	},
+	Invoke:      playerInvokeExitGuild,
+	AppendArgs:  playerExitGuildAppendArgs,
+	ParseArgs:   playerExitGuildParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeExitGuild(ctx context.Context, self any, args *playerExitGuildArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).ExitGuild(ctx, args.Name)
+	return err
+}
+
+type playerGuildMembersReply struct {
+	R0 []int64 `troupe:"1"`
+}
+
+var playerGuildMembers = troupe.Method[wire.Empty, playerGuildMembersReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "GuildMembers",
+		Number: 33,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeGuildMembers,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: playerGuildMembersAppendReply,
+	ParseReply:  playerGuildMembersParseReply,
+}
+
+func playerInvokeGuildMembers(ctx context.Context, self any, _ *wire.Empty, reply *playerGuildMembersReply) (err error) {
+	reply.R0, err = self.(playerHandlers).GuildMembers(ctx)
+	return err
+}
+
+type playerGrantArgs struct {
+	G Goods `troupe:"1"`
+}
+
+var playerGrant = troupe.Method[playerGrantArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Grant",
+		Number:   9,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"g"},
+		Durable:  true,
+	},
+	Invoke:      playerInvokeGrant,
+	AppendArgs:  playerGrantAppendArgs,
+	ParseArgs:   playerGrantParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeGrant(ctx context.Context, self any, args *playerGrantArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).Grant(ctx, args.G)
+	return err
+}
+
+type playerReceiveArgs struct {
+	G Goods `troupe:"1"`
+}
+
+var playerReceive = troupe.Method[playerReceiveArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Receive",
+		Number:   23,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"g"},
+		Durable:  true,
+		Existing: true,
+	},
+	Invoke:      playerInvokeReceive,
+	AppendArgs:  playerReceiveAppendArgs,
+	ParseArgs:   playerReceiveParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeReceive(ctx context.Context, self any, args *playerReceiveArgs, _ *wire.Empty) (err error) {
+	return troupe.RunIfStored(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).Receive(ctx, args.G)
+		return err
+	}, nil)
+}
+
 type playerWriteMailArgs struct {
 	To         int64  `troupe:"1"`
 	Text       string `troupe:"2"`
@@ -1088,6 +1667,81 @@ func playerInvokeWriteMail(ctx context.Context, self any, args *playerWriteMailA
 	return err
 }
 
+type playerReceiveMailArgs struct {
+	Mail Mail `troupe:"1"`
+}
+
+var playerReceiveMail = troupe.Method[playerReceiveMailArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "ReceiveMail",
+		Number:   34,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"mail"},
+		Durable:  true,
+		Existing: true,
+	},
+	Invoke:      playerInvokeReceiveMail,
+	AppendArgs:  playerReceiveMailAppendArgs,
+	ParseArgs:   playerReceiveMailParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeReceiveMail(ctx context.Context, self any, args *playerReceiveMailArgs, _ *wire.Empty) (err error) {
+	return troupe.RunIfStored(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).ReceiveMail(ctx, args.Mail)
+		return err
+	}, func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).ReturnMail(ctx, args.Mail)
+		return err
+	})
+}
+
+type playerReturnMailArgs struct {
+	Mail Mail `troupe:"1"`
+}
+
+var playerReturnMail = troupe.Method[playerReturnMailArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "ReturnMail",
+		Number:   35,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"mail"},
+	},
+	Invoke:      playerInvokeReturnMail,
+	AppendArgs:  playerReturnMailAppendArgs,
+	ParseArgs:   playerReturnMailParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeReturnMail(ctx context.Context, self any, args *playerReturnMailArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).ReturnMail(ctx, args.Mail)
+	return err
+}
+
+type playerMailsReply struct {
+	R0 map[int64]Mail `troupe:"1"`
+}
+
+var playerMails = troupe.Method[wire.Empty, playerMailsReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Mails",
+		Number: 36,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeMails,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: playerMailsAppendReply,
+	ParseReply:  playerMailsParseReply,
+}
+
+func playerInvokeMails(ctx context.Context, self any, _ *wire.Empty, reply *playerMailsReply) (err error) {
+	reply.R0, err = self.(playerHandlers).Mails(ctx)
+	return err
+}
+
 type playerClaimMailArgs struct {
 	Id int64 `troupe:"1"`
 }
@@ -1109,6 +1763,30 @@ var playerClaimMail = troupe.Method[playerClaimMailArgs, wire.Empty]{
 func playerInvokeClaimMail(ctx context.Context, self any, args *playerClaimMailArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).ClaimMail(ctx, args.Id)
 	return err
+}
+
+type playerClaimOfflineReply struct {
+	R0 int64 `troupe:"1"`
+}
+
+var playerClaimOffline = troupe.Method[wire.Empty, playerClaimOfflineReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "ClaimOffline",
+		Number: 37,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeClaimOffline,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: playerClaimOfflineAppendReply,
+	ParseReply:  playerClaimOfflineParseReply,
+}
+
+func playerInvokeClaimOffline(ctx context.Context, self any, _ *wire.Empty, reply *playerClaimOfflineReply) (err error) {
+	return troupe.RunAtomic(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		reply.R0, err = self.(playerHandlers).ClaimOffline(ctx)
+		return err
+	})
 }
 
 type playerFulfillArgs struct {
@@ -1195,57 +1873,6 @@ func playerInvokeRefuseOrder(ctx context.Context, self any, args *playerRefuseOr
 	return err
 }
 
-type playerGrantArgs struct {
-	G Goods `troupe:"1"`
-}
-
-var playerGrant = troupe.Method[playerGrantArgs, wire.Empty]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Grant",
-		Number:   9,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"g"},
-		Durable:  true,
-	},
-	Invoke:      playerInvokeGrant,
-	AppendArgs:  playerGrantAppendArgs,
-	ParseArgs:   playerGrantParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
-}
-
-func playerInvokeGrant(ctx context.Context, self any, args *playerGrantArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Grant(ctx, args.G)
-	return err
-}
-
-type playerReceiveArgs struct {
-	G Goods `troupe:"1"`
-}
-
-var playerReceive = troupe.Method[playerReceiveArgs, wire.Empty]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Receive",
-		Number:   23,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"g"},
-		Durable:  true,
-		Existing: true,
-	},
-	Invoke:      playerInvokeReceive,
-	AppendArgs:  playerReceiveAppendArgs,
-	ParseArgs:   playerReceiveParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
-}
-
-func playerInvokeReceive(ctx context.Context, self any, args *playerReceiveArgs, _ *wire.Empty) (err error) {
-	return troupe.RunIfStored(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
-		err = self.(playerHandlers).Receive(ctx, args.G)
-		return err
-	}, nil)
-}
-
 var playerCreate = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Create",
@@ -1304,6 +1931,49 @@ func playerInvokeStatus(ctx context.Context, self any, _ *wire.Empty, reply *pla
 	return err
 }
 
+type playerStaminaReply struct {
+	Points  int64 `troupe:"1"`
+	Seconds int64 `troupe:"2"`
+}
+
+var playerStamina = troupe.Method[wire.Empty, playerStaminaReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Stamina",
+		Number: 38,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeStamina,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: playerStaminaAppendReply,
+	ParseReply:  playerStaminaParseReply,
+}
+
+func playerInvokeStamina(ctx context.Context, self any, _ *wire.Empty, reply *playerStaminaReply) (err error) {
+	reply.Points, reply.Seconds, err = self.(playerHandlers).Stamina(ctx)
+	return err
+}
+
+var playerExplore = troupe.Method[wire.Empty, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Explore",
+		Number: 39,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeExplore,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeExplore(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	return troupe.RunAtomic(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).Explore(ctx)
+		return err
+	})
+}
+
 type playerOfferTradeArgs struct {
 	Buyer int64 `troupe:"1"`
 	Goods Goods `troupe:"2"`
@@ -1330,6 +2000,54 @@ var playerOfferTrade = troupe.Method[playerOfferTradeArgs, playerOfferTradeReply
 
 func playerInvokeOfferTrade(ctx context.Context, self any, args *playerOfferTradeArgs, reply *playerOfferTradeReply) (err error) {
 	reply.R0, err = self.(playerHandlers).OfferTrade(ctx, args.Buyer, args.Goods, args.Price)
+	return err
+}
+
+type playerOfferedArgs struct {
+	O Offer `troupe:"1"`
+}
+
+var playerOffered = troupe.Method[playerOfferedArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Offered",
+		Number:   40,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"o"},
+		Existing: true,
+	},
+	Invoke:      playerInvokeOffered,
+	AppendArgs:  playerOfferedAppendArgs,
+	ParseArgs:   playerOfferedParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeOffered(ctx context.Context, self any, args *playerOfferedArgs, _ *wire.Empty) (err error) {
+	return troupe.RunIfStored(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).Offered(ctx, args.O)
+		return err
+	}, nil)
+}
+
+type playerLastOfferReply struct {
+	R0 Offer `troupe:"1"`
+}
+
+var playerLastOffer = troupe.Method[wire.Empty, playerLastOfferReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "LastOffer",
+		Number: 41,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeLastOffer,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: playerLastOfferAppendReply,
+	ParseReply:  playerLastOfferParseReply,
+}
+
+func playerInvokeLastOffer(ctx context.Context, self any, _ *wire.Empty, reply *playerLastOfferReply) (err error) {
+	reply.R0, err = self.(playerHandlers).LastOffer(ctx)
 	return err
 }
 
@@ -1421,6 +2139,98 @@ var playerSwap = troupe.Method[playerSwapArgs, wire.Empty]{
 func playerInvokeSwap(ctx context.Context, self any, args *playerSwapArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Swap(ctx, args.Give, args.Get)
 	return err
+}
+
+func guildAdmitAppendArgs(b []byte, m *guildAdmitArgs) []byte {
+	if m.Player != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Player))
+	}
+	if m.Found {
+		b = append(b, 0x10, 1)
+	}
+	return b
+}
+
+func guildAdmitParseArgs(b []byte, m *guildAdmitArgs) error {
+	*m = guildAdmitArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Player
+			m.Player = int64(v)
+		case 0x10: // Found
+			m.Found = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("guildAdmitArgs 1:Player 2:Found", tag, i)
+		}
+	}
+	return nil
+}
+
+func guildDismissAppendArgs(b []byte, m *guildDismissArgs) []byte {
+	if m.By != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.By))
+	}
+	if m.Member != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Member))
+	}
+	return b
+}
+
+func guildDismissParseArgs(b []byte, m *guildDismissArgs) error {
+	*m = guildDismissArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // By
+			m.By = int64(v)
+		case 0x10: // Member
+			m.Member = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("guildDismissArgs 1:By 2:Member", tag, i)
+		}
+	}
+	return nil
+}
+
+func guildMembersAppendReply(b []byte, m *guildMembersReply) []byte {
+	b = wire.PutNumbers(b, 0xa, m.R0)
+	return b
+}
+
+func guildMembersParseReply(b []byte, m *guildMembersReply) error {
+	*m = guildMembersReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa, 0x8: // R0
+			m.R0, i = wire.Numbers(m.R0, b, i, tag, v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("guildMembersReply 1:R0", tag, i)
+		}
+	}
+	return nil
 }
 
 func inboxDeliverAppendArgs(b []byte, m *inboxDeliverArgs) []byte {
@@ -1874,6 +2684,221 @@ func playerSetOnlineParseArgs(b []byte, m *playerSetOnlineArgs) error {
 	return nil
 }
 
+func playerJoinGuildAppendArgs(b []byte, m *playerJoinGuildArgs) []byte {
+	if m.Name != "" {
+		b = wire.PutString(b, 0xa, m.Name)
+	}
+	if m.Found {
+		b = append(b, 0x10, 1)
+	}
+	return b
+}
+
+func playerJoinGuildParseArgs(b []byte, m *playerJoinGuildArgs) error {
+	*m = playerJoinGuildArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Name
+			m.Name, i = wire.StringAt(b, i)
+		case 0x10: // Found
+			m.Found = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerJoinGuildArgs 1:Name 2:Found", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEnterGuildAppendArgs(b []byte, m *playerEnterGuildArgs) []byte {
+	if m.Name != "" {
+		b = wire.PutString(b, 0xa, m.Name)
+	}
+	return b
+}
+
+func playerEnterGuildParseArgs(b []byte, m *playerEnterGuildArgs) error {
+	*m = playerEnterGuildArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Name
+			m.Name, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerEnterGuildArgs 1:Name", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRemoveMemberAppendArgs(b []byte, m *playerRemoveMemberArgs) []byte {
+	if m.Member != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Member))
+	}
+	return b
+}
+
+func playerRemoveMemberParseArgs(b []byte, m *playerRemoveMemberArgs) error {
+	*m = playerRemoveMemberArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Member
+			m.Member = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerRemoveMemberArgs 1:Member", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerExitGuildAppendArgs(b []byte, m *playerExitGuildArgs) []byte {
+	if m.Name != "" {
+		b = wire.PutString(b, 0xa, m.Name)
+	}
+	return b
+}
+
+func playerExitGuildParseArgs(b []byte, m *playerExitGuildArgs) error {
+	*m = playerExitGuildArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Name
+			m.Name, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerExitGuildArgs 1:Name", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerGuildMembersAppendReply(b []byte, m *playerGuildMembersReply) []byte {
+	b = wire.PutNumbers(b, 0xa, m.R0)
+	return b
+}
+
+func playerGuildMembersParseReply(b []byte, m *playerGuildMembersReply) error {
+	*m = playerGuildMembersReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa, 0x8: // R0
+			m.R0, i = wire.Numbers(m.R0, b, i, tag, v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerGuildMembersReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerGrantAppendArgs(b []byte, m *playerGrantArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendGoods(b, &m.G, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerGrantParseArgs(b []byte, m *playerGrantArgs) error {
+	*m = playerGrantArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // G
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseGoods(content, &m.G, 2); err != nil {
+					return wire.InField("playerGrantArgs.G", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerGrantArgs 1:G", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerReceiveAppendArgs(b []byte, m *playerReceiveArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendGoods(b, &m.G, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerReceiveParseArgs(b []byte, m *playerReceiveArgs) error {
+	*m = playerReceiveArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // G
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseGoods(content, &m.G, 2); err != nil {
+					return wire.InField("playerReceiveArgs.G", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerReceiveArgs 1:G", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerWriteMailAppendArgs(b []byte, m *playerWriteMailArgs) []byte {
 	if m.To != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.To))
@@ -1920,6 +2945,152 @@ func playerWriteMailParseArgs(b []byte, m *playerWriteMailArgs) error {
 	return nil
 }
 
+func playerReceiveMailAppendArgs(b []byte, m *playerReceiveMailArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendMail(b, &m.Mail, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerReceiveMailParseArgs(b []byte, m *playerReceiveMailArgs) error {
+	*m = playerReceiveMailArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Mail
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseMail(content, &m.Mail, 2); err != nil {
+					return wire.InField("playerReceiveMailArgs.Mail", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerReceiveMailArgs 1:Mail", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerReturnMailAppendArgs(b []byte, m *playerReturnMailArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendMail(b, &m.Mail, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerReturnMailParseArgs(b []byte, m *playerReturnMailArgs) error {
+	*m = playerReturnMailArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Mail
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseMail(content, &m.Mail, 2); err != nil {
+					return wire.InField("playerReturnMailArgs.Mail", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerReturnMailArgs 1:Mail", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerMailsAppendReply(b []byte, m *playerMailsReply) []byte {
+	if len(m.R0) > 0 {
+		var room [16]int64
+		keys := room[:0]
+		for key := range m.R0 {
+			keys = append(keys, key)
+		}
+		slices.Sort(keys)
+		for _, key := range keys {
+			elem := m.R0[key]
+			entry := len(b) + 1
+			b = append(b, 0xa, 0)
+			b = wire.PutVarint(b, 0x8, uint64(key))
+			start := len(b) + 1
+			b = append(b, 0x12, 0)
+			b = troupeAppendMail(b, &elem, 3)
+			b = wire.Close(b, start)
+			b = wire.Close(b, entry)
+		}
+	}
+	return b
+}
+
+func playerMailsParseReply(b []byte, m *playerMailsReply) error {
+	*m = playerMailsReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("playerMailsReply.R0", wire.Error(next))
+			}
+			var key int64
+			var elem Mail
+			for b, i := entry, 0; i < len(b); {
+				tag, v, next := wire.Next(b, i)
+				i = next
+				switch tag {
+				case 0x8:
+					key = int64(v)
+				case 0x12:
+					content, next := wire.BytesAt(b, i)
+					if i = next; i >= 0 {
+						if err := troupeParseMail(content, &elem, 3); err != nil {
+							return wire.InField("playerMailsReply.R0", err)
+						}
+					}
+				default:
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("playerMailsReply.R0", wire.Cause(tag, i))
+				}
+			}
+			i = next
+			if m.R0 == nil {
+				m.R0 = make(map[int64]Mail)
+			}
+			m.R0[key] = elem
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerMailsReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerClaimMailAppendArgs(b []byte, m *playerClaimMailArgs) []byte {
 	if m.Id != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Id))
@@ -1943,6 +3114,34 @@ func playerClaimMailParseArgs(b []byte, m *playerClaimMailArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerClaimMailArgs 1:Id", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerClaimOfflineAppendReply(b []byte, m *playerClaimOfflineReply) []byte {
+	if m.R0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
+	}
+	return b
+}
+
+func playerClaimOfflineParseReply(b []byte, m *playerClaimOfflineReply) error {
+	*m = playerClaimOfflineReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerClaimOfflineReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -2071,78 +3270,6 @@ func playerRefuseOrderParseArgs(b []byte, m *playerRefuseOrderArgs) error {
 	return nil
 }
 
-func playerGrantAppendArgs(b []byte, m *playerGrantArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendGoods(b, &m.G, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func playerGrantParseArgs(b []byte, m *playerGrantArgs) error {
-	*m = playerGrantArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // G
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParseGoods(content, &m.G, 2); err != nil {
-					return wire.InField("playerGrantArgs.G", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerGrantArgs 1:G", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerReceiveAppendArgs(b []byte, m *playerReceiveArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendGoods(b, &m.G, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func playerReceiveParseArgs(b []byte, m *playerReceiveArgs) error {
-	*m = playerReceiveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // G
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParseGoods(content, &m.G, 2); err != nil {
-					return wire.InField("playerReceiveArgs.G", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerReceiveArgs 1:G", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerStatusAppendReply(b []byte, m *playerStatusReply) []byte {
 	{
 		start := len(b) + 1
@@ -2174,6 +3301,39 @@ func playerStatusParseReply(b []byte, m *playerStatusReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerStatusReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerStaminaAppendReply(b []byte, m *playerStaminaReply) []byte {
+	if m.Points != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Points))
+	}
+	if m.Seconds != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Seconds))
+	}
+	return b
+}
+
+func playerStaminaParseReply(b []byte, m *playerStaminaReply) error {
+	*m = playerStaminaReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Points
+			m.Points = int64(v)
+		case 0x10: // Seconds
+			m.Seconds = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerStaminaReply 1:Points 2:Seconds", tag, i)
 		}
 	}
 	return nil
@@ -2264,6 +3424,78 @@ func playerOfferTradeParseReply(b []byte, m *playerOfferTradeReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerOfferTradeReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerOfferedAppendArgs(b []byte, m *playerOfferedArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendOffer(b, &m.O, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerOfferedParseArgs(b []byte, m *playerOfferedArgs) error {
+	*m = playerOfferedArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // O
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseOffer(content, &m.O, 2); err != nil {
+					return wire.InField("playerOfferedArgs.O", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerOfferedArgs 1:O", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerLastOfferAppendReply(b []byte, m *playerLastOfferReply) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendOffer(b, &m.R0, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerLastOfferParseReply(b []byte, m *playerLastOfferReply) error {
+	*m = playerLastOfferReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseOffer(content, &m.R0, 2); err != nil {
+					return wire.InField("playerLastOfferReply.R0", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerLastOfferReply 1:R0", tag, i)
 		}
 	}
 	return nil

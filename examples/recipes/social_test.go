@@ -86,6 +86,43 @@ func TestFullFriendLists(t *testing.T) {
 	})
 }
 
+func TestGuild(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		ctx, ann, bob, cat := t.Context(), w.player(1), w.player(2), w.player(3)
+		sees := func(player PlayerRef, want ...int64) {
+			t.Helper()
+			got, err := player.GuildMembers(ctx)
+			require.NoError(t, err)
+			require.Equal(t, want, got)
+		}
+		for _, name := range []string{"", "a\x00b", strings.Repeat("名", 21)} {
+			require.ErrorIs(t, ann.JoinGuild(ctx, name, true), ErrBadName)
+		}
+		require.ErrorIs(t, ann.JoinGuild(ctx, "Diggers", false), ErrNotFound)
+		require.NoError(t, ann.JoinGuild(ctx, "Diggers", true))
+		require.ErrorIs(t, ann.JoinGuild(ctx, "Miners", true), ErrInGuild)
+		require.ErrorIs(t, bob.JoinGuild(ctx, "Diggers", true), ErrNameTaken)
+		require.NoError(t, bob.JoinGuild(ctx, "Diggers", false))
+		require.NoError(t, cat.JoinGuild(ctx, "Diggers", false))
+		w.outage(time.Second)
+		ann, bob, cat = w.player(1), w.player(2), w.player(3)
+		sees(cat, 1, 2, 3)
+
+		require.ErrorIs(t, bob.RemoveMember(ctx, 3), ErrNotLeader)
+		require.NoError(t, ann.Erase(ctx))
+		require.NoError(t, bob.RemoveMember(ctx, 3), "the oldest member has become the leader")
+		sees(bob, 2)
+		sees(cat)
+
+		require.NoError(t, bob.LeaveGuild(ctx))
+		for id := int64(10); id < 10+maxMembers; id++ {
+			require.NoError(t, w.player(id).JoinGuild(ctx, "Diggers", id == 10))
+		}
+		require.ErrorIs(t, bob.JoinGuild(ctx, "Diggers", false), ErrFull)
+		sees(bob)
+	})
+}
+
 func TestPayment(t *testing.T) {
 	run(t, func(t *testing.T, w *world) {
 		var down atomic.Bool
@@ -129,6 +166,6 @@ func TestPayment(t *testing.T) {
 			require.Equal(t, 200, pay("key", body))
 			w.owns(1, -400, 0)
 		}
-		require.ErrorIs(t, w.player(1).WriteMail(t.Context(), 1, "", gold(1)), ErrNotEnough)
+		require.ErrorIs(t, w.player(1).WriteMail(t.Context(), 1, "", gold(1)), ErrNotEnoughGold)
 	})
 }

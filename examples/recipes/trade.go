@@ -14,25 +14,43 @@ type Offer struct {
 	Goods, Price          Goods
 }
 
-// OfferTrade replaces the player's open offer, and returns the new one.
+// OfferTrade replaces the player's open offer, sends the new one to the buyer, and returns it.
 //
 //troupe:client
 func (p *Player) OfferTrade(ctx context.Context, buyer int64, goods, price Goods) (Offer, error) {
 	if !goods.valid() || !price.valid() {
 		return Offer{}, ErrInvalid
 	}
-	d := p.data()
+	d := &p.Doc.Data
 	d.Trades++
 	d.Offer = Offer{p.ID(), buyer, d.Trades, goods, price}
-	return d.Offer, p.doc.Save(ctx)
+	if err := p.Doc.Save(ctx); err != nil {
+		return Offer{}, err
+	}
+	return d.Offer, PlayerOf(p, buyer).SendOffered(d.Offer)
+}
+
+// Offered tells the buyer about an offer.
+//
+//troupe:existing
+func (p *Player) Offered(_ context.Context, o Offer) error {
+	p.Doc.Data.Received = o
+	return nil
+}
+
+// LastOffer returns the last offer to the player. It may be closed by now. Its Number is 0 if there is none.
+//
+//troupe:client
+func (p *Player) LastOffer(context.Context) (Offer, error) {
+	return p.Doc.Data.Received, nil
 }
 
 // CancelTrade withdraws the open offer, unless the buyer has accepted it first.
 //
 //troupe:client
 func (p *Player) CancelTrade(ctx context.Context) error {
-	p.doc.Data.Offer = Offer{}
-	return p.doc.Save(ctx)
+	p.Doc.Data.Offer = Offer{}
+	return p.Doc.Save(ctx)
 }
 
 // AcceptTrade buys on the terms that the player has seen.
@@ -54,10 +72,10 @@ func (p *Player) AcceptTrade(ctx context.Context, seen Offer) error {
 //
 //troupe:step
 func (p *Player) CloseOffer(_ context.Context, o Offer) error {
-	if p.doc.Data.Offer != o {
+	if p.Doc.Data.Offer != o {
 		return ErrNotFound
 	}
-	p.doc.Data.Offer = Offer{}
+	p.Doc.Data.Offer = Offer{}
 	return nil
 }
 
@@ -65,11 +83,10 @@ func (p *Player) CloseOffer(_ context.Context, o Offer) error {
 //
 //troupe:step
 func (p *Player) Swap(_ context.Context, give, get Goods) error {
-	items := p.doc.Data.Items
-	if items[give.Item] < give.Count {
-		return ErrNotEnough // all other steps are rolled back
+	if err := p.checkOwns(give); err != nil {
+		return err // all other steps are rolled back
 	}
-	items[give.Item] -= give.Count
-	items[get.Item] += get.Count
+	p.add(give.Item, -give.Count)
+	p.add(get.Item, get.Count)
 	return nil
 }

@@ -3,7 +3,7 @@
 //go:build linux && amd64 && cgo
 
 // Package launched tests that a launched game can gain each feature, and lose it again in a rollback.
-// It follows docs/operate/rolling-upgrade.md. Its build constraint is that of hot fixes.
+// It follows docs/operate/rolling-upgrade.md and the guides. Its build constraint is that of hot fixes.
 package launched
 
 import (
@@ -165,8 +165,10 @@ func (s *site) useRecipes(want map[int]*player) {
 	s.do(buyer, "ClaimDaily", 0)
 	s.do(giver, "buy", 0)
 	s.do(giver, "sell", buyer)
-	want[buyer].Items = map[string]int64{"gold": 70, "sword": 1}
-	want[giver].Items, want[giver].Added = map[string]int64{"gold": 30, "sword": 0}, map[int]bool{}
+	want[buyer].Gold += 70
+	want[giver].Gold += 30
+	want[buyer].Items = map[string]int64{"sword": 1}
+	want[giver].Items, want[giver].Added = map[string]int64{"sword": 0}, map[int]bool{}
 	for id := firstReceiver; id <= lastReceiver; id++ {
 		s.do(giver, "buy", id)
 		s.do(giver, "befriend", id)

@@ -31,9 +31,7 @@ type project struct {
 	dir string
 }
 
-// build compiles all releases into one program; see testdata/release.go. The package game is the starter's,
-// unchanged. The package grown is the same game after a developer has copied the recipes into it.
-func build(t *testing.T) programs {
+func newProject(t *testing.T) project {
 	p := project{t, t.TempDir()}
 	root, err := filepath.Abs(repository)
 	require.NoError(t, err)
@@ -46,13 +44,28 @@ func build(t *testing.T) programs {
 	} else {
 		require.ErrorIs(t, err, fs.ErrNotExist)
 	}
-	p.write("main.go", p.replace(p.read(p.dir, "main.go"),
-		"github.com/troupe-go/troupe/"+starter, "mygame", "WithEnvironment(cfg)", "WithEnvironment(withRelease(cfg))"))
-	p.write("release.go", p.read("testdata", "release.go"))
-	p.addRecipes(filepath.Join(root, "examples/recipes"))
+	p.write("main.go", p.replace(p.read(p.dir, "main.go"), "github.com/troupe-go/troupe/"+starter, "mygame"))
+	return p
+}
 
-	built := programs{game: filepath.Join(p.dir, "mygame"), tool: filepath.Join(p.dir, "troupe")}
-	require.NoError(t, proctest.Build(t.Context(), built.tool, "github.com/troupe-go/troupe/cmd/troupe"))
+// tool returns the path of the command troupe, and builds it at the first call.
+func (p project) tool() string {
+	tool := filepath.Join(p.dir, "troupe")
+	if _, err := os.Stat(tool); err != nil {
+		require.NoError(p.t, proctest.Build(p.t.Context(), tool, "github.com/troupe-go/troupe/cmd/troupe"))
+	}
+	return tool
+}
+
+// build compiles all releases into one program; see testdata/release.go. The package game is the starter's,
+// unchanged. The package grown is the same game after a developer has copied the recipes into it.
+func build(t *testing.T) programs {
+	p := newProject(t)
+	p.write("main.go", p.replace(p.read(p.dir, "main.go"), "WithEnvironment(cfg)", "WithEnvironment(withRelease(cfg))"))
+	p.write("release.go", p.read("testdata", "release.go"))
+	p.addRecipes(filepath.Join(repository, "examples/recipes"))
+
+	built := programs{game: filepath.Join(p.dir, "mygame"), tool: p.tool()}
 	p.run(built.tool, "gen", "./grown")
 	p.run("go", "build", "-ldflags=-w", "-o", built.game, ".")
 	return built
@@ -60,26 +73,24 @@ func build(t *testing.T) programs {
 
 // addRecipes merges the player of the recipes with that of the starter, and keeps the starter's lock file.
 func (p project) addRecipes(recipes string) {
-	require.NoError(p.t, os.Mkdir(filepath.Join(p.dir, "grown"), 0o755))
 	p.write("grown/troupe.lock.json", p.read(p.dir, "game/troupe.lock.json"))
 	p.write("grown/pet.go", p.read("testdata", "pet.go"))
-	for _, name := range []string{"daily.go", "friends.go", "mail.go", "payment.go", "player.go", "trade.go"} {
-		p.write("grown/"+name, p.replace(p.read(recipes, name), "\npackage recipes\n", "\npackage grown\n"))
+	for name := range strings.FieldsSeq("daily errors friends guild items mail offline payment player stamina trade") {
+		p.write("grown/"+name+".go", p.replace(p.read(recipes, name+".go"), "\npackage recipes\n", "\npackage grown\n"))
 	}
 	const document, actor = "type PlayerData struct {", "type Player struct {"
-	original := p.read(p.dir, "game/player.go")
-	p.write("grown/player.go", p.replace(p.read(p.dir, "grown/player.go"),
+	original, grown := strings.ReplaceAll(p.read(p.dir, "game/player.go"), "p.doc", "p.Doc"), p.read(p.dir, "grown/player.go")
+	p.write("grown/player.go", p.replace(grown,
 		"import (", "import (\n\"github.com/troupe-go/troupe/gate\"\n\"github.com/troupe-go/troupe/gate/live\"",
-		document, "//troupe:live 1\n"+document+p.between(original, document, "\n}"),
+		document+p.between(grown, document, "\n\n"), "//troupe:live 1\n"+document+p.between(original, document, "\n}"),
 		"map[string]int64 //", "map[string]int64 `orm:\"history\"` //",
 		actor, actor+p.between(original, "orm.Doc[PlayerData]", "\n}"),
-		"return p.startDailyReset()", `p.doc.Data.Price = price(p.doc.Data.Miners)
-			if err := p.view.Show(p, &p.doc, live.Owner(&p.client)); err != nil {
+		"return p.startDailyReset()", `d.Price = price(d.Miners)
+			if err := p.view.Show(p, &p.Doc, live.Owner(&p.client)); err != nil {
 				return err
 			}
 			return p.startDailyReset()`,
-	)+"\nvar ErrNotEnoughGold = ErrNotEnough\n"+
-		"\n// Session"+p.between(original, "// Session", "// Erase")+
+	)+"\n// Session"+p.between(original, "// Session", "// Erase")+
 		"\n// mine"+p.between(original, "// mine", "// price")+
 		"\nfunc price"+p.between(original, "func price", "\n")+"\n")
 }
@@ -91,7 +102,15 @@ func (p project) read(dir, name string) string {
 }
 
 func (p project) write(name, text string) {
-	require.NoError(p.t, os.WriteFile(filepath.Join(p.dir, name), []byte(text), 0o600))
+	file := filepath.Join(p.dir, name)
+	require.NoError(p.t, os.MkdirAll(filepath.Dir(file), 0o755))
+	require.NoError(p.t, os.WriteFile(file, []byte(text), 0o600))
+}
+
+func (p project) remove(names ...string) {
+	for _, name := range names {
+		require.NoError(p.t, os.Remove(filepath.Join(p.dir, name)))
+	}
 }
 
 // replace applies pairs of an old and a new text. Each old text must occur once.

@@ -49,7 +49,7 @@ func (g *Gifts) Since(ctx context.Context, seen int) ([]Gift, error) {
 //
 //troupe:client
 func (p *Player) CollectGifts(ctx context.Context) error {
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	gifts, err := GiftsOf(p).Since(ctx, d.GiftsSeen)
 	for _, gift := range gifts {
 		d.GiftsSeen++ // also for an expired gift

@@ -36,14 +36,14 @@ type PlayerData struct {
 // Player is the actor of one player.
 type Player struct {
 	troupe.Actor
-	doc orm.Doc[PlayerData]
+	Doc orm.Doc[PlayerData]
 }
 
 // OnActivate loads the player.
-func (p *Player) OnActivate(ctx context.Context) error { return p.doc.Load(ctx, p) }
+func (p *Player) OnActivate(ctx context.Context) error { return p.Doc.Load(ctx, p) }
 
 // Erase deletes the player. Package account calls it. The list of gifts names no player.
-func (p *Player) Erase(ctx context.Context) error { return p.doc.Delete(ctx) }
+func (p *Player) Erase(ctx context.Context) error { return p.Doc.Delete(ctx) }
 
 // Profile is what other players may see.
 type Profile struct {
@@ -53,5 +53,5 @@ type Profile struct {
 
 // Profile returns the player's profile.
 func (p *Player) Profile(context.Context) (Profile, error) {
-	return Profile{p.doc.Data.Realm, p.doc.Data.Gold}, nil
+	return Profile{p.Doc.Data.Realm, p.Doc.Data.Gold}, nil
 }

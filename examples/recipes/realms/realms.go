@@ -13,17 +13,17 @@ import (
 
 // JoinRealm sets the realm of a new player. The login chooses one that is open.
 func (p *Player) JoinRealm(ctx context.Context, realm int32) error {
-	if p.doc.Data.Realm == 0 {
-		p.doc.Data.Realm = realm
+	if p.Doc.Data.Realm == 0 {
+		p.Doc.Data.Realm = realm
 	}
-	return p.doc.Save(ctx)
+	return p.Doc.Save(ctx)
 }
 
 // MoveRealm moves the player to another realm, and pays for the inconvenience.
 //
 //troupe:step
 func (p *Player) MoveRealm(_ context.Context, from, to int32) error {
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	if d.Realm != from {
 		return jobs.ErrSkip // the filter sees only the saved document
 	}
