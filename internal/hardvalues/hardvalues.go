@@ -166,11 +166,13 @@ func isSame(want, got *Value, replace bool) bool {
 			message = proto.CloneOf(message)
 			protomsg.ReplaceStrings(message, expected)
 		}
-		isSameLevel := expected(want.Text) == got.Text && maps.Equal(entries, got.Map) &&
-			slices.EqualFunc(want.List, got.List, func(w, g string) bool { return expected(w) == g }) &&
-			(want.Float == got.Float || math.IsNaN(want.Float) && math.IsNaN(got.Float)) &&
-			want.Int == got.Int && want.Uint == got.Uint && want.Time.Equal(got.Time) &&
-			(message == got.Message || proto.Equal(message, got.Message))
+		sameList := slices.EqualFunc(want.List, got.List, func(w, g string) bool { return expected(w) == g })
+		sameTexts := expected(want.Text) == got.Text && sameList && maps.Equal(entries, got.Map)
+		bothNaN := math.IsNaN(want.Float) && math.IsNaN(got.Float)
+		sameFloat := want.Float == got.Float || bothNaN
+		sameNumbers := sameFloat && want.Int == got.Int && want.Uint == got.Uint
+		sameMessage := message == got.Message || proto.Equal(message, got.Message)
+		isSameLevel := sameTexts && sameNumbers && want.Time.Equal(got.Time) && sameMessage
 		if !isSameLevel {
 			return false
 		}
