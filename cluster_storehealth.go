@@ -303,7 +303,16 @@ func (c *cell) freeze() {
 		if !c.kind.node.cluster.frozen.Load() {
 			return
 		}
+		c.announceFreeze()
 		c.state = waitsLease
+	}
+}
+
+func (c *cell) announceFreeze() {
+	for _, a := range c.extra().attachments {
+		if observer, ok := a.(expiry.FreezeObserver); ok {
+			c.kind.node.guard("FreezeObserver.Freezing", observer.Freezing)
+		}
 	}
 }
 

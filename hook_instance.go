@@ -26,6 +26,9 @@ func (instanceResolver) StructOf(a *Actor) any {
 
 func (instanceResolver) CheckDocuments(a *Actor) { scanDocuments(a.cell, scannedPerFlush) }
 
+// SenderOf implements instance.Senders.
+func (instanceResolver) SenderOf(a *Actor) string { return (*causes)(a.cell).code().From }
+
 // currentActor returns nil if c is nil or has no instance.
 func currentActor(c *cell) *Actor {
 	if c == nil || c.actor == nil {

@@ -34,3 +34,10 @@ type OptionalHook interface{ HookIsOptional() }
 
 // Stateless is an attachment that saves nothing. Its actor keeps running while the node cannot save.
 type Stateless interface{ HasNoState() }
+
+// FreezeObserver is an attachment that learns when its actor stops handling messages, because the node cannot save.
+type FreezeObserver interface {
+	// Freezing is called on the actor's turn. It can still send, but no TurnEnd follows. A function that it
+	// passes to Actor.Do runs when the actor continues.
+	Freezing()
+}

@@ -15,6 +15,13 @@ type Resolver[Caller, Actor any] interface {
 	CheckDocuments(a *Actor)
 }
 
+// Senders is also implemented by a node's Resolver. It is separate because each method of Resolver is compiled
+// again in every package of a game.
+type Senders[Actor any] interface {
+	// SenderOf returns the actor whose message a is handling, as by Ref.String, or "" if no actor has sent it.
+	SenderOf(a *Actor) string
+}
+
 // ActorKey is the key of the *troupe.Actor in the context of a handler or hook. Use it only on that turn.
 type ActorKey struct{}
 
