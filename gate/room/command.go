@@ -155,18 +155,18 @@ func (p *playerCore) playsIn(kind string) bool {
 	return p.state != nil && p.state.Playing && p.state.Kind == kind
 }
 
-// route returns the player's seat, or nil.
-func (p *playerCore) route(ctx context.Context, flush bool) (seat *message, err error) {
+// route returns the player's seat, if it has one.
+func (p *playerCore) route(ctx context.Context, m routeRequest) (seat routeReply, err error) {
 	p.view.Unchanged()
 	if !p.state.Playing {
-		return nil, nil
+		return seat, nil
 	}
-	if flush {
+	if m.Flush {
 		ctx, cancel := context.WithTimeout(ctx, flushTimeout)
 		defer cancel()
-		_, err = call(ctx, p, p.state.Stored.Room, message{Op: opWake})
+		_, err = call[noReply](ctx, p, p.state.Stored.Room, wakeRequest{})
 	}
-	return &message{From: p.state.Stored.Room, Pass: p.state.Stored.Pass}, err
+	return routeReply{From: p.state.Stored.Room, Pass: p.state.Stored.Pass}, err
 }
 
 // router implements roomlink.Rooms.
@@ -193,7 +193,7 @@ func (r *router) Route(ctx context.Context, player troupe.Ref, flush bool) (rout
 	if !r.hosts(player.Kind) {
 		return route, nil
 	}
-	seat, err := call(ctx, r.node, player, message{Op: opRoute, Flush: flush})
+	seat, err := call[routeReply](ctx, r.node, player, routeRequest{Flush: flush})
 	if err != nil || seat.Pass == 0 {
 		return route, err
 	}

@@ -6,6 +6,7 @@ package room
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"time"
 
@@ -46,7 +47,7 @@ func List(ctx context.Context, from troupe.Caller, kind, mode string) ([]Listing
 	if err != nil {
 		return nil, svc.reportConfig(svc.monitor.node.Logger(), err)
 	}
-	reply, err := call(ctx, from, directory, message{Op: opList})
+	reply, err := call[listReply](ctx, from, directory, listRequest{})
 	return reply.Rooms, err
 }
 
@@ -96,32 +97,35 @@ type directory struct {
 
 // RoomMessage receives the messages of players and rooms.
 func (d *directory) RoomMessage(ctx context.Context, data []byte) (reply []byte, err error) {
-	return serve(ctx, data, d.handle)
-}
-
-func (d *directory) handle(ctx context.Context, m message) (*message, error) {
-	if m.Op == opReport && m.Listing != nil {
-		d.index.update(m.From.Name, *m.Listing, m.Code, m.Players)
-		return nil, nil
+	op := operationOf(data)
+	if op == opReport {
+		return note(data, d.update)
 	}
-	err := d.refresh(ctx)
+	err = d.refresh(ctx)
 	if err != nil {
 		return nil, err
 	}
 	d.index.expireArrivals()
-	switch {
-	case m.Op == opList:
-		return &message{Rooms: d.index.list()}, nil
-	case m.Op == opPick && m.Wanted != nil:
-		return d.pick(ctx, m.From, *m.Wanted)
+	switch op {
+	case opList:
+		return json.Marshal(listReply{Rooms: d.index.list()})
+	case opPick:
+		return serve(ctx, data, d.pick)
 	default:
-		return nil, unknownOperation(m)
+		return nil, unknownOperation(data)
+	}
+}
+
+func (d *directory) update(m listingReport) {
+	if m.Listing != nil {
+		d.index.update(m.From.Name, *m.Listing, m.Code, m.Players)
 	}
 }
 
 // pick counts the players at once, also for a room that has not opened yet. Simultaneous players
 // therefore fill one room after the other.
-func (d *directory) pick(ctx context.Context, player troupe.Ref, wanted roomRequest) (*message, error) {
+func (d *directory) pick(ctx context.Context, m pickRequest) (pickReply, error) {
+	wanted := m.Wanted
 	room := d.index.rooms[d.newest]
 	takesNewest := wanted.PrefersNewest && room != nil && room.suits(wanted)
 	if !takesNewest {
@@ -129,22 +133,22 @@ func (d *directory) pick(ctx context.Context, player troupe.Ref, wanted roomRequ
 	}
 	if room == nil {
 		if !wanted.MayOpen {
-			return &message{Refusal: ErrNoRoom}, nil
+			return pickReply{Refusal: ErrNoRoom}, nil
 		}
 		code := newCode()
 		key := keyOfCode(code)
 		err := d.learnSize(ctx, troupe.Name(wanted.Kind, key))
 		if err != nil {
-			return nil, err
+			return pickReply{}, err
 		}
 		if wanted.Seats > d.maxPlayers {
-			return &message{Refusal: ErrPartyTooLarge}, nil
+			return pickReply{Refusal: ErrPartyTooLarge}, nil
 		}
 		room = d.index.update(key, storedListing{Directory: d.Key(), Free: d.maxPlayers}, code, nil)
 		d.newest = key
 	}
-	d.index.expect(room, player, wanted.Seats)
-	return &message{From: troupe.Name(wanted.Kind, room.key), Code: room.code}, nil
+	d.index.expect(room, m.From, wanted.Seats)
+	return pickReply{From: troupe.Name(wanted.Kind, room.key), Code: room.code}, nil
 }
 
 // learnSize asks a new room for Rules.MaxPlayers, which only a room knows. A deploy replaces the directory's instance too.
@@ -154,7 +158,7 @@ func (d *directory) learnSize(ctx context.Context, room troupe.Ref) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	reply, err := call(ctx, d, room, message{Op: opSize})
+	reply, err := call[sizeReply](ctx, d, room, sizeRequest{})
 	if err == nil && reply.MaxPlayers == 0 {
 		return errNoMaxPlayers(room.Kind)
 	}
@@ -208,7 +212,7 @@ func loadListings(ctx context.Context, node *troupe.Node, directory string) (map
 				continue
 			}
 			// Mixed clusters: a build without public rooms does not update the listing. The room now deletes or renews it.
-			send(node, found.Ref, message{Op: opWake})
+			send(node, found.Ref, wakeRequest{})
 		}
 	}
 	return stored, nil

@@ -29,8 +29,8 @@ func TestReloadYieldsToRecentReports(t *testing.T) {
 func BenchmarkDirectory(b *testing.B) {
 	for _, rooms := range []int{100, 10_000} {
 		d := &directory{loaded: time.Now().Add(time.Hour)}
-		exchange := func(b *testing.B, m message) (reply message) {
-			data, _ := json.Marshal(m)
+		exchange := func(b *testing.B, m message) (reply pickReply) {
+			data, _ := encodeMessage(m)
 			data, err := d.RoomMessage(b.Context(), data)
 			require.NoError(b, err)
 			_ = json.Unmarshal(data, &reply) // a report has no reply
@@ -45,13 +45,13 @@ func BenchmarkDirectory(b *testing.B) {
 		b.Run(fmt.Sprint("join/rooms=", rooms), func(b *testing.B) {
 			player := troupe.ID("player", 1)
 			for b.Loop() {
-				picked := exchange(b, message{Op: opPick, From: player, Wanted: &roomRequest{Kind: "table", Seats: 1}})
-				exchange(b, message{Op: opReport, From: picked.From, Listing: listing(), Players: []troupe.Ref{player}})
+				picked := exchange(b, pickRequest{From: player, Wanted: roomRequest{Kind: "table", Seats: 1}})
+				exchange(b, listingReport{From: picked.From, Listing: listing(), Players: []troupe.Ref{player}})
 			}
 		})
 		b.Run(fmt.Sprint("list/rooms=", rooms), func(b *testing.B) {
 			for b.Loop() {
-				exchange(b, message{Op: opList})
+				exchange(b, listRequest{})
 			}
 		})
 	}

@@ -32,13 +32,13 @@ func Begin[T any](kind string) func(ctx context.Context, node *troupe.Node, matc
 }
 
 func openForMatch(ctx context.Context, node *troupe.Node, room troupe.Ref, queue string, entries []entry) error {
-	m := message{Op: opOpen, Mode: queue, Matched: true, Entries: entries}
+	m := openRequest{roomSetup: roomSetup{Mode: queue}, Matched: true, Entries: entries}
 	err := checkOpening(node, room, m)
 	if err != nil { // a repetition would fail too, and its players could not cancel
 		node.Logger().Error("room: not opened", "queue", queue, "error", err)
 		return fmt.Errorf("%w: %w", matchmaking.ErrAbort, err)
 	}
-	reply, err := call(ctx, node, room, m)
+	reply, err := call[openReply](ctx, node, room, m)
 	if err == nil && reply.Refusal != nil {
 		var abort error = &matchmaking.AbortError{Players: reply.Players}
 		if len(reply.Players) == 0 {
@@ -57,7 +57,7 @@ func openForMatch(ctx context.Context, node *troupe.Node, room troupe.Ref, queue
 // error, the outcome is unknown: repeat the call. For a room that has opened, Open does nothing and
 // returns nil, until 24 hours after the room's deletion.
 func Open(ctx context.Context, from troupe.Caller, room troupe.Ref, mode string, players ...troupe.Ref) error {
-	return open(ctx, from, room, message{Op: opOpen, Mode: mode, Remember: true, Entries: entriesOf(players)})
+	return open(ctx, from, room, openRequest{roomSetup: roomSetup{Mode: mode}, Remember: true, Entries: entriesOf(players)})
 }
 
 func entriesOf(players []troupe.Ref) []entry {
@@ -75,7 +75,7 @@ type host interface {
 	core() *playerCore
 }
 
-func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) error {
+func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m openRequest) error {
 	err := checkOpening(from, room, m)
 	if err != nil {
 		return err
@@ -94,10 +94,10 @@ func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) e
 		}
 	}
 	m.Polls = own >= 0 && m.Remember // see briefReservation
-	reply, err := call(ctx, from, room, m)
+	reply, err := call[openReply](ctx, from, room, m)
 	if reply.Pending {
 		m.Polls = false
-		reply, err = call(ctx, from, room, m)
+		reply, err = call[openReply](ctx, from, room, m)
 	}
 	if err != nil {
 		return err
@@ -112,7 +112,7 @@ func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) e
 }
 
 // hasOpened reports whether the database has the opening of a room. A random key is always new.
-func hasOpened(ctx context.Context, from troupe.Caller, room troupe.Ref, m message) (bool, error) {
+func hasOpened(ctx context.Context, from troupe.Caller, room troupe.Ref, m openRequest) (bool, error) {
 	svc, err := serviceOf(from)
 	if err != nil || !m.Remember {
 		return false, err
@@ -122,7 +122,7 @@ func hasOpened(ctx context.Context, from troupe.Caller, room troupe.Ref, m messa
 	return !d.Opened.IsZero(), err
 }
 
-func checkOpening(from troupe.Caller, room troupe.Ref, m message) error {
+func checkOpening(from troupe.Caller, room troupe.Ref, m openRequest) error {
 	svc, err := serviceOf(from)
 	if err == nil {
 		err = svc.checkMode(room.Kind, m.Mode)

@@ -59,60 +59,76 @@ func (p *party) OnActivate(ctx context.Context) (err error) {
 // RoomMessage receives the messages of players and of the watchdog.
 func (p *party) RoomMessage(ctx context.Context, data []byte) (reply []byte, err error) {
 	p.idle = 0
-	return serve(ctx, data, p.handle)
-}
-
-func (p *party) handle(ctx context.Context, m message) (*message, error) {
-	d := &p.record.Data
-	if d.exists() {
-		d.renewLease(time.Now())
+	if p.record.Data.exists() {
+		p.record.Data.renewLease(time.Now())
 	}
-	i := d.indexOf(m.From)
-	switch {
-	case m.Op == opWake:
+	switch operationOf(data) {
+	case opWake:
 		return nil, nil
-	case m.Op == opCreate || m.Op == opJoin:
-		return p.join(ctx, m)
-	case m.Op == opLeave:
-		return nil, p.remove(ctx, i)
-	case i < 0 && (m.Op == opBeat || m.Op == opCancel):
-		send(p, m.From, message{Op: opParty, From: p.Ref()})
-		return nil, nil
-	case i < 0:
-		return nil, ErrNoParty
-	}
-	switch m.Op {
+	case opCreate:
+		return serve(ctx, data, p.create)
+	case opJoin:
+		return serve(ctx, data, p.join)
+	case opLeave:
+		return receive(ctx, data, p.leave)
 	case opBeat:
-		p.beat(i, m)
-		return nil, nil
+		return note(data, p.beat)
 	case opCheck:
-		return nil, nil
+		return receive(ctx, data, func(_ context.Context, m checkPartyRequest) error { return p.requireMember(m.From) })
 	case opRemove:
-		return nil, p.removeFor(ctx, i, m.Member)
+		return receive(ctx, data, p.removeFor)
 	case opPlay:
-		return p.play(m.From)
+		return serve(ctx, data, p.play)
 	case opSearch:
-		return p.search(m)
+		return serve(ctx, data, p.search)
 	case opCancel:
-		p.tellPresent(message{Op: opCancel})
-		return nil, nil
+		return note(data, p.cancel)
 	default:
-		return nil, unknownOperation(m)
+		return nil, unknownOperation(data)
 	}
 }
 
-func (p *party) join(ctx context.Context, m message) (*message, error) {
+func (p *party) requireMember(player troupe.Ref) error {
+	if p.record.Data.indexOf(player) < 0 {
+		return ErrNoParty
+	}
+	return nil
+}
+
+func (p *party) create(ctx context.Context, m createPartyRequest) (memberList, error) {
+	if p.record.Data.exists() {
+		return memberList{}, errCodeTaken
+	}
+	return p.admit(ctx, m.memberStatus)
+}
+
+func (p *party) join(ctx context.Context, m joinPartyRequest) (memberList, error) {
+	if !p.record.Data.exists() {
+		return memberList{}, ErrNoParty
+	}
+	return p.admit(ctx, m.memberStatus)
+}
+
+func (p *party) leave(ctx context.Context, m leavePartyRequest) error {
+	return p.remove(ctx, p.record.Data.indexOf(m.From))
+}
+
+func (p *party) cancel(m cancelRequest) {
+	if p.requireMember(m.From) != nil {
+		send(p, m.From, memberList{From: p.Ref()})
+		return
+	}
+	p.tellPresent(cancelRequest{From: p.Ref()})
+}
+
+func (p *party) admit(ctx context.Context, m memberStatus) (memberList, error) {
 	d := &p.record.Data
 	switch {
-	case m.Op == opCreate && d.exists():
-		return nil, errCodeTaken
-	case m.Op == opJoin && !d.exists():
-		return nil, ErrNoParty
 	case d.indexOf(m.From) >= 0:
 	case slices.Contains(d.Removed, m.From):
-		return nil, ErrRemovedFromParty
+		return memberList{}, ErrRemovedFromParty
 	case len(d.Members) >= p.service.cfg.MaxParty:
-		return nil, ErrFull
+		return memberList{}, ErrFull
 	default:
 		d.LastNumber++
 		d.Members = append(d.Members, member{Player: m.From, Number: d.LastNumber, Since: time.Now()})
@@ -120,12 +136,11 @@ func (p *party) join(ctx context.Context, m message) (*message, error) {
 	}
 	p.update(d.indexOf(m.From), m)
 	p.publish()
-	list := p.listFor(m.From)
-	return &list, p.record.Save(ctx)
+	return p.listFor(m.From), p.record.Save(ctx)
 }
 
 // update records a member's heartbeat, and reports whether the list has changed.
-func (p *party) update(i int, m message) bool {
+func (p *party) update(i int, m memberStatus) bool {
 	member, now := &p.record.Data.Members[i], activity{playing: m.Playing, queue: m.Queue}
 	statusChanged := member.setStatus(presence(m.Present))
 	changed := statusChanged || member.Name != m.Name || p.activities[m.From] != now
@@ -133,8 +148,13 @@ func (p *party) update(i int, m message) bool {
 	return changed
 }
 
-func (p *party) beat(i int, m message) {
-	changed := p.update(i, m)
+func (p *party) beat(m partyBeat) {
+	i := p.record.Data.indexOf(m.From)
+	if i < 0 {
+		send(p, m.From, memberList{From: p.Ref()})
+		return
+	}
+	changed := p.update(i, m.memberStatus)
 	switch {
 	case changed:
 		p.publish()
@@ -153,8 +173,8 @@ func (p *party) publish() {
 	}
 }
 
-func (p *party) listFor(player troupe.Ref) message {
-	list := message{Op: opParty, From: p.Ref(), Version: p.version}
+func (p *party) listFor(player troupe.Ref) memberList {
+	list := memberList{From: p.Ref(), Version: p.version}
 	for _, m := range p.record.Data.Members {
 		list.Members = append(list.Members, PartyMember{
 			ID: m.Number, Name: m.Name, Self: m.Player == player, Present: m.Status == Present, Busy: p.activities[m.Player] != activity{},
@@ -164,7 +184,6 @@ func (p *party) listFor(player troupe.Ref) message {
 }
 
 func (p *party) tellPresent(m message) {
-	m.From = p.Ref()
 	for _, member := range p.record.Data.Members {
 		if member.Status == Present {
 			send(p, member.Player, m)
@@ -180,46 +199,58 @@ func (p *party) players() (players []troupe.Ref) {
 }
 
 // play lets one member open a room for all. Until that member's next heartbeat, another member cannot do the same.
-func (p *party) play(from troupe.Ref) (*message, error) {
+func (p *party) play(_ context.Context, request playRequest) (reply playersReply, err error) {
+	err = p.requireMember(request.From)
+	if err != nil {
+		return reply, err
+	}
 	for _, m := range p.record.Data.Members {
 		busy := m.Status == Present && p.activities[m.Player] != activity{}
-		if busy && m.Player != from {
-			return nil, ErrPartyNotReady
+		if busy && m.Player != request.From {
+			return reply, ErrPartyNotReady
 		}
 	}
-	p.activities[from] = activity{playing: true}
-	return &message{Players: p.players()}, nil
+	p.activities[request.From] = activity{playing: true}
+	return playersReply{Players: p.players()}, nil
 }
 
 // search tells all members to enter a queue.
-func (p *party) search(request message) (*message, error) {
+func (p *party) search(_ context.Context, request searchRequest) (reply playersReply, err error) {
+	err = p.requireMember(request.From)
+	if err != nil {
+		return reply, err
+	}
 	players := p.players()
 	if len(players) > request.MaxParty {
-		return nil, ErrPartyTooLarge
+		return reply, ErrPartyTooLarge
 	}
 	for _, m := range p.record.Data.Members {
 		a := p.activities[m.Player]
 		free := !a.playing && (a.queue == "" || a.queue == request.Queue)
 		ready := m.Status == Present && free
 		if !ready && m.Player != request.From {
-			return nil, ErrPartyNotReady
+			return reply, ErrPartyNotReady
 		}
 	}
 	if len(players) > 1 {
-		p.tellPresent(message{Op: opSearch, Queue: request.Queue, Players: players})
+		p.tellPresent(searchNotice{From: p.Ref(), Queue: request.Queue, Players: players})
 	}
-	return &message{Players: players}, nil
+	return playersReply{Players: players}, nil
 }
 
-// removeFor removes a member at the request of the member with the index by. The removed player cannot join again.
-func (p *party) removeFor(ctx context.Context, by int, number int32) error {
-	if by != 0 {
+// removeFor removes a member at the request of the leader. The removed player cannot join again.
+func (p *party) removeFor(ctx context.Context, request removeMemberRequest) error {
+	err := p.requireMember(request.From)
+	if err != nil {
+		return err
+	}
+	if p.record.Data.indexOf(request.From) != 0 {
 		return ErrNotLeader
 	}
 	members := p.record.Data.Members
-	i := slices.IndexFunc(members, func(m member) bool { return m.Number == number })
+	i := slices.IndexFunc(members, func(m member) bool { return m.Number == request.Member })
 	if i >= 0 && members[i].Status == Present {
-		send(p, members[i].Player, message{Op: opParty, From: p.Ref()})
+		send(p, members[i].Player, memberList{From: p.Ref()})
 	}
 	if i > 0 {
 		removed := append(p.record.Data.Removed, members[i].Player)
@@ -253,7 +284,7 @@ func (p *party) remove(ctx context.Context, i int) error {
 	player := d.Members[i].Player
 	d.Members = slices.Delete(d.Members, i, i+1)
 	if p.activities[player].queue != "" {
-		p.tellPresent(message{Op: opCancel})
+		p.tellPresent(cancelRequest{From: p.Ref()})
 	}
 	delete(p.activities, player)
 	p.publish()

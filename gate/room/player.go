@@ -3,8 +3,8 @@
 package room
 
 import (
-	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
@@ -196,8 +196,8 @@ func (p *playerCore) beat() {
 	p.announceSeat()
 	s := p.state
 	if !s.Stored.Room.IsZero() {
-		send(p, s.Stored.Room, message{
-			Op: opBeat, From: p.Ref(), Pass: s.Stored.Pass, Seated: s.Playing, Name: p.name(),
+		send(p, s.Stored.Room, roomBeat{
+			From: p.Ref(), Pass: s.Stored.Pass, Seated: s.Playing, Name: p.name(),
 			Viewer: p.currentViewer(), Node: p.Node().Name(), Interrupted: p.interrupted, Polls: true, Paused: s.Paused,
 		})
 	}
@@ -291,7 +291,7 @@ func (p *playerCore) eraseFromRooms(ctx context.Context) error {
 		exists, err := p.service.exists(ctx, past.Room)
 		mayBeOpening := past.Room == s.Room && s.Pass != 0
 		if err == nil && (exists || mayBeOpening) {
-			_, err = ask(ctx, p, past.Room, message{Op: opErase, From: p.Ref()})
+			_, err = ask[polled](ctx, p, past.Room, eraseRequest{From: p.Ref()})
 		}
 		if err != nil {
 			return fmt.Errorf("room: erasure in %v: %w", past.Room, err)
@@ -319,51 +319,34 @@ func (p *playerCore) RoomMessage(ctx context.Context, data []byte) (reply []byte
 	if p.state == nil {
 		return nil, errPlayerNotStarted
 	}
-	return serve(ctx, data, p.handle)
+	switch operationOf(data) {
+	case opReserve:
+		return serve(ctx, data, p.serveReservation)
+	case opSeated:
+		return note(data, p.noteSeated)
+	case opUnknown:
+		return receive(ctx, data, p.doubtRoom)
+	case opPause:
+		return note(data, p.notePause)
+	case opRoute:
+		return serve(ctx, data, p.route)
+	case opReach:
+		return json.Marshal(reachReply{Present: p.reachesGate(ctx)})
+	case opResult:
+		return receive(ctx, data, func(ctx context.Context, m resultRequest) error { return p.applyResult(ctx, m.From, m.Pass, m.Outcome) })
+	case opParty:
+		return receive(ctx, data, p.updateParty)
+	case opSearch:
+		return receive(ctx, data, p.joinSearch)
+	case opCancel:
+		return receive(ctx, data, p.followCancel)
+	default:
+		return nil, unknownOperation(data)
+	}
 }
 
-func (p *playerCore) handle(ctx context.Context, m message) (*message, error) {
-	current := m.From == p.state.Stored.Room && m.Pass == p.state.Stored.Pass
-	switch m.Op {
-	case opReserve:
-		if m.Party != "" && m.Party != p.state.Party.Code {
-			return nil, p.denyParty(m.Party)
-		}
-		e, err := p.reserveInvited(ctx, Entry{Room: m.From, Mode: m.Mode, Matched: m.Matched}, cmp.Or(m.Pass, newPass()))
-		if m.From == p.state.Stored.Room {
-			p.attempt = m.Attempt
-		}
-		if errors.Is(err, errMatchRefused) {
-			return &message{Refusal: &troupe.UserError{Code: ErrNotOpened.Code, Text: err.Error()}}, nil
-		}
-		return &message{Entries: []entry{e}}, err
-	case opSeated:
-		if current && p.state.isReserved() {
-			p.takeSeat(m.Seat, m.Code)
-		} else if current && p.client.Online() { // a new instance of the room has no viewers
-			p.viewer = gate.Viewer{}
-			p.beat()
-		}
-		return nil, nil
-	case opUnknown:
-		if current {
-			return nil, p.doubtRoom(ctx, m.Attempt)
-		}
-		return nil, nil
-	case opPause:
-		if m.From == p.state.Stored.Room {
-			p.state.Paused = m.Paused
-		}
-		return nil, nil
-	case opRoute:
-		return p.route(ctx, m.Flush)
-	case opReach:
-		return &message{Present: p.reachesGate(ctx)}, nil
-	case opResult:
-		return nil, p.applyResult(ctx, m.From, m.Pass, m.Outcome)
-	case opParty, opSearch, opCancel:
-		return nil, p.handleParty(ctx, m)
-	default:
-		return nil, unknownOperation(m)
+func (p *playerCore) notePause(m pauseNotice) {
+	if m.From == p.state.Stored.Room {
+		p.state.Paused = m.Paused
 	}
 }

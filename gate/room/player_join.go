@@ -92,7 +92,7 @@ func (p *playerCore) OpenRoom(ctx context.Context, kind, mode string, settings a
 	if err != nil {
 		return err
 	}
-	request := message{Mode: mode, Access: ByCode, Code: newCode()}
+	request := holdRequest{roomSetup: roomSetup{Mode: mode, Access: ByCode, Code: newCode()}}
 	err = p.service.checkMode(kind, mode)
 	if err == nil && settings != nil {
 		request.Settings, err = userjson.Marshal(settings)
@@ -121,7 +121,7 @@ func (p *playerCore) requireJoin(limit *attemptLimit) error {
 
 // gatherParty returns the player, followed by the other members of its party. Call beatParty afterward.
 func (p *playerCore) gatherParty(ctx context.Context) ([]troupe.Ref, error) {
-	members, err := p.askParty(ctx, message{Op: opPlay})
+	members, err := p.askParty(ctx, playRequest{From: p.Ref()})
 	others := slices.DeleteFunc(members, func(member troupe.Ref) bool { return member == p.Ref() })
 	return slices.Insert(others, 0, p.Ref()), err
 }
@@ -143,9 +143,9 @@ func (p *playerCore) joinKnown(ctx context.Context, room troupe.Ref, access Acce
 	if err != nil && !errors.Is(err, ErrPartyNotReady) {
 		return err
 	}
-	_, err = p.join(ctx, room, message{Access: access, Players: players}, p.attempts.count)
+	_, err = p.join(ctx, room, holdRequest{roomSetup: roomSetup{Access: access}, Players: players}, p.attempts.count)
 	if errors.Is(err, errMemberBusy) && p.state.isFree() {
-		_, err = p.join(ctx, room, message{Access: access, Players: players[:1]}, p.attempts.count)
+		_, err = p.join(ctx, room, holdRequest{roomSetup: roomSetup{Access: access}, Players: players[:1]}, p.attempts.count)
 	}
 	return err
 }
@@ -172,14 +172,15 @@ func (p *playerCore) joinPublic(ctx context.Context, kind, mode string, mayOpen 
 	for try := 1; try <= joinTries; try++ {
 		wanted.OnlyNew = mayOpen && try == joinTries
 		wanted.PrefersNewest = try == joinTries-1
-		picked, err := call(ctx, p, directory, message{Op: opPick, From: p.Ref(), Wanted: &wanted})
+		picked, err := call[pickReply](ctx, p, directory, pickRequest{From: p.Ref(), Wanted: wanted})
 		if err != nil {
 			return p.service.reportConfig(p.Logger(), err)
 		}
 		if picked.Refusal != nil {
 			return picked.Refusal
 		}
-		tryNext, err := p.join(ctx, picked.From, message{Mode: mode, Access: Public, Code: picked.Code, Players: players}, countRefusal)
+		setup := roomSetup{Mode: mode, Access: Public, Code: picked.Code}
+		tryNext, err := p.join(ctx, picked.From, holdRequest{roomSetup: setup, Players: players}, countRefusal)
 		if !tryNext || wanted.OnlyNew {
 			return err
 		}
@@ -195,7 +196,7 @@ var errMemberBusy = fmt.Errorf("%w", ErrPartyNotReady)
 var errHoldLost = errors.New("room: the held place was lost, try again")
 
 // join is joinOnce, but repeats a join that a move of the room has interrupted.
-func (p *playerCore) join(ctx context.Context, room troupe.Ref, request message, countRefusal func()) (tryNext bool, err error) {
+func (p *playerCore) join(ctx context.Context, room troupe.Ref, request holdRequest, countRefusal func()) (tryNext bool, err error) {
 	tryNext, err = p.joinOnce(ctx, room, request, countRefusal)
 	if errors.Is(err, errHoldLost) {
 		return p.joinOnce(ctx, room, request, countRefusal)
@@ -205,25 +206,24 @@ func (p *playerCore) join(ctx context.Context, room troupe.Ref, request message,
 
 // joinOnce gets holds, lets each player save its pass with its stake, and takes the seats. tryNext
 // reports that the players are free, and that another room may accept them.
-func (p *playerCore) joinOnce(ctx context.Context, room troupe.Ref, request message, countRefusal func()) (tryNext bool, err error) {
-	request.Op, request.From = opHold, p.Ref()
+func (p *playerCore) joinOnce(ctx context.Context, room troupe.Ref, request holdRequest, countRefusal func()) (tryNext bool, err error) {
+	request.From = p.Ref()
 	limited, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	held, err := call(limited, p, room, request)
+	held, err := call[holdReply](limited, p, room, request)
 	if err != nil {
 		return true, err
 	}
 	if held.Refusal != nil {
 		return true, held.Refusal
 	}
-	request.Entries, err = p.reserveHeld(ctx, room, held)
+	entries, err := p.reserveHeld(ctx, room, held)
 	if err != nil {
-		send(p, room, message{Op: opRelease, Entries: held.Entries})
+		send(p, room, releaseRequest{Entries: held.Entries})
 		_ = p.refundHeld(ctx, room, held.Entries) // or else the next heartbeat leads to the refund
 		return false, err
 	}
-	request.Op, request.Pass = opSit, held.Entries[0].Pass
-	reply, err := ask(ctx, p, room, request)
+	reply, err := ask[seatReply](ctx, p, room, sitRequest{passRequest: p.passRequest(held.Entries[0].Pass), roomSetup: request.roomSetup, Entries: entries})
 	if err != nil { // the next heartbeat learns the outcome
 		return false, err
 	}
@@ -245,13 +245,15 @@ func (p *playerCore) joinOnce(ctx context.Context, room troupe.Ref, request mess
 }
 
 // reserveHeld runs Options.Enter for the player, and then for the other members of its party.
-func (p *playerCore) reserveHeld(ctx context.Context, room troupe.Ref, held message) ([]entry, error) {
+func (p *playerCore) reserveHeld(ctx context.Context, room troupe.Ref, held holdReply) ([]entry, error) {
 	own, err := p.reserve(ctx, Entry{Room: room, Mode: held.Mode}, held.Entries[0].Pass)
 	if err != nil {
 		return nil, err
 	}
 	others := held.Entries[1:]
-	replies, err := callEach(ctx, p.Node(), others, message{Op: opReserve, From: room, Mode: held.Mode, Party: p.state.Party.Code})
+	replies, err := callEach[reserveReply](ctx, p.Node(), others, func(pass int64) message {
+		return reserveRequest{From: room, Pass: pass, Attempt: pass, Mode: held.Mode, Party: p.state.Party.Code}
+	})
 	if errors.Is(err, ErrNotFree) {
 		return nil, errMemberBusy
 	}
@@ -274,20 +276,19 @@ func (p *playerCore) refundHeld(ctx context.Context, room troupe.Ref, held []ent
 	if p.state.Stored.Pass != held[0].Pass { // the others were not asked
 		return nil
 	}
-	_, err := callEach(ctx, p.Node(), held[1:], message{Op: opUnknown, From: room})
+	_, err := callEach[noReply](ctx, p.Node(), held[1:], func(pass int64) message { return unknownNotice{From: room, Pass: pass, Attempt: pass} })
 	return errors.Join(err, p.dropSeat(ctx))
 }
 
-// callEach calls the players of entries concurrently, each with its pass, and returns the first error.
-func callEach(ctx context.Context, node *troupe.Node, entries []entry, request message) ([]message, error) {
+// callEach calls the players of entries concurrently, each with the message for its pass, and returns the first error.
+func callEach[Reply any](ctx context.Context, node *troupe.Node, entries []entry, messageFor func(pass int64) message) ([]Reply, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	replies, errs := make([]message, len(entries)), make([]error, len(entries))
+	replies, errs := make([]Reply, len(entries)), make([]error, len(entries))
 	var calls sync.WaitGroup
 	for i, e := range entries {
-		own := request
-		own.Pass, own.Attempt = e.Pass, e.Pass
-		calls.Go(func() { replies[i], errs[i] = call(ctx, node, e.Player, own) })
+		own := messageFor(e.Pass)
+		calls.Go(func() { replies[i], errs[i] = call[Reply](ctx, node, e.Player, own) })
 	}
 	calls.Wait()
 	return replies, cmp.Or(errs...)

@@ -17,7 +17,7 @@ import (
 // leaveSeat gives the seat up, and applies its result if the room has one.
 func (p *playerCore) leaveSeat(ctx context.Context) error {
 	room, pass := p.state.Stored.Room, p.state.Stored.Pass
-	reply, err := ask(ctx, p, room, message{Op: opLeave, From: p.Ref(), Pass: pass})
+	reply, err := ask[leaveReply](ctx, p, room, leaveRequest{passRequest: p.passRequest(pass)})
 	switch {
 	case err != nil:
 		return p.leaveFailedRoom(ctx, err)
@@ -64,7 +64,7 @@ func (p *playerCore) failsAgain(ctx context.Context, room troupe.Ref) bool {
 	if !p.service.canSave() || p.service.db.CheckSave(ctx) != nil {
 		return false
 	}
-	_, err := call(ctx, p, room, message{Op: opWake})
+	_, err := call[noReply](ctx, p, room, wakeRequest{})
 	return err != nil
 }
 
@@ -95,12 +95,12 @@ func (p *playerCore) repeatLeaves() {
 }
 
 func (p *playerCore) repeatLeave(room troupe.Ref, pass int64) {
-	node, request := p.Node(), message{Op: opLeave, From: p.Ref(), Pass: pass}
-	err := troupe.Go(p, func(ctx context.Context) (message, error) {
+	node, request := p.Node(), leaveRequest{passRequest: p.passRequest(pass)}
+	err := troupe.Go(p, func(ctx context.Context) (leaveReply, error) {
 		ctx, cancel := context.WithTimeout(ctx, resultTimeout)
 		defer cancel()
-		return ask(ctx, node, room, request)
-	}, func(reply message, err error) {
+		return ask[leaveReply](ctx, node, room, request)
+	}, func(reply leaveReply, err error) {
 		p.leavesInTransit--
 		if err == nil && !reply.Paused { // or else the next heartbeat asks again
 			_ = p.Do(func(ctx context.Context) { p.completeLeave(ctx, pass, reply.Outcome != nil) }) // or else the next instance does

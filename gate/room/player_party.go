@@ -37,7 +37,7 @@ func (p *playerCore) CreateParty(ctx context.Context) (code string, err error) {
 	p.attempts.count()
 	for {
 		code = newCode()
-		err = p.enterParty(ctx, code, opCreate)
+		err = p.enterParty(ctx, code, createPartyRequest{p.partyStatus()})
 		if !errors.Is(err, errCodeTaken) {
 			return code, err
 		}
@@ -69,7 +69,7 @@ func (p *playerCore) JoinParty(ctx context.Context, code string) error {
 	if err != nil {
 		return err
 	}
-	return p.enterParty(ctx, code, opJoin)
+	return p.enterParty(ctx, code, joinPartyRequest{p.partyStatus()})
 }
 
 // LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
@@ -102,7 +102,7 @@ func (p *playerCore) RemoveFromParty(ctx context.Context, member int32) error {
 	if p.state == nil || p.state.Party.Code == "" {
 		return ErrNoParty
 	}
-	_, err := call(ctx, p, p.party(), message{Op: opRemove, From: p.Ref(), Member: member})
+	_, err := call[noReply](ctx, p, p.party(), removeMemberRequest{From: p.Ref(), Member: member})
 	return err
 }
 
@@ -122,12 +122,13 @@ func (p *playerCore) PlayPrivately(ctx context.Context, kind, mode string) error
 	if err != nil {
 		return err
 	}
-	members, err := p.askParty(ctx, message{Op: opPlay})
+	members, err := p.askParty(ctx, playRequest{From: p.Ref()})
 	if err != nil {
 		return err
 	}
 	defer p.beatParty()
-	err = open(ctx, p, troupe.Name(kind, rand.Text()), message{Op: opOpen, Mode: mode, Party: p.state.Party.Code, Entries: entriesOf(members)})
+	request := openRequest{roomSetup: roomSetup{Mode: mode}, Party: p.state.Party.Code, Entries: entriesOf(members)}
+	err = open(ctx, p, troupe.Name(kind, rand.Text()), request)
 	return p.service.reportConfig(p.Logger(), err)
 }
 
@@ -137,7 +138,7 @@ func (p *playerCore) core() *playerCore { return p }
 // denyParty refuses a seat for a party that lists the player by mistake: the player has just left or
 // was erased, or a message between the two was lost.
 func (p *playerCore) denyParty(code string) error {
-	send(p, troupe.Name(partyKind, code), message{Op: opLeave, From: p.Ref()})
+	send(p, troupe.Name(partyKind, code), leavePartyRequest{From: p.Ref()})
 	return ErrPartyNotReady
 }
 
@@ -170,15 +171,13 @@ func (p *playerCore) lookUp(ctx context.Context, ref troupe.Ref, valid bool, mis
 func (p *playerCore) party() troupe.Ref { return troupe.Name(partyKind, p.state.Party.Code) }
 
 // enterParty creates or joins a party. After an unknown outcome, the party removes the member when its grace time has passed.
-func (p *playerCore) enterParty(ctx context.Context, code string, op operation) error {
-	m := p.partyStatus()
-	m.Op = op
-	reply, err := call(ctx, p, troupe.Name(partyKind, code), m)
+func (p *playerCore) enterParty(ctx context.Context, code string, m message) error {
+	reply, err := call[memberList](ctx, p, troupe.Name(partyKind, code), m)
 	if err != nil {
 		return err
 	}
 	if p.state.Party.Code != code {
-		p.tellParty(message{Op: opLeave})
+		p.tellParty(leavePartyRequest{From: p.Ref()})
 	}
 	p.state.Party, p.partyVersion = Party{Code: code, Members: reply.Members}, reply.Version
 	p.scheduleBeat()
@@ -192,7 +191,7 @@ func (p *playerCore) leaveParty(ctx context.Context) error {
 	}
 	exists, err := p.service.exists(ctx, p.party())
 	if err == nil && exists {
-		_, err = call(ctx, p, p.party(), message{Op: opLeave, From: p.Ref()})
+		_, err = call[noReply](ctx, p, p.party(), leavePartyRequest{From: p.Ref()})
 	}
 	if err != nil {
 		return err
@@ -207,8 +206,7 @@ func (p *playerCore) askParty(ctx context.Context, m message) ([]troupe.Ref, err
 	if p.state.Party.Code == "" {
 		return alone, nil
 	}
-	m.From = p.Ref()
-	reply, err := call(ctx, p, p.party(), m)
+	reply, err := call[playersReply](ctx, p, p.party(), m)
 	if errors.Is(err, ErrNoParty) {
 		p.state.Party = Party{}
 		return alone, nil
@@ -218,39 +216,34 @@ func (p *playerCore) askParty(ctx context.Context, m message) ([]troupe.Ref, err
 
 func (p *playerCore) tellParty(m message) {
 	if p.state.Party.Code != "" {
-		m.From = p.Ref()
 		send(p, p.party(), m)
 	}
 }
 
 func (p *playerCore) beatParty() {
 	if p.state.Party.Code != "" {
-		p.tellParty(p.partyStatus())
+		p.tellParty(partyBeat{p.partyStatus()})
 	}
 }
 
-// partyStatus returns the heartbeat for the party.
-func (p *playerCore) partyStatus() message {
+func (p *playerCore) partyStatus() memberStatus {
 	s := p.state
-	m := message{Op: opBeat, From: p.Ref(), Name: p.name(), Present: p.client.Online(), Playing: s.Stored.Pass != 0, Version: p.partyVersion}
+	m := memberStatus{From: p.Ref(), Name: p.name(), Present: p.client.Online(), Playing: s.Stored.Pass != 0, Version: p.partyVersion}
 	if s.Searching {
 		m.Queue = s.Stored.Search.Queue
 	}
 	return m
 }
 
-// handleParty processes a message of the player's party. All members get its searches and
-// cancellations in the same order, so they agree in the end.
-func (p *playerCore) handleParty(ctx context.Context, m message) error {
-	if p.state.Party.Code == "" || m.From != p.party() {
+func (p *playerCore) belongsTo(party troupe.Ref) bool {
+	return p.state.Party.Code != "" && party == p.party()
+}
+
+func (p *playerCore) updateParty(ctx context.Context, m memberList) error {
+	if !p.belongsTo(m.From) {
 		return nil
 	}
-	switch {
-	case m.Op == opCancel:
-		return p.cancelPartySearch(ctx)
-	case m.Op == opSearch:
-		return p.joinSearch(ctx, m.Queue, m.Players)
-	case len(m.Members) == 0:
+	if len(m.Members) == 0 {
 		return p.doubtParty(ctx)
 	}
 	p.state.Party.Members, p.partyVersion = m.Members, m.Version
@@ -260,22 +253,31 @@ func (p *playerCore) handleParty(ctx context.Context, m message) error {
 // doubtParty handles a party's message that it does not know the player. The player may have joined
 // again since, so it asks.
 func (p *playerCore) doubtParty(ctx context.Context) error {
-	_, err := p.askParty(ctx, message{Op: opCheck})
+	_, err := p.askParty(ctx, checkPartyRequest{From: p.Ref()})
 	if err != nil || p.state.Party.Code != "" {
 		return err
 	}
 	return p.cancelPartySearch(ctx)
 }
 
-func (p *playerCore) joinSearch(ctx context.Context, queue string, members []troupe.Ref) error {
-	if p.searchesIn(queue) && len(p.state.Stored.Search.Party) == len(members) {
+// joinSearch and followCancel get the messages of a party in the same order in all members, so the members agree in the end.
+func (p *playerCore) joinSearch(ctx context.Context, m searchNotice) error {
+	isRepeated := p.searchesIn(m.Queue) && len(p.state.Stored.Search.Party) == len(m.Players)
+	if !p.belongsTo(m.From) || isRepeated {
 		return nil
 	}
 	if !p.state.isFree() {
-		p.tellParty(message{Op: opCancel})
+		p.tellParty(cancelRequest{From: p.Ref()})
 		return nil
 	}
-	return p.search(ctx, queue, members)
+	return p.search(ctx, m.Queue, m.Players)
+}
+
+func (p *playerCore) followCancel(ctx context.Context, m cancelRequest) error {
+	if !p.belongsTo(m.From) {
+		return nil
+	}
+	return p.cancelPartySearch(ctx)
 }
 
 // cancelPartySearch ends a search with other players, unless it has found a match.

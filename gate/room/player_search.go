@@ -36,7 +36,7 @@ func (p *playerCore) Search(ctx context.Context, queue string) error {
 		return p.service.reportConfig(p.Logger(), err)
 	}
 	maxInQueue, maxInAll := p.game.maxParty(queue)
-	members, err := p.askParty(ctx, message{Op: opSearch, Queue: queue, MaxParty: maxInQueue})
+	members, err := p.askParty(ctx, searchRequest{From: p.Ref(), Queue: queue, MaxParty: maxInQueue})
 	if errors.Is(err, ErrPartyTooLarge) && maxInAll == 1 {
 		_ = p.service.reportConfig(p.Logger(), errNoPartySearch) // the client gets ErrPartyTooLarge
 	}
@@ -61,7 +61,7 @@ func (p *playerCore) cancelSearch(ctx context.Context) error {
 	together := len(p.state.Stored.Search.Party) > 0
 	err := p.game.seeker().Cancel(ctx)
 	if err == nil && together {
-		p.tellParty(message{Op: opCancel})
+		p.tellParty(cancelRequest{From: p.Ref()})
 	}
 	return err
 }

@@ -5,6 +5,7 @@
 package room
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -41,7 +42,7 @@ func (p *playerCore) Spectate(ctx context.Context, room troupe.Ref) error {
 	}
 	p.viewer = gate.Viewer{}
 	viewer := p.currentViewer()
-	reply, err := call(ctx, p, room, message{Op: opWatch, From: p.Ref(), Viewer: viewer, Name: p.name()})
+	reply, err := call[watchReply](ctx, p, room, watchRequest{From: p.Ref(), Viewer: viewer, Name: p.name()})
 	if err != nil {
 		return err
 	}
@@ -70,10 +71,24 @@ func (p *playerCore) requireFree() error {
 func (p *playerCore) setRoom(room troupe.Ref) {
 	s := p.state
 	if !s.Stored.Room.IsZero() && s.Stored.Room != room && !p.viewer.IsZero() {
-		send(p, s.Stored.Room, message{Op: opHide, From: p.Ref()}) // or else the viewer expires
+		send(p, s.Stored.Room, hideRequest{From: p.Ref()}) // or else the viewer expires
 	}
 	s.Stored.Room, s.Kind, s.Room, s.Seat, s.Paused = room, "", "", 0, false
 	p.viewer = gate.Viewer{}
+}
+
+func (p *playerCore) serveReservation(ctx context.Context, m reserveRequest) (reserveReply, error) {
+	if m.Party != "" && m.Party != p.state.Party.Code {
+		return reserveReply{}, p.denyParty(m.Party)
+	}
+	e, err := p.reserveInvited(ctx, Entry{Room: m.From, Mode: m.Mode, Matched: m.Matched}, cmp.Or(m.Pass, newPass()))
+	if m.From == p.state.Stored.Room {
+		p.attempt = m.Attempt
+	}
+	if errors.Is(err, errMatchRefused) {
+		return reserveReply{Refusal: &troupe.UserError{Code: ErrNotOpened.Code, Text: err.Error()}}, nil
+	}
+	return reserveReply{Entries: []entry{e}}, err
 }
 
 // reserve saves a pass for a room that is about to open, or has a hold. A repetition returns the first pass.
@@ -142,6 +157,17 @@ func (p *playerCore) encodedTicket(e Entry) (json.RawMessage, error) {
 	return userjson.Marshal(p.game.ticket(e.Mode))
 }
 
+func (p *playerCore) noteSeated(m seatedNotice) {
+	switch {
+	case !p.state.Stored.isAt(m.From, m.Pass):
+	case p.state.isReserved():
+		p.takeSeat(m.Seat, m.Code)
+	case p.client.Online(): // a new instance of the room has no viewers
+		p.viewer = gate.Viewer{}
+		p.beat()
+	}
+}
+
 // takeSeat records that the reserved room has opened.
 func (p *playerCore) takeSeat(seat Seat, code string) {
 	s := p.state
@@ -155,14 +181,16 @@ func (p *playerCore) takeSeat(seat Seat, code string) {
 
 // doubtRoom handles a room's message that it does not know the player. The refusal of an attempt to
 // open is final for that attempt. Another message can be outdated, so a player with a seat asks again.
-func (p *playerCore) doubtRoom(ctx context.Context, attempt int64) error {
+func (p *playerCore) doubtRoom(ctx context.Context, m unknownNotice) error {
 	switch {
+	case !p.state.Stored.isAt(m.From, m.Pass):
+		return nil
 	case p.state.Stored.Pass == 0:
 		p.forgetRoom()
 		return nil
-	case attempt == 0 || p.attempt == 0:
+	case m.Attempt == 0 || p.attempt == 0:
 		return p.checkSeat(ctx)
-	case attempt == p.attempt:
+	case m.Attempt == p.attempt:
 		return p.dropSeat(ctx)
 	}
 	return nil // a later attempt has reserved the seat again
@@ -174,10 +202,14 @@ func (p *playerCore) forgetRoom() {
 	p.setRoom(troupe.Ref{})
 }
 
+func (p *playerCore) passRequest(pass int64) passRequest {
+	return passRequest{From: p.Ref(), Pass: pass, Polls: true}
+}
+
 // checkSeat asks the room for the player's seat, and frees a seat that does not exist.
 func (p *playerCore) checkSeat(ctx context.Context) error {
 	s := &p.state.Stored
-	reply, err := ask(ctx, p, s.Room, message{Op: opCheck, From: p.Ref(), Pass: s.Pass})
+	reply, err := ask[seatReply](ctx, p, s.Room, checkRequest{p.passRequest(s.Pass)})
 	if err != nil {
 		return err
 	}

@@ -107,6 +107,15 @@ func (r *record) seatOf(pass int64) (seat Seat, ok bool) {
 	return 0, false
 }
 
+// seatOfStay returns the seat of an element of Members or Owed.
+func (r *record) seatOfStay(m *member) Seat {
+	seat, ok := r.seatOf(m.Pass)
+	if !ok {
+		return m.Outcome.Seat
+	}
+	return seat
+}
+
 // stays yields the elements of Members and Owed.
 func (r *record) stays(yield func(*member) bool) {
 	for _, members := range [...][]member{r.Members, r.Owed} {

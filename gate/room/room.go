@@ -5,6 +5,7 @@ package room
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"slices"
 	"time"
 
@@ -314,44 +315,37 @@ func (r *roomCore) RoomMessage(ctx context.Context, data []byte) (reply []byte, 
 		return nil, errRoomNotStarted
 	}
 	r.idle = 0
-	return serve(ctx, data, r.handle)
-}
-
-func (r *roomCore) handle(ctx context.Context, m message) (*message, error) {
 	if !r.record.Data.exists() {
 		defer r.passivateSoon()
 	}
-	switch m.Op {
+	switch operationOf(data) {
 	case opWake:
 		return nil, r.wake(ctx)
 	case opOpen:
-		return r.open(ctx, m)
+		return serve(ctx, data, r.open)
 	case opBeat:
-		r.beat(m)
-		return nil, nil
+		return note(data, r.beat)
 	case opWatch:
-		return &message{Paused: r.record.Data.isPaused()}, r.show(m)
+		return serve(ctx, data, r.watch)
 	case opHide:
-		r.hide(m.From)
-		return nil, nil
+		return note(data, func(m hideRequest) { r.hide(m.From) })
 	case opCheck:
-		return r.check(ctx, m)
+		return serve(ctx, data, r.check)
 	case opLeave:
-		return r.leave(ctx, m)
+		return serve(ctx, data, r.leave)
 	case opHold:
-		return r.hold(m)
+		return serve(ctx, data, r.hold)
 	case opRelease:
-		r.release(m.Entries)
-		r.report()
-		return nil, nil
+		defer r.report()
+		return note(data, func(m releaseRequest) { r.release(m.Entries) })
 	case opSit:
-		return r.sit(ctx, m)
+		return serve(ctx, data, r.sit)
 	case opSize:
-		return &message{MaxPlayers: r.rules.MaxPlayers}, nil
+		return json.Marshal(sizeReply{MaxPlayers: r.rules.MaxPlayers})
 	case opErase:
-		return nil, r.erase(ctx, m.From)
+		return receive(ctx, data, r.erase)
 	default:
-		return nil, unknownOperation(m)
+		return nil, unknownOperation(data)
 	}
 }
 
@@ -395,7 +389,7 @@ func (r *roomCore) guard(rule func()) {
 	defer func() {
 		if !completed {
 			r.service.panics.add(r.Ref())
-			send(r, r.Ref(), message{Op: opWake}) // without viewers, the restart would wait for the watchdog
+			send(r, r.Ref(), wakeRequest{}) // without viewers, the restart would wait for the watchdog
 		}
 	}()
 	rule()

@@ -156,7 +156,7 @@ func (r *roomCore) report(arrived ...troupe.Ref) {
 		return
 	}
 	r.reported = new(next)
-	m := message{Op: opReport, From: r.Ref(), Listing: r.reported, Players: arrived}
+	m := listingReport{From: r.Ref(), Listing: r.reported, Players: arrived}
 	if planned {
 		m.Code = r.plannedCode
 	}

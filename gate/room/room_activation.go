@@ -64,7 +64,7 @@ func (r *roomCore) announcePause(ctx context.Context) error {
 	r.report()
 	for _, m := range r.record.Data.Members {
 		if m.Status != Gone {
-			send(r, m.Player, message{Op: opPause, From: r.Ref(), Paused: true})
+			send(r, m.Player, pauseNotice{From: r.Ref(), Paused: true})
 		}
 	}
 	return r.save(ctx)
@@ -88,7 +88,7 @@ func (r *roomCore) endInStart(ctx context.Context) error {
 	defer cancel()
 	for _, m := range owed {
 		if limited.Err() == nil {
-			_, err = call(limited, r, m.Player, message{Op: opResult, From: r.Ref(), Pass: m.Pass, Outcome: m.Outcome})
+			_, err = call[noReply](limited, r, m.Player, resultRequest{From: r.Ref(), Pass: m.Pass, Outcome: m.Outcome})
 			r.delivered(m.Pass, err)
 		}
 	}

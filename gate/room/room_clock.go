@@ -208,7 +208,7 @@ func reachGates(ctx context.Context, node *troupe.Node, players map[gateLink]tro
 	var broken atomic.Bool
 	for _, player := range players {
 		calls.Go(func() {
-			reply, err := call(ctx, node, player, message{Op: opReach})
+			reply, err := call[reachReply](ctx, node, player, reachRequest{})
 			if err == nil && !reply.Present {
 				broken.Store(true)
 			}

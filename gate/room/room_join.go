@@ -78,7 +78,7 @@ func (r *record) owesTooMuch(player troupe.Ref) bool {
 }
 
 // joinRefusal returns why players without holds cannot join now, or nil.
-func (r *roomCore) joinRefusal(m message, players []troupe.Ref) *troupe.UserError {
+func (r *roomCore) joinRefusal(m roomSetup, players []troupe.Ref) *troupe.UserError {
 	d := &r.record.Data
 	opens := m.Code != "" && d.Opened.IsZero()
 	running := d.exists() && !d.ended()
@@ -102,10 +102,10 @@ func (r *roomCore) joinRefusal(m message, players []troupe.Ref) *troupe.UserErro
 }
 
 // hold keeps a place for each member of a party that has none here, and draws their passes.
-func (r *roomCore) hold(m message) (*message, error) {
+func (r *roomCore) hold(_ context.Context, m holdRequest) (holdReply, error) {
 	d := &r.record.Data
 	if m.Code != "" && r.rules.MaxPlayers == 0 {
-		return nil, errNoMaxPlayers(r.Ref().Kind)
+		return holdReply{}, errNoMaxPlayers(r.Ref().Kind)
 	}
 	if m.Access == Public {
 		r.directory, r.plannedCode = directoryKey(r.Ref().Kind, m.Mode), m.Code
@@ -114,11 +114,11 @@ func (r *roomCore) hold(m message) (*message, error) {
 	r.expireHolds()
 	r.dropHolds(func(h hold) bool { return h.by == m.From })
 	players := slices.DeleteFunc(m.Players, func(player troupe.Ref) bool { return player != m.From && r.hasPlace(player) })
-	refusal := r.joinRefusal(m, players)
+	refusal := r.joinRefusal(m.roomSetup, players)
 	if refusal != nil {
-		return r.refuseJoin(refusal), nil
+		return holdReply{Refusal: r.refuseJoin(refusal)}, nil
 	}
-	reply := &message{Mode: m.Mode}
+	reply := holdReply{Mode: m.Mode}
 	if d.exists() {
 		reply.Mode = d.Mode
 	}
@@ -130,9 +130,10 @@ func (r *roomCore) hold(m message) (*message, error) {
 	return reply, nil
 }
 
-func (r *roomCore) refuseJoin(refusal *troupe.UserError) *message {
+// refuseJoin counts a refusal, and returns it.
+func (r *roomCore) refuseJoin(refusal *troupe.UserError) *troupe.UserError {
 	r.service.stats[r.Ref().Kind].joinsRefused.Add(1)
-	return &message{Refusal: refusal}
+	return refusal
 }
 
 // release drops the holds of entries, and returns the players that had one.
@@ -146,41 +147,44 @@ func (r *roomCore) release(entries []entry) (players []troupe.Ref) {
 	return players
 }
 
-// sit turns the holds of a party into saved seats, all or none. A reply without a seat is final.
-func (r *roomCore) sit(ctx context.Context, m message) (*message, error) {
+// sit turns the holds of a party into saved seats, all or none.
+func (r *roomCore) sit(ctx context.Context, m sitRequest) (seatReply, error) {
 	defer r.report()
 	players := r.release(m.Entries)
 	if len(players) == 0 || len(players) < len(m.Entries) { // the request is repeated, or too late
-		return r.check(ctx, m)
+		return r.check(ctx, checkRequest{m.passRequest})
 	}
-	refusal := r.joinRefusal(m, players)
+	refusal := r.joinRefusal(m.roomSetup, players)
 	if refusal != nil {
-		return r.refuseJoin(refusal), nil
+		return seatReply{Refusal: r.refuseJoin(refusal)}, nil
 	}
-	seatAll := r.admitAll
-	if !r.record.Data.exists() {
-		seatAll = r.open
+	var opened openReply
+	var err error
+	if r.record.Data.exists() {
+		refusal, err = r.admitAll(ctx, m.Entries)
+	} else {
+		opened, err = r.open(ctx, openRequest{roomSetup: m.roomSetup, Entries: m.Entries})
+		refusal = opened.Refusal
 	}
-	refused, err := seatAll(ctx, m)
-	if refused != nil || err != nil {
-		return refused, err
+	if refusal != nil || err != nil {
+		return seatReply{Refusal: refusal, NotOpened: opened.NotOpened}, err
 	}
 	r.service.stats[r.Ref().Kind].joined.Add(int64(len(players)))
-	return r.check(ctx, m)
+	return r.check(ctx, checkRequest{m.passRequest})
 }
 
-// admitAll seats a party in a running room. It returns nil, or a reply with a Refusal.
-func (r *roomCore) admitAll(ctx context.Context, m message) (*message, error) {
+// admitAll seats a party in a running room, or returns why the rules refuse it.
+func (r *roomCore) admitAll(ctx context.Context, entries []entry) (*troupe.UserError, error) {
 	r.refusedAt = time.Time{}
 	rollBack := r.service.documents().Checkpoint(r)
-	for _, e := range m.Entries {
+	for _, e := range entries {
 		err := r.admit(e)
 		if err == nil {
 			continue
 		}
 		undone := rollBack()
 		if !undone { // the seats may be saved, so their players need results instead of a refusal
-			for _, e := range m.Entries {
+			for _, e := range entries {
 				r.RemovePlayer(Seat(r.record.Data.indexOf(e.Player)))
 			}
 			return nil, err
@@ -194,7 +198,7 @@ func (r *roomCore) admitAll(ctx context.Context, m message) (*message, error) {
 		}
 		return r.refuseJoin(refusal), nil
 	}
-	if others := m.Entries[1:]; len(others) > 0 {
+	if others := entries[1:]; len(others) > 0 {
 		r.afterSave(ctx, func() { r.tellSeated(others) })
 	}
 	return nil, nil

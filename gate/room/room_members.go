@@ -44,7 +44,7 @@ func (v *viewer) nodes() []string {
 
 // beat records the presence of a player or a spectator, and shows the room to its client. It
 // responds only if the player has to correct its state.
-func (r *roomCore) beat(m message) {
+func (r *roomCore) beat(m roomBeat) {
 	if _, joining := r.holds[m.Pass]; joining { // a check would drop the hold
 		return
 	}
@@ -56,8 +56,8 @@ func (r *roomCore) beat(m message) {
 	seat, seated := d.seatOf(m.Pass)
 	holdsSeat := seated && !d.Members[seat].Done
 	hasUnknownPass := m.Pass != 0 && !holdsSeat
-	if hasUnknownPass || r.show(m) != nil {
-		send(r, m.From, message{Op: opUnknown, From: r.Ref(), Pass: m.Pass})
+	if hasUnknownPass || r.show(m.From, m.Viewer, m.Name) != nil {
+		send(r, m.From, unknownNotice{From: r.Ref(), Pass: m.Pass})
 		return
 	}
 	r.rename(m.From, m.Name)
@@ -81,8 +81,8 @@ func (r *roomCore) beat(m message) {
 }
 
 // seated returns the message that tells a player its seat.
-func (r *roomCore) seated(pass int64, seat Seat) message {
-	return message{Op: opSeated, From: r.Ref(), Pass: pass, Seated: true, Seat: seat, Code: r.record.Data.Code}
+func (r *roomCore) seated(pass int64, seat Seat) seatedNotice {
+	return seatedNotice{From: r.Ref(), Pass: pass, Seated: true, Seat: seat, Code: r.record.Data.Code}
 }
 
 func (r *roomCore) tellSeated(entries []entry) {
@@ -131,12 +131,16 @@ func (r *roomCore) rename(player troupe.Ref, name string) {
 	}
 }
 
+func (r *roomCore) watch(_ context.Context, m watchRequest) (watchReply, error) {
+	return watchReply{Paused: r.record.Data.isPaused()}, r.show(m.From, m.Viewer, m.Name)
+}
+
 // show makes a client a viewer. A client that is not connected stays one until hideAfter, so that
 // it keeps its picture while it resumes its session.
-func (r *roomCore) show(m message) error {
-	player, who, v := m.From, m.Viewer, r.viewers[m.From]
+func (r *roomCore) show(player troupe.Ref, who gate.Viewer, name string) error {
+	v := r.viewers[player]
 	if v != nil {
-		v.name, v.offline = m.Name, who.IsZero()
+		v.name, v.offline = name, who.IsZero()
 	}
 	switch {
 	case !r.record.Data.exists():
@@ -153,7 +157,7 @@ func (r *roomCore) show(m message) error {
 	}
 	r.addViewer(who, v == nil)
 	if v == nil {
-		v = &viewer{name: m.Name}
+		v = &viewer{name: name}
 		r.viewers[player] = v
 	}
 	v.Viewer, v.since, v.silence = who, time.Now(), 0
@@ -190,7 +194,7 @@ func (r *roomCore) hide(player troupe.Ref) {
 // been erased, and a message would create it again. That player learns of the dismissal by its next heartbeat.
 func (r *roomCore) dismiss(player troupe.Ref) {
 	if r.viewers[player].isConnected() {
-		send(r, player, message{Op: opUnknown, From: r.Ref()})
+		send(r, player, unknownNotice{From: r.Ref()})
 	}
 	r.hide(player)
 }
@@ -262,22 +266,23 @@ func (r *roomCore) expireGrace() {
 	}
 }
 
-// check returns the saved seat of a pass. A reply without a seat is final.
-func (r *roomCore) check(ctx context.Context, request message) (*message, error) {
+// check returns the saved seat of a pass.
+func (r *roomCore) check(ctx context.Context, request checkRequest) (reply seatReply, err error) {
 	m := r.record.Data.holder(request.Pass)
 	if m == nil {
-		return r.deny(ctx, request)
+		reply.polled, err = r.deny(ctx, request.passRequest)
+		return reply, err
 	}
-	seat, ok := r.record.Data.seatOf(m.Pass)
-	if !ok {
-		seat = m.Outcome.Seat
+	reply.polled, err = r.awaitSaved(ctx, request.passRequest, factSeated)
+	if err != nil || reply.Pending {
+		return reply, err
 	}
-	return r.replyWhenSaved(ctx, request, factSeated, new(r.seated(m.Pass, seat)))
+	return seatReply{Seated: true, Seat: r.record.Data.seatOfStay(m), Code: r.record.Data.Code}, nil
 }
 
 // deny makes the lack of a seat final. Only a write excludes a late save by an earlier activation. If
 // players can join, it must be a new write, because a later activation may have seated the player.
-func (r *roomCore) deny(ctx context.Context, request message) (*message, error) {
+func (r *roomCore) deny(ctx context.Context, request passRequest) (polled, error) {
 	d := &r.record.Data
 	delete(r.holds, request.Pass)
 	maps.DeleteFunc(r.offers, func(_ troupe.Ref, e entry) bool { return e.Pass == request.Pass })
@@ -285,42 +290,47 @@ func (r *roomCore) deny(ctx context.Context, request message) (*message, error) 
 	switch {
 	case r.written && !joinable:
 	case d.Opened.IsZero():
-		return nil, r.deleteDocuments(ctx)
+		return polled{}, r.deleteDocuments(ctx)
 	case r.saves.replies[fact{request.Pass, factDenied}] == nil:
 		r.record.MarkDirty()
 	}
 	if !d.exists() { // no check would repeat a failed save
-		return nil, r.save(ctx)
+		return polled{}, r.save(ctx)
 	}
-	return r.replyWhenSaved(ctx, request, factDenied, nil)
+	return r.awaitSaved(ctx, request, factDenied)
 }
 
-// leave gives a seat up, and returns its saved result. A reply with Paused means that the result
-// follows later. Any other reply without a result is final.
-func (r *roomCore) leave(ctx context.Context, request message) (*message, error) {
+// leave gives a seat up, and returns its saved result.
+func (r *roomCore) leave(ctx context.Context, request leaveRequest) (reply leaveReply, err error) {
 	d := &r.record.Data
 	m := d.holder(request.Pass)
 	if m == nil {
-		return r.deny(ctx, request)
+		reply.polled, err = r.deny(ctx, request.passRequest)
+		return reply, err
 	}
 	resultMustWait := d.isPaused() && m.Outcome == nil
 	if resultMustWait && !request.Polls { // Mixed clusters: that player would return its own fee.
-		return nil, ErrPaused
+		return reply, ErrPaused
 	}
 	if seat, ok := d.seatOf(m.Pass); ok {
 		r.setStatus(seat, Gone)
 	}
 	r.decide(ctx)
 	r.publish()
+	kind := factDecided
 	if m.Outcome == nil {
-		return r.replyWhenSaved(ctx, request, factLeft, &message{Paused: true})
+		kind = factLeft
 	}
-	return r.replyWhenSaved(ctx, request, factDecided, &message{Outcome: m.Outcome})
+	reply.polled, err = r.awaitSaved(ctx, request.passRequest, kind)
+	if err != nil || reply.Pending {
+		return reply, err
+	}
+	return leaveReply{Outcome: m.Outcome, Paused: m.Outcome == nil}, nil
 }
 
 // erase removes a player and its name. The player gets no result, because a message would create it again.
-func (r *roomCore) erase(ctx context.Context, player troupe.Ref) error {
-	d := &r.record.Data
+func (r *roomCore) erase(ctx context.Context, m eraseRequest) error {
+	d, player := &r.record.Data, m.From
 	r.hide(player)
 	r.dropHolds(func(h hold) bool { return h.player == player })
 	delete(r.offers, player)

@@ -25,19 +25,19 @@ const rememberFor = 24 * time.Hour
 // others may be calling Open too, and cannot respond until the room has read their requests.
 const briefReservation = 500 * time.Millisecond
 
-// open opens the room once. The reply has a Refusal only if the room is certain not to have opened.
-func (r *roomCore) open(ctx context.Context, m message) (*message, error) {
+// open opens the room once.
+func (r *roomCore) open(ctx context.Context, m openRequest) (openReply, error) {
 	if !r.record.Data.Opened.IsZero() {
-		return nil, r.save(ctx) // the save of the first call may have failed
+		return openReply{}, r.save(ctx) // the save of the first call may have failed
 	}
-	m.Attempt = newPass()
-	err := r.reserveSeats(ctx, m)
+	attempt := newPass()
+	err := r.reserveSeats(ctx, m, attempt)
 	if m.Polls && errors.Is(err, troupe.ErrTimeout) {
-		return &message{Pending: true}, nil
+		return openReply{polled: polled{Pending: true}}, nil
 	}
 	clear(r.offers)
 	if err != nil {
-		return r.refuse(ctx, m, err)
+		return r.refuse(ctx, m.Entries, attempt, err)
 	}
 	rollBack := r.service.documents().Checkpoint(r) // it also withdraws the durable messages of Rules.Open
 	err = r.begin(ctx, m)
@@ -47,27 +47,27 @@ func (r *roomCore) open(ctx context.Context, m message) (*message, error) {
 	}
 	if !begun || isRefusedDocument(err) {
 		rollBack()
-		return r.refuse(ctx, m, err)
+		return r.refuse(ctx, m.Entries, attempt, err)
 	}
 	r.service.stats[r.Ref().Kind].opened.Add(1)
 	err = errors.Join(err, r.run()) // after a failed save, the write continues
 	if err != nil {
-		return nil, err
+		return openReply{}, err
 	}
 	r.written = true
 	r.tellSeated(m.Entries)
-	return nil, nil
+	return openReply{}, nil
 }
 
 // reserveSeats completes the entries that have no pass yet. It calls their players concurrently.
-func (r *roomCore) reserveSeats(ctx context.Context, m message) error {
+func (r *roomCore) reserveSeats(ctx context.Context, m openRequest, attempt int64) error {
 	timeout := callTimeout
 	if m.Polls {
 		timeout = briefReservation
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	node, request := r.Node(), message{Op: opReserve, From: r.Ref(), Attempt: m.Attempt, Mode: m.Mode, Matched: m.Matched, Party: m.Party}
+	node, request := r.Node(), reserveRequest{From: r.Ref(), Attempt: attempt, Mode: m.Mode, Matched: m.Matched, Party: m.Party}
 	errs := make([]error, len(m.Entries))
 	refusals := make([]*troupe.UserError, len(m.Entries))
 	var calls sync.WaitGroup
@@ -81,7 +81,7 @@ func (r *roomCore) reserveSeats(ctx context.Context, m message) error {
 			continue
 		}
 		calls.Go(func() {
-			reply, err := call(ctx, node, e.Player, request)
+			reply, err := call[reserveReply](ctx, node, e.Player, request)
 			for _, reserved := range reply.Entries {
 				e.Pass, e.Name, e.Ticket, e.Stake = reserved.Pass, reserved.Name, reserved.Ticket, reserved.Stake
 			}
@@ -102,7 +102,7 @@ func (r *roomCore) reserveSeats(ctx context.Context, m message) error {
 }
 
 // begin creates the record, and lets the game set up its state and its seats.
-func (r *roomCore) begin(ctx context.Context, m message) (err error) {
+func (r *roomCore) begin(ctx context.Context, m openRequest) (err error) {
 	switch limit := r.rules.MaxPlayers; {
 	case r.unloaded:
 		return errors.New("the previous room with this key is being deleted")
@@ -144,19 +144,19 @@ func memberOf(e entry) member {
 }
 
 // refuse undoes an opening, and frees the seats.
-func (r *roomCore) refuse(ctx context.Context, m message, cause error) (*message, error) {
+func (r *roomCore) refuse(ctx context.Context, entries []entry, attempt int64, cause error) (openReply, error) {
 	r.record.Data = record{}
 	err := r.deleteDocuments(ctx)
 	if err != nil { // an earlier activation may still open the room
-		m.Attempt = 0
+		attempt = 0
 	}
-	for _, e := range m.Entries {
+	for _, e := range entries {
 		if e.Pass != 0 {
-			send(r, e.Player, message{Op: opUnknown, From: r.Ref(), Pass: e.Pass, Attempt: m.Attempt})
+			send(r, e.Player, unknownNotice{From: r.Ref(), Pass: e.Pass, Attempt: attempt})
 		}
 	}
 	r.service.stats[r.Ref().Kind].refused.Add(1)
-	reply := &message{Refusal: ErrNotOpened, NotOpened: true}
+	reply := openReply{Refusal: ErrNotOpened, NotOpened: true}
 	var named *matchmaking.AbortError
 	if errors.As(cause, &named) {
 		reply.Players = named.Players

@@ -102,7 +102,7 @@ func (r *roomCore) resume(ctx context.Context) {
 	r.Logger().Info("room: resumed")
 	for player, v := range r.viewers {
 		if v.isConnected() && v.knowsPause {
-			send(r, player, message{Op: opPause, From: r.Ref()})
+			send(r, player, pauseNotice{From: r.Ref()})
 		}
 	}
 }
@@ -127,13 +127,13 @@ func (r *roomCore) endPause() (gone []Seat) {
 }
 
 // tellPause responds to a heartbeat whose player has an outdated State.Paused.
-func (r *roomCore) tellPause(beat message) {
+func (r *roomCore) tellPause(beat roomBeat) {
 	v, paused := r.viewers[beat.From], r.record.Data.isPaused()
 	if !beat.Polls || !v.isConnected() {
 		return
 	}
 	v.knowsPause = paused
 	if beat.Paused != paused {
-		send(r, beat.From, message{Op: opPause, From: r.Ref(), Paused: paused})
+		send(r, beat.From, pauseNotice{From: r.Ref(), Paused: paused})
 	}
 }

@@ -167,12 +167,12 @@ func (r *roomCore) deliverTo(pass int64) {
 	if m == nil { // the player was erased during the save
 		return
 	}
-	node, player, request := r.Node(), m.Player, message{Op: opResult, From: r.Ref(), Pass: pass, Outcome: new(*m.Outcome)}
-	err := troupe.Go(r, func(ctx context.Context) (message, error) {
+	node, player, request := r.Node(), m.Player, resultRequest{From: r.Ref(), Pass: pass, Outcome: new(*m.Outcome)}
+	err := troupe.Go(r, func(ctx context.Context) (noReply, error) {
 		ctx, cancel := context.WithTimeout(ctx, resultTimeout)
 		defer cancel()
-		return call(ctx, node.WhileDraining(), player, request)
-	}, func(_ message, err error) { r.delivered(pass, err) })
+		return call[noReply](ctx, node.WhileDraining(), player, request)
+	}, func(_ noReply, err error) { r.delivered(pass, err) })
 	if err == nil { // or else the next instance delivers
 		r.delivering[pass] = player
 	}

@@ -46,11 +46,10 @@ func (s *saves) expire() {
 	maps.DeleteFunc(s.replies, func(_ fact, p *pendingReply) bool { return p.saved && time.Since(p.since) > time.Minute })
 }
 
-// replyWhenSaved returns reply once the database has a fact that is true now. Until then, the reply
-// is Pending, and the player repeats its request.
-func (r *roomCore) replyWhenSaved(ctx context.Context, request message, kind factKind, reply *message) (*message, error) {
+// awaitSaved returns Pending until the database has a fact that is true now. The player then repeats its request.
+func (r *roomCore) awaitSaved(ctx context.Context, request passRequest, kind factKind) (polled, error) {
 	if !request.Polls { // Mixed clusters: a player of af935beb would take Pending for a denial.
-		return reply, r.save(ctx)
+		return polled{}, r.save(ctx)
 	}
 	key := fact{request.Pass, kind}
 	pending := r.saves.replies[key]
@@ -60,10 +59,10 @@ func (r *roomCore) replyWhenSaved(ctx context.Context, request message, kind fac
 		r.afterSave(ctx, func() { pending.saved = true })
 	}
 	if !pending.saved {
-		return &message{Pending: true}, nil
+		return polled{Pending: true}, nil
 	}
 	delete(r.saves.replies, key)
-	return reply, nil
+	return polled{}, nil
 }
 
 // afterSave calls then on the room's turn, once the present state is durable.

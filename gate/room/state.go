@@ -109,6 +109,9 @@ func (s *State) isReserved() bool { return s.Stored.Pass != 0 && !s.Playing }
 
 func (s *State) clearSeat() { s.Stored.Pass, s.Stored.Stake, s.Playing, s.Code = 0, 0, false, "" }
 
+// isAt reports whether a message is about the present room and pass.
+func (s *stored) isAt(room troupe.Ref, pass int64) bool { return s.Room == room && s.Pass == pass }
+
 // owing returns the index in Past of the stay whose result has not been applied, or -1.
 func (s *stored) owing(pass int64) int {
 	return slices.IndexFunc(s.Past, func(past stay) bool { return past.Pass == pass && pass != 0 })

@@ -32,7 +32,7 @@ type entrant any
 type gameRules interface {
 	// newEntrant returns an entrant with a zero ticket, and a pointer to that ticket.
 	newEntrant(e *entry) (_ entrant, ticket any)
-	open(ctx context.Context, request *message, players []entrant) error
+	open(ctx context.Context, request *openRequest, players []entrant) error
 	join(seat Seat, e entrant) error
 	result(seat Seat) any
 }
@@ -49,7 +49,7 @@ func (*typedRules[T, R]) newEntrant(e *entry) (_ entrant, ticket any) {
 	return typed, &typed.Ticket
 }
 
-func (t *typedRules[T, R]) open(ctx context.Context, request *message, players []entrant) error {
+func (t *typedRules[T, R]) open(ctx context.Context, request *openRequest, players []entrant) error {
 	if t.onOpen == nil {
 		return nil
 	}

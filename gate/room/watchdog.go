@@ -73,7 +73,7 @@ func (w *watchdog) OnActivate(ctx context.Context) (err error) {
 		Name: "rooms", Every: watchEvery, Timeout: callTimeout, AtOnce: 256, Retry: backoff.Backoff{Min: watchEvery, Max: time.Minute},
 		Find: w.find,
 		Wake: func(ctx context.Context, ref troupe.Ref) error {
-			_, err := call(ctx, node, ref, message{Op: opWake})
+			_, err := call[noReply](ctx, node, ref, wakeRequest{})
 			return err
 		},
 		Queried: func(err error) {
