@@ -3,6 +3,7 @@
 package docs
 
 import (
+	"encoding/json"
 	"io/fs"
 	"os"
 	"path"
@@ -56,20 +57,30 @@ var releasedCitations = map[string][]string{
 	"tutorial.md":     {"troupe new"},
 }
 
-// TestReleasedCitations follows the links of each cited place. The site has the same pages and anchors.
+// TestReleasedCitations follows the site's redirect of each cited place, and the links at its target.
 func TestReleasedCitations(t *testing.T) {
+	var redirects map[string]map[string]string // the new address, by the old page and its anchor
+	require.NoError(t, json.Unmarshal([]byte(readPage(t, "../tools/site/redirects.json")), &redirects))
 	for citation, wanted := range releasedCitations {
 		page, heading, hasHeading := strings.Cut(citation, "#")
-		forward := readPage(t, page)
+		anchor := ""
 		if hasHeading {
-			forward = section(t, forward, heading)
+			anchor = "#" + anchors("# " + heading)[0]
 		}
-		var reached strings.Builder
-		for _, target := range linkedPages(page, forward) {
-			reached.WriteString(readPage(t, target))
+		target, ok := redirects["docs/"+page][anchor]
+		require.True(t, ok, "%s has no redirect", citation)
+		require.NoFileExists(t, page, "the redirect would replace this page")
+
+		page, anchor, _ = strings.Cut(strings.TrimPrefix(target, "docs/"), "#")
+		reached := readPage(t, page)
+		if anchor != "" {
+			assert.Contains(t, anchors(reached), anchor, "the redirect of %s", citation)
+		}
+		for _, linked := range linkedPages(page, reached) {
+			reached += readPage(t, linked)
 		}
 		for _, text := range wanted {
-			if !strings.Contains(reached.String(), text) {
+			if !strings.Contains(reached, text) {
 				t.Errorf("%s does not lead to %q", citation, text)
 			}
 		}
@@ -79,10 +90,10 @@ func TestReleasedCitations(t *testing.T) {
 	assert.Contains(t, anchors(readPage(t, "../gate/PROTOCOL.md")), "schemas")
 }
 
-// TestIndex checks that the site's navigation has every page, and that no link leads to a forwarding page.
+// TestIndex checks that the site's navigation has every page.
 func TestIndex(t *testing.T) {
 	err := fs.WalkDir(os.DirFS("."), ".", func(page string, _ fs.DirEntry, err error) error {
-		if err != nil || path.Ext(page) != ".md" || isForwarding(page) {
+		if err != nil || path.Ext(page) != ".md" {
 			return err
 		}
 		index := "README.md"
@@ -96,21 +107,9 @@ func TestIndex(t *testing.T) {
 			listed := linkedPages("zh-CN/README.md", readPage(t, "zh-CN/README.md"))
 			assert.True(t, slices.Contains(listed, page) || slices.Contains(listed, "zh-CN/"+page), "add %s to docs/zh-CN/README.md", page)
 		}
-		for _, target := range linkedPages(page, readPage(t, page)) {
-			assert.False(t, isForwarding(target), "%s links to %s, which has moved", page, target)
-		}
 		return nil
 	})
 	require.NoError(t, err)
-}
-
-func isForwarding(page string) bool {
-	for citation := range releasedCitations {
-		if citation == page || strings.HasPrefix(citation, page+"#") {
-			return true
-		}
-	}
-	return false
 }
 
 // linkedPages returns the other Markdown files to which a text of a page links, relative to docs.

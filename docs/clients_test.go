@@ -6,19 +6,17 @@ package docs
 
 import (
 	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
 
-// TestClients begins a game as README.md says, and plays with a client as the first section
+// TestClients begins a game as start/installation.md says, and plays with a client as the first section
 // of guides/players/connect.md says.
 func TestClients(t *testing.T) {
 	s := newShell(t)
-	readme, err := os.ReadFile(filepath.Join("..", "README.md"))
-	require.NoError(t, err)
-	for _, block := range shellBlock.FindAllStringSubmatch(section(t, string(readme), "Installation"), -1) {
+	installation := readPage(t, "start/installation.md")
+	for _, block := range shellBlock.FindAllStringSubmatch(section(t, installation, "Installation"), -1) {
 		s.run(block[1])
 	}
 	text, err := os.ReadFile("guides/players/connect.md")

@@ -102,23 +102,22 @@ func (s *shell) write(name, text string) {
 	require.NoError(s.t, os.WriteFile(file, []byte(text), 0o644))
 }
 
-// TestReadme types the commands with which README.md begins a game, runs its program, and
+// TestInstallation types the commands with which start/installation.md begins a game, runs its program, and
 // takes all other modules.
-func TestReadme(t *testing.T) {
+func TestInstallation(t *testing.T) {
 	s := newShell(t)
-	text, err := os.ReadFile(filepath.Join("..", "README.md"))
-	require.NoError(t, err)
-	for _, block := range shellBlock.FindAllStringSubmatch(section(t, string(text), "Installation"), -1) {
+	text := readPage(t, "start/installation.md")
+	for _, block := range shellBlock.FindAllStringSubmatch(section(t, text, "Installation"), -1) {
 		s.run(block[1])
 	}
-	program := goBlock.FindStringSubmatch(section(t, string(text), "A first actor"))
+	program := goBlock.FindStringSubmatch(section(t, text, "A first actor"))
 	require.NotNil(t, program)
 	s.write("main.go", program[1])
 	require.Equal(t, "player 42 has 10\n", s.run("go mod tidy && go run ."))
 	s.run("go tool troupe gen")
 	require.FileExists(t, filepath.Join(s.dir, "main_troupe.go"))
 
-	modules := section(t, string(text), "Modules")
+	modules := section(t, text, "Modules")
 	s.run(shellBlock.FindStringSubmatch(modules)[1])
 	s.run("go tool troupe gen")
 	for _, name := range moduleName.FindAllStringSubmatch(modules, -1) {

@@ -16,7 +16,6 @@ func TestSourcesCitePages(t *testing.T) {
 	for file, text := range library(t) {
 		for _, m := range citedPage.FindAllStringSubmatch(text, -1) {
 			assert.FileExists(t, m[1], "cited in %s", file)
-			assert.False(t, isForwarding(m[1]), "%s cites %s, which has moved", file, m[0])
 		}
 	}
 }

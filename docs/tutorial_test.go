@@ -21,7 +21,7 @@ import (
 var (
 	shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
 	goBlock    = regexp.MustCompile("(?s)```go\n(.*?)```")
-	// moduleName is a module as README.md writes it.
+	// moduleName is a module as start/installation.md writes it.
 	moduleName = regexp.MustCompile("`(gate|observe/\\w+|orm/\\w+)`")
 	// part is what a reader of the tutorial does next: write a file of a step, or type
 	// commands. Files stay for the steps that follow, until they are replaced.

@@ -21,8 +21,7 @@ const manual = {
   "docs/guides/bans.md": `# Banning players\nThey cannot log in.\n~~~go\n${"x".repeat(80)}\n${"y".repeat(200)}\n~~~\n`,
   "docs/reference/bans.md": "# Banning players\nText.\n",
   "docs/contributing/bans.md": "# Banning players\nBan a player.\n",
-  "docs/bans.md": "# Banning players\nMoved to [Banning players](guides/bans.md).\n",
-  "docs/zh-CN/README.md": "# 手册\n## 指南\n- [封禁玩家](guides/bans.md)\n",
+  "docs/zh-CN/README.md": "# 手册\n## 指南\n- [封禁玩家](guides/bans.md)\n- [公会](../guides/guide.md)\n",
   "docs/zh-CN/guides/bans.md": "# 封禁玩家\n调用 `Ban`。\n",
   "docs/guides/guide.md": "# Guide\n## 1. A node's `orm.Doc`\n```go\nx:=orm.Config.FormerKinds\n```\n## Recovery\nRestore the last backup with `pool_max_conns=9`.\n## Unity\nUse C#.\n## Next steps\nBan a player.\n",
   "main.go": "package main\n",
@@ -106,6 +105,7 @@ test("the site works without another host", async (t) => {
     "币": "README.zh-CN.html#安装",
     "pool_max": "docs/guides/guide.html#recovery",
     "如何使用排行榜": "README.zh-CN.html#安装",
+    "公会": "docs/zh-CN/#指南",
     "C#": "docs/guides/guide.html#unity",
     "12:00:05 WARN restore the last backup node=n1": "docs/guides/guide.html#recovery",
     "ｕｎｉｔｙ": "docs/guides/guide.html#unity",
@@ -127,6 +127,19 @@ test("the site works without another host", async (t) => {
   await t.test("Chinese pages have their own navigation", async () => {
     await page.goto(`${site}docs/zh-CN/guides/bans.html`);
     await page.locator("[lang=zh-CN] .VPSidebar").getByText("封禁玩家").waitFor();
+  });
+
+  await t.test("former addresses lead to the new pages", async () => {
+    const moved = {
+      "queue.html#dead-letters": "operate/queue.html#retry-or-discard-dead-letters",
+      "accounts.html#unknown": "index.html#accounts",
+    };
+    for (const [from, to] of Object.entries(moved)) {
+      const tab = await browser.newPage();
+      await tab.route(`${site}docs/${to.split("#")[0]}`, (route) => route.fulfill({ body: "the new page" }));
+      await tab.goto(`${site}docs/${from}`, { waitUntil: "commit" });
+      await tab.waitForURL(`${site}docs/${to}`);
+    }
   });
 
   await t.test("80 columns of code fit, and longer lines wrap", async () => {

@@ -10,6 +10,7 @@ import { diagrams } from "./diagrams";
 import { LinkChecker } from "./links";
 import { chineseStart, readSidebars } from "./navigation";
 import { excluded, pageOf, repository, root, rewriteLinks } from "./pages";
+import { writeRedirects } from "./redirects";
 import { search } from "./search";
 
 // SITE_BASE is the path of the site on its host, such as /troupe on GitHub Pages.
@@ -40,7 +41,10 @@ export default defineConfig({
 
   ignoreDeadLinks: true, // LinkChecker also checks anchors and the navigation
   transformHtml: (html, _file, { page }) => links.add(page, html),
-  buildEnd: () => links.check(),
+  buildEnd({ outDir }) {
+    links.check();
+    writeRedirects(outDir, base);
+  },
 
   vite: {
     // The pages are outside of this package, and would not find its dependencies.

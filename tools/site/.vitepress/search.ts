@@ -57,7 +57,7 @@ export const search: DefaultTheme.LocalSearchOptions = {
     },
   },
   _render(source, env, md) {
-    const hasOnlyLinks = /^docs\/([^/]+|zh-CN\/README\.md)$/.test(env.relativePath); // an index or a forwarding page
+    const hasOnlyLinks = /^docs\/(index|README)\.md$/.test(env.relativePath); // the Chinese index names untranslated guides
     return hasOnlyLinks ? "" : md.render(source.replace(/^## Next steps$.*/ms, ""), env);
   },
 };
