@@ -185,10 +185,10 @@ var extra = []mutant{
 		{"gate/room/player_seat.go", "case repeated, e.Matched && offered:", "case repeated, e.Matched && offered, !e.Matched:"},
 	}, check: rooms()},
 	{name: "room-result-before-save", layer: "L2", edits: []edit{
-		{"gate/room/room_results.go", "r.afterSave(ctx, deliverDue)", "deliverDue()"},
+		{"gate/room/room_delivery.go", "r.afterSave(ctx, deliverDue)", "deliverDue()"},
 	}, check: rooms()},
 	{name: "room-result-repeated", layer: "L2", edits: []edit{
-		{"gate/room/player_seat.go", "\t\ts.Past[s.owing(pass)].Pass = 0\n", ""},
+		{"gate/room/player_result.go", "\t\ts.Past[s.owing(m.Pass)] = stay{Room: m.From}\n", ""},
 	}, check: rooms()},
 	{name: "room-keeps-erased-player", layer: "L2", edits: []edit{
 		{"gate/room/player.go", "p.eraseFromRooms(ctx), ", ""},
@@ -210,6 +210,12 @@ var extra = []mutant{
 	}, check: stakes()},
 	{name: "room-pot-not-returned", layer: "L2", edits: []edit{
 		{"gate/room/room_results.go", "d.returnPot(seats)", "d.returnPot(nil)"},
+	}, check: stakes()},
+	{name: "room-settlement-repeated", layer: "L2", edits: []edit{
+		{"gate/room/player_result.go", "max(list.First, s.settledFor(m.Pass)+1)", "list.First"},
+	}, check: stakes()},
+	{name: "room-command-for-next-player", layer: "L2", edits: []edit{
+		{"gate/room/command_typed.go", "if r.isSentByOtherPlayer(seat) {", "if false {"},
 	}, check: stakes()},
 	{name: "room-pause-does-not-wait", layer: "L2", edits: []edit{
 		{"gate/room/room_pause.go", "case r.service.monitor.reached(r.pauseEnd):", "case r.checks > 5:"},

@@ -4,6 +4,7 @@ package room_test
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"time"
 
@@ -29,22 +30,25 @@ type (
 type release struct {
 	rules func(c *cards.Casino, r *gameRules)
 	enter func(p *cards.Player) error // by default, it pays buyIn
+	move  func(c *cards.Casino, seat room.Seat, n int64) error
 	state []orm.TypeOption
 
-	cannotActivate, lacksKind, lacksResult bool
+	cannotStart, cannotActivate, lacksKind, lacksResult bool
 }
 
 // A casino is a world with public rooms and stakes.
 type casino struct {
 	*world
+	nodes   int
 	release release
 	build   cards.Build
 	queue   *troupetest.Queue // for the next deploy
+	audit   logBuffer
 }
 
 func inCasino(t *testing.T, nodes int, first release, test func(t *testing.T, w *casino)) {
 	t.Helper()
-	c := &casino{release: first}
+	c := &casino{nodes: nodes, release: first}
 	c.build.OnCasino, c.build.OnPlayer = make(chan func(*cards.Casino) error, 1), make(chan func(context.Context, *cards.Player) error, 1)
 	inGame(t, nodes, c.assembly, func(t *testing.T, w *world) {
 		c.world = w
@@ -58,11 +62,12 @@ func payBuyIn(p *cards.Player) error {
 }
 
 func (w *casino) assembly(node int) server.Config {
-	cfg, build, enter := assembly(node), w.build, w.release.enter
+	cfg, build, enter := withOperators(&w.audit)(node), w.build, w.release.enter
 	if enter == nil {
 		enter = payBuyIn
 	}
 	build.Rules, build.PanicsAfterStart = w.release.rules, w.release.cannotActivate
+	build.Move, build.PanicsBeforeStart = w.release.move, w.release.cannotStart
 	lacksResult := w.release.lacksResult
 	build.Options = func(p *cards.Player, opts *playerOptions) {
 		opts.Enter = func(context.Context, room.Entry) error { return enter(p) }
@@ -85,9 +90,18 @@ func (w *casino) assembly(node int) server.Config {
 	return cfg
 }
 
+// deploy restarts one node after the other.
 func (w *casino) deploy(next release) {
 	w.release = next
-	w.RestartAll()
+	if w.nodes == 1 {
+		w.RestartAll()
+		return
+	}
+	for node := range w.nodes {
+		w.Stop(node)
+		w.Restart(node)
+		time.Sleep(time.Second)
+	}
 }
 
 // onRoom runs a function on the turn of a casino, and waits for its effects.
@@ -149,4 +163,20 @@ func (b *bot) seesQuiz() bots.QuizDataState     { return copyOf(b, &b.mirrors.qu
 
 func (b *bot) bet(amount int64) error {
 	return bots.NewCasinoClient(b.session).Bet(context.Background(), amount)
+}
+
+func (b *bot) move(n int64) error {
+	_, err := bots.NewCasinoClient(b.session).Move(context.Background(), n)
+	return err
+}
+
+// pairs opens a casino for the players 1 and 2, another for 3 and 4, and so on. The keys are "pair0", "pair1" and so on.
+func (w *casino) pairs(count int) (players []*bot) {
+	w.t.Helper()
+	for i := range int64(count) {
+		players = append(players, w.connect(2*i+1), w.connect(2*i+2))
+		require.NoError(w.t, w.open("casino", fmt.Sprint("pair", i), "low", 2*i+1, 2*i+2))
+	}
+	time.Sleep(time.Second)
+	return players
 }

@@ -56,7 +56,8 @@ func codeCharacter(c rune) rune {
 	if c >= '！' && c <= '～' { // the full-width forms of East Asian keyboards
 		c -= '！' - '!'
 	}
-	if unicode.IsSpace(c) || unicode.IsPunct(c) || unicode.Is(unicode.Cf, c) {
+	isLongVowelMark := c == 'ー' || c == 'ｰ' // Japanese keyboards write it for the hyphen
+	if isLongVowelMark || unicode.In(c, unicode.White_Space, unicode.Punct, unicode.Symbol, unicode.Cf) {
 		return -1
 	}
 	c = unicode.ToUpper(c)

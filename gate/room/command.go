@@ -17,9 +17,6 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/roomlink"
 )
 
-// panicLogEvery bounds the log lines about the panics of one room's commands.
-const panicLogEvery = time.Minute
-
 // flushTimeout bounds how long a player holds its turn for a gate that asks for its route.
 const flushTimeout = 500 * time.Millisecond
 
@@ -30,58 +27,83 @@ var errCommandPanicked = errors.New("room: the command has panicked")
 // Used by generated code; applications do not need it.
 type Commands func(ctx context.Context, self any, seat Seat, method int32, args []byte) (reply []byte, err error)
 
-// commander is implemented by the types that embed Room.
-type commander interface{ core() *roomCore }
+// roomOf returns the logic of a game's room.
+func roomOf(self any) (*roomCore, error) {
+	r, ok := self.(interface{ core() *roomCore })
+	if !ok {
+		return nil, fmt.Errorf("%w: %T does not embed room.Room", troupe.ErrBadConfig, self)
+	}
+	if r.core().service == nil {
+		return nil, errRoomNotStarted
+	}
+	return r.core(), nil
+}
 
 // Dispatch runs a command for the holder of a pass. self is the game's room. The error of a one-way
 // command is dropped, so that a client cannot fill the log.
 //
 // Used by generated code; applications do not need it.
-func Dispatch(ctx context.Context, self any, commands Commands, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
-	r, ok := self.(commander)
-	if !ok {
-		return nil, fmt.Errorf("%w: %T does not embed room.Room", troupe.ErrBadConfig, self)
+func Dispatch(ctx context.Context, self any, commands Commands, pass int64, method int32, args []byte, oneWay bool) (reply []byte, err error) {
+	r, err := roomOf(self)
+	if err != nil {
+		return nil, err
 	}
-	reply, err := r.core().runCommand(ctx, self, commands, pass, method, args)
+	seat, ok := r.record.Data.seatOf(pass)
+	session, args := roomlink.CutSession(args)
+	err = ErrNoSeat
+	if ok && !r.record.Data.isReplaced(seat, session) {
+		reply, err = r.runCommand(seat, method, func() ([]byte, error) { return commands(ctx, self, seat, method, args) })
+	}
 	if oneWay {
 		return nil, nil
 	}
 	return reply, err
 }
 
-// runCommand saves no change of a command that panics; see command_panics.go.
-func (r *roomCore) runCommand(ctx context.Context, self any, commands Commands, pass int64, method int32, args []byte) (reply []byte, err error) {
-	seat, ok := r.record.Data.seatOf(pass)
-	session, args := roomlink.CutSession(args)
-	if !ok || !r.record.Data.plays(seat) || r.record.Data.isReplaced(seat, session) {
+// runCommand has the checks of each command. It saves no change of a command that panics; see command_panics.go.
+func (r *roomCore) runCommand(seat Seat, method int32, run func() ([]byte, error)) (reply []byte, err error) {
+	if !r.record.Data.plays(seat) {
 		return nil, ErrNoSeat
 	}
-	if r.record.Data.isPaused() {
+	player, isRetry := r.PlayerAt(seat), r.record.Data.isPaused()
+	if isRetry && !r.mayRetry(seat, method) {
 		return nil, ErrPaused
 	}
 	var rollBack func() bool
-	needsCopy := r.service.faulty.needsCopy(r.Ref(), method) || r.commands.takeCopy(r.checks)
-	if needsCopy {
+	isSuspect := r.service.faulty.needsCopy(r.self, method)
+	if isSuspect || r.commands.takeCopy(r.checks) {
 		rollBack = r.service.documents().Checkpoint(r)
 	}
 	defer func() {
 		cause := recover()
-		if cause != nil {
-			r.undoCommand(seat, method, cause, rollBack)
-			reply, err = nil, errCommandPanicked
+		if cause == nil {
+			return
+		}
+		r.undoCommand(player, method, cause, rollBack)
+		reply, err = nil, errCommandPanicked
+		if isRetry {
+			err = ErrPaused
 		}
 	}()
-	return commands(ctx, self, seat, method, args)
+	reply, err = run()
+	hasPausedRoom := method == r.record.Data.BrokenCommand
+	switch {
+	case err == nil && (isSuspect || hasPausedRoom):
+		r.noteSuccess(player, method, isRetry)
+	case err != nil && isRetry:
+		rollBack() // a refusal does not show that the command works, so the room stays as it was paused
+	}
+	return reply, err
 }
 
 // undoCommand discards the changes of a command that has panicked. If it cannot roll them back, the panic
 // continues, and restarts the room. rollBack may be nil.
-func (r *roomCore) undoCommand(seat Seat, method int32, cause any, rollBack func() bool) {
-	r.service.faulty.add(r.Ref(), method)
+func (r *roomCore) undoCommand(player troupe.Ref, method int32, cause any, rollBack func() bool) {
+	r.service.faulty.addPanic(r.self, player, method)
 	rolledBack := rollBack != nil && rollBack()
-	if time.Since(r.commands.lastPanic) >= panicLogEvery {
+	if time.Since(r.commands.lastPanic) >= logEvery {
 		r.commands.lastPanic = time.Now()
-		r.Logger().Error("room: command panicked", "player", r.PlayerAt(seat), "panic", fmt.Sprint(cause), "stack", string(debug.Stack()))
+		r.Logger().Error("room: command panicked", "player", player, "panic", fmt.Sprint(cause), "stack", string(debug.Stack()))
 	}
 	if !rolledBack {
 		panic(cause)
@@ -118,8 +140,7 @@ func (p *playerCore) RoomCall(ctx context.Context, kind string, method int32, ar
 	if !p.forwards(kind, stay) {
 		return nil, ErrNoSeat
 	}
-	var response []byte
-	err = troupe.CallFrom(ctx, p, p.state.Stored.Room, commandHandler, &response, p.state.Stored.Pass, method, args, false)
+	response, err := p.passCommand(ctx, method, args, false)
 	var failed *troupe.CallError
 	if errors.As(err, &failed) {
 		return nil, failed.Err // the gateway then reports the command as if it had called the room itself
@@ -141,8 +162,22 @@ func (p *Player[D, T, R]) RoomSend(_ context.Context, kind string, method int32,
 func (p *playerCore) RoomSend(kind string, method int32, args []byte) {
 	stay, args := roomlink.CutStay(args)
 	if p.forwards(kind, stay) {
-		_ = troupe.SendFrom(p, p.state.Stored.Room, commandHandler, p.state.Stored.Pass, method, args, true) // a one-way command can be lost
+		_, _ = p.passCommand(context.Background(), method, args, true) // a one-way command can be lost
 	}
+}
+
+// passCommand sends a command to the player's room, with the player's pass.
+func (p *playerCore) passCommand(ctx context.Context, method int32, args []byte, oneWay bool) (reply []byte, err error) {
+	s := &p.state.Stored
+	switch {
+	case !p.service.isHosted(s.Room.Kind):
+		return nil, ErrPaused
+	case oneWay:
+		return nil, troupe.SendFrom(p, s.Room, commandHandler, s.Pass, method, args, true)
+	}
+	var response []byte
+	err = troupe.CallFrom(ctx, p, s.Room, commandHandler, &response, s.Pass, method, args, false)
+	return response, err
 }
 
 // forwards reports whether a command was sent for the player's current seat.
@@ -164,7 +199,7 @@ func (p *playerCore) route(ctx context.Context, m routeRequest) (seat routeReply
 	if m.Flush {
 		ctx, cancel := context.WithTimeout(ctx, flushTimeout)
 		defer cancel()
-		_, err = call[noReply](ctx, p, p.state.Stored.Room, wakeRequest{})
+		_, err = call[noReply](ctx, p, p.service.addressOf(p.state.Stored.Room), wakeRequest{})
 	}
 	return routeReply{From: p.state.Stored.Room, Pass: p.state.Stored.Pass}, err
 }

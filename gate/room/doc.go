@@ -28,8 +28,11 @@
 // The room saves each result in its record, and repeats it until the player confirms it. The player
 // applies a result only while it holds the pass, and drops the pass in the same save.
 //
+// Settlements take the same way, and are numbered. The player saves the last number with their effects.
+//
 // The record also holds the stakes. A room whose rules or state are broken therefore runs on its record
-// alone: it pauses, lets its players leave, and pays them if it is aborted.
+// alone: it pauses, lets its players leave, and pays them if it is aborted. If its kind is missing, an
+// actor of this package does that. The sums of the house go from the record to 16 shards of the books.
 //
 // Each record has an indexed due time. An active room keeps it in the future, and an inactive room
 // has set it to its next deadline. A singleton activates the rooms that are overdue. It also records

@@ -48,7 +48,8 @@ func errNoMaxPlayers(kind string) error {
 
 var (
 	errNoPublicRooms     = fmt.Errorf("%w: public rooms are off; set PublicRooms in room.Config", troupe.ErrBadConfig)
-	errNoResult          = fmt.Errorf("%w: stakes need a room.Options.Result that adds Result.Payout", troupe.ErrBadConfig)
+	errNoCode            = fmt.Errorf("%w: only the rooms of OpenRoom and JoinOrOpen have a code; use the access room.ByKey", troupe.ErrBadConfig)
+	errNoResult          = fmt.Errorf("%w: stakes and settlements need a room.Options.Result that adds Result.Payout and Result.Value", troupe.ErrBadConfig)
 	errPayInOutsideEnter = fmt.Errorf("%w: a player can call PayIn only in room.Options.Enter", troupe.ErrBadConfig)
 	errPayInOutsideStep  = fmt.Errorf("%w: a room can call PayIn only in a //troupe:step; for a prize, call MoveStake from room.House", troupe.ErrBadConfig)
 

@@ -40,14 +40,15 @@ func (r *Room[S, T, R]) Emit(event Event) { r.core().Emit(event) }
 
 func (r *roomCore) Emit(event Event) { r.emit(event, troupe.Ref{}) }
 
-// EmitTo is Emit for the player who has a seat now. It does nothing if there is no such player.
+// EmitTo is Emit for the player who has a seat now. It does nothing once the seat's result is fixed, or its player is free during a hold.
 //
 //troupe:ignore
 func (r *Room[S, T, R]) EmitTo(seat Seat, event Event) { r.core().EmitTo(seat, event) }
 
 func (r *roomCore) EmitTo(seat Seat, event Event) {
-	if player := r.PlayerAt(seat); !player.IsZero() {
-		r.emit(event, player)
+	m := r.record.Data.memberAt(seat)
+	if m != nil && !m.isDecided() && !m.Freed {
+		r.emit(event, m.Player)
 	}
 }
 

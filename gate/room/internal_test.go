@@ -17,7 +17,7 @@ import (
 )
 
 func TestParseCode(t *testing.T) {
-	for _, typed := range []string{"AB01CDEFGH", "ab01c-defgh", " abOl cdefgh\r\n", "ＡＢｏＩｃ　ＤＥＦＧＨ", "\ufeff“AB01C–DEFGH”."} {
+	for _, typed := range []string{"AB01CDEFGH", "ab01c-defgh", " abOl cdefgh\r\n", "ＡＢｏＩｃ　ＤＥＦＧＨ", "\ufeff“AB01C–DEFGH”.", "`AB01CーDEFGH`", "<AB01C−DEFGH>"} {
 		code, valid := parseCode(typed)
 		assert.True(t, valid, typed)
 		assert.Equal(t, "AB01CDEFGH", code)
@@ -184,7 +184,7 @@ func TestResultWithEmbeddedTimeStaysWhole(t *testing.T) {
 	}
 	var p Player[struct{}, struct{}, finish]
 	require.ErrorIs(t, p.Start(t.Context(), Options[struct{}, finish]{Result: apply}), errNoPart)
-	require.NoError(t, p.core().callResult(t.Context(), troupe.Ref{}, 1, r.core().outcomeOf(0)))
+	require.NoError(t, p.core().callResult(t.Context(), troupe.Ref{}, "1", r.core().outcomeOf(0)))
 	assert.Equal(t, want, got)
 }
 

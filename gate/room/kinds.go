@@ -72,6 +72,8 @@ func (s *service) addKind(kind troupe.KindInfo, e embedded) error {
 	if e.isRoom {
 		s.rooms[kind.Name], s.stats[kind.Name] = true, &stats{}
 		want, tag = reflect.TypeFor[Info](), "all"
+	} else {
+		s.players[kind.Name] = e.data
 	}
 	field, found := fieldOfType(e.data, want)
 	s.fields[e.data] = field.Index

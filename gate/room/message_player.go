@@ -17,6 +17,8 @@ const (
 	opPause   operation = "pause"
 	opResult  operation = "result"
 	opParty   operation = "party"
+	opSettle  operation = "settle"
+	opDismiss operation = "dismiss"
 )
 
 // reserveRequest asks for a pass for the room From.
@@ -97,6 +99,29 @@ type resultRequest struct {
 }
 
 func (resultRequest) operation() operation { return opResult }
+
+// A settleRequest has settlements, and can end the stay. With Held in place of the Outcome, the result follows later.
+type settleRequest struct {
+	resultRequest
+	Settlements *settlements `json:",omitzero"`
+	Held        *outcome     `json:",omitzero"`
+}
+
+func (settleRequest) operation() operation { return opSettle }
+
+type settleReply struct {
+	// Applied is the number of the last settlement that the player has saved.
+	Applied int64 `json:",omitzero"`
+	// Failure is the error of the next settlement, or of the result.
+	Failure string `json:",omitzero"`
+}
+
+// dismissRequest is Player.Leave for a player who has a seat in the room From.
+type dismissRequest struct {
+	From troupe.Ref `json:",omitzero"`
+}
+
+func (dismissRequest) operation() operation { return opDismiss }
 
 // A memberList has the party's members, or none if the player is not among them.
 type memberList struct {

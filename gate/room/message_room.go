@@ -129,6 +129,8 @@ type seatReply struct {
 
 type leaveRequest struct {
 	passRequest
+	// Settles reports that the player knows leaveReply.Settlements. Mixed clusters: those of c1eded0f do not.
+	Settles bool `json:",omitzero"`
 }
 
 func (leaveRequest) operation() operation { return opLeave }
@@ -138,6 +140,10 @@ type leaveReply struct {
 	polled
 	Outcome *outcome `json:",omitzero"`
 	Paused  bool     `json:",omitzero"`
+	// Held adds to Paused that the room runs, and that the player need not ask again.
+	Held bool `json:",omitzero"`
+	// Settlements precede the Outcome.
+	Settlements *settlements `json:",omitzero"`
 }
 
 type eraseRequest struct {

@@ -110,6 +110,7 @@ func (m *monitor) crash() outage {
 
 func (m *monitor) started() {
 	m.update(func(k *knowledge, _ time.Time) { m.set(k, m.node.Name(), failure{outage: m.crash()}) })
+	m.want() // without a report, a crash of the watchdog's node would stop the clocks of this node's rooms
 }
 
 func (m *monitor) memberChanged(e troupe.MemberEvent) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The admin page. It reads only the database, so only an abort activates a room.
+// The admin page. It reads only the database, so only an abort or a removal activates a room.
 
 package room
 
@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"net/http"
 	"reflect"
+	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -32,23 +33,18 @@ const (
 type adminPage struct {
 	desk    *admin.Desk
 	service *service
-	players map[string]reflect.Type // the document of each kind that embeds Player
 }
 
 func mountPage(desk *admin.Desk, svc *service) {
-	p := &adminPage{desk: desk, service: svc, players: map[string]reflect.Type{}}
-	for _, kind := range desk.Node().Kinds() {
-		actor, ok := reflect.New(kind.Type.Elem()).Interface().(embedder)
-		if ok && !actor.embeddedType().isRoom {
-			p.players[kind.Name] = actor.embeddedType().data
-		}
-	}
+	p := &adminPage{desk: desk, service: svc}
 	files, _ := fs.Sub(pageFiles, "page") // the folder is embedded
 	mux := http.NewServeMux()
 	mux.Handle("GET /", http.FileServerFS(files))
 	mux.Handle("POST /list", servingJSON(p.list)) // a POST keeps names out of the logs of proxies
 	mux.Handle("GET /show", servingJSON(p.show))
 	mux.Handle("POST /abort", servingJSON(p.abort))
+	mux.Handle("POST /remove", servingJSON(p.remove))
+	mux.Handle("GET /house", servingJSON(p.house))
 	desk.Mount(pageName, mux)
 }
 
@@ -75,10 +71,10 @@ func (p *adminPage) show(r *http.Request) (any, error) {
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), pageTimeout)
 	defer cancel()
-	if p.players[ref.Kind] != nil {
+	if p.service.players[ref.Kind] != nil {
 		ref, err = p.roomOf(ctx, ref)
 	}
-	if err != nil || !p.service.rooms[ref.Kind] || !p.mayRead(r, ref) {
+	if err != nil || !p.mayBeRoom(ref) || !p.mayRead(r, ref) {
 		return nil, err
 	}
 	var d record
@@ -89,6 +85,12 @@ func (p *adminPage) show(r *http.Request) (any, error) {
 	return describeRoom(ref, &d), nil
 }
 
+// mayBeRoom reports whether a kind embeds Room, or is unknown to this node.
+func (p *adminPage) mayBeRoom(ref troupe.Ref) bool {
+	isKnown := slices.ContainsFunc(p.desk.Node().Kinds(), func(kind troupe.KindInfo) bool { return kind.Name == ref.Kind })
+	return p.service.rooms[ref.Kind] || !isKnown && isKey(ref.Name)
+}
+
 // mayRead asks admin.Config.Allow, which can limit a user to some actors.
 func (p *adminPage) mayRead(r *http.Request, room troupe.Ref) bool {
 	_, denied := p.desk.Check(r, admin.Act{Right: admin.Read, Ref: room})
@@ -97,7 +99,7 @@ func (p *adminPage) mayRead(r *http.Request, room troupe.Ref) bool {
 
 // roomOf returns the room in a player's saved document, or the zero Ref.
 func (p *adminPage) roomOf(ctx context.Context, player troupe.Ref) (troupe.Ref, error) {
-	data := reflect.New(p.players[player.Kind]).Elem()
+	data := reflect.New(p.service.players[player.Kind]).Elem()
 	found, err := p.service.db.Read(ctx, player, data.Addr().Interface())
 	if errors.Is(err, orm.ErrData) || errors.Is(err, orm.ErrUpgrade) { // their details can quote a secret field
 		err = errors.New("the player's room is unknown, because the player's document cannot be decoded")
@@ -126,11 +128,71 @@ func (p *adminPage) abort(r *http.Request) (any, error) {
 	}
 	act := admin.Act{Right: admin.Change, Support: true, Do: "call", Ref: ref, Method: "AbortRoom", Why: body.Why}
 	return struct{}{}, p.desk.Do(r, act, func(ctx context.Context) (string, error) {
-		if !p.service.rooms[ref.Kind] {
+		if !p.mayBeRoom(ref) {
 			return "", fmt.Errorf("%w: %q is not a kind of room", troupe.ErrBadArguments, ref.Kind)
 		}
 		ctx, cancel := context.WithTimeout(ctx, pageTimeout)
 		defer cancel()
-		return "", p.desk.Node().Call(ctx, ref, act.Method, nil)
+		return "", p.desk.Node().Call(ctx, p.service.addressOf(ref), act.Method, nil)
 	})
+}
+
+// remove has the same permission and audit entry as a call of the player's Leave. It fails if the player has changed rooms.
+func (p *adminPage) remove(r *http.Request) (any, error) {
+	var body struct{ Ref, Player, Why string }
+	err := admin.ReadJSON(r, 16<<10, &body)
+	if err != nil {
+		return nil, err
+	}
+	room, errRoom := admin.ParseRef(body.Ref)
+	player, errPlayer := admin.ParseRef(body.Player)
+	err = errors.Join(errRoom, errPlayer)
+	if err != nil {
+		return nil, err
+	}
+	act := admin.Act{Right: admin.Change, Support: true, Do: "call", Ref: player, Method: "Leave", Why: body.Why}
+	return struct{}{}, p.desk.Do(r, act, func(ctx context.Context) (string, error) {
+		ctx, cancel := context.WithTimeout(ctx, pageTimeout)
+		defer cancel()
+		if p.service.players[player.Kind] == nil {
+			return "", fmt.Errorf("%w: %q is not a kind of player", troupe.ErrBadArguments, player.Kind)
+		}
+		present, err := p.roomOf(ctx, player) // a call would create a player that does not exist
+		if err != nil {
+			return "", err
+		}
+		if present != room {
+			return "", fmt.Errorf("%v is not in %v: %w", player, room, ErrNoSeat)
+		}
+		_, err = call[noReply](ctx, p.desk.Node(), player, dismissRequest{From: room})
+		return "", err
+	})
+}
+
+// shownAccount has its amounts as strings, because they can exceed the integers of JavaScript.
+type shownAccount struct {
+	Kind string `json:"kind"`
+	Mode string `json:"mode"`
+	shownSums
+}
+
+type shownSums struct {
+	Won  int64 `json:"won,string"`
+	Paid int64 `json:"paid,string"`
+}
+
+// house serves the books.
+func (p *adminPage) house(r *http.Request) (any, error) {
+	_, err := p.desk.Check(r, admin.Act{Right: admin.Read})
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), pageTimeout)
+	defer cancel()
+	list, err := p.service.readBooks(ctx)
+	shown := []shownAccount{}
+	for _, a := range list {
+		shown = append(shown, shownAccount{Kind: a.Kind, Mode: a.Mode, shownSums: shownSums(a.Sums)})
+	}
+	return shown, err
 }

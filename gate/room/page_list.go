@@ -29,10 +29,12 @@ const (
 type shownRoom struct {
 	Ref    string      `json:"ref"`
 	Mode   string      `json:"mode"`
+	Label  string      `json:"label"`
 	State  string      `json:"state"` // one of shownStates
 	Opened time.Time   `json:"opened"`
 	Cause  string      `json:"cause,omitempty"` // of a pause
 	Seats  []shownSeat `json:"seats"`
+	House  shownSums   `json:"house"`
 }
 
 type shownSeat struct {
@@ -41,6 +43,8 @@ type shownSeat struct {
 	Name   string `json:"name"`
 	Status Status `json:"status"`
 	Unpaid bool   `json:"unpaid"` // the player has not confirmed its result yet
+	Held   bool   `json:"held"`   // the rules hold the result of a player who has left
+	Stake  int64  `json:"stake"`
 }
 
 var shownStates = []string{"running", "resting", "paused", "ended", "aborted"}
@@ -61,14 +65,16 @@ func shownState(d *record) string {
 }
 
 func describeRoom(ref troupe.Ref, d *record) shownRoom {
-	room := shownRoom{Ref: admin.FormatRef(ref), Mode: d.Mode, State: shownState(d), Opened: d.Opened, Seats: []shownSeat{}}
+	room := shownRoom{
+		Ref: admin.FormatRef(ref), Mode: d.Mode, Label: d.Label, State: shownState(d), Opened: d.Opened, Seats: []shownSeat{}, House: shownSums(d.House),
+	}
 	if d.isPaused() {
 		room.Cause = d.PauseCause
 	}
 	for i, m := range slices.Concat(d.Members, d.Owed) {
-		seat := shownSeat{Seat: Seat(i), Player: admin.FormatRef(m.Player), Name: m.Name, Status: m.Status}
+		seat := shownSeat{Seat: Seat(i), Player: admin.FormatRef(m.Player), Name: m.Name, Status: m.Status, Held: d.isHeld(&m), Stake: m.Stake}
 		if m.Outcome != nil {
-			seat.Seat, seat.Unpaid = m.Outcome.Seat, !m.Done
+			seat.Seat, seat.Unpaid, seat.Stake = m.Outcome.Seat, !m.Done, m.Outcome.Payout
 		}
 		if m.Left {
 			seat.Status, seat.Unpaid = Gone, !m.Done
@@ -82,7 +88,7 @@ func describeRoom(ref troupe.Ref, d *record) shownRoom {
 
 // pageQuery selects rooms. Its empty fields match all rooms.
 type pageQuery struct {
-	Text  string // a player's reference, or a part of a room's reference, of its mode or of a player's name
+	Text  string // a player's reference, or a part of a room's reference, of its mode, of its label or of a player's name
 	State string
 	After string // pageResult.Next of the previous page
 }
@@ -93,7 +99,7 @@ func (q pageQuery) matches(room shownRoom) bool {
 	}
 	contains := func(text string) bool { return strings.Contains(searchForm(text), q.Text) }
 	isPlayer := func(s shownSeat) bool { return searchForm(s.Player) == q.Text || contains(s.Name) }
-	return contains(room.Ref) || contains(room.Mode) || slices.ContainsFunc(room.Seats, isPlayer)
+	return slices.ContainsFunc([]string{room.Ref, room.Mode, room.Label}, contains) || slices.ContainsFunc(room.Seats, isPlayer)
 }
 
 func searchForm(text string) string { return strings.ToLower(typed.Narrow(text)) }

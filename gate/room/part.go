@@ -23,6 +23,8 @@ const (
 	partyKind     = "troupe.room.party"
 	directoryKind = "troupe.room.directory"
 	watchdogKind  = "troupe.room.watchdog"
+	orphanKind    = "troupe.room.orphan"
+	booksKind     = "troupe.room.books"
 )
 
 // Config configures the package. All nodes need the same values.
@@ -42,18 +44,21 @@ type Config struct {
 func Part(cfg Config) server.Part {
 	cfg.PartyGrace = cmp.Or(cfg.PartyGrace, 30*time.Minute)
 	part := server.Part{
-		Name:      "room",
-		Before:    []string{"metrics"},
-		Kinds:     []troupe.Kind{troupe.Virtual[party](partyKind), troupe.Singleton[watchdog](watchdogKind)},
-		Documents: []*orm.Type{orm.Document[record]("troupe_room", orm.ShortLived()), orm.Document[availability]("troupe_room_outages")},
+		Name:   "room",
+		Before: []string{"metrics"},
+		Kinds: []troupe.Kind{
+			troupe.Virtual[party](partyKind), troupe.Singleton[watchdog](watchdogKind), troupe.Virtual[orphan](orphanKind), troupe.Virtual[books](booksKind),
+		},
+		Documents: []*orm.Type{orm.Document[record]("troupe_room", orm.ShortLived()), orm.Document[summary]("troupe_room_outages")},
 		Setup: func(_ context.Context, s *server.Server) error {
 			err := cfg.check()
 			if err != nil {
 				return err
 			}
 			svc := newService(cfg, s.DB())
-			svc.monitor = newMonitor(s)
+			svc.node, svc.monitor = s.Node(), newMonitor(s)
 			s.Go(svc.monitor.run)
+			s.Go(svc.judgeCommands)
 			troupe.Provide(s.Node(), svc)
 			troupe.Provide[roomlink.Rooms](s.Node(), newRouter(s.Node()))
 			s.Share(svc)
@@ -92,10 +97,13 @@ func (c Config) check() error {
 // service is what the rooms and players of one node share. Its maps do not change after the start.
 type service struct {
 	cfg     Config
+	node    *troupe.Node
 	db      *orm.DB
-	fields  map[reflect.Type][]int // the index of the State or Info in each type of document
-	rooms   map[string]bool        // the kinds that embed Room
-	stats   map[string]*stats      // by those kinds
+	fields  map[reflect.Type][]int  // the index of the State or Info in each type of document
+	rooms   map[string]bool         // the kinds that embed Room
+	stats   map[string]*stats       // by those kinds
+	players map[string]reflect.Type // the document of each kind that embeds Player
+	booked  bookedSums
 	panics  panicCounts
 	monitor *monitor
 	// failedStarts counts the activations of rooms that have failed after Start.
@@ -106,7 +114,10 @@ type service struct {
 }
 
 func newService(cfg Config, db *orm.DB) *service {
-	return &service{cfg: cfg, db: db, fields: map[reflect.Type][]int{}, rooms: map[string]bool{}, stats: map[string]*stats{}}
+	return &service{
+		cfg: cfg, db: db, faulty: faultyCommands{firstPanic: make(chan struct{})},
+		fields: map[reflect.Type][]int{}, rooms: map[string]bool{}, stats: map[string]*stats{}, players: map[string]reflect.Type{},
+	}
 }
 
 // reportConfig returns err. It logs a mistake in the game's setup once a minute, because a client

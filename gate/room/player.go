@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -67,8 +68,10 @@ type Result[R any] struct {
 	Payout int64
 	// Paid is the sum of Player.PayIn and Room.PayIn for this seat.
 	Paid int64
-	// ID differs for each seat that a player takes, also in one room. It suits as the ID of a leaderboard score.
+	// ID differs for each seat that a player takes, also in one room, and for each settlement. It suits as the ID of a leaderboard score.
 	ID string
+	// Interim reports that Value is that of Room.Settle. The result of the stay follows, so Payout and Paid are 0.
+	Interim bool
 }
 
 // Player is embedded in the game's player, in place of troupe.Actor. D is the player's document
@@ -122,6 +125,8 @@ type playerCore struct {
 	notice       seatNotice
 
 	leavesInTransit int
+	askedForResults time.Time  // zero after a login
+	skipped         troupe.Ref // see SkipLastRoom
 	// Each way to a room has its own limit, so that wrong codes do not block quick play.
 	attempts, refusedOpenings, refusedPublicJoins attemptLimit
 }
@@ -157,6 +162,8 @@ func (p *playerCore) start(ctx context.Context, viewOptions []live.Option, data 
 		return fmt.Errorf("%w: the room.State in %v must not be behind a pointer", troupe.ErrBadConfig, reflect.TypeOf(data).Elem())
 	}
 	p.notice.pass = p.state.Stored.Pass
+	p.state.sumOwed()
+	p.Attach(freezeWatch{p.freezing})
 	if p.game.hasQueues() {
 		err = p.game.seeker().Start(p, matchmaking.Options{State: &p.state.Stored.Search, Save: p.saveSearch, Present: p.acceptsOffers, Changed: p.searchChanged})
 		if err != nil {
@@ -185,7 +192,7 @@ func (p *playerCore) Session(_ context.Context, e gate.SessionEvent) error {
 	p.notice.renew(e)
 	online := p.client.Online()
 	if online != wasOnline || online && e.Change.Renews() {
-		p.viewer, p.interrupted = gate.Viewer{}, e.Interrupted()
+		p.viewer, p.interrupted, p.askedForResults = gate.Viewer{}, e.Interrupted(), time.Time{}
 		p.beat()
 	}
 	return nil
@@ -196,7 +203,7 @@ func (p *playerCore) beat() {
 	p.announceSeat()
 	s := p.state
 	if !s.Stored.Room.IsZero() {
-		send(p, s.Stored.Room, roomBeat{
+		send(p, p.service.addressOf(s.Stored.Room), roomBeat{
 			From: p.Ref(), Pass: s.Stored.Pass, Seated: s.Playing, Name: p.name(),
 			Viewer: p.currentViewer(), Node: p.Node().Name(), Interrupted: p.interrupted, Polls: true, Paused: s.Paused,
 		})
@@ -211,7 +218,7 @@ func (p *playerCore) scheduleBeat() {
 	p.timer.Stop()
 	s := p.state
 	belongs := !s.Stored.Room.IsZero() || s.Party.Code != ""
-	hasReceiver := belongs || slices.ContainsFunc(s.Stored.Past, stay.isLeaving)
+	hasReceiver := belongs || slices.ContainsFunc(s.Stored.Past, stay.isOwed)
 	reportsPresence := hasReceiver && p.client.Online()
 	if reportsPresence || s.isReserved() {
 		p.timer = p.After(heartbeat, func(context.Context) {
@@ -244,6 +251,7 @@ func (p *playerCore) name() string {
 // If a match has just been found, Leave fails with matchmaking.ErrMatched.
 //
 //troupe:client
+//troupe:support
 func (p *Player[D, T, R]) Leave(ctx context.Context) error { return p.core().Leave(ctx) }
 
 func (p *playerCore) Leave(ctx context.Context) error {
@@ -261,6 +269,13 @@ func (p *playerCore) Leave(ctx context.Context) error {
 	}
 	p.setRoom(troupe.Ref{})
 	return p.doc.Save(ctx)
+}
+
+func (p *playerCore) dismiss(ctx context.Context, m dismissRequest) error {
+	if s := &p.state.Stored; s.Room != m.From || s.Pass == 0 {
+		return ErrNoSeat
+	}
+	return p.Leave(ctx)
 }
 
 // Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
@@ -291,7 +306,7 @@ func (p *playerCore) eraseFromRooms(ctx context.Context) error {
 		exists, err := p.service.exists(ctx, past.Room)
 		mayBeOpening := past.Room == s.Room && s.Pass != 0
 		if err == nil && (exists || mayBeOpening) {
-			_, err = ask[polled](ctx, p, past.Room, eraseRequest{From: p.Ref()})
+			_, err = ask[polled](ctx, p, p.service.addressOf(past.Room), eraseRequest{From: p.Ref()})
 		}
 		if err != nil {
 			return fmt.Errorf("room: erasure in %v: %w", past.Room, err)
@@ -302,7 +317,7 @@ func (p *playerCore) eraseFromRooms(ctx context.Context) error {
 
 // exists reports whether a room or a party is stored. It reads the database, because an activation would leave rows.
 func (s *service) exists(ctx context.Context, ref troupe.Ref) (bool, error) {
-	if !s.rooms[ref.Kind] && ref.Kind != partyKind {
+	if ref.IsZero() {
 		return false, nil
 	}
 	var d record
@@ -333,7 +348,11 @@ func (p *playerCore) RoomMessage(ctx context.Context, data []byte) (reply []byte
 	case opReach:
 		return json.Marshal(reachReply{Present: p.reachesGate(ctx)})
 	case opResult:
-		return receive(ctx, data, func(ctx context.Context, m resultRequest) error { return p.applyResult(ctx, m.From, m.Pass, m.Outcome) })
+		return receive(ctx, data, p.applyResult)
+	case opSettle:
+		return serve(ctx, data, p.serveSettlement)
+	case opDismiss:
+		return receive(ctx, data, p.dismiss)
 	case opParty:
 		return receive(ctx, data, p.updateParty)
 	case opSearch:

@@ -47,6 +47,25 @@ func (p *playerCore) JoinAny(ctx context.Context, kind, mode string) error {
 	return p.joinPublic(ctx, kind, mode, false)
 }
 
+// SkipLastRoom makes the next JoinOrOpen or JoinAny choose another room than the player's present or last one.
+// To change tables, call it with Leave, and join again in the same handler.
+//
+//troupe:ignore
+func (p *Player[D, T, R]) SkipLastRoom() { p.core().SkipLastRoom() }
+
+func (p *playerCore) SkipLastRoom() {
+	if p.state == nil {
+		return
+	}
+	s := &p.state.Stored
+	switch {
+	case s.Pass != 0:
+		p.skipped = s.Room
+	case len(s.Past) > 0:
+		p.skipped = s.Past[len(s.Past)-1].Room
+	}
+}
+
 // JoinRoom seats the player and its party in a room whose Access is ByKey or Public. If a member of the
 // party is searching or playing, the player joins alone. A repetition returns nil.
 //
@@ -151,7 +170,10 @@ func (p *playerCore) joinKnown(ctx context.Context, room troupe.Ref, access Acce
 }
 
 func (p *playerCore) joinPublic(ctx context.Context, kind, mode string, mayOpen bool) error {
-	if p.playsIn(kind) && p.state.Stored.Mode == mode {
+	skipped := p.skipped
+	p.skipped = troupe.Ref{}
+	isRepeated := p.playsIn(kind) && p.state.Stored.Mode == mode
+	if isRepeated && p.state.Stored.Room != skipped {
 		return nil
 	}
 	err := p.requireJoin(&p.refusedPublicJoins)
@@ -168,6 +190,9 @@ func (p *playerCore) joinPublic(ctx context.Context, kind, mode string, mayOpen 
 		return err
 	}
 	wanted := roomRequest{Kind: kind, Seats: len(players), MayOpen: mayOpen}
+	if skipped.Kind == kind {
+		wanted.Tried = []string{skipped.Name}
+	}
 	countRefusal := sync.OnceFunc(p.refusedPublicJoins.count)
 	for try := 1; try <= joinTries; try++ {
 		wanted.OnlyNew = mayOpen && try == joinTries

@@ -17,16 +17,19 @@ import (
 // leaveSeat gives the seat up, and applies its result if the room has one.
 func (p *playerCore) leaveSeat(ctx context.Context) error {
 	room, pass := p.state.Stored.Room, p.state.Stored.Pass
-	reply, err := ask[leaveReply](ctx, p, room, leaveRequest{passRequest: p.passRequest(pass)})
+	reply, err := ask[leaveReply](ctx, p, p.service.addressOf(room), p.leaveRequest(pass))
 	switch {
 	case err != nil:
 		return p.leaveFailedRoom(ctx, err)
+	case reply.Held:
+		p.freeSeat()
+		p.beatParty()
 	case reply.Paused:
 		p.leaveWithoutResult(true)
 	case reply.Outcome == nil:
 		return p.dropSeat(ctx)
 	default:
-		_ = p.applyResult(ctx, room, pass, reply.Outcome) // the seat is free; the room repeats a failed result, and logs it
+		p.applyReply(ctx, room, pass, reply)
 	}
 	return nil
 }
@@ -64,7 +67,7 @@ func (p *playerCore) failsAgain(ctx context.Context, room troupe.Ref) bool {
 	if !p.service.canSave() || p.service.db.CheckSave(ctx) != nil {
 		return false
 	}
-	_, err := call[noReply](ctx, p, room, wakeRequest{})
+	_, err := call[noReply](ctx, p, p.service.addressOf(room), wakeRequest{})
 	return err != nil
 }
 
@@ -82,28 +85,40 @@ func (p *playerCore) leaveWithoutResult(seatIsSaved bool) {
 	p.scheduleBeat()
 }
 
+// askForResultsEvery is how often an online player asks for a result that it has failed to apply, or that is held.
+const askForResultsEvery = 30 * time.Second
+
 // repeatLeaves runs with each heartbeat. It calls off the turn, so a blocked room does not delay the player's next game.
 func (p *playerCore) repeatLeaves() {
 	if p.leavesInTransit > 0 {
 		return
 	}
+	asksForAll := p.client.Online() && time.Since(p.askedForResults) >= askForResultsEvery
+	if asksForAll {
+		p.askedForResults = time.Now()
+	}
 	for _, past := range p.state.Stored.Past {
-		if past.isLeaving() {
+		if past.isLeaving() || past.isOwed() && asksForAll {
 			p.repeatLeave(past.Room, past.Pass)
 		}
 	}
 }
 
+func (p *playerCore) leaveRequest(pass int64) leaveRequest {
+	return leaveRequest{passRequest: p.passRequest(pass), Settles: true}
+}
+
 func (p *playerCore) repeatLeave(room troupe.Ref, pass int64) {
-	node, request := p.Node(), leaveRequest{passRequest: p.passRequest(pass)}
+	node, address, request := p.Node(), p.service.addressOf(room), p.leaveRequest(pass)
 	err := troupe.Go(p, func(ctx context.Context) (leaveReply, error) {
 		ctx, cancel := context.WithTimeout(ctx, resultTimeout)
 		defer cancel()
-		return ask[leaveReply](ctx, node, room, request)
+		return ask[leaveReply](ctx, node, address, request)
 	}, func(reply leaveReply, err error) {
 		p.leavesInTransit--
-		if err == nil && !reply.Paused { // or else the next heartbeat asks again
-			_ = p.Do(func(ctx context.Context) { p.completeLeave(ctx, pass, reply.Outcome != nil) }) // or else the next instance does
+		mustRepeat := err != nil || reply.Paused && !reply.Held
+		if !mustRepeat {
+			_ = p.Do(func(ctx context.Context) { p.completeLeave(ctx, pass, reply) }) // or else the next instance does
 		}
 	})
 	if err == nil {
@@ -111,22 +126,31 @@ func (p *playerCore) repeatLeave(room troupe.Ref, pass int64) {
 	}
 }
 
-// completeLeave ends the repetition. A room that has a result delivers it. Otherwise the room has never saved the seat.
-func (p *playerCore) completeLeave(ctx context.Context, pass int64, hasResult bool) {
+// completeLeave ends the repetition with each heartbeat. A room with neither a result nor a hold has never saved the seat, or has dropped the result.
+func (p *playerCore) completeLeave(ctx context.Context, pass int64, reply leaveReply) {
 	s := &p.state.Stored
 	i := s.owing(pass)
 	if i < 0 { // the result has arrived meanwhile
 		return
 	}
 	switch past := s.Past[i]; {
-	case hasResult:
-		s.Past[i] = stay{Room: past.Room, Pass: pass}
+	case reply.Outcome != nil || reply.Held:
+		s.Past[i] = stay{Room: past.Room, Pass: pass, Payout: past.Payout}
+		p.applyReply(ctx, past.Room, pass, reply)
 	case past.Refund == nil:
 		s.Past[i] = stay{Room: past.Room}
+		p.state.sumOwed()
 	default:
-		err := p.applyResult(ctx, past.Room, pass, past.Refund)
+		err := p.applyResult(ctx, resultRequest{From: past.Room, Pass: pass, Outcome: past.Refund})
 		if err != nil {
 			p.Logger().Error("room: result keeps failing, retrying", "room", past.Room, "error", err)
 		}
+	}
+}
+
+// applyReply applies the result in a room's reply, if it has one. The room repeats a result that fails, and logs it.
+func (p *playerCore) applyReply(ctx context.Context, room troupe.Ref, pass int64, reply leaveReply) {
+	if reply.Outcome != nil {
+		_ = p.applyDelivery(ctx, settleRequest{resultRequest: resultRequest{From: room, Pass: pass, Outcome: reply.Outcome}, Settlements: reply.Settlements})
 	}
 }

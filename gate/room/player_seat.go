@@ -10,9 +10,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
-	"strconv"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -71,7 +70,7 @@ func (p *playerCore) requireFree() error {
 func (p *playerCore) setRoom(room troupe.Ref) {
 	s := p.state
 	if !s.Stored.Room.IsZero() && s.Stored.Room != room && !p.viewer.IsZero() {
-		send(p, s.Stored.Room, hideRequest{From: p.Ref()}) // or else the viewer expires
+		send(p, p.service.addressOf(s.Stored.Room), hideRequest{From: p.Ref()}) // or else the viewer expires
 	}
 	s.Stored.Room, s.Kind, s.Room, s.Seat, s.Paused = room, "", "", 0, false
 	p.viewer = gate.Viewer{}
@@ -209,7 +208,7 @@ func (p *playerCore) passRequest(pass int64) passRequest {
 // checkSeat asks the room for the player's seat, and frees a seat that does not exist.
 func (p *playerCore) checkSeat(ctx context.Context) error {
 	s := &p.state.Stored
-	reply, err := ask[seatReply](ctx, p, s.Room, checkRequest{p.passRequest(s.Pass)})
+	reply, err := ask[seatReply](ctx, p, p.service.addressOf(s.Room), checkRequest{p.passRequest(s.Pass)})
 	if err != nil {
 		return err
 	}
@@ -240,55 +239,12 @@ func (p *playerCore) dropSeat(ctx context.Context) error {
 		if refund == nil {
 			return nil
 		}
-		err := p.callResult(ctx, room, pass, refund)
+		err := p.callResult(ctx, room, resultID(pass), refund)
 		if err != nil {
 			p.Logger().Error("room: result keeps failing, retrying", "room", room, "error", err)
 		}
 		return err
 	})
-}
-
-// applyResult frees the seat and applies its result, in one save. A repetition only saves again.
-func (p *playerCore) applyResult(ctx context.Context, room troupe.Ref, pass int64, o *outcome) error {
-	s := &p.state.Stored
-	held := pass != 0 && s.Pass == pass
-	isExpected := held || s.owing(pass) >= 0
-	if o == nil || !isExpected {
-		return p.doc.Save(ctx)
-	}
-	if held {
-		p.takeSeat(o.Seat, "") // a short game can end before the player knows its seat
-		p.freeSeat()
-		if o.Vacated {
-			p.state.Seat = Spectator
-		}
-		if o.Banned {
-			p.forgetRoom()
-		}
-	}
-	defer p.beatParty()
-	return troupe.RunAtomic(ctx, p, func(ctx context.Context) error {
-		s.Past[s.owing(pass)].Pass = 0
-		return p.callResult(ctx, room, pass, o)
-	})
-}
-
-func (p *playerCore) callResult(ctx context.Context, room troupe.Ref, pass int64, o *outcome) error {
-	result, value := p.game.newResult(room, strconv.FormatInt(pass, 36), o)
-	if !o.Aborted {
-		err := userjson.Unmarshal([]byte(o.Value), value)
-		if err != nil {
-			return fmt.Errorf("room: the result does not fit %v: %w", reflect.TypeOf(value).Elem(), err)
-		}
-	}
-	if !p.opts.hasResult && o.Payout > 0 {
-		return errNoResult
-	}
-	if !p.opts.hasResult {
-		return nil
-	}
-	p.doc.Because("result of " + room.String())
-	return recovered(func() error { return p.game.applyResult(ctx, result) })
 }
 
 // callEnter runs Options.Enter, and returns its panic as an error.
@@ -315,6 +271,7 @@ func (p *playerCore) freeSeat() {
 	}
 	p.state.clearSeat()
 	p.endSearch(s.Room.Name)
+	p.askedForResults = time.Now()
 }
 
 // AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
@@ -339,7 +296,7 @@ func (p *playerCore) AbortRoom(ctx context.Context) error {
 	}
 	limited, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	err := troupe.CallFrom(limited, p, room, "AbortRoom", nil)
+	err := troupe.CallFrom(limited, p, p.service.addressOf(room), "AbortRoom", nil)
 	if err == nil || s.Pass == 0 {
 		return err
 	}

@@ -38,6 +38,8 @@ const (
 	// callTimeout bounds the calls and saves for which a room or a party holds its turn.
 	callTimeout = 3 * time.Second
 	minGrace    = 10 * time.Second
+	// logEvery bounds the log lines of one room about one kind of fault.
+	logEvery = time.Minute
 
 	maxPlayers   = 256
 	maxNameBytes = 128 // of a player's name, a mode and a room's key
@@ -72,4 +74,18 @@ type outcome struct {
 	// Vacated reports that another player can get Seat.
 	Vacated bool `json:",omitzero" orm:"omitzero"`
 	Banned  bool `json:",omitzero" orm:"omitzero"`
+
+	// interim marks a settlement while the player applies it.
+	interim bool `orm:"-"`
 }
+
+// settlements are the values of consecutive calls of Room.Settle for one stay, as JSON.
+type settlements struct {
+	Seat Seat
+	Mode string
+	// First is the number of Values[0].
+	First  int64
+	Values []string
+}
+
+func (s *settlements) last() int64 { return s.First + int64(len(s.Values)) - 1 }

@@ -15,7 +15,7 @@ type record struct {
 	// Due is when the watchdog activates the actor.
 	Due time.Time `orm:"index"`
 	// Members are in the order of the seats, or of joining the party. A record without members is
-	// that of a deleted room with Remember.
+	// that of a deleted room with Remember or HasState.
 	Members []member
 	Opened  time.Time
 
@@ -27,7 +27,9 @@ type record struct {
 	Mode     string
 	Remember bool
 	Ended    time.Time
-	Deleted  time.Time // of a deleted room with Remember
+	Deleted  time.Time // of a deleted room with Remember or HasState
+	// HasState reports that an orphan has deleted the room, and could not delete the game's state.
+	HasState bool `orm:"omitzero"`
 	Aborted  bool
 	Finished bool // Rules.Finish has run
 	// Rules.Timeout is due Timeout after TimeoutSet, unless Timeout is 0.
@@ -48,13 +50,31 @@ type record struct {
 	// Owed has the former players of reused seats, until they confirm their results.
 	Owed []member `orm:"omitzero"`
 
+	// Size and KeepEmpty are the arguments of Room.SetMaxPlayers and Room.SetKeepEmpty.
+	Size      int           `orm:"omitzero"`
+	KeepEmpty time.Duration `orm:"omitzero"`
+
 	Pot int64 `orm:"omitzero"`
+	// House has the sums since the opening, and Booked the part that the books have. Booking has no ID unless it is in transit.
+	House   houseSums `orm:"omitzero"`
+	Booked  houseSums `orm:"omitzero"`
+	Booking booking   `orm:"omitzero"`
+
+	Matched bool `orm:"omitzero"`
+	// AbortHasResults reports that the abort calls Rules.Result.
+	AbortHasResults bool `orm:"omitzero"`
 
 	// Paused is the start of the present pause, or zero. PausedFor is the length of the earlier ones, which have ended at Resumed.
 	Paused     time.Time     `orm:"omitzero"`
 	PauseCause string        `orm:"omitzero"`
 	PausedFor  time.Duration `orm:"omitzero"`
 	Resumed    time.Time     `orm:"omitzero"`
+	// MaxPause is Rules.MaxPause, for an orphan.
+	MaxPause time.Duration `orm:"omitzero"`
+	// BrokenCommand is the number of the command that has paused the room, until it succeeds.
+	BrokenCommand int32 `orm:"omitzero"`
+	// Stopped is when the room has left its node although it had work to do, or zero.
+	Stopped time.Time `orm:"omitzero"`
 
 	// emitted counts the events that a rollback can still drop; see eventQueue.
 	emitted int `orm:"-"`
@@ -83,6 +103,14 @@ type member struct {
 	Purchases int `orm:"omitzero"`
 	// Left reports that the player has left at Since, and becomes Gone at the end of the pause.
 	Left bool `orm:"omitzero"`
+
+	// Settled counts the calls of Room.Settle. Settlements has the JSON of the last ones, until the player confirms them.
+	Settled     int64    `orm:"omitzero"`
+	Settlements []string `orm:"omitzero"`
+	// HeldSince and HeldFor are those of Room.HoldResult. Freed reports that the player knows of the hold, and is free.
+	HeldSince time.Time     `orm:"omitzero"`
+	HeldFor   time.Duration `orm:"omitzero"`
+	Freed     bool          `orm:"omitzero"`
 
 	// silence counts the checks since the last heartbeat.
 	silence int `orm:"-"`
@@ -143,10 +171,21 @@ func (r *record) reusesSeats() bool { return r.MaxPlayers > 0 && !r.ended() }
 // isDecided reports whether the player's result is fixed, or the player gets none.
 func (m *member) isDecided() bool { return m.Outcome != nil || m.Done }
 
+// isVacant reports whether another player can get the seat. The seat of an erased player can still be held.
+func (m *member) isVacant() bool { return m.Outcome != nil || m.Done && m.HeldFor == 0 }
+
+// memberAt returns nil if the room has no such seat.
+func (r *record) memberAt(seat Seat) *member {
+	if seat < 0 || int(seat) >= len(r.Members) {
+		return nil
+	}
+	return &r.Members[seat]
+}
+
 // plays reports whether a seat exists, and its player is still in the game.
 func (r *record) plays(seat Seat) bool {
-	valid := seat >= 0 && int(seat) < len(r.Members)
-	return valid && !r.ended() && r.Members[seat].Status != Gone
+	m := r.memberAt(seat)
+	return m != nil && !r.ended() && m.Status != Gone
 }
 
 // maxSessions bounds the sessions that a room stores for one seat.
@@ -195,6 +234,7 @@ func (r *record) correctTimes(now time.Time) {
 	correct(&r.TimeoutSet)
 	for i := range r.Members {
 		correct(&r.Members[i].Since)
+		correct(&r.Members[i].HeldSince)
 	}
 }
 
@@ -216,6 +256,9 @@ func (m *member) setStatus(status Status) bool {
 		return false
 	}
 	m.Status, m.Since = status, time.Now()
+	if status == Gone { // a failing settlement must not delay the message that frees the player
+		m.Retry = time.Time{}
+	}
 	return true
 }
 

@@ -37,10 +37,11 @@ type roomFields roomCore
 
 func (r *Room[S, T, R]) core() *roomCore { return (*roomCore)(&r.roomFields) }
 
-// roomCore has the logic of a Room. Start sets its first three fields.
+// roomCore has the logic of a Room. Start sets its first four fields.
 type roomCore struct {
 	*troupe.Actor
-	doc  document // Room.Doc
+	self troupe.Ref // the room, which is not the actor in an orphan
+	doc  document   // Room.Doc, or nil in an orphan
 	game gameRules
 
 	service *service // nil until Start has succeeded
@@ -49,6 +50,7 @@ type roomCore struct {
 	info    *Info // in Doc.Data, or nil
 
 	unloaded bool // Doc is not loaded, because of a fault of the game's build
+	frozen   bool // the node has stopped the room, because it cannot save
 	resuming bool // this turn tries to end a pause
 	resumeAt int  // the check at which a paused room tries its rules again
 
@@ -57,6 +59,11 @@ type roomCore struct {
 	saves  saves
 	// delivering has the players whose results are in transit, by pass. The Ref is zero while the result is being saved.
 	delivering map[int64]troupe.Ref
+
+	booking                  bool // a booking is being saved, or is in transit
+	bookedAt, retryBookingAt int  // in checks
+	// These are the times of the last log lines.
+	refusedSettlement, delayedBooking, cutLabel time.Time
 
 	listing     orm.Doc[storedListing]
 	listable    bool   // listing is loaded
@@ -71,11 +78,13 @@ type roomCore struct {
 
 	ticker, maintenance, alarm troupe.Timer
 
+	advanced            time.Time // when advance has last run
 	failureSerial       int       // of the last failure that noteFailures has seen
 	responded           time.Time // when the nodes of all present players were last known to run
 	reconnected         time.Time // when they first responded again after a failed check
 	pinging, pingFailed bool
 
+	resting   bool // the room leaves memory until its next deadline
 	recalling bool // ticks wait for the players who were present in the previous instance
 	advancing bool // a turn for advance is queued
 	checks    int  // of this instance
@@ -105,6 +114,7 @@ func (r *roomCore) start(ctx context.Context, rules plainRules, data any) error 
 	if err != nil {
 		return err
 	}
+	r.self = r.Ref()
 	err = r.loadRecord(ctx, svc, rules.MaxPlayers)
 	if err != nil {
 		return err
@@ -114,10 +124,23 @@ func (r *roomCore) start(ctx context.Context, rules plainRules, data any) error 
 	case fault == nil:
 		r.info = fieldOf[Info](svc, data)
 	case r.record.Data.exists() && isFaultOfBuild(fault):
-		r.unloaded, r.rules.Tick, r.rules.Spaces, r.rules.Finish = true, nil, nil, nil
+		r.unload()
 	default:
 		return fault
 	}
+	return r.continueRoom(ctx, svc, fault)
+}
+
+// unload makes the room run on its record alone.
+func (r *roomCore) unload() {
+	r.unloaded, r.rules.Tick, r.rules.Spaces, r.rules.Finish = true, nil, nil, nil
+	if stored := r.record.Data.MaxPause; r.isOrphan() && stored > 0 {
+		r.rules.MaxPause = stored
+	}
+}
+
+// continueRoom follows the loads. fault is why the state is not loaded, or nil.
+func (r *roomCore) continueRoom(ctx context.Context, svc *service, fault error) error {
 	r.service = svc
 	r.viewers, r.delivering = map[troupe.Ref]*viewer{}, map[int64]troupe.Ref{}
 	r.holds, r.offers, r.saves.replies = map[int64]hold{}, map[troupe.Ref]entry{}, map[fact]*pendingReply{}
@@ -126,7 +149,8 @@ func (r *roomCore) start(ctx context.Context, rules plainRules, data any) error 
 	}
 	r.takeOver()
 	r.record.Data.MaxPlayers = cmp.Or(r.rules.MaxPlayers, r.record.Data.MaxPlayers)
-	err = r.watchActivation(ctx)
+	r.record.Data.MaxPause = r.rules.MaxPause
+	err := r.watchActivation(ctx)
 	if err != nil || !r.record.Data.exists() {
 		return err
 	}
@@ -138,16 +162,35 @@ func (r *roomCore) start(ctx context.Context, rules plainRules, data any) error 
 }
 
 func (r *roomCore) loadRecord(ctx context.Context, svc *service, maxPlayers int) error {
-	r.Attach(departure{&r.record.Data})
+	r.Attach(departure{r})
 	r.Attach(handlerGuard{r})
-	err := r.record.Load(ctx, r)
+	r.Attach(freezeWatch{r.freezing})
+	err := r.loadOwn(ctx, svc, &r.record)
 	r.listable = svc.cfg.PublicRooms && max(maxPlayers, r.record.Data.MaxPlayers) > 0
 	if err != nil || !r.listable {
 		return err
 	}
-	err = r.listing.Load(ctx, r)
+	err = r.loadOwn(ctx, svc, &r.listing)
 	r.directory = r.listing.Data.Directory
 	return err
+}
+
+// ownDocument is the record or the listing.
+type ownDocument interface {
+	Load(ctx context.Context, owner orm.Owner) error
+	LoadKey(ctx context.Context, owner orm.Owner, key string) error
+}
+
+func (r *roomCore) loadOwn(ctx context.Context, svc *service, doc ownDocument) error {
+	if !r.isOrphan() {
+		return doc.Load(ctx, r)
+	}
+	_, storedKind := svc.db.KindNames(r.self.Kind)
+	key, err := orm.Key(troupe.Name(storedKind, r.self.Name))
+	if err != nil {
+		return err
+	}
+	return doc.LoadKey(ctx, r, key)
 }
 
 // load applies the game's rules, and loads its state.
@@ -227,7 +270,7 @@ func (r *roomCore) StatusAt(seat Seat) Status {
 }
 
 // End ends the game. Commands, ticks and the timeout stop. After this turn, each player gets its
-// result and is free. The room is deleted after Rules.Keep. A room also ends when all its players are Gone.
+// result and is free. The room is deleted after Rules.Keep. A room also ends when all its players are Gone; see SetKeepEmpty.
 //
 //troupe:ignore
 func (r *Room[S, T, R]) End() { r.core().End() }
@@ -272,6 +315,8 @@ func (r *roomCore) SetTimeout(d time.Duration) {
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
 //
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+//
 //troupe:support
 func (r *Room[S, T, R]) AbortRoom(ctx context.Context) error { return r.core().AbortRoom(ctx) }
 
@@ -296,13 +341,22 @@ func (r *roomCore) abort(cause string) {
 
 func (r *roomCore) endByAbort() {
 	d := &r.record.Data
-	d.Aborted = true
+	d.Aborted, d.AbortHasResults = true, r.hasResultsForAbort()
 	r.reportLostPurchases()
 	if d.isPaused() {
 		r.endPause()
 	}
 	r.End()
 	r.changed()
+}
+
+// hasResultsForAbort reports whether Rules.Result only returns what a player has already won. Rules.Finish may
+// pay the same prizes for an abort, and the result of a match may change a rating.
+func (r *roomCore) hasResultsForAbort() bool {
+	d := &r.record.Data
+	works := !d.isPaused() && !r.unloaded && !r.discarded
+	collectsPrizes := r.rules.Endless && r.rules.hasResult && r.rules.Finish == nil
+	return works && collectsPrizes && !d.Matched
 }
 
 // RoomMessage receives the messages of this package. Games do not call it.
@@ -377,10 +431,18 @@ func (r *roomCore) publish() {
 		}
 		members = append(members, Member{Name: m.Name, Status: m.Status, Stake: m.Stake})
 	}
-	*r.info = Info{Members: members, Mode: d.Mode, Over: d.ended(), Aborted: d.Aborted, Key: r.Key(), Access: d.Access, Pot: d.Pot}
-	if d.Timeout > 0 && !d.isPaused() {
+	*r.info = Info{Members: members, Mode: d.Mode, Over: d.ended(), Aborted: d.Aborted, Key: r.self.Name, Access: d.Access, Pot: d.Pot}
+	if d.Timeout > 0 && !d.isPaused() && !r.frozen {
 		r.info.Deadline = r.timeoutEnd()
 	}
+}
+
+// stats returns counters that no metric shows for an orphan.
+func (r *roomCore) stats() *stats {
+	if r.isOrphan() {
+		return &stats{}
+	}
+	return r.service.stats[r.self.Kind]
 }
 
 // guard runs a function of the rules, and counts its panic.
@@ -388,8 +450,8 @@ func (r *roomCore) guard(rule func()) {
 	completed := false
 	defer func() {
 		if !completed {
-			r.service.panics.add(r.Ref())
-			send(r, r.Ref(), wakeRequest{}) // without viewers, the restart would wait for the watchdog
+			r.service.panics.add(r.self)
+			send(r, r.self, wakeRequest{}) // without viewers, the restart would wait for the watchdog
 		}
 	}()
 	rule()

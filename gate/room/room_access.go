@@ -6,6 +6,7 @@ package room
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
@@ -45,7 +46,9 @@ func (r *roomCore) SetAccess(access Access) {
 		_ = r.service.reportConfig(r.Logger(), fmt.Errorf("%w: %d is no room.Access", troupe.ErrBadConfig, access)) // the access stays
 		return
 	case access > Locked && r.rules.MaxPlayers == 0:
-		_ = r.service.reportConfig(r.Logger(), errNoMaxPlayers(r.Ref().Kind)) // joining fails with ErrLocked
+		_ = r.service.reportConfig(r.Logger(), errNoMaxPlayers(r.self.Kind)) // joining fails with ErrLocked
+	case access == ByCode && r.record.Data.Code == "":
+		_ = r.service.reportConfig(r.Logger(), errNoCode) // the room works as with Locked
 	case access == Public && !r.service.cfg.PublicRooms:
 		_ = r.service.reportConfig(r.Logger(), errNoPublicRooms) // the room works as with ByKey
 	}
@@ -53,16 +56,32 @@ func (r *roomCore) SetAccess(access Access) {
 	r.changed()
 }
 
-// SetLabel sets the room's Listing.Label, such as a title or JSON. It is cut to 256 bytes.
+// SetLabel sets the room's Listing.Label, such as a title or JSON. Above 256 bytes, the room logs
+// a warning, and cuts the label. A JSON label becomes empty instead, because no client could parse its first part.
 //
 //troupe:ignore
 func (r *Room[S, T, R]) SetLabel(label string) { r.core().SetLabel(label) }
 
 func (r *roomCore) SetLabel(label string) {
-	if r.record.Data.exists() {
-		r.record.Data.Label = cut(label, maxLabelBytes)
-		r.changed()
+	if !r.record.Data.exists() {
+		return
 	}
+	if len(label) > maxLabelBytes {
+		label = r.shortenLabel(label)
+	}
+	r.record.Data.Label = cut(label, maxLabelBytes)
+	r.changed()
+}
+
+func (r *roomCore) shortenLabel(label string) string {
+	if time.Since(r.cutLabel) >= logEvery {
+		r.cutLabel = time.Now()
+		r.Logger().Warn("room: label too long", "bytes", len(label), "limit", maxLabelBytes)
+	}
+	if json.Valid([]byte(label)) {
+		return ""
+	}
+	return label
 }
 
 // Ban removes a player as RemovePlayer does, or a spectator. That player no longer receives the room, and gets
@@ -127,10 +146,10 @@ func (r *roomCore) updateListing() {
 		return
 	}
 	if r.directory == "" {
-		r.directory = directoryKey(r.Ref().Kind, d.Mode)
+		r.directory = directoryKey(r.self.Kind, d.Mode)
 	}
 	r.listing.Data = storedListing{
-		Directory: r.directory, Label: d.Label, Players: d.occupied(), Free: r.freeSeats(), MaxPlayers: r.rules.MaxPlayers, Due: d.Due,
+		Directory: r.directory, Label: d.Label, Players: d.occupied(), Free: r.freeSeats(), MaxPlayers: r.size(), Due: d.Due,
 		Avoided: d.isDeserted() || time.Since(r.refusedAt) < avoidFor,
 	}
 }
@@ -156,7 +175,7 @@ func (r *roomCore) report(arrived ...troupe.Ref) {
 		return
 	}
 	r.reported = new(next)
-	m := listingReport{From: r.Ref(), Listing: r.reported, Players: arrived}
+	m := listingReport{From: r.self, Listing: r.reported, Players: arrived}
 	if planned {
 		m.Code = r.plannedCode
 	}

@@ -36,7 +36,7 @@ func (w *activationWatch) InstanceEnded() {
 
 // watchActivation counts a failure of this activation, and acts on those before it. Heartbeats and the watchdog cause the next.
 func (r *roomCore) watchActivation(ctx context.Context) error {
-	d, ref, failures := &r.record.Data, r.Ref(), &r.service.failedStarts
+	d, ref, failures := &r.record.Data, r.self, &r.service.failedStarts
 	// An instance that fails must not recall its players: their heartbeats would start the next one at once.
 	r.Attach(&activationWatch{succeeded: r.recallPlayers, failed: func() { failures.add(ref) }})
 	count := failures.take(ref).count
@@ -49,7 +49,7 @@ func (r *roomCore) watchActivation(ctx context.Context) error {
 	case d.Finished || d.Aborted:
 		return r.endInStart(ctx)
 	case !d.isPaused():
-		r.beginPause("its OnActivate keeps failing")
+		r.beginPause("its OnActivate keeps failing", wallClock())
 		r.resumeAt = 0 // as soon as an instance gets a turn
 		return r.announcePause(ctx)
 	case time.Now().After(r.pauseEnd()):
@@ -64,7 +64,7 @@ func (r *roomCore) announcePause(ctx context.Context) error {
 	r.report()
 	for _, m := range r.record.Data.Members {
 		if m.Status != Gone {
-			send(r, m.Player, pauseNotice{From: r.Ref(), Paused: true})
+			send(r, m.Player, pauseNotice{From: r.self, Paused: true})
 		}
 	}
 	return r.save(ctx)
@@ -88,10 +88,12 @@ func (r *roomCore) endInStart(ctx context.Context) error {
 	defer cancel()
 	for _, m := range owed {
 		if limited.Err() == nil {
-			_, err = call[noReply](limited, r, m.Player, resultRequest{From: r.Ref(), Pass: m.Pass, Outcome: m.Outcome})
-			r.delivered(m.Pass, err)
+			sent := d.deliveryTo(&m)
+			reply, err := call[settleReply](limited, r, m.Player, r.requestFor(&m, sent))
+			r.delivered(sent, reply, err)
 		}
 	}
+	r.bookInStart(ctx)
 	if r.isComplete() {
 		return r.deleteDocuments(ctx)
 	}

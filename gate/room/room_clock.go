@@ -76,16 +76,37 @@ func (r *roomCore) takeOver() {
 	case d.Node != own || !known: // or else the room has panicked
 		r.pause(r.service.monitor.crash())
 	}
-	d.Node, d.Due, r.failureSerial = own, time.Now().Add(lease), k.serial
+	r.pauseIfStalled(d.Stopped)
+	d.Node, d.Due, d.Stopped, r.failureSerial = own, time.Now().Add(lease), time.Time{}, k.serial
+}
+
+const (
+	// returnWithin is when the watchdog activates a room that has left its node with work to do.
+	returnWithin = 10 * time.Second
+	// maxStall is the longest time without a turn that does not stop a room's clock. It exceeds returnWithin plus watchEvery.
+	maxStall = 20 * time.Second
+)
+
+// pauseIfStalled pauses the clock if the room could not run since a time, as when its OnActivate has failed, or a handler has blocked it.
+func (r *roomCore) pauseIfStalled(since time.Time) {
+	if !since.IsZero() && time.Since(since) > maxStall {
+		r.pause(outageOf(wallClock().Add(-time.Since(since)), wallClock()))
+	}
 }
 
 // A departure records that a room leaves its node gracefully. It is attached before the documents, which then save that.
-type departure struct{ record *record }
+type departure struct{ room *roomCore }
 
 func (departure) TurnEnd() {}
 
 func (d departure) Deactivate(context.Context) error {
-	d.record.Node = ""
+	r, data := d.room, &d.room.record.Data
+	hasRun := data.exists() && !r.advanced.IsZero()
+	if hasRun && data.isRunning() && !r.resting {
+		data.Stopped = wallClock()
+		data.Due = earlier(data.Due, data.Stopped.Add(returnWithin))
+	}
+	data.Node = ""
 	return nil
 }
 

@@ -15,6 +15,9 @@ const reportTime = 200 * time.Millisecond
 
 // maintain runs once per maintainEvery while an open room is in memory.
 func (r *roomCore) maintain(ctx context.Context) {
+	if r.yieldsToKind() {
+		return
+	}
 	r.idle++
 	r.checks++
 	r.record.Data.correctTimes(time.Now())
@@ -54,20 +57,35 @@ func (r *roomCore) advance(ctx context.Context) {
 	if !d.exists() {
 		return
 	}
+	r.pauseIfStalled(r.advanced)
+	r.advanced = time.Now()
 	r.noteFailures()
+	if d.isRunning() {
+		r.pauseIfBlocked()
+	}
 	if d.isRunning() {
 		r.expireGrace()
 		r.expireTimeout()
+		r.expireHeldResults()
 	}
 	if d.isRunning() && r.service.monitor.reached(r.phaseEnd) {
-		r.abort("it has exceeded Rules.MaxDuration")
+		r.expireDuration()
 	}
 	r.decide(ctx)
 	r.publish()
 	r.report()
 	r.dismissBanned()
 	r.deliver(ctx)
+	r.book(ctx)
 	r.continueSave(ctx)
+}
+
+func (r *roomCore) expireDuration() {
+	if r.record.Data.isEmpty() {
+		r.End()
+	} else {
+		r.abort("it has exceeded Rules.MaxDuration")
+	}
 }
 
 // expireTimeout calls Rules.Timeout, or sets a timer if it is due before the next check.
@@ -91,7 +109,7 @@ func (r *roomCore) expireTimeout() {
 		}
 		return
 	}
-	if !r.reachesPlayers(r.timeoutEnd()) {
+	if r.awaitsVerdict(r.timeoutEnd()) || !r.reachesPlayers(r.timeoutEnd()) {
 		return
 	}
 	d.Timeout = 0
@@ -106,7 +124,8 @@ func (r *roomCore) expireTimeout() {
 func (r *roomCore) isComplete() bool {
 	d := &r.record.Data
 	unconfirmed := len(d.Owed) > 0 || slices.ContainsFunc(d.Members, func(m member) bool { return !m.Done })
-	return d.Finished && !unconfirmed && len(r.delivering) == 0
+	inTransit := len(r.delivering) > 0 || d.hasUnbooked()
+	return d.Finished && !unconfirmed && !inTransit
 }
 
 // nextDeadline returns when the room has to act, if no message arrives.
@@ -129,9 +148,15 @@ func (r *roomCore) nextDeadline() (next time.Time) {
 	if d.Timeout > 0 {
 		next = earlier(next, r.timeoutEnd())
 	}
-	for i, m := range d.Members {
-		if m.Status == Absent && !d.ended() {
-			next = earlier(next, r.graceEnd(&d.Members[i]))
+	if !d.ended() && d.isEmpty() {
+		next = earlier(next, r.emptyEnd())
+	}
+	for i := range d.Members {
+		switch m := &d.Members[i]; {
+		case m.Status == Absent && !d.ended():
+			next = earlier(next, r.graceEnd(m))
+		case d.isHeld(m):
+			next = earlier(next, r.heldEnd(m))
 		}
 	}
 	return next
@@ -139,19 +164,23 @@ func (r *roomCore) nextDeadline() (next time.Time) {
 
 // mayRest reports whether nothing happens in the room before its next deadline.
 func (r *roomCore) mayRest() bool {
+	saving := len(r.delivering) > 0 || len(r.saves.waiting) > 0 || r.record.Data.hasUnbooked()
+	return r.isIdle() && !saving && len(r.holds) == 0 && len(r.failures()) == 0
+}
+
+// isIdle reports whether neither the rules nor a client use the room.
+func (r *roomCore) isIdle() bool {
 	d := &r.record.Data
 	needsTurns := r.rules.Tick != nil || d.hasPresent()
 	running := d.isRunning() && needsTurns
-	waiting := len(r.delivering) > 0 || len(r.holds) > 0 || len(r.saves.waiting) > 0
-	watched := len(r.viewers) > 0
-	used := watched || r.idle < restAfter
-	return !running && !waiting && !used
+	used := len(r.viewers) > 0 || r.idle < restAfter
+	return !running && !used
 }
 
 // rest removes the room from memory until a message arrives, or the watchdog activates it.
 func (r *roomCore) rest(until time.Time) {
 	d := &r.record.Data
-	d.Due = until
+	d.Due, r.resting = until, true
 	for i := range d.Members {
 		if d.Members[i].Status == Gone { // the player may be erased without telling this room
 			d.Members[i].Name = ""

@@ -28,10 +28,10 @@ type hold struct {
 	until  time.Time
 }
 
-// occupied returns the number of seats whose results are not fixed yet.
+// occupied returns the number of seats that are not vacant.
 func (r *record) occupied() (count int) {
 	for i := range r.Members {
-		if !r.Members[i].isDecided() {
+		if !r.Members[i].isVacant() {
 			count++
 		}
 	}
@@ -42,7 +42,7 @@ func (r *roomCore) freeSeats() int {
 	if len(r.record.Data.Owed) >= maxOwed {
 		return 0
 	}
-	return max(0, r.rules.MaxPlayers-r.record.Data.occupied())
+	return max(0, r.size()-r.record.Data.occupied())
 }
 
 func (r *roomCore) unheldSeats() int { return max(0, r.freeSeats()-len(r.holds)) }
@@ -63,7 +63,7 @@ func (r *roomCore) hasPlace(player troupe.Ref) bool {
 		}
 	}
 	i := r.record.Data.indexOf(player)
-	return i >= 0 && !r.record.Data.Members[i].isDecided()
+	return i >= 0 && !r.record.Data.Members[i].isVacant()
 }
 
 // owesTooMuch reports whether the results of a player keep failing.
@@ -93,7 +93,7 @@ func (r *roomCore) joinRefusal(m roomSetup, players []troupe.Ref) *troupe.UserEr
 		return ErrLocked
 	case slices.ContainsFunc(players, r.hasPlace), slices.ContainsFunc(players, d.owesTooMuch):
 		return ErrNotFree
-	case len(players) > r.rules.MaxPlayers:
+	case len(players) > r.size():
 		return ErrPartyTooLarge
 	case len(players) > r.unheldSeats():
 		return ErrFull
@@ -105,10 +105,10 @@ func (r *roomCore) joinRefusal(m roomSetup, players []troupe.Ref) *troupe.UserEr
 func (r *roomCore) hold(_ context.Context, m holdRequest) (holdReply, error) {
 	d := &r.record.Data
 	if m.Code != "" && r.rules.MaxPlayers == 0 {
-		return holdReply{}, errNoMaxPlayers(r.Ref().Kind)
+		return holdReply{}, errNoMaxPlayers(r.self.Kind)
 	}
 	if m.Access == Public {
-		r.directory, r.plannedCode = directoryKey(r.Ref().Kind, m.Mode), m.Code
+		r.directory, r.plannedCode = directoryKey(r.self.Kind, m.Mode), m.Code
 	}
 	defer r.report(m.From)
 	r.expireHolds()
@@ -132,7 +132,7 @@ func (r *roomCore) hold(_ context.Context, m holdRequest) (holdReply, error) {
 
 // refuseJoin counts a refusal, and returns it.
 func (r *roomCore) refuseJoin(refusal *troupe.UserError) *troupe.UserError {
-	r.service.stats[r.Ref().Kind].joinsRefused.Add(1)
+	r.stats().joinsRefused.Add(1)
 	return refusal
 }
 
@@ -169,7 +169,7 @@ func (r *roomCore) sit(ctx context.Context, m sitRequest) (seatReply, error) {
 	if refusal != nil || err != nil {
 		return seatReply{Refusal: refusal, NotOpened: opened.NotOpened}, err
 	}
-	r.service.stats[r.Ref().Kind].joined.Add(int64(len(players)))
+	r.stats().joined.Add(int64(len(players)))
 	return r.check(ctx, checkRequest{m.passRequest})
 }
 
@@ -220,12 +220,13 @@ func (r *roomCore) admit(e entry) error {
 func (r *record) vacate(player troupe.Ref) Seat {
 	i := r.indexOf(player)
 	if i < 0 {
-		i = slices.IndexFunc(r.Members, func(m member) bool { return m.isDecided() })
+		i = slices.IndexFunc(r.Members, func(m member) bool { return m.isVacant() })
 	}
 	if i < 0 {
 		r.Members = append(r.Members, member{})
 		return Seat(len(r.Members) - 1)
 	}
+	r.House.add(houseSums{Won: r.Members[i].Stake}) // of a player who was erased in the last turn
 	if !r.Members[i].Done {
 		r.Owed = append(r.Owed, r.Members[i])
 	}

@@ -57,7 +57,7 @@ func (r *roomCore) beat(m roomBeat) {
 	holdsSeat := seated && !d.Members[seat].Done
 	hasUnknownPass := m.Pass != 0 && !holdsSeat
 	if hasUnknownPass || r.show(m.From, m.Viewer, m.Name) != nil {
-		send(r, m.From, unknownNotice{From: r.Ref(), Pass: m.Pass})
+		send(r, m.From, unknownNotice{From: r.self, Pass: m.Pass})
 		return
 	}
 	r.rename(m.From, m.Name)
@@ -82,7 +82,7 @@ func (r *roomCore) beat(m roomBeat) {
 
 // seated returns the message that tells a player its seat.
 func (r *roomCore) seated(pass int64, seat Seat) seatedNotice {
-	return seatedNotice{From: r.Ref(), Pass: pass, Seated: true, Seat: seat, Code: r.record.Data.Code}
+	return seatedNotice{From: r.self, Pass: pass, Seated: true, Seat: seat, Code: r.record.Data.Code}
 }
 
 func (r *roomCore) tellSeated(entries []entry) {
@@ -194,7 +194,7 @@ func (r *roomCore) hide(player troupe.Ref) {
 // been erased, and a message would create it again. That player learns of the dismissal by its next heartbeat.
 func (r *roomCore) dismiss(player troupe.Ref) {
 	if r.viewers[player].isConnected() {
-		send(r, player, unknownNotice{From: r.Ref()})
+		send(r, player, unknownNotice{From: r.self})
 	}
 	r.hide(player)
 }
@@ -226,9 +226,7 @@ func (r *roomCore) reportStatus(seats ...Seat) {
 			r.guard(func() { r.rules.Status(seat, d.Members[seat].Status) })
 		}
 	}
-	if !slices.ContainsFunc(d.Members, func(m member) bool { return m.Status != Gone }) {
-		r.End()
-	}
+	r.endIfEmpty()
 }
 
 // countSilence counts one check for each player and viewer.
@@ -308,8 +306,9 @@ func (r *roomCore) leave(ctx context.Context, request leaveRequest) (reply leave
 		reply.polled, err = r.deny(ctx, request.passRequest)
 		return reply, err
 	}
+	// Mixed clusters: a player of af935beb would take a reply without a result for a denial, and return its own fee.
 	resultMustWait := d.isPaused() && m.Outcome == nil
-	if resultMustWait && !request.Polls { // Mixed clusters: that player would return its own fee.
+	if resultMustWait && !request.Polls {
 		return reply, ErrPaused
 	}
 	if seat, ok := d.seatOf(m.Pass); ok {
@@ -317,6 +316,12 @@ func (r *roomCore) leave(ctx context.Context, request leaveRequest) (reply leave
 	}
 	r.decide(ctx)
 	r.publish()
+	m = d.holder(request.Pass) // a rollback replaces the members
+	skipsSettlements := len(m.Settlements) > 0 && !request.Settles
+	hasResult := m.Outcome != nil && !skipsSettlements
+	if !hasResult && !request.Polls {
+		return reply, ErrPaused
+	}
 	kind := factDecided
 	if m.Outcome == nil {
 		kind = factLeft
@@ -325,7 +330,10 @@ func (r *roomCore) leave(ctx context.Context, request leaveRequest) (reply leave
 	if err != nil || reply.Pending {
 		return reply, err
 	}
-	return leaveReply{Outcome: m.Outcome, Paused: m.Outcome == nil}, nil
+	if !hasResult {
+		return leaveReply{Paused: true, Held: d.isHeld(m) && !d.isPaused()}, nil
+	}
+	return leaveReply{Outcome: m.Outcome, Settlements: d.settlementsOf(m, m.Settled)}, nil
 }
 
 // erase removes a player and its name. The player gets no result, because a message would create it again.
@@ -337,11 +345,15 @@ func (r *roomCore) erase(ctx context.Context, m eraseRequest) error {
 	if !d.exists() {
 		return nil
 	}
-	d.Owed = slices.DeleteFunc(d.Owed, func(m member) bool { return m.Player == player })
+	for _, former := range slices.Clone(d.Owed) {
+		if former.Player == player {
+			d.forfeit(d.holder(former.Pass))
+		}
+	}
 	if i := d.indexOf(player); i >= 0 {
 		d.Members[i].Name = ""
 		r.setStatus(Seat(i), Gone)
-		d.settle(&d.Members[i])
+		d.forfeit(&d.Members[i])
 	}
 	r.changed()
 	err := r.save(ctx)

@@ -49,7 +49,7 @@ func (r *roomCore) open(ctx context.Context, m openRequest) (openReply, error) {
 		rollBack()
 		return r.refuse(ctx, m.Entries, attempt, err)
 	}
-	r.service.stats[r.Ref().Kind].opened.Add(1)
+	r.stats().opened.Add(1)
 	err = errors.Join(err, r.run()) // after a failed save, the write continues
 	if err != nil {
 		return openReply{}, err
@@ -67,7 +67,7 @@ func (r *roomCore) reserveSeats(ctx context.Context, m openRequest, attempt int6
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	node, request := r.Node(), reserveRequest{From: r.Ref(), Attempt: attempt, Mode: m.Mode, Matched: m.Matched, Party: m.Party}
+	node, request := r.Node(), reserveRequest{From: r.self, Attempt: attempt, Mode: m.Mode, Matched: m.Matched, Party: m.Party}
 	errs := make([]error, len(m.Entries))
 	refusals := make([]*troupe.UserError, len(m.Entries))
 	var calls sync.WaitGroup
@@ -110,7 +110,10 @@ func (r *roomCore) begin(ctx context.Context, m openRequest) (err error) {
 		return fmt.Errorf("it has %d players, but Rules.MaxPlayers is %d", len(m.Entries), limit)
 	}
 	now := time.Now()
-	d := record{Due: now.Add(lease), Opened: now, Mode: m.Mode, Remember: m.Remember, MaxPlayers: r.rules.MaxPlayers, Access: m.Access, Code: m.Code}
+	d := record{
+		Due: now.Add(lease), Opened: now, Mode: m.Mode, Matched: m.Matched, Remember: m.Remember, Access: m.Access, Code: m.Code,
+		MaxPlayers: r.rules.MaxPlayers, MaxPause: r.rules.MaxPause,
+	}
 	players := make([]entrant, len(m.Entries))
 	for i, e := range m.Entries {
 		players[i], err = r.entrantOf(e)
@@ -124,6 +127,9 @@ func (r *roomCore) begin(ctx context.Context, m openRequest) (err error) {
 	r.publish()
 	err = recovered(func() error { return r.game.open(ctx, &m, players) })
 	r.publish() // Rules.Open may have replaced the state
+	if err == nil && r.size() > 0 && len(players) > r.size() {
+		return ErrPartyTooLarge
+	}
 	for seat := 0; err == nil && seat < len(players); seat++ {
 		err = r.callJoin(Seat(seat), players[seat])
 	}
@@ -152,10 +158,10 @@ func (r *roomCore) refuse(ctx context.Context, entries []entry, attempt int64, c
 	}
 	for _, e := range entries {
 		if e.Pass != 0 {
-			send(r, e.Player, unknownNotice{From: r.Ref(), Pass: e.Pass, Attempt: attempt})
+			send(r, e.Player, unknownNotice{From: r.self, Pass: e.Pass, Attempt: attempt})
 		}
 	}
-	r.service.stats[r.Ref().Kind].refused.Add(1)
+	r.stats().refused.Add(1)
 	reply := openReply{Refusal: ErrNotOpened, NotOpened: true}
 	var named *matchmaking.AbortError
 	if errors.As(cause, &named) {
@@ -212,9 +218,13 @@ func (r *roomCore) deleteDocuments(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if d := &r.record.Data; d.exists() && d.Remember {
+	d := &r.record.Data
+	if d.exists() && (d.Remember || r.isOrphan()) {
 		now := time.Now()
-		*d = record{Opened: d.Opened, Deleted: now, Due: now.Add(rememberFor)}
+		*d = record{Opened: d.Opened, Deleted: now, Due: now.Add(rememberFor), Remember: d.Remember, HasState: r.isOrphan()}
+		if d.HasState {
+			d.Due = d.nextStateDeletion()
+		}
 		err = r.record.Save(ctx)
 	} else {
 		err = r.record.Delete(ctx)
@@ -225,6 +235,9 @@ func (r *roomCore) deleteDocuments(ctx context.Context) error {
 
 // deleteState deletes the game's document, also one that cannot be decoded.
 func (r *roomCore) deleteState(ctx context.Context) error {
+	if r.isOrphan() {
+		return nil
+	}
 	if r.unloaded {
 		err := r.doc.Load(private.SkipData(ctx), r)
 		if err != nil && !errors.Is(err, orm.ErrLoaded) {
@@ -242,7 +255,19 @@ func (r *roomCore) wake(ctx context.Context) error {
 	if d.exists() || time.Now().Before(d.Due) {
 		return nil
 	}
-	if !d.Deleted.IsZero() && !r.service.monitor.reached(r.phaseEnd) {
+	if r.awaitsKind() {
+		d.Due = d.nextStateDeletion()
+		return nil
+	}
+	if d.HasState && d.Remember {
+		err := r.deleteState(ctx)
+		if err != nil {
+			return err
+		}
+		d.HasState = false
+	}
+	isRemembered := !d.Deleted.IsZero() && !d.HasState
+	if isRemembered && !r.service.monitor.reached(r.phaseEnd) {
 		d.Due = r.phaseEnd()
 		return nil
 	}

@@ -37,18 +37,18 @@ func isFaultOfBuild(err error) bool {
 
 // pauseIfBroken runs at the start of an instance. fault is why the state is not loaded, or nil.
 func (r *roomCore) pauseIfBroken(fault error) {
-	d, panics := &r.record.Data, r.service.panics.take(r.Ref())
+	d, panics := &r.record.Data, r.service.panics.take(r.self)
 	hasJustResumed := d.isPaused() || panics.last.Sub(d.Resumed) < panicWindow
 	switch {
 	case d.Finished || d.Aborted: // the results need no rules any more
 	case fault != nil:
-		r.beginPause("it cannot load: " + fault.Error())
+		r.beginPause("it cannot load: "+fault.Error(), wallClock())
 	case panics.count >= maxPanics, panics.count > 0 && hasJustResumed:
-		r.beginPause("its rules keep panicking")
+		r.beginPause("its rules keep panicking", wallClock())
 	}
 }
 
-func (r *roomCore) beginPause(cause string) {
+func (r *roomCore) beginPause(cause string, since time.Time) {
 	d := &r.record.Data
 	r.resumeAt, d.PauseCause = resumeEvery, cut(cause, maxCauseBytes)
 	if d.isPaused() {
@@ -57,8 +57,8 @@ func (r *roomCore) beginPause(cause string) {
 	if time.Since(d.Resumed) > forgetPausesAfter {
 		d.PausedFor = 0
 	}
-	d.Paused = wallClock()
-	r.service.stats[r.Ref().Kind].paused.Add(1)
+	d.Paused = since
+	r.stats().paused.Add(1)
 	r.Logger().Error("room: paused", "cause", cause, "abort_at", r.pauseEnd())
 }
 
@@ -70,13 +70,17 @@ func (r *roomCore) pauseEnd() time.Time {
 
 // maintainPause runs at each check of a paused room.
 func (r *roomCore) maintainPause(ctx context.Context) {
-	due := r.checks >= r.resumeAt
+	_, blocked := r.blockingFailure()
+	if blocked {
+		r.service.faulty.keep(r.self)
+	}
+	due := r.checks >= r.resumeAt && !blocked
 	switch {
 	case due && !r.unloaded:
 		r.resume(ctx)
 	case r.service.monitor.reached(r.pauseEnd):
 		r.abort("it has exceeded Rules.MaxPause, because " + r.record.Data.PauseCause)
-	case due:
+	case due && !r.isOrphan():
 		r.Passivate() // the next instance loads the state again
 	}
 }
@@ -100,9 +104,15 @@ func (r *roomCore) resume(ctx context.Context) {
 	}
 	r.advance(ctx)
 	r.Logger().Info("room: resumed")
+	r.tellViewers(d.isPaused())
+}
+
+// tellViewers sends a change of State.Paused ahead of the next heartbeats.
+func (r *roomCore) tellViewers(paused bool) {
 	for player, v := range r.viewers {
-		if v.isConnected() && v.knowsPause {
-			send(r, player, pauseNotice{From: r.Ref()})
+		if v.isConnected() && v.knowsPause != paused {
+			v.knowsPause = paused
+			send(r, player, pauseNotice{From: r.self, Paused: paused})
 		}
 	}
 }
@@ -134,6 +144,6 @@ func (r *roomCore) tellPause(beat roomBeat) {
 	}
 	v.knowsPause = paused
 	if beat.Paused != paused {
-		send(r, beat.From, pauseNotice{From: r.Ref(), Paused: paused})
+		send(r, beat.From, pauseNotice{From: r.self, Paused: paused})
 	}
 }

@@ -31,7 +31,7 @@ type factKind uint8
 
 const (
 	factSeated factKind = iota
-	factLeft            // during a pause, so without a result
+	factLeft            // without a result, which is held or waits for the end of a pause
 	factDecided
 	factDenied
 )
@@ -143,6 +143,9 @@ func (r *roomCore) discardState(ctx context.Context, cause error) error {
 		}
 	}
 	r.decide(ctx)
+	if r.isOrphan() {
+		return cause
+	}
 	err := r.doc.Delete(ctx)
 	r.publish()
 	return err

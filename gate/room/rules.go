@@ -41,8 +41,8 @@ type Rules[T, R any] struct {
 	// Join sets up a seat: after Open for each of its players, and for each player who joins later. It must overwrite all
 	// that an earlier player has left in that seat. An error or a panic refuses the player and its party, and is rolled back.
 	Join func(seat Seat, e Entrant[T]) error
-	// Result returns what a player gets. It is called when the player is Gone, or else after the
-	// room has ended. The value is stored as JSON until the player has applied it.
+	// Result returns what a player gets. It is called when the player is Gone, after Status, or else after the
+	// room has ended. The value is stored as JSON until the player has applied it. See also Room.Settle and Room.HoldResult.
 	Result func(seat Seat) R
 
 	// Tick is called once per Every until the room ends. Missed ticks are not made up, so count
@@ -66,12 +66,12 @@ type Rules[T, R any] struct {
 	// MaxDuration is the time after which a room that has not ended is aborted. Defaults to
 	// 24 hours with a Tick, and to 90 days without.
 	MaxDuration time.Duration
-	// Endless removes the default of MaxDuration. The room still ends when all its players are Gone.
+	// Endless removes the default of MaxDuration. The room still ends when all its players are Gone; see Room.SetKeepEmpty.
 	Endless bool
-	// MaxPause is how long a room whose rules keep panicking, or whose state does not load, waits for a
+	// MaxPause is how long a room whose rules or commands keep panicking, or whose state or kind is missing, waits for a
 	// correction before it is aborted. Defaults to MaxDuration, but to at least 30 minutes and at most 24 hours.
 	MaxPause time.Duration
-	// MaxPlayers lets players join the running room, up to this number and at most 256; see Room.SetAccess.
+	// MaxPlayers lets players join the running room, up to this number and at most 256; see Room.SetAccess and Room.SetMaxPlayers.
 	// Defaults to 0: the room keeps the players of its opening.
 	MaxPlayers int
 	// MaxSpectators defaults to 100. -1 means none.
@@ -157,7 +157,7 @@ type plainRules struct {
 	Finish  func(aborted bool)
 
 	Every, Grace, Keep, MaxDuration, MaxPause   time.Duration
-	Endless                                     bool
+	Endless, hasResult                          bool
 	MaxPlayers, MaxSpectators, MaxSnapshotBytes int
 }
 
@@ -165,7 +165,7 @@ func (r *Rules[T, R]) plain() plainRules {
 	return plainRules{
 		Tick: r.Tick, Spaces: r.Spaces, Timeout: r.Timeout, Status: r.Status, Finish: r.Finish,
 		Every: r.Every, Grace: r.Grace, Keep: r.Keep, MaxDuration: r.MaxDuration, MaxPause: r.MaxPause,
-		Endless: r.Endless, MaxPlayers: r.MaxPlayers, MaxSpectators: r.MaxSpectators, MaxSnapshotBytes: r.MaxSnapshotBytes,
+		Endless: r.Endless, hasResult: r.Result != nil, MaxPlayers: r.MaxPlayers, MaxSpectators: r.MaxSpectators, MaxSnapshotBytes: r.MaxSnapshotBytes,
 	}
 }
 

@@ -14,9 +14,9 @@ import (
 // These accounts can take the place of a seat in Room.MoveStake.
 const (
 	// Pot holds the bets that no player has won yet. When the room ends or is aborted, each remaining
-	// player gets its own bets back, and an equal part of the rest.
+	// player gets its own bets back, and an equal part of the rest. A move from the pot to a seat reduces that seat's bets first.
 	Pot Seat = -2
-	// House is the game's operator. It takes fees and rake, and can pay any prize.
+	// House is the game's operator. It takes fees and rake, and can pay any prize. The console shows its sums.
 	House Seat = -3
 )
 
@@ -62,23 +62,23 @@ func (r *roomCore) PayIn(seat Seat, amount int64) error {
 		return ErrNoSeat
 	case !troupe.InStep(r):
 		return r.service.reportConfig(r.Logger(), errPayInOutsideStep)
-	case !canAdd(d.Members[seat].Paid, amount):
+	case !canAdd(d.Members[seat].Paid, amount), !canAdd(d.Members[seat].Stake, amount):
 		return ErrAmount
 	}
-	err := r.MoveStake(House, seat, amount)
-	if err == nil {
-		m := &d.Members[seat]
-		m.Paid += amount
-		m.Purchases = max(0, m.Purchases-1)
-	}
-	return err
+	m := &d.Members[seat]
+	m.Stake += amount
+	m.Paid += amount
+	m.Purchases = max(0, m.Purchases-1)
+	r.publish()
+	return nil
 }
 
 // reportLostPurchases logs the players of an aborted room who have made purchases without PayIn.
 func (r *roomCore) reportLostPurchases() {
 	var players []string
 	for m := range r.record.Data.stays {
-		losesResult := !m.isDecided() || r.discardsResultOf(m)
+		getsNoResult := !m.isDecided() && !r.record.Data.AbortHasResults
+		losesResult := getsNoResult || r.discardsResultOf(m)
 		if m.Purchases > 0 && losesResult {
 			players = append(players, m.Player.String())
 		}
@@ -107,7 +107,7 @@ func (r *roomCore) StakeAt(seat Seat) int64 {
 }
 
 // MoveStake moves an amount between seats, the Pot and the House. It is saved together with the state.
-// A seat takes part until its result is fixed: after the turn in which its player has become Gone, or after Rules.Finish.
+// A seat takes part until its result is fixed: after the turn in which its player has become Gone or its hold has ended, or after Rules.Finish.
 //
 // MoveStake fails with ErrNoSeat or ErrAmount, and then changes nothing.
 //
@@ -129,12 +129,12 @@ func (r *record) balanceOf(seat Seat) *int64 {
 	if seat == Pot {
 		return &r.Pot
 	}
-	if seat < 0 || int(seat) >= len(r.Members) {
+	m := r.memberAt(seat)
+	if m == nil {
 		return nil
 	}
-	m := &r.Members[seat]
 	isBeingErased := m.Done && m.Stake > 0
-	if m.isDecided() && !isBeingErased {
+	if m.isVacant() && !isBeingErased {
 		return nil
 	}
 	return &m.Stake
@@ -155,25 +155,62 @@ func (r *record) move(from, to Seat, amount int64) error {
 		return ErrAmount
 	case amount == 0 || from == to:
 	case from == Pot:
-		r.scaleBets(r.Pot - amount)
+		r.reduceBets(to, amount)
 	case to == Pot && from != House:
 		r.Members[from].Bet += amount
+	}
+	switch {
+	case from == to:
+	case to == House:
+		r.House.add(houseSums{Won: amount})
+	case from == House:
+		r.House.add(houseSums{Paid: amount})
 	}
 	*source -= amount
 	*target += amount
 	return nil
 }
 
-// scaleBets reduces all bets in proportion, before the pot shrinks. Their sum thus never exceeds the pot.
-func (r *record) scaleBets(nextPot int64) {
+// reduceBets runs before an amount leaves the pot, so that the sum of the bets never exceeds the pot. It takes the amount from
+// the bet that it most likely is, then from the part of the pot that is no player's bet, and then from all bets in proportion.
+func (r *record) reduceBets(to Seat, amount int64) {
+	owner := r.memberAt(to)
+	if to == House {
+		owner = r.onlyBetOf(amount)
+	}
+	if owner != nil {
+		owner.Bet -= min(owner.Bet, amount)
+	}
+	var bets int64
+	for i := range r.Members {
+		bets += r.Members[i].Bet
+	}
+	nextPot := r.Pot - amount
+	if bets <= nextPot {
+		return
+	}
 	for i := range r.Members {
 		high, low := bits.Mul64(uint64(r.Members[i].Bet), uint64(nextPot))
-		bet, _ := bits.Div64(high, low, uint64(r.Pot))
+		bet, _ := bits.Div64(high, low, uint64(bets))
 		r.Members[i].Bet = int64(bet)
 	}
 }
 
-// returnPot gives each of the seats its bets, and an equal part of the rest.
+// onlyBetOf returns the player whose bet equals an amount, or nil if there are none or several.
+func (r *record) onlyBetOf(amount int64) (owner *member) {
+	for i := range r.Members {
+		if r.Members[i].Bet != amount {
+			continue
+		}
+		if owner != nil {
+			return nil
+		}
+		owner = &r.Members[i]
+	}
+	return owner
+}
+
+// returnPot gives each of the seats its bets, and an equal part of the rest. Without seats, the house gets the pot.
 func (r *record) returnPot(seats []Seat) {
 	for _, seat := range seats {
 		m := &r.Members[seat]
@@ -186,4 +223,6 @@ func (r *record) returnPot(seats []Seat) {
 		r.Members[seat].Stake += part
 		r.Pot -= part
 	}
+	r.House.add(houseSums{Won: max(r.Pot, 0)})
+	r.Pot = 0
 }

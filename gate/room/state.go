@@ -40,8 +40,10 @@ type State struct {
 	// Code lets others join the room with Player.JoinByCode. It is set while the player holds a seat in a
 	// room of Player.OpenRoom or Player.JoinOrOpen.
 	Code string `orm:"omitzero" troupe:",secret"`
-	// Paused reports that the room waits for a correction of the server; see Rules.MaxPause.
+	// Paused reports that the room has stopped: it waits for the database, or for a correction of the server; see Rules.MaxPause.
 	Paused bool `orm:"-" live:"owner"`
+	// Owed is the sum of the payouts that the player has not got yet, because Options.Result has failed.
+	Owed int64 `orm:"-" live:"owner"`
 }
 
 // A Party is a group of friends who have gathered by an invitation code. The zero value is no party.
@@ -78,6 +80,8 @@ type stored struct {
 	Past    []stay
 	// Stake is what Options.Enter has paid in for Pass.
 	Stake int64 `orm:"omitzero"`
+	// Settled has the stays with settlements, until their results are applied.
+	Settled []settledStay `orm:"omitzero"`
 }
 
 // A stay is a seat that the player has held.
@@ -89,7 +93,11 @@ type stay struct {
 	Leaving bool `orm:"omitzero"`
 	// Refund is the result if the room denies the seat. It is nil if the seat is known to be saved.
 	Refund *outcome `orm:"omitzero"`
+	// Payout is that of a result that has failed.
+	Payout int64 `orm:"omitzero"`
 }
+
+func (s stay) isOwed() bool { return s.Pass != 0 }
 
 func (s stay) isLeaving() bool { return s.Leaving && s.Pass != 0 }
 

@@ -28,3 +28,10 @@ func (s *service) MoreRoomStats(visit func(kind string, paused, joined, joinsRef
 		visit(kind, n.paused.Load(), n.joined.Load(), n.joinsRefused.Load())
 	}
 }
+
+// HouseStats has what the shards of the books on this node have booked. The sum over all nodes is that of the game.
+func (s *service) HouseStats(visit func(kind, mode string, won, paid int64)) {
+	for _, a := range s.booked.all() {
+		visit(a.Kind, a.Mode, a.Sums.Won, a.Sums.Paid)
+	}
+}

@@ -120,7 +120,7 @@ func (t *typedPlayer[T, R]) typedTicket(mode string) (ticket T) {
 }
 
 func (*typedPlayer[T, R]) newResult(room troupe.Ref, id string, o *outcome) (result, value any) {
-	typed := &Result[R]{Room: room, Mode: o.Mode, Seat: o.Seat, Gone: o.Gone, Aborted: o.Aborted, Payout: o.Payout, Paid: o.Paid, ID: id}
+	typed := &Result[R]{Room: room, Mode: o.Mode, Seat: o.Seat, Gone: o.Gone, Aborted: o.Aborted, Payout: o.Payout, Paid: o.Paid, ID: id, Interim: o.interim}
 	return typed, &typed.Value
 }
 

@@ -24,11 +24,15 @@ const (
 	saveCheckEvery = time.Minute
 )
 
-// availability is the watchdog's document.
-type availability struct {
+// summary is the document of the watchdog, and of each shard of the books. They share a table, so that an upgrade needs no new one.
+type summary struct {
 	// Checked is a recent time at which the server was available.
 	Checked time.Time
 	Outages outages
+
+	// These are the fields of the books.
+	Accounts accounts       `orm:"omitzero"`
+	Bookings []knownBooking `orm:"omitzero"`
 }
 
 // outageReport is the watchdog's response to a monitor.
@@ -45,12 +49,13 @@ type outageReport struct {
 type watchdog struct {
 	troupe.Actor
 	service *service
-	doc     orm.Doc[availability]
+	doc     orm.Doc[summary]
 
 	checked     time.Time   // the last successful check
 	interrupted bool        // a check has failed since
 	restarted   bool        // the watchdog has restarted since, on a node that has not served meanwhile
 	busy        atomic.Bool // a room is active or soon due
+	failures    clusterFailures
 }
 
 // OnActivate starts the checks.
@@ -68,12 +73,13 @@ func (w *watchdog) OnActivate(ctx context.Context) (err error) {
 	if w.checked.IsZero() || !w.interrupted && !w.restarted {
 		w.checked, w.interrupted, w.restarted = wallClock(), false, false
 	}
-	node := w.Node()
+	w.failures = clusterFailures{}
+	node, svc := w.Node(), w.service
 	scheduler := &due.Scheduler{
 		Name: "rooms", Every: watchEvery, Timeout: callTimeout, AtOnce: 256, Retry: backoff.Backoff{Min: watchEvery, Max: time.Minute},
 		Find: w.find,
 		Wake: func(ctx context.Context, ref troupe.Ref) error {
-			_, err := call[noReply](ctx, node, ref, wakeRequest{})
+			_, err := call[noReply](ctx, node, svc.addressOf(ref), wakeRequest{})
 			return err
 		},
 		Queried: func(err error) {
@@ -107,6 +113,14 @@ func (w *watchdog) Outages(context.Context) (outageReport, error) {
 		}
 	}
 	return outageReport{Outages: slices.Clone(w.outagesUntil(now).and(crashes)), Now: now, Checked: w.checked}, nil
+}
+
+// RoomMessage receives the failures of commands.
+func (w *watchdog) RoomMessage(ctx context.Context, data []byte) (reply []byte, err error) {
+	if operationOf(data) != opJudge {
+		return nil, unknownOperation(data)
+	}
+	return serve(ctx, data, w.failures.judge)
 }
 
 func (w *watchdog) inOutage(now time.Time) bool {

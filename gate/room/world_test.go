@@ -94,7 +94,7 @@ func inGame(t *testing.T, nodes int, game func(int) server.Config, test func(t *
 		w := &world{t: t, store: ormtest.NewMemory()}
 		w.store.Before, w.store.OnLoad = w.beforeSave, w.beforeLoad
 		w.Cluster = gatetest.Start(t, troupetest.Config{
-			Nodes: nodes, Server: game, Store: w.store, Disk: nodes == 1, TTL: ttlOf(nodes),
+			Nodes: nodes, Server: game, Store: w.store, Disk: true, TTL: ttlOf(nodes),
 			Logger: slog.New(slog.NewTextHandler(&w.log, &slog.HandlerOptions{Level: slog.LevelWarn})),
 		})
 		t.Cleanup(func() {

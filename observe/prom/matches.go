@@ -65,16 +65,22 @@ type moreRoomSource interface {
 	MoreRoomStats(visit func(kind string, paused, joined, joinsRefused int64))
 }
 
+// houseSource is implemented by the same value, from the release with the books of the house on. It bounds the number of modes.
+type houseSource interface {
+	HouseStats(visit func(kind, mode string, won, paid int64))
+}
+
 // rooms reads its source at each scrape.
 type rooms struct {
 	source                              roomSource
 	opened, refused, completed, aborted *prometheus.Desc
 	paused, joined, joinsRefused        *prometheus.Desc
+	houseWon, housePaid                 *prometheus.Desc
 }
 
 func newRooms(node *troupe.Node, source roomSource) prometheus.Collector {
-	desc := func(name, help string) *prometheus.Desc {
-		return prometheus.NewDesc(DefaultNamespace+"_rooms_"+name, help, []string{"kind"}, prometheus.Labels{"node": node.Name()})
+	desc := func(name, help string, labels ...string) *prometheus.Desc {
+		return prometheus.NewDesc(DefaultNamespace+"_rooms_"+name, help, append([]string{"kind"}, labels...), prometheus.Labels{"node": node.Name()})
 	}
 	return rooms{
 		source:       source,
@@ -82,9 +88,11 @@ func newRooms(node *troupe.Node, source roomSource) prometheus.Collector {
 		refused:      desc("refused_total", "Openings that a player, the rules or a failure has prevented."),
 		completed:    desc("completed_total", "Rooms that have ended with results."),
 		aborted:      desc("aborted_total", "Rooms that have ended without results."),
-		paused:       desc("paused_total", "Pauses of rooms whose rules panic or whose state does not load."),
+		paused:       desc("paused_total", "Pauses of rooms whose rules or commands panic, or whose state does not load."),
 		joined:       desc("joins_total", "Seats that players have taken by joining."),
 		joinsRefused: desc("joins_refused_total", "Requests to join that a room has refused."),
+		houseWon:     desc("house_won_total", "Stakes that have moved to the house.", "mode"),
+		housePaid:    desc("house_paid_total", "Stakes that the house has paid.", "mode"),
 	}
 }
 
@@ -104,6 +112,12 @@ func (r rooms) Collect(ch chan<- prometheus.Metric) {
 	if more, ok := r.source.(moreRoomSource); ok {
 		more.MoreRoomStats(func(kind string, paused, joined, joinsRefused int64) {
 			emit(kind, map[*prometheus.Desc]int64{r.paused: paused, r.joined: joined, r.joinsRefused: joinsRefused})
+		})
+	}
+	if house, ok := r.source.(houseSource); ok {
+		house.HouseStats(func(kind, mode string, won, paid int64) {
+			ch <- prometheus.MustNewConstMetric(r.houseWon, prometheus.CounterValue, float64(won), kind, mode)
+			ch <- prometheus.MustNewConstMetric(r.housePaid, prometheus.CounterValue, float64(paid), kind, mode)
 		})
 	}
 }

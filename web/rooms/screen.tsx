@@ -10,10 +10,12 @@ import { styled } from "../kit/styled";
 import "./rooms.css";
 import { t } from "./words";
 
-/** These constants and types follow gate/room/page_list.go. */
+/** These constants and types follow gate/room/page.go and page_list.go. */
 const ROWS = 50, STATES = ["running", "resting", "paused", "ended", "aborted"] as const, STATUSES = ["absent", "present", "gone"] as const;
-interface Seat { seat: number; player: string; name: string; status: 0 | 1 | 2; unpaid: boolean }
-interface Room { ref: string; mode: string; state: (typeof STATES)[number]; opened: string; cause?: string; seats: Seat[] }
+interface Seat { seat: number; player: string; name: string; status: 0 | 1 | 2; unpaid: boolean; held: boolean; stake: number }
+interface Sums { won: string; paid: string }
+interface Account extends Sums { kind: string; mode: string }
+interface Room { ref: string; mode: string; label: string; state: (typeof STATES)[number]; opened: string; cause?: string; seats: Seat[]; house: Sums }
 interface Page { rooms: Room[]; next: string; omitted?: string }
 type Query = Record<"text" | "state" | "after", string>;
 
@@ -28,20 +30,30 @@ const Player = ({ of, place }: { of: Seat; place: Place }): JSX.Element => <><bd
 
 const State = ({ of }: { of: Room }): JSX.Element => <span class={of.state === "paused" ? "bad" : ""}>{t(of.state)}</span>;
 
-const statusOf = (seat: Seat): string => t(seat.unpaid ? "unpaid" : STATUSES[seat.status]);
+function statusOf(seat: Seat): string {
+  if (seat.held) return t("held");
+  return t(seat.unpaid ? "unpaid" : STATUSES[seat.status]);
+}
+
+const amount = (value: string | number | bigint): string => BigInt(value).toLocaleString();
+
+/** Reports whether the user may abort a room, or remove its players. */
+function mayChange(room: Room, place: Place): boolean {
+  const isOver = room.state === "ended" || room.state === "aborted";
+  return !isOver && Boolean(place.about.support || place.about.may?.includes("change"));
+}
 
 function Row({ room, place, abort }: { room: Room; place: Place; abort: () => void }): JSX.Element {
-  const mayAbort = place.about.support || place.about.may?.includes("change"), isOver = room.state === "ended" || room.state === "aborted";
   return (
     <tr>
-      <td><Link to={room.ref} place={place} /><small><bdi>{room.mode}</bdi></small></td>
+      <td><Link to={room.ref} place={place} /><small><bdi>{room.mode}</bdi></small>{room.label && <small><bdi>{room.label}</bdi></small>}</td>
       <td><State of={room} /></td>
       <td><ul>
         {room.seats.slice(0, LISTED_PLAYERS).map((s, i) => <li key={i}><Player of={s} place={place} /> <small>{statusOf(s)}</small></li>)}
         {room.seats.length > LISTED_PLAYERS && <li>+{room.seats.length - LISTED_PLAYERS}</li>}
       </ul></td>
       <td>{moment(room.opened)}</td>
-      <td class="n">{mayAbort && !isOver && <button onClick={abort}>{t("abort")}…</button>}</td>
+      <td class="n">{mayChange(room, place) && <button onClick={abort}>{t("abort")}…</button>}</td>
     </tr>
   );
 }
@@ -60,6 +72,22 @@ function Filter({ query, go }: { query: Query; go: (to: Query) => void }): JSX.E
       </select></label>
       <button>{t("find")}</button>
     </form>
+  );
+}
+
+/** A game without a rake or prizes of the house has no such panel. */
+function House({ place }: { place: Place }): JSX.Element {
+  const [accounts, trouble] = useWatched<Account[]>(place, "house", 30_000);
+  if (!accounts?.length || trouble) return <Trouble why={trouble} />;
+  return (
+    <div class="rooms house"><Panel title={t("house")} note={t("houseNote")}>
+      <Table head={[t("kind"), t("mode"), t("won"), t("paid"), t("net")]}>
+        {accounts.map((a) => <tr key={`${a.kind}:${a.mode}`}>
+          <td>{a.kind}</td><td><bdi>{a.mode}</bdi></td>
+          <td>{amount(a.won)}</td><td>{amount(a.paid)}</td><td>{amount(BigInt(a.won) - BigInt(a.paid))}</td>
+        </tr>)}
+      </Table>
+    </Panel></div>
   );
 }
 
@@ -109,13 +137,24 @@ function List({ place }: { place: Place }): JSX.Element {
 /** The room on the console's page of a room or a player. That page has the button AbortRoom. */
 function RoomOf({ actor, place }: { actor: string; place: Place }): JSX.Element {
   const [room, trouble] = useWatched<Room | null>(place, `show?${new URLSearchParams({ ref: actor })}`, 3000);
+  const [dialog, ask] = useAsk(place.about);
   if (!room || trouble) return <Trouble why={trouble} />;
+  const remove = ({ player }: Seat): void => ask({
+    title: `${t("remove")} ${player}`, button: t("remove"), children: <p>{t("removeNote")}</p>, command: () => `troupe call ${quoted(player)} Leave`,
+    run: async (why) => { await post(`${place.base}remove`, { ref: room.ref, player, why }); },
+  });
+  const hasHouse = room.house.won !== "0" || room.house.paid !== "0", hasStakes = room.seats.some((s) => s.stake > 0);
   return (
-    <div class="rooms"><Panel title={t("room")} note={`${t("opened")} ${moment(room.opened)} ${zone()}`}>
+    <div class="rooms">{dialog}<Panel title={t("room")} note={`${t("opened")} ${moment(room.opened)} ${zone()}`}>
       <p><Link to={room.ref} place={place} /> · {room.mode && <><bdi>{room.mode}</bdi> · </>}<State of={room} /></p>
+      {room.label && <p><bdi>{room.label}</bdi></p>}
+      {hasHouse && <p>{t("house")}: {t("won")} {amount(room.house.won)} · {t("paid")} {amount(room.house.paid)}</p>}
       {room.state === "paused" && <Trouble why={new Error(`${t("pausedNote")} ${room.cause ?? ""}`)} />}
-      <Table head={[t("seat"), t("player"), t("state")]}>
-        {room.seats.map((s, i) => <tr key={i}><td>{s.seat}</td><td><Player of={s} place={place} /></td><td>{statusOf(s)}</td></tr>)}
+      <Table head={[t("seat"), t("player"), t("state"), ...(hasStakes ? [t("stake")] : []), ""]}>
+        {room.seats.map((s, i) => <tr key={i}>
+          <td>{s.seat}</td><td><Player of={s} place={place} /></td><td>{statusOf(s)}</td>{hasStakes && <td>{amount(s.stake)}</td>}
+          <td class="n">{mayChange(room, place) && STATUSES[s.status] !== "gone" && <button onClick={() => remove(s)}>{t("remove")}…</button>}</td>
+        </tr>)}
       </Table>
     </Panel></div>
   );
@@ -124,7 +163,7 @@ function RoomOf({ actor, place }: { actor: string; place: Place }): JSX.Element 
 /** The path is "actor/REF", which the console shows on the actor's page, or the list's query. */
 function Rooms({ place }: { place: Place }): JSX.Element {
   const [, actor] = /^actor\/(.+)$/s.exec(place.path) ?? [];
-  return actor ? <RoomOf actor={actor} place={place} /> : <List key={place.path} place={place} />;
+  return actor ? <RoomOf actor={actor} place={place} /> : <><List key={place.path} place={place} /><House place={place} /></>;
 }
 
 export const mount = styled(screen(Rooms));

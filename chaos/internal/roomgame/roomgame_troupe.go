@@ -96,6 +96,8 @@ func (r ArenaRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r ArenaRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &arenaAbortRoom)
 }
@@ -148,7 +150,9 @@ var arenaKickoff = troupe.Method[arenaKickoffArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0"},
 	},
-	Invoke:      arenaInvokeKickoff,
+	Invoke: func(ctx context.Context, self any, args *arenaKickoffArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 1, func() error { return arenaInvokeKickoff(ctx, self, args, reply) })
+	},
 	AppendArgs:  arenaKickoffAppendArgs,
 	ParseArgs:   arenaKickoffParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -171,7 +175,9 @@ var arenaSteer = troupe.Method[arenaSteerArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat"},
 	},
-	Invoke:      arenaInvokeSteer,
+	Invoke: func(ctx context.Context, self any, args *arenaSteerArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 2, func() error { return arenaInvokeSteer(ctx, self, args, reply) })
+	},
 	AppendArgs:  arenaSteerAppendArgs,
 	ParseArgs:   arenaSteerParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -194,7 +200,9 @@ var arenaQuit = troupe.Method[arenaQuitArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0"},
 	},
-	Invoke:      arenaInvokeQuit,
+	Invoke: func(ctx context.Context, self any, args *arenaQuitArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 3, func() error { return arenaInvokeQuit(ctx, self, args, reply) })
+	},
 	AppendArgs:  arenaQuitAppendArgs,
 	ParseArgs:   arenaQuitParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -240,6 +248,66 @@ func arenaCommands(ctx context.Context, self any, seat room2.Seat, method int32,
 		return nil, arenaInvokeQuit(ctx, self, &parsed, nil)
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "arena", method)
+}
+
+// ArenaOfSeatRef passes commands from a player's actor to that player's seat.
+type ArenaOfSeatRef struct {
+	player troupe.Caller
+}
+
+// ArenaOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "arena".
+func ArenaOfSeat(player troupe.Caller) ArenaOfSeatRef { return ArenaOfSeatRef{player} }
+
+// Kickoff calls the command Arena.Kickoff and waits for its reply.
+func (r ArenaOfSeatRef) Kickoff(ctx context.Context) error {
+	_, err := room2.CallSeat(ctx, r.player, "arena", 1, arenaKickoffAppendArgs(nil, &arenaKickoffArgs{}), false)
+	return err
+}
+
+// SendKickoff sends the command Arena.Kickoff without waiting. The room drops the command's error.
+func (r ArenaOfSeatRef) SendKickoff() error {
+	encoded := arenaKickoffAppendArgs(nil, &arenaKickoffArgs{})
+	err := arenaKickoffParseArgs(encoded, new(arenaKickoffArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Kickoff: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "arena", 1, encoded, true)
+	return err
+}
+
+// Steer calls the command Arena.Steer and waits for its reply.
+func (r ArenaOfSeatRef) Steer(ctx context.Context) error {
+	_, err := room2.CallSeat(ctx, r.player, "arena", 2, arenaSteerAppendArgs(nil, &arenaSteerArgs{}), false)
+	return err
+}
+
+// SendSteer sends the command Arena.Steer without waiting. The room drops the command's error.
+func (r ArenaOfSeatRef) SendSteer() error {
+	encoded := arenaSteerAppendArgs(nil, &arenaSteerArgs{})
+	err := arenaSteerParseArgs(encoded, new(arenaSteerArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Steer: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "arena", 2, encoded, true)
+	return err
+}
+
+// Quit calls the command Arena.Quit and waits for its reply.
+func (r ArenaOfSeatRef) Quit(ctx context.Context) error {
+	_, err := room2.CallSeat(ctx, r.player, "arena", 3, arenaQuitAppendArgs(nil, &arenaQuitArgs{}), false)
+	return err
+}
+
+// SendQuit sends the command Arena.Quit without waiting. The room drops the command's error.
+func (r ArenaOfSeatRef) SendQuit() error {
+	encoded := arenaQuitAppendArgs(nil, &arenaQuitArgs{})
+	err := arenaQuitParseArgs(encoded, new(arenaQuitArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Quit: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "arena", 3, encoded, true)
+	return err
 }
 
 // MatchRef is a typed reference to one actor of kind "match".
@@ -311,6 +379,8 @@ func (r MatchRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r MatchRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &matchAbortRoom)
 }
@@ -367,7 +437,9 @@ var matchMove = troupe.Method[matchMoveArgs, matchMoveReply]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "number"},
 	},
-	Invoke:      matchInvokeMove,
+	Invoke: func(ctx context.Context, self any, args *matchMoveArgs, reply *matchMoveReply) error {
+		return room2.RunCommand(self, args.Seat, 1, func() error { return matchInvokeMove(ctx, self, args, reply) })
+	},
 	AppendArgs:  matchMoveAppendArgs,
 	ParseArgs:   matchMoveParseArgs,
 	AppendReply: matchMoveAppendReply,
@@ -395,7 +467,9 @@ var matchSaveMove = troupe.Method[matchSaveMoveArgs, matchSaveMoveReply]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "number"},
 	},
-	Invoke:      matchInvokeSaveMove,
+	Invoke: func(ctx context.Context, self any, args *matchSaveMoveArgs, reply *matchSaveMoveReply) error {
+		return room2.RunCommand(self, args.Seat, 2, func() error { return matchInvokeSaveMove(ctx, self, args, reply) })
+	},
 	AppendArgs:  matchSaveMoveAppendArgs,
 	ParseArgs:   matchSaveMoveParseArgs,
 	AppendReply: matchSaveMoveAppendReply,
@@ -444,6 +518,57 @@ func matchCommands(ctx context.Context, self any, seat room2.Seat, method int32,
 		return matchSaveMoveAppendReply(nil, &reply), nil
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "match", method)
+}
+
+// MatchOfSeatRef passes commands from a player's actor to that player's seat.
+type MatchOfSeatRef struct {
+	player troupe.Caller
+}
+
+// MatchOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "match".
+func MatchOfSeat(player troupe.Caller) MatchOfSeatRef { return MatchOfSeatRef{player} }
+
+// Move calls the command Match.Move and waits for its reply.
+func (r MatchOfSeatRef) Move(ctx context.Context, number int64) (int64, error) {
+	var reply matchMoveReply
+	encoded, err := room2.CallSeat(ctx, r.player, "match", 1, matchMoveAppendArgs(nil, &matchMoveArgs{Number: number}), false)
+	if err == nil {
+		err = matchMoveParseReply(encoded, &reply)
+	}
+	return reply.Pid, err
+}
+
+// SendMove sends the command Match.Move without waiting. The room drops the command's error.
+func (r MatchOfSeatRef) SendMove(number int64) error {
+	encoded := matchMoveAppendArgs(nil, &matchMoveArgs{Number: number})
+	err := matchMoveParseArgs(encoded, new(matchMoveArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Move: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "match", 1, encoded, true)
+	return err
+}
+
+// SaveMove calls the command Match.SaveMove and waits for its reply.
+func (r MatchOfSeatRef) SaveMove(ctx context.Context, number int64) (int64, error) {
+	var reply matchSaveMoveReply
+	encoded, err := room2.CallSeat(ctx, r.player, "match", 2, matchSaveMoveAppendArgs(nil, &matchSaveMoveArgs{Number: number}), false)
+	if err == nil {
+		err = matchSaveMoveParseReply(encoded, &reply)
+	}
+	return reply.Pid, err
+}
+
+// SendSaveMove sends the command Match.SaveMove without waiting. The room drops the command's error.
+func (r MatchOfSeatRef) SendSaveMove(number int64) error {
+	encoded := matchSaveMoveAppendArgs(nil, &matchSaveMoveArgs{Number: number})
+	err := matchSaveMoveParseArgs(encoded, new(matchSaveMoveArgs))
+	if err != nil {
+		return fmt.Errorf("%w: SaveMove: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "match", 2, encoded, true)
+	return err
 }
 
 // PlayerRef is a typed reference to one actor of kind "player".

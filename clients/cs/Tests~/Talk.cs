@@ -4163,6 +4163,7 @@ namespace TalkClient
             private static readonly Form<PartyState> form7 = global::Troupe.Forms.Struct<PartyState>();
             private static readonly Form<string> form8 = global::Troupe.Forms.Text;
             private static readonly Form<bool> form9 = global::Troupe.Forms.Bool;
+            private static readonly Form<long> form10 = global::Troupe.Forms.Long;
 
             private bool value1 = form1.Zero();
             private bool value2 = form2.Zero();
@@ -4173,6 +4174,7 @@ namespace TalkClient
             private PartyState value7 = form7.Zero();
             private string value8 = form8.Zero();
             private bool value9 = form9.Zero();
+            private long value10 = form10.Zero();
 
             public bool Searching { get { return value1; } }
             public bool Expired { get { return value2; } }
@@ -4183,6 +4185,7 @@ namespace TalkClient
             public PartyState Party { get { return value7; } }
             public string Code { get { return value8; } }
             public bool Paused { get { return value9; } }
+            public long Owed { get { return value10; } }
 
             internal override int Field(global::Troupe.Changes from, ulong tag)
             {
@@ -4197,6 +4200,7 @@ namespace TalkClient
                     case 7: return Bit(from.Read(form7, tag, ref value7), 6);
                     case 8: return Bit(from.Read(form8, tag, ref value8), 7);
                     case 9: return Bit(from.Read(form9, tag, ref value9), 8);
+                    case 10: return Bit(from.Read(form10, tag, ref value10), 9);
                     default: return from.Unknown(tag);
                 }
             }
@@ -4214,6 +4218,7 @@ namespace TalkClient
                 differs |= Bit(form7.Become(ref value7, from.value7), 6);
                 differs |= Bit(form8.Become(ref value8, from.value8), 7);
                 differs |= Bit(form9.Become(ref value9, from.value9), 8);
+                differs |= Bit(form10.Become(ref value10, from.value10), 9);
                 return differs;
             }
         }

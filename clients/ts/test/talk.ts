@@ -1590,6 +1590,7 @@ export interface ProfileState {
     };
     readonly code: string;
     readonly paused: boolean;
+    readonly owed: bigint;
   };
   readonly debt: number;
 }
@@ -1597,7 +1598,7 @@ export interface ProfileState {
 /** ProfileView holds the synchronized state of one Profile. Pass it to Views. */
 export class ProfileView extends View<ProfileState> {
   constructor() {
-    super(11, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }], [8, "code", "string"], [9, "paused", "bool"]] }], [2, "debt", "int"]] });
+    super(11, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }], [8, "code", "string"], [9, "paused", "bool"], [10, "owed", "int64"]] }], [2, "debt", "int"]] });
   }
 }
 

@@ -84,6 +84,8 @@ func (r GameRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r GameRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &gameAbortRoom)
 }
@@ -137,7 +139,9 @@ var gamePick = troupe.Method[gamePickArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "move", "colour"},
 	},
-	Invoke:      gameInvokePick,
+	Invoke: func(ctx context.Context, self any, args *gamePickArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 1, func() error { return gameInvokePick(ctx, self, args, reply) })
+	},
 	AppendArgs:  gamePickAppendArgs,
 	ParseArgs:   gamePickParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -162,7 +166,9 @@ var gameBack = troupe.Method[gameBackArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat"},
 	},
-	Invoke:      gameInvokeBack,
+	Invoke: func(ctx context.Context, self any, args *gameBackArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 2, func() error { return gameInvokeBack(ctx, self, args, reply) })
+	},
 	AppendArgs:  gameBackAppendArgs,
 	ParseArgs:   gameBackParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -201,6 +207,49 @@ func gameCommands(ctx context.Context, self any, seat room2.Seat, method int32, 
 		return nil, gameInvokeBack(ctx, self, &parsed, nil)
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "game", method)
+}
+
+// GameOfSeatRef passes commands from a player's actor to that player's seat.
+type GameOfSeatRef struct {
+	player troupe.Caller
+}
+
+// GameOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "game".
+func GameOfSeat(player troupe.Caller) GameOfSeatRef { return GameOfSeatRef{player} }
+
+// Pick calls the command Game.Pick and waits for its reply.
+func (r GameOfSeatRef) Pick(ctx context.Context, move int32, colour int32) error {
+	_, err := room2.CallSeat(ctx, r.player, "game", 1, gamePickAppendArgs(nil, &gamePickArgs{Move: move, Colour: colour}), false)
+	return err
+}
+
+// SendPick sends the command Game.Pick without waiting. The room drops the command's error.
+func (r GameOfSeatRef) SendPick(move int32, colour int32) error {
+	encoded := gamePickAppendArgs(nil, &gamePickArgs{Move: move, Colour: colour})
+	err := gamePickParseArgs(encoded, new(gamePickArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Pick: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "game", 1, encoded, true)
+	return err
+}
+
+// Back calls the command Game.Back and waits for its reply.
+func (r GameOfSeatRef) Back(ctx context.Context) error {
+	_, err := room2.CallSeat(ctx, r.player, "game", 2, gameBackAppendArgs(nil, &gameBackArgs{}), false)
+	return err
+}
+
+// SendBack sends the command Game.Back without waiting. The room drops the command's error.
+func (r GameOfSeatRef) SendBack() error {
+	encoded := gameBackAppendArgs(nil, &gameBackArgs{})
+	err := gameBackParseArgs(encoded, new(gameBackArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Back: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "game", 2, encoded, true)
+	return err
 }
 
 // PlayerRef is a typed reference to one actor of kind "player".

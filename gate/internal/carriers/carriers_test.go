@@ -76,9 +76,13 @@ var carriers = []carrier{
 	}},
 	{name: "room ticket", text: hardvalues.ReplacedInJSON, send: play(ticketMode)},
 	{name: "room result", text: hardvalues.ReplacedInJSON, send: play(resultMode)},
+	{name: "room settlement", text: hardvalues.ReplacedInJSON, send: play(settlementMode)},
+	{name: "call of a seat", send: passToSeat(false)},
+	{name: "send to a seat", send: passToSeat(true)},
 	{name: "request of a Go client", send: requestOfGoClient},
 	{name: "reply to a Go client", text: hardvalues.Replaced, send: replyToGoClient},
 	{name: "view", text: hardvalues.Replaced, send: show, holds: fitsView},
+	{name: "event of a room", text: hardvalues.Replaced, send: emit, holds: fitsView},
 	{name: "request of an attached client", send: requestOfAttached, holds: isMessage},
 	{name: "reply to an attached client", text: hardvalues.Replaced, send: askAttached(idReply), holds: isMessage},
 	{name: "atomic reply to an attached client", text: hardvalues.Replaced, send: askAttached(idAtomicReply), holds: isMessage},
@@ -205,9 +209,25 @@ func publishAsOwner(w *world, v value) error {
 // play takes an aborted result for the error, because Rules.Result returns to no caller.
 func play(mode string) func(*world, value) error {
 	return func(w *world, _ value) error {
-		err := room.Open(w.t.Context(), w.Node(0), troupe.Name("table", fmt.Sprint("t", w.id)), mode, w.ref("player"))
+		err := room.Open(w.t.Context(), w.Node(0), troupe.Name("booth", fmt.Sprint("t", w.id)), mode, w.ref("player"))
 		settle()
 		w.locked(func() { err = errors.Join(err, w.outcome.Err) })
 		return err
+	}
+}
+
+// openBooth returns when the player knows its seat.
+func (w *world) openBooth() troupe.Ref {
+	booth := troupe.Name("booth", fmt.Sprint("t", w.id))
+	require.NoError(w.t, room.Open(w.t.Context(), w.Node(0), booth, commandMode, w.ref("player")))
+	time.Sleep(20 * time.Millisecond)
+	return booth
+}
+
+func passToSeat(oneWay bool) func(*world, value) error {
+	return func(w *world, _ value) error {
+		w.openBooth()
+		defer settle()
+		return GuestAt(w.Node(0), w.ref("player")).Pass(w.t.Context(), oneWay)
 	}
 }

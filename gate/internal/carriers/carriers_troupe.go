@@ -45,6 +45,32 @@ func (r BoothRef) With(ctx context.Context) BoothRef {
 	return BoothRef{r.Handle.With(ctx)}
 }
 
+// Take calls the handler Booth.Take and waits for its reply.
+//
+// Take receives a value from a player.
+func (r BoothRef) Take(ctx context.Context, a0 room2.Seat, v hardvalues.Value) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &boothTake, boothTakeArgs{A0: a0, V: v})
+	return err
+}
+
+// SendTake sends a one-way message to Booth.Take without waiting.
+func (r BoothRef) SendTake(a0 room2.Seat, v hardvalues.Value) error {
+	return troupe.Post(r.Handle, &boothTake, boothTakeArgs{A0: a0, V: v})
+}
+
+// Announce calls the handler Booth.Announce and waits for its reply.
+//
+// Announce emits an event.
+func (r BoothRef) Announce(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &boothAnnounce, wire.Empty{})
+	return err
+}
+
+// SendAnnounce sends a one-way message to Booth.Announce without waiting.
+func (r BoothRef) SendAnnounce() error {
+	return troupe.Post(r.Handle, &boothAnnounce, wire.Empty{})
+}
+
 // RoomCommand calls the handler Booth.RoomCommand and waits for its reply.
 //
 // RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
@@ -63,6 +89,8 @@ func (r BoothRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r BoothRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &boothAbortRoom)
 }
@@ -87,6 +115,8 @@ func (r BoothRef) SendRoomMessage(data []byte) error {
 // boothHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type boothHandlers interface {
+	Take(ctx context.Context, a0 room2.Seat, v hardvalues.Value) error
+	Announce(ctx context.Context) error
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
@@ -96,10 +126,54 @@ type boothHandlers interface {
 var _ boothHandlers = (*Booth)(nil)
 
 // boothMethods lists the handlers in order of their numbers.
-var boothMethods = []troupe.AnyMethod{&boothRoomCommand, &boothAbortRoom, &boothRoomMessage}
+var boothMethods = []troupe.AnyMethod{&boothRoomCommand, &boothAbortRoom, &boothRoomMessage, &boothTake, &boothAnnounce}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Booth) TroupeMethods() []troupe.AnyMethod { return boothMethods }
+
+type boothTakeArgs struct {
+	A0 room2.Seat       `troupe:"1"`
+	V  hardvalues.Value `troupe:"2"`
+}
+
+var boothTake = troupe.Method[boothTakeArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Take",
+		Number:   4,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"a0", "v"},
+	},
+	Invoke: func(ctx context.Context, self any, args *boothTakeArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 4, func() error { return boothInvokeTake(ctx, self, args, reply) })
+	},
+	AppendArgs:  boothTakeAppendArgs,
+	ParseArgs:   boothTakeParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func boothInvokeTake(ctx context.Context, self any, args *boothTakeArgs, _ *wire.Empty) (err error) {
+	err = self.(boothHandlers).Take(ctx, args.A0, args.V)
+	return err
+}
+
+var boothAnnounce = troupe.Method[wire.Empty, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Announce",
+		Number: 5,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      boothInvokeAnnounce,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func boothInvokeAnnounce(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	err = self.(boothHandlers).Announce(ctx)
+	return err
+}
 
 var boothRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) troupe.AnyMethod {
 	return roomwire.NewRoomRoomCommand(number, boothCommands)
@@ -110,8 +184,43 @@ var boothAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbor
 var boothRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
 
 // boothCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
-func boothCommands(_ context.Context, _ any, _ room2.Seat, method int32, _ []byte) ([]byte, error) {
+func boothCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
+	switch method {
+	case 4:
+		var parsed boothTakeArgs
+		if err := boothTakeParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Take: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.A0 = seat
+		return nil, boothInvokeTake(ctx, self, &parsed, nil)
+	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "booth", method)
+}
+
+// BoothOfSeatRef passes commands from a player's actor to that player's seat.
+type BoothOfSeatRef struct {
+	player troupe.Caller
+}
+
+// BoothOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "booth".
+func BoothOfSeat(player troupe.Caller) BoothOfSeatRef { return BoothOfSeatRef{player} }
+
+// Take calls the command Booth.Take and waits for its reply.
+func (r BoothOfSeatRef) Take(ctx context.Context, v hardvalues.Value) error {
+	_, err := room2.CallSeat(ctx, r.player, "booth", 4, boothTakeAppendArgs(nil, &boothTakeArgs{V: v}), false)
+	return err
+}
+
+// SendTake sends the command Booth.Take without waiting. The room drops the command's error.
+func (r BoothOfSeatRef) SendTake(v hardvalues.Value) error {
+	encoded := boothTakeAppendArgs(nil, &boothTakeArgs{V: v})
+	err := boothTakeParseArgs(encoded, new(boothTakeArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Take: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "booth", 4, encoded, true)
+	return err
 }
 
 // GuestRef is a typed reference to one actor of kind "guest".
@@ -137,6 +246,19 @@ func GuestNamed(from troupe.Caller, name string) GuestRef {
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r GuestRef) With(ctx context.Context) GuestRef {
 	return GuestRef{r.Handle.With(ctx)}
+}
+
+// Pass calls the handler Guest.Pass and waits for its reply.
+//
+// Pass passes the value of the Probe to the player's seat.
+func (r GuestRef) Pass(ctx context.Context, oneWay bool) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &guestPass, guestPassArgs{OneWay: oneWay})
+	return err
+}
+
+// SendPass sends a one-way message to Guest.Pass without waiting.
+func (r GuestRef) SendPass(oneWay bool) error {
+	return troupe.Post(r.Handle, &guestPass, guestPassArgs{OneWay: oneWay})
 }
 
 // RoomCall calls the handler Guest.RoomCall and waits for its reply.
@@ -301,6 +423,7 @@ func (r GuestRef) SendAbortRoom() error {
 // guestHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type guestHandlers interface {
+	Pass(ctx context.Context, oneWay bool) error
 	RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error)
 	RoomSend(ctx context.Context, kind string, method int32, args []byte) error
 	Session(ctx context.Context, e gate.SessionEvent) error
@@ -319,10 +442,33 @@ type guestHandlers interface {
 var _ guestHandlers = (*Guest)(nil)
 
 // guestMethods lists the handlers in order of their numbers.
-var guestMethods = []troupe.AnyMethod{&guestSession, &guestLeave, &guestErase, &guestRoomMessage, &guestCreateParty, &guestJoinParty, &guestLeaveParty, &guestRemoveFromParty, &guestMatchmaking, &guestAbortRoom, &guestRoomCall, &guestRoomSend}
+var guestMethods = []troupe.AnyMethod{&guestSession, &guestLeave, &guestErase, &guestRoomMessage, &guestCreateParty, &guestJoinParty, &guestLeaveParty, &guestRemoveFromParty, &guestMatchmaking, &guestAbortRoom, &guestPass, &guestRoomCall, &guestRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Guest) TroupeMethods() []troupe.AnyMethod { return guestMethods }
+
+type guestPassArgs struct {
+	OneWay bool `troupe:"1"`
+}
+
+var guestPass = troupe.Method[guestPassArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Pass",
+		Number:   11,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"oneWay"},
+	},
+	Invoke:      guestInvokePass,
+	AppendArgs:  guestPassAppendArgs,
+	ParseArgs:   guestPassParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func guestInvokePass(ctx context.Context, self any, args *guestPassArgs, _ *wire.Empty) (err error) {
+	err = self.(guestHandlers).Pass(ctx, args.OneWay)
+	return err
+}
 
 var guestRoomCall = troupe.InheritedMethod{Number: 16382, New: roomwire.NewPlayerRoomCall}
 
@@ -716,6 +862,78 @@ func holderInvokeGiveLater(ctx context.Context, self any, _ *wire.Empty, reply *
 	return err
 }
 
+func boothTakeAppendArgs(b []byte, m *boothTakeArgs) []byte {
+	if m.A0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.A0))
+	}
+	{
+		start := len(b) + 1
+		b = append(b, 0x12, 0)
+		b = troupeAppendhardvaluesValue(b, &m.V, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func boothTakeParseArgs(b []byte, m *boothTakeArgs) error {
+	*m = boothTakeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // A0
+			m.A0 = room2.Seat(v)
+			if uint64(m.A0) != v {
+				i = wire.BadRange
+			}
+		case 0x12: // V
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsehardvaluesValue(content, &m.V, 2); err != nil {
+					return wire.InField("boothTakeArgs.V", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("boothTakeArgs 1:A0 2:V", tag, i)
+		}
+	}
+	return nil
+}
+
+func guestPassAppendArgs(b []byte, m *guestPassArgs) []byte {
+	if m.OneWay {
+		b = append(b, 0x8, 1)
+	}
+	return b
+}
+
+func guestPassParseArgs(b []byte, m *guestPassArgs) error {
+	*m = guestPassArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // OneWay
+			m.OneWay = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("guestPassArgs 1:OneWay", tag, i)
+		}
+	}
+	return nil
+}
+
 func holderSessionAppendArgs(b []byte, m *holderSessionArgs) []byte {
 	{
 		start := len(b) + 1
@@ -1079,6 +1297,12 @@ func (*BoothData) LiveView() int32 { return 3 }
 
 // LiveView returns the number that identifies the view to clients.
 func (*GuestData) LiveView() int32 { return 2 }
+
+// LiveView returns the number that identifies the view to clients.
+func (*Seen) LiveView() int32 { return 4 }
+
+// LiveEvent marks the type as a room.Event.
+func (*Seen) LiveEvent() {}
 
 // LiveView returns the number that identifies the view to clients.
 func (*Shown) LiveView() int32 { return 1 }

@@ -90,6 +90,21 @@ func show(w *world, v value) (err error) {
 	return w.received(value{Text: got.Text, List: got.List, Map: got.Map, Float: got.Float, Int: got.Int, Uint: got.Uint, Time: got.Time}, nil)
 }
 
+func emit(w *world, _ value) error {
+	events := live.Events[bots.SeenEvent]{OnEvent: func(e bots.SeenEvent) {
+		got := e.Flat
+		w.arrive(value{Text: got.Text, List: got.List, Map: got.Map, Float: got.Float, Int: got.Int, Uint: got.Uint, Time: got.Time})
+	}}
+	session := w.Dial(w.ref("player"), client.Config{OnPush: func(p client.Push) {
+		if _, err := events.Take(p.Event, p.Data); err != nil {
+			w.deadLetter(err.Error())
+		}
+	}})
+	defer session.Close()
+	defer settle()
+	return BoothAt(w.Node(0), w.openBooth()).Announce(w.t.Context())
+}
+
 func isMessage(v value) bool { return v.Message != nil }
 
 // A frame of an attached client has its size, one of these IDs, and a body.

@@ -24,7 +24,7 @@ type Guest struct {
 }
 
 // The modes of a table say which value it carries.
-const ticketMode, resultMode = "ticket", "result"
+const ticketMode, resultMode, settlementMode, commandMode = "ticket", "result", "settlement", "command"
 
 // OnActivate starts the player.
 func (p *Guest) OnActivate(ctx context.Context) error {
@@ -38,6 +38,8 @@ func (p *Guest) OnActivate(ctx context.Context) error {
 		},
 		Result: func(_ context.Context, r room.Result[hardvalues.Value]) error {
 			switch {
+			case r.Interim:
+				probe.arrive(r.Value)
 			case r.Mode != resultMode:
 			case r.Aborted:
 				probe.locked(func() { probe.outcome.Err = errors.New("the result is aborted") })
@@ -49,6 +51,14 @@ func (p *Guest) OnActivate(ctx context.Context) error {
 	})
 }
 
+// Pass passes the value of the Probe to the player's seat.
+func (p *Guest) Pass(ctx context.Context, oneWay bool) error {
+	if oneWay {
+		return BoothOfSeat(p).SendTake(probeOf(p).current())
+	}
+	return BoothOfSeat(p).Take(ctx, probeOf(p).current())
+}
+
 // BoothData is the document of a Booth.
 //
 //troupe:live 3
@@ -56,7 +66,14 @@ type BoothData struct {
 	Room room.Info `live:"all"`
 }
 
-// A Booth is a room that ends at once.
+// Seen is the event of a Booth.
+//
+//troupe:live 4 event
+type Seen struct {
+	Flat Flat `live:"all"`
+}
+
+// A Booth is a room that ends soon.
 type Booth struct {
 	room.Room[BoothData, hardvalues.Value, hardvalues.Value]
 }
@@ -69,9 +86,27 @@ func (t *Booth) OnActivate(ctx context.Context) error {
 				probeOf(t).arrive(o.Players[0].Ticket)
 			}
 			t.SetTimeout(100 * time.Millisecond)
+			if o.Mode == settlementMode {
+				return t.Settle(0, probeOf(t).current())
+			}
 			return nil
 		},
 		Timeout: t.End,
 		Result:  func(room.Seat) hardvalues.Value { return probeOf(t).current() },
 	})
+}
+
+// Take receives a value from a player.
+//
+//troupe:client
+func (t *Booth) Take(_ context.Context, _ room.Seat, v hardvalues.Value) error {
+	probeOf(t).arrive(v)
+	return nil
+}
+
+// Announce emits an event.
+func (t *Booth) Announce(context.Context) error {
+	v := probeOf(t).current()
+	t.Emit(&Seen{Flat{v.Text, v.List, v.Map, v.Float, v.Int, v.Uint, v.Time}})
+	return nil
 }

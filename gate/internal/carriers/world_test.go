@@ -59,11 +59,11 @@ func (w *world) assemble(int) server.Config {
 	return server.Config{
 		Kinds: []troupe.Kind{
 			troupe.Virtual[Holder]("near", near), troupe.Virtual[Holder]("far", far), troupe.Virtual[reflected]("reflected", far),
-			troupe.Virtual[attached]("attached", far), troupe.Virtual[Guest]("player", near), troupe.Virtual[Booth]("table", far),
+			troupe.Virtual[attached]("attached", far), troupe.Virtual[Guest]("player", near), troupe.Virtual[Booth]("booth", far),
 			troupe.Virtual[seeker]("seeker", near),
 		},
 		Documents: []*orm.Type{
-			orm.Document[Data]("holder"), orm.Document[GuestData]("player"), orm.Document[BoothData]("table"), orm.Document[seekerData]("seeker"),
+			orm.Document[Data]("holder"), orm.Document[GuestData]("player"), orm.Document[BoothData]("booth"), orm.Document[seekerData]("seeker"),
 		},
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{Authenticate: noLogin}), room.Part(room.Config{}),

@@ -161,9 +161,10 @@ type playerSessionArgs struct {
 func NewPlayerLeave(number int32) troupe.AnyMethod {
 	return &troupe.Method[wire.Empty, wire.Empty]{
 		MethodInfo: troupe.MethodInfo{
-			Name:   "Leave",
-			Number: number,
-			Access: troupe.AccessClient,
+			Name:    "Leave",
+			Number:  number,
+			Access:  troupe.AccessClient,
+			Support: true,
 		},
 		Invoke: func(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 			err = self.(interface {

@@ -71,6 +71,8 @@ func (r ArenaRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r ArenaRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &arenaAbortRoom)
 }
@@ -123,7 +125,9 @@ var arenaSteer = troupe.Method[arenaSteerArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "x", "y"},
 	},
-	Invoke:      arenaInvokeSteer,
+	Invoke: func(ctx context.Context, self any, args *arenaSteerArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 1, func() error { return arenaInvokeSteer(ctx, self, args, reply) })
+	},
 	AppendArgs:  arenaSteerAppendArgs,
 	ParseArgs:   arenaSteerParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -155,6 +159,32 @@ func arenaCommands(ctx context.Context, self any, seat room2.Seat, method int32,
 		return nil, arenaInvokeSteer(ctx, self, &parsed, nil)
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "arena", method)
+}
+
+// ArenaOfSeatRef passes commands from a player's actor to that player's seat.
+type ArenaOfSeatRef struct {
+	player troupe.Caller
+}
+
+// ArenaOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "arena".
+func ArenaOfSeat(player troupe.Caller) ArenaOfSeatRef { return ArenaOfSeatRef{player} }
+
+// Steer calls the command Arena.Steer and waits for its reply.
+func (r ArenaOfSeatRef) Steer(ctx context.Context, x float32, y float32) error {
+	_, err := room2.CallSeat(ctx, r.player, "arena", 1, arenaSteerAppendArgs(nil, &arenaSteerArgs{X: x, Y: y}), false)
+	return err
+}
+
+// SendSteer sends the command Arena.Steer without waiting. The room drops the command's error.
+func (r ArenaOfSeatRef) SendSteer(x float32, y float32) error {
+	encoded := arenaSteerAppendArgs(nil, &arenaSteerArgs{X: x, Y: y})
+	err := arenaSteerParseArgs(encoded, new(arenaSteerArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Steer: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "arena", 1, encoded, true)
+	return err
 }
 
 // PlayerRef is a typed reference to one actor of kind "player".
@@ -486,6 +516,8 @@ func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r TableRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &tableAbortRoom)
 }
@@ -536,7 +568,9 @@ var tableMove = troupe.Method[tableMoveArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0"},
 	},
-	Invoke:      tableInvokeMove,
+	Invoke: func(ctx context.Context, self any, args *tableMoveArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 1, func() error { return tableInvokeMove(ctx, self, args, reply) })
+	},
 	AppendArgs:  tableMoveAppendArgs,
 	ParseArgs:   tableMoveParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -568,6 +602,32 @@ func tableCommands(ctx context.Context, self any, seat room2.Seat, method int32,
 		return nil, tableInvokeMove(ctx, self, &parsed, nil)
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "table", method)
+}
+
+// TableOfSeatRef passes commands from a player's actor to that player's seat.
+type TableOfSeatRef struct {
+	player troupe.Caller
+}
+
+// TableOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "table".
+func TableOfSeat(player troupe.Caller) TableOfSeatRef { return TableOfSeatRef{player} }
+
+// Move calls the command Table.Move and waits for its reply.
+func (r TableOfSeatRef) Move(ctx context.Context) error {
+	_, err := room2.CallSeat(ctx, r.player, "table", 1, tableMoveAppendArgs(nil, &tableMoveArgs{}), false)
+	return err
+}
+
+// SendMove sends the command Table.Move without waiting. The room drops the command's error.
+func (r TableOfSeatRef) SendMove() error {
+	encoded := tableMoveAppendArgs(nil, &tableMoveArgs{})
+	err := tableMoveParseArgs(encoded, new(tableMoveArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Move: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "table", 1, encoded, true)
+	return err
 }
 
 func arenaSteerAppendArgs(b []byte, m *arenaSteerArgs) []byte {

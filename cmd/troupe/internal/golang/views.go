@@ -42,7 +42,9 @@ type methodView struct {
 	ArgNames             string // "item", "count"
 	Secrets              string // those of them that are secret
 	AccessName           string // "AccessClient"
-	Dispatches           bool   // it is the handler of a room that receives all commands
+	// WithoutSeat is the view of a command with the Params and the Literal after its seat. It is nil for other handlers.
+	WithoutSeat *methodView
+	Dispatches  bool // it is the handler of a room that receives all commands
 }
 
 // newKindView returns the view of k. A client has no durable methods, so isClient omits their import.
@@ -83,6 +85,9 @@ func newMethodView(e *emitter, k *kindView, m *model.Method) *methodView {
 	taken := map[string]bool{"r": true, "ctx": true, "reply": true, "err": true, k.Ctx: true, k.Troupe: true, k.Time: true}
 	if len(m.Reply.Fields) == 0 && m.Shared == nil {
 		taken[e.im.use(wirePath, "wire")] = true // a Go client names the codec of wire.Empty beside the parameters
+	}
+	if m.Command && !e.isClient {
+		taken["encoded"], taken[k.RoomPackage()], taken[e.im.use("fmt", "fmt")] = true, true, true
 	}
 	for _, other := range k.Kind.Methods {
 		taken[k.Lower+other.Name], taken[k.Lower+other.Name+"Args"] = true, true
@@ -128,6 +133,10 @@ func newMethodView(e *emitter, k *kindView, m *model.Method) *methodView {
 	}
 	v.Comment = comment(fmt.Sprintf("%s calls the handler %s.%s and waits for its reply.", m.Name, k.Type, m.Name), m.Doc)
 	v.SendComment = comment(fmt.Sprintf("Send%s sends a one-way message to %s.%s without waiting.", m.Name, k.Type, m.Name), "")
+	if m.Command && !e.isClient {
+		v.WithoutSeat = new(*v)
+		v.WithoutSeat.Params, v.WithoutSeat.Literal = strings.Join(params[1:], ", "), strings.Join(literal[1:], ", ")
+	}
 	return v
 }
 

@@ -72,7 +72,7 @@ func kindNames(k *model.Kind) []string {
 	lower := model.Lower(k.Type)
 	names := []string{k.Type + "Ref", k.Type + "At", lower + "Methods", lower + "Handlers"}
 	if k.Room {
-		names = append(names, lower+"Commands")
+		names = append(names, lower+"Commands", k.Type+"OfSeat", k.Type+"OfSeatRef")
 	}
 	switch k.Form {
 	case model.Virtual:

@@ -281,6 +281,7 @@ type PlayerDataState struct {
 		} `troupe:"7" live:"all"`
 		Code   string `troupe:"8" live:"all"`
 		Paused bool   `troupe:"9" live:"all"`
+		Owed   int64  `troupe:"10" live:"all"`
 	} `troupe:"1" live:"all"`
 	Name   string `troupe:"2" live:"all"`
 	Points int64  `troupe:"3" live:"all"`

@@ -14,6 +14,32 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 )
 
+// BoothClient sends commands to the player's current room, which must be of kind "booth".
+// Its methods return the errors of client.Client.Call.
+type BoothClient struct {
+	session *client.Client
+}
+
+// NewBoothClient returns a client for the player's current room.
+func NewBoothClient(session *client.Client) BoothClient { return BoothClient{session: session} }
+
+// Take calls the handler Booth.Take and waits for its reply.
+//
+// Take receives a value from a player.
+func (r BoothClient) Take(ctx context.Context, v Value) error {
+	_, err := troupeCallCommand(ctx, r.session, "booth", 4, boothTakeAppendArgs(nil, &boothTakeArgs{V: v}), wire.ParseEmpty)
+	return err
+}
+
+// SendTake sends a one-way message to Booth.Take without waiting.
+func (r BoothClient) SendTake(v Value) error {
+	return troupeSendCommand(r.session, "booth", 4, boothTakeAppendArgs(nil, &boothTakeArgs{V: v}))
+}
+
+type boothTakeArgs struct {
+	V Value `troupe:"2"`
+}
+
 // GuestClient calls actors of kind "guest". Its methods return the
 // errors of client.Client.Call.
 type GuestClient struct {
@@ -221,11 +247,28 @@ type GuestDataState struct {
 		} `troupe:"7" live:"all"`
 		Code   string `troupe:"8" live:"all"`
 		Paused bool   `troupe:"9" live:"all"`
+		Owed   int64  `troupe:"10" live:"all"`
 	} `troupe:"1" live:"all"`
 }
 
 // LiveView returns the number that identifies the view.
 func (*GuestDataState) LiveView() int32 { return 2 }
+
+// SeenEvent is what clients see of Seen. Receive it with a live.Events[SeenEvent].
+type SeenEvent struct {
+	Flat struct {
+		Text  string            `troupe:"1" live:"all"`
+		List  []string          `troupe:"2" live:"all"`
+		Map   map[string]string `troupe:"3" live:"all"`
+		Float float64           `troupe:"4" live:"all"`
+		Int   int64             `troupe:"5" live:"all"`
+		Uint  uint64            `troupe:"6" live:"all"`
+		Time  time.Time         `troupe:"7" live:"all"`
+	} `troupe:"1" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*SeenEvent) LiveView() int32 { return 4 }
 
 // ShownState is what clients see of Shown. Receive it with a live.Mirror[ShownState].
 type ShownState struct {
@@ -264,6 +307,16 @@ const (
 	Present = 1
 	Gone    = 2
 )
+
+func boothTakeAppendArgs(b []byte, m *boothTakeArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0x12, 0)
+		b = troupeAppendValue(b, &m.V, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
 
 func guestCreatePartyParseReply(b []byte, m *guestCreatePartyReply) error {
 	*m = guestCreatePartyReply{}
@@ -331,6 +384,64 @@ func holderGiveParseReply(b []byte, m *holderGiveReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("holderGiveReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+// troupeCallCommand calls a command through the player's own actor.
+func troupeCallCommand[R any](ctx context.Context, session *client.Client, kind string, method int32, args []byte, parseReply func([]byte, *R) error) (reply R, err error) {
+	wrapped, err := client.Invoke(ctx, session, client.Route{}, 16382, troupeCommandAppendArgs, troupeCommandParseReply, troupeCommandArgs{kind, method, args})
+	if err == nil {
+		err = parseReply(wrapped.Reply, &reply)
+	}
+	return reply, err
+}
+
+// troupeSendCommand sends a one-way command through the player's own actor.
+func troupeSendCommand(session *client.Client, kind string, method int32, args []byte) error {
+	return session.SendRoute(client.Route{}, 16383, troupeCommandAppendArgs(nil, &troupeCommandArgs{kind, method, args}))
+}
+
+type troupeCommandArgs struct {
+	Kind   string `troupe:"1"`
+	Method int32  `troupe:"2"`
+	Args   []byte `troupe:"3"`
+}
+
+type troupeCommandReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+func troupeCommandAppendArgs(b []byte, m *troupeCommandArgs) []byte {
+	if m.Kind != "" {
+		b = wire.PutString(b, 0xa, m.Kind)
+	}
+	if m.Method != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Method))
+	}
+	if len(m.Args) > 0 {
+		b = wire.PutBytes(b, 0x1a, m.Args)
+	}
+	return b
+}
+
+func troupeCommandParseReply(b []byte, m *troupeCommandReply) error {
+	*m = troupeCommandReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("troupeCommandReply 1:Reply", tag, i)
 		}
 	}
 	return nil

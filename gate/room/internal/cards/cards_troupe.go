@@ -59,6 +59,8 @@ func (r CasinoRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r CasinoRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &casinoAbortRoom)
 }
@@ -104,6 +106,19 @@ func (r CasinoRef) Bet(ctx context.Context, seat room2.Seat, amount int64) error
 // SendBet sends a one-way message to Casino.Bet without waiting.
 func (r CasinoRef) SendBet(seat room2.Seat, amount int64) error {
 	return troupe.Post(r.Handle, &casinoBet, casinoBetArgs{Seat: seat, Amount: amount})
+}
+
+// Move calls the handler Casino.Move and waits for its reply.
+//
+// Move runs Build.Move, and returns the caller's seat.
+func (r CasinoRef) Move(ctx context.Context, seat room2.Seat, n int64) (room2.Seat, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &casinoMove, casinoMoveArgs{Seat: seat, N: n})
+	return reply.R0, err
+}
+
+// SendMove sends a one-way message to Casino.Move without waiting.
+func (r CasinoRef) SendMove(seat room2.Seat, n int64) error {
+	return troupe.Post(r.Handle, &casinoMove, casinoMoveArgs{Seat: seat, N: n})
 }
 
 // AddChips calls the handler Casino.AddChips and waits for its reply.
@@ -195,6 +210,7 @@ type casinoHandlers interface {
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
 	Run(ctx context.Context) error
 	Bet(ctx context.Context, seat room2.Seat, amount int64) error
+	Move(ctx context.Context, seat room2.Seat, n int64) (room2.Seat, error)
 	AddChips(ctx context.Context, seat room2.Seat, gold int64) error
 	AddCount(ctx context.Context, gold int64, seat room2.Seat) error
 	Cheer(ctx context.Context) error
@@ -204,7 +220,7 @@ type casinoHandlers interface {
 var _ casinoHandlers = (*Casino)(nil)
 
 // casinoMethods lists the handlers in order of their numbers.
-var casinoMethods = []troupe.AnyMethod{&casinoRoomCommand, &casinoAbortRoom, &casinoRoomMessage, &casinoRun, &casinoBet, &casinoAddChips, &casinoAddCount, &casinoCheer}
+var casinoMethods = []troupe.AnyMethod{&casinoRoomCommand, &casinoAbortRoom, &casinoRoomMessage, &casinoRun, &casinoBet, &casinoAddChips, &casinoAddCount, &casinoCheer, &casinoMove}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Casino) TroupeMethods() []troupe.AnyMethod { return casinoMethods }
@@ -247,7 +263,9 @@ var casinoBet = troupe.Method[casinoBetArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "amount"},
 	},
-	Invoke:      casinoInvokeBet,
+	Invoke: func(ctx context.Context, self any, args *casinoBetArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 5, func() error { return casinoInvokeBet(ctx, self, args, reply) })
+	},
 	AppendArgs:  casinoBetAppendArgs,
 	ParseArgs:   casinoBetParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -256,6 +274,36 @@ var casinoBet = troupe.Method[casinoBetArgs, wire.Empty]{
 
 func casinoInvokeBet(ctx context.Context, self any, args *casinoBetArgs, _ *wire.Empty) (err error) {
 	err = self.(casinoHandlers).Bet(ctx, args.Seat, args.Amount)
+	return err
+}
+
+type casinoMoveArgs struct {
+	Seat room2.Seat `troupe:"1"`
+	N    int64      `troupe:"2"`
+}
+
+type casinoMoveReply struct {
+	R0 room2.Seat `troupe:"1"`
+}
+
+var casinoMove = troupe.Method[casinoMoveArgs, casinoMoveReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Move",
+		Number:   9,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"seat", "n"},
+	},
+	Invoke: func(ctx context.Context, self any, args *casinoMoveArgs, reply *casinoMoveReply) error {
+		return room2.RunCommand(self, args.Seat, 9, func() error { return casinoInvokeMove(ctx, self, args, reply) })
+	},
+	AppendArgs:  casinoMoveAppendArgs,
+	ParseArgs:   casinoMoveParseArgs,
+	AppendReply: casinoMoveAppendReply,
+	ParseReply:  casinoMoveParseReply,
+}
+
+func casinoInvokeMove(ctx context.Context, self any, args *casinoMoveArgs, reply *casinoMoveReply) (err error) {
+	reply.R0, err = self.(casinoHandlers).Move(ctx, args.Seat, args.N)
 	return err
 }
 
@@ -338,8 +386,66 @@ func casinoCommands(ctx context.Context, self any, seat room2.Seat, method int32
 		}
 		parsed.Seat = seat
 		return nil, casinoInvokeBet(ctx, self, &parsed, nil)
+	case 9:
+		var parsed casinoMoveArgs
+		if err := casinoMoveParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Move: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.Seat = seat
+		var reply casinoMoveReply
+		if err := casinoInvokeMove(ctx, self, &parsed, &reply); err != nil {
+			return nil, err
+		}
+		return casinoMoveAppendReply(nil, &reply), nil
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "casino", method)
+}
+
+// CasinoOfSeatRef passes commands from a player's actor to that player's seat.
+type CasinoOfSeatRef struct {
+	player troupe.Caller
+}
+
+// CasinoOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "casino".
+func CasinoOfSeat(player troupe.Caller) CasinoOfSeatRef { return CasinoOfSeatRef{player} }
+
+// Bet calls the command Casino.Bet and waits for its reply.
+func (r CasinoOfSeatRef) Bet(ctx context.Context, amount int64) error {
+	_, err := room2.CallSeat(ctx, r.player, "casino", 5, casinoBetAppendArgs(nil, &casinoBetArgs{Amount: amount}), false)
+	return err
+}
+
+// SendBet sends the command Casino.Bet without waiting. The room drops the command's error.
+func (r CasinoOfSeatRef) SendBet(amount int64) error {
+	encoded := casinoBetAppendArgs(nil, &casinoBetArgs{Amount: amount})
+	err := casinoBetParseArgs(encoded, new(casinoBetArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Bet: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "casino", 5, encoded, true)
+	return err
+}
+
+// Move calls the command Casino.Move and waits for its reply.
+func (r CasinoOfSeatRef) Move(ctx context.Context, n int64) (room2.Seat, error) {
+	var reply casinoMoveReply
+	encoded, err := room2.CallSeat(ctx, r.player, "casino", 9, casinoMoveAppendArgs(nil, &casinoMoveArgs{N: n}), false)
+	if err == nil {
+		err = casinoMoveParseReply(encoded, &reply)
+	}
+	return reply.R0, err
+}
+
+// SendMove sends the command Casino.Move without waiting. The room drops the command's error.
+func (r CasinoOfSeatRef) SendMove(n int64) error {
+	encoded := casinoMoveAppendArgs(nil, &casinoMoveArgs{N: n})
+	err := casinoMoveParseArgs(encoded, new(casinoMoveArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Move: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "casino", 9, encoded, true)
+	return err
 }
 
 // PlayerRef is a typed reference to one actor of kind "player".
@@ -1099,6 +1205,8 @@ func (r QuizRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r QuizRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &quizAbortRoom)
 }
@@ -1193,7 +1301,9 @@ var quizSetReady = troupe.Method[quizSetReadyArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "ready"},
 	},
-	Invoke:      quizInvokeSetReady,
+	Invoke: func(ctx context.Context, self any, args *quizSetReadyArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 4, func() error { return quizInvokeSetReady(ctx, self, args, reply) })
+	},
 	AppendArgs:  quizSetReadyAppendArgs,
 	ParseArgs:   quizSetReadyParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -1216,7 +1326,9 @@ var quizBegin = troupe.Method[quizBeginArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat"},
 	},
-	Invoke:      quizInvokeBegin,
+	Invoke: func(ctx context.Context, self any, args *quizBeginArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 5, func() error { return quizInvokeBegin(ctx, self, args, reply) })
+	},
 	AppendArgs:  quizBeginAppendArgs,
 	ParseArgs:   quizBeginParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -1241,7 +1353,9 @@ var quizKick = troupe.Method[quizKickArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "other", "joins"},
 	},
-	Invoke:      quizInvokeKick,
+	Invoke: func(ctx context.Context, self any, args *quizKickArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 6, func() error { return quizInvokeKick(ctx, self, args, reply) })
+	},
 	AppendArgs:  quizKickAppendArgs,
 	ParseArgs:   quizKickParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -1279,6 +1393,66 @@ func quizCommands(ctx context.Context, self any, seat room2.Seat, method int32, 
 		return nil, quizInvokeKick(ctx, self, &parsed, nil)
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "quiz", method)
+}
+
+// QuizOfSeatRef passes commands from a player's actor to that player's seat.
+type QuizOfSeatRef struct {
+	player troupe.Caller
+}
+
+// QuizOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "quiz".
+func QuizOfSeat(player troupe.Caller) QuizOfSeatRef { return QuizOfSeatRef{player} }
+
+// SetReady calls the command Quiz.SetReady and waits for its reply.
+func (r QuizOfSeatRef) SetReady(ctx context.Context, ready bool) error {
+	_, err := room2.CallSeat(ctx, r.player, "quiz", 4, quizSetReadyAppendArgs(nil, &quizSetReadyArgs{Ready: ready}), false)
+	return err
+}
+
+// SendSetReady sends the command Quiz.SetReady without waiting. The room drops the command's error.
+func (r QuizOfSeatRef) SendSetReady(ready bool) error {
+	encoded := quizSetReadyAppendArgs(nil, &quizSetReadyArgs{Ready: ready})
+	err := quizSetReadyParseArgs(encoded, new(quizSetReadyArgs))
+	if err != nil {
+		return fmt.Errorf("%w: SetReady: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "quiz", 4, encoded, true)
+	return err
+}
+
+// Begin calls the command Quiz.Begin and waits for its reply.
+func (r QuizOfSeatRef) Begin(ctx context.Context) error {
+	_, err := room2.CallSeat(ctx, r.player, "quiz", 5, quizBeginAppendArgs(nil, &quizBeginArgs{}), false)
+	return err
+}
+
+// SendBegin sends the command Quiz.Begin without waiting. The room drops the command's error.
+func (r QuizOfSeatRef) SendBegin() error {
+	encoded := quizBeginAppendArgs(nil, &quizBeginArgs{})
+	err := quizBeginParseArgs(encoded, new(quizBeginArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Begin: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "quiz", 5, encoded, true)
+	return err
+}
+
+// Kick calls the command Quiz.Kick and waits for its reply.
+func (r QuizOfSeatRef) Kick(ctx context.Context, other room2.Seat, joins int32) error {
+	_, err := room2.CallSeat(ctx, r.player, "quiz", 6, quizKickAppendArgs(nil, &quizKickArgs{Other: other, Joins: joins}), false)
+	return err
+}
+
+// SendKick sends the command Quiz.Kick without waiting. The room drops the command's error.
+func (r QuizOfSeatRef) SendKick(other room2.Seat, joins int32) error {
+	encoded := quizKickAppendArgs(nil, &quizKickArgs{Other: other, Joins: joins})
+	err := quizKickParseArgs(encoded, new(quizKickArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Kick: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "quiz", 6, encoded, true)
+	return err
 }
 
 // RaceRef is a typed reference to one actor of kind "race".
@@ -1324,6 +1498,8 @@ func (r RaceRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r RaceRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &raceAbortRoom)
 }
@@ -1452,7 +1628,9 @@ var raceDrive = troupe.Method[raceDriveArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "speed"},
 	},
-	Invoke:      raceInvokeDrive,
+	Invoke: func(ctx context.Context, self any, args *raceDriveArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 4, func() error { return raceInvokeDrive(ctx, self, args, reply) })
+	},
 	AppendArgs:  raceDriveAppendArgs,
 	ParseArgs:   raceDriveParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -1476,7 +1654,9 @@ var raceBump = troupe.Method[raceBumpArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0", "other"},
 	},
-	Invoke:      raceInvokeBump,
+	Invoke: func(ctx context.Context, self any, args *raceBumpArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 5, func() error { return raceInvokeBump(ctx, self, args, reply) })
+	},
 	AppendArgs:  raceBumpAppendArgs,
 	ParseArgs:   raceBumpParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -1499,7 +1679,9 @@ var raceQuit = troupe.Method[raceQuitArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0"},
 	},
-	Invoke:      raceInvokeQuit,
+	Invoke: func(ctx context.Context, self any, args *raceQuitArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 6, func() error { return raceInvokeQuit(ctx, self, args, reply) })
+	},
 	AppendArgs:  raceQuitAppendArgs,
 	ParseArgs:   raceQuitParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -1522,7 +1704,9 @@ var raceFail = troupe.Method[raceFailArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat"},
 	},
-	Invoke:      raceInvokeFail,
+	Invoke: func(ctx context.Context, self any, args *raceFailArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 7, func() error { return raceInvokeFail(ctx, self, args, reply) })
+	},
 	AppendArgs:  raceFailAppendArgs,
 	ParseArgs:   raceFailParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -1548,7 +1732,9 @@ var raceLoad = troupe.Method[raceLoadArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0", "bytes"},
 	},
-	Invoke:      raceInvokeLoad,
+	Invoke: func(ctx context.Context, self any, args *raceLoadArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 8, func() error { return raceInvokeLoad(ctx, self, args, reply) })
+	},
 	AppendArgs:  raceLoadAppendArgs,
 	ParseArgs:   raceLoadParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -1602,6 +1788,100 @@ func raceCommands(ctx context.Context, self any, seat room2.Seat, method int32, 
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "race", method)
 }
 
+// RaceOfSeatRef passes commands from a player's actor to that player's seat.
+type RaceOfSeatRef struct {
+	player troupe.Caller
+}
+
+// RaceOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "race".
+func RaceOfSeat(player troupe.Caller) RaceOfSeatRef { return RaceOfSeatRef{player} }
+
+// Drive calls the command Race.Drive and waits for its reply.
+func (r RaceOfSeatRef) Drive(ctx context.Context, speed float32) error {
+	_, err := room2.CallSeat(ctx, r.player, "race", 4, raceDriveAppendArgs(nil, &raceDriveArgs{Speed: speed}), false)
+	return err
+}
+
+// SendDrive sends the command Race.Drive without waiting. The room drops the command's error.
+func (r RaceOfSeatRef) SendDrive(speed float32) error {
+	encoded := raceDriveAppendArgs(nil, &raceDriveArgs{Speed: speed})
+	err := raceDriveParseArgs(encoded, new(raceDriveArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Drive: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "race", 4, encoded, true)
+	return err
+}
+
+// Bump calls the command Race.Bump and waits for its reply.
+func (r RaceOfSeatRef) Bump(ctx context.Context, other room2.Seat) error {
+	_, err := room2.CallSeat(ctx, r.player, "race", 5, raceBumpAppendArgs(nil, &raceBumpArgs{Other: other}), false)
+	return err
+}
+
+// SendBump sends the command Race.Bump without waiting. The room drops the command's error.
+func (r RaceOfSeatRef) SendBump(other room2.Seat) error {
+	encoded := raceBumpAppendArgs(nil, &raceBumpArgs{Other: other})
+	err := raceBumpParseArgs(encoded, new(raceBumpArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Bump: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "race", 5, encoded, true)
+	return err
+}
+
+// Quit calls the command Race.Quit and waits for its reply.
+func (r RaceOfSeatRef) Quit(ctx context.Context) error {
+	_, err := room2.CallSeat(ctx, r.player, "race", 6, raceQuitAppendArgs(nil, &raceQuitArgs{}), false)
+	return err
+}
+
+// SendQuit sends the command Race.Quit without waiting. The room drops the command's error.
+func (r RaceOfSeatRef) SendQuit() error {
+	encoded := raceQuitAppendArgs(nil, &raceQuitArgs{})
+	err := raceQuitParseArgs(encoded, new(raceQuitArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Quit: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "race", 6, encoded, true)
+	return err
+}
+
+// Fail calls the command Race.Fail and waits for its reply.
+func (r RaceOfSeatRef) Fail(ctx context.Context) error {
+	_, err := room2.CallSeat(ctx, r.player, "race", 7, raceFailAppendArgs(nil, &raceFailArgs{}), false)
+	return err
+}
+
+// SendFail sends the command Race.Fail without waiting. The room drops the command's error.
+func (r RaceOfSeatRef) SendFail() error {
+	encoded := raceFailAppendArgs(nil, &raceFailArgs{})
+	err := raceFailParseArgs(encoded, new(raceFailArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Fail: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "race", 7, encoded, true)
+	return err
+}
+
+// Load calls the command Race.Load and waits for its reply.
+func (r RaceOfSeatRef) Load(ctx context.Context, bytes int32) error {
+	_, err := room2.CallSeat(ctx, r.player, "race", 8, raceLoadAppendArgs(nil, &raceLoadArgs{Bytes: bytes}), false)
+	return err
+}
+
+// SendLoad sends the command Race.Load without waiting. The room drops the command's error.
+func (r RaceOfSeatRef) SendLoad(bytes int32) error {
+	encoded := raceLoadAppendArgs(nil, &raceLoadArgs{Bytes: bytes})
+	err := raceLoadParseArgs(encoded, new(raceLoadArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Load: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "race", 8, encoded, true)
+	return err
+}
+
 // RingRef is a typed reference to one actor of kind "ring".
 type RingRef struct {
 	troupe.Handle
@@ -1645,6 +1925,8 @@ func (r RingRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r RingRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &ringAbortRoom)
 }
@@ -1789,7 +2071,9 @@ var ringPunch = troupe.Method[ringPunchArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0", "n"},
 	},
-	Invoke:      ringInvokePunch,
+	Invoke: func(ctx context.Context, self any, args *ringPunchArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 4, func() error { return ringInvokePunch(ctx, self, args, reply) })
+	},
 	AppendArgs:  ringPunchAppendArgs,
 	ParseArgs:   ringPunchParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -1813,7 +2097,9 @@ var ringKick = troupe.Method[ringKickArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0", "n"},
 	},
-	Invoke:      ringInvokeKick,
+	Invoke: func(ctx context.Context, self any, args *ringKickArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 5, func() error { return ringInvokeKick(ctx, self, args, reply) })
+	},
 	AppendArgs:  ringKickAppendArgs,
 	ParseArgs:   ringKickParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -1837,7 +2123,9 @@ var ringThrow = troupe.Method[ringThrowArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0", "n"},
 	},
-	Invoke:      ringInvokeThrow,
+	Invoke: func(ctx context.Context, self any, args *ringThrowArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 6, func() error { return ringInvokeThrow(ctx, self, args, reply) })
+	},
 	AppendArgs:  ringThrowAppendArgs,
 	ParseArgs:   ringThrowParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -1903,6 +2191,66 @@ func ringCommands(ctx context.Context, self any, seat room2.Seat, method int32, 
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "ring", method)
 }
 
+// RingOfSeatRef passes commands from a player's actor to that player's seat.
+type RingOfSeatRef struct {
+	player troupe.Caller
+}
+
+// RingOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "ring".
+func RingOfSeat(player troupe.Caller) RingOfSeatRef { return RingOfSeatRef{player} }
+
+// Punch calls the command Ring.Punch and waits for its reply.
+func (r RingOfSeatRef) Punch(ctx context.Context, n int32) error {
+	_, err := room2.CallSeat(ctx, r.player, "ring", 4, ringPunchAppendArgs(nil, &ringPunchArgs{N: n}), false)
+	return err
+}
+
+// SendPunch sends the command Ring.Punch without waiting. The room drops the command's error.
+func (r RingOfSeatRef) SendPunch(n int32) error {
+	encoded := ringPunchAppendArgs(nil, &ringPunchArgs{N: n})
+	err := ringPunchParseArgs(encoded, new(ringPunchArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Punch: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "ring", 4, encoded, true)
+	return err
+}
+
+// Kick calls the command Ring.Kick and waits for its reply.
+func (r RingOfSeatRef) Kick(ctx context.Context, n int32) error {
+	_, err := room2.CallSeat(ctx, r.player, "ring", 5, ringKickAppendArgs(nil, &ringKickArgs{N: n}), false)
+	return err
+}
+
+// SendKick sends the command Ring.Kick without waiting. The room drops the command's error.
+func (r RingOfSeatRef) SendKick(n int32) error {
+	encoded := ringKickAppendArgs(nil, &ringKickArgs{N: n})
+	err := ringKickParseArgs(encoded, new(ringKickArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Kick: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "ring", 5, encoded, true)
+	return err
+}
+
+// Throw calls the command Ring.Throw and waits for its reply.
+func (r RingOfSeatRef) Throw(ctx context.Context, n int32) error {
+	_, err := room2.CallSeat(ctx, r.player, "ring", 6, ringThrowAppendArgs(nil, &ringThrowArgs{N: n}), false)
+	return err
+}
+
+// SendThrow sends the command Ring.Throw without waiting. The room drops the command's error.
+func (r RingOfSeatRef) SendThrow(n int32) error {
+	encoded := ringThrowAppendArgs(nil, &ringThrowArgs{N: n})
+	err := ringThrowParseArgs(encoded, new(ringThrowArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Throw: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "ring", 6, encoded, true)
+	return err
+}
+
 // TableRef is a typed reference to one actor of kind "table".
 type TableRef struct {
 	troupe.Handle
@@ -1946,6 +2294,8 @@ func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r TableRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &tableAbortRoom)
 }
@@ -2022,7 +2372,9 @@ var tableLay = troupe.Method[tableLayArgs, tableLayReply]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "card"},
 	},
-	Invoke:      tableInvokeLay,
+	Invoke: func(ctx context.Context, self any, args *tableLayArgs, reply *tableLayReply) error {
+		return room2.RunCommand(self, args.Seat, 4, func() error { return tableInvokeLay(ctx, self, args, reply) })
+	},
 	AppendArgs:  tableLayAppendArgs,
 	ParseArgs:   tableLayParseArgs,
 	AppendReply: tableLayAppendReply,
@@ -2052,6 +2404,36 @@ func tableCommands(ctx context.Context, self any, seat room2.Seat, method int32,
 		return tableLayAppendReply(nil, &reply), nil
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "table", method)
+}
+
+// TableOfSeatRef passes commands from a player's actor to that player's seat.
+type TableOfSeatRef struct {
+	player troupe.Caller
+}
+
+// TableOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "table".
+func TableOfSeat(player troupe.Caller) TableOfSeatRef { return TableOfSeatRef{player} }
+
+// Lay calls the command Table.Lay and waits for its reply.
+func (r TableOfSeatRef) Lay(ctx context.Context, card int32) (int32, error) {
+	var reply tableLayReply
+	encoded, err := room2.CallSeat(ctx, r.player, "table", 4, tableLayAppendArgs(nil, &tableLayArgs{Card: card}), false)
+	if err == nil {
+		err = tableLayParseReply(encoded, &reply)
+	}
+	return reply.Left, err
+}
+
+// SendLay sends the command Table.Lay without waiting. The room drops the command's error.
+func (r TableOfSeatRef) SendLay(card int32) error {
+	encoded := tableLayAppendArgs(nil, &tableLayArgs{Card: card})
+	err := tableLayParseArgs(encoded, new(tableLayArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Lay: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "table", 4, encoded, true)
+	return err
 }
 
 func casinoBetAppendArgs(b []byte, m *casinoBetArgs) []byte {
@@ -2085,6 +2467,73 @@ func casinoBetParseArgs(b []byte, m *casinoBetArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("casinoBetArgs 1:Seat 2:Amount", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoMoveAppendArgs(b []byte, m *casinoMoveArgs) []byte {
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
+	}
+	if m.N != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.N))
+	}
+	return b
+}
+
+func casinoMoveParseArgs(b []byte, m *casinoMoveArgs) error {
+	*m = casinoMoveArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Seat
+			m.Seat = room2.Seat(v)
+			if uint64(m.Seat) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // N
+			m.N = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("casinoMoveArgs 1:Seat 2:N", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoMoveAppendReply(b []byte, m *casinoMoveReply) []byte {
+	if m.R0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
+	}
+	return b
+}
+
+func casinoMoveParseReply(b []byte, m *casinoMoveReply) error {
+	*m = casinoMoveReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = room2.Seat(v)
+			if uint64(m.R0) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("casinoMoveReply 1:R0", tag, i)
 		}
 	}
 	return nil

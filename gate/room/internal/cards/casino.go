@@ -17,8 +17,10 @@ const CasinoSeats = 4
 type Build struct {
 	Rules   func(c *Casino, rules *room.Rules[Ticket, Prize])
 	Options func(p *Player, opts *room.Options[Ticket, Prize])
-	// PanicsAfterStart makes the OnActivate of a Casino fail.
-	PanicsAfterStart bool
+	// Move is the command Move of a Casino.
+	Move func(c *Casino, seat room.Seat, n int64) error
+	// PanicsBeforeStart and PanicsAfterStart make the OnActivate of a Casino fail.
+	PanicsBeforeStart, PanicsAfterStart bool
 	// OnCasino and OnPlayer pass a function to the next call of Run.
 	OnCasino chan func(c *Casino) error
 	OnPlayer chan func(ctx context.Context, p *Player) error
@@ -53,6 +55,9 @@ func (c *Casino) OnActivate(ctx context.Context) error {
 	if c.build.Rules != nil {
 		c.build.Rules(c, &rules)
 	}
+	if c.build.PanicsBeforeStart {
+		panic("a fault in OnActivate")
+	}
 	err := c.Start(ctx, rules)
 	if c.build.PanicsAfterStart {
 		panic("a fault in OnActivate")
@@ -68,6 +73,13 @@ func (c *Casino) Run(context.Context) error { return (<-c.build.OnCasino)(c) }
 //troupe:client
 func (c *Casino) Bet(_ context.Context, seat room.Seat, amount int64) error {
 	return c.MoveStake(seat, room.Pot, amount)
+}
+
+// Move runs Build.Move, and returns the caller's seat.
+//
+//troupe:client
+func (c *Casino) Move(_ context.Context, seat room.Seat, n int64) (room.Seat, error) {
+	return seat, c.build.Move(c, seat, n)
 }
 
 // AddChips is the room's step of a purchase.

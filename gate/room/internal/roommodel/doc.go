@@ -19,8 +19,10 @@
 //	RM12 Each seat is paid for, and has one player. A room accepts no player beyond its size, its access or its bans.
 //	RM13 The changes of a rule or a command that panics, and those of a refused join, are never saved.
 //	RM14 A bad deploy pauses a room, which then runs no rule. It resumes after a rollback, or is aborted after MaxPause.
+//	RM15 A player gets each settlement once, in order, and before its result. A held result waits for the end of its hold.
+//	RM16 The books of the house have exactly what the players have lost.
 //
-// TestModel checks RM1 to RM10. TestStakes checks RM11 to RM14 with the game of package cash, under the same faults.
+// TestModel checks RM1 to RM10. TestStakes checks RM11 to RM16 with the game of package cash, under the same faults.
 // This command runs both on TROUPE_TEST_POSTGRES:
 //
 //	go test -overlay testdata/postgres.json -run TestPostgres

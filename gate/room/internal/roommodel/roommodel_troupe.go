@@ -475,6 +475,8 @@ func (r RaceRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r RaceRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &raceAbortRoom)
 }
@@ -588,7 +590,9 @@ var raceStep = troupe.Method[raceStepArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0"},
 	},
-	Invoke:      raceInvokeStep,
+	Invoke: func(ctx context.Context, self any, args *raceStepArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 4, func() error { return raceInvokeStep(ctx, self, args, reply) })
+	},
 	AppendArgs:  raceStepAppendArgs,
 	ParseArgs:   raceStepParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -616,7 +620,9 @@ var raceMove = troupe.Method[raceMoveArgs, raceMoveReply]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0", "number"},
 	},
-	Invoke:      raceInvokeMove,
+	Invoke: func(ctx context.Context, self any, args *raceMoveArgs, reply *raceMoveReply) error {
+		return room2.RunCommand(self, args.A0, 5, func() error { return raceInvokeMove(ctx, self, args, reply) })
+	},
 	AppendArgs:  raceMoveAppendArgs,
 	ParseArgs:   raceMoveParseArgs,
 	AppendReply: raceMoveAppendReply,
@@ -643,7 +649,9 @@ var raceCount = troupe.Method[raceCountArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0", "series", "index"},
 	},
-	Invoke:      raceInvokeCount,
+	Invoke: func(ctx context.Context, self any, args *raceCountArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 7, func() error { return raceInvokeCount(ctx, self, args, reply) })
+	},
 	AppendArgs:  raceCountAppendArgs,
 	ParseArgs:   raceCountParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -666,7 +674,9 @@ var raceBump = troupe.Method[raceBumpArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat"},
 	},
-	Invoke:      raceInvokeBump,
+	Invoke: func(ctx context.Context, self any, args *raceBumpArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 6, func() error { return raceInvokeBump(ctx, self, args, reply) })
+	},
 	AppendArgs:  raceBumpAppendArgs,
 	ParseArgs:   raceBumpParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -717,6 +727,87 @@ func raceCommands(ctx context.Context, self any, seat room2.Seat, method int32, 
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "race", method)
 }
 
+// RaceOfSeatRef passes commands from a player's actor to that player's seat.
+type RaceOfSeatRef struct {
+	player troupe.Caller
+}
+
+// RaceOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "race".
+func RaceOfSeat(player troupe.Caller) RaceOfSeatRef { return RaceOfSeatRef{player} }
+
+// Step calls the command Race.Step and waits for its reply.
+func (r RaceOfSeatRef) Step(ctx context.Context) error {
+	_, err := room2.CallSeat(ctx, r.player, "race", 4, raceStepAppendArgs(nil, &raceStepArgs{}), false)
+	return err
+}
+
+// SendStep sends the command Race.Step without waiting. The room drops the command's error.
+func (r RaceOfSeatRef) SendStep() error {
+	encoded := raceStepAppendArgs(nil, &raceStepArgs{})
+	err := raceStepParseArgs(encoded, new(raceStepArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Step: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "race", 4, encoded, true)
+	return err
+}
+
+// Move calls the command Race.Move and waits for its reply.
+func (r RaceOfSeatRef) Move(ctx context.Context, number int64) (int64, error) {
+	var reply raceMoveReply
+	encoded, err := room2.CallSeat(ctx, r.player, "race", 5, raceMoveAppendArgs(nil, &raceMoveArgs{Number: number}), false)
+	if err == nil {
+		err = raceMoveParseReply(encoded, &reply)
+	}
+	return reply.Opening, err
+}
+
+// SendMove sends the command Race.Move without waiting. The room drops the command's error.
+func (r RaceOfSeatRef) SendMove(number int64) error {
+	encoded := raceMoveAppendArgs(nil, &raceMoveArgs{Number: number})
+	err := raceMoveParseArgs(encoded, new(raceMoveArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Move: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "race", 5, encoded, true)
+	return err
+}
+
+// Count calls the command Race.Count and waits for its reply.
+func (r RaceOfSeatRef) Count(ctx context.Context, series int64, index int32) error {
+	_, err := room2.CallSeat(ctx, r.player, "race", 7, raceCountAppendArgs(nil, &raceCountArgs{Series: series, Index: index}), false)
+	return err
+}
+
+// SendCount sends the command Race.Count without waiting. The room drops the command's error.
+func (r RaceOfSeatRef) SendCount(series int64, index int32) error {
+	encoded := raceCountAppendArgs(nil, &raceCountArgs{Series: series, Index: index})
+	err := raceCountParseArgs(encoded, new(raceCountArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Count: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "race", 7, encoded, true)
+	return err
+}
+
+// Bump calls the command Race.Bump and waits for its reply.
+func (r RaceOfSeatRef) Bump(ctx context.Context) error {
+	_, err := room2.CallSeat(ctx, r.player, "race", 6, raceBumpAppendArgs(nil, &raceBumpArgs{}), false)
+	return err
+}
+
+// SendBump sends the command Race.Bump without waiting. The room drops the command's error.
+func (r RaceOfSeatRef) SendBump() error {
+	encoded := raceBumpAppendArgs(nil, &raceBumpArgs{})
+	err := raceBumpParseArgs(encoded, new(raceBumpArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Bump: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "race", 6, encoded, true)
+	return err
+}
+
 // TableRef is a typed reference to one actor of kind "table".
 type TableRef struct {
 	troupe.Handle
@@ -760,6 +851,8 @@ func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r TableRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &tableAbortRoom)
 }
@@ -859,7 +952,9 @@ var tableStep = troupe.Method[tableStepArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0"},
 	},
-	Invoke:      tableInvokeStep,
+	Invoke: func(ctx context.Context, self any, args *tableStepArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 4, func() error { return tableInvokeStep(ctx, self, args, reply) })
+	},
 	AppendArgs:  tableStepAppendArgs,
 	ParseArgs:   tableStepParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -887,7 +982,9 @@ var tableMove = troupe.Method[tableMoveArgs, tableMoveReply]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0", "number"},
 	},
-	Invoke:      tableInvokeMove,
+	Invoke: func(ctx context.Context, self any, args *tableMoveArgs, reply *tableMoveReply) error {
+		return room2.RunCommand(self, args.A0, 5, func() error { return tableInvokeMove(ctx, self, args, reply) })
+	},
 	AppendArgs:  tableMoveAppendArgs,
 	ParseArgs:   tableMoveParseArgs,
 	AppendReply: tableMoveAppendReply,
@@ -914,7 +1011,9 @@ var tableCount = troupe.Method[tableCountArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0", "series", "index"},
 	},
-	Invoke:      tableInvokeCount,
+	Invoke: func(ctx context.Context, self any, args *tableCountArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 6, func() error { return tableInvokeCount(ctx, self, args, reply) })
+	},
 	AppendArgs:  tableCountAppendArgs,
 	ParseArgs:   tableCountParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -956,6 +1055,70 @@ func tableCommands(ctx context.Context, self any, seat room2.Seat, method int32,
 		return nil, tableInvokeCount(ctx, self, &parsed, nil)
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "table", method)
+}
+
+// TableOfSeatRef passes commands from a player's actor to that player's seat.
+type TableOfSeatRef struct {
+	player troupe.Caller
+}
+
+// TableOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "table".
+func TableOfSeat(player troupe.Caller) TableOfSeatRef { return TableOfSeatRef{player} }
+
+// Step calls the command Table.Step and waits for its reply.
+func (r TableOfSeatRef) Step(ctx context.Context) error {
+	_, err := room2.CallSeat(ctx, r.player, "table", 4, tableStepAppendArgs(nil, &tableStepArgs{}), false)
+	return err
+}
+
+// SendStep sends the command Table.Step without waiting. The room drops the command's error.
+func (r TableOfSeatRef) SendStep() error {
+	encoded := tableStepAppendArgs(nil, &tableStepArgs{})
+	err := tableStepParseArgs(encoded, new(tableStepArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Step: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "table", 4, encoded, true)
+	return err
+}
+
+// Move calls the command Table.Move and waits for its reply.
+func (r TableOfSeatRef) Move(ctx context.Context, number int64) (int64, error) {
+	var reply tableMoveReply
+	encoded, err := room2.CallSeat(ctx, r.player, "table", 5, tableMoveAppendArgs(nil, &tableMoveArgs{Number: number}), false)
+	if err == nil {
+		err = tableMoveParseReply(encoded, &reply)
+	}
+	return reply.Opening, err
+}
+
+// SendMove sends the command Table.Move without waiting. The room drops the command's error.
+func (r TableOfSeatRef) SendMove(number int64) error {
+	encoded := tableMoveAppendArgs(nil, &tableMoveArgs{Number: number})
+	err := tableMoveParseArgs(encoded, new(tableMoveArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Move: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "table", 5, encoded, true)
+	return err
+}
+
+// Count calls the command Table.Count and waits for its reply.
+func (r TableOfSeatRef) Count(ctx context.Context, series int64, index int32) error {
+	_, err := room2.CallSeat(ctx, r.player, "table", 6, tableCountAppendArgs(nil, &tableCountArgs{Series: series, Index: index}), false)
+	return err
+}
+
+// SendCount sends the command Table.Count without waiting. The room drops the command's error.
+func (r TableOfSeatRef) SendCount(series int64, index int32) error {
+	encoded := tableCountAppendArgs(nil, &tableCountArgs{Series: series, Index: index})
+	err := tableCountParseArgs(encoded, new(tableCountArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Count: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "table", 6, encoded, true)
+	return err
 }
 
 func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {

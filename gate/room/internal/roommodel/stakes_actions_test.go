@@ -37,7 +37,8 @@ func (s *stakes) choices(a action) []choice {
 		return append(anywhere, []choice{{60, action.wait}, {4, s.cashOut}, {5, s.buy}, {5, s.bet}, {3, action.disturbRoom}}...)
 	case a.screen.playing && a.screen.at.Kind == "table":
 		return append(anywhere, []choice{
-			{36, s.bet}, {12, s.buy}, {6, s.buyLate}, {8, s.cashOut}, {4, s.fumble}, {2, s.ban}, {4, s.admit}, {2, action.abort}, {6, action.disturbRoom},
+			{36, s.bet}, {12, s.buy}, {6, s.buyLate}, {8, s.cashOut}, {8, s.fumble}, {2, s.ban}, {4, s.admit}, {2, action.abort}, {6, action.disturbRoom},
+			{4, s.betLate}, {4, s.takeBack}, {10, s.score},
 		}...)
 	case a.screen.playing:
 		return append(anywhere, []choice{{50, action.wait}, {8, s.cashOut}, {1, action.abort}, {6, action.disturbRoom}}...)
@@ -130,8 +131,30 @@ func (s *stakes) bet(a action) {
 	a.report("bet", a.cashTable().Wager(a.ctx, a.id, a.amount()))
 }
 
+func (s *stakes) takeBack(a action) { a.report("take back", a.cashTable().TakeBack(a.ctx, a.id)) }
+
+func (s *stakes) score(a action) {
+	for range pick(a.random, 0, 3) {
+		a.report("score, one-way", a.cashTable().SendScore(a.id, 1+a.random.Int64N(1<<40)))
+	}
+	a.report("score", a.cashTable().Score(a.ctx, a.id, 1+a.random.Int64N(1<<40)))
+}
+
+// betLate lets a bet through the player's actor race as buyLate does.
+func (s *stakes) betLate(a action) {
+	delay := s.unseatSoon(a)
+	a.report("bet late", a.cashPlayer().WagerLate(a.ctx, a.amount(), delay, a.random.IntN(2) == 0))
+}
+
+// fumbler is the only player who provokes panics, which must pause no room.
+const fumbler = 2
+
 // fumble first sends a burst of bets, after which a command runs without a copy for its rollback.
 func (s *stakes) fumble(a action) {
+	if a.id != fumbler {
+		s.bet(a)
+		return
+	}
 	for range pick(a.random, 0, 6) {
 		a.report("bet, one-way", a.cashTable().SendWager(a.id, 1))
 	}
@@ -156,6 +179,12 @@ func (s *stakes) buy(a action) {
 // buyLate lets a purchase race with the end of the table, or with the player's removal and the seat's next player.
 func (s *stakes) buyLate(a action) {
 	const gold = 25
+	delay := s.unseatSoon(a)
+	s.purchase(a, gold, func() error { return a.cashPlayer().BuyLate(a.ctx, gold, delay) })
+}
+
+// unseatSoon returns for how long the player should hold its turn.
+func (s *stakes) unseatSoon(a action) time.Duration {
 	id, via, end := a.id, a.node(), a.random.IntN(3) == 0
 	delay := pick(a.random, 20*time.Millisecond, 3*time.Second, 3*time.Second)
 	s.share(a)
@@ -166,7 +195,7 @@ func (s *stakes) buyLate(a action) {
 		})
 		a.ledger.note("%v unseats player %d: %v", a.screen.at, id, err)
 	})
-	s.purchase(a, gold, func() error { return a.cashPlayer().BuyLate(a.ctx, gold, delay) })
+	return delay
 }
 
 // purchase compares the result of buy with the books.

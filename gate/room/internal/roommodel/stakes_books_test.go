@@ -22,7 +22,8 @@ type books struct {
 	wallets map[int64]*wallet
 	tables  map[troupe.Ref]*table // of both kinds, until their deletion
 	results map[string]bool       // by Result.ID
-	rake    int64
+	rake    int64                 // with the pots that no player was left to get
+	booked  map[string]int64      // the winnings of the house, by the shard of the books
 
 	build     cash.Build // of the nodes that start from now on
 	badBuilds periods
@@ -45,19 +46,24 @@ type stay struct {
 
 	fee, paid, chips, bet int64
 	decided, aborted      bool
+	// left is set for a player whose result was held. heldUntil is 0 unless that hold lasts.
+	left      bool
+	heldUntil int64
+	points    []int64 // of the settlements that the player has not got yet
 }
 
 func (s *stay) plays() bool { return s.table != nil && !s.decided }
 
 type table struct {
-	ref     troupe.Ref
-	opened  time.Time
-	journal []cash.Event
-	seats   [cash.Seats]*stay // the latest of each seat
-	players []int64           // all that have had a seat
-	banned  []int64
-	pot     int64
-	ended   bool
+	ref      troupe.Ref
+	opened   time.Time
+	journal  []cash.Event
+	seats    [cash.Seats]*stay // the latest of each seat
+	players  []int64           // all that have had a seat
+	banned   []int64
+	pot      int64
+	ended    bool
+	tookBack bool
 
 	phase      phase
 	firstPause time.Time
@@ -74,6 +80,10 @@ func (p phase) isPaused() bool { return !p.Paused.IsZero() }
 
 func (p phase) cause() string {
 	switch {
+	case strings.Contains(p.PauseCause, "no node has the kind"):
+		return missingKind
+	case strings.Contains(p.PauseCause, "its command"):
+		return "command"
 	case strings.Contains(p.PauseCause, "cannot load"):
 		return "unreadable state"
 	case strings.Contains(p.PauseCause, "OnActivate"):
@@ -85,7 +95,7 @@ func (p phase) cause() string {
 
 func newBooks(l *ledger) *books {
 	return &books{
-		ledger: l, wallets: map[int64]*wallet{}, tables: map[troupe.Ref]*table{}, results: map[string]bool{},
+		ledger: l, wallets: map[int64]*wallet{}, tables: map[troupe.Ref]*table{}, results: map[string]bool{}, booked: map[string]int64{},
 		build: cash.Build{Fee: 100, ResultFault: l.ResultFault},
 	}
 }
@@ -107,6 +117,9 @@ func (b *books) committed(group orm.Group) {
 		if kind, key, _ := strings.Cut(w.Key, "/@"); kind == "table" || kind == "match" {
 			ref, documents[w.Table.Name] = troupe.Name(kind, key), w.Data
 		}
+		if strings.HasPrefix(w.Key, "troupe.room.books/") && w.Data != nil {
+			b.savedShard(w.Key, decode[shard](b.ledger, w.Data))
+		}
 	}
 	b.savedTable(ref, documents)
 	for _, w := range group {
@@ -114,6 +127,18 @@ func (b *books) committed(group orm.Group) {
 		if w.Table.Name == "wallet" && err == nil && w.Data != nil {
 			b.savedWallet(id, decode[cash.Wallet](b.ledger, w.Data), ref)
 		}
+	}
+}
+
+// shard is the document of one shard of the package's books.
+type shard struct {
+	Accounts []struct{ Sums struct{ Won, Paid int64 } }
+}
+
+func (b *books) savedShard(key string, saved *shard) {
+	b.booked[key] = 0
+	for _, account := range saved.Accounts {
+		b.booked[key] += account.Sums.Won - account.Sums.Paid
 	}
 }
 
@@ -157,7 +182,7 @@ func (b *books) replay(t *table, journal []cash.Event, paused bool) {
 		switch {
 		case e.Kind == cash.Failed:
 			b.violate("RM13: %v has saved the changes of a rule or a command that has failed", t.ref)
-		case paused:
+		case paused && e.Kind != cash.Wagered: // a bet that works ends the pause that it has caused
 			b.violate("RM14: %v has run %+v during its pause", t.ref, e)
 		case e.Kind == cash.Joined:
 			b.join(t, e)
@@ -199,6 +224,7 @@ func (b *books) join(t *table, e cash.Event) {
 		b.counts["seat reused"]++
 		b.countIf(slices.Contains(b.wallet(former.player).unpaid, former), "seat reused before its payout")
 	}
+	b.countIf(slices.ContainsFunc(b.wallet(e.Player).unpaid, func(other *stay) bool { return other.heldUntil > 0 }), "seat during a hold")
 	s.table, s.seat = t, e.Seat
 	t.seats[e.Seat], t.players = s, append(t.players, e.Player)
 	if t.ref.Kind == "match" {
@@ -224,7 +250,23 @@ func (b *books) play(t *table, e cash.Event) {
 		return
 	}
 	s := t.seats[e.Seat]
+	isCommand := e.Kind == cash.Wagered || e.Kind == cash.TakenBack || e.Kind == cash.Settled
+	if isCommand && s.left {
+		b.violate("RM12: %v has %+v for a player who has left", t.ref, e)
+	}
 	switch e.Kind {
+	case cash.TakenBack:
+		b.countIf(s.bet > 0, "bet taken back")
+		t.tookBack = t.tookBack || s.bet > 0
+		s.wager(-s.bet)
+	case cash.Settled:
+		s.points = append(s.points, e.Chips)
+	case cash.Held:
+		s.left, s.heldUntil = true, e.Time+cash.HeldFor.Milliseconds()
+	case cash.Fined:
+		b.counts["hold ended by the hand"]++
+		s.wager(min(cash.Fine, s.chips))
+		s.heldUntil = 0
 	case cash.Wagered:
 		if e.Chips < 0 || e.Chips > s.chips {
 			b.violate("RM11: %v accepts a bet of %d from %+v", t.ref, e.Chips, s)
@@ -242,7 +284,11 @@ func (b *books) play(t *table, e cash.Event) {
 		}
 	case cash.Decided:
 		b.counts["cash-out"]++
-		s.decided = true
+		b.countIf(s.heldUntil > 0, "hold expired")
+		if e.Time < s.heldUntil {
+			b.violate("RM15: %v fixes the result of %+v during its hold", t.ref, s)
+		}
+		s.decided, s.heldUntil = true, 0
 	}
 }
 
@@ -252,13 +298,17 @@ func (b *books) end(t *table) {
 	b.log("%v ends with a pot of %d: %+v", t.ref, t.pot, t.phase)
 	b.countIf(aborted && t.pot > 0, "abort with a pot")
 	b.countIf(aborted && len(remaining) < len(t.players), "abort after a cash-out")
+	b.countIf(aborted && t.tookBack && t.pot > 0, "abort after a bet was taken back")
 	t.ended = true
+	if len(remaining) == 0 {
+		b.rake += t.pot
+	}
 	for _, s := range remaining {
 		s.wager(-s.bet)
 	}
 	for i, s := range remaining {
 		s.wager(-t.pot / int64(len(remaining)-i))
-		s.decided, s.aborted = true, aborted
+		s.decided, s.aborted, s.heldUntil = true, aborted, 0
 		b.countIf(aborted && s.paid > s.fee, "abort after a purchase")
 		b.countIf(aborted && s.fee != b.build.Fee, "abort after a change of the fee")
 	}
@@ -303,6 +353,8 @@ func (b *books) savedWallet(id int64, next *cash.Wallet, partner troupe.Ref) {
 		if fee := -p.Gold; fee > 0 {
 			w.last = &stay{player: id, room: p.Room, fee: fee, paid: fee, chips: fee}
 			w.unpaid = append(w.unpaid, w.last)
+		} else if p.Points > 0 {
+			b.settle(id, p)
 		} else {
 			b.payOut(id, p)
 		}
@@ -313,7 +365,8 @@ func (b *books) savedWallet(id int64, next *cash.Wallet, partner troupe.Ref) {
 		return
 	}
 	b.log("player %d saves a purchase of %d in %v", id, price, partner)
-	if price < 0 || !s.plays() || s.room != partner || s.table.phase.isPaused() {
+	hasSeat := s.plays() && !s.left && s.room == partner
+	if price < 0 || !hasSeat || s.table.phase.isPaused() {
 		b.violate("RM11: player %d pays %d to %v without a running seat there; its last stay is %+v", id, price, partner, s)
 	}
 	b.counts["purchase"]++
@@ -322,12 +375,28 @@ func (b *books) savedWallet(id int64, next *cash.Wallet, partner troupe.Ref) {
 	s.chips += price
 }
 
+// settle removes a settlement, which must be the next one of its stay.
+func (b *books) settle(id int64, p cash.Payment) {
+	w := b.wallet(id)
+	i := slices.IndexFunc(w.unpaid, func(s *stay) bool {
+		return len(s.points) > 0 && p == cash.Payment{Room: s.room, Points: s.points[0], ID: p.ID}
+	})
+	if i < 0 || b.results[p.ID] {
+		b.violate("RM15: player %d gets the settlement %+v, which is not its next; its last stay is %+v", id, p, w.last)
+		return
+	}
+	s := w.unpaid[i]
+	b.counts["settlement"]++
+	b.countIf(s.aborted, "settlement after an abort")
+	b.results[p.ID], s.points = true, s.points[1:]
+}
+
 // payOut ends the oldest stay that is owed exactly this result.
 func (b *books) payOut(id int64, p cash.Payment) {
 	w := b.wallet(id)
 	i := slices.IndexFunc(w.unpaid, func(s *stay) bool {
 		owed := cash.Payment{Room: s.room, Gold: s.chips, Paid: s.paid, Aborted: s.aborted || s.table == nil, ID: p.ID}
-		return !s.plays() && p == owed
+		return !s.plays() && len(s.points) == 0 && p == owed
 	})
 	if i < 0 || b.results[p.ID] {
 		b.violate("RM11: player %d gets %+v, which it is not owed; its last stay is %+v", id, p, w.last)
@@ -350,5 +419,12 @@ func (b *books) checkTotal() {
 	}
 	if created != 0 {
 		b.violate("RM11: the sum of all gold and the rake has changed by %d", created)
+	}
+	var booked int64
+	for _, sum := range b.booked {
+		booked += sum
+	}
+	if booked != b.rake {
+		b.violate("RM16: the books say that the house has won %d, but it has won %d", booked, b.rake)
 	}
 }

@@ -40,6 +40,8 @@ var (
 		"abort with a pot", "abort after a cash-out", "abort after a purchase", "abort after a change of the fee",
 		"resumed: panics", "resumed: unreadable state", "resumed: OnActivate",
 		"pause expired: OnActivate", "pause expired: panics", "pause expired: unreadable state", "left during a pause",
+		"resumed: command", "pause expired: command", "resumed: missing kind", "pause expired: missing kind",
+		"bet taken back", "abort after a bet was taken back", "settlement", "settlement after an abort", "hold ended by the hand", "hold expired", "seat during a hold",
 	}
 )
 
@@ -90,7 +92,7 @@ func (s *stakes) run() {
 		require.NoError(s.t, s.ledger.err())
 	}
 
-	if s.seed%4 >= 2 { // the rooms must also end without a rollback
+	if s.seed%4 >= 2 && s.defect() != missingKind { // the rooms must also end without a rollback; only their kind can delete their states
 		s.ledger.with(s.books.badBuilds.begin)
 		s.episode(s.choices, func() { s.deployBuild(s.defect()) })
 	}
@@ -120,10 +122,12 @@ func (s *stakes) assembly() server.Config {
 		build = s.books.build
 	})
 	movable := troupe.PlaceBy(troupe.PlaceLocal)
+	kinds := []troupe.Kind{troupe.Virtual[cash.Player]("player", movable), troupe.Virtual[cash.Match]("match", movable)}
+	if build.Broken != missingKind {
+		kinds = append(kinds, troupe.Virtual[cash.Table]("table", movable))
+	}
 	return server.Config{
-		Kinds: []troupe.Kind{
-			troupe.Virtual[cash.Player]("player", movable), troupe.Virtual[cash.Table]("table", movable), troupe.Virtual[cash.Match]("match", movable),
-		},
+		Kinds:     kinds,
 		Documents: []*orm.Type{orm.Document[cash.Wallet]("wallet"), orm.Document[cash.State](cashStates)},
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{Authenticate: noLogin}),
@@ -139,11 +143,14 @@ func (s *stakes) assembly() server.Config {
 	}
 }
 
-// loading stands for a build that cannot read the states of rooms. The other defects are values of cash.Build.Broken.
-const loading = "loading"
+// These stand for a build that cannot read the states of rooms, and for one without tables. The other defects are values of cash.Build.Broken.
+const (
+	loading     = "loading"
+	missingKind = "missing kind"
+)
 
-// defects has nine elements, so the seeds combine each with both types of store, and with all times of the rollback.
-var defects = []string{"Tick", loading, "Timeout", "OnActivate", "Status", loading, "Result", "Finish", "OnActivate"}
+// defects has thirteen elements, so the seeds combine each with both types of store, and with all times of the rollback.
+var defects = []string{"Tick", loading, "Timeout", "OnActivate", "Status", loading, "Result", "Finish", "OnActivate", "Wager", missingKind, "Wager", missingKind}
 
 func (s *stakes) defect() string { return defects[s.seed%uint64(len(defects))] }
 
@@ -179,8 +186,8 @@ func (s *stakes) checkSeats() (err error) {
 		s.ledger.with(func() {
 			w := s.books.wallet(p.id)
 			own := w.last
-			showsSeat := own.plays() && shown.playing && shown.at == own.room && shown.chips == own.chips
-			mayHaveLeft := !own.plays() || !own.table.firstPause.IsZero() // a paused room without viewers resumes late
+			showsSeat := own.plays() && !own.left && shown.playing && shown.at == own.room && shown.chips == own.chips
+			mayHaveLeft := !own.plays() || own.left || !own.table.firstPause.IsZero() // a paused room without viewers resumes late
 			matches := showsSeat || !shown.playing && mayHaveLeft
 			switch {
 			case shown.playing && shown.paused:

@@ -1034,6 +1034,7 @@ export interface PlayerDataState {
     };
     readonly code: string;
     readonly paused: boolean;
+    readonly owed: bigint;
   };
   readonly name: string;
   readonly points: bigint;
@@ -1043,7 +1044,7 @@ export interface PlayerDataState {
 /** PlayerDataView holds the synchronized state of one PlayerData. Pass it to Views. */
 export class PlayerDataView extends View<PlayerDataState> {
   constructor() {
-    super(1, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }], [8, "code", "string"], [9, "paused", "bool"]] }], [2, "name", "string"], [3, "points", "int64"], [4, "games", "int"]] });
+    super(1, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }], [8, "code", "string"], [9, "paused", "bool"], [10, "owed", "int64"]] }], [2, "name", "string"], [3, "points", "int64"], [4, "games", "int"]] });
   }
 }
 

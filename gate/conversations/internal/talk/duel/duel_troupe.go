@@ -134,6 +134,8 @@ func (r DuelRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r DuelRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &duelAbortRoom)
 }
@@ -191,7 +193,9 @@ var duelSteer = troupe.Method[duelSteerArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "x", "y"},
 	},
-	Invoke:      duelInvokeSteer,
+	Invoke: func(ctx context.Context, self any, args *duelSteerArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 1, func() error { return duelInvokeSteer(ctx, self, args, reply) })
+	},
 	AppendArgs:  duelSteerAppendArgs,
 	ParseArgs:   duelSteerParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -220,7 +224,9 @@ var duelPick = troupe.Method[duelPickArgs, duelPickReply]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "card"},
 	},
-	Invoke:      duelInvokePick,
+	Invoke: func(ctx context.Context, self any, args *duelPickArgs, reply *duelPickReply) error {
+		return room2.RunCommand(self, args.Seat, 2, func() error { return duelInvokePick(ctx, self, args, reply) })
+	},
 	AppendArgs:  duelPickAppendArgs,
 	ParseArgs:   duelPickParseArgs,
 	AppendReply: duelPickAppendReply,
@@ -247,7 +253,9 @@ var duelPot = troupe.Method[duelPotArgs, duelPotReply]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0"},
 	},
-	Invoke:      duelInvokePot,
+	Invoke: func(ctx context.Context, self any, args *duelPotArgs, reply *duelPotReply) error {
+		return room2.RunCommand(self, args.A0, 3, func() error { return duelInvokePot(ctx, self, args, reply) })
+	},
 	AppendArgs:  duelPotAppendArgs,
 	ParseArgs:   duelPotParseArgs,
 	AppendReply: duelPotAppendReply,
@@ -276,7 +284,9 @@ var duelSay = troupe.Method[duelSayArgs, duelSayReply]{
 		MaxBytes: 200,
 		ArgNames: []string{"a0", "text"},
 	},
-	Invoke:      duelInvokeSay,
+	Invoke: func(ctx context.Context, self any, args *duelSayArgs, reply *duelSayReply) error {
+		return room2.RunCommand(self, args.A0, 4, func() error { return duelInvokeSay(ctx, self, args, reply) })
+	},
 	AppendArgs:  duelSayAppendArgs,
 	ParseArgs:   duelSayParseArgs,
 	AppendReply: duelSayAppendReply,
@@ -304,7 +314,9 @@ var duelBid = troupe.Method[duelBidArgs, duelBidReply]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "amount"},
 	},
-	Invoke:      duelInvokeBid,
+	Invoke: func(ctx context.Context, self any, args *duelBidArgs, reply *duelBidReply) error {
+		return room2.RunCommand(self, args.Seat, 5, func() error { return duelInvokeBid(ctx, self, args, reply) })
+	},
 	AppendArgs:  duelBidAppendArgs,
 	ParseArgs:   duelBidParseArgs,
 	AppendReply: duelBidAppendReply,
@@ -409,6 +421,116 @@ func duelCommands(ctx context.Context, self any, seat room2.Seat, method int32, 
 		return duelBidAppendReply(nil, &reply), nil
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "duel", method)
+}
+
+// DuelOfSeatRef passes commands from a player's actor to that player's seat.
+type DuelOfSeatRef struct {
+	player troupe.Caller
+}
+
+// DuelOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "duel".
+func DuelOfSeat(player troupe.Caller) DuelOfSeatRef { return DuelOfSeatRef{player} }
+
+// Steer calls the command Duel.Steer and waits for its reply.
+func (r DuelOfSeatRef) Steer(ctx context.Context, x float32, y float32) error {
+	_, err := room2.CallSeat(ctx, r.player, "duel", 1, duelSteerAppendArgs(nil, &duelSteerArgs{X: x, Y: y}), false)
+	return err
+}
+
+// SendSteer sends the command Duel.Steer without waiting. The room drops the command's error.
+func (r DuelOfSeatRef) SendSteer(x float32, y float32) error {
+	encoded := duelSteerAppendArgs(nil, &duelSteerArgs{X: x, Y: y})
+	err := duelSteerParseArgs(encoded, new(duelSteerArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Steer: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "duel", 1, encoded, true)
+	return err
+}
+
+// Pick calls the command Duel.Pick and waits for its reply.
+func (r DuelOfSeatRef) Pick(ctx context.Context, card Card) (room2.Seat, Card, error) {
+	var reply duelPickReply
+	encoded, err := room2.CallSeat(ctx, r.player, "duel", 2, duelPickAppendArgs(nil, &duelPickArgs{Card: card}), false)
+	if err == nil {
+		err = duelPickParseReply(encoded, &reply)
+	}
+	return reply.By, reply.Picked, err
+}
+
+// SendPick sends the command Duel.Pick without waiting. The room drops the command's error.
+func (r DuelOfSeatRef) SendPick(card Card) error {
+	encoded := duelPickAppendArgs(nil, &duelPickArgs{Card: card})
+	err := duelPickParseArgs(encoded, new(duelPickArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Pick: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "duel", 2, encoded, true)
+	return err
+}
+
+// Pot calls the command Duel.Pot and waits for its reply.
+func (r DuelOfSeatRef) Pot(ctx context.Context) (int32, error) {
+	var reply duelPotReply
+	encoded, err := room2.CallSeat(ctx, r.player, "duel", 3, duelPotAppendArgs(nil, &duelPotArgs{}), false)
+	if err == nil {
+		err = duelPotParseReply(encoded, &reply)
+	}
+	return reply.R0, err
+}
+
+// SendPot sends the command Duel.Pot without waiting. The room drops the command's error.
+func (r DuelOfSeatRef) SendPot() error {
+	encoded := duelPotAppendArgs(nil, &duelPotArgs{})
+	err := duelPotParseArgs(encoded, new(duelPotArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Pot: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "duel", 3, encoded, true)
+	return err
+}
+
+// Say calls the command Duel.Say and waits for its reply.
+func (r DuelOfSeatRef) Say(ctx context.Context, text string) (string, error) {
+	var reply duelSayReply
+	encoded, err := room2.CallSeat(ctx, r.player, "duel", 4, duelSayAppendArgs(nil, &duelSayArgs{Text: text}), false)
+	if err == nil {
+		err = duelSayParseReply(encoded, &reply)
+	}
+	return reply.R0, err
+}
+
+// SendSay sends the command Duel.Say without waiting. The room drops the command's error.
+func (r DuelOfSeatRef) SendSay(text string) error {
+	encoded := duelSayAppendArgs(nil, &duelSayArgs{Text: text})
+	err := duelSayParseArgs(encoded, new(duelSayArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Say: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "duel", 4, encoded, true)
+	return err
+}
+
+// Bid calls the command Duel.Bid and waits for its reply.
+func (r DuelOfSeatRef) Bid(ctx context.Context, amount int32) (int32, error) {
+	var reply duelBidReply
+	encoded, err := room2.CallSeat(ctx, r.player, "duel", 5, duelBidAppendArgs(nil, &duelBidArgs{Amount: amount}), false)
+	if err == nil {
+		err = duelBidParseReply(encoded, &reply)
+	}
+	return reply.Pot, err
+}
+
+// SendBid sends the command Duel.Bid without waiting. The room drops the command's error.
+func (r DuelOfSeatRef) SendBid(amount int32) error {
+	encoded := duelBidAppendArgs(nil, &duelBidArgs{Amount: amount})
+	err := duelBidParseArgs(encoded, new(duelBidArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Bid: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "duel", 5, encoded, true)
+	return err
 }
 
 func duelSteerAppendArgs(b []byte, m *duelSteerArgs) []byte {

@@ -278,6 +278,7 @@ type ProfileState struct {
 		} `troupe:"7" live:"all"`
 		Code   string `troupe:"8" live:"all"`
 		Paused bool   `troupe:"9" live:"all"`
+		Owed   int64  `troupe:"10" live:"all"`
 	} `troupe:"1" live:"all"`
 	Debt int32 `troupe:"2" live:"all"`
 }

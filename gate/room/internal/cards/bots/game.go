@@ -34,8 +34,29 @@ func (r CasinoClient) SendBet(amount int64) error {
 	return troupeSendCommand(r.session, "casino", 5, casinoBetAppendArgs(nil, &casinoBetArgs{Amount: amount}))
 }
 
+// Move calls the handler Casino.Move and waits for its reply.
+//
+// Move runs Build.Move, and returns the caller's seat.
+func (r CasinoClient) Move(ctx context.Context, n int64) (int32, error) {
+	reply, err := troupeCallCommand(ctx, r.session, "casino", 9, casinoMoveAppendArgs(nil, &casinoMoveArgs{N: n}), casinoMoveParseReply)
+	return reply.R0, err
+}
+
+// SendMove sends a one-way message to Casino.Move without waiting.
+func (r CasinoClient) SendMove(n int64) error {
+	return troupeSendCommand(r.session, "casino", 9, casinoMoveAppendArgs(nil, &casinoMoveArgs{N: n}))
+}
+
 type casinoBetArgs struct {
 	Amount int64 `troupe:"2"`
+}
+
+type casinoMoveArgs struct {
+	N int64 `troupe:"2"`
+}
+
+type casinoMoveReply struct {
+	R0 int32 `troupe:"1"`
 }
 
 // PlayerClient calls actors of kind "player". Its methods return the
@@ -594,6 +615,7 @@ type PlayerDataState struct {
 		} `troupe:"7" live:"all"`
 		Code   string `troupe:"8" live:"all"`
 		Paused bool   `troupe:"9" live:"all"`
+		Owed   int64  `troupe:"10" live:"all"`
 	} `troupe:"1" live:"all"`
 	Gold    int64 `troupe:"2" live:"all"`
 	Results int32 `troupe:"3" live:"all"`
@@ -723,6 +745,37 @@ func casinoBetAppendArgs(b []byte, m *casinoBetArgs) []byte {
 		b = wire.PutVarint(b, 0x10, uint64(m.Amount))
 	}
 	return b
+}
+
+func casinoMoveAppendArgs(b []byte, m *casinoMoveArgs) []byte {
+	if m.N != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.N))
+	}
+	return b
+}
+
+func casinoMoveParseReply(b []byte, m *casinoMoveReply) error {
+	*m = casinoMoveReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = int32(v)
+			if uint64(m.R0) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("casinoMoveReply 1:R0", tag, i)
+		}
+	}
+	return nil
 }
 
 func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {

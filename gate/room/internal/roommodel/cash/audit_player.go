@@ -16,7 +16,7 @@ import (
 // A Build is what a deploy changes. Each node provides one.
 type Build struct {
 	Fee int64
-	// Broken is empty, or names a function that panics after it has run: one of room.Rules, or a room's OnActivate.
+	// Broken is empty, or names a function that panics after it has run: one of room.Rules, a room's OnActivate, or the command Wager.
 	Broken string
 	// ResultFault returns the error of a player's result, or panics.
 	ResultFault func(player int64) error
@@ -30,6 +30,8 @@ type Payment struct {
 	Paid    int64
 	Aborted bool
 	ID      string
+	// Points are set for a settlement.
+	Points int64
 }
 
 // The values of Ticket.Way. It is empty for a player who follows its party.
@@ -66,7 +68,11 @@ func (p *Player) OnActivate(ctx context.Context) error {
 		Result: func(ctx context.Context, r room.Result[Prize]) error {
 			before := d.Gold
 			err := game.Result(ctx, r)
-			d.Payments = append(d.Payments, Payment{Room: r.Room, Gold: d.Gold - before, Paid: r.Paid, Aborted: r.Aborted, ID: r.ID})
+			payment := Payment{Room: r.Room, Gold: d.Gold - before, Paid: r.Paid, Aborted: r.Aborted, ID: r.ID}
+			if r.Interim {
+				payment.Points = r.Value.Points
+			}
+			d.Payments = append(d.Payments, payment)
 			return errors.Join(err, build.ResultFault(p.ID()))
 		},
 	})
@@ -105,6 +111,18 @@ func (p *Player) Sit(ctx context.Context, way, target string) error {
 //troupe:client
 func (p *Player) Tables(ctx context.Context) ([]room.Listing, error) {
 	return room.List(ctx, p, "table", "low")
+}
+
+// WagerLate holds the turn before it passes a bet to its seat, as the handler of an attached client could.
+//
+//troupe:client
+func (p *Player) WagerLate(ctx context.Context, chips int64, delay time.Duration, bySeatNumber bool) error {
+	at := p.Doc.Data.At
+	time.Sleep(delay)
+	if bySeatNumber && at.Kind == "table" {
+		return TableNamed(p, at.Room).Wager(ctx, at.Seat, p.ID(), chips)
+	}
+	return TableOfSeat(p).Wager(ctx, p.ID(), chips)
 }
 
 // BuyLate holds the turn before BuyChips, so the player does not learn what happens to its seat meanwhile.

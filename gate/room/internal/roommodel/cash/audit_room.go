@@ -16,6 +16,12 @@ import (
 // MaxPause lets a paused room try its rules once more before it is aborted.
 const MaxPause = 80 * time.Second
 
+// HeldFor bounds the hold of a player who leaves during a hand. At the end of the hand, that player adds Fine to the pot.
+const (
+	HeldFor = 15 * time.Second
+	Fine    = 7
+)
+
 // An Event is an entry of a room's journal. It has no amount that comes from package room.
 type Event struct {
 	Kind   string
@@ -25,16 +31,22 @@ type Event struct {
 	// Way and Access are set for Joined. Way is ByOpening for all players of the opening.
 	Way    string      `orm:"omitzero"`
 	Access room.Access `orm:"omitzero"`
+	// Time is set for Held and Decided, in Unix milliseconds.
+	Time int64 `orm:"omitzero"`
 }
 
 // The values of Event.Kind.
 const (
-	Joined   = "joined"
-	Wagered  = "wagered"
-	Won      = "won"
-	Banned   = "banned"
-	Decided  = "decided"
-	Finished = "finished"
+	Joined    = "joined"
+	Wagered   = "wagered"
+	Won       = "won"
+	TakenBack = "taken back"
+	Settled   = "settled" // Event.Chips has the points
+	Held      = "held"
+	Fined     = "fined"
+	Banned    = "banned"
+	Decided   = "decided"
+	Finished  = "finished"
 	// Failed precedes a panic or a refusal, so it must never be saved.
 	Failed = "failed"
 )
@@ -86,6 +98,7 @@ func (a *audit) join(seat room.Seat, e room.Entrant[Ticket]) (err error) {
 		way = ByOpening
 	}
 	a.state.record(Event{Kind: Joined, Seat: seat, Player: e.Player.ID, Way: way, Access: a.state.Room.Access})
+	a.state.Bets[seat], a.state.Held[seat] = 0, false
 	if a.game.Join != nil {
 		err = a.game.Join(seat, e)
 	}
@@ -100,6 +113,11 @@ func (a *audit) join(seat room.Seat, e room.Entrant[Ticket]) (err error) {
 }
 
 func (a *audit) status(seat room.Seat, status room.Status) {
+	if status == room.Gone && !a.state.Room.Deadline.IsZero() {
+		a.room.HoldResult(seat, HeldFor)
+		a.state.Held[seat] = true
+		a.state.record(Event{Kind: Held, Seat: seat, Player: a.room.PlayerAt(seat).ID, Time: time.Now().UnixMilli()})
+	}
 	a.game.Status(seat, status)
 	a.panicIfBroken("Status")
 }
@@ -110,9 +128,26 @@ func (a *audit) tick() {
 }
 
 func (a *audit) timeout() {
+	a.fineLeavers()
 	a.recordWinner()
 	a.game.Timeout()
 	a.panicIfBroken("Timeout")
+}
+
+// fineLeavers ends most holds. The others expire.
+func (a *audit) fineLeavers() {
+	for seat := range room.Seat(Seats) {
+		if !a.state.Held[seat] || rand.N(4) == 0 {
+			continue
+		}
+		err := a.room.MoveStake(seat, room.Pot, min(Fine, a.room.StakeAt(seat)))
+		if err != nil {
+			a.state.record(Event{Kind: Failed})
+		}
+		a.room.HoldResult(seat, 0)
+		a.state.Held[seat] = false
+		a.state.record(Event{Kind: Fined, Seat: seat, Player: a.room.PlayerAt(seat).ID})
+	}
 }
 
 func (a *audit) finish(aborted bool) {
@@ -130,7 +165,8 @@ func (a *audit) finish(aborted bool) {
 }
 
 func (a *audit) result(seat room.Seat) Prize {
-	a.state.record(Event{Kind: Decided, Seat: seat, Player: a.room.PlayerAt(seat).ID})
+	a.state.Held[seat] = false
+	a.state.record(Event{Kind: Decided, Seat: seat, Player: a.room.PlayerAt(seat).ID, Time: time.Now().UnixMilli()})
 	a.panicIfBroken("Result")
 	return Prize{}
 }
@@ -138,6 +174,7 @@ func (a *audit) result(seat room.Seat) Prize {
 func (a *audit) recordWinner() {
 	if winner, ok := a.state.leader(); ok {
 		a.state.record(Event{Kind: Won, Seat: winner})
+		clear(a.state.Bets[:])
 	}
 }
 
@@ -152,8 +189,38 @@ func (t *Table) OnActivate(ctx context.Context) error { return startAudited(ctx,
 //troupe:client
 func (t *Table) Wager(ctx context.Context, seat room.Seat, player, chips int64) error {
 	err := t.Bet(ctx, seat, chips)
+	if err != nil {
+		return err
+	}
+	t.Doc.Data.Bets[seat] += chips
+	t.Doc.Data.record(Event{Kind: Wagered, Seat: seat, Player: player, Chips: chips})
+	if build, _ := troupe.Service[*Build](t); build.Broken == "Wager" {
+		t.Doc.Data.record(Event{Kind: Failed})
+		panic("a fault in Wager")
+	}
+	return nil
+}
+
+// TakeBack returns the sender's bets of the present hand.
+//
+//troupe:client
+func (t *Table) TakeBack(_ context.Context, seat room.Seat, player int64) error {
+	d := &t.Doc.Data
+	err := t.MoveStake(room.Pot, seat, d.Bets[seat])
 	if err == nil {
-		t.Doc.Data.record(Event{Kind: Wagered, Seat: seat, Player: player, Chips: chips})
+		d.Bets[seat], d.Scores[seat] = 0, 0
+		d.record(Event{Kind: TakenBack, Seat: seat, Player: player})
+	}
+	return err
+}
+
+// Score gives the sender points during its stay.
+//
+//troupe:client
+func (t *Table) Score(_ context.Context, seat room.Seat, player, points int64) error {
+	err := t.Settle(seat, Prize{Points: points})
+	if err == nil {
+		t.Doc.Data.record(Event{Kind: Settled, Seat: seat, Player: player, Chips: points})
 	}
 	return err
 }

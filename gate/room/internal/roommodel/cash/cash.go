@@ -23,8 +23,8 @@ var (
 // Ticket tells a room how the player has asked for its seat.
 type Ticket struct{ Way string }
 
-// Prize is empty, because all gold is in Result.Payout.
-type Prize struct{}
+// Prize has the points of a settlement. All gold is in Result.Payout.
+type Prize struct{ Points int64 }
 
 // Wallet is a player's document.
 //
@@ -42,6 +42,8 @@ type State struct {
 	Room    room.Info `live:"all"`
 	Scores  [Seats]int64
 	Journal []Event
+	Bets    [Seats]int64 // in the present hand
+	Held    [Seats]bool
 }
 
 // Player is the actor of one player.

@@ -58,6 +58,8 @@ func (r MatchRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r MatchRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &matchAbortRoom)
 }
@@ -319,6 +321,19 @@ func (r PlayerRef) SendTables() error {
 	return troupe.Post(r.Handle, &playerTables, wire.Empty{})
 }
 
+// WagerLate calls the handler Player.WagerLate and waits for its reply.
+//
+// WagerLate holds the turn before it passes a bet to its seat, as the handler of an attached client could.
+func (r PlayerRef) WagerLate(ctx context.Context, chips int64, delay time.Duration, bySeatNumber bool) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerWagerLate, playerWagerLateArgs{Chips: chips, Delay: delay, BySeatNumber: bySeatNumber})
+	return err
+}
+
+// SendWagerLate sends a one-way message to Player.WagerLate without waiting.
+func (r PlayerRef) SendWagerLate(chips int64, delay time.Duration, bySeatNumber bool) error {
+	return troupe.Post(r.Handle, &playerWagerLate, playerWagerLateArgs{Chips: chips, Delay: delay, BySeatNumber: bySeatNumber})
+}
+
 // BuyLate calls the handler Player.BuyLate and waits for its reply.
 //
 // BuyLate holds the turn before BuyChips, so the player does not learn what happens to its seat meanwhile.
@@ -394,6 +409,7 @@ type playerHandlers interface {
 	AbortRoom(ctx context.Context) error
 	Sit(ctx context.Context, way string, target string) error
 	Tables(ctx context.Context) ([]room2.Listing, error)
+	WagerLate(ctx context.Context, chips int64, delay time.Duration, bySeatNumber bool) error
 	BuyLate(ctx context.Context, gold int64, delay time.Duration) error
 	Play(ctx context.Context) error
 	BuyChips(ctx context.Context, gold int64) error
@@ -404,7 +420,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerSit, &playerTables, &playerBuyLate, &playerPlay, &playerBuyChips, &playerSpend, &playerRoomCall, &playerRoomSend}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerSit, &playerTables, &playerBuyLate, &playerPlay, &playerBuyChips, &playerSpend, &playerWagerLate, &playerRoomCall, &playerRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -476,6 +492,31 @@ var playerTables = troupe.Method[wire.Empty, playerTablesReply]{
 
 func playerInvokeTables(ctx context.Context, self any, _ *wire.Empty, reply *playerTablesReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Tables(ctx)
+	return err
+}
+
+type playerWagerLateArgs struct {
+	Chips        int64         `troupe:"1"`
+	Delay        time.Duration `troupe:"2"`
+	BySeatNumber bool          `troupe:"3"`
+}
+
+var playerWagerLate = troupe.Method[playerWagerLateArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "WagerLate",
+		Number:   17,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"chips", "delay", "bySeatNumber"},
+	},
+	Invoke:      playerInvokeWagerLate,
+	AppendArgs:  playerWagerLateAppendArgs,
+	ParseArgs:   playerWagerLateParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeWagerLate(ctx context.Context, self any, args *playerWagerLateArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).WagerLate(ctx, args.Chips, args.Delay, args.BySeatNumber)
 	return err
 }
 
@@ -611,6 +652,8 @@ func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r TableRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &tableAbortRoom)
 }
@@ -643,6 +686,32 @@ func (r TableRef) Wager(ctx context.Context, seat room2.Seat, player int64, chip
 // SendWager sends a one-way message to Table.Wager without waiting.
 func (r TableRef) SendWager(seat room2.Seat, player int64, chips int64) error {
 	return troupe.Post(r.Handle, &tableWager, tableWagerArgs{Seat: seat, Player: player, Chips: chips})
+}
+
+// TakeBack calls the handler Table.TakeBack and waits for its reply.
+//
+// TakeBack returns the sender's bets of the present hand.
+func (r TableRef) TakeBack(ctx context.Context, seat room2.Seat, player int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &tableTakeBack, tableTakeBackArgs{Seat: seat, Player: player})
+	return err
+}
+
+// SendTakeBack sends a one-way message to Table.TakeBack without waiting.
+func (r TableRef) SendTakeBack(seat room2.Seat, player int64) error {
+	return troupe.Post(r.Handle, &tableTakeBack, tableTakeBackArgs{Seat: seat, Player: player})
+}
+
+// Score calls the handler Table.Score and waits for its reply.
+//
+// Score gives the sender points during its stay.
+func (r TableRef) Score(ctx context.Context, seat room2.Seat, player int64, points int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &tableScore, tableScoreArgs{Seat: seat, Player: player, Points: points})
+	return err
+}
+
+// SendScore sends a one-way message to Table.Score without waiting.
+func (r TableRef) SendScore(seat room2.Seat, player int64, points int64) error {
+	return troupe.Post(r.Handle, &tableScore, tableScoreArgs{Seat: seat, Player: player, Points: points})
 }
 
 // Fumble calls the handler Table.Fumble and waits for its reply.
@@ -736,6 +805,8 @@ type tableHandlers interface {
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
 	Wager(ctx context.Context, seat room2.Seat, player int64, chips int64) error
+	TakeBack(ctx context.Context, seat room2.Seat, player int64) error
+	Score(ctx context.Context, seat room2.Seat, player int64, points int64) error
 	Fumble(ctx context.Context, seat room2.Seat) error
 	BanNext(ctx context.Context, seat room2.Seat) error
 	Admit(ctx context.Context, a0 room2.Seat, access int32) error
@@ -748,7 +819,7 @@ type tableHandlers interface {
 var _ tableHandlers = (*Table)(nil)
 
 // tableMethods lists the handlers in order of their numbers.
-var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &tableRoomMessage, &tableWager, &tableFumble, &tableBanNext, &tableAdmit, &tableUnseat, &tableAddChips, &tableBet}
+var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &tableRoomMessage, &tableWager, &tableFumble, &tableBanNext, &tableAdmit, &tableUnseat, &tableAddChips, &tableBet, &tableTakeBack, &tableScore}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Table) TroupeMethods() []troupe.AnyMethod { return tableMethods }
@@ -774,7 +845,9 @@ var tableWager = troupe.Method[tableWagerArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "player", "chips"},
 	},
-	Invoke:      tableInvokeWager,
+	Invoke: func(ctx context.Context, self any, args *tableWagerArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 4, func() error { return tableInvokeWager(ctx, self, args, reply) })
+	},
 	AppendArgs:  tableWagerAppendArgs,
 	ParseArgs:   tableWagerParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -783,6 +856,59 @@ var tableWager = troupe.Method[tableWagerArgs, wire.Empty]{
 
 func tableInvokeWager(ctx context.Context, self any, args *tableWagerArgs, _ *wire.Empty) (err error) {
 	err = self.(tableHandlers).Wager(ctx, args.Seat, args.Player, args.Chips)
+	return err
+}
+
+type tableTakeBackArgs struct {
+	Seat   room2.Seat `troupe:"1"`
+	Player int64      `troupe:"2"`
+}
+
+var tableTakeBack = troupe.Method[tableTakeBackArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "TakeBack",
+		Number:   11,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"seat", "player"},
+	},
+	Invoke: func(ctx context.Context, self any, args *tableTakeBackArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 11, func() error { return tableInvokeTakeBack(ctx, self, args, reply) })
+	},
+	AppendArgs:  tableTakeBackAppendArgs,
+	ParseArgs:   tableTakeBackParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func tableInvokeTakeBack(ctx context.Context, self any, args *tableTakeBackArgs, _ *wire.Empty) (err error) {
+	err = self.(tableHandlers).TakeBack(ctx, args.Seat, args.Player)
+	return err
+}
+
+type tableScoreArgs struct {
+	Seat   room2.Seat `troupe:"1"`
+	Player int64      `troupe:"2"`
+	Points int64      `troupe:"3"`
+}
+
+var tableScore = troupe.Method[tableScoreArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Score",
+		Number:   12,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"seat", "player", "points"},
+	},
+	Invoke: func(ctx context.Context, self any, args *tableScoreArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 12, func() error { return tableInvokeScore(ctx, self, args, reply) })
+	},
+	AppendArgs:  tableScoreAppendArgs,
+	ParseArgs:   tableScoreParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func tableInvokeScore(ctx context.Context, self any, args *tableScoreArgs, _ *wire.Empty) (err error) {
+	err = self.(tableHandlers).Score(ctx, args.Seat, args.Player, args.Points)
 	return err
 }
 
@@ -797,7 +923,9 @@ var tableFumble = troupe.Method[tableFumbleArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat"},
 	},
-	Invoke:      tableInvokeFumble,
+	Invoke: func(ctx context.Context, self any, args *tableFumbleArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 5, func() error { return tableInvokeFumble(ctx, self, args, reply) })
+	},
 	AppendArgs:  tableFumbleAppendArgs,
 	ParseArgs:   tableFumbleParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -820,7 +948,9 @@ var tableBanNext = troupe.Method[tableBanNextArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat"},
 	},
-	Invoke:      tableInvokeBanNext,
+	Invoke: func(ctx context.Context, self any, args *tableBanNextArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 6, func() error { return tableInvokeBanNext(ctx, self, args, reply) })
+	},
 	AppendArgs:  tableBanNextAppendArgs,
 	ParseArgs:   tableBanNextParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -844,7 +974,9 @@ var tableAdmit = troupe.Method[tableAdmitArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0", "access"},
 	},
-	Invoke:      tableInvokeAdmit,
+	Invoke: func(ctx context.Context, self any, args *tableAdmitArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 7, func() error { return tableInvokeAdmit(ctx, self, args, reply) })
+	},
 	AppendArgs:  tableAdmitAppendArgs,
 	ParseArgs:   tableAdmitParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -917,7 +1049,9 @@ var tableBet = troupe.Method[tableBetArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "chips"},
 	},
-	Invoke:      tableInvokeBet,
+	Invoke: func(ctx context.Context, self any, args *tableBetArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 10, func() error { return tableInvokeBet(ctx, self, args, reply) })
+	},
 	AppendArgs:  tableBetAppendArgs,
 	ParseArgs:   tableBetParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -967,8 +1101,150 @@ func tableCommands(ctx context.Context, self any, seat room2.Seat, method int32,
 		}
 		parsed.Seat = seat
 		return nil, tableInvokeBet(ctx, self, &parsed, nil)
+	case 11:
+		var parsed tableTakeBackArgs
+		if err := tableTakeBackParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: TakeBack: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.Seat = seat
+		return nil, tableInvokeTakeBack(ctx, self, &parsed, nil)
+	case 12:
+		var parsed tableScoreArgs
+		if err := tableScoreParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Score: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.Seat = seat
+		return nil, tableInvokeScore(ctx, self, &parsed, nil)
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "table", method)
+}
+
+// TableOfSeatRef passes commands from a player's actor to that player's seat.
+type TableOfSeatRef struct {
+	player troupe.Caller
+}
+
+// TableOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "table".
+func TableOfSeat(player troupe.Caller) TableOfSeatRef { return TableOfSeatRef{player} }
+
+// Wager calls the command Table.Wager and waits for its reply.
+func (r TableOfSeatRef) Wager(ctx context.Context, player int64, chips int64) error {
+	_, err := room2.CallSeat(ctx, r.player, "table", 4, tableWagerAppendArgs(nil, &tableWagerArgs{Player: player, Chips: chips}), false)
+	return err
+}
+
+// SendWager sends the command Table.Wager without waiting. The room drops the command's error.
+func (r TableOfSeatRef) SendWager(player int64, chips int64) error {
+	encoded := tableWagerAppendArgs(nil, &tableWagerArgs{Player: player, Chips: chips})
+	err := tableWagerParseArgs(encoded, new(tableWagerArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Wager: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "table", 4, encoded, true)
+	return err
+}
+
+// TakeBack calls the command Table.TakeBack and waits for its reply.
+func (r TableOfSeatRef) TakeBack(ctx context.Context, player int64) error {
+	_, err := room2.CallSeat(ctx, r.player, "table", 11, tableTakeBackAppendArgs(nil, &tableTakeBackArgs{Player: player}), false)
+	return err
+}
+
+// SendTakeBack sends the command Table.TakeBack without waiting. The room drops the command's error.
+func (r TableOfSeatRef) SendTakeBack(player int64) error {
+	encoded := tableTakeBackAppendArgs(nil, &tableTakeBackArgs{Player: player})
+	err := tableTakeBackParseArgs(encoded, new(tableTakeBackArgs))
+	if err != nil {
+		return fmt.Errorf("%w: TakeBack: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "table", 11, encoded, true)
+	return err
+}
+
+// Score calls the command Table.Score and waits for its reply.
+func (r TableOfSeatRef) Score(ctx context.Context, player int64, points int64) error {
+	_, err := room2.CallSeat(ctx, r.player, "table", 12, tableScoreAppendArgs(nil, &tableScoreArgs{Player: player, Points: points}), false)
+	return err
+}
+
+// SendScore sends the command Table.Score without waiting. The room drops the command's error.
+func (r TableOfSeatRef) SendScore(player int64, points int64) error {
+	encoded := tableScoreAppendArgs(nil, &tableScoreArgs{Player: player, Points: points})
+	err := tableScoreParseArgs(encoded, new(tableScoreArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Score: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "table", 12, encoded, true)
+	return err
+}
+
+// Fumble calls the command Table.Fumble and waits for its reply.
+func (r TableOfSeatRef) Fumble(ctx context.Context) error {
+	_, err := room2.CallSeat(ctx, r.player, "table", 5, tableFumbleAppendArgs(nil, &tableFumbleArgs{}), false)
+	return err
+}
+
+// SendFumble sends the command Table.Fumble without waiting. The room drops the command's error.
+func (r TableOfSeatRef) SendFumble() error {
+	encoded := tableFumbleAppendArgs(nil, &tableFumbleArgs{})
+	err := tableFumbleParseArgs(encoded, new(tableFumbleArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Fumble: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "table", 5, encoded, true)
+	return err
+}
+
+// BanNext calls the command Table.BanNext and waits for its reply.
+func (r TableOfSeatRef) BanNext(ctx context.Context) error {
+	_, err := room2.CallSeat(ctx, r.player, "table", 6, tableBanNextAppendArgs(nil, &tableBanNextArgs{}), false)
+	return err
+}
+
+// SendBanNext sends the command Table.BanNext without waiting. The room drops the command's error.
+func (r TableOfSeatRef) SendBanNext() error {
+	encoded := tableBanNextAppendArgs(nil, &tableBanNextArgs{})
+	err := tableBanNextParseArgs(encoded, new(tableBanNextArgs))
+	if err != nil {
+		return fmt.Errorf("%w: BanNext: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "table", 6, encoded, true)
+	return err
+}
+
+// Admit calls the command Table.Admit and waits for its reply.
+func (r TableOfSeatRef) Admit(ctx context.Context, access int32) error {
+	_, err := room2.CallSeat(ctx, r.player, "table", 7, tableAdmitAppendArgs(nil, &tableAdmitArgs{Access: access}), false)
+	return err
+}
+
+// SendAdmit sends the command Table.Admit without waiting. The room drops the command's error.
+func (r TableOfSeatRef) SendAdmit(access int32) error {
+	encoded := tableAdmitAppendArgs(nil, &tableAdmitArgs{Access: access})
+	err := tableAdmitParseArgs(encoded, new(tableAdmitArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Admit: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "table", 7, encoded, true)
+	return err
+}
+
+// Bet calls the command Table.Bet and waits for its reply.
+func (r TableOfSeatRef) Bet(ctx context.Context, chips int64) error {
+	_, err := room2.CallSeat(ctx, r.player, "table", 10, tableBetAppendArgs(nil, &tableBetArgs{Chips: chips}), false)
+	return err
+}
+
+// SendBet sends the command Table.Bet without waiting. The room drops the command's error.
+func (r TableOfSeatRef) SendBet(chips int64) error {
+	encoded := tableBetAppendArgs(nil, &tableBetArgs{Chips: chips})
+	err := tableBetParseArgs(encoded, new(tableBetArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Bet: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "table", 10, encoded, true)
+	return err
 }
 
 func playerSitAppendArgs(b []byte, m *playerSitArgs) []byte {
@@ -1040,6 +1316,51 @@ func playerTablesParseReply(b []byte, m *playerTablesReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerTablesReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerWagerLateAppendArgs(b []byte, m *playerWagerLateArgs) []byte {
+	if m.Chips != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Chips))
+	}
+	if m.Delay != 0 {
+		b = wire.AppendDuration(append(b, 0x12), m.Delay)
+	}
+	if m.BySeatNumber {
+		b = append(b, 0x18, 1)
+	}
+	return b
+}
+
+func playerWagerLateParseArgs(b []byte, m *playerWagerLateArgs) error {
+	*m = playerWagerLateArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Chips
+			m.Chips = int64(v)
+		case 0x12: // Delay
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Duration(content, m.Delay)
+				if err != nil {
+					return wire.InField("playerWagerLateArgs.Delay", err)
+				}
+				m.Delay = v
+			}
+		case 0x18: // BySeatNumber
+			m.BySeatNumber = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("playerWagerLateArgs 1:Chips 2:Delay 3:BySeatNumber", tag, i)
 		}
 	}
 	return nil
@@ -1177,6 +1498,83 @@ func tableWagerParseArgs(b []byte, m *tableWagerArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("tableWagerArgs 1:Seat 2:Player 3:Chips", tag, i)
+		}
+	}
+	return nil
+}
+
+func tableTakeBackAppendArgs(b []byte, m *tableTakeBackArgs) []byte {
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
+	}
+	if m.Player != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Player))
+	}
+	return b
+}
+
+func tableTakeBackParseArgs(b []byte, m *tableTakeBackArgs) error {
+	*m = tableTakeBackArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Seat
+			m.Seat = room2.Seat(v)
+			if uint64(m.Seat) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // Player
+			m.Player = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("tableTakeBackArgs 1:Seat 2:Player", tag, i)
+		}
+	}
+	return nil
+}
+
+func tableScoreAppendArgs(b []byte, m *tableScoreArgs) []byte {
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
+	}
+	if m.Player != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Player))
+	}
+	if m.Points != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Points))
+	}
+	return b
+}
+
+func tableScoreParseArgs(b []byte, m *tableScoreArgs) error {
+	*m = tableScoreArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Seat
+			m.Seat = room2.Seat(v)
+			if uint64(m.Seat) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // Player
+			m.Player = int64(v)
+		case 0x18: // Points
+			m.Points = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("tableScoreArgs 1:Seat 2:Player 3:Points", tag, i)
 		}
 	}
 	return nil

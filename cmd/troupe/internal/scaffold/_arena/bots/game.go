@@ -290,14 +290,16 @@ type PlayerDataState struct {
 		} `troupe:"7" live:"all"`
 		Code   string `troupe:"8" live:"all"`
 		Paused bool   `troupe:"9" live:"all"`
+		Owed   int64  `troupe:"10" live:"all"`
 	} `troupe:"1" live:"all"`
 	Name      string `troupe:"2" live:"all"`
 	Gold      int64  `troupe:"3" live:"all"`
 	Rating    int32  `troupe:"4" live:"all"`
 	LastArena string `troupe:"5" live:"all"`
 	LastPrize struct {
-		Gold   int64 `troupe:"1" live:"all"`
-		Rating int32 `troupe:"2" live:"all"`
+		Gold    int64 `troupe:"1" live:"all"`
+		Rating  int32 `troupe:"2" live:"all"`
+		Earlier int64 `troupe:"3" live:"all"`
 	} `troupe:"6" live:"all"`
 }
 

@@ -20,7 +20,8 @@ const (
 	ticksPerSecond   = 20
 	countdownSeconds = 3
 	matchSeconds     = 30
-	maxBacklog       = 10 // the steps that can wait for a tick
+	maxBacklog       = 10               // the steps that can wait for a tick
+	payAfter         = 10 * time.Second // how long a coin of an open arena waits for others
 
 	size   = 480 // of the square floor
 	margin = 16  // between the wall and the center of a runner or a coin
@@ -57,6 +58,7 @@ type Runner struct {
 	Steps   []Step     // wait for their ticks
 	Rating  int32      // before the match
 	Party   int        // the same for friends
+	Paid    int32      // the coins that the player has got during its stay
 }
 
 // Step is a player's input for one tick.
@@ -76,7 +78,7 @@ type Arena struct {
 // OnActivate runs before the match opens, and again after a restart.
 func (a *Arena) OnActivate(ctx context.Context) error {
 	return a.Start(ctx, room.Rules[Ticket, Prize]{
-		Open: a.open, Join: a.join, Tick: a.tick, Result: a.prize,
+		Open: a.open, Join: a.join, Tick: a.tick, Timeout: a.pay, Result: a.prize,
 		MaxPlayers: maxPlayers, Endless: true, // tick ends the timed matches
 		Every:  time.Second / ticksPerSecond,
 		Spaces: []room.Space{room.SpaceOf(&a.Doc.Data.Runners)},
@@ -159,6 +161,24 @@ func (a *Arena) run(r *Runner, dir [2]float32) {
 		if math.Hypot(float64(coin.X-r.Pos[0]), float64(coin.Y-r.Pos[1])) < reach {
 			d.Scores[r.Seat]++
 			d.Coins[i] = randomPoint()
+			if d.Endless && d.Room.Deadline.IsZero() {
+				a.SetTimeout(payAfter)
+			}
+		}
+	}
+}
+
+// pay gives the players of an open arena their coins during their stays, so that they keep them whatever happens to the arena.
+func (a *Arena) pay() {
+	d := &a.Doc.Data
+	for _, r := range d.Runners {
+		unpaid := d.Scores[r.Seat] - r.Paid
+		if unpaid == 0 || a.StatusAt(r.Seat) == room.Gone {
+			continue
+		}
+		err := a.Settle(r.Seat, Prize{Gold: int64(unpaid)})
+		if err == nil { // or else prize has these coins
+			r.Paid += unpaid
 		}
 	}
 }
@@ -166,10 +186,10 @@ func (a *Arena) run(r *Runner, dir [2]float32) {
 // prize returns what a player gets, at the end or when the player leaves. The rating changes by the
 // Elo formula, against each player of another party. A private match has only one party.
 func (a *Arena) prize(seat room.Seat) Prize {
+	own, collected := a.Doc.Data.Runners[seat], a.Doc.Data.Scores[seat]
 	if a.Doc.Data.Endless {
-		return Prize{Gold: int64(a.Doc.Data.Scores[seat])}
+		return Prize{Gold: int64(collected - own.Paid), Earlier: int64(own.Paid)}
 	}
-	own := a.Doc.Data.Runners[seat]
 	var change float64
 	for _, other := range a.Doc.Data.Runners {
 		if other.Party != own.Party {

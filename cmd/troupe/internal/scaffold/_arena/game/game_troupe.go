@@ -72,6 +72,8 @@ func (r ArenaRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // AbortRoom ends the game without results: each player that has none yet gets a Result with
 // Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
 // nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
 func (r ArenaRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &arenaAbortRoom)
 }
@@ -125,7 +127,9 @@ var arenaWalk = troupe.Method[arenaWalkArgs, wire.Empty]{
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "number", "x", "y"},
 	},
-	Invoke:      arenaInvokeWalk,
+	Invoke: func(ctx context.Context, self any, args *arenaWalkArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 5, func() error { return arenaInvokeWalk(ctx, self, args, reply) })
+	},
 	AppendArgs:  arenaWalkAppendArgs,
 	ParseArgs:   arenaWalkParseArgs,
 	AppendReply: wire.AppendEmpty,
@@ -157,6 +161,32 @@ func arenaCommands(ctx context.Context, self any, seat room2.Seat, method int32,
 		return nil, arenaInvokeWalk(ctx, self, &parsed, nil)
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "arena", method)
+}
+
+// ArenaOfSeatRef passes commands from a player's actor to that player's seat.
+type ArenaOfSeatRef struct {
+	player troupe.Caller
+}
+
+// ArenaOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "arena".
+func ArenaOfSeat(player troupe.Caller) ArenaOfSeatRef { return ArenaOfSeatRef{player} }
+
+// Walk calls the command Arena.Walk and waits for its reply.
+func (r ArenaOfSeatRef) Walk(ctx context.Context, number int32, x float32, y float32) error {
+	_, err := room2.CallSeat(ctx, r.player, "arena", 5, arenaWalkAppendArgs(nil, &arenaWalkArgs{Number: number, X: x, Y: y}), false)
+	return err
+}
+
+// SendWalk sends the command Arena.Walk without waiting. The room drops the command's error.
+func (r ArenaOfSeatRef) SendWalk(number int32, x float32, y float32) error {
+	encoded := arenaWalkAppendArgs(nil, &arenaWalkArgs{Number: number, X: x, Y: y})
+	err := arenaWalkParseArgs(encoded, new(arenaWalkArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Walk: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "arena", 5, encoded, true)
+	return err
 }
 
 // PlayerRef is a typed reference to one actor of kind "player".

@@ -18,8 +18,9 @@ type Ticket struct{ Rating int32 }
 
 // Prize is what a player gets from an arena.
 type Prize struct {
-	Gold   int64 // 1 for each coin
-	Rating int32 // the change
+	Gold    int64 // 1 for each coin
+	Rating  int32 // the change
+	Earlier int64 // the gold that the player has got during its stay
 }
 
 // PlayerData is a player's document. Changes are saved automatically, and fields with a live tag
@@ -101,7 +102,11 @@ func (p *Player) collect(ctx context.Context, r room.Result[Prize]) error {
 	d := &p.Doc.Data
 	d.Gold += r.Value.Gold
 	d.Rating += r.Value.Rating
+	if r.Interim { // the stay continues
+		return nil
+	}
 	d.LastArena, d.LastPrize = r.Room.Name, r.Value
+	d.LastPrize.Gold += r.Value.Earlier
 	if r.Mode != "ranked" || r.Value.Gold == 0 {
 		return nil
 	}

@@ -749,7 +749,7 @@ export class ArenaDataView extends View {
 }
 export class PlayerDataView extends View {
   constructor() {
-    super(1, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }], [8, "code", "string"], [9, "paused", "bool"]] }], [2, "name", "string"], [3, "gold", "int64"], [4, "rating", "int"], [5, "lastArena", "string"], [6, "lastPrize", { struct: [[1, "gold", "int64"], [2, "rating", "int"]] }]] });
+    super(1, { struct: [[1, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }], [8, "code", "string"], [9, "paused", "bool"], [10, "owed", "int64"]] }], [2, "name", "string"], [3, "gold", "int64"], [4, "rating", "int"], [5, "lastArena", "string"], [6, "lastPrize", { struct: [[1, "gold", "int64"], [2, "rating", "int"], [3, "earlier", "int64"]] }]] });
   }
 }
 export const RunnerField = { pos: 1, seat: 2, ack: 4, backlog: 8 };

@@ -128,6 +128,19 @@ func (r PlayerClient) SendTables() error {
 	return r.session.SendRoute(r.route, 12, nil)
 }
 
+// WagerLate calls the handler Player.WagerLate and waits for its reply.
+//
+// WagerLate holds the turn before it passes a bet to its seat, as the handler of an attached client could.
+func (r PlayerClient) WagerLate(ctx context.Context, chips int64, delay time.Duration, bySeatNumber bool) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 17, playerWagerLateAppendArgs, wire.ParseEmpty, playerWagerLateArgs{Chips: chips, Delay: delay, BySeatNumber: bySeatNumber})
+	return err
+}
+
+// SendWagerLate sends a one-way message to Player.WagerLate without waiting.
+func (r PlayerClient) SendWagerLate(chips int64, delay time.Duration, bySeatNumber bool) error {
+	return r.session.SendRoute(r.route, 17, playerWagerLateAppendArgs(nil, &playerWagerLateArgs{Chips: chips, Delay: delay, BySeatNumber: bySeatNumber}))
+}
+
 // BuyLate calls the handler Player.BuyLate and waits for its reply.
 //
 // BuyLate holds the turn before BuyChips, so the player does not learn what happens to its seat meanwhile.
@@ -188,6 +201,12 @@ type playerTablesReply struct {
 	R0 []Listing `troupe:"1"`
 }
 
+type playerWagerLateArgs struct {
+	Chips        int64         `troupe:"1"`
+	Delay        time.Duration `troupe:"2"`
+	BySeatNumber bool          `troupe:"3"`
+}
+
 type playerBuyLateArgs struct {
 	Gold  int64         `troupe:"1"`
 	Delay time.Duration `troupe:"2"`
@@ -217,6 +236,32 @@ func (r TableClient) Wager(ctx context.Context, player int64, chips int64) error
 // SendWager sends a one-way message to Table.Wager without waiting.
 func (r TableClient) SendWager(player int64, chips int64) error {
 	return troupeSendCommand(r.session, "table", 4, tableWagerAppendArgs(nil, &tableWagerArgs{Player: player, Chips: chips}))
+}
+
+// TakeBack calls the handler Table.TakeBack and waits for its reply.
+//
+// TakeBack returns the sender's bets of the present hand.
+func (r TableClient) TakeBack(ctx context.Context, player int64) error {
+	_, err := troupeCallCommand(ctx, r.session, "table", 11, tableTakeBackAppendArgs(nil, &tableTakeBackArgs{Player: player}), wire.ParseEmpty)
+	return err
+}
+
+// SendTakeBack sends a one-way message to Table.TakeBack without waiting.
+func (r TableClient) SendTakeBack(player int64) error {
+	return troupeSendCommand(r.session, "table", 11, tableTakeBackAppendArgs(nil, &tableTakeBackArgs{Player: player}))
+}
+
+// Score calls the handler Table.Score and waits for its reply.
+//
+// Score gives the sender points during its stay.
+func (r TableClient) Score(ctx context.Context, player int64, points int64) error {
+	_, err := troupeCallCommand(ctx, r.session, "table", 12, tableScoreAppendArgs(nil, &tableScoreArgs{Player: player, Points: points}), wire.ParseEmpty)
+	return err
+}
+
+// SendScore sends a one-way message to Table.Score without waiting.
+func (r TableClient) SendScore(player int64, points int64) error {
+	return troupeSendCommand(r.session, "table", 12, tableScoreAppendArgs(nil, &tableScoreArgs{Player: player, Points: points}))
 }
 
 // Fumble calls the handler Table.Fumble and waits for its reply.
@@ -274,6 +319,15 @@ func (r TableClient) SendBet(chips int64) error {
 type tableWagerArgs struct {
 	Player int64 `troupe:"2"`
 	Chips  int64 `troupe:"3"`
+}
+
+type tableTakeBackArgs struct {
+	Player int64 `troupe:"2"`
+}
+
+type tableScoreArgs struct {
+	Player int64 `troupe:"2"`
+	Points int64 `troupe:"3"`
 }
 
 type tableAdmitArgs struct {
@@ -334,6 +388,7 @@ type WalletState struct {
 		} `troupe:"7" live:"all"`
 		Code   string `troupe:"8" live:"all"`
 		Paused bool   `troupe:"9" live:"all"`
+		Owed   int64  `troupe:"10" live:"all"`
 	} `troupe:"1" live:"all"`
 	Gold int64 `troupe:"2" live:"all"`
 }
@@ -439,6 +494,19 @@ func playerTablesParseReply(b []byte, m *playerTablesReply) error {
 	return nil
 }
 
+func playerWagerLateAppendArgs(b []byte, m *playerWagerLateArgs) []byte {
+	if m.Chips != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Chips))
+	}
+	if m.Delay != 0 {
+		b = wire.AppendDuration(append(b, 0x12), m.Delay)
+	}
+	if m.BySeatNumber {
+		b = append(b, 0x18, 1)
+	}
+	return b
+}
+
 func playerBuyLateAppendArgs(b []byte, m *playerBuyLateArgs) []byte {
 	if m.Gold != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
@@ -462,6 +530,23 @@ func tableWagerAppendArgs(b []byte, m *tableWagerArgs) []byte {
 	}
 	if m.Chips != 0 {
 		b = wire.PutVarint(b, 0x18, uint64(m.Chips))
+	}
+	return b
+}
+
+func tableTakeBackAppendArgs(b []byte, m *tableTakeBackArgs) []byte {
+	if m.Player != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Player))
+	}
+	return b
+}
+
+func tableScoreAppendArgs(b []byte, m *tableScoreArgs) []byte {
+	if m.Player != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Player))
+	}
+	if m.Points != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Points))
 	}
 	return b
 }

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: MIT
+
+// The pause of a room in which a broken command keeps a player from moving.
+
+package room
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+// verdictTime is how long after a player's first panic its node has the verdict of the cluster.
+const verdictTime = 3 * maintainEvery
+
+// failures returns those of the players who are still in the game.
+func (r *roomCore) failures() []commandFailure {
+	d := &r.record.Data
+	return slices.DeleteFunc(r.service.faulty.failuresIn(r.self), func(f commandFailure) bool {
+		i := d.indexOf(f.Player)
+		return !d.plays(Seat(i)) || d.Members[i].Left
+	})
+}
+
+// blockingFailure returns the earliest failure that is no fault of its client.
+func (r *roomCore) blockingFailure() (earliest commandFailure, found bool) {
+	failures := r.failures()
+	for _, f := range failures {
+		hasPausedBefore := f.Command.Method == r.record.Data.BrokenCommand && f.Recent
+		isBroken := hasPausedBefore || r.service.faulty.isBroken(f) || r.failsForAll(failures, f.Command)
+		isEarliest := !found || f.first.Before(earliest.first)
+		if isBroken && isEarliest {
+			earliest, found = f, true
+		}
+	}
+	return earliest, found
+}
+
+// failsForAll reports whether a command fails for all players of a room with more than one. A game's only room thus pauses too.
+func (r *roomCore) failsForAll(failures []commandFailure, command commandID) bool {
+	failing, playing := 0, 0
+	for _, f := range failures {
+		if f.Command == command {
+			failing++
+		}
+	}
+	for _, m := range r.record.Data.Members {
+		if m.Status != Gone && !m.Left {
+			playing++
+		}
+	}
+	return failing > 1 && failing == playing
+}
+
+// pauseIfBlocked pauses a running room from the first panic of a broken command.
+func (r *roomCore) pauseIfBlocked() {
+	f, blocked := r.blockingFailure()
+	if !blocked {
+		return
+	}
+	d := &r.record.Data
+	d.BrokenCommand = f.Command.Method
+	r.beginPause(fmt.Sprintf("its command %s keeps panicking", r.commandName(f.Command.Method)), later(f.first.Round(0), d.Resumed))
+	r.resumeAt = 0 // as soon as the command no longer blocks
+	r.tellViewers(true)
+}
+
+func (r *roomCore) commandName(method int32) string {
+	for _, kind := range r.Node().Kinds() {
+		i := slices.IndexFunc(kind.Methods, func(m troupe.AnyMethod) bool { return m.Info().Number == method })
+		if kind.Name == r.self.Kind && i >= 0 {
+			return kind.Methods[i].Info().Name
+		}
+	}
+	return strconv.Itoa(int(method))
+}
+
+// awaitsVerdict reports whether a due timeout must wait, because a command has just begun to panic.
+func (r *roomCore) awaitsVerdict(deadline time.Time) bool {
+	return slices.ContainsFunc(r.failures(), func(f commandFailure) bool {
+		return f.first.Before(deadline) && time.Since(f.first) < verdictTime
+	})
+}
+
+// mayRetry reports whether a paused room runs a command. Only a player whom that command has failed can show that it works again.
+func (r *roomCore) mayRetry(seat Seat, method int32) bool {
+	if r.unloaded || r.record.Data.BrokenCommand == 0 {
+		return false
+	}
+	return slices.ContainsFunc(r.failures(), func(f commandFailure) bool { return f.Command.Method == method && f.Player == r.PlayerAt(seat) })
+}
+
+// noteSuccess follows a command that has returned nil, on a node that may have seen it panic.
+func (r *roomCore) noteSuccess(player troupe.Ref, method int32, isRetry bool) {
+	d := &r.record.Data
+	r.service.faulty.addSuccess(r.self, method, func(failed troupe.Ref) bool { return isRetry || failed == player })
+	stillFails := slices.ContainsFunc(r.failures(), func(f commandFailure) bool { return f.Command.Method == method })
+	if d.BrokenCommand == method && !stillFails {
+		d.BrokenCommand = 0
+	}
+	if isRetry {
+		_ = r.Do(func(ctx context.Context) { // or else the next instance resumes
+			if d.isPaused() {
+				r.maintainPause(ctx)
+			}
+		})
+	}
+}
