@@ -93,8 +93,9 @@ func (r *runner) OnActivate(ctx context.Context) error {
 		}
 	}
 	if generation := r.Fence().Generation; d.Generation != generation && len(d.Open) > 0 {
+		becameCluster := d.Generation == 0 && generation == 1 // that is no recovery
 		for _, e := range r.loaded {
-			if e.doc.Data.canRun() {
+			if e.doc.Data.canRun() && !becameCluster {
 				e.doc.Data.Paused = CauseRestored
 			}
 		}
