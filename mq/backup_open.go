@@ -27,11 +27,41 @@ func (q *Queue) backupDatabase() (*orm.DB, backupStore) {
 	if !ok || db == nil {
 		return nil, backupStore{}
 	}
-	store, shared := private.Of(db).Store().(orm.TokenStore)
-	if !shared || !store.Capabilities().Inserts {
+	table, ok := backupIn(private.Of(db).Store())
+	if !ok {
 		return nil, backupStore{}
 	}
-	return db, newBackupStore(store)
+	return db, table
+}
+
+// backupIn returns the table of the backup, if the store can keep one.
+func backupIn(store orm.Store) (table backupStore, ok bool) {
+	shared, ok := store.(orm.TokenStore)
+	if !ok || !store.Capabilities().Inserts {
+		return backupStore{}, false
+	}
+	return newBackupStore(shared), true
+}
+
+func (q *Queue) newBackup(db *orm.DB, table backupStore) *backup {
+	return &backup{
+		backupStore: table, q: q, db: db, requests: make(chan backupRequest, backupRows),
+		closing: make(chan struct{}), ended: make(chan struct{}),
+		handled: make(map[handledEvent]bool), streams: make(map[partition]*stream), rows: make(map[rowID]backupRow),
+	}
+}
+
+// openBackup starts the single server, and makes it agree with a backup that has been fenced.
+func (q *Queue) openBackup(b *backup) (ownServer, error) {
+	server, continues, err := q.startFromBackup(q.ctx, b.db, b.backupStore, b.head)
+	if err != nil {
+		return nil, err
+	}
+	if err := b.open(q.ctx, server, continues); err != nil {
+		stopServer(server)
+		return nil, err
+	}
+	return server, nil
 }
 
 // startStandalone starts the server of a standalone node, and connects to it.
@@ -44,11 +74,7 @@ func (q *Queue) startStandalone() error {
 		return fmt.Errorf("%w: the node cannot renew its lease in the database", ErrNotReady)
 	}
 	defer q.reportSlowStart()()
-	b := &backup{
-		backupStore: table, q: q, db: db, requests: make(chan backupRequest, backupRows),
-		closing: make(chan struct{}), ended: make(chan struct{}),
-		handled: make(map[handledEvent]bool), streams: make(map[partition]*stream), rows: make(map[rowID]backupRow),
-	}
+	b := q.newBackup(db, table)
 	err := b.fence(q.ctx)
 	// Earlier versions needed fewer privileges and tables. With a wrapper that skips Migrate, the table stays missing.
 	if errors.Is(err, orm.ErrRefused) || errors.Is(err, orm.ErrSchema) {
@@ -59,12 +85,8 @@ func (q *Queue) startStandalone() error {
 	if err != nil {
 		return err
 	}
-	server, continues, err := q.startFromBackup(q.ctx, db, table, b.head)
+	server, err := q.openBackup(b)
 	if err != nil {
-		return err
-	}
-	if err := b.open(q.ctx, server, continues); err != nil {
-		stopServer(server)
 		return err
 	}
 	b.start()

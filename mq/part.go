@@ -36,6 +36,7 @@ func Part(cfg Config) server.Part {
 		},
 		Configure: func(_ context.Context, s *server.Server) error {
 			s.Share(backupReader{})
+			s.Share(mover{cfg.withDataDir(s)})
 			return nil
 		},
 		Setup: func(_ context.Context, s *server.Server) error { return setUp(s, cfg) },
@@ -48,12 +49,18 @@ type testQueue interface {
 	Join(node *troupe.Node)
 }
 
+// withDataDir returns c with the default of DataDir in a server.
+func (c Config) withDataDir(s *server.Server) Config {
+	if len(c.Servers) == 0 {
+		c.DataDir = cmp.Or(c.DataDir, filepath.Join(s.Config().DataDir, "queue"))
+	}
+	return c
+}
+
 func setUp(s *server.Server, cfg Config) error {
-	if len(cfg.Servers) == 0 {
-		cfg.DataDir = cmp.Or(cfg.DataDir, filepath.Join(s.Config().DataDir, "queue"))
-		if cc := s.Config().Node.Cluster; cc != nil {
-			cfg.Credentials = cmp.Or(cfg.Credentials, cc.Credentials)
-		}
+	cfg = cfg.withDataDir(s)
+	if cc := s.Config().Node.Cluster; cc != nil && len(cfg.Servers) == 0 {
+		cfg.Credentials = cmp.Or(cfg.Credentials, cc.Credentials)
 	}
 	if fake, ok := server.Shared[testQueue](s); ok {
 		fake.Join(s.Node())

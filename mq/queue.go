@@ -100,16 +100,7 @@ func Join(node *troupe.Node, cfg Config) (*Queue, error) {
 			return nil, fmt.Errorf("%w: Config.DataDir: %w", ErrConfig, err)
 		}
 	}
-	cfg.clock = clustertime.Require(node)
-	q := &Queue{node: node, log: node.Logger(), cfg: cfg, disk: disk{dir: cfg.DataDir, marks: ballast.Marks{Low: leastDisk}}}
-	monitor, _ := troupe.Service[*serving.Monitor](node)
-	q.reach = monitor.Add(serving.Queue)
-	q.wake, q.connected, q.joined = make(chan struct{}, 1), make(chan struct{}), time.Now()
-	q.view.reading, q.comparing.running = make(chan struct{}, 1), make(chan struct{}, 1)
-	for p := range q.opening {
-		q.opening[p].running = make(chan struct{}, 1)
-	}
-	q.problems.log, q.problems.open = q.log, make(map[problemKey]*problem)
+	q := newQueue(node, cfg)
 	q.ctx, q.cancel = context.WithCancel(context.Background())
 	partitions := troupe.Virtual[reader](partitionKind, troupe.IdleAfter(-1), troupe.PlaceBy(placeReader))
 	if err := node.Register(troupe.Singleton[reader](kindName), partitions); err != nil {
@@ -132,6 +123,21 @@ func Join(node *troupe.Node, cfg Config) (*Queue, error) {
 		q.done.Go(q.watchVersions)
 	}
 	return q, nil
+}
+
+// newQueue returns a queue without a context, which runs no goroutine.
+func newQueue(node *troupe.Node, cfg Config) *Queue {
+	cfg.clock = clustertime.Require(node)
+	q := &Queue{node: node, log: node.Logger(), cfg: cfg, disk: disk{dir: cfg.DataDir, marks: ballast.Marks{Low: leastDisk}}}
+	monitor, _ := troupe.Service[*serving.Monitor](node)
+	q.reach = monitor.Add(serving.Queue)
+	q.wake, q.connected, q.joined = make(chan struct{}, 1), make(chan struct{}), time.Now()
+	q.view.reading, q.comparing.running = make(chan struct{}, 1), make(chan struct{}, 1)
+	for p := range q.opening {
+		q.opening[p].running = make(chan struct{}, 1)
+	}
+	q.problems.log, q.problems.open = q.log, make(map[problemKey]*problem)
+	return q
 }
 
 // kindName is also the name of the reader's document.

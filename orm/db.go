@@ -112,7 +112,7 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	db.owner = newIdentityStore(db)
 	db.identityHolder = identity.Hold(db.owner)
 	ctx = db.owner.conns.Introduce(ctx)
-	if err := identity.Precheck(ctx, db.owner); err != nil {
+	if err := db.owner.precheck(ctx); err != nil {
 		return nil, err
 	}
 	if err := store.Migrate(ctx, tables); err != nil {

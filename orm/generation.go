@@ -16,7 +16,7 @@ import (
 
 // TokenStore is a Store whose fencing tokens can be listed and cleared, for the commands that move
 // a database to another cluster. For any other store, DB.Fences reads the rows with data, and
-// DB.ClearFences fails.
+// DB.ClearFences fails, except with the embedded store.
 type TokenStore interface {
 	Store
 	// Tokens returns Key and Token of up to limit rows whose keys follow after, in the order of
@@ -24,6 +24,11 @@ type TokenStore interface {
 	Tokens(ctx context.Context, table *Table, after string, limit int) ([]Row, error)
 	// ClearTokens sets the zero Token in the rows with keys from first to last whose generation is
 	// not 0.
+	ClearTokens(ctx context.Context, table *Table, first, last string) error
+}
+
+// tokenClearer is a TokenStore or the embedded store, which can hold a copy of a cluster's database.
+type tokenClearer interface {
 	ClearTokens(ctx context.Context, table *Table, first, last string) error
 }
 
@@ -64,20 +69,32 @@ func (db *DB) Fences(ctx context.Context) (f Fences, err error) {
 // Use it only on a copy that no process uses, and close db afterward.
 // It blocks, and can be repeated after a failure.
 func (db *DB) ClearFences(ctx context.Context) error {
-	store, ok := db.store.(TokenStore)
+	store, ok := db.store.(tokenClearer)
 	if !ok {
 		return fmt.Errorf("%w: the store is not a TokenStore", ErrConfig)
 	}
 	if err := db.beginEra(ctx); err != nil {
 		return err
 	}
-	err := db.eachTokenPage(ctx, func(t *Table, rows []Row) error {
-		return store.ClearTokens(ctx, t, rows[0].Key, rows[len(rows)-1].Key)
-	})
-	if err != nil {
+	if err := db.clearTokens(ctx, store); err != nil {
 		return err
 	}
 	return identity.Clear(ctx, identity.Of(db))
+}
+
+func (db *DB) clearTokens(ctx context.Context, store tokenClearer) error {
+	if db.owner.Shared() {
+		return db.eachTokenPage(ctx, func(t *Table, rows []Row) error {
+			return store.ClearTokens(ctx, t, rows[0].Key, rows[len(rows)-1].Key)
+		})
+	}
+	const afterAllKeys = "\xff"           // keys are valid UTF-8
+	for _, t := range db.sortedTables() { // the pages would omit the rows without data
+		if err := store.ClearTokens(ctx, t, "", afterAllKeys); err != nil {
+			return fmt.Errorf("orm: fences of %s: %w", t.Name, err)
+		}
+	}
+	return nil
 }
 
 // beginEra makes the history entries after the next Open sort after the stored

@@ -100,6 +100,12 @@ func (s *identityStore) Swap(ctx context.Context, was, next identity.Record) (bo
 	if err != nil {
 		return false, err
 	}
+	isFirstOwner := was.Identical(identity.Record{})
+	if isFirstOwner {
+		if err := s.checkAtomicGroups(ctx); err != nil {
+			return false, err
+		}
+	}
 	ctx, cancel := s.request(ctx)
 	defer cancel()
 	token, saved, err := s.rewriteOwnLease(ctx, was, data)

@@ -98,7 +98,45 @@ func (s *identityStore) CheckTables(ctx context.Context) error {
 	return nil
 }
 
+// checkAtomicGroups saves a group whose second write is fenced, and refuses a database that applies the first. It
+// finds engines that no store knows. A database gets this test once, before its first owner, because a server may log the failed write.
+func (s *identityStore) checkAtomicGroups(ctx context.Context) error {
+	store, isShared := s.db.store.(TokenStore)
+	if !isShared || !store.Capabilities().AtomicGroups {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(s.conns.Reserve(ctx), 3*identity.RequestTimeout) // for three requests
+	defer cancel()
+	row, err := s.db.loadUnowned(ctx, s.table, identity.Key)
+	noOwner := []byte("{}")
+	hasOwner := row.Data != nil && !bytes.Equal(row.Data, noOwner) // another node was faster
+	if err != nil || hasOwner {
+		return err
+	}
+	row.Token.Seq++
+	fenced := fencedWrite(s.table)
+	fenced.Key = identity.Key + ":absent" // stores write in the order of the keys
+	if _, err := store.Save(ctx, []Group{{{Table: s.table, Key: identity.Key, Token: row.Token, Schema: 1, Data: noOwner}, fenced}}); err != nil {
+		return err
+	}
+	stored, err := store.Tokens(ctx, s.table, "", 1)
+	if err != nil || len(stored) == 0 || stored[0].Token != row.Token {
+		return err
+	}
+	return identity.Refusal(fmt.Errorf("%w: the database has committed a part of a transaction that was rolled back; %s", ErrConfig, conns.EngineRemedy))
+}
+
+// checkEngine returns the store's refusal of its engine, which an operator can change at any time.
+func (s *identityStore) checkEngine(ctx context.Context) error {
+	ctx, cancel := s.request(ctx)
+	defer cancel()
+	return s.conns.CheckEngine(ctx)
+}
+
 func (s *identityStore) Probe(ctx context.Context, node string) error {
+	if err := s.checkEngine(ctx); err != nil {
+		return err
+	}
 	suspected := s.db.trouble.isSuspected()
 	if !suspected && (!s.Shared() || s.lease.isRecent()) {
 		return nil

@@ -108,6 +108,9 @@ type Config struct {
 	// Database (-db) is the file of the embedded store, or a URL whose scheme belongs to a part,
 	// such as "postgres://game@db/game". Defaults to NAME.db in DataDir. A cluster needs a URL.
 	Database string
+	// StartEmpty (-start-empty) allows a start on an empty Database although the embedded store in DataDir has
+	// the game's data. The command copy-database moves that data instead.
+	StartEmpty bool
 
 	// Peers (-peers) are the initial voters of a cluster. Give every node the same list, and never
 	// change it. A server with Peers, Cluster.Join or Cluster.Discover is a cluster member.

@@ -26,7 +26,7 @@ func (c *Config) RegisterFlags(fs *flag.FlagSet) {
 			addFlags(fs, p.Flags)
 		}
 	}
-	addFlags(fs, c.defineMemoryFlag) // last, because a part of a released game may have this name
+	addFlags(fs, c.defineLaterFlags) // last, because a part of a released game may have these names
 }
 
 // addFlags copies the flags that define creates to fs, except those whose names fs has.
@@ -98,7 +98,8 @@ func (c *Config) defineFlags(fs *flag.FlagSet) {
 	fs.DurationVar(&c.Cluster.StartTimeout, "join-timeout", c.Cluster.StartTimeout, "time to wait for a majority of the voters at startup (default 30s)")
 }
 
-func (c *Config) defineMemoryFlag(fs *flag.FlagSet) {
+func (c *Config) defineLaterFlags(fs *flag.FlagSet) {
+	fs.BoolVar(&c.StartEmpty, "start-empty", c.StartEmpty, "start on an empty -db although the embedded store in -data has the game's data")
 	fs.Func("memory-limit", "memory that this process may use: a `size` such as 512MiB, or off (default: that of the container or machine)", func(v string) (err error) {
 		c.MemoryLimit, err = parseMemoryLimit(v)
 		return err

@@ -25,6 +25,9 @@ func (s *Server) checkOwner(ctx context.Context, db identity.Database) error {
 	if err != nil {
 		return nil //nolint:nilerr // the migration reports a failing database, with the store's remedies
 	}
+	if record.Copy != nil {
+		return record.Copy.Refusal()
+	}
 	cc := s.cfg.Node.Cluster
 	if s.process != nil && db.Shared() {
 		return s.process.Check(ctx, db, record)

@@ -45,11 +45,12 @@ func (s *Server) quietDatabase(ctx context.Context, accept func(identity.Record)
 		if err != nil {
 			return err
 		}
-		if accept != nil {
+		refusal = u.owner.Copy.Refusal()
+		if refusal == nil && accept != nil {
 			refusal = accept(u.owner)
 		}
 		if refusal == nil {
-			refusal = checkSilent(ctx, db, u.owner)
+			refusal = identity.CheckSilent(ctx, db, u.owner)
 		}
 		return refusal
 	}
@@ -71,21 +72,6 @@ func (s *Server) quietDatabase(ctx context.Context, accept func(identity.Record)
 		err = fmt.Errorf("a running server is writing to the database %s; check -db, or stop all nodes first", s.database)
 	}
 	return u, err
-}
-
-// checkSilent fails if a heartbeat replaces the record was.
-func checkSilent(ctx context.Context, db identity.Database, was identity.Record) error {
-	for end := time.Now().Add(identity.Silence); was.MayRun() && time.Now().Before(end); {
-		time.Sleep(surveyPause)
-		now, err := db.Read(ctx)
-		if err != nil {
-			return fmt.Errorf("read the owner of the database: %w", err)
-		}
-		if !now.Identical(was) {
-			return fmt.Errorf("%v is running, and is writing to the database; check -db, or stop all nodes first", now)
-		}
-	}
-	return nil
 }
 
 // checkStopped fails if anything responds at the address of a node. force excuses a program that does

@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 
+	bolterrors "go.etcd.io/bbolt/errors"
+
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/readonly"
 	"github.com/troupe-go/troupe/internal/storefile"
@@ -98,33 +100,41 @@ func (s *Server) openStore(ctx context.Context) (store orm.Store, name string, e
 	c := &s.cfg
 	if c.Store != nil {
 		store, c.Store = c.Store, nil
-		return store, "of Config.Store", nil
+		return store, nameOfCustomStore, nil
 	}
 	c.Database = strings.TrimSpace(c.Database) // a secret from a file ends with a line end
-	scheme, _, isURL := strings.Cut(c.Database, "://")
+	return s.openDatabase(ctx, c.Database)
+}
+
+const nameOfCustomStore = "of Config.Store"
+
+// openDatabase is openStore for a value of -db.
+func (s *Server) openDatabase(ctx context.Context, database string) (store orm.Store, name string, err error) {
+	c := &s.cfg
+	scheme, _, isURL := strings.Cut(database, "://")
 	for _, p := range s.parts {
 		if isURL && p.store != nil && slices.Contains(p.store.schemes, scheme) {
-			if store, err = p.store.open(ctx, c.Database); err != nil {
-				return nil, "", databaseError(describe(c.Database), err)
+			if store, err = p.store.open(ctx, database); err != nil {
+				return nil, "", databaseError(describe(database), err)
 			}
-			return store, describeStore(c.Database, store), nil
+			return store, describeStore(database, store), nil
 		}
 	}
 	const addPart = "for another database, add its part to Config.Parts, such as postgres.Part"
 	switch {
 	case isURL && schemeName.MatchString(scheme):
 		return nil, "", badConfig("-db: unknown scheme %q; this program opens %s; %s", scheme, databaseForms(s.parts), addPart)
-	case isURL, notFile.MatchString(c.Database):
+	case isURL, notFile.MatchString(database):
 		return nil, "", badConfig("-db is neither a file name nor a URL; this program opens %s", databaseForms(s.parts))
 	case c.Node.Cluster != nil:
 		return nil, "", badConfig("the nodes of a cluster cannot share a database file; set -db to a URL (this program opens %s; %s)", databaseForms(s.parts), addPart)
 	}
-	name = cmp.Or(c.Database, filepath.Join(c.DataDir, c.Name+".db"))
+	name = cmp.Or(database, filepath.Join(c.DataDir, c.Name+".db"))
 	if readonly.Is(ctx) {
 		store, err = openFileToRead(name)
 		return store, name, err
 	}
-	if c.Database == "" {
+	if database == "" {
 		if err := os.MkdirAll(c.DataDir, 0o700); err != nil {
 			return nil, "", fmt.Errorf("%w; set -data to a writable directory", err)
 		}
@@ -140,6 +150,9 @@ func (s *Server) openStore(ctx context.Context) (store orm.Store, name string, e
 	}
 	return store, name, nil
 }
+
+// errFileInUse is the error of an embedded store whose file another process has locked.
+var errFileInUse = bolterrors.ErrTimeout
 
 func openFileToRead(name string) (orm.Store, error) {
 	info, err := os.Stat(name)
@@ -194,6 +207,9 @@ func (s *Server) openDB(ctx context.Context) error {
 	store, name, err := s.openStore(ctx)
 	if err != nil {
 		return err
+	}
+	if err := s.checkNotLeftBehind(ctx, store, name, cfg.Types); err != nil {
+		return errors.Join(databaseError(name, err), store.Close())
 	}
 	if os.Getenv(devDirVariable) != "" && s.cfg.Database == "" {
 		cfg.Logger = slog.New(draftLog{cfg.Logger.Handler()})

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"reflect"
 	"time"
 
@@ -52,8 +53,8 @@ type Database interface {
 	CheckWritable(ctx context.Context) error
 	// CheckTables is CheckWritable for each document table of a shared store.
 	CheckTables(ctx context.Context) error
-	// Probe checks that the node can write. It makes no request if the node has just renewed a Lease. After a failed
-	// load or a stalled request, it is ProbeThoroughly until that succeeds.
+	// Probe checks that the node can write. It writes nothing if the node has just renewed a Lease. After a failed
+	// load or a stalled request, it is ProbeThoroughly until that succeeds. It also repeats the store's check of its engine.
 	Probe(ctx context.Context, node string) error
 	// ProbeThoroughly reads and writes a large row of this node in the Table.
 	ProbeThoroughly(ctx context.Context, node string) error
@@ -111,6 +112,23 @@ func Read(ctx context.Context, db Database) (Record, error) {
 		return r, nil
 	}
 	return r, err
+}
+
+// CheckSilent fails if a heartbeat replaces the record was. It takes Silence, unless the owner is known to have stopped.
+func CheckSilent(ctx context.Context, db Database, was Record) error {
+	for end := time.Now().Add(Silence); was.MayRun() && time.Now().Before(end); {
+		if !sleep.For(ctx, checkEvery) {
+			return ctx.Err()
+		}
+		now, err := db.Read(ctx)
+		if err != nil {
+			return fmt.Errorf("read the owner of the database: %w", err)
+		}
+		if !now.Identical(was) {
+			return fmt.Errorf("%v is running, and is writing to the database; check -db, or stop all nodes first", now)
+		}
+	}
+	return nil
 }
 
 // prepare returns the record, and creates the Table if it is missing.
@@ -190,6 +208,9 @@ type precheckKey struct{}
 func WithPrecheck(ctx context.Context, check func(Database) error) context.Context {
 	return context.WithValue(ctx, precheckKey{}, check)
 }
+
+// HasPrecheck reports whether ctx is from WithPrecheck.
+func HasPrecheck(ctx context.Context) bool { return ctx.Value(precheckKey{}) != nil }
 
 // Precheck calls the function of WithPrecheck, if ctx has one.
 func Precheck(ctx context.Context, db Database) error {

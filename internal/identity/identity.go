@@ -113,6 +113,8 @@ type Record struct {
 	Noted uint64 `json:"-"`
 	// Lease is set if a standalone node has written the record. The other stored fields are then zero.
 	Lease *Lease `json:"standalone,omitempty"`
+	// Copy is set if the command copy-database has written the record. No node may then use the database.
+	Copy *Copy `json:"copy,omitempty"`
 }
 
 // Identical is Same, but also tells the writes of standalone nodes apart.
@@ -191,6 +193,9 @@ type RefusalError struct{ text string }
 
 func (e *RefusalError) Error() string { return e.text }
 
+// Refusal returns an error that is both cause and a RefusalError, and so ends a start at once.
+func Refusal(cause error) error { return fmt.Errorf("%w%w", cause, new(RefusalError)) }
+
 const remedies = "correct -db; or, if the database is a copy or its owner is permanently gone, stop all nodes and run the command adopt " +
 	"to give it to this cluster, or dev-copy to use it on a standalone node"
 
@@ -198,9 +203,11 @@ func refuse(format string, args ...any) error {
 	return &RefusalError{fmt.Sprintf(format, args...) + " (see docs/incidents/recovery.md)"}
 }
 
-// Check returns a RefusalError if the relation is Superseded or Foreign.
+// Check returns a RefusalError if the relation is Superseded or Foreign, or if r has a Copy.
 func (c Cluster) Check(r Record) error {
 	switch relation := c.Compare(r); {
+	case r.Copy != nil:
+		return r.Copy.Refusal()
 	case relation == Superseded:
 		return refuse("the database belongs to %v, which has superseded this node's, %v; "+
 			"start the node on which recover or adopt has run, and then restart this one; if that is not this node's cluster, %s", r, c, remedies)

@@ -227,9 +227,6 @@ func (s *Store) table(t *orm.Table) (*table, error) {
 		return tab, nil
 	}
 	tab := s.names[t.Name]
-	if tab == nil && s.db.IsReadOnly() {
-		tab = &table{name: t.Name, rows: rowsBucket(t.Name)} // Find reports a missing bucket
-	}
 	if tab == nil {
 		return nil, fmt.Errorf("%w: no table %s: open the DB with its type", orm.ErrSchema, t.Name)
 	}

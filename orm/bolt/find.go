@@ -18,6 +18,9 @@ import (
 // the walked index bound the walk; the others are checked row by row.
 func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
 	tab, err := s.table(t)
+	if err != nil && len(t.Columns) == 0 { // without Migrate; the walk reports a missing bucket
+		tab, err = &table{name: t.Name, rows: rowsBucket(t.Name)}, nil
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ package mysql
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"slices"
 	"strings"
 
@@ -18,23 +19,35 @@ const tableCatalog = "SELECT ?, column_name, data_type, is_nullable = 'NO', COAL
 // catalogTables is the number of tables in one query. MariaDB needs three temporary tables for each.
 const catalogTables = 32
 
+var errCheckEngine = errors.New("the engine needs a check")
+
 // readCatalog is bulk.Statements.Catalog.
-func readCatalog(ctx context.Context, db *sql.DB, tables []string) (bulk.Catalog, error) {
+func (e *engine) readCatalog(ctx context.Context, db *sql.DB, tables []string) (bulk.Catalog, error) {
+	if e.CanDistribute.Load() {
+		return nil, errCheckEngine
+	}
+	e.remember(tables)
 	catalog := make(bulk.Catalog)
 	for part := range slices.Chunk(tables, catalogTables) {
 		if err := addToCatalog(ctx, db, part, catalog); err != nil {
 			return nil, err
 		}
 	}
+	if len(catalog[""]) > 0 {
+		return nil, errCheckEngine
+	}
 	return catalog, nil
 }
 
+// addToCatalog also adds a column to the table "" for each table without transactions. That saves a round trip.
 func addToCatalog(ctx context.Context, db *sql.DB, tables []string, catalog bulk.Catalog) error {
 	var args []any
 	for _, name := range tables {
 		args = append(args, name, name, name, name)
 	}
-	rows, err := db.QueryContext(unprepared(ctx), tableCatalog+strings.Repeat(" UNION ALL "+tableCatalog, len(tables)-1), args...)
+	from, names := withoutTransactions(tables)
+	query := strings.Repeat(tableCatalog+" UNION ALL ", len(tables)) + "SELECT '', '', '', 0, 0" + from
+	rows, err := db.QueryContext(unprepared(ctx), query, append(args, names...)...)
 	if err != nil {
 		return err
 	}

@@ -35,6 +35,7 @@ func dialect(l *loader) *sqldoc.Dialect {
 		Busy:         busy,
 		Comment:      "SELECT table_comment FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = ?",
 		SetComment:   func(table, text string) string { return "ALTER TABLE `" + table + "` COMMENT='" + text + "'" },
+		Tables:       "SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE() AND table_type <> 'VIEW'",
 		Columns: func(ctx context.Context, q sqldoc.Querier, table string) (map[string]string, error) {
 			return sqldoc.Pairs(ctx, q,
 				"SELECT column_name, data_type FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = ?", table)
@@ -52,7 +53,7 @@ func dialect(l *loader) *sqldoc.Dialect {
 		Classify:  classify,
 		Retry:     retry,
 	}
-	*bulk.Of(d) = bulk.Statements{Digest: digest, Fill: fillSQL, MustSplit: mustSplit, Catalog: readCatalog, Probe: prober{d}.probe}
+	*bulk.Of(d) = bulk.Statements{Digest: digest, Fill: fillSQL, MustSplit: mustSplit, Probe: prober{d}.probe}
 	return d
 }
 

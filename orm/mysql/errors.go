@@ -19,6 +19,7 @@ import (
 const (
 	errBadField           = 1054
 	errSyntax             = 1064
+	errUnknown            = 1105
 	errTableDenied        = 1142
 	errNoSuchTable        = 1146
 	errUnknownVariable    = 1193
@@ -93,6 +94,32 @@ var transient = map[uint16]bool{
 	3101:             true, // group replication: rolled back
 	4031:             true, // disconnected for inactivity
 	errNeedReprepare: true, errTooManyStatements: true, errUnknownStatement: true,
+
+	// A part of a distributed server has failed, or has a conflict.
+	8002: true, // TiDB: a conflict after SELECT FOR UPDATE
+	8005: true, // TiDB: a write conflict
+	8022: true, // TiDB: the commit was rolled back
+	8027: true, // TiDB: the schema is out of date
+	8028: true, // TiDB: the schema has changed
+	9001: true, // TiDB: a timeout of the placement driver
+	9002: true, // TiDB: a timeout of a storage node
+	9003: true, // TiDB: a storage node is busy
+	9004: true, // TiDB: a timeout while resolving a lock
+	9005: true, // TiDB: a region is unavailable
+	9006: true, // TiDB: the snapshot has been collected
+	9007: true, // TiDB: a write conflict in a storage node
+	9008: true, // TiDB: too many requests to a storage node
+	9010: true, // TiDB: a region has a new leader
+	9011: true, // TiDB: the new leader is not ready
+}
+
+// isTransient also knows the errors without a number of their own: an undetermined commit in TiDB, and an unavailable
+// tablet in Vitess. MySQL uses that number for permanent errors.
+func isTransient(err error) bool {
+	if number(err) == errUnknown {
+		return strings.Contains(err.Error(), "undetermined") || strings.Contains(err.Error(), "tablet")
+	}
+	return transient[number(err)]
 }
 
 func number(err error) uint16 {
@@ -116,7 +143,7 @@ func classify(err error) error {
 		return fmt.Errorf("%w: %w", orm.ErrLocked, err)
 	case n == errTableDenied:
 		return fmt.Errorf("%w: %w; %w", orm.ErrRefused, err, identity.ErrForbidden)
-	case errors.Is(err, mysql.ErrPktTooLarge), n != 0 && !transient[n]:
+	case errors.Is(err, mysql.ErrPktTooLarge), n != 0 && !isTransient(err):
 		return fmt.Errorf("%w: %w", orm.ErrRefused, err)
 	}
 	return err

@@ -32,6 +32,11 @@ func TestClassify(t *testing.T) {
 		{&mysql.MySQLError{Number: 1213}, nil},
 		{&mysql.MySQLError{Number: 1290}, nil},
 		{&mysql.MySQLError{Number: 1114}, nil},
+		{&mysql.MySQLError{Number: 1105, Message: "execution result undetermined"}, nil},
+		{&mysql.MySQLError{Number: 1105, Message: "no healthy tablet available"}, nil},
+		{&mysql.MySQLError{Number: 1105, Message: "longer than 'max_allowed_packet' bytes"}, orm.ErrRefused},
+		{&mysql.MySQLError{Number: 9005}, nil},            // a storage node of TiDB has failed
+		{&mysql.MySQLError{Number: 8025}, orm.ErrRefused}, // a row is too large for TiDB
 	} {
 		err := classify(fmt.Errorf("save: %w", c.err))
 		for _, sentinel := range []error{orm.ErrSchema, orm.ErrRefused} {

@@ -44,7 +44,9 @@ func Open(dsn string, opts Options) (sqldoc.LaterStore, error) {
 		return sqldoc.LaterStore{}, fmt.Errorf("orm/mysql: %w", err)
 	}
 	p := newPools(cfg, opts, fits)
-	return sqldoc.LaterStore{Store: sqldoc.New(p.reads, dialect(p.loader), sqldoc.Options{
+	d := dialect(p.loader)
+	p.loader.backend.engine.addTo(d)
+	return sqldoc.LaterStore{Store: sqldoc.New(p.reads, d, sqldoc.Options{
 		Prefix: opts.Prefix, Writers: opts.Writers, Schema: p.schema, Saves: p.saves, Heartbeats: p.heartbeats, Close: p.close,
 	})}, nil
 }

@@ -77,10 +77,11 @@ func newPools(cfg *mysql.Config, opts Options, fits bool) *pools {
 	p.heartbeats = pool(connector{limited{writers{sessions{b, heartbeats}}, p, conns.ForHeartbeat}}, heartbeatConns)
 	p.heartbeats.SetMaxIdleConns(1)
 	p.loader = newLoader(pool(limited{writers{sessions{b, fences}}, p, conns.ForLoad}, opts.MaxConns), b, opts.MaxConns)
+	b.engine.Ask = func(ctx context.Context) (refusal, err error) { return b.engine.askForAll(ctx, p.heartbeats) }
 	p.limit = conns.New(conns.Config{
 		Loads: readConns + opts.MaxConns, Others: opts.otherConns(), Fits: fits, IsRefusal: b.isRefusal,
 		Open:   func() int { return p.reads.Stats().OpenConnections + p.loader.db.Stats().OpenConnections },
-		Resize: p.resize, CloseIdle: p.closeIdle,
+		Resize: p.resize, CloseIdle: p.closeIdle, Engine: &b.engine.Engine,
 		Preconnect: []func(context.Context) error{p.reads.PingContext, p.loader.db.PingContext, p.saves.PingContext},
 	})
 	return p

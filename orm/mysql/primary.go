@@ -192,8 +192,9 @@ type serverInfo struct {
 }
 
 // selectServer also finds a replica of Aurora, which sets innodb_read_only. Both switches are a number or a word.
+// Vitess reports its own version only without "global".
 const selectServer = "SELECT CAST(@@global.read_only AS CHAR) AS ro, CAST(@@global.innodb_read_only AS CHAR) AS innodb_ro, " +
-	"@@global.server_id AS id, @@global.version AS version"
+	"@@global.server_id AS id, @@version AS version"
 
 // checkPrimary sets s.server and s.refusal. It refuses a read-only server also if the user has a privilege to write there.
 func (s *session) checkPrimary(ctx context.Context) error {
@@ -203,6 +204,7 @@ func (s *session) checkPrimary(ctx context.Context) error {
 	}
 	row := rows[0]
 	s.server = serverInfo{id: row["id"], isMariaDB: strings.Contains(row["version"], "MariaDB")}
+	s.backend.engine.noteVersion(row["version"])
 	isOn := func(column string) bool { return row[column] != "0" && row[column] != "OFF" }
 	if isOn("ro") || isOn("innodb_ro") {
 		s.refusal = errReadOnly

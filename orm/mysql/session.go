@@ -46,6 +46,7 @@ type backend struct {
 	dialers sync.Map
 	// noNowait is set when the server has refused FOR UPDATE NOWAIT.
 	noNowait atomic.Bool
+	engine   engine
 }
 
 // newBackend calls stalled when requests have got no response.

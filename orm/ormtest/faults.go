@@ -53,9 +53,7 @@ func RunFaults(t *testing.T, target string, open func(t *testing.T, addr string)
 	proxy := NewProxy(t, target)
 	f := startFaults(t, open(t, proxy.Addr()))
 	direct := open(t, target)
-	if err := direct.Migrate(t.Context(), tablesOf(f.types())); err != nil {
-		t.Fatal(err)
-	}
+	migrate(t, direct, f.types()...)
 	length := faultTime
 	if testing.Short() {
 		length = faultTime / 4
@@ -93,6 +91,7 @@ func newFaults(t *testing.T, name string) *faults {
 // startFaults starts a node with clerks over store.
 func startFaults(t *testing.T, store orm.Store) *faults {
 	f := newFaults(t, "f_"+randomName())
+	migrate(t, store, f.types()...)
 	if _, ok := orm.Swapper(store); ok {
 		f.bank = newBank(t)
 	}
@@ -134,14 +133,6 @@ func (f *faults) stop() {
 	f.t.Logf("%d saves acknowledged, %d failed, %d faults; %+v", f.acks, f.fails, f.injected, f.db.Stats())
 }
 
-func tablesOf(types []*orm.Type) []*orm.Table {
-	var tables []*orm.Table
-	for _, typ := range types {
-		tables = append(tables, typ.Table())
-	}
-	return tables
-}
-
 type faults struct {
 	t     *testing.T
 	node  *troupe.Node
@@ -165,8 +156,8 @@ const (
 )
 
 // run lets clerks count while inject is called again and again; mend puts an
-// end to what was injected. The run lasts for length, and on a slow machine until a
-// save is acknowledged and minFaults were injected.
+// end to what was injected. The run lasts for length, and on a slow machine until
+// hasSucceeded, and minFaults were injected.
 func (f *faults) run(length, every time.Duration, inject, mend func()) {
 	ctx, cancel := context.WithTimeout(f.t.Context(), length+time.Minute)
 	defer cancel()
@@ -183,11 +174,11 @@ func (f *faults) run(length, every time.Duration, inject, mend func()) {
 	}
 	tick := time.NewTicker(every)
 	defer tick.Stop()
-	for begun := time.Now(); ctx.Err() == nil && (time.Since(begun) < length || f.ackCount() == 0 || f.injected < minFaults); {
+	for begun := time.Now(); ctx.Err() == nil && (time.Since(begun) < length || !f.hasSucceeded() || f.injected < minFaults); {
 		<-tick.C
 		f.injected++
 		inject()
-		if time.Since(begun) > length && f.ackCount() == 0 {
+		if time.Since(begun) > length && !f.hasSucceeded() {
 			every += every / 16 // this machine needs longer for a new connection and a save
 			tick.Reset(every)
 		}
@@ -195,6 +186,11 @@ func (f *faults) run(length, every time.Duration, inject, mend func()) {
 	cancel()
 	mend()
 	wg.Wait()
+}
+
+// hasSucceeded reports whether a save is acknowledged and, if the store has transactions, a transfer has committed.
+func (f *faults) hasSucceeded() bool {
+	return f.ackCount() > 0 && (f.bank == nil || f.bank.hasCommitted())
 }
 
 // awaitAck waits until one more save is acknowledged.
@@ -254,9 +250,10 @@ func (f *faults) add(id int64) {
 
 // check reads the stored documents at the end of a run.
 func (f *faults) check(store orm.Store) {
+	migrate(f.t, store, f.types()...)
 	together := store.Capabilities().AtomicGroups
-	if f.bank != nil {
-		f.bank.check(store)
+	if f.bank != nil && f.bank.check(store) == 0 {
+		f.t.Error("no transfer has committed: the test proves nothing about transactions")
 	}
 	db, err := orm.Open(f.t.Context(), store, orm.Config{Types: f.types()})
 	if err != nil {

@@ -63,6 +63,7 @@ func Run(t *testing.T, open Open, skip ...string) {
 		{"Insert", testInsert},
 		{"InsertMany", testInsertMany},
 		{"TokenStore", testTokenStore},
+		{"CopyStore", testCopyStore},
 		{"Owner", testOwnerRecord},
 		{"SwapToken", testSwapToken},
 		{"GroupOfTwoOwners", testGroupOfTwoOwners},
@@ -124,6 +125,18 @@ func newFixture(t *testing.T, open Open) *fixture {
 		t.Fatalf("Migrate: %v", err)
 	}
 	return f
+}
+
+// migrate creates the tables of types. Call it before Capabilities, because a store may learn AtomicGroups in Migrate.
+func migrate(t *testing.T, store orm.Store, types ...*orm.Type) {
+	t.Helper()
+	var tables []*orm.Table
+	for _, typ := range types {
+		tables = append(tables, typ.Table())
+	}
+	if err := store.Migrate(t.Context(), tables); err != nil {
+		t.Fatalf("Migrate: %v", err)
+	}
 }
 
 // quiet is the logger of nodes whose database fails on purpose.

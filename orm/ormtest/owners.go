@@ -34,10 +34,12 @@ type ownersTwin struct{ Count, Ticks int64 }
 // owners, as on standalone nodes. steps is the number of steps per document.
 func RunOwners(t *testing.T, store orm.Store, fenced bool, steps int) {
 	name := "o_" + randomName()
-	w := &ownersWorld{t: t, store: store, fenced: fenced, atomic: store.Capabilities().AtomicGroups}
+	w := &ownersWorld{t: t, store: store, fenced: fenced}
 	w.types = func() []*orm.Type {
 		return []*orm.Type{orm.Document[ownersData](name), orm.Document[ownersTwin](name + "_twin")}
 	}
+	migrate(t, store, w.types()...)
+	w.atomic = store.Capabilities().AtomicGroups
 	for i := range w.nodes {
 		w.boot(i)
 	}

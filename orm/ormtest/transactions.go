@@ -52,6 +52,8 @@ type bank struct {
 	typ  *orm.Type
 	kind troupe.Kind
 
+	commits atomic.Int64
+
 	mu      sync.Mutex
 	results []error // by number of the transfer
 }
@@ -75,11 +77,17 @@ func (b *bank) transfer(ctx context.Context, node *troupe.Node) error {
 	}
 	ids, gold := rand.Perm(bankAccounts), 1+rand.Int64N(1000)
 	err := troupe.Atomically(ctx, node, step(ids[0], -gold), step(ids[1], gold))
+	if err == nil {
+		b.commits.Add(1)
+	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.results[number] = err
 	return err
 }
+
+// hasCommitted reports whether a transfer has succeeded.
+func (b *bank) hasCommitted() bool { return b.commits.Load() > 0 }
 
 // run lets each client commit count transfers, or fewer if ctx ends.
 func (b *bank) run(ctx context.Context, node *troupe.Node, count int) {
@@ -100,6 +108,7 @@ func (b *bank) run(ctx context.Context, node *troupe.Node, count int) {
 
 // check compares the stored accounts with the results, and returns the number of commits.
 func (b *bank) check(store orm.Store) (committed int) {
+	migrate(b.t, store, b.typ)
 	rows, err := store.Find(b.t.Context(), b.typ.Table(), orm.Query{Limit: 2 * bankAccounts})
 	if err != nil {
 		b.t.Fatal(err)
@@ -176,6 +185,7 @@ func (s *lossyStore) Close() error {
 // testTransactions runs transfers between actors. A store without transactions must refuse them.
 func testTransactions(t *testing.T, open Open) {
 	b, store := newBank(t), open(t)
+	migrate(t, store, b.typ)
 	var used orm.Store = unclosed{store}
 	swapper, supported := orm.Swapper(store)
 	if supported {

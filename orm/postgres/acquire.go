@@ -34,7 +34,7 @@ const (
 // newLimit must be called after the pools exist.
 func (s *Store) newLimit(fits bool) *conns.Limit {
 	return conns.New(conns.Config{
-		Loads: s.opts.LoadConns, Others: otherConns(s.opts), Fits: fits, IsRefusal: s.isRefusal,
+		Loads: s.opts.LoadConns, Others: otherConns(s.opts), Fits: fits, IsRefusal: s.isRefusal, Engine: &s.engine,
 		Open: func() int { return int(s.loads.Stat().TotalConns()) },
 		Resize: func(loads int) {
 			s.slots.Resize(loads)

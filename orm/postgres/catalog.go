@@ -3,6 +3,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -12,19 +13,37 @@ import (
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
-// selectCatalog returns the rows of the bulk.Catalog of the tables $1.
+// selectCatalog returns the rows of the bulk.Catalog of the tables $1, each followed by hasCitus.
 const selectCatalog = `SELECT name, c.attname::text, format_type(c.atttypid, NULL), c.attnotnull, EXISTS (
 	SELECT FROM pg_index x JOIN pg_attribute k ON k.attrelid = x.indrelid AND k.attnum = x.indkey[1]
 	WHERE x.indrelid = c.attrelid AND x.indkey[0] = c.attnum AND k.attname = 'doc_key'
-		AND x.indnatts = 2 AND x.indpred IS NULL AND x.indisvalid AND x.indisready)
+		AND x.indnatts = 2 AND x.indpred IS NULL AND x.indisvalid AND x.indisready), ` + hasCitus + `
 FROM unnest($1::text[]) AS name JOIN pg_attribute c ON c.attrelid = to_regclass(quote_ident(name))
 WHERE c.attnum > 0 AND NOT c.attisdropped`
 
-// inspect reads the catalog of tables, and records which of them allow NULL in their index columns.
+// readCatalog also reports whether the database has Citus, if one of the tables exists.
+func readCatalog(ctx context.Context, conn *pgx.Conn, names []string) (catalog bulk.Catalog, citus bool, err error) {
+	catalog = make(bulk.Catalog)
+	err = scan(ctx, conn, func(read func(...any) error) error {
+		return catalog.Read(func(to ...any) error { return read(append(to, &citus)...) })
+	}, selectCatalog, names)
+	if err != nil {
+		return nil, false, fmt.Errorf("list columns: %w", err)
+	}
+	return catalog, citus, nil
+}
+
+// inspect reads the catalog of tables, refuses distributed ones, and records which allow NULL in their index columns.
 func (s *Store) inspect(ctx context.Context, conn *pgx.Conn, list []*sqldoc.Statements) (bulk.Catalog, error) {
-	catalog := make(bulk.Catalog)
-	if err := scan(ctx, conn, catalog.Read, selectCatalog, namesOf(list)); err != nil {
-		return nil, fmt.Errorf("list columns: %w", err)
+	catalog, citus, err := readCatalog(ctx, conn, namesOf(list))
+	if err != nil {
+		return nil, err
+	}
+	if citus {
+		refusal, err := s.askCitus(ctx, conn, list)
+		if err := cmp.Or(err, refusal); err != nil {
+			return nil, err
+		}
 	}
 	for _, st := range list {
 		s.emptyRows(st.Table).InspectCatalog(catalog)

@@ -69,6 +69,7 @@ type Store struct {
 	primary primaryRule
 	watch   *silence.Watch
 	schema  schemaChoice
+	engine  conns.Engine
 
 	tables sync.Map // *orm.Table -> *statements
 	// maxRowStatements is the constant of that name, except in tests.
@@ -98,6 +99,7 @@ func Open(ctx context.Context, dsn string, opts Options) (*Store, error) {
 	s.singleLoad.Store(opts.LoadConns == 1)
 	s.prepares = cfg.ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement
 	s.batcher = reads.New(reads.Database{One: s.readOne, Many: s.readMany, Conns: s.slots.Size})
+	s.engine.Ask = s.askEngine
 	s.counter.DB = s.countsDatabase()
 	s.watch = silence.New(silence.Config{Limit: cfg.ConnConfig.ConnectTimeout, Slow: s.slowStatements, Dropped: s.dropped})
 	cfg.BeforeConnect = s.beforeConnect

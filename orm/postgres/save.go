@@ -43,6 +43,9 @@ func (s *Store) statements(t *orm.Table) *statements {
 
 // Save implements orm.Store. It writes all groups that are not fenced in one transaction.
 func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	if err := s.engine.Refusal(); err != nil && !conns.IsReserved(ctx) {
+		return nil, err
+	}
 	s.requirePrimary()
 	plan := sqldoc.PlanSave(emptyrows.WithNulls(groups, s.emptyRows))
 	if conns.IsProbe(ctx) {

@@ -4,6 +4,7 @@ package sqldoc
 
 import (
 	"context"
+	"database/sql"
 
 	"github.com/troupe-go/troupe/orm/internal/bulk"
 )
@@ -15,11 +16,7 @@ func (s *Store) withoutCurrent(ctx context.Context, list []*Statements) []*State
 	if read == nil || pool == nil || pool.Stats().OpenConnections == 0 {
 		return list
 	}
-	names := make([]string, len(list))
-	for i, st := range list {
-		names[i] = st.Name
-	}
-	catalog, err := read(ctx, pool, names)
+	catalog, err := read(ctx, pool, namesOf(list))
 	if err != nil {
 		return list
 	}
@@ -32,4 +29,21 @@ func (s *Store) withoutCurrent(ctx context.Context, list []*Statements) []*State
 		st.empty.InspectCatalog(catalog)
 	}
 	return outdated
+}
+
+// checkEngine is bulk.Statements.CheckEngine, if the dialect has that.
+func (s *Store) checkEngine(ctx context.Context, conn *sql.Conn, list []*Statements) error {
+	check := bulk.Of(s.d).CheckEngine
+	if check == nil || len(list) == 0 {
+		return nil
+	}
+	return check(ctx, conn, namesOf(list))
+}
+
+func namesOf(list []*Statements) []string {
+	names := make([]string, len(list))
+	for i, st := range list {
+		names[i] = st.Name
+	}
+	return names
 }

@@ -56,6 +56,8 @@ type Dialect struct {
 	Lock       func(ctx context.Context, q Querier) error
 	Unlock     string
 	LockBegins bool
+	// Tables is the query for the names of all tables of the database. The command copy-database needs it.
+	Tables string
 	// Columns maps the column names of a table to the first words of their types as the database
 	// reports them, in upper or lower case. The result is empty if the table does not exist.
 	Columns func(ctx context.Context, q Querier, table string) (types map[string]string, err error)

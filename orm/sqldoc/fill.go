@@ -9,8 +9,6 @@ package sqldoc
 import (
 	"cmp"
 	"context"
-	"database/sql"
-	"database/sql/driver"
 	"errors"
 	"fmt"
 	"slices"
@@ -18,6 +16,7 @@ import (
 
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/bulk"
+	"github.com/troupe-go/troupe/orm/internal/sqlquery"
 )
 
 const (
@@ -139,21 +138,10 @@ func (s *Statements) selectPage(after *string, limit int) (query string, args []
 
 // readStored reads a result row of selectPage.
 func (s *Statements) readStored(read func(...any) error) (row storedRow, err error) {
-	var columns []any
-	for _, c := range s.Table.Columns {
-		switch c.Kind {
-		case orm.ColumnFloat:
-			columns = append(columns, new(sql.NullFloat64))
-		case orm.ColumnText:
-			columns = append(columns, new(sql.NullString))
-		default:
-			columns = append(columns, new(sql.NullInt64))
-		}
-	}
+	columns := sqlquery.Destinations(s.Table.Columns)
 	err = read(append([]any{&row.Key, &row.Schema, &row.data, &row.Digest}, columns...)...)
 	for _, column := range columns {
-		value, _ := column.(driver.Valuer).Value() // these types never fail
-		row.Index = append(row.Index, value)
+		row.Index = append(row.Index, sqlquery.ValueOf(column))
 	}
 	return row, err
 }

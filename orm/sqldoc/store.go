@@ -15,6 +15,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/bulk"
 	"github.com/troupe-go/troupe/orm/internal/counts"
 	"github.com/troupe-go/troupe/orm/internal/emptyrows"
 	"github.com/troupe-go/troupe/orm/internal/reads"
@@ -150,6 +151,9 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 		return err
 	}
 	defer conn.Close() // it goes back to the pool
+	if err := s.checkEngine(ctx, conn, unchecked); err != nil {
+		return fmt.Errorf("%s: %w", s.d.Name, err)
+	}
 	m := s.migrator(conn)
 	refill := false
 	if list, err = m.Outdated(ctx, unchecked); err == nil && s.d.LockBegins {
@@ -242,7 +246,7 @@ func (s *Store) migrate(ctx context.Context, conn *sql.Conn, m *Migrator, list [
 			return err
 		}
 	}
-	return nil
+	return s.checkEngine(ctx, conn, list) // a server can substitute the engine of a new table
 }
 
 // unlock releases the schema lock. If the lock is a transaction
@@ -398,6 +402,11 @@ const maxRetries = 3
 
 // Save implements orm.Store. It writes all groups that are not fenced in one transaction.
 func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	if refusal := bulk.Of(s.d).Refusal; refusal != nil && !s.isHeartbeat(ctx) {
+		if err := refusal(); err != nil {
+			return nil, err
+		}
+	}
 	if err := s.writers.enter(ctx); err != nil {
 		return nil, err
 	}

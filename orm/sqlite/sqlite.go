@@ -114,6 +114,7 @@ func Dialect() *sqldoc.Dialect {
 			return err
 		},
 		Unlock: "COMMIT", LockBegins: true,
+		Tables: "SELECT name FROM sqlite_master WHERE type = 'table'",
 		Columns: func(ctx context.Context, q sqldoc.Querier, table string) (map[string]string, error) {
 			return sqldoc.Pairs(ctx, q, "SELECT name, type FROM pragma_table_info(?)", table)
 		},

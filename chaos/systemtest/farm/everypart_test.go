@@ -79,6 +79,9 @@ func (o *operator) operate() {
 	o.start("n1")
 	o.expectStoredGame()
 	o.stop("n1")
+	if !isMongoDB(o.database) {
+		o.copyAndCancel()
+	}
 }
 
 func (o *operator) checkCoverage(all registries) {
@@ -86,7 +89,7 @@ func (o *operator) checkCoverage(all registries) {
 	defer o.mu.Unlock()
 	uncovered := all.uncovered(o.lines, o.requests)
 	if isMongoDB(o.database) {
-		uncovered = slices.DeleteFunc(uncovered, regexp.MustCompile(`^(\w+ /)?(account|job|history|leaderboard|block|api/find|api/names)`).MatchString)
+		uncovered = slices.DeleteFunc(uncovered, regexp.MustCompile(`^(\w+ /)?(account|job|history|leaderboard|block|api/find|api/names|copy-database|cancel-copy)`).MatchString)
 	}
 	assert.Empty(o.t, uncovered, "add a step for each of these commands and requests")
 }

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -41,14 +42,24 @@ type Exhibitor struct {
 
 // OnActivate implements troupe.Activator.
 func (e *Exhibitor) OnActivate(ctx context.Context) error {
-	err := e.Start(ctx, room.Options[Ticket, Prize]{Result: func(_ context.Context, r room.Result[Prize]) error {
-		e.award(r.Value.Ribbons)
+	if _, err := os.Stat(fmt.Sprint("absent-", e.ID())); err == nil { // its durable messages then wait in the queue
+		return errors.New("the exhibitor is absent")
+	}
+	err := e.Start(ctx, room.Options[Ticket, Prize]{Enter: e.payStake, Result: func(_ context.Context, r room.Result[Prize]) error {
+		e.award(r.Value.Ribbons + r.Payout)
 		return nil
 	}})
 	if err != nil {
 		return err
 	}
 	return e.chores.Start(e, &e.Doc.Data.Chores)
+}
+
+// payStake stakes half of the ribbons.
+func (e *Exhibitor) payStake(context.Context, room.Entry) error {
+	stake := e.Doc.Data.Ribbons / 2
+	e.award(-stake)
+	return e.PayIn(stake)
 }
 
 // award adds ribbons.
@@ -68,6 +79,12 @@ func (e *Exhibitor) Compete(ctx context.Context) error { return e.Search(ctx, "p
 func (e *Exhibitor) Promise(ctx context.Context, to, ribbons int64) error {
 	other := ExhibitorOf(e, to)
 	return errors.Join(other.DurableAccept(ribbons), other.At(time.Now().Add(48*time.Hour)).DurableAccept(ribbons), e.Doc.Save(ctx))
+}
+
+// Remind adds a ribbon after some seconds.
+func (e *Exhibitor) Remind(ctx context.Context, seconds int64) error {
+	due := time.Now().Add(time.Duration(seconds) * time.Second)
+	return errors.Join(ExhibitorOf(e, e.ID()).At(due).DurableAccept(1), e.Doc.Save(ctx))
 }
 
 // Accept fails if the exhibitor would have a negative number of ribbons.

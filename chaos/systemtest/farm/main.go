@@ -7,6 +7,7 @@ package main
 import (
 	"context"
 	"errors"
+	"os"
 	"slices"
 	"time"
 
@@ -28,16 +29,23 @@ func main() {
 	server.Main(cfg)
 }
 
+// slowJobsVariable lets a test stop the server in the middle of a job.
+const slowJobsVariable = "FARM_SLOW_JOBS"
+
 // assembly has the parts that the browser test needs.
 func assembly() server.Config {
 	anyTicket := func(_ context.Context, ticket string) (string, error) { return ticket, nil }
+	var jobConfig jobs.Config
+	if os.Getenv(slowJobsVariable) != "" {
+		jobConfig.Rate = 1
+	}
 	return server.Config{
 		Name:      "farm",
 		Kinds:     []troupe.Kind{troupe.Virtual[Player]("player")},
 		Documents: []*orm.Type{orm.Document[Farm]("farm")},
 		Parts: []server.Part{
 			account.Part(account.Config{Passwords: account.AnyPassword, Tickets: map[string]account.TicketFunc{"steam": anyTicket}}),
-			gate.Part(gate.PartConfig{}), console.Part(console.Config{}), history.Part(history.Config{}), jobs.Part(jobs.Config{}),
+			gate.Part(gate.PartConfig{}), console.Part(console.Config{}), history.Part(history.Config{}), jobs.Part(jobConfig),
 		},
 	}
 }

@@ -208,6 +208,19 @@ func (r ExhibitorRef) SendPromise(to int64, ribbons int64) error {
 	return troupe.Post(r.Handle, &exhibitorPromise, exhibitorPromiseArgs{To: to, Ribbons: ribbons})
 }
 
+// Remind calls the handler Exhibitor.Remind and waits for its reply.
+//
+// Remind adds a ribbon after some seconds.
+func (r ExhibitorRef) Remind(ctx context.Context, seconds int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorRemind, exhibitorRemindArgs{Seconds: seconds})
+	return err
+}
+
+// SendRemind sends a one-way message to Exhibitor.Remind without waiting.
+func (r ExhibitorRef) SendRemind(seconds int64) error {
+	return troupe.Post(r.Handle, &exhibitorRemind, exhibitorRemindArgs{Seconds: seconds})
+}
+
 // Accept calls the handler Exhibitor.Accept and waits for its reply.
 //
 // Accept fails if the exhibitor would have a negative number of ribbons.
@@ -429,6 +442,7 @@ type exhibitorHandlers interface {
 	Sweep(ctx context.Context) error
 	Compete(ctx context.Context) error
 	Promise(ctx context.Context, to int64, ribbons int64) error
+	Remind(ctx context.Context, seconds int64) error
 	Accept(ctx context.Context, ribbons int64) error
 	ReadScale(ctx context.Context) error
 	RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error)
@@ -449,7 +463,7 @@ type exhibitorHandlers interface {
 var _ exhibitorHandlers = (*Exhibitor)(nil)
 
 // exhibitorMethods lists the handlers in order of their numbers.
-var exhibitorMethods = []troupe.AnyMethod{&exhibitorSweep, &exhibitorCompete, &exhibitorPromise, &exhibitorAccept, &exhibitorSession, &exhibitorLeave, &exhibitorErase, &exhibitorRoomMessage, &exhibitorCreateParty, &exhibitorJoinParty, &exhibitorLeaveParty, &exhibitorRemoveFromParty, &exhibitorMatchmaking, &exhibitorAbortRoom, &exhibitorReadScale, &exhibitorRoomCall, &exhibitorRoomSend}
+var exhibitorMethods = []troupe.AnyMethod{&exhibitorSweep, &exhibitorCompete, &exhibitorPromise, &exhibitorAccept, &exhibitorSession, &exhibitorLeave, &exhibitorErase, &exhibitorRoomMessage, &exhibitorCreateParty, &exhibitorJoinParty, &exhibitorLeaveParty, &exhibitorRemoveFromParty, &exhibitorMatchmaking, &exhibitorAbortRoom, &exhibitorReadScale, &exhibitorRemind, &exhibitorRoomCall, &exhibitorRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Exhibitor) TroupeMethods() []troupe.AnyMethod { return exhibitorMethods }
@@ -511,6 +525,29 @@ var exhibitorPromise = troupe.Method[exhibitorPromiseArgs, wire.Empty]{
 
 func exhibitorInvokePromise(ctx context.Context, self any, args *exhibitorPromiseArgs, _ *wire.Empty) (err error) {
 	err = self.(exhibitorHandlers).Promise(ctx, args.To, args.Ribbons)
+	return err
+}
+
+type exhibitorRemindArgs struct {
+	Seconds int64 `troupe:"1"`
+}
+
+var exhibitorRemind = troupe.Method[exhibitorRemindArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Remind",
+		Number:   16,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"seconds"},
+	},
+	Invoke:      exhibitorInvokeRemind,
+	AppendArgs:  exhibitorRemindAppendArgs,
+	ParseArgs:   exhibitorRemindParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func exhibitorInvokeRemind(ctx context.Context, self any, args *exhibitorRemindArgs, _ *wire.Empty) (err error) {
+	err = self.(exhibitorHandlers).Remind(ctx, args.Seconds)
 	return err
 }
 
@@ -1203,6 +1240,34 @@ func exhibitorPromiseParseArgs(b []byte, m *exhibitorPromiseArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("exhibitorPromiseArgs 1:To 2:Ribbons", tag, i)
+		}
+	}
+	return nil
+}
+
+func exhibitorRemindAppendArgs(b []byte, m *exhibitorRemindArgs) []byte {
+	if m.Seconds != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Seconds))
+	}
+	return b
+}
+
+func exhibitorRemindParseArgs(b []byte, m *exhibitorRemindArgs) error {
+	*m = exhibitorRemindArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Seconds
+			m.Seconds = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorRemindArgs 1:Seconds", tag, i)
 		}
 	}
 	return nil

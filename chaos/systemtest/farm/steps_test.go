@@ -27,7 +27,8 @@ func (o *operator) awaitField(actor, field string, value int) {
 	o.get("/api/field/" + actor + "?field=" + field).eventually(fmt.Sprintf(`^%d\n`, value))
 }
 
-func (o *operator) playContest() {
+// enterContest returns the running room of ann and bob, who have disconnected.
+func (o *operator) enterContest() string {
 	for _, name := range []string{"ann", "bob"} {
 		token := o.request(http.MethodGet, o.playerURL()+"/exhibitors/"+name, "").gives(`.+`)
 		session, err := client.Dial(o.t.Context(), client.Config{OnPush: func(client.Push) {}, Login: func(context.Context) (client.Ticket, error) {
@@ -41,6 +42,11 @@ func (o *operator) playContest() {
 	o.get("/live/views?actor=" + contest).eventually(`Ring`)
 	o.post("/troupe-rooms/list", `{"text": "exhibitor/bob"}`).eventually(contest + `.*pumpkins.*running`)
 	o.get("/troupe-rooms/show?ref=exhibitor/ann").eventually(contest + `.*exhibitor/bob`)
+	return contest
+}
+
+func (o *operator) playContest() {
+	contest := o.enterContest()
 	o.troupe("call " + contest + " Judge").succeeds()
 	o.awaitField("exhibitor/ann", "Ribbons", 3)
 	o.post("/troupe-rooms/abort", `{"ref": "`+contest+`", "why": "too late"}`).gives(`\{\}`)

@@ -25,6 +25,10 @@ type Statements struct {
 	// Probe runs the statements of a Save for conns.AsProbe, and changes nothing. prefix precedes the names of
 	// the tables.
 	Probe func(ctx context.Context, db *sql.DB, prefix string, groups []orm.Group) error
+	// CheckEngine returns an orm.ErrConfig if the engine of tables cannot commit a group atomically. Catalog
+	// must fail if that is possible. Refusal is conns.Engine.Refusal.
+	CheckEngine func(ctx context.Context, conn *sql.Conn, tables []string) error
+	Refusal     func() error
 }
 
 // Row has the index values of a row.

@@ -57,6 +57,8 @@ type Config struct {
 	Tick func()
 	// Preconnect has a function for each connection of Owner.Preconnect. They run concurrently.
 	Preconnect []func(context.Context) error
+	// Engine, unless it is nil, implements Owner.CheckEngine.
+	Engine *Engine
 }
 
 // Limit sizes the pools of one store. It runs one goroutine from New to Close, and is safe for concurrent use.

@@ -65,7 +65,7 @@ func (s *SQL) InspectCatalog(catalog bulk.Catalog) {
 	s.nullable.Store(exists && !slices.ContainsFunc(columns, refusesNull))
 }
 
-// WithNulls returns groups in which deletions have nil for each column, if their table allows NULL.
+// WithNulls returns groups in which the rows without data have nil for each column, if their table allows NULL.
 // It does not change its argument.
 func WithNulls(groups []orm.Group, of func(*orm.Table) *SQL) []orm.Group {
 	result, shared := groups, true
@@ -73,8 +73,8 @@ func WithNulls(groups []orm.Group, of func(*orm.Table) *SQL) []orm.Group {
 		sharedGroup := true
 		for j := range g {
 			w := &g[j]
-			deletes := w.Data == nil && w.Mode == orm.Update && len(w.Index) > 0
-			if !deletes || !of(w.Table).nullable.Load() {
+			leavesEmpty := w.Data == nil && w.Mode != orm.Remove && len(w.Index) > 0
+			if !leavesEmpty || !of(w.Table).nullable.Load() {
 				continue
 			}
 			if shared {

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: MIT
+
+// Package dbcopy copies a stopped game from one store to another, for the command copy-database.
+//
+// It copies rows as they are stored, with their tokens and index values, and so needs no document type. The record of
+// the owner (package identity) holds the state of the copy, and keeps servers from starting meanwhile:
+//
+//	step                        the source's record   the target's record
+//	1. lock the source          Copy                  none
+//	2. lock the target          Copy                  Copy, InTarget
+//	3. copy, and compare
+//	4. record the comparison    Copy, Verified        Copy, InTarget
+//	5. Job.Finish
+//	6. release the target       Copy, Verified        the source's former owner
+//
+// A run can end after any request. The next run continues if both records have the same Copy.ID.
+package dbcopy
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+
+	"github.com/troupe-go/troupe/internal/identity"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// Job is one run of a copy.
+type Job struct {
+	Source, Target *Database
+	// Progress is called after each page.
+	Progress func(Progress)
+	// Finish adds data from outside of the source to the verified target. It runs again after an interruption.
+	// owner is the record that the source had.
+	Finish func(ctx context.Context, owner identity.Record) error
+}
+
+// Progress counts the rows of one table that a pass has handled.
+type Progress struct {
+	Table string
+	Rows  int64
+	// Comparing is false in the first pass, which copies. Done is set in the last report for a table.
+	Comparing, Done bool
+}
+
+// Run copies the source, and returns its former owner. A refusal changes nothing.
+func (j *Job) Run(ctx context.Context) (owner identity.Record, err error) {
+	tables, err := j.check(ctx)
+	if err != nil {
+		return owner, err
+	}
+	if !j.continues() {
+		if err := j.lock(ctx); err != nil {
+			return owner, err
+		}
+	}
+	owner, err = j.complete(ctx, tables)
+	if err != nil {
+		return owner, fmt.Errorf("%w; the source stays locked: run the command again to continue, or run cancel-copy to keep the source", err)
+	}
+	return owner, nil
+}
+
+// continues reports whether an earlier run has locked both databases.
+func (j *Job) continues() bool {
+	source, target := j.Source.record.Copy, j.Target.record.Copy
+	if source == nil || target == nil {
+		return false
+	}
+	return source.ID == target.ID && !source.InTarget && target.InTarget
+}
+
+// check returns the tables of the source, or a refusal.
+func (j *Job) check(ctx context.Context) ([]*orm.Table, error) {
+	if !j.Target.store.Capabilities().Inserts {
+		return nil, fmt.Errorf("%w: the store of %s lacks Capabilities.Inserts", orm.ErrConfig, j.Target.name)
+	}
+	tables, err := j.Source.tables(ctx)
+	if err != nil || j.continues() {
+		return tables, err
+	}
+	switch earlier := j.Source.record.Copy; {
+	case len(tables) == 0:
+		return nil, fmt.Errorf("the source %s has no tables of a game; check the first argument", j.Source.name)
+	case earlier != nil && earlier.InTarget:
+		return nil, fmt.Errorf("the source %s: %w", j.Source.name, earlier.Refusal())
+	case earlier != nil && earlier.Verified:
+		return nil, fmt.Errorf("the game has already moved from %s to %s; start the server with that database, "+
+			"or run cancel-copy on the source if the game has not been played there", j.Source.name, earlier.Target)
+	}
+	if err := j.Target.checkUnused(ctx, tables); err != nil {
+		return nil, err
+	}
+	return tables, j.Source.checkStopped(ctx, tables)
+}
+
+// lock begins a copy. Its new ID ends any earlier copy of the source to another target.
+func (j *Job) lock(ctx context.Context) error {
+	// An unsuitable target, such as one without privileges, must not leave the source locked.
+	if err := j.Target.replaceRecord(ctx, identity.Record{}); err != nil {
+		return err
+	}
+	owner, err := j.Source.formerOwner()
+	if err != nil {
+		return err
+	}
+	state := identity.Copy{ID: rand.Text(), Source: j.Source.name, Target: j.Target.name}
+	inTarget := state
+	inTarget.InTarget = true
+	state.Owner, err = identity.Encode(owner)
+	if err != nil {
+		return err
+	}
+	if err := j.Source.replaceRecord(ctx, state.Record()); err != nil {
+		return err
+	}
+	return j.Target.replaceRecord(ctx, inTarget.Record())
+}
+
+// complete takes the steps that follow lock.
+func (j *Job) complete(ctx context.Context, tables []*orm.Table) (owner identity.Record, err error) {
+	if state := *j.Source.record.Copy; !state.Verified {
+		if err := j.copyAndCompare(ctx, tables); err != nil {
+			return owner, err
+		}
+		state.Verified = true
+		if err := j.Source.replaceRecord(ctx, state.Record()); err != nil {
+			return owner, err
+		}
+	}
+	owner, err = j.Source.formerOwner()
+	if err != nil {
+		return owner, err
+	}
+	if err := j.Finish(ctx, owner); err != nil {
+		return owner, err
+	}
+	if owner.ID == "" && !j.Source.owner.Shared() { // without a lease, a server would wait for one of an older version
+		owner.Lease = &identity.Lease{Version: rand.Text(), Released: true}
+	}
+	return owner, j.Target.replaceRecord(ctx, owner)
+}
+
+func (j *Job) copyAndCompare(ctx context.Context, tables []*orm.Table) error {
+	if err := j.Target.store.Migrate(ctx, tables); err != nil {
+		return fmt.Errorf("create the tables in %s: %w", j.Target.name, err)
+	}
+	for _, comparing := range []bool{false, true} {
+		for _, t := range tables {
+			p := pass{job: j, table: t, progress: Progress{Table: t.Name, Comparing: comparing}}
+			if err := p.run(ctx); err != nil {
+				return fmt.Errorf("table %s: %w", t.Name, err)
+			}
+		}
+	}
+	return nil
+}
+
+// Copy returns the state of the copy whose source is d.
+func (d *Database) Copy() (identity.Copy, error) {
+	state := d.record.Copy
+	if state == nil || state.InTarget {
+		return identity.Copy{}, fmt.Errorf("the database %s is not the source of a copy; check -db", d.name)
+	}
+	return *state, nil
+}
+
+// Unlock returns the source of a copy to its former owner. An incomplete target can then no longer be completed.
+func (d *Database) Unlock(ctx context.Context) error {
+	owner, err := d.formerOwner()
+	if err != nil {
+		return err
+	}
+	return d.replaceRecord(ctx, owner)
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: MIT
+
+package ormtest
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/troupe-go/troupe/orm"
+)
+
+// testCopyStore inserts rows as the command copy-database does, and reads them without their type.
+func testCopyStore(t *testing.T, open Open) {
+	f := newFixture(t, open)
+	store, ok := f.store.(orm.CopyStore)
+	if !ok || !store.Capabilities().Inserts {
+		t.Skip("the store is not a CopyStore with Inserts")
+	}
+	var want []orm.Write
+	insert := func(key string, data []byte, index ...any) {
+		token := orm.Token{Generation: uint64(len(want)), Epoch: math.MaxInt64, Seq: 7 << 32}
+		w := orm.Write{Table: f.table, Key: key, Token: token, Schema: len(want), Data: data, Index: index, Mode: orm.Insert}
+		f.saveOne(w, orm.Saved)
+		want = append(want, w)
+	}
+	insert("", []byte(doc(1)), int64(math.MinInt64), -math.MaxFloat64, "")
+	insert("B", nil, f.table.ZeroIndex()...)
+	insert("a", []byte("no JSON"), int64(math.MaxInt64), 0.1, "李 ")
+	insert("a ", []byte{}, int64(1), math.SmallestNonzeroFloat64, "'")
+	large := []byte(`"` + strings.Repeat("x", orm.MaxScanBytes/3) + `"`)
+	for i := range 4 {
+		insert(fmt.Sprint("é", i), large, int64(i), 1.5, "large")
+	}
+
+	f.expectListed(store)
+	var got []orm.Write
+	var pages []int
+	for after, limit := (*orm.Position)(nil), 1; len(got) <= len(want); limit = 100 {
+		page, err := store.ScanRows(f.ctx, f.table, after, limit)
+		if err != nil {
+			t.Fatalf("ScanRows: %v", err)
+		}
+		if len(page) == 0 {
+			break
+		}
+		got, pages, after = append(got, page...), append(pages, len(page)), &orm.Position{Key: page[len(page)-1].Key}
+	}
+	if !slices.Equal(pages, []int{1, 6, 1}) {
+		t.Fatalf("got pages with %v rows, want 1 (the limit), 6 (MaxScanBytes) and 1", pages)
+	}
+	for i, w := range want {
+		if !reflect.DeepEqual(got[i], w) {
+			t.Errorf("row %d: got %.200s, want %.200s", i, fmt.Sprintf("%#v", got[i]), fmt.Sprintf("%#v", w))
+		}
+	}
+	f.expect("B", "")
+	_, err := store.ScanRows(f.ctx, &orm.Table{Name: "t_" + randomName()}, nil, 1)
+	wantErr(t, "ScanRows of a missing table", err, orm.ErrSchema)
+}
+
+// expectListed looks for the fixture's table and its columns in the result of ListTables.
+func (f *fixture) expectListed(store orm.CopyStore) {
+	tables, err := store.ListTables(f.ctx)
+	if errors.Is(err, errors.ErrUnsupported) {
+		f.t.Skip(err)
+	}
+	at := slices.IndexFunc(tables, func(t *orm.Table) bool { return t.Name == f.table.Name })
+	if at < 0 {
+		f.t.Fatalf("ListTables: got %d tables without %s, and the error %v", len(tables), f.table.Name, err)
+	}
+	for _, want := range f.table.Columns {
+		if got, _, _ := tables[at].Column(want.Name); got.Kind != want.Kind {
+			f.t.Errorf("ListTables: got the columns %v, want %v", tables[at].Columns, want)
+		}
+	}
+}
