@@ -229,7 +229,7 @@ func (f *future) send(ctx context.Context, h Handle, e envelope, store func(resu
 	}
 	if from.trace != nil {
 		var w waiting
-		cl.meta.trace, cl.meta.queued = h.traceCall(target, e.m, from.trace, &w), n.now()
+		cl.meta.trace, cl.meta.queued = h.traceCall(target, &e, from.trace, &w), n.now()
 		f.span = w.span
 	}
 	caller.extra().pending++

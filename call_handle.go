@@ -432,7 +432,7 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 	cl.meta.chain, cl.meta.client = chain, h.client
 	cl.meta.deadline = from.deadline
 	if from.trace != nil {
-		cl.meta.trace, cl.meta.queued = h.traceCall(c, e.m, from.trace, w), n.now()
+		cl.meta.trace, cl.meta.queued = h.traceCall(c, e, from.trace, w), n.now()
 	}
 	if from.cell != nil {
 		cl.meta.from, cl.meta.fromEpoch = chain.ref, chain.epoch

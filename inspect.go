@@ -608,8 +608,10 @@ func (m *tapped) invoke(ctx context.Context, self any, e *envelope, room *scratc
 	} else if e.meta != nil && e.meta.client {
 		note.Via = "client"
 	}
+	frame := self.(ActorHolder).actorBase().cell.frameIn(m.erased, e)
 	defer func() { // the handler may panic
 		note.Took = time.Since(now)
+		frame.describe(&note, m.Info())
 		m.tap.keep(&note)
 	}()
 	reply, err = m.erased.invoke(ctx, self, e, room)

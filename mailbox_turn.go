@@ -576,7 +576,7 @@ func (c *cell) serve(t *runner, e *envelope) {
 		ctx = t.ctx
 	}
 	if m.trace != nil {
-		ctx = c.traceTurn(ctx, t, e.m.Info(), m, t.ctx == nil)
+		ctx = c.traceTurn(ctx, t, e, m, t.ctx == nil)
 	}
 	if m.call != nil {
 		room = &m.call.room
@@ -701,7 +701,7 @@ func (c *cell) invoke(ctx context.Context, t *runner, room *scratch) (reply poin
 		t.endSpan(err)
 	}()
 	if t.meta.trace != nil {
-		ctx = c.traceTurn(ctx, t, t.env.m.Info(), t.meta, false)
+		ctx = c.traceTurn(ctx, t, &t.env, t.meta, false)
 	}
 	t.at = &t.env
 	reply, err = t.env.m.invoke(ctx, c.actor, &t.env, room)

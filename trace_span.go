@@ -190,9 +190,9 @@ func (t *runner) endSpan(err error) {
 }
 
 // traceTurn starts the span of a handler whose message has a trace context.
-func (c *cell) traceTurn(ctx context.Context, t *runner, method *MethodInfo, m *meta, oneWay bool) context.Context {
-	n := c.kind.node
-	info := SpanInfo{Kind: SpanTurn, To: c.ref(), Method: method.Name, From: m.from, OneWay: oneWay, Remote: m.hops > 0, Parent: *m.trace}
+func (c *cell) traceTurn(ctx context.Context, t *runner, e *envelope, m *meta, oneWay bool) context.Context {
+	n, method := c.kind.node, e.m.Info()
+	info := SpanInfo{Kind: SpanTurn, To: c.ref(), Method: c.spanMethod(e), From: m.from, OneWay: oneWay, Remote: m.hops > 0, Parent: *m.trace}
 	if method.Number == 0 || method.Number == topicMessageNumber { // see Subscribe
 		info.Kind = SpanSubscriber
 	}
@@ -204,12 +204,12 @@ func (c *cell) traceTurn(ctx context.Context, t *runner, method *MethodInfo, m *
 
 // traceCall starts the caller's span if the target may be on another node, and returns the trace
 // context for the request.
-func (h *Handle) traceCall(c *cell, m erased, parent *TraceContext, w *waiting) *TraceContext {
+func (h *Handle) traceCall(c *cell, e *envelope, parent *TraceContext, w *waiting) *TraceContext {
 	x := c.ext.Load()
 	if !(c.kind.clustered && c.where.Load() != whereHere || x != nil && x.foreign != "") {
 		return parent
 	}
-	w.span = h.node.beginSpan(&SpanInfo{Kind: SpanCall, To: h.ref, Method: m.Info().Name, Parent: *parent})
+	w.span = h.node.beginSpan(&SpanInfo{Kind: SpanCall, To: h.ref, Method: c.spanMethod(e), Parent: *parent})
 	return w.span.context()
 }
 

@@ -161,7 +161,7 @@ func (b *txBatch) runFollower(ctx context.Context, f *txFollower, request *txReq
 	leaderMeta, leaderSpan := t.meta, t.span
 	defer func() { f.span, t.meta, t.span = t.span, leaderMeta, leaderSpan }()
 	if t.meta, t.span = f.meta, nil; f.meta.trace != nil {
-		ctx = b.cell.traceTurn(ctx, t, f.m.Info(), f.meta, false)
+		ctx = b.cell.traceTurn(ctx, t, &f.envelope, f.meta, false)
 	}
 	s, err := b.runSteps(ctx, request)
 	if err == nil {

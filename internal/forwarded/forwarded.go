@@ -121,6 +121,11 @@ type Resolver struct {
 
 type contextKey struct{}
 
+// NewContext returns a context with the client of a connection that is not HTTP.
+func NewContext(ctx context.Context, c Client) context.Context {
+	return context.WithValue(ctx, contextKey{}, c)
+}
+
 // FromContext returns the client of a request that Resolve has returned.
 func FromContext(ctx context.Context) (c Client, ok bool) {
 	c, ok = ctx.Value(contextKey{}).(Client)
@@ -135,7 +140,7 @@ func (x *Resolver) Resolve(r *http.Request) (*http.Request, Client) {
 	}
 	c := x.Proxies.client(r)
 	c.Known = c.Known && !x.Hidden
-	r = r.WithContext(context.WithValue(r.Context(), contextKey{}, c))
+	r = r.WithContext(NewContext(r.Context(), c))
 	if c.Forwarded {
 		r.RemoteAddr = netip.AddrPortFrom(c.Addr, 0).String()
 	}

@@ -14,6 +14,12 @@ type Handler interface {
 	ServeWithTurn(w http.ResponseWriter, r *http.Request, turn Turn)
 }
 
+// A Queue is a service of a node that has joined the gateways. It is for sign-ins that are not HTTP requests.
+type Queue interface {
+	// NewTurn returns a Turn, and the function that ends it. The Turn is nil if the node has no gate.
+	NewTurn() (turn Turn, end func())
+}
+
 // A Turn is one request's place among the running logins. It ends with the request. Only the
 // request's goroutine may use it.
 type Turn interface {
