@@ -76,7 +76,7 @@ test: bin/reuse ## short tests of the library's modules
 .PHONY: test-programs
 test-programs: bin/reuse ## short tests of the example games, chaos and tools, except those of `make compat`
 	@$(SHORT) $(TESTFLAGS) ./examples/games/... $$(go list -e ./chaos/... | grep -v /chaos/compat)
-	@cd tools && $(SHORT) $(TESTFLAGS) ./...
+	@$(call each,chaos/transports tools,$(SHORT) $(TESTFLAGS) ./...)
 
 .PHONY: compat
 compat: api ## compatibility with the released commits: API, modules, generated code, stored data

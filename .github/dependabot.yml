@@ -6,6 +6,7 @@ updates:
       - /
       - /account
       - /chaos
+      - /chaos/transports
       - /cmd/troupe
       - /console
       - /examples/games

@@ -72,16 +72,27 @@ func readRequest(body io.Reader) (*request, error) {
 				"password, newPassword, provider, ticket, nonce, proofProvider, proofTicket, proofNonce, code, realm and device, or with some of these")
 		}
 	}
-	if max(len(q.Password), len(q.NewPassword)) > maxPasswordBytes {
-		return nil, invalid("a password has at most 1,024 bytes")
-	}
-	if strings.ContainsRune(q.Password+q.NewPassword, utf8.RuneError) { // it replaces all invalid text alike, so different passwords would match
-		return nil, invalid("the password is not valid UTF-8")
-	}
-	if max(len(q.Name), len(q.Email)) > 2*maxEmailBytes {
-		return nil, invalid("the name or e-mail address is too long")
+	if err := q.check(); err != nil {
+		return nil, err
 	}
 	return q, nil
+}
+
+// check refuses input that no action accepts.
+func (q *request) check() error {
+	switch {
+	case max(len(q.Password), len(q.NewPassword)) > maxPasswordBytes:
+		return invalid("a password has at most 1,024 bytes")
+	case strings.ContainsRune(q.Password+q.NewPassword, utf8.RuneError): // JSON replaces all invalid text alike, so different passwords would match
+		return invalid("the password is not valid UTF-8")
+	case max(len(q.Name), len(q.Email)) > 2*maxEmailBytes:
+		return invalid("the name or e-mail address is too long")
+	case !utf8.ValidString(q.Name + " " + q.Email):
+		return invalid("the name or e-mail address is not valid UTF-8")
+	case max(len(q.Token), len(q.Ticket), len(q.Nonce)) > maxRequestBytes:
+		return invalid("the request is too large")
+	}
+	return nil
 }
 
 func (a *Accounts) serve(w http.ResponseWriter, r *http.Request) {
@@ -89,12 +100,8 @@ func (a *Accounts) serve(w http.ResponseWriter, r *http.Request) {
 	defer cancel()
 	var result any
 	q, err := readRequest(r.Body)
-	action := r.PathValue("action")
-	if err == nil && beginsLogin(action, q) {
-		err = awaitTurn(ctx)
-	}
 	if err == nil {
-		result, err = a.act(ctx, action, q)
+		result, err = a.actInTurn(ctx, r.PathValue("action"), q)
 	}
 	status := http.StatusOK
 	if err != nil {
@@ -134,6 +141,16 @@ func (a *Accounts) warn(message string, args ...any) {
 	if a.mayLog(message) {
 		a.log.Warn(message, args...)
 	}
+}
+
+// actInTurn is act that first waits in the login queue, if the action begins a login.
+func (a *Accounts) actInTurn(ctx context.Context, action string, q *request) (any, error) {
+	if beginsLogin(action, q) {
+		if err := awaitTurn(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return a.act(ctx, action, q)
 }
 
 func (a *Accounts) act(ctx context.Context, action string, q *request) (any, error) {

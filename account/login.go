@@ -73,13 +73,15 @@ func (a *Accounts) addCharacter(r *record, realm string) error {
 	}
 	switch {
 	case limit == 0:
-		return invalid(fmt.Sprintf("there is no realm %.40q", realm))
+		return errNoRealm(realm)
 	case used >= limit || len(r.Characters) >= maxCharacters:
 		return conflict("limit", "the account has the most characters that this realm allows")
 	}
 	r.Characters = append(r.Characters, Character{Player: newID(1), Realm: realm})
 	return nil
 }
+
+func errNoRealm(realm string) error { return invalid(fmt.Sprintf("there is no realm %.40q", realm)) }
 
 // Verify implements gate.Authenticator.
 func (a *Accounts) Verify(ctx context.Context, who gate.Identity) error {
@@ -128,15 +130,21 @@ func (a *Accounts) endSessionsOf(r *record, player troupe.Ref) (err error) {
 	// A session may be newer than the caller's record.
 	ctx, cancel := context.WithTimeout(context.Background(), providerTimeout)
 	defer cancel()
+	signsOutAll := r.signsOutAll
 	r, unread := a.read(ctx, r.ID)
 	if unread != nil {
 		return unread
 	}
 	for session, grant := range sessions {
-		if why := r.mayPlay(grant); why != nil {
-			if failure := session.Kick(a.node, why.Error()); failure != nil && !errors.Is(failure, gate.ErrNoSession) {
-				err = failure
-			}
+		why := r.mayPlay(grant)
+		if why == nil && grant == "" && signsOutAll {
+			why = errToken
+		}
+		if why == nil {
+			continue
+		}
+		if failure := session.Kick(a.node, why.Error()); failure != nil && !errors.Is(failure, gate.ErrNoSession) {
+			err = failure
 		}
 	}
 	return err

@@ -80,6 +80,7 @@ func (a *Accounts) setup(ctx context.Context, s *server.Server) (err error) {
 	troupe.Provide(a.node, a)
 	s.Share(a)
 	s.Share(directory{a})
+	s.Share(playerVerifier{a})
 	s.Share(routePlanner{})
 	if err := a.index.open(ctx, a.node, a.db); err != nil {
 		return err

@@ -114,6 +114,8 @@ type record struct {
 	Requested time.Time
 
 	clock *clustertime.Clock `orm:"-" troupe:"-"` // set by Accounts.read
+	// signsOutAll is true in the change that has signed all devices out. That change also ends the sessions without a grant.
+	signsOutAll bool `orm:"-" troupe:"-"`
 }
 
 // keepNewFields copies the fields that release 47e34258 does not know into a record from such a node.
@@ -238,7 +240,12 @@ func (r *record) removeDevice(id string) error {
 
 // revokeTokens signs all devices out, and invalidates the reset and confirmation tokens.
 func (r *record) revokeTokens() {
-	r.Devices, r.Resets = nil, nil
+	r.Resets = nil
+	r.signOutAll()
+}
+
+func (r *record) signOutAll() {
+	r.Devices, r.signsOutAll = nil, true
 	r.revoke()
 }
 

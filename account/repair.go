@@ -36,8 +36,7 @@ func (a *Accounts) SignOut(ctx context.Context, id int64, device string) error {
 		if device != "" {
 			return r.removeDevice(device)
 		}
-		r.Devices = nil
-		r.revoke()
+		r.signOutAll()
 		return nil
 	})
 	return err

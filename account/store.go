@@ -292,7 +292,9 @@ func (a *Accounts) commit(ctx context.Context, r *record, release, take []string
 	if slices.ContainsFunc(r.Characters, func(c Character) bool { return c.Key != "" && slices.Contains(take, playerKey(a.Player(c))) }) {
 		method = importMethod
 	}
-	steps := []troupe.Step{troupe.StepOf(troupe.HandleOf(a.node, troupe.ID(kindAccount, r.ID)), method, replaceArgs{*r, true})}
+	next := *r
+	next.signsOutAll = false // an actor on this node would keep it
+	steps := []troupe.Step{troupe.StepOf(troupe.HandleOf(a.node, troupe.ID(kindAccount, r.ID)), method, replaceArgs{next, true})}
 	move := func(keys []string, args moveArgs) {
 		for _, key := range keys {
 			steps = append(steps, troupe.StepOf(troupe.HandleOf(a.node, troupe.Name(kindClaim, key)), moveMethod, args))

@@ -130,7 +130,8 @@ func TestRecipes(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, pages)
 	for _, page := range append(pages, "start/existing-server.md") {
-		checkRecipes(t, readPage(t, page), "../examples/games/studio/*.go", "../examples/games/studio/*/*.go", "../examples/games/studio/*/*.sql", "../gate/attach_test.go")
+		checkRecipes(t, readPage(t, page), "../examples/games/studio/*.go", "../examples/games/studio/*/*.go", "../examples/games/studio/*/*.sql",
+			"../gate/attach_protocols_test.go", "../account/dialog_test.go", "../chaos/transports/*.go")
 	}
 }
 

@@ -8,9 +8,23 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/admission"
+	"github.com/troupe-go/troupe/internal/signup"
 )
 
-// A signUpTurn implements signup.Turn for a request to a route of Gate.Guard.
+// signUpQueue implements signup.Queue without adding a method to Cluster.
+type signUpQueue Cluster
+
+// NewTurn implements signup.Queue.
+func (q *signUpQueue) NewTurn() (_ signup.Turn, end func()) {
+	g := (*Cluster)(q).local()
+	if g == nil {
+		return nil, func() {}
+	}
+	turn := &signUpTurn{g: g, header: http.Header{}}
+	return turn, turn.end
+}
+
+// A signUpTurn implements signup.Turn, mainly for a request to a route of Gate.Guard.
 type signUpTurn struct {
 	g       *Gate
 	header  http.Header // of the response

@@ -12,9 +12,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
@@ -23,10 +21,10 @@ import (
 // transportAttached is the transport of attached connections in Metrics and SessionStats.
 const transportAttached = "attached"
 
-// Framing is the wire format of a game's own protocol; see Gate.Attach. It needs Parse, Append, and either Size or
+// Framing is the wire format of a game's own protocol; see Gate.Attach. It needs Decode, Encode, and Size or
 // Receive. A panic in a function ends only its connection.
 //
-// For one connection, Parse gets each frame once and in order. Append, Failed and Goodbye are called one at a time, in
+// For one connection, Decode gets each frame once and in order. The functions that append are called one at a time, in
 // the order of the written frames. Both directions can therefore have their own state, such as a stream cipher. No
 // function runs on an actor's turn, and only Receive may block. The slices are valid only during a call.
 type Framing struct {
@@ -34,25 +32,54 @@ type Framing struct {
 	// to tell, and a negative number for an invalid header. It may be called several times for a frame, and must
 	// not change start. A frame over Limits.FrameBytes ends the connection before it is buffered.
 	Size func(start []byte) int
-	// Receive replaces Size if the game reads the connection itself, as for WebSocket messages or through a
-	// bufio.Reader. It returns the next whole frame, must limit its size, and must fail when the connection is closed.
+	// Receive reads the connection in place of the gate, as for WebSocket messages or through a bufio.Reader. It must
+	// limit the size of its result, and must fail when the connection is closed. Without Size, each result is one frame.
 	// The gate then sends each frame with its own Write, and needs two goroutines for the connection.
 	Receive func() ([]byte, error)
-	// Parse returns the message ID and the body of a whole frame. It may change the frame. An error ends the connection.
-	Parse func(frame []byte) (id uint32, body []byte, err error)
-	// Append appends the frame of a message to b.
-	Append func(b []byte, id uint32, body []byte) []byte
+	// Decode returns the content of a whole frame: its ID or Route and its Body, and Tag, OneWay and Heartbeat if the
+	// protocol has them. It may change the frame. An error ends the connection.
+	Decode func(frame []byte) (Frame, error)
+	// Encode appends the frame of a message to b. A reply has the Number and the Tag of its request. A push has neither.
+	Encode func(b []byte, m Frame) []byte
 	// Failed appends a frame that tells the client that a request has failed. The connection then stays open.
 	// Without Failed, each failure ends the connection. status.Code is one of these:
 	//
 	//   - troupe.CodeUser: the handler has returned a troupe.Coder, whose code and text are in status.
 	//   - CodeBusy, CodeDenied: the handler has not run. Config.Authorize can also choose the status.
-	//   - CodeNotDone: the changes of an atomic handler could not be saved, and are rolled back.
+	//   - CodeNoRoute, CodeBadBody: the Router has no handler for the request, or cannot decode its body.
+	//   - CodeNotDone: the changes of an atomic handler are rolled back, or the request has missed RequestTimeout.
 	//   - CodeUnknown: the handler may have had its effect, or a part of it. The server logs the cause.
 	//     The gate discards a later reply to that request.
 	Failed func(b []byte, request Frame, status *StatusError) []byte
+	// Welcome appends the reply to the login, when the gate has accepted it. It precedes all other frames. Defaults to none.
+	Welcome func(b []byte) []byte
 	// Goodbye appends a last frame when the gate refuses or ends the session. Defaults to none.
 	Goodbye func(b []byte, why *Goodbye) []byte
+
+	// Pong appends the response to a frame that Decode has marked as a Heartbeat. Defaults to none. The response waits
+	// for no request and no actor, so Limits.InboxBytes alone limits the client's queued requests.
+	Pong func(b []byte, heartbeat Frame) []byte
+	// Ping appends the gate's own heartbeat, within 1 s of the login and then in each HeartbeatInterval, which it needs.
+	// Defaults to none.
+	Ping func(b []byte) []byte
+	// HeartbeatInterval is the longest time between two frames of a connected client. After two silent intervals, the
+	// player's actor receives Offline, so that rooms and matchmaking treat the player as absent. The next frame causes Online.
+	// The connection stays open for Timeouts.Idle, and for at least three intervals. The gate checks once a second.
+	// It defaults to Timeouts.Heartbeat if the game sets that. Otherwise a client is present until its connection ends.
+	HeartbeatInterval time.Duration
+	// RequestTimeout is the time from the arrival of a request within which a Router must begin it. A later request never
+	// runs, and fails with CodeNotDone. Set it to the client's own timeout, less the time that the network and a handler take.
+	// It does not apply to a request that is OneWay. By default, a request waits up to 25 s for a failover.
+	RequestTimeout time.Duration
+
+	// Parse is Decode for only an ID and a body. With Parse, an unknown ID or a malformed body ends the connection.
+	//
+	// Deprecated: Use Decode.
+	Parse func(frame []byte) (id uint32, body []byte, err error)
+	// Append is Encode for only an ID and a body.
+	//
+	// Deprecated: Use Encode.
+	Append func(b []byte, id uint32, body []byte) []byte
 }
 
 // A Goodbye is the reason for which the gate refuses or ends an attached connection.
@@ -64,7 +91,7 @@ type Goodbye struct { //nolint:errname // mainly the argument of Framing.Goodbye
 	//   - "denied", "duplicate": the login is refused, by the game or because the player is connected.
 	//   - "busy", "shutdown": the gate is overloaded, isolated or stopping. The client should log in again.
 	//   - "reload": a message was lost, or a request has failed. The client should log in again.
-	//   - "protocol": the client has sent an unknown ID, a malformed body or an invalid frame.
+	//   - "protocol": the client has sent an invalid frame, or a request without a handler; see Framing.Failed.
 	//   - "flood", "slow", "timeout": the client sends too much, reads too slowly, or is silent.
 	Reason string
 	// Text is the text of a kick or a refusal, or the cause. It may be shown to the client, and may be empty.
@@ -84,8 +111,8 @@ func newGoodbye(bye frame.Goodbye) *Goodbye {
 
 // Attach opens a session on a connection that the game has accepted and authenticated, and whose client speaks the
 // game's own protocol. The client's frames go to the player's handler Frame, one at a time and in order; see Router.
-// The client receives the messages of MessageIDs, and no other pushes. "Attached connections" in docs/reference/guarantees.md has
-// the guarantees.
+// The client receives the messages of MessageIDs and Codec, and no other pushes. "Attached connections" in
+// docs/reference/guarantees.md has the guarantees. PartConfig.Dialog, AttachListener and AttachConn also run the login.
 //
 // Attach waits in the login queue, and returns when the player's actor has accepted the login. ctx and Timeouts.Login
 // bound that wait. The error is a *Goodbye if the login is refused, ErrStopped after Stop, and ErrConfig for an incomplete
@@ -93,17 +120,18 @@ func newGoodbye(bye frame.Goodbye) *Goodbye {
 // must not have read beyond its login dialog. A *net.TCPConn then needs no goroutine on Linux.
 //
 // The session ends with its connection. The client must send a frame in each Timeouts.Idle. TLS and the limits per IP
-// address are the caller's job, and Config.Authenticate is not called. The other limits and hooks apply.
+// address are the caller's job, and Config.Authenticate is not called. The other limits and hooks apply. With package
+// account, the gate refuses a player whose account is banned or deleted, also if who has no Grant.
 func (g *Gate) Attach(ctx context.Context, conn net.Conn, who Identity, framing Framing) error {
 	target, err := g.frameTargetOf(who.Player.Kind)
 	if err == nil {
-		err = framing.validate()
+		err = framing.validate(target)
 	}
 	if err == nil && !g.enter() {
 		err = ErrStopped
 	}
 	if err != nil {
-		_ = conn.Close()
+		closeSoon(conn)
 		return err
 	}
 	defer g.wg.Done()
@@ -116,16 +144,28 @@ func (g *Gate) Attach(ctx context.Context, conn net.Conn, who Identity, framing 
 	err = g.loginAttached(ctx, c.link, who)
 	c.writeBeforeKick()
 	g.finishHandshake(c.link, err)
+	if err != nil {
+		c.awaitClose()
+	}
 	if bye, refused := errors.AsType[*goodbyeError](err); refused {
 		return newGoodbye(bye.Goodbye)
 	}
 	return err
 }
 
-func (f *Framing) validate() error {
-	hasOneReader := (f.Size == nil) != (f.Receive == nil)
-	if !hasOneReader || f.Parse == nil || f.Append == nil {
-		return fmt.Errorf("%w: Framing needs Parse, Append, and either Size or Receive", ErrConfig)
+func (f *Framing) validate(target *frameTarget) error {
+	hasReader := f.Size != nil || f.Receive != nil
+	hasDecoder, hasEncoder := (f.Decode == nil) != (f.Parse == nil), (f.Encode == nil) != (f.Append == nil)
+	needsAllFields := f.Decode != nil || f.RequestTimeout > 0
+	switch {
+	case !hasReader || !hasDecoder || !hasEncoder:
+		return fmt.Errorf("%w: Framing needs Size or Receive, either Decode or Parse, and either Encode or Append", ErrConfig)
+	case f.HeartbeatInterval < 0 || f.RequestTimeout < 0:
+		return fmt.Errorf("%w: Framing.HeartbeatInterval and RequestTimeout must not be negative", ErrConfig)
+	case f.Ping != nil && f.HeartbeatInterval == 0:
+		return fmt.Errorf("%w: Framing.Ping needs HeartbeatInterval", ErrConfig)
+	case needsAllFields && target.dropsFields:
+		return fmt.Errorf("%w: the generated code of the handler Frame is too old for this Framing; run \"troupe gen\"", ErrConfig)
 	}
 	return nil
 }
@@ -143,17 +183,6 @@ func (g *Gate) loginAttached(ctx context.Context, l *link, who Identity) error {
 	return g.login(ctx, l, frame.Hello{Device: who.Device}, authenticated)
 }
 
-// endAttached ends an attached session after its accepted requests have run, and after a further pause.
-func (s *session) endAttached(bye frame.Goodbye, pause time.Duration) {
-	s.mu.Lock()
-	for s.state == sessionOpen && (s.running || len(s.inbox) > 0) {
-		s.changed.Wait()
-	}
-	s.mu.Unlock()
-	time.Sleep(pause)
-	s.end(bye)
-}
-
 // suspectLossLocked handles a crash that may have lost pushes. An attached connection stays open, and
 // only the player's actor is told.
 func (s *session) suspectLossLocked() {
@@ -162,33 +191,4 @@ func (s *session) suspectLossLocked() {
 		return
 	}
 	s.missed = true
-}
-
-// lastReplyTime is how long a draining gate waits for a reply from another node after the request has ended.
-const lastReplyTime = 100 * time.Millisecond
-
-// drainAttached ends the attached sessions, which cannot move, at the pace of Drain. It closes done afterward.
-// done is nil if there is nothing to wait for.
-func (g *Gate) drainAttached() (done <-chan struct{}) {
-	all := slices.DeleteFunc(g.snapshot(), func(s *session) bool { return s.attached == nil })
-	if len(all) == 0 || !g.enter() {
-		return nil
-	}
-	ended := make(chan struct{})
-	go func() {
-		defer g.wg.Done()
-		defer close(ended)
-		var ending sync.WaitGroup
-		defer ending.Wait()
-		for step := range slices.Chunk(all, max(drainStep, len(all)/drainSteps)) {
-			for _, s := range step {
-				s.attached.draining.Store(true)
-				ending.Go(func() { s.endAttached(frame.Goodbye{Reason: frame.ReasonShutdown}, lastReplyTime) })
-			}
-			if g.pause(drainInterval) != nil {
-				return
-			}
-		}
-	}()
-	return ended
 }

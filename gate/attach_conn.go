@@ -5,14 +5,11 @@ package gate
 import (
 	"cmp"
 	"encoding/binary"
-	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"math"
 	"net"
 	"runtime/debug"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -22,15 +19,28 @@ import (
 // An attachedConn is a transport that translates between a game's frames and those of a session.
 type attachedConn struct {
 	streamConn
-	framing  Framing
-	link     *link
-	target   *frameTarget
-	draining atomic.Bool // further frames are not executed
+	framing   Framing // with the default of HeartbeatInterval
+	link      *link
+	target    *frameTarget
+	draining  atomic.Bool  // further frames are not accepted
+	kicked    atomic.Bool  // further requests do not begin
+	lastEnded atomic.Int64 // when the last request has ended, measured from the gate's start
 
-	requests uint64 // owned by the reader
+	// See attach_socket.go.
+	written, closed signal
+	isClosing       atomic.Bool
+
 	executed uint64 // owned by the running request
 	// beforeKick has the frames of a session that was kicked during its login. It is constant after the login.
 	beforeKick []byte
+
+	// Owned by the reader.
+	requests    uint64
+	pausedSince time.Time // see arrival
+
+	// Guarded by the session's lock; see attach_heartbeat.go.
+	isSilent, hasHungUp bool
+	ticksToPing         int
 
 	// Owned by the writer.
 	position   streamPosition // of the last numbered message
@@ -41,21 +51,15 @@ type attachedConn struct {
 
 func newAttachedConn(g *Gate, conn net.Conn, framing Framing, target *frameTarget) *attachedConn {
 	_ = conn.SetDeadline(time.Time{}) // of the login dialog; if it fails, so does reading
-	c := &attachedConn{framing: framing, target: target}
+	if g.cfg.statesHeartbeat {
+		framing.HeartbeatInterval = cmp.Or(framing.HeartbeatInterval, g.cfg.Timeouts.Heartbeat)
+	}
+	c := &attachedConn{framing: framing, target: target, written: newSignal(), closed: newSignal()}
 	c.link = &link{g: g, conn: c, reader: frame.Reader{Src: c}}
 	if framing.Size != nil {
 		c.link.reader.Size = c.size
-	} else {
-		near, far := net.Pipe()
-		conn = &receivedConn{Conn: conn, frames: near}
-		g.wg.Go(func() {
-			defer far.Close()
-			_ = c.pump(far) // the reader sees the end of the pipe
-		})
 	}
-	metered := g.meter(conn)
-	metered.preface.checked = true
-	c.Conn = metered
+	c.open(conn)
 	return c
 }
 
@@ -85,34 +89,51 @@ func (c *attachedConn) size(start []byte) (size int, err error) {
 	return size, nil
 }
 
-func (c *attachedConn) parse(whole []byte) (id uint32, body []byte, err error) {
+func (c *attachedConn) decode(whole []byte) (f Frame, err error) {
 	defer c.recoverFraming(&err)
-	id, body, err = c.framing.Parse(whole)
-	if err != nil {
-		return 0, nil, protocolError(cut("invalid frame: "+err.Error(), frame.MaxTextBytes))
+	if c.framing.Decode != nil {
+		f, err = c.framing.Decode(whole)
+	} else {
+		f.ID, f.Body, err = c.framing.Parse(whole)
 	}
-	return id, body, nil
+	if err == nil && !isRoute(f.Route) {
+		err = errRoute
+	}
+	if err != nil {
+		return f, protocolError(cut("invalid frame: "+err.Error(), frame.MaxTextBytes))
+	}
+	return f, nil
 }
 
 // handle is link.handle for a frame of the game.
 func (c *attachedConn) handle(whole []byte) error {
+	deadline := c.requestDeadline()
 	if err := c.link.throttle(); err != nil {
 		return err
 	}
-	id, body, err := c.parse(whole)
-	if err != nil {
-		return err
+	f, err := c.decode(whole)
+	if err == nil {
+		err = c.noteFrame()
 	}
-	if c.draining.Load() {
-		return c.link.ack(0)
+	switch {
+	case err != nil:
+		return err
+	case f.Heartbeat:
+		return c.respondToHeartbeat(f)
+	case c.draining.Load():
+		return nil
 	}
 	c.requests++
-	return c.link.request(frame.Request{Seq: c.requests, Method: id, Args: body})
+	r := frame.Request{Seq: c.requests, Method: f.ID, Route: f.Route, ID: int64(f.Tag), Args: f.Body, Deadline: deadline}
+	if f.OneWay {
+		r.Flags, r.Deadline = frame.FlagOneWay, 0
+	}
+	return c.link.request(r)
 }
 
-// disconnected ends the session of a connection that has been closed.
-func (c *attachedConn) disconnected() {
-	c.link.s.endAttached(frame.Goodbye{Reason: cmp.Or(c.link.why, frame.ReasonBye)}, 0)
+// frameOf returns the Frame from which handle has made a request.
+func (s *session) frameOf(r *frame.Request) Frame {
+	return Frame{Session: s.id, ID: r.Method, Route: r.Route, Tag: uint64(r.ID), Body: r.Args, OneWay: r.Flags != 0, Deadline: r.Deadline}
 }
 
 // Write sends the session's frames in the game's format, and acknowledges them.
@@ -142,17 +163,30 @@ func (c *attachedConn) Write(p []byte) (n int, err error) {
 		buffers.Put(buf)
 	}
 	if last != 0 {
-		_ = c.link.ack(last) // fails only after the session's end
+		c.acknowledge(last)
 	}
 	return len(p), nil
+}
+
+// acknowledge is link.ack for frames that are written, which does not show that the client is there.
+func (c *attachedConn) acknowledge(seq uint64) {
+	s := c.link.s
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.link == c.link {
+		s.ackLocked(seq)
+	}
 }
 
 // lastRequestsTime is how long the gate still reads from a connection after a write has failed.
 const lastRequestsTime = 5 * time.Second
 
-// send writes to the client, and returns only a timeout. Other errors usually mean that the client has closed the
+// send writes to the client, and fails only after a timeout or Close. Other errors usually mean that the client has closed the
 // connection. Closing it here would discard the client's last requests, so the reader closes it.
 func (c *attachedConn) send(out []byte) error {
+	if c.isClosing.Load() {
+		return net.ErrClosed
+	}
 	if c.unwritable {
 		return nil
 	}
@@ -160,7 +194,7 @@ func (c *attachedConn) send(out []byte) error {
 	if err == nil {
 		return nil
 	}
-	if failure, ok := errors.AsType[net.Error](err); ok && failure.Timeout() {
+	if isTimeout(err) {
 		return err
 	}
 	c.unwritable = true
@@ -175,13 +209,13 @@ func (c *attachedConn) keepBeforeKickLocked(s *session) {
 	}
 }
 
-// writeBeforeKick writes those messages.
+// writeBeforeKick writes those messages, after the welcome.
 func (c *attachedConn) writeBeforeKick() {
 	if len(c.beforeKick) == 0 {
 		return
 	}
 	_ = c.SetWriteDeadline(time.Now().Add(c.link.g.cfg.Timeouts.Linger))
-	if _, err := c.Write(c.beforeKick); err != nil {
+	if _, err := c.Write(append(controlFrame(frame.KindWelcome, nil), c.beforeKick...)); err != nil {
 		_ = c.Close() // the goodbye must not follow a partial frame
 	}
 }
@@ -195,6 +229,16 @@ func (c *attachedConn) translate(out []byte, kind frame.Kind, body []byte) (_ []
 		return c.appendMessage(out, push.Data), push.Seq
 	case frame.KindReply: // a probe
 		seq, _ = binary.Uvarint(body)
+	case frame.KindWelcome:
+		if c.framing.Welcome != nil {
+			out = c.framing.Welcome(out)
+		}
+	case frame.KindPing:
+		out = c.framing.Ping(out)
+	case frame.KindPong:
+		heartbeat := envelope(body).frame(c.link.s.id)
+		heartbeat.Heartbeat = true
+		out = c.framing.Pong(out, heartbeat)
 	case frame.KindLost:
 		c.endAtLoss()
 	case frame.KindGoodbye:
@@ -217,47 +261,24 @@ func (c *attachedConn) appendMessage(out []byte, e envelope) []byte {
 	case c.responses.isOvertaken(e):
 		c.endAtLoss()
 	case !e.isFailure():
-		out = c.framing.Append(out, e.id(), e.body())
+		out = c.encode(out, e.frame(session))
 	case c.framing.Failed != nil:
-		request, status := e.failure()
-		out = c.framing.Failed(out, Frame{Session: session, ID: e.id(), Body: request, Number: e.request()}, status)
+		request, status := e.failure(session)
+		out = c.framing.Failed(out, request, status)
 	}
 	return out
 }
 
-// A responseFilter passes only the first response to a request. If a call times out or its connection breaks, both
-// the gate and the player can respond, in either order.
-type responseFilter struct {
-	answered uint64   // the highest request to which the player has responded
-	failed   uint64   // the highest request to which the gate has responded
-	inDoubt  []uint64 // the last requests for which the gate has reported an unknown outcome
+func (c *attachedConn) encode(out []byte, m Frame) []byte {
+	if c.framing.Encode == nil {
+		return c.framing.Append(out, m.ID, m.Body)
+	}
+	return c.framing.Encode(out, m)
 }
 
-// maxInDoubt limits responseFilter.inDoubt.
-const maxInDoubt = 256
-
-func (f *responseFilter) admit(e envelope) bool {
-	request, isFromPlayer := e.request(), e.position().session != 0
-	switch {
-	case request == 0:
-		return true
-	case isFromPlayer:
-		f.answered = max(f.answered, request)
-		return !slices.Contains(f.inDoubt, request)
-	case request == f.answered: // the gate responds before it begins the next request
-		return false
-	}
-	f.failed = request
-	if _, status := e.failure(); status.Code == CodeUnknown {
-		f.inDoubt = append(f.inDoubt, request)
-		f.inDoubt = f.inDoubt[max(0, len(f.inDoubt)-maxInDoubt):]
-	}
-	return true
-}
-
-// isOvertaken reports whether e responds to an earlier request than the gate has, as a large reply in transit can.
-func (f *responseFilter) isOvertaken(e envelope) bool {
-	return e.request() != 0 && e.request() < f.failed
+// controlFrame returns a frame of the session that has no sequence number, for translate.
+func controlFrame(kind frame.Kind, body []byte) []byte {
+	return frame.End(append(frame.Begin(make([]byte, 0, frame.HeaderBytes+1+len(body)), kind), body...), 0)
 }
 
 func (c *attachedConn) endAtLoss() {
@@ -273,35 +294,8 @@ func (c *attachedConn) appendGoodbye(out []byte, bye frame.Goodbye) []byte {
 		reason := bye.Reason.String()
 		g.failures.Log(g.log, slog.LevelInfo, reason, "gate: attached connection closed", "player", s.who.Player, "reason", reason, "cause", quote(bye.Text))
 	}
-	if c.framing.Goodbye == nil {
+	if c.framing.Goodbye == nil || bye.Reason == frame.ReasonBye { // the client itself has ended the connection
 		return out
 	}
 	return c.framing.Goodbye(out, newGoodbye(bye))
 }
-
-// pump passes the frames of Framing.Receive to a receivedConn, each with its length.
-func (c *attachedConn) pump(to io.Writer) (err error) {
-	defer c.recoverFraming(&err)
-	for {
-		whole, err := c.framing.Receive()
-		if err != nil {
-			return err
-		}
-		header := binary.BigEndian.AppendUint32(make([]byte, 0, frame.HeaderBytes+len(whole)), uint32(len(whole)))
-		if _, err := to.Write(append(header, whole...)); err != nil {
-			return err
-		}
-	}
-}
-
-// A receivedConn reads from a pipe, which has the read deadlines that Framing.Receive lacks.
-type receivedConn struct {
-	net.Conn
-	frames net.Conn
-}
-
-func (c *receivedConn) Read(p []byte) (int, error) { return c.frames.Read(p) }
-
-func (c *receivedConn) SetReadDeadline(t time.Time) error { return c.frames.SetReadDeadline(t) }
-
-func (c *receivedConn) Close() error { return errors.Join(c.frames.Close(), c.Conn.Close()) }

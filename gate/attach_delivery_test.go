@@ -95,7 +95,9 @@ func TestAttachedKickFollowsPushes(t *testing.T) {
 				return result
 			})
 			if result == nil {
-				c.expect("before")
+				c.expect("before", "after", "done")
+			} else {
+				c.expect("failed 80/0: 7 too dear")
 			}
 			c.expect("bye kicked: cheater", "EOF")
 		}

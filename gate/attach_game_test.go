@@ -3,6 +3,7 @@
 package gate_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -85,6 +86,7 @@ func readFrame(r io.Reader) ([]byte, error) {
 	return append(whole, body...), err
 }
 
+// testFraming has the deprecated functions, which must keep working.
 func testFraming() gate.Framing {
 	return gate.Framing{
 		Size: func(start []byte) int {
@@ -116,6 +118,8 @@ type journal struct {
 	lines []string
 	// script is the handler of a scriptMessage, and of Run.
 	script atomic.Pointer[func(*hero) error]
+	// router replaces heroRouter.
+	router atomic.Pointer[gate.Router[*hero]]
 }
 
 func (j *journal) add(line string) {
@@ -186,7 +190,7 @@ func (h *hero) Session(_ context.Context, e gate.SessionEvent) error {
 	case e.Identity.Device == fmt.Sprint("kick at ", e.Change):
 		h.say("before")
 		return e.Session.Kick(h, "cheater")
-	case e.Change == gate.Opened:
+	case e.Change == gate.Opened && e.Identity.Device != "no welcome":
 		h.say("welcome")
 	case e.Change == gate.Missed:
 		h.journal.add("missed")
@@ -199,7 +203,7 @@ func (h *hero) Session(_ context.Context, e gate.SessionEvent) error {
 }
 
 func (h *hero) Frame(ctx context.Context, f gate.Frame) error {
-	return heroRouter.Dispatch(ctx, h, &h.link, f)
+	return cmp.Or(h.journal.router.Load(), heroRouter).Dispatch(ctx, h, &h.link, f)
 }
 
 func (h *hero) say(text string) { testIDs.Push(h, &h.link, wrapperspb.String(text)) }
@@ -243,6 +247,8 @@ func (h *hero) Tell(_ context.Context, texts []string) error {
 
 func (h *hero) Run(context.Context) error { return (*h.journal.script.Load())(h) }
 
+func (h *hero) Online(context.Context) (bool, error) { return h.link.Online(), nil }
+
 func (h *hero) Where(context.Context) (string, error) { return h.Node().Name(), nil }
 
 var hero1 = troupe.ID("hero", 1)
@@ -277,6 +283,7 @@ type studio struct {
 	g       *gate.Gate
 	store   delayedStore
 	framing gate.Framing
+	spans   spanNames
 }
 
 var (
@@ -289,8 +296,12 @@ func inStudio(t *testing.T, roles []string, cfg gate.Config, test func(*testing.
 		s := &studio{t: t, store: delayedStore{Memory: ormtest.NewMemory()}, framing: testFraming()}
 		s.Cluster = gatetest.Start(t, troupetest.Config{
 			Nodes: len(roles), Voters: 1, Store: &s.store, Logger: slog.New(slog.DiscardHandler),
-			Roles:  func(i int) []string { return roles[i : i+1] },
-			Server: func(int) server.Config { return heroServer(&s.journal, cfg) },
+			Roles: func(i int) []string { return roles[i : i+1] },
+			Server: func(int) server.Config {
+				game := heroServer(&s.journal, cfg)
+				game.Node.Tracer = &s.spans
+				return game
+			},
 		})
 		s.Network().SetAll(memory.Faults{Delay: 2 * time.Millisecond})
 		s.g, _ = server.Shared[*gate.Gate](s.Server(len(roles) - 1))

@@ -6,15 +6,11 @@
 package gate
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"strings"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/gate/internal/frame"
-	"github.com/troupe-go/troupe/internal/protomsg"
 	"google.golang.org/protobuf/proto"
 )
 
@@ -22,18 +18,18 @@ import (
 // The function is called for each message that is sent, from many goroutines.
 type MessageIDs func(m proto.Message) (id uint32, ok bool)
 
-// A recipient is a *Presence, a *Group or a SessionRef.
+// A recipient is a *Presence, a *Group, a SessionRef, or a room or its room.Audience.
 type recipient = interface {
 	Push(from troupe.Caller, event int32, data []byte) error
 }
 
-// Push sends m to the attached clients of a *Presence, a *Group or a SessionRef. Other clients do not receive it.
+// Push sends m to the attached clients of a *Presence, a *Group, a SessionRef or a room. Other clients do not receive it.
 // Push encodes m at once, so the caller may change m afterward. It returns the errors of Encode and of to.
 // It does not block, except for a node's first push through a Group or a SessionRef; see SessionRef.Push.
 //
 // In a handler of HandleAtomic, the message leaves after the commit, and not at all after a rollback. Other atomic
 // handlers and the steps of transactions send it at once; see troupe.InStep. The rollback of a nested
-// troupe.RunAtomic does not remove it.
+// troupe.RunAtomic does not remove it. A room sends it like one of its events; see room.Audience.
 //
 // A message to a gate on another node must fit into troupe.Config.MaxMessageBytes. If a larger message has
 // had to wait, as for a commit, Push has returned nil, and the recipients' connections end.
@@ -45,33 +41,48 @@ func (ids MessageIDs) Push(from troupe.Caller, to interface {
 	if err != nil {
 		return err
 	}
-	if held := heldMessagesOf(from); held != nil {
-		held.addPush(to, p.Data)
-		return nil
-	}
-	return sendEnvelope(from, to, p.Data)
+	return pushEnvelope(from, to, p.Data)
 }
 
 // Encode returns m as a push that only attached clients receive, for Multicast, Gate.Broadcast, a Batch or a volatile push.
 // It fails if m has no ID, cannot be encoded, or exceeds MaxPushBytes. U+FFFD replaces invalid UTF-8.
 func (ids MessageIDs) Encode(m proto.Message) (Push, error) {
-	id, ok := ids(m)
+	e, err := ids.envelopeOf(address{}, m)
+	if err != nil {
+		return Push{}, err
+	}
+	return Push{Event: envelopeEvent, Data: e}, nil
+}
+
+// envelopeOf replaces the ID of a by that of m.
+func (ids MessageIDs) envelopeOf(a address, m proto.Message) (envelope, error) {
+	var ok bool
+	a.id, ok = ids(m)
 	if !ok {
-		return Push{}, fmt.Errorf("gate: message %T has no ID", m)
+		return nil, fmt.Errorf("gate: message %T has no ID", m)
 	}
-	data, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(newEnvelope(id, proto.Size(m)), m)
+	e, err := appendProtobuf(newEnvelope(a, proto.Size(m)), m)
+	return checkEncoded(e, m, err)
+}
+
+// checkEncoded returns the result of encoding a message, unless it has failed or is too large.
+func checkEncoded(e envelope, m any, err error) (envelope, error) {
 	if err != nil {
-		valid := proto.Clone(m)
-		protomsg.ReplaceStrings(valid, func(s string) string { return strings.ToValidUTF8(s, "\uFFFD") })
-		data, err = proto.MarshalOptions{}.MarshalAppend(newEnvelope(id, proto.Size(valid)), valid)
+		return nil, fmt.Errorf("gate: message %T: %w", m, err)
 	}
-	if err != nil {
-		return Push{}, fmt.Errorf("gate: message %T: %w", m, err)
+	if len(e) > MaxPushBytes {
+		return nil, fmt.Errorf("gate: message %T: %w: %d bytes, the limit is %d", m, troupe.ErrTooLarge, len(e), MaxPushBytes)
 	}
-	if len(data) > MaxPushBytes {
-		return Push{}, fmt.Errorf("gate: message %T: %w: %d bytes, the limit is %d", m, troupe.ErrTooLarge, len(data), MaxPushBytes)
+	return e, nil
+}
+
+// pushEnvelope sends a message, or holds it until the commit of a handler of HandleAtomic.
+func pushEnvelope(from troupe.Caller, to recipient, e envelope) error {
+	if held := heldMessagesOf(from); held != nil {
+		held.addPush(to, e)
+		return nil
 	}
-	return Push{Event: envelopeEvent, Data: data}, nil
+	return sendEnvelope(from, to, e)
 }
 
 // sendEnvelope numbers the messages of a Presence, so that the gate writes nothing behind a gap. Delivery tracking
@@ -105,63 +116,6 @@ func (p streamPosition) follows(last streamPosition) bool {
 		return p.number == 1
 	}
 	return p.number == last.number+1
-}
-
-// envelopeEvent is the event of the pushes whose data is an envelope.
-const envelopeEvent = -1_700_000_001
-
-// An envelope is a message or a failed request. It has a header with big-endian numbers at these offsets.
-type envelope []byte
-
-const (
-	envelopeID      = 0
-	envelopeSession = 4
-	envelopeStream  = 12
-	envelopeNumber  = 16
-	envelopeFailure = 20 // 1: the body is a frame.Reply with the status and the request's body
-	envelopeRequest = 21 // Frame.Number in a reply or a failure, otherwise 0
-	envelopeBody    = 29
-)
-
-// newEnvelope returns a header with capacity for the body.
-func newEnvelope(id uint32, bodyBytes int) envelope {
-	e := make(envelope, envelopeBody, envelopeBody+bodyBytes)
-	binary.BigEndian.PutUint32(e[envelopeID:], id)
-	return e
-}
-
-func failureEnvelope(request Frame, status *StatusError) envelope {
-	e := newEnvelope(request.ID, 0)
-	e[envelopeFailure] = 1
-	e.setRequest(request.Number)
-	reply := frame.Reply{Code: status.Code, User: status.User, Text: cut(status.Text, frame.MaxTextBytes), Data: request.Body}
-	return reply.AppendBody(append(e, 0)) // ParseReply expects a sequence number
-}
-
-func (e envelope) id() uint32      { return binary.BigEndian.Uint32(e[envelopeID:]) }
-func (e envelope) body() []byte    { return e[envelopeBody:len(e):len(e)] }
-func (e envelope) isFailure() bool { return e[envelopeFailure] == 1 }
-
-func (e envelope) request() uint64     { return binary.BigEndian.Uint64(e[envelopeRequest:]) }
-func (e envelope) setRequest(n uint64) { binary.BigEndian.PutUint64(e[envelopeRequest:], n) }
-
-func (e envelope) failure() (request []byte, status *StatusError) {
-	reply, err := frame.ParseReply(e.body())
-	if err != nil {
-		reply = frame.Reply{Code: errInDoubt.Code, Text: errInDoubt.Text}
-	}
-	return reply.Data, &StatusError{Code: reply.Code, User: reply.User, Text: reply.Text}
-}
-
-func (e envelope) position() streamPosition {
-	order := binary.BigEndian
-	return streamPosition{order.Uint64(e[envelopeSession:]), order.Uint32(e[envelopeStream:]), order.Uint32(e[envelopeNumber:])}
-}
-
-func (e envelope) setPosition(p streamPosition) {
-	binary.BigEndian.PutUint64(e[envelopeSession:], p.session)
-	binary.BigEndian.PutUint32(e[envelopeStream:], p.stream)
-	binary.BigEndian.PutUint32(e[envelopeNumber:], p.number)
 }
 
 // matchProtocol reports whether p is for the session's kind of client. It replaces the event of an envelope by

@@ -11,44 +11,61 @@ import (
 	"log/slog"
 	"reflect"
 	"runtime/debug"
+	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
 	"github.com/troupe-go/troupe/internal/backoff"
+	"github.com/troupe-go/troupe/internal/show"
 	"github.com/troupe-go/troupe/internal/wire"
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// A Frame is a request of an attached client; see Gate.Attach and Router.
+// A Frame is a request of an attached client, or a message to it; see Framing and Router.
 type Frame struct {
-	// Session is SessionRef.ID of the client's session.
+	// Session is SessionRef.ID of the client's session. The gate sets it.
 	Session uint64 `troupe:"1"`
-	// ID and Body are the results of Framing.Parse.
-	ID   uint32 `troupe:"2"`
+	// ID is the type of the message in a protocol that numbers its routes. It is ignored if Route is set.
+	ID uint32 `troupe:"2"`
+	// Body is the encoded message.
 	Body []byte `troupe:"3"`
-	// Number counts the requests of the session, from 1 on.
+	// Number counts the requests of the session, from 1 on. It is 0 in a push. The gate sets it.
 	Number uint64 `troupe:"4"`
+	// Route is the type of the message in a protocol that names its routes. It has up to 255 bytes of UTF-8.
+	Route string `troupe:"5"`
+	// Tag is the client's own number of a request. The reply or the failure gets the same Tag.
+	Tag uint64 `troupe:"6"`
+	// OneWay marks a notification, to which the client expects neither a reply nor a failure.
+	OneWay bool `troupe:"7"`
+	// Heartbeat marks a frame that only shows that the client is there. It does not reach the player; see Framing.Pong.
+	Heartbeat bool `troupe:"-"`
+	// With Framing.RequestTimeout, Sent is when the gate has sent the request to the player, and Deadline is
+	// when it must have begun. The gate sets both by its own clock, in Unix milliseconds.
+	Sent     int64 `troupe:"8"`
+	Deadline int64 `troupe:"9"`
 }
+
+func (f *Frame) address() address { return address{routeKey{f.ID, f.Route}, f.Tag} }
 
 // GateCall implements troupe.GateCall, so that nodes with only the gate role may send frames.
 func (Frame) GateCall() {}
-
-// failoverTime is what a frame gets in addition to Timeouts.Call, because its client does not retry.
-const failoverTime = 25 * time.Second
 
 // The user error numbers by which Router.Dispatch informs the gate.
 const (
 	otherSessionCode = 1_700_101 // the handler has not run, because the Presence is not sure of the session
 	badMessageCode   = 1_700_102 // the client has broken the protocol
 	reportedCode     = 1_700_103 // the handler has failed, and the failure has been pushed
+	lateCode         = 1_700_104 // the handler has not run, because Frame.Deadline may have passed
 )
 
 // A frameTarget is the handler Frame of a kind.
 type frameTarget struct {
-	node      *troupe.Node
-	info      troupe.MethodInfo
-	parameter protowire.Number // of the Frame in the encoded arguments
+	node        *troupe.Node
+	names       show.Frames // nil if the node has not called Join
+	info        troupe.MethodInfo
+	parameter   protowire.Number // of the Frame in the encoded arguments
+	dropsFields bool
 }
 
 func (g *Gate) frameTargetOf(kind string) (*frameTarget, error) {
@@ -74,6 +91,8 @@ func (g *Gate) frameTargetOf(kind string) (*frameTarget, error) {
 	sample.Field(0).Set(reflect.ValueOf(Frame{ID: 1}))
 	target := &frameTarget{node: backend.node, info: *method.Info()}
 	target.parameter, _, _ = protowire.ConsumeTag(codec.Append(nil, sample))
+	target.names, _ = troupe.Service[show.Frames](backend.node)
+	target.dropsFields = dropsFields(method, target)
 	backend.frameTargets.Store(kind, target)
 	return target, nil
 }
@@ -92,30 +111,61 @@ func frameMethodOf(node *troupe.Node, kind string) troupe.AnyMethod {
 	return nil
 }
 
+// dropsFields reports whether a handler has its own codec of Frame, which lacks the fields from Route on.
+// The generator of release c1eded0f has written such code.
+func dropsFields(method troupe.AnyMethod, target *frameTarget) bool {
+	fields := reflect.Indirect(reflect.ValueOf(method))
+	if fields.Kind() != reflect.Struct {
+		return false
+	}
+	parse := fields.FieldByName("ParseArgs") // of a troupe.Method
+	if !parse.IsValid() || parse.IsNil() {
+		return false
+	}
+	args := reflect.New(method.ArgsType())
+	parse.Call([]reflect.Value{reflect.ValueOf(target.encode(&Frame{Tag: 1})), args})
+	return args.Elem().Field(0).FieldByName("Tag").IsZero()
+}
+
 // encode returns the handler's arguments, without reflection.
-func (t *frameTarget) encode(f Frame) []byte {
-	const tagBytes, prefixBytes = 4, 10
-	size := tagBytes + protowire.SizeVarint(f.Session) + protowire.SizeVarint(uint64(f.ID)) + protowire.SizeBytes(len(f.Body)) + protowire.SizeVarint(f.Number)
+func (t *frameTarget) encode(f *Frame) []byte {
+	var scratch [80]byte
+	head := scratch[:0]
+	numbers := [...]uint64{1: f.Session, 2: uint64(f.ID), 4: f.Number, 6: f.Tag, 7: protowire.EncodeBool(f.OneWay), 8: uint64(f.Sent), 9: uint64(f.Deadline)}
+	for field, value := range numbers {
+		if value != 0 {
+			head = protowire.AppendVarint(protowire.AppendTag(head, protowire.Number(field), protowire.VarintType), value)
+		}
+	}
+	if f.Route != "" {
+		head = protowire.AppendString(protowire.AppendTag(head, 5, protowire.BytesType), f.Route)
+	}
+	const prefixBytes = 10
+	head = protowire.AppendVarint(protowire.AppendTag(head, 3, protowire.BytesType), uint64(len(f.Body)))
+	size := len(head) + len(f.Body)
 	b := protowire.AppendTag(make([]byte, 0, prefixBytes+size), t.parameter, protowire.BytesType)
-	b = protowire.AppendVarint(b, uint64(size))
-	b = protowire.AppendVarint(protowire.AppendTag(b, 1, protowire.VarintType), f.Session)
-	b = protowire.AppendVarint(protowire.AppendTag(b, 2, protowire.VarintType), uint64(f.ID))
-	b = protowire.AppendBytes(protowire.AppendTag(b, 3, protowire.BytesType), f.Body)
-	return protowire.AppendVarint(protowire.AppendTag(b, 4, protowire.VarintType), f.Number)
+	return append(append(protowire.AppendVarint(b, uint64(size)), head...), f.Body...)
 }
 
 // executeFrame is execute for an attached session.
 func (s *session) executeFrame(f Frame, here *inlineCall) {
-	g, player := s.g, s.who.Player
-	s.attached.executed++
-	f.Number = s.attached.executed
+	g, c, player := s.g, s.attached, s.who.Player
+	if c.kicked.Load() {
+		return
+	}
+	c.executed++
+	f.Number = c.executed
 	start := time.Since(g.begun)
-	status := s.performFrame(f, here != nil)
+	status := s.performFrame(&f, here != nil)
 	took := time.Since(g.begun) - start
+	c.lastEnded.Store(int64(start + took))
 	if here != nil {
 		here.begun, here.took = start, took
 	}
-	g.metrics.Request(player.Kind, s.attached.target.info.Name, status.Code, took, len(f.Body), 0)
+	if status.User == badMessageCode && c.framing.Decode != nil && c.framing.Failed != nil {
+		status = statusOfBadMessage(status)
+	}
+	g.metrics.Request(player.Kind, s.nameOf(&f), status.Code, took, len(f.Body), 0)
 	s.count(status, player)
 	if status != errNone && status.User != reportedCode {
 		s.awaitReceivedPushes()
@@ -124,12 +174,20 @@ func (s *session) executeFrame(f Frame, here *inlineCall) {
 	case status == errNone:
 	case status.User == badMessageCode:
 		s.end(frame.Goodbye{Reason: frame.ReasonProtocol, Text: cut(status.Text, frame.MaxTextBytes)})
-	case s.attached.framing.Failed == nil:
-		s.end(frame.Goodbye{Reason: frame.ReasonReload, Text: cut(fmt.Sprintf("message %d failed: %s", f.ID, status.Text), frame.MaxTextBytes)})
-	case status.User != reportedCode:
+	case c.framing.Failed == nil:
+		s.end(frame.Goodbye{Reason: frame.ReasonReload, Text: cut(fmt.Sprintf("message %v failed: %s", f.key(), status.Text), frame.MaxTextBytes)})
+	case status.User != reportedCode && !f.OneWay:
 		p := Push{Event: envelopeEvent, Data: failureEnvelope(f, status)}
 		_ = s.push(p, encodePush(p)) // an error ends the session
 	}
+}
+
+// statusOfBadMessage returns the failure of a request that the Router has refused with badMessageCode.
+func statusOfBadMessage(refusal *StatusError) *StatusError {
+	if strings.HasPrefix(refusal.Text, unknownMessageText) {
+		return errNoRoute
+	}
+	return &StatusError{Code: CodeBadBody, Text: refusal.Text}
 }
 
 // awaitReceivedPushes waits for the pushes that have arrived from other nodes. The result of a call does not pass
@@ -142,7 +200,7 @@ func (s *session) awaitReceivedPushes() {
 }
 
 // performFrame is perform for an attached session. inline is true on the session's reader.
-func (s *session) performFrame(f Frame, inline bool) (status *StatusError) {
+func (s *session) performFrame(f *Frame, inline bool) (status *StatusError) {
 	g, target, ctx := s.g, s.attached.target, s.g.ctx
 	defer func() {
 		if p := recover(); p != nil {
@@ -154,8 +212,13 @@ func (s *session) performFrame(f Frame, inline bool) (status *StatusError) {
 	if over(int(g.inflight.Add(1)), g.cfg.Limits.InFlight) {
 		return errBusy
 	}
-	if limit := g.cfg.Timeouts.Call; limit > 0 {
-		timed := &lazyDeadline{Context: ctx, at: time.Now().Add(limit + failoverTime), readers: &g.readers}
+	left := s.timeLeft(f)
+	if left <= 0 {
+		return errNotDone
+	}
+	beginBy := time.Now().Add(left)
+	if limit := g.cfg.Timeouts.Call; limit > 0 { // the last attempt still has that time, so that a long wait does not end with an unknown outcome
+		timed := &lazyDeadline{Context: ctx, at: beginBy.Add(limit), readers: &g.readers}
 		defer timed.end()
 		ctx = timed
 	}
@@ -165,26 +228,33 @@ func (s *session) performFrame(f Frame, inline bool) (status *StatusError) {
 		}
 	}
 	ctx, endSpan := troupe.StartSpan(ctx, target.node, troupe.SpanInfo{
-		Kind: troupe.SpanRequest, From: s.who.Player, To: s.who.Player, Method: target.info.Name,
+		Kind: troupe.SpanRequest, From: s.who.Player, To: s.who.Player, Method: s.nameOf(f),
 	})
-	status, err := s.callFrame(ctx, f, inline)
+	status, err := s.callFrame(ctx, f, beginBy, inline)
 	endSpan(err)
 	if err != nil && status.User == 0 && g.find(s.id) != nil {
-		g.failures.Log(g.log, slog.LevelWarn, s.who.Player.Kind, "gate: request failed", "player", s.who.Player, "message", f.ID, "error", quote(err.Error()))
+		g.failures.Log(g.log, slog.LevelWarn, s.who.Player.Kind, "gate: request failed", "player", s.who.Player, "message", f.key(), "error", quote(err.Error()))
 	}
 	return status
 }
 
-// callFrame repeats the call while it has certainly not run, and while ctx and the session last. It returns the
+// callFrame repeats the call while it has certainly not run, and until beginBy or the end of the session. It returns the
 // outcome with its cause.
-func (s *session) callFrame(ctx context.Context, f Frame, inline bool) (*StatusError, error) {
+func (s *session) callFrame(ctx context.Context, f *Frame, beginBy time.Time, inline bool) (*StatusError, error) {
 	g, target := s.g, s.attached.target
 	call := target.node.CallEncoded
 	if inline {
 		call = target.node.CallEncodedHere
 	}
 	pauses := backoff.Backoff{Min: 2 * time.Millisecond, Max: 500 * time.Millisecond}
+	tooLate, isLimited := errBusy, g.cfg.Timeouts.Call > 0
+	if f.Deadline != 0 {
+		tooLate, isLimited = errNotDone, true
+	}
 	for {
+		if f.Deadline != 0 {
+			f.Sent = g.clock().UnixMilli()
+		}
 		_, err := call(ctx, s.who.Player, target.info.Number, target.encode(f), troupe.AccessServer)
 		if err == nil {
 			return errNone, nil
@@ -197,15 +267,16 @@ func (s *session) callFrame(ctx context.Context, f Frame, inline bool) (*StatusE
 			return errDenied, err
 		case notSent:
 			pause = max(pause, failed.After)
+		case status.User == lateCode:
 		case status.User != otherSessionCode:
 			return status, err
 		case g.find(s.id) != nil:
 			g.tell(s, s.presence(), "") // the Presence adopts the session, or ends it as replaced
 		}
-		// The last attempt still has Timeouts.Call, so that a long wait does not end with an unknown outcome.
-		deadline, isLimited := ctx.Deadline()
-		isLate := isLimited && time.Until(deadline) < pause+g.cfg.Timeouts.Call
-		if isLate || g.pause(pause) != nil || g.find(s.id) == nil {
+		if isLimited && time.Until(beginBy) < pause {
+			return tooLate, err
+		}
+		if g.pause(pause) != nil || g.find(s.id) == nil || s.attached.kicked.Load() {
 			return errBusy, err
 		}
 	}
@@ -229,7 +300,7 @@ func handlerStatus(err error) *StatusError {
 func (s *session) giveUpAfter() time.Duration {
 	limit := s.g.cfg.Timeouts.Call
 	if s.attached != nil && limit > 0 {
-		return 2*limit + failoverTime // callFrame ends earlier, unless the handler ignores its context
+		return 2*limit + s.attached.longestWait() // callFrame ends earlier, unless the handler ignores its context
 	}
 	return limit
 }

@@ -6,11 +6,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
+	"reflect"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/private"
-	"github.com/troupe-go/troupe/wire"
 	"google.golang.org/protobuf/proto"
 )
 
@@ -29,17 +27,32 @@ import (
 // The player's handler must be named Frame, and must not be marked //troupe:client or //troupe:atomic. The player
 // also needs the handler Session; see SessionMethod.
 type Router[P troupe.Caller] struct {
-	ids    MessageIDs
-	routes map[uint32]messageRoute[P]
+	ids    MessageIDs // nil: a reply has the route of its request
+	codec  Codec
+	routes map[routeKey]messageRoute[P]
+	types  *messageTypes
 }
 
 // A Handler handles one or more types of message with a player or a module of type M.
 type Handler[M any] struct{ routes []messageRoute[M] }
 
 type messageRoute[M any] struct {
-	newRequest func() proto.Message
-	handle     func(ctx context.Context, owner M, request proto.Message) (reply proto.Message, err error)
+	routeInfo
+	handle func(ctx context.Context, owner M, request any) (reply any, err error)
+}
+
+type routeInfo struct {
+	route      any // of HandleRoute
+	byType     bool
+	newRequest func() any
+	replyType  reflect.Type
 	atomic     bool
+}
+
+func newHandler[M, T, R any](info routeInfo, handler func(M, context.Context, *T) (R, error)) Handler[M] {
+	info.newRequest, info.replyType = func() any { return new(T) }, reflect.TypeFor[R]()
+	handle := func(ctx context.Context, owner M, request any) (any, error) { return handler(owner, ctx, request.(*T)) }
+	return Handler[M]{[]messageRoute[M]{{info, handle}}}
 }
 
 // Handle returns the Handler for requests of type Q. handler is usually a method expression, such as (*Player).walk.
@@ -49,16 +62,12 @@ func Handle[M, T any, Q interface {
 	*T
 	proto.Message
 }, R proto.Message](handler func(M, context.Context, Q) (R, error)) Handler[M] {
-	return Handler[M]{[]messageRoute[M]{{
-		newRequest: func() proto.Message { return Q(new(T)) },
-		handle: func(ctx context.Context, owner M, request proto.Message) (proto.Message, error) {
-			return handler(owner, ctx, request.(Q))
-		},
-	}}}
+	return newHandler(routeInfo{byType: true}, func(owner M, ctx context.Context, request *T) (R, error) { return handler(owner, ctx, request) })
 }
 
 // HandleAtomic is Handle for an all-or-nothing handler: all of its changes to the player's documents are saved, or
 // none; see troupe.RunAtomic. Its reply and the messages of MessageIDs.Push leave only after the commit.
+// A player cannot take a seat in a room in such a handler. Join with Handle, and charge the stake in room.Options.Enter.
 func HandleAtomic[M, T any, Q interface {
 	*T
 	proto.Message
@@ -68,111 +77,110 @@ func HandleAtomic[M, T any, Q interface {
 	return h
 }
 
+// HandleRoute is Handle for the requests of a route, which is a string or an integer; see Codec. Several routes
+// can share a type. A reply is nil if it is a nil pointer or interface.
+func HandleRoute[M, Q, R any](route any, handler func(M, context.Context, *Q) (R, error)) Handler[M] {
+	return newHandler(routeInfo{route: route}, handler)
+}
+
+// HandleRouteAtomic is HandleRoute for an all-or-nothing handler; see HandleAtomic.
+func HandleRouteAtomic[M, Q, R any](route any, handler func(M, context.Context, *Q) (R, error)) Handler[M] {
+	return newHandler(routeInfo{route: route, atomic: true}, handler)
+}
+
 // HandleModule returns the handlers of a module M as a Handler of its owner P. module returns the owner's module,
 // usually the address of a field.
 func HandleModule[P, M any](module func(P) M, handlers ...Handler[M]) Handler[P] {
 	var all Handler[P]
 	for _, h := range handlers {
 		for _, inner := range h.routes {
-			handle := func(ctx context.Context, owner P, request proto.Message) (proto.Message, error) {
+			handle := func(ctx context.Context, owner P, request any) (any, error) {
 				return inner.handle(ctx, module(owner), request)
 			}
-			all.routes = append(all.routes, messageRoute[P]{inner.newRequest, handle, inner.atomic})
+			all.routes = append(all.routes, messageRoute[P]{inner.routeInfo, handle})
 		}
 	}
 	return all
 }
 
-// NewRouter returns a Router, usually for a package variable. It panics if the request of a handler has no ID, or
-// if two handlers have the same ID.
+// NewRouter returns a Router for protobuf messages whose types determine their IDs, usually for a package variable.
+// It panics if two handlers have the same ID, or if the type of a request or a reply has no ID. A handler that never
+// replies can return proto.Message or *emptypb.Empty.
 func NewRouter[P troupe.Caller](ids MessageIDs, handlers ...Handler[P]) *Router[P] {
-	r := &Router[P]{ids: ids, routes: make(map[uint32]messageRoute[P])}
+	return newRouter(ids, Protobuf, handlers)
+}
+
+// NewCodecRouter returns a Router for the handlers of HandleRoute, usually for a package variable. A reply has the
+// route of its request. NewCodecRouter panics if a route is invalid or has two handlers.
+func NewCodecRouter[P troupe.Caller](codec Codec, handlers ...Handler[P]) *Router[P] {
+	if codec.Marshal == nil || codec.Unmarshal == nil {
+		panic("gate: NewCodecRouter: the Codec needs Marshal and Unmarshal")
+	}
+	return newRouter(nil, codec, handlers)
+}
+
+func newRouter[P troupe.Caller](ids MessageIDs, codec Codec, handlers []Handler[P]) *Router[P] {
+	r := &Router[P]{ids: ids, codec: codec, routes: make(map[routeKey]messageRoute[P]), types: new(messageTypes)}
 	for _, h := range handlers {
 		for _, route := range h.routes {
-			request := route.newRequest()
-			id, ok := ids(request)
-			if !ok {
-				panic(fmt.Sprintf("gate: NewRouter: message %T has no ID", request))
+			key, err := route.check(ids, codec)
+			if other, taken := r.routes[key]; taken && err == nil {
+				err = fmt.Errorf("route %v already has a handler, for %T", key, other.newRequest())
 			}
-			if other, taken := r.routes[id]; taken {
-				panic(fmt.Sprintf("gate: NewRouter: ID %d has two handlers, for %T and %T", id, other.newRequest(), request))
+			if err != nil {
+				panic(fmt.Sprintf("gate: router: the handler for %T: %v", route.newRequest(), err))
 			}
-			r.routes[id] = route
+			r.routes[key] = route
+			r.types.add(key, route.name(key), route.newRequest, codec)
 		}
 	}
 	return r
 }
 
-// maxRequestDepth is the deepest request that a handler can store, or pass on as an argument of a message.
-const maxRequestDepth = wire.MaxDepth - 1
-
-var errOtherSession = &troupe.UserError{Code: otherSessionCode, Text: "gate: the frame is not from the session of the Presence; the handler Session must call Presence.Handle"}
-
-// Dispatch runs the handler of a frame and pushes its reply. client is the player's Presence. Return the error
-// unchanged from the handler Frame, because the gate acts on it. A frame of a replaced session reaches no handler.
-// An unknown ID, a malformed body or one with more than 63 levels of messages ends the connection.
-func (r *Router[P]) Dispatch(ctx context.Context, player P, client *Presence, f Frame) error {
-	isCurrent := client.hasSession() && client.session.ID == f.Session && client.certainty != verifying
-	if !isCurrent {
-		return errOtherSession
+// check returns the route's key, or the reason why it does not suit a router.
+func (r *routeInfo) check(ids MessageIDs, codec Codec) (routeKey, error) {
+	request, isProtobuf := r.newRequest().(proto.Message)
+	reply, repliesProtobuf := reflect.Zero(r.replyType).Interface().(proto.Message)
+	mayReplyProtobuf := repliesProtobuf || r.replyType.Kind() == reflect.Interface
+	switch {
+	case codec.needsProtobuf && (!isProtobuf || !mayReplyProtobuf):
+		return routeKey{}, errors.New("its request and its reply must be protobuf messages")
+	case ids != nil && repliesProtobuf && lacksID(ids, reply):
+		return routeKey{}, fmt.Errorf("its reply %T has no ID", reply)
+	case !r.byType:
+		return keyOfRoute(r.route)
+	case ids == nil:
+		return routeKey{}, errors.New("it has no route; use HandleRoute, or NewRouter with MessageIDs")
 	}
-	route, known := r.routes[f.ID]
-	if !known {
-		return &troupe.UserError{Code: badMessageCode, Text: fmt.Sprintf("unknown message ID %d", f.ID)}
+	id, ok := ids(request)
+	if !ok {
+		return routeKey{}, errors.New("the message has no ID")
 	}
-	request := route.newRequest()
-	if err := (proto.UnmarshalOptions{RecursionLimit: maxRequestDepth}).Unmarshal(f.Body, request); err != nil {
-		return &troupe.UserError{Code: badMessageCode, Text: fmt.Sprintf("malformed body of message %d (%s): %v", f.ID, proto.MessageName(request), err)}
-	}
-	var response envelope
-	run := func(ctx context.Context) error {
-		reply, err := route.handle(ctx, player, request)
-		hasReply := err == nil && reply != nil && reply.ProtoReflect().IsValid()
-		if !hasReply {
-			return err
-		}
-		encoded, err := r.ids.Encode(reply)
-		if err != nil && route.atomic { // the error rolls the handler back
-			return fmt.Errorf("%w: %w", troupe.ErrNotCommitted, err)
-		}
-		response = encoded.Data
-		return err
-	}
-	var err error
-	if route.atomic {
-		err = runHolding(ctx, player, run)
-	} else {
-		err = run(ctx)
-	}
-	if err == nil && response != nil {
-		err = sendReply(player, client, f, response)
-	}
-	if err == nil {
-		return nil
-	}
-	return reportFailure(player, client, f, route.atomic, err)
+	return routeKey{id: id}, nil
 }
 
-func sendReply(player troupe.Caller, client *Presence, f Frame, reply envelope) error {
-	if client.session.ID != f.Session { // a reentrant player can have a new session
-		return nil
+// lacksID reports whether no reply of the type of m can be sent. The ID of a message with a oneof may depend on its content.
+func lacksID(ids MessageIDs, m proto.Message) bool {
+	empty := m.ProtoReflect().New()
+	hasOneof := false
+	for i, oneofs := 0, empty.Descriptor().Oneofs(); i < oneofs.Len(); i++ {
+		hasOneof = hasOneof || !oneofs.Get(i).IsSynthetic()
 	}
-	reply.setRequest(f.Number)
-	return sendEnvelope(player, client, reply)
+	if hasOneof || empty.Descriptor().FullName() == "google.protobuf.Empty" {
+		return false
+	}
+	_, hasID := ids(empty.Interface())
+	return !hasID
 }
 
-// reportFailure pushes the failure of a handler, so that it follows the handler's messages. It returns the error for the gate.
-func reportFailure(player troupe.Caller, client *Presence, f Frame, isAtomic bool, err error) error {
-	status := handlerStatus(err)
-	if c, joined := troupe.Service[*Cluster](player); joined && status == errInDoubt {
-		c.failures.Log(c.node.Logger(), slog.LevelWarn, fmt.Sprint(f.ID), "gate: request failed",
-			"player", private.ActorOf(player).Ref(), "message", f.ID, "error", quote(err.Error()))
+// name returns the name of the route's requests in metrics, traces and taps.
+func (r *routeInfo) name(key routeKey) string {
+	request := r.newRequest()
+	switch {
+	case r.byType:
+		return string(proto.MessageName(request.(proto.Message)))
+	case key.route != "":
+		return key.route
 	}
-	if status == errInDoubt && isAtomic && errors.Is(err, troupe.ErrNotCommitted) {
-		status = errNotDone
-	}
-	if client.session.ID != f.Session || sendEnvelope(player, client, failureEnvelope(f, status)) != nil {
-		return err
-	}
-	return &troupe.UserError{Code: reportedCode, Text: status.Text}
+	return fmt.Sprintf("%s/%v", reflect.TypeOf(request).Elem().Name(), r.route)
 }

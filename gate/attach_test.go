@@ -390,7 +390,7 @@ func TestAttachedSockets(t *testing.T) {
 	})
 }
 
-// attachWebSocket opens a session for an authenticated request. Each WebSocket message is one frame.
+// attachWebSocket is the function of the manual of release c1eded0f.
 func attachWebSocket(w http.ResponseWriter, r *http.Request, g *gate.Gate, who gate.Identity, framing gate.Framing) error {
 	ws, err := websocket.Accept(w, r, nil)
 	if err != nil {

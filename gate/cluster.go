@@ -15,7 +15,9 @@ import (
 	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/internal/show"
 	"github.com/troupe-go/troupe/internal/shutdown"
+	"github.com/troupe-go/troupe/internal/signup"
 	"github.com/troupe-go/troupe/internal/wakeup"
 )
 
@@ -69,6 +71,7 @@ type Cluster struct {
 	holders      pushHolders
 	heldMessages sync.Map         // *troupe.Actor -> *heldMessages, during a handler of HandleAtomic
 	failures     loglimit.Limiter // of the handlers of a Router, and of held pushes
+	types        typeTable
 
 	mu    sync.Mutex
 	gate  *Gate
@@ -113,6 +116,8 @@ func Join(node *troupe.Node) (*Cluster, error) {
 	troupe.Provide[memlimit.SessionCounter](node, (*localSessions)(c))
 	c.provideProber()
 	troupe.Provide[interface{ SendLastPushes(troupe.Caller) }](node, &c.holders) // for package live
+	troupe.Provide[show.Frames](node, &c.types)
+	troupe.Provide[signup.Queue](node, (*signUpQueue)(c))
 	troupe.Provide[private.Gates](node, (*privateGates)(c))
 	troupe.Provide[shutdown.Finisher](node, (*finisher)(c))
 	troupe.Provide[wakeup.ClaimObserver[troupe.Ref]](node, (*claimObserver)(c))

@@ -340,7 +340,7 @@ var packetMethod = &troupe.Method[packet, struct{}]{
 
 var receiverMethods = []troupe.AnyMethod{
 	wakeMethod, hasMethod, missingMethod, packetMethod, leavingMethod, interruptedMethod, probeMethod,
-	statusMethod, homeMethod, declarationMethod, endRouteMethod,
+	statusMethod, homeMethod, declarationMethod, endRouteMethod, typesMethod,
 }
 
 // TroupeMethods implements troupe.Dispatcher.

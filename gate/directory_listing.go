@@ -120,14 +120,14 @@ func (g *Gate) list(player troupe.Ref) (reason string) {
 
 // verifyAndList runs verify and list at the same time, which saves a round trip. The caller must call unlist,
 // also after an error.
-func (g *Gate) verifyAndList(ctx context.Context, who Identity) (reason string, err error) {
+func (g *Gate) verifyAndList(ctx context.Context, who Identity, check verifier) (reason string, err error) {
 	if g.directory() == nil {
-		return "", g.verify(ctx, who)
+		return "", g.verify(ctx, who, check)
 	}
 	began := time.Now()
 	var listing sync.WaitGroup
 	listing.Go(func() { reason = g.list(who.Player) })
-	err = g.verify(ctx, who)
+	err = g.verify(ctx, who, check)
 	isOutdated := time.Since(began) > answerTimeout
 	listing.Wait()
 	if isOutdated {

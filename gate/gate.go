@@ -146,7 +146,11 @@ func (g *Gate) Sessions() int {
 func (g *Gate) Stop(ctx context.Context) error {
 	first := g.stopped.CompareAndSwap(false, true)
 	for _, l := range g.openListeners() {
-		_ = l.Close()
+		if l.sharesSocket() {
+			defer l.Close() // after the goodbyes
+		} else {
+			_ = l.Close()
+		}
 	}
 	if first {
 		g.announce()

@@ -108,6 +108,12 @@ type Config struct {
 	hasSuccessors bool
 	// storesLate is set by Part, which calls Gate.storeLate.
 	storesLate bool
+	// withServer adds the server of Part to the context of a Dialog. It may be nil.
+	withServer func(context.Context) context.Context
+	// verifyPlayer replaces Verify for an attached player without a grant. It may be nil.
+	verifyPlayer func(ctx context.Context, who Identity) error
+	// statesHeartbeat is true if Timeouts.Heartbeat is not the default. Only then can it describe attached clients.
+	statesHeartbeat bool
 }
 
 // AuthRequest holds the data that a client sends at login. The strings are untrusted:
@@ -227,7 +233,7 @@ type Timeouts struct {
 	// Frame is the time from a frame's first byte to its last, or for each 16 KiB of a larger frame.
 	// Defaults to 10 s.
 	Frame time.Duration
-	// Heartbeat is how often a silent client must ping. Defaults to 15 s.
+	// Heartbeat is how often a silent client must ping. Defaults to 15 s. See also Framing.HeartbeatInterval.
 	Heartbeat time.Duration
 	// Idle is the time without a frame after which the gate closes a connection. Defaults
 	// to five heartbeats, because browsers may run the timers of hidden pages only once a
@@ -368,6 +374,7 @@ func (c *Config) validate() error {
 	} else if len(c.Proxies) == 0 {
 		c.Limits = c.Limits.behindProxy()
 	}
+	c.statesHeartbeat = c.Timeouts.Heartbeat != 0
 	c.Limits, c.Timeouts = c.Limits.withDefaults(), c.Timeouts.withDefaults()
 	return nil
 }

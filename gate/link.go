@@ -166,7 +166,12 @@ func (l *link) stop(err error) {
 		defer l.g.readers.LinkEnded()
 	}
 	l.chargeUpTo(l.reader.Total) // also an incomplete frame
-	reason := l.disconnectAfter(err)
+	var reason string
+	if l.s.attached != nil {
+		reason = l.s.attached.disconnectAfter(err)
+	} else {
+		reason = l.disconnectAfter(err)
+	}
 	l.s.detach(l, reason)
 	_ = l.conn.Close()
 	if l.lane != nil {
@@ -195,8 +200,10 @@ func (l *link) disconnectAfter(err error) string {
 	case errors.Is(err, os.ErrDeadlineExceeded) && !l.leaving():
 		return l.disconnect(frame.Goodbye{Reason: frame.ReasonTimeout})
 	}
-	return "connection lost"
+	return reasonConnectionLost
 }
+
+const reasonConnectionLost = "connection lost"
 
 // inRecord reports whether a part of a TLS record has arrived.
 func (l *link) inRecord() bool { return l.records != nil && l.records.partial() }
@@ -212,7 +219,7 @@ func (l *link) setDeadline(partial bool) {
 		l.s.maybeDelayed.Store(true)
 	}
 	t := &l.g.cfg.Timeouts
-	limit := t.Idle
+	limit := l.s.idleLimit()
 	if partial {
 		limit = t.Frame
 	}
@@ -280,15 +287,18 @@ func (l *link) linger() {
 	}
 }
 
+// discardBytes is how much the gate reads from a client after its goodbye.
+const discardBytes = 64 << 10
+
 // discard reads until the other side closes, or Linger after the goodbye. It reports false if it
-// stopped earlier, after 64 KiB.
+// stopped earlier, after discardBytes.
 func (l *link) discard() bool {
 	if l.watched != nil {
 		l.watched.Wait()
 	}
 	_ = l.conn.SetReadDeadline(time.Now().Add(l.g.cfg.Timeouts.Linger))
 	var scratch [256]byte
-	for budget := 64 << 10; budget > 0; {
+	for budget := discardBytes; budget > 0; {
 		n, err := l.reader.Src.Read(scratch[:])
 		if err != nil {
 			return true
@@ -299,7 +309,7 @@ func (l *link) discard() bool {
 }
 
 // sayGoodbyeLocked queues the last bytes of the connection: waiting frames, and
-// then the goodbye. A kicked client gets all waiting frames, as far as Linger
+// then the goodbye. A kicked or attached client gets all waiting frames, as far as Linger
 // allows. A moving client gets none, and others get one batch. The caller holds
 // the session's lock.
 func (l *link) sayGoodbyeLocked(out *outbox, bye frame.Goodbye) {
@@ -307,9 +317,10 @@ func (l *link) sayGoodbyeLocked(out *outbox, bye frame.Goodbye) {
 		return
 	}
 	l.closing, l.why = true, bye.Reason
-	switch bye.Reason {
-	case frame.ReasonMove:
-	case frame.ReasonKicked:
+	cannotResume := l.s.attached != nil && bye.Reason != frame.ReasonSlow
+	switch {
+	case bye.Reason == frame.ReasonMove:
+	case bye.Reason == frame.ReasonKicked || cannotResume:
 		l.final = out.pop(nil, math.MaxInt)
 	default:
 		l.final = out.pop(nil, writeBatchBytes)

@@ -124,7 +124,8 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello, authentica
 	if err != nil {
 		return loginError(err)
 	}
-	knownAt, err := g.verifyAndList(ctx, who)
+	attached, _ := l.conn.(*attachedConn)
+	knownAt, err := g.verifyAndList(ctx, who, g.verifierOf(&who, attached != nil))
 	defer g.unlist(who.Player)
 	if err != nil {
 		return loginError(err)
@@ -135,7 +136,7 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello, authentica
 		return loginError(errReplaced)
 	}
 	s := newSession(g, newSessionID(), who)
-	s.attached, _ = l.conn.(*attachedConn)
+	s.attached = attached
 	if err := g.admit(s); err != nil {
 		return loginError(err)
 	}

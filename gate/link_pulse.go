@@ -56,6 +56,7 @@ func (l *link) pauseLocked() {
 		l.volunteerPongLocked()
 	}
 	l.paused, l.hasPaused = true, true
+	l.s.attached.notePause()
 	l.s.maybeDelayed.Store(true)
 }
 
@@ -121,7 +122,7 @@ func (s *session) probe() liveness {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch p := &s.pulse; {
-	case s.link == nil:
+	case !s.isConnectedLocked():
 		return clientMissing
 	case s.attached != nil: // its client cannot respond to a probe
 		return clientAlive

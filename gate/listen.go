@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -97,16 +98,24 @@ func (p *handshakePool) run(conn net.Conn) {
 
 func (g *Gate) serveTCP(conn net.Conn) {
 	begun := time.Now()
-	if g.cfg.TLS != nil {
-		if limit := g.cfg.Timeouts.Handshake; limit > 0 {
-			_ = conn.SetDeadline(begun.Add(limit))
-		}
-		if conn = g.secure(conn); conn == nil {
-			return
-		}
+	if secured := g.secureInTime(conn); secured != nil {
+		g.start(&streamConn{Conn: secured}, begun)
+	}
+}
+
+// secureInTime is secure within Timeouts.Handshake. Without Config.TLS it returns conn.
+func (g *Gate) secureInTime(conn net.Conn) net.Conn {
+	if g.cfg.TLS == nil {
+		return conn
+	}
+	if limit := g.cfg.Timeouts.Handshake; limit > 0 {
+		_ = conn.SetDeadline(time.Now().Add(limit))
+	}
+	conn = g.secure(conn)
+	if conn != nil {
 		_ = conn.SetDeadline(time.Time{})
 	}
-	g.start(&streamConn{Conn: conn}, begun)
+	return conn
 }
 
 // ServeConn serves one connection that was accepted elsewhere, for custom transports and
@@ -211,7 +220,8 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 	for {
 		conn, err := l.Listener.Accept()
 		if err != nil {
-			if errors.Is(err, net.ErrClosed) || l.g.stopped.Load() {
+			isClosed := errors.Is(err, net.ErrClosed) || errors.Is(err, io.ErrClosedPipe) // the second is that of kcp-go
+			if isClosed || l.g.stopped.Load() {
 				return nil, err
 			}
 			pause := pauses.Next()
@@ -266,6 +276,12 @@ func (g *Gate) meter(conn net.Conn) *meteredConn {
 func (g *Gate) crowded() bool {
 	lim := &g.cfg.Limits
 	return lim.Sessions >= 0 && lim.Pending >= 0 && over(int(g.open.Load())+1, lim.Sessions+lim.Pending)
+}
+
+// sharesSocket reports whether closing the listener also ends its connections.
+func (l *limitedListener) sharesSocket() bool {
+	_, isUDP := l.Addr().(*net.UDPAddr)
+	return isUDP
 }
 
 // Close closes the listener once.
@@ -381,9 +397,14 @@ func (c *meteredConn) CloseWrite() error {
 // Close closes the connection and frees its slot in the per-address limits.
 func (c *meteredConn) Close() error {
 	c.turn.End()
+	c.release()
+	return c.Conn.Close()
+}
+
+// release makes the connection no longer count as open.
+func (c *meteredConn) release() {
 	c.close.Do(func() {
 		c.slot.Leave()
 		c.g.open.Add(-1)
 	})
-	return c.Conn.Close()
 }

@@ -44,6 +44,8 @@ func slotOf(conn any) *quota.Slot {
 			return c.slot
 		}
 		return slotOf(c.Conn)
+	case *attachedConn:
+		return slotOf(c.Conn)
 	case *streamConn:
 		return slotOf(c.Conn)
 	case *tlsConn:

@@ -27,9 +27,27 @@ type Authenticator interface {
 // verifyTimeout bounds Config.Verify for an open session, whose client is waiting.
 const verifyTimeout = time.Second
 
-// verify runs Config.Verify and survives its panic.
-func (g *Gate) verify(ctx context.Context, who Identity) (err error) {
-	if g.cfg.Verify == nil || who.Grant == "" {
+// playerVerifier is shared by package account. VerifyPlayer is Config.Verify for a login that the game has authenticated itself.
+type playerVerifier interface {
+	VerifyPlayer(ctx context.Context, who Identity) error
+}
+
+// A verifier checks whether a login is still valid. It is nil if the login cannot be revoked.
+type verifier func(ctx context.Context, who Identity) error
+
+func (g *Gate) verifierOf(who *Identity, isAttached bool) verifier {
+	switch {
+	case who.Grant != "":
+		return g.cfg.Verify
+	case isAttached:
+		return g.cfg.verifyPlayer
+	}
+	return nil
+}
+
+// verify runs a verifier, which may be nil, and survives its panic.
+func (g *Gate) verify(ctx context.Context, who Identity, check verifier) (err error) {
+	if check == nil {
 		return nil
 	}
 	defer func() {
@@ -38,17 +56,18 @@ func (g *Gate) verify(ctx context.Context, who Identity) (err error) {
 			err = errInternal
 		}
 	}()
-	return g.cfg.Verify(ctx, who)
+	return check(ctx, who)
 }
 
 // endIfRevoked ignores other errors than a refusal, so that a database outage disconnects no player.
 func (g *Gate) endIfRevoked(ctx context.Context, s *session) {
-	if s.who.Grant == "" {
+	check := g.verifierOf(&s.who, s.attached != nil)
+	if check == nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, verifyTimeout)
 	defer cancel()
-	if status := (*StatusError)(nil); errors.As(g.verify(ctx, s.who), &status) && status.Code == CodeDenied {
+	if status := (*StatusError)(nil); errors.As(g.verify(ctx, s.who, check), &status) && status.Code == CodeDenied {
 		s.end(frame.Goodbye{Reason: frame.ReasonKicked, Text: cut(status.Text, frame.MaxTextBytes)})
 	}
 }

@@ -44,7 +44,11 @@ type PartConfig struct {
 	// WebSocket (-gate-ws) is the address of a listener for WebSocket clients. By default they
 	// connect to /gate on the server's HTTP listener.
 	WebSocket string
-	// OwnListener reports whether the game accepts clients on this node itself, for Gate.Attach. The gate then starts even
+	// Dialog is the login of clients that speak the game's own protocol. Clients (-clients) is the address of their TCP
+	// listener; see Gate.AttachListener. It defaults to none. The flag exists only with a Dialog.
+	Dialog  Dialog
+	Clients string
+	// OwnListener reports whether the game accepts clients on this node itself, as for KCP. The gate then starts even
 	// if the server has no listener for players. It is called after the flags are parsed. Defaults to false.
 	OwnListener func() bool
 	// UDP (-gate-udp) is the address of a UDP socket for lanes, which hide packet loss; see package
@@ -90,6 +94,7 @@ type part struct {
 	cfg     PartConfig
 	cluster *Cluster
 	tcp, ws net.Listener   // nil: none
+	clients net.Listener   // of PartConfig.Clients, or nil
 	keys    *Keys          // from TokenKeys; see readKeys
 	udp     *lane.Listener // of PartConfig.UDP; nil until it is open
 }
@@ -107,6 +112,9 @@ func (p *part) flags(fs *flag.FlagSet) {
 	fs.Func("gate-message-rate", "`messages` per second from one client above which the gateway delays it, or -1 for no limit (default 50)", setRate(&c.Gate.Limits.MessagesPerSecond, 1))
 	fs.Func("gate-byte-rate", "`bytes` per second from one client above which the gateway delays it, or -1 for no limit (default 16777216)", setRate(&c.Gate.Limits.BytesPerSecond, minByteRate))
 	fs.BoolVar(&c.AnyGate, "any-gate", c.AnyGate, "make login tokens valid at every gateway, for gateways behind one address")
+	if c.Dialog != nil {
+		fs.StringVar(&c.Clients, "clients", c.Clients, "`address` to listen on for clients with the game's own protocol, or off")
+	}
 }
 
 // minByteRate is the least value of -gate-byte-rate. A smaller number is probably meant as KiB or MiB.
@@ -133,6 +141,8 @@ func (p *part) setup(ctx context.Context, s *server.Server) (err error) {
 		return fmt.Errorf("%w: set server.Config.Proxies instead of PartConfig.Gate.Proxies", server.ErrConfig)
 	case p.cfg.Gate.ProxyProtocol && len(s.Config().Proxies) == 0:
 		return fmt.Errorf("%w: -proxy-protocol needs -proxies, the addresses of the proxies that send the header", server.ErrConfig)
+	case p.cfg.Clients != "" && p.cfg.Dialog == nil:
+		return fmt.Errorf("%w: PartConfig.Clients needs a Dialog", server.ErrConfig)
 	case p.cfg.TokenKeys != "" && p.cfg.Gate.Keys != nil:
 		return fmt.Errorf("%w: -token-keys cannot be used, because the program sets Gate.Keys", server.ErrConfig)
 	case p.cfg.TokenKeys != "":
@@ -161,6 +171,10 @@ func (p *part) setup(ctx context.Context, s *server.Server) (err error) {
 	if err != nil {
 		return err
 	}
+	p.clients, err = s.ListenPublic(ctx, "clients", p.cfg.Clients)
+	if err != nil {
+		return err
+	}
 	if !p.hasGate(s) {
 		s.Share(&absentGate{log: s.Node().Logger()})
 		return nil
@@ -170,7 +184,8 @@ func (p *part) setup(ctx context.Context, s *server.Server) (err error) {
 }
 
 func (p *part) hasGate(s *server.Server) bool {
-	return p.hasListener(s) || p.cfg.OwnListener != nil && p.cfg.OwnListener()
+	hasOwnListener := p.cfg.OwnListener != nil && p.cfg.OwnListener()
+	return p.hasListener(s) || p.clients != nil || hasOwnListener
 }
 
 func (p *part) hasListener(s *server.Server) bool {
@@ -265,6 +280,9 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 			cfg.Verify = a.Verify
 		}
 	}
+	if accounts, ok := server.Shared[playerVerifier](s); ok {
+		cfg.verifyPlayer = accounts.VerifyPlayer
+	}
 	cfg.Lane, err = p.listenLane(s, cfg.Logger)
 	if err != nil {
 		return err
@@ -292,6 +310,12 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 	s.OnStop(func(ctx context.Context) error { return p.stop(ctx, g) })
 	if err := p.cluster.Listen(); err != nil { // now, because clients may come before the first announcement
 		return err
+	}
+	if p.clients != nil {
+		s.Announce("Clients", p.clients.Addr().String())
+		if err := g.AttachListener(p.clients, p.cfg.Dialog); err != nil {
+			return err
+		}
 	}
 	if p.ws == nil {
 		s.Handle(routeGate, g.webSocketHandler(true))
@@ -373,6 +397,7 @@ func (p *part) gateConfig(s *server.Server) (Config, error) {
 	cfg.PlainText = cfg.PlainText || s.Config().PlainText
 	cfg.Proxies, cfg.hasSuccessors = s.Config().Proxies, hasSuccessors(s)
 	cfg.storesLate = true
+	cfg.withServer = func(ctx context.Context) context.Context { return server.NewContext(ctx, s) }
 	if s.Config().NoIPLimits {
 		cfg.Limits.ConnsPerIP, cfg.Limits.HandshakesPerIP = -1, -1
 	}

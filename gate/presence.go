@@ -59,7 +59,9 @@ type Presence struct {
 	viewer uint64 // the number of the last Viewer
 	owned  string // see Viewer.Owned
 
-	stream *streamPosition // of the last message of MessageIDs.Push, or nil
+	// For an attached client; nil until they are needed.
+	stream   *streamPosition // of the last message to it
+	requests *requestState
 }
 
 // Handle processes a session event. Return its error from the Session handler.

@@ -162,7 +162,15 @@ func (g *Gate) end(id uint64, bye frame.Goodbye) error {
 	if g.postponeEnd(id, bye) {
 		return nil
 	}
-	if s := g.find(id); s == nil || !s.end(bye) {
+	s := g.find(id)
+	if s == nil {
+		return ErrNoSession
+	}
+	isEnding := s.attached != nil && bye.Reason == frame.ReasonKicked && s.kickAfterReply(bye)
+	if !isEnding {
+		isEnding = s.end(bye)
+	}
+	if !isEnding {
 		return ErrNoSession
 	}
 	return nil

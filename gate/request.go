@@ -72,14 +72,20 @@ func (l *link) heardLocked(seq uint64) error {
 	if seq == 0 {
 		return nil
 	}
+	isValid := s.ackLocked(seq)
+	if !isValid {
+		return errAckedTooMuch
+	}
+	return nil
+}
+
+// ackLocked forgets the frames up to seq. It reports false for a number that was never sent.
+func (s *session) ackLocked(seq uint64) bool {
 	ok := s.out.ack(seq)
 	s.measureLocked()
 	s.reportLostLocked()
 	s.wakeLocked()
-	if !ok {
-		return errAckedTooMuch
-	}
-	return nil
+	return ok
 }
 
 var errAckedTooMuch = protocolError("acknowledged a number that was never sent")
@@ -112,8 +118,7 @@ func (l *link) request(r frame.Request) error {
 	if r.Seq != s.lastRequest+1 {
 		return protocolError("request numbers must be consecutive")
 	}
-	lim := &s.g.cfg.Limits
-	for s.link == l && (over(len(s.inbox)+1, lim.InboxRequests) || len(s.inbox) > 0 && over(s.inboxBytes+len(r.Args), lim.InboxBytes)) {
+	for s.link == l && s.inboxIsFullLocked(&r) {
 		s.g.readers.Cover()
 		l.pauseLocked()
 		s.changed.Wait()
@@ -171,7 +176,7 @@ func (s *session) runRequests() {
 // nil unless this goroutine is the session's reader.
 func (s *session) execute(r frame.Request, here *inlineCall) []byte {
 	if s.attached != nil {
-		s.executeFrame(Frame{Session: s.id, ID: r.Method, Body: r.Args}, here)
+		s.executeFrame(s.frameOf(&r), here)
 		return nil
 	}
 	start, bytesIn := time.Since(s.g.begun), len(r.Args)

@@ -42,6 +42,7 @@ const (
 	CodeNoRoute  uint32 = 1003 // no such route; no effect
 	CodeUnknown  uint32 = 1004 // in doubt: the request may have had its effect
 	CodeNotDone  uint32 = 1005 // the handler's transaction was rolled back; try again
+	CodeBadBody  uint32 = 1006 // an attached client's request cannot be decoded; no effect
 )
 
 var (

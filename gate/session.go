@@ -319,7 +319,7 @@ func (s *session) upkeep(now time.Time) bool {
 		idle, _ = s.link.conn.(*wsConn)
 	}
 	s.reassureLocked()
-	dead := s.probeSeatedLocked()
+	dead, fellSilent := s.probeSeatedLocked(), s.checkHeartbeatLocked()
 	renew := s.state == sessionOpen && s.link != nil && s.sources.renew(now)
 	keepsUp := !s.missed && !s.skipped && s.behind.bytes == 0 && s.g.cfg.Limits.backlogWith(&s.out, 0) == 0
 	s.mu.Unlock()
@@ -338,6 +338,8 @@ func (s *session) upkeep(now time.Time) bool {
 	switch {
 	case expired:
 		s.end(frame.Goodbye{Reason: frame.ReasonTimeout})
+	case fellSilent:
+		s.g.tell(s, Offline, reasonSilent)
 	case due:
 		if !s.placed.Load() {
 			s.g.makeCurrentIfNone(s)

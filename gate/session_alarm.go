@@ -44,7 +44,7 @@ func (s *session) takeAliveLocked(now time.Time) bool {
 		s.announce = now.Add(period)
 	}
 	early := s.earlyAlive.take(s.g, now)
-	connected := s.state == sessionOpen && s.link != nil
+	connected := s.state == sessionOpen && s.isConnectedLocked()
 	isDue := periodic || early
 	return connected && period > 0 && isDue
 }

@@ -170,7 +170,7 @@ func (s *session) pollProbe(args probeArgs) (reply probeReply, dead *link) {
 	switch {
 	case args.Seq != 0 && s.out.acked >= args.Seq:
 		return probeReply{Client: clientAlive}, nil
-	case l == nil || s.state != sessionOpen:
+	case !s.isConnectedLocked() || s.state != sessionOpen:
 		return probeReply{Client: clientMissing}, nil
 	case args.Seq == 0:
 		first := s.out.next

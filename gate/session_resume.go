@@ -214,7 +214,7 @@ func (s *session) wakeAfter(ctx context.Context) (stop func() bool) {
 func (s *session) online() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.link != nil
+	return s.isConnectedLocked()
 }
 
 // presence returns the event that says whether the client is connected. A login that has yet to
@@ -223,7 +223,7 @@ func (s *session) presence() Change {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	loggingIn := s.state == sessionOpen && s.issued == 0
-	if s.link != nil || loggingIn {
+	if s.isConnectedLocked() || loggingIn {
 		return Alive
 	}
 	return Offline

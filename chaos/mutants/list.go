@@ -145,7 +145,7 @@ var extra = []mutant{
 		{"gate/attach_conn.go", "if !at.follows(c.position) {", "if false {"},
 	}, check: []string{"./gate", "-run", "TestAttachedClientSeesNoGap"}},
 	{name: "attached-replaced-session-acts", layer: "L2", edits: []edit{
-		{"gate/attach_router.go", "client.session.ID == f.Session && ", ""},
+		{"gate/attach_dispatch.go", "p.session.ID == f.Session && ", ""},
 	}, check: []string{"./gate", "-run", "TestAttachedSecondLogin"}},
 	{name: "session-deploy-as-departure", layer: "L2", edits: []edit{
 		{"gate/session.go", "if s.isInterruptedBy(bye.Reason) {", "if false {"},

@@ -56,6 +56,21 @@ func AppendFrame(b []byte, m *gate.Frame, _ int) []byte {
 	if m.Number != 0 {
 		b = wire.PutVarint(b, 0x20, m.Number)
 	}
+	if m.Route != "" {
+		b = wire.PutString(b, 0x2a, m.Route)
+	}
+	if m.Tag != 0 {
+		b = wire.PutVarint(b, 0x30, m.Tag)
+	}
+	if m.OneWay {
+		b = append(b, 0x38, 1)
+	}
+	if m.Sent != 0 {
+		b = wire.PutVarint(b, 0x40, uint64(m.Sent))
+	}
+	if m.Deadline != 0 {
+		b = wire.PutVarint(b, 0x48, uint64(m.Deadline))
+	}
 	return b
 }
 
@@ -79,11 +94,21 @@ func ParseFrame(b []byte, m *gate.Frame, depth int) error {
 			m.Body, i = wire.CloneAt(b, i)
 		case 0x20: // Number
 			m.Number = v
+		case 0x2a: // Route
+			m.Route, i = wire.StringAt(b, i)
+		case 0x30: // Tag
+			m.Tag = v
+		case 0x38: // OneWay
+			m.OneWay = v != 0
+		case 0x40: // Sent
+			m.Sent = int64(v)
+		case 0x48: // Deadline
+			m.Deadline = int64(v)
 		default:
-			i = wire.SkipAt(b, i, tag, 4)
+			i = wire.SkipAt(b, i, tag, 9)
 		}
 		if i < 0 {
-			return wire.Refused("Frame 1:Session 2:ID 3:Body 4:Number", tag, i)
+			return wire.Refused("Frame 1:Session 2:ID 3:Body 4:Number 5:Route 6:Tag 7:OneWay 8:Sent 9:Deadline", tag, i)
 		}
 	}
 	return nil

@@ -50,6 +50,7 @@ type (
 	gold        struct{ Gold int64 }
 	text        struct{ Text string }
 	sessionArgs struct{ Event gate.SessionEvent }
+	frameArgs   struct{ Frame gate.Frame }
 )
 
 func handler[A, R any](info troupe.MethodInfo, f func(ctx context.Context, p *Player, args *A, reply *R) error) *troupe.Method[A, R] {
@@ -104,6 +105,7 @@ var methods = []troupe.AnyMethod{
 		reply.Text = p.Node().Name()
 		return nil
 	}),
+	handler(troupe.MethodInfo{Name: "Frame", Number: 7}, func(context.Context, *Player, *frameArgs, *none) error { return nil }),
 }
 
 // Server returns the game with cheap password hashes, unless cfg has a cost.

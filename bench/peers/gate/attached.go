@@ -18,10 +18,10 @@ import (
 var (
 	router  = gate.NewRouter(func(proto.Message) (uint32, bool) { return saysCall, true }, gate.Handle((*character).echoMessage))
 	framing = gate.Framing{
-		Size:  cut32,
-		Parse: func(frame []byte) (uint32, []byte, error) { return uint32(frame[4]), frame[5:], nil },
-		Append: func(b []byte, id uint32, body []byte) []byte {
-			return closeFrame(append(append(b, 0, 0, 0, 0, byte(id)), body...), len(b))
+		Size:   cut32,
+		Decode: func(frame []byte) (gate.Frame, error) { return gate.Frame{ID: uint32(frame[4]), Body: frame[5:]}, nil },
+		Encode: func(b []byte, m gate.Frame) []byte {
+			return closeFrame(append(append(b, 0, 0, 0, 0, byte(m.ID)), m.Body...), len(b))
 		},
 	}
 )

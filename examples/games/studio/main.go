@@ -10,9 +10,11 @@ import (
 	"context"
 	"crypto/rand"
 	"database/sql"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -35,15 +37,13 @@ import (
 
 // settings are the studio's own configuration.
 type settings struct {
-	key     protocol.Key
-	clients string
-	oldDB   string
-	bots    int
+	key   protocol.Key
+	oldDB string
+	bots  int
 }
 
 func main() {
 	own := &settings{key: protocol.Key(cmp.Or(os.Getenv("TICKET_KEY"), rand.Text()))}
-	flag.StringVar(&own.clients, "clients", "127.0.0.1:8700", "`address` to listen on for game clients, or off")
 	flag.StringVar(&own.oldDB, "old-db", "", "`DSN` of the MySQL database from which players move into documents")
 	flag.IntVar(&own.bots, "bots", 0, "let this `number` of bots play for 10 s, and print their audit")
 	server.Main(assembly(own))
@@ -56,19 +56,14 @@ func assembly(own *settings) server.Config {
 		Kinds:     []troupe.Kind{troupe.Virtual[player.Player]("player"), guild.Kind()},
 		Documents: []*orm.Type{bag.Document, social.Document, guild.Document},
 		Parts: []server.Part{
-			gate.Part(gate.PartConfig{OwnListener: func() bool { return own.clients != server.Off }}),
-			{Name: "clients", Needs: []string{"gate"}, Start: own.listen},
-			{Name: "bots", Needs: []string{"clients"}, Start: own.startBots},
+			gate.Part(gate.PartConfig{Clients: "127.0.0.1:8700", Dialog: gateway.Dialog(own.key)}),
+			{Name: "bots", Needs: []string{"gate"}, Start: own.startBots},
 			{Name: "old-db", Setup: own.openOldDB},
 			mq.Part(mq.Config{}),
 			mysql.Part(mysql.Options{}),
 			console.Part(console.Config{}),
 		},
 	}
-}
-
-func (own *settings) listen(ctx context.Context, s *server.Server) error {
-	return gateway.Listen(ctx, s, own.clients, own.key)
 }
 
 func (own *settings) openOldDB(ctx context.Context, s *server.Server) error {
@@ -89,8 +84,13 @@ func (own *settings) startBots(_ context.Context, s *server.Server) error {
 	if own.bots <= 0 {
 		return nil
 	}
+	addresses := s.Addresses()
+	listener := slices.IndexFunc(addresses, func(a server.Address) bool { return a.Label == "Clients" })
+	if listener < 0 {
+		return errors.New("-bots needs the listener of -clients")
+	}
 	s.Go(func(ctx context.Context) error {
-		report, err := bots.Run(ctx, bots.Config{Dial: bots.TCP(own.clients), Key: own.key, Count: own.bots}, time.After(10*time.Second))
+		report, err := bots.Run(ctx, bots.Config{Dial: bots.TCP(addresses[listener].Value), Key: own.key, Count: own.bots}, time.After(10*time.Second))
 		if ctx.Err() != nil {
 			return nil
 		}

@@ -66,22 +66,24 @@ func TestBadLogins(t *testing.T) {
 	})
 }
 
-func TestBadFramesEndOnlyTheirConnection(t *testing.T) {
+func TestBadFramesAffectOnlyTheirClient(t *testing.T) {
 	inWorld(t, func(t *testing.T, w world) {
-		other := w.login(gateNode, 2)
+		c, other := w.login(gateNode, 1), w.login(gateNode, 2)
 		buy, _ := protocol.ID(new(pb.Buy))
-		for cause, frame := range map[string][]byte{
-			"unknown message ID 99": protocol.Append(nil, 99, nil),
-			"malformed body":        protocol.Append(nil, buy, []byte{0xff}),
-			"100008":                protocol.Append(nil, buy, make([]byte, 100_000))[:16],
+		for _, bad := range []struct {
+			frame []byte
+			want  error
+			cause string
+		}{
+			{protocol.Append(nil, 99, nil), bots.ErrRefused, "no such route"},
+			{protocol.Append(nil, buy, []byte{0xff}), bots.ErrRefused, "malformed body"},
+			{protocol.Append(nil, buy, make([]byte, 100_000))[:16], bots.ErrClosed, "100008"},
 		} {
-			c := w.login(gateNode, 1)
-			got := record(c)
-			_, err := c.Write(frame)
+			_, err := c.Write(bad.frame)
 			require.NoError(t, err)
-			closed := received[*pb.Closed](got)
-			require.Len(t, closed, 1)
-			require.Contains(t, closed[0].Text, cause)
+			_, err = c.Receive()
+			require.ErrorIs(t, err, bad.want)
+			require.ErrorContains(t, err, bad.cause)
 			require.NoError(t, other.Look())
 		}
 	})

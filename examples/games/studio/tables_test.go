@@ -5,7 +5,6 @@ package main
 import (
 	"context"
 	"database/sql"
-	"net"
 	"os"
 	"strings"
 	"testing"
@@ -15,7 +14,6 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/games/studio/bag"
 	"github.com/troupe-go/troupe/examples/games/studio/bots"
-	"github.com/troupe-go/troupe/examples/games/studio/gateway"
 	"github.com/troupe-go/troupe/examples/games/studio/legacy"
 	"github.com/troupe-go/troupe/examples/games/studio/pb"
 	"github.com/troupe-go/troupe/internal/proctest"
@@ -65,8 +63,8 @@ func (o oldTables) hero() legacy.HeroRef {
 
 // startExample keeps its documents in the same database.
 func (o oldTables) startExample() *server.Server {
-	cfg := assembly(&settings{key: testKey, clients: "127.0.0.1:0", oldDB: o.dsn})
-	cfg.AdminHTTP, cfg.Database, cfg.DataDir = server.Off, "mysql://"+o.dsn, o.dataDir
+	cfg := assembly(&settings{key: testKey, oldDB: o.dsn})
+	cfg.Offline, cfg.Database, cfg.DataDir = true, "mysql://"+o.dsn, o.dataDir
 	s, err := server.New(o.t.Context(), cfg)
 	require.NoError(o.t, err)
 	require.NoError(o.t, s.Start(o.t.Context()))
@@ -92,10 +90,7 @@ func TestTablesMoveAtTheFirstLogin(t *testing.T) {
 	old := newOldTables(t)
 	s, hero := old.startExample(), old.hero()
 	login := func(id int64) (*bots.Client, error) {
-		client, accepted := net.Pipe()
-		t.Cleanup(func() { client.Close() })
-		go gateway.Connect(t.Context(), s, accepted, testKey) // the client receives each error
-		c := &bots.Client{Conn: client}
+		c := &bots.Client{Conn: dial(t, s)}
 		_, err := bots.Ask[*pb.Bag](c, testKey.Ticket(id))
 		return c, err
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/troupe-go/troupe/examples/games/studio/pb"
 	"github.com/troupe-go/troupe/examples/games/studio/player/playerref"
 	"github.com/troupe-go/troupe/examples/games/studio/protocol"
+	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
@@ -75,9 +76,15 @@ func inWorld(t *testing.T, test func(*testing.T, world)) {
 }
 
 func (w world) dial(node int) net.Conn {
+	return dial(w.t, w.Server(node))
+}
+
+// dial connects a client to the gate of a server, without a socket.
+func dial(t *testing.T, s *server.Server) net.Conn {
 	client, accepted := net.Pipe()
-	w.t.Cleanup(func() { client.Close() })
-	go gateway.Connect(w.t.Context(), w.Server(node), accepted, testKey) // the client receives each error
+	t.Cleanup(func() { client.Close() })
+	g, _ := server.Shared[*gate.Gate](s)
+	go g.AttachConn(t.Context(), accepted, nil, gateway.Dialog(testKey)) // the client receives each error
 	return client
 }
 

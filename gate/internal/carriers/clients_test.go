@@ -142,10 +142,10 @@ var framing = gate.Framing{
 		}
 		return int(binary.BigEndian.Uint32(start))
 	},
-	Parse: func(whole []byte) (uint32, []byte, error) {
-		return binary.BigEndian.Uint32(whole[4:]), whole[headerBytes:], nil
+	Decode: func(whole []byte) (gate.Frame, error) {
+		return gate.Frame{ID: binary.BigEndian.Uint32(whole[4:]), Body: whole[headerBytes:]}, nil
 	},
-	Append: appendFrame,
+	Encode: func(b []byte, m gate.Frame) []byte { return appendFrame(b, m.ID, m.Body) },
 	Failed: func(b []byte, _ gate.Frame, status *gate.StatusError) []byte {
 		return appendFrame(b, idFailed, []byte(status.Text))
 	},

@@ -134,6 +134,8 @@ type Request struct {
 	ID     int64
 	Name   string
 	Args   []byte
+	// Deadline is gate.Frame.Deadline of an attached client's request. It is not encoded.
+	Deadline int64
 }
 
 // Reply answers the Request with sequence number Request. Code zero is success.

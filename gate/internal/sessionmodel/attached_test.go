@@ -47,8 +47,8 @@ func appendFrame(b []byte, id uint32, body []byte) []byte {
 
 var framing = gate.Framing{
 	Size:   func(start []byte) int { return int(start[0]) },
-	Parse:  func(frame []byte) (uint32, []byte, error) { return uint32(frame[1]), frame[2:], nil },
-	Append: appendFrame,
+	Decode: func(frame []byte) (gate.Frame, error) { return gate.Frame{ID: uint32(frame[1]), Body: frame[2:]}, nil },
+	Encode: func(b []byte, m gate.Frame) []byte { return appendFrame(b, m.ID, m.Body) },
 	Failed: func(b []byte, request gate.Frame, _ *gate.StatusError) []byte {
 		return appendFrame(b, idFailed, request.Body)
 	},

@@ -13,9 +13,14 @@ import (
 )
 
 var framing = gate.Framing{
-	Size:   protocol.Size,
-	Parse:  protocol.Parse,
-	Append: protocol.Append,
+	Size: protocol.Size,
+	Decode: func(frame []byte) (gate.Frame, error) {
+		id, body := protocol.Parse(frame)
+		return gate.Frame{ID: id, Body: body}, nil
+	},
+	Encode: func(b []byte, m gate.Frame) []byte {
+		return protocol.Append(b, m.ID, m.Body)
+	},
 	Failed: func(b []byte, _ gate.Frame, status *gate.StatusError) []byte {
 		return appendNotice(b, &pb.Refused{Code: status.User, Text: validText(status.Text)})
 	},

@@ -55,8 +55,8 @@ func Size(start []byte) int {
 }
 
 // Parse splits a whole frame.
-func Parse(frame []byte) (id uint32, body []byte, err error) {
-	return binary.LittleEndian.Uint32(frame[4:]), frame[headerBytes:], nil
+func Parse(frame []byte) (id uint32, body []byte) {
+	return binary.LittleEndian.Uint32(frame[4:]), frame[headerBytes:]
 }
 
 // Append appends a frame to b.
