@@ -59,6 +59,11 @@ func TestCommandLine(t *testing.T) {
 		want   string
 	}{
 		{"-h", 0, "voters replace OLD NEW"},
+		{"-h", 0, "show problems, nodes and the busiest actors"},
+		{"-admin 127.0.0.1:1 top", 1, "http://127.0.0.1:1/admin/api/cluster"},
+		{"-admin 127.0.0.1:1 job list", 1, "http://127.0.0.1:1/admin/jobs/"},
+		{"-admin 127.0.0.1:1 faults -to absent.sock", 1, "absent.sock"},
+		{"drain", 2, "usage: " + filepath.Base(os.Args[0]) + " drain n3"},
 		{"recover -h", 0, "-dry-run"},
 		{"voter", 2, `unexpected argument "voter"`},
 		{"voters replace n3", 2, "voters replace OLD NEW"},

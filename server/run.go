@@ -95,7 +95,8 @@ const exitGrace = time.Second
 // The default logger drops lines while stderr is not read, so that the game and its shutdown continue.
 //
 // A game's own flags on flag.CommandLine are parsed too, and parts can read their values. To read
-// them earlier, call cfg.RegisterFlags and flag.Parse yourself; Main then does neither.
+// them earlier, call cfg.RegisterFlags and flag.Parse yourself; Main then does neither, and leaves the names
+// of the console's commands, such as "top", to the game.
 func Main(cfg Config) {
 	exit := func(status int, problem string) {
 		line := strings.Join(strings.Fields(strings.ReplaceAll(strings.ReplaceAll(problem, ":\n", ": "), "\n", "; ")), " ")
@@ -108,9 +109,12 @@ func Main(cfg Config) {
 		case errors.Is(err, flag.ErrHelp):
 			flag.Usage()
 			cfg.printCommands(flag.CommandLine.Output())
+			printConsoleCommands(flag.CommandLine.Output())
 			return
 		case err != nil:
 			exit(exitUsage, err.Error()+"; -h lists the flags")
+		case isConsoleCommand(flag.Arg(0)): // a game that parses the flags itself may have its own "account" or "restart"
+			os.Exit(cfg.runConsoleCommand(flag.Args())) //nolint:forbidigo // Main is the one function that owns its process
 		case flag.NArg() > 0 && !cfg.hasCommand(flag.CommandLine):
 			exit(exitUsage, fmt.Sprintf("unexpected argument %q; -h lists the flags and commands", flag.Arg(0)))
 		}

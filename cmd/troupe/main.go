@@ -84,8 +84,8 @@
 //
 // See docs/operate/console.md. The commands "troupe voters", "upgrade", "check-restart", "errors", "backup",
 // "clock", "reindex", "stub", "charts", "leaderboard" and "queue" need package server instead of the
-// console. The game's own program has them too, and the commands for stopped nodes and certificates.
-// See docs/reference/server.md.
+// console. The game's own program has all commands of this section, and those for stopped nodes and
+// certificates. See docs/reference/server.md.
 //
 // # Hot fixes
 //
@@ -122,11 +122,11 @@ import (
 	"github.com/troupe-go/troupe/cmd/troupe/internal/dev"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/fix"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/gen"
-	"github.com/troupe-go/troupe/cmd/troupe/internal/job"
-	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/scaffold"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/tables"
 	"github.com/troupe-go/troupe/internal/commands"
+	"github.com/troupe-go/troupe/internal/remote"
+	"github.com/troupe-go/troupe/internal/remote/job"
 )
 
 const usage = `usage: troupe gen [flags] [packages]  generate code for actors and clients
@@ -137,11 +137,11 @@ const usage = `usage: troupe gen [flags] [packages]  generate code for actors an
        troupe job COMMAND             run a step once on every stored actor that matches
        troupe COMMAND [arguments]     administer a running cluster
 
-Commands for a running cluster:
+Commands for a running server with the console:
 %s
-Commands for a running server, which the game's own program has too:
+Commands for any running server:
 %s
-Run the game's program with -h for its commands check-documents, recover, adopt, dev-copy and certs.
+The game's own program has both lists too, and job, check-documents, recover, adopt, dev-copy and certs.
 Add -h to a command for its flags.
 `
 
@@ -155,7 +155,7 @@ func main() {
 // run returns the exit code: 0, 1 for a failure, 2 for wrong usage.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	if len(args) > 0 && slices.Contains(remote.Names(), args[0]) {
-		return remote.Run(ctx, args, stdout, stderr)
+		return remote.Run(ctx, remote.Troupe(), args, stdout, stderr)
 	}
 	if len(args) > 0 && commands.Has(commands.Online(), args[0]) {
 		return runOnline(ctx, args, stdout, stderr)
@@ -173,7 +173,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return tables.Run(ctx, args[1:], stdout, stderr)
 	}
 	if len(args) > 0 && args[0] == "job" {
-		return job.Run(ctx, args[1:], stdout, stderr)
+		return job.Run(ctx, remote.Troupe(), args[1:], stdout, stderr)
 	}
 	if len(args) == 0 || args[0] != "gen" {
 		fmt.Fprintf(stderr, usage, remote.Summaries(), commands.Summaries(commands.Online()))

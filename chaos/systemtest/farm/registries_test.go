@@ -92,7 +92,7 @@ func readRegistries(t *testing.T) (r registries) {
 	require.NoError(t, err, "%s", help)
 	r.commands = captures(`(?m)^  ([a-z][a-z-]*(?: [a-z][a-z-]*)?)[ A-Z.]*  `, string(help))
 	for name, text := range librarySources(t) {
-		if strings.HasPrefix(name, "cmd/troupe/") {
+		if strings.HasPrefix(name, "cmd/troupe/") || strings.HasPrefix(name, "internal/remote/") {
 			r.commands = append(r.commands, commandsIn(name, text)...)
 		} else {
 			r.routes = append(r.routes, routesIn(t, name, text)...)

@@ -17,10 +17,10 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
 	cmdline "github.com/troupe-go/troupe/internal/commands"
 	"github.com/troupe-go/troupe/internal/fixbuild"
 	"github.com/troupe-go/troupe/internal/fixfile"
+	"github.com/troupe-go/troupe/internal/remote"
 	"github.com/troupe-go/troupe/internal/userfile"
 )
 

@@ -12,7 +12,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
+	"github.com/troupe-go/troupe/internal/remote"
 	"github.com/troupe-go/troupe/internal/typed"
 	"github.com/troupe-go/troupe/table/report"
 )

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
+	"github.com/troupe-go/troupe/internal/remote"
 	"github.com/troupe-go/troupe/table/report"
 )
 

@@ -14,8 +14,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
 	cmdline "github.com/troupe-go/troupe/internal/commands"
+	"github.com/troupe-go/troupe/internal/remote"
 	"github.com/troupe-go/troupe/internal/tablefile"
 	"github.com/troupe-go/troupe/table/report"
 	"github.com/troupe-go/troupe/table/xlsx"

@@ -3,6 +3,7 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -95,8 +96,9 @@ func (c command) help() string {
 
 // Run runs the command that args begins with, one of Names, and returns the exit code: 0, 1 for
 // a failure, 2 for wrong usage.
-func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+func Run(ctx context.Context, program Program, args []string, stdout, stderr io.Writer) int {
 	cmd := commands[args[0]]
+	cmd.usage = program.Usage(cmd.usage)
 	o, err := parse(args[1:], ownFlags[args[0]]...)
 	if errors.Is(err, flag.ErrHelp) {
 		fmt.Fprint(stderr, cmd.help())
@@ -110,7 +112,7 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	}
 	var c *client
 	if err == nil {
-		c, err = dial(o.to, os.Getenv("TROUPE_TOKEN"))
+		c, err = dial(cmp.Or(o.to, program.Admin), os.Getenv("TROUPE_TOKEN"))
 	}
 	if err != nil {
 		fmt.Fprintln(stderr, err)

@@ -4,6 +4,7 @@
 package job
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -12,12 +13,13 @@ import (
 	"io"
 	"math"
 	"net/url"
+	"os"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
 	cmdline "github.com/troupe-go/troupe/internal/commands"
+	"github.com/troupe-go/troupe/internal/remote"
 	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/internal/terminal"
 	"github.com/troupe-go/troupe/internal/userfile"
@@ -62,20 +64,21 @@ var commands = map[string]command{
 
 // Run runs the command that args starts with. It returns the exit code: 0, 1 for a failure, 2 for
 // incorrect usage.
-func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+func Run(ctx context.Context, program remote.Program, args []string, stdout, stderr io.Writer) int {
 	if len(args) == 0 || commands[args[0]].run == nil {
-		fmt.Fprint(stderr, usage)
+		fmt.Fprint(stderr, program.Usage(usage))
 		if len(args) == 1 && slices.Contains([]string{"h", "help"}, strings.Trim(args[0], "-")) {
 			return 0
 		}
 		return 2
 	}
-	o, err := parse(args[0], args[1:], terminal.Is(stdout), stderr)
+	o, err := parse(program, args[0], args[1:], terminal.Is(stdout), stderr)
 	if errors.Is(err, flag.ErrHelp) {
 		return 0
 	}
 	code := 2
 	if err == nil {
+		o.to = cmp.Or(o.to, os.Getenv("TROUPE_TO"), program.Admin)
 		code, err = 1, commands[args[0]].run(ctx, args[0], o, stdout)
 	}
 	if err != nil {
@@ -101,7 +104,7 @@ func (o *options) flagSet(name string) *flag.FlagSet {
 	all.BoolVar(&o.all, "all", false, "select every stored actor of the kind")
 	all.StringVar(&o.why, "why", "", "the `reason`, for the audit log")
 	all.BoolVar(&o.follow, "f", o.terminal && name != "show", "follow the progress until the job stops, and fail unless it is done; the default of actions on a terminal")
-	flags := flag.NewFlagSet("troupe job "+name, flag.ContinueOnError)
+	flags := flag.NewFlagSet("job "+name, flag.ContinueOnError)
 	flags.StringVar(&o.to, "to", "", "the socket path or `URL` of the admin server; defaults to TROUPE_TO, with a token in TROUPE_TOKEN")
 	flags.BoolVar(&o.json, "json", false, "print the response as JSON")
 	for _, name := range commands[name].flags {
@@ -112,12 +115,12 @@ func (o *options) flagSet(name string) *flag.FlagSet {
 	return flags
 }
 
-func parse(name string, args []string, terminal bool, stderr io.Writer) (*options, error) {
+func parse(program remote.Program, name string, args []string, terminal bool, stderr io.Writer) (*options, error) {
 	o := &options{terminal: terminal}
 	flags, cmd := o.flagSet(name), commands[name]
 	words, err := cmdline.Parse(flags, append([]string{name}, args...), cmdline.Values)
 	if errors.Is(err, flag.ErrHelp) {
-		fmt.Fprint(stderr, usage[:strings.Index(usage, "Add -h")])
+		fmt.Fprint(stderr, program.Usage(usage[:strings.Index(usage, "Add -h")]))
 		flags.SetOutput(stderr)
 		flags.PrintDefaults()
 	}
@@ -127,7 +130,7 @@ func parse(name string, args []string, terminal bool, stderr io.Writer) (*option
 	o.words = words[1:]
 	switch {
 	case len(o.words) < cmd.least || len(o.words) > cmd.most:
-		return nil, errors.New(strings.TrimSpace(usage))
+		return nil, errors.New(strings.TrimSpace(program.Usage(usage)))
 	case flags.Lookup("all") != nil && len(o.where) == 0 && o.only == "" && !o.all:
 		return nil, errors.New("select the actors with -where FILTER or -only FILE, or every stored actor with -all")
 	}
@@ -266,7 +269,7 @@ func (o *options) await(ctx context.Context, s *status, out, text io.Writer) err
 	for heard, note := time.Now(), ""; s.isActive(); {
 		draw(s.progress(true) + note)
 		if !sleep.Unless(ctx.Done(), pollEvery) {
-			return fmt.Errorf("job %s continues; to stop it, use troupe job pause", s.Name)
+			return fmt.Errorf("job %s continues; to stop it, use \"job pause\"", s.Name)
 		}
 		var next status
 		switch err := o.ask(ctx, o.showPath(), nil, &next, out); {

@@ -74,7 +74,7 @@ func account(ctx context.Context, c *client, o options, out io.Writer) error {
 	case !ok:
 		return fmt.Errorf("unknown verb %q; the verbs are %s", a.verb, strings.Join(slices.Sorted(maps.Keys(accountVerbs)), ", "))
 	case (a.text == "") != (a.verb == "erased"):
-		return errors.New(`wrong number of arguments; see "troupe account -h"`)
+		return errors.New(`wrong number of arguments; see "account -h"`)
 	}
 	for _, flag := range slices.Sorted(maps.Keys(o.own)) {
 		if !slices.Contains(verb.flags, flag) {
@@ -111,7 +111,7 @@ func (a *accountCommand) run(ctx context.Context) error {
 	case len(found.Accounts) == 0 && a.verb == "find":
 		return fmt.Errorf("no account matches %q; a guest has no name, and former names and the part after @ are not searched", a.text)
 	case len(found.Accounts) == 0:
-		return fmt.Errorf(`no account has the whole name, address or ID %q; "troupe account find" takes a part`, a.text)
+		return fmt.Errorf(`no account has the whole name, address or ID %q; "account find" takes a part`, a.text)
 	case a.verb == "find":
 		return listAccounts(a.out, found.Accounts)
 	case len(found.Accounts) > 1:

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/remote"
 )
 
 // Operators' scripts contain these forms, which released versions accept.
@@ -20,7 +22,7 @@ func TestReleasedCommandLines(t *testing.T) {
 		"cancel pay -why a -why -dupe":                      {why: "-dupe", words: []string{"pay"}},
 	} {
 		args := strings.Fields(line)
-		got, err := parse(args[0], args[1:], false, io.Discard)
+		got, err := parse(remote.Troupe(), args[0], args[1:], false, io.Discard)
 		require.NoError(t, err, line)
 		require.Equal(t, want, got, line)
 	}

@@ -103,7 +103,7 @@ func (d *desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func run(t *testing.T, words ...string) (code int, stdout, stderr string) {
 	t.Helper()
 	var out, errs bytes.Buffer
-	code = Run(context.Background(), words, &out, &errs)
+	code = Run(context.Background(), Troupe(), words, &out, &errs)
 	return code, out.String(), errs.String()
 }
 
@@ -230,7 +230,7 @@ func TestTap(t *testing.T) {
 		server := httptest.NewServer(&desk{t: t, enough: cancel})
 		defer server.Close()
 		var out, errs bytes.Buffer
-		code := Run(ctx, []string{"tap", actor, "-to", server.URL}, &out, &errs)
+		code := Run(ctx, Troupe(), []string{"tap", actor, "-to", server.URL}, &out, &errs)
 		for _, text := range want {
 			if code != 0 || !strings.Contains(out.String(), text) || strings.Contains(out.String(), "\x1b") {
 				t.Errorf("%d, no %q in %q, %q", code, text, &out, &errs)

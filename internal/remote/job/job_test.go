@@ -14,13 +14,15 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/remote"
 )
 
 // expect runs a command, and checks its exit code and parts of its output.
 func expect(t *testing.T, code int, line string, want ...string) {
 	t.Helper()
 	var out strings.Builder
-	if got := Run(t.Context(), strings.Fields(line), &out, &out); got != code {
+	if got := Run(t.Context(), remote.Troupe(), strings.Fields(line), &out, &out); got != code {
 		t.Fatalf("%s: exit code %d, want %d\n%s", line, got, code, &out)
 	}
 	for _, part := range want {
@@ -96,7 +98,7 @@ func TestServerWithoutJobs(t *testing.T) {
 func TestFollowOnTerminal(t *testing.T) {
 	running, _ := json.Marshal(status{Name: "pay", State: "running", Total: 1000, Done: 240, Skipped: 10, Remaining: 90 * time.Second})
 	serve(t, string(running), string(running), "", `{"pages":["jobs"]}`, `{"name":"pay","state":"incomplete","total":1000,"done":999,"failed":1,"failures":[{"actor":"player/7","error":"full"}]}`)
-	o, err := parse("resume", []string{"pay"}, true, io.Discard)
+	o, err := parse(remote.Troupe(), "resume", []string{"pay"}, true, io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}

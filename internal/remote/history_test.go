@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package remote
+package remote_test
 
 import (
 	"context"
@@ -17,10 +17,17 @@ import (
 
 	"github.com/troupe-go/troupe"
 	recorded "github.com/troupe-go/troupe/history"
+	"github.com/troupe-go/troupe/internal/remote"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
 )
+
+func run(t *testing.T, words ...string) (code int, stdout, stderr string) {
+	var out, errs strings.Builder
+	code = remote.Run(t.Context(), remote.Troupe(), words, &out, &errs)
+	return code, out.String(), errs.String()
+}
 
 type historyCard struct {
 	UID int64 `orm:"item"`
