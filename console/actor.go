@@ -17,6 +17,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/docfield"
+	"github.com/troupe-go/troupe/internal/errorlog"
 	"github.com/troupe-go/troupe/internal/show"
 )
 
@@ -44,6 +45,8 @@ type Actor struct {
 	Block bool `json:"block,omitempty"`
 	// Account reports that package account describes the player.
 	Account bool `json:"account,omitempty"`
+	// Library has the documents and fields that belong to the library and cannot be edited, such as "Doc.At".
+	Library []string `json:"library,omitempty"`
 }
 
 // Fault is a warning or an error in the log of a node. Times counts identical log lines.
@@ -80,6 +83,7 @@ func (c *console) actor(r *http.Request) (any, error) {
 	if a.Personal || err != nil {
 		return a, err
 	}
+	a.Library = libraryFields(kind.Type)
 	room := briefRoom
 	if r.URL.Query().Get("whole") == "1" {
 		room = wholeRoom
@@ -174,6 +178,7 @@ func fitFaults(faults []Fault, room int) []Fault {
 		for k, v := range f.About {
 			about[k] = strings.ToValidUTF8(v[:min(len(v), 4<<10)], "")
 		}
+		delete(about, errorlog.HasOwnFinding.Key)
 		if actor, ok := about["actor"]; ok {
 			about["actor"] = asTyped(actor)
 		}

@@ -136,6 +136,13 @@ func Handler(desk *admin.Desk, cfg Config) http.Handler {
 		if e.Seen != nil {
 			e.Old = e.Seen
 		}
+		kind, err := c.kind(q.Ref.Kind)
+		if err == nil {
+			err = checkGameField(kind.Type, e.Field)
+		}
+		if err != nil {
+			return nil, err
+		}
 		return nil, c.node.Inspect().Edit(ctx, q.Ref, e.Field, e.Old, troupe.Text(e.New))
 	})
 	desk.Answer(askField, c.answerField)

@@ -12,6 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/console"
+	"github.com/troupe-go/troupe/matchmaking"
 )
 
 type stack struct {
@@ -72,4 +74,44 @@ func TestEditOfListElement(t *testing.T) {
 			require.Contains(t, response.Error, c.refusal, c)
 		}
 	}, troupe.Virtual[packer]("packer"))
+}
+
+// seeker has the library's state in a field, in a module, and embedded.
+type seeker struct {
+	troupe.Actor
+	doc struct {
+		Data struct {
+			matchmaking.State
+			Gold   int
+			Search matchmaking.State
+			Duel   struct {
+				Seat   int
+				Search matchmaking.State
+			}
+		}
+	}
+}
+
+func (*seeker) Wake(context.Context) error { return nil }
+
+func TestLibraryFieldsAreReadOnly(t *testing.T) {
+	onNode(t, func(t *testing.T, s *standalone) {
+		for field, isRefused := range map[string]bool{
+			"Gold": false, "Duel.Seat": false,
+			"Seat": true, "State.Seat": true, "Search.Seat": true, "doc.Search.Seat": true, "Duel.Search.Seat": true,
+		} {
+			synctest.Wait()
+			require.Equal(t, http.StatusOK, s.call("change", "seeker/1", "Wake"))
+			var response struct{ Error string }
+			s.send("change", "POST", "/api/edit", fmt.Sprintf(`{"ref":"seeker/1","field":%q,"old":0,"new":"2","why":"x"}`, field), &response)
+			if isRefused {
+				require.Contains(t, response.Error, "belongs to troupe", field)
+			} else {
+				require.Empty(t, response.Error, field)
+			}
+		}
+		var actor console.Actor
+		s.send("change", "GET", "/api/actor/seeker/1", "", &actor)
+		require.Equal(t, []string{"doc.State", "doc.Search", "doc.Duel.Search"}, actor.Library)
+	}, troupe.Virtual[seeker]("seeker"))
 }

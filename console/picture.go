@@ -140,6 +140,8 @@ type Point struct {
 	CPU  float64 `json:"cpu"`
 	Wait float64 `json:"wait"` // the highest mailbox latency of an actor, in seconds
 	Heap uint64  `json:"heap"`
+	// Players is 0 if Config.Players is not set.
+	Players int `json:"players"`
 }
 
 // Event is a change of the cluster's membership or leader.

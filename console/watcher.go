@@ -208,6 +208,9 @@ func (w *watcher) sampleLocked(now time.Time) {
 			p.Wait = max(p.Wait, b.For.Seconds())
 		}
 	}
+	if w.cfg.Players != nil {
+		p.Players = w.cfg.Players()
+	}
 	w.history = last(append(w.history, p), historyKept)
 	w.counts = last(append(w.counts, s), countsKept)
 	if leader := w.leaderName(); leader != w.leader {

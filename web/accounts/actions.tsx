@@ -16,6 +16,8 @@ const RIGHTS = {
 
 type Verb = keyof typeof RIGHTS;
 
+const DESTRUCTIVE = new Set<Verb>(["ban", "delete", "erase"]);
+
 const HOUR = 3_600_000;
 
 /** The inputs of an action, and their values as a request and as the flags of the command. */
@@ -74,7 +76,7 @@ export function Actions({ of: a, graceHours, place }: { of: Account; graceHours:
   const open = (verb: Verb): void => {
     const form = FORMS[verb]?.(a);
     ask({
-      title: `${t(verb)}: ${titleOf(a)}`, button: t(verb), type: verb === "erase" ? String(a.id).slice(-4) : undefined,
+      title: `${t(verb)}: ${titleOf(a)}`, button: t(verb), danger: DESTRUCTIVE.has(verb), type: verb === "erase" ? String(a.id).slice(-4) : undefined,
       children: <><p>{t(`${verb}Note`)} {verb === "delete" && span(graceHours * HOUR)}</p>{form?.children}</>,
       command: () => `troupe account ${[verb, String(a.id), ...(form?.flags?.() ?? [])].map(quoted).join(" ")}`,
       run: async (why) => {
@@ -88,7 +90,7 @@ export function Actions({ of: a, graceHours, place }: { of: Account; graceHours:
   const verbs = (Object.keys(RIGHTS) as Verb[]).filter((verb) => !hidden[verb] && may(place, RIGHTS[verb]));
   return (
     <>{dialogue}
-      <p class="actions">{verbs.map((verb) => <button key={verb} onClick={() => open(verb)}>{t(verb)}…</button>)}</p>
+      <p class="actions">{verbs.map((verb) => <button key={verb} class={DESTRUCTIVE.has(verb) ? "danger" : ""} onClick={() => open(verb)}>{t(verb)}…</button>)}</p>
       {last && <p role="status" class="outcome">{last.token ? <>{t("token")}<code>{last.token}</code></> : `${t("done")} ${t(last.verb)}`}</p>}
     </>
   );

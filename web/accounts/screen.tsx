@@ -4,7 +4,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import "./accounts.css";
 import { get, post } from "../kit/desk";
-import { Panel, screen, Table, Trouble, useAsk, type Place } from "../kit/screen";
+import { screen, Table, Trouble, useAsk, type Place } from "../kit/screen";
 import { styled } from "../kit/styled";
 import { download, may, titleOf, type Account, type Found } from "./account";
 import { Profile } from "./profile";
@@ -50,7 +50,7 @@ function Restore({ place }: { place: Place }): JSX.Element {
     setTrouble(undefined);
     if (accounts.length === 0) return setResult({ deleted: 0, gone });
     ask({
-      title: `${t("again")}: ${accounts.length}`, button: t("again"), command: () => "troupe account erase-again FILE -yes",
+      title: `${t("again")}: ${accounts.length}`, button: t("again"), danger: true, command: () => "troupe account erase-again FILE -yes",
       children: <><p>{t("againNote")}</p><ul class="affected">{accounts.map((a) => (
         <li key={a.id}><bdi class="player">{a.name}</bdi> <code>{a.id}</code> {!a.requested && <span class="bad">{t("notRequested")}</span>}</li>
       ))}</ul></>,
@@ -60,7 +60,7 @@ function Restore({ place }: { place: Place }): JSX.Element {
   const again = (): void => void post<Preview>(place.base + "erase-again", { list, preview: true }).then(confirm, setTrouble);
   const save = (): void => void get<number[]>(place.base + "erased").then((ids) => download("erased-accounts.json", JSON.stringify(ids, null, 1)), setTrouble);
   return (
-    <Panel title={t("restore")}>
+    <details class="restore"><summary>{t("restore")}</summary>
       {dialogue}
       <p class="empty">{t("restoreNote")}</p>
       <Trouble why={trouble} />
@@ -68,11 +68,11 @@ function Restore({ place }: { place: Place }): JSX.Element {
         <button onClick={save}>{t("download")}</button>
         {may(place, "operate") && <>
           <label>{t("list")}<textarea rows={2} value={list} onInput={(e) => setList(e.currentTarget.value)} /></label>
-          <button disabled={list.trim() === ""} onClick={again}>{t("again")}…</button>
+          <button class="danger" disabled={list.trim() === ""} onClick={again}>{t("again")}…</button>
         </>}
       </p>
       {result && <p role="status">{t("deleted")}: {result.deleted}; {t("gone")}: {result.gone}</p>}
-    </Panel>
+    </details>
   );
 }
 

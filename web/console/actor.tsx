@@ -6,13 +6,13 @@ import { quoted } from "../kit/ask";
 import { get, post, type About } from "../kit/desk";
 import { clock, span, zone } from "../kit/format";
 import { useName } from "../kit/names";
-import { Panel, Ref, Sign, Trouble, useAsk, useWatched, type Place } from "../kit/screen";
+import { Panel, Sign, Trouble, useAsk, useWatched, type Place } from "../kit/screen";
 import { say } from "../kit/text";
 import { AuditEntries } from "./audit";
 import { Call, SupportCalls } from "./call";
+import { FaultList } from "./faults";
 import { Messages, plain } from "./messages";
-import { Silent } from "./trouble";
-import type { Actor, Cluster, Fault, Silence } from "./types";
+import type { Actor, Cluster } from "./types";
 import { Fields } from "./value";
 import { t } from "./words";
 
@@ -69,7 +69,7 @@ export function ActorScreen({ of, about, all, place, account, room, boards, hist
   };
   const ban = t(actor?.account ? "block" : "ban"); // the account has a button "Ban" already
   const block = (): void => ask({
-    title: `${ban} ${title}`, button: ban, children: <p>{t("blockNote")}</p>, command: () => `troupe block ${quoted(of)}`,
+    title: `${ban} ${title}`, button: ban, danger: true, children: <p>{t("blockNote")}</p>, command: () => `troupe block ${quoted(of)}`,
     run: async (why) => { await post("api/act", { do: "block", ref: of, why }); },
   });
   const edit = (document: string) => (field: string, value: unknown, seen?: object): void => {
@@ -83,6 +83,10 @@ export function ActorScreen({ of, about, all, place, account, room, boards, hist
   const find = (): void => {
     get<{ stack: string }>(`api/stack/${encodeURIComponent(of)}`).then((s) => setStack(s.stack || t("none")), setProblem);
   };
+  const library = actor?.library ?? [], documents = actor?.documents ?? [];
+  const isLibrary = (...path: string[]): boolean => library.some((field) => `${path.join(".")}.`.startsWith(`${field}.`));
+  const gameDocuments = documents.filter((d) => !isLibrary(d.field));
+  const libraryDocuments = documents.filter((d) => library.some((field) => `${field}.`.startsWith(`${d.field}.`)));
   const technical = expanded ?? !actor?.player, supports = may("change") || about.support;
   return (
     <div class="actor">{dialogue}
@@ -94,8 +98,8 @@ export function ActorScreen({ of, about, all, place, account, room, boards, hist
         {actor?.account && may("read") && account}
         {actor?.stored === "missing" && <p>{t(actor.account ? "notPlayed" : "notStored")}</p>}
         <p class="buttons">
-          {may("change") && <button class="main" onClick={() => setCalling(true)}>{t("call")}…</button>}
-          {supports && actor?.block && <button onClick={block}>{ban}…</button>}
+          {may("change") && <button onClick={() => setCalling(true)}>{t("call")}…</button>}
+          {supports && actor?.block && <button class="danger" onClick={block}>{ban}…</button>}
           {may("operate") && actor?.running && <button onClick={find}>{t("where")}</button>}
           {supports && actor && !actor.personal && actor.stored !== "missing" && <SupportCalls of={of} title={title} about={about} ask={ask} />}
         </p>
@@ -104,11 +108,14 @@ export function ActorScreen({ of, about, all, place, account, room, boards, hist
       {stack && <Panel title={t("where")}><pre class="stack">{stack}</pre></Panel>}
       {may("read") && room}
       {actor && <div>
-        {actor.documents.map((d) => (
-          <Panel key={d.field} title={actor.documents.length > 1 ? `${t("document")}: ${d.field}` : t("document")} note={zone()}>
-            <Fields of={d.data} source={{ actor: of, document: d.field, path: [], place, edit: may("change") ? edit(d.field) : undefined }} />
+        {gameDocuments.map((d) => (
+          <Panel key={d.field} title={gameDocuments.length > 1 ? `${t("document")}: ${d.field}` : t("document")} note={zone()}>
+            <Fields of={d.data} source={{ actor: of, document: d.field, path: [], place, edit: may("change") ? edit(d.field) : undefined }} only={(path) => !isLibrary(d.field, ...path)} />
           </Panel>
         ))}
+        {libraryDocuments.length > 0 && <details class="library"><summary>{t("libraryFields")}</summary>{libraryDocuments.map((d) => (
+          <Fields key={d.field} of={d.data} source={{ actor: of, document: d.field, path: [], place }} only={(path) => isLibrary(d.field, ...path)} />
+        ))}</details>}
         {actor.documents.length === 0 && (actor.active || actor.personal) && <Panel title={t("document")}><p class="empty">{actor.personal ? t("personal") : t("noState")}</p></Panel>}
       </div>}
       {may("read") && <>{boards}{history}<AuditEntries filter={{ actor: of }} place={place} /></>}
@@ -132,30 +139,5 @@ export function ActorScreen({ of, about, all, place, account, room, boards, hist
         {technical && actor.active && may("read") && <Messages of={of} place={place} />}
       </details>}
     </div>
-  );
-}
-
-function FaultList({ faults, place }: { faults: Fault[]; place?: Pick<Place, "actor"> }): JSX.Element {
-  return (
-    <ol class="faults">{faults.map((f) => {
-      const { stack, actor, node: _, ...rest } = f.about;
-      return (
-        <li key={f.at + f.node + f.text}><time dateTime={f.at}>{clock(f.at, true)}<small>{f.node}</small></time>
-          <div><b class={f.level === "WARN" ? "" : "bad"}>{f.text.replace(/^troupe: /, "")}</b>{f.times > 1 && <small> {f.times} {t("times")}</small>} {actor && place && <Ref of={actor} place={place} />}
-            <p>{Object.entries(rest).map(([k, v]) => <span key={k}><small>{k}</small> <code>{v}</code> </span>)}</p>
-            {stack && <details><summary>{t("stack")}</summary><pre class="stack">{stack}</pre></details>}</div></li>
-      );
-    })}</ol>
-  );
-}
-
-export function FaultsScreen({ place }: { place: Pick<Place, "actor"> }): JSX.Element {
-  const [all, trouble] = useWatched<{ silent: Silence[]; faults: Fault[] }>(here, "api/faults", 3000);
-  return (
-    <Panel title={t("faults")} note={t("last")}><Trouble why={trouble} />
-      {all?.faults.length === 0 && <p class="empty">{t("noFaults")}</p>}
-      {all && <FaultList faults={all.faults} place={place} />}
-      <Silent of={all?.silent} />
-    </Panel>
   );
 }

@@ -13,12 +13,15 @@ const HEIGHT = 84, AXIS = 48, STEP = 15;
 /** The dash patterns that tell the nodes of a small cluster apart. */
 const DASHES = [[], [7, 3], [2, 3], [9, 3, 2, 3]];
 
-const Line = ({ dash = [], bad = false }: { dash?: number[]; bad?: boolean }): JSX.Element => (
-  <svg width="26" height="6" aria-hidden="true"><path d="M0 3H26" stroke={bad ? "var(--bad)" : "var(--quiet)"} stroke-width="2" stroke-dasharray={dash.join(" ")} /></svg>
+const Line = ({ dash = [], color }: { dash?: number[]; color: string }): JSX.Element => (
+  <svg width="26" height="6" aria-hidden="true"><path d="M0 3H26" stroke={`var(${color})`} stroke-width="2" stroke-dasharray={dash.join(" ")} /></svg>
 );
 
+/** A line of a chart: a node, or the sum of all nodes. */
+type Series = Pick<Node, "name" | "history">;
+
 /** Times that all nodes share, and the values of each node at them. */
-export function align(nodes: Node[], of: (p: Point) => number): uPlot.AlignedData {
+export function align(nodes: Series[], of: (p: Point) => number): uPlot.AlignedData {
   const slots = new Set<number>();
   const by = nodes.map((n) => new Map(n.history.map((p) => {
     const slot = Math.floor(p.at / STEP) * STEP;
@@ -30,6 +33,13 @@ export function align(nodes: Node[], of: (p: Point) => number): uPlot.AlignedDat
   return [times, ...by.map((m) => times.map((at) => m.get(at) ?? m.get(at - STEP) ?? null))];
 }
 
+/** The players of all nodes, as one series. */
+export function totalPlayers(nodes: Series[]): Series {
+  const [times, ...each] = align(nodes, (p) => p.players ?? 0);
+  const sum = (i: number): number => each.reduce((total, values) => total + (values[i] ?? 0), 0);
+  return { name: t("allNodes"), history: Array.from(times, (at, i) => ({ at, players: sum(i), rate: 0, cpu: 0, wait: 0, heap: 0 })) };
+}
+
 /** The node whose last values stand out: twice the median of the others, and over the limit. */
 export function standsOut(data: uPlot.AlignedData, limit: number): number {
   const now = data.slice(1).map((s) => Math.max(0, ...s.slice(-4).map((v) => v ?? 0)));
@@ -38,13 +48,17 @@ export function standsOut(data: uPlot.AlignedData, limit: number): number {
   return value >= limit && value > 2 * (others[others.length >> 1] ?? 0) ? worst : -1;
 }
 
-interface Props { title: string; nodes: Node[]; of: (p: Point) => number; limit: number; show: (v: number) => string; theme: Theme }
+interface Props { title: string; nodes: Series[]; of: (p: Point) => number; limit: number; show: (v: number) => string; theme: Theme }
 
-/** One figure of all nodes over an hour: all in grey, and colour for the one that stands out. */
+/** One figure of all nodes over an hour: the node that stands out has the color of a problem. */
 export function Chart({ title, nodes, of, limit, show, theme }: Props): JSX.Element {
   const box = useRef<HTMLDivElement>(null), plot = useRef<uPlot>(), [at, setAt] = useState<number | null>(null);
   const data = align(nodes, of), worst = standsOut(data, limit);
   const named = nodes.length <= DASHES.length, dash = (n: number): number[] => (named ? DASHES[n] ?? [] : []);
+  const color = (n: number): string => {
+    if (n === worst) return "--bad";
+    return named ? `--series${n}` : "--quiet";
+  };
   const shape = `${theme} ${worst} ${nodes.map((n) => n.name).join(" ")}`;
   useEffect(() => {
     const element = box.current;
@@ -58,7 +72,7 @@ export function Chart({ title, nodes, of, limit, show, theme }: Props): JSX.Elem
         { show: false },
         { size: AXIS, stroke: css("--dim"), font: "11px system-ui", ticks: { show: false }, gap: 6, space: 28, grid: { stroke: css("--line"), width: 1 }, values: (_, v) => v.map((x) => (x ? show(x) : "0")) },
       ],
-      series: [{}, ...nodes.map((_, i) => ({ stroke: css(i === worst ? "--bad" : "--quiet"), width: i === worst ? 2 : 1.25, dash: dash(i).map((d) => d * devicePixelRatio), points: { show: false } }))],
+      series: [{}, ...nodes.map((_, i) => ({ stroke: css(color(i)), width: named || i === worst ? 2 : 1.25, dash: dash(i).map((d) => d * devicePixelRatio), points: { show: false } }))],
       hooks: { setCursor: [(u) => setAt(u.cursor.idx ?? null)] },
     }, data, element);
     plot.current = made;
@@ -80,8 +94,8 @@ export function Chart({ title, nodes, of, limit, show, theme }: Props): JSX.Elem
         {!named && <em>{show(Math.min(...others))} – {show(Math.max(...others))}</em>}</h3>
       <div ref={box} style={{ height: `${HEIGHT}px` }} />
       <ul class="legend">
-        {nodes.map((node, n) => (named || n === worst) && <li key={node.name}><Line dash={dash(n)} bad={n === worst} />{node.name} {show(values[n] ?? 0)}</li>)}
-        {!named && <li><Line />{t("lineEach")}</li>}
+        {nodes.map((node, n) => (named || n === worst) && <li key={node.name}><Line dash={dash(n)} color={color(n)} />{node.name} {show(values[n] ?? 0)}</li>)}
+        {!named && <li><Line color="--quiet" />{t("lineEach")}</li>}
       </ul>
     </div>
   );

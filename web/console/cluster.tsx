@@ -6,9 +6,9 @@ import { ago, bytes, clock, count, span, zone } from "../kit/format";
 import type { Theme } from "../kit/look";
 import { Panel, Ref, Sign, Table, useAsk, type Place } from "../kit/screen";
 import { say, spoken } from "../kit/text";
-import { Chart } from "./chart";
+import { Chart, totalPlayers } from "./chart";
 import { brief } from "./messages";
-import type { Build, Cluster, Finding, Quorum, Text } from "./types";
+import type { Build, Cluster, Finding, Kind, Quorum, Text } from "./types";
 import { t } from "./words";
 
 type Links = Pick<Place, "actor">;
@@ -85,7 +85,7 @@ function Nodes({ all, about }: { all: Cluster; about: About }): JSX.Element {
   const [dialogue, ask] = useAsk(about);
   const players = all.nodes.some((n) => n.players >= 0), saves = all.nodes.some((n) => n.saving), operates = about.may?.includes("operate") ?? false;
   const drain = (node: string): void => ask({
-    title: `${t("drain")} ${node}`, button: t("drain"), type: node, children: <p>{t("drainNote")}</p>, command: () => `troupe drain ${node}`,
+    title: `${t("drain")} ${node}`, button: t("drain"), type: node, danger: true, children: <p>{t("drainNote")}</p>, command: () => `troupe drain ${node}`,
     run: async (why) => { await post("api/act", { do: "drain", node, why }); },
   });
   return (
@@ -97,7 +97,7 @@ function Nodes({ all, about }: { all: Cluster; about: About }): JSX.Element {
             <td class="n">{count(n.kinds.reduce((sum, k) => sum + k.active, 0))}</td>
             <td class={"n " + (n.cpu >= 0.9 ? "bad" : "")}>{n.cpu < 0 ? "–" : `${(100 * n.cpu).toFixed(0)}%`}</td><td class="n">{bytes(n.heap)}</td>
             {saves && <td class="n">{n.saving ? span(n.saving.oldest / 1e6) : "–"}</td>}
-            {operates && <td class="n"><a class="button plain" href={`api/profile/${encodeURIComponent(n.name)}`} download={`${n.name}.pb.gz`} title="go tool pprof">{t("profile")}</a><button class="plain" onClick={() => drain(n.name)}>{t("drain")}…</button></td>}</tr>
+            {operates && <td class="n"><a class="button plain" href={`api/profile/${encodeURIComponent(n.name)}`} download={`${n.name}.pb.gz`} title="go tool pprof">{t("profile")}</a><button class="plain danger" onClick={() => drain(n.name)}>{t("drain")}…</button></td>}</tr>
         ))}
         {all.silent.map((s) => <tr key={s.node}><td class="bad"><b>{s.node}</b></td><td colSpan={8} class="bad">{t("silent")}<small>{s.why}</small></td></tr>)}
       </Table>
@@ -123,6 +123,7 @@ export function ClusterScreen({ all, stale, past, about, place, theme }: { all: 
           <Panel title={t("hour")} note={nodes[0]?.history[0] && `${clock(nodes[0].history[0].at * 1000)} – ${clock(all.at)}`}>
             {nodes.length > 0 && !nodes.some((n) => n.history.length > 1) && <p class="empty">{t("young")}</p>}
             {nodes.some((n) => n.history.length > 1) && <>
+              {nodes.some((n) => n.players >= 0) && <Chart title={t("online")} nodes={[totalPlayers(nodes)]} of={(p) => p.players ?? 0} limit={Infinity} show={count} theme={theme} />}
               <Chart title={t("wait")} nodes={nodes} of={(p) => p.wait * 1000} limit={100} show={span} theme={theme} />
               <Chart title={t("cpu")} nodes={nodes} of={(p) => Math.max(0, p.cpu) * 100} limit={80} show={(v) => `${v.toFixed(v < 10 ? 1 : 0)}%`} theme={theme} />
               <Chart title={t("rate")} nodes={nodes} of={(p) => p.rate} limit={Infinity} show={(v) => count(v) + "/s"} theme={theme} />
@@ -140,8 +141,22 @@ export function ClusterScreen({ all, stale, past, about, place, theme }: { all: 
 const usual = new Set(["activations", "deactivations", "passivations", "timers"]);
 
 export function KindsScreen({ all }: { all: Cluster }): JSX.Element {
+  const kinds = all.nodes.flatMap((n) => n.kinds), library = kinds.filter((k) => k.internal);
+  return (
+    <>
+      <Panel title={t("kinds")} note={`${all.nodes.length} / ${all.nodes.length + all.silent.length} ${t("nodes").toLowerCase()}`}>
+        <Kinds of={kinds.filter((k) => !k.internal)} />
+      </Panel>
+      {library.length > 0 && <Panel title={t("libraryKinds")}><Kinds of={library} /></Panel>}
+      {all.builds && <Builds builds={all.builds} />}
+    </>
+  );
+}
+
+/** One row for each kind, with the sums of its nodes. */
+function Kinds({ of }: { of: Kind[] }): JSX.Element {
   const kinds = new Map<string, { class: string; active: number; rate: number; turn: number; counts: Map<string, number> }>();
-  for (const k of all.nodes.flatMap((n) => n.kinds)) {
+  for (const k of of) {
     const sum = kinds.get(k.name) ?? { class: k.class, active: 0, rate: 0, turn: 0, counts: new Map<string, number>() };
     sum.active += k.active;
     sum.rate += k.rate;
@@ -150,14 +165,12 @@ export function KindsScreen({ all }: { all: Cluster }): JSX.Element {
     kinds.set(k.name, sum);
   }
   return (
-    <><Panel title={t("kinds")} note={`${all.nodes.length} / ${all.nodes.length + all.silent.length} ${t("nodes").toLowerCase()}`}>
-      <Table head={[t("kind"), "#" + t("actors"), "#" + t("messages"), "#" + t("turn"), t("trouble")]}>
-        {[...kinds].sort(([, a], [, b]) => b.rate - a.rate).map(([name, k]) => (
-          <tr key={name}><td><b>{name}</b><small>{k.class}</small></td><td class="n">{count(k.active)}</td><td class="n">{count(k.rate)}</td><td class="n">{brief(k.turn)}</td>
-            <td class="bad">{[...k.counts].filter(([c]) => !usual.has(c)).map(([c, n]) => `${c.replaceAll("_", " ")} ${count(n)}`).join(", ")}</td></tr>
-        ))}
-      </Table>
-    </Panel>{all.builds && <Builds builds={all.builds} />}</>
+    <Table head={[t("kind"), "#" + t("actors"), "#" + t("messages"), "#" + t("turn"), t("trouble")]}>
+      {[...kinds].sort(([, a], [, b]) => b.rate - a.rate).map(([name, k]) => (
+        <tr key={name}><td><b>{name}</b><small>{k.class}</small></td><td class="n">{count(k.active)}</td><td class="n">{count(k.rate)}</td><td class="n">{brief(k.turn)}</td>
+          <td class="bad">{[...k.counts].filter(([c]) => !usual.has(c)).map(([c, n]) => `${c.replaceAll("_", " ")} ${count(n)}`).join(", ")}</td></tr>
+      ))}
+    </Table>
   );
 }
 

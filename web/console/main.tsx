@@ -10,9 +10,11 @@ import { clock, zone } from "../kit/format";
 import { useLook } from "../kit/look";
 import { Trouble, useWatched, type Mount, type Place } from "../kit/screen";
 import { say, type Lang } from "../kit/text";
-import { ActorScreen, FaultsScreen } from "./actor";
+import { ActorScreen } from "./actor";
 import { AuditScreen } from "./audit";
 import { ClusterScreen, KindsScreen, Stale } from "./cluster";
+import { FaultsScreen } from "./faults";
+import { Menu } from "./menu";
 import { Search } from "./search";
 import { CallsScreen, DocumentsScreen } from "./trouble";
 import type { Cluster } from "./types";
@@ -52,23 +54,9 @@ function Module({ name, path, about, lang }: { name: string; path: string; about
   return <><Trouble why={trouble} /><div ref={box} /></>;
 }
 
-/** The titles of the other packages' pages. */
-function useTitles(about: About | undefined): Map<string, Record<Lang, string>> {
-  const [titles, setTitles] = useState(new Map<string, Record<Lang, string>>());
-  useEffect(() => {
-    if (!about) return;
-    void Promise.all(about.pages.map(async (name) => {
-      const title = await get<Record<Lang, string>>(`${name}/screen.json`).catch(() => ({ en: name, zh: name }));
-      return [name, title] as const;
-    })).then((all) => setTitles(new Map(all)));
-  }, [about]);
-  return titles;
-}
-
 function App(): JSX.Element {
   const { theme, lang, turn, translate } = useLook();
   const [about, setAbout] = useState<About>(), [denied, setDenied] = useState<Error>(), [[screen = "", of = "", rest = ""], setPath] = useState(parts);
-  const titles = useTitles(about);
   const [all, trouble] = useWatched<Cluster>(here, "api/cluster?history=0");
   const [past] = useWatched<Cluster>(here, "api/cluster", 15_000);
   useEffect(() => {
@@ -86,9 +74,6 @@ function App(): JSX.Element {
   useEffect(() => {
     document.title = `${found ? `(${found}) ` : ""}${screen === "actor" ? of : name} · ${about?.label || t(isSupport ? "findPlayer" : "cluster")}`;
   }, [found, name, about, screen, of, lang]);
-  const tab = (to: string, title: string, badge = 0): JSX.Element => (
-    <a href={`#/${to}`} aria-current={to === (screen === "page" ? `page/${of}` : screen) ? "page" : undefined}>{title}{badge > 0 && <b>{badge}</b>}</a>
-  );
   const rooms = about?.pages.includes(ROOMS) && about.may?.includes("read") ? searchRooms : undefined;
   const body = (): JSX.Element | null => {
     if (!about) return null;
@@ -122,13 +107,7 @@ function App(): JSX.Element {
         <button class="plain" onClick={translate}>{lang === "en" ? "中文" : "English"}</button>
         <button class="plain" aria-label={say("Switch between light and dark theme", "浅色或深色")} onClick={turn}>{theme === "dark" ? "☀" : "☾"}</button>
       </header>
-      <nav aria-label={say("Screens", "页面")}>
-        {isSupport && <>{tab("", t("findPlayer"))}{tab("cluster", t("cluster"))}</>}
-        {about && !isSupport && <>{tab("", t("cluster"), found)}{tab("kinds", t("kinds"))}{tab("faults", t("faults"))}{tab("calls", t("calls"))}{tab("documents", t("documents"))}</>}
-        {about?.may?.includes("read") && tab("audit", t("audit"))}
-        {(about?.pages.length ?? 0) > 0 && <span>{t("pages")}</span>}
-        {about?.pages.map((page) => <span key={page} class="tab">{tab(`page/${page}`, titles.get(page)?.[lang] ?? page)}</span>)}
-      </nav>
+      {about ? <Menu about={about} lang={lang} current={screen === "page" ? `page/${of}` : screen} isSupport={isSupport} findings={found} /> : <nav />}
       <main><Trouble why={denied ?? trouble} />{body()}</main>
     </>
   );

@@ -8,11 +8,11 @@ export interface Finding { rule: string; weight: number; what: Text; why: Text; 
 
 export interface Busy { ref: string; share: number; for: number; queued: number; wait: number; stuck: boolean }
 
-export interface Kind { name: string; class: string; active: number; rate: number; turn: number; seen: number; counts?: Record<string, number> }
+export interface Kind { name: string; class: string; internal?: boolean; active: number; rate: number; turn: number; seen: number; counts?: Record<string, number> }
 
 export interface Build { build: string; nodes: string[]; started: string; kinds: { name: string; turns: number; turn: number; seen: number; failed: number }[] }
 
-export interface Point { at: number; rate: number; cpu: number; wait: number; heap: number }
+export interface Point { at: number; rate: number; cpu: number; wait: number; heap: number; players?: number }
 
 export interface Node {
   name: string;
@@ -91,6 +91,7 @@ export interface Actor {
   player?: boolean;
   block?: boolean;
   account?: boolean;
+  library?: string[];
 }
 
 export type Form = "integer" | "number" | "text" | "bool" | "time" | "duration" | "bytes" | "actor" | "struct" | "json";

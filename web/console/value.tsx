@@ -89,12 +89,12 @@ function rowsOf(of: Record<string, unknown>, outer: Source): Props<unknown>[] {
   });
 }
 
-/** A document. */
-export function Fields({ of, source }: Props<unknown>): JSX.Element {
+/** The rows of a document whose paths `only` accepts. */
+export function Fields({ of, source, only }: Props<unknown> & { only: (path: string[]) => boolean }): JSX.Element {
   const constants = useConstants(source.actor, "")?.documents[source.document];
   if (!isRecord(of)) return <p><code>{plain(of)}</code></p>;
   return (
-    <table class="fields"><tbody>{rowsOf(of, { ...source, constants }).map((row) => {
+    <table class="fields"><tbody>{rowsOf(of, { ...source, constants }).filter((row) => only(row.source.path)).map((row) => {
       const field = fieldOf(row.source.path);
       return <tr key={field}><th>{field}<Constant name={listed(keyNames(constants, row.source.path))} /></th><td><Value {...row} /></td></tr>;
     })}</tbody></table>

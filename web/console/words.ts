@@ -4,7 +4,7 @@ import { words } from "../kit/text";
 
 export const t = words(
   {
-    cluster: "Cluster", kinds: "Kinds", faults: "Faults", pages: "pages", jump: "Name, e-mail or player/42",
+    cluster: "Cluster", kinds: "Kinds", faults: "Faults", menu: "Menu", playersGroup: "Players", gameGroup: "Game", serversGroup: "Servers", jump: "Name, e-mail or player/42",
     well: "No problems found.", fine: "Checked:", fineAll: "quorum, leases, disks, database, mailboxes",
     hour: "Last hour", young: "The nodes have just started. Charts appear after the first minute.", wait: "Highest mailbox latency", cpu: "CPU usage", rate: "Messages handled", now: "now", lineEach: "one line per node",
     busy: "Busiest actors", busyNote: "share of time spent in handlers", nobody: "No actor is busy.", stuck: "stuck for", blocked: "The actor is busy with one message and does not respond.", waits: "queued", waitsFor: "mailbox latency",
@@ -12,6 +12,7 @@ export const t = words(
     voters: "Voters", leader: "leader", voting: "voting", joining: "joining", "not voting": "not voting", down: "down",
     stale: "No current data.", staleNote: "This node does not respond. The values below are from",
     changed: "Cluster events", nothing: "No events since this node started.",
+    online: "Players online", allNodes: "all nodes", libraryFields: "Fields of troupe (read-only)", libraryKinds: "Kinds of troupe", earlier: "Earlier, and on other nodes",
     kind: "kind", messages: "messages/s", trouble: "failures (5 min)",
     noFaults: "No warnings and no errors.", times: "times", stack: "stack trace", last: "recent warnings and errors of all nodes",
     inactive: "Not in memory. A call activates it.", lives: "Active on", mailbox: "mailbox", empty: "empty", timers: "timers", state: "state",
@@ -39,7 +40,7 @@ export const t = words(
     bytes: "such as text:hi or hex:6869", actor: "such as player/42", json: "JSON",
   },
   {
-    cluster: "集群", kinds: "类型", faults: "故障", pages: "页面", jump: "名称、邮箱或 player/42",
+    cluster: "集群", kinds: "类型", faults: "故障", menu: "菜单", playersGroup: "玩家", gameGroup: "游戏", serversGroup: "服务器", jump: "名称、邮箱或 player/42",
     well: "未发现问题。", fine: "已检查：", fineAll: "法定人数、租约、磁盘、数据库、邮箱",
     hour: "最近一小时", young: "节点刚刚启动，一分钟后开始绘制。", wait: "邮箱最长等待", cpu: "处理器", rate: "处理的消息", now: "现在", lineEach: "每个节点一条线",
     busy: "最忙的 actor", busyNote: "处理消息的时间占比", nobody: "没有占用时间的 actor。", stuck: "处理同一条消息已", blocked: "该 actor 正忙于处理一条消息，没有响应。", waits: "条等待", waitsFor: "消息等待",
@@ -47,11 +48,12 @@ export const t = words(
     voters: "投票节点", leader: "领导者", voting: "投票中", joining: "正在加入", "not voting": "未投票", down: "离线",
     stale: "没有最新数据。", staleNote: "本节点没有响应。以下数据的时间为",
     changed: "变更记录", nothing: "本节点启动后没有变更。",
+    online: "在线玩家", allNodes: "所有节点", libraryFields: "troupe 的字段（只读）", libraryKinds: "troupe 的类型", earlier: "更早的记录和其他节点",
     kind: "类型", messages: "消息/秒", trouble: "5 分钟内的故障",
     noFaults: "没有警告或错误。", times: "次", stack: "调用栈", last: "每个节点最近的记录",
     inactive: "不在内存中。调用会将其激活。", lives: "所在节点", mailbox: "邮箱", empty: "空", timers: "定时器", state: "状态",
     stored: "不在内存中。以下是数据库中保存的状态。", notStored: "不在内存中，数据库中也没有该键的文档。请检查 ID。", unreadable: "无法读取已保存的文档：",
-    entries: "项", filter: "搜索键和值", showMore: "显示更多", notLoaded: "项未加载，也不在搜索范围内。", client: "客户端", server: "服务器代码", durableFrom: "持久消息，来自",
+    entries: "项", filter: "搜索键和值", showMore: "显示更多", notLoaded: "项未加载，也不在搜索范围内。", client: "客户端", server: "服务器代码", durableFrom: "可靠消息，来自",
     call: "调用", restart: "重启", drain: "停止", profile: "剖析", where: "调用栈", document: "状态数据", personal: "您无权读取该 actor 的文档。", noState: "没有文档。",
     handler: "处理函数", result: "结果", none: "无", restartNote: "先保存并移出内存，下一条消息会重新激活它。",
     drainNote: "将 actor 移交给其他节点后结束。", seen: "它最近的故障", edit: "编辑",
@@ -66,7 +68,7 @@ export const t = words(
     unfinished: "仍在执行，或结果未知", onlyMemory: "缺少已保存的记录：", technical: "技术细节", ban: "封禁", done: "已完成：",
     searchRooms: "在房间中查找此昵称",
     noMatch: "未找到。游客没有名称，请询问其 ID。曾用名和 @ 之后的部分不在搜索范围内。", manyMatches: "可能还有更多结果，请输入更完整的名称。",
-    nothingPending: "没有待发送的消息或提醒。", reminder: "提醒", message: "消息", event: "事件",
+    nothingPending: "没有待发送的消息或持久定时器。", reminder: "持久定时器", message: "消息", event: "事件",
     notPlayed: "该玩家没有已保存的游戏数据。",
     findPlayer: "查找玩家", findNote: "请输入名称或邮箱的一部分，或完整的 ID。",
     fromHistory: "历史记录中的物品", typeIn: "不选择：手动填写", removed: "移除", added: "新增", yes: "是", no: "否",

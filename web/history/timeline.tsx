@@ -75,7 +75,7 @@ export function Timeline({ of, place }: { of: string; place: Place }): JSX.Eleme
       .then((next) => setLonger({ first, page: { ...next, entries: [...page.entries, ...next.entries] } }), setFailed);
   };
   const erase = (): void => ask({
-    title: `${t("erase")}: ${t("history")} ${of}`, button: t("erase"), children: <><p><Ref of={of} place={place} /></p><p>{t("eraseNote")}</p></>,
+    title: `${t("erase")}: ${t("history")} ${of}`, button: t("erase"), danger: true, children: <><p><Ref of={of} place={place} /></p><p>{t("eraseNote")}</p></>,
     type: of, command: () => `troupe history ${quoted(of)} -erase`,
     run: async (why) => {
       await post(`${place.base}erase`, { ref: of, why });
@@ -97,7 +97,7 @@ export function Timeline({ of, place }: { of: string; place: Place }): JSX.Eleme
         <label>{t("until")}<input name="until" type="datetime-local" step={1} value={filter.until} onInput={set("until")} /></label>
         <label>{t("stateAt")}<input name="at" type="datetime-local" step={1} onInput={(e) => setAt(instant(e.currentTarget.value))} /></label>
         <p class="tools"><button onClick={() => setRound(round + 1)}>{t("refresh")}</button>
-          {place.about.may?.includes("operate") && <><button onClick={() => ask(exportPlan(place, { ref: of }))}>{t("export")}…</button><button onClick={erase}>{t("erase")}…</button></>}</p>
+          {place.about.may?.includes("operate") && <><button onClick={() => ask(exportPlan(place, { ref: of }))}>{t("export")}…</button><button class="danger" onClick={erase}>{t("erase")}…</button></>}</p>
       </div>
       <Trouble why={trouble ?? failed} />
       {at && <Past key={at} of={of} at={at} place={place} close={() => setAt("")} />}

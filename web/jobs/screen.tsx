@@ -68,7 +68,7 @@ function actionsOf(job: Job): Action[] {
 
 function OpenJob({ job, place, ask }: { job: Job; place: Place; ask: (plan: Plan) => void }): JSX.Element {
   const confirm = (action: Action): void => ask({
-    title: `${t(action)}: ${job.name}`, button: t(action), children: <p>{t(`${action}Note`)}</p>,
+    title: `${t(action)}: ${job.name}`, button: t(action), danger: action === "cancel", children: <p>{t(`${action}Note`)}</p>,
     command: () => `troupe job ${action} ${quoted(job.name)}`,
     run: async (why) => { await post(`${place.base}control`, { do: action, name: job.name, why }); },
   });
@@ -81,7 +81,7 @@ function OpenJob({ job, place, ask }: { job: Job; place: Place; ask: (plan: Plan
       <Counts job={job} />
       {job.detail && <p class={bad ? "bad" : ""}>{say(job.detail, job.detailZh ?? job.detail)} {job.error}</p>}
       <Failures job={job} place={place} />
-      {place.about.may?.includes("operate") && <p class="line">{actionsOf(job).map((a) => <button key={a} onClick={() => confirm(a)}>{t(a)}</button>)}</p>}
+      {place.about.may?.includes("operate") && <p class="line">{actionsOf(job).map((a) => <button key={a} class={a === "cancel" ? "danger" : ""} onClick={() => confirm(a)}>{t(a)}</button>)}</p>}
     </article>
   );
 }

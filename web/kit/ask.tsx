@@ -22,6 +22,8 @@ export interface Plan {
   command?: () => string;
   /** Has to be typed first, for what cannot be taken back. */
   type?: string;
+  /** The action destroys data, or locks a player out. Give the button that opens the dialog the class `danger` too. */
+  danger?: boolean;
   /** Does it. The dialogue closes when that is done, and shows the error when it fails. */
   run: (why: string) => Promise<void>;
 }
@@ -58,7 +60,7 @@ export function Ask({ plan, about, close }: { plan: Plan; about: About; close: (
         {about.why && <label>{t("reason")}<input value={why} placeholder={t("example")} onInput={(e) => setWhy(e.currentTarget.value)} /></label>}
         {plan.command && <p class="term">{t("same")}<code>{plan.command() + (why.trim() ? ` -why ${quoted(why.trim())}` : "")}</code></p>}
         {error && <p class="bad" role="alert">{error}</p>}
-        <footer><button type="button" onClick={() => box.current?.close()}>{t("cancel")}</button><button class="main" disabled={!ready}>{plan.button}</button></footer>
+        <footer><button type="button" onClick={() => box.current?.close()}>{t("cancel")}</button><button class={plan.danger ? "main danger" : "main"} disabled={!ready}>{plan.button}</button></footer>
       </form>
     </dialog>
   );

@@ -31,13 +31,13 @@ const Which = ({ of }: { of: Entry }): JSX.Element => (
 );
 
 const removal = (place: Place, e: Entry): Plan => ({
-  title: `${t("remove")}: ${e.player}`, button: t("remove"), children: <><Which of={e} /><p>{t("removeNote")}</p></>,
+  title: `${t("remove")}: ${e.player}`, button: t("remove"), danger: true, children: <><Which of={e} /><p>{t("removeNote")}</p></>,
   command: () => command("remove", nameOf(e.board), e.season, e.player),
   run: async (why) => { await post(`${place.base}remove`, { ...bodyOf(e), why }); },
 });
 
 export const removalOfAll = (place: Place, player: string): Plan => ({
-  title: `${t("removeAll")}: ${player}`, button: t("removeAll"), children: <p>{t("removeAllNote")}</p>, command: () => command("remove-all", player),
+  title: `${t("removeAll")}: ${player}`, button: t("removeAll"), danger: true, children: <p>{t("removeAllNote")}</p>, command: () => command("remove-all", player),
   run: async (why) => { await post(`${place.base}remove-all`, { player, why }); },
 });
 
@@ -55,12 +55,12 @@ function relabeling(place: Place, e: Entry): Plan {
 }
 
 export const ending = (place: Place, board: string, season: number): Plan => ({
-  title: `${t("end")}: ${nameOf(board)} ${season}`, button: t("end"), children: <p>{t("endNote")}</p>, command: () => command("end", nameOf(board), season),
+  title: `${t("end")}: ${nameOf(board)} ${season}`, button: t("end"), danger: true, children: <p>{t("endNote")}</p>, command: () => command("end", nameOf(board), season),
   run: async (why) => { await post(`${place.base}end`, { board, season: String(season), why }); },
 });
 
 export const deletion = (place: Place, board: string): Plan => ({
-  title: `${t("delete")}: ${nameOf(board)}`, button: t("delete"), children: <p>{t("deleteNote")}</p>,
+  title: `${t("delete")}: ${nameOf(board)}`, button: t("delete"), danger: true, children: <p>{t("deleteNote")}</p>,
   type: nameOf(board), command: () => command("delete", nameOf(board), "-yes"),
   run: async (why) => {
     await post(`${place.base}delete`, { board, why });
@@ -73,7 +73,7 @@ export function EntryButtons({ of, place, ask }: { of: Entry; place: Place; ask:
   return (
     <td class="entry-actions">{place.about.support && <>
       <button class="plain" onClick={() => ask(relabeling(place, of))}>{t("relabel")}…</button>
-      <button class="plain" onClick={() => ask(removal(place, of))}>{t("remove")}…</button>
+      <button class="plain danger" onClick={() => ask(removal(place, of))}>{t("remove")}…</button>
     </>}</td>
   );
 }

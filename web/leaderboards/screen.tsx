@@ -12,6 +12,8 @@ import { t } from "./words";
 
 /** pageRows in leaderboard/page.go. */
 const ROWS = 50;
+/** A longer list of boards has only their names, because each summary loads a season into the server's memory. */
+const SUMMARIES = 12;
 const HOUR = 3_600_000;
 
 interface Season { number: number; start: string; end?: string }
@@ -34,10 +36,19 @@ const pathOf = (board: string, season = 0, rank = 1): string => `board/${season}
 
 const listPath = (prefix: string, after = ""): string => `list/${new URLSearchParams({ prefix, after })}`;
 
+/** The current season of a board, and its size. The board's own screen shows an error. */
+function Summary({ board, place }: { board: string; place: Place }): JSX.Element | null {
+  const [page] = useCurrent<Page>(place, "show", { board }, HOUR);
+  if (!page) return null;
+  const { number, end } = page.season;
+  return <small> {t("season")} {number}{end && ` ${t("until")} ${moment(end)}`} · {t("entries")}: {page.total.toLocaleString("en")}</small>;
+}
+
 function Boards({ query, place }: { query: URLSearchParams; place: Place }): JSX.Element {
   const prefix = query.get("prefix") ?? "", after = query.get("after") ?? "";
   const [list, trouble] = useCurrent<{ boards: string[]; more: boolean }>(place, "list", { prefix, after }, 15_000);
   const [typed, setTyped] = useState(prefix); // another prefix is another path, which mounts the screen again
+  const summarizes = !!list && list.boards.length <= SUMMARIES && place.about.may?.includes("read");
   const find = (e: Event): void => {
     e.preventDefault();
     place.go(listPath(typed.trim()));
@@ -51,7 +62,7 @@ function Boards({ query, place }: { query: URLSearchParams; place: Place }): JSX
       <Trouble why={trouble} />
       {list && <Panel title={t("boards")}>
         {list.boards.length === 0 && <p class="empty">{t("noBoards")}</p>}
-        <ul>{list.boards.map((b) => <li key={b}><button class="link ref" onClick={() => place.go(pathOf(b))}><bdi>{nameOf(b)}</bdi></button></li>)}</ul>
+        <ul>{list.boards.map((b) => <li key={b}><button class="link ref" onClick={() => place.go(pathOf(b))}><bdi>{nameOf(b)}</bdi></button>{summarizes && <Summary board={b} place={place} />}</li>)}</ul>
         {(after !== "" || list.more) && <p class="line pages">
           <button disabled={after === ""} onClick={() => place.go(listPath(prefix))}>{t("first")}</button>
           <button disabled={!list.more} onClick={() => place.go(listPath(prefix, list.boards.at(-1)))}>{t("next")}</button>
@@ -92,8 +103,8 @@ function Board({ board, season, rank, place }: { board: string; season: number; 
             {page.seasons.map((s, i) => <option key={s.number} value={i === 0 ? 0 : s.number}>{s.number} · {i === 0 ? t("current") : moment(s.start)}</option>)}
           </select></label>
           {place.about.may?.includes("operate") && <>
-            {isCurrent && <button onClick={() => ask(ending(place, board, page.season.number))}>{t("end")}…</button>}
-            <button onClick={() => ask(deletion(place, board))}>{t("delete")}…</button>
+            {isCurrent && <button class="danger" onClick={() => ask(ending(place, board, page.season.number))}>{t("end")}…</button>}
+            <button class="danger" onClick={() => ask(deletion(place, board))}>{t("delete")}…</button>
           </>}
         </div>
         <Panel title={`${t("entries")}: ${page.total.toLocaleString("en")}`} note={`${moment(page.season.start)} – ${page.season.end ? moment(page.season.end) : ""} ${zone()}`}>
@@ -119,7 +130,7 @@ function PlayerEntries({ player, place }: { player: string; place: Place }): JSX
     <>
       {dialog}<Trouble why={trouble} />
       {entries?.length === 0 && <p class="empty">{t("noEntries")}</p>}
-      {mayRemove && <p class="remove-all"><button onClick={() => ask(removalOfAll(place, player))}>{t("removeAll")}…</button></p>}
+      {mayRemove && <p class="remove-all"><button class="danger" onClick={() => ask(removalOfAll(place, player))}>{t("removeAll")}…</button></p>}
       {!!entries?.length && <Table head={[`#${t("rank")}`, t("board"), t("label"), `#${t("score")}`, ""]}>{entries.map((e) => (
         <tr key={pathOf(e.board, e.season)}>
           <td class="n rank">{e.rank}</td>

@@ -83,7 +83,7 @@ function Letters({ place, total }: { place: Place; total: number }): JSX.Element
   const [dialogue, ask] = useAsk(place.about);
   const mayChange = place.about.may?.includes("change") ?? false;
   const act = (l: Dead, what: "again" | "away") => ask({
-    title: `${t(what)}: ${l.actor} ${l.method}`, button: t(what), children: <p>{t(what === "again" ? "againNote" : "awayNote")}</p>,
+    title: `${t(what)}: ${l.actor} ${l.method}`, button: t(what), danger: what === "away", children: <p>{t(what === "again" ? "againNote" : "awayNote")}</p>,
     run: async (why) => {
       const { unchanged } = await post<{ unchanged?: boolean }>(place.base + what, { number: l.number, why });
       if (unchanged) throw new Error(t("unchanged"));
@@ -99,7 +99,7 @@ function Letters({ place, total }: { place: Place; total: number }): JSX.Element
           {dead!.map((l) => (
             <tr key={l.number}>
               <td>{!l.method ? t("invalid") : l.consumer ? <code>{l.actor}</code> : <Ref of={l.actor} place={place} />} {l.method}</td><td>{l.from.includes("/") ? <Ref of={l.from} place={place} /> : l.from}</td><td>{l.reason}</td><td class="n">{l.tries}</td><td class="n">{ago(l.at)}</td>
-              <td>{mayChange && <>{l.method && !l.rolledBack && <button onClick={() => act(l, "again")}>{t("again")}</button>} <button onClick={() => act(l, "away")}>{t("away")}</button></>}</td>
+              <td>{mayChange && <>{l.method && !l.rolledBack && <button onClick={() => act(l, "again")}>{t("again")}</button>} <button class="danger" onClick={() => act(l, "away")}>{t("away")}</button></>}</td>
             </tr>
           ))}
         </Table>

@@ -64,6 +64,7 @@ await withServer("../chaos/systemtest", ["./demo", "-http", "127.0.0.1:0", "-adm
   await step("erase again", async () => {
     await page.click("nav a:has-text('Accounts')");
     await find(page, "long.add");
+    await page.click(".restore summary");
     await page.fill("textarea", `[${account.id}]`);
     await page.click("text=Erase again…");
     await page.locator("dialog li", { hasText: name }).waitFor();

@@ -157,6 +157,9 @@ try {
     await row.locator("li:has-text('Bob') a").click();
     await shows(admin, ".actor .rooms a", room);
     await lookAtConsole("player");
+    await admin.waitForSelector(".library th:text-is('At.Playing')", { state: "attached" });
+    assert.equal(await admin.locator(".fields th:visible", { hasText: "At." }).count(), 0);
+    assert.equal(await admin.locator(".library button.edit").count(), 0);
     await admin.click(`.actor .rooms a:text-is("${room}")`);
     await shows(admin, "h1", room);
     await shows(admin, ".actor .rooms bdi", "Ann <i>");

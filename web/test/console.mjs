@@ -71,7 +71,7 @@ async function run(url, browser) {
   await step("call a handler, with its mistakes", async () => {
     const gold = async () => Number((await desk.textContent(".fields tr:nth-child(2) td")).trim());
     const before = await gold();
-    await desk.click(".buttons .main");
+    await desk.click(".buttons button:text-is('Call…')");
     await desk.selectOption(".call select", "Grant");
     const call = async (text) => {
       await desk.fill(".call input", text);
@@ -112,6 +112,10 @@ async function run(url, browser) {
     await desk.waitForFunction(() => document.querySelector(".faults")?.textContent?.includes("index out of range"));
     await desk.click(".faults summary");
     await shoot(desk, "console-faults");
+    const fault = (node, actor) => ({ at: "2026-01-01T00:00:00Z", level: "WARN", text: "slow", about: { actor }, node, times: 2 });
+    await desk.route("**/api/faults", (route) => route.fulfill({ json: { silent: [], faults: [fault("n1", "zone/1"), fault("n2", "zone/2")] } }));
+    await desk.waitForSelector(".faults li:only-child:has-text('4 times'):has-text('zone/2')");
+    await desk.unroute("**/api/faults");
     for (const [screen, text] of [["kinds", "time/msg"], ["calls", "player/77 Buy"]]) {
       await desk.goto(url + "#/" + screen);
       await desk.waitForSelector(`table:has-text('${text}')`);
@@ -127,6 +131,22 @@ async function run(url, browser) {
     await phone.waitForSelector(".fields");
     assert.ok(await overflow(phone) <= 0);
     await shoot(phone, "console-phone-actor");
+  });
+  await step("the home page charts the players of all nodes", async () => {
+    await desk.goto(url + "#/");
+    await desk.waitForSelector(".chart:has-text('Players online') .legend:has-text('all nodes 1')");
+    await shoot(desk, "console-charts");
+  });
+  await step("the menu of a phone shows all screens at once", async () => {
+    await phone.click("nav > button");
+    for (const link of await phone.locator("nav a").all()) {
+      const { x, y, width, height } = await link.boundingBox();
+      assert.ok(x >= 0 && y >= 0 && x + width <= phoneSize.viewport.width && y + height <= phoneSize.viewport.height);
+    }
+    await shoot(phone, "console-phone-menu");
+    await phone.click("nav section[aria-label=服务器] a:text-is('故障')");
+    await phone.waitForSelector(".faults");
+    assert.ok(await phone.locator("nav a").first().isHidden());
   });
   await step("the longer English labels fit a phone", async () => {
     await phone.click("header button:text-is('English')");

@@ -179,6 +179,7 @@ async function run(url, browser) {
   });
   await step("the support role cannot do more", async () => {
     await page.goto(`${url}#/actor/${encodeURIComponent(queen.ref)}`);
+    await page.click(".library > summary");
     await page.waitForSelector(".outbox:has-text('Reminder Harvest')");
     assert.equal(await page.locator("button.edit, button:text-is('Call…'), .technical[open]").count(), 0);
     for (const [path, body] of [["api/call", { ref: queen.ref, method: "Erase" }], ["jobs/control", { do: "cancel", name: "x" }], ["history/erase", { ref: queen.ref }]]) {
@@ -241,7 +242,7 @@ async function run(url, browser) {
         await view.click("dialog footer button[type=button]");
         await view.click(".actions button:nth-child(5)");
         await look("repair", "dialog .check");
-        for (const [name, path, selector] of [["audit", "audit", ".audit .player"], ["trail", "page/history/item%2F7000", ".whereabouts .player"], ["accounts", "page/accounts", "textarea"]]) {
+        for (const [name, path, selector] of [["audit", "audit", ".audit .player"], ["trail", "page/history/item%2F7000", ".whereabouts .player"], ["accounts", "page/accounts", ".restore"]]) {
           await view.goto(`${url}#/${path}`);
           await look(name, selector);
         }

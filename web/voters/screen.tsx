@@ -52,7 +52,7 @@ function Voters({ place }: { place: Place }): JSX.Element {
   if (!now || trouble) return <>{dialogue}<Trouble why={trouble} /></>;
   const may = place.about.may?.includes("operate") && now.spare >= 0;
   const act = (title: string, command: string, children: JSX.Element, args = (): string[] => []): void => ask({
-    title, button: title, children, command: () => ["troupe", command, ...args().map(quoted)].join(" "),
+    title, button: title, danger: command === "voters remove", children, command: () => ["troupe", command, ...args().map(quoted)].join(" "),
     run: async (why) => { await post(`${place.base}${API}run`, { command, args: args(), why }); },
   });
   /** Asks for the name of a new voter, which replaces old if that is set. */
@@ -76,7 +76,7 @@ function Voters({ place }: { place: Place }): JSX.Element {
               <td>{v.name}<small>{v.addr}</small></td><State of={v} />
               <td>{may && (v.state === "down" || v.state === "not voting") && <span class="line" style={{ justifyContent: "end", margin: 0 }}>
                 <button onClick={() => add(v.name)}>{t("replace")}…</button>
-                <button onClick={() => act(`${t("remove")} ${v.name}`, "voters remove", <p>{t("removeNote")}</p>, () => [v.name])}>{t("remove")}…</button>
+                <button class="danger" onClick={() => act(`${t("remove")} ${v.name}`, "voters remove", <p>{t("removeNote")}</p>, () => [v.name])}>{t("remove")}…</button>
               </span>}</td>
             </tr>
           ))}
