@@ -15,7 +15,9 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/mysql"
 	"github.com/troupe-go/troupe/orm/postgres"
+	"github.com/troupe-go/troupe/orm/sqlite"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -32,6 +34,8 @@ func main() {
 				return gate.Identity{Player: troupe.Name("player", r.URL.Query().Get("player"))}, nil
 			}}),
 			postgres.Part(postgres.Options{}),
+			mysql.Part(mysql.Options{}),
+			sqlite.Part(sqlite.Options{}),
 			mq.Part(mq.Config{Tries: 1}),
 			console.Part(console.Config{}),
 		}, clockParts()...),
