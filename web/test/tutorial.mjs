@@ -58,9 +58,15 @@ try {
   });
   await step("a contest continues after a reload, and pays its winner", async () => {
     for (const page of [ann, bob]) await page.click("text=Find an opponent");
-    await bob.click("text=Dig! 0 : 0");
+    await bob.waitForSelector("text=Dig! 0 : 0");
+    await bob.click("#dig");
     await ann.reload();
-    for (let depth = 0; depth < 20; depth++) await ann.click(`text=Dig! ${depth} : 1`);
+    for (let depth = 0; depth < 20; depth++) {
+      await ann.waitForSelector(`text=Dig! ${depth} : 1`);
+      await ann.click("#dig");
+    }
+    await ann.waitForSelector("text=You won!");
+    await bob.waitForSelector("text=You lost.");
     await ann.waitForSelector("#gold:text-is('50')");
   });
   await step("a donation moves gold, or shows its refusal", async () => {
