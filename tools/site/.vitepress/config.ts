@@ -12,6 +12,7 @@ import { chineseStart, readSidebars } from "./navigation";
 import { excluded, pageOf, repository, root, rewriteLinks } from "./pages";
 import { writeRedirects } from "./redirects";
 import { search } from "./search";
+import { markProse } from "./tables";
 
 // SITE_BASE is the path of the site on its host, such as /troupe on GitHub Pages.
 const base = path.posix.join("/", process.env.SITE_BASE ?? "", "/");
@@ -34,7 +35,7 @@ export default defineConfig({
     attrs: { disable: true },
     languageAlias: { haproxy: "ini" },
     config(md) {
-      md.use(rewriteLinks).use(diagrams);
+      md.use(rewriteLinks).use(diagrams).use(markProse);
       md.renderer.rules.code_inline = (tokens, i) => `<code v-pre>${md.utils.escapeHtml(tokens[i]?.content ?? "")}</code>`;
     },
   },
