@@ -53,7 +53,7 @@ func (d *Desk) serveErrors() {
 func errorFinding(e errorlog.Entry, node string, unsaved error) Finding {
 	f := Finding{Rule: "error", Weight: 35, What: "Logged error: " + e.Message, WhatZh: "日志中的错误：" + e.Message}
 	if text, ok := strings.CutPrefix(e.Message, "mq: "); ok {
-		f = Finding{Rule: "queue", Weight: 54, What: "Durable messages: " + text, WhatZh: "持久消息故障：" + text}
+		f = Finding{Rule: "queue", Weight: 54, What: "Durable messages: " + text, WhatZh: "可靠消息故障：" + text}
 	} else if e.IsLoss() {
 		_, text, _ := strings.Cut(e.Message, ": ")
 		f = Finding{Rule: "data", Weight: 54, What: "Data needs a review: " + text, WhatZh: "数据需要核查：" + text}

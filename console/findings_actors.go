@@ -187,7 +187,7 @@ func restless(c *Cluster) []Finding {
 		}
 		return Finding{
 			Rule: "restless", Weight: 50,
-			What: Text{fmt.Sprintf("Actors of %s are repeatedly passivated and reactivated.", kind), fmt.Sprintf("%s 的 actor 频繁钝化又重新激活。", kind)},
+			What: Text{fmt.Sprintf("Actors of %s are repeatedly passivated and reactivated.", kind), fmt.Sprintf("%s 的 actor 频繁卸载又重新激活。", kind)},
 			Why: Text{
 				fmt.Sprintf("This happened %d times in 5 minutes, with %d actors active. Raise IdleAfter or MaxActive, or the memory limit if memory is low.", both, active[kind]),
 				fmt.Sprintf("5 分钟内 %d 次，当前活动 %d 个。请提高 IdleAfter 或 MaxActive；若内存不足，请提高内存上限。", both, active[kind]),

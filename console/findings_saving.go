@@ -83,7 +83,7 @@ func queueProblems(c *Cluster) (found []Finding) {
 				shown[key] = true
 				found = append(found, Finding{
 					Rule: "queue", Weight: 75, Node: c.Nodes[i].Name,
-					What: Text{"Durable messages: " + p.What + ".", "持久消息故障：" + p.What + "。"},
+					What: Text{"Durable messages: " + p.What + ".", "可靠消息故障：" + p.What + "。"},
 					Why:  Text{"Cause: " + p.Cause + ". Remedy: " + p.Remedy + ".", "原因：" + p.Cause + "。处理方法：" + p.Remedy + "。"},
 				})
 			}

@@ -95,7 +95,7 @@ func (r *reading) examine(s *stream) error {
 	}
 	r.q.log.Error("mq: database was restored from a backup, queue repaired", errorlog.DataLoss, "stream", s.name, "known", p.pending, "letters", p.external+p.rolledBack,
 		"from_programs", p.external, "rolled_back", p.rolledBack,
-		"remedy", `review the dead letters of programs and send them again; if the game has accounts, use "Erase again" on the page Accounts`)
+		"remedy", `review the dead letters marked "in doubt" on the page Queue, and retry those whose effect is missing; if the game has accounts, use "Erase again" on the page Accounts`)
 	return s.storeWitness(r.ctx, data.place())
 }
 
