@@ -51,6 +51,7 @@ func run(root, since, except string, allowUnused bool) error {
 	var errs []error
 	added := exported(now)
 	added.deleteGenerated(l.fset)
+	added.deleteExamples()
 	unused := slices.Clone(intended)
 	for _, commit := range commits {
 		old, err := l.loadCommit(root, commit)

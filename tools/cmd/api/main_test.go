@@ -26,6 +26,7 @@ func TestRun(t *testing.T) {
 		"internal/x/x.go": "package x\ntype Queue struct{ Name string }\nfunc Private() {}\n",
 		"mq/go.mod":       "module " + repo.RootPath + "/mq\ngo 1.26.0\n",
 		"mq/a.go":         queue,
+		"examples/e/e.go": "package e\n",
 		"except.txt":      "",
 		"README.md":       "",
 	}
@@ -46,6 +47,7 @@ func TestRun(t *testing.T) {
 	}{
 		{"added name", "first,second", map[string]string{"a.go": second + "func More() {}\n", "README.md": "`troupe.More`"}, nil},
 		{"added name without a use", "second,first", map[string]string{"a.go": second + "func More() {}\n"}, []string{"names:\n" + repo.RootPath + ".More\nIf", "unexport"}},
+		{"added name of an example", "second", map[string]string{"examples/e/e.go": "package e\nfunc More() {}\n"}, nil},
 		{"removed internal name", "first,second", map[string]string{"internal/x/x.go": "package x\ntype Queue struct{ Name string }\n"}, nil},
 		{"removed name of both releases", "first,second", map[string]string{"a.go": "package troupe\nfunc New(int) {}\n"}, []string{"since first", "since second", "Old: removed"}},
 		{"removed name of one release", "first,second", map[string]string{"a.go": first}, []string{"since second", "New: removed"}},

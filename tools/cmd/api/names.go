@@ -62,6 +62,11 @@ func (all names) deleteGenerated(fset *token.FileSet) {
 	})
 }
 
+// deleteExamples deletes the names of packages in examples, which are their own demonstration.
+func (all names) deleteExamples() {
+	maps.DeleteFunc(all, func(n name, _ declaration) bool { return strings.Contains(n.path+"/", "/examples/") })
+}
+
 func members(t types.Type) []declaration {
 	list := fields(t, nil)
 	for _, method := range typeutil.IntuitiveMethodSet(t, nil) {
