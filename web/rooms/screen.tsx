@@ -53,7 +53,7 @@ function Row({ room, place, abort }: { room: Room; place: Place; abort: () => vo
         {room.seats.length > LISTED_PLAYERS && <li>+{room.seats.length - LISTED_PLAYERS}</li>}
       </ul></td>
       <td>{moment(room.opened)}</td>
-      <td class="n">{mayChange(room, place) && <button onClick={abort}>{t("abort")}…</button>}</td>
+      <td class="n">{mayChange(room, place) && <button class="danger" onClick={abort}>{t("abort")}…</button>}</td>
     </tr>
   );
 }
@@ -108,7 +108,7 @@ function List({ place }: { place: Place }): JSX.Element {
     else place.go(path);
   };
   const abort = ({ ref }: Room): void => ask({
-    title: `${t("abort")} ${ref}`, button: t("abort"), children: <p>{t("abortNote")}</p>, command: () => `troupe call ${quoted(ref)} AbortRoom`,
+    title: `${t("abort")} ${ref}`, button: t("abort"), danger: true, children: <p>{t("abortNote")}</p>, command: () => `troupe call ${quoted(ref)} AbortRoom`,
     run: async (why) => {
       await post(`${place.base}abort`, { ref, why });
       setAsked(Date.now());
@@ -140,7 +140,7 @@ function RoomOf({ actor, place }: { actor: string; place: Place }): JSX.Element 
   const [dialog, ask] = useAsk(place.about);
   if (!room || trouble) return <Trouble why={trouble} />;
   const remove = ({ player }: Seat): void => ask({
-    title: `${t("remove")} ${player}`, button: t("remove"), children: <p>{t("removeNote")}</p>, command: () => `troupe call ${quoted(player)} Leave`,
+    title: `${t("remove")} ${player}`, button: t("remove"), danger: true, children: <p>{t("removeNote")}</p>, command: () => `troupe call ${quoted(player)} Leave`,
     run: async (why) => { await post(`${place.base}remove`, { ref: room.ref, player, why }); },
   });
   const hasHouse = room.house.won !== "0" || room.house.paid !== "0", hasStakes = room.seats.some((s) => s.stake > 0);
@@ -153,7 +153,7 @@ function RoomOf({ actor, place }: { actor: string; place: Place }): JSX.Element 
       <Table head={[t("seat"), t("player"), t("state"), ...(hasStakes ? [t("stake")] : []), ""]}>
         {room.seats.map((s, i) => <tr key={i}>
           <td>{s.seat}</td><td><Player of={s} place={place} /></td><td>{statusOf(s)}</td>{hasStakes && <td>{amount(s.stake)}</td>}
-          <td class="n">{mayChange(room, place) && STATUSES[s.status] !== "gone" && <button onClick={() => remove(s)}>{t("remove")}…</button>}</td>
+          <td class="n">{mayChange(room, place) && STATUSES[s.status] !== "gone" && <button class="danger" onClick={() => remove(s)}>{t("remove")}…</button>}</td>
         </tr>)}
       </Table>
     </Panel></div>
