@@ -12,6 +12,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/sleep"
+	"github.com/troupe-go/troupe/orm/internal/shards"
 )
 
 // runCommitter writes batches until Close.
@@ -104,12 +105,17 @@ func (db *DB) commit(jobs []*job) {
 			db.isolate(jobs, err)
 			return
 		}
+		if db.commitAroundFailedShard(jobs, err) {
+			return
+		}
 		if locked(err) && db.commitLocked(jobs) {
 			return
 		}
 		db.stats.add(CountRetries, 1)
 		pause := backoff.Backoff{Min: db.cfg.RetryMin, Max: db.cfg.RetryMax}.Pause(tries - 1)
-		db.repeats.Error(db.log, "orm: save failed, retrying", "groups", len(jobs), "pause", pause, "err", err)
+		if !errors.Is(err, shards.ErrInterrupted) {
+			db.repeats.Error(db.log, "orm: save failed, retrying", "groups", len(jobs), "pause", pause, "err", err)
+		}
 		keepsFailing := tries > 1 || errors.Is(err, context.DeadlineExceeded)
 		if keepsFailing && db.acceptsOtherWrites() {
 			db.trouble.answered()

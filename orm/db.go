@@ -104,6 +104,9 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 		return nil, err
 	}
 	db := newDB(store, cfg)
+	if db.overrides.needsLoadFence(store) {
+		db.cfg.FenceFirst = true
+	}
 	tables, err := db.addTypes(cfg.Types)
 	if err != nil {
 		return nil, err
@@ -118,6 +121,9 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	if err := store.Migrate(ctx, tables); err != nil {
 		return nil, fmt.Errorf("orm: create tables: %w", err)
 	}
+	if err := db.checkAtomicHistory(); err != nil {
+		return nil, err
+	}
 	if db.era, err = db.storedEra(ctx); err != nil {
 		return nil, err
 	}
@@ -130,7 +136,7 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	db.done.Add(2 + cfg.Writers)
 	go db.runFlusher()
 	go db.runAside()
-	if later, ok := store.(FenceLater); ok && !cfg.FenceFirst {
+	if later, ok := store.(FenceLater); ok && !db.cfg.FenceFirst {
 		db.later = later
 		db.installCreates = can.InstallCreates && !db.overrides.loadFence && !db.overrides.install
 		db.done.Add(1)

@@ -22,6 +22,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/sleep"
+	"github.com/troupe-go/troupe/orm/internal/shards"
 )
 
 // FenceLater is a Store whose loads do not have to wait for their fence. DB reads the row, and
@@ -382,7 +383,9 @@ func (db *DB) install(batch []*install, timeout time.Duration) {
 		}
 		db.stats.add(CountRetries, 1)
 		pause := backoff.Backoff{Min: db.cfg.RetryMin, Max: db.cfg.RetryMax}.Pause(tries - 1)
-		db.repeats.Error(db.log, "orm: writing fences failed, retrying", "loads", len(batch), "pause", pause, "err", err)
+		if !errors.Is(err, shards.ErrInterrupted) {
+			db.repeats.Error(db.log, "orm: writing fences failed, retrying", "loads", len(batch), "pause", pause, "err", err)
+		}
 		if !sleep.Unless(db.quit, backoff.Jitter(pause)) {
 			for _, in := range batch {
 				db.fences.finish(in, errors.Join(ErrClosed, err))

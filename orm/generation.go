@@ -12,6 +12,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/journal"
+	"github.com/troupe-go/troupe/orm/internal/shards"
 )
 
 // TokenStore is a Store whose fencing tokens can be listed and cleared, for the commands that move
@@ -151,7 +152,12 @@ func (db *DB) notedGeneration(ctx context.Context) (uint64, error) {
 	if !ok || len(db.types) == 0 {
 		return 0, nil
 	}
-	rows, err := store.Tokens(ctx, db.sortedTables()[0], generationKey[:len(generationKey)-1], 1)
+	table := db.sortedTables()[0]
+	if later, ok := store.(FenceLater); ok && shards.IsMarked(store) { // Tokens would ask all shards
+		row, err := later.Read(ctx, table, generationKey)
+		return row.Token.Generation, ignoreSchemaError(err)
+	}
+	rows, err := store.Tokens(ctx, table, generationKey[:len(generationKey)-1], 1)
 	if err != nil && !errors.Is(err, ErrSchema) {
 		return 0, err
 	}

@@ -90,9 +90,8 @@ func (db *DB) historyTables(types []*Type) (tables []*Table, err error) {
 		if t.records == nil {
 			continue
 		}
-		if can := db.store.Capabilities(); !can.AtomicGroups || !can.Inserts {
-			return nil, fmt.Errorf("%w: %s.%s is tagged history, but the store %T cannot commit entries together with their document; "+
-				"use bolt, SQLite, PostgreSQL or MySQL, or remove the tag", ErrConfig, t.name, t.marked[0].path, db.store)
+		if !db.store.Capabilities().Inserts {
+			return nil, db.noHistoryError(t)
 		}
 		if db.links == nil {
 			db.links = historyTable(journal.LinksTable)
@@ -106,6 +105,21 @@ func (db *DB) historyTables(types []*Type) (tables []*Table, err error) {
 		}
 	}
 	return tables, nil
+}
+
+// checkAtomicHistory follows Migrate, before which a store may not know whether it has AtomicGroups.
+func (db *DB) checkAtomicHistory() error {
+	for _, t := range db.cfg.Types {
+		if t.records != nil && !db.store.Capabilities().AtomicGroups {
+			return db.noHistoryError(t)
+		}
+	}
+	return nil
+}
+
+func (db *DB) noHistoryError(t *Type) error {
+	return fmt.Errorf("%w: %s.%s is tagged history, but the store %T cannot commit entries together with their document; %s, or remove the tag",
+		ErrConfig, t.name, t.marked[0].path, db.store, atomicStoresRemedy)
 }
 
 // encodePublic returns a value as JSON, without its secret fields (H5). It returns nil for nil.

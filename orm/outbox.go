@@ -10,6 +10,7 @@ import (
 	"unsafe"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm/internal/shards"
 )
 
 // Outbox is a transactional outbox. To let an actor send and receive durable messages, add a field
@@ -119,13 +120,16 @@ func (db *DB) Due(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, er
 	return db.dueAmong(ctx, t, limit, func(troupe.Ref) bool { return true }, false)
 }
 
-// dueAmong is Due for the actors that match. It also reads the due rows of the others. skipQuiet
-// is for a caller that polls; see isQuiet.
-func (db *DB) dueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool, skipQuiet bool) ([]troupe.Ref, error) {
+// dueAmong is Due for the actors that match. It also reads the due rows of the others. A caller
+// that polls skips quiet tables (see isQuiet) and failed shards.
+func (db *DB) dueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool, polls bool) ([]troupe.Ref, error) {
+	if polls {
+		ctx = shards.AllowPartial(ctx)
+	}
 	var refs []troupe.Ref
 	for _, typ := range db.types {
 		_, column, ok := typ.outbox()
-		if !ok || skipQuiet && db.isQuiet(ctx, typ.table, column, t) {
+		if !ok || polls && db.isQuiet(ctx, typ.table, column, t) {
 			continue
 		}
 		found := 0

@@ -141,13 +141,15 @@ func (db *DB) checkTimeLeft(left time.Duration) error {
 	return nil
 }
 
+const atomicStoresRemedy = "use bolt, SQLite, PostgreSQL or MySQL, or run MongoDB as a replica set"
+
 // noTransactionsError is an ErrConfig for a store without transactions.
 type noTransactionsError struct{ store Store }
 
 func (e noTransactionsError) Error() string {
 	reason := "it does not implement orm.TokenSwapper; a wrapper must embed the concrete store instead of orm.Store"
 	if !e.store.Capabilities().AtomicGroups {
-		reason = "it cannot write several documents atomically; use bolt, SQLite, PostgreSQL or MySQL"
+		reason = "it cannot write several documents atomically; " + atomicStoresRemedy
 	}
 	return fmt.Sprintf("the store %T does not support transactions: %s", e.store, reason)
 }

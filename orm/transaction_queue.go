@@ -37,8 +37,10 @@ type txJob struct {
 	group Group
 	docs  int // the writes that are not history
 	bytes int
-	done  chan struct{}
-	err   error
+	// maybeSaved is set when the database has refused the job's batch. Other shards may have committed their part.
+	maybeSaved bool
+	done       chan struct{}
+	err        error
 }
 
 var errGroupFenced = fmt.Errorf("%w: a participant has moved or timed out, or the participants use different databases", ErrFenced)
@@ -176,7 +178,13 @@ func (db *DB) runTransactionWriter(q *txQueue) {
 // refused or that has a locked row, so that only the transaction at fault fails.
 func (db *DB) saveTransactions(q *txQueue, batch []*txJob) {
 	outcomes, err := db.tryTransactions(q, batch)
+	if db.saveAroundFailedShard(q, batch, err) {
+		return
+	}
 	if half := len(batch) / 2; half > 0 && (permanent(err) || locked(err)) {
+		for _, j := range batch {
+			j.maybeSaved = j.maybeSaved || permanent(err)
+		}
 		db.saveTransactions(q, batch[:half])
 		db.saveTransactions(q, batch[half:])
 		return

@@ -16,6 +16,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/identity"
+	"github.com/troupe-go/troupe/orm/internal/shards"
 )
 
 var _ troupe.Saver = (*DB)(nil)
@@ -117,7 +118,7 @@ func (db *DB) CannotSaveSince() time.Time { return db.trouble.since(time.Now()) 
 const checkedRow = "troupe:CheckSave"
 
 // CheckSave tests whether the database accepts writes by saving a row without a document. A
-// database can be read-only after a failover or when its disk is full. One writable table is
+// database can be read-only after a failover or when its disk is full. One writable table or shard is
 // sufficient. CheckSave blocks until it has the result or ctx ends.
 func (db *DB) CheckSave(ctx context.Context) error {
 	ctx = db.owner.conns.Reserve(ctx) // a busy node must answer a node that cannot save
@@ -127,7 +128,7 @@ func (db *DB) CheckSave(ctx context.Context) error {
 			break
 		}
 	}
-	if err != nil {
+	if err != nil && shards.Down(err) == nil {
 		return fmt.Errorf("orm: check the database: %w", err)
 	}
 	return nil

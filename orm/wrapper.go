@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/troupe-go/troupe/internal/promoted"
+	"github.com/troupe-go/troupe/orm/internal/shards"
 )
 
 // PassThroughStore is a wrapper that only observes, delays or fails the requests of another store, for example
@@ -59,6 +60,12 @@ func (o overrides) turnedOff() (features []string) {
 		features = append(features, "reading a document without a query")
 	}
 	return features
+}
+
+// needsLoadFence reports whether the wrapper may rely on LoadFence for every load. The MongoDB store was released
+// without FenceLater, so its wrappers can have inherited Read since.
+func (o overrides) needsLoadFence(store Store) bool {
+	return o.loadFence && !o.read && shards.IsMarked(store)
 }
 
 // preventsPurge reports whether the wrapper may give a missing row a meaning, such as "import it".

@@ -33,6 +33,14 @@ func (o *Owner) Introduce(ctx context.Context) context.Context {
 	return context.WithValue(ctx, ownerKey{}, o)
 }
 
+// Log returns the logger of the Owner that ctx introduces, or the default logger.
+func Log(ctx context.Context) *slog.Logger {
+	if owner, ok := ctx.Value(ownerKey{}).(*Owner); ok {
+		return owner.Log
+	}
+	return slog.Default()
+}
+
 // Reserve is Introduce for a request that must not wait for loads and saves. Only a node's heartbeats, probes and
 // reference time may use it.
 func (o *Owner) Reserve(ctx context.Context) context.Context {

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: MIT
+
+// Package shards has what an orm.DB knows about a store whose rows can be on several servers.
+// See docs/reference/sharding.md.
+package shards
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/troupe-go/troupe/internal/txn"
+)
+
+// ErrInterrupted ends a request when one of its shards is found to be down. The outcome is unknown. The store reports
+// a shard that stays down.
+var ErrInterrupted = errors.New("a shard has stopped responding")
+
+// DownError refuses a request because one shard does not respond, while other shards do. The store has
+// written nothing. The error is an orm.ErrLocked, because it too is temporary and affects only some rows.
+type DownError struct {
+	Shard string
+	// Keys has the keys of those rows of the request that are on failed shards.
+	Keys map[string]bool
+}
+
+// Error names the shard.
+func (e *DownError) Error() string {
+	return fmt.Sprintf("the database's shard %q does not respond", e.Shard)
+}
+
+// Unwrap returns orm.ErrLocked.
+func (*DownError) Unwrap() error { return txn.ErrLocked }
+
+// Down returns the DownError in err, or nil.
+func Down(err error) *DownError {
+	down, _ := errors.AsType[*DownError](err)
+	return down
+}
+
+type partialKey struct{}
+
+// AllowPartial marks a query whose caller repeats it. While a shard is down, the query returns the rows of the others.
+func AllowPartial(ctx context.Context) context.Context {
+	return context.WithValue(ctx, partialKey{}, true)
+}
+
+// AllowsPartial reports whether ctx comes from AllowPartial.
+func AllowsPartial(ctx context.Context) bool { return ctx.Value(partialKey{}) != nil }
+
+// Marker is embedded in the MongoDB store. A wrapper that embeds the store inherits it.
+type Marker struct{}
+
+func (Marker) canHaveShards() {}
+
+// IsMarked reports whether a store has the Marker.
+func IsMarked(store any) bool {
+	_, ok := store.(interface{ canHaveShards() })
+	return ok
+}
