@@ -7,7 +7,6 @@ import (
 	"context"
 	"log/slog"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -64,9 +63,6 @@ func Part(cfg Config) server.Part {
 func (a *Accounts) setup(ctx context.Context, s *server.Server) (err error) {
 	if a.providers, err = a.cfg.complete(); err != nil {
 		return err
-	}
-	if strings.HasPrefix(s.Config().Database, "mongodb") {
-		return badConfig("MongoDB has no transactions across actors; use the embedded store, SQLite, PostgreSQL or MySQL")
 	}
 	if err := checkTransactions(s); err != nil {
 		return err

@@ -490,7 +490,7 @@ func TestStartRefusals(t *testing.T) {
 	})
 }
 
-// looseStore has no atomic groups, as MongoDB.
+// looseStore has no atomic groups, as a standalone MongoDB.
 type looseStore struct{ orm.Store }
 
 func (looseStore) Capabilities() orm.Capabilities { return orm.Capabilities{} }

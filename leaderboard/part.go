@@ -92,11 +92,11 @@ func Part(cfg Config) server.Part {
 		},
 		Documents: types,
 		Setup: func(_ context.Context, s *server.Server) error {
-			if strings.HasPrefix(s.Config().Database, "mongodb") {
-				return fmt.Errorf("%w: leaderboards need transactions; use the embedded store, SQLite, PostgreSQL or MySQL", server.ErrConfig)
-			}
 			v := &service{node: s.Node(), db: s.DB(), clock: clustertime.Require(s.Node())}
 			v.store, v.clustered = newStoreAccess(s.DB(), types), s.Config().Node.Cluster != nil
+			if strings.HasPrefix(s.Config().Database, "mongodb") && !v.store.AtomicGroups {
+				return fmt.Errorf("%w: leaderboards need transactions; run MongoDB as a replica set, which may have one member", server.ErrConfig)
+			}
 			var err error
 			v.boards, err = defineAll(cfg.Boards, true)
 			if err != nil {

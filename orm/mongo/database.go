@@ -9,13 +9,11 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
-	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/troupe-go/troupe/orm"
 )
@@ -60,11 +58,7 @@ func (s *Store) checkMoved(ctx context.Context) error {
 
 // hasDocuments reports whether a collection with the store's prefix has a document that the user may read.
 func (s *Store) hasDocuments(ctx context.Context, db *mongo.Database) (bool, error) {
-	withPrefix := bson.M{"name": bson.Regex{Pattern: "^" + regexp.QuoteMeta(s.opts.Prefix)}}
-	names, err := db.ListCollectionNames(ctx, withPrefix, options.ListCollections().SetAuthorizedCollections(true))
-	if hasCode(err, codeUnauthorized) {
-		return false, nil
-	}
+	names, err := s.collectionNames(ctx, db)
 	for _, name := range names {
 		err := db.Collection(name).FindOne(ctx, bson.D{}).Err()
 		if !errors.Is(err, mongo.ErrNoDocuments) && !hasCode(err, codeUnauthorized) {

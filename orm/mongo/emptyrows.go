@@ -61,7 +61,7 @@ func (t cleanedTable) Keys(ctx context.Context, q orm.Query) ([]orm.Row, error) 
 	if q.OrderBy != "" {
 		fields = append(fields, bson.E{Key: q.OrderBy, Value: 1})
 	}
-	return t.store.find(ctx, t.table, q, true, options.Find().SetProjection(fields))
+	return t.store.find(ctx, t.table, q, true, fields)
 }
 
 func (cleanedTable) CanBlank(context.Context) (bool, error) { return true, nil }
@@ -69,9 +69,12 @@ func (cleanedTable) CanBlank(context.Context) (bool, error) { return true, nil }
 func (cleanedTable) AllowBlank(context.Context) error { return nil }
 
 func (t cleanedTable) Blank(ctx context.Context, keys []string) error {
-	filter := append(compare("_id", "$in", keys), withoutData)
-	update := bson.D{{Key: "$set", Value: blankFields(t.table)}}
-	return t.store.write(ctx, t.table, []mongo.WriteModel{mongo.NewUpdateManyModel().SetFilter(filter).SetUpdate(update)})
+	p, update := t.store.place(t.table.Name), bson.D{{Key: "$set", Value: blankFields(t.table)}}
+	models := make([]mongo.WriteModel, len(keys))
+	for i, key := range keys {
+		models[i] = mongo.NewUpdateOneModel().SetFilter(append(p.byKey(key), withoutData)).SetUpdate(update)
+	}
+	return t.store.write(ctx, t.table, models)
 }
 
 // EmptyRows implements orm.PurgeStore.
@@ -86,26 +89,25 @@ func (s *Store) EmptyRows(ctx context.Context, t *orm.Table, after string, limit
 
 // Purge implements orm.PurgeStore.
 func (s *Store) Purge(ctx context.Context, t *orm.Table, rows []orm.Row) error {
-	if len(rows) == 0 {
-		return nil
+	p, err := s.migratedPlace(t)
+	if err != nil || len(rows) == 0 {
+		return err
 	}
 	models := make([]mongo.WriteModel, len(rows))
 	for i, row := range rows {
-		models[i] = mongo.NewDeleteOneModel().SetFilter(append(matching(row.Key, row.Token), withoutData))
+		models[i] = mongo.NewDeleteOneModel().SetFilter(append(p.matching(row.Key, row.Token), withoutData))
 	}
 	return s.write(ctx, t, models)
 }
 
 // write applies independent changes.
 func (s *Store) write(ctx context.Context, t *orm.Table, models []mongo.WriteModel) error {
-	c, err := s.collection(t)
+	p, err := s.migratedPlace(t)
 	if err != nil {
 		return err
 	}
-	if err := s.enter(ctx); err != nil {
-		return err
-	}
-	defer s.leave(ctx)
-	_, err = c.BulkWrite(ctx, models, options.BulkWrite().SetOrdered(false))
-	return classify(err)
+	return s.request(ctx, s.tableTarget(p), func(ctx context.Context) error {
+		_, err := p.c.BulkWrite(ctx, models, options.BulkWrite().SetOrdered(false))
+		return classify(err)
+	})
 }

@@ -17,11 +17,14 @@ import (
 const fillPage = 500
 
 // fill corrects the index fields of the documents that lack one, or of all with Table.Refill. It writes a page with one request.
-func fill(ctx context.Context, c *mongo.Collection, t *orm.Table) error {
+func fill(ctx context.Context, p place, t *orm.Table) error {
 	if t.Extract == nil || len(t.Columns) == 0 {
 		return nil
 	}
 	which := bson.D{withData}
+	if p.shared {
+		which = append(p.keys("$gte", ""), withData)
+	}
 	if !t.Refill {
 		var lacking bson.A
 		for _, col := range t.Columns {
@@ -29,14 +32,14 @@ func fill(ctx context.Context, c *mongo.Collection, t *orm.Table) error {
 		}
 		which = append(which, bson.E{Key: "$or", Value: lacking})
 	}
-	cur, err := c.Find(ctx, which, options.Find().SetBatchSize(fillPage))
+	cur, err := p.c.Find(ctx, which, options.Find().SetBatchSize(fillPage))
 	if err != nil {
 		return err
 	}
 	defer cur.Close(ctx) // reading reports errors
 	var writes []mongo.WriteModel
 	for cur.Next(ctx) {
-		write, err := correction(t, cur)
+		write, err := correction(p, t, cur)
 		if err != nil {
 			return err
 		}
@@ -46,7 +49,7 @@ func fill(ctx context.Context, c *mongo.Collection, t *orm.Table) error {
 		if cur.RemainingBatchLength() > 0 || len(writes) == 0 {
 			continue
 		}
-		if _, err := c.BulkWrite(ctx, writes); err != nil {
+		if _, err := p.c.BulkWrite(ctx, writes); err != nil {
 			return err
 		}
 		writes = nil
@@ -55,14 +58,15 @@ func fill(ctx context.Context, c *mongo.Collection, t *orm.Table) error {
 }
 
 // correction returns the write that the cursor's document needs, or nil.
-func correction(t *orm.Table, cur *mongo.Cursor) (mongo.WriteModel, error) {
+func correction(p place, t *orm.Table, cur *mongo.Cursor) (mongo.WriteModel, error) {
 	var doc stored
 	if err := cur.Decode(&doc); err != nil {
 		return nil, err
 	}
-	values, err := t.Extract(doc.Schema, []byte(*doc.Data))
+	row := p.row(&doc)
+	values, err := t.Extract(row.Schema, row.Data)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", doc.Key, err)
+		return nil, fmt.Errorf("%s: %w", row.Key, err)
 	}
 	var set bson.D
 	for i, value := range values {
@@ -77,6 +81,6 @@ func correction(t *orm.Table, cur *mongo.Cursor) (mongo.WriteModel, error) {
 		return nil, nil
 	}
 	// A document that was saved meanwhile has its fields from that save. A load changes the token, and not the data.
-	same := bson.D{{Key: "_id", Value: doc.Key}, {Key: "v", Value: doc.Schema}, {Key: "data", Value: *doc.Data}}
+	same := append(p.byKey(row.Key), bson.E{Key: "v", Value: doc.Schema}, bson.E{Key: "data", Value: *doc.Data})
 	return mongo.NewUpdateOneModel().SetFilter(same).SetUpdate(bson.D{{Key: "$set", Value: set}}), nil
 }

@@ -4,97 +4,34 @@ package mongo
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"time"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/shards"
 	"github.com/troupe-go/troupe/orm/internal/share"
 )
-
-// Migrate implements orm.Store. It fills every field that has no index yet, and creates the index
-// last, so an interrupted migration is repeated.
-func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
-	if err := s.examine(ctx); err != nil {
-		return err
-	}
-	for _, t := range tables {
-		s.migrated.Store(t.Name, true)
-		for _, col := range t.Columns {
-			s.migrated.Store(t.Name+"."+col.Name, true)
-		}
-		c, err := s.collection(t)
-		if err != nil {
-			return err
-		}
-		for _, col := range t.Columns {
-			if err := s.checkKind(ctx, c, col); err != nil {
-				return fmt.Errorf("orm/mongo: %w", err)
-			}
-		}
-		if err := fill(ctx, c, t); err != nil {
-			return fmt.Errorf("orm/mongo: fill the indexed fields of %s: %w", t.Name, err)
-		}
-		for _, col := range t.Columns {
-			_, err := c.Indexes().CreateOne(ctx, mongo.IndexModel{
-				Keys: bson.D{{Key: col.Name, Value: 1}, {Key: "_id", Value: 1}},
-			})
-			if err != nil {
-				return fmt.Errorf("orm/mongo: index %s.%s: %w", t.Name, col.Name, err)
-			}
-		}
-	}
-	return nil
-}
-
-// checkKind refuses a field that holds values of another kind. One document tells:
-// all that have the field have passed here.
-func (s *Store) checkKind(ctx context.Context, c *mongo.Collection, col orm.Column) error {
-	one := options.FindOne().SetSort(bson.D{{Key: col.Name, Value: -1}, {Key: "_id", Value: -1}})
-	doc, err := c.FindOne(ctx, bson.D{{Key: col.Name, Value: bson.D{{Key: "$exists", Value: true}}}}, one).Raw()
-	if errors.Is(err, mongo.ErrNoDocuments) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	there, ok := map[bson.Type]orm.ColumnKind{
-		bson.TypeInt64: orm.ColumnInt, bson.TypeDouble: orm.ColumnFloat, bson.TypeString: orm.ColumnText,
-	}[doc.Lookup(col.Name).Type]
-	if ok && there != col.Kind {
-		return fmt.Errorf("%w (or $unset it in all documents: Open fills it again)", col.OtherKind(c.Name(), there))
-	}
-	return nil
-}
 
 var withData = bson.E{Key: "data", Value: bson.D{{Key: "$exists", Value: true}}}
 
 // Find implements orm.Store.
 func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
 	return s.cleaner(t).Find(ctx, cleanedTable{s, t}, q, func(withEmpty bool) ([]orm.Row, error) {
-		return s.find(ctx, t, q, withEmpty, options.Find())
+		return s.find(ctx, t, q, withEmpty, nil)
 	})
 }
 
-// find runs q. With withEmpty, it also returns the rows without a document whose fields match.
-func (s *Store) find(ctx context.Context, t *orm.Table, q orm.Query, withEmpty bool, opts *options.FindOptionsBuilder) ([]orm.Row, error) {
-	class := share.Find(t, q)
-	if err := s.share.Enter(ctx, class); err != nil {
-		return nil, err
-	}
-	defer s.share.Leave(class)
-	if err := s.enter(ctx); err != nil {
-		return nil, err
-	}
-	defer s.leave(ctx)
-	c, err := s.collectionToRead(ctx, t)
+// find runs q. With withEmpty, it also returns the rows without a document whose fields match. A nil projection selects all fields.
+func (s *Store) find(ctx context.Context, t *orm.Table, q orm.Query, withEmpty bool, projection bson.D) ([]orm.Row, error) {
+	p, err := s.placeToRead(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	filter, err := filterOf(t, q, withEmpty)
+	filter, err := filterOf(p, t, q, withEmpty)
 	if err != nil {
 		return nil, err
 	}
@@ -106,24 +43,77 @@ func (s *Store) find(ctx context.Context, t *orm.Table, q orm.Query, withEmpty b
 	if q.OrderBy != "" {
 		sort = bson.D{{Key: q.OrderBy, Value: dir}, {Key: "_id", Value: dir}}
 	}
-	cur, err := c.Find(ctx, filter, opts.SetSort(sort).SetLimit(int64(q.Limit)))
-	if err != nil {
+	by, _, _ := t.Column(q.OrderBy)
+	return s.query(ctx, p, share.Find(t, q), selection{filter: filter, sort: sort, projection: projection, limit: q.Limit, by: by})
+}
+
+// selection has the arguments of the command find.
+type selection struct {
+	filter, sort, projection bson.D
+	limit                    int
+	// by is the column of Row.Order, or zero.
+	by orm.Column
+}
+
+func (q selection) open(ctx context.Context, c *mongo.Collection) (*mongo.Cursor, error) {
+	opts := options.Find().SetSort(q.sort).SetLimit(int64(q.limit))
+	if q.projection != nil {
+		opts.SetProjection(q.projection)
+	}
+	return c.Find(ctx, q.filter, opts)
+}
+
+// partialAfter is how long the router waits for the shards in a query that may omit some.
+const partialAfter = 500 * time.Millisecond
+
+// openPartial returns the first batch of the shards that respond.
+func (q selection) openPartial(ctx context.Context, c *mongo.Collection) (*mongo.Cursor, error) {
+	// The driver would replace maxTimeMS by the deadline.
+	unlimited, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	defer context.AfterFunc(ctx, cancel)()
+	command := bson.D{
+		{Key: "find", Value: c.Name()},
+		{Key: "filter", Value: q.filter},
+		{Key: "sort", Value: q.sort},
+		{Key: "limit", Value: q.limit},
+		{Key: "batchSize", Value: q.limit},
+		{Key: "singleBatch", Value: true},
+		{Key: "allowPartialResults", Value: true},
+		{Key: "maxTimeMS", Value: partialAfter.Milliseconds()},
+	}
+	return c.Database().RunCommandCursor(unlimited, command)
+}
+
+func (s *Store) query(ctx context.Context, p place, class share.Class, q selection) (found []orm.Row, err error) {
+	if err := s.share.Enter(ctx, class); err != nil {
 		return nil, err
 	}
-	defer cur.Close(ctx) // reading reports errors
-	var found []orm.Row
-	for cur.Next(ctx) {
-		var doc stored
-		if err := cur.Decode(&doc); err != nil {
-			return nil, err
-		}
-		row := doc.row()
-		if by, _, ok := t.Column(q.OrderBy); ok {
-			row.Order = valueOf(cur.Current.Lookup(by.Name), by.Kind)
-		}
-		found = append(found, row)
+	defer s.share.Leave(class)
+	on, open := s.tableTarget(p), q.open
+	if on.down != nil && shards.AllowsPartial(ctx) && q.projection == nil {
+		on, open = s.newTarget(), q.openPartial
 	}
-	return found, cur.Err()
+	err = s.request(ctx, on, func(ctx context.Context) error {
+		cur, err := open(ctx, p.c)
+		if err != nil {
+			return err
+		}
+		defer cur.Close(ctx) // reading reports errors
+		for found = nil; cur.Next(ctx); {
+			var doc stored
+			if err := cur.Decode(&doc); err != nil {
+				return err
+			}
+			row := p.row(&doc)
+			if q.by.Name != "" {
+				row.Order = valueOf(cur.Current.Lookup(q.by.Name), q.by.Kind)
+			}
+			found = append(found, row)
+		}
+		return cur.Err()
+	})
+	return found, err
 }
 
 // valueOf returns v as a value of that kind, the zero one if the field is absent.
@@ -140,8 +130,11 @@ func valueOf(v bson.RawValue, kind orm.ColumnKind) any {
 	return n
 }
 
-func filterOf(t *orm.Table, q orm.Query, withEmpty bool) (bson.D, error) {
-	var all bson.A
+func filterOf(p place, t *orm.Table, q orm.Query, withEmpty bool) (bson.D, error) {
+	all := bson.A{p.all()}
+	if q.OrderBy == "" {
+		all = bson.A{p.keys("$gte", "")}
+	}
 	if !withEmpty {
 		all = append(all, bson.D{withData})
 	}
@@ -166,8 +159,9 @@ func filterOf(t *orm.Table, q orm.Query, withEmpty bool) (bson.D, error) {
 		if q.Desc {
 			op = "$lt"
 		}
-		behind := compare("_id", op, q.After.Key)
+		behind := compare("_id", op, p.id(q.After.Key))
 		if q.OrderBy != "" {
+			all = append(all, compare(q.OrderBy, op+"e", q.After.Value)) // bounds the scan of the index
 			behind = bson.D{{Key: "$or", Value: bson.A{
 				compare(q.OrderBy, op, q.After.Value),
 				append(compare(q.OrderBy, "$eq", q.After.Value), behind...),

@@ -16,19 +16,16 @@ import (
 
 // insertAndRemove applies those writes of the saved groups that are no updates.
 func (s *Store) insertAndRemove(ctx context.Context, groups []orm.Group, outcomes []orm.Outcome) error {
-	models := make(map[*orm.Table][]mongo.WriteModel)
+	models := make(map[*mongo.Collection][]mongo.WriteModel)
 	for i, g := range groups {
 		for j := range g {
 			if w := &g[j]; w.Mode != orm.Update && outcomes[i] == orm.Saved {
-				models[w.Table] = append(models[w.Table], insertOrRemove(w))
+				p := s.place(w.Table.Name)
+				models[p.c] = append(models[p.c], p.insertOrRemove(w))
 			}
 		}
 	}
-	for table, part := range models {
-		c, err := s.collection(table)
-		if err != nil {
-			return err
-		}
+	for c, part := range models {
 		if _, err := c.BulkWrite(ctx, part, options.BulkWrite().SetOrdered(false)); err != nil {
 			return classify(err)
 		}
@@ -36,14 +33,12 @@ func (s *Store) insertAndRemove(ctx context.Context, groups []orm.Group, outcome
 	return nil
 }
 
-func insertOrRemove(w *orm.Write) mongo.WriteModel {
-	byKey := bson.D{{Key: "_id", Value: w.Key}}
+func (p place) insertOrRemove(w *orm.Write) mongo.WriteModel {
+	byKey := p.insertFilter(w)
 	if w.Mode == orm.Remove {
 		return mongo.NewDeleteOneModel().SetFilter(byKey)
 	}
-	fields := append(tokenFields(w.Token), bson.E{Key: "v", Value: w.Schema}, bson.E{Key: "data", Value: string(w.Data)})
-	for i, c := range w.Table.Columns {
-		fields = append(fields, bson.E{Key: c.Name, Value: w.Index[i]})
-	}
+	fields := append(tokenFields(w.Token), bson.E{Key: "v", Value: w.Schema})
+	fields = append(fields, contentFields(w)...)
 	return mongo.NewUpdateOneModel().SetFilter(byKey).SetUpdate(bson.D{{Key: "$setOnInsert", Value: fields}}).SetUpsert(true)
 }

@@ -6,11 +6,14 @@
 //
 //	{_id: key, g: generation, e: epoch, s: seq, v: schema version,
 //	 data: the document as JSON text, absent if there is none,
-//	 c: a marker of the last save whose first response was lost,
+//	 c: a marker that makes a repeated write wait for a majority,
 //	 ix_...: one field per indexed field, MinKey after a deletion}
 //
 // On a replica set, the documents of one owner are written in one transaction. A standalone server
 // has no transactions, so it can save them in part. See docs/operate/mongodb.md.
+//
+// A new database on a sharded cluster has all types in one collection. Each document there also has
+// t, the name of its type, and the shard key h. Its _id is "type/key". See docs/operate/sharding.md.
 package mongo
 
 import (
@@ -30,6 +33,7 @@ import (
 
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/conns"
+	"github.com/troupe-go/troupe/orm/internal/shards"
 	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
@@ -46,11 +50,16 @@ type Options struct {
 
 // Store is a document store on MongoDB.
 type Store struct {
+	shardsMarker //nolint:unused // for shards.IsMarked
+
+	uri    string
 	client *mongo.Client
 	db     *mongo.Database
 	opts   Options
 	share  *share.Share
 	slots  *conns.Slots
+	// swaps limits the calls of SwapToken, which wait as long as the coordinator of their transaction is down.
+	swaps *conns.Slots
 	// mayHaveMoved: see checkMoved. direct: the URI has directConnection.
 	mayHaveMoved, direct bool
 
@@ -61,7 +70,18 @@ type Store struct {
 	// MongoDB itself knows no missing collection.
 	migrated sync.Map
 	cleaners sync.Map // the name of a table -> *emptyrows.Cleaner
+	// collections has the *mongo.Collection of each name, without the prefix.
+	collections sync.Map
+
+	// router is nil unless the store knows the shards of the shared collection.
+	router   atomic.Pointer[router]
+	starting sync.Mutex // guards closed, and the start of the router
+	closed   bool
+
+	warnOfPrivileges, noteLayout sync.Once
 }
+
+type shardsMarker = shards.Marker //nolint:unused // it keeps the embedded field unexported
 
 // Open returns a store on the server that uri names. It does not wait for the connection.
 // Regardless of uri, writes use journaled majority acknowledgment, and reads go to the primary.
@@ -77,8 +97,9 @@ func Open(uri string, opts Options) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("orm/mongo: %w", err)
 	}
-	s := &Store{client: client, opts: opts, direct: connection.Direct != nil && *connection.Direct}
+	s := &Store{uri: uri, client: client, opts: opts, direct: connection.Direct != nil && *connection.Direct}
 	s.share, s.slots = share.New(poolSize(connection)), newSlots(poolSize(connection))
+	s.swaps = conns.NewSlots(max(1, s.slots.Size()/4))
 	name := opts.Database
 	if name == "" {
 		name, s.mayHaveMoved = databaseOf(uri)
@@ -130,43 +151,12 @@ func (s *Store) Capabilities() orm.Capabilities {
 func (s *Store) Close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
-	return s.client.Disconnect(ctx)
-}
-
-func (s *Store) collection(t *orm.Table) (*mongo.Collection, error) {
-	if _, ok := s.migrated.Load(t.Name); !ok {
-		return nil, fmt.Errorf("%w: no collection for %s: open the DB with its type", orm.ErrSchema, t.Name)
-	}
-	for _, c := range t.Columns {
-		if _, ok := s.migrated.Load(t.Name + "." + c.Name); !ok {
-			return nil, fmt.Errorf("%w: no field %s.%s: open the DB with its type", orm.ErrSchema, t.Name, c.Name)
-		}
-	}
-	return s.db.Collection(s.opts.Prefix + t.Name), nil
-}
-
-// collectionToRead also returns an existing collection that this process has not migrated, for orm.Check.
-func (s *Store) collectionToRead(ctx context.Context, t *orm.Table) (*mongo.Collection, error) {
-	if err := s.beforeRead(ctx); err != nil {
-		return nil, err
-	}
-	c, unmigrated := s.collection(t)
-	if unmigrated == nil || len(t.Columns) > 0 {
-		return c, unmigrated
-	}
-	names, err := s.db.ListCollectionNames(ctx, bson.D{{Key: "name", Value: s.opts.Prefix + t.Name}})
-	if err != nil {
-		return nil, err
-	}
-	if len(names) == 0 {
-		return nil, unmigrated
-	}
-	return s.db.Collection(names[0]), nil
+	return errors.Join(s.stopRouter(ctx), s.client.Disconnect(ctx))
 }
 
 // stored is a document as MongoDB has it.
 type stored struct {
-	Key        string  `bson:"_id"`
+	ID         string  `bson:"_id"`
 	Generation int64   `bson:"g"`
 	Epoch      int64   `bson:"e"`
 	Seq        int64   `bson:"s"`
@@ -174,71 +164,12 @@ type stored struct {
 	Data       *string `bson:"data,omitempty"`
 }
 
-func (d *stored) row() orm.Row {
-	row := orm.Row{Key: d.Key, Schema: d.Schema, Token: d.token()}
-	if d.Data != nil {
-		row.Data = []byte(*d.Data)
-	}
-	return row
-}
-
 func (d *stored) token() orm.Token {
 	return orm.Token{Generation: uint64(d.Generation), Epoch: uint64(d.Epoch), Seq: uint64(d.Seq)}
 }
 
-// LoadFence implements orm.Store: it reads the row's token, and installs the
-// fence and returns the row in one findAndModify, if the token is still the
-// same.
-func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first orm.Token) (orm.Row, error) {
-	c, err := s.collection(t)
-	if err != nil {
-		return orm.Row{}, err
-	}
-	if err := s.enter(ctx); err != nil {
-		return orm.Row{}, err
-	}
-	defer s.leave(ctx)
-	finish := s.unblock(ctx)
-	row, err := loadFence(ctx, c, key, first)
-	return row, finish(err)
-}
-
-func loadFence(ctx context.Context, c *mongo.Collection, key string, first orm.Token) (orm.Row, error) {
-	for {
-		var was stored
-		err := c.FindOne(ctx, bson.D{{Key: "_id", Value: key}}).Decode(&was)
-		absent := errors.Is(err, mongo.ErrNoDocuments)
-		if err != nil && !absent {
-			return orm.Row{}, err
-		}
-		if !orm.CanLoad(was.token(), first.Fence()) {
-			return orm.Row{}, &orm.FencedError{Key: key, Row: was.token(), Owner: first.Fence()}
-		}
-		token := orm.LoadToken(was.token(), first)
-		if absent {
-			_, err = c.InsertOne(ctx, stored{
-				Key: key, Generation: int64(token.Generation),
-				Epoch: int64(token.Epoch), Seq: int64(token.Seq),
-			})
-			if mongo.IsDuplicateKeyError(err) {
-				continue // another process has created it
-			}
-			return orm.Row{Key: key, Token: token}, err
-		}
-		var now stored
-		err = c.FindOneAndUpdate(ctx, matching(key, was.token()), bson.D{{Key: "$set", Value: tokenFields(token)}},
-			options.FindOneAndUpdate().SetReturnDocument(options.After)).Decode(&now)
-		if errors.Is(err, mongo.ErrNoDocuments) {
-			continue // it changed since it was read
-		}
-		return now.row(), err
-	}
-}
-
-// matching selects the row while it carries exactly that token.
-func matching(key string, token orm.Token) bson.D {
-	return append(bson.D{{Key: "_id", Value: key}}, tokenFields(token)...)
-}
+// onlyToken is the projection of a row's token.
+var onlyToken = bson.D{{Key: "g", Value: 1}, {Key: "e", Value: 1}, {Key: "s", Value: 1}}
 
 func tokenFields(t orm.Token) bson.D {
 	return bson.D{

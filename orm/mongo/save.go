@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
@@ -15,7 +16,8 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Save implements orm.Store. It uses a transaction if a group needs one and the server has them.
+// Save implements orm.Store. It uses a transaction if a group needs one and the server has them. Each
+// shard commits its own groups, so some groups can be saved after an error. None is saved in part.
 func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
 	for _, g := range groups {
 		for i := range g {
@@ -24,35 +26,48 @@ func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, er
 			}
 		}
 	}
+	parts, whole := s.divide(groups)
+	if err := whole.admit(ctx); err != nil {
+		return nil, err
+	}
+	outcomes := make([]orm.Outcome, len(groups))
+	if err := s.saveParts(ctx, parts, outcomes); err != nil {
+		return nil, err
+	}
+	return outcomes, nil
+}
+
+// save writes groups with at most one commit.
+func (s *Store) save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
 	save := s.apply
 	if s.server.Load().hasTransactions() && slices.ContainsFunc(groups, hasSeveralWrites) {
 		save = s.saveAtomically
 	}
-	if err := s.enter(ctx); err != nil {
-		return nil, err
-	}
-	defer s.leave(ctx)
 	finish := s.unblock(ctx)
 	outcomes, err := save(ctx, groups)
 	return outcomes, finish(err)
 }
 
+// updates has the writes of each collection.
+type updates map[*mongo.Collection][]*orm.Write
+
 // apply writes the updates, and then the inserts and removals of the groups that are not fenced.
 func (s *Store) apply(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
-	updates := make(map[*orm.Table][]*orm.Write)
+	all := make(updates)
 	for _, g := range groups {
 		for i := range g {
 			if w := &g[i]; w.Mode == orm.Update {
-				updates[w.Table] = append(updates[w.Table], w)
+				c := s.place(w.Table.Name).c
+				all[c] = append(all[c], w)
 			}
 		}
 	}
 	updateAll := s.updateEach
-	if h := s.server.Load(); len(updates) > 1 && !h.hasTransactions() && h.hasBulkWrite() {
+	if h := s.server.Load(); len(all) > 1 && !h.hasTransactions() && h.hasBulkWrite() {
 		updateAll = s.updateAtOnce
 	}
 	behind := make(map[*orm.Write]bool)
-	if err := updateAll(ctx, updates, behind); err != nil {
+	if err := updateAll(ctx, all, behind); err != nil {
 		return nil, err
 	}
 	out := make([]orm.Outcome, len(groups))
@@ -72,20 +87,19 @@ func (s *Store) apply(ctx context.Context, groups []orm.Group) ([]orm.Outcome, e
 
 // check refuses a write before any other write of its call is applied.
 func (s *Store) check(w *orm.Write) error {
-	if _, err := s.collection(w.Table); err != nil || w.Mode == orm.Remove {
+	if _, err := s.migratedPlace(w.Table); err != nil || w.Mode == orm.Remove {
 		return err
 	}
 	return checkSize(w)
 }
 
 // updateEach applies updates with one command per collection, and adds those that did not take effect to behind.
-func (s *Store) updateEach(ctx context.Context, updates map[*orm.Table][]*orm.Write, behind map[*orm.Write]bool) error {
-	for t, writes := range updates {
+func (s *Store) updateEach(ctx context.Context, all updates, behind map[*orm.Write]bool) error {
+	for c, writes := range all {
 		models := make([]mongo.WriteModel, len(writes))
 		for i, w := range writes {
-			models[i] = mongo.NewUpdateOneModel().SetFilter(writable(w)).SetUpdate(update(w))
+			models[i] = mongo.NewUpdateOneModel().SetFilter(s.writable(w)).SetUpdate(update(w))
 		}
-		c := s.db.Collection(s.opts.Prefix + t.Name)
 		res, err := c.BulkWrite(ctx, models, options.BulkWrite().SetOrdered(false))
 		if err != nil {
 			return classify(err)
@@ -93,7 +107,7 @@ func (s *Store) updateEach(ctx context.Context, updates map[*orm.Table][]*orm.Wr
 		if res.MatchedCount == int64(len(writes)) {
 			continue
 		}
-		if err := unapplied(ctx, c, writes, behind); err != nil {
+		if err := s.unapplied(ctx, writes, behind); err != nil {
 			return err
 		}
 	}
@@ -102,20 +116,20 @@ func (s *Store) updateEach(ctx context.Context, updates map[*orm.Table][]*orm.Wr
 
 // updateAtOnce is updateEach with a single command. That is not atomic, but the server finishes the
 // command if this node crashes.
-func (s *Store) updateAtOnce(ctx context.Context, updates map[*orm.Table][]*orm.Write, behind map[*orm.Write]bool) error {
+func (s *Store) updateAtOnce(ctx context.Context, all updates, behind map[*orm.Write]bool) error {
 	var models []mongo.ClientBulkWrite
-	for t, writes := range updates {
+	for c, writes := range all {
 		for _, w := range writes {
-			model := mongo.NewClientUpdateOneModel().SetFilter(writable(w)).SetUpdate(update(w))
-			models = append(models, mongo.ClientBulkWrite{Database: s.db.Name(), Collection: s.opts.Prefix + t.Name, Model: model})
+			model := mongo.NewClientUpdateOneModel().SetFilter(s.writable(w)).SetUpdate(update(w))
+			models = append(models, mongo.ClientBulkWrite{Database: s.db.Name(), Collection: c.Name(), Model: model})
 		}
 	}
 	res, err := s.client.BulkWrite(ctx, models, options.ClientBulkWrite().SetOrdered(false))
 	if err != nil || res.MatchedCount == int64(len(models)) {
 		return classify(err)
 	}
-	for t, writes := range updates {
-		if err := unapplied(ctx, s.db.Collection(s.opts.Prefix+t.Name), writes, behind); err != nil {
+	for _, writes := range all {
+		if err := s.unapplied(ctx, writes, behind); err != nil {
 			return err
 		}
 	}
@@ -123,15 +137,14 @@ func (s *Store) updateAtOnce(ctx context.Context, updates map[*orm.Table][]*orm.
 }
 
 // writable selects the row of w while Token.CanWrite allows the write.
-func writable(w *orm.Write) bson.D {
-	return bson.D{
-		{Key: "_id", Value: w.Key},
+func (s *Store) writable(w *orm.Write) bson.D {
+	return append(s.place(w.Table.Name).byKey(w.Key), bson.D{
 		{Key: "g", Value: int64(w.Token.Generation)},
 		{Key: "e", Value: int64(w.Token.Epoch)},
 		{Key: "s", Value: bson.D{
 			{Key: "$gte", Value: int64(w.Token.FirstSeq())}, {Key: "$lt", Value: int64(w.Token.Seq)},
 		}},
-	}
+	}...)
 }
 
 // maxDocumentBytes is MongoDB's own limit.
@@ -140,9 +153,12 @@ const maxDocumentBytes = 16 << 20
 // checkSize refuses what no server takes. The driver's own error cannot be told from others.
 func checkSize(w *orm.Write) error {
 	const field = 16 // type, length, value, NUL
-	size := 16*field + len(w.Key) + len(w.Data)
+	size := 16*field + len(w.Table.Name)*2 + len(w.Key)*2 + len(w.Data)
 	for i, col := range w.Table.Columns {
 		size += field + len(col.Name)
+		if w.Data == nil {
+			continue
+		}
 		if text, ok := w.Index[i].(string); ok {
 			size += len(text)
 		}
@@ -173,10 +189,15 @@ var refusals = []int{
 
 // classify wraps an error that comes again each time in orm.ErrRefused.
 func classify(err error) error {
-	if hasCode(err, refusals...) {
+	if hasCode(err, refusals...) && !isInsertRace(err) {
 		return fmt.Errorf("%w: %w", orm.ErrRefused, err)
 	}
 	return err
+}
+
+// isInsertRace reports whether an upsert has failed because another request has just created its row.
+func isInsertRace(err error) bool {
+	return mongo.IsDuplicateKeyError(err) && strings.Contains(err.Error(), " index: _id_ ")
 }
 
 // hasCode reports whether err has one of these error codes of the server.
@@ -185,46 +206,44 @@ func hasCode(err error, codes ...int) bool {
 }
 
 func update(w *orm.Write) bson.D {
-	set := bson.D{{Key: "s", Value: int64(w.Token.Seq)}, {Key: "v", Value: w.Schema}}
+	set := append(bson.D{{Key: "s", Value: int64(w.Token.Seq)}, {Key: "v", Value: w.Schema}}, contentFields(w)...)
 	if w.Data == nil {
-		set = append(set, blankFields(w.Table)...)
 		return bson.D{{Key: "$set", Value: set}, {Key: "$unset", Value: bson.D{{Key: "data", Value: ""}}}}
 	}
-	for i, c := range w.Table.Columns {
-		set = append(set, bson.E{Key: c.Name, Value: w.Index[i]})
+	return bson.D{{Key: "$set", Value: set}}
+}
+
+// contentFields returns the index fields of a write, and its document if it has one.
+func contentFields(w *orm.Write) (fields bson.D) {
+	if w.Data == nil {
+		return blankFields(w.Table)
 	}
-	return bson.D{{Key: "$set", Value: append(set, bson.E{Key: "data", Value: string(w.Data)})}}
+	for i, c := range w.Table.Columns {
+		fields = append(fields, bson.E{Key: c.Name, Value: w.Index[i]})
+	}
+	return append(fields, bson.E{Key: "data", Value: string(w.Data)})
 }
 
 // unapplied adds the writes whose rows do not carry their token to behind. The others got
 // through in an earlier try, whose answer was lost.
-func unapplied(ctx context.Context, c *mongo.Collection, writes []*orm.Write, behind map[*orm.Write]bool) error {
-	keys := make(bson.A, len(writes))
+func (s *Store) unapplied(ctx context.Context, writes []*orm.Write, behind map[*orm.Write]bool) error {
+	rows := make([]rowRef, len(writes))
 	for i, w := range writes {
-		keys[i] = w.Key
+		rows[i] = rowRef{s.place(w.Table.Name), w.Key}
 	}
-	cur, err := c.Find(ctx, bson.D{{Key: "_id", Value: bson.D{{Key: "$in", Value: keys}}}},
-		options.Find().SetProjection(bson.D{{Key: "g", Value: 1}, {Key: "e", Value: 1}, {Key: "s", Value: 1}}))
+	tokens, err := readTokens(ctx, rows)
 	if err != nil {
 		return err
 	}
-	var rows []stored
-	if err := cur.All(ctx, &rows); err != nil {
-		return err
-	}
-	tokens := make(map[string]orm.Token, len(rows))
-	for _, row := range rows {
-		tokens[row.Key] = row.token()
-	}
-	var applied []*orm.Write
-	for _, w := range writes {
-		if token, ok := tokens[w.Key]; ok && token == w.Token {
-			applied = append(applied, w)
+	var applied []bson.D
+	for i, w := range writes {
+		if tokens[i] == w.Token && tokens[i] != (orm.Token{}) {
+			applied = append(applied, rows[i].matching(w.Key, w.Token))
 		} else {
 			behind[w] = true
 		}
 	}
-	return confirm(ctx, c, applied)
+	return confirm(ctx, rows[0].c, applied)
 }
 
 // errChanged is an outcome that is not known: DB tries again.
@@ -233,18 +252,18 @@ var errChanged = errors.New("orm/mongo: a document changed while its save was be
 // confirm waits until a majority has writes that only the primary is known to have: if that
 // is lost first, so are they. It changes the rows again, in a field of its own, because a
 // majority that has the later write has the earlier one.
-func confirm(ctx context.Context, c *mongo.Collection, writes []*orm.Write) error {
-	if len(writes) == 0 {
+func confirm(ctx context.Context, c *mongo.Collection, rows []bson.D) error {
+	if len(rows) == 0 {
 		return nil
 	}
 	now := bson.NewObjectID()
-	models := make([]mongo.WriteModel, len(writes))
-	for i, w := range writes {
-		models[i] = mongo.NewUpdateOneModel().SetFilter(matching(w.Key, w.Token)).
+	models := make([]mongo.WriteModel, len(rows))
+	for i, row := range rows {
+		models[i] = mongo.NewUpdateOneModel().SetFilter(row).
 			SetUpdate(bson.D{{Key: "$set", Value: bson.D{{Key: "c", Value: now}}}})
 	}
 	res, err := c.BulkWrite(ctx, models, options.BulkWrite().SetOrdered(false))
-	if err == nil && res.MatchedCount != int64(len(writes)) {
+	if err == nil && res.MatchedCount != int64(len(rows)) {
 		err = errChanged
 	}
 	return err

@@ -18,11 +18,15 @@ type hello struct {
 	ReplicaSet  string `bson:"setName"`
 	Message     string `bson:"msg"`
 	WireVersion int    `bson:"maxWireVersion"`
+	// shared is true if the database has the shared layout.
+	shared bool
 }
+
+func (h *hello) isRouter() bool { return h != nil && h.Message == "isdbgrid" }
 
 // hasTransactions reports whether the server is a member of a replica set, or a router of shards.
 func (h *hello) hasTransactions() bool {
-	return h != nil && (h.ReplicaSet != "" || h.Message == "isdbgrid")
+	return h.isRouter() || h != nil && h.ReplicaSet != ""
 }
 
 // hasBulkWrite reports whether one command can write to several collections, as of MongoDB 8.0.
@@ -55,13 +59,16 @@ func (s *Store) examine(ctx context.Context) error {
 	if err := s.checkMoved(ctx); err != nil {
 		return fmt.Errorf("orm/mongo: %w", err)
 	}
-	s.server.Store(h)
+	if h.shared, err = s.hasSharedLayout(ctx, h); err != nil {
+		return fmt.Errorf("orm/mongo: list the collections: %w", err)
+	}
+	s.server.CompareAndSwap(nil, h)
 	return nil
 }
 
 // beforeRead keeps a query from a secondary, because the driver ignores the read preference on a direct connection.
 func (s *Store) beforeRead(ctx context.Context) error {
-	if err := s.examine(ctx); err != nil || !s.direct || !s.server.Load().hasTransactions() {
+	if err := s.examine(ctx); err != nil || !s.direct || s.server.Load().ReplicaSet == "" {
 		return err
 	}
 	_, err := s.askPrimary(ctx)

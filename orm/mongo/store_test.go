@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 	driver "go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/limittest"
 	"github.com/troupe-go/troupe/orm/mongo"
@@ -221,4 +223,45 @@ func TestLostNodeSavesAllOrNothing(t *testing.T) {
 			proxy.Down(true)
 		}
 	})
+}
+
+// importingStore is a wrapper from before the store had Read.
+type importingStore struct {
+	*mongo.Store
+	loaded *sync.Map
+}
+
+func (s importingStore) LoadFence(ctx context.Context, t *orm.Table, key string, first orm.Token) (orm.Row, error) {
+	s.loaded.Store(key, true)
+	return s.Store.LoadFence(ctx, t, key, first)
+}
+
+type counter struct {
+	troupe.Actor
+	doc orm.Doc[struct{ N int }]
+}
+
+func (c *counter) OnActivate(ctx context.Context) error { return c.doc.Load(ctx, c) }
+
+func (c *counter) Add(ctx context.Context) error {
+	c.doc.Data.N++
+	return c.doc.Save(ctx)
+}
+
+func TestWrapperSeesEveryLoad(t *testing.T) {
+	store := importingStore{open(t, startStandalone(t).url(), mongo.Options{}), new(sync.Map)}
+	db, err := orm.Open(t.Context(), store, orm.Config{Types: []*orm.Type{orm.Document[struct{ N int }]("counter")}})
+	require.NoError(t, err)
+	defer func() { require.NoError(t, db.Close(t.Context())) }()
+	for range 2 {
+		node, err := troupe.New(troupe.Config{CallTimeout: patience})
+		require.NoError(t, err)
+		troupe.Provide(node, db)
+		require.NoError(t, node.Register(troupe.Virtual[counter]("counter")))
+		require.NoError(t, node.Start(t.Context()))
+		require.NoError(t, node.Call(t.Context(), troupe.ID("counter", 1), "Add", nil))
+		require.NoError(t, node.Stop(t.Context()))
+		_, seen := store.loaded.LoadAndDelete("counter/1")
+		require.True(t, seen)
+	}
 }

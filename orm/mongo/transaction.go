@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/shards"
 )
 
 const (
@@ -71,7 +72,8 @@ func hasSeveralWrites(g orm.Group) bool { return len(g) > 1 }
 // isConflict reports whether the server has rolled a transaction back because of another operation.
 func isConflict(err error) bool {
 	const lockTimeout, writeConflict, snapshotUnavailable, noSuchTransaction = 24, 112, 246, 251
-	return hasCode(err, lockTimeout, writeConflict, snapshotUnavailable, noSuchTransaction)
+	const migrationConflict, cannotRefreshRoutes, staleRoutes = 272, 343, 13388 // while rows move between shards
+	return hasCode(err, lockTimeout, writeConflict, snapshotUnavailable, noSuchTransaction, migrationConflict, cannotRefreshRoutes, staleRoutes)
 }
 
 // inTransaction commits the writes of f unless f fails. The driver's WithTransaction would commit and
@@ -82,7 +84,11 @@ func (s *Store) inTransaction(ctx context.Context, f func(context.Context) error
 		return err
 	}
 	defer func() {
-		rollback, cancel := context.WithTimeout(context.WithoutCancel(ctx), abandonedAfter)
+		limit := abandonedAfter
+		if errors.Is(context.Cause(ctx), shards.ErrInterrupted) { // the router would wait for the failed shard
+			limit = checkEvery
+		}
+		rollback, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit)
 		defer cancel()
 		session.EndSession(rollback)
 	}()
@@ -102,7 +108,7 @@ func (s *Store) unblock(ctx context.Context) (finish func(error) error) {
 	if !s.server.Load().hasTransactions() {
 		return func(err error) error { return err }
 	}
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(mongo.NewSessionContext(ctx, nil)) // the write is using its session
 	var running sync.WaitGroup
 	var failure error
 	running.Go(func() {
@@ -122,20 +128,34 @@ func (s *Store) unblock(ctx context.Context) (finish func(error) error) {
 	}
 }
 
-// rollBackAbandoned ends the idle transactions of this package and this database user, which needs no
-// privilege. A client that is only slow repeats its transaction. The writes of a store share one check.
+// rollBackAbandoned ends the idle transactions of this package and this database user. A client that is only slow
+// repeats its transaction. The writes of a store share one check.
 func (s *Store) rollBackAbandoned(ctx context.Context) error {
 	now, last := time.Now(), s.lastRollBack.Load()
 	isRecent := last != nil && now.Sub(*last) < abandonedAfter/8
 	if isRecent || !s.lastRollBack.CompareAndSwap(last, &now) {
 		return nil
 	}
+	// The server's own list needs no privilege. A router lists the transactions that it has begun, also while a shard is down.
+	err := s.killIdle(ctx, "localOps")
+	if err != nil || !s.server.Load().isRouter() {
+		return err
+	}
+	return s.killIdle(ctx, "allUsers") // the shards list those of other routers only with this option
+}
+
+// killIdle ends the idle transactions that $currentOp lists with an option. It leaves a prepared transaction to
+// its coordinator. The server ends only sessions of the store's own user.
+func (s *Store) killIdle(ctx context.Context, option string) error {
+	ctx, cancel := context.WithTimeout(ctx, abandonedAfter)
+	defer cancel()
 	admin := s.client.Database("admin")
 	cursor, err := admin.Aggregate(ctx, bson.A{
-		bson.M{"$currentOp": bson.M{"idleSessions": true}},
+		bson.M{"$currentOp": bson.M{"idleSessions": true, option: true}},
 		bson.M{"$match": bson.M{
 			"type":                           "idleSession",
 			"clientMetadata.driver.name":     bson.Regex{Pattern: `\|` + driverName + "$"},
+			"transaction.timePreparedMicros": bson.M{"$exists": false},
 			"transaction.timeInactiveMicros": bson.M{"$gt": abandonedAfter.Microseconds()},
 		}},
 		bson.M{"$project": bson.M{"_id": 0, "id": "$lsid.id"}},

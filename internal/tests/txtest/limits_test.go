@@ -29,7 +29,7 @@ func (volatileStore) Capabilities() orm.Capabilities {
 	return orm.Capabilities{AtomicGroups: true, VolatileLoads: true}
 }
 
-// looseStore has no atomic groups, as MongoDB.
+// looseStore has no atomic groups, as a standalone MongoDB.
 type looseStore struct{ *ormtest.Memory }
 
 func (looseStore) Capabilities() orm.Capabilities { return orm.Capabilities{} }
