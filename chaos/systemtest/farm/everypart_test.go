@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -37,6 +36,8 @@ func TestEveryPart(t *testing.T) {
 		{name: "mysql cluster", create: newMySQL, clustered: true},
 		{name: "mongodb", create: newMongoDB},
 		{name: "mongodb cluster", create: newMongoDB, clustered: true},
+		{name: "mongodb shards", create: newShardedMongoDB},
+		{name: "mongodb shards cluster", create: newShardedMongoDB, clustered: true},
 	} {
 		if testing.Short() && !site.short {
 			continue
@@ -61,12 +62,10 @@ func (o *operator) operate() {
 	o.editCharts()
 	o.applyTables()
 	o.applyFix()
-	if !isMongoDB(o.database) {
-		o.runJobs()
-		o.readHistory()
-		o.manageBoards()
-		o.supportAccounts()
-	}
+	o.runJobs()
+	o.readHistory()
+	o.manageBoards()
+	o.supportAccounts()
 	o.openPages()
 	o.maintainDatabase()
 	o.createCertificates()
@@ -79,19 +78,13 @@ func (o *operator) operate() {
 	o.start("n1")
 	o.expectStoredGame()
 	o.stop("n1")
-	if !isMongoDB(o.database) {
-		o.copyAndCancel()
-	}
+	o.copyAndCancel()
 }
 
 func (o *operator) checkCoverage(all registries) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	uncovered := all.uncovered(o.lines, o.requests)
-	if isMongoDB(o.database) {
-		uncovered = slices.DeleteFunc(uncovered, regexp.MustCompile(`^(\w+ /)?(account|job|history|leaderboard|block|api/find|api/names|copy-database|cancel-copy)`).MatchString)
-	}
-	assert.Empty(o.t, uncovered, "add a step for each of these commands and requests")
+	assert.Empty(o.t, all.uncovered(o.lines, o.requests), "add a step for each of these commands and requests")
 }
 
 // checkLogs finds the failures of background work, such as those for a missing privilege.
@@ -108,9 +101,7 @@ func (o *operator) checkLogs() {
 func (o *operator) expectStoredGame() {
 	o.get("/api/field/exhibitor/ann?field=Ribbons").gives(`\b3\b`)
 	o.get("/tables/rows.json?table=Crops").eventually(`wheat.*12`)
-	if !isMongoDB(o.database) {
-		o.farm("leaderboard show harvest 1").gives(`player/3.*Champion`)
-	}
+	o.farm("leaderboard show harvest 1").gives(`player/3.*Champion`)
 }
 
 func (o *operator) checkDocuments(flags string) {

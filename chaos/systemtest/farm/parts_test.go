@@ -8,9 +8,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"os"
-	"slices"
-	"strings"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -46,14 +43,8 @@ func TestMain(m *testing.M) {
 		m.Run()
 		return
 	}
-	cfg := withEveryPart()
-	if slices.ContainsFunc(os.Args, isMongoDB) {
-		cfg = withoutTransactions(cfg)
-	}
-	server.Main(cfg)
+	server.Main(withEveryPart())
 }
-
-func isMongoDB(url string) bool { return strings.HasPrefix(url, "mongodb://") }
 
 type (
 	CropID int32
@@ -100,15 +91,6 @@ func withEveryPart() server.Config {
 		server.Route("GET /exhibitors/{name}", http.HandlerFunc(serveToken)),
 		server.Part{Name: "fair", After: []string{"queue"}, Setup: setUpFair},
 	)
-	return cfg
-}
-
-// withoutTransactions removes the farm's players, and the parts that docs/reference/stores.md excludes.
-func withoutTransactions(cfg server.Config) server.Config {
-	cfg.Kinds, cfg.Documents = cfg.Kinds[1:], cfg.Documents[1:]
-	cfg.Parts = slices.DeleteFunc(cfg.Parts, func(p server.Part) bool {
-		return slices.Contains([]string{"account", "jobs", "history", "leaderboard"}, p.Name)
-	})
 	return cfg
 }
 

@@ -5,12 +5,8 @@
 package main
 
 import (
-	"context"
 	"database/sql"
-	"fmt"
 	"net/url"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -19,10 +15,8 @@ import (
 	mysqldriver "github.com/go-sql-driver/mysql"
 	_ "github.com/jackc/pgx/v5/stdlib"
 	"github.com/stretchr/testify/require"
-	"go.mongodb.org/mongo-driver/v2/bson"
-	mongodriver "go.mongodb.org/mongo-driver/v2/mongo"
-	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
+	"github.com/troupe-go/troupe/chaos/internal/mongotest"
 	"github.com/troupe-go/troupe/internal/proctest"
 )
 
@@ -58,33 +52,12 @@ func newMySQL(t *testing.T) string {
 	return "mysql://" + cfg.FormatDSN()
 }
 
-// newMongoDB starts a replica set with one member and with access control.
 func newMongoDB(t *testing.T) string {
-	program := os.Getenv("TROUPE_TEST_MONGOD")
-	if program == "" {
-		t.Skip("TROUPE_TEST_MONGOD is not set")
-	}
-	dir, port := t.TempDir(), proctest.ReservePorts(t, 1)
-	group, addr, keyFile := proctest.ForTest(t), proctest.Addr(port), filepath.Join(dir, "key")
-	require.NoError(t, os.WriteFile(keyFile, []byte(databasePassword), 0o600))
-	_, err := group.Start(exec.Command(program, "--dbpath", dir, "--bind_ip", "127.0.0.1", "--port", fmt.Sprint(port), "--nounixsocket",
-		"--replSet", "farm", "--keyFile", keyFile), "mongod")
-	require.NoError(t, err)
-	run := func(login string, command bson.D) {
-		client, err := mongodriver.Connect(options.Client().ApplyURI("mongodb://" + login + addr).SetDirect(true))
-		require.NoError(t, err)
-		defer client.Disconnect(context.Background())
-		require.NoError(t, group.Await(t.Context(), "mongod", patience, func() error {
-			return client.Database("admin").RunCommand(t.Context(), command).Err()
-		}))
-	}
-	createUser := func(name string, role any) bson.D {
-		return bson.D{{Key: "createUser", Value: name}, {Key: "pwd", Value: databasePassword}, {Key: "roles", Value: bson.A{role}}}
-	}
-	run("", bson.D{{Key: "replSetInitiate", Value: bson.M{"_id": "farm", "members": bson.A{bson.M{"_id": 0, "host": addr}}}}})
-	run("", createUser("owner", "root"))
-	run("owner:"+databasePassword+"@", createUser("ann", bson.M{"role": fromManual(t, "operate/mongodb.md", "needs the role `(\\w+)`"), "db": "farm"}))
-	return "mongodb://ann:" + databasePassword + "@" + addr + "/farm?replicaSet=farm&authSource=admin"
+	return mongotest.StartReplicaSet(t).URL("farm", fromManual(t, "operate/mongodb.md", "needs the role `(\\w+)`"))
+}
+
+func newShardedMongoDB(t *testing.T) string {
+	return mongotest.StartSharded(t, mongotest.Config{Shards: 2}).URL("farm")
 }
 
 // grantsFor returns the manual's statements for a database and a user that have the same name.
