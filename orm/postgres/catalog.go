@@ -22,7 +22,7 @@ FROM unnest($1::text[]) AS name JOIN pg_attribute c ON c.attrelid = to_regclass(
 WHERE c.attnum > 0 AND NOT c.attisdropped`
 
 // readCatalog also reports whether the database has Citus, if one of the tables exists.
-func readCatalog(ctx context.Context, conn *pgx.Conn, names []string) (catalog bulk.Catalog, citus bool, err error) {
+func (s *Store) readCatalog(ctx context.Context, conn *pgx.Conn, names []string) (catalog bulk.Catalog, citus bool, err error) {
 	catalog = make(bulk.Catalog)
 	err = scan(ctx, conn, func(read func(...any) error) error {
 		return catalog.Read(func(to ...any) error { return read(append(to, &citus)...) })
@@ -30,12 +30,15 @@ func readCatalog(ctx context.Context, conn *pgx.Conn, names []string) (catalog b
 	if err != nil {
 		return nil, false, fmt.Errorf("list columns: %w", err)
 	}
+	if citus {
+		s.engine.CanDistribute.Store(true)
+	}
 	return catalog, citus, nil
 }
 
 // inspect reads the catalog of tables, refuses distributed ones, and records which allow NULL in their index columns.
 func (s *Store) inspect(ctx context.Context, conn *pgx.Conn, list []*sqldoc.Statements) (bulk.Catalog, error) {
-	catalog, citus, err := readCatalog(ctx, conn, namesOf(list))
+	catalog, citus, err := s.readCatalog(ctx, conn, namesOf(list))
 	if err != nil {
 		return nil, err
 	}

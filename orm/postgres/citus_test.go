@@ -11,6 +11,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
 // newCitusCatalog returns a plain database with the catalog table in which Citus lists its tables.
@@ -89,4 +90,13 @@ func TestCitusUnderARunningNode(t *testing.T) {
 	probeErr, saveErr = probeAndSave()
 	require.NoError(t, probeErr)
 	require.NoError(t, saveErr)
+}
+
+// With Citus, the durable statements have another form.
+func TestConformanceWithCitus(t *testing.T) {
+	ormtest.Run(t, func(t *testing.T) orm.Store {
+		s := open(t, dsn(t))
+		s.engine.CanDistribute.Store(true)
+		return s
+	}, "Migrate", "FillMany", "FillLoaded", "Find", "Owners", "Race", "SwapRace", "Transactions")
 }

@@ -42,7 +42,7 @@ func (s *Store) listTables(ctx context.Context, conn *pgx.Conn) (tables []*orm.T
 		return nil, err
 	}
 	for _, name := range listing.Tables(all, s.opts.Prefix) {
-		catalog, _, err := readCatalog(ctx, conn, []string{s.opts.Prefix + name})
+		catalog, _, err := s.readCatalog(ctx, conn, []string{s.opts.Prefix + name})
 		if err != nil {
 			return nil, err
 		}

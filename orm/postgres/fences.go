@@ -28,7 +28,7 @@ func (s *Store) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcom
 	var parts []*tableFences
 	durable := slices.ContainsFunc(fences, func(f orm.Install) bool { return f.Token.Generation == 0 })
 	for t, part := range sqldoc.ByTable(fences) {
-		parts = append(parts, newTableFences(s.statements(t), part, durable))
+		parts = append(parts, s.newTableFences(s.statements(t), part, durable))
 	}
 	// Saves lock their tables in the same order.
 	slices.SortFunc(parts, func(a, b *tableFences) int { return cmp.Compare(a.st.Table.Name, b.st.Table.Name) })
@@ -49,7 +49,7 @@ func (s *Store) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcom
 // SwapToken implements orm.TokenSwapper. Unlike Install, it always waits for the disk.
 func (s *Store) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
 	st := s.statements(t)
-	swap := &tableFences{st: st, fences: []*orm.Install{{Table: t, Key: key, Was: was, Token: next}}, durable: true}
+	swap := &tableFences{store: s, st: st, fences: []*orm.Install{{Table: t, Key: key, Was: was, Token: next}}, durable: true}
 	swap.addUpdates(swap.fences)
 	for {
 		if err := s.setTokens(ctx, swap); err != nil {
@@ -156,13 +156,14 @@ func arrayParams(fences []*orm.Install) (keys []string, tokens [6][]int64) {
 
 // tableFences has the fences of one table, and the statements that write them.
 type tableFences struct {
+	store   *Store
 	st      *statements
 	fences  []*orm.Install
 	durable bool
 	writes  []*command
 }
 
-func newTableFences(st *statements, fences []*orm.Install, durable bool) *tableFences {
+func (s *Store) newTableFences(st *statements, fences []*orm.Install, durable bool) *tableFences {
 	var existing, missing []*orm.Install
 	for _, f := range fences {
 		if f.Was == (orm.Token{}) {
@@ -171,7 +172,7 @@ func newTableFences(st *statements, fences []*orm.Install, durable bool) *tableF
 			existing = append(existing, f)
 		}
 	}
-	p := &tableFences{st: st, fences: fences, durable: durable}
+	p := &tableFences{store: s, st: st, fences: fences, durable: durable}
 	p.addUpdates(existing)
 	if len(missing) > 0 {
 		keys, t := arrayParams(missing)
@@ -194,7 +195,7 @@ func (p *tableFences) addUpdates(fences []*orm.Install) {
 
 func (p *tableFences) add(sql string, args ...any) {
 	if p.durable {
-		sql += " RETURNING 1" + durably
+		sql = p.store.durably(sql + " RETURNING 1")
 	}
 	p.writes = append(p.writes, &command{sql: sql, args: args})
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/bulk"
 )
 
-// digest is bulk.Statements.Digest. A server in FIPS mode has no md5.
-const digest = "encode(sha256(convert_to(data::text, getdatabaseencoding())), 'hex')"
+// digest is bulk.Statements.Digest. A server in FIPS mode has no md5. Citus refuses convert_to in an UPDATE of
+// a local table that it manages, so decode gives the bytes, after each backslash is doubled.
+const digest = "encode(sha256(decode(replace(data::text, chr(92), chr(92) || chr(92)), 'escape')), 'hex')"
 
 // fillSQL is bulk.Statements.Fill. An UPDATE has no NOWAIT, so a subquery takes the locks.
 func fillSQL(table string, columns []orm.Column, rows []bulk.Row) (query string, args []any) {

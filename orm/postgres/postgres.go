@@ -140,7 +140,7 @@ func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first o
 	row := orm.Row{Key: key, Token: first}
 	load := st.load
 	if first.Generation == 0 {
-		load += durably
+		load = s.durably(load)
 	}
 	err := s.repeat(ctx, s.loads, func(conn *pgx.Conn) error {
 		var seq int64
@@ -175,9 +175,15 @@ func (s *Store) refused(ctx context.Context, st *statements, key string, first o
 	return &orm.FencedError{Key: key, Row: token, Owner: first.Fence()}
 }
 
-// durably is appended to the RETURNING clause of a load that must survive a
-// server crash. It turns on synchronous_commit for that transaction only.
-const durably = ", set_config('synchronous_commit', 'on', true)"
+// durably makes a statement that ends with a RETURNING clause survive a server crash. It adds a
+// column that turns on synchronous_commit for that transaction only.
+func (s *Store) durably(statement string) string {
+	const column = ", set_config('synchronous_commit', 'on', true)"
+	if s.engine.CanDistribute.Load() { // Citus refuses the function in that clause, also for the local tables that it manages
+		return "WITH written AS (" + statement + ") SELECT *" + column + " FROM written"
+	}
+	return statement + column
+}
 
 // Find implements orm.Store.
 func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {

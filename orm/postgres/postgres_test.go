@@ -32,12 +32,12 @@ func dsn(t testing.TB) string {
 }
 
 // open returns a store with tables of its own, dropped at the end.
-func open(t *testing.T, dsn string) *Store {
+func open(t testing.TB, dsn string) *Store {
 	t.Helper()
 	return openWith(t, dsn, Options{})
 }
 
-func openWith(t *testing.T, dsn string, opts Options) *Store {
+func openWith(t testing.TB, dsn string, opts Options) *Store {
 	t.Helper()
 	opts.Prefix = "ormtest_" + strings.ToLower(rand.Text()[:8]) + "_"
 	s, err := Open(t.Context(), dsn, opts)
@@ -51,7 +51,7 @@ func openWith(t *testing.T, dsn string, opts Options) *Store {
 	return s
 }
 
-func (s *Store) dropTables(t *testing.T) {
+func (s *Store) dropTables(t testing.TB) {
 	ctx := context.Background()
 	names, err := s.loads.Query(ctx, "SELECT table_name::text FROM information_schema.tables WHERE table_name LIKE $1",
 		s.opts.Prefix+"%")
