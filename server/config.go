@@ -26,6 +26,9 @@ import (
 
 const defaultDataDir = "data"
 
+// defaultName is the default of Config.Name.
+const defaultName = "game"
+
 // Off is the address of a listener that is not opened.
 const Off = "off"
 
@@ -165,7 +168,7 @@ func (c *Config) complete() error {
 	if c.environmentErr != nil {
 		return c.environmentErr
 	}
-	c.Name = cmp.Or(c.Name, "game")
+	c.Name = cmp.Or(c.Name, defaultName)
 	c.HTTP = cmp.Or(c.HTTP, DefaultHTTP)
 	c.AdminHTTP = cmp.Or(c.AdminHTTP, defaultAdmin(c.HTTP))
 	c.StopTimeout = cmp.Or(c.StopTimeout, DefaultStopTimeout)

@@ -5,11 +5,14 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
+	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe/internal/commands"
@@ -28,7 +31,12 @@ type queueMover interface {
 
 func (c *Config) copyCommand(*flag.FlagSet) commands.Func {
 	return func(ctx context.Context, env commands.Env, args []string) error {
-		return c.withStopped(ctx, func(s *Server) error { return s.copyDatabase(ctx, env.Out, args[0], args[1]) })
+		cfg, from, to := *c, args[0], args[1]
+		isDefaultFile := filepath.Base(from) == cmp.Or(c.Name, defaultName)+".db" && !strings.Contains(from, "://")
+		if isDefaultFile { // the queue's files are beside it
+			cfg.DataDir = cmp.Or(c.DataDir, filepath.Dir(from))
+		}
+		return cfg.withStopped(ctx, func(s *Server) error { return s.copyDatabase(ctx, env.Out, from, to) })
 	}
 }
 
@@ -48,7 +56,7 @@ func (s *Server) copyDatabase(ctx context.Context, out io.Writer, from, to strin
 	if err != nil {
 		return fmt.Errorf("target: %w", err)
 	}
-	fmt.Fprintf(out, "Copying %s to %s.\n", source.Name(), target.Name())
+	fmt.Fprintf(out, "Copying %s to %s. After an interruption, run this command again.\n", source.Name(), target.Name())
 	progress := copyProgress{to: out, shown: time.Now()}
 	var queueNote string
 	job := dbcopy.Job{Source: source, Target: target, Progress: progress.update}
@@ -81,6 +89,7 @@ func nextStep(owner identity.Record, target *dbcopy.Database) string {
 
 // openSource is openForCopy for a database that must exist.
 func (s *Server) openSource(ctx context.Context, database string) (*dbcopy.Database, error) {
+	s.cfg.Node.Cluster = nil                                      // the program may already have the settings of the cluster, which refuse a file
 	store, _, err := s.openDatabase(readonly.With(ctx), database) // this creates no file
 	if errors.Is(err, errFileInUse) {
 		return nil, fmt.Errorf("a running server has the database %s open; stop it first", database)

@@ -52,7 +52,7 @@ func TestCopyAndCancel(t *testing.T) {
 	dir := t.TempDir()
 	requirePlays(t, gameIn(dir, ""), 5, 5)
 	requireTyped(t, dir, "cancel-copy -yes", 1, "is not the source of a copy")
-	requireTyped(t, dir, "copy-database data/game.db new.db", 0, "counter: verified 1 row\n")
+	requireTyped(t, dir, "-name n1 -peers n1=127.0.0.1:1 copy-database data/game.db new.db", 0, "counter: verified 1 row\n")
 	requirePlays(t, gameIn(dir, "new.db"), 1, 6)
 
 	for _, offline := range []bool{false, true} {

@@ -96,7 +96,11 @@ func (m *move) addWork() {
 
 func (m *move) moveTo(database string, clustered bool) {
 	source := m.database
-	copyDatabase := m.farm("copy-database -data n1 " + source + " " + database)
+	line := "copy-database " + source + " " + database
+	if m.moves > 0 { // the path of the first source implies the directory
+		line += " -data n1"
+	}
+	copyDatabase := m.farm(line)
 	copyDatabase.fails(`running`)
 	m.stop("n1")
 	m.database = database
