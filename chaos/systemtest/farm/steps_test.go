@@ -52,6 +52,8 @@ func (o *operator) playContest() {
 	o.post("/troupe-rooms/abort", `{"ref": "`+contest+`", "why": "too late"}`).gives(`\{\}`)
 	o.get("/troupe-rooms/show?ref=" + contest).gives(`"state":"ended"`)
 	o.troupe("audit " + contest).eventually(`AbortRoom.*too late`)
+	o.post("/troupe-rooms/remove", `{"ref": "`+contest+`", "player": "exhibitor/eve"}`).fails(`exhibitor/eve is not in`)
+	o.get("/troupe-rooms/house").gives(`^\[`)
 }
 
 func (o *operator) inspectActors() {
