@@ -30,6 +30,9 @@ func TestMove(t *testing.T) {
 	}{
 		{name: "postgres cluster", stores: stores{newPostgres}, clustered: true, short: true},
 		{name: "back to bolt", stores: stores{newPostgres, newSQLite, newMySQL, newBolt}},
+		{name: "mongodb shards", stores: stores{newPostgres, newShardedMongoDB}},
+		{name: "mongodb shards cluster", stores: stores{newPostgres, newShardedMongoDB}, clustered: true},
+		{name: "mongodb and back", stores: stores{newMongoDB, newShardedMongoDB, newBolt}},
 	} {
 		if testing.Short() && !route.short {
 			continue
