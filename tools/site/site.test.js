@@ -23,7 +23,7 @@ const manual = {
   "docs/contributing/bans.md": "# Banning players\nBan a player.\n",
   "docs/zh-CN/README.md": "# 手册\n## 指南\n- [封禁玩家](guides/bans.md)\n- [公会](../guides/guide.md)\n",
   "docs/zh-CN/guides/bans.md": "# 封禁玩家\n调用 `Ban`。\n",
-  "docs/guides/guide.md": "# Guide\n## 1. A node's `orm.Doc`\n```go\nx:=orm.Config.FormerKinds\n```\n## Recovery\nRestore the last backup with `pool_max_conns=9`.\n## Unity\nUse C#.\n## Next steps\nBan a player.\n",
+  "docs/guides/guide.md": "# Guide\n## 1. A node's `orm.Doc`\n```go\nx:=orm.Config.FormerKinds\n```\n## Recovery\nRestore the last backup with `pool_max_conns=9`.\n## Unity\nUse C#.\n## Dump\n```sh\npg_dump game\n```\n## Next steps\nBan a player.\n",
   "main.go": "package main\n",
   "tmp/notes.md": "[ignored](missing.md)\n",
 };
@@ -106,6 +106,7 @@ test("the site works without another host", async (t) => {
     "pool_max": "docs/guides/guide.html#recovery",
     "如何使用排行榜": "README.zh-CN.html#安装",
     "公会": "docs/zh-CN/#指南",
+    "pg_dump": "docs/guides/guide.html#dump",
     "C#": "docs/guides/guide.html#unity",
     "12:00:05 WARN restore the last backup node=n1": "docs/guides/guide.html#recovery",
     "ｕｎｉｔｙ": "docs/guides/guide.html#unity",

@@ -34,7 +34,9 @@ function stem(term: string): string {
  * A translation does not repeat the English results.
  */
 function weight(url: string, term: string, section?: { titles?: string[] }): number {
-  if (url.includes("zh-CN")) return /\p{Script=Han}/u.test(term) ? 1 : 0.2;
+  const isChineseTerm = /\p{Script=Han}/u.test(term);
+  if (isChineseTerm && url.includes("/zh-CN/#")) return 3; // the sections of the index are long, which lowers their score
+  if (url.includes("zh-CN")) return isChineseTerm ? 1 : 0.2;
   if (/CHANGELOG|CONTRIBUTING|\/(contributing|bench|chaos)\/|\/benchmarks/.test(url)) return 0.2;
   if (!/\/docs\/(start|guides|operate|incidents)\/|\/clients\//.test(url)) return 0.6;
   const isBeginning = section?.titles?.length === 0;
@@ -57,7 +59,12 @@ export const search: DefaultTheme.LocalSearchOptions = {
     },
   },
   _render(source, env, md) {
-    const hasOnlyLinks = /^docs\/(index|README)\.md$/.test(env.relativePath); // the Chinese index names untranslated guides
-    return hasOnlyLinks ? "" : md.render(source.replace(/^## Next steps$.*/ms, ""), env);
+    const hasOnlyLinks = /^docs\/(index|README)\.md$/.test(env.relativePath);
+    if (hasOnlyLinks) return "";
+    // The Chinese index stands in for the untranslated pages, whose links leave its folder.
+    const isChineseIndex = /^docs\/zh-CN\/(index|README)\.md$/.test(env.relativePath);
+    const omitted = isChineseIndex ? /^ *- \[[^\]]*\]\((?!\.\.\/)[^)]*\).*$/gm : /^## (Next steps|下一步)$.*/ms;
+    const html = md.render(source.replace(omitted, ""), env);
+    return html.replaceAll(/<span class="lang">.*?<\/span>/g, " "); // the label would join the first word of its code block
   },
 };
