@@ -30,7 +30,9 @@ func duel(move func(seat room.Seat, n int64)) release {
 		},
 		move: func(c *cards.Casino, seat room.Seat, n int64) error {
 			move(seat, n)
-			c.SetTimeout(30 * time.Second)
+			if n != 0 { // the move 0 has no effect
+				c.SetTimeout(30 * time.Second)
+			}
 			return nil
 		},
 	}
@@ -116,10 +118,25 @@ func TestCommandThatWorksForOthers(t *testing.T) {
 		fail(8)
 		assert.True(t, players[0].me().At.Paused, "five players are no accident")
 		assert.False(t, honest.me().At.Paused)
-		requireRefused(t, players[1].move(1), room.ErrPaused)
-		require.NoError(t, players[0].move(1), "another move shows that the player is not stuck")
+		requireRefused(t, players[1].move(0), room.ErrPaused)
+		require.NoError(t, players[0].move(0), "another move shows that the player is not stuck")
+		require.NoError(t, players[3].move(1), "the game does not wait for the player 3")
 		time.Sleep(time.Second)
-		assert.False(t, players[0].me().At.Paused)
+		assert.False(t, players[0].me().At.Paused || players[3].me().At.Paused)
+	})
+}
+
+func TestSecondPanicAtATablePausesItUntilMaxPause(t *testing.T) {
+	limited := release{move: brokenDuel.move, rules: func(_ *cards.Casino, r *gameRules) { r.MaxPause = time.Minute }}
+	inCasino(t, 1, limited, func(t *testing.T, w *casino) {
+		players, _ := w.gamble(1, 2, 3)
+		require.NoError(t, players[0].bet(40))
+		require.Error(t, players[0].move(1))
+		require.Error(t, players[1].move(1))
+		time.Sleep(30 * time.Second)
+		assert.True(t, players[2].me().At.Paused)
+		time.Sleep(40 * time.Second)
+		w.requireGold(0, 0, 0)
 	})
 }
 

@@ -66,7 +66,7 @@ func (r *roomCore) runCommand(seat Seat, method int32, run func() ([]byte, error
 		return nil, ErrNoSeat
 	}
 	player, isRetry := r.PlayerAt(seat), r.record.Data.isPaused()
-	if isRetry && !r.mayRetry(seat, method) {
+	if isRetry && !r.mayRetry(method) {
 		return nil, ErrPaused
 	}
 	var rollBack func() bool
@@ -85,13 +85,13 @@ func (r *roomCore) runCommand(seat Seat, method int32, run func() ([]byte, error
 			err = ErrPaused
 		}
 	}()
+	if isRetry {
+		return r.retry(player, method, run, rollBack)
+	}
 	reply, err = run()
-	hasPausedRoom := method == r.record.Data.BrokenCommand
-	switch {
-	case err == nil && (isSuspect || hasPausedRoom):
-		r.noteSuccess(player, method, isRetry)
-	case err != nil && isRetry:
-		rollBack() // a refusal does not show that the command works, so the room stays as it was paused
+	hasFailedBefore := isSuspect || method == r.record.Data.BrokenCommand
+	if err == nil && hasFailedBefore {
+		r.noteSuccess(method, func(failed troupe.Ref) bool { return failed == player })
 	}
 	return reply, err
 }

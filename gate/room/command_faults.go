@@ -25,7 +25,6 @@ type commandID struct {
 // A commandFailure is a player for whom a command has panicked, and has not succeeded since.
 type commandFailure struct {
 	Command commandID
-	Room    string // the key
 	Player  troupe.Ref
 	// Recent reports that the command has not succeeded for any player of the node since.
 	Recent bool
@@ -65,7 +64,7 @@ func (f *faultyCommands) addPanic(room, player troupe.Ref, method int32) {
 	list := f.failures[room]
 	i := slices.IndexFunc(list, func(old commandFailure) bool { return old.Command == id && old.Player == player })
 	if i < 0 {
-		i, list = len(list), append(list, commandFailure{Command: id, Room: room.Name, Player: player, first: now})
+		i, list = len(list), append(list, commandFailure{Command: id, Player: player, first: now})
 	}
 	list[i].last, list[i].kept = now, now
 	f.failures[room] = list
@@ -147,7 +146,7 @@ func (f *faultyCommands) sample() (sample []commandFailure) {
 		for _, next := range f.copyLocked(room) {
 			key := group{next.Command, next.Recent}
 			isNewPlayer := !slices.ContainsFunc(groups[key], func(old commandFailure) bool { return old.Player == next.Player })
-			if isNewPlayer && !isWidespread(groups[key], playersDespiteSuccess) {
+			if isNewPlayer && len(groups[key]) < playersDespiteSuccess {
 				groups[key] = append(groups[key], next)
 				sample = append(sample, next)
 			}

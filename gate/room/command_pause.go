@@ -40,7 +40,7 @@ func (r *roomCore) blockingFailure() (earliest commandFailure, found bool) {
 	return earliest, found
 }
 
-// failsForAll reports whether a command fails for all players of a room with more than one. A game's only room thus pauses too.
+// failsForAll reports whether a command fails for all players of a room with more than one. Its state can be the cause.
 func (r *roomCore) failsForAll(failures []commandFailure, command commandID) bool {
 	failing, playing := 0, 0
 	for _, f := range failures {
@@ -86,27 +86,48 @@ func (r *roomCore) awaitsVerdict(deadline time.Time) bool {
 	})
 }
 
-// mayRetry reports whether a paused room runs a command. Only a player whom that command has failed can show that it works again.
-func (r *roomCore) mayRetry(seat Seat, method int32) bool {
+// mayRetry reports whether a paused room runs a command, which may show that it works again.
+func (r *roomCore) mayRetry(method int32) bool {
 	if r.unloaded || r.record.Data.BrokenCommand == 0 {
 		return false
 	}
-	return slices.ContainsFunc(r.failures(), func(f commandFailure) bool { return f.Command.Method == method && f.Player == r.PlayerAt(seat) })
+	return slices.ContainsFunc(r.failures(), func(f commandFailure) bool { return f.Command.Method == method })
 }
 
-// noteSuccess follows a command that has returned nil, on a node that may have seen it panic.
-func (r *roomCore) noteSuccess(player troupe.Ref, method int32, isRetry bool) {
+// retry runs a command of a paused room, and keeps its changes only if it ends the pause. The move of a player whom the command
+// has not failed must also replace the timeout. A move without effect would otherwise let the clock of a stuck opponent run.
+func (r *roomCore) retry(player troupe.Ref, method int32, run func() ([]byte, error), rollBack func() bool) ([]byte, error) {
 	d := &r.record.Data
-	r.service.faulty.addSuccess(r.self, method, func(failed troupe.Ref) bool { return isRetry || failed == player })
+	hasFailed := slices.ContainsFunc(r.failures(), func(f commandFailure) bool { return f.Command.Method == method && f.Player == player })
+	timeoutSet := d.TimeoutSet
+	reply, err := run()
+	if err != nil {
+		rollBack()
+		return nil, err
+	}
+	clockWaits := d.Timeout > 0 && d.TimeoutSet.Equal(timeoutSet)
+	if clockWaits && !hasFailed {
+		rolledBack := rollBack()
+		if rolledBack {
+			return nil, ErrPaused
+		}
+		return reply, nil // an atomic command has saved its changes
+	}
+	r.noteSuccess(method, func(troupe.Ref) bool { return true })
+	_ = r.Do(func(ctx context.Context) { // or else the next instance resumes
+		if d.isPaused() {
+			r.maintainPause(ctx)
+		}
+	})
+	return reply, nil
+}
+
+// noteSuccess follows a command that has returned nil. It ends that command's failures for the players that match.
+func (r *roomCore) noteSuccess(method int32, match func(player troupe.Ref) bool) {
+	d := &r.record.Data
+	r.service.faulty.addSuccess(r.self, method, match)
 	stillFails := slices.ContainsFunc(r.failures(), func(f commandFailure) bool { return f.Command.Method == method })
 	if d.BrokenCommand == method && !stillFails {
 		d.BrokenCommand = 0
-	}
-	if isRetry {
-		_ = r.Do(func(ctx context.Context) { // or else the next instance resumes
-			if d.isPaused() {
-				r.maintainPause(ctx)
-			}
-		})
 	}
 }

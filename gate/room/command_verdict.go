@@ -16,7 +16,7 @@ import (
 )
 
 // A command is broken if it has panicked for playersWithoutSuccess, with no success on their nodes since.
-// It is also broken if it has panicked for playersDespiteSuccess. Both need players in different rooms.
+// It is also broken if it has panicked for playersDespiteSuccess.
 const (
 	playersWithoutSuccess = 2
 	playersDespiteSuccess = 5
@@ -42,25 +42,24 @@ func judge(failures []commandFailure) (verdicts []commandVerdict) {
 		byCommand[f.Command] = append(byCommand[f.Command], f)
 	}
 	for command, list := range byCommand {
-		if isWidespread(list, playersDespiteSuccess) {
+		if countPlayers(list) >= playersDespiteSuccess {
 			verdicts = append(verdicts, commandVerdict{Command: command, Verdict: broken})
 			continue
 		}
 		recent := slices.DeleteFunc(list, func(f commandFailure) bool { return !f.Recent })
-		if isWidespread(recent, playersWithoutSuccess) {
+		if countPlayers(recent) >= playersWithoutSuccess {
 			verdicts = append(verdicts, commandVerdict{Command: command, Verdict: brokenIfRecent})
 		}
 	}
 	return verdicts
 }
 
-// isWidespread reports whether failures concern a number of players, and more than one room.
-func isWidespread(failures []commandFailure, least int) bool {
-	players, rooms := map[troupe.Ref]bool{}, map[string]bool{}
+func countPlayers(failures []commandFailure) int {
+	players := map[troupe.Ref]bool{}
 	for _, f := range failures {
-		players[f.Player], rooms[f.Room] = true, true
+		players[f.Player] = true
 	}
-	return len(players) >= least && len(rooms) > 1
+	return len(players)
 }
 
 const opJudge operation = "judge"

@@ -288,7 +288,7 @@ func (p *playerCore) AbortRoom(ctx context.Context) error {
 	s := &p.state.Stored
 	room := s.Room
 	if s.Pass == 0 {
-		i := slices.IndexFunc(s.Past, stay.isLeaving)
+		i := slices.IndexFunc(s.Past, func(past stay) bool { return p.waitsForStoppedRoom(ctx, past) })
 		if i < 0 {
 			return ErrNoSeat
 		}
@@ -305,6 +305,19 @@ func (p *playerCore) AbortRoom(ctx context.Context) error {
 		return fmt.Errorf("%v was not aborted: %w; the player's seat was not freed: %w", room, err, failure)
 	}
 	return fmt.Errorf("the player's seat is free, but %v was not aborted: %w", room, err)
+}
+
+// waitsForStoppedRoom reports whether the result of a past stay needs a room that cannot run. A hold alone is no reason for an abort.
+func (p *playerCore) waitsForStoppedRoom(ctx context.Context, past stay) bool {
+	if !past.isOwed() {
+		return false
+	}
+	if past.Leaving || !p.service.isHosted(past.Room.Kind) {
+		return true
+	}
+	var stored record
+	_, err := p.service.db.Read(ctx, past.Room, &stored)
+	return err == nil && stored.isPaused()
 }
 
 // abandonSeat frees a seat without its room. A room that has opened can still send the result later.

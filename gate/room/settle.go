@@ -104,6 +104,9 @@ func (r *roomCore) HoldResult(seat Seat, d time.Duration) {
 	if m == nil || m.isVacant() {
 		return
 	}
+	if d > 0 && d < time.Millisecond {
+		_ = r.service.reportConfig(r.Logger(), fmt.Errorf("%w: the time of HoldResult is %v; multiply it by a unit", troupe.ErrBadConfig, d)) // the hold expires
+	}
 	m.HeldSince, m.HeldFor = time.Now(), min(d, maxHeld)
 	if d <= 0 {
 		m.endHold()

@@ -186,6 +186,22 @@ func TestHoldEnds(t *testing.T) {
 	}
 }
 
+func TestSupportAbortsThroughAHeldLeaver(t *testing.T) {
+	for name, broken := range map[string]release{"missing kind": {lacksKind: true}, "unreadable state": brokenReleases["upgrade"]} {
+		t.Run(name, func(t *testing.T) {
+			inCasino(t, 1, holds, func(t *testing.T, w *casino) {
+				players, _ := w.gamble(1)
+				require.NoError(t, players[0].Leave(t.Context()))
+				require.ErrorIs(t, w.call(playerRef(1), "AbortRoom"), room.ErrNoSeat, "the hand is being played")
+				w.deploy(broken)
+				time.Sleep(20 * time.Second)
+				require.NoError(t, w.call(playerRef(1), "AbortRoom"))
+				w.requireGold(0)
+			})
+		})
+	}
+}
+
 func TestErasureDoesNotEscapeAHold(t *testing.T) {
 	inCasino(t, 1, holds, func(t *testing.T, w *casino) {
 		_, key := w.gamble(1, 2)

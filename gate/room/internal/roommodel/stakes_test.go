@@ -40,7 +40,7 @@ var (
 		"abort with a pot", "abort after a cash-out", "abort after a purchase", "abort after a change of the fee",
 		"resumed: panics", "resumed: unreadable state", "resumed: OnActivate",
 		"pause expired: OnActivate", "pause expired: panics", "pause expired: unreadable state", "left during a pause",
-		"resumed: command", "pause expired: command", "resumed: missing kind", "pause expired: missing kind",
+		"resumed: command", "resumed: missing kind", "pause expired: missing kind",
 		"bet taken back", "abort after a bet was taken back", "settlement", "settlement after an abort", "hold ended by the hand", "hold expired", "seat during a hold",
 	}
 )
