@@ -6,8 +6,10 @@ package live
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"unsafe"
 
 	"github.com/troupe-go/troupe"
@@ -48,12 +50,6 @@ type privateHolder = private.Holder[roomlink.Events]
 // viewEvents implements roomlink.Events.
 type viewEvents struct{ *View }
 
-// A queuedEvent waits for the view's next diff.
-type queuedEvent struct {
-	push   []byte
-	player troupe.Ref // zero for all guests
-}
-
 // Encode implements roomlink.Events. The push is a snapshot for the zero viewer.
 func (v viewEvents) Encode(event any) ([]byte, error) {
 	pointer := reflect.ValueOf(event)
@@ -75,25 +71,61 @@ func (v viewEvents) Encode(event any) ([]byte, error) {
 }
 
 // Send implements roomlink.Events.
-func (v viewEvents) Send(push []byte, player troupe.Ref) {
+func (v viewEvents) Send(e roomlink.Event) {
 	if v.Len() > 0 {
-		v.events = append(v.events, queuedEvent{push: push, player: player})
+		v.events = append(v.events, e)
 	}
 }
 
 // sendEvents sends the queued events to the guests that have the state, and reports whether there were any.
 func (v *View) sendEvents() bool {
 	queued := v.events
-	for _, e := range queued {
-		first, _ := binary.Uvarint(e.push)
-		h := head{view: first >> 2, source: v.guests.source}
-		if e.player.IsZero() {
-			v.tellAudience(v.group, &h, e.push)
-		} else if who, known := v.guests.viewers[e.player]; known && v.group.has(who) {
-			v.tellAs(&h, who, e.push)
+	for i := range queued {
+		e := &queued[i]
+		if !e.Player.IsZero() {
+			if who, known := v.guests.viewers[e.Player]; known && v.group.has(who) {
+				v.sendEvent(e, who.Slot, 1, who.Session.Push)
+			}
+			continue
+		}
+		to := v.audienceExcept(e.Except)
+		for i := range to {
+			v.sendEvent(e, to[i].slot, to[i].Len(), to[i].Push)
 		}
 	}
 	clear(queued)
 	v.events = queued[:0]
 	return len(queued) > 0
+}
+
+// audienceExcept returns the guests that have the state, without some players.
+func (v *View) audienceExcept(players []troupe.Ref) (rest audience) {
+	if len(players) == 0 {
+		return v.group
+	}
+	for player, who := range v.guests.viewers {
+		if v.group.has(who) && !slices.Contains(players, player) {
+			rest.add(who)
+		}
+	}
+	return rest
+}
+
+// sendEvent pushes to a number of guests in one slot. Only an event of this package can be sent in parts.
+func (v *View) sendEvent(e *roomlink.Event, slot uint8, guests int, push func(troupe.Caller, int32, []byte) error) {
+	if guests == 0 {
+		return
+	}
+	v.stats.Bytes += uint64(len(e.Data) * guests)
+	if e.Event == Event {
+		first, _ := binary.Uvarint(e.Data)
+		h := head{view: first >> 2, source: v.guests.source}
+		v.guests.check(h.inParts(slot, e.Data, func(b []byte) error { return push(v.actor, Event, b) }))
+		return
+	}
+	err := push(v.actor, e.Event, e.Data)
+	if errors.Is(err, troupe.ErrTooLarge) {
+		v.log().Warn("live: message of a room is too large for its gate, and is lost", "actor", v.actor.Ref(), "error", err)
+	}
+	v.guests.check(err)
 }

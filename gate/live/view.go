@@ -52,9 +52,9 @@ type View struct {
 	failedAt time.Time
 
 	guests roster
-	fresh  []troupe.Ref // the guests that need a snapshot
-	group  audience     // the other guests, except those whose snapshots exceeded MaxBytes
-	events []queuedEvent
+	fresh  []troupe.Ref     // the guests that need a snapshot
+	group  audience         // the other guests, except those whose snapshots exceeded MaxBytes
+	events []roomlink.Event // they wait for the next diff
 	size   sizeWatch
 
 	pace   pace
@@ -405,12 +405,9 @@ func (v *View) tellAudience(to audience, h *head, data []byte) {
 }
 
 // tell pushes to one guest.
-func (v *View) tell(who gate.Viewer, data []byte) { v.tellAs(v.head(sayPart), who, data) }
-
-// tellAs is tell for a push with the head h.
-func (v *View) tellAs(h *head, who gate.Viewer, data []byte) {
+func (v *View) tell(who gate.Viewer, data []byte) {
 	v.stats.Bytes += uint64(len(data))
-	v.guests.check(h.inParts(who.Slot, data, func(b []byte) error { return who.Session.Push(v.actor, Event, b) }))
+	v.guests.check(v.head(sayPart).inParts(who.Slot, data, func(b []byte) error { return who.Session.Push(v.actor, Event, b) }))
 }
 
 // everything returns the full snapshot for one client. Above MaxBytes, ok is false and the snapshot is empty.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/internal/roomlink"
 	"github.com/troupe-go/troupe/gate/live"
 	"github.com/troupe-go/troupe/internal/private"
 )
@@ -46,10 +47,18 @@ func (r *roomCore) Emit(event Event) { r.emit(event, troupe.Ref{}) }
 func (r *Room[S, T, R]) EmitTo(seat Seat, event Event) { r.core().EmitTo(seat, event) }
 
 func (r *roomCore) EmitTo(seat Seat, event Event) {
-	m := r.record.Data.memberAt(seat)
-	if m != nil && !m.isDecided() && !m.Freed {
-		r.emit(event, m.Player)
+	if player := r.addresseeAt(seat); !player.IsZero() {
+		r.emit(event, player)
 	}
+}
+
+// addresseeAt returns the player who receives what is sent to a seat, or the zero Ref.
+func (r *roomCore) addresseeAt(seat Seat) troupe.Ref {
+	m := r.record.Data.memberAt(seat)
+	if m == nil || m.isDecided() || m.Freed {
+		return troupe.Ref{}
+	}
+	return m.Player
 }
 
 func (r *roomCore) emit(event Event, player troupe.Ref) {
@@ -58,11 +67,18 @@ func (r *roomCore) emit(event Event, player troupe.Ref) {
 		return
 	}
 	push, err := private.Of(q.view).Encode(event)
-	if err == nil {
-		q.add(emittedEvent{push: push, player: player, at: time.Now()})
-	} else if !q.hasLogged {
-		q.hasLogged = true
-		r.Logger().Error("room: event not sent", "type", fmt.Sprintf("%T", event), "error", err)
+	if err != nil {
+		r.logUnsent(fmt.Sprintf("%T", event), err)
+		return
+	}
+	q.add(emittedEvent{addressees: addressees{player: player}, event: live.Event, push: push})
+}
+
+// logUnsent logs the first such error of an instance.
+func (r *roomCore) logUnsent(what string, err error) {
+	if !r.events.hasLogged {
+		r.events.hasLogged = true
+		r.Logger().Error("room: event not sent", "type", what, "error", err)
 	}
 }
 
@@ -80,10 +96,19 @@ func (r *roomCore) showState() error {
 	return nil
 }
 
+// addressees select viewers. The zero value selects all.
+type addressees struct {
+	player         troupe.Ref
+	onlySpectators bool
+	isSnapshot     bool // for the present viewer of player, so a later viewer does not get it
+}
+
+// An emittedEvent is an event, or a message of Audience.Push.
 type emittedEvent struct {
-	push   []byte
-	player troupe.Ref // zero for all viewers
-	at     time.Time
+	addressees
+	event int32
+	push  []byte
+	at    time.Time
 	// excluded are the players that have stopped viewing since the event.
 	excluded []troupe.Ref
 }
@@ -116,6 +141,7 @@ func (q *eventQueue) dropRolledBack() {
 
 func (q *eventQueue) add(e emittedEvent) {
 	q.dropRolledBack()
+	e.at = time.Now()
 	q.pending = append(q.pending, e)
 	q.record.emitted = len(q.pending)
 }
@@ -146,13 +172,23 @@ func (q *eventQueue) Deactivate(context.Context) error {
 // release sends the first pending events, and keeps them for the viewers that are missing.
 func (q *eventQueue) release(count int) {
 	for _, e := range q.pending[:count] {
-		private.Of(q.view).Send(e.push, e.player)
-		q.kept = append(q.kept, e)
-		q.keptBytes += len(e.push) + keptEventOverhead
+		q.send(e)
+		if !e.isSnapshot {
+			q.kept = append(q.kept, e)
+			q.keptBytes += len(e.push) + keptEventOverhead
+		}
 	}
 	q.pending = slices.Delete(q.pending, 0, count)
 	q.record.emitted, q.synced = len(q.pending), 0
 	q.expire()
+}
+
+func (q *eventQueue) send(e emittedEvent) {
+	queued := roomlink.Event{Event: e.event, Data: e.push, Player: e.player}
+	if e.onlySpectators {
+		queued.Except = q.record.playing()
+	}
+	private.Of(q.view).Send(queued)
 }
 
 func (q *eventQueue) expire() {
@@ -179,15 +215,16 @@ func (q *eventQueue) exclude(player troupe.Ref) {
 }
 
 // missedBy returns the kept events that were meant for a player who was no viewer.
-func (q *eventQueue) missedBy(player troupe.Ref) (missed [][]byte) {
+func (q *eventQueue) missedBy(player troupe.Ref) (missed []emittedEvent) {
 	q.expire()
 	i, mayBeReturning := q.record.indexOf(player), time.Now().Before(q.returnBy)
 	for _, e := range q.kept {
 		hadSeat := i >= 0 && !e.at.Before(q.record.Members[i].Since)
 		wasInRoom := hadSeat || mayBeReturning
-		isAddressed := e.player == player || e.player.IsZero() && wasInRoom
+		isForRole := !e.onlySpectators || q.record.spectates(player)
+		isAddressed := e.player == player || e.player.IsZero() && wasInRoom && isForRole
 		if isAddressed && !slices.Contains(e.excluded, player) {
-			missed = append(missed, e.push)
+			missed = append(missed, e)
 		}
 	}
 	return missed
@@ -201,7 +238,8 @@ func (r *roomCore) addViewer(who gate.Viewer, isNew bool) {
 	}
 	r.view.Now() // the events that wait in the view are for the earlier viewers
 	r.view.Add(who)
-	for _, push := range r.events.missedBy(who.Player) {
-		private.Of(&r.view).Send(push, who.Player)
+	for _, e := range r.events.missedBy(who.Player) {
+		e.addressees = addressees{player: who.Player}
+		r.events.send(e)
 	}
 }

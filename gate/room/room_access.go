@@ -125,7 +125,7 @@ func (r *Room[S, T, R]) Spectators() []Entrant[T] {
 
 func (r *roomCore) connectedSpectators() (list []entry) {
 	for player, v := range r.viewers {
-		if v.isConnected() && r.StatusAt(Seat(r.record.Data.indexOf(player))) == Gone {
+		if v.isConnected() && r.record.Data.spectates(player) {
 			list = append(list, entry{Player: player, Name: v.name})
 		}
 	}

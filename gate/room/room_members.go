@@ -161,6 +161,7 @@ func (r *roomCore) show(player troupe.Ref, who gate.Viewer, name string) error {
 		r.viewers[player] = v
 	}
 	v.Viewer, v.since, v.silence = who, time.Now(), 0
+	r.callShow(player)
 	for _, s := range r.rules.Spaces {
 		s.watch(who)
 	}

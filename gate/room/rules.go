@@ -58,6 +58,10 @@ type Rules[T, R any] struct {
 	Status func(seat Seat, status Status)
 	// Finish is called once after the room has ended for any reason, before the remaining calls of Result.
 	Finish func(aborted bool)
+	// Show pushes the whole state to an attached client; see Audience. It is called whenever a player or a spectator
+	// needs a snapshot: when it enters, after a login or a loss, and in a new instance of the room. seat can be Spectator.
+	// Show is called for both kinds of client, also in a paused or ended room. It must not change the state, and its panic is only logged.
+	Show func(seat Seat, client Audience)
 
 	// Grace is how long an absent player keeps the seat. Defaults to 1 minute, and must be at least 10 s.
 	Grace time.Duration
@@ -76,7 +80,7 @@ type Rules[T, R any] struct {
 	MaxPlayers int
 	// MaxSpectators defaults to 100. -1 means none.
 	MaxSpectators int
-	// MaxSnapshotBytes limits the state that one client receives, and each event; see live.MaxBytes.
+	// MaxSnapshotBytes limits the state that one client receives, and each event or message; see live.MaxBytes.
 	// Defaults to 128 KiB, and can be up to 3 MiB.
 	MaxSnapshotBytes int
 }
@@ -155,6 +159,7 @@ type plainRules struct {
 	Timeout func()
 	Status  func(seat Seat, status Status)
 	Finish  func(aborted bool)
+	Show    func(seat Seat, client Audience)
 
 	Every, Grace, Keep, MaxDuration, MaxPause   time.Duration
 	Endless, hasResult                          bool
@@ -163,7 +168,7 @@ type plainRules struct {
 
 func (r *Rules[T, R]) plain() plainRules {
 	return plainRules{
-		Tick: r.Tick, Spaces: r.Spaces, Timeout: r.Timeout, Status: r.Status, Finish: r.Finish,
+		Tick: r.Tick, Spaces: r.Spaces, Timeout: r.Timeout, Status: r.Status, Finish: r.Finish, Show: r.Show,
 		Every: r.Every, Grace: r.Grace, Keep: r.Keep, MaxDuration: r.MaxDuration, MaxPause: r.MaxPause,
 		Endless: r.Endless, hasResult: r.Result != nil, MaxPlayers: r.MaxPlayers, MaxSpectators: r.MaxSpectators, MaxSnapshotBytes: r.MaxSnapshotBytes,
 	}

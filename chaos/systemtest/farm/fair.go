@@ -13,6 +13,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/flow"
+	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/leaderboard"
 	"github.com/troupe-go/troupe/orm"
@@ -75,6 +76,17 @@ func (e *Exhibitor) Sweep(context.Context) error { return e.chores.Begin("sweep"
 //troupe:client
 func (e *Exhibitor) Compete(ctx context.Context) error { return e.Search(ctx, "pumpkins") }
 
+var router = gate.NewCodecRouter(gate.JSON,
+	gate.HandleRoute("fair.compete", func(e *Exhibitor, ctx context.Context, _ *Ticket) (string, error) {
+		return "searching", e.Compete(ctx)
+	}),
+)
+
+// Frame receives the requests of an attached client.
+func (e *Exhibitor) Frame(ctx context.Context, f gate.Frame) error {
+	return router.Dispatch(ctx, e, &e.Client, f)
+}
+
 // Promise sends ribbons to another exhibitor, now and again in two days.
 func (e *Exhibitor) Promise(ctx context.Context, to, ribbons int64) error {
 	other := ExhibitorOf(e, to)
@@ -120,14 +132,18 @@ type Contest struct {
 
 // OnActivate implements troupe.Activator.
 func (c *Contest) OnActivate(ctx context.Context) error {
-	return c.Start(ctx, room.Rules[Ticket, Prize]{Grace: time.Hour, Keep: time.Hour, Result: func(room.Seat) Prize { return Prize{3} }})
+	return c.Start(ctx, room.Rules[Ticket, Prize]{Grace: time.Hour, Keep: time.Hour, Show: c.show, Result: func(room.Seat) Prize { return Prize{3} }})
+}
+
+func (c *Contest) show(_ room.Seat, client room.Audience) {
+	_ = gate.JSON.Push(c, client, "contest", c.Doc.Data.Room.Mode) // it fails only for a large message
 }
 
 // Judge ends the contest.
 func (c *Contest) Judge(context.Context) error {
 	c.Doc.Data.Judged = true
 	c.End()
-	return nil
+	return gate.JSON.Push(c, c, "contest", "judged")
 }
 
 // Scale submits weights to the leaderboards.

@@ -195,6 +195,19 @@ func (r ExhibitorRef) SendCompete() error {
 	return troupe.Post(r.Handle, &exhibitorCompete, wire.Empty{})
 }
 
+// Frame calls the handler Exhibitor.Frame and waits for its reply.
+//
+// Frame receives the requests of an attached client.
+func (r ExhibitorRef) Frame(ctx context.Context, f gate.Frame) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &exhibitorFrame, exhibitorFrameArgs{F: f})
+	return err
+}
+
+// SendFrame sends a one-way message to Exhibitor.Frame without waiting.
+func (r ExhibitorRef) SendFrame(f gate.Frame) error {
+	return troupe.Post(r.Handle, &exhibitorFrame, exhibitorFrameArgs{F: f})
+}
+
 // Promise calls the handler Exhibitor.Promise and waits for its reply.
 //
 // Promise sends ribbons to another exhibitor, now and again in two days.
@@ -441,6 +454,7 @@ func (r ExhibitorRef) At(at time.Time) ExhibitorLater {
 type exhibitorHandlers interface {
 	Sweep(ctx context.Context) error
 	Compete(ctx context.Context) error
+	Frame(ctx context.Context, f gate.Frame) error
 	Promise(ctx context.Context, to int64, ribbons int64) error
 	Remind(ctx context.Context, seconds int64) error
 	Accept(ctx context.Context, ribbons int64) error
@@ -463,7 +477,7 @@ type exhibitorHandlers interface {
 var _ exhibitorHandlers = (*Exhibitor)(nil)
 
 // exhibitorMethods lists the handlers in order of their numbers.
-var exhibitorMethods = []troupe.AnyMethod{&exhibitorSweep, &exhibitorCompete, &exhibitorPromise, &exhibitorAccept, &exhibitorSession, &exhibitorLeave, &exhibitorErase, &exhibitorRoomMessage, &exhibitorCreateParty, &exhibitorJoinParty, &exhibitorLeaveParty, &exhibitorRemoveFromParty, &exhibitorMatchmaking, &exhibitorAbortRoom, &exhibitorReadScale, &exhibitorRemind, &exhibitorRoomCall, &exhibitorRoomSend}
+var exhibitorMethods = []troupe.AnyMethod{&exhibitorSweep, &exhibitorCompete, &exhibitorPromise, &exhibitorAccept, &exhibitorSession, &exhibitorLeave, &exhibitorErase, &exhibitorRoomMessage, &exhibitorCreateParty, &exhibitorJoinParty, &exhibitorLeaveParty, &exhibitorRemoveFromParty, &exhibitorMatchmaking, &exhibitorAbortRoom, &exhibitorReadScale, &exhibitorRemind, &exhibitorFrame, &exhibitorRoomCall, &exhibitorRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Exhibitor) TroupeMethods() []troupe.AnyMethod { return exhibitorMethods }
@@ -501,6 +515,29 @@ var exhibitorCompete = troupe.Method[wire.Empty, wire.Empty]{
 
 func exhibitorInvokeCompete(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(exhibitorHandlers).Compete(ctx)
+	return err
+}
+
+type exhibitorFrameArgs struct {
+	F gate.Frame `troupe:"1"`
+}
+
+var exhibitorFrame = troupe.Method[exhibitorFrameArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Frame",
+		Number:   17,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"f"},
+	},
+	Invoke:      exhibitorInvokeFrame,
+	AppendArgs:  exhibitorFrameAppendArgs,
+	ParseArgs:   exhibitorFrameParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func exhibitorInvokeFrame(ctx context.Context, self any, args *exhibitorFrameArgs, _ *wire.Empty) (err error) {
+	err = self.(exhibitorHandlers).Frame(ctx, args.F)
 	return err
 }
 
@@ -1210,6 +1247,42 @@ var scaleJam = troupe.Method[wire.Empty, wire.Empty]{
 func scaleInvokeJam(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(scaleHandlers).Jam(ctx)
 	return err
+}
+
+func exhibitorFrameAppendArgs(b []byte, m *exhibitorFrameArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = gatewire.AppendFrame(b, &m.F, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func exhibitorFrameParseArgs(b []byte, m *exhibitorFrameArgs) error {
+	*m = exhibitorFrameArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // F
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := gatewire.ParseFrame(content, &m.F, 2); err != nil {
+					return wire.InField("exhibitorFrameArgs.F", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("exhibitorFrameArgs 1:F", tag, i)
+		}
+	}
+	return nil
 }
 
 func exhibitorPromiseAppendArgs(b []byte, m *exhibitorPromiseArgs) []byte {

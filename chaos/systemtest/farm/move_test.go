@@ -75,7 +75,7 @@ func (m *move) beginWork() {
 	for _, name := range []string{"ann", "bob"} {
 		m.troupe("call exhibitor/" + name + " Accept 20").succeeds()
 	}
-	m.contest = m.enterContest()
+	m.contest = m.enterContest("ann", "bob")
 	for id := 1; id <= farmers; id++ {
 		m.troupe(fmt.Sprintf("call player/%d Begin %[1]d00", id)).succeeds()
 	}

@@ -53,6 +53,7 @@ type operator struct {
 const (
 	nodePort = iota
 	playerPort
+	attachedPort
 	adminPort
 	queueRoutePort
 	queueClientPort
@@ -82,8 +83,8 @@ func (o *operator) addr(node string, port int) string { return proctest.Addr(o.p
 
 // flags returns the usual flags of a node. n1 is the only voter.
 func (o *operator) flags(node string) string {
-	flags := fmt.Sprintf("-name %s -data %[1]s -db %s -http %s -admin %s -admin-tokens tokens -charts charts -fix-key %s",
-		node, o.database, o.addr(node, playerPort), o.addr(node, adminPort), o.fixKey)
+	flags := fmt.Sprintf("-name %s -data %[1]s -db %s -http %s -clients %s -admin %s -admin-tokens tokens -charts charts -fix-key %s",
+		node, o.database, o.addr(node, playerPort), o.addr(node, attachedPort), o.addr(node, adminPort), o.fixKey)
 	if o.clustered {
 		flags += " -peers n1=" + o.addr("n1", nodePort) + " -listen " + o.addr(node, nodePort)
 	}

@@ -5,9 +5,12 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"net"
 	"net/http"
+	"slices"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -71,6 +74,7 @@ func withEveryPart() server.Config {
 		troupe.Virtual[Exhibitor]("exhibitor", troupe.PlaceBy(troupe.PlaceLocal)), troupe.Virtual[Contest]("contest"),
 		troupe.Stub[Scale]("scale", troupe.Shards(1), troupe.Disabled()))
 	cfg.Documents = append(cfg.Documents, orm.Document[Stall]("stall"), orm.Document[Ring]("ring", orm.ShortLived()))
+	cfg.Parts[slices.IndexFunc(cfg.Parts, func(p server.Part) bool { return p.Name == "gate" })] = gate.Part(gate.PartConfig{Dialog: attachBob})
 	pairs := matchmaking.ByRating[Ticket](nil, matchmaking.RatingRule{Size: 2})
 	cfg.Parts = append(cfg.Parts,
 		postgres.Part(postgres.Options{}), mysql.Part(mysql.Options{}), sqlite.Part(sqlite.Options{}), mongo.Part(mongo.Options{}),
@@ -102,6 +106,15 @@ func setUpFair(_ context.Context, s *server.Server) error {
 	s.Admin().Mount("live", live.Handler(s.Node()))
 	queue, _ := server.Shared[*mq.Queue](s)
 	return mq.Work(queue, "press", "prize", func(context.Context, Prize) error { return nil })
+}
+
+// attachBob is the login of a protocol whose frames are lines: a route from the client, and a body from the server.
+func attachBob(context.Context, net.Conn) (gate.Identity, gate.Framing, error) {
+	return gate.Identity{Player: troupe.Name("exhibitor", "bob")}, gate.Framing{
+		Size:   func(start []byte) int { return bytes.IndexByte(start, '\n') + 1 },
+		Decode: func(line []byte) (gate.Frame, error) { return gate.Frame{Route: string(bytes.TrimSpace(line))}, nil },
+		Encode: func(b []byte, m gate.Frame) []byte { return append(append(b, m.Body...), '\n') },
+	}, nil
 }
 
 // serveToken lets an exhibitor connect without an account.

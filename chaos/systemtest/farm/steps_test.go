@@ -8,10 +8,13 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"net"
 	"net/http"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -27,9 +30,9 @@ func (o *operator) awaitField(actor, field string, value int) {
 	o.get("/api/field/" + actor + "?field=" + field).eventually(fmt.Sprintf(`^%d\n`, value))
 }
 
-// enterContest returns the running room of ann and bob, who have disconnected.
-func (o *operator) enterContest() string {
-	for _, name := range []string{"ann", "bob"} {
+// enterContest returns the running room of ann and bob. The named ones search with troupe's client, and then disconnect.
+func (o *operator) enterContest(names ...string) string {
+	for _, name := range names {
 		token := o.request(http.MethodGet, o.playerURL()+"/exhibitors/"+name, "").gives(`.+`)
 		session, err := client.Dial(o.t.Context(), client.Config{OnPush: func(client.Push) {}, Login: func(context.Context) (client.Ticket, error) {
 			return client.Ticket{Addr: "ws://" + o.addr("n1", playerPort) + "/gate", Token: token}, nil
@@ -45,9 +48,29 @@ func (o *operator) enterContest() string {
 	return contest
 }
 
+// attachBob returns a function that waits for a message to that attached client.
+func (o *operator) attachBob(request string) (await func(text string)) {
+	conn, err := net.Dial("tcp", o.addr("n1", attachedPort))
+	require.NoError(o.t, err)
+	o.t.Cleanup(func() { conn.Close() })
+	require.NoError(o.t, conn.SetDeadline(time.Now().Add(patience)))
+	_, err = fmt.Fprintln(conn, request)
+	require.NoError(o.t, err)
+	messages := json.NewDecoder(conn)
+	return func(text string) {
+		for got := ""; got != text; {
+			require.NoError(o.t, messages.Decode(&got), "instead of %q", text)
+		}
+	}
+}
+
+// playContest seats one client of each kind.
 func (o *operator) playContest() {
-	contest := o.enterContest()
+	bobReceives := o.attachBob("fair.compete")
+	contest := o.enterContest("ann")
+	bobReceives("pumpkins")
 	o.troupe("call " + contest + " Judge").succeeds()
+	bobReceives("judged")
 	o.awaitField("exhibitor/ann", "Ribbons", 3)
 	o.post("/troupe-rooms/abort", `{"ref": "`+contest+`", "why": "too late"}`).gives(`\{\}`)
 	o.get("/troupe-rooms/show?ref=" + contest).gives(`"state":"ended"`)

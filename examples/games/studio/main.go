@@ -21,12 +21,14 @@ import (
 	"github.com/troupe-go/troupe/console"
 	"github.com/troupe-go/troupe/examples/games/studio/bag"
 	"github.com/troupe-go/troupe/examples/games/studio/bots"
+	"github.com/troupe-go/troupe/examples/games/studio/dice"
 	"github.com/troupe-go/troupe/examples/games/studio/gateway"
 	"github.com/troupe-go/troupe/examples/games/studio/guild"
 	"github.com/troupe-go/troupe/examples/games/studio/player"
 	"github.com/troupe-go/troupe/examples/games/studio/protocol"
 	"github.com/troupe-go/troupe/examples/games/studio/social"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/mysql"
@@ -53,10 +55,11 @@ func main() {
 func assembly(own *settings) server.Config {
 	return server.Config{
 		Name: "studio", HTTP: server.Off, AdminHTTP: "127.0.0.1:8180",
-		Kinds:     []troupe.Kind{troupe.Virtual[player.Player]("player"), guild.Kind()},
-		Documents: []*orm.Type{bag.Document, social.Document, guild.Document},
+		Kinds:     []troupe.Kind{troupe.Virtual[player.Player]("player"), guild.Kind(), troupe.Virtual[dice.Table]("table")},
+		Documents: []*orm.Type{player.Document, bag.Document, social.Document, guild.Document, dice.Document},
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{Clients: "127.0.0.1:8700", Dialog: gateway.Dialog(own.key)}),
+			room.Part(room.Config{PublicRooms: true}),
 			{Name: "bots", Needs: []string{"gate"}, Start: own.startBots},
 			{Name: "old-db", Setup: own.openOldDB},
 			mq.Part(mq.Config{}),

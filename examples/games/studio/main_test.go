@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -14,9 +15,12 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/troupe-go/troupe/examples/games/studio/bag"
 	"github.com/troupe-go/troupe/examples/games/studio/bots"
+	"github.com/troupe-go/troupe/examples/games/studio/dice"
 	"github.com/troupe-go/troupe/examples/games/studio/pb"
 	"github.com/troupe-go/troupe/examples/games/studio/protocol"
+	"github.com/troupe-go/troupe/gate/room"
 )
 
 func TestBotsPlayThroughACrashAndARestart(t *testing.T) {
@@ -49,6 +53,37 @@ func startBots(t *testing.T, count int, dial func(context.Context) (net.Conn, er
 		require.Greater(t, report.Purchases, count)
 		t.Log(report)
 	}
+}
+
+func TestClientsFollowTheirTable(t *testing.T) {
+	inWorld(t, func(t *testing.T, w world) {
+		ann, bob := w.login(gateNode, 1), w.login(gateNode, 2)
+		for _, c := range []*bots.Client{ann, bob} {
+			_, err := bots.Ask[*pb.Sat](c, new(pb.Sit))
+			require.NoError(t, err)
+		}
+		for range 5 { // an odd number, so that one player has won
+			_, err := bots.Ask[*pb.Rolled](ann, &pb.Roll{Opponent: 1})
+			require.NoError(t, err)
+		}
+		for _, opponent := range []int32{0, 2, int32(room.Pot), int32(room.House)} {
+			_, err := bots.Ask[*pb.Rolled](ann, &pb.Roll{Opponent: opponent})
+			require.ErrorIs(t, err, bots.ErrRefused)
+		}
+		time.Sleep(time.Second)
+		require.NoError(t, errors.Join(ann.Look(), bob.Look()))
+		chips := ann.Table.Chips
+		require.Equal(t, chips, bob.Table.Chips)
+		require.NotEqual(t, chips[0], chips[1])
+
+		bob = w.login(gateNode, 2)
+		time.Sleep(time.Second)
+		require.NoError(t, bob.Look())
+		require.Equal(t, chips, bob.Table.Chips)
+		_, err := bots.Ask[*pb.Stood](bob, new(pb.Stand))
+		require.NoError(t, errors.Join(err, bob.Look()))
+		require.Equal(t, bag.StartGold-dice.BuyIn+chips[1], bob.Bag.Gold)
+	})
 }
 
 func TestBadLogins(t *testing.T) {

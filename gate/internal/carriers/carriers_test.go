@@ -87,6 +87,7 @@ var carriers = []carrier{
 	{name: "reply to an attached client", text: hardvalues.Replaced, send: askAttached(idReply), holds: isMessage},
 	{name: "atomic reply to an attached client", text: hardvalues.Replaced, send: askAttached(idAtomicReply), holds: isMessage},
 	{name: "push to an attached client", text: hardvalues.Replaced, send: askAttached(idPush), holds: isMessage},
+	{name: "push of a room to an attached client", text: hardvalues.Replaced, send: pushOfRoom, holds: isMessage},
 }
 
 func TestValueArrivesOrItsSenderGetsAnError(t *testing.T) {

@@ -71,6 +71,19 @@ func (r BoothRef) SendAnnounce() error {
 	return troupe.Post(r.Handle, &boothAnnounce, wire.Empty{})
 }
 
+// Tell calls the handler Booth.Tell and waits for its reply.
+//
+// Tell pushes a message with an ID to attached clients.
+func (r BoothRef) Tell(ctx context.Context, id uint32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &boothTell, boothTellArgs{Id: id})
+	return err
+}
+
+// SendTell sends a one-way message to Booth.Tell without waiting.
+func (r BoothRef) SendTell(id uint32) error {
+	return troupe.Post(r.Handle, &boothTell, boothTellArgs{Id: id})
+}
+
 // RoomCommand calls the handler Booth.RoomCommand and waits for its reply.
 //
 // RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
@@ -117,6 +130,7 @@ func (r BoothRef) SendRoomMessage(data []byte) error {
 type boothHandlers interface {
 	Take(ctx context.Context, a0 room2.Seat, v hardvalues.Value) error
 	Announce(ctx context.Context) error
+	Tell(ctx context.Context, id uint32) error
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
@@ -126,7 +140,7 @@ type boothHandlers interface {
 var _ boothHandlers = (*Booth)(nil)
 
 // boothMethods lists the handlers in order of their numbers.
-var boothMethods = []troupe.AnyMethod{&boothRoomCommand, &boothAbortRoom, &boothRoomMessage, &boothTake, &boothAnnounce}
+var boothMethods = []troupe.AnyMethod{&boothRoomCommand, &boothAbortRoom, &boothRoomMessage, &boothTake, &boothAnnounce, &boothTell}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Booth) TroupeMethods() []troupe.AnyMethod { return boothMethods }
@@ -172,6 +186,29 @@ var boothAnnounce = troupe.Method[wire.Empty, wire.Empty]{
 
 func boothInvokeAnnounce(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(boothHandlers).Announce(ctx)
+	return err
+}
+
+type boothTellArgs struct {
+	Id uint32 `troupe:"1"`
+}
+
+var boothTell = troupe.Method[boothTellArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Tell",
+		Number:   6,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"id"},
+	},
+	Invoke:      boothInvokeTell,
+	AppendArgs:  boothTellAppendArgs,
+	ParseArgs:   boothTellParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func boothInvokeTell(ctx context.Context, self any, args *boothTellArgs, _ *wire.Empty) (err error) {
+	err = self.(boothHandlers).Tell(ctx, args.Id)
 	return err
 }
 
@@ -246,6 +283,19 @@ func GuestNamed(from troupe.Caller, name string) GuestRef {
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r GuestRef) With(ctx context.Context) GuestRef {
 	return GuestRef{r.Handle.With(ctx)}
+}
+
+// Frame calls the handler Guest.Frame and waits for its reply.
+//
+// Frame lets an attached client log in.
+func (r GuestRef) Frame(ctx context.Context, a0 gate.Frame) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &guestFrame, guestFrameArgs{A0: a0})
+	return err
+}
+
+// SendFrame sends a one-way message to Guest.Frame without waiting.
+func (r GuestRef) SendFrame(a0 gate.Frame) error {
+	return troupe.Post(r.Handle, &guestFrame, guestFrameArgs{A0: a0})
 }
 
 // Pass calls the handler Guest.Pass and waits for its reply.
@@ -423,6 +473,7 @@ func (r GuestRef) SendAbortRoom() error {
 // guestHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type guestHandlers interface {
+	Frame(ctx context.Context, a0 gate.Frame) error
 	Pass(ctx context.Context, oneWay bool) error
 	RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error)
 	RoomSend(ctx context.Context, kind string, method int32, args []byte) error
@@ -442,10 +493,33 @@ type guestHandlers interface {
 var _ guestHandlers = (*Guest)(nil)
 
 // guestMethods lists the handlers in order of their numbers.
-var guestMethods = []troupe.AnyMethod{&guestSession, &guestLeave, &guestErase, &guestRoomMessage, &guestCreateParty, &guestJoinParty, &guestLeaveParty, &guestRemoveFromParty, &guestMatchmaking, &guestAbortRoom, &guestPass, &guestRoomCall, &guestRoomSend}
+var guestMethods = []troupe.AnyMethod{&guestSession, &guestLeave, &guestErase, &guestRoomMessage, &guestCreateParty, &guestJoinParty, &guestLeaveParty, &guestRemoveFromParty, &guestMatchmaking, &guestAbortRoom, &guestPass, &guestFrame, &guestRoomCall, &guestRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Guest) TroupeMethods() []troupe.AnyMethod { return guestMethods }
+
+type guestFrameArgs struct {
+	A0 gate.Frame `troupe:"1"`
+}
+
+var guestFrame = troupe.Method[guestFrameArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Frame",
+		Number:   12,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"a0"},
+	},
+	Invoke:      guestInvokeFrame,
+	AppendArgs:  guestFrameAppendArgs,
+	ParseArgs:   guestFrameParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func guestInvokeFrame(ctx context.Context, self any, args *guestFrameArgs, _ *wire.Empty) (err error) {
+	err = self.(guestHandlers).Frame(ctx, args.A0)
+	return err
+}
 
 type guestPassArgs struct {
 	OneWay bool `troupe:"1"`
@@ -901,6 +975,73 @@ func boothTakeParseArgs(b []byte, m *boothTakeArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("boothTakeArgs 1:A0 2:V", tag, i)
+		}
+	}
+	return nil
+}
+
+func boothTellAppendArgs(b []byte, m *boothTellArgs) []byte {
+	if m.Id != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Id))
+	}
+	return b
+}
+
+func boothTellParseArgs(b []byte, m *boothTellArgs) error {
+	*m = boothTellArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Id
+			m.Id = uint32(v)
+			if uint64(m.Id) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("boothTellArgs 1:Id", tag, i)
+		}
+	}
+	return nil
+}
+
+func guestFrameAppendArgs(b []byte, m *guestFrameArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = gatewire.AppendFrame(b, &m.A0, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func guestFrameParseArgs(b []byte, m *guestFrameArgs) error {
+	*m = guestFrameArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // A0
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := gatewire.ParseFrame(content, &m.A0, 2); err != nil {
+					return wire.InField("guestFrameArgs.A0", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("guestFrameArgs 1:A0", tag, i)
 		}
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io"
 	"math"
+	"net"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -186,16 +187,26 @@ func (a *attached) Frame(ctx context.Context, f gate.Frame) error {
 	return router.Dispatch(ctx, a, &a.client, f)
 }
 
-// exchange sends one frame through the first node, and returns the body of the response.
-func (w *world) exchange(id uint32, body []byte) ([]byte, error) {
+// attach connects a client through the first node.
+func (w *world) attach(player troupe.Ref) net.Conn {
 	near, far := memory.Pipe()
-	defer near.Close()
 	g, _ := server.Shared[*gate.Gate](w.Server(0))
-	require.NoError(w.t, g.Attach(w.t.Context(), far, gate.Identity{Player: w.ref("attached")}, framing))
+	require.NoError(w.t, g.Attach(w.t.Context(), far, gate.Identity{Player: player}, framing))
 	require.NoError(w.t, near.SetDeadline(time.Now().Add(time.Minute)))
+	return near
+}
+
+// exchange sends one frame, and returns the body of the response.
+func (w *world) exchange(id uint32, body []byte) ([]byte, error) {
+	near := w.attach(w.ref("attached"))
+	defer near.Close()
 	if _, err := near.Write(appendFrame(nil, id, body)); err != nil {
 		return nil, err
 	}
+	return w.readBody(near)
+}
+
+func (w *world) readBody(near net.Conn) ([]byte, error) {
 	header := make([]byte, headerBytes)
 	if _, err := io.ReadFull(near, header); err != nil {
 		return nil, err
@@ -227,11 +238,21 @@ func askAttached(id uint32) func(*world, value) error {
 		if err != nil && id == idAtomicReply {
 			require.ErrorContains(w.t, err, "not done")
 		}
-		if err != nil {
-			return err
-		}
-		got := new(structpb.Value)
-		require.NoError(w.t, proto.UnmarshalOptions{RecursionLimit: math.MaxInt32}.Unmarshal(body, got))
-		return w.received(value{Message: got}, nil)
+		return w.receivedBody(body, err)
 	}
+}
+
+func (w *world) receivedBody(body []byte, err error) error {
+	got := new(structpb.Value)
+	require.NoError(w.t, proto.UnmarshalOptions{RecursionLimit: math.MaxInt32}.Unmarshal(body, got))
+	return w.received(value{Message: got}, err)
+}
+
+func pushOfRoom(w *world, _ value) error {
+	near := w.attach(w.ref("player"))
+	defer near.Close()
+	if err := BoothAt(w.Node(0), w.openBooth()).Tell(w.t.Context(), idValue); err != nil {
+		return err
+	}
+	return w.receivedBody(w.readBody(near))
 }

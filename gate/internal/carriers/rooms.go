@@ -7,6 +7,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/internal/hardvalues"
 )
@@ -50,6 +51,9 @@ func (p *Guest) OnActivate(ctx context.Context) error {
 		},
 	})
 }
+
+// Frame lets an attached client log in.
+func (p *Guest) Frame(context.Context, gate.Frame) error { return nil }
 
 // Pass passes the value of the Probe to the player's seat.
 func (p *Guest) Pass(ctx context.Context, oneWay bool) error {
@@ -109,4 +113,9 @@ func (t *Booth) Announce(context.Context) error {
 	v := probeOf(t).current()
 	t.Emit(&Seen{Flat{v.Text, v.List, v.Map, v.Float, v.Int, v.Uint, v.Time}})
 	return nil
+}
+
+// Tell pushes a message with an ID to attached clients.
+func (t *Booth) Tell(_ context.Context, id uint32) error {
+	return gate.Protobuf.Push(t, t, id, probeOf(t).current().Message)
 }

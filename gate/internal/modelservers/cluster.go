@@ -37,6 +37,9 @@ func (c Cluster) Size() int { return c.Cluster.Size() - 1 }
 // Node returns nil while the node is down.
 func (c Cluster) Node(i int) *troupe.Node { return c.Cluster.Node(i + 1) }
 
+// Server returns nil while the node is down.
+func (c Cluster) Server(i int) *server.Server { return c.Cluster.Server(i + 1) }
+
 // Stop stops a node gracefully.
 func (c Cluster) Stop(i int) { c.Cluster.Stop(i + 1) }
 

@@ -21,8 +21,9 @@ import (
 // Servers are a cluster or a standalone server. Only the test's goroutine stops and starts them.
 type Servers interface {
 	Size() int
-	// Node returns nil while the node is down.
+	// Node and Server return nil while the node is down.
 	Node(i int) *troupe.Node
+	Server(i int) *server.Server
 	Login(gate.Claims) func(context.Context) (client.Ticket, error)
 	Connect(ctx context.Context, addr string) (net.Conn, error)
 	Stop(i int)

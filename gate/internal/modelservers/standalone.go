@@ -45,6 +45,8 @@ func (s *standalone) running() *server.Server {
 	return s.server
 }
 
+func (s *standalone) Server(int) *server.Server { return s.running() }
+
 func (s *standalone) Node(int) *troupe.Node {
 	if running := s.running(); running != nil {
 		return running.Node()

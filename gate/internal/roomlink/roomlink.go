@@ -51,8 +51,17 @@ type Rooms interface {
 type Events interface {
 	// Encode returns the push of a pointer to an event. It fails for an unsupported type, and above live.MaxBytes.
 	Encode(event any) (push []byte, err error)
-	// Send sends a result of Encode after the view's next changes and snapshots. The zero Ref stands for all viewers.
-	Send(push []byte, player troupe.Ref)
+	// Send sends an event after the view's next changes and snapshots.
+	Send(e Event)
+}
+
+// An Event is a result of Events.Encode with the number live.Event, or any other push.
+type Event struct {
+	Event int32
+	Data  []byte
+	// Player is the only receiver. If it is zero, all viewers except those in Except receive the event.
+	Player troupe.Ref
+	Except []troupe.Ref
 }
 
 // sessionTag begins a fixed64 field with the number 19000, which protobuf reserves. The generated code of released games

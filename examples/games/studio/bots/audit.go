@@ -40,6 +40,14 @@ func audit(ctx context.Context, all []*bot) (Report, error) {
 	return report, err
 }
 
+// cashOut returns the bot's chips to its bag.
+func (b *bot) cashOut() error {
+	if _, err := Ask[*pb.Stood](b.client, new(pb.Stand)); err != nil {
+		return err
+	}
+	return b.client.Look()
+}
+
 // count checks that each confirmed item exists, that no item exists twice, and that all gold is accounted for.
 func count(ctx context.Context, all []*bot) error {
 	var joined *pb.Joined
@@ -52,7 +60,7 @@ func count(ctx context.Context, all []*bot) error {
 	}
 	gold, exists := joined.Guild.GetGold(), make(map[string]bool)
 	for _, b := range all {
-		if err := b.try(ctx, func() error { return b.client.Look() }); err != nil {
+		if err := b.try(ctx, b.cashOut); err != nil {
 			return err
 		}
 		gold += b.client.Bag.Gold

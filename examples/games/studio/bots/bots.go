@@ -129,7 +129,7 @@ func (b *bot) disconnect() {
 // step sends a random request.
 func (b *bot) step() (err error) {
 	b.requests++
-	switch n := rand.N(10); {
+	switch n := rand.N(12); {
 	case n < 2:
 		err = b.buy()
 	case n < 4:
@@ -138,6 +138,8 @@ func (b *bot) step() (err error) {
 		_, err = Ask[*pb.Joined](b.client, &pb.Join{Guild: b.first})
 	case n < 6:
 		_, err = Ask[*pb.Donated](b.client, &pb.Donate{Gold: 1 + rand.Int64N(30)})
+	case n < 9:
+		err = b.gamble()
 	default:
 		err = b.client.Look()
 	}
@@ -150,6 +152,19 @@ func (b *bot) buy() error {
 	_, err := Ask[*pb.Bought](b.client, &pb.Buy{Name: name})
 	if err == nil {
 		b.bought = append(b.bought, name)
+	}
+	return err
+}
+
+// gamble takes a seat, rolls, or sometimes leaves.
+func (b *bot) gamble() (err error) {
+	switch n := rand.N(10); {
+	case n < 3:
+		_, err = Ask[*pb.Sat](b.client, new(pb.Sit))
+	case n < 4:
+		_, err = Ask[*pb.Stood](b.client, new(pb.Stand))
+	default:
+		_, err = Ask[*pb.Rolled](b.client, &pb.Roll{Opponent: rand.Int32N(4)})
 	}
 	return err
 }

@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/troupe-go/troupe/examples/games/studio/dice"
 	"github.com/troupe-go/troupe/examples/games/studio/pb"
 	"github.com/troupe-go/troupe/examples/games/studio/protocol"
 )
@@ -29,9 +30,11 @@ type Client struct {
 	net.Conn
 	// Bag is the client's copy, which only pushes change.
 	Bag *pb.Bag
+	// Table is the copy of the last table that the server has shown, or nil.
+	Table *pb.Table
 }
 
-// Receive returns the next message, after applying it to Bag.
+// Receive returns the next message, after applying it to Bag or Table.
 func (c *Client) Receive() (proto.Message, error) {
 	m, err := protocol.Read(c, protocol.MaxBytes)
 	switch m := m.(type) {
@@ -39,6 +42,10 @@ func (c *Client) Receive() (proto.Message, error) {
 		c.Bag = m
 	case *pb.Changed:
 		c.apply(m)
+	case *pb.Table:
+		c.Table = m
+	case *pb.Thrown:
+		c.moveBet(m)
 	case *pb.Refused:
 		err = fmt.Errorf("%w with code %d: %s", ErrRefused, m.Code, m.Text)
 	case *pb.Closed:
@@ -61,6 +68,14 @@ func (c *Client) apply(m *pb.Changed) {
 	}
 }
 
+func (c *Client) moveBet(m *pb.Thrown) {
+	isShown := c.Table.GetKey() == m.Table && int(max(m.Winner, m.Loser)) < len(c.Table.Chips)
+	if isShown { // otherwise the whole table follows
+		c.Table.Chips[m.Winner] += dice.Bet
+		c.Table.Chips[m.Loser] -= dice.Bet
+	}
+}
+
 // Ask sends a request, and returns its reply. Any other reply is ErrWrong.
 func Ask[R proto.Message](c *Client, request proto.Message) (reply R, err error) {
 	err = errors.Join(c.SetDeadline(time.Now().Add(replyTimeout)), protocol.Write(c, request))
@@ -75,7 +90,7 @@ func Ask[R proto.Message](c *Client, request proto.Message) (reply R, err error)
 		switch m := m.(type) {
 		case R:
 			return m, nil
-		case *pb.Bag, *pb.Changed, *pb.Mail:
+		case *pb.Bag, *pb.Changed, *pb.Mail, *pb.Table, *pb.Thrown:
 		default:
 			return reply, fmt.Errorf("%w: %T in reply to %T", ErrWrong, m, request)
 		}

@@ -719,6 +719,238 @@ func (*Donated) Descriptor() ([]byte, []int) {
 	return file_pb_game_proto_rawDescGZIP(), []int{14}
 }
 
+type Sit struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Sit) Reset() {
+	*x = Sit{}
+	mi := &file_pb_game_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Sit) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Sit) ProtoMessage() {}
+
+func (x *Sit) ProtoReflect() protoreflect.Message {
+	mi := &file_pb_game_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Sit.ProtoReflect.Descriptor instead.
+func (*Sit) Descriptor() ([]byte, []int) {
+	return file_pb_game_proto_rawDescGZIP(), []int{15}
+}
+
+type Sat struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Table         string                 `protobuf:"bytes,1,opt,name=table,proto3" json:"table,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Sat) Reset() {
+	*x = Sat{}
+	mi := &file_pb_game_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Sat) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Sat) ProtoMessage() {}
+
+func (x *Sat) ProtoReflect() protoreflect.Message {
+	mi := &file_pb_game_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Sat.ProtoReflect.Descriptor instead.
+func (*Sat) Descriptor() ([]byte, []int) {
+	return file_pb_game_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *Sat) GetTable() string {
+	if x != nil {
+		return x.Table
+	}
+	return ""
+}
+
+type Roll struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Opponent      int32                  `protobuf:"varint,1,opt,name=opponent,proto3" json:"opponent,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Roll) Reset() {
+	*x = Roll{}
+	mi := &file_pb_game_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Roll) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Roll) ProtoMessage() {}
+
+func (x *Roll) ProtoReflect() protoreflect.Message {
+	mi := &file_pb_game_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Roll.ProtoReflect.Descriptor instead.
+func (*Roll) Descriptor() ([]byte, []int) {
+	return file_pb_game_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *Roll) GetOpponent() int32 {
+	if x != nil {
+		return x.Opponent
+	}
+	return 0
+}
+
+type Rolled struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Rolled) Reset() {
+	*x = Rolled{}
+	mi := &file_pb_game_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Rolled) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Rolled) ProtoMessage() {}
+
+func (x *Rolled) ProtoReflect() protoreflect.Message {
+	mi := &file_pb_game_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Rolled.ProtoReflect.Descriptor instead.
+func (*Rolled) Descriptor() ([]byte, []int) {
+	return file_pb_game_proto_rawDescGZIP(), []int{18}
+}
+
+type Stand struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Stand) Reset() {
+	*x = Stand{}
+	mi := &file_pb_game_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Stand) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Stand) ProtoMessage() {}
+
+func (x *Stand) ProtoReflect() protoreflect.Message {
+	mi := &file_pb_game_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Stand.ProtoReflect.Descriptor instead.
+func (*Stand) Descriptor() ([]byte, []int) {
+	return file_pb_game_proto_rawDescGZIP(), []int{19}
+}
+
+type Stood struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Stood) Reset() {
+	*x = Stood{}
+	mi := &file_pb_game_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Stood) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Stood) ProtoMessage() {}
+
+func (x *Stood) ProtoReflect() protoreflect.Message {
+	mi := &file_pb_game_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Stood.ProtoReflect.Descriptor instead.
+func (*Stood) Descriptor() ([]byte, []int) {
+	return file_pb_game_proto_rawDescGZIP(), []int{20}
+}
+
 type Refused struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Code          int32                  `protobuf:"varint,1,opt,name=code,proto3" json:"code,omitempty"` // 0: a failure of the server, after which the request may have had its effect
@@ -729,7 +961,7 @@ type Refused struct {
 
 func (x *Refused) Reset() {
 	*x = Refused{}
-	mi := &file_pb_game_proto_msgTypes[15]
+	mi := &file_pb_game_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -741,7 +973,7 @@ func (x *Refused) String() string {
 func (*Refused) ProtoMessage() {}
 
 func (x *Refused) ProtoReflect() protoreflect.Message {
-	mi := &file_pb_game_proto_msgTypes[15]
+	mi := &file_pb_game_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -754,7 +986,7 @@ func (x *Refused) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refused.ProtoReflect.Descriptor instead.
 func (*Refused) Descriptor() ([]byte, []int) {
-	return file_pb_game_proto_rawDescGZIP(), []int{15}
+	return file_pb_game_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Refused) GetCode() int32 {
@@ -785,7 +1017,7 @@ type Changed struct {
 
 func (x *Changed) Reset() {
 	*x = Changed{}
-	mi := &file_pb_game_proto_msgTypes[16]
+	mi := &file_pb_game_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -797,7 +1029,7 @@ func (x *Changed) String() string {
 func (*Changed) ProtoMessage() {}
 
 func (x *Changed) ProtoReflect() protoreflect.Message {
-	mi := &file_pb_game_proto_msgTypes[16]
+	mi := &file_pb_game_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -810,7 +1042,7 @@ func (x *Changed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Changed.ProtoReflect.Descriptor instead.
 func (*Changed) Descriptor() ([]byte, []int) {
-	return file_pb_game_proto_rawDescGZIP(), []int{16}
+	return file_pb_game_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Changed) GetChange() isChanged_Change {
@@ -882,7 +1114,7 @@ type Mail struct {
 
 func (x *Mail) Reset() {
 	*x = Mail{}
-	mi := &file_pb_game_proto_msgTypes[17]
+	mi := &file_pb_game_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -894,7 +1126,7 @@ func (x *Mail) String() string {
 func (*Mail) ProtoMessage() {}
 
 func (x *Mail) ProtoReflect() protoreflect.Message {
-	mi := &file_pb_game_proto_msgTypes[17]
+	mi := &file_pb_game_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -907,7 +1139,7 @@ func (x *Mail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mail.ProtoReflect.Descriptor instead.
 func (*Mail) Descriptor() ([]byte, []int) {
-	return file_pb_game_proto_rawDescGZIP(), []int{17}
+	return file_pb_game_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Mail) GetAttachment() isMail_Attachment {
@@ -951,6 +1183,136 @@ func (*Mail_Gold) isMail_Attachment() {}
 
 func (*Mail_Item) isMail_Attachment() {}
 
+// Table replaces the client's copy of a table.
+type Table struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Key           string                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Seat          int32                  `protobuf:"varint,2,opt,name=seat,proto3" json:"seat,omitempty"`          // of the client
+	Chips         []int64                `protobuf:"varint,3,rep,packed,name=chips,proto3" json:"chips,omitempty"` // by seat
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Table) Reset() {
+	*x = Table{}
+	mi := &file_pb_game_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Table) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Table) ProtoMessage() {}
+
+func (x *Table) ProtoReflect() protoreflect.Message {
+	mi := &file_pb_game_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Table.ProtoReflect.Descriptor instead.
+func (*Table) Descriptor() ([]byte, []int) {
+	return file_pb_game_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *Table) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *Table) GetSeat() int32 {
+	if x != nil {
+		return x.Seat
+	}
+	return 0
+}
+
+func (x *Table) GetChips() []int64 {
+	if x != nil {
+		return x.Chips
+	}
+	return nil
+}
+
+// Thrown moves a bet between two seats.
+type Thrown struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Table         string                 `protobuf:"bytes,1,opt,name=table,proto3" json:"table,omitempty"`
+	Eyes          int32                  `protobuf:"varint,2,opt,name=eyes,proto3" json:"eyes,omitempty"`
+	Winner        int32                  `protobuf:"varint,3,opt,name=winner,proto3" json:"winner,omitempty"`
+	Loser         int32                  `protobuf:"varint,4,opt,name=loser,proto3" json:"loser,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Thrown) Reset() {
+	*x = Thrown{}
+	mi := &file_pb_game_proto_msgTypes[25]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Thrown) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Thrown) ProtoMessage() {}
+
+func (x *Thrown) ProtoReflect() protoreflect.Message {
+	mi := &file_pb_game_proto_msgTypes[25]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Thrown.ProtoReflect.Descriptor instead.
+func (*Thrown) Descriptor() ([]byte, []int) {
+	return file_pb_game_proto_rawDescGZIP(), []int{25}
+}
+
+func (x *Thrown) GetTable() string {
+	if x != nil {
+		return x.Table
+	}
+	return ""
+}
+
+func (x *Thrown) GetEyes() int32 {
+	if x != nil {
+		return x.Eyes
+	}
+	return 0
+}
+
+func (x *Thrown) GetWinner() int32 {
+	if x != nil {
+		return x.Winner
+	}
+	return 0
+}
+
+func (x *Thrown) GetLoser() int32 {
+	if x != nil {
+		return x.Loser
+	}
+	return 0
+}
+
 // Closed is the last message of a connection.
 type Closed struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -962,7 +1324,7 @@ type Closed struct {
 
 func (x *Closed) Reset() {
 	*x = Closed{}
-	mi := &file_pb_game_proto_msgTypes[18]
+	mi := &file_pb_game_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -974,7 +1336,7 @@ func (x *Closed) String() string {
 func (*Closed) ProtoMessage() {}
 
 func (x *Closed) ProtoReflect() protoreflect.Message {
-	mi := &file_pb_game_proto_msgTypes[18]
+	mi := &file_pb_game_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -987,7 +1349,7 @@ func (x *Closed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Closed.ProtoReflect.Descriptor instead.
 func (*Closed) Descriptor() ([]byte, []int) {
-	return file_pb_game_proto_rawDescGZIP(), []int{18}
+	return file_pb_game_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Closed) GetReason() string {
@@ -1049,7 +1411,15 @@ const file_pb_game_proto_rawDesc = "" +
 	"\x05guild\x18\x01 \x01(\v2\r.studio.GuildR\x05guild\"\x1c\n" +
 	"\x06Donate\x12\x12\n" +
 	"\x04gold\x18\x01 \x01(\x03R\x04gold\"\t\n" +
-	"\aDonated\"1\n" +
+	"\aDonated\"\x05\n" +
+	"\x03Sit\"\x1b\n" +
+	"\x03Sat\x12\x14\n" +
+	"\x05table\x18\x01 \x01(\tR\x05table\"\"\n" +
+	"\x04Roll\x12\x1a\n" +
+	"\bopponent\x18\x01 \x01(\x05R\bopponent\"\b\n" +
+	"\x06Rolled\"\a\n" +
+	"\x05Stand\"\a\n" +
+	"\x05Stood\"1\n" +
 	"\aRefused\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\x05R\x04code\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\"k\n" +
@@ -1062,7 +1432,16 @@ const file_pb_game_proto_rawDesc = "" +
 	"\x04gold\x18\x01 \x01(\x03H\x00R\x04gold\x12\"\n" +
 	"\x04item\x18\x02 \x01(\v2\f.studio.ItemH\x00R\x04itemB\f\n" +
 	"\n" +
-	"attachment\"4\n" +
+	"attachment\"C\n" +
+	"\x05Table\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x12\n" +
+	"\x04seat\x18\x02 \x01(\x05R\x04seat\x12\x14\n" +
+	"\x05chips\x18\x03 \x03(\x03R\x05chips\"`\n" +
+	"\x06Thrown\x12\x14\n" +
+	"\x05table\x18\x01 \x01(\tR\x05table\x12\x12\n" +
+	"\x04eyes\x18\x02 \x01(\x05R\x04eyes\x12\x16\n" +
+	"\x06winner\x18\x03 \x01(\x05R\x06winner\x12\x14\n" +
+	"\x05loser\x18\x04 \x01(\x05R\x05loser\"4\n" +
 	"\x06Closed\x12\x16\n" +
 	"\x06reason\x18\x01 \x01(\tR\x06reason\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04textB6Z4github.com/troupe-go/troupe/examples/games/studio/pbb\x06proto3"
@@ -1079,7 +1458,7 @@ func file_pb_game_proto_rawDescGZIP() []byte {
 	return file_pb_game_proto_rawDescData
 }
 
-var file_pb_game_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
+var file_pb_game_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
 var file_pb_game_proto_goTypes = []any{
 	(*Item)(nil),    // 0: studio.Item
 	(*Bag)(nil),     // 1: studio.Bag
@@ -1096,16 +1475,24 @@ var file_pb_game_proto_goTypes = []any{
 	(*Joined)(nil),  // 12: studio.Joined
 	(*Donate)(nil),  // 13: studio.Donate
 	(*Donated)(nil), // 14: studio.Donated
-	(*Refused)(nil), // 15: studio.Refused
-	(*Changed)(nil), // 16: studio.Changed
-	(*Mail)(nil),    // 17: studio.Mail
-	(*Closed)(nil),  // 18: studio.Closed
-	nil,             // 19: studio.Bag.ItemsEntry
-	nil,             // 20: studio.Guild.MembersEntry
+	(*Sit)(nil),     // 15: studio.Sit
+	(*Sat)(nil),     // 16: studio.Sat
+	(*Roll)(nil),    // 17: studio.Roll
+	(*Rolled)(nil),  // 18: studio.Rolled
+	(*Stand)(nil),   // 19: studio.Stand
+	(*Stood)(nil),   // 20: studio.Stood
+	(*Refused)(nil), // 21: studio.Refused
+	(*Changed)(nil), // 22: studio.Changed
+	(*Mail)(nil),    // 23: studio.Mail
+	(*Table)(nil),   // 24: studio.Table
+	(*Thrown)(nil),  // 25: studio.Thrown
+	(*Closed)(nil),  // 26: studio.Closed
+	nil,             // 27: studio.Bag.ItemsEntry
+	nil,             // 28: studio.Guild.MembersEntry
 }
 var file_pb_game_proto_depIdxs = []int32{
-	19, // 0: studio.Bag.items:type_name -> studio.Bag.ItemsEntry
-	20, // 1: studio.Guild.members:type_name -> studio.Guild.MembersEntry
+	27, // 0: studio.Bag.items:type_name -> studio.Bag.ItemsEntry
+	28, // 1: studio.Guild.members:type_name -> studio.Guild.MembersEntry
 	1,  // 2: studio.Looked.bag:type_name -> studio.Bag
 	0,  // 3: studio.Bought.item:type_name -> studio.Item
 	2,  // 4: studio.Join.badge:type_name -> studio.Badge
@@ -1126,12 +1513,12 @@ func file_pb_game_proto_init() {
 	if File_pb_game_proto != nil {
 		return
 	}
-	file_pb_game_proto_msgTypes[16].OneofWrappers = []any{
+	file_pb_game_proto_msgTypes[22].OneofWrappers = []any{
 		(*Changed_Gold)(nil),
 		(*Changed_Added)(nil),
 		(*Changed_Removed)(nil),
 	}
-	file_pb_game_proto_msgTypes[17].OneofWrappers = []any{
+	file_pb_game_proto_msgTypes[23].OneofWrappers = []any{
 		(*Mail_Gold)(nil),
 		(*Mail_Item)(nil),
 	}
@@ -1141,7 +1528,7 @@ func file_pb_game_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pb_game_proto_rawDesc), len(file_pb_game_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   21,
+			NumMessages:   29,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -8,17 +8,27 @@ package player
 import (
 	"context"
 
-	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/games/studio/bag"
+	"github.com/troupe-go/troupe/examples/games/studio/dice"
 	"github.com/troupe-go/troupe/examples/games/studio/pb"
 	"github.com/troupe-go/troupe/examples/games/studio/social"
-	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/orm"
 )
+
+// Data is the player's own document.
+//
+//troupe:live 1
+type Data struct {
+	At room.State `live:"owner"`
+}
+
+// Document is the type of Data.
+var Document = orm.Document[Data]("player")
 
 // Player has its modules as named fields, so their exported methods are not handlers.
 type Player struct {
-	troupe.Actor
-	client gate.Presence
+	room.Player[Data, dice.Ticket, dice.Prize]
 	bag    bag.Module
 	social social.Module
 	// hasSentState is false in a new activation, which may have lost changes that the client has seen.
@@ -30,7 +40,10 @@ func (p *Player) OnActivate(ctx context.Context) error {
 	if err := p.social.Load(ctx, &p.Actor, &p.bag); err != nil {
 		return err
 	}
-	return p.bag.Load(ctx, &p.Actor, p.push)
+	if err := p.bag.Load(ctx, &p.Actor, p.push); err != nil {
+		return err
+	}
+	return p.Start(ctx, room.Options[dice.Ticket, dice.Prize]{Enter: p.buyIn, Result: p.cashOut})
 }
 
 // Deliver receives a mail from a player or a guild.
@@ -46,4 +59,4 @@ func (p *Player) Deliver(_ context.Context, mail *pb.Mail) error {
 }
 
 // Online reports whether the player's client is connected.
-func (p *Player) Online(context.Context) (bool, error) { return p.client.Online(), nil }
+func (p *Player) Online(context.Context) (bool, error) { return p.Client.Online(), nil }

@@ -9,3 +9,6 @@ import (
 
 // TroupeMethods implements troupe.Dispatcher. If it does not compile, the handlers have changed: run "troupe gen".
 func (m *Player) TroupeMethods() []troupe.AnyMethod { return playerref.PlayerMethods(m) }
+
+// LiveView returns the number that identifies the view to clients.
+func (*Data) LiveView() int32 { return 1 }

@@ -33,6 +33,10 @@ var messages = []proto.Message{
 	10: new(pb.Give), 11: new(pb.Given),
 	12: new(pb.Join), 13: new(pb.Joined),
 	14: new(pb.Donate), 15: new(pb.Donated),
+	16: new(pb.Sit), 17: new(pb.Sat),
+	18: new(pb.Roll), 19: new(pb.Rolled),
+	20: new(pb.Stand), 21: new(pb.Stood),
+	22: new(pb.Table), 23: new(pb.Thrown),
 }
 
 // ID returns the ID of a message, if it has one.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	room2 "github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/roomwire"
 	"github.com/troupe-go/troupe/matchmaking"
@@ -632,6 +633,19 @@ func (r PlayerRef) SendAbortRoom() error {
 	return roomwire.SendPlayerAbortRoom(r.Handle, &playerAbortRoom)
 }
 
+// Frame calls the handler Player.Frame and waits for its reply.
+//
+// Frame receives the requests of an attached client.
+func (r PlayerRef) Frame(ctx context.Context, f gate.Frame) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerFrame, playerFrameArgs{F: f})
+	return err
+}
+
+// SendFrame sends a one-way message to Player.Frame without waiting.
+func (r PlayerRef) SendFrame(f gate.Frame) error {
+	return troupe.Post(r.Handle, &playerFrame, playerFrameArgs{F: f})
+}
+
 // Run calls the handler Player.Run and waits for its reply.
 //
 // Run runs a function of the test.
@@ -818,6 +832,7 @@ type playerHandlers interface {
 	RemoveFromParty(ctx context.Context, member int32) error
 	Matchmaking(ctx context.Context, e matchmaking.Event) error
 	AbortRoom(ctx context.Context) error
+	Frame(ctx context.Context, f gate.Frame) error
 	Run(ctx context.Context) error
 	Spend(ctx context.Context, gold int64) error
 	Gamble(ctx context.Context) error
@@ -837,7 +852,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerPlay, &playerPrivate, &playerChallenge, &playerLook, &playerSet, &playerSetPurse, &playerRun, &playerSpend, &playerGamble, &playerSit, &playerCasinos, &playerHost, &playerAccept, &playerRoomCall, &playerRoomSend}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerPlay, &playerPrivate, &playerChallenge, &playerLook, &playerSet, &playerSetPurse, &playerRun, &playerSpend, &playerGamble, &playerSit, &playerCasinos, &playerHost, &playerAccept, &playerFrame, &playerRoomCall, &playerRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -865,6 +880,29 @@ var playerRemoveFromParty = troupe.InheritedMethod{Number: 8, New: roomwire.NewP
 var playerMatchmaking = troupe.InheritedMethod{Number: 9, New: roomwire.NewPlayerMatchmaking}
 
 var playerAbortRoom = troupe.InheritedMethod{Number: 10, New: roomwire.NewPlayerAbortRoom}
+
+type playerFrameArgs struct {
+	F gate.Frame `troupe:"1"`
+}
+
+var playerFrame = troupe.Method[playerFrameArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Frame",
+		Number:   24,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"f"},
+	},
+	Invoke:      playerInvokeFrame,
+	AppendArgs:  playerFrameAppendArgs,
+	ParseArgs:   playerFrameParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeFrame(ctx context.Context, self any, args *playerFrameArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).Frame(ctx, args.F)
+	return err
+}
 
 var playerRun = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
@@ -2606,6 +2644,42 @@ func casinoAddCountParseArgs(b []byte, m *casinoAddCountArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("casinoAddCountArgs 1:Gold 2:Seat", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerFrameAppendArgs(b []byte, m *playerFrameArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = gatewire.AppendFrame(b, &m.F, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerFrameParseArgs(b []byte, m *playerFrameArgs) error {
+	*m = playerFrameArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // F
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := gatewire.ParseFrame(content, &m.F, 2); err != nil {
+					return wire.InField("playerFrameArgs.F", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerFrameArgs 1:F", tag, i)
 		}
 	}
 	return nil

@@ -17,7 +17,6 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/room"
-	"github.com/troupe-go/troupe/gate/room/internal/roommodel/bots"
 	"github.com/troupe-go/troupe/internal/wakeup"
 )
 
@@ -133,8 +132,12 @@ func (a action) login() {
 		previous.retire()
 		defer previous.close(false)
 	}
+	login := a.world.login
+	if a.hasAttachedClients && a.random.IntN(2) == 0 {
+		login = a.world.attach
+	}
 	var err error
-	a.device, err = a.world.login(a.id)
+	a.device, err = login(a.id)
 	a.report("login", err)
 	if err != nil {
 		a.ledger.fail("player %d cannot log in: %v", a.id, err)
@@ -270,7 +273,7 @@ func (a action) count() {
 	a.report(fmt.Sprint("count ", id), err)
 }
 
-func (a action) ram() { a.report("ram", bots.NewRaceClient(a.device.session).Bump(a.ctx)) }
+func (a action) ram() { a.report("ram", a.device.bump(a.ctx)) }
 
 // move calls an atomic command. The rules refuse every third one.
 func (a action) move() {

@@ -23,10 +23,12 @@ import (
 
 // A device is a client that writes to the ledger.
 type device struct {
-	bots.PlayerClient
+	playerCalls
 	session *client.Client
-	w       *world
-	id      int64
+	// attached replaces session, and the mirrors.
+	attached *attachedClient
+	w        *world
+	id       int64
 	// offline takes the network away. retired is set when another device may have replaced this one.
 	offline, retired atomic.Bool
 
@@ -37,6 +39,20 @@ type device struct {
 	wallet    live.Mirror[cashbots.WalletState]
 	table     live.Mirror[cashbots.StateState]
 	playsCash bool
+}
+
+// playerCalls are the requests to the player that both kinds of client have.
+type playerCalls interface {
+	Play(ctx context.Context, queue string) error
+	Private(ctx context.Context, kind, mode string) error
+	Challenge(ctx context.Context, kind, key string, other int64) error
+	Look(ctx context.Context, kind, key string) error
+	Leave(ctx context.Context) error
+	SendIdle() error
+	CreateParty(ctx context.Context) (string, error)
+	JoinParty(ctx context.Context, code string) error
+	LeaveParty(ctx context.Context) error
+	RemoveFromParty(ctx context.Context, member int32) error
 }
 
 // A screen is what a client shows.
@@ -67,7 +83,7 @@ func (w *world) login(id int64) (*device, error) {
 	if err != nil {
 		return nil, err
 	}
-	d.PlayerClient = bots.NewPlayerClient(d.session)
+	d.playerCalls = bots.NewPlayerClient(d.session)
 	return d, nil
 }
 
@@ -112,6 +128,9 @@ func (d *device) onState(e client.Event) {
 func (d *device) screen() screen {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if d.attached != nil {
+		return d.attached.screenLocked()
+	}
 	if d.playsCash {
 		return d.cashScreen()
 	}
@@ -144,22 +163,37 @@ func (d *device) cashScreen() screen {
 // retire ends the time in which the ledger counts this device as online.
 func (d *device) retire() {
 	d.retired.Store(true)
+	if d.attached != nil {
+		d.attached.end() // or else it would replace the next device
+	}
 	l := d.w.ledger
 	l.with(func() { l.player(d.id).online.end() })
 }
 
 func (d *device) disconnect() {
 	d.offline.Store(true)
-	d.session.Break()
+	if d.attached == nil {
+		d.session.Break()
+		return
+	}
+	d.onState(client.Event{State: client.Ended})
+	d.attached.cut()
 }
 
 func (d *device) reconnect() {
 	d.offline.Store(false)
-	d.session.NetworkChanged()
+	if d.attached == nil {
+		d.session.NetworkChanged()
+	}
 }
 
 // close ends the client, with or without a goodbye.
 func (d *device) close(goodbye bool) {
+	if d.attached != nil {
+		d.offline.Store(!goodbye)
+		d.retire()
+		return
+	}
 	d.retire()
 	if !goodbye {
 		d.disconnect()
@@ -168,17 +202,19 @@ func (d *device) close(goodbye bool) {
 	_ = d.session.Close() // it fails if the server has ended the session
 }
 
-// commands are those that both kinds of room have.
-type commands interface {
-	Step(ctx context.Context) error
-	SendStep() error
-	SendCount(series int64, index int32) error
-	Move(ctx context.Context, number int64) (opening int64, err error)
-}
-
-func (d *device) commands(kind string) commands {
-	if kind == "race" {
+func (d *device) commands(kind string) seatCommands {
+	switch {
+	case d.attached != nil:
+		return attachedSeat{d.attached, kind}
+	case kind == "race":
 		return bots.NewRaceClient(d.session)
 	}
 	return bots.NewTableClient(d.session)
+}
+
+func (d *device) bump(ctx context.Context) error {
+	if d.attached != nil {
+		return d.attached.do(ctx, "bump", Request{})
+	}
+	return bots.NewRaceClient(d.session).Bump(ctx)
 }

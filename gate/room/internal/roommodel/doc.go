@@ -22,7 +22,8 @@
 //	RM15 A player gets each settlement once, in order, and before its result. A held result waits for the end of its hold.
 //	RM16 The books of the house have exactly what the players have lost.
 //
-// TestModel checks RM1 to RM10. TestStakes checks RM11 to RM16 with the game of package cash, under the same faults.
+// TestModel checks RM1 to RM10, and TestModelWithAttachedClients does so with both kinds of client.
+// TestStakes checks RM11 to RM16 with the game of package cash, under the same faults.
 // This command runs both on TROUPE_TEST_POSTGRES:
 //
 //	go test -overlay testdata/postgres.json -run TestPostgres

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/live"
 	"github.com/troupe-go/troupe/gate/room"
 )
 
@@ -55,6 +56,8 @@ type PlayerData struct {
 //troupe:kind player
 type Player struct {
 	room.Player[PlayerData, Ticket, Prize]
+	tracker      live.Tracker
+	hasSentState bool
 }
 
 // NameOf returns the name of a player.
@@ -62,11 +65,15 @@ func NameOf(player int64) string { return fmt.Sprintf("(player %d)", player) }
 
 // OnActivate loads the player.
 func (p *Player) OnActivate(ctx context.Context) error {
-	return p.Start(ctx, room.Options[Ticket, Prize]{
+	err := p.Start(ctx, room.Options[Ticket, Prize]{
 		Name:   func() string { return NameOf(p.ID()) },
 		Ticket: func(string) Ticket { return Ticket{Player: p.ID()} },
 		Result: p.pay,
 	})
+	if err != nil {
+		return err
+	}
+	return p.tracker.Track(p, &p.Doc.Data, func([]live.Update) { p.pushState() })
 }
 
 func (p *Player) pay(_ context.Context, r room.Result[Prize]) error {

@@ -49,6 +49,8 @@ type State struct {
 	Moves           []int64
 	Opened, Moved   time.Time
 	Finished, Abort bool
+	// Instance is drawn by each activation.
+	Instance int64 `orm:"-"`
 }
 
 // Hand is the secret of one player.
@@ -75,11 +77,15 @@ func rulesOf(r *room.Room[State, Ticket, Prize]) rules {
 
 func (r rules) with(own room.Rules[Ticket, Prize]) room.Rules[Ticket, Prize] {
 	own.Open, own.Status, own.Finish, own.Result = r.open, r.status, r.finish, r.prize
+	own.Show = r.show
 	own.Every, own.Keep, own.MaxSpectators = 250*time.Millisecond, keep, 2
 	return own
 }
 
-func (r rules) loaded() { r.observer.Loaded(r.Ref(), r.Node().Name(), &r.Doc.Data) }
+func (r rules) loaded() {
+	r.Doc.Data.Instance = r.observer.Draw()
+	r.observer.Loaded(r.Ref(), r.Node().Name(), &r.Doc.Data)
+}
 
 func (r rules) open(_ context.Context, o room.Opening[Ticket]) error {
 	d := &r.Doc.Data
@@ -112,6 +118,7 @@ func (r rules) status(seat room.Seat, status room.Status) {
 func (r rules) finish(aborted bool) {
 	d := &r.Doc.Data
 	d.Finished, d.Abort = true, aborted
+	r.push(r.Room, "over", r.picture())
 	for i, seat := range d.Seats { // of the last players who become Gone together, Rules.Status reports only one
 		if !seat.Gone {
 			r.status(room.Seat(i), r.StatusAt(room.Seat(i)))
@@ -126,6 +133,7 @@ func (r rules) prize(seat room.Seat) Prize {
 
 func (r rules) step() {
 	r.Doc.Data.Steps++
+	r.push(r.Room, "step", r.picture())
 	r.observer.Stepped(r.Ref(), &r.Doc.Data)
 }
 
@@ -150,6 +158,7 @@ func (r rules) timeout() {
 func (r rules) move(number int64) error {
 	d := &r.Doc.Data
 	d.Moves = append(d.Moves, number)
+	r.push(r.Room, "moved", number)
 	r.startTurn()
 	if len(d.Moves) >= tableMoves || number < 0 {
 		r.End()

@@ -36,6 +36,8 @@ type world struct {
 	seed   uint64
 	ledger *ledger
 	store  *store
+
+	hasAttachedClients bool
 	// background has the goroutines that end by themselves.
 	background sync.WaitGroup
 }
@@ -80,6 +82,9 @@ func (w *world) assembly() server.Config {
 			matchmaking.Part(matchmaking.Config[Ticket]{Rule: rule, Begin: begin, MaxParty: 2}),
 			{Name: "ledger", Setup: func(_ context.Context, s *server.Server) error {
 				troupe.Provide[Observer](s.Node(), w.ledger)
+				if w.hasAttachedClients {
+					troupe.Provide(s.Node(), OwnProtocol{})
+				}
 				return nil
 			}},
 		},

@@ -11,6 +11,8 @@ import (
 	"github.com/troupe-go/troupe/examples/games/studio/pb"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/gatewire"
+	"github.com/troupe-go/troupe/gate/room/roomwire"
+	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/wire"
 )
 
@@ -109,6 +111,152 @@ func (r PlayerRef) SendOnline() error {
 	return troupe.Post(r.Handle, &playerOnline, wire.Empty{})
 }
 
+// RoomCall calls the handler Player.RoomCall and waits for its reply.
+//
+// RoomCall passes a command to the player's room, and returns its reply. Generated clients call it.
+func (r PlayerRef) RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error) {
+	return roomwire.CallPlayerRoomCall(ctx, r.Handle, &playerRoomCall, kind, method, args)
+}
+
+// SendRoomCall sends a one-way message to Player.RoomCall without waiting.
+func (r PlayerRef) SendRoomCall(kind string, method int32, args []byte) error {
+	return roomwire.SendPlayerRoomCall(r.Handle, &playerRoomCall, kind, method, args)
+}
+
+// RoomSend calls the handler Player.RoomSend and waits for its reply.
+//
+// RoomSend passes a command to the player's room without waiting. Generated clients call it.
+func (r PlayerRef) RoomSend(ctx context.Context, kind string, method int32, args []byte) error {
+	return roomwire.CallPlayerRoomSend(ctx, r.Handle, &playerRoomSend, kind, method, args)
+}
+
+// SendRoomSend sends a one-way message to Player.RoomSend without waiting.
+func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
+	return roomwire.SendPlayerRoomSend(r.Handle, &playerRoomSend, kind, method, args)
+}
+
+// Leave calls the handler Player.Leave and waits for its reply.
+//
+// Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
+// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+func (r PlayerRef) Leave(ctx context.Context) error {
+	return roomwire.CallPlayerLeave(ctx, r.Handle, &playerLeave)
+}
+
+// SendLeave sends a one-way message to Player.Leave without waiting.
+func (r PlayerRef) SendLeave() error {
+	return roomwire.SendPlayerLeave(r.Handle, &playerLeave)
+}
+
+// Erase calls the handler Player.Erase and waits for its reply.
+//
+// Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
+// it. A game with other data declares its own Erase, and calls this method last.
+func (r PlayerRef) Erase(ctx context.Context) error {
+	return roomwire.CallPlayerErase(ctx, r.Handle, &playerErase)
+}
+
+// SendErase sends a one-way message to Player.Erase without waiting.
+func (r PlayerRef) SendErase() error {
+	return roomwire.SendPlayerErase(r.Handle, &playerErase)
+}
+
+// RoomMessage calls the handler Player.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r PlayerRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	return roomwire.CallPlayerRoomMessage(ctx, r.Handle, &playerRoomMessage, data)
+}
+
+// SendRoomMessage sends a one-way message to Player.RoomMessage without waiting.
+func (r PlayerRef) SendRoomMessage(data []byte) error {
+	return roomwire.SendPlayerRoomMessage(r.Handle, &playerRoomMessage, data)
+}
+
+// CreateParty calls the handler Player.CreateParty and waits for its reply.
+//
+// CreateParty creates a party with the player as its leader, and returns its invitation code. For a
+// player who is in a party, it returns the code of that party. The code is also in State.Party.
+//
+// CreateParty fails with ErrTooManyAttempts.
+func (r PlayerRef) CreateParty(ctx context.Context) (string, error) {
+	return roomwire.CallPlayerCreateParty(ctx, r.Handle, &playerCreateParty)
+}
+
+// SendCreateParty sends a one-way message to Player.CreateParty without waiting.
+func (r PlayerRef) SendCreateParty() error {
+	return roomwire.SendPlayerCreateParty(r.Handle, &playerCreateParty)
+}
+
+// JoinParty calls the handler Player.JoinParty and waits for its reply.
+//
+// JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
+// hyphens in the code do not matter.
+//
+// JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+func (r PlayerRef) JoinParty(ctx context.Context, code string) error {
+	return roomwire.CallPlayerJoinParty(ctx, r.Handle, &playerJoinParty, code)
+}
+
+// SendJoinParty sends a one-way message to Player.JoinParty without waiting.
+func (r PlayerRef) SendJoinParty(code string) error {
+	return roomwire.SendPlayerJoinParty(r.Handle, &playerJoinParty, code)
+}
+
+// LeaveParty calls the handler Player.LeaveParty and waits for its reply.
+//
+// LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
+func (r PlayerRef) LeaveParty(ctx context.Context) error {
+	return roomwire.CallPlayerLeaveParty(ctx, r.Handle, &playerLeaveParty)
+}
+
+// SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
+func (r PlayerRef) SendLeaveParty() error {
+	return roomwire.SendPlayerLeaveParty(r.Handle, &playerLeaveParty)
+}
+
+// RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
+//
+// RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+// That player cannot join this party again.
+//
+// RemoveFromParty fails with ErrNoParty or ErrNotLeader.
+func (r PlayerRef) RemoveFromParty(ctx context.Context, member int32) error {
+	return roomwire.CallPlayerRemoveFromParty(ctx, r.Handle, &playerRemoveFromParty, member)
+}
+
+// SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
+func (r PlayerRef) SendRemoveFromParty(member int32) error {
+	return roomwire.SendPlayerRemoveFromParty(r.Handle, &playerRemoveFromParty, member)
+}
+
+// Matchmaking calls the handler Player.Matchmaking and waits for its reply.
+//
+// Matchmaking receives the events of package matchmaking.
+func (r PlayerRef) Matchmaking(ctx context.Context, e matchmaking.Event) error {
+	return roomwire.CallPlayerMatchmaking(ctx, r.Handle, &playerMatchmaking, e)
+}
+
+// SendMatchmaking sends a one-way message to Player.Matchmaking without waiting.
+func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
+	return roomwire.SendPlayerMatchmaking(r.Handle, &playerMatchmaking, e)
+}
+
+// AbortRoom calls the handler Player.AbortRoom and waits for its reply.
+//
+// AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
+// room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
+// stake is freed only if the database has that seat.
+func (r PlayerRef) AbortRoom(ctx context.Context) error {
+	return roomwire.CallPlayerAbortRoom(ctx, r.Handle, &playerAbortRoom)
+}
+
+// SendAbortRoom sends a one-way message to Player.AbortRoom without waiting.
+func (r PlayerRef) SendAbortRoom() error {
+	return roomwire.SendPlayerAbortRoom(r.Handle, &playerAbortRoom)
+}
+
 // PlayerLater schedules durable messages for a future time.
 type PlayerLater struct {
 	handle troupe.Handle
@@ -128,10 +276,21 @@ type playerHandlers interface {
 	Session(ctx context.Context, e gate.SessionEvent) error
 	Deliver(ctx context.Context, mail *pb.Mail) error
 	Online(ctx context.Context) (bool, error)
+	RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error)
+	RoomSend(ctx context.Context, kind string, method int32, args []byte) error
+	Leave(ctx context.Context) error
+	Erase(ctx context.Context) error
+	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	CreateParty(ctx context.Context) (string, error)
+	JoinParty(ctx context.Context, code string) error
+	LeaveParty(ctx context.Context) error
+	RemoveFromParty(ctx context.Context, member int32) error
+	Matchmaking(ctx context.Context, e matchmaking.Event) error
+	AbortRoom(ctx context.Context) error
 }
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerFrame, &playerSession, &playerDeliver, &playerOnline}
+var playerMethods = []troupe.AnyMethod{&playerFrame, &playerSession, &playerDeliver, &playerOnline, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerRoomCall, &playerRoomSend}
 
 // PlayerMethods is for the generated code in the package of the actor.
 func PlayerMethods(playerHandlers) []troupe.AnyMethod { return playerMethods }
@@ -227,6 +386,28 @@ func playerInvokeOnline(ctx context.Context, self any, _ *wire.Empty, reply *pla
 	reply.R0, err = self.(playerHandlers).Online(ctx)
 	return err
 }
+
+var playerRoomCall = troupe.InheritedMethod{Number: 16382, New: roomwire.NewPlayerRoomCall}
+
+var playerRoomSend = troupe.InheritedMethod{Number: 16383, New: roomwire.NewPlayerRoomSend}
+
+var playerLeave = troupe.InheritedMethod{Number: 5, New: roomwire.NewPlayerLeave}
+
+var playerErase = troupe.InheritedMethod{Number: 6, New: roomwire.NewPlayerErase}
+
+var playerRoomMessage = troupe.InheritedMethod{Number: 7, New: roomwire.NewPlayerRoomMessage}
+
+var playerCreateParty = troupe.InheritedMethod{Number: 8, New: roomwire.NewPlayerCreateParty}
+
+var playerJoinParty = troupe.InheritedMethod{Number: 9, New: roomwire.NewPlayerJoinParty}
+
+var playerLeaveParty = troupe.InheritedMethod{Number: 10, New: roomwire.NewPlayerLeaveParty}
+
+var playerRemoveFromParty = troupe.InheritedMethod{Number: 11, New: roomwire.NewPlayerRemoveFromParty}
+
+var playerMatchmaking = troupe.InheritedMethod{Number: 12, New: roomwire.NewPlayerMatchmaking}
+
+var playerAbortRoom = troupe.InheritedMethod{Number: 13, New: roomwire.NewPlayerAbortRoom}
 
 func playerFrameAppendArgs(b []byte, m *playerFrameArgs) []byte {
 	{
