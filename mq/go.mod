@@ -6,7 +6,7 @@ require (
 	github.com/nats-io/nats-server/v2 v2.15.3
 	github.com/nats-io/nats.go v1.56.0
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270103030154-91cfbee28049
+	github.com/troupe-go/troupe v0.0.0-20270103072410-178223e2de5e
 	go.uber.org/goleak v1.3.0
 )
 

@@ -27,8 +27,8 @@ require (
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270103030154-91cfbee28049
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270103030154-91cfbee28049
+	github.com/troupe-go/troupe v0.0.0-20270103072410-178223e2de5e
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270103072410-178223e2de5e
 	golang.org/x/mod v0.44.0
 	golang.org/x/sys v0.51.0
 )
