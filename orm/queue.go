@@ -322,9 +322,14 @@ func (q *commitQueue) release(jobs []*job) {
 		if _, ok := q.taken[j]; !ok {
 			continue
 		}
+		next, wasAside := j.then, j.place == placeRetried
+		j.then = nil
 		q.dropLocked(j)
-		if next := j.then; next != nil {
-			j.then = nil
+		switch {
+		case next != nil && wasAside: // next has the age of j, which is no backlog
+			q.asideLocked(next)
+			signal(q.asideMore)
+		case next != nil:
 			q.addLocked(next, true)
 			q.wake()
 		}

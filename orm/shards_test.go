@@ -4,6 +4,7 @@ package orm_test
 
 import (
 	"context"
+	"log/slog"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -18,7 +19,7 @@ import (
 )
 
 // TestFailedShard: more saves wait for a shard than a DB sets aside for other causes. They are no outage, and do not
-// delay the saves of other shards.
+// delay the saves of other shards. Their age is no backlog when the shard returns.
 func TestFailedShard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const players, healthy = 300, "player/1"
@@ -34,9 +35,11 @@ func TestFailedShard(t *testing.T) {
 			if down.Load() && len(err.Keys) > 0 {
 				return err
 			}
+			time.Sleep(400 * time.Millisecond) // longer than the period of the check for a backlog
 			return nil
 		}
-		db := openDB(t, store, orm.Config{})
+		var log lockedLog
+		db := openDB(t, store, orm.Config{MaxUnsavedAge: 8 * time.Second, Logger: slog.New(slog.NewTextHandler(&log, nil))})
 		var all []*hero
 		for id := range int64(players) {
 			all = append(all, newHero(t, db, id+1, 1, 1))
@@ -46,7 +49,7 @@ func TestFailedShard(t *testing.T) {
 			for _, h := range all {
 				h.run(func() { h.doc.Data.Gold = int64(gold + 1) })
 			}
-			time.Sleep(2 * time.Second)
+			time.Sleep(4 * time.Second)
 			wantDoc(t, store, "player", healthy, goldDoc(gold+1))
 			require.Zero(t, db.CannotSaveSince())
 			require.NoError(t, db.CheckSave(t.Context()))
@@ -54,8 +57,15 @@ func TestFailedShard(t *testing.T) {
 		require.ErrorContains(t, db.Unsaved(1)[0].Err, `shard "b" does not respond`)
 
 		down.Store(false)
+		for gold := range 10 {
+			for _, h := range all {
+				h.run(func() { h.doc.Data.Gold = int64(gold + 6) })
+			}
+			time.Sleep(time.Second)
+		}
 		time.Sleep(5 * time.Second)
 		require.Empty(t, db.Unsaved(1))
-		wantDoc(t, store, "player", "player/300", goldDoc(5))
+		wantDoc(t, store, "player", "player/300", goldDoc(15))
+		require.NotContains(t, log.String(), "refusing loads")
 	})
 }

@@ -185,12 +185,15 @@ func (u *unit) runFlush(context.Context) {
 	}
 	u.listed.Store(false)
 	if !u.settled() || fencing || u.db.full() {
-		if !fencing && !u.settled() && u.db.queue.isAside(u.sent) && u.changed() {
+		isAside := !u.settled() && u.db.queue.isAside(u.sent)
+		if !fencing && isAside && u.changed() {
 			if _, err := u.overtake(); err != nil { // the newer state may no longer have the fault
 				u.reportUnsaved(err)
 			}
 		}
-		u.waiting = since
+		if !isAside { // or else the age would look like a backlog when the job has been saved
+			u.waiting = since
+		}
 		u.list(time.Now()) // check again later: one write at a time (O5), within MaxPendingBytes
 		return
 	}
