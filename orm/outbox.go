@@ -10,7 +10,7 @@ import (
 	"unsafe"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/orm/internal/shards"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 // Outbox is a transactional outbox. To let an actor send and receive durable messages, add a field
@@ -124,7 +124,7 @@ func (db *DB) Due(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, er
 // that polls skips quiet tables (see isQuiet) and failed shards.
 func (db *DB) dueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool, polls bool) ([]troupe.Ref, error) {
 	if polls {
-		ctx = shards.AllowPartial(ctx)
+		ctx = private.AllowPartial(ctx)
 	}
 	var refs []troupe.Ref
 	for _, typ := range db.types {

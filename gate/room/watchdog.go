@@ -11,6 +11,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/due"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/wallclock"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -150,7 +151,7 @@ func (w *watchdog) correctTimes(now time.Time) {
 // database accepts writes, because the watchdog's node may have nothing else to save.
 func (w *watchdog) find(ctx context.Context, round *due.Round) error {
 	index := due.Index[record]{DB: w.service.db, Field: "Due", Time: func(d *record) time.Time { return d.Due }, Value: func(t time.Time) any { return t }}
-	limited, cancel := context.WithTimeout(ctx, watchEvery)
+	limited, cancel := context.WithTimeout(private.AllowPartial(ctx), watchEvery) // one failed shard must not stop the clocks of all rooms
 	defer cancel()
 	var next time.Time
 	busy := false

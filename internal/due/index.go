@@ -52,7 +52,7 @@ func (x Index[T]) Confirmed(ctx context.Context, r *Round) error {
 }
 
 func (x Index[T]) reachedBy(ctx context.Context, r *Round, now func() time.Time) error {
-	return x.Each(ctx, r, func(found *orm.Found[T]) bool {
+	return x.Each(private.AllowPartial(ctx), r, func(found *orm.Found[T]) bool {
 		at := x.Time(&found.Data)
 		if wait := at.Sub(now()); wait > 0 {
 			r.scheduler.Within(wait)

@@ -19,6 +19,16 @@ func SkipData(ctx context.Context) context.Context {
 // SkipsData reports whether ctx comes from SkipData.
 func SkipsData(ctx context.Context) bool { return ctx.Value(skipDataKey{}) != nil }
 
+type partialKey struct{}
+
+// AllowPartial marks a query whose caller repeats it. While a shard of the database is down, the query returns the rows of the others.
+func AllowPartial(ctx context.Context) context.Context {
+	return context.WithValue(ctx, partialKey{}, true)
+}
+
+// AllowsPartial reports whether ctx comes from AllowPartial.
+func AllowsPartial(ctx context.Context) bool { return ctx.Value(partialKey{}) != nil }
+
 // Documents is also implemented by the DB of an orm.DB. It is separate because each method of DB is
 // compiled again in every package of a game.
 type Documents interface {

@@ -11,8 +11,8 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
-	"github.com/troupe-go/troupe/orm/internal/shards"
 	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
@@ -91,7 +91,7 @@ func (s *Store) query(ctx context.Context, p place, class share.Class, q selecti
 	}
 	defer s.share.Leave(class)
 	on, open := s.tableTarget(p), q.open
-	if on.down != nil && shards.AllowsPartial(ctx) && q.projection == nil {
+	if on.down != nil && private.AllowsPartial(ctx) && q.projection == nil {
 		on, open = s.newTarget(), q.openPartial
 	}
 	err = s.request(ctx, on, func(ctx context.Context) error {

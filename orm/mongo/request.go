@@ -14,6 +14,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
 
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/conns"
 	"github.com/troupe-go/troupe/orm/internal/shards"
@@ -72,7 +73,7 @@ func (t *target) add(key string, on ...*shard) {
 
 // mayWait is false for the batches and polls of package orm, and for a node's heartbeats and probes.
 func mayWait(ctx context.Context) bool {
-	return !orm.NoLockWait(ctx) && !shards.AllowsPartial(ctx) && !conns.IsReserved(ctx)
+	return !orm.NoLockWait(ctx) && !private.AllowsPartial(ctx) && !conns.IsReserved(ctx)
 }
 
 // admit refuses a call that must not wait for its failed shard. Callers take that error to mean that nothing was

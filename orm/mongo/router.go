@@ -24,10 +24,12 @@ import (
 )
 
 const (
-	// slowAfter, checkEvery and downAfter add up to less than the 2 s after which a node pauses all of its actors.
+	// A failed shard must be found within the 2 s after which a node pauses all of its actors.
 	slowAfter  = 250 * time.Millisecond
 	checkEvery = 125 * time.Millisecond
 	downAfter  = time.Second
+	// pingEvery limits the load that all nodes add to a shard that is merely slow.
+	pingEvery = downAfter / 2
 	// A shard also gets slowFactor times the duration of its last ping, so that a slow shard can finish requests.
 	slowFactor  = 4
 	pingTimeout = 10 * time.Second
@@ -198,7 +200,7 @@ func (r *router) pingIfSuspected(ctx context.Context, results chan<- ping) {
 		return
 	}
 	for s, home := range routes.homes {
-		if s.pinging {
+		if s.pinging || time.Since(s.answered.begun) < pingEvery {
 			continue
 		}
 		s.pinging = true
@@ -229,7 +231,7 @@ func (r *router) judge(now time.Time) {
 	for _, s := range all {
 		// An answer to an earlier ping would not show that this process and its router have worked since.
 		answersMeanwhile := func(other *shard) bool {
-			return !other.isSilent(now) && other.answered.begun.Sub(s.silentSince) >= downAfter/2
+			return !other.isSilent(now) && other.answered.begun.Sub(s.silentSince) >= pingEvery/2
 		}
 		down := s.isSilent(now) && slices.ContainsFunc(all, answersMeanwhile)
 		if down != s.isDown() {

@@ -165,7 +165,7 @@ func (c *counter) countGuests() {
 
 	matches := c.count("24 matches", func() { each(t, all, (*guest).join) })
 	assert.Zero(t, matches.twoPhaseCommits)
-	hosts := slices.DeleteFunc(slices.Clone(all), func(g *guest) bool { return g.state().At.Seat != 0 })
+	hosts := hostsOf(all)
 	each(t, hosts, (*guest).kickoff)
 
 	ticks := c.count("24 ticking rooms, 2 turns", func() { each(t, hosts, (*guest).awaitTwoTurns) })

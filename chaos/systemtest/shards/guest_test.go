@@ -4,6 +4,7 @@ package shards
 
 import (
 	"errors"
+	"slices"
 	"sync"
 
 	"github.com/troupe-go/troupe"
@@ -88,6 +89,13 @@ func (g *guest) join() error {
 	}
 	g.game.await("a seat", func() bool { return g.state().At.Playing })
 	return nil
+}
+
+func (g *guest) room() troupe.Ref { return troupe.Name("arena", g.state().At.Room) }
+
+// hostsOf returns the first player of each room.
+func hostsOf(all []*guest) []*guest {
+	return slices.DeleteFunc(slices.Clone(all), func(g *guest) bool { return g.state().At.Seat != 0 })
 }
 
 func (g *guest) kickoff() error { return bots.NewArenaClient(g.session).Kickoff(g.game.t.Context()) }

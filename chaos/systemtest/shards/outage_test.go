@@ -17,6 +17,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/chaos/internal/mongotest"
+	"github.com/troupe-go/troupe/chaos/internal/roomgame"
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/serving"
 )
@@ -35,21 +36,30 @@ func (g *game) failEachShard() {
 	each(t, guests, (*guest).login)
 	each(t, guests, (*guest).logout)
 
+	seated := g.guests(16 * roomgame.Seats)
+	each(t, seated, (*guest).signUp)
+	each(t, seated, (*guest).login)
+	each(t, seated, (*guest).join)
+	hosts := hostsOf(seated)
+	each(t, hosts, (*guest).kickoff)
+
 	crashed, silent := g.mongo.Shards[0].Members[0], g.mongo.Shards[1].Members[0]
-	g.playDuringOutage(g.mongo.Shards[0], all, guests, outage{
+	g.playDuringOutage(g.mongo.Shards[0], all, guests, hosts, outage{
 		begin: func() { require.NoError(t, g.mongo.Crash(crashed)) },
 		end:   func() { g.mongo.Restart(crashed) },
 	})
-	g.playDuringOutage(g.mongo.Shards[1], all, guests, outage{
+	g.playDuringOutage(g.mongo.Shards[1], all, guests, hosts, outage{
 		begin: func() { g.mongo.Process(silent).Signal(syscall.SIGSTOP) },
 		end:   func() { g.mongo.Process(silent).Signal(syscall.SIGCONT) },
 	})
 	g.checkGold(all, len(all))
+	each(t, hosts, (*guest).quit)
+	each(t, seated, (*guest).awaitPrize)
 }
 
 type outage struct{ begin, end func() }
 
-func (g *game) playDuringOutage(shard mongotest.ReplicaSet, all []troupe.Ref, guests []*guest, o outage) {
+func (g *game) playDuringOutage(shard mongotest.ReplicaSet, all []troupe.Ref, guests, hosts []*guest, o outage) {
 	t := g.t
 	var stopped, healthy []troupe.Ref
 	for _, ref := range all {
@@ -61,6 +71,7 @@ func (g *game) playDuringOutage(shard mongotest.ReplicaSet, all []troupe.Ref, gu
 	}
 	healthyGuests := slices.DeleteFunc(slices.Clone(guests), func(u *guest) bool { return g.holds(shard, u.ref) })
 	require.NotEmpty(t, healthyGuests)
+	healthyHosts := slices.DeleteFunc(slices.Clone(hosts), func(u *guest) bool { return g.holds(shard, u.room()) })
 	each(t, all, g.call(walk))
 	each(t, stopped[:len(stopped)/2], g.passivate)
 
@@ -89,6 +100,7 @@ func (g *game) playDuringOutage(shard mongotest.ReplicaSet, all []troupe.Ref, gu
 		require.True(t, g.Node().Health().Ready, "%+v", g.Node().Health())
 		require.Zero(t, g.DB().CannotSaveSince())
 	}
+	each(t, healthyHosts, (*guest).awaitTwoTurns)
 	t.Logf("%d rounds in %v without %s", rounds, time.Since(began).Round(time.Second), shard.Name)
 	g.await("the reminders of the other shard", func() bool {
 		everyActor := func(troupe.Ref) bool { return true }

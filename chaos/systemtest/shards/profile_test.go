@@ -12,6 +12,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/chaos/internal/mongotest"
+	"github.com/troupe-go/troupe/orm"
 )
 
 // An operation is a query, or the write of one row, as a shard has logged it.
@@ -102,8 +103,10 @@ func parseOperation(line string) (o operation, ok bool) {
 
 // holds reports whether a shard has the document of an actor, whose type has the name of its kind.
 func (g *game) holds(shard mongotest.ReplicaSet, ref troupe.Ref) bool {
+	key, err := orm.Key(ref)
+	require.NoError(g.t, err)
 	rows := g.mongo.Client(g.mongo.Primary(shard)).Database(database).Collection(collection)
-	count, err := rows.CountDocuments(g.t.Context(), bson.M{"_id": ref.Kind + "/" + ref.String()})
+	count, err := rows.CountDocuments(g.t.Context(), bson.M{"_id": ref.Kind + "/" + key})
 	require.NoError(g.t, err)
 	return count > 0
 }

@@ -5,7 +5,6 @@
 package shards
 
 import (
-	"context"
 	"errors"
 	"fmt"
 
@@ -37,16 +36,6 @@ func Down(err error) *DownError {
 	down, _ := errors.AsType[*DownError](err)
 	return down
 }
-
-type partialKey struct{}
-
-// AllowPartial marks a query whose caller repeats it. While a shard is down, the query returns the rows of the others.
-func AllowPartial(ctx context.Context) context.Context {
-	return context.WithValue(ctx, partialKey{}, true)
-}
-
-// AllowsPartial reports whether ctx comes from AllowPartial.
-func AllowsPartial(ctx context.Context) bool { return ctx.Value(partialKey{}) != nil }
 
 // Marker is embedded in the MongoDB store. A wrapper that embeds the store inherits it.
 type Marker struct{}
