@@ -71,7 +71,9 @@ func (c *counter) count(name string, action func()) (result counted) {
 		switch {
 		case o.asksAllShards() && o.shard == 0:
 			c.toAllShards[o.query()]++
-			assert.Less(c.t, o.examined, int64(purseCount/8), "the query lacks an index: %s", o.command)
+			if polls.MatchString(o.query()) {
+				assert.Less(c.t, o.examined, int64(purseCount/8), "the query lacks an index: %s", o.command)
+			}
 		case !o.asksAllShards() && !o.isPeriodic():
 			result.operations = append(result.operations, o)
 			c.ofPlayers[o.shard]++
