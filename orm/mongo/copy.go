@@ -6,7 +6,9 @@ package mongo
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
@@ -81,4 +83,42 @@ func (p place) readInsert(t *orm.Table, cursor *mongo.Cursor) (orm.Write, error)
 		w.Index[i] = valueOf(cursor.Current.Lookup(c.Name), c.Kind)
 	}
 	return w, nil
+}
+
+// minBulkInsert is the number of rows from which a batch is taken for a page of a copy, whose rows are normally new.
+const minBulkInsert = 100
+
+// isBulkInsert reports whether each of many groups is one Insert into the same table.
+func isBulkInsert(groups []orm.Group) bool {
+	return len(groups) >= minBulkInsert && !slices.ContainsFunc(groups, func(g orm.Group) bool {
+		return len(g) != 1 || g[0].Mode != orm.Insert || g[0].Table != groups[0][0].Table
+	})
+}
+
+// insertInBulk is apply for isBulkInsert. A server applies inserts in batches, but upserts one by one. A duplicate
+// would abort a transaction, so other saves need the upserts.
+func (s *Store) insertInBulk(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	p := s.place(groups[0][0].Table.Name)
+	rows := make([]bson.D, len(groups))
+	for i, g := range groups {
+		rows[i] = append(p.insertFilter(&g[0]), insertedFields(&g[0])...)
+	}
+	_, err := p.c.InsertMany(ctx, rows, options.InsertMany().SetOrdered(false))
+	if err := withoutDuplicates(err); err != nil {
+		return nil, classify(err)
+	}
+	return slices.Repeat([]orm.Outcome{orm.Saved}, len(groups)), nil
+}
+
+// withoutDuplicates removes the errors about rows that exist, because an Insert keeps such a row.
+func withoutDuplicates(err error) error {
+	bulk, ok := errors.AsType[mongo.BulkWriteException](err)
+	if !ok {
+		return err
+	}
+	bulk.WriteErrors = slices.DeleteFunc(bulk.WriteErrors, func(e mongo.BulkWriteError) bool { return isInsertRace(e.WriteError) })
+	if len(bulk.WriteErrors) == 0 && bulk.WriteConcernError == nil {
+		return nil
+	}
+	return bulk
 }

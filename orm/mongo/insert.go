@@ -6,6 +6,7 @@ package mongo
 
 import (
 	"context"
+	"slices"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
@@ -38,7 +39,10 @@ func (p place) insertOrRemove(w *orm.Write) mongo.WriteModel {
 	if w.Mode == orm.Remove {
 		return mongo.NewDeleteOneModel().SetFilter(byKey)
 	}
-	fields := append(tokenFields(w.Token), bson.E{Key: "v", Value: w.Schema})
-	fields = append(fields, contentFields(w)...)
-	return mongo.NewUpdateOneModel().SetFilter(byKey).SetUpdate(bson.D{{Key: "$setOnInsert", Value: fields}}).SetUpsert(true)
+	return mongo.NewUpdateOneModel().SetFilter(byKey).SetUpdate(bson.D{{Key: "$setOnInsert", Value: insertedFields(w)}}).SetUpsert(true)
+}
+
+// insertedFields returns the fields of a new row, except those of insertFilter.
+func insertedFields(w *orm.Write) bson.D {
+	return slices.Concat(tokenFields(w.Token), bson.D{{Key: "v", Value: w.Schema}}, contentFields(w))
 }

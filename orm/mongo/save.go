@@ -40,6 +40,9 @@ func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, er
 // save writes groups with at most one commit.
 func (s *Store) save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
 	save := s.apply
+	if isBulkInsert(groups) {
+		save = s.insertInBulk
+	}
 	if s.server.Load().hasTransactions() && slices.ContainsFunc(groups, hasSeveralWrites) {
 		save = s.saveAtomically
 	}

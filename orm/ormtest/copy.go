@@ -59,8 +59,27 @@ func testCopyStore(t *testing.T, open Open) {
 		}
 	}
 	f.expect("B", "")
+	f.insertOverlappingPages()
 	_, err := store.ScanRows(f.ctx, &orm.Table{Name: "t_" + randomName()}, nil, 1)
 	wantErr(t, "ScanRows of a missing table", err, orm.ErrSchema)
+}
+
+// insertOverlappingPages repeats a part of a page, as after a save with an unknown outcome. The first rows must stay.
+func (f *fixture) insertOverlappingPages() {
+	const rows = 500
+	for page := range 2 {
+		var groups []orm.Group
+		for i := range rows {
+			key := fmt.Sprint("page/", page*rows/2+i)
+			groups = append(groups, orm.Group{{Table: f.table, Key: key, Schema: 1, Data: []byte(doc(page)), Index: f.table.ZeroIndex(), Mode: orm.Insert}})
+		}
+		outcomes, err := f.store.Save(f.ctx, groups)
+		if err != nil || !slices.Equal(outcomes, slices.Repeat([]orm.Outcome{orm.Saved}, rows)) {
+			f.t.Fatalf("Save of page %d: got %v, %v; want Saved for all rows", page, outcomes, err)
+		}
+	}
+	f.expect(fmt.Sprint("page/", rows-1), doc(0))
+	f.expect(fmt.Sprint("page/", rows), doc(1))
 }
 
 // expectListed looks for the fixture's table and its columns in the result of ListTables.
