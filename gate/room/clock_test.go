@@ -216,3 +216,33 @@ func TestCrashOfWatchdogIsNoOutageOnNewNodes(t *testing.T) {
 		assert.Less(t, w.delayOf(ann, deadline).Abs(), 300*time.Millisecond)
 	})
 }
+
+func TestStandaloneMatchContinuesWithoutItsDatabase(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := &world{t: t, store: ormtest.NewMemory()}
+		w.store.Before = w.beforeSave
+		s := modelservers.Start(t, modelservers.Config{Nodes: 1, Store: w.store, Server: func() server.Config { return assembly(0) }})
+		defer w.down.Store(false)
+		var players []*bot
+		for id := range int64(2) {
+			players = append(players, w.newBot(id+1, func(cfg client.Config) *client.Client {
+				cfg.Login, cfg.Dial = s.Login(gate.Claims{Player: playerRef(id + 1)}), s.Connect
+				session, err := client.Dial(t.Context(), cfg)
+				require.NoError(t, err)
+				t.Cleanup(func() { _ = session.Close() })
+				return session
+			}))
+		}
+		require.NoError(t, room.Open(t.Context(), s.Node(0), troupe.Name("race", "first"), "", playerRef(1)))
+		require.NoError(t, room.Open(t.Context(), s.Node(0), troupe.Name("table", "first"), cards.Blitz, playerRef(2), playerRef(3)))
+		time.Sleep(time.Second)
+		w.down.Store(true)
+		time.Sleep(10 * time.Second)
+		before := players[0].seesRace().Ticks
+		time.Sleep(time.Second)
+		assert.Greater(t, players[0].seesRace().Ticks, before)
+		assert.False(t, players[0].me().At.Paused)
+		time.Sleep(cards.BlitzMoveTime)
+		assert.Zero(t, players[1].seesTable().Turn, "the timeout waits")
+	})
+}

@@ -48,6 +48,11 @@ func (fourRooms) MoreRoomStats(visit func(kind string, paused, joined, joinsRefu
 	visit("arena", 5, 6, 7)
 }
 
+func (fourRooms) HouseStats(visit func(kind, mode string, won, paid int64)) {
+	visit("table", "low", 30, 8)
+	visit("table", "high", 5, 0)
+}
+
 func matchServer(int) server.Config {
 	rooms := server.Part{Name: "room", Before: []string{"metrics"}, Setup: func(_ context.Context, s *server.Server) error {
 		s.Share(fourRooms{})
@@ -92,6 +97,8 @@ func TestPartExportsQueuesAndRooms(t *testing.T) {
 		require.EqualValues(t, 1, sums["troupe_rooms_aborted_total"])
 		require.EqualValues(t, 5, sums["troupe_rooms_paused_total"])
 		require.EqualValues(t, 6, sums["troupe_rooms_joins_total"])
+		require.EqualValues(t, 35, sums["troupe_rooms_house_won_total"])
+		require.EqualValues(t, 8, sums["troupe_rooms_house_paid_total"])
 
 		time.Sleep(10 * time.Second)
 		sums, _ = scrape()
