@@ -165,7 +165,8 @@ func (r *roomCore) nextDeadline() (next time.Time) {
 // mayRest reports whether nothing happens in the room before its next deadline.
 func (r *roomCore) mayRest() bool {
 	saving := len(r.delivering) > 0 || len(r.saves.waiting) > 0 || r.record.Data.hasUnbooked()
-	return r.isIdle() && !saving && len(r.holds) == 0 && len(r.failures()) == 0
+	waiting := len(r.holds) > 0 || len(r.failures()) > 0 // for a joining player, or for the verdict on a command
+	return r.isIdle() && !saving && !waiting
 }
 
 // isIdle reports whether neither the rules nor a client use the room.

@@ -141,7 +141,8 @@ func (r *roomCore) deliveryFailed(m *member, sent delivery, cause error) {
 	m.Failures++
 	m.Retry = time.Now().Add(backoff.Backoff{Min: time.Second, Max: maxRetryPause}.Pause(m.Failures - 1))
 	now := d.deliveryTo(m)
-	if now.decided && !sent.decided || now.held && !sent.held { // the player has not heard that it is free
+	isNewlyDecided, isNewlyHeld := now.decided && !sent.decided, now.held && !sent.held
+	if isNewlyDecided || isNewlyHeld { // the player has not heard that it is free
 		m.Retry = time.Time{}
 	}
 	switch {
