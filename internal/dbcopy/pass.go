@@ -123,7 +123,8 @@ func (p *pass) handlePage(ctx context.Context, rows []orm.Write, target *cursor)
 
 func isSame(a, b *orm.Write) bool {
 	sameData := bytes.Equal(a.Data, b.Data) && (a.Data == nil) == (b.Data == nil)
-	return sameData && a.Token == b.Token && a.Schema == b.Schema && slices.Equal(a.Index, b.Index)
+	sameVersion := a.Token == b.Token && a.Schema == b.Schema
+	return sameData && sameVersion && slices.Equal(a.Index, b.Index)
 }
 
 func differs(key, how string) error {

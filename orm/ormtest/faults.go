@@ -174,7 +174,9 @@ func (f *faults) run(length, every time.Duration, inject, mend func()) {
 	}
 	tick := time.NewTicker(every)
 	defer tick.Stop()
-	for begun := time.Now(); ctx.Err() == nil && (time.Since(begun) < length || !f.hasSucceeded() || f.injected < minFaults); {
+	begun := time.Now()
+	isComplete := func() bool { return time.Since(begun) >= length && f.hasSucceeded() && f.injected >= minFaults }
+	for ctx.Err() == nil && !isComplete() {
 		<-tick.C
 		f.injected++
 		inject()
