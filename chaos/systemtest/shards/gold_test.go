@@ -6,6 +6,7 @@ import (
 	"context"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -31,7 +32,9 @@ type market struct {
 
 func (g *game) startMarket() *market {
 	m := &market{game: g, purses: purses(64)}
-	each(g.t, m.purses, g.call(walk))
+	for few := range slices.Chunk(m.purses, 4) { // on a busy machine, 64 first loads at once exceed their timeout
+		each(g.t, few, g.call(walk))
+	}
 	ctx, cancel := context.WithCancel(g.t.Context())
 	var clients sync.WaitGroup
 	for range 4 {
