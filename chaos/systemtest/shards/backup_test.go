@@ -45,7 +45,8 @@ func TestBackupAndRestore(t *testing.T) {
 	m := startGame(t, mongotest.Config{Shards: 2}).startMarket()
 	before := m.committed.Load()
 	readsAll := func(o operation) bool {
-		return !o.isWrite && o.row() == "" && o.find(tablePattern) == "" && o.examined > 0
+		isUnfiltered := o.row() == "" && o.find(tablePattern) == ""
+		return !o.isWrite && isUnfiltered && o.examined > 0
 	}
 	reads := slices.DeleteFunc(m.profile(func() { m.runFromManual("mongoexport") }), func(o operation) bool { return !readsAll(o) })
 	require.NotEmpty(t, reads)
