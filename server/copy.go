@@ -41,7 +41,7 @@ func (c *Config) copyCommand(*flag.FlagSet) commands.Func {
 }
 
 func (s *Server) copyDatabase(ctx context.Context, out io.Writer, from, to string) error {
-	if from == to {
+	if from == to || isSameFile(strings.TrimPrefix(from, "sqlite://"), to) {
 		return badConfig("the source and the target are the same database")
 	}
 	documents, err := s.dbConfig()
@@ -77,14 +77,15 @@ func (s *Server) copyDatabase(ctx context.Context, out io.Writer, from, to strin
 	return nil
 }
 
+// nextStep does not print the target's name, which lacks the user and the parameters of its URL.
 func nextStep(owner identity.Record, target *dbcopy.Database) string {
 	switch {
 	case owner.ID == "":
-		return fmt.Sprintf("Set -db to %s, and start the server.", target.Name())
+		return "Set -db to this command's second argument, and start the server."
 	case target.Store().Capabilities().Exclusive:
 		return "The documents belong to a cluster. Run dev-copy on the target before you start a standalone server on it."
 	}
-	return fmt.Sprintf("Set -db to %s on all nodes, and start them with their directories.", target.Name())
+	return "Set -db to this command's second argument on all nodes, and start them with their directories."
 }
 
 // openSource is openForCopy for a database that must exist.
@@ -157,11 +158,13 @@ func planCancelCopy(ctx context.Context, s *Server, _ bool) (plan, error) {
 		return plan{}, err
 	}
 	text := fmt.Sprintf("The copy to %s is incomplete. This ends it, so that a server can use %s again.", state.Target, source.Name())
+	outcome := fmt.Sprintf("Done. Drop the tables of %s, and start the server with this -db.", state.Target)
 	if state.Verified {
+		outcome = fmt.Sprintf("Done. Start the server with this -db. Keep %s for as long as you may need its progress.", state.Target)
 		text = fmt.Sprintf(`The game has moved to %[1]s. This lets a server use %[2]s again.
 All progress since the copy is only in %[1]s, and would be lost. Make sure that no server uses that database.`, state.Target, source.Name())
 	}
 	return plan{text, func(ctx context.Context) (string, error) {
-		return fmt.Sprintf("Done. Drop the tables of %s, and start the server with this -db.", state.Target), source.Unlock(ctx)
+		return outcome, source.Unlock(ctx)
 	}}, nil
 }

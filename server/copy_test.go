@@ -71,7 +71,8 @@ func TestCopyAndCancel(t *testing.T) {
 	requireTyped(t, dir, "check-documents", 0, "Checked 1 document")
 
 	requireTyped(t, dir, "cancel-copy", 1, "not confirmed")
-	requireTyped(t, dir, "cancel-copy -yes", 0, "All progress since the copy is only in new.db")
+	requireTyped(t, dir, "cancel-copy -dry-run", 0, "All progress since the copy is only in new.db")
+	requireTyped(t, dir, "cancel-copy -yes", 0, "Keep new.db for as long as")
 	requirePlays(t, gameIn(dir, ""), 2, 7)
 }
 
@@ -91,7 +92,7 @@ func TestCopyRefusals(t *testing.T) {
 	}{
 		{"data/game.db", 2, "copy-database FROM TO"},
 		{"data/game.db data/game.db", 2, "the same database"},
-		{"data/game.db data/../data/game.db", 1, "is open already"},
+		{"data/game.db data/../data/game.db", 2, "the same database"},
 		{"typo.db new.db", 1, "typo.db is missing or empty"},
 		{"data/game.db used.db", 1, "the target used.db has been used: its table counter has rows"},
 		{"data/game.db redis://ann:secret@host/0", 2, `unknown scheme "redis"`},
