@@ -51,8 +51,18 @@ var releasedRequests = map[operation][]message{
 }
 
 var releasedReplies = []any{
-	openReply{}, watchReply{}, seatReply{}, leaveReply{}, holdReply{}, sizeReply{}, pickReply{}, listReply{}, playersReply{},
-	reserveReply{}, routeReply{}, reachReply{},
+	openReply{},
+	watchReply{},
+	seatReply{},
+	leaveReply{},
+	holdReply{},
+	sizeReply{},
+	pickReply{},
+	listReply{},
+	playersReply{},
+	reserveReply{},
+	routeReply{},
+	reachReply{},
 }
 
 // addedFields are those that a node of c1eded0f ignores.

@@ -37,8 +37,18 @@ func (s *stakes) choices(a action) []choice {
 		return append(anywhere, []choice{{60, action.wait}, {4, s.cashOut}, {5, s.buy}, {5, s.bet}, {3, action.disturbRoom}}...)
 	case a.screen.playing && a.screen.at.Kind == "table":
 		return append(anywhere, []choice{
-			{36, s.bet}, {12, s.buy}, {6, s.buyLate}, {8, s.cashOut}, {8, s.fumble}, {2, s.ban}, {4, s.admit}, {2, action.abort}, {6, action.disturbRoom},
-			{4, s.betLate}, {4, s.takeBack}, {10, s.score},
+			{36, s.bet},
+			{12, s.buy},
+			{6, s.buyLate},
+			{8, s.cashOut},
+			{8, s.fumble},
+			{2, s.ban},
+			{4, s.admit},
+			{2, action.abort},
+			{6, action.disturbRoom},
+			{4, s.betLate},
+			{4, s.takeBack},
+			{10, s.score},
 		}...)
 	case a.screen.playing:
 		return append(anywhere, []choice{{50, action.wait}, {8, s.cashOut}, {1, action.abort}, {6, action.disturbRoom}}...)
