@@ -27,8 +27,8 @@ require (
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270103072410-178223e2de5e
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270103072410-178223e2de5e
+	github.com/troupe-go/troupe v0.0.0-20270103074034-15f4ad5bc5a7
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270103074034-15f4ad5bc5a7
 	golang.org/x/mod v0.44.0
 	golang.org/x/sys v0.51.0
 )

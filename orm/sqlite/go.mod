@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270103072410-178223e2de5e
+	github.com/troupe-go/troupe v0.0.0-20270103074034-15f4ad5bc5a7
 	go.uber.org/goleak v1.3.0
 	modernc.org/sqlite v1.64.0
 )
