@@ -31,7 +31,7 @@ func dialog(ctx context.Context, conn net.Conn) (
 	}
 	accounts, _ := server.Shared[*account.Accounts](server.FromContext(ctx))
 	signIn := accounts.SignIn
-	if q.Token == "" && q.Password == "" {
+	if q.Token == "" && q.Name == "" {
 		signIn = accounts.Guest
 	}
 	login, err := signIn(ctx, account.Credentials{
@@ -75,5 +75,7 @@ func TestDialogSignsIn(t *testing.T) {
 		require.Equal(t, token, again)
 		code, _ = logIn(account.Credentials{Name: "ann", Password: "a guess"})
 		require.Equal(t, "wrong", code)
+		code, _ = logIn(account.Credentials{Name: "ann"})
+		require.NotEqual(t, "token", code)
 	})
 }

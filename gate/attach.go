@@ -160,8 +160,8 @@ func (f *Framing) validate(target *frameTarget) error {
 	switch {
 	case !hasReader || !hasDecoder || !hasEncoder:
 		return fmt.Errorf("%w: Framing needs Size or Receive, either Decode or Parse, and either Encode or Append", ErrConfig)
-	case f.HeartbeatInterval < 0 || f.RequestTimeout < 0:
-		return fmt.Errorf("%w: Framing.HeartbeatInterval and RequestTimeout must not be negative", ErrConfig)
+	case isTooShort(f.HeartbeatInterval) || isTooShort(f.RequestTimeout):
+		return fmt.Errorf("%w: Framing.HeartbeatInterval is %v and RequestTimeout is %v, want 0 or at least 1ms each", ErrConfig, f.HeartbeatInterval, f.RequestTimeout)
 	case f.Ping != nil && f.HeartbeatInterval == 0:
 		return fmt.Errorf("%w: Framing.Ping needs HeartbeatInterval", ErrConfig)
 	case needsAllFields && target.dropsFields:
@@ -169,6 +169,9 @@ func (f *Framing) validate(target *frameTarget) error {
 	}
 	return nil
 }
+
+// isTooShort also finds a number without a unit.
+func isTooShort(d time.Duration) bool { return d != 0 && d < time.Millisecond }
 
 // loginAttached is greet for a client that is already authenticated.
 func (g *Gate) loginAttached(ctx context.Context, l *link, who Identity) error {

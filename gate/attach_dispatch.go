@@ -30,6 +30,8 @@ type requestState struct {
 	session uint64
 	types   *messageTypes // that the session's gate knows
 	clock   gateClock
+	// deadline ends the wait of the running request for a room. It is zero without such a request or a Framing.RequestTimeout.
+	deadline time.Time
 }
 
 // Dispatch runs the handler of a frame and pushes its reply. client is the player's Presence. Return the error
@@ -46,6 +48,10 @@ func (r *Router[P]) Dispatch(ctx context.Context, player P, client *Presence, f 
 	request := route.newRequest()
 	if err := r.codec.Unmarshal(f.Body, request); err != nil {
 		return &troupe.UserError{Code: badMessageCode, Text: fmt.Sprintf("malformed body of message %v (%s): %v", f.key(), route.name(f.key()), err)}
+	}
+	if requests := client.requests; f.Deadline != 0 {
+		requests.deadline = time.Now().Add(time.Duration(f.Deadline-f.Sent) * time.Millisecond)
+		defer func() { requests.deadline = time.Time{} }()
 	}
 	var response envelope
 	isRolledBack := false

@@ -322,7 +322,10 @@ func TestAttachedMistakes(t *testing.T) {
 		s.framing.Append = func([]byte, uint32, []byte) []byte { panic("a bug") }
 		c, _ = s.attach(s.g, gate.Identity{Player: hero1})
 		c.expect("EOF")
-		s.framing.Size = nil
+		s.framing.RequestTimeout = 4000
+		_, err = s.attach(s.g, gate.Identity{Player: hero1})
+		require.ErrorContains(t, err, "RequestTimeout is 4µs")
+		s.framing.RequestTimeout, s.framing.Size = 0, nil
 		_, err = s.attach(s.g, gate.Identity{Player: hero1})
 		require.ErrorIs(t, err, gate.ErrConfig)
 	})

@@ -41,3 +41,12 @@ func (*privateGates) PushesAtOnce(presence any) bool {
 	p := presence.(*Presence)
 	return p.hasSession() && p.certainty != verifying && p.settles.IsZero()
 }
+
+// RequestDeadline implements roomlink.Gates.
+func (*privateGates) RequestDeadline(presence any) (deadline time.Time, ok bool) {
+	requests := presence.(*Presence).requests
+	if requests == nil {
+		return deadline, false
+	}
+	return requests.deadline, !requests.deadline.IsZero()
+}

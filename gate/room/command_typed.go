@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/roomlink"
 	"github.com/troupe-go/troupe/internal/instance"
 	"github.com/troupe-go/troupe/internal/private"
 )
@@ -56,6 +57,13 @@ func CallSeat(ctx context.Context, from troupe.Caller, kind string, method int32
 	p := player.core()
 	if !p.playsIn(kind) {
 		return nil, ErrNoSeat
+	}
+	if gates := roomlink.Of(p); gates != nil && !oneWay {
+		if deadline, isLimited := gates.RequestDeadline(p.client); isLimited { // a busy room then discards the command
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithDeadline(ctx, deadline)
+			defer cancel()
+		}
 	}
 	return p.passCommand(ctx, method, args, oneWay)
 }

@@ -6,6 +6,7 @@ package roomlink
 import (
 	"context"
 	"encoding/binary"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/private"
@@ -17,6 +18,9 @@ type Gates interface {
 	Respond(ctx context.Context, nodes []string) bool
 	// PushesAtOnce reports whether a *gate.Presence knows its session, and holds no pushes back. Call it on the player's turn.
 	PushesAtOnce(presence any) bool
+	// RequestDeadline returns when the attached client of a *gate.Presence gives up the request that is running, if it
+	// has a gate.Framing.RequestTimeout. Call it on the player's turn.
+	RequestDeadline(presence any) (deadline time.Time, ok bool)
 }
 
 // Of returns the Gates of a node, or nil.

@@ -40,6 +40,7 @@ var lines = gate.Framing{
 	},
 	Failed:            func(b []byte, _ gate.Frame, status *gate.StatusError) []byte { return fmt.Appendln(b, status.Text) },
 	HeartbeatInterval: heartbeatInterval,
+	RequestTimeout:    4 * time.Second,
 }
 
 type attachedBot struct {
@@ -255,6 +256,27 @@ func TestASilentAttachedClientGetsNoMatch(t *testing.T) {
 		wait(5 * time.Second)
 		require.ElementsMatch(t, []string{"state [0,0]", "state [1,0]"}, append(bob.take(), eve.take()...))
 		require.Empty(t, silent.take())
+	})
+}
+
+func TestABusyRoomDiscardsACommandAfterItsTimeout(t *testing.T) {
+	const block = -1
+	script := cards.Script{Command: func(ctx context.Context, r *cards.Ring, then int32) error {
+		if then == block {
+			time.Sleep(9 * time.Second)
+			return nil
+		}
+		return moveAndPush(ctx, r, then)
+	}}
+	inWorld(t, 3, script, func(t *testing.T, w *world) {
+		ann, bob := w.connect(1), w.attach(2)
+		w.seat(ann.ref, bob.ref)
+		require.NoError(t, ann.SendPunch(block))
+		wait(100 * time.Millisecond)
+		fmt.Fprintln(bob, "throw", succeed)
+		wait(15 * time.Second)
+		fmt.Fprintln(bob, "throw", succeed)
+		require.Equal(t, []string{"outcome unknown", "hit 1"}, bob.take())
 	})
 }
 
