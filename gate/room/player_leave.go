@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
 )
 
 // leaveSeat gives the seat up, and applies its result if the room has one.
@@ -68,7 +69,7 @@ func (p *playerCore) failsAgain(ctx context.Context, room troupe.Ref) bool {
 		return false
 	}
 	_, err := call[noReply](ctx, p, p.service.addressOf(room), wakeRequest{})
-	return err != nil
+	return err != nil && !errors.Is(err, orm.ErrBacklog) // loads wait for the saves that an outage has delayed
 }
 
 // leaveWithoutResult frees the seat, and starts the repetition of opLeave. It does not save.
