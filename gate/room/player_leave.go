@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -69,7 +70,11 @@ func (p *playerCore) failsAgain(ctx context.Context, room troupe.Ref) bool {
 		return false
 	}
 	_, err := call[noReply](ctx, p, p.service.addressOf(room), wakeRequest{})
-	return err != nil && !errors.Is(err, orm.ErrBacklog) // loads wait for the saves that an outage has delayed
+	if err == nil {
+		return false
+	}
+	waitsForDelayedSaves := strings.Contains(err.Error(), orm.ErrBacklog.Error()) // from another node, only the text of that error arrives
+	return !waitsForDelayedSaves
 }
 
 // leaveWithoutResult frees the seat, and starts the repetition of opLeave. It does not save.
