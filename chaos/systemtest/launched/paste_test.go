@@ -183,7 +183,7 @@ func withImports(pkg, code string, importable []string) (string, error) {
 		return "", err
 	}
 	imports := map[string]bool{}
-	for _, identifier := range file.Unresolved { //nolint:staticcheck // the names of packages need no type information
+	for _, identifier := range file.Unresolved { //nolint:staticcheck,nolintlint // the names of packages need no type information
 		for _, candidate := range importable {
 			if path.Base(strings.TrimSuffix(candidate, "/v2")) == identifier.Name {
 				imports[fmt.Sprintf("import %q\n", candidate)] = true
