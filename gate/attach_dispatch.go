@@ -119,7 +119,8 @@ func encodeReply(ids MessageIDs, codec Codec, request address, reply any) (envel
 // A rollback does not undo that change.
 func hasUnknownEffect(err error) bool {
 	call, isCall := errors.AsType[*troupe.CallError](err)
-	return isCall && !call.SafeToRetry() || errors.Is(err, troupe.ErrTimeout) || errors.Is(err, context.DeadlineExceeded)
+	mayHaveRun := isCall && !call.SafeToRetry()
+	return mayHaveRun || errors.Is(err, troupe.ErrTimeout) || errors.Is(err, context.DeadlineExceeded)
 }
 
 func sendReply(player troupe.Caller, client *Presence, f Frame, reply envelope) error {

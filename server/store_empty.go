@@ -16,7 +16,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// checkNotLeftBehind refuses a start on which all players would begin anew. It makes no request unless the file of the
+// checkNotLeftBehind refuses a start on which all players would start without their data. It makes no request unless the file of the
 // embedded store exists. name is that of the store's database.
 func (s *Server) checkNotLeftBehind(ctx context.Context, store orm.Store, name string, types []*orm.Type) error {
 	file := s.formerFile()

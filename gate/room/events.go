@@ -222,7 +222,8 @@ func (q *eventQueue) missedBy(player troupe.Ref) (missed []emittedEvent) {
 		hadSeat := i >= 0 && !e.at.Before(q.record.Members[i].Since)
 		wasInRoom := hadSeat || mayBeReturning
 		isForRole := !e.onlySpectators || q.record.spectates(player)
-		isAddressed := e.player == player || e.player.IsZero() && wasInRoom && isForRole
+		isForGroup := e.player.IsZero() && wasInRoom && isForRole
+		isAddressed := e.player == player || isForGroup
 		if isAddressed && !slices.Contains(e.excluded, player) {
 			missed = append(missed, e)
 		}
