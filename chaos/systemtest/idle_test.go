@@ -34,8 +34,8 @@ import (
 )
 
 // The budget of an idle hour. Each request costs 100 to 200 bytes on the network in addition to its documents, and a
-// month has 720 such hours. If you raise a number, give the reason in the commit, and update the list of
-// periodic tasks in docs/reference/capacity.md.
+// month has 720 such hours. If you raise a number, give the reason in the commit, and measure
+// "An idle server" in docs/reference/benchmarks/system.md again.
 const (
 	idleReads, idleWrites           = 4800, 2800
 	idleBytesRead, idleBytesWritten = 40_000, 620_000
