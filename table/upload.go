@@ -23,6 +23,7 @@ const (
 	// A larger request waits for the node's turn, and is checked against the memory limit.
 	largeRequest = 1 << 20
 	// The memory that a request takes, as a multiple of the uploaded files. An apply also stores them.
+	// With a CSV file of 63 MiB, the peak grew by 6 times the file in a check, and by 12 times in an apply.
 	checkCost, applyCost = 8, 16
 
 	turnTimeout   = 30 * time.Second
