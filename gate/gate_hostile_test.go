@@ -20,7 +20,7 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// Tests with hostile clients. "Gateway security tests" in docs/contributing/reliability.md lists them.
+// Tests with hostile clients.
 
 func header(n uint32) []byte { return binary.BigEndian.AppendUint32(nil, n) }
 

@@ -66,7 +66,7 @@ const (
 	raiseLimit  = "raise mq.Config.MaxBytes and restart the nodes"
 )
 
-// The faults. Their texts are the headings of "Troubleshooting" in docs/incidents/queue.md.
+// The faults. "Troubleshooting" in docs/incidents/queue.md quotes some of their texts.
 var (
 	faultHosting     = fault{what: "queue server cannot run on this node", remedy: "correct the cause; messages wait in their senders' outboxes"}
 	faultUnavailable = fault{what: "queue unavailable", remedy: checkServer, after: 20 * time.Second}
