@@ -77,7 +77,7 @@ func (a *Accounts) addCharacter(r *record, realm string) error {
 	case used >= limit || len(r.Characters) >= maxCharacters:
 		return conflict("limit", "the account has the most characters that this realm allows")
 	}
-	r.Characters = append(r.Characters, Character{Player: newID(1), Realm: realm})
+	r.Characters = append(r.Characters, Character{Player: a.drawID(1), Realm: realm})
 	return nil
 }
 

@@ -11,6 +11,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -39,7 +41,7 @@ func (x *searchIndex) update(ctx context.Context, id int64, commit func() error)
 	defer cancel()
 	var err error
 	if !isRefused {
-		_, _, err = x.repair(ctx, id-1, 1)
+		err = x.repairAccount(ctx, id)
 	}
 	if err == nil && !mayCommitLater {
 		err = x.writeKeys(ctx, pendingAccount, nil, pending)
@@ -82,6 +84,11 @@ func (x *searchIndex) repairChange(ctx context.Context, row orm.Row) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, sweepTimeout)
 	defer cancel()
-	_, _, err := x.repair(ctx, id-1, 1)
+	return x.repairAccount(ctx, id)
+}
+
+// repairAccount needs only the account's shard of a sharded database.
+func (x *searchIndex) repairAccount(ctx context.Context, id int64) error {
+	_, _, err := x.repair(private.ScopeTo(ctx, troupe.ID(kindAccount, id)), id-1, 1)
 	return err
 }

@@ -138,10 +138,15 @@ func (a *Accounts) readRecent(ctx context.Context, id int64) (*record, error) {
 // readClaim returns the record of the account that has a claim. It takes as long if there is none.
 func (a *Accounts) readClaim(ctx context.Context, key string) (*record, error) {
 	var c claim
-	if _, err := a.db.Read(ctx, troupe.Name(kindClaim, key), &c); err != nil {
+	ref := troupe.Name(kindClaim, key)
+	if _, err := a.db.Read(ctx, ref, &c); err != nil {
 		return nil, err
 	}
-	return a.read(ctx, c.Account)
+	if c.Account != 0 {
+		return a.read(ctx, c.Account)
+	}
+	_, err := a.db.Read(ctx, ref, &c) // the row of another key could be on a failed shard
+	return &record{clock: a.clock}, err
 }
 
 // readName returns the record of the account with a name or address.
@@ -180,7 +185,7 @@ func (a *Accounts) migrateClaims(ctx context.Context, email string) error {
 
 // create stores a new account that init has filled.
 func (a *Accounts) create(ctx context.Context, init func(r *record) error) (*record, error) {
-	id := newID(0)
+	id := a.drawID(0)
 	return a.change(ctx, id, func(r *record) error {
 		if r.Version != 0 {
 			return errBusy // the ID is taken
@@ -188,6 +193,15 @@ func (a *Accounts) create(ctx context.Context, init func(r *record) error) (*rec
 		a.begin(r, id)
 		return init(r)
 	})
+}
+
+// drawID is newID for a new player, who must not begin on a failed shard. An ID has the same shard for each kind.
+func (a *Accounts) drawID(odd int64) int64 {
+	id, _ := private.DrawAvailable(private.Of(a.db).(private.Documents), func() (int64, troupe.Ref) {
+		id := newID(odd)
+		return id, troupe.ID(kindAccount, id)
+	})
+	return id
 }
 
 // begin fills the fields that every new account has.
@@ -206,7 +220,7 @@ func (a *Accounts) createGuest(ctx context.Context) (r *record, issued string, e
 		return a.signUp(ctx, "", func(*record) {})
 	}
 	r = &record{Version: 1, clock: a.clock}
-	a.begin(r, newID(0))
+	a.begin(r, a.drawID(0))
 	issued = r.addDevice("")
 	if a.claimer != nil {
 		return r, issued, a.insertGuestInCluster(ctx, r, issued)

@@ -11,11 +11,14 @@ import (
 	"unicode"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // The pause between requests that return errLoading grows from firstPoll to lastPoll.
 const firstPoll, lastPoll = 500 * time.Microsecond, 20 * time.Millisecond
+
+func (b Board) ref() troupe.Ref { return troupe.Name(kindName, string(b)) }
 
 func (b Board) handle(from troupe.Caller) troupe.Handle {
 	return troupe.HandleNamed(from, kindName, string(b))
@@ -26,6 +29,9 @@ func call[A, R any](ctx context.Context, from troupe.Caller, b Board, m *troupe.
 	v, err := serviceOf(from)
 	if err != nil {
 		return reply, err
+	}
+	if private.Of(v.db).(private.Documents).OnFailedShard(b.ref()) { // the call would hold the caller's turn until its timeout
+		return reply, fmt.Errorf("leaderboard: the board %.80q is on a shard of the database that does not respond; try again later", b)
 	}
 	if err := v.checkExists(ctx, b); err != nil {
 		return reply, err
@@ -65,7 +71,7 @@ func (v *service) checkExists(ctx context.Context, b Board) error {
 	if !boardName.MatchString(name) {
 		return unknownBoard(b)
 	}
-	stored, err := v.db.Read(ctx, troupe.Name(kindName, string(b)), new(head))
+	stored, err := v.db.Read(ctx, b.ref(), new(head))
 	if err != nil || stored {
 		return err
 	}

@@ -175,6 +175,9 @@ func removal[T any](key string) private.RowWrite {
 // findLimit is the number of rows in one query.
 const findLimit = 256
 
+// scope lets a sharded database ask one shard for the board's rows. The MongoDB store finds the board in the key of a row.
+func (b Board) scope(ctx context.Context) context.Context { return private.ScopeTo(ctx, b.ref()) }
+
 func inGroup(group string) []orm.FindOption {
 	return []orm.FindOption{orm.Where("Group", orm.Eq, group), orm.OrderBy("Group")}
 }

@@ -102,7 +102,7 @@ func (k *keeper) startPurge() {
 
 // nextRemovals returns some pages of a season with the index rows of their players, or nil if none is left.
 func (v *service) nextRemovals(ctx context.Context, season *Season, indexed bool) (rows []private.RowWrite, err error) {
-	found, err := orm.Find[page](ctx, v.db, append(inGroup(season.group()), orm.Limit(purgePages))...)
+	found, err := orm.Find[page](season.Board.scope(ctx), v.db, append(inGroup(season.group()), orm.Limit(purgePages))...)
 	if err != nil {
 		return nil, err
 	}

@@ -26,7 +26,7 @@ func Boards(ctx context.Context, from troupe.Caller, after Board, count int) ([]
 	}
 	query := []orm.FindOption{orm.Limit(count)}
 	if after != "" {
-		key, err := orm.Key(troupe.Name(kindName, string(after)))
+		key, err := orm.Key(after.ref())
 		if err != nil {
 			return nil, errors.Join(ErrInvalid, err)
 		}

@@ -69,7 +69,7 @@ func parseSeason(text string) (int64, error) {
 // act describes the action for the permission check and the audit log. It omits the label, which is
 // personal data.
 func (a action) act(t target, why string) admin.Act {
-	act := admin.Act{Right: admin.Operate, Do: "leaderboard " + a.verb, Ref: troupe.Name(kindName, string(t.Board)), Detail: string(t.Board), Why: why}
+	act := admin.Act{Right: admin.Operate, Do: "leaderboard " + a.verb, Ref: t.Board.ref(), Detail: string(t.Board), Why: why}
 	if a.onSeason {
 		act.Detail += fmt.Sprint(" ", t.Number)
 	}

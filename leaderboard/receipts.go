@@ -54,7 +54,7 @@ func loadReceipts(ctx context.Context, db *orm.DB, h *head, hasBatches bool) (r 
 	var stored []orm.Found[receiptBatch]
 	if hasBatches {
 		query := append(inGroup(string(h.Season.Board)), orm.Limit(loadBatches))
-		stored, err = findAll[receiptBatch](ctx, db, query...)
+		stored, err = findAll[receiptBatch](h.Season.Board.scope(ctx), db, query...)
 		if err != nil {
 			return r, err
 		}

@@ -99,7 +99,7 @@ func (v *service) wakeDeclared(ctx context.Context) error {
 			workers.run(func() {
 				ctx, cancel := context.WithTimeout(ctx, wakeTimeout)
 				defer cancel()
-				if v.wake(ctx, troupe.Name(kindName, string(board))) == nil {
+				if v.wake(ctx, board.ref()) == nil {
 					pending[i] = ""
 				}
 			})

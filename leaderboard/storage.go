@@ -204,7 +204,7 @@ func loadTable(ctx context.Context, db *orm.DB, season Season, lowerWins, hasPag
 	var pages []orm.Found[page]
 	if hasPages {
 		var err error
-		pages, err = findAll[page](ctx, db, inGroup(season.group())...)
+		pages, err = findAll[page](season.Board.scope(ctx), db, inGroup(season.group())...)
 		if err != nil {
 			return nil, err
 		}

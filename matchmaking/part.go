@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -109,8 +110,9 @@ type service struct {
 	maxParty        int
 	expiry, maxSeat time.Duration
 
-	log   *slog.Logger
-	stats *stats
+	log       *slog.Logger
+	stats     *stats
+	documents private.Documents
 }
 
 func newPart(configured service) server.Part {
@@ -124,6 +126,7 @@ func newPart(configured service) server.Part {
 		Setup: func(_ context.Context, s *server.Server) error {
 			own := configured // several servers may share the part
 			own.log, own.stats = s.Node().Logger(), newStats()
+			own.documents = private.Of(s.DB()).(private.Documents)
 			s.Share(own.stats)
 			troupe.Provide(s.Node(), &own)
 			own.game.provide(s.Node())

@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/userjson"
 )
 
@@ -162,13 +163,16 @@ type chosenParty struct {
 	team    int
 }
 
-// runRule runs the rule for the parties that are not proposed, do not pause, and whose first player is not omitted.
+// cannotSave reports whether a player could not accept an offer, and would only delay the others of its match.
+func (q *queue) cannotSave(e *entry) bool { return q.service.documents.OnFailedShard(e.Player) }
+
+// runRule runs the rule for the parties that are not proposed, do not pause, can save, and whose first player is not omitted.
 func (q *queue) runRule(available []party, omitted map[troupe.Ref]bool, now time.Time) choice {
 	waiting := make([]party, 0, len(available))
 	c := choice{byFirst: make(map[troupe.Ref]party, len(available))}
 	for _, p := range available {
 		first := p[0].Player
-		withheld := omitted[first] || q.aborts.pauses(first, now)
+		withheld := omitted[first] || q.aborts.pauses(first, now) || slices.ContainsFunc(p, q.cannotSave)
 		if p[0].proposed.IsZero() && !withheld {
 			waiting, c.byFirst[first] = append(waiting, p), p
 		}
@@ -296,8 +300,15 @@ func (q *queue) propose(group []chosenParty, available map[troupe.Ref]party, now
 		e.proposed = now
 	}
 	q.proposed += len(entries)
-	_ = troupe.SendFrom(q, troupe.Name(matchKind, rand.Text()), "Form", q.Key(), parties) // if it is lost, proposalLimit applies
+	_, match := private.DrawAvailable(q.service.documents, drawMatch)
+	_ = troupe.SendFrom(q, match, "Form", q.Key(), parties) // if it is lost, proposalLimit applies
 	return nil
+}
+
+// drawMatch returns a new ID. By its form, a sharded database stores the match and its room together.
+func drawMatch() (id string, match troupe.Ref) {
+	id = rand.Text()
+	return id, troupe.Name(matchKind, id)
 }
 
 // party has the entries of a party's members, in the order of their searches.

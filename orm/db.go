@@ -17,6 +17,7 @@ import (
 	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/syncmap"
+	"github.com/troupe-go/troupe/orm/internal/shards"
 )
 
 // DB binds document types to a store and writes changes in the background. One DB serves all actors
@@ -37,6 +38,8 @@ type DB struct {
 	repeats loglimit.Limiter // for the log lines of an outage
 	// overrides are those of the store, if it is a wrapper.
 	overrides overrides
+	// shardFailures is nil for a store without shards.
+	shardFailures shards.Failures
 	// separateSaves is nil if the store has AtomicGroups.
 	separateSaves *separateSaves
 	// volatile is true if a database crash can lose the fence of a load (Capabilities.VolatileLoads).
@@ -154,10 +157,11 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 func newDB(store Store, cfg Config) *DB {
 	return &DB{
 		store: store, cfg: cfg, log: cfg.Logger, volatile: store.Capabilities().VolatileLoads, overrides: overridesOf(store),
-		begun: time.Now(),
-		types: make(map[reflect.Type]*Type),
-		quit:  make(chan struct{}),
-		units: make(map[string]*unit),
+		shardFailures: shardFailuresOf(store),
+		begun:         time.Now(),
+		types:         make(map[reflect.Type]*Type),
+		quit:          make(chan struct{}),
+		units:         make(map[string]*unit),
 
 		shortLived: make(map[*Type]bool),
 		flushEvery: cfg.FlushEvery,

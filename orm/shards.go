@@ -9,8 +9,31 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/orm/internal/shards"
 )
+
+// shardFailuresOf returns nil for a store that has no shards.
+func shardFailuresOf(store Store) shards.Failures {
+	for range maxWrappers {
+		wrapper, wraps := store.(PassThroughStore)
+		if !wraps || shards.IsMarked(store) {
+			break
+		}
+		store = wrapper.PassesThroughTo()
+	}
+	return shards.FailuresOf(store)
+}
+
+// OnFailedShard implements private.Documents.
+func (p privateDB) OnFailedShard(actor troupe.Ref) bool {
+	failures := p.db.shardFailures
+	if failures == nil || !failures.Any() {
+		return false
+	}
+	key, err := p.db.keyOf(actor)
+	return err == nil && failures.Affect(key)
+}
 
 // splitAtFailedShard separates the items that err has named. blocked is empty unless err is a shards.DownError.
 func splitAtFailedShard[T any](items []T, err error, has func(item T, keys map[string]bool) bool) (blocked, others []T) {

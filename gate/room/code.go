@@ -11,6 +11,9 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 const (
@@ -31,6 +34,22 @@ func newCode() string {
 		code[i] = codeAlphabet[int(b)%len(codeAlphabet)]
 	}
 	return string(code[:])
+}
+
+// drawRoom returns the code of a new room, and that room.
+func (s *service) drawRoom(kind string) (code string, room troupe.Ref) {
+	return private.DrawAvailable(s.documents(), func() (string, troupe.Ref) {
+		code := newCode()
+		return code, troupe.Name(kind, keyOfCode(code))
+	})
+}
+
+func (s *service) drawPartyCode() string {
+	code, _ := private.DrawAvailable(s.documents(), func() (string, troupe.Ref) {
+		code := newCode()
+		return code, troupe.Name(partyKind, code)
+	})
+	return code
 }
 
 // keyRounds raises the work of finding the code of a key to 2^60 hashes.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -125,27 +126,33 @@ func (d *directory) update(m listingReport) {
 // pick counts the players at once, also for a room that has not opened yet. Simultaneous players
 // therefore fill one room after the other.
 func (d *directory) pick(ctx context.Context, m pickRequest) (pickReply, error) {
+	svc, err := serviceOf(d)
+	if err != nil {
+		return pickReply{}, err
+	}
 	wanted := m.Wanted
+	suits := func(room *indexedRoom) bool {
+		return room.suits(wanted) && !svc.documents().OnFailedShard(troupe.Name(wanted.Kind, room.key))
+	}
 	room := d.index.rooms[d.newest]
-	takesNewest := wanted.PrefersNewest && room != nil && room.suits(wanted)
+	takesNewest := wanted.PrefersNewest && room != nil && suits(room)
 	if !takesNewest {
-		room = d.index.fullest(wanted)
+		room = d.index.fullest(wanted.Seats, suits)
 	}
 	if room == nil {
 		if !wanted.MayOpen {
 			return pickReply{Refusal: ErrNoRoom}, nil
 		}
-		code := newCode()
-		key := keyOfCode(code)
-		err := d.learnSize(ctx, troupe.Name(wanted.Kind, key))
+		code, planned := svc.drawRoom(wanted.Kind)
+		err := d.learnSize(ctx, planned)
 		if err != nil {
 			return pickReply{}, err
 		}
 		if wanted.Seats > d.maxPlayers {
 			return pickReply{Refusal: ErrPartyTooLarge}, nil
 		}
-		room = d.index.update(key, storedListing{Directory: d.Key(), Free: d.maxPlayers}, code, nil)
-		d.newest = key
+		room = d.index.update(planned.Name, storedListing{Directory: d.Key(), Free: d.maxPlayers}, code, nil)
+		d.newest = planned.Name
 	}
 	d.index.expect(room, m.From, wanted.Seats)
 	return pickReply{From: troupe.Name(wanted.Kind, room.key), Code: room.code}, nil
@@ -197,7 +204,7 @@ func loadListings(ctx context.Context, node *troupe.Node, directory string) (map
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, reloadTimeout)
+	ctx, cancel := context.WithTimeout(private.AllowPartial(ctx), reloadTimeout) // the rooms of a failed shard accept no players
 	defer cancel()
 	stored := map[string]storedListing{}
 	var page orm.Page[storedListing]

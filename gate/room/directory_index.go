@@ -151,12 +151,12 @@ func (x *roomIndex) expireArrivals() {
 	}
 }
 
-// fullest returns the room with the fewest free seats that suits a request, or nil. Rooms with Avoided are the last choice.
-func (x *roomIndex) fullest(wanted roomRequest) *indexedRoom {
+// fullest returns the suitable room with the fewest free seats, at least seats, or nil. Rooms with Avoided are the last choice.
+func (x *roomIndex) fullest(seats int, suits func(*indexedRoom) bool) *indexedRoom {
 	for _, rooms := range [...]*roomsByFree{&x.byFree, &x.avoided} {
-		for free := max(wanted.Seats, 1); free <= maxPlayers; free++ {
+		for free := max(seats, 1); free <= maxPlayers; free++ {
 			for e := rooms[free].Front(); e != nil; e = e.Next() {
-				if room := e.Value.(*indexedRoom); room.suits(wanted) {
+				if room := e.Value.(*indexedRoom); suits(room) {
 					return room
 				}
 			}

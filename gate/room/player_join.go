@@ -111,7 +111,8 @@ func (p *playerCore) OpenRoom(ctx context.Context, kind, mode string, settings a
 	if err != nil {
 		return err
 	}
-	request := holdRequest{roomSetup: roomSetup{Mode: mode, Access: ByCode, Code: newCode()}}
+	code, room := p.service.drawRoom(kind)
+	request := holdRequest{roomSetup: roomSetup{Mode: mode, Access: ByCode, Code: code}}
 	err = p.service.checkMode(kind, mode)
 	if err == nil && settings != nil {
 		request.Settings, err = userjson.Marshal(settings)
@@ -121,7 +122,7 @@ func (p *playerCore) OpenRoom(ctx context.Context, kind, mode string, settings a
 		request.Players, err = p.gatherParty(ctx)
 	}
 	if err == nil {
-		_, err = p.join(ctx, troupe.Name(kind, keyOfCode(request.Code)), request, p.refusedOpenings.count)
+		_, err = p.join(ctx, room, request, p.refusedOpenings.count)
 	}
 	return p.service.reportConfig(p.Logger(), err)
 }

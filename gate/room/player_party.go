@@ -36,7 +36,7 @@ func (p *playerCore) CreateParty(ctx context.Context) (code string, err error) {
 	}
 	p.attempts.count()
 	for {
-		code = newCode()
+		code = p.service.drawPartyCode()
 		err = p.enterParty(ctx, code, createPartyRequest{p.partyStatus()})
 		if !errors.Is(err, errCodeTaken) {
 			return code, err

@@ -166,7 +166,8 @@ func (r *roomCore) nextDeadline() (next time.Time) {
 func (r *roomCore) mayRest() bool {
 	saving := len(r.delivering) > 0 || len(r.saves.waiting) > 0 || r.record.Data.hasUnbooked()
 	waiting := len(r.holds) > 0 || len(r.failures()) > 0 // for a joining player, or for the verdict on a command
-	return r.isIdle() && !saving && !waiting
+	mustStay := saving || waiting || slices.ContainsFunc(r.record.Data.Members, r.cannotReturn)
+	return r.isIdle() && !mustStay
 }
 
 // isIdle reports whether neither the rules nor a client use the room.

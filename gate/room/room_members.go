@@ -255,6 +255,9 @@ func (r *roomCore) expireGrace() {
 	var expired []Seat
 	for i := range r.record.Data.Members {
 		m := &r.record.Data.Members[i]
+		if r.cannotReturn(*m) {
+			m.Since = time.Now() // the grace time begins when the shard responds again
+		}
 		if m.Status == Absent && r.service.monitor.confirmed(func() time.Time { return r.graceEnd(m) }) {
 			m.setStatus(Gone)
 			expired = append(expired, Seat(i))
@@ -263,6 +266,11 @@ func (r *roomCore) expireGrace() {
 	if len(expired) > 0 {
 		r.reportStatus(expired...)
 	}
+}
+
+// cannotReturn reports whether a failed shard of the database keeps an absent player from logging in.
+func (r *roomCore) cannotReturn(m member) bool {
+	return m.Status == Absent && r.service.documents().OnFailedShard(m.Player)
 }
 
 // check returns the saved seat of a pass.

@@ -2,7 +2,11 @@
 
 package private
 
-import "context"
+import (
+	"context"
+
+	"github.com/troupe-go/troupe"
+)
 
 // AwaitSave waits for the write of Documents.StartSave. Any goroutine may call it. saved reports that the documents
 // are durable as they were at StartSave. Otherwise another write was in the way: call StartSave again.
@@ -29,6 +33,20 @@ func AllowPartial(ctx context.Context) context.Context {
 // AllowsPartial reports whether ctx comes from AllowPartial.
 func AllowsPartial(ctx context.Context) bool { return ctx.Value(partialKey{}) != nil }
 
+type scopeKey struct{}
+
+// ScopeTo marks a query that needs only rows which a sharded database stores together with an actor. That
+// database then asks one shard, and returns no other rows. Other stores ignore the mark.
+func ScopeTo(ctx context.Context, actor troupe.Ref) context.Context {
+	return context.WithValue(ctx, scopeKey{}, actor)
+}
+
+// Scope returns the actor of ScopeTo, or zero.
+func Scope(ctx context.Context) troupe.Ref {
+	actor, _ := ctx.Value(scopeKey{}).(troupe.Ref)
+	return actor
+}
+
 // Documents is also implemented by the DB of an orm.DB. It is separate because each method of DB is
 // compiled again in every package of a game.
 type Documents interface {
@@ -39,4 +57,20 @@ type Documents interface {
 	// restores the documents and their durable messages. It reports false, and changes nothing, if the
 	// actor has saved or loaded a document since, or if a document has a pointer cycle.
 	Checkpoint(owner Owner) (rollBack func() bool)
+	// OnFailedShard reports whether an actor's documents are on a shard of the database that is down. It does not block.
+	// A node learns of a failure from its own requests to the shard, after about 1 s.
+	OnFailedShard(actor troupe.Ref) bool
+}
+
+// maxDraws leaves a chance of 1 in 10^8 to miss the only working shard of four.
+const maxDraws = 64
+
+// DrawAvailable returns a random key for a new actor, if possible one that is not on a failed shard.
+// draw returns a key and its actor.
+func DrawAvailable[K any](documents Documents, draw func() (K, troupe.Ref)) (K, troupe.Ref) {
+	key, actor := draw()
+	for draws := 1; draws < maxDraws && documents.OnFailedShard(actor); draws++ {
+		key, actor = draw()
+	}
+	return key, actor
 }

@@ -106,7 +106,7 @@ func (s *Store) write(ctx context.Context, t *orm.Table, models []mongo.WriteMod
 	if err != nil {
 		return err
 	}
-	return s.request(ctx, s.tableTarget(p), func(ctx context.Context) error {
+	return s.request(ctx, s.tableTarget(ctx, p), func(ctx context.Context) error {
 		_, err := p.c.BulkWrite(ctx, models, options.BulkWrite().SetOrdered(false))
 		return classify(err)
 	})

@@ -35,6 +35,9 @@ func (s *Store) find(ctx context.Context, t *orm.Table, q orm.Query, withEmpty b
 	if err != nil {
 		return nil, err
 	}
+	if home := p.queryHome(ctx); home != "" {
+		filter = append(filter, bson.E{Key: "h", Value: home})
+	}
 	dir := 1
 	if q.Desc {
 		dir = -1
@@ -90,7 +93,7 @@ func (s *Store) query(ctx context.Context, p place, class share.Class, q selecti
 		return nil, err
 	}
 	defer s.share.Leave(class)
-	on, open := s.tableTarget(p), q.open
+	on, open := s.tableTarget(ctx, p), q.open
 	if on.down != nil && private.AllowsPartial(ctx) && q.projection == nil {
 		on, open = s.newTarget(), q.openPartial
 	}

@@ -8,7 +8,6 @@ package mongo
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"regexp"
 	"slices"
@@ -18,17 +17,11 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
-	"github.com/troupe-go/troupe/internal/identity"
-	"github.com/troupe-go/troupe/internal/journal"
 	"github.com/troupe-go/troupe/orm"
 )
 
-const (
-	// sharedName follows the prefix in the name of the shared collection. The name of a table has no dot.
-	sharedName = "all.rows"
-	// libraryHome is the home of the pinned tables.
-	libraryHome = "troupe"
-)
+// sharedName follows the prefix in the name of the shared collection. The name of a table has no dot.
+const sharedName = "all.rows"
 
 // place is the part of a collection that holds one table.
 type place struct {
@@ -48,68 +41,6 @@ func (s *Store) place(table string) place {
 		c, _ = s.collections.LoadOrStore(name, s.db.Collection(s.opts.Prefix+name))
 	}
 	return place{c: c.(*mongo.Collection), table: table, shared: shared}
-}
-
-// isPinned reports whether all rows of the table have libraryHome. Nodes query these small tables all the time.
-func (p place) isPinned() bool {
-	switch p.table {
-	case catalogTable, identity.Table, "troupe_clock", "troupe_queue":
-		return true
-	}
-	return false
-}
-
-// home returns the shard key of a row. Its results are stored, so they must never change.
-func (p place) home(key string) string {
-	switch {
-	case p.isPinned():
-		return libraryHome
-	case p.table == journal.LinksTable:
-		subject, _, _ := strings.Cut(key, " ")
-		return subject
-	case strings.HasSuffix(p.table, "_history"):
-		if document, _, ok := journal.SplitKey(key); ok {
-			return documentHome(document)
-		}
-	}
-	return documentHome(key)
-}
-
-// accountDigits is the length of an account's ID, which is also the ID of its player.
-const accountDigits = 16
-
-// documentHome is the key, with two exceptions. An account and its player have their ID as their home, so that a login
-// needs one shard. A shorter number may be the same for all players, as in the key "ann/1". The rows that the
-// library adds to a game's table are with the pinned tables, so that a heartbeat needs one shard.
-func documentHome(key string) string {
-	_, id, hasSlash := strings.Cut(key, "/")
-	switch {
-	case len(id) == accountDigits && strings.Trim(id, "0123456789") == "":
-		return id
-	case !hasSlash && strings.HasPrefix(key, "troupe:"):
-		return libraryHome
-	}
-	return key
-}
-
-// linkKey matches the keys of the links that are saved together with a document.
-var linkKey = regexp.MustCompile(`^[io](#|\d+:).* `)
-
-// homeOf is home for a write. A link of history has the home of its document. Only the link's data names
-// that document, so the home of a removed link is not known.
-func (p place) homeOf(w *orm.Write) (home string, known bool) {
-	isLink := p.table == journal.LinksTable && w.Mode != orm.Update && linkKey.MatchString(w.Key)
-	if !isLink {
-		return p.home(w.Key), true
-	}
-	if w.Mode == orm.Remove {
-		return "", false
-	}
-	var link journal.Link
-	if err := json.Unmarshal(w.Data, &link); err != nil {
-		return p.home(w.Key), true // a copy of a damaged link
-	}
-	return documentHome(link.Key), true
 }
 
 // id returns the _id of a row.

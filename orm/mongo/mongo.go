@@ -50,7 +50,7 @@ type Options struct {
 
 // Store is a document store on MongoDB.
 type Store struct {
-	shardsMarker //nolint:unused // for shards.IsMarked
+	shardsMarker
 
 	uri    string
 	client *mongo.Client
@@ -81,7 +81,8 @@ type Store struct {
 	warnOfPrivileges, noteLayout sync.Once
 }
 
-type shardsMarker = shards.Marker //nolint:unused // it keeps the embedded field unexported
+// shardsMarker keeps the embedded field unexported.
+type shardsMarker = shards.Marker
 
 // Open returns a store on the server that uri names. It does not wait for the connection.
 // Regardless of uri, writes use journaled majority acknowledgment, and reads go to the primary.
@@ -98,6 +99,7 @@ func Open(uri string, opts Options) (*Store, error) {
 		return nil, fmt.Errorf("orm/mongo: %w", err)
 	}
 	s := &Store{uri: uri, client: client, opts: opts, direct: connection.Direct != nil && *connection.Direct}
+	s.shardsMarker = shards.NewMarker(failures{s})
 	s.share, s.slots = share.New(poolSize(connection)), newSlots(poolSize(connection))
 	s.swaps = conns.NewSlots(max(1, s.slots.Size()/4))
 	name := opts.Database

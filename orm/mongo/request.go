@@ -41,12 +41,13 @@ func (s *Store) rowTarget(p place, key string) *target {
 }
 
 // tableTarget returns the target of a query.
-func (s *Store) tableTarget(p place) *target {
-	if p.isPinned() {
-		return s.rowTarget(p, "")
-	}
+func (s *Store) tableTarget(ctx context.Context, p place) *target {
 	t := s.newTarget()
-	t.add("", t.routes.shards...)
+	if home := p.queryHome(ctx); home != "" {
+		t.add("", t.routes.shardOf(home))
+	} else {
+		t.add("", t.routes.shards...)
+	}
 	return t
 }
 

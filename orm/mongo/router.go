@@ -45,6 +45,8 @@ type router struct {
 	// slow counts the requests that have run for slowAfter. failed is set by a request that has failed.
 	slow   atomic.Int64
 	failed atomic.Bool
+	// anyDown reports whether a shard of routes is down.
+	anyDown atomic.Bool
 
 	// rows is the shared collection on a client of its own, because slow requests can fill the store's pool.
 	rows    *mongo.Collection
@@ -146,6 +148,19 @@ func (s *Store) routes() *routes {
 	return new(routes)
 }
 
+// failures implements shards.Failures.
+type failures struct{ store *Store }
+
+func (f failures) Any() bool {
+	r := f.store.router.Load()
+	return r != nil && r.anyDown.Load()
+}
+
+func (f failures) Affect(key string) bool {
+	s := f.store.routes().shardOf(documentHome(key))
+	return s != nil && s.isDown()
+}
+
 func (r *router) refresh(ctx context.Context) {
 	for sleep.For(ctx, refreshEvery) {
 		request, cancel := context.WithTimeout(ctx, refreshEvery)
@@ -239,6 +254,7 @@ func (r *router) judge(now time.Time) {
 		}
 		r.report(s, now)
 	}
+	r.anyDown.Store(slices.ContainsFunc(all, (*shard).isDown))
 }
 
 func (r *router) report(s *shard, now time.Time) {

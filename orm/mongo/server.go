@@ -59,7 +59,8 @@ func (s *Store) examine(ctx context.Context) error {
 	if err := s.checkMoved(ctx); err != nil {
 		return fmt.Errorf("orm/mongo: %w", err)
 	}
-	if h.shared, err = s.hasSharedLayout(ctx, h); err != nil {
+	h.shared, err = s.hasSharedLayout(ctx, h)
+	if err != nil {
 		return fmt.Errorf("orm/mongo: list the collections: %w", err)
 	}
 	s.server.CompareAndSwap(nil, h)

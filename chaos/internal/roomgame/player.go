@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 
 // Package roomgame is the game with rooms that several tests share, so that room.Player is compiled once.
-// The tests of systemtest/fleet play an Arena, and TestMatches of deploys plays a Match.
+// The tests of systemtest/fleet play an Arena, those of systemtest/shards also a Lounge, and TestMatches
+// of deploys plays a Match.
 package roomgame
 
 import (
@@ -77,6 +78,18 @@ func (p *Player) collect(ctx context.Context, r room.Result[Prize]) error {
 	_, err := Board.Submit(ctx, p, leaderboard.Score{Player: p.Ref(), ID: r.Room.Name, Value: r.Value.Gold})
 	return err
 }
+
+// Visit joins an open Lounge.
+//
+//troupe:client
+func (p *Player) Visit(ctx context.Context, mode string) error {
+	return p.JoinOrOpen(ctx, "lounge", mode)
+}
+
+// Host opens a Lounge.
+//
+//troupe:client
+func (p *Player) Host(ctx context.Context) error { return p.OpenRoom(ctx, "lounge", "", nil) }
 
 // Play searches in a queue.
 //

@@ -310,6 +310,102 @@ func (r ArenaOfSeatRef) SendQuit() error {
 	return err
 }
 
+// LoungeRef is a typed reference to one actor of kind "lounge".
+type LoungeRef struct {
+	troupe.Handle
+}
+
+// LoungeAt returns a typed reference to the actor that ref identifies.
+func LoungeAt(from troupe.Caller, ref troupe.Ref) LoungeRef {
+	return LoungeRef{troupe.HandleOf(from, ref)}
+}
+
+// LoungeOf returns a reference to the lounge with the given id.
+func LoungeOf(from troupe.Caller, id int64) LoungeRef {
+	return LoungeRef{troupe.HandleOf(from, troupe.ID("lounge", id))}
+}
+
+// LoungeNamed returns a reference to the lounge with the given name.
+func LoungeNamed(from troupe.Caller, name string) LoungeRef {
+	return LoungeRef{troupe.HandleNamed(from, "lounge", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r LoungeRef) With(ctx context.Context) LoungeRef {
+	return LoungeRef{r.Handle.With(ctx)}
+}
+
+// RoomCommand calls the handler Lounge.RoomCommand and waits for its reply.
+//
+// RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
+// place if the room has commands. Games do not call it.
+func (r LoungeRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &loungeRoomCommand, pass, method, args, oneWay)
+}
+
+// SendRoomCommand sends a one-way message to Lounge.RoomCommand without waiting.
+func (r LoungeRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
+	return roomwire.SendRoomRoomCommand(r.Handle, &loungeRoomCommand, pass, method, args, oneWay)
+}
+
+// AbortRoom calls the handler Lounge.AbortRoom and waits for its reply.
+//
+// AbortRoom ends the game without results: each player that has none yet gets a Result with
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+func (r LoungeRef) AbortRoom(ctx context.Context) error {
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &loungeAbortRoom)
+}
+
+// SendAbortRoom sends a one-way message to Lounge.AbortRoom without waiting.
+func (r LoungeRef) SendAbortRoom() error {
+	return roomwire.SendRoomAbortRoom(r.Handle, &loungeAbortRoom)
+}
+
+// RoomMessage calls the handler Lounge.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r LoungeRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &loungeRoomMessage, data)
+}
+
+// SendRoomMessage sends a one-way message to Lounge.RoomMessage without waiting.
+func (r LoungeRef) SendRoomMessage(data []byte) error {
+	return roomwire.SendRoomRoomMessage(r.Handle, &loungeRoomMessage, data)
+}
+
+// loungeHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type loungeHandlers interface {
+	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
+	AbortRoom(ctx context.Context) error
+	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ loungeHandlers = (*Lounge)(nil)
+
+// loungeMethods lists the handlers in order of their numbers.
+var loungeMethods = []troupe.AnyMethod{&loungeRoomCommand, &loungeAbortRoom, &loungeRoomMessage}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Lounge) TroupeMethods() []troupe.AnyMethod { return loungeMethods }
+
+var loungeRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, loungeCommands)
+}}
+
+var loungeAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
+
+var loungeRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+// loungeCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
+func loungeCommands(_ context.Context, _ any, _ room2.Seat, method int32, _ []byte) ([]byte, error) {
+	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "lounge", method)
+}
+
 // MatchRef is a typed reference to one actor of kind "match".
 type MatchRef struct {
 	troupe.Handle
@@ -596,6 +692,32 @@ func (r PlayerRef) With(ctx context.Context) PlayerRef {
 	return PlayerRef{r.Handle.With(ctx)}
 }
 
+// Visit calls the handler Player.Visit and waits for its reply.
+//
+// Visit joins an open Lounge.
+func (r PlayerRef) Visit(ctx context.Context, mode string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerVisit, playerVisitArgs{Mode: mode})
+	return err
+}
+
+// SendVisit sends a one-way message to Player.Visit without waiting.
+func (r PlayerRef) SendVisit(mode string) error {
+	return troupe.Post(r.Handle, &playerVisit, playerVisitArgs{Mode: mode})
+}
+
+// Host calls the handler Player.Host and waits for its reply.
+//
+// Host opens a Lounge.
+func (r PlayerRef) Host(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerHost, wire.Empty{})
+	return err
+}
+
+// SendHost sends a one-way message to Player.Host without waiting.
+func (r PlayerRef) SendHost() error {
+	return troupe.Post(r.Handle, &playerHost, wire.Empty{})
+}
+
 // Play calls the handler Player.Play and waits for its reply.
 //
 // Play searches in a queue.
@@ -771,6 +893,8 @@ func (r PlayerRef) SendAbortRoom() error {
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
+	Visit(ctx context.Context, mode string) error
+	Host(ctx context.Context) error
 	Play(ctx context.Context, queue string) error
 	RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error)
 	RoomSend(ctx context.Context, kind string, method int32, args []byte) error
@@ -790,10 +914,51 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerPlay, &playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerRoomCall, &playerRoomSend}
+var playerMethods = []troupe.AnyMethod{&playerPlay, &playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerVisit, &playerHost, &playerRoomCall, &playerRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
+
+type playerVisitArgs struct {
+	Mode string `troupe:"1"`
+}
+
+var playerVisit = troupe.Method[playerVisitArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Visit",
+		Number:   12,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"mode"},
+	},
+	Invoke:      playerInvokeVisit,
+	AppendArgs:  playerVisitAppendArgs,
+	ParseArgs:   playerVisitParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeVisit(ctx context.Context, self any, args *playerVisitArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).Visit(ctx, args.Mode)
+	return err
+}
+
+var playerHost = troupe.Method[wire.Empty, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Host",
+		Number: 13,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeHost,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeHost(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).Host(ctx)
+	return err
+}
 
 type playerPlayArgs struct {
 	Queue string `troupe:"1"`
@@ -1058,6 +1223,34 @@ func matchSaveMoveParseReply(b []byte, m *matchSaveMoveReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("matchSaveMoveReply 1:Pid", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerVisitAppendArgs(b []byte, m *playerVisitArgs) []byte {
+	if m.Mode != "" {
+		b = wire.PutString(b, 0xa, m.Mode)
+	}
+	return b
+}
+
+func playerVisitParseArgs(b []byte, m *playerVisitArgs) error {
+	*m = playerVisitArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Mode
+			m.Mode, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerVisitArgs 1:Mode", tag, i)
 		}
 	}
 	return nil

@@ -173,8 +173,15 @@ func (c *counter) countGuests() {
 	ticks := c.count("24 ticking rooms, 2 turns", func() { each(t, hosts, (*guest).awaitTwoTurns) })
 	ticks.needsOneShard(t, `^(?:arena|troupe_room)/(arena/.+)`, roomCount)
 
-	c.count("96 results with scores", func() {
+	results := c.count("96 results with scores", func() {
 		each(t, hosts, (*guest).quit)
 		each(t, all, (*guest).awaitPrize)
+	})
+	results.needsOneShard(t, `^(troupe_leaderboard)`, 1)
+
+	c.count("24 registrations of a name", func() {
+		for _, g := range all[:roomCount] { // the server limits concurrent hashing
+			require.NoError(t, g.register())
+		}
 	})
 }

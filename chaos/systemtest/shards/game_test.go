@@ -112,6 +112,7 @@ func assembly() server.Config {
 		Node: troupe.Config{CallTimeout: patience},
 		Kinds: []troupe.Kind{
 			troupe.Virtual[roomgame.Player]("player"), troupe.Virtual[roomgame.Arena]("arena"), troupe.Virtual[purse]("purse"),
+			troupe.Virtual[roomgame.Lounge]("lounge"),
 		},
 		Documents: append(roomgame.ArenaDocuments(), orm.Document[purseData]("purse")),
 		Parts: []server.Part{
@@ -119,7 +120,7 @@ func assembly() server.Config {
 			mq.Part(mq.Config{RoutePort: 1, ClientPort: 2}),
 			gate.Part(gate.PartConfig{}),
 			account.Part(account.Config{Signups: -1}),
-			room.Part(room.Config{}),
+			room.Part(room.Config{PublicRooms: true}),
 			matchmaking.Part(matchmaking.Config[roomgame.Ticket]{Rule: rule, Begin: room.Begin[roomgame.Ticket]("arena")}),
 			leaderboard.Part(leaderboard.Config{Boards: map[leaderboard.Board]leaderboard.Rules{roomgame.Board: {Scoring: leaderboard.Sum}}}),
 			history.Part(history.Config{}),

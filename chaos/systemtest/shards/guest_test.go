@@ -4,6 +4,7 @@ package shards
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/troupe-go/troupe/chaos/internal/roomgame/bots"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/live"
+	"github.com/troupe-go/troupe/gate/room"
 )
 
 // A guest is an account with its client.
@@ -41,6 +43,12 @@ func (g *guest) signUp() error {
 	}
 	g.ref = troupe.ID("player", reply.Account.Characters[0].Player)
 	return nil
+}
+
+// register gives the account a name.
+func (g *guest) register() error {
+	request := client.AccountRequest{Name: fmt.Sprint("knight", g.ref.ID), Password: "a long and unusual password"}
+	return g.account.Do(g.game.t.Context(), "register", request, new(client.AccountReply))
 }
 
 // login returns when the client shows its player.
@@ -82,16 +90,42 @@ func (g *guest) state() bots.PlayerDataState {
 	return g.player.State
 }
 
+func (g *guest) search() error {
+	return bots.NewPlayerClient(g.session).Play(g.game.t.Context(), "ranked")
+}
+
 // join returns when the player has a seat.
 func (g *guest) join() error {
-	if err := bots.NewPlayerClient(g.session).Play(g.game.t.Context(), "ranked"); err != nil {
+	if err := g.search(); err != nil {
 		return err
 	}
 	g.game.await("a seat", func() bool { return g.state().At.Playing })
 	return nil
 }
 
-func (g *guest) room() troupe.Ref { return troupe.Name("arena", g.state().At.Room) }
+// visit returns when the player has a seat in a public lounge.
+func (g *guest) visit(mode string) error {
+	if err := bots.NewPlayerClient(g.session).Visit(g.game.t.Context(), mode); err != nil {
+		return err
+	}
+	g.game.await("a seat", func() bool { return g.state().At.Playing })
+	return nil
+}
+
+func (g *guest) host() error { return bots.NewPlayerClient(g.session).Host(g.game.t.Context()) }
+
+func (g *guest) room() troupe.Ref {
+	at := g.state().At
+	return troupe.Name(at.Kind, at.Room)
+}
+
+// sees reports whether the client shows a seat of its room with a status.
+func (g *guest) sees(seat int32, status room.Status) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	seats := g.arena.State.Room.Members
+	return int(seat) < len(seats) && room.Status(seats[seat].Status) == status
+}
 
 // hostsOf returns the first player of each room.
 func hostsOf(all []*guest) []*guest {

@@ -101,12 +101,12 @@ func parseOperation(line string) (o operation, ok bool) {
 	return o, true
 }
 
-// holds reports whether a shard has the document of an actor, whose type has the name of its kind.
+// holds reports whether a shard has a document of an actor.
 func (g *game) holds(shard mongotest.ReplicaSet, ref troupe.Ref) bool {
 	key, err := orm.Key(ref)
 	require.NoError(g.t, err)
 	rows := g.mongo.Client(g.mongo.Primary(shard)).Database(database).Collection(collection)
-	count, err := rows.CountDocuments(g.t.Context(), bson.M{"_id": ref.Kind + "/" + key})
+	count, err := rows.CountDocuments(g.t.Context(), bson.M{"_id": bson.Regex{Pattern: "^[^/]+/" + regexp.QuoteMeta(key) + "$"}})
 	require.NoError(g.t, err)
 	return count > 0
 }

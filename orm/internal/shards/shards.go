@@ -37,13 +37,34 @@ func Down(err error) *DownError {
 	return down
 }
 
-// Marker is embedded in the MongoDB store. A wrapper that embeds the store inherits it.
-type Marker struct{}
+// Failures tells which shards a store has found to be down. Its methods do not block.
+type Failures interface {
+	// Any reports whether a shard is down. It does not allocate.
+	Any() bool
+	// Affect reports whether the documents of the actor with a key are on such a shard.
+	Affect(key string) bool
+}
 
-func (Marker) canHaveShards() {}
+// Marker is embedded in the MongoDB store. A wrapper that embeds the store inherits it.
+type Marker struct{ failures Failures }
+
+// NewMarker returns the Marker of a store.
+func NewMarker(failures Failures) Marker { return Marker{failures} }
+
+func (m Marker) shardFailures() Failures { return m.failures }
+
+type marked interface{ shardFailures() Failures }
 
 // IsMarked reports whether a store has the Marker.
 func IsMarked(store any) bool {
-	_, ok := store.(interface{ canHaveShards() })
+	_, ok := store.(marked)
 	return ok
+}
+
+// FailuresOf returns nil for a store without the Marker.
+func FailuresOf(store any) Failures {
+	if m, ok := store.(marked); ok {
+		return m.shardFailures()
+	}
+	return nil
 }

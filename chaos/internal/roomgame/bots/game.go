@@ -125,6 +125,32 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 	return PlayerClient{session: session, route: route}
 }
 
+// Visit calls the handler Player.Visit and waits for its reply.
+//
+// Visit joins an open Lounge.
+func (r PlayerClient) Visit(ctx context.Context, mode string) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 12, playerVisitAppendArgs, wire.ParseEmpty, playerVisitArgs{Mode: mode})
+	return err
+}
+
+// SendVisit sends a one-way message to Player.Visit without waiting.
+func (r PlayerClient) SendVisit(mode string) error {
+	return r.session.SendRoute(r.route, 12, playerVisitAppendArgs(nil, &playerVisitArgs{Mode: mode}))
+}
+
+// Host calls the handler Player.Host and waits for its reply.
+//
+// Host opens a Lounge.
+func (r PlayerClient) Host(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 13, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
+	return err
+}
+
+// SendHost sends a one-way message to Player.Host without waiting.
+func (r PlayerClient) SendHost() error {
+	return r.session.SendRoute(r.route, 13, nil)
+}
+
 // Play calls the handler Player.Play and waits for its reply.
 //
 // Play searches in a queue.
@@ -212,6 +238,10 @@ func (r PlayerClient) RemoveFromParty(ctx context.Context, member int32) error {
 // SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
 func (r PlayerClient) SendRemoveFromParty(member int32) error {
 	return r.session.SendRoute(r.route, 9, playerRemoveFromPartyAppendArgs(nil, &playerRemoveFromPartyArgs{Member: member}))
+}
+
+type playerVisitArgs struct {
+	Mode string `troupe:"1"`
 }
 
 type playerPlayArgs struct {
@@ -387,6 +417,13 @@ func matchSaveMoveParseReply(b []byte, m *matchSaveMoveReply) error {
 		}
 	}
 	return nil
+}
+
+func playerVisitAppendArgs(b []byte, m *playerVisitArgs) []byte {
+	if m.Mode != "" {
+		b = wire.PutString(b, 0xa, m.Mode)
+	}
+	return b
 }
 
 func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
