@@ -4,6 +4,7 @@ package gate
 
 import (
 	"bufio"
+	"context"
 	"crypto/tls"
 	"net"
 	"net/http"
@@ -192,4 +193,17 @@ func TestWebSocketHandlerHasNoByteRate(t *testing.T) {
 			heard.awaitEcho(t, text)
 		})
 	}
+}
+
+func TestShutdownDoesNotWaitForAConnectionWithoutARequest(t *testing.T) {
+	g := newTestGate(t, newFakeBackend(), func(c *Config) { c.TLS = nil })
+	web := mountings["server"].serve(t, g)
+	dialRaw(t, web.Listener.Addr().String())
+	later := dialRaw(t, web.Listener.Addr().String())
+	write(t, later, []byte(upgradeRequest))
+	upgraded(t, later) // so the first connection is accepted
+
+	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Second) // net/http itself gives up after 5 s
+	defer cancel()
+	require.NoError(t, web.Config.Shutdown(ctx))
 }

@@ -24,11 +24,15 @@ type httpGuard struct {
 
 // GuardListener implements the server's listenerGuard.
 func (h httpGuard) GuardListener(l net.Listener, web *http.Server) net.Listener {
+	var unheard connSet
+	web.RegisterOnShutdown(unheard.close)
 	web.ConnState = func(conn net.Conn, state http.ConnState) {
 		if secure, ok := conn.(*tls.Conn); ok {
 			conn = secure.NetConn()
 		}
-		switch c := conn.(*httpConn); state {
+		c := conn.(*httpConn)
+		unheard.set(c, state == http.StateNew)
+		switch state {
 		case http.StateNew: // in the accept loop, before open
 		case http.StateActive:
 			c.slot.Heard()
@@ -39,6 +43,24 @@ func (h httpGuard) GuardListener(l net.Listener, web *http.Server) net.Listener 
 		}
 	}
 	return &httpListener{Listener: l, guard: h, shedder: shedder{g: h.g}}
+}
+
+// A connSet has the connections whose first request has not arrived. A stopping http.Server no longer serves them,
+// but would wait for them, ahead of the players' saves.
+type connSet struct{ conns sync.Map }
+
+func (s *connSet) set(c *httpConn, isMember bool) {
+	if isMember {
+		s.conns.Store(c, nil)
+	} else {
+		s.conns.Delete(c)
+	}
+}
+
+func (s *connSet) close() {
+	for c := range s.conns.Range {
+		_ = c.(*httpConn).Conn.Close()
+	}
 }
 
 // An httpListener has one caller of Accept.
