@@ -179,6 +179,8 @@ func (g *Gate) loginAttached(ctx context.Context, l *link, who Identity) error {
 	if over(int(g.pending.Add(1)), g.cfg.Limits.Pending) {
 		return g.fullError()
 	}
+	g.work.begin()
+	defer g.work.end()
 	ctx, cancel := within(ctx, g.cfg.Timeouts.Login)
 	defer cancel()
 	defer context.AfterFunc(g.ctx, cancel)()

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -79,21 +80,32 @@ func (c lingeringConn) Close() error {
 	return c.Conn.Close()
 }
 
-func TestAttachedClientCannotDelayAStop(t *testing.T) {
+func TestNoClientDelaysTheSaves(t *testing.T) {
 	inStudio(t, oneNode, gate.Config{}, func(t *testing.T, s *studio) {
-		for id := range int64(10) {
-			near, far := memory.Pipe()
-			defer near.Close()
-			require.NoError(t, s.g.Attach(t.Context(), lingeringConn{far}, gate.Identity{Player: troupe.ID("hero", id+1)}, lineFraming()))
+		silent := func() net.Conn {
+			near, far := net.Pipe() // has no buffer, so each write of the gate blocks
+			t.Cleanup(func() { near.Close() })
+			return far
 		}
-		near, far := memory.Pipe()
-		defer near.Close()
-		go s.g.AttachConn(t.Context(), lingeringConn{far}, nil, lineDialog)
-		time.Sleep(time.Second)
+		reader := s.loginWithLines(lineFraming())
+		for id := range int64(10) {
+			go s.g.Attach(t.Context(), lingeringConn{silent()}, gate.Identity{Player: troupe.ID("hero", id+2)}, lineFraming())
+		}
+		go s.g.Attach(t.Context(), silent(), gate.Identity{Player: hero1, Device: "banned"}, lineFraming())
+		go s.g.AttachConn(t.Context(), lingeringConn{silent()}, nil, lineDialog)
+		go s.g.ServeConn(silent()) // troupe's own client, before its hello
+		synctest.Wait()
 
-		begun := time.Now()
-		s.Stop(0)
-		require.Less(t, time.Since(begun), 2*time.Second)
+		node, begun, stopped := s.Node(0), time.Now(), make(chan time.Duration)
+		go func() {
+			s.Stop(0)
+			stopped <- time.Since(begun)
+		}()
+		time.Sleep(100 * time.Millisecond)
+		require.Equal(t, "stopped", node.Health().State)
+		require.Len(t, s.take(), 11, "each player has got its interruption")
+		reader.expect("bye shutdown")
+		require.Greater(t, <-stopped, 2*time.Second, "the last step waits for the clients")
 		time.Sleep(10 * time.Second) // the Close calls end
 	})
 }

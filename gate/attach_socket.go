@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // The connection below an attachedConn. It can be of any library, whose Close may wait for the client, as those of
-// TLS and WebSocket do. A stopping gate must not wait that long, because the players are saved only afterward.
+// TLS and WebSocket do. A stopping gate does not wait that long.
 
 package gate
 

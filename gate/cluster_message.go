@@ -224,7 +224,7 @@ func (c *Cluster) passOn(g *Gate, session uint64, m *gateMessage) error {
 // release handles another gate's request for a session. It uses a goroutine,
 // because Release waits for running requests and must not delay later pushes.
 func (c *Cluster) release(g *Gate, call releaseCall) {
-	g.goUnlessStopped(func() {
+	g.workUnlessStopped(func() {
 		ctx, cancel := context.WithTimeout(g.ctx, releaseTimeout*3/4) // the other gate waits for the answer
 		defer cancel()
 		state, err := g.Release(ctx, call.Request)

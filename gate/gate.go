@@ -35,6 +35,8 @@ type Gate struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	wg     sync.WaitGroup // every goroutine the gate started
+	work   workCount      // see gate_stop.go
+	exited signal         // after Stop, when wg is done
 
 	draining atomic.Bool
 	stopped  atomic.Bool
@@ -90,6 +92,7 @@ func New(cfg Config) (*Gate, error) {
 		begun:        time.Now(),
 		log:          cfg.Logger.With("gate", cfg.Name),
 		metrics:      cfg.Metrics,
+		exited:       newSignal(),
 		sessions:     make(map[uint64]*session),
 		players:      make(map[troupe.Ref]*session),
 		moved:        make(map[uint64]movedTo),
@@ -108,7 +111,7 @@ func New(cfg Config) (*Gate, error) {
 		g.cfg.Authenticate = g.verifyLogin
 	}
 	g.ctx, g.cancel = context.WithCancel(context.Background())
-	g.wg.Go(g.runUpkeep)
+	g.goWork(g.runUpkeep)
 	return g, nil
 }
 
@@ -139,60 +142,41 @@ func (g *Gate) Sessions() int {
 
 // Stop ends every session and connection, and waits until all goroutines of the gate have
 // exited or ctx ends. Clients are told to retry later. Call Drain first to move them to
-// other gates instead. Further calls do nothing.
+// other gates instead. Further calls only wait.
 //
 // For a gate from Cluster.NewGate, the sessions are interrupted; see SessionEvent.Interrupted.
-// Stop it before its node and its database.
+// Stop it before its node and its database. Stop waits up to twice Timeouts.Linger for clients that
+// do not read or close. A gate of Part does that only after the players are saved.
 func (g *Gate) Stop(ctx context.Context) error {
+	if err := g.endSessions(ctx); err != nil {
+		return err
+	}
+	return g.awaitConnections(ctx)
+}
+
+// endSessions returns when the gate no longer needs its node. It waits for no client.
+func (g *Gate) endSessions(ctx context.Context) error {
 	first := g.stopped.CompareAndSwap(false, true)
 	for _, l := range g.openListeners() {
-		if l.sharesSocket() {
-			defer l.Close() // after the goodbyes
-		} else {
+		if !l.sharesSocket() { // the others are closed after the goodbyes
 			_ = l.Close()
 		}
 	}
 	if first {
-		g.announce()
-		for _, s := range g.snapshot() {
-			s.end(goodbyeShutdown)
-		}
-		g.cancel()
-		g.writers.end()
-		g.readers.End()
-		if g.cfg.Lane != nil {
-			_ = g.cfg.Lane.Close()
+		g.beginStop()
+		select {
+		case <-g.work.idle():
+		case <-ctx.Done():
 		}
 	}
-	err := g.awaitGoroutines(ctx)
+	err := ctx.Err()
+	if err != nil {
+		g.cutConnections()
+	}
 	if first {
 		g.handOverInterrupted(ctx) // after the logins that were running have failed
 	}
 	return err
-}
-
-// awaitGoroutines gives connections Linger to flush their goodbyes, then cuts
-// them.
-func (g *Gate) awaitGoroutines(ctx context.Context) error {
-	done := make(chan struct{})
-	go func() { g.wg.Wait(); close(done) }()
-	linger := time.NewTimer(2 * g.cfg.Timeouts.Linger)
-	defer linger.Stop()
-	select {
-	case <-done:
-		return nil
-	case <-ctx.Done():
-	case <-linger.C:
-	}
-	for _, c := range g.openConns() {
-		_ = c.Close()
-	}
-	select {
-	case <-done:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }
 
 func (g *Gate) openListeners() (all []*limitedListener) {
@@ -307,7 +291,7 @@ func (g *Gate) enter() bool {
 	return true
 }
 
-// goUnlessStopped runs f on a goroutine of the gate.
+// goUnlessStopped runs f on a goroutine of the gate. f may wait for a client, so the node may stop before it; see workUnlessStopped.
 func (g *Gate) goUnlessStopped(f func()) {
 	if g.enter() {
 		go func() {

@@ -8,12 +8,8 @@ import "context"
 // messages are lost. It is for fault tests, and does not wait for the gate's goroutines.
 // Call troupe.Node.Abort first, or the players' actors learn that their sessions have ended.
 func (g *Gate) Abort() {
-	for _, l := range g.openListeners() {
-		_ = l.Close()
-	}
-	for _, c := range g.openConns() {
-		_ = c.Close()
-	}
+	g.closeListeners()
+	g.cutConnections()
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()
 	_ = g.Stop(ended) // reports that it has not waited

@@ -83,6 +83,8 @@ func (g *Gate) greet(l *link, begun time.Time) error {
 	if ws, ok := l.conn.(*wsConn); ok && l.mobile {
 		ws.SplitMessages()
 	}
+	g.work.begin()
+	defer g.work.end()
 	ctx, cancel := within(g.ctx, g.cfg.Timeouts.Login)
 	defer cancel()
 	if hello.Resume {

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -82,7 +83,7 @@ type PartConfig struct {
 // Without PartConfig.Gate.Keys, it uses *Keys that a part before it has shared.
 func Part(cfg PartConfig) server.Part {
 	p := &part{cfg: cfg}
-	result := server.Part{Name: "gate", Flags: p.flags, Setup: p.setup, Start: p.start}
+	result := server.Part{Name: "gate", Flags: p.flags, Configure: p.configure, Setup: p.setup, Start: p.start}
 	if cfg.Gate.Keys == nil {
 		result.Kinds = []troupe.Kind{troupe.Singleton[keyKeeper](kindKeys, troupe.Callers("gate"))}
 		result.Documents = []*orm.Type{orm.Document[keyData](kindKeys)}
@@ -97,6 +98,8 @@ type part struct {
 	clients net.Listener   // of PartConfig.Clients, or nil
 	keys    *Keys          // from TokenKeys; see readKeys
 	udp     *lane.Listener // of PartConfig.UDP; nil until it is open
+	// closing is the gate once its sessions have ended, while its connections may still be open.
+	closing atomic.Pointer[Gate]
 }
 
 func (p *part) flags(fs *flag.FlagSet) {
@@ -135,6 +138,12 @@ func setRate(rate *float64, least int64) func(string) error {
 	}
 }
 
+// configure registers the last step of the stop. It follows the saves, the handover to a successor, and the close of the database.
+func (p *part) configure(_ context.Context, s *server.Server) error {
+	s.OnStop(p.awaitConnections)
+	return nil
+}
+
 func (p *part) setup(ctx context.Context, s *server.Server) (err error) {
 	switch {
 	case len(p.cfg.Gate.Proxies) > 0:
@@ -157,6 +166,9 @@ func (p *part) setup(ctx context.Context, s *server.Server) (err error) {
 	s.OnStop(func(ctx context.Context) error { // after the node has stopped
 		if g := p.cluster.local(); g != nil {
 			g.storeLate(ctx)
+		}
+		if g := p.closing.Load(); g != nil && g.cfg.hasSuccessors {
+			g.freePorts()
 		}
 		return nil
 	})
@@ -387,7 +399,23 @@ func (p *part) stop(ctx context.Context, g *Gate) error {
 		_ = g.Drain(moving) // Stop tells the remaining clients to retry later
 		cancel()
 	}
-	return g.Stop(ctx)
+	if err := g.endSessions(ctx); err != nil {
+		return err
+	}
+	p.closing.Store(g)
+	return nil
+}
+
+// awaitConnections does not fail, because a client must not change the server's exit status.
+func (p *part) awaitConnections(ctx context.Context) error {
+	g := p.closing.Load()
+	if g == nil {
+		return nil
+	}
+	if err := g.awaitConnections(ctx); err != nil {
+		g.log.Info("gate: stopped waiting for the last connections to close", "error", err)
+	}
+	return nil
 }
 
 // gateConfig completes PartConfig.Gate from the server, except for the keys and the lanes.

@@ -201,6 +201,8 @@ func (s *session) detach(l *link, reason string) {
 // so. Any goroutine may call it. A session that is being released is not
 // closed, but takes a kick or a replacement along to its new gate.
 func (s *session) end(bye frame.Goodbye) bool {
+	s.g.work.begin() // the actor must get the event before its node stops
+	defer s.g.work.end()
 	s.mu.Lock()
 	followsMove := bye.Reason == frame.ReasonKicked || bye.Reason == frame.ReasonReplaced
 	if s.state == sessionFrozen && followsMove {

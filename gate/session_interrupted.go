@@ -217,7 +217,7 @@ func (g *Gate) watchInterrupted(now time.Time) {
 	if !ok {
 		return
 	}
-	g.goUnlessStopped(func() {
+	g.workUnlessStopped(func() {
 		defer g.interrupted.rest()
 		g.closeInterrupted(c, work.due)
 		if work.load {

@@ -32,6 +32,7 @@ type world struct {
 	transport string
 	server    *server.Server
 	events    events
+	sockets   []net.Conn // of the clients
 }
 
 func overEachTransport(t *testing.T, timeouts gate.Timeouts, test func(*testing.T, *world)) {
@@ -120,6 +121,7 @@ func (w *world) dial() *client {
 	if c.writer == nil {
 		c.writer, c.lines = c.socket, bufio.NewReader(c.socket)
 	}
+	w.sockets = append(w.sockets, c.socket)
 	w.t.Cleanup(func() { c.socket.Close() })
 	require.NoError(w.t, c.socket.SetReadDeadline(time.Now().Add(patience)))
 	return c
@@ -209,7 +211,7 @@ func TestClientOfAStoppingServer(t *testing.T) {
 }
 
 func TestNoClientDelaysTheSaves(t *testing.T) {
-	// A Close of coder/websocket waits 5 s for its peer, and the other timeouts are longer.
+	// A Close of coder/websocket waits 5 s for its peer, and Linger and the other timeouts are longer.
 	const shortestWait = 5 * time.Second
 	for name, connect := range map[string]func(*world){
 		"silent":   func(w *world) { w.login(ordinary) },
@@ -221,12 +223,15 @@ func TestNoClientDelaysTheSaves(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			overEachTransport(t, gate.Timeouts{Linger: 100 * time.Millisecond}, func(t *testing.T, w *world) {
+			overEachTransport(t, gate.Timeouts{Linger: patience}, func(t *testing.T, w *world) {
 				connect(w)
 				begun, stopped := time.Now(), make(chan error, 1)
 				go func() { stopped <- w.server.Stop(context.Background()) }()
 				w.await("saved")
 				require.Less(t, time.Since(begun), shortestWait)
+				for _, socket := range w.sockets {
+					socket.Close()
+				}
 				require.NoError(t, <-stopped)
 			})
 		})
