@@ -26,7 +26,8 @@ const transportAttached = "attached"
 //
 // For one connection, Decode gets each frame once and in order. The functions that append are called one at a time, in
 // the order of the written frames. Both directions can therefore have their own state, such as a stream cipher. No
-// function runs on an actor's turn, and only Receive may block. The slices are valid only during a call.
+// function runs on an actor's turn, and only Receive may block. The slices are valid only during a call. b is empty, so a function
+// may also return a slice of its own.
 type Framing struct {
 	// Size returns the size in bytes of the whole frame that begins with start. It returns 0 if start is too short
 	// to tell, and a negative number for an invalid header. It may be called several times for a frame, and must

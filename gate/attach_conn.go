@@ -10,6 +10,7 @@ import (
 	"math"
 	"net"
 	"runtime/debug"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -147,8 +148,10 @@ func (c *attachedConn) Write(p []byte) (n int, err error) {
 	out, last := (*buf)[:0], uint64(0)
 	for rest := p; len(rest) > 0; {
 		end := frame.HeaderBytes + binary.BigEndian.Uint32(rest)
-		var seq uint64
-		out, seq = c.translate(out, frame.Kind(rest[frame.HeaderBytes]), rest[frame.HeaderBytes+1:end])
+		// The Framing gets only the free space, so that it loses no earlier frame if it returns a slice of its own.
+		out = slices.Grow(out, int(end))
+		translated, seq := c.translate(out[len(out):], frame.Kind(rest[frame.HeaderBytes]), rest[frame.HeaderBytes+1:end])
+		out = append(out, translated...)
 		rest, last = rest[end:], max(last, seq)
 		endsWrite := len(rest) == 0 || c.framing.Receive != nil
 		if endsWrite && len(out) > 0 {

@@ -409,3 +409,21 @@ func attachWebSocket(w http.ResponseWriter, r *http.Request, g *gate.Gate, who g
 	}
 	return g.Attach(ctx, conn, who, framing)
 }
+
+func TestAttachedFramingMayIgnoreItsBuffer(t *testing.T) {
+	inStudio(t, oneNode, gate.Config{}, func(t *testing.T, s *studio) {
+		s.framing.Append = func(_ []byte, id uint32, body []byte) []byte { return appendFrame(nil, id, body) }
+		s.framing.Goodbye = func(b []byte, why *gate.Goodbye) []byte { return append(b[:0], textFrame("%s", why.Reason)...) }
+		c := s.login(hero1)
+		s.atomically(c, func(h *hero) error {
+			for i := range 100 {
+				h.say(fmt.Sprint(i))
+			}
+			return h.link.Session().Kick(h, "")
+		})
+		for i := range 100 {
+			c.expect(fmt.Sprint(i))
+		}
+		c.expect("done", "kicked", "EOF")
+	})
+}
