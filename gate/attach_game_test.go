@@ -255,7 +255,7 @@ var hero1 = troupe.ID("hero", 1)
 
 func heroServer(j *journal, cfg gate.Config) server.Config {
 	return server.Config{
-		Kinds:     []troupe.Kind{troupe.Virtual[hero]("hero", troupe.Role("game"), troupe.PlaceBy(troupe.PlaceLocal))},
+		Kinds:     []troupe.Kind{troupe.Virtual[hero]("hero", troupe.Role("game"), troupe.PlaceBy(troupe.PlaceLocal)), troupe.Virtual[veteran]("veteran")},
 		Documents: []*orm.Type{orm.Document[purseData]("purse")},
 		Parts: []server.Part{gate.Part(gate.PartConfig{Gate: cfg, OwnListener: func() bool { return true }}), {Name: "journal", Setup: func(_ context.Context, s *server.Server) error {
 			troupe.Provide(s.Node(), j)

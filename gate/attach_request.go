@@ -104,11 +104,25 @@ func frameMethodOf(node *troupe.Node, kind string) troupe.AnyMethod {
 			args := m.ArgsType()
 			takesFrame := args.Kind() == reflect.Struct && args.NumField() == 1 && args.Field(0).Type == reflect.TypeFor[Frame]()
 			if k.Name == kind && m.Info().Name == "Frame" && takesFrame {
-				return m
+				return declaredMethod(k.Type, m)
 			}
 		}
 	}
 	return nil
+}
+
+// declaredMethod returns the *troupe.Method with which generated code has declared a handler. Without such code, it returns m.
+func declaredMethod(actor reflect.Type, m troupe.AnyMethod) troupe.AnyMethod {
+	generated, ok := reflect.New(actor.Elem()).Interface().(troupe.Dispatcher)
+	if !ok {
+		return m
+	}
+	for _, declared := range generated.TroupeMethods() {
+		if declared.Info() == m.Info() {
+			return declared
+		}
+	}
+	return m
 }
 
 // dropsFields reports whether a handler has its own codec of Frame, which lacks the fields from Route on.
