@@ -105,6 +105,7 @@ var due = gate.Framing{
 }
 
 // A frame of Leaf has a size of 2 bytes. An ID and a protobuf body follow, or a JSON object whose only key is the name of its type.
+// The IDs count the registered types from 0 on.
 var (
 	leafSize     = sizeAfter(2, func(b []byte) uint32 { return uint32(binary.BigEndian.Uint16(b)) })
 	leafProtobuf = gate.Framing{
@@ -122,9 +123,11 @@ var (
 			var object map[string]json.RawMessage
 			err := json.Unmarshal(b[2:], &object)
 			for name, body := range object {
-				return gate.Frame{Route: name, Body: body}, err
+				if len(object) == 1 {
+					return gate.Frame{Route: name, Body: body}, err
+				}
 			}
-			return gate.Frame{}, errors.New("no message")
+			return gate.Frame{}, errors.New("the frame must have one message")
 		},
 		Encode: func(b []byte, m gate.Frame) []byte {
 			return append(binary.BigEndian.AppendUint16(b, uint16(len(m.Body))), m.Body...)
@@ -135,17 +138,21 @@ var (
 	}}
 )
 
-// A frame of gonet has its size and the checksum of its message's name.
+// A frame of gonet has its size and the checksum of its message's name. The server does not respond to a heartbeat.
 var (
+	gonetHeartbeat = crc32.ChecksumIEEE([]byte("heardpacket"))
+
 	gonet = gate.Framing{
 		Size: sizeAfter(4, binary.LittleEndian.Uint32),
 		Decode: func(b []byte) (gate.Frame, error) {
-			return gate.Frame{ID: binary.LittleEndian.Uint32(b[4:]), Body: b[8:]}, nil
+			id := binary.LittleEndian.Uint32(b[4:])
+			return gate.Frame{ID: id, Body: b[8:], Heartbeat: id == gonetHeartbeat}, nil
 		},
 		Encode: func(b []byte, m gate.Frame) []byte {
 			b = binary.LittleEndian.AppendUint32(b, uint32(4+len(m.Body)))
 			return append(binary.LittleEndian.AppendUint32(b, m.ID), m.Body...)
 		},
+		HeartbeatInterval: 10 * time.Second,
 	}
 	gonetIDs gate.MessageIDs = func(m proto.Message) (uint32, bool) {
 		return crc32.ChecksumIEEE([]byte(strings.ToLower(string(proto.MessageName(m).Name())))), true
@@ -177,8 +184,8 @@ func TestAttachedProtocols(t *testing.T) {
 		return wrapperspb.String(fmt.Sprint(q.Value)), nil
 	}
 	leafIDs := func(m proto.Message) (uint32, bool) {
-		id, ok := testIDs(m)
-		return id & 0xff, ok
+		id, ok := map[string]uint32{"Int64Value": 0, "StringValue": 1}[string(proto.MessageName(m).Name())]
+		return id, ok
 	}
 	checksum := func(name string) string {
 		return string(binary.LittleEndian.AppendUint32(nil, crc32.ChecksumIEEE([]byte(name))))
@@ -199,12 +206,13 @@ func TestAttachedProtocols(t *testing.T) {
 			"\x00\x00\x00\x01\x80", "\x00\x00\x00\x01\x80",
 		}},
 		"Leaf with protobuf": {leafProtobuf, gate.NewRouter(leafIDs, gate.Handle(format)), []string{
-			"\x00\x04\x00\x7f\x08\x03", "\x00\x05\x00\x98\x0a\x013",
+			"\x00\x04\x00\x00\x08\x03", "\x00\x05\x00\x01\x0a\x013",
 		}},
 		"Leaf with JSON": {leafJSON, gate.NewCodecRouter(leafCodec, gate.HandleRoute("Greet", (*hero).greet)), []string{
 			"\x00\x16" + `{"Greet":{"Name":"a"}}`, "\x00\x19" + `{"Greeting":{"T":"hi a"}}`,
 		}},
 		"gonet": {gonet, gate.NewRouter(gonetIDs, gate.Handle(format)), []string{
+			"\x04\x00\x00\x00" + checksum("heardpacket"), "",
 			"\x06\x00\x00\x00" + checksum("int64value") + "\x08\x03", "\x07\x00\x00\x00" + checksum("stringvalue") + "\x0a\x013",
 		}},
 	} {
