@@ -208,3 +208,19 @@ func TestAttachedLoginWaitsInTheQueue(t *testing.T) {
 		require.Equal(t, 1, g.Sessions())
 	})
 }
+
+func TestAttachedKickAwaitsMessagesInTransit(t *testing.T) {
+	inEachStudio(t, func(t *testing.T, s *studio) {
+		c := s.login(hero1)
+		var session gate.SessionRef
+		s.run(func(h *hero) error {
+			session = h.link.Session()
+			h.After(50*time.Millisecond, func(context.Context) { h.say("before") }) // like the next update of a room
+			return nil
+		})
+		require.NoError(t, session.Kick(s.Node(s.Size()-1), "banned")) // as package account does
+		c.send("after")
+		c.expect("before", "bye kicked: banned", "EOF")
+		require.NotContains(t, s.take(), "after")
+	})
+}

@@ -32,6 +32,9 @@ type requestState struct {
 	clock   gateClock
 	// deadline ends the wait of the running request for a room. It is zero without such a request or a Framing.RequestTimeout.
 	deadline time.Time
+	// isKicked is set by the player's own kick, which the result of a request can overtake on the way to the gate.
+	isKicked bool
+	kickText string
 }
 
 // Dispatch runs the handler of a frame and pushes its reply. client is the player's Presence. Return the error
@@ -87,6 +90,11 @@ func (p *Presence) admitFrame(player troupe.Caller, f *Frame, types *messageType
 	}
 	if p.requests == nil || p.requests.session != f.Session {
 		p.requests = &requestState{session: f.Session, clock: gateClock{previous: p.login.handled}}
+		p.attach(player) // so that a kick finds p
+	}
+	if p.requests.isKicked {
+		_ = p.session.Kick(player, p.requests.kickText) // in case the first is lost; the gate repeats the frame until it has one
+		return errOtherSession
 	}
 	if p.requests.types != types {
 		p.requests.types = types

@@ -55,17 +55,15 @@ func (s *session) mayExpectReply() bool {
 	return isRecent && c != nil && c.hasPeers()
 }
 
-// kickAfterReply reports whether the session has a request whose reply a kick must follow. In that case no further
-// request begins, and the session ends after that reply, or after Timeouts.Call.
-func (s *session) kickAfterReply(bye frame.Goodbye) bool {
+// kickDelay is how long a kicked client still gets messages. Those of other actors have no order with the kick,
+// and those of a room wait for its next update.
+const kickDelay = 100 * time.Millisecond
+
+// kickAfterMessages reports false if the session must end at once, as during its login. Otherwise no further request
+// begins. The session ends after kickDelay and the reply to its running request, but within Timeouts.Call.
+func (s *session) kickAfterMessages(bye frame.Goodbye) bool {
 	s.mu.Lock()
-	isRunning := s.running
-	s.mu.Unlock()
-	if !isRunning && !s.mayExpectReply() {
-		return false
-	}
-	s.mu.Lock()
-	isOpen := s.state == sessionOpen
+	isOpen := s.state == sessionOpen && s.issued > 0
 	isFirst := isOpen && s.bye.Reason == 0
 	if isFirst {
 		s.bye = bye // also for any other end
@@ -79,6 +77,7 @@ func (s *session) kickAfterReply(bye frame.Goodbye) bool {
 		if limit := s.g.cfg.Timeouts.Call; limit > 0 {
 			defer time.AfterFunc(limit, func() { s.end(bye) }).Stop()
 		}
+		_ = s.g.pause(kickDelay) // a stopping gate ends the session itself
 		s.awaitReplies()
 		s.end(bye)
 	})

@@ -186,6 +186,7 @@ func (s *session) executeFrame(f Frame, here *inlineCall) {
 	}
 	switch {
 	case status == errNone:
+	case status == errBusy && c.kicked.Load(): // it has not run, like the requests behind it
 	case status.User == badMessageCode:
 		s.end(frame.Goodbye{Reason: frame.ReasonProtocol, Text: cut(status.Text, frame.MaxTextBytes)})
 	case c.framing.Failed == nil:

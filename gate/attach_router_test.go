@@ -39,10 +39,9 @@ func TestAttachedRouteFailures(t *testing.T) {
 
 func TestAttachedReplyPrecedesAKick(t *testing.T) {
 	inEachStudio(t, func(t *testing.T, s *studio) {
-		// The kick of an atomic handler leaves only after the commit, when the next request can have begun.
-		for route, behind := range map[string]string{"quit": "\n2 do \"behind\"", "atomicQuit": ""} {
+		for _, route := range []string{"quit", "atomicQuit"} {
 			c := s.loginWithLines(lineFraming())
-			c.send("1 " + route + " {}" + behind)
+			c.send("1 "+route+" {}", `2 do "behind"`)
 			c.expect("1 "+route+` "done"`, "bye kicked", "EOF")
 			time.Sleep(5 * time.Second)
 			require.Equal(t, []string{"ended"}, s.take())

@@ -55,6 +55,9 @@ func kickAfterPushes(from troupe.Caller, s SessionRef, text string) error {
 		if h.presence.session.ID == s.ID {
 			h.presence.finishSearch(from)
 		}
+		if requests := h.presence.requests; requests != nil && requests.session == s.ID {
+			requests.isKicked, requests.kickText = true, text
+		}
 	}
 	c.stopDirectCommands(s)
 	return c.tell(s.Gate, &gateMessage{End: &endArgs{Session: s.ID, Text: text}})

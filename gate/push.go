@@ -166,7 +166,7 @@ func (g *Gate) end(id uint64, bye frame.Goodbye) error {
 	if s == nil {
 		return ErrNoSession
 	}
-	isEnding := s.attached != nil && bye.Reason == frame.ReasonKicked && s.kickAfterReply(bye)
+	isEnding := s.attached != nil && bye.Reason == frame.ReasonKicked && s.kickAfterMessages(bye)
 	if !isEnding {
 		isEnding = s.end(bye)
 	}

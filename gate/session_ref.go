@@ -29,8 +29,9 @@ func (s SessionRef) PushVolatile(from troupe.Caller, event int32, data []byte) e
 
 // Kick ends the session and shows text to the client. Earlier pushes from the same actor
 // are sent first. If its Presence still holds pushes, Kick waits up to 1 s for the gates.
-// In a handler of HandleAtomic, the kick follows the commit or the rollback. An attached client first gets the response
-// to its running request, for which the gate waits up to Timeouts.Call. Once the gate has the kick, no further request begins.
+// In a handler of HandleAtomic, the kick follows the commit or the rollback. An attached client first gets the messages
+// that reach its gate within 100 ms, and the response to its running request, for which the gate waits up to Timeouts.Call.
+// No further request begins after a kick by the player itself, or once the gate has another kick.
 func (s SessionRef) Kick(from troupe.Caller, text string) error {
 	return kickAfterPushes(from, s, text)
 }
