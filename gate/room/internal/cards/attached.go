@@ -12,6 +12,9 @@ var router = gate.NewCodecRouter(gate.JSON,
 	gate.HandleRoute("punch", func(p *Player, ctx context.Context, n *int32) (*int32, error) {
 		return n, RingOfSeat(p).Punch(ctx, *n)
 	}),
+	gate.HandleRoute("sendPunch", func(p *Player, _ context.Context, n *int32) (*int32, error) {
+		return n, RingOfSeat(p).SendPunch(*n)
+	}),
 	gate.HandleRoute("throw", func(p *Player, ctx context.Context, n *int32) (*int32, error) {
 		return n, RingOfSeat(p).Throw(ctx, *n)
 	}),

@@ -277,6 +277,12 @@ func TestABusyRoomDiscardsACommandAfterItsTimeout(t *testing.T) {
 		wait(15 * time.Second)
 		fmt.Fprintln(bob, "throw", succeed)
 		require.Equal(t, []string{"outcome unknown", "hit 1"}, bob.take())
+
+		require.NoError(t, ann.SendPunch(block))
+		wait(100 * time.Millisecond)
+		fmt.Fprintln(bob, "sendPunch", succeed)
+		wait(15 * time.Second)
+		require.Equal(t, []string{"hit 2"}, bob.take(), "a one-way command is the effect of a request that has succeeded")
 	})
 }
 
