@@ -10,6 +10,7 @@ import (
 	"unsafe"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/roomlink"
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
@@ -38,7 +39,7 @@ type Tracker struct {
 
 // Track calls report at the end of each batch of turns that has changed the state. The present values are not reported,
 // so call Track after Load. report never sees changes that are rolled back. It may send and push, must return quickly, and
-// must not change the state.
+// must not change the state. A room also calls report before Rules.Finish.
 //
 // state points to a struct, such as &p.doc.Data. The tracker covers its fields with an audience in their live tags, and
 // keeps a copy of them. If the struct is a protobuf message, it covers all fields, with the audience "owner".
@@ -63,6 +64,9 @@ func (t *Tracker) Track(actor Actor, state any, report func(updates []Update)) e
 	t.actor, t.selection, t.report = actor, selection, report
 	t.live, t.shadow = v.UnsafePointer(), copied
 	actor.Attach(attachedTracker{t})
+	if rooms, ok := troupe.Service[roomlink.Rooms](actor); ok {
+		rooms.AddTracker(actor, t.Now)
+	}
 	return nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"fmt"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 // An Audience is a part of a room's clients, as the recipient of gate.MessageIDs.Push or gate.Codec.Push.
@@ -63,6 +64,31 @@ func (a Audience) Push(_ troupe.Caller, event int32, data []byte) error {
 	}
 	r.events.add(emittedEvent{addressees: a.addressees, event: event, push: data})
 	return nil
+}
+
+// AddTracker implements roomlink.Rooms.
+func (*router) AddTracker(actor troupe.Caller, now func()) {
+	if room, isRoom := private.ActorAs[interface{ core() *roomCore }](actor); isRoom {
+		r := room.core()
+		r.trackers = append(r.trackers, now)
+	}
+}
+
+// reportLastChanges runs the trackers of a room that is about to finish, so that their messages precede those of Rules.Finish.
+func (r *roomCore) reportLastChanges() {
+	d := &r.record.Data
+	if !d.ended() || d.Finished {
+		return
+	}
+	for _, now := range r.trackers {
+		err := recovered(func() error { // a panic must not keep the room from ending
+			now()
+			return nil
+		})
+		if err != nil {
+			r.logUnsent("live.Tracker", err)
+		}
+	}
 }
 
 // callShow runs Rules.Show for a new viewer. A panic affects only that viewer, because Show changes no state.

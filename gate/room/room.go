@@ -57,6 +57,8 @@ type roomCore struct {
 	holds  map[int64]hold       // by pass
 	offers map[troupe.Ref]entry // of the players who are calling Open themselves
 	saves  saves
+	// trackers has Now of each live.Tracker of the room.
+	trackers []func()
 	// delivering has the players whose results are in transit, by pass. The Ref is zero while the result is being saved.
 	delivering map[int64]troupe.Ref
 

@@ -47,6 +47,7 @@ func (r *roomCore) decide(ctx context.Context) {
 		return
 	}
 	r.endIfEmpty()
+	r.reportLastChanges()
 	if r.resuming || !r.needsRulesForResults() {
 		r.fixResults()
 		return

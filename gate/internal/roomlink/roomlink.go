@@ -49,6 +49,8 @@ type Rooms interface {
 	// Route calls a player for its seat, so the node's earlier messages to that player have then run. With flush, the
 	// player's earlier messages to its room have run too. The route is zero if this node must not use the seat.
 	Route(ctx context.Context, player troupe.Ref, flush bool) (Route, error)
+	// AddTracker makes a room call a live.Tracker's Now before Rules.Finish. It ignores other actors. Call it on the actor's turn.
+	AddTracker(actor troupe.Caller, now func())
 }
 
 // Events has the private methods of a live.View. Use them on the actor's turn.

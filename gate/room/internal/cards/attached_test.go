@@ -221,6 +221,28 @@ func TestATrackerCanPushToItsRoom(t *testing.T) {
 	})
 }
 
+func TestTheLastChangesPrecedeTheResult(t *testing.T) {
+	var tracker live.Tracker
+	script := cards.Script{
+		Rules: func(r *cards.Ring) rules {
+			require.NoError(t, tracker.Track(r, &r.Doc.Data, func(updates []live.Update) { gate.JSON.Push(r, r, "count", updates[0].Value) }))
+			return rules{Every: 500 * time.Millisecond, Finish: func(bool) { gate.JSON.Push(r, r, "over", 0) }}
+		},
+		Command: move,
+	}
+	inWorld(t, 1, script, func(t *testing.T, w *world) {
+		troupe.Provide(w.Node(0), &cards.Build{Options: func(p *cards.Player, opts *room.Options[cards.Ticket, cards.Prize]) {
+			opts.Result = func(context.Context, room.Result[cards.Prize]) error { return gate.JSON.Push(p, &p.Client, "result", 0) }
+		}})
+		ann := w.attach(1)
+		w.seat(ann.ref)
+		fmt.Fprintln(ann, "punch", succeed)
+		wait(time.Millisecond) // the next update is not due yet
+		fmt.Fprintln(ann, "punch", finish)
+		require.Equal(t, []string{"count 1", "count 2", "over 0", "result 0"}, ann.take())
+	})
+}
+
 func TestASilentAttachedClientIsAbsent(t *testing.T) {
 	script := cards.Script{Rules: func(r *cards.Ring) rules {
 		all := showingCount(r)
