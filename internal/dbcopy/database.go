@@ -37,11 +37,15 @@ func Open(ctx context.Context, store orm.Store, name string) (*Database, error) 
 		return nil, errors.Join(err, store.Close())
 	}
 	d := &Database{name: name, store: raw, db: db, owner: identity.Of(db)}
-	d.record, err = identity.Read(ctx, d.owner)
-	if err != nil {
+	if err := d.readRecord(ctx); err != nil {
 		return nil, errors.Join(err, d.Close(ctx))
 	}
 	return d, nil
+}
+
+func (d *Database) readRecord(ctx context.Context) (err error) {
+	d.record, err = identity.Read(ctx, d.owner)
+	return err
 }
 
 // Store returns the store, which d still owns.
@@ -61,14 +65,16 @@ func (d *Database) tables(ctx context.Context) ([]*orm.Table, error) {
 	return tables, nil
 }
 
-// replaceRecord fails if another process has written the record since it was read.
+var errInUse = errors.New("a server or another command is using the database")
+
+// replaceRecord fails with errInUse if another process has written the record since it was read.
 func (d *Database) replaceRecord(ctx context.Context, next identity.Record) error {
 	swapped, err := d.owner.Swap(ctx, d.record, next)
 	switch {
 	case err != nil:
 		return fmt.Errorf("write the owner of %s: %w", d.name, err)
 	case !swapped:
-		return fmt.Errorf("a server or another command is using the database %s; stop it first", d.name)
+		return fmt.Errorf("%w %s; stop it first", errInUse, d.name)
 	}
 	d.record = next
 	return nil

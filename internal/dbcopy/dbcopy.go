@@ -19,6 +19,7 @@ package dbcopy
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 
 	"github.com/troupe-go/troupe/internal/identity"
@@ -45,6 +46,18 @@ type Progress struct {
 
 // Run copies the source, and returns its former owner. A refusal changes nothing.
 func (j *Job) Run(ctx context.Context) (owner identity.Record, err error) {
+	owner, err = j.attempt(ctx)
+	if !errors.Is(err, errInUse) {
+		return owner, err
+	}
+	// The last write of a killed run may have arrived after Open. The checks refuse any other writer.
+	if err := errors.Join(j.Source.readRecord(ctx), j.Target.readRecord(ctx)); err != nil {
+		return owner, err
+	}
+	return j.attempt(ctx)
+}
+
+func (j *Job) attempt(ctx context.Context) (owner identity.Record, err error) {
 	tables, err := j.check(ctx)
 	if err != nil {
 		return owner, err

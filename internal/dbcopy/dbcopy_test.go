@@ -47,7 +47,7 @@ func (s *testStore) Tokens(ctx context.Context, t *orm.Table, after string, limi
 
 func (s *testStore) Save(ctx context.Context, groups []orm.Group) (outcomes []orm.Outcome, err error) {
 	save := func(groups []orm.Group) (err error) {
-		outcomes, err = s.Store.Save(ctx, groups)
+		outcomes, err = s.Store.Save(context.WithoutCancel(ctx), groups) // a server does not notice a kill
 		return err
 	}
 	if s.around == nil {
@@ -96,12 +96,15 @@ func (s *testStore) open(t *testing.T, name string) *Database {
 	return d
 }
 
-func run(t *testing.T, source, target *testStore) error {
-	job := Job{
+func newJob(t *testing.T, source, target *testStore) *Job {
+	return &Job{
 		Source: source.open(t, "old"), Target: target.open(t, "new"),
 		Progress: func(Progress) {}, Finish: func(context.Context, identity.Record) error { return nil },
 	}
-	_, err := job.Run(t.Context())
+}
+
+func run(t *testing.T, source, target *testStore) error {
+	_, err := newJob(t, source, target).Run(t.Context())
 	return err
 }
 
@@ -125,7 +128,7 @@ func (s *testStore) tryStart(t *testing.T) error {
 
 var errInterrupted = errors.New("interrupted")
 
-// Each save of both stores fails once, after it has applied none, half or all of its groups.
+// The run ends at each save of both stores, after that has applied none, half or all of its groups.
 func TestInterruptionAtEachWrite(t *testing.T) {
 	for _, applied := range []float64{0, 0.5, 1} {
 		for failing, finished := 1, false; !finished; failing++ {
@@ -141,13 +144,17 @@ func testInterruption(t *testing.T, failing int, applied float64) (finished bool
 	saves := 0
 	interrupt := func(groups []orm.Group, save func([]orm.Group) error) error {
 		saves++
-		if saves != failing {
+		switch {
+		case saves < failing:
 			return save(groups)
+		case saves > failing:
+			return errInterrupted
 		}
 		return errors.Join(errInterrupted, save(groups[:int(applied*float64(len(groups)))]))
 	}
 	source.around, target.around = interrupt, interrupt
 	err := run(t, source, target)
+	source.around, target.around = nil, nil
 	finished = saves < failing
 	require.Equal(t, finished, err == nil, "save %d: %v", failing, err)
 
@@ -165,6 +172,61 @@ func testInterruption(t *testing.T, failing int, applied float64) (finished bool
 	require.ErrorContains(t, source.tryStart(t), "the game has moved to the database new")
 	require.NoError(t, target.tryStart(t))
 	return finished
+}
+
+// Each save of a killed run arrives when the next run has already read the records.
+func TestLateWriteOfAKilledRun(t *testing.T) {
+	for killed, finished := 1, false; !finished; killed++ {
+		synctest.Test(t, func(t *testing.T) { finished = testLateWrite(t, killed) })
+	}
+}
+
+func testLateWrite(t *testing.T, killed int) (finished bool) {
+	source, target := newSource(t), newStore(t)
+	require.NoError(t, source.tryStart(t))
+	var arrive func() error
+	saves := 0
+	kill := func(groups []orm.Group, save func([]orm.Group) error) error {
+		saves++
+		if saves < killed {
+			return save(groups)
+		}
+		if saves == killed {
+			arrive = func() error { return save(groups) }
+		}
+		return errInterrupted
+	}
+	source.around, target.around = kill, kill
+	if run(t, source, target) == nil {
+		return true
+	}
+	source.around, target.around = nil, nil
+	job := newJob(t, source, target)
+	require.NoError(t, arrive())
+	wasLastSave := target.open(t, "").record.Lease != nil
+	if !wasLastSave {
+		_, err := job.Run(t.Context())
+		require.NoError(t, err, "save %d", killed)
+	}
+	require.Equal(t, source.players(t), target.players(t))
+	require.NoError(t, target.tryStart(t))
+	return false
+}
+
+func TestInsertsCollideWithThoseOfAKilledRun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		source, target := newSource(t), newStore(t)
+		collisions := 0
+		target.around = func(groups []orm.Group, save func([]orm.Group) error) error {
+			if len(groups) == 1 || collisions == 2 {
+				return save(groups)
+			}
+			collisions++
+			return errors.Join(errors.New("duplicate key"), save(groups[:collisions]))
+		}
+		require.NoError(t, run(t, source, target))
+		require.Equal(t, source.players(t), target.players(t))
+	})
 }
 
 func TestComparisonFindsEachDifference(t *testing.T) {

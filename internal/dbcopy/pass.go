@@ -11,8 +11,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/troupe-go/troupe/internal/identity"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -136,7 +138,7 @@ func (p *pass) insert(ctx context.Context, rows []orm.Group) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	_, err := p.job.Target.store.Save(ctx, rows)
+	err := p.save(ctx, rows)
 	switch {
 	case err == nil:
 		return nil
@@ -149,4 +151,18 @@ func (p *pass) insert(ctx context.Context, rows []orm.Group) error {
 		return err
 	}
 	return p.insert(ctx, rows[len(rows)/2:])
+}
+
+const saveAttempts, savePause = 5, time.Second
+
+// save repeats inserts that have an unknown outcome. A database may still execute the last request of a killed run,
+// and then reports a duplicate key, a lock or a deadlock.
+func (p *pass) save(ctx context.Context, rows []orm.Group) error {
+	for attempt := 1; ; attempt++ {
+		_, err := p.job.Target.store.Save(ctx, rows)
+		isFinal := err == nil || errors.Is(err, orm.ErrRefused) || attempt == saveAttempts
+		if isFinal || !sleep.For(ctx, savePause) {
+			return err
+		}
+	}
 }
