@@ -35,7 +35,7 @@ func (s *Store) ListTables(context.Context) (tables []*orm.Table, err error) {
 // describe returns a table with its complete columns, as the file has it.
 func describe(tx *bbolt.Tx, name string) (*orm.Table, *table) {
 	t, tab := &orm.Table{Name: name}, &table{name: name, rows: rowsBucket(name), ids: make(map[string]uint64)}
-	cols := tx.Bucket(columnsBucket(name))
+	cols := storedColumns(tx, name)
 	if cols == nil {
 		return t, tab
 	}

@@ -10,7 +10,10 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"go.etcd.io/bbolt"
+	bolterrors "go.etcd.io/bbolt/errors"
 
+	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -25,6 +28,64 @@ func TestListTablesOmitsOutdatedColumns(t *testing.T) {
 	tables, err := s.ListTables(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, []*orm.Table{{Name: before.Name, Columns: []orm.Column{{Name: "ix_level", Path: "level", Kind: orm.ColumnInt}}}}, tables)
+}
+
+// Older versions call only Migrate before they use a file.
+func TestSourceOfACopyCannotBeMigrated(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "game.db")
+	s, err := Open(path, Options{})
+	require.NoError(t, err)
+	defer func() { require.NoError(t, s.Close()) }()
+	table := ormtest.Table()
+	all := []*orm.Table{table, {Name: identity.Table}}
+	for i := range 30 { // their buckets fill several pages
+		all = append(all, &orm.Table{Name: fmt.Sprint("table", i), Columns: table.Columns})
+	}
+	require.NoError(t, s.Migrate(t.Context(), all))
+	row := orm.Write{Table: table, Key: "player/1", Data: []byte("{}"), Index: []any{int64(7), 0.5, "ann"}, Mode: orm.Insert}
+	_, err = s.Save(t.Context(), []orm.Group{{row}})
+	require.NoError(t, err)
+	tables, err := s.ListTables(t.Context())
+	require.NoError(t, err)
+
+	for _, step := range []struct {
+		owner identity.Record
+		want  error
+	}{
+		{identity.Copy{ID: "1"}.Record(), bolterrors.ErrIncompatibleValue},
+		{identity.Copy{ID: "1", Verified: true}.Record(), bolterrors.ErrIncompatibleValue},
+		{identity.Record{}, nil},
+		{identity.Copy{ID: "2", InTarget: true}.Record(), nil},
+		{identity.Copy{ID: "3"}.Record(), bolterrors.ErrIncompatibleValue},
+	} {
+		setOwner(t, s, step.owner)
+		require.NoError(t, s.Close())
+		s, err = Open(path, Options{})
+		require.NoError(t, err)
+		require.ErrorIs(t, s.Migrate(t.Context(), []*orm.Table{table}), step.want)
+
+		listed, err := s.ListTables(t.Context())
+		require.NoError(t, err)
+		require.Equal(t, tables, listed)
+		rows, err := s.ScanRows(t.Context(), table, nil, 2)
+		require.NoError(t, err)
+		require.Equal(t, []orm.Write{row}, rows)
+		require.NoError(t, s.db.View(func(tx *bbolt.Tx) error { return <-tx.Check() }))
+	}
+}
+
+func setOwner(t *testing.T, s *Store, owner identity.Record) {
+	owners := &orm.Table{Name: identity.Table}
+	require.NoError(t, s.Migrate(t.Context(), []*orm.Table{owners}))
+	row, err := s.LoadFence(t.Context(), owners, identity.Key, orm.FirstToken(orm.Fence{}, 1))
+	require.NoError(t, err)
+	w := orm.Write{Table: owners, Key: identity.Key, Token: row.Token}
+	w.Token.Seq++
+	w.Data, err = identity.Encode(owner)
+	require.NoError(t, err)
+	outcomes, err := s.Save(t.Context(), []orm.Group{{w}})
+	require.NoError(t, err)
+	require.Equal(t, []orm.Outcome{orm.Saved}, outcomes)
 }
 
 func TestClearFencesOfACopiedCluster(t *testing.T) {

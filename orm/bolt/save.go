@@ -115,6 +115,9 @@ func (s *Store) saveGroup(tx *bbolt.Tx, g orm.Group) (orm.Outcome, error) {
 		if err := tabs[i].put(tx, w.Key, &old[i], &fresh); err != nil {
 			return 0, err
 		}
+		if err := updateSeal(tx, w); err != nil {
+			return 0, err
+		}
 	}
 	return orm.Saved, nil
 }
