@@ -11,6 +11,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -52,6 +53,11 @@ func (s *Server) copyDatabase(ctx context.Context, out io.Writer, from, to strin
 	if err != nil {
 		return fmt.Errorf("source: %w", err)
 	}
+	if isMissingFile(to) { // a refusal must not leave a new file behind
+		if err := source.CheckSource(ctx); err != nil {
+			return err
+		}
+	}
 	target, err := s.openForCopy(ctx, to)
 	if err != nil {
 		return fmt.Errorf("target: %w", err)
@@ -75,6 +81,13 @@ func (s *Server) copyDatabase(ctx context.Context, out io.Writer, from, to strin
 		fmt.Fprintln(out, queueNote)
 	}
 	return nil
+}
+
+// isMissingFile reports whether opening a value of -db would create a file.
+func isMissingFile(database string) bool {
+	path := strings.TrimPrefix(database, "sqlite://")
+	_, err := os.Stat(path)
+	return err != nil && !strings.Contains(path, "://")
 }
 
 // nextStep does not print the target's name, which lacks the user and the parameters of its URL.

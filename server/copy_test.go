@@ -68,6 +68,7 @@ func TestCopyAndCancel(t *testing.T) {
 	require.NoError(t, store.Close())
 	requireTyped(t, dir, "dev-copy -yes -db data/game.db", 1, "the game has moved")
 	requireTyped(t, dir, "copy-database data/game.db third.db", 1, "has already moved from data/game.db to new.db")
+	require.NoFileExists(t, filepath.Join(dir, "third.db"))
 	requireTyped(t, dir, "check-documents", 0, "Checked 1 document")
 
 	requireTyped(t, dir, "cancel-copy", 1, "not confirmed")

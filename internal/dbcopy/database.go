@@ -23,6 +23,8 @@ type Database struct {
 	owner identity.Database
 	// record is as last read or written.
 	record identity.Record
+	// isStopped spares a second CheckSource the wait for heartbeats. It holds until the record is read again.
+	isStopped bool
 }
 
 // Open takes ownership of store, also if it fails. name is for messages, and must not have a password. Open changes nothing.
@@ -44,6 +46,7 @@ func Open(ctx context.Context, store orm.Store, name string) (*Database, error) 
 }
 
 func (d *Database) readRecord(ctx context.Context) (err error) {
+	d.isStopped = false
 	d.record, err = identity.Read(ctx, d.owner)
 	return err
 }

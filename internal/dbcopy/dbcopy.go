@@ -92,19 +92,29 @@ func (j *Job) check(ctx context.Context) ([]*orm.Table, error) {
 	if err != nil || j.continues() {
 		return tables, err
 	}
-	switch earlier := j.Source.record.Copy; {
-	case len(tables) == 0:
-		return nil, fmt.Errorf("the source %s has no tables of a game; check the first argument", j.Source.name)
-	case earlier != nil && earlier.InTarget:
-		return nil, fmt.Errorf("the source %s: %w", j.Source.name, earlier.Refusal())
-	case earlier != nil && earlier.Verified:
-		return nil, fmt.Errorf("the game has already moved from %s to %s; start the server with that database, "+
-			"or run cancel-copy on the source if the game has not been played there", j.Source.name, earlier.Target)
-	}
-	if err := j.Target.checkUnused(ctx, tables); err != nil {
+	if err := j.Source.CheckSource(ctx); err != nil {
 		return nil, err
 	}
-	return tables, j.Source.checkStopped(ctx, tables)
+	return tables, j.Target.checkUnused(ctx, tables)
+}
+
+// CheckSource refuses a database from which no new copy can begin. Run calls it too, but needs an open target.
+func (d *Database) CheckSource(ctx context.Context) error {
+	tables, err := d.tables(ctx)
+	switch earlier := d.record.Copy; {
+	case err != nil, d.isStopped:
+		return err
+	case len(tables) == 0:
+		return fmt.Errorf("the source %s has no tables of a game; check the first argument", d.name)
+	case earlier != nil && earlier.InTarget:
+		return fmt.Errorf("the source %s: %w", d.name, earlier.Refusal())
+	case earlier != nil && earlier.Verified:
+		return fmt.Errorf("the game has already moved from %s to %s; start the server with that database, "+
+			"or run cancel-copy on the source if the game has not been played there", d.name, earlier.Target)
+	}
+	err = d.checkStopped(ctx, tables)
+	d.isStopped = err == nil
+	return err
 }
 
 // lock begins a copy. Its new ID ends any earlier copy of the source to another target.
