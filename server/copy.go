@@ -66,6 +66,9 @@ func (s *Server) copyDatabase(ctx context.Context, out io.Writer, from, to strin
 	progress := copyProgress{to: out, shown: time.Now()}
 	var queueNote string
 	job := dbcopy.Job{Source: source, Target: target, Progress: progress.update}
+	job.Abandoned = func(earlier string) {
+		fmt.Fprintf(out, "This ends the interrupted copy to %s. No server starts on that database; drop its tables, or delete its file.\n", earlier)
+	}
 	job.Finish = func(ctx context.Context, owner identity.Record) (err error) {
 		if queue, ok := Shared[queueMover](s); ok && owner.ID == "" { // a cluster's queue stays with its voters
 			queueNote, err = queue.MoveQueue(ctx, source.Store(), target.Store(), documents)

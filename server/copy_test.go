@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/dbcopy"
 	"github.com/troupe-go/troupe/internal/storetest"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
@@ -75,6 +76,29 @@ func TestCopyAndCancel(t *testing.T) {
 	requireTyped(t, dir, "cancel-copy -dry-run", 0, "All progress since the copy is only in new.db")
 	requireTyped(t, dir, "cancel-copy -yes", 0, "Keep new.db for as long as")
 	requirePlays(t, gameIn(dir, ""), 2, 7)
+}
+
+func TestCopyNamesTheTargetOfAnInterruptedCopy(t *testing.T) {
+	dir := t.TempDir()
+	requirePlays(t, gameIn(dir, ""), 5, 5)
+	open := func(name string) *dbcopy.Database {
+		store, err := bolt.Open(filepath.Join(dir, name), bolt.Options{})
+		require.NoError(t, err)
+		db, err := dbcopy.Open(t.Context(), store, name)
+		require.NoError(t, err)
+		return db
+	}
+	ctx, interrupt := context.WithCancel(t.Context())
+	job := dbcopy.Job{Source: open("data/game.db"), Target: open("first.db"), Progress: func(dbcopy.Progress) { interrupt() }}
+	_, err := job.Run(ctx)
+	require.ErrorIs(t, err, context.Canceled)
+	require.NoError(t, job.Source.Close(t.Context()))
+	require.NoError(t, job.Target.Close(t.Context()))
+
+	requireTyped(t, dir, "copy-database first.db second.db", 1, "an incomplete copy of data/game.db")
+	require.NoFileExists(t, filepath.Join(dir, "second.db"))
+	requireTyped(t, dir, "copy-database data/game.db second.db", 0, "This ends the interrupted copy to first.db")
+	requirePlays(t, gameIn(dir, "second.db"), 1, 6)
 }
 
 func TestCopyRefusals(t *testing.T) {

@@ -31,6 +31,8 @@ type Job struct {
 	Source, Target *Database
 	// Progress is called after each page.
 	Progress func(Progress)
+	// Abandoned is called when this copy has ended an incomplete copy of the source to another target.
+	Abandoned func(target string)
 	// Finish adds data from outside of the source to the verified target. It runs again after an interruption.
 	// owner is the record that the source had.
 	Finish func(ctx context.Context, owner identity.Record) error
@@ -134,8 +136,12 @@ func (j *Job) lock(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	earlier := j.Source.record.Copy
 	if err := j.Source.replaceRecord(ctx, state.Record()); err != nil {
 		return err
+	}
+	if earlier != nil && earlier.Target != state.Target {
+		j.Abandoned(earlier.Target)
 	}
 	return j.Target.replaceRecord(ctx, inTarget.Record())
 }

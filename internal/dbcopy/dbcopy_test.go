@@ -99,7 +99,8 @@ func (s *testStore) open(t *testing.T, name string) *Database {
 func newJob(t *testing.T, source, target *testStore) *Job {
 	return &Job{
 		Source: source.open(t, "old"), Target: target.open(t, "new"),
-		Progress: func(Progress) {}, Finish: func(context.Context, identity.Record) error { return nil },
+		Abandoned: func(target string) { t.Errorf("the copy to %s was abandoned", target) },
+		Progress:  func(Progress) {}, Finish: func(context.Context, identity.Record) error { return nil },
 	}
 }
 
