@@ -22,7 +22,8 @@ const (
 	// codeLength gives 50 bits.
 	codeLength = 10
 
-	// A player has attemptBurst attempts at once, and then one per attemptEvery.
+	// A player has attemptBurst attempts at once, and then one per attemptEvery. At that rate,
+	// 20,000 clients need a year on average to find one of 10,000 codes.
 	attemptBurst = 10
 	attemptEvery = 6 * time.Second
 )
