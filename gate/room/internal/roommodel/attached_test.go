@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/gate/room/internal/roommodel/cash"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/transport/memory"
 )
@@ -76,6 +77,9 @@ type attachedClient struct {
 	waiting  map[uint64]chan packet
 	at       room.State
 	pictures map[string]Picture // by the key of the room
+	// The game of package cash fills these instead of at and pictures.
+	purse *cash.Wallet
+	infos map[string]room.Info
 }
 
 // attach is login for an attached client.
@@ -149,6 +153,7 @@ func (c *attachedClient) setConn(conn net.Conn) {
 		close(response)
 	}
 	c.conn, c.waiting, c.at, c.pictures = conn, map[uint64]chan packet{}, room.State{}, map[string]Picture{}
+	c.purse, c.infos = nil, map[string]room.Info{}
 }
 
 // converse reads until the connection or the network ends. Without a network, the gate does not see the end.
@@ -189,6 +194,13 @@ func (c *attachedClient) receive(p packet) {
 	case p.Route == "player":
 		c.at = room.State{}
 		assert.NoError(c.w.t, json.Unmarshal(p.Body, &c.at))
+	case p.Route == "wallet":
+		c.purse = new(cash.Wallet)
+		assert.NoError(c.w.t, json.Unmarshal(p.Body, c.purse))
+	case p.Route == "info":
+		var info room.Info
+		assert.NoError(c.w.t, json.Unmarshal(p.Body, &info))
+		c.infos[info.Key] = info
 	case p.Route == "moved":
 		if p.Body[0] == '-' {
 			l.fail("RM3: player %d gets the message of the refused move %s", c.id, p.Body)
@@ -222,6 +234,9 @@ func (c *attachedClient) apply(route string, sent Picture) {
 
 // screenLocked is device.screen.
 func (c *attachedClient) screenLocked() screen {
+	if c.purse != nil {
+		return c.cashScreenLocked()
+	}
 	at, shown := &c.at, c.pictures[c.at.Room]
 	s := screen{
 		searching: at.Searching, playing: at.Playing, party: at.Party.Code, members: map[string]int32{},
@@ -237,7 +252,7 @@ func (c *attachedClient) screenLocked() screen {
 }
 
 // write sends a request. response is nil for a one-way request.
-func (c *attachedClient) write(route string, q Request, response chan packet) error {
+func (c *attachedClient) write(route string, q any, response chan packet) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.conn == nil || c.offline.Load() {
@@ -253,7 +268,7 @@ func (c *attachedClient) write(route string, q Request, response chan packet) er
 	return errors.Join(err, failure)
 }
 
-func (c *attachedClient) call(ctx context.Context, route string, q Request, reply any) error {
+func (c *attachedClient) call(ctx context.Context, route string, q any, reply any) error {
 	response := make(chan packet, 1)
 	if err := c.write(route, q, response); err != nil {
 		return err
@@ -272,7 +287,7 @@ func (c *attachedClient) call(ctx context.Context, route string, q Request, repl
 	}
 }
 
-func (c *attachedClient) do(ctx context.Context, route string, q Request) error {
+func (c *attachedClient) do(ctx context.Context, route string, q any) error {
 	return c.call(ctx, route, q, new(struct{}))
 }
 

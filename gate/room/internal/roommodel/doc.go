@@ -23,7 +23,7 @@
 //	RM16 The books of the house have exactly what the players have lost.
 //
 // TestModel checks RM1 to RM10, and TestModelWithAttachedClients does so with both kinds of client.
-// TestStakes checks RM11 to RM16 with the game of package cash, under the same faults.
+// TestStakes checks RM11 to RM16 with the game of package cash, under the same faults. TestStakesWithAttachedClients has both kinds of client.
 // This command runs both on TROUPE_TEST_POSTGRES:
 //
 //	go test -overlay testdata/postgres.json -run TestPostgres

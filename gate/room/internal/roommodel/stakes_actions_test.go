@@ -59,9 +59,19 @@ func (s *stakes) choices(a action) []choice {
 	}
 }
 
-func (a action) cashPlayer() bots.PlayerClient { return bots.NewPlayerClient(a.device.session) }
+func (a action) cashPlayer() cashPlayer {
+	if c := a.device.attached; c != nil {
+		return attachedCash{c}
+	}
+	return bots.NewPlayerClient(a.device.session)
+}
 
-func (a action) cashTable() bots.TableClient { return bots.NewTableClient(a.device.session) }
+func (a action) cashTable() cashTable {
+	if c := a.device.attached; c != nil {
+		return attachedCash{c}
+	}
+	return bots.NewTableClient(a.device.session)
+}
 
 // amount is sometimes one that the game must refuse.
 func (a action) amount() int64 {

@@ -59,8 +59,7 @@ func testStakes(t *testing.T, open func(*testing.T) database) {
 		}
 	})
 	eachSeed(t, 1, open, func(m *model) {
-		s := &stakes{model: m, books: newBooks(m.ledger), invitations: make(chan string)}
-		s.run()
+		newStakes(m).run()
 		mu.Lock()
 		defer mu.Unlock()
 		runs++
@@ -80,6 +79,10 @@ type stakes struct {
 	invitations chan string
 	// The ledger's lock guards the keys and codes that players have shared.
 	tableKeys, tableCodes []string
+}
+
+func newStakes(m *model) *stakes {
+	return &stakes{model: m, books: newBooks(m.ledger), invitations: make(chan string)}
 }
 
 func (s *stakes) run() {
@@ -121,6 +124,7 @@ func (s *stakes) assembly() server.Config {
 		s.books.build.Fee++
 		build = s.books.build
 	})
+	build.OwnProtocol = s.hasAttachedClients
 	movable := troupe.PlaceBy(troupe.PlaceLocal)
 	kinds := []troupe.Kind{troupe.Virtual[cash.Player]("player", movable), troupe.Virtual[cash.Match]("match", movable)}
 	if build.Broken != missingKind {

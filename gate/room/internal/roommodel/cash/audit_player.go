@@ -20,6 +20,8 @@ type Build struct {
 	Broken string
 	// ResultFault returns the error of a player's result, or panics.
 	ResultFault func(player int64) error
+	// OwnProtocol turns the messages for attached clients on.
+	OwnProtocol bool
 }
 
 // A Payment is a call of Options.Enter or of Options.Result.
@@ -55,7 +57,7 @@ func StartingGold(player int64) int64 {
 // OnActivate starts the player with the guide's options, and records their effects.
 func (p *Player) OnActivate(ctx context.Context) error {
 	build, _ := troupe.Service[*Build](p)
-	p.fee = build.Fee
+	p.fee, p.speaksOwnProtocol = build.Fee, build.OwnProtocol
 	game, d := p.options(), &p.Doc.Data
 	err := p.Start(ctx, room.Options[Ticket, Prize]{
 		Ticket: func(string) Ticket { return Ticket{Way: p.way} },
@@ -78,6 +80,9 @@ func (p *Player) OnActivate(ctx context.Context) error {
 	})
 	if err == nil && !p.Doc.Exists() {
 		d.Gold = StartingGold(p.ID())
+	}
+	if err == nil && build.OwnProtocol {
+		err = p.tracker.Track(p, d, p.pushWallet)
 	}
 	return err
 }

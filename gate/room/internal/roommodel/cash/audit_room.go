@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/live"
 	"github.com/troupe-go/troupe/gate/room"
 )
 
@@ -59,6 +60,7 @@ type audit struct {
 	state   *State
 	game    room.Rules[Ticket, Prize]
 	broken  string
+	tracker live.Tracker
 	openers int // the players of the opening for whom Rules.Join has not run yet
 }
 
@@ -71,7 +73,13 @@ func startAudited(ctx context.Context, r *room.Room[State, Ticket, Prize], rules
 		rules.Tick = a.tick
 	}
 	rules.Grace, rules.Keep, rules.MaxPause = 20*time.Second, 10*time.Second, MaxPause
+	if build.OwnProtocol {
+		rules.Show = a.show
+	}
 	err := r.Start(ctx, rules)
+	if err == nil && build.OwnProtocol {
+		err = a.tracker.Track(r, a.state, a.pushInfo)
+	}
 	if err == nil && r.Seats() > 0 {
 		a.panicIfBroken("OnActivate")
 	}

@@ -8,6 +8,7 @@ package cash
 
 import (
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/live"
 	"github.com/troupe-go/troupe/gate/room"
 )
 
@@ -53,6 +54,10 @@ type Player struct {
 	room.Player[Wallet, Ticket, Prize]
 	fee int64
 	way string // of the running request for a seat
+
+	// See attached.go.
+	tracker                          live.Tracker
+	speaksOwnProtocol, hasSentWallet bool
 }
 
 // Table is an endless room with bets and purchases.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	room2 "github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/roomwire"
 	"github.com/troupe-go/troupe/matchmaking"
@@ -160,19 +161,6 @@ func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
 	return roomwire.SendPlayerRoomSend(r.Handle, &playerRoomSend, kind, method, args)
 }
 
-// Session calls the handler Player.Session and waits for its reply.
-//
-// Session receives the events of the gateway. The end of a session ends neither a search nor a seat.
-// Both expire, so a reload of the page is a short absence like any other.
-func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
-	return roomwire.CallPlayerSession(ctx, r.Handle, &playerSession, e)
-}
-
-// SendSession sends a one-way message to Player.Session without waiting.
-func (r PlayerRef) SendSession(e gate.SessionEvent) error {
-	return roomwire.SendPlayerSession(r.Handle, &playerSession, e)
-}
-
 // Leave calls the handler Player.Leave and waits for its reply.
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
@@ -295,6 +283,32 @@ func (r PlayerRef) SendAbortRoom() error {
 	return roomwire.SendPlayerAbortRoom(r.Handle, &playerAbortRoom)
 }
 
+// Frame calls the handler Player.Frame and waits for its reply.
+//
+// Frame receives the requests of an attached client.
+func (r PlayerRef) Frame(ctx context.Context, f gate.Frame) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerFrame, playerFrameArgs{F: f})
+	return err
+}
+
+// SendFrame sends a one-way message to Player.Frame without waiting.
+func (r PlayerRef) SendFrame(f gate.Frame) error {
+	return troupe.Post(r.Handle, &playerFrame, playerFrameArgs{F: f})
+}
+
+// Session calls the handler Player.Session and waits for its reply.
+//
+// Session sends the wallet whenever an attached client may lack it.
+func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerSession, playerSessionArgs{E: e})
+	return err
+}
+
+// SendSession sends a one-way message to Player.Session without waiting.
+func (r PlayerRef) SendSession(e gate.SessionEvent) error {
+	return troupe.Post(r.Handle, &playerSession, playerSessionArgs{E: e})
+}
+
 // Sit calls the handler Player.Sit and waits for its reply.
 //
 // Sit asks for a seat in one of the ways. target is the key or the code of a table.
@@ -397,7 +411,6 @@ func (r PlayerRef) StepSpend(gold int64) troupe.Step {
 type playerHandlers interface {
 	RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error)
 	RoomSend(ctx context.Context, kind string, method int32, args []byte) error
-	Session(ctx context.Context, e gate.SessionEvent) error
 	Leave(ctx context.Context) error
 	Erase(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
@@ -407,6 +420,8 @@ type playerHandlers interface {
 	RemoveFromParty(ctx context.Context, member int32) error
 	Matchmaking(ctx context.Context, e matchmaking.Event) error
 	AbortRoom(ctx context.Context) error
+	Frame(ctx context.Context, f gate.Frame) error
+	Session(ctx context.Context, e gate.SessionEvent) error
 	Sit(ctx context.Context, way string, target string) error
 	Tables(ctx context.Context) ([]room2.Listing, error)
 	WagerLate(ctx context.Context, chips int64, delay time.Duration, bySeatNumber bool) error
@@ -420,7 +435,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerSit, &playerTables, &playerBuyLate, &playerPlay, &playerBuyChips, &playerSpend, &playerWagerLate, &playerRoomCall, &playerRoomSend}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerSit, &playerTables, &playerBuyLate, &playerPlay, &playerBuyChips, &playerSpend, &playerWagerLate, &playerFrame, &playerRoomCall, &playerRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -428,8 +443,6 @@ func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
 var playerRoomCall = troupe.InheritedMethod{Number: 16382, New: roomwire.NewPlayerRoomCall}
 
 var playerRoomSend = troupe.InheritedMethod{Number: 16383, New: roomwire.NewPlayerRoomSend}
-
-var playerSession = troupe.InheritedMethod{Number: 1, New: roomwire.NewPlayerSession}
 
 var playerLeave = troupe.InheritedMethod{Number: 2, New: roomwire.NewPlayerLeave}
 
@@ -448,6 +461,52 @@ var playerRemoveFromParty = troupe.InheritedMethod{Number: 8, New: roomwire.NewP
 var playerMatchmaking = troupe.InheritedMethod{Number: 9, New: roomwire.NewPlayerMatchmaking}
 
 var playerAbortRoom = troupe.InheritedMethod{Number: 10, New: roomwire.NewPlayerAbortRoom}
+
+type playerFrameArgs struct {
+	F gate.Frame `troupe:"1"`
+}
+
+var playerFrame = troupe.Method[playerFrameArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Frame",
+		Number:   18,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"f"},
+	},
+	Invoke:      playerInvokeFrame,
+	AppendArgs:  playerFrameAppendArgs,
+	ParseArgs:   playerFrameParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeFrame(ctx context.Context, self any, args *playerFrameArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).Frame(ctx, args.F)
+	return err
+}
+
+type playerSessionArgs struct {
+	E gate.SessionEvent `troupe:"1"`
+}
+
+var playerSession = troupe.Method[playerSessionArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Session",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"e"},
+	},
+	Invoke:      playerInvokeSession,
+	AppendArgs:  playerSessionAppendArgs,
+	ParseArgs:   playerSessionParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).Session(ctx, args.E)
+	return err
+}
 
 type playerSitArgs struct {
 	Way    string `troupe:"1"`
@@ -1245,6 +1304,78 @@ func (r TableOfSeatRef) SendBet(chips int64) error {
 	}
 	_, err = room2.CallSeat(context.Background(), r.player, "table", 10, encoded, true)
 	return err
+}
+
+func playerFrameAppendArgs(b []byte, m *playerFrameArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = gatewire.AppendFrame(b, &m.F, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerFrameParseArgs(b []byte, m *playerFrameArgs) error {
+	*m = playerFrameArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // F
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := gatewire.ParseFrame(content, &m.F, 2); err != nil {
+					return wire.InField("playerFrameArgs.F", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerFrameArgs 1:F", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = gatewire.AppendSessionEvent(b, &m.E, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
+	*m = playerSessionArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // E
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := gatewire.ParseSessionEvent(content, &m.E, 2); err != nil {
+					return wire.InField("playerSessionArgs.E", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerSessionArgs 1:E", tag, i)
+		}
+	}
+	return nil
 }
 
 func playerSitAppendArgs(b []byte, m *playerSitArgs) []byte {
