@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// One test for each row of "Failure behavior" in docs/reference/transactions.md.
+// The failures of a transaction, including each row of "Failure behavior" in docs/reference/transactions.md.
 
 package txtest
 
