@@ -170,10 +170,13 @@ func (r *reader) allKnowParked() bool {
 
 // OnDeactivate stops the reading, and copies its final offsets into the
 // documents.
-func (r *reader) OnDeactivate(context.Context) error {
+func (r *reader) OnDeactivate(ctx context.Context) error {
 	r.reading.stop()
 	<-r.reading.ended
 	r.note()
+	if err := r.storeLastWitness(ctx); err != nil { // the next reader stores one, unless the database is restored before
+		r.reading.q.log.Debug("mq: final offset not stored in the stream", "err", err)
+	}
 	return nil
 }
 

@@ -37,6 +37,8 @@ type reading struct {
 	// earlier is nil for the main stream, and until the readers of all earlier streams have answered.
 	earlier atomic.Pointer[earlier]
 	sweeper postman.Sweeper
+	// lastWitness belongs to follow, and after ended to the reader.
+	lastWitness witnessed
 
 	mu       sync.Mutex
 	data     ReaderData // the loaded document, updated from the delivery worker
@@ -214,6 +216,7 @@ func (r *reading) applySettings(ctx context.Context, s *stream) {
 // follow delivers the messages of one era until the stream or the connection is
 // lost.
 func (r *reading) follow(s *stream) error {
+	r.lastWitness = witnessed{}
 	if _, err := r.q.currentRaises(r.ctx); err != nil { // for s.knownRaises
 		return err
 	}
@@ -243,7 +246,7 @@ func (r *reading) follow(s *stream) error {
 		r.note(new(ReaderData))
 		r.setDelivery(nil)
 	}()
-	tasks.Go(func() { r.witness(ctx, s) })
+	tasks.Go(func() { r.lastWitness = r.witness(ctx, s) })
 	if s.events != nil {
 		tasks.Go(func() { r.q.guardEvents(ctx, s) })
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -188,8 +189,14 @@ func (r *reading) spreadRestore(main *stream) error {
 	return nil
 }
 
-// witness keeps the stream's witness up to date.
-func (r *reading) witness(ctx context.Context, s *stream) {
+// witnessed is a stream that needs no repair, and the last witness that this reader has stored there.
+type witnessed struct {
+	stream *stream
+	at     troupe.Mark
+}
+
+// witness keeps the stream's witness up to date, and returns the last one.
+func (r *reading) witness(ctx context.Context, s *stream) witnessed {
 	var told troupe.Mark
 	for sleep(ctx, nil, noteEvery) {
 		r.mu.Lock()
@@ -203,4 +210,23 @@ func (r *reading) witness(ctx context.Context, s *stream) {
 			told = at
 		}
 	}
+	return witnessed{s, told}
+}
+
+// lastWitnessTimeout limits how long unavailable servers delay the end of a reader.
+const lastWitnessTimeout = 500 * time.Millisecond
+
+// storeLastWitness saves the final offset of a reading that has ended, and stores it as the witness. Otherwise a restore
+// would go unnoticed if all messages since the backup are from the reader's last two seconds.
+func (r *reader) storeLastWitness(ctx context.Context) error {
+	last, final := r.reading.lastWitness, r.doc.Data.place()
+	if last.stream == nil || !last.at.Less(final) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, lastWitnessTimeout)
+	defer cancel()
+	if err := r.doc.Save(ctx); err != nil {
+		return err
+	}
+	return last.stream.storeWitness(ctx, final)
 }

@@ -80,6 +80,29 @@ func TestRestoredDatabase(t *testing.T) {
 	require.Len(t, p.reasons(), 2)
 }
 
+// TestRestoreAfterQuickStop: the only message since the backup is from the last moment before a stop (M10).
+func TestRestoreAfterQuickStop(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "world.db")
+	p := openPlace(t, Config{}, file)
+	p.write(1, 2, "a")
+	p.want(2, "a")
+	p.stop()
+	backup, err := os.ReadFile(file)
+	require.NoError(t, err)
+
+	p.start()
+	p.write(3, 2, "rolled back")
+	p.want(2, "a", "rolled back")
+	p.stop()
+	require.NoError(t, os.WriteFile(file, backup, 0o600))
+
+	p.start()
+	p.write(1, 2, "b")
+	p.want(2, "a", "b")
+	require.Equal(t, map[string][]string{"box/3 to box/2": {reasonRolledBack}}, p.reasons())
+}
+
 // TestKnown checks which messages the sender's documents have a record of.
 func TestKnown(t *testing.T) {
 	// Number 5 is known to be stored, 6 is not, and 7 was sent after the database was restored.
