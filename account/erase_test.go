@@ -248,7 +248,10 @@ func TestListOfErasedAccounts(t *testing.T) {
 		} {
 			require.JSONEq(t, `{"deleted":0,"gone":2}`, w.admin("POST", "erase-again", fields{"list": list}).Body, "%q", list)
 		}
-		for _, list := range []string{"", "[]", "4.5036E+15", a[1:], a + b, a + "\n" + `msg="account: password reset not sent" account=` + b} {
+		for _, list := range []string{w.admin("GET", "erased", nil).Body, "\ufeff[]\r\n"} {
+			require.JSONEq(t, `{"deleted":0,"gone":0}`, w.admin("POST", "erase-again", fields{"list": list}).Body, "%q", list)
+		}
+		for _, list := range []string{"", "\n", "[", "4.5036E+15", a[1:], a + b, a + "\n" + `msg="account: password reset not sent" account=` + b} {
 			require.Equal(t, 400, w.admin("POST", "erase-again", fields{"list": list}).Status, "%q", list)
 		}
 	})

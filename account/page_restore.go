@@ -65,7 +65,8 @@ func parseErased(text string) (ids []int64, err error) {
 			ids = append(ids, accountOf(n))
 		}
 	}
-	if len(ids) == 0 {
+	// serveErased returns [] if no account is erased. A blank file is what a failed command leaves.
+	if len(ids) == 0 && strings.Join(strings.Fields(typed.Trim(text)), "") != "[]" {
 		return nil, fmt.Errorf("%w: the list is empty", troupe.ErrBadArguments)
 	}
 	slices.Sort(ids)
