@@ -263,7 +263,7 @@ func (db *DB) typeOf(t reflect.Type) (*Type, error) {
 	if typ := db.types[t]; typ != nil {
 		return typ, nil
 	}
-	return nil, fmt.Errorf("%w: %v: add orm.Document[%v](...) to Config.Types", ErrUnknownType, t, t)
+	return nil, fmt.Errorf("%w: %v: add orm.Document[%v](...) to server.Config.Documents, or to orm.Config.Types", ErrUnknownType, t, t)
 }
 
 // unitOf returns the unit of owner, whose key is key, and creates it if necessary. It ends the unit of an

@@ -151,8 +151,8 @@ func TestBadQuery(t *testing.T) {
 	if _, err := orm.Find[ranked](t.Context(), db, orm.OrderBy("Level"), orm.OrderBy("Level")); err != nil {
 		t.Errorf("OrderBy for the same field twice: %v", err)
 	}
-	if _, err := orm.Find[player](context.Background(), db); !errors.Is(err, orm.ErrUnknownType) {
-		t.Errorf("a type that is not registered: got %v, want ErrUnknownType", err)
+	if _, err := orm.Find[player](context.Background(), db); !errors.Is(err, orm.ErrUnknownType) || !strings.Contains(fmt.Sprint(err), "server.Config.Documents") {
+		t.Errorf("a type that is not registered: got %v, want ErrUnknownType with its remedy", err)
 	}
 	if _, err := orm.Find[ranked](t.Context(), nil); !errors.Is(err, orm.ErrConfig) || !strings.Contains(fmt.Sprint(err), "orm.Open") {
 		t.Errorf("no DB, because Open has failed: got %v, want ErrConfig that says so", err)

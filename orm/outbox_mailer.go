@@ -100,7 +100,7 @@ func (u *unit) Postbox() troupe.Postbox {
 // Post implements troupe.Postbox.
 func (m *mailer) Post(l troupe.Letter) error {
 	if m.relay.carrier == nil {
-		return fmt.Errorf("%w: the node has no troupe.Carrier: use mq.Join, or troupetest.Queue in tests, before Start", ErrConfig)
+		return fmt.Errorf("%w: the node has no troupe.Carrier: add mq.Part to server.Config.Parts; without package server, use mq.Join, or troupetest.Queue in tests, before Start", ErrConfig)
 	}
 	if !l.To.IsZero() {
 		if _, err := m.unit.db.keyOf(l.To); err != nil {

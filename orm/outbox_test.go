@@ -376,6 +376,24 @@ func TestStoredOutbox(t *testing.T) {
 	})
 }
 
+func TestMissingQueueNamesThePart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		node, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		troupe.Provide(node, openDB(t, ormtest.NewMemory(), orm.Config{Types: []*orm.Type{orm.Document[tellerData]("teller")}}))
+		if err := errors.Join(node.Register(troupe.Virtual[teller]("teller")), node.Start(t.Context())); err != nil {
+			t.Fatal(err)
+		}
+		defer node.Abort()
+		_, err = troupe.Invoke(t.Context(), tellerAt(node, 1), tellerSend, tellerArgs{To: 2})
+		if !errors.Is(err, orm.ErrConfig) || !strings.Contains(err.Error(), "mq.Part") {
+			t.Errorf("got %v, want ErrConfig with its remedy", err)
+		}
+	})
+}
+
 // TestNoOutbox: senders without an outbox, or without a queue, hear that at once.
 func TestNoOutbox(t *testing.T) {
 	store := ormtest.NewMemory()
