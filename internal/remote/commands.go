@@ -170,6 +170,16 @@ func span(ns int64) string {
 	return d.Round(time.Millisecond).String()
 }
 
+// oneLine joins the lines of an error. A database driver reports each address that it has tried on its own line.
+func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// compareNodes orders names by their trailing number, so that n2 precedes n10.
+func compareNodes(a, b string) int {
+	const digits = "0123456789"
+	byPrefix := cmp.Compare(strings.TrimRight(a, digits), strings.TrimRight(b, digits))
+	return cmp.Or(byPrefix, cmp.Compare(len(a), len(b)), cmp.Compare(a, b))
+}
+
 // quorum is console.Quorum.
 type quorum struct {
 	Voters []struct {
@@ -234,7 +244,7 @@ func top(ctx context.Context, c *client, o options, out io.Writer) error {
 	}
 	fmt.Fprintf(out, "%s  %s\n", clean(all.Name), all.At.Local().Format("15:04:05"))
 	for _, f := range all.Findings {
-		fmt.Fprintf(out, "▲ %s %s\n", clean(f.What.En), clean(f.Why.En))
+		fmt.Fprintf(out, "▲ %s %s\n", clean(oneLine(f.What.En)), clean(oneLine(f.Why.En)))
 	}
 	if len(all.Findings) == 0 {
 		fmt.Fprintln(out, "No problems found.")
@@ -276,6 +286,7 @@ func top(ctx context.Context, c *client, o options, out io.Writer) error {
 	for _, s := range all.Silent {
 		nodes = append(nodes, []string{s.Node, "not responding: " + s.Why})
 	}
+	slices.SortFunc(nodes[1:], func(a, b []string) int { return compareNodes(a[0], b[0]) })
 	fmt.Fprintln(out)
 	if err := table(out, nodes); err != nil || len(busy) == 0 {
 		return err
@@ -356,7 +367,7 @@ func faults(ctx context.Context, c *client, o options, out io.Writer) error {
 	}
 	rows := [][]string{}
 	for _, f := range all.Faults {
-		rows = append(rows, []string{f.At.Local().Format("15:04:05"), f.Node, fmt.Sprintf("%dx", f.Times), f.Text, f.About["actor"], f.About["method"], f.About["err"] + f.About["panic"]})
+		rows = append(rows, []string{f.At.Local().Format("15:04:05"), f.Node, fmt.Sprintf("%dx", f.Times), f.Text, f.About["actor"], f.About["method"], oneLine(f.About["err"]) + f.About["panic"]})
 	}
 	return table(out, rows)
 }

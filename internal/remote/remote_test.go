@@ -12,6 +12,7 @@ import (
 	"net/http/httptest"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -143,6 +144,18 @@ func TestCommands(t *testing.T) {
 	t.Setenv("TROUPE_TO", "")
 	if code, _, errs = run(t, "top"); code != 2 || !strings.Contains(errs, "TROUPE_TO") {
 		t.Errorf("to nowhere: %d, %q", code, errs)
+	}
+}
+
+func TestTopJoinsLinesAndSortsNodes(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"findings":[{"why":{"en":"failed to connect:\n\tconnection refused"}}],
+			"nodes":[{"name":"gate12"},{"name":"n1"},{"name":"n10"},{"name":"n2"}],"silent":[{"node":"n3"}]}`)
+	}))
+	defer server.Close()
+	_, out, _ := run(t, "top", "-to", server.URL)
+	if !regexp.MustCompile(`(?s)failed to connect: connection refused.*\nnode .*\ngate12 .*\nn1 .*\nn2 .*\nn3 .*\nn10 `).MatchString(out) {
+		t.Error(out)
 	}
 }
 

@@ -92,7 +92,7 @@ func unsaved(ctx context.Context, c *client, o options, out io.Writer) error {
 		if a.Lost {
 			state = "stopped, last changes lost"
 		}
-		rows = append(rows, []string{a.Since.Local().Format("15:04:05"), a.Node, a.Ref, state, a.Error})
+		rows = append(rows, []string{a.Since.Local().Format("15:04:05"), a.Node, a.Ref, state, oneLine(a.Error)})
 	}
 	fmt.Fprintln(out)
 	return table(out, rows)
