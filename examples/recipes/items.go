@@ -10,7 +10,9 @@ type Goods struct {
 	Count int64
 }
 
-func (g Goods) valid() bool { return g.Count > 0 && len(g.Item) <= 64 }
+func (g Goods) valid() bool {
+	return g.Count > 0 && g.Item != "" && len(g.Item) <= 64
+}
 
 // add changes the player's gold or items. A negative count removes them.
 func (p *Player) add(item string, count int64) {

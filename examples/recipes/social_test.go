@@ -145,6 +145,7 @@ func TestPayment(t *testing.T) {
 		w.create(1)
 		require.Equal(t, 403, pay("other", order))
 		require.Equal(t, 400, pay("key", strings.Replace(order, "500", "-5", 1)))
+		require.Equal(t, 400, pay("key", strings.Replace(order, "gold", "", 1)))
 		w.owns(1, 0, 0)
 
 		down.Store(true)
