@@ -89,7 +89,8 @@ func TestMachine(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, "n1")
 	local := strings.NewReplacer(
-		"/run/mygame/admin.sock", f.socket("n1"), "/var/lib/mygame", f.data("n1"), "/var/backups/mygame", "backups", "2027-01-31", "$(date +%F)")
+		"/run/mygame/admin.sock", f.socket("n1"), "/var/lib/mygame", f.data("n1"), "/var/backups/mygame", "backups",
+		"/usr/local/bin/mygame", "mygame", "2027-01-31-062500", "*")
 	follow := func(guide, heading string) string { return f.run(local.Replace(blocks(t, guide, heading)[0])) }
 	earn := func() int64 {
 		gold, err := f.dial("ann").Earn(t.Context())
