@@ -68,7 +68,8 @@ func (p *Player) Frame(ctx context.Context, f gate.Frame) error {
 func (p *Player) Session(ctx context.Context, e gate.SessionEvent) error {
 	err := p.Player.Session(ctx, e)
 	needsWallet := !p.hasSentWallet || e.Change.Renews()
-	if err == nil && p.speaksOwnProtocol && needsWallet && p.Client.Online() {
+	isAttached := p.speaksOwnProtocol && p.Client.Online()
+	if err == nil && isAttached && needsWallet {
 		p.hasSentWallet = true
 		p.pushWallet(nil)
 	}
