@@ -232,7 +232,9 @@ func TestTheLastChangesPrecedeTheResult(t *testing.T) {
 	}
 	inWorld(t, 1, script, func(t *testing.T, w *world) {
 		troupe.Provide(w.Node(0), &cards.Build{Options: func(p *cards.Player, opts *room.Options[cards.Ticket, cards.Prize]) {
-			opts.Result = func(context.Context, room.Result[cards.Prize]) error { return gate.JSON.Push(p, &p.Client, "result", 0) }
+			opts.Result = func(context.Context, room.Result[cards.Prize]) error {
+				return gate.JSON.Push(p, &p.Client, "result", 0)
+			}
 		}})
 		ann := w.attach(1)
 		w.seat(ann.ref)
