@@ -6,6 +6,7 @@ package shards
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"go.mongodb.org/mongo-driver/v2/bson"
@@ -45,20 +46,18 @@ func TestStoreSuite(t *testing.T) {
 func TestCrashes(t *testing.T) {
 	c := mongotest.StartSharded(t, mongotest.Config{Shards: 2})
 	url, crashes := c.URL("game"), 0
-	var twoPhaseCommits int64 // of the routers that have crashed, which lose their counts
 	ormtest.RunCrashes(t, func(t *testing.T) orm.Store { return open(t, url) }, func() {
+		if crashes == 0 { // later, the router loses this count in its crash
+			require.Eventually(t, func() bool { return c.TwoPhaseCommits() > 0 }, patience, 10*time.Millisecond)
+		}
 		victim := []string{c.Shards[0].Members[0], c.Shards[1].Members[0], c.Addr}[crashes%3]
 		crashes++
-		if victim == c.Addr {
-			twoPhaseCommits += c.TwoPhaseCommits()
-		}
 		require.NoError(t, c.Crash(victim))
 		c.Restart(victim)
 		for _, shard := range c.Shards {
 			c.Primary(shard)
 		}
 	})
-	require.Positive(t, twoPhaseCommits+c.TwoPhaseCommits())
 }
 
 // TestMigration opens databases as a user with the manual's roles, and as one with only the role of earlier releases.
