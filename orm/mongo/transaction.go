@@ -83,22 +83,40 @@ func (s *Store) inTransaction(ctx context.Context, f func(context.Context) error
 	if err != nil {
 		return err
 	}
-	defer func() {
-		limit := abandonedAfter
-		if errors.Is(context.Cause(ctx), shards.ErrInterrupted) { // the router would wait for the failed shard
-			limit = checkEvery
-		}
-		rollback, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit)
-		defer cancel()
-		session.EndSession(rollback)
-	}()
-	if err := session.StartTransaction(); err != nil { // with the client's read and write concerns
+	err = session.StartTransaction() // with the client's read and write concerns
+	if err == nil {
+		err = f(mongo.NewSessionContext(ctx, session))
+	}
+	if err == nil {
+		err = ctx.Err() // this is the last chance to roll back
+	}
+	if err != nil {
+		rollBack(ctx, session)
 		return err
 	}
-	if err := f(mongo.NewSessionContext(ctx, session)); err != nil {
+	return commit(ctx, session)
+}
+
+// rollBack ends a session whose commit has not been sent. It also works after ctx has ended.
+func rollBack(ctx context.Context, session *mongo.Session) {
+	limit := abandonedAfter
+	if errors.Is(context.Cause(ctx), shards.ErrInterrupted) { // the router would wait for the failed shard
+		limit = checkEvery
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit)
+	defer cancel()
+	session.EndSession(ctx)
+}
+
+// commit ends the session only after a success. After a timeout, the driver's EndSession sends a rollback, and a shard
+// obeys it even if another shard has committed. The next user of the session would also wait for the unfinished commit.
+// The server removes an unused session after 30 minutes.
+func commit(ctx context.Context, session *mongo.Session) error {
+	if err := session.CommitTransaction(ctx); err != nil {
 		return err
 	}
-	return session.CommitTransaction(ctx)
+	session.EndSession(ctx)
+	return nil
 }
 
 // unblock rolls back abandoned transactions while the caller's write takes long. The server keeps the

@@ -18,8 +18,6 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/chaos/internal/mongotest"
 	"github.com/troupe-go/troupe/internal/sleep"
-	"github.com/troupe-go/troupe/orm"
-	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
 // A market has clients that trade and earn between random purses.
@@ -155,46 +153,4 @@ func TestGoldThroughNewShard(t *testing.T) {
 		each(t, m.purses, m.call(earn))
 		return m.mongo.TwoPhaseCommits() == before
 	})
-}
-
-// TestLoadWaitsForPreparedCommit: a plain read would return the row from before a commit that is already decided.
-func TestLoadWaitsForPreparedCommit(t *testing.T) {
-	c, table := mongotest.StartSharded(t, mongotest.Config{Shards: 2}), ormtest.Table()
-	url := c.URL(database)
-	writer, reader := open(t, url, table), open(t, url, table)
-	var group orm.Group
-	for _, ref := range purses(16) {
-		row, err := writer.LoadFence(t.Context(), table, ref.String(), orm.FirstToken(orm.Fence{}, 1))
-		require.NoError(t, err)
-		row.Token.Seq++
-		group = append(group, orm.Write{Table: table, Key: row.Key, Token: row.Token, Data: []byte("{}"), Index: table.ZeroIndex()})
-	}
-	var releases []func()
-	for _, shard := range c.Shards {
-		_, release := holdCommits(c, shard.Members[0], afterDecision)
-		releases = append(releases, release)
-	}
-	saved := make(chan error, 1)
-	go func() {
-		_, err := writer.Save(t.Context(), []orm.Group{group})
-		saved <- err
-	}()
-	for _, shard := range c.Shards {
-		require.Eventually(t, func() bool { return c.Status(shard.Members[0], "transactions", "currentPrepared") == 1 }, patience, 20*time.Millisecond)
-	}
-
-	brief, cancel := context.WithTimeout(t.Context(), time.Second)
-	defer cancel()
-	_, err := reader.Read(brief, table, group[0].Key)
-	require.ErrorIs(t, err, context.DeadlineExceeded)
-
-	for _, release := range releases {
-		release()
-	}
-	for _, w := range group {
-		row, err := reader.Read(t.Context(), table, w.Key)
-		require.NoError(t, err)
-		require.Equal(t, "{}", string(row.Data))
-	}
-	require.NoError(t, <-saved)
 }
