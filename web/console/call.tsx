@@ -15,6 +15,9 @@ const methodsOf = (actor: string): Promise<Method[]> => get(`api/methods/${encod
 const callCommand = (actor: string, method: Method, args: string[]): string =>
   `troupe call ${[actor, method.name, ...args.map((a, i) => (method.args[i]?.secret ? "…" : a))].map(quoted).join(" ")}`;
 
+/** The support handlers of package room. Each ends a player's match. */
+const DESTRUCTIVE = new Set(["AbortRoom", "Leave"]);
+
 /** A button for each handler with //troupe:support. */
 export function SupportCalls({ of, title, about, ask }: { of: string; title: string; about: About; ask: (plan: Plan) => void }): JSX.Element {
   const [methods, setMethods] = useState<Method[]>([]), [status, setStatus] = useState("");
@@ -22,7 +25,7 @@ export function SupportCalls({ of, title, about, ask }: { of: string; title: str
   const call = (method: Method): void => {
     const args = method.args.map(() => "");
     ask({
-      title: `${method.name}: ${title}`, button: method.name, command: () => callCommand(of, method, args),
+      title: `${method.name}: ${title}`, button: method.name, danger: DESTRUCTIVE.has(method.name), command: () => callCommand(of, method, args),
       children: <Arguments actor={of} method={method} hasHistory={about.pages.includes("history")} into={args} />,
       run: async (why) => {
         const { result } = await post<{ result: unknown }>("api/call", { ref: of, method: method.name, args, why });
@@ -30,7 +33,7 @@ export function SupportCalls({ of, title, about, ask }: { of: string; title: str
       },
     });
   };
-  return <>{methods.filter((m) => m.support).map((m) => <button key={m.name} onClick={() => call(m)}>{m.name}…</button>)}{status && <span role="status">{status}</span>}</>;
+  return <>{methods.filter((m) => m.support).map((m) => <button key={m.name} class={DESTRUCTIVE.has(m.name) ? "danger" : ""} onClick={() => call(m)}>{m.name}…</button>)}{status && <span role="status">{status}</span>}</>;
 }
 
 /** The form for a call: handlers, their parameters with types, and the same as a command. */

@@ -156,6 +156,7 @@ try {
     await lookAtConsole("list");
     await row.locator("li:has-text('Bob') a").click();
     await shows(admin, ".actor .rooms a", room);
+    for (const name of ["AbortRoom…", "Leave…"]) await admin.waitForSelector(`.who button.danger:text-is("${name}")`);
     await lookAtConsole("player");
     await admin.waitForSelector(".library th:text-is('At.Playing')", { state: "attached" });
     assert.equal(await admin.locator(".fields th:visible", { hasText: "At." }).count(), 0);
