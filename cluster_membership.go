@@ -67,6 +67,12 @@ func (m *Member) same(o *Member) bool {
 		slices.Equal(m.Kinds, o.Kinds) && slices.Equal(m.Roles, o.Roles)
 }
 
+// registers reports whether the member has registered a clustered kind, also if it does not host that kind now.
+func (m Member) registers(kind string) bool {
+	hash := kindHash(kind)
+	return slices.ContainsFunc(m.kindTerms, func(t kindTerm) bool { return t.hash == hash })
+}
+
 // view is an immutable snapshot of the members.
 type view struct {
 	members []Member

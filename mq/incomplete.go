@@ -13,10 +13,13 @@ import (
 	"sync"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/serving"
 )
 
 // missingParts tracks the voters whose program has no queue. Any goroutine may call its methods.
 type missingParts struct {
+	registers serving.Registers[troupe.Member]
+
 	mu sync.Mutex
 	// voters keeps a name while its node is down, which it is during its upgrade.
 	voters map[string]bool
@@ -33,7 +36,7 @@ func (p *missingParts) update(members []troupe.Member, needed []string) []string
 		p.voters = make(map[string]bool)
 	}
 	for _, m := range members {
-		p.voters[m.Name] = m.Voter && !slices.Contains(m.Kinds, kindName)
+		p.voters[m.Name] = m.Voter && !p.registers(m, kindName)
 	}
 	maps.DeleteFunc(p.voters, func(name string, lacksQueue bool) bool {
 		counts := len(needed) == 0 || slices.Contains(needed, name)

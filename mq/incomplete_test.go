@@ -5,6 +5,7 @@ package mq
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -19,7 +20,7 @@ import (
 )
 
 func TestQueueIsExcusedUntilItWorksOnAllVoters(t *testing.T) {
-	var p missingParts
+	p := missingParts{registers: func(m troupe.Member, kind string) bool { return slices.Contains(m.Kinds, kind) }}
 	down, voters := errors.New("down"), []string{"n1", "n2"}
 	upgraded := func(name string) troupe.Member {
 		return troupe.Member{Name: name, Voter: true, Kinds: []string{kindName}}
@@ -36,6 +37,39 @@ func TestQueueIsExcusedUntilItWorksOnAllVoters(t *testing.T) {
 	require.NoError(t, p.excuse(down), "the servers have not met yet")
 	require.NoError(t, p.excuse(nil))
 	require.ErrorIs(t, p.excuse(down), down)
+}
+
+// A voter that is unable to serve hosts no reader. If that counted as an upgrade, all nodes would be ready without a queue.
+func TestUnableVoterHasTheQueue(t *testing.T) {
+	if testing.Short() {
+		t.Skip("three real nodes")
+	}
+	store, dir, ports := ormtest.NewMemory(), t.TempDir(), freePorts(t, 3)
+	members := make([]*member, len(ports))
+	var running sync.WaitGroup
+	for i := range members {
+		members[i] = startMemberNode(t, store, dir, ports, i, Config{MaxBytes: 16 << 20})
+		running.Go(func() { assert.NoError(t, members[i].node.Start(context.Background())) })
+	}
+	running.Wait()
+	defer func() {
+		for _, m := range members {
+			running.Go(func() { m.stop(t) })
+		}
+		running.Wait()
+	}()
+
+	down, unable := errors.New("down"), members[2].node
+	monitor, _ := troupe.Service[*serving.Monitor](unable)
+	monitor.Add(serving.Database).End(down)
+	hostsNoReader := func(m troupe.Member) bool {
+		return m.Name == unable.Name() && m.Voter && !slices.Contains(m.Kinds, kindName)
+	}
+	for _, m := range members {
+		require.Eventually(t, func() bool { return slices.ContainsFunc(m.node.Members(), hostsNoReader) }, patience, 100*time.Millisecond)
+		require.Empty(t, m.queue.votersWithoutQueue())
+		require.ErrorIs(t, m.queue.missing.excuse(down), down)
+	}
 }
 
 func TestRollingUpgradeAddsAndRemovesQueue(t *testing.T) {

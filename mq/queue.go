@@ -131,6 +131,7 @@ func newQueue(node *troupe.Node, cfg Config) *Queue {
 	q := &Queue{node: node, log: node.Logger(), cfg: cfg, disk: disk{dir: cfg.DataDir, marks: ballast.Marks{Low: leastDisk}}}
 	monitor, _ := troupe.Service[*serving.Monitor](node)
 	q.reach = monitor.Add(serving.Queue)
+	q.missing.registers, _ = troupe.Service[serving.Registers[troupe.Member]](node)
 	q.wake, q.connected, q.joined = make(chan struct{}, 1), make(chan struct{}), time.Now()
 	q.view.reading, q.comparing.running = make(chan struct{}, 1), make(chan struct{}, 1)
 	for p := range q.opening {

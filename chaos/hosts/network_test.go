@@ -60,7 +60,10 @@ func TestQueueServerOfTheReaderIsCutOff(t *testing.T) {
 			s.drop(cut, "tcp dport "+ports)
 			s.drop(cut, "tcp sport "+ports)
 			s.awaitRewards(40 * time.Second)
-			require.Equal(t, wantReady, s.health(t, cut).Ready)
+			for range 10 { // longer than a check of the queue
+				require.Equal(t, wantReady, s.health(t, cut).Ready)
+				time.Sleep(time.Second)
+			}
 
 			s.firewall(cut, "flush ruleset")
 			s.awaitReady(patience)

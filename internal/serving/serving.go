@@ -47,6 +47,10 @@ func (n Need) Describe(cause string) string {
 	return "the node cannot reach the queue: " + cause
 }
 
+// Registers reports whether the program of a troupe.Member has a virtual kind or a stub. Member.Kinds cannot tell,
+// because it omits the persistent kinds while the member is unable to serve. Each node provides it as a service.
+type Registers[Member any] func(m Member, kind string) bool
+
 // Monitor has the checks of one node, which provides it as a service. Any goroutine may call the methods.
 type Monitor struct {
 	mu     sync.Mutex
