@@ -5,7 +5,7 @@ go 1.26.0
 require (
 	github.com/jackc/pgx/v5 v5.14.1
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270103110717-a290a99a2d9c
+	github.com/troupe-go/troupe v0.0.0-20270103135004-8dd80909c1f4
 	go.uber.org/goleak v1.3.0
 )
 
