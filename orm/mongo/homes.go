@@ -63,12 +63,15 @@ func (p place) home(key string) string {
 	return documentHome(key)
 }
 
-// documentHome is the key, with three exceptions. An account and its player have their ID as their home, and so do
+// documentHome is the key, with four exceptions. An account and its player have their ID as their home, and so do
 // a match and its room. A shorter number may be the same for all players, as in the key "ann/1". The rows that the
-// library adds to a game's table are with the pinned tables, so that a heartbeat needs one shard.
+// library adds to a game's table are with the pinned tables, so that a heartbeat needs one shard. So are the
+// documents of the queue's readers, because the durable messages of all players depend on them.
 func documentHome(key string) string {
-	_, id, hasSlash := strings.Cut(key, "/")
+	kind, id, hasSlash := strings.Cut(key, "/")
 	switch {
+	case hasSlash && (kind == "mq" || kind == "mq_partition"):
+		return libraryHome
 	case isAccountID(id), isMatchName(id):
 		return id
 	case !hasSlash && strings.HasPrefix(key, "troupe:"):

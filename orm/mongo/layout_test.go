@@ -43,6 +43,9 @@ func TestHomes(t *testing.T) {
 		{identity.Table, "any/1", "", "troupe"},
 		{"troupe_clock", "any/1", "", "troupe"},
 		{"troupe_queue", "any/1", "", "troupe"},
+		{"mq", "mq/0", "", "troupe"},
+		{"mq", "mq/1/paused", "", "troupe"},
+		{"mq", "mq_partition/1", "", "troupe"},
 	} {
 		home, known := place{table: test.table, shared: true}.homeOf(&orm.Write{Key: test.key, Data: []byte(test.data), Mode: orm.Insert})
 		require.True(t, known)

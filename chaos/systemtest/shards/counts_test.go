@@ -163,7 +163,10 @@ func (c *counter) countGuests() {
 
 	logins := c.count("96 logins", func() { each(t, all, (*guest).login) })
 	logins.needsOneShard(t, id, guestCount)
-	assert.Empty(t, logins.writes(id))
+	for _, o := range logins.operations {
+		writesGuest := o.isWrite && regexp.MustCompile(id).MatchString(o.row())
+		assert.False(t, writesGuest, o.command)
+	}
 
 	matches := c.count("24 matches", func() { each(t, all, (*guest).join) })
 	assert.Zero(t, matches.twoPhaseCommits)
