@@ -11,9 +11,12 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/fstest"
+	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
@@ -51,11 +54,14 @@ type page struct {
 	dir  string
 }
 
-func open(t *testing.T, cfg admin.Config) *page {
+func open(t *testing.T, cfg admin.Config, lists ...flow.List) *page {
 	p := &page{t: t, dir: t.TempDir()}
 	log := slog.New(slog.DiscardHandler)
 	say := flow.Func{Self: "hero", Name: "say", Params: []flow.Param{{Name: "text", Type: flow.String}}, Do: func(any, *flow.Turn) flow.Status { return flow.Done }}
-	charts, err := flow.Open(flow.Config{Palettes: []flow.Palette{{Funcs: []flow.Func{say}}}, Files: fstest.MapFS{"quest.json": {Data: []byte(quest)}}, Dir: p.dir, Logger: log})
+	charts, err := flow.Open(flow.Config{
+		Palettes: []flow.Palette{{Funcs: []flow.Func{say}}}, Files: fstest.MapFS{"quest.json": {Data: []byte(quest)}},
+		Dir: p.dir, Lists: lists, Logger: log,
+	})
 	require.NoError(t, err)
 	p.node, err = troupe.New(troupe.Config{Logger: log})
 	require.NoError(t, err)
@@ -171,6 +177,40 @@ func TestSaveAndApply(t *testing.T) {
 	require.Equal(t, http.StatusRequestEntityTooLarge, code)
 	code, _ = p.ask("try", `{"try": `)
 	require.Equal(t, http.StatusBadRequest, code)
+}
+
+// TestApplyWhileCanaryEnds: the previous version reaches all nodes while the node prepares the next one.
+func TestApplyWhileCanaryEnds(t *testing.T) {
+	var p *page
+	var delayLoad atomic.Bool
+	p = open(t, admin.Config{Dev: true}, flow.List{Type: "game.Item", Choices: func() []flow.Choice {
+		if delayLoad.Swap(false) {
+			assert.Eventually(t, func() bool {
+				status, err := flow.Applied(p.node).Status(t.Context())
+				return err == nil && status.Trying == ""
+			}, time.Minute, 10*time.Millisecond)
+		}
+		return nil
+	}})
+	save := func(wait string) (files string) {
+		_, list := p.ask("charts", "")
+		base, err := json.Marshal(list["charts"].(map[string]any)["quest"].(map[string]any)["text"])
+		require.NoError(t, err)
+		code, answer := p.ask("save", `{"chart": "quest", "text": `+draft("1d", wait)+`, "base": `+string(base)+`}`)
+		require.Equal(t, http.StatusOK, code, answer)
+		_, now := p.ask("applied", "")
+		return now["files"].(string)
+	}
+	code, answer := p.ask("apply", `{"to": "first", "files": "`+save("2d")+`"}`)
+	require.Equal(t, http.StatusOK, code, answer)
+
+	next := save("3d")
+	delayLoad.Store(true)
+	code, answer = p.ask("apply", `{"to": "all", "files": "`+next+`"}`)
+	require.Equal(t, http.StatusOK, code, answer)
+	require.False(t, delayLoad.Load())
+	_, now := p.ask("applied", "")
+	require.Equal(t, next, now["active"])
 }
 
 // TestWatch: a run that waits in an actor's state is counted and found by its actor.

@@ -157,14 +157,11 @@ func (e *editor) serveApply(w http.ResponseWriter, r *http.Request) {
 			if q.Undo {
 				return "done", set.Undo(ctx, q.Why, options...)
 			}
-			files, based, err := e.charts.Edited(ctx, set)
-			if err != nil {
-				return "", err
+			err := e.applyEdited(ctx, set, q.Files, q.Why, options)
+			if errors.Is(err, rollout.ErrStale) { // a canary becomes the active version by itself, which is no conflict
+				err = e.applyEdited(ctx, set, q.Files, q.Why, options)
 			}
-			if id := rollout.ID(files); id != q.Files {
-				return "", fmt.Errorf("%w: the saved charts have changed in the meantime: review them and apply again", troupe.ErrBadArguments)
-			}
-			return "done", set.Apply(ctx, files, q.Why, append(options, based)...)
+			return "done", err
 		})
 	}
 	if err != nil {
@@ -172,6 +169,18 @@ func (e *editor) serveApply(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	admin.WriteJSON(w, struct{}{})
+}
+
+// applyEdited applies the saved charts, unless their version differs from the one that the user has reviewed.
+func (e *editor) applyEdited(ctx context.Context, set *rollout.Set, reviewed, why string, options []rollout.Option) error {
+	files, based, err := e.charts.Edited(ctx, set)
+	if err != nil {
+		return err
+	}
+	if rollout.ID(files) != reviewed {
+		return fmt.Errorf("%w: the saved charts have changed in the meantime: review them and apply again", troupe.ErrBadArguments)
+	}
+	return set.Apply(ctx, files, why, append(options, based)...)
 }
 
 // reach says who gets a version.
