@@ -61,9 +61,8 @@ func TestMatchThroughDeploy(t *testing.T) {
 		seat, before := ann.Player().At.Seat, eve.Arena()
 
 		cluster.RestartAll()
-		for _, p := range []*player{ann, eve} {
-			await(t, "the match to continue", func() bool { return p.Arena().Room.Key != "" && p.Arena().Seconds < before.Seconds-1 })
-		}
+		ann.awaitClock(t)
+		eve.awaitClock(t)
 		if got := eve.Arena().Scores[seat]; got == 0 || got != before.Scores[seat] {
 			t.Errorf("ann's score is %d after the deploy, and was %d", got, before.Scores[seat])
 		}
@@ -183,6 +182,19 @@ func (p *player) running() bool {
 	at, arena := p.Player().At, p.Arena()
 	begun := at.Playing && arena.Room.Key == at.Room && arena.Countdown == 0
 	return begun && arena.Room.Members[at.Seat].Status == bots.Present
+}
+
+// awaitClock waits until the player sees the match's clock advance. One reading proves nothing after a
+// restart, because a disconnected client keeps its last state.
+func (p *player) awaitClock(t *testing.T) {
+	t.Helper()
+	last := p.Arena().Seconds
+	await(t, "the match to continue", func() bool {
+		arena := p.Arena()
+		advanced := arena.Room.Key != "" && arena.Seconds < last
+		last = arena.Seconds
+		return advanced
+	})
 }
 
 // chase collects coins for a while, and then stands still.
