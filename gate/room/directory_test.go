@@ -3,7 +3,6 @@
 package room
 
 import (
-	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"testing"
@@ -25,33 +24,30 @@ func TestReloadYieldsToRecentReports(t *testing.T) {
 	assert.Equal(t, []Listing{{Key: "closed"}}, x.list())
 }
 
-// BenchmarkDirectory measures the messages that a join and a list cause in the directory. Their other work involves only one room.
-func BenchmarkDirectory(b *testing.B) {
+// BenchmarkRoomIndex measures the work of a join and of a list that depends on the number of rooms.
+func BenchmarkRoomIndex(b *testing.B) {
+	listing := func() storedListing {
+		return storedListing{Directory: "table:", Free: 1 + rand.IntN(7), MaxPlayers: 8}
+	}
 	for _, rooms := range []int{100, 10_000} {
-		d := &directory{loaded: time.Now().Add(time.Hour)}
-		exchange := func(b *testing.B, m message) (reply pickReply) {
-			data, _ := encodeMessage(m)
-			data, err := d.RoomMessage(b.Context(), data)
-			require.NoError(b, err)
-			_ = json.Unmarshal(data, &reply) // a report has no reply
-			return reply
-		}
-		listing := func() *storedListing {
-			return &storedListing{Directory: "table:", Free: 1 + rand.IntN(7), MaxPlayers: 8}
-		}
+		var x roomIndex
 		for i := range rooms {
-			d.index.update(fmt.Sprintf("%024d", i), *listing(), "", nil)
+			x.update(fmt.Sprintf("%024d", i), listing(), "", nil)
 		}
 		b.Run(fmt.Sprint("join/rooms=", rooms), func(b *testing.B) {
 			player := troupe.ID("player", 1)
+			wanted := roomRequest{Kind: "table", Seats: 1}
 			for b.Loop() {
-				picked := exchange(b, pickRequest{From: player, Wanted: roomRequest{Kind: "table", Seats: 1}})
-				exchange(b, listingReport{From: picked.From, Listing: listing(), Players: []troupe.Ref{player}})
+				x.expireArrivals()
+				room := x.fullest(wanted.Seats, func(room *indexedRoom) bool { return room.suits(wanted) })
+				require.NotNil(b, room)
+				x.expect(room, player, wanted.Seats)
+				x.update(room.key, listing(), "", []troupe.Ref{player})
 			}
 		})
 		b.Run(fmt.Sprint("list/rooms=", rooms), func(b *testing.B) {
 			for b.Loop() {
-				exchange(b, listRequest{})
+				require.NotEmpty(b, x.list())
 			}
 		})
 	}
