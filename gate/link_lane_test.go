@@ -75,8 +75,10 @@ func TestLaneOverSockets(t *testing.T) {
 				require.NoError(t, err)
 				require.Equal(t, args, string(reply))
 			}
-			_, ok := metrics.received.Load("datagrams received")
-			require.True(t, ok)
+			require.Eventually(t, func() bool { // the gate reports the datagrams after the lanes
+				_, reported := metrics.received.Load("datagrams received")
+				return reported
+			}, patience, time.Millisecond)
 
 			require.NoError(t, g.Kick(g.List()[0].Session.ID, "enough"))
 			<-c.Done()
