@@ -135,7 +135,7 @@ func (h *Holder) GiveLater(context.Context) (hardvalues.Value, error) {
 	reply, err := troupe.DeferReply[hardvalues.Value](h)
 	if err == nil {
 		v := probeOf(h).current()
-		time.AfterFunc(time.Millisecond, func() { _ = reply.Send(v) }) // the caller gets the error
+		h.After(time.Millisecond, func(context.Context) { _ = reply.Send(v) }) // the caller gets the error
 	}
 	return hardvalues.Value{}, err
 }
