@@ -3,10 +3,12 @@
 package shards
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"regexp"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -129,9 +131,22 @@ func (c *counter) countPurses() {
 	each(t, all, c.call(walk))
 	each(t, all, c.passivate)
 
-	loads := c.count("1,024 loads", func() { each(t, all, c.call(look)) })
+	var mayWrite sync.Map // by row
+	loads := c.count("1,024 loads", func() {
+		each(t, all, func(ref troupe.Ref) error {
+			err := c.call(look)(ref)
+			if errors.Is(err, errDisturbed) {
+				mayWrite.Store("purse/"+ref.String(), true)
+				return nil
+			}
+			return err
+		})
+	})
 	loads.needsOneShard(t, id, purseCount)
-	assert.Empty(t, loads.writes("purse"))
+	for row := range loads.writes("purse") {
+		_, disturbed := mayWrite.Load(row)
+		assert.True(t, disturbed, "an undisturbed load has written %s", row)
+	}
 
 	each(t, all, c.call(walk)) // the first save after a load also writes the fence
 	saves := c.count("1,024 saves", func() { each(t, all, c.call(walk)) })

@@ -45,6 +45,8 @@ type purseData struct {
 type purse struct {
 	troupe.Actor
 	doc orm.Doc[purseData]
+	// disturbed reports that the load had to write its fence, as after a stall of the database.
+	disturbed bool
 }
 
 type booking struct {
@@ -84,7 +86,20 @@ func (*purse) TroupeMethods() []troupe.AnyMethod {
 
 func (p *purse) OnActivate(ctx context.Context) error { return p.doc.Load(ctx, p) }
 
-func (*purse) Look(context.Context) error { return nil }
+// Undisturbed records the answer that orm gets during the load.
+func (p *purse) Undisturbed(since orm.Fence) bool {
+	p.disturbed = !p.Actor.Undisturbed(since)
+	return !p.disturbed
+}
+
+var errDisturbed = errors.New("a write of the previous activation might have been in flight")
+
+func (p *purse) Look(context.Context) error {
+	if p.disturbed {
+		return errDisturbed
+	}
+	return nil
+}
 
 func (*purse) Remind(context.Context) error { return nil }
 
