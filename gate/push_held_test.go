@@ -38,6 +38,7 @@ func TestPushDuringRequest(t *testing.T) {
 				require.NoError(t, err)
 				conn := newRaw(t, near)
 				conn.login(player7)
+				synctest.Wait() // the writer of the welcome must end first, or it writes the push immediately
 				conn.request(1, methodEcho, "buy")
 				require.Equal(t, c.delay, took(func() { conn.expect(frame.KindPush) }))
 				conn.expectReply(1)
