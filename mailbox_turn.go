@@ -222,7 +222,7 @@ type runner struct {
 	isCallBack bool
 	// isLastEntry reports that runSystem has taken no entry after the running one.
 	isLastEntry bool
-	// doing is for history; see hook_cause.go.
+	// doing is for history; see history.go.
 	doing doing
 }
 

@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: MIT
+
+// Activations that must not create an actor: those that the library causes (see orm/actor.go), handlers with
+// the directive //troupe:existing (see orm/existing.go), and the erasure by package account. An erasure ends
+// the instance, because a timer or OnDeactivate would otherwise create the documents again.
+
+package troupe
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+
+	"github.com/troupe-go/troupe/internal/memlimit"
+	"github.com/troupe-go/troupe/internal/wakeup"
+)
+
+// wakeups implements memlimit.Wakeups without adding a method to Node.
+type wakeups Node
+
+func (w *wakeups) Admit(ctx context.Context, actor Ref) (done func(), err error) {
+	n := (*Node)(w)
+	pacer, limited := Service[*memlimit.Pacer](n)
+	if !limited {
+		return func() {}, nil
+	}
+	work := memlimit.Wakeup
+	if known, _ := n.cellOf(actor); known != nil { // it is active, or on another node
+		work = memlimit.Call
+	}
+	if err := pacer.Begin(ctx, work); err != nil {
+		return nil, err
+	}
+	return func() { pacer.End(work) }, nil
+}
+
+// wakeupFor describes the activation for a message of the library, or for one that must not create the actor.
+// It returns nil for other messages.
+func wakeupFor(c *cell, e *envelope) *wakeup.Visit {
+	if c.kind.class != classVirtual {
+		return nil
+	}
+	var why wakeup.Cause
+	var letters []Arrival
+	switch e.m {
+	case &visitMethod.core, &visitAllMethod.core:
+		why = wakeup.Job
+	case &takeMethod.core:
+		why, letters = wakeup.Queue, argsOf(takeMethod, e).Letters
+	case &takePartitionMethod.core:
+		why, letters = wakeup.Queue, argsOf(takePartitionMethod, e).Letters
+	case &topicControlMethod.core:
+		why = wakeup.Move
+		if c.extra().restarts.count > 0 {
+			why = wakeup.Restart
+		}
+	default:
+		switch {
+		case e.m != nil && e.m.Info().Existing:
+			why = wakeup.Message
+		case isLogout(c.kind.node, e):
+			why = wakeup.Logout
+		default:
+			return nil
+		}
+	}
+	return &wakeup.Visit{Cause: why, Actor: c.ref(), Letters: letters, NeedsStored: c.kind.needsStored, Documents: c.kind.documentTypes}
+}
+
+// isLogout reports whether e is the Closed event of an interrupted session, which can arrive after its player's erasure.
+func isLogout(n *Node, e *envelope) bool {
+	if e.m == nil || e.m.Info().Name != wakeup.SessionHandler {
+		return false
+	}
+	matches, hasGates := Service[wakeup.IsLogout](n)
+	method, readable := e.m.(interface{ argsIn(*envelope) reflect.Value })
+	if !hasGates || !readable {
+		return false
+	}
+	args := method.argsIn(e)
+	hasEvent := args.Kind() == reflect.Struct && args.NumField() == 1 && args.Field(0).CanInterface()
+	return hasEvent && matches(args.Field(0).Interface())
+}
+
+// activateForVisit runs OnActivate. It ignores the error or panic with which an interrupted one ends.
+func activateForVisit(ctx context.Context, a Activator, visit *wakeup.Visit) (err error) {
+	completed := false
+	defer func() {
+		if visit.Interrupted && !completed {
+			_ = recover() // the game has turned the error of the load into a panic
+			visit.Incomplete, err = true, nil
+		}
+	}()
+	err = a.OnActivate(ctx)
+	completed = err == nil
+	return err
+}
+
+// isIncomplete reports whether the OnActivate of the cell's instance was interrupted.
+func isIncomplete(c *cell) bool {
+	x := c.ext.Load()
+	return x != nil && x.wakeup != nil && x.wakeup.Incomplete
+}
+
+// endProvisional ends an instance whose changes are not saved, after the message that has activated
+// it. The next message gets a new instance.
+func endProvisional(c *cell) {
+	x := c.ext.Load()
+	if x == nil || !x.wakeup.Provisional() || c.state != stateActive {
+		return
+	}
+	if c.leaseOver() {
+		c.loseOwnership()
+		return
+	}
+	if err := c.runDeactivate(false); err != nil {
+		c.notDeactivated(err)
+	}
+	c.endActivation()
+	c.state = stateFresh
+	if x.stopping == nil {
+		x.stopping = &stopRequest{passive: true, visited: true}
+	}
+}
+
+var errNotStored = fmt.Errorf("%w: it has no stored document, and the handler does not create one", ErrNoActor)
+
+// RunIfStored runs handler on the actor's turn if the actor is stored, or will be with its next save.
+// Otherwise it runs fallback. Without a fallback, a call fails with ErrNoActor, and a durable message
+// is dropped. RunIfStored implements the directive //troupe:existing, together with MethodInfo.Existing.
+//
+// The durable messages of fallback are sent, but the actor is not created. InStep is true in fallback,
+// and OnActivate may have ended at its Load.
+//
+// Used by generated code; applications rarely need it.
+func RunIfStored(ctx context.Context, actor ActorHolder, handler, fallback func(ctx context.Context) error) error {
+	c := actor.actorBase().cell
+	if c == nil {
+		return errNoSender
+	}
+	var databases []wakeup.Existence
+	for _, a := range c.extra().attachments {
+		documents, ok := a.(wakeup.Existence)
+		if !ok {
+			continue
+		}
+		stored, err := documents.Stored(ctx, c.kind.documentTypes)
+		if err != nil {
+			return err
+		}
+		if stored {
+			return handler(ctx)
+		}
+		databases = append(databases, documents)
+	}
+	if len(databases) == 0 {
+		return fmt.Errorf("%w: %v has no document, which //troupe:existing needs: load an orm.Doc in OnActivate", ErrBadConfig, c.ref())
+	}
+	for _, documents := range databases {
+		documents.BeginFallback()
+		defer documents.EndFallback()
+	}
+	if fallback == nil {
+		return errNotStored
+	}
+	// A call back would run on an instance whose changes are discarded.
+	x := c.extra()
+	defer x.uncommitted.Store(x.uncommitted.Swap(uint32(byFallback)))
+	return fallback(ctx)
+}
+
+// needsStored reports whether the kind has a handler of that name which never creates its receiver.
+func (k *kind) needsStored(method string) bool {
+	m, known := k.byName[method]
+	return known && m.Info().Existing
+}
+
+// firstCreating returns the index of the first message that may create its receiver behind one that must not, or 0.
+// It needs an activation of its own, or the earlier message would find the starting values of OnActivate. k may be nil.
+func (k *kind) firstCreating(letters []Arrival) int {
+	followsExisting := false
+	for i := 0; k != nil && i < len(letters); i++ {
+		switch l := &letters[i]; {
+		case k.needsStored(l.Method):
+			followsExisting = true
+		case followsExisting && !l.Skip && !l.Self:
+			return i
+		}
+	}
+	return 0
+}
+
+// registerErasure adds wakeup.EraseMethod to a virtual kind that has the handler for it.
+func registerErasure(k *kind) error {
+	handler, ok := k.byName[wakeup.EraseHandler]
+	if !ok || k.class != classVirtual {
+		return nil
+	}
+	method := &Method[struct{}, struct{}]{
+		MethodInfo: MethodInfo{Name: wakeup.EraseHandler, Number: eraseNumber},
+		Invoke: func(ctx context.Context, self any, _, _ *struct{}) error {
+			c := self.(ActorHolder).actorBase().cell
+			e, err := handler.setArgs(nil)
+			if err != nil {
+				return err
+			}
+			reply, err := handler.invoke(ctx, c.actor, &e, nil)
+			if reply != nil {
+				handler.putReply(reply)
+			}
+			if err == nil && c.actor == self { // a reentrant handler can outlast its instance
+				endIfDeleted(c)
+			}
+			return err
+		},
+	}
+	if handler.Info().Access == AccessSystem {
+		method.Access = AccessSystem
+	}
+	m := method.untyped()
+	k.byName[wakeup.EraseMethod], k.byNumber[eraseNumber] = m, m
+	return m.prepare()
+}
+
+// endIfDeleted ends the instance before its next message, unless one of its documents is left.
+func endIfDeleted(c *cell) {
+	x := c.extra()
+	var all []wakeup.Erasable
+	for _, a := range x.attachments {
+		if documents, ok := a.(wakeup.Erasable); ok {
+			if !documents.Deleted() {
+				return
+			}
+			all = append(all, documents)
+		}
+	}
+	x.wakeup = new(wakeup.Visit)
+	for _, documents := range all {
+		documents.StayDeleted(x.wakeup)
+	}
+	c.pushSystem(func(c *cell) { c.whenLeaseLive(endProvisional) })
+}
