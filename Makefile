@@ -13,7 +13,7 @@ SEPARATE   := $(filter-out $(WORKSPACE),$(patsubst %/go.mod,%,$(sort $(shell fin
 TEMPLATES  := $(addprefix ./cmd/troupe/internal/scaffold/,_game _arena)
 STARTER    := $(foreach t,$(TEMPLATES),$(t) $(t)/game $(t)/bots $(t)/cmd/bots)
 # The npm packages that tests use. The examples import the first.
-NPM        := clients/ts examples/games/mmo/web examples/games/room/web mq/testdata/shop web
+NPM        := clients/ts examples/games/mmo/web examples/room/web mq/testdata/shop web
 # This file marks a complete installation. An interrupted npm leaves the folder.
 INSTALLED  := node_modules/.installed
 # The commits that count as released, the newest first.
@@ -212,7 +212,7 @@ model: bin/reuse ## the mailbox against its reference model; simulations with co
 .PHONY: drill
 drill: bin/reuse ## the operations drill of the examples and of jobs, with SEEDS (30) seeds each
 	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; \
-		printf '%s\n' ./examples/bank ./examples/games/room ./examples/games/mmo/game ./jobs ./matchmaking | \
+		printf '%s\n' ./examples/bank ./examples/room ./examples/games/mmo/game ./jobs ./matchmaking | \
 		xargs -P 2 -I PACKAGE $(CHECK) $(GO_TEST) $(TESTFLAGS) -run '^TestDrill$$' PACKAGE -seeds $(SEEDS)
 
 .PHONY: proxies

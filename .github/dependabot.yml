@@ -10,6 +10,7 @@ updates:
       - /cmd/troupe
       - /console
       - /examples/games
+      - /examples/room
       - /flow/editor
       - /gate
       - /hotfix
@@ -43,7 +44,7 @@ updates:
       - dependency-name: github.com/armon/go-metrics # later versions have another module path
 
   - package-ecosystem: npm
-    directories: [/clients/ts, /examples/games/mmo/web, /examples/games/room/web, /mq/testdata/shop, /tools/site, /web]
+    directories: [/clients/ts, /examples/games/mmo/web, /examples/room/web, /mq/testdata/shop, /tools/site, /web]
     schedule:
       interval: monthly
     cooldown:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The starter game and examples/games/room in a real browser, behind nginx, HAProxy and Traefik. The
+// The starter game and examples/room in a real browser, behind nginx, HAProxy and Traefik. The
 // commands and configuration files come from docs/operate/proxies.md, with loopback addresses and free ports.
 //
 //	node test/proxies.mjs [PATTERN]
@@ -105,7 +105,7 @@ const games = {
     },
   },
   room: {
-    source: "./examples/games/room", ready: "#name", players: 2,
+    source: "./examples/room", ready: "#name", players: 2,
     async join(page, i) {
       await page.fill("#name", `Player ${i}`);
       await page.press("#name", "Enter");

@@ -3,7 +3,7 @@
 // Command room is Spill, a board game for 2 to 4 players. It shows a game with turns on package
 // gate/room, with guest accounts, matchmaking, invitation codes and a leaderboard.
 //
-//	go run ./examples/games/room
+//	go run ./examples/room
 //
 // Open the address that it prints, in one or more browsers. The source files:
 //
@@ -22,7 +22,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/account"
 	"github.com/troupe-go/troupe/console"
-	"github.com/troupe-go/troupe/examples/games/room/web"
+	"github.com/troupe-go/troupe/examples/room/web"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/leaderboard"

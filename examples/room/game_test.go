@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/examples/games/room/bots"
+	"github.com/troupe-go/troupe/examples/room/bots"
 	"github.com/troupe-go/troupe/gate/room"
 )
 
