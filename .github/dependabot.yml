@@ -11,6 +11,7 @@ updates:
       - /console
       - /examples/games
       - /examples/room
+      - /examples/studio
       - /flow/editor
       - /gate
       - /hotfix

@@ -130,7 +130,7 @@ func TestRecipes(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, pages)
 	for _, page := range append(pages, "start/existing-server.md") {
-		checkRecipes(t, readPage(t, page), "../examples/games/studio/*.go", "../examples/games/studio/*/*.go", "../examples/games/studio/*/*.sql",
+		checkRecipes(t, readPage(t, page), "../examples/studio/*.go", "../examples/studio/*/*.go", "../examples/studio/*/*.sql",
 			"../gate/attach_protocols_test.go", "../account/dialog_test.go", "../chaos/transports/*.go")
 	}
 }
