@@ -13,7 +13,7 @@ SEPARATE   := $(filter-out $(WORKSPACE),$(patsubst %/go.mod,%,$(sort $(shell fin
 TEMPLATES  := $(addprefix ./cmd/troupe/internal/scaffold/,_game _arena)
 STARTER    := $(foreach t,$(TEMPLATES),$(t) $(t)/game $(t)/bots $(t)/cmd/bots)
 # The npm packages that tests use. The examples import the first.
-NPM        := clients/ts examples/games/mmo/web examples/room/web mq/testdata/shop web
+NPM        := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
 # This file marks a complete installation. An interrupted npm leaves the folder.
 INSTALLED  := node_modules/.installed
 # The commits that count as released, the newest first.
@@ -75,7 +75,7 @@ test: bin/reuse ## short tests of the library's modules
 
 .PHONY: test-programs
 test-programs: bin/reuse ## short tests of the example games, chaos and tools, except those of `make compat`
-	@$(SHORT) $(TESTFLAGS) ./examples/games/... $$(go list -e ./chaos/... | grep -v /chaos/compat)
+	@$(SHORT) $(TESTFLAGS) ./examples/mmo/... ./examples/room/... ./examples/studio/... $$(go list -e ./chaos/... | grep -v /chaos/compat)
 	@$(call each,chaos/transports tools,$(SHORT) $(TESTFLAGS) ./...)
 
 .PHONY: compat
@@ -212,7 +212,7 @@ model: bin/reuse ## the mailbox against its reference model; simulations with co
 .PHONY: drill
 drill: bin/reuse ## the operations drill of the examples and of jobs, with SEEDS (30) seeds each
 	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; \
-		printf '%s\n' ./examples/bank ./examples/room ./examples/games/mmo/game ./jobs ./matchmaking | \
+		printf '%s\n' ./examples/bank ./examples/room ./examples/mmo/game ./jobs ./matchmaking | \
 		xargs -P 2 -I PACKAGE $(CHECK) $(GO_TEST) $(TESTFLAGS) -run '^TestDrill$$' PACKAGE -seeds $(SEEDS)
 
 .PHONY: proxies
@@ -241,7 +241,7 @@ fuzz: bin/reuse ## every fuzz target for FUZZTIME (5s), and for at least 1,000 i
 vet: bin/reuse ## go vet for 32 bits, code behind build tags, and the programs in the documents
 	@CGO_ENABLED=0 GOARCH=386 $(CHECK) go vet ./...
 	@$(CHECK) go vet -tags mpscmodel ./internal/core/mpsc
-	@$(CHECK) go vet -tags hotfix ./examples/games/mmo/server
+	@$(CHECK) go vet -tags hotfix ./examples/mmo/server
 	@$(CHECK) go -C tools run ./cmd/doccheck -root .. -vet
 
 # bin/reuse cannot trace 32-bit programs. These tests read only their own module, so the go command's cache is enough.
@@ -294,7 +294,7 @@ flakes: ## repeat the short tests of PACKAGES (those of make test) 20 times on b
 .PHONY: flakes-web
 flakes-web: node-modules ## the same for the browser tests
 	@go -C tools run ./cmd/flakes -root .. -jobs 3 $(FLAKES) \
-		$$($(BROWSER_TESTS) | sed 's|^|web/|') examples/games/*/web/test/browser.mjs
+		$$($(BROWSER_TESTS) | sed 's|^|web/|') examples/*/web/test/browser.mjs
 
 .PHONY: mutants
 mutants: ## break one rule at a time and expect a check to fail (MUTANTS=-fast: three rules)

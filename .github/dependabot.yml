@@ -9,7 +9,7 @@ updates:
       - /chaos/transports
       - /cmd/troupe
       - /console
-      - /examples/games
+      - /examples/mmo
       - /examples/room
       - /examples/studio
       - /flow/editor
@@ -45,7 +45,7 @@ updates:
       - dependency-name: github.com/armon/go-metrics # later versions have another module path
 
   - package-ecosystem: npm
-    directories: [/clients/ts, /examples/games/mmo/web, /examples/room/web, /mq/testdata/shop, /tools/site, /web]
+    directories: [/clients/ts, /examples/mmo/web, /examples/room/web, /mq/testdata/shop, /tools/site, /web]
     schedule:
       interval: monthly
     cooldown:

@@ -18,7 +18,7 @@ import (
 
 const (
 	// mmoLoad is the program that runs the example's server and bots in two processes.
-	mmoLoad = "examples/games/mmo/internal/load"
+	mmoLoad = "examples/mmo/internal/load"
 	// mmoBaseline is the environment variable that names a commit to compare with.
 	mmoBaseline = "TROUPE_BENCH_BASELINE"
 	// mmoNoHistory, in place of a commit, is the working tree without the game's history tags.
@@ -41,7 +41,7 @@ func secureServer(any) {}
 func secureBots(any) {}
 `
 
-// mmoCases measure the server of examples/games/mmo on one core, with its bots on another.
+// mmoCases measure the server of examples/mmo on one core, with its bots on another.
 func mmoCases() (all []compare.Case) {
 	for _, transport := range []string{"tcp", "tls"} {
 		for _, c := range []struct {
@@ -168,7 +168,7 @@ func buildMMO(b *compare.B, commit string) (program string) {
 	program = filepath.Join(dir, "load")
 	tree, load, build := root, mmoLoad, []string{"go", "build", "-trimpath", "-o", program}
 	if commit == mmoNoHistory {
-		build = append(build, "-overlay", withoutHistory(filepath.Join(root, "examples/games/mmo/game/player.go"), dir))
+		build = append(build, "-overlay", withoutHistory(filepath.Join(root, "examples/mmo/game/player.go"), dir))
 	} else if commit != "" {
 		tree = checkOut(b, root, commit, mmoLoad)
 		load = adoptOldLayout(tree)
@@ -180,13 +180,13 @@ func buildMMO(b *compare.B, commit string) (program string) {
 	return program
 }
 
-// adoptOldLayout returns the folder of the load program in a tree from checkOut. Commits without the module
-// examples/games have the game in examples/mmo, so it copies the program there, with those import paths.
+// adoptOldLayout returns the folder of the load program in a tree from checkOut. Commit 3ea76194 has the
+// game in examples/games/mmo, so it copies the program there, with those import paths.
 func adoptOldLayout(tree string) (load string) {
-	if _, err := os.Stat(filepath.Join(tree, "examples/games/go.mod")); err == nil {
+	if _, err := os.Stat(filepath.Join(tree, "examples/games/go.mod")); err != nil {
 		return mmoLoad
 	}
-	toOld := strings.NewReplacer("examples/games/mmo", "examples/mmo").Replace
+	toOld := strings.NewReplacer("examples/mmo", "examples/games/mmo").Replace
 	files, err := os.ReadDir(filepath.Join(tree, mmoLoad))
 	compare.Must(err)
 	load = toOld(mmoLoad)

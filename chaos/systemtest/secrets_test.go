@@ -39,7 +39,7 @@ func (t tracer) Begin(s troupe.SpanInfo) (context.Context, troupe.TraceContext, 
 
 var everyTrace = troupe.TraceContext{TraceID: [16]byte{1}, SpanID: [8]byte{1}, Flags: 1}
 
-// TestSecretsAppearInNoOutput is the test of that name in examples/games/mmo for accounts. Besides a marker in
+// TestSecretsAppearInNoOutput is the test of that name in examples/mmo for accounts. Besides a marker in
 // passwords and tickets, it searches for all issued tokens and all stored hashes.
 func TestSecretsAppearInNoOutput(t *testing.T) {
 	const marker = "480913557"

@@ -166,7 +166,7 @@ func TestDuelInCSharp(t *testing.T) {
 // TestDuelInTypeScript also uses the oldest released runtime that has views.
 func TestDuelInTypeScript(t *testing.T) {
 	t.Parallel()
-	modules, err := filepath.Abs(cmp.Or(os.Getenv("TROUPE_NODE_MODULES"), "../../examples/games/mmo/web/node_modules"))
+	modules, err := filepath.Abs(cmp.Or(os.Getenv("TROUPE_NODE_MODULES"), "../../examples/mmo/web/node_modules"))
 	require.NoError(t, err)
 	if releasedTypeScript(t, &secondBuilt, "b20e2b3") == nil || !has(t, "node", filepath.Join(modules, "@bufbuild"), "make node-modules") {
 		t.Skip("needs git, node and the npm packages")

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The jobs page in a real browser, and the troupe job commands, on the three nodes of examples/games/mmo.
+// The jobs page in a real browser, and the troupe job commands, on the three nodes of examples/mmo.
 //
 //	node test/jobs.mjs [url]
 
@@ -121,4 +121,4 @@ async function run(url, browser) {
   assert.deepEqual(page.problems, []);
 }
 
-await withServer("../examples/games/mmo", ["-tags", "hotfix", ".", "-bots", "0", "-http", "127.0.0.1:0", "-headless"], run);
+await withServer("../examples/mmo", ["-tags", "hotfix", ".", "-bots", "0", "-http", "127.0.0.1:0", "-headless"], run);

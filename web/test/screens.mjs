@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // The pages for state sync, the queue, hot fixes and tables in a real browser, served by the three
-// nodes of examples/games/mmo.
+// nodes of examples/mmo.
 //
 //	node test/screens.mjs [url]
 
@@ -106,4 +106,4 @@ async function run(url, browser) {
 
 // The test applies no fix, so any 32 bytes serve as the public key.
 const key = randomBytes(32).toString("base64");
-await withServer("../examples/games/mmo", ["-tags", "hotfix", ".", "-bots", "0", "-http", "127.0.0.1:0", "-headless", "-fix-key", key], run);
+await withServer("../examples/mmo", ["-tags", "hotfix", ".", "-bots", "0", "-http", "127.0.0.1:0", "-headless", "-fix-key", key], run);

@@ -25,7 +25,7 @@ type style int64
 const (
 	atFirstPush  style = iota
 	atActivation       // as the owner of a live.View does
-	fromDocument       // as examples/games/mmo does
+	fromDocument       // as examples/mmo does
 	styles
 )
 

@@ -1,0 +1,72 @@
+module github.com/troupe-go/troupe/examples/mmo
+
+go 1.26.0
+
+require (
+	github.com/go-sql-driver/mysql v1.11.0
+	github.com/jackc/pgx/v5 v5.14.1
+	github.com/stretchr/testify v1.12.1
+	github.com/troupe-go/troupe v0.0.0-20270103135004-8dd80909c1f4
+	github.com/troupe-go/troupe/console v0.0.0-20270103135004-8dd80909c1f4
+	github.com/troupe-go/troupe/flow/editor v0.0.0-20270103135004-8dd80909c1f4
+	github.com/troupe-go/troupe/gate v0.0.0-20270103135004-8dd80909c1f4
+	github.com/troupe-go/troupe/hotfix v0.0.0-20270103135004-8dd80909c1f4
+	github.com/troupe-go/troupe/mq v0.0.0-20270103135004-8dd80909c1f4
+	github.com/troupe-go/troupe/orm/mysql v0.0.0-20270103135004-8dd80909c1f4
+	github.com/troupe-go/troupe/orm/postgres v0.0.0-20270103135004-8dd80909c1f4
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270103135004-8dd80909c1f4
+	go.uber.org/goleak v1.3.0
+	golang.org/x/text v0.45.0
+)
+
+require (
+	filippo.io/edwards25519 v1.2.0 // indirect
+	github.com/antithesishq/antithesis-sdk-go v0.9.0-default-no-op // indirect
+	github.com/armon/go-metrics v0.4.1 // indirect
+	github.com/boltdb/bolt v1.3.1 // indirect
+	github.com/bwmarrin/snowflake v0.3.0 // indirect
+	github.com/coder/websocket v1.8.17 // indirect
+	github.com/fatih/color v1.13.0 // indirect
+	github.com/google/go-tpm v0.9.8 // indirect
+	github.com/hashicorp/go-hclog v1.6.3 // indirect
+	github.com/hashicorp/go-immutable-radix v1.0.0 // indirect
+	github.com/hashicorp/go-metrics v0.5.4 // indirect
+	github.com/hashicorp/go-msgpack/v2 v2.1.2 // indirect
+	github.com/hashicorp/golang-lru v0.5.0 // indirect
+	github.com/hashicorp/raft v1.7.3 // indirect
+	github.com/hashicorp/raft-boltdb/v2 v2.3.1 // indirect
+	github.com/jackc/pgpassfile v1.0.0 // indirect
+	github.com/jackc/pgservicefile v0.0.0-20240606120523-5a60cdf6a761 // indirect
+	github.com/jackc/puddle/v2 v2.2.4 // indirect
+	github.com/klauspost/compress v1.21.0 // indirect
+	github.com/mattn/go-colorable v0.1.12 // indirect
+	github.com/mattn/go-isatty v0.0.24 // indirect
+	github.com/minio/highwayhash v1.0.4 // indirect
+	github.com/nats-io/jwt/v2 v2.8.3 // indirect
+	github.com/nats-io/nats-server/v2 v2.15.3 // indirect
+	github.com/nats-io/nats.go v1.56.0 // indirect
+	github.com/nats-io/nkeys v0.4.18 // indirect
+	github.com/nats-io/nuid v1.0.1 // indirect
+	github.com/pires/go-proxyproto v0.15.0 // indirect
+	go.etcd.io/bbolt v1.5.1 // indirect
+	go.yaml.in/yaml/v3 v3.0.6 // indirect
+	golang.org/x/crypto v0.62.0 // indirect
+	golang.org/x/sync v0.25.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
+	golang.org/x/time v0.16.0 // indirect
+	google.golang.org/protobuf v1.36.12 // indirect
+	pgregory.net/rapid v1.3.0 // indirect
+)
+
+replace (
+	github.com/troupe-go/troupe => ../..
+	github.com/troupe-go/troupe/account => ../../account
+	github.com/troupe-go/troupe/console => ../../console
+	github.com/troupe-go/troupe/flow/editor => ../../flow/editor
+	github.com/troupe-go/troupe/gate => ../../gate
+	github.com/troupe-go/troupe/hotfix => ../../hotfix
+	github.com/troupe-go/troupe/mq => ../../mq
+	github.com/troupe-go/troupe/orm/mysql => ../../orm/mysql
+	github.com/troupe-go/troupe/orm/postgres => ../../orm/postgres
+	github.com/troupe-go/troupe/table/xlsx => ../../table/xlsx
+)
