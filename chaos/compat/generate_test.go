@@ -32,6 +32,7 @@ func TestGenerateAgain(t *testing.T) {
 		{"3cb83bd7", "3cb83bd7", []string{"*.go", "bots/*.go"}, []string{"-go", "bots/game.go"}},
 		{"af935beb", "af935beb", []string{"*.go", "bots/*.go"}, []string{"-go", "bots/game.go"}},
 		{"c1eded0f", "c1eded0f", []string{"*.go"}, nil},
+		{"3ea76194", "3ea76194", []string{"*.go"}, nil},
 	} {
 		t.Run(p.commit, func(t *testing.T) {
 			dir, err := os.MkdirTemp(".", "_again") //nolint:usetesting // in the module, where no pattern finds it

@@ -33,9 +33,9 @@ import (
 // of that version. Each program has its own test and its own folders. The folder must not
 // exist:
 //
-//	go test -run 'TestStored$' -write testdata/v9 .
-//	go test -run 'TestStoredC1eded0f$' -write c1eded0f/testdata/v9 .
-//	go test -run 'TestStoredC1eded0fStandalone$' -write c1eded0f/testdata/standalone/v9 .
+//	go test -run 'TestStored$' -write testdata/v10 .
+//	go test -run 'TestStored3ea76194$' -write 3ea76194/testdata/v10 .
+//	go test -run 'TestStored3ea76194Moved$' -write 3ea76194/testdata/moved/v10 .
 var write = flag.String("write", "", "store a new world in this `folder`")
 
 // prefix is what the names of tables begin with in the dumps.
