@@ -17,7 +17,7 @@ NPM        := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
 # This file marks a complete installation. An interrupted npm leaves the folder.
 INSTALLED  := node_modules/.installed
 # The commits that count as released, the newest first.
-RELEASES   := c1eded0f af935beb 3cb83bd7 977a3622 47e34258 595afab b20e2b3 4f85915
+RELEASES   := 3ea76194 c1eded0f af935beb 3cb83bd7 977a3622 47e34258 595afab b20e2b3 4f85915
 # One version of each supported Go release. The go command downloads those that are not installed.
 TOOLCHAINS := go1.26.8 go1.27.3
 

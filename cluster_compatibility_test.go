@@ -99,6 +99,14 @@ var recordedAnnouncements = map[string]struct {
 		"d804808080808020000000000440ffdc90c80100c3992c0000000000010000000002000000008380fde78d120000000085b0eae5ed1f0000000006",
 		features{actorTopics: true, history: true, claimAhead: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
 	},
+	"3ea76194": {
+		"d804808080808020000000000440ffdc90c80100c3992c0000000000020000000006",
+		features{actorTopics: true, history: true, claimAhead: true},
+	},
+	"3ea76194 with options": {
+		"d804808080808020000000000440ffdc90c80100c3992c0000000000010000000002000000008380fde78d120000000085b0eae5ed1f0000000006",
+		features{actorTopics: true, history: true, claimAhead: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
+	},
 	"current": {
 		"d804808080808020000000000440ffdc90c80100c3992c0000000000020000000006",
 		features{actorTopics: true, history: true, claimAhead: true},
@@ -177,7 +185,7 @@ func TestReleasesReadTheCurrentAnnouncement(t *testing.T) {
 	for suffix, withOptions := range map[string]bool{"": false, " with options": true} {
 		data := announceSample(t, withOptions)
 		require.Equal(t, recordedAnnouncements["current"+suffix].hex, hex.EncodeToString(data))
-		require.Equal(t, sampleAnnouncement(recordedAnnouncements["c1eded0f"+suffix].features), parseAsReleased(data))
+		require.Equal(t, sampleAnnouncement(recordedAnnouncements["3ea76194"+suffix].features), parseAsReleased(data))
 	}
 }
 
