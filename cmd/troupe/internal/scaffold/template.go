@@ -13,11 +13,11 @@ import (
 	"strings"
 )
 
-// The arena consists of the starter's files, replaced or extended by its own. Its mail.go and
-// cmd/bots/main.go are symbolic links to the starter's, so that it compiles in place. They cannot be embedded.
+// The arena consists of the starter's files, replaced or extended by its own. Its mail.go and cmd/bots/main.go
+// are copies of the starter's, so that it compiles in place. Symbolic links would not survive a ZIP file.
 //
 //go:embed _game/*.go _game/README.md _game/.gitignore _game/Dockerfile _game/.dockerignore _game/bots _game/cmd _game/game _game/page
-//go:embed _arena/main.go _arena/game_test.go _arena/README.md _arena/bots _arena/cmd/bots/play.go _arena/game _arena/page
+//go:embed _arena/*.go _arena/README.md _arena/bots _arena/cmd _arena/game _arena/page
 var templates embed.FS
 
 const (
