@@ -55,6 +55,17 @@ github.com/you/mygame stands for that module in the folder mygame.
 
 `
 
+const localCopyNotice = `
+The game uses the copy of troupe in %s instead of a version,
+because %s.
+
+- go.mod names that folder, so keep the folder in place.
+- The Dockerfile cannot reach that folder. Run "go mod vendor" before you build an image.
+- To switch to a version later, see "Games that use a local copy" in the folder's
+  docs/guides/actors/new-game.md.
+
+`
+
 // Run executes the command and returns its exit code: 0, 1 for a failure, 2 for incorrect usage.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags := flag.NewFlagSet("troupe new", flag.ContinueOnError)
@@ -86,9 +97,20 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return 2
 	}
 	g.arena = *arena
-	if err := g.create(ctx, *version, stderr); err != nil {
+	var from source
+	err = checkEmpty(g.dir)
+	if err == nil {
+		from, err = findSource(ctx, *version)
+	}
+	if err == nil {
+		err = g.create(ctx, from, stderr)
+	}
+	if err != nil {
 		fmt.Fprintln(stderr, "troupe new:", err)
 		return 1
+	}
+	if from.localCopy != "" {
+		fmt.Fprintf(stdout, localCopyNotice, from.localCopy, from.whyLocal)
 	}
 	fmt.Fprintf(stdout, "Created the module %s. To play it on http://127.0.0.1:8080:\n\n", g.module)
 	if g.dir != "." {
@@ -100,28 +122,20 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 
 // create builds the game in a temporary folder, so that a failed or interrupted download leaves
 // g.dir untouched.
-func (g game) create(ctx context.Context, version string, progress io.Writer) (err error) {
-	if err := checkEmpty(g.dir); err != nil {
-		return err
-	}
-	from, err := findSource(ctx, version)
-	if err != nil {
-		return err
-	}
+func (g game) create(ctx context.Context, from source, progress io.Writer) (err error) {
 	stage, err := os.MkdirTemp("", "troupe-new-")
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(stage)) }()
-	if err := g.write(stage, from.version); err != nil {
+	if err := g.write(stage, from); err != nil {
 		return err
 	}
-	fmt.Fprintf(progress, "Getting troupe %s and its dependencies...\n", from.version)
+	fmt.Fprintf(progress, "Getting %s...\n", from.downloads())
 	if err := from.download(ctx, stage); ctx.Err() != nil {
 		return errors.New("interrupted; nothing was written")
 	} else if err != nil {
-		return fmt.Errorf("%w\n\nNothing was written. Go must be able to download troupe %s: check the network and GOPROXY, "+
-			"see \"Installation\" in troupe's README.md, or choose another version with -version", err, from.version)
+		return fmt.Errorf("%w\n\nNothing was written.%s", err, from.remedy(err))
 	}
 	if inWorkspace(g.dir) { // which does not list the game, so the go command would refuse to build it
 		if err := os.WriteFile(filepath.Join(stage, "go.work"), []byte("go "+goVersion+"\n\nuse .\n"), 0o644); err != nil {

@@ -47,7 +47,7 @@ func TestNames(t *testing.T) {
 func written(t *testing.T, arena bool) map[string]string {
 	t.Helper()
 	dir, files := t.TempDir(), map[string]string{}
-	must(t, game{module: "git.example/rpg", name: "rpg", arena: arena}.write(dir, "v0.1.0"))
+	must(t, game{module: "git.example/rpg", name: "rpg", arena: arena}.write(dir, source{version: "v0.1.0"}))
 	must(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err

@@ -3,42 +3,100 @@
 package scaffold
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"runtime/debug"
-	"strconv"
 	"strings"
-	"time"
 
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/semver"
 )
 
-// source is the version of troupe that a new game requires.
+// localVersion is the version that a game requires of the modules that it replaces.
+const localVersion = "v0.0.0"
+
+// networkFailure matches the errors with which the go command and git report that they cannot reach a server.
+var networkFailure = regexp.MustCompile(`dial (tcp|udp)|read tcp|TLS handshake|GOPROXY=off|Could not resolve host|Failed to connect`)
+
+// source is where a new game gets troupe: a version, or a local copy of the repository.
 type source struct {
-	version string
-	env     []string // makes the go command download that version from a local clone
+	version   string
+	env       []string // makes the go command download that version from a local clone
+	localCopy string   // the absolute path of the folder that replaces the version
+	whyLocal  error
+}
+
+// publicModules returns the paths of the modules that a game can import.
+func publicModules() []string {
+	paths := []string{rootModule}
+	for _, dir := range []string{
+		"account", "cmd/troupe", "console", "flow/editor", "gate", "hotfix", "mq", "observe/otel", "observe/prom",
+		"orm/mongo", "orm/mysql", "orm/postgres", "orm/sqlite", "table/xlsx",
+	} {
+		paths = append(paths, rootModule+"/"+dir)
+	}
+	return paths
+}
+
+// moduleFolder returns the folder of a module in the copy of troupe in dir.
+func moduleFolder(dir, path string) string {
+	return filepath.Join(dir, strings.TrimPrefix(path, rootModule))
+}
+
+// replacements returns the end of the game's go.mod. It has all public modules, so that a later import
+// of another one also uses the copy.
+func (s source) replacements() string {
+	if s.localCopy == "" {
+		return ""
+	}
+	var lines strings.Builder
+	for _, path := range publicModules() {
+		fmt.Fprintf(&lines, "\t%s => %s\n", path, modfile.AutoQuote(filepath.ToSlash(moduleFolder(s.localCopy, path))))
+	}
+	return "\nreplace (\n" + lines.String() + ")\n"
+}
+
+// downloads describes what download gets.
+func (s source) downloads() string {
+	if s.localCopy != "" {
+		return "troupe's dependencies"
+	}
+	return "troupe " + s.version + " and its dependencies"
 }
 
 // download completes go.mod and go.sum in dir, and fills the module cache.
 func (s source) download(ctx context.Context, dir string) error {
 	env := append([]string{"GOWORK=off"}, s.env...)
-	if _, err := output(ctx, dir, env, "go", "mod", "tidy"); err != nil {
+	_, err := output(ctx, dir, env, "go", "mod", "tidy")
+	if err != nil || s.localCopy != "" {
 		return err
 	}
 	// Editors and go list also need the versions' metadata, which tidy does not cache.
-	_, err := output(ctx, dir, env, "go", "list", "-m", rootModule+"...")
+	_, err = output(ctx, dir, env, "go", "list", "-m", rootModule+"...")
 	return err
 }
 
+// remedy returns the sentences that follow an error of download.
+func (s source) remedy(err error) string {
+	isOnThisMachine := s.localCopy != "" || s.env != nil
+	switch {
+	case networkFailure.MatchString(err.Error()):
+		return " Go cannot download a module: check the network and GOPROXY."
+	case isOnThisMachine:
+		return ""
+	}
+	return " Go must be able to download troupe " + s.version + ": see docs/start/installation.md in troupe's repository, " +
+		"or choose another version with -version."
+}
+
 // findSource returns the requested version, or else the version of this program. A program from
-// "go run" or from a build without VCS information has no version, and uses the head of its clone.
+// "go run" or from a build without VCS information has no version, and uses its copy of the repository.
 func findSource(ctx context.Context, requested string) (source, error) {
 	if requested != "" {
 		if module.CheckImportPath(requested) != nil { // the version is written into go.mod
@@ -47,89 +105,50 @@ func findSource(ctx context.Context, requested string) (source, error) {
 		return source{version: requested}, nil
 	}
 	var version string
-	if info, ok := debug.ReadBuildInfo(); ok && semver.IsValid(info.Main.Version) {
+	info, ok := debug.ReadBuildInfo()
+	if ok && semver.IsValid(info.Main.Version) && info.Main.Replace == nil {
 		version = strings.TrimSuffix(info.Main.Version, "+dirty")
 		if info.Main.Sum != "" { // the program was downloaded as a module, so the go command finds the others too
 			return source{version: version}, nil
 		}
 	}
-	clone := findClone(ctx)
-	if clone == "" && version == "" {
-		return source{}, errors.New("this program does not know its version: run it in a clone of troupe, or pass -version, such as -version latest")
+	dir := findCopy()
+	if dir == "" && version == "" {
+		return source{}, errors.New("this program does not know its version: run it in a copy of troupe's repository, or pass -version, such as -version latest")
 	}
-	if clone == "" {
+	if dir == "" {
 		return source{version: version}, nil
 	}
-	var err error
-	if version == "" {
-		if version, err = headVersion(ctx, clone); err != nil {
-			return source{}, err
-		}
-	}
-	env, err := cloneEnv(ctx, clone)
-	return source{version: version, env: env}, err
+	return sourceInCopy(ctx, dir, version), nil
 }
 
-// findClone returns the clone of troupe that this program was built in, or else the one that
-// contains the working directory. It returns "" if there is neither.
-func findClone(ctx context.Context) string {
-	dirs := []string{"."}
-	if _, file, _, ok := runtime.Caller(0); ok && filepath.IsAbs(file) { // it is not absolute with -trimpath
-		dirs = []string{filepath.Dir(file), "."}
+// sourceInCopy pins a commit of the copy of troupe in dir if it can, and otherwise uses the copy's files.
+func sourceInCopy(ctx context.Context, dir, version string) source {
+	pinned, err := pin(ctx, dir, version)
+	if err != nil {
+		return source{version: localVersion, localCopy: dir, whyLocal: err}
 	}
-	for _, dir := range dirs {
-		top, err := output(ctx, dir, nil, "git", "rev-parse", "--show-toplevel")
-		if err != nil {
-			continue
-		}
-		if mod, err := os.ReadFile(filepath.Join(top, "go.mod")); err == nil && modfile.ModulePath(mod) == rootModule {
-			return top
+	return pinned
+}
+
+// findCopy returns the copy of troupe's repository that this program was built in, or else the one that
+// contains the working directory. It returns "" if there is neither.
+func findCopy() string {
+	_, file, _, _ := runtime.Caller(0)
+	working, _ := os.Getwd()
+	for _, dir := range []string{filepath.Dir(file), working} {
+		// With -trimpath, the file's path is not absolute.
+		for ; filepath.IsAbs(dir) && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+			if hasModule(dir, rootModule) && hasModule(dir, toolModule) { // the module cache has them apart
+				return dir
+			}
 		}
 	}
 	return ""
 }
 
-// headVersion returns the version that the go command gives to the head of a clone.
-func headVersion(ctx context.Context, clone string) (string, error) {
-	head, err := output(ctx, clone, nil, "git", "log", "-1", "--no-show-signature", "--format=%H %ct")
-	if err != nil {
-		return "", err
-	}
-	var hash string
-	var seconds int64
-	if _, err := fmt.Sscan(head, &hash, &seconds); err != nil {
-		return "", fmt.Errorf("git log: %w", err)
-	}
-	var tags [2]string // the highest release at the head, and up to the head
-	for i, filter := range []string{"--points-at", "--merged"} {
-		list, err := output(ctx, clone, nil, "git", "tag", "--list", filter, "HEAD", "v*")
-		if err != nil {
-			return "", err
-		}
-		for tag := range strings.FieldsSeq(list) {
-			if semver.Canonical(tag) == tag && semver.Compare(tag, tags[i]) > 0 {
-				tags[i] = tag
-			}
-		}
-	}
-	return cmp.Or(tags[0], module.PseudoVersion("", tags[1], time.Unix(seconds, 0), hash[:12])), nil
-}
-
-// cloneEnv returns the variables with which the go command downloads troupe from a clone. They
-// apply to one command: the user's settings stay unchanged.
-func cloneEnv(ctx context.Context, clone string) ([]string, error) {
-	n, _ := strconv.Atoi(os.Getenv("GIT_CONFIG_COUNT")) // 0 if it is not set
-	env := []string{
-		fmt.Sprintf("GIT_CONFIG_COUNT=%d", n+1),
-		fmt.Sprintf("GIT_CONFIG_KEY_%d=url.%s.insteadOf", n, clone),
-		fmt.Sprintf("GIT_CONFIG_VALUE_%d=https://%s", n, rootModule),
-	}
-	for _, name := range []string{"GONOPROXY", "GONOSUMDB"} {
-		list, err := output(ctx, clone, nil, "go", "env", name)
-		if err != nil {
-			return nil, err
-		}
-		env = append(env, name+"="+rootModule+","+list)
-	}
-	return env, nil
+// hasModule reports whether a module is at its place below dir.
+func hasModule(dir, path string) bool {
+	mod, err := os.ReadFile(filepath.Join(moduleFolder(dir, path), "go.mod"))
+	return err == nil && modfile.ModulePath(mod) == path
 }

@@ -34,7 +34,7 @@ const (
 var excerpt = regexp.MustCompile(`<!-- starter: (.*) -->`)
 
 // write writes the template and go.mod into dir.
-func (g game) write(dir, version string) error {
+func (g game) write(dir string, from source) error {
 	files, err := g.template()
 	if err != nil {
 		return err
@@ -56,7 +56,8 @@ func (g game) write(dir, version string) error {
 			return err
 		}
 	}
-	return os.WriteFile(filepath.Join(dir, "go.mod"), fmt.Appendf(nil, goMod, g.module, version), 0o644)
+	mod := fmt.Sprintf(goMod, g.module, from.version) + from.replacements()
+	return os.WriteFile(filepath.Join(dir, "go.mod"), []byte(mod), 0o644)
 }
 
 // template returns the texts of the game's files, by their names in the game.

@@ -1,5 +1,5 @@
 # README.md has the commands that build and run this image.
-# If Go gets troupe from a clone, the build cannot download it: first run "go mod vendor", and commit vendor/.
+# If Go gets troupe from a clone or a local copy, the build cannot download it: first run "go mod vendor", and commit vendor/.
 # The file has no cache mount and declares no volume, because some hosting platforms refuse them.
 FROM golang:1.26 AS build
 WORKDIR /src
