@@ -57,22 +57,22 @@ func (r *Router[P]) Dispatch(ctx context.Context, player P, client *Presence, f 
 		defer func() { requests.deadline = time.Time{} }()
 	}
 	var response envelope
-	isRolledBack := false
+	handlerFailed := false
 	run := func(ctx context.Context) error {
 		reply, err := route.handle(ctx, player, request)
 		if err == nil && !f.OneWay && !isNil(reply) {
 			response, err = encodeReply(r.ids, r.codec, f.address(), reply)
 		}
-		isRolledBack = route.atomic && err != nil
+		handlerFailed = err != nil
 		return err
 	}
 	var err error
 	if route.atomic {
 		err = runHolding(ctx, player, run)
-		isRolledBack = isRolledBack && !hasUnknownEffect(err) || errors.Is(err, troupe.ErrNotCommitted)
 	} else {
 		err = run(ctx)
 	}
+	isRolledBack := route.atomic && hadNoEffect(handlerFailed, err)
 	if err == nil && response != nil {
 		err = sendReply(player, client, f, response)
 	}
@@ -121,6 +121,14 @@ func encodeReply(ids MessageIDs, codec Codec, request address, reply any) (envel
 		return nil, nil
 	}
 	return ids.envelopeOf(request, m)
+}
+
+// hadNoEffect reports whether an atomic route has certainly changed nothing. err is the result of its transaction.
+func hadNoEffect(handlerFailed bool, err error) bool {
+	if errors.Is(err, troupe.ErrNotCommitted) {
+		return true
+	}
+	return handlerFailed && !hasUnknownEffect(err)
 }
 
 // hasUnknownEffect reports whether a handler has failed because of a call that may have changed another actor.

@@ -4,11 +4,13 @@ package gate_test
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/emptypb"
@@ -34,6 +36,30 @@ func TestAttachedRouteFailures(t *testing.T) {
 		c.expect("1 nowhere failed: no route", "2 do failed: bad body", "3 do failed: unknown", "4 atomic failed: not done", `5 do "a"`)
 		c.send("6 " + strings.Repeat("x", 256) + " {}")
 		c.expect("bye protocol", "EOF")
+	})
+}
+
+// A rollback does not undo what a call of the handler has changed in another actor.
+func TestAttachedAtomicRouteWithAnUnknownOutcome(t *testing.T) {
+	inStudio(t, ownGateway, gate.Config{}, func(t *testing.T, s *studio) {
+		failures := []struct {
+			err  error
+			want string
+		}{
+			{&troupe.CallError{Err: troupe.ErrUnreachable, Sent: true}, "unknown"},
+			{&troupe.CallError{Err: troupe.ErrUnreachable}, "not done"},
+			{troupe.ErrTimeout, "unknown"},
+			{context.DeadlineExceeded, "unknown"},
+			{troupe.ErrNotCommitted, "not done"},
+		}
+		c := s.loginWithLines(lineFraming())
+		s.router.Store(gate.NewCodecRouter(gate.JSON, gate.HandleRouteAtomic("fail", func(_ *hero, _ context.Context, i *int) (*string, error) {
+			return nil, fmt.Errorf("pay the guild: %w", failures[*i].err)
+		})))
+		for i, failure := range failures {
+			c.send(fmt.Sprint("1 fail ", i))
+			require.Equal(t, "1 fail failed: "+failure.want, c.next(), "%#v", failure.err)
+		}
 	})
 }
 
