@@ -36,6 +36,20 @@ func TestSettlementsSurviveAnAbort(t *testing.T) {
 	})
 }
 
+func TestSettlementWithALostReplyIsPaidOnce(t *testing.T) {
+	inCasino(t, 1, settles, func(t *testing.T, w *casino) {
+		players, _ := w.gamble(1)
+		w.requireGold(-buyIn)
+		w.lateKey.Store(new("player/1"))
+		require.NoError(t, players[0].move(30))
+		time.Sleep(20 * time.Second)
+		require.Contains(t, w.log.String(), "room: result delayed, retrying")
+
+		require.NoError(t, players[0].move(5)) // it follows the repetition
+		w.requireGold(35 - buyIn)
+	})
+}
+
 func TestSettlementOfAPanicIsNotPaid(t *testing.T) {
 	fumbles := release{move: func(c *cards.Casino, seat room.Seat, n int64) error { panic(settles.move(c, seat, n)) }}
 	inCasino(t, 1, fumbles, func(t *testing.T, w *casino) {

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"log/slog"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -76,6 +77,8 @@ type world struct {
 	ahead    atomic.Bool  // timeouts are stored as by a clock that is a year ahead
 	commit   atomic.Int64 // the duration of a commit
 	raceRows atomic.Int64 // written states and records
+	// lateKey is the key of a document whose next save succeeds, but is confirmed only after a room has stopped waiting.
+	lateKey atomic.Pointer[string]
 	// brokenKey is the key of a document that cannot be loaded.
 	brokenKey atomic.Pointer[string]
 	log       logBuffer
@@ -92,7 +95,7 @@ func inGame(t *testing.T, nodes int, game func(int) server.Config, test func(t *
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := &world{t: t, store: ormtest.NewMemory()}
-		w.store.Before, w.store.OnLoad = w.beforeSave, w.beforeLoad
+		w.store.Before, w.store.After, w.store.OnLoad = w.beforeSave, w.afterSave, w.beforeLoad
 		w.Cluster = gatetest.Start(t, troupetest.Config{
 			Nodes: nodes, Server: game, Store: w.store, Disk: true, TTL: ttlOf(nodes),
 			Logger: slog.New(slog.NewTextHandler(&w.log, &slog.HandlerOptions{Level: slog.LevelWarn})),
@@ -129,6 +132,16 @@ func (w *world) beforeSave(_ context.Context, groups []orm.Group) error {
 	}
 	if w.down.Load() {
 		return errors.New("the database is down")
+	}
+	return nil
+}
+
+func (w *world) afterSave(_ context.Context, groups []orm.Group) error {
+	late := w.lateKey.Load()
+	isLate := func(write orm.Write) bool { return write.Key == *late }
+	if late != nil && slices.ContainsFunc(slices.Concat(groups...), isLate) {
+		w.lateKey.Store(nil)
+		time.Sleep(12 * time.Second)
 	}
 	return nil
 }
