@@ -4,6 +4,10 @@ package gen_test
 
 import (
 	"errors"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -77,4 +81,44 @@ func TestCarriersKeepTheirNumbers(t *testing.T) {
 	if lock := w.read("troupe.lock.json"); strings.Contains(lock, "16384") || !strings.Contains(lock, `"number": 16382`) {
 		t.Errorf("the fixed numbers have disturbed the lock:\n%s", lock)
 	}
+}
+
+// commandGame returns a room whose command has these parameters.
+func commandGame(parameters ...string) []txtar.File {
+	command := "\n//troupe:client\nfunc (*Lobby) Move(_ context.Context, _ room.Seat, " + strings.Join(parameters, ", ") + " int32) (_ int32, _ error) { return }\n"
+	return []txtar.File{{Name: "game.go", Data: []byte(roomGame + command)}}
+}
+
+// TestCommandParametersHideNoGeneratedName gives a command a parameter for each name that is used beside its parameters.
+func TestCommandParametersHideNoGeneratedName(t *testing.T) {
+	t.Parallel()
+	w := newWorkspace(t, commandGame("probe"))
+	w.mustGen(".")
+	names := namesBeside(t, w.read("game_troupe.go"), "probe")
+	if !slices.Contains(names, "err") {
+		t.Fatalf("the names %q are not those of the generated methods", names)
+	}
+	w = newWorkspace(t, commandGame(names...))
+	w.mustGen(".")
+	run(t, w.dir, "go", "build", ".")
+}
+
+// namesBeside returns the variables, packages and built-in names in the functions that use a name.
+func namesBeside(t *testing.T, source, name string) (names []string) {
+	file, err := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution)
+	check(t, err)
+	for _, declaration := range file.Decls {
+		var used []string
+		for node := range ast.Preorder(declaration) {
+			id, ok := node.(*ast.Ident)
+			if ok && !id.IsExported() && !strings.HasPrefix(id.Name, "lobby") { // the prefix of the kind's own declarations
+				used = append(used, id.Name)
+			}
+		}
+		if slices.Contains(used, name) {
+			names = append(names, used...)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }

@@ -87,7 +87,8 @@ func newMethodView(e *emitter, k *kindView, m *model.Method) *methodView {
 		taken[e.im.use(wirePath, "wire")] = true // a Go client names the codec of wire.Empty beside the parameters
 	}
 	if m.Command && !e.isClient {
-		taken["encoded"], taken[k.RoomPackage()], taken[e.im.use("fmt", "fmt")] = true, true, true
+		roomName, fmtName := k.RoomPackage(), k.Import("fmt")
+		taken["encoded"], taken[roomName], taken[fmtName] = true, true, true // the names that commands.go.tmpl uses
 	}
 	for _, other := range k.Kind.Methods {
 		taken[k.Lower+other.Name], taken[k.Lower+other.Name+"Args"] = true, true
