@@ -8,6 +8,7 @@ import (
 
 	"ergo.services/ergo"
 	"ergo.services/ergo/act"
+	"ergo.services/ergo/app/system"
 	"ergo.services/ergo/gen"
 	"ergo.services/ergo/lib"
 
@@ -71,6 +72,7 @@ func start(b *compare.B) node {
 	options := gen.NodeOptions{}
 	options.Network.Mode = gen.NetworkModeDisabled
 	options.Log.DefaultLogger.Disable = true
+	options.Env = map[gen.Env]any{system.DISABLE_METRICS: true} // or else the node reports to Ergo's makers every 5 minutes
 	n, err := ergo.StartNode("bench@localhost", options)
 	compare.Must(err)
 	b.Cleanup(n.StopForce)
