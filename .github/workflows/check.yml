@@ -53,8 +53,7 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - uses: mamba-org/setup-micromamba@v3 # for the servers of `make databases`
-        if: inputs.targets
+      - uses: mamba-org/setup-micromamba@v3 # for MongoDB, and the servers of `make databases`
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -20,7 +20,7 @@ import (
 
 func TestLoadsPassQueries(t *testing.T) {
 	for _, conns := range []int{2, 100} {
-		d := newDeployment(t, 1, "--setParameter", "enableTestCommands=1") // a fail point cannot change while it blocks
+		d := newDeployment(t, mongod(t), 1, "--setParameter", "enableTestCommands=1") // a fail point cannot change while it blocks
 		database := randomName()
 		s := open(t, withPath(t, d.url(), database, fmt.Sprint("maxPoolSize=", conns)), mongo.Options{Database: database})
 		querytest.Crowd(t, s, conns >= 3, func(table *orm.Table) {

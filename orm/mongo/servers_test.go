@@ -31,18 +31,25 @@ const patience = 2 * time.Minute
 
 // deployment is a standalone server or a replica set on loopback. Each process is named by its address.
 type deployment struct {
-	t     *testing.T
-	procs *proctest.Group
-	hosts []string
-	flags []string
+	t       *testing.T
+	program string
+	procs   *proctest.Group
+	hosts   []string
+	flags   []string
 }
 
-func newDeployment(t *testing.T, servers int, flags ...string) *deployment {
-	if os.Getenv("TROUPE_TEST_MONGOD") == "" {
+// mongod returns the program that TROUPE_TEST_MONGOD names, or skips the test.
+func mongod(t *testing.T) string {
+	program := os.Getenv("TROUPE_TEST_MONGOD")
+	if program == "" {
 		t.Skip("set TROUPE_TEST_MONGOD to the program mongod, or run `make databases SERVERS=mongodb`")
 	}
+	return program
+}
+
+func newDeployment(t *testing.T, program string, servers int, flags ...string) *deployment {
 	first := proctest.ReservePorts(t, servers)
-	d := &deployment{t: t, procs: proctest.ForTest(t), flags: flags}
+	d := &deployment{t: t, program: program, procs: proctest.ForTest(t), flags: flags}
 	for i := range servers {
 		d.hosts = append(d.hosts, proctest.Addr(first+i))
 		d.start(d.hosts[i])
@@ -53,10 +60,14 @@ func newDeployment(t *testing.T, servers int, flags ...string) *deployment {
 	return d
 }
 
-func startStandalone(t *testing.T) *deployment { return newDeployment(t, 1) }
+func startStandalone(t *testing.T) *deployment { return newDeployment(t, mongod(t), 1) }
 
 func startReplicaSet(t *testing.T, members int, flags ...string) *deployment {
-	d := newDeployment(t, members, append(flags, "--replSet", "game")...)
+	return newReplicaSet(t, mongod(t), members, flags...)
+}
+
+func newReplicaSet(t *testing.T, program string, members int, flags ...string) *deployment {
+	d := newDeployment(t, program, members, append(flags, "--replSet", "game")...)
 	var list bson.A
 	for i, host := range d.hosts {
 		list = append(list, bson.M{"_id": i, "host": host})
@@ -75,7 +86,7 @@ func (d *deployment) start(host string) {
 		"--dbpath", data, "--bind_ip", "127.0.0.1", "--port", port, "--nounixsocket", "--quiet",
 		"--wiredTigerCacheSizeGB", "0.5", "--setParameter", "diagnosticDataCollectionEnabled=false",
 	}
-	_, err := d.procs.Start(exec.Command(os.Getenv("TROUPE_TEST_MONGOD"), slices.Concat(flags, d.flags)...), host)
+	_, err := d.procs.Start(exec.Command(d.program, slices.Concat(flags, d.flags)...), host)
 	require.NoError(d.t, err)
 }
 
@@ -121,6 +132,21 @@ func onEachServer(t *testing.T, test func(t *testing.T, uri string)) {
 	}
 	t.Run("standalone", func(t *testing.T) { test(t, startStandalone(t).url()) })
 	t.Run("replica set", func(t *testing.T) { test(t, startReplicaSet(t, 1).url()) })
+}
+
+// onAnyServer is onEachServer for the landing check, which sets no variable. It then starts one server with the mongod
+// in PATH. That server is a replica set, because a standalone server has no transactions.
+func onAnyServer(t *testing.T, test func(t *testing.T, uri string)) {
+	isNamed := os.Getenv("TROUPE_TEST_MONGO") != "" || os.Getenv("TROUPE_TEST_MONGOD") != ""
+	if isNamed || testing.Short() {
+		onEachServer(t, test)
+		return
+	}
+	program, err := exec.LookPath("mongod")
+	if err != nil {
+		proctest.Missing(t, "mongod is not in PATH, and TROUPE_TEST_MONGOD is not set")
+	}
+	test(t, newReplicaSet(t, program, 1).url())
 }
 
 func randomName() string { return "ormtest" + rand.Text()[:8] }

@@ -26,7 +26,7 @@ import (
 )
 
 func TestConformance(t *testing.T) {
-	onEachServer(t, func(t *testing.T, uri string) {
+	onAnyServer(t, func(t *testing.T, uri string) {
 		opts := mongo.Options{Database: randomName()}
 		ormtest.Run(t, func(t *testing.T) orm.Store { return open(t, uri, opts) })
 		t.Run("Check", func(t *testing.T) {
