@@ -2,6 +2,7 @@
 
 // The home of a row is its shard key in the shared layout. Rows that are written together get the same home, so that
 // their commit needs one shard. Homes are stored, so the results of this file's functions must never change.
+// TestHomesOfTheLibrarysRows checks the names and key formats here against the packages that own them.
 
 package mongo
 
