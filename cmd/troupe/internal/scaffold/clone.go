@@ -41,11 +41,11 @@ func pin(ctx context.Context, dir, version string) (source, error) {
 	if err != nil {
 		return source{}, err
 	}
-	// This needs no network. It fails in a repository whose history was rewritten or begins with a ZIP file.
+	// This needs no network. It fails in a partial clone, and if the history was rewritten or begins with a ZIP file.
 	query := append([]string{"list", "-m", rootModule + "@" + version}, required...)
 	_, err = output(ctx, os.TempDir(), append([]string{"GOWORK=off"}, env...), "go", query...)
-	if err != nil {
-		return source{}, fmt.Errorf("the go command cannot get troupe's commits from the copy's git history:\n%w", err)
+	if err != nil { // git's own message would call a partial clone corrupt
+		return source{}, errors.New("the go command cannot get troupe's commits from the copy's git history")
 	}
 	return source{version: version, env: env}, nil
 }
