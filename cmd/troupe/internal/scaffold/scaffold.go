@@ -61,6 +61,7 @@ because %s.
 
 - go.mod names that folder, so keep the folder in place.
 - The Dockerfile cannot reach that folder. Run "go mod vendor" before you build an image.
+  That command needs a path without spaces in go.mod.
 - To switch to a version later, see "Games that use a local copy" in the folder's
   docs/guides/actors/new-game.md.
 
@@ -136,6 +137,9 @@ func (g game) create(ctx context.Context, from source, progress io.Writer) (err 
 		return errors.New("interrupted; nothing was written")
 	} else if err != nil {
 		return fmt.Errorf("%w\n\nNothing was written.%s", err, from.remedy(err))
+	}
+	if err := from.shortenPaths(ctx, stage, g.dir); err != nil {
+		return err
 	}
 	if inWorkspace(g.dir) { // which does not list the game, so the go command would refuse to build it
 		if err := os.WriteFile(filepath.Join(stage, "go.work"), []byte("go "+goVersion+"\n\nuse .\n"), 0o644); err != nil {

@@ -62,6 +62,33 @@ func (s source) replacements() string {
 	return "\nreplace (\n" + lines.String() + ")\n"
 }
 
+// shortenPaths makes the replacements in stage/go.mod relative, if the game's folder dir is next to the copy.
+// Both folders can then move together, and spaces in their parents' names do not break go mod vendor.
+func (s source) shortenPaths(ctx context.Context, stage, dir string) error {
+	if s.localCopy == "" || !areSiblings(dir, s.localCopy) {
+		return nil
+	}
+	args := []string{"mod", "edit"}
+	for _, path := range publicModules() {
+		relative := moduleFolder(filepath.Join("..", filepath.Base(s.localCopy)), path)
+		args = append(args, "-replace="+path+"="+filepath.ToSlash(relative))
+	}
+	_, err := output(ctx, stage, []string{"GOWORK=off"}, "go", args...)
+	return err
+}
+
+// areSiblings reports whether dir and the absolute path other have one parent, both by their names
+// and after symbolic links are followed.
+func areSiblings(dir, other string) bool {
+	abs, err := filepath.Abs(dir)
+	if err != nil || filepath.Dir(abs) != filepath.Dir(other) {
+		return false
+	}
+	parent, err := os.Stat(filepath.Join(dir, ".."))
+	otherParent, otherErr := os.Stat(filepath.Dir(other))
+	return err == nil && otherErr == nil && os.SameFile(parent, otherParent)
+}
+
 // downloads describes what download gets.
 func (s source) downloads() string {
 	if s.localCopy != "" {

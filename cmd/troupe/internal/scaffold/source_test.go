@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -158,6 +159,24 @@ func TestLocalCopyReplacesPublicModules(t *testing.T) {
 		got[r.Old.Path] = filepath.FromSlash(r.New.Path)
 	}
 	require.Equal(t, want, got)
+}
+
+func TestPathsOfLocalCopy(t *testing.T) {
+	home := folder{t, filepath.Join(t.TempDir(), "my games")}
+	home.write("troupe/go.mod", "")
+	local := source{version: localVersion, localCopy: filepath.Join(home.dir, "troupe")}
+	t.Chdir(local.localCopy)
+	for dir, want := range map[string]string{
+		"../rpg":     "../troupe/mq",
+		"../new/rpg": strconv.Quote(filepath.ToSlash(local.localCopy) + "/mq"),
+	} {
+		stage := t.TempDir()
+		require.NoError(t, game{module: "git.example/rpg", name: "rpg"}.write(stage, local))
+		require.NoError(t, local.shortenPaths(t.Context(), stage, dir))
+		mod, err := os.ReadFile(filepath.Join(stage, "go.mod"))
+		require.NoError(t, err)
+		require.Contains(t, string(mod), rootModule+"/mq => "+want+"\n")
+	}
 }
 
 func TestOnlyNetworkFailuresBlameTheNetwork(t *testing.T) {
