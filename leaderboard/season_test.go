@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -82,6 +83,7 @@ func TestMissedAndChangedResets(t *testing.T) {
 		w.boards = map[leaderboard.Board]leaderboard.Rules{board: {Reset: "CRON_TZ=Asia/Tokyo 0 10 * * *"}}
 		w.RestartAll()
 		require.Equal(t, midnight.Add(time.Hour), w.seasons()[0].End)
+		synctest.Wait() // the board saves its new end in the background
 		w.crash(72 * time.Hour)
 		seasons := w.seasons()
 		require.Len(t, seasons, 2)

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -117,6 +118,7 @@ func (w *callersWorld) Start(name string, granted, claimed []string, hosts ...tr
 		defer cancel()
 		_ = n.Stop(ctx) // the last voter alone cannot hand anything over
 	})
+	synctest.Wait() // the voter adds the node to its view in the background
 	return n
 }
 
