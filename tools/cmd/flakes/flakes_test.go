@@ -106,6 +106,75 @@ func TestOnlyVirtualTime(t *testing.T) {
 	}
 }
 
+const failsOnOneProcessor = `package sample
+
+import (
+	"runtime"
+	"testing"
+)
+
+func TestQuick(t *testing.T) {
+	if runtime.GOMAXPROCS(0) == 1 {
+		t.Error("one processor")
+	}
+}
+
+func TestLanding(t *testing.T) {
+	if runtime.GOMAXPROCS(0) == 8 && !testing.Short() {
+		t.Error("eight processors")
+	}
+}
+`
+
+func TestSeedsSelectProcessors(t *testing.T) {
+	o := sampleOptions(t, failsOnOneProcessor)
+	o.count, o.landing = 3, true
+	const want = `. TestLanding: failed in 1 of 3 runs (33.3 %), seeds [2]
+. TestQuick: failed in 1 of 3 runs (33.3 %), seeds [3]
+2 of 3 runs failed
+`
+	if got := reportOf(t, o); got != want {
+		t.Errorf("report:\n%s\nwant:\n%s", got, want)
+	}
+}
+
+// assumesOrder nearly always passes on one processor, where the goroutine ends before the test continues.
+const assumesOrder = `package sample
+
+import (
+	"sync/atomic"
+	"testing"
+)
+
+func TestReplyIsNoProof(t *testing.T) {
+	for range 1000 {
+		var counted atomic.Bool
+		count, reply := make(chan bool), make(chan bool, 1)
+		go func() {
+			reply <- true
+			close(count)
+			counted.Store(true)
+		}()
+		<-reply
+		if !counted.Load() {
+			t.Fatal("not counted yet")
+		}
+	}
+}
+`
+
+func TestDelayFindsAnAssumedOrder(t *testing.T) {
+	if os.Getenv("TROUPE_TEST_LONG") != "1" {
+		t.Skip("compiles a part of the standard library: run it with TROUPE_TEST_LONG=1")
+	}
+	o := sampleOptions(t, assumesOrder)
+	o.delay, o.seed, o.count = true, 3, 1
+	const want = ". TestReplyIsNoProof: failed in 1 of 1 runs (100.0 %), seeds [3]\n1 of 1 runs failed\n"
+	if got := reportOf(t, o); got != want {
+		t.Errorf("report:\n%s\nwant:\n%s", got, want)
+	}
+}
+
 func TestEmptySelectionIsAnError(t *testing.T) {
 	o := sampleOptions(t, sample)
 	o.run = regexp.MustCompile("TestMissing")

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 
 // Flakes measures how often tests fail. It builds the test binary of each package once, and repeats
-// its short tests in shuffled order while all cores are busy. It prints each test that failed, with
-// its failure rate and the seeds of the failed runs.
+// its quick tests in shuffled order while all cores are busy. The seed of a run also selects 1, 2 or 8
+// processors. Flakes prints each test that failed, with its failure rate and the seeds of the failed runs.
 //
 //	flakes [flags] PACKAGE|SCRIPT.mjs...
 //
@@ -34,6 +34,8 @@ type options struct {
 	run     *regexp.Regexp
 	virtual bool
 	race    bool
+	landing bool
+	delay   bool
 }
 
 func main() {
@@ -50,6 +52,8 @@ func main() {
 	})
 	flag.BoolVar(&o.virtual, "virtual", false, "only the Go tests that run in virtual time")
 	flag.BoolVar(&o.race, "race", false, "build with the race detector")
+	flag.BoolVar(&o.landing, "landing", false, "add the tests of the landing check, which -short skips")
+	flag.BoolVar(&o.delay, "delay", false, "build with a scheduler that often delays a runnable goroutine")
 	flag.Parse()
 
 	err := measure(o, flag.Args())

@@ -33,6 +33,12 @@ func repeat(ctx context.Context, o options, suites []suite, results *tally) erro
 	return ctx.Err()
 }
 
+// processors returns the GOMAXPROCS of the run with a seed.
+func processors(seed int64) int {
+	choices := []int{1, 2, 8}
+	return choices[uint64(seed)%uint64(len(choices))]
+}
+
 // runOnce saves the output of a failed run. A run that ctx ends does not count.
 func runOnce(ctx context.Context, o options, s suite, seed int64, results *tally) error {
 	// A Go test binary ends at its own timeout, and prints its goroutines. This limit is for scripts.
@@ -41,6 +47,7 @@ func runOnce(ctx context.Context, o options, s suite, seed int64, results *tally
 	command := s.command(seed)
 	process := exec.CommandContext(limited, command[0], command[1:]...)
 	process.Dir = s.dir
+	process.Env = append(process.Environ(), fmt.Sprint("GOMAXPROCS=", processors(seed)))
 	// An interrupt lets a script stop its servers and its browser. WaitDelay later, the process is killed.
 	process.Cancel = func() error { return process.Process.Signal(os.Interrupt) }
 	process.WaitDelay = 30 * time.Second // also bounds the wait for a child that keeps the output open
@@ -56,7 +63,7 @@ func runOnce(ctx context.Context, o options, s suite, seed int64, results *tally
 	failed := failedTests(string(output))
 	results.add(s.name, seed, failed)
 	log := filepath.Join(o.logs, s.name, fmt.Sprint(seed, ".log"))
-	fmt.Printf("FAIL %s, seed %d: %s\n", s.name, seed, strings.Join(failed, ", "))
+	fmt.Printf("FAIL %s, seed %d, GOMAXPROCS=%d: %s\n", s.name, seed, processors(seed), strings.Join(failed, ", "))
 	err := os.MkdirAll(filepath.Dir(log), 0o750)
 	if err != nil {
 		return err

@@ -39,12 +39,20 @@ func prepare(ctx context.Context, o options, arguments []string, binaries string
 		return nil, err
 	}
 
+	buildFlags := []string{"-race=" + strconv.FormatBool(o.race)}
+	if o.delay {
+		overlay, err := writeDelayOverlay(ctx, o.root, binaries)
+		if err != nil {
+			return nil, err
+		}
+		buildFlags = append(buildFlags, "-overlay="+overlay)
+	}
 	builds, ctx := errgroup.WithContext(ctx)
 	builds.SetLimit(o.jobs)
 	packages := make([]suite, len(dirs))
 	for i, dir := range dirs {
 		builds.Go(func() (err error) {
-			packages[i], err = packageSuite(ctx, o, dir, filepath.Join(binaries, strconv.Itoa(i)+".test"))
+			packages[i], err = packageSuite(ctx, o, dir, filepath.Join(binaries, strconv.Itoa(i)+".test"), buildFlags)
 			return err
 		})
 	}
@@ -84,7 +92,7 @@ func packageDirs(ctx context.Context, root string, patterns []string) ([]string,
 
 // packageSuite builds the test binary of the package in dir. It returns the zero suite if the
 // options select none of the package's tests.
-func packageSuite(ctx context.Context, o options, dir, binary string) (suite, error) {
+func packageSuite(ctx context.Context, o options, dir, binary string, buildFlags []string) (suite, error) {
 	tests, err := testNames(dir, o.virtual)
 	if err != nil {
 		return suite{}, err
@@ -97,7 +105,7 @@ func packageSuite(ctx context.Context, o options, dir, binary string) (suite, er
 	if err != nil {
 		return suite{}, err
 	}
-	build := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-race="+strconv.FormatBool(o.race), "-o", binary)
+	build := exec.CommandContext(ctx, "go", append([]string{"test", "-c", "-vet=off", "-o", binary}, buildFlags...)...)
 	build.Dir = dir
 	out, err := build.CombinedOutput()
 	if err != nil {
@@ -105,7 +113,7 @@ func packageSuite(ctx context.Context, o options, dir, binary string) (suite, er
 	}
 	command := func(seed int64) []string {
 		return []string{
-			binary, "-test.short", "-test.v", "-test.timeout=" + o.timeout.String(),
+			binary, "-test.short=" + strconv.FormatBool(!o.landing), "-test.v", "-test.timeout=" + o.timeout.String(),
 			"-test.run=^(" + strings.Join(tests, "|") + ")$", "-test.shuffle=" + strconv.FormatInt(seed, 10),
 		}
 	}
