@@ -26,34 +26,40 @@ FUZZJOBS  ?= 2
 SEEDS     ?= 30
 TESTFLAGS ?=
 
-GOLANGCI   := $(CURDIR)/bin/golangci-lint-2.12.2
-ACTIONLINT := $(CURDIR)/bin/actionlint-1.7.12
+# These are targets, so they must not contain the path of the checkout, which may have spaces.
+GOLANGCI   := bin/golangci-lint-2.12.2
+ACTIONLINT := bin/actionlint-1.7.12
 # One cache per checkout: cached findings have absolute paths, and those of another checkout
 # would not match the exclusions. tmp/cache also has the records of bin/reuse.
 export GOLANGCI_LINT_CACHE := $(CURDIR)/tmp/cache/lint
 
-# All targets use the same flags, so each package is compiled once, also for another checkout. Some tests
-# need -trimpath. Leaving out debugger tables saves 1/6 of the time; stack traces stay complete.
-# With -buildvcs, every program would change with every commit.
-BUILDFLAGS := -buildvcs=false -trimpath -gcflags=all=-dwarf=false
-export GOFLAGS := $(filter-out $(BUILDFLAGS),$(shell go env GOFLAGS)) $(BUILDFLAGS)
+# Most targets compile with Go's default flags, so they share their packages with go run and a plain go test.
+# With -buildvcs, every program would change with every commit; the flag affects only main packages.
+PLAIN_FLAGS := $(filter-out -buildvcs=%,$(shell go env GOFLAGS)) -buildvcs=false
+export GOFLAGS := $(PLAIN_FLAGS)
+
+# These targets run the long tests, many of which build programs in temporary folders. With -trimpath, those builds share
+# their packages. Leaving out debugger tables saves 1/6 of the time; stack traces stay complete.
+LONG := compat compat-all test-hotfix test-all databases model drill mono upgrade hosts proof bench-once mutants prove stress
+$(LONG): export TROUPE_TEST_LONG := 1
+$(LONG) race race-core: export GOFLAGS := $(PLAIN_FLAGS) -trimpath -gcflags=all=-dwarf=false
 
 # bin/reuse skips a check that has passed with the same inputs; see docs/contributing/checks.md#reused-results.
 # CHECK decides for a whole command, and TEST for each package. `make lint` runs go vet.
 CHECK := "$(CURDIR)/bin/reuse" run
 TEST  := "$(CURDIR)/bin/reuse" test -vet=off -timeout 30m
-# Short tests spend much of their time waiting, so two packages run per CPU.
-SHORT := $(TEST) -short -p $$((2 * $$(getconf _NPROCESSORS_ONLN)))
+# Tests below the long level spend much of their time waiting, so two packages run per CPU.
+TEST_MANY := $(TEST) -p $$((2 * $$(getconf _NPROCESSORS_ONLN)))
 # The go command does not cache tests with flags of their own, such as -seeds. They run as one check.
 GO_TEST := go test -vet=off -timeout 30m -count=1
 
 # Compiling is half of the time of these targets. With fewer garbage collections it is 12 % faster.
-test test-programs static compat web race-core lint-slow compat-all vet: export GOGC ?= 400
+test-programs static compat web race-core lint-slow compat-all vet: export GOGC ?= 400
 
 # packages turns modules into package patterns.
 packages = $(patsubst %,%/...,$(1))
-# TESTED prints the packages of `make test`.
-TESTED = go -C tools run ./cmd/test -list
+# RUNNER runs the library's tests. .ci/stages sets REUSE, so only the checks trace files and reuse results.
+RUNNER = go -C tools run ./cmd/test $(if $(REUSE),-with "$(CURDIR)/bin/reuse")
 # each runs a command in every directory of a list, and stops at the first failure.
 each = for m in $(1); do echo "== $$m"; (cd $$m && $(2)) || exit 1; done
 # each_game runs a command in the folder of every go:generate line that calls the generator, with that line's flags.
@@ -67,16 +73,20 @@ help: ## list the targets
 
 # The landing check: .ci/run calls these targets.
 
-landing := test test-programs static compat web race-core
+landing := test test-landing test-programs static compat web race-core
 
 .PHONY: test
-test: bin/reuse ## short tests of the library's modules
-	@go -C tools run ./cmd/test -with "$(CURDIR)/bin/reuse" -- $(TESTFLAGS)
+test: $(if $(REUSE),bin/reuse) ## quick tests of the public packages, and of the core below them
+	@$(RUNNER) -- $(TESTFLAGS)
+
+.PHONY: test-landing
+test-landing: $(if $(REUSE),bin/reuse) ## a plain go test of the library's modules, with models, simulations and several processes
+	@$(RUNNER) -landing -- $(TESTFLAGS)
 
 .PHONY: test-programs
-test-programs: bin/reuse ## short tests of the example games, chaos and tools, except those of `make compat`
-	@$(SHORT) $(TESTFLAGS) ./examples/mmo/... ./examples/room/... ./examples/studio/... $$(go list -e ./chaos/... | grep -v /chaos/compat)
-	@$(call each,chaos/transports tools,$(SHORT) $(TESTFLAGS) ./...)
+test-programs: bin/reuse ## a plain go test of the example games, chaos and tools, except those of `make compat`
+	@$(TEST_MANY) $(TESTFLAGS) ./examples/mmo/... ./examples/room/... ./examples/studio/... $$(go list -e ./chaos/... | grep -v /chaos/compat)
+	@$(call each,chaos/transports tools,$(TEST_MANY) $(TESTFLAGS) ./...)
 
 .PHONY: compat
 compat: api ## compatibility with the released commits: API, modules, generated code, stored data
@@ -110,11 +120,8 @@ gen-check: bin/reuse bin/troupe ## generated code is up to date and compatible w
 LIGHT := ./bench/peers/% ./observe/otel/collectortest
 # The benchmarks' peers and the OpenTelemetry Collector take minutes to compile, so only the full suite lints these modules.
 SLOW  := ./bench $(LIGHT)
-# With -trimpath, all checkouts share the cached output of cgo, whose line directives name the
-# checkout that built it first. A flag with this checkout's path gives the package its own entry.
-OWN_CGO := -gcflags=github.com/troupe-go/troupe/hotfix/live=-trimpath=$(CURDIR)
 # Fewer garbage collections make the linter about 25 % faster.
-LINT  := GOFLAGS="$$(go env GOFLAGS) $(OWN_CGO)" GOGC=400 GOMEMLIMIT=6GiB $(CHECK) $(GOLANGCI) run --config $(CURDIR)/.golangci.yml
+LINT  := GOGC=400 GOMEMLIMIT=6GiB $(CHECK) "$(CURDIR)/$(GOLANGCI)" run --config "$(CURDIR)/.golangci.yml"
 .PHONY: lint
 lint: bin/reuse $(GOLANGCI) $(ACTIONLINT) web/$(INSTALLED) ## lint Go, TypeScript, JavaScript, shell scripts and workflows
 	@$(CHECK) $(ACTIONLINT)
@@ -133,8 +140,8 @@ web: bin/reuse node-modules ## npm packages: type checks, client tests, and each
 	@$(BROWSER_TESTS) | (cd web && xargs -n 1 -P 2 $(CHECK) node --test --test-reporter=spec)
 
 .PHONY: race-core
-race-core: bin/reuse ## short tests of the root package, orm, gate and mq under the race detector
-	@$(SHORT) -race $(TESTFLAGS) . ./internal/tests/clustertest ./internal/overload ./internal/core/... ./mq ./gate ./orm ./orm/internal/codec
+race-core: bin/reuse ## tests of the root package, orm, gate and mq under the race detector
+	@$(TEST_MANY) -race $(TESTFLAGS) . ./internal/tests/clustertest ./internal/overload ./internal/core/... ./mq ./gate ./orm ./orm/internal/codec
 
 # The full suite: the landing check and the targets below.
 
@@ -155,7 +162,7 @@ ci-static: node-modules $(ci-static)
 ci-tests: node-modules $(ci-tests)
 ci-servers: node-modules $(ci-servers)
 ci-faults: node-modules $(ci-faults)
-ci-go: $(ci-go) ## make test, test-hotfix and the stored worlds on the other Go releases; test-go1.27 selects one
+ci-go: $(ci-go) ## make test-landing, test-hotfix and the stored worlds on the other Go releases; test-go1.27 selects one
 
 # For .ci/stages: print TARGETS, with each group replaced by its targets.
 .PHONY: stages
@@ -166,8 +173,8 @@ stages:
 $(GO_TESTS): export GOTOOLCHAIN = $(filter $(@:test-%=%).%,$(TOOLCHAINS))
 $(GO_TESTS): bin/reuse
 	@go version
-	@$(MAKE) --assume-old=bin/reuse test test-hotfix
-	@cd tools && $(SHORT) $(TESTFLAGS) ./cmd/reuse
+	@$(MAKE) --assume-old=bin/reuse test-landing test-hotfix
+	@cd tools && $(TEST_MANY) $(TESTFLAGS) ./cmd/reuse
 	@$(TEST) $(TESTFLAGS) -run '^TestStored' ./chaos/compat
 
 .PHONY: test-hotfix
@@ -200,8 +207,8 @@ databases: bin/reuse ## tests on real MySQL, PostgreSQL, MongoDB, old NATS and K
 # The modules left out have no goroutines of their own, or dependencies that take minutes to
 # build with the race detector.
 .PHONY: race
-race: bin/reuse ## short tests of the workspace under the race detector
-	@$(TEST) -short -race $(TESTFLAGS) $(call packages,$(filter-out ./cmd/troupe ./orm/mongo ./orm/sqlite,$(WORKSPACE)))
+race: bin/reuse ## a plain go test of the workspace under the race detector
+	@$(TEST) -race $(TESTFLAGS) $(call packages,$(filter-out ./cmd/troupe ./orm/mongo ./orm/sqlite,$(WORKSPACE)))
 
 .PHONY: model
 model: bin/reuse ## the mailbox against its reference model; simulations with connections that open at once; rooms on PostgreSQL
@@ -251,12 +258,12 @@ test-386: export GOARCH := 386
 test-386: ## tests of the lock-free code on 386, if the kernel runs 32-bit programs
 	@if (go test -vet=off -run '^$$' ./internal/core/mpsc 2>&1 || true) | grep 'exec format error'; then \
 		echo "386: this machine runs 64-bit programs only, the tests are NOT run"; \
-	else go test -vet=off -timeout 30m -short . ./internal/tests/clustertest ./internal/overload ./internal/core/mpsc/...; fi
+	else go test -vet=off -timeout 30m . ./internal/tests/clustertest ./internal/overload ./internal/core/mpsc/...; fi
 
 # The emulator cannot run tests that start their own binary, such as some of gate and server.
 .PHONY: test-arm64
-test-arm64: bin/reuse ## short tests of the core on linux/arm64, under qemu-user
-	@CGO_ENABLED=0 GOARCH=arm64 $(CHECK) $(GO_TEST) -short -exec qemu-aarch64 $(TESTFLAGS) \
+test-arm64: bin/reuse ## tests of the core on linux/arm64, under qemu-user
+	@CGO_ENABLED=0 GOARCH=arm64 $(CHECK) $(GO_TEST) -exec qemu-aarch64 $(TESTFLAGS) \
 		. ./internal/core/... ./internal/shadow ./orm ./transport
 
 .PHONY: upgrade
@@ -285,10 +292,10 @@ hosts: bin/reuse ## a cluster on hosts in network namespaces: database failovers
 
 # Longer checks and measurements, run by hand.
 
-# FLAKES passes flags, such as "-count 200 -virtual" or "-run TestName -race".
+# FLAKES passes flags, such as "-count 200 -virtual", "-landing" or "-run TestName -race".
 .PHONY: flakes
-flakes: ## repeat the short tests of PACKAGES (those of make test) 20 times on busy cores, and print failure rates
-	@go -C tools run ./cmd/flakes -root .. $(FLAKES) $(or $(PACKAGES),$$($(TESTED)))
+flakes: ## repeat the tests of PACKAGES (those of make test) 20 times on busy cores, at 1, 2 and 8 processors, and print failure rates
+	@go -C tools run ./cmd/flakes -root .. $(FLAKES) $(or $(PACKAGES),$$(go -C tools run ./cmd/test -list))
 
 # Each example with a page has a browser test too.
 .PHONY: flakes-web
@@ -328,7 +335,7 @@ vuln: ## known vulnerabilities in the code that the workspace calls; needs Go's 
 
 .PHONY: fmt
 fmt: $(GOLANGCI) ## format the Go code; lint checks the format
-	@$(call each,$(WORKSPACE) $(SEPARATE),$(GOLANGCI) fmt --config $(CURDIR)/.golangci.yml ./...)
+	@$(call each,$(WORKSPACE) $(SEPARATE),"$(CURDIR)/$(GOLANGCI)" fmt --config "$(CURDIR)/.golangci.yml" ./...)
 
 .PHONY: generate
 generate: bin/troupe web/$(INSTALLED) ## regenerate the code of the library and of all games, and build the embedded pages
@@ -372,11 +379,11 @@ tidy: work ## align the dependencies of the workspace, and tidy the module files
 bin/troupe:
 	@go -C cmd/troupe build -o "$(CURDIR)/bin/troupe" .
 
-# The records depend on this program, so a target's GOTOOLCHAIN must not change it.
+# The records depend on this program, so a target's GOTOOLCHAIN and GOFLAGS must not change it.
 REUSE_TOOLCHAIN := $(shell go env GOTOOLCHAIN)
 .PHONY: bin/reuse
 bin/reuse:
-	@GOTOOLCHAIN=$(REUSE_TOOLCHAIN) go -C tools build -o "$(CURDIR)/bin/reuse" ./cmd/reuse
+	@GOTOOLCHAIN=$(REUSE_TOOLCHAIN) GOFLAGS='$(PLAIN_FLAGS)' go -C tools build -o "$(CURDIR)/bin/reuse" ./cmd/reuse
 
 .PHONY: node-modules
 node-modules: $(NPM:%=%/$(INSTALLED)) clients/ts/dist/index.js ## install the npm packages, and build the TypeScript client

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/internal/tests/clustertest"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
@@ -120,7 +121,7 @@ func TestClusterMalformedFrame(t *testing.T) {
 // stay have as many timers, cells, calls, connections and records of it as after
 // the first rounds, and not one goroutine more per round.
 func TestClusterLeavesNothing(t *testing.T) {
-	clustertest.SkipIfShort(t)
+	testlevel.Long(t, "simulates a cluster for a long time")
 	const rounds = 12
 	kinds := func(int) []troupe.Kind {
 		return []troupe.Kind{
@@ -237,7 +238,7 @@ func (f *frail) Panic(context.Context) error { panic("as asked") }
 // TestClusterForgetsTheStopped: however an actor ends, nothing of it stays in the log,
 // and an activation that comes before its claim is given back is not disturbed by that.
 func TestClusterForgetsTheStopped(t *testing.T) {
-	clustertest.SkipIfShort(t)
+	testlevel.Long(t, "simulates a cluster for a long time")
 	kinds := func(int) []troupe.Kind {
 		stop := troupe.Supervise(troupe.Supervision{Directive: troupe.Stop})
 		return []troupe.Kind{troupe.Virtual[frail]("frail", stop, troupe.IdleAfter(time.Hour))}
@@ -311,6 +312,7 @@ func (b *builds) start(c *troupetest.Cluster, i int, name string, build uint32) 
 // next build, under load. Old and new ones call each other, and what is new in
 // the next version is active when the last old one has left, and not before.
 func TestClusterRollingUpgrade(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inUpgrade(t, func(t *testing.T, c *troupetest.Cluster, w *clustertest.World, b *builds) {
 		l := clustertest.StartLoad(c, []int{3}, clustertest.SomeRefs(clustertest.Size(3, 10)), true)
 		for i := range 3 {
@@ -381,6 +383,7 @@ func requireActive(t *testing.T, c *troupetest.Cluster, version uint32) {
 // TestClusterUpgradeWaitsForVoters: a voter that is down may be of the old build,
 // so nothing that it could not read is written.
 func TestClusterUpgradeWaitsForVoters(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inUpgrade(t, func(t *testing.T, c *troupetest.Cluster, w *clustertest.World, b *builds) {
 		for _, i := range []int{3, 0, 1} {
 			b.upgrade(t, c, i)
@@ -787,7 +790,7 @@ func TestClusterLater(t *testing.T) {
 // TestClusterForgets: a node that has talked to many actors elsewhere forgets
 // them when it does not any more, and finds them again.
 func TestClusterForgets(t *testing.T) {
-	clustertest.SkipIfShort(t)
+	testlevel.Long(t, "simulates a cluster for a long time")
 	clustertest.InCluster(t, troupetest.Config{}, func(t *testing.T, c *troupetest.Cluster, w *clustertest.World) {
 		there := int64(0)
 		for id := range int64(60) {

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/overload"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // What is queued when an actor stops is handled first; what comes later is
@@ -328,7 +329,7 @@ func stopIn(n *Node, patience time.Duration) (took time.Duration, err error) {
 // stopping, with or without a deadline, and everybody can save.
 func TestStopAndWorkWithoutEnd(t *testing.T) {
 	rooms := int64(50)
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		rooms = 10
 	}
 	busy := func(context.Context) { time.Sleep(2 * time.Millisecond) }

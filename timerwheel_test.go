@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/internal/core/wheel"
 	"github.com/troupe-go/troupe/internal/cputime"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // Firings of a tick keep the order in which their timers were armed, and do not go
@@ -423,8 +424,8 @@ func TestCronWhenTheClockIsSet(t *testing.T) {
 	} {
 		t.Run(by.String(), func(t *testing.T) {
 			inBothModes(t, func(t *testing.T, cfg Config) {
-				if cfg.Cluster != nil && testing.Short() {
-					t.Skip("six hours of a cluster take seconds")
+				if cfg.Cluster != nil {
+					testlevel.Long(t, "six hours of a cluster take seconds")
 				}
 				n := startNode(t, cfg, Virtual[probe]("probe", IdleAfter(-1)))
 				var wrong atomic.Int64 // how far the clock is ahead

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/internal/tests/clustertest"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
@@ -118,7 +119,7 @@ func (s *topicSimulation) leaveAll() {
 	for _, owner := range s.owners {
 		s.call(owner, "Tick") // finds subscribers whose instance was lost
 	}
-	if !testing.Short() {
+	if testlevel.IsLong() {
 		time.Sleep(45 * time.Second) // lists of failed moves and lost leases stay until a review
 		s.requireNoEntries()
 	}
@@ -126,6 +127,7 @@ func (s *topicSimulation) leaveAll() {
 
 // No graceful operation loses, repeats or reorders a message.
 func TestActorTopicSimulationGraceful(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	simulateTopics(t, func(t *testing.T, s *topicSimulation) {
 		s.underLoad(func() {
 			for _, node := range s.rand.Perm(s.Size()) {
@@ -143,6 +145,7 @@ func TestActorTopicSimulationGraceful(t *testing.T) {
 
 // A fault loses messages only while it lasts, and never repeats or reorders one.
 func TestActorTopicSimulationFaults(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	simulateTopics(t, func(t *testing.T, s *topicSimulation) {
 		for _, fault := range s.rand.Perm(4)[:clustertest.Size(1, 4)] {
 			node := s.rand.IntN(s.Size())

@@ -11,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 type news struct{ Text string }
@@ -79,7 +81,7 @@ func TestUnsubscribe(t *testing.T) {
 func TestTopicOfManySubscribers(t *testing.T) {
 	const each = 4 << 10 // bytes; a list of half of the subscribers takes 40 KB or more
 	subscribers := 50_000
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		subscribers = 10_000
 	}
 	n := startNode(t, Config{CallTimeout: 5 * time.Minute}, Virtual[probe]("probe"))

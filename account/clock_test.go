@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe/account"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/clustertime"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 const twoYears = 2 * 365 * 24 * time.Hour
@@ -33,6 +34,7 @@ func (w *world) reportsClockJump() bool {
 }
 
 func TestWrongClockKeepsGracePeriod(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, nodes := range []int{1, 2} {
 		for _, wrong := range []time.Duration{twoYears, -twoYears} {
 			t.Run(fmt.Sprint(nodes, " nodes ", wrong), func(t *testing.T) {
@@ -76,6 +78,7 @@ func TestErasureAfterLongDowntime(t *testing.T) {
 }
 
 func TestWrongClockOfIsolatedNode(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	run(t, 3, account.Config{}, func(t *testing.T, w *world) {
 		w.skew(twoYears)
 		w.Isolate(0)

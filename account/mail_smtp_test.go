@@ -23,6 +23,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // mailServerWith returns the result of readMailServer for the values of SMTP_ADDR, SMTP_FROM, SMTP_USER and SMTP_PASSWORD.
@@ -130,9 +131,7 @@ func startMailServer(t *testing.T) (ports map[string]int, mails *json.Decoder, r
 }
 
 func TestMailWithARealServer(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a mail server")
-	}
+	testlevel.Long(t, "starts a mail server")
 	ports, mails, roots := startMailServer(t)
 	connect := func(name string) *mailServer {
 		scheme := map[string]string{"implicit": "smtps://"}[name]

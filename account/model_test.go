@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // model has an owner, and a second person who can use the owner's device at any time. That person knows the
@@ -202,8 +204,9 @@ func (m *model) start(seed uint64) {
 }
 
 func TestModelOfOwnerAndSecondPerson(t *testing.T) {
+	testlevel.Landing(t, "a model")
 	seeds, done := uint64(100), map[string]int{}
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		seeds = 8
 	}
 	for seed := range seeds {

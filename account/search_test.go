@@ -15,6 +15,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/account"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
@@ -94,6 +95,7 @@ func TestSearchIndexFollowsRecords(t *testing.T) {
 
 // An older version creates and erases accounts without the index.
 func TestScanRepairsSearchIndex(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	run(t, 4, account.Config{}, func(t *testing.T, w *world) {
 		var id int64
 		for i := range 210 { // more than one page
@@ -123,6 +125,7 @@ func TestScanRepairsSearchIndex(t *testing.T) {
 }
 
 func TestStartScansOnlyAfterOlderRelease(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	const guests = 30
 	deploy := func(w *world) {
 		for node := range w.Size() {
@@ -187,6 +190,7 @@ func TestStartScansOnlyAfterOlderRelease(t *testing.T) {
 }
 
 func TestInterruptedChangeIsIndexedWithoutScan(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	const guests = 30
 	for name, c := range map[string]struct {
 		nodes   int

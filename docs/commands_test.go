@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // modules is the module cache of all shells: the real one must not keep the commit of a test.
@@ -41,9 +42,7 @@ type shell struct {
 
 func newShell(t *testing.T) *shell {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("builds programs")
-	}
+	testlevel.Long(t, "builds programs")
 	home := t.TempDir()
 	s := &shell{t: t, dir: home, env: os.Environ()}
 	goEnv := func(name string) string { return strings.TrimSpace(s.run("go env " + name)) }

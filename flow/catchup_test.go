@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // session is the runs of an actor on a clock of its own.
@@ -55,7 +57,7 @@ func (s *session) busy() bool {
 // events, and runs whose actor leaves memory in between do the same at the same times.
 func TestOutcomeDoesNotDependOnSteps(t *testing.T) {
 	seeds, actions := uint64(200), 0
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		seeds = 30
 	}
 	for seed := range seeds {
@@ -126,9 +128,7 @@ func TestCatchingUpDoesNotSpeedUp(t *testing.T) {
 }
 
 func TestReplayIsBounded(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it replays a million steps")
-	}
+	testlevel.Long(t, "it replays a million steps")
 	r, b := begin(t, `{"id": "r", "repeat": {"id": "s", "steps": [{"id": "w", "wait": "1ms"}, {"id": "b", "do": "bite"}]}}`), &beast{}
 	r.Step(b, at(0))
 	r.Step(b, at(1e11))
@@ -136,9 +136,7 @@ func TestReplayIsBounded(t *testing.T) {
 }
 
 func TestFastLoopDoesNotEndReplayOfOthers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it replays a million steps")
-	}
+	testlevel.Long(t, "it replays a million steps")
 	loop := func(wait, do string) string {
 		return `{"id": "r", "repeat": {"id": "s", "steps": [{"id": "w", "wait": "` + wait + `"}, {"id": "b", "do": "` + do + `"}]}}`
 	}

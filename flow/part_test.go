@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/flow"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/rollout"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
@@ -45,6 +46,7 @@ func TestPart(t *testing.T) {
 }
 
 func TestChartCommands(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
 		c := troupetest.Start(t, troupetest.Config{Server: func(int) server.Config {

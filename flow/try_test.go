@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestTry plays a monster's chart: actions that take time, questions whose answers change, and
@@ -73,7 +74,7 @@ func TestTryIsBounded(t *testing.T) {
 	leave()
 	_, err = c.PlayContext(gone, text, nil)
 	require.ErrorIs(t, err, context.Canceled)
-	if !testing.Short() { // it does all the work that is allowed
+	if testlevel.IsLong() { // it does all the work that is allowed
 		require.ErrorIs(t, c.Try(text), troupe.ErrTooLarge)
 	}
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // A throttledGate is a gate and a node in a cgroup of their own.
@@ -33,9 +34,7 @@ type throttledGate struct {
 }
 
 func startThrottled(t *testing.T) *throttledGate {
-	if testing.Short() {
-		t.Skip("throttles a process for seconds")
-	}
+	testlevel.Long(t, "throttles a process for seconds")
 	mount, file := "/sys/fs/cgroup/cpu", "cpu.cfs_quota_us"
 	if _, err := os.Stat("/sys/fs/cgroup/cgroup.controllers"); err == nil { // v2
 		mount, file = "/sys/fs/cgroup", "cpu.max"

@@ -13,6 +13,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/internal/serving"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -55,6 +56,7 @@ func TestClusterGateCutOff(t *testing.T) {
 
 // TestClusterWithoutAQuorum: all gates are without a lease, and clients wait where they are.
 func TestClusterWithoutAQuorum(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		w := startClusterOf(t, troupetest.Config{Nodes: 5, Voters: 3})
 		c, _ := w.client(w.playerOn("n4"), "n3")

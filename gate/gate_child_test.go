@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // childEnv makes the test binary a gate process instead of running tests. Its
@@ -125,6 +126,7 @@ func (c *childGate) memory(t testing.TB) (bytes, goroutines, sessions int) {
 // TestAcceptSurvivesEMFILE lets a gate of 48 files run out of them, and then
 // expects it to serve as soon as some are free.
 func TestAcceptSurvivesEMFILE(t *testing.T) {
+	testlevel.Landing(t, "starts processes")
 	if runtime.GOOS == "windows" {
 		t.Skip("no limit on file descriptors")
 	}
@@ -152,9 +154,7 @@ var idleSessions = flag.Int("idle-sessions", 1000, "sessions of TestIdleSessionM
 // session: of the gate alone, and of gate, node and an actor for each player.
 // The bar is 20 KiB.
 func TestIdleSessionMemory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("opens 4,000 connections")
-	}
+	testlevel.Long(t, "opens 4,000 connections")
 	for _, behind := range []string{"gate", "node"} {
 		t.Run(behind, func(t *testing.T) {
 			var env []string
@@ -208,9 +208,7 @@ func testIdleSessionMemory(t *testing.T, n int, env ...string) {
 // that has not logged in: one that says nothing, and one that has sent the largest hello
 // but for its end.
 func TestPendingConnectionMemory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("opens 2,000 connections")
-	}
+	testlevel.Long(t, "opens 2,000 connections")
 	const n = 1000
 	hello := append(header(maxHelloBytes), make([]byte, maxHelloBytes-1)...)
 	hello[4] = byte(frame.KindHello)

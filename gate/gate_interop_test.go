@@ -13,11 +13,13 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestTypeScriptClient runs clients/ts against a gate, over a cut connection.
 // It needs Node.js 20.10 or later and a build of clients/ts.
 func TestTypeScriptClient(t *testing.T) {
+	testlevel.Landing(t, "starts processes")
 	node, err := exec.LookPath("node")
 	if _, built := os.Stat("../clients/ts/dist/index.js"); err != nil || built != nil {
 		if os.Getenv("CI") != "" {

@@ -9,14 +9,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestBacklogKeepsTheConnection: the client has more to send than the kernel's buffers hold, for longer than its
 // write timeout.
 func TestBacklogKeepsTheConnection(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the client's write timeout")
-	}
+	testlevel.Long(t, "waits for the client's write timeout")
 	t.Parallel()
 	log := new(logBuffer)
 	c := dialClient(t, startGateOf(t, log, "-gate-byte-rate 65536").Info().WebSocket, player7, nil)

@@ -32,6 +32,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
 	"github.com/troupe-go/troupe/gate/internal/quota"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -269,7 +270,7 @@ func TestClientAddress(t *testing.T) {
 // TestIdleConnectionsOfOneAddress: the timeouts are an hour, so they free no place.
 func TestIdleConnectionsOfOneAddress(t *testing.T) {
 	limits, idle := Limits{}, 5000
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		limits, idle = Limits{Pending: 16}, 20
 	}
 	eachSite(t, limits, func(t *testing.T, s *testSite) {
@@ -278,15 +279,16 @@ func TestIdleConnectionsOfOneAddress(t *testing.T) {
 		}
 		require.NoError(t, s.play(7))
 		s.awaitLog("address=127.0.0.2")
-		if !testing.Short() { // replacing a connection takes evictAfter
+		if testlevel.IsLong() { // replacing a connection takes evictAfter
 			require.Eventually(t, func() bool { return s.play(2) == nil }, patience, 100*time.Millisecond, "a player at the same address")
 		}
 	})
 }
 
 func TestManyPlayersAtOneAddress(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	players := 500
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		players = 70
 	}
 	eachSite(t, Limits{}, func(t *testing.T, s *testSite) {
@@ -362,9 +364,7 @@ func TestNoIPLimits(t *testing.T) {
 
 // TestHTTPConnectionsPerAddress, which never send a request.
 func TestHTTPConnectionsPerAddress(t *testing.T) {
-	if testing.Short() {
-		t.Skip("opens 5,000 connections")
-	}
+	testlevel.Long(t, "opens 5,000 connections")
 	s := startSite(t, route{tls: true}, "http", Limits{}, "")
 	for range 5000 {
 		_, err := s.dial(s.http, 2)

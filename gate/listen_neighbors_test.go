@@ -11,13 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestBadNeighbors measures what clients that behave badly do to the latency of good ones. The bar is that of TestSlowConnections.
 func TestBadNeighbors(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
+	testlevel.Long(t, "takes seconds")
 	g := startChild(t, 0)
 	calm50, calm99 := echoLatency(t, g.tcp, 0)
 	for name, behave := range map[string]func(ctx context.Context, addr string, player int64) error{

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestSlowConnections opens 2,000 connections that send a byte a second, half
@@ -19,9 +20,7 @@ import (
 // clients. The aim is a factor of two at the 99th percentile; as a machine's
 // mood decides as well, ten times as much and 50 ms pass.
 func TestSlowConnections(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds and 2,000 connections")
-	}
+	testlevel.Long(t, "takes seconds and 2,000 connections")
 	g := startChild(t, 0)
 	calm50, calm99 := echoLatency(t, g.tcp, 0)
 	hello := (&frame.Hello{MinVersion: 1, MaxVersion: 1, Token: "slow"}).Append(nil)

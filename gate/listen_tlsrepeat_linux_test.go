@@ -2,7 +2,11 @@
 
 package gate
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
+)
 
 // TestOverTLS repeats tests of plain connections over TLS; see testTLS.
 func TestOverTLS(t *testing.T) {
@@ -31,10 +35,10 @@ func TestOverTLS(t *testing.T) {
 		{"large reply", TestLargeReply, true},
 		{"hammer", TestHammer, true},
 	} {
-		if !testing.Short() {
+		if testlevel.IsLong() {
 			t.Run("TLS 1.2/"+test.name, test.run)
 		}
-		if !testing.Short() || !test.long {
+		if testlevel.IsLong() || !test.long {
 			t.Run("TLS 1.3/"+test.name, test.run)
 		}
 	}

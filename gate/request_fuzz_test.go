@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // shapes has a method for each shape of argument that a codec knows, without
@@ -44,6 +45,7 @@ func (*shapes) Session(context.Context, SessionEvent) error                     
 // registered kind, as the gate does with what clients send: no panic, no hang,
 // an error that says what it is, and no more memory than a multiple of the input.
 func FuzzArgsDecode(f *testing.F) {
+	testlevel.Landing(f, "a large matrix")
 	node, err := troupe.New(troupe.Config{Name: "n1", Logger: quietLog()})
 	require.NoError(f, err)
 	require.NoError(f, node.Register(troupe.Virtual[shapes]("shapes"), troupe.Virtual[nodeServer]("server")))

@@ -19,6 +19,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/history"
 	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -182,8 +183,9 @@ func (d *shapes) canonical() string {
 
 // At returns every state that the document has had.
 func TestAtAgainstModel(t *testing.T) {
+	testlevel.Landing(t, "a model")
 	seeds := uint64(40)
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		seeds = 5
 	}
 	synctest.Test(t, func(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/history"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
@@ -97,8 +98,9 @@ func requireUnavailable[T any](w *world, id int64, t time.Time) {
 
 // Nodes are stopped or killed, and return with a random release. Values often return to earlier ones.
 func TestAtDuringRollouts(t *testing.T) {
+	testlevel.Landing(t, "a model")
 	seeds := uint64(8)
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		seeds = 1
 	}
 	latest := releaseOf[allTagged]()

@@ -17,6 +17,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/jobtest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/jobs"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
@@ -232,6 +233,7 @@ func older(cfg *server.Config) {
 }
 
 func TestRollbackKeepsReceipts(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	var rolledBack atomic.Bool
 	version := func(_ int, cfg *server.Config) {
 		if rolledBack.Load() {

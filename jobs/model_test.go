@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/jobs"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -92,6 +93,7 @@ func (m *model) check(context.Context) error {
 }
 
 func TestModel(t *testing.T) {
+	testlevel.Landing(t, "a model")
 	forSeeds(t, false, func(t *testing.T, seed uint64, m *model) {
 		m.add()
 		for step := range 50 {
@@ -131,8 +133,9 @@ func TestModel(t *testing.T) {
 
 // TestDrill: jobs and the queue's cleanup overlap with the operations of a cluster.
 func TestDrill(t *testing.T) {
+	testlevel.Landing(t, "a model")
 	rounds := 2
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		rounds = 1
 	}
 	forSeeds(t, true, func(t *testing.T, seed uint64, m *model) {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/jobtest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/jobs"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
@@ -181,6 +182,7 @@ func TestLoginOfAReservedPlayer(t *testing.T) { // J6
 
 // TestFaultsOfTheJobsNode: players log in and trade while claims, visits and releases are in progress.
 func TestFaultsOfTheJobsNode(t *testing.T) { // J1, J2, J6
+	testlevel.Landing(t, "a model")
 	const players, traders = 150, 100
 	faults := map[string]func(w *world, node int){
 		"none":  func(*world, int) {},

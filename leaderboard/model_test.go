@@ -17,10 +17,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/leaderboard"
 )
 
-var seeds = flag.Uint64("seeds", 3, "number of seeds for TestModel")
+var seeds = flag.Uint64("seeds", 0, "number of seeds for TestModel (default 1, or 3 in the long tests)")
 
 // model is a season as a list in the order in which the scores were reached.
 type model []leaderboard.Entry
@@ -90,8 +91,9 @@ type trial struct {
 // the middle of submissions, labels and erasures. Seasons end by time and by request. At last the board is deleted.
 // Odd seeds use a board of a family, and every third seed a store without inserts.
 func TestModel(t *testing.T) {
-	runs, rounds := *seeds, 16
-	if testing.Short() {
+	testlevel.Landing(t, "a model")
+	runs, rounds := cmp.Or(*seeds, 3), 16
+	if *seeds == 0 && !testlevel.IsLong() {
 		runs, rounds = 1, 7
 	}
 	for seed := range runs {

@@ -3,6 +3,7 @@
 package leaderboard_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"encoding/json"
@@ -15,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/leaderboard"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -22,8 +24,9 @@ import (
 // TestHeldUpgradeKeepsVersion1 is TestModel for a board of version 1, during a hold and after it.
 // TestBoardsUpgrade in chaos/compat gives such boards to the release that has that version.
 func TestHeldUpgradeKeepsVersion1(t *testing.T) {
-	runs, firstRound, lastRound := *seeds, 0, 11
-	if testing.Short() {
+	testlevel.Landing(t, "a model")
+	runs, firstRound, lastRound := cmp.Or(*seeds, 3), 0, 11
+	if *seeds == 0 && !testlevel.IsLong() {
 		runs, firstRound, lastRound = 1, 3, 5
 	}
 	rules := leaderboard.Rules{

@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -35,6 +36,7 @@ const (
 // TestDrill is the model test. Players search, cancel, disconnect and leave at random, while actors
 // move, nodes crash, and the database and Begin fail. The model checks MM1 to MM5, MM7, Limits and Waiting.
 func TestDrill(t *testing.T) {
+	testlevel.Landing(t, "a model")
 	for seed := uint64(1); seed <= *seeds; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { runModel(t, seed) })

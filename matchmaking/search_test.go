@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
@@ -290,6 +291,7 @@ func TestQueuesAreSeparate(t *testing.T) {
 
 // TestRush: a round starts a match for each full group, also above the limit of one round.
 func TestRush(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	run(t, setup{rule: byRating(matchmaking.RatingRule{Size: 100})}, func(t *testing.T, w *world) {
 		for id := range int64(2500) {
 			require.NoError(t, w.search(id, ticket{}))

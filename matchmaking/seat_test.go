@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -57,6 +58,7 @@ func (w *world) seatWarnings() (actors []string) {
 }
 
 func TestOldSeatIsKeptAndReported(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	run(t, seatSetup(t, 0), func(t *testing.T, w *world) {
 		w.seatAll()
 		require.ErrorIs(t, w.search(1, ticket{}), matchmaking.ErrMatched)

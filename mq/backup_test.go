@@ -18,6 +18,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/storetest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -320,9 +321,7 @@ func TestRollbackWithAnEmptyDisk(t *testing.T) {
 
 // The backlog exceeds what the server buffers for a connection.
 func TestRestoreOfLargeMessages(t *testing.T) {
-	if testing.Short() {
-		t.Skip("copies 120 MB")
-	}
+	testlevel.Long(t, "copies 120 MB")
 	t.Parallel()
 	c := newContainer(t, Config{Tries: 1000})
 	c.waiting.Store(true)
@@ -383,14 +382,13 @@ func TestClusterInheritsTheBackup(t *testing.T) {
 
 // Every confirmed message arrives once and in order, whenever the node ends and whichever disk the next one has.
 func TestDeploysUnderLoad(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	t.Parallel()
 	deploysUnderLoad(t, newContainer(t, Config{}))
 }
 
 func TestDeploysWithoutAtomicGroups(t *testing.T) {
-	if testing.Short() {
-		t.Skip("many restarts")
-	}
+	testlevel.Long(t, "many restarts")
 	t.Parallel()
 	c := newContainer(t, Config{})
 	c.store = writeByWrite{c.shared}
@@ -430,7 +428,7 @@ func (s writeByWrite) Save(ctx context.Context, groups []orm.Group) (outcomes []
 func deploysUnderLoad(t *testing.T, c *container) {
 	const senders, receivers = 6, 4
 	rounds := 30
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		rounds = 8
 	}
 	seed := rand.Uint64()
@@ -439,7 +437,7 @@ func deploysUnderLoad(t *testing.T, c *container) {
 	var confirmed [senders][]int
 	var next [senders]int
 	for round := range rounds {
-		if round == rounds/3 || round == 2*rounds/3 && !testing.Short() {
+		if round == rounds/3 || round == 2*rounds/3 && testlevel.IsLong() {
 			c.ready()
 			require.NoError(t, c.queue.RaisePartitions(t.Context(), 2<<(round/(2*rounds/3))))
 		}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -103,9 +104,7 @@ func (m *member) crash() {
 // crashes once and comes back. All arrive, once and in order, also from and to a node without a
 // server. With partitions, there are two before the servers grow, and they are raised again before the crashes.
 func TestThreeServers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("three real nodes")
-	}
+	testlevel.Long(t, "three real nodes")
 	t.Run("one stream", func(t *testing.T) { threeServers(t, 1, 1) })
 	t.Run("partitions", func(t *testing.T) { threeServers(t, 2, 4) })
 }
@@ -217,9 +216,7 @@ func threeServers(t *testing.T, first, then int) {
 // TestGrowthWithLateNode: a node that has not heard of the new servers reconnects to one of them. It must
 // not create a partition there, because the copy from the single server would replace it.
 func TestGrowthWithLateNode(t *testing.T) {
-	if testing.Short() {
-		t.Skip("three real nodes")
-	}
+	testlevel.Long(t, "three real nodes")
 	const partitions = 8
 	store, dir, ports := ormtest.NewMemory(), t.TempDir(), freePorts(t, 4)
 	start := func(i int, lookEvery time.Duration) *member {

@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -51,9 +52,7 @@ type voters struct {
 }
 
 func startVoters(t *testing.T, loseEra bool) *voters {
-	if testing.Short() {
-		t.Skip("three real nodes")
-	}
+	testlevel.Long(t, "three real nodes")
 	v := &voters{t: t, store: &eraStore{Store: ormtest.NewMemory()}, dir: t.TempDir(), ports: freePorts(t, maxServers)}
 	v.store.loseEra.Store(loseEra)
 	t.Cleanup(func() { v.crash(0, 1, 2) })

@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/serving"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
@@ -41,9 +42,7 @@ func TestQueueIsExcusedUntilItWorksOnAllVoters(t *testing.T) {
 
 // A voter that is unable to serve hosts no reader. If that counted as an upgrade, all nodes would be ready without a queue.
 func TestUnableVoterHasTheQueue(t *testing.T) {
-	if testing.Short() {
-		t.Skip("three real nodes")
-	}
+	testlevel.Long(t, "three real nodes")
 	store, dir, ports := ormtest.NewMemory(), t.TempDir(), freePorts(t, 3)
 	members := make([]*member, len(ports))
 	var running sync.WaitGroup
@@ -73,9 +72,7 @@ func TestUnableVoterHasTheQueue(t *testing.T) {
 }
 
 func TestRollingUpgradeAddsAndRemovesQueue(t *testing.T) {
-	if testing.Short() {
-		t.Skip("three real nodes")
-	}
+	testlevel.Long(t, "three real nodes")
 	store, dir, ports := ormtest.NewMemory(), t.TempDir(), freePorts(t, 3)
 	members := make([]*member, len(ports))
 	var starting sync.WaitGroup

@@ -3,6 +3,7 @@
 package mq
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -16,10 +17,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
-var modelSeeds = flag.Uint64("model.seeds", 3, "how many seeds TestModel runs; one with -short")
+var modelSeeds = flag.Uint64("model.seeds", 0, "number of seeds of TestModel, on all backends (default 1 on two backends, or 3 in the long tests)")
 
 // TestModel runs one seeded workload against an embedded server and against troupetest.Queue. Healthy
 // traffic, three times what the stream holds, is mixed with failing handlers, actors that cannot be
@@ -27,14 +29,13 @@ var modelSeeds = flag.Uint64("model.seeds", 3, "how many seeds TestModel runs; o
 // its effect once and in order, healthy ones within a bound, and the stream never fills up. The server
 // runs it with one partition, with several, and with raises at random moments that crashes interrupt.
 func TestModel(t *testing.T) {
-	for seed := range *modelSeeds {
-		if seed > 0 && testing.Short() {
-			break
-		}
-		for _, backend := range []string{"nats", "partitions", "raises", "troupetest"} {
-			if (backend == "partitions" || backend == "raises") && testing.Short() {
-				continue
-			}
+	testlevel.Landing(t, "a model")
+	seeds, backends := cmp.Or(*modelSeeds, 3), []string{"nats", "partitions", "raises", "troupetest"}
+	if *modelSeeds == 0 && !testlevel.IsLong() {
+		seeds, backends = 1, []string{"nats", "troupetest"}
+	}
+	for seed := range seeds {
+		for _, backend := range backends {
 			t.Run(fmt.Sprint(backend, "/", seed), func(t *testing.T) {
 				inVirtualTime(t, func(t *testing.T) {
 					w := newWorld(t, Config{MaxBytes: modelBytes, Keep: time.Minute})

@@ -20,6 +20,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/certs"
@@ -28,6 +29,7 @@ import (
 // TestProgram: an external program receives a purchase event and sends the goods. Its certificate allows nothing
 // else.
 func TestProgram(t *testing.T) {
+	testlevel.Landing(t, "starts processes")
 	t.Parallel()
 	shop, err := filepath.Abs("testdata/shop")
 	require.NoError(t, err)

@@ -27,6 +27,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -241,9 +242,7 @@ func TestMessagesArrive(t *testing.T) {
 func TestAppendedOnce(t *testing.T) {
 	t.Run("one server", func(t *testing.T) { appendedOnce(t, Config{}) })
 	t.Run("three servers", func(t *testing.T) { // letters are stored together
-		if testing.Short() {
-			t.Skip("three servers")
-		}
+		testlevel.Long(t, "three servers")
 		servers, _ := ownServers(t)
 		appendedOnce(t, Config{Servers: addressesOf(servers), requestTimeout: apiTime})
 	})

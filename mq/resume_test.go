@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -97,9 +98,7 @@ func TestOpenDuringElection(t *testing.T) {
 
 // TestCursorsOnOtherServers: no cursor loses its first pull, or a message to awaitConsumer.
 func TestCursorsOnOtherServers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("three servers")
-	}
+	testlevel.Long(t, "three servers")
 	servers, _ := ownServers(t)
 	p := newPlace(t, Config{Servers: addressesOf(servers), SyncLater: true})
 	p.write(1, 2, "a")

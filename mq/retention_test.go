@@ -13,6 +13,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/postman"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // messagesIn returns how many messages a stream has.
@@ -63,9 +64,7 @@ func TestParking(t *testing.T) {
 
 // TestParkedStreamIsReused: a receiver that stays broken does not keep the space of those that recover.
 func TestParkedStreamIsReused(t *testing.T) {
-	if testing.Short() {
-		t.Skip("much traffic over minutes of virtual time")
-	}
+	testlevel.Long(t, "much traffic over minutes of virtual time")
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{Keep: time.Minute, MaxBytes: 1 << 20}).start()
 		w.faults.Store("broken", cannotActivate)
@@ -91,9 +90,7 @@ func TestParkedStreamIsReused(t *testing.T) {
 
 // TestFullParkedStream: when even the parked stream is full, the operator is told and nothing is lost.
 func TestFullParkedStream(t *testing.T) {
-	if testing.Short() {
-		t.Skip("much traffic over minutes of virtual time")
-	}
+	testlevel.Long(t, "much traffic over minutes of virtual time")
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{Keep: time.Minute, MaxBytes: 1 << 20}).start()
 		w.faults.Store("b", cannotActivate)
@@ -113,9 +110,7 @@ func TestFullParkedStream(t *testing.T) {
 
 // TestFullStreamCausesNoDoubt: messages that wait for room for longer than Keep are not dead-lettered.
 func TestFullStreamCausesNoDoubt(t *testing.T) {
-	if testing.Short() {
-		t.Skip("much traffic over minutes of virtual time")
-	}
+	testlevel.Long(t, "much traffic over minutes of virtual time")
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{Keep: time.Minute, MaxBytes: 1 << 20}).start()
 		for i := range 80 {
@@ -144,9 +139,7 @@ func TestEventsArePurged(t *testing.T) {
 // TestMoreReceiversThanPlaces: the reader's document does not list all failing receivers. Its successor
 // finds the others in the parked stream.
 func TestMoreReceiversThanPlaces(t *testing.T) {
-	if testing.Short() {
-		t.Skip("10,000 actors")
-	}
+	testlevel.Long(t, "10,000 actors")
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{Keep: time.Minute}).start()
 		const receivers = postman.MaxAside + 100

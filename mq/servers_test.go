@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -73,9 +74,7 @@ func TestSyncWarning(t *testing.T) {
 // TestReplicas: an account without room for three replicas gets an error instead of one replica, unless
 // Config.Replicas says so. When there is room, existing streams get their replicas.
 func TestReplicas(t *testing.T) {
-	if testing.Short() {
-		t.Skip("three servers")
-	}
+	testlevel.Long(t, "three servers")
 	t.Parallel()
 	ports := freePorts(t, 3)
 	var url string

@@ -13,13 +13,13 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestStopWhileCatchingUp: two of three servers lack messages, and the one that has them is away.
 func TestStopWhileCatchingUp(t *testing.T) {
-	if testing.Short() {
-		t.Skip("three servers")
-	}
+	testlevel.Long(t, "three servers")
 	servers, open := ownServers(t)
 	p := newPlace(t, Config{Servers: addressesOf(servers), requestTimeout: apiTime})
 	p.write(1, 2, "a")
@@ -60,9 +60,7 @@ func TestStopWhileCatchingUp(t *testing.T) {
 // TestStopWhileCreatingStreams stops nodes at different moments of their first start. TestMain finds the
 // goroutines of streams that stay open.
 func TestStopWhileCreatingStreams(t *testing.T) {
-	if testing.Short() {
-		t.Skip("240 servers")
-	}
+	testlevel.Long(t, "240 servers")
 	for i := range 240 {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			t.Parallel()

@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -126,9 +127,7 @@ func addressesOf(servers []*server.Server) (all []string) {
 // TestLastServer: the last of three servers starts after the queue has found the others. Meanwhile, the queue
 // creates no streams with fewer replicas, because they would keep that number.
 func TestLastServer(t *testing.T) {
-	if testing.Short() {
-		t.Skip("three servers")
-	}
+	testlevel.Long(t, "three servers")
 	servers, open := ownCluster(t)
 	open(0)
 	open(1)
@@ -151,9 +150,7 @@ func TestLastServer(t *testing.T) {
 // TestMinority: two of three servers are down. Messages wait in their senders' outboxes, and delivery resumes
 // automatically (Q6).
 func TestMinority(t *testing.T) {
-	if testing.Short() {
-		t.Skip("three servers")
-	}
+	testlevel.Long(t, "three servers")
 	servers, open := ownServers(t)
 	p := newPlace(t, Config{Servers: addressesOf(servers), requestTimeout: apiTime})
 	defer p.stop()

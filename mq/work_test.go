@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // calls counts the calls of Work functions.
@@ -156,9 +157,7 @@ func TestFailedEventIsDeadLetter(t *testing.T) {
 // TestExpiringEvents: events that a stopped group or program would lose, by age or by size, become dead
 // letters first. Those of a removed group do not.
 func TestExpiringEvents(t *testing.T) {
-	if testing.Short() {
-		t.Skip("much traffic over minutes of virtual time")
-	}
+	testlevel.Long(t, "much traffic over minutes of virtual time")
 	for name, cfg := range map[string]Config{"age": {KeepEvents: time.Minute}, "size": {MaxBytes: 4 << 20}} {
 		t.Run(name, func(t *testing.T) {
 			inVirtualTime(t, func(t *testing.T) {
@@ -197,9 +196,7 @@ func TestExpiringEvents(t *testing.T) {
 
 // TestManyFailingEvents: they do not stop the other events of their group, and are reported.
 func TestManyFailingEvents(t *testing.T) {
-	if testing.Short() {
-		t.Skip("much traffic over minutes of virtual time")
-	}
+	testlevel.Long(t, "much traffic over minutes of virtual time")
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{}).start()
 		var handled atomic.Bool

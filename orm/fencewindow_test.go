@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -103,15 +104,21 @@ func (w *windowWorld) note() string {
 // outcome with the model: a fence succeeds only over what was read, a save only
 // behind its fence and for the last one to have set it, and whatever was
 // acknowledged is in the row for good.
-func TestFenceWindow(t *testing.T) { windowRuns(t, false) }
+func TestFenceWindow(t *testing.T) {
+	testlevel.Landing(t, "a model")
+	windowRuns(t, false)
+}
 
 // TestFenceWindowWithPurge adds deletions, and a purge that does not wait. That is the view of an owner
 // that was frozen for days: it must neither restore the deleted document nor overwrite a new one.
-func TestFenceWindowWithPurge(t *testing.T) { windowRuns(t, true) }
+func TestFenceWindowWithPurge(t *testing.T) {
+	testlevel.Landing(t, "a model")
+	windowRuns(t, true)
+}
 
 func windowRuns(t *testing.T, shortLived bool) {
 	runs := uint64(2000)
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		runs = 200
 	}
 	for _, single := range []bool{false, true} {

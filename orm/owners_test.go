@@ -5,6 +5,7 @@ package orm_test
 import (
 	"testing"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
@@ -12,7 +13,7 @@ import (
 // lost and versions never go back.
 func TestOwners(t *testing.T) {
 	steps := 1500
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		steps = 150
 	}
 	t.Run("cluster", func(t *testing.T) { ormtest.RunOwners(t, ormtest.NewMemory(), true, steps) })

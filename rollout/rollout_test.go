@@ -17,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/rollout"
@@ -202,6 +203,7 @@ func TestSpreads(t *testing.T) {
 // TestRestartsWhileSpreading: a node that restarts during a rollout gets the version for its position in the
 // order. The other nodes get the new version on schedule.
 func TestRestartsWhileSpreading(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		w := startDurable(t, false)
 		ctx, first, last := t.Context(), w.Add(), w.Add()
@@ -401,6 +403,7 @@ func TestDatabase(t *testing.T) {
 
 // TestKills: a node that crashed with a version avoids it after the restart. Later, all nodes roll it back.
 func TestKills(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		w := startDurable(t, false)
 		ctx, first, second := t.Context(), w.Add(), w.Add()
@@ -453,7 +456,7 @@ func TestUndoTargetAndStaleUndo(t *testing.T) {
 
 func TestApplyRightAfterACrash(t *testing.T) {
 	delays := []time.Duration{0, time.Second, 3 * time.Second}
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		delays = delays[:1]
 	}
 	for _, delay := range delays {

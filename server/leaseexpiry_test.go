@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/rollout"
@@ -118,7 +119,7 @@ func keepAdding(t *testing.T, c *troupetest.Cluster) {
 // TestSequentialStopLosesNothing: the servers that outlast the quorum save before their leases expire (D11).
 func TestSequentialStopLosesNothing(t *testing.T) {
 	gaps := []time.Duration{0, time.Second, 3 * time.Second, 4 * time.Second, 4500 * time.Millisecond, 5 * time.Second, time.Minute}
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		gaps = []time.Duration{6 * time.Second}
 	}
 	for name, cluster := range map[string]struct {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/memlimit"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 const (
@@ -53,9 +54,7 @@ func TestMainInCgroup(t *testing.T) {
 		serveVisitors(t, dir)
 		return
 	}
-	if testing.Short() {
-		t.Skip("it fills a cgroup several times")
-	}
+	testlevel.Long(t, "it fills a cgroup several times")
 	program, err := os.Executable()
 	require.NoError(t, err)
 	dir := newCgroup(t)

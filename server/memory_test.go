@@ -23,6 +23,7 @@ import (
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/internal/storetest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -63,9 +64,7 @@ func visitorGame(t *testing.T) Config {
 
 // TestMemoryLimit uses the real heap, so it must not run in parallel with other tests.
 func TestMemoryLimit(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it waits in real time for actors to become idle")
-	}
+	testlevel.Long(t, "it waits in real time for actors to become idle")
 	t.Setenv("GOMEMLIMIT", "")
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
 	cfg := visitorGame(t)

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/tablefile"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/table/report"
 )
 
@@ -192,7 +193,7 @@ func (d design) follow(p report.Problem) (results []design) {
 
 func testAdvice[K comparable, R any](t *testing.T, keyFormat string, typed bool) {
 	seeds, helped := 5000, 0
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		seeds = 300
 	}
 	for seed := range seeds {
@@ -220,6 +221,7 @@ func testAdvice[K comparable, R any](t *testing.T, keyFormat string, typed bool)
 }
 
 func TestAdviceGivesTheDesignersDataOrARefusal(t *testing.T) {
+	testlevel.Landing(t, "a large matrix")
 	t.Run("numbers", func(t *testing.T) { testAdvice[int, goodsRow[int]](t, "%d", true) })
 	t.Run("text key", func(t *testing.T) { testAdvice[string, goodsRow[string]](t, "item_%d", true) })
 	t.Run("only the key is a number", func(t *testing.T) { testAdvice[int, labelRow[int]](t, "%d", false) })

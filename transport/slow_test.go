@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/transport/transporttest"
@@ -20,9 +21,7 @@ func TestSlowHandlerKeepsConnection(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) { slowHandler(t, time.Second, memory.New(1).Config) })
 	})
 	t.Run("tcp", func(t *testing.T) { // the kernel has a timeout of its own, TCP_USER_TIMEOUT
-		if testing.Short() {
-			t.Skip("blocks a handler for 10 s on the real clock")
-		}
+		testlevel.Long(t, "blocks a handler for 10 s on the real clock")
 		slowHandler(t, 4*time.Second, func(_ string, cfg transport.Config) transport.Config {
 			cfg.Listen, cfg.Dev = "127.0.0.1:0", true
 			return cfg

@@ -16,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -160,6 +161,7 @@ func (*counted) Wake(context.Context) error           { return nil }
 
 // TestDrillOperations: each operation has its effect on a real cluster.
 func TestDrillOperations(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		life, ref, starts := new(lifecycle), troupe.ID("counted", 1), 0
 		c := troupetest.Start(t, troupetest.Config{

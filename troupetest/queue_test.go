@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/troupetest"
@@ -98,8 +99,9 @@ func (c *chance) fail(p float64) error {
 // cut off, with a database and a queue that lose questions and answers. A model counts: no
 // payment is lost, doubled or out of order (Q1 to Q3).
 func TestPaymentsSurvive(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	seeds := uint64(4)
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		seeds = 2
 	}
 	for seed := range seeds {

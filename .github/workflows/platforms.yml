@@ -13,7 +13,7 @@ jobs:
     uses: ./.github/workflows/check.yml
     with:
       runner: ubuntu-24.04-arm
-      targets: '["test"]'
+      targets: '["test-landing"]'
 
   desktop:
     strategy:
@@ -40,6 +40,6 @@ jobs:
           git switch -C tested # Go finds only commits that are on a branch
           .ci/starter go run ./cmd/troupe new
           .ci/starter go run ./cmd/troupe new -arena
-      - name: Run the short tests
+      - name: Run the quick tests
         if: ${{ !cancelled() }}
         run: go -C tools run ./cmd/test

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 const (
@@ -44,9 +45,7 @@ type boardFleet struct {
 // one node after the other is upgraded, rolled back and upgraded again during a hold. After the confirmation,
 // a rollback refuses the boards, and harms none.
 func TestBoardsUpgrade(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds 3cb83bd7, and runs real processes")
-	}
+	testlevel.Long(t, "builds 3cb83bd7, and runs real processes")
 	f := &boardFleet{t: t, database: proctest.Postgres(t, ""), port: proctest.ReservePorts(t, 2*boardNodes)}
 	old, current := buildBoards(t)
 	f.Group = proctest.ForTest(t)

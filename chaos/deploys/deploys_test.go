@@ -27,6 +27,7 @@ import (
 
 	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 var (
@@ -109,9 +110,7 @@ var kinds = []kind{
 
 // TestDeploys deploys the starter under load, and audits the database afterwards.
 func TestDeploys(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes minutes")
-	}
+	testlevel.Long(t, "takes minutes")
 	program, err := BuildStarter(t.Context(), t.TempDir())
 	require.NoError(t, err)
 	t.Run("postgres", func(t *testing.T) { testDeploys(t, program, proctest.Postgres(t, ""), nearDatabase()) })

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 const (
@@ -38,9 +39,7 @@ var longStop = kind{"stop, pause, then start", false, func(r *run, _ time.Durati
 
 // TestMatches deploys a game with rooms during its matches, and audits their ticks, moves and results.
 func TestMatches(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes minutes")
-	}
+	testlevel.Long(t, "takes minutes")
 	program := filepath.Join(t.TempDir(), "matches")
 	require.NoError(t, proctest.Build(t.Context(), program, "./matches"))
 	crash := kindNamed(t, "SIGKILL, then the same disk")

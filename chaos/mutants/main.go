@@ -80,6 +80,7 @@ func (m mutant) run() (string, error) {
 		args = append(args, "-overlay", overlay)
 	}
 	cmd := exec.CommandContext(ctx, "go", append(args, m.check...)...)
+	cmd.Env = append(cmd.Environ(), "TROUPE_TEST_LONG=1")
 	cmd.WaitDelay = 5 * time.Second
 	out, err := cmd.CombinedOutput()
 	text := string(out)

@@ -29,6 +29,7 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport/certs"
 )
 
@@ -54,9 +55,7 @@ type fleet struct {
 }
 
 func newFleet(t *testing.T, size int) *fleet {
-	if testing.Short() {
-		t.Skip("minutes of real processes")
-	}
+	testlevel.Long(t, "minutes of real processes")
 	db := proctest.Postgres(t, "") // before the group, so that it outlasts the nodes
 	base := proctest.ReservePorts(t, adminPort+maxNodes+1)
 	f := &fleet{procs: proctest.ForTest(t), t: t, db: db, base: base, size: size}

@@ -26,6 +26,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // patience bounds every wait. Only a failing test waits that long.
@@ -63,9 +64,7 @@ type fleet struct {
 }
 
 func skipIfShort(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes for minutes")
-	}
+	testlevel.Long(t, "runs real processes for minutes")
 }
 
 func newFleet(t *testing.T, names ...string) *fleet {

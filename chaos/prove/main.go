@@ -163,6 +163,7 @@ func (p plan) prove() error {
 func watched(args []string) ([]byte, error) {
 	var all bytes.Buffer
 	cmd := exec.Command(args[0], args[1:]...)
+	cmd.Env = append(cmd.Environ(), "TROUPE_TEST_LONG=1")
 	cmd.Stdout = io.MultiWriter(&all, &ticker{every: 10 * time.Second})
 	cmd.Stderr = cmd.Stdout
 	err := cmd.Run()

@@ -19,6 +19,7 @@ import (
 	"github.com/troupe-go/troupe/chaos/soak/bots"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
@@ -30,9 +31,7 @@ var growthLogins = flag.Int("logins", 120_000, "new players in TestHeapGrowth")
 // reach their limit in the first half. After that, only the gateways' tables of fencing tokens grow,
 // up to their own limit, which needs -logins 400000.
 func TestHeapGrowth(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes about a minute")
-	}
+	testlevel.Long(t, "takes about a minute")
 	synctest.Test(t, func(t *testing.T) {
 		c := gatetest.Start(t, troupetest.Config{Server: func(int) server.Config { return assembly() }, Disk: true})
 		const rounds, clients = 10, 25

@@ -15,14 +15,13 @@ import (
 	"github.com/troupe-go/troupe/chaos/internal/testbed"
 	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // runSmall runs the command with five nodes, and returns its output and exit status.
 func runSmall(t *testing.T, args ...string) (output string, status int) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts real processes")
-	}
+	testlevel.Long(t, "starts real processes")
 	t.Parallel() // each run has its own network, and mostly waits
 	bin := filepath.Join(t.TempDir(), "soak")
 	require.NoError(t, proctest.Build(t.Context(), bin, "."))

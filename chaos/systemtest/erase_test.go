@@ -21,6 +21,7 @@ import (
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/console"
 	"github.com/troupe-go/troupe/history"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm/postgres"
 	"github.com/troupe-go/troupe/server"
@@ -39,8 +40,9 @@ func command(t *testing.T, input string, name string, args ...string) string {
 // need skips a test that cannot run, except in CI.
 func need(t *testing.T, what string, have bool) {
 	t.Helper()
-	if testing.Short() || !have && os.Getenv("CI") != "true" {
-		t.Skip("a long test that needs " + what)
+	testlevel.Long(t, "uses "+what)
+	if !have && os.Getenv("CI") != "true" {
+		t.Skip("needs " + what)
 	}
 	require.True(t, have, "the test needs %s", what)
 }

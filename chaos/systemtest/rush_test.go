@@ -14,13 +14,12 @@ import (
 	"github.com/troupe-go/troupe/account"
 	"github.com/troupe-go/troupe/chaos/systemtest/testgame"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestRushOfPasswords starts 1,000 sign-ins at once with the real cost, which would take 19 GiB without a bound.
 func TestRushOfPasswords(t *testing.T) {
-	if testing.Short() {
-		t.Skip("computes real hashes")
-	}
+	testlevel.Long(t, "computes real hashes")
 	const logins, accounts = 1000, 10
 	g := start(t, account.Config{HashKiB: 19 << 10, HashPasses: 2, Hashes: 1}, nil)
 	for i := range accounts {

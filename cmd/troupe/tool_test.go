@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 const toolModule = `module example.com/game
@@ -53,9 +54,7 @@ func Caller(ctx context.Context, n *troupe.Node) (int64, error) { return PlayerO
 // TestGoTool uses the command as the tutorial says: a tool of a module, called by
 // go generate.
 func TestGoTool(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the tool in a module of its own")
-	}
+	testlevel.Long(t, "builds the tool in a module of its own")
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)

@@ -11,14 +11,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func TestRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for a lease in real time")
-	}
+	testlevel.Long(t, "waits for a lease in real time")
 	var out strings.Builder
 	require.NoError(t, run(context.Background(), time.Second, &out, io.Discard), out.String())
 	t.Log("\n" + out.String())

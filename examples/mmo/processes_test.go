@@ -24,6 +24,7 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 func TestMain(m *testing.M) {
@@ -157,9 +158,7 @@ type cluster struct {
 }
 
 func newCluster(t *testing.T, database string, bots int) *cluster {
-	if testing.Short() {
-		t.Skip("half a minute of three processes")
-	}
+	testlevel.Long(t, "half a minute of three processes")
 	c := &cluster{bots: bots, seed: 10}
 	if database == "mysql" {
 		c.dsn = proctest.MySQL(t)

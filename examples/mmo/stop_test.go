@@ -13,14 +13,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestInterrupt: Ctrl-C ends three nodes and their bots in time, and loses
 // nothing that was acknowledged.
 func TestInterrupt(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs the game for some seconds")
-	}
+	testlevel.Long(t, "runs the game for some seconds")
 	group := proctest.ForTest(t)
 	_, err := group.Start(proctest.Child("-bots", "30", "-http", "127.0.0.1:0", "-json"), "mmo")
 	require.NoError(t, err)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -34,7 +35,7 @@ type call func(ctx context.Context) error
 
 func stories(t *testing.T, test func(t *testing.T, s *story)) {
 	seeds := uint64(20)
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		seeds = 2
 	}
 	for seed := range seeds {

@@ -12,6 +12,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/room/bots"
 	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestNodesDie: one of four players never returns. The room's node crashes, and then the watchdog's. The game
@@ -69,9 +70,7 @@ func TestNodesDie(t *testing.T) {
 // TestNobodyComesBack: all players disconnect, and the room's node crashes. The game still ends, the points are
 // paid, and the room is deleted.
 func TestNobodyComesBack(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a quarter of an hour of five nodes")
-	}
+	testlevel.Long(t, "a quarter of an hour of five nodes")
 	run5(t, func(t *testing.T, w *world) {
 		friends := w.party("ann", "bob")
 		w.begin(friends...)

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate/client"
 	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // childEnv makes the test binary the program itself.
@@ -61,9 +62,7 @@ func connect(t *testing.T, url string) *pupil {
 // TestRestart: Ctrl-C ends the program within a second during a game. The game continues after a restart, also
 // after kill -9.
 func TestRestart(t *testing.T) {
-	if testing.Short() {
-		t.Skip("plays for some seconds")
-	}
+	testlevel.Long(t, "plays for some seconds")
 	dir := t.TempDir()
 	cmd, url := start(t, "127.0.0.1:0", dir)
 	ann := connect(t, url)
@@ -94,9 +93,7 @@ func TestRestart(t *testing.T) {
 
 // TestRestartKeepsSearch: the page sends nothing after a graceful restart, and gets its seat.
 func TestRestartKeepsSearch(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for a game")
-	}
+	testlevel.Long(t, "waits for a game")
 	dir := t.TempDir()
 	cmd, url := start(t, "127.0.0.1:0", dir)
 	ann := connect(t, url)

@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe/examples/studio/bots"
 	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 func TestMain(m *testing.M) {
@@ -30,9 +31,7 @@ func TestMain(m *testing.M) {
 
 // TestProcesses runs the cluster of the guide. Bots play while each process is killed, and then through a rolling restart.
 func TestProcesses(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs five processes for minutes")
-	}
+	testlevel.Long(t, "runs five processes for minutes")
 	t.Setenv("TICKET_KEY", string(testKey))
 	const adminPorts, clientPorts, allPorts = 10, 20, 205 // the queue uses the ports from 100 and 200
 	db, first := proctest.MySQL(t), proctest.ReservePorts(t, allPorts)

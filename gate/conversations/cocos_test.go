@@ -8,15 +8,17 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 var cocosBuilt build
 
 // cocos returns the address of a folder with clients/ts after the compiler of Cocos Creator, or "".
-// Short tests omit it, because web/test/engines.mjs runs the client's own tests on that output.
+// Only the long tests use it, because web/test/engines.mjs runs the client's own tests on that output.
 func cocos(t *testing.T) string {
 	t.Helper()
-	if testing.Short() || typescript(t) == "" || !has(t, "node", "../../web/node_modules/@cocos", "make node-modules") {
+	if !testlevel.IsLong() || typescript(t) == "" || !has(t, "node", "../../web/node_modules/@cocos", "make node-modules") {
 		return ""
 	}
 	dir := cocosBuilt.make(t, func(dir string) error {

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // linkerRoots keeps what the tests find by reflection, but nothing of the package or the class library.
@@ -43,7 +45,7 @@ func outputOf(t *testing.T, command ...string) string {
 // TestCSharpOnMono uses the runtime, class library and linker from which those of Unity are derived.
 func TestCSharpOnMono(t *testing.T) {
 	mono := monoPrefix(os.Getenv("TROUPE_TEST_MONO"))
-	if mono == "" || testing.Short() {
+	if mono == "" || !testlevel.IsLong() {
 		t.Skip("make mono runs this test")
 	}
 	whole, stripped := t.TempDir(), t.TempDir()

@@ -17,6 +17,7 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/conversations/internal/talk"
 	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 const folder = "../../clients/testdata/conversations"
@@ -47,7 +48,7 @@ func scripts(t *testing.T) []script {
 	files, err := filepath.Glob(filepath.Join(folder, "*.txt"))
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		files = []string{filepath.Join(folder, "cut.txt"), filepath.Join(folder, "talk.txt"), filepath.Join(folder, "silent-view.txt")}
 	}
 	var all []script

@@ -13,6 +13,7 @@ import (
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/gatetest/internal/bots"
 	"github.com/troupe-go/troupe/gate/lane"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -35,8 +36,9 @@ func TestALaneHidesLossAndBlockedUDPChangesNothing(t *testing.T) {
 // TestLanesEndWithTheirConnections: through cuts, drains and crashes, requests run once and pushes
 // arrive once and in order.
 func TestLanesEndWithTheirConnections(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	seeds := uint64(10)
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		seeds = 1
 	}
 	for seed := range seeds {

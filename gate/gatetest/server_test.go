@@ -22,6 +22,7 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/gatetest/internal/bots"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -152,6 +153,7 @@ func TestServerWaitsForTheKey(t *testing.T) {
 }
 
 func TestServerDrill(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		c := gatetest.Start(t, troupetest.Config{Server: assembly, Disk: true})
 		player := bots.NewPlayerClient(c.Dial(ann, client.Config{Login: c.PostLogin("ann"), BackoffMax: time.Second}))

@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/live"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -103,6 +104,7 @@ func TestAnIdleClientResumesAfterOneHeartbeat(t *testing.T) {
 }
 
 func TestAWatcherOnABadLinkStaysConnected(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, link := range map[string]gatetest.LinkConfig{
 		"long":   {RoundTrip: 3 * time.Second},
 		"lossy":  {RoundTrip: roundTrip, Loss: 0.03},

@@ -15,6 +15,7 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/gatetest/internal/bots"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -119,7 +120,7 @@ func TestAWokenDeviceLeavesTheNewerLoginAlone(t *testing.T) {
 		"phone is offline":  func(w world) { w.phone.sleep() },
 	} {
 		for _, sleepsAt := range []client.State{client.Disconnected, client.Reload} {
-			if testing.Short() && sleepsAt == client.Reload && name != "phone is offline" {
+			if !testlevel.IsLong() && sleepsAt == client.Reload && name != "phone is offline" {
 				continue
 			}
 			t.Run(name+map[client.State]string{client.Reload: ", after a reload"}[sleepsAt], func(t *testing.T) {
@@ -181,8 +182,8 @@ func TestStopWhileADeviceSleeps(t *testing.T) {
 func TestTheDeviceInUseStays(t *testing.T) {
 	for name, away := range map[string]time.Duration{"phone is interrupted": 0, "phone has slept": 76 * time.Second} {
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && away > 0 {
-				t.Skip("long")
+			if away > 0 {
+				testlevel.Long(t, "simulates a long absence")
 			}
 			withLaptop(t, "laptop", func(t *testing.T, c *gatetest.Cluster, laptop *device) {
 				laptop.sleep()

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // loseEvery drops every nth datagram, and delays none.
@@ -28,6 +30,7 @@ func (e *side) copies(from time.Duration) bool {
 }
 
 func TestCopiesRestUnderLastingLoss(t *testing.T) { // LN4
+	testlevel.Landing(t, "a simulation")
 	for _, row := range []struct {
 		every, size int
 		rests       bool

@@ -23,6 +23,7 @@ import (
 	"go.uber.org/goleak"
 
 	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -182,7 +183,7 @@ func (e *side) since(at time.Duration) (n, size int) {
 // the bytes written.
 func TestModel(t *testing.T) {
 	seeds, early := uint64(300), uint64(0)
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		seeds = 30
 	}
 	for seed := range seeds {

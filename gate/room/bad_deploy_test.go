@@ -13,6 +13,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // duel gives each move 30 s. After that time, the seat 0 loses its stake.
@@ -55,6 +56,7 @@ func keepMoving(d time.Duration, n int64, players ...*bot) {
 }
 
 func TestBrokenCommandCostsNoStake(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, c := range map[string]struct {
 		nodes, rooms int
 		movers       []int
@@ -152,6 +154,7 @@ func TestPanicJustBeforeTheTimeout(t *testing.T) {
 }
 
 func TestMissingKindPausesItsRooms(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	limited := release{rules: func(c *cards.Casino, r *gameRules) {
 		workingDuel.rules(c, r)
 		r.MaxPause = 4 * time.Minute
@@ -186,6 +189,7 @@ func TestMissingKindPausesItsRooms(t *testing.T) {
 }
 
 func TestRoomThatCouldNotRunKeepsItsTime(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, broken := range map[string]release{"missing kind": {lacksKind: true}, "OnActivate fails before Start": {cannotStart: true}} {
 		t.Run(name, func(t *testing.T) {
 			inCasino(t, 3, workingDuel, func(t *testing.T, w *casino) {
@@ -247,6 +251,7 @@ func TestClientsLearnThatTheDatabaseHasStoppedTheirMatch(t *testing.T) {
 }
 
 func TestEachWayToCallACommandHasItsChecks(t *testing.T) {
+	testlevel.Landing(t, "a large matrix")
 	ways := map[string]func(ctx context.Context, p *cards.Player, key string, n int64) error{
 		"own seat": func(ctx context.Context, p *cards.Player, _ string, n int64) error {
 			seat, err := cards.CasinoOfSeat(p).Move(ctx, n)

@@ -19,6 +19,7 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/modelservers"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
 )
@@ -45,10 +46,11 @@ func (w *world) delayOf(b *bot, deadline time.Time) time.Duration {
 }
 
 func TestClockStopsOnlyForNodesOfItsRoom(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	faults := map[string]func(*gatetest.Cluster, int){"stop": (*gatetest.Cluster).Stop, "crash": (*gatetest.Cluster).Crash, "partition": (*gatetest.Cluster).Isolate}
 	for _, role := range []string{"watchdog", "bystander", "room", "player", "gate"} {
 		for name, fault := range faults {
-			if testing.Short() && (name != "crash" || role == "gate") {
+			if !testlevel.IsLong() && (name != "crash" || role == "gate") {
 				continue
 			}
 			t.Run(name+" of "+role, func(t *testing.T) {
@@ -138,6 +140,7 @@ func TestDatabaseOutageAddsItsLengthToTimeout(t *testing.T) {
 }
 
 func TestDeployDoesNotExtendGraceOfPlayerWhoHasQuit(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inWorld(t, 5, func(t *testing.T, w *world) {
 		ann, _ := w.spread("race", "")
 		graceEnd := time.Now().Add(time.Minute)
@@ -164,9 +167,7 @@ func TestRoomCorrectsTimesOfClockThatWasAhead(t *testing.T) {
 }
 
 func TestBacklogOfDueRoomsIsWorkedOff(t *testing.T) {
-	if testing.Short() {
-		t.Skip("opens thousands of rooms")
-	}
+	testlevel.Long(t, "opens thousands of rooms")
 	inWorld(t, 1, func(t *testing.T, w *world) {
 		const rooms = 2100
 		for i := range int64(rooms) {
@@ -178,6 +179,7 @@ func TestBacklogOfDueRoomsIsWorkedOff(t *testing.T) {
 }
 
 func TestTimeoutWaitsForBrokenLink(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, role := range []string{"player", "room"} {
 		t.Run("from the gate to the "+role, func(t *testing.T) {
 			inWorld(t, 5, func(t *testing.T, w *world) {

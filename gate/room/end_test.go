@@ -12,6 +12,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // requireAborted checks that the players get one aborted result each, and that no room remains.
@@ -26,6 +27,7 @@ func (w *world) requireAborted(ids ...int64) {
 }
 
 func TestRulesThatKeepPanickingAbortTheRoom(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, rule := range []string{"tick", "status", "finish", "result"} {
 		t.Run(rule, func(t *testing.T) {
 			inWorld(t, 1, func(t *testing.T, w *world) {

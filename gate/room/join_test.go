@@ -19,11 +19,13 @@ import (
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
 	"github.com/troupe-go/troupe/gate/room/internal/cards/bots"
 	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
 func TestSimultaneousJoinsOpenNoSurplusRoom(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, commit := range []time.Duration{5 * time.Millisecond, 300 * time.Millisecond} {
 		t.Run(commit.String(), func(t *testing.T) {
 			inCasino(t, 3, release{rules: func(_ *cards.Casino, r *gameRules) { r.MaxPlayers = 8 }}, func(t *testing.T, w *casino) {

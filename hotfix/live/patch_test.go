@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 	"unsafe"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // What is replaced: a function without a look at its stack, one that jumps back to its first
@@ -111,7 +113,7 @@ func TestPatch(t *testing.T) {
 		jumps[p], olds = entry(pair[1]), append(olds, p)
 	}
 	limit := 20 * time.Second
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		limit = time.Second
 	}
 	rounds, slow := 0, 0

@@ -10,6 +10,8 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestStaticProgram links this test statically and runs it again.
@@ -18,7 +20,7 @@ func TestStaticProgram(t *testing.T) {
 	err := Check()
 	if static := os.Getenv(inner) != ""; errors.Is(err, ErrUnsupported) != static {
 		t.Fatalf("linked statically: %t; Check returns %v", static, err)
-	} else if static || testing.Short() {
+	} else if static || !testlevel.IsLong() {
 		return
 	}
 	cmd := exec.Command("go", "test", "-count=1", "-run=^TestStaticProgram$", "-ldflags=-linkmode=external -extldflags=-static", ".")

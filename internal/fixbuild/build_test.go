@@ -17,6 +17,7 @@ import (
 	"testing"
 
 	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // A change of the source in testdata/game: old becomes new in file, or new is put at its end.
@@ -224,9 +225,7 @@ func TestVerdicts(t *testing.T) {
 // TestSeventeen brings fixes to a program until it takes no more. Each has a type of its own, which
 // all later ones share, and reaches the closures of the program and of the previous fix.
 func TestSeventeen(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a program and 17 plugins")
-	}
+	testlevel.Long(t, "builds a program and 17 plugins")
 	dir, old := writeGame(t)
 	t.Setenv("GOWORK", "off")
 	command := func(name string, args ...string) (string, error) {
@@ -287,9 +286,7 @@ func TestSeventeen(t *testing.T) {
 // TestAsFresh brings all changes that are possible to a running program at once: it has to say
 // what one says that was built from the new source, and afterwards what it said before.
 func TestAsFresh(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds three programs")
-	}
+	testlevel.Long(t, "builds three programs")
 	dir, old := writeGame(t)
 	run := func(name string, args ...string) string {
 		t.Helper()

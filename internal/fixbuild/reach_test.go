@@ -18,6 +18,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 func writeFiles(t *testing.T, dir string, files map[string]string) {
@@ -168,9 +170,7 @@ func TestFindsProfile(t *testing.T) {
 // TestProfileAndExperiment applies a fix to a program that was built with both. The fix is built
 // without the experiment in its environment.
 func TestProfileAndExperiment(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles the standard library twice")
-	}
+	testlevel.Long(t, "compiles the standard library twice")
 	dir, old := writeGame(t)
 	writeFiles(t, dir, map[string]string{"server/default.pgo": ""})
 	t.Setenv("GOWORK", "off")

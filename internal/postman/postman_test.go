@@ -16,6 +16,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/postman"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 const era = 7
@@ -178,6 +179,7 @@ func TestOthersDoNotWait(t *testing.T) {
 // TestAnyNumberInTrouble: more failing receivers than State lists delay no other one, and a successor
 // loses none of their messages.
 func TestAnyNumberInTrouble(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		const failing = postman.MaxAside + postman.MaxOpen + 100
 		b, healthy := newFakeBroker(t), actor(-1)

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // turnEndWithViews replaces the first line of unit.TurnEnd. Like a view, it registers a watcher,
@@ -37,9 +38,7 @@ func (u *unit) TurnEnd() {
 // TestDocumentsWithLooks runs the tests of package orm with a diff at the end of every turn, as if each
 // document had a view. A diff updates the shadow, which orm also uses to find unsaved changes.
 func TestDocumentsWithLooks(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes as long as all tests of orm")
-	}
+	testlevel.Long(t, "takes as long as all tests of orm")
 	dir := t.TempDir()
 	replaced := map[string]string{}
 	for _, edit := range []struct{ file, from, to string }{

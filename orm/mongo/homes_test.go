@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -26,9 +27,7 @@ type libraryRows struct {
 // TestHomesOfTheLibrarysRows computes the homes of the rows that the library's parts really save. If a part changes
 // the name of a table or the format of a key, and homes.go does not follow, those rows get further homes.
 func TestHomesOfTheLibrarysRows(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a program with all parts")
-	}
+	testlevel.Landing(t, "builds a program with all parts")
 	var log strings.Builder
 	cmd := exec.CommandContext(t.Context(), "go", "run", "./internal/libraryrows")
 	cmd.Dir, cmd.Stderr = "../../chaos", &log

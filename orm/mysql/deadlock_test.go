@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/orm/sqldoc"
@@ -25,9 +26,7 @@ func TestLocked(t *testing.T) { ormtest.RunLocked(withLocker(t, false)) }
 // TestLockedGap: a session that locks a missing row locks the whole gap between two rows. New
 // documents in that gap wait, but must leave connections for the other documents.
 func TestLockedGap(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it waits for the server's lock timeout")
-	}
+	testlevel.Long(t, "it waits for the server's lock timeout")
 	ctx, cancel := context.WithTimeout(t.Context(), 40*time.Second) // the server's default is 50 s
 	defer cancel()
 	_, s, begin := withLocker(t, false)

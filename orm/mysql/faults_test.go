@@ -14,6 +14,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/silence"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -21,13 +22,14 @@ import (
 
 func TestFaults(t *testing.T) { ormtest.RunFaults(through(t)) }
 
-func TestFailover(t *testing.T) { ormtest.RunFailover(through(t)) }
+func TestFailover(t *testing.T) {
+	testlevel.Long(t, "waits for the store's timeouts")
+	ormtest.RunFailover(through(t))
+}
 
 // TestSlowStatement: a statement that the server is working on is not taken for a dead connection.
 func TestSlowStatement(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it waits for longer than silence.Limit")
-	}
+	testlevel.Long(t, "it waits for longer than silence.Limit")
 	cfg, err := configOf(dsn(t))
 	require.NoError(t, err)
 	b := newBackend(cfg, func() {})
@@ -58,9 +60,7 @@ func TestShortTimeout(t *testing.T) {
 
 // TestSilentSocket: a Unix socket may lead to a local proxy, whose server can fall silent too.
 func TestSilentSocket(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it waits for the store's timeouts")
-	}
+	testlevel.Long(t, "it waits for the store's timeouts")
 	cfg, err := mysql.ParseDSN(dsn(t))
 	require.NoError(t, err)
 	proxy := ormtest.NewProxy(t, cfg.Addr)
@@ -100,7 +100,10 @@ func TestSilentSocket(t *testing.T) {
 }
 
 // TestStoppedOwner: a stopped process keeps no locks; see idleTimeout.
-func TestStoppedOwner(t *testing.T) { ormtest.RunStopped(through(t)) }
+func TestStoppedOwner(t *testing.T) {
+	testlevel.Long(t, "waits for the server's transaction timeout")
+	ormtest.RunStopped(through(t))
+}
 
 // through returns the test server's address, and a function that opens a store
 // through another one.

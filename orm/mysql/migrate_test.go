@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/orm/sqldoc"
@@ -192,9 +193,7 @@ func TestIndexLookupReadsOneTable(t *testing.T) {
 
 // TestManyColumns: MySQL adds only so many columns instantly, 64 in 8.4 and 255 in 9.
 func TestManyColumns(t *testing.T) {
-	if testing.Short() {
-		t.Skip("changes a table 260 times")
-	}
+	testlevel.Long(t, "changes a table 260 times")
 	db, err := sql.Open("mysql", dsn(t))
 	require.NoError(t, err)
 	defer db.Close()

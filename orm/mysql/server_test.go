@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -83,9 +84,7 @@ type server struct {
 // newServer makes an empty database, or skips where that cannot be.
 func newServer(t *testing.T) *server {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("a database server of its own takes seconds")
-	}
+	testlevel.Long(t, "a database server of its own takes seconds")
 	s := &server{t: t, daemon: os.Getenv("TROUPE_TEST_MYSQLD"), user: "mysql"}
 	install := []string{s.daemon, "--no-defaults", "--initialize-insecure"}
 	if s.oracle = s.daemon != ""; !s.oracle {

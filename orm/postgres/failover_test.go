@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -57,9 +58,7 @@ func TestLeaveReadOnly(t *testing.T) {
 // TestSilentHost: a host that does not answer holds nobody up for long if there is
 // another one.
 func TestSilentHost(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it waits for connectTimeout")
-	}
+	testlevel.Long(t, "it waits for connectTimeout")
 	u, err := url.Parse(dsn(t))
 	if err != nil || u.Host == "" {
 		t.Skip("TROUPE_TEST_POSTGRES is not a URL")
@@ -123,18 +122,14 @@ func TestRoute(t *testing.T) {
 
 // TestSlowStatement: a statement that the server is working on is not taken for a dead connection.
 func TestSlowStatement(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it waits for longer than silence.Limit")
-	}
+	testlevel.Long(t, "it waits for longer than silence.Limit")
 	_, err := open(t, dsn(t)).saves.Exec(t.Context(), "SELECT pg_sleep(7)")
 	require.NoError(t, err)
 }
 
 // TestSlowBatch: the server responds to a batch only at its end, as to a save of many tables.
 func TestSlowBatch(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it waits for longer than silence.Limit")
-	}
+	testlevel.Long(t, "it waits for longer than silence.Limit")
 	batch := &pgx.Batch{}
 	for range 30 {
 		batch.Queue("SELECT pg_sleep(0.2)")

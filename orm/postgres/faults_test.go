@@ -6,16 +6,23 @@ import (
 	"net/url"
 	"testing"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
 func TestFaults(t *testing.T) { ormtest.RunFaults(through(t, dsn(t))) }
 
-func TestFailover(t *testing.T) { ormtest.RunFailover(through(t, dsn(t))) }
+func TestFailover(t *testing.T) {
+	testlevel.Long(t, "waits for the store's timeouts")
+	ormtest.RunFailover(through(t, dsn(t)))
+}
 
 // TestStoppedOwner: a stopped process keeps no locks; see idleTimeout.
-func TestStoppedOwner(t *testing.T) { ormtest.RunStopped(through(t, dsn(t))) }
+func TestStoppedOwner(t *testing.T) {
+	testlevel.Long(t, "waits for the server's transaction timeout")
+	ormtest.RunStopped(through(t, dsn(t)))
+}
 
 // through returns the address of the server in dsn, and a function that opens a store
 // through another one.

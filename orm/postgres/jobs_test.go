@@ -25,6 +25,7 @@ import (
 	"github.com/troupe-go/troupe/internal/adminclient"
 	"github.com/troupe-go/troupe/internal/jobtest"
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/jobs"
 	"github.com/troupe-go/troupe/orm"
 	assembly "github.com/troupe-go/troupe/server"
@@ -38,9 +39,7 @@ const traders = 200
 
 // storePlayers returns a store with players, and a DB for audits.
 func storePlayers(t *testing.T) (*Store, *orm.DB) {
-	if testing.Short() {
-		t.Skip("runs a job in real time")
-	}
+	testlevel.Long(t, "runs a job in real time")
 	store := open(t, dsn(t))
 	require.NoError(t, jobtest.Populate(t.Context(), store, int(*players), 1900))
 	reader, err := Open(t.Context(), dsn(t), store.opts)

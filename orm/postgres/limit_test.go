@@ -17,6 +17,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/limittest"
 )
@@ -64,9 +65,7 @@ func TestRefusalsOfPgBouncer(t *testing.T) {
 
 // A limit that only a proxy knows leaves no room for a successor until the connections of a burst are closed.
 func TestUnusedConnectionsAreClosed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes 10 s")
-	}
+	testlevel.Long(t, "takes 10 s")
 	s := open(t, dsn(t))
 	var burst func(left int) error
 	burst = func(left int) error {

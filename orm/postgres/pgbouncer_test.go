@@ -21,6 +21,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/limittest"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -137,9 +138,7 @@ func startPgBouncer(t *testing.T, conns int, settings ...string) string {
 
 func startPgBouncerFor(t *testing.T, server string, conns int, settings ...string) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("repeats the long tests of the store")
-	}
+	testlevel.Long(t, "repeats the long tests of the store")
 	target, err := pgconn.ParseConfig(server)
 	require.NoError(t, err)
 	program, err := exec.LookPath("pgbouncer")

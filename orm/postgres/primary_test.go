@@ -11,6 +11,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/identity"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -80,9 +81,7 @@ func (o *purseOwner) Earn(ctx context.Context) error {
 }
 
 func TestNodeIsUnableWhileOneTableLacksAPrivilege(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the node's probes")
-	}
+	testlevel.Long(t, "waits for the node's probes")
 	// A new player needs INSERT, and an active one UPDATE.
 	for privilege, player := range map[string]int64{"INSERT": 2, "UPDATE": 1} {
 		t.Run(privilege, func(t *testing.T) {

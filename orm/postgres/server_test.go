@@ -20,6 +20,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -57,9 +58,7 @@ type server struct {
 // newServer makes an empty database cluster, or skips where that cannot be.
 func newServer(t *testing.T) *server {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("a database server of its own takes seconds")
-	}
+	testlevel.Long(t, "a database server of its own takes seconds")
 	s := &server{t: t, bin: binaries(t), as: &syscall.SysProcAttr{}, exited: make(chan struct{})}
 	close(s.exited)
 	var err error

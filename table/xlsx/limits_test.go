@@ -16,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/table"
 	"github.com/troupe-go/troupe/table/xlsx"
 )
@@ -37,8 +38,9 @@ func repeated(t testing.TB, book []byte, part, marker, text string, n int) []byt
 
 // TestLimits runs each case in a process that the kernel limits to 1 GB of data.
 func TestLimits(t *testing.T) {
-	if testing.Short() || runtime.GOOS != "linux" {
-		t.Skip("writes large files, and needs the memory limit of Linux")
+	testlevel.Long(t, "writes large files")
+	if runtime.GOOS != "linux" {
+		t.Skip("needs the memory limit of Linux")
 	}
 	const strs, rowsEnd = "xl/sharedStrings.xml", "</sheetData>"
 	book := newWorkbook(t).bytes()

@@ -21,6 +21,7 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 
 	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/table"
 	"github.com/troupe-go/troupe/table/xlsx"
 )
@@ -190,9 +191,7 @@ func TestMistakes(t *testing.T) {
 
 // libreOffice converts the files of dir, and returns the folder of the results.
 func libreOffice(t *testing.T, dir, format string) string {
-	if testing.Short() {
-		t.Skip("starts LibreOffice")
-	}
+	testlevel.Long(t, "starts LibreOffice")
 	if _, err := exec.LookPath("soffice"); err != nil {
 		require.Empty(t, os.Getenv("CI"), "LibreOffice is not installed")
 		t.Skip(err)

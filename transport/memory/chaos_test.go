@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/transport/transporttest"
@@ -29,6 +30,7 @@ var chaosSeeds = flag.Uint64("chaos.seeds", 2, "seeds of TestChaos")
 // every pair talks again (T5: both ends agree on the connection). With odd seeds nodes
 // relay for each other.
 func TestChaos(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for seed := range *chaosSeeds {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { chaos(t, seed) })

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestEveryPart runs every command and every request of the pages on a game with all parts.
@@ -39,7 +40,7 @@ func TestEveryPart(t *testing.T) {
 		{name: "mongodb shards", create: newShardedMongoDB},
 		{name: "mongodb shards cluster", create: newShardedMongoDB, clustered: true},
 	} {
-		if testing.Short() && !site.short {
+		if !testlevel.IsLong() && !site.short {
 			continue
 		}
 		t.Run(site.name, func(t *testing.T) {

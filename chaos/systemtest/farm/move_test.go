@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestMove takes the game from the embedded store through other stores, with unfinished work in every part.
@@ -34,7 +35,7 @@ func TestMove(t *testing.T) {
 		{name: "mongodb shards cluster", stores: stores{newPostgres, newShardedMongoDB}, clustered: true},
 		{name: "mongodb and back", stores: stores{newMongoDB, newShardedMongoDB, newBolt}},
 	} {
-		if testing.Short() && !route.short {
+		if !testlevel.IsLong() && !route.short {
 			continue
 		}
 		t.Run(route.name, func(t *testing.T) {

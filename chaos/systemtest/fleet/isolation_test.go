@@ -13,6 +13,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/chaos/internal/roomgame"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -35,7 +36,7 @@ var faults = map[string]func(w *world, node int){
 // TestIsolation fails one of 12 nodes. Players whose gate, actor, room, queue and Raft leader are elsewhere notice nothing.
 func TestIsolation(t *testing.T) {
 	for _, role := range []string{"member", "voter", "watchdog"} {
-		if testing.Short() && role != "member" {
+		if !testlevel.IsLong() && role != "member" {
 			continue
 		}
 		for name, fail := range faults {

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // parts has the features of testdata/release.go, except the recipes.
@@ -35,7 +36,7 @@ type change struct{ name, from, to string }
 
 func TestLaunchedGameGainsFeatures(t *testing.T) {
 	changes := []change{{"everything", "", parts + " recipes"}}
-	if !testing.Short() {
+	if testlevel.IsLong() {
 		for part := range strings.FieldsSeq(parts) {
 			changes = append(changes, change{part, "", part})
 		}
@@ -81,7 +82,7 @@ func (s *site) addAndRemove(c change) {
 	want[firstReceiver].hire()
 	s.expect(starterFields(want))
 
-	if has(c.to, "recipes") && (!testing.Short() || !s.clustered()) { // the feature returns with its data
+	if has(c.to, "recipes") && (testlevel.IsLong() || !s.clustered()) { // the feature returns with its data
 		s.deploy(c.to, "check-documents", bots)
 		s.expect(want)
 		s.claimGift(lastReceiver, want)

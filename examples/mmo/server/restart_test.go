@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -26,9 +27,7 @@ func stop(t *testing.T, s *Server) {
 // TestSavedWorldOpensAgain: the characters of a database file are there when the
 // same nodes start again. Another number of nodes is refused.
 func TestSavedWorldOpensAgain(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts two clusters")
-	}
+	testlevel.Long(t, "starts two clusters")
 	dir := t.TempDir()
 	for _, cfg := range []Config{
 		{Database: filepath.Join(dir, "beside.db")},

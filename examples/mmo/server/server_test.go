@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/examples/mmo/server"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"go.uber.org/goleak"
 )
 
@@ -89,9 +90,7 @@ func TestOneNodeKeepsWhatItAcknowledges(t *testing.T) {
 }
 
 func TestKilledNodeLosesNoPurchase(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes the lease of a node")
-	}
+	testlevel.Long(t, "takes the lease of a node")
 	s := startWith(t, server.Config{Nodes: 3, TTL: ttl})
 	f := fleet(s, 12)
 	require.Eventually(t, func() bool { return f.Totals().Acked >= 12 }, patience, 20*time.Millisecond)
@@ -109,9 +108,7 @@ func TestKilledNodeLosesNoPurchase(t *testing.T) {
 
 // TestRollIsNotNoticed: all nodes restart in order while bots play.
 func TestRollIsNotNoticed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("restarts three nodes")
-	}
+	testlevel.Long(t, "restarts three nodes")
 	s := start(t, 3)
 	f := fleet(s, 12)
 	require.Eventually(t, func() bool { return f.Totals().Acked >= 12 }, patience, 20*time.Millisecond)

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
@@ -91,7 +92,7 @@ func TestRealmMerge(t *testing.T) {
 func TestRandomGiftsAndMerge(t *testing.T) {
 	const players, gifts, span = 8, 3, 300 * time.Millisecond
 	seeds := uint64(20)
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		seeds = 2
 	}
 	for seed := range seeds {

@@ -19,6 +19,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport/memory"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
@@ -149,7 +150,7 @@ func (s *socket) check(h *history) error {
 
 func TestAttachedModel(t *testing.T) {
 	first, count := uint64(1), cmp.Or(*seeds, 10)
-	if *onlySeed != 0 || *seeds == 0 && testing.Short() {
+	if *onlySeed != 0 || *seeds == 0 && !testlevel.IsLong() {
 		first, count = max(*onlySeed, 1), 1
 	}
 	for _, nodes := range []int{1, 3} {

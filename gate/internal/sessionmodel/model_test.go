@@ -12,10 +12,11 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/modelservers"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 var (
-	seeds    = flag.Int("seeds", 0, "number of seeds of TestModel (default 20, with -short 3, or 1 on six nodes)")
+	seeds    = flag.Int("seeds", 0, "number of seeds of TestModel (default 3, or 1 on six nodes; 20 in the long tests)")
 	onlySeed = flag.Uint64("seed", 0, "run only this seed of TestModel")
 )
 
@@ -30,13 +31,13 @@ func TestModel(t *testing.T) {
 	switch {
 	case *onlySeed != 0:
 		first, count = *onlySeed, 1
-	case count == 0 && testing.Short():
+	case count == 0 && !testlevel.IsLong():
 		count = 3
 	case count == 0:
 		count = 20
 	}
 	for _, nodes := range []int{1, 3, 6} {
-		if nodes == 6 && *seeds == 0 && testing.Short() {
+		if nodes == 6 && *seeds == 0 && !testlevel.IsLong() {
 			count = 1
 		}
 		for seed := first; seed < first+uint64(count); seed++ {

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestSnapshotInstallUnderLoad (F12): a voter that is too far behind is sent a
@@ -66,7 +67,7 @@ func TestSnapshotInstallUnderLoad(t *testing.T) {
 		}
 		// The leader takes a snapshot within twice snapshotCheckEvery. A longer absence adds state.
 		away := 4 * time.Minute
-		if testing.Short() {
+		if !testlevel.IsLong() {
 			away = 20 * snapshotCheckEvery
 		}
 		time.Sleep(away)

@@ -14,6 +14,8 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestPowerCut (F7): what the log store has answered survives a power cut. An
@@ -50,7 +52,8 @@ type cutDisk struct {
 }
 
 func newCutDisk(t *testing.T) *cutDisk {
-	if os.Getuid() != 0 || testing.Short() {
+	testlevel.Long(t, "mounts file systems")
+	if os.Getuid() != 0 {
 		t.Skip("needs root")
 	}
 	at := t.TempDir()

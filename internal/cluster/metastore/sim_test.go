@@ -18,10 +18,11 @@ import (
 
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/internal/sleep"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 var (
-	simSeeds = flag.Int("sim.seeds", 0, "number of seeds of TestSimulation (default 3, or 1 with -short)")
+	simSeeds = flag.Int("sim.seeds", 0, "number of seeds of TestSimulation (default 1, or 3 in the long tests)")
 	simFirst = flag.Uint64("sim.first", 1, "first seed of TestSimulation")
 	simFor   = flag.Duration("sim.for", time.Minute, "virtual time per seed")
 )
@@ -30,8 +31,9 @@ var (
 // partitions, one-way links, restarts and drifting clocks, and checks I1, I4, I12 and I13. synctest gives fake time, not determinism: a
 // seed fixes the faults, not the interleaving.
 func TestSimulation(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	seeds := cmp.Or(*simSeeds, 3)
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		seeds = cmp.Or(*simSeeds, 1)
 	}
 	for i := range seeds {

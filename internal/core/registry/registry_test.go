@@ -12,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 type key struct {
@@ -44,6 +46,7 @@ func newSet() *Set {
 }
 
 func TestSetMatchesMap(t *testing.T) {
+	testlevel.Landing(t, "a model")
 	for name, keyOf := range keysOf {
 		t.Run(name, func(t *testing.T) {
 			s, model, r := newSet(), map[key]*Entry{}, rand.New(rand.NewPCG(1, 0))

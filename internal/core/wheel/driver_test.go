@@ -12,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // wheelRecorder runs firings on the driver's goroutine and notes when.
@@ -197,7 +199,7 @@ func TestTimerDriverHammer(t *testing.T) {
 	})
 	d.Start()
 	rounds := 3000
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		rounds = 300
 	}
 	var wg sync.WaitGroup

@@ -12,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // WP1: what is left of a timer does not touch the one that has its place now.
@@ -105,7 +107,7 @@ func TestTimerPlacesHammer(t *testing.T) {
 		h.cancelled = h.cancelled || live
 	}
 	rounds := 20_000
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		rounds = 2_000
 	}
 	var wg sync.WaitGroup

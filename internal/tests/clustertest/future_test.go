@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -99,6 +100,7 @@ func inAuction(t *testing.T, test func(t *testing.T, c *troupetest.Cluster, join
 var theAuction = troupe.ID("auction", 3)
 
 func TestDeferredRepliesBetweenNodes(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inAuction(t, func(t *testing.T, c *troupetest.Cluster, join func(int64, time.Duration), outcomes chan bidOutcome) {
 		join(0, 2*time.Second)
 		join(1, time.Hour)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -35,9 +36,7 @@ func TestClusterStopUnderLoad(t *testing.T) {
 
 // TestClusterJoinUnderLoad adds two nodes: actors move to them, nothing is lost.
 func TestClusterJoinUnderLoad(t *testing.T) {
-	if testing.Short() {
-		t.Skip("virtual minutes of load")
-	}
+	testlevel.Long(t, "virtual minutes of load")
 	InCluster(t, troupetest.Config{}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		refs := SomeRefs(20)
 		for shard := range 16 {
@@ -163,9 +162,7 @@ func TestClusterStopCutOff(t *testing.T) {
 // order, no actor is without an answer for longer than a few commits, whichever
 // node asks. Voters that do not lead learn late what is committed.
 func TestClusterDrainGaps(t *testing.T) {
-	if testing.Short() {
-		t.Skip("virtual minutes of load")
-	}
+	testlevel.Long(t, "virtual minutes of load")
 	const size, limit = 5, 250 * time.Millisecond
 	InCluster(t, troupetest.Config{Nodes: size, Disk: true}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		refs := SomeRefs(32)

@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // watched is an actor that somebody looks at.
@@ -68,7 +69,7 @@ func inBubble(t *testing.T, cfg troupe.Config, test func(t *testing.T, n *troupe
 // with the shares that they had.
 func TestLookout(t *testing.T) {
 	crowd, seeds := int64(20_000), uint64(1)
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		crowd, seeds = 1000, 3
 	}
 	for seed := range seeds {

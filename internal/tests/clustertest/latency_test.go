@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/certs"
 	"github.com/troupe-go/troupe/transport/memory"
@@ -131,7 +132,7 @@ func TestClusterAt300ms(t *testing.T) {
 // TestFailoverAt300ms: with the documented timeouts, a graceful stop loses no message and fails
 // no call, and the leader's isolation costs only its own lease.
 func TestFailoverAt300ms(t *testing.T) {
-	SkipIfShort(t)
+	testlevel.Long(t, "simulates a cluster for a long time")
 	voters := []string{"a", "b", "c"}
 	inFarCluster(t, 300*time.Millisecond, voters, func(t *testing.T, c *farCluster) {
 		c.timeout = 20 * time.Second

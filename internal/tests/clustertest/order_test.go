@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -147,9 +148,7 @@ func (l *flushLog) Handle(_ context.Context, r slog.Record) error {
 // that live can reach each other before long, so no node may give up waiting for
 // another's flush; and what was sent in order is heard in order (I11).
 func TestClusterFlushRing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a virtual minute of load")
-	}
+	testlevel.Long(t, "a virtual minute of load")
 	for seed := range *ringSeeds {
 		t.Run(fmt.Sprintf("seed=%d", seed+1), func(t *testing.T) { flushRing(t, seed+1) })
 	}

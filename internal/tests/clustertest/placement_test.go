@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -18,9 +19,7 @@ import (
 // move to the new node under load, at the rate and without an error, until loads
 // are even, and then nothing moves. Those with PlaceLocal stay.
 func TestClusterBalanceLoad(t *testing.T) {
-	if testing.Short() {
-		t.Skip("virtual minutes of load")
-	}
+	testlevel.Long(t, "virtual minutes of load")
 	const actors, rate = 240, 20
 	kinds := func(int) []troupe.Kind {
 		return []troupe.Kind{

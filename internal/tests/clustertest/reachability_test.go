@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/certs"
 	"github.com/troupe-go/troupe/troupetest"
@@ -98,6 +99,7 @@ func (s *secured) sessions() (list []uint64) {
 }
 
 func TestUnreachableNodeGivesUpItsActors(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	t.Parallel()
 	const failover = 2 * TTL // includes an election
 	faults := map[string]struct {
@@ -117,7 +119,7 @@ func TestUnreachableNodeGivesUpItsActors(t *testing.T) {
 		for _, role := range []string{"leader", "follower", "non-voter"} {
 			t.Run(name+"/"+role, func(t *testing.T) {
 				if role != "leader" {
-					SkipIfShort(t)
+					testlevel.Long(t, "simulates a cluster for a long time")
 				}
 				inSecured(t, time.Hour, func(t *testing.T, s *secured) {
 					first := leader(t, s.Cluster, 0)
@@ -191,7 +193,7 @@ func TestExpiredCA(t *testing.T) {
 	for _, inTime := range []bool{true, false} {
 		t.Run(fmt.Sprint("replaced in time=", inTime), func(t *testing.T) {
 			if !inTime {
-				SkipIfShort(t)
+				testlevel.Long(t, "simulates a cluster for a long time")
 			}
 			inSecured(t, valid, func(t *testing.T, s *secured) {
 				ref, before := OwnedBy(t, s.Cluster, 0, "n3", 1)[0], s.sessions()

@@ -10,12 +10,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
 func TestRestartsOfVotersLogNoWarning(t *testing.T) {
 	rounds := 12
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		rounds = 1
 	}
 	synctest.Test(t, func(t *testing.T) {

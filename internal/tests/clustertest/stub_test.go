@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -217,7 +218,7 @@ func TestClusterTopics(t *testing.T) {
 // TestClusterTopicsInSnapshot: a voter that restarts from a Raft snapshot publishes to the
 // subscribers that the snapshot lists.
 func TestClusterTopicsInSnapshot(t *testing.T) {
-	SkipIfShort(t)
+	testlevel.Long(t, "simulates a cluster for a long time")
 	var dataDir string
 	cfg := troupetest.Config{
 		Disk:  true,
@@ -345,7 +346,7 @@ func shardsOn(t *testing.T, c *troupetest.Cluster, from int, kind string, shards
 // TestClusterEnable: a node that starts without a stub kind takes its share of
 // the shards when it is told to, and no message is lost on their way.
 func TestClusterEnable(t *testing.T) {
-	SkipIfShort(t)
+	testlevel.Long(t, "simulates a cluster for a long time")
 	InCluster(t, troupetest.Config{Nodes: 4, Kinds: disabledOn3}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		time.Sleep(10 * time.Second)
 		require.Zero(t, shardsOn(t, c, 3, "shard", 16, "n3"))

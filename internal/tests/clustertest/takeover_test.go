@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -24,9 +25,7 @@ var chaosSeeds = flag.Uint64("cluster.seeds", 1, "seeds of TestClusterChaos; mor
 // node's (I1, I4), senders are heard in order and at most once (I11), and after
 // the last heal every actor and shard answers everywhere (I13, I14).
 func TestClusterChaos(t *testing.T) {
-	if testing.Short() {
-		t.Skip("two virtual minutes of load")
-	}
+	testlevel.Long(t, "two virtual minutes of load")
 	for seed := range *chaosSeeds {
 		t.Run(fmt.Sprintf("seed=%d", seed+1), func(t *testing.T) { chaos(t, seed+1) })
 	}
@@ -403,9 +402,7 @@ func (h *heir) Compare(_ context.Context, since troupe.Fence) (troupe.Fence, boo
 // TestClusterUndisturbed: an activation knows that those before it have left in order,
 // until a node crashes that owned something.
 func TestClusterUndisturbed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("virtual minutes of load")
-	}
+	testlevel.Long(t, "virtual minutes of load")
 	kinds := func(int) []troupe.Kind {
 		return []troupe.Kind{troupe.Virtual[heir]("heir", troupe.IdleAfter(time.Minute), OnNode("n0"))}
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -171,24 +172,16 @@ func (a *Notes) Tick(context.Context) error {
 	return err
 }
 
-// SkipIfShort skips a long test under -short.
-func SkipIfShort(t *testing.T) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("long: run it without -short")
-	}
-}
-
-// Size returns short under -short, and full otherwise.
+// Size returns full in the long tests, and short otherwise.
 func Size(short, full int) int {
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		return short
 	}
 	return full
 }
 
 // IdleVoters returns the number of voters for a test that spends much virtual time and injects
-// no fault into a voter: one under -short, and three otherwise. Raft heartbeats between voters
+// no fault into a voter: three in the long tests, and one otherwise. Raft heartbeats between voters
 // cause most of the CPU cost of an idle cluster.
 func IdleVoters() int { return Size(1, 3) }
 

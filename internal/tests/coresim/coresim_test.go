@@ -3,6 +3,7 @@
 package coresim
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"strings"
@@ -10,10 +11,12 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 var (
-	seeds  = flag.Int("seeds", 200, "number of seeds")
+	seeds  = flag.Int("seeds", 0, "number of seeds (default 10, or 200 in the long tests)")
 	first  = flag.Uint64("first", 1, "first seed")
 	length = flag.Duration("length", time.Minute, "virtual time of faults per seed")
 	tries  = flag.Int("shrink", 60, "how many runs may be spent on a smaller plan")
@@ -21,9 +24,9 @@ var (
 
 // TestSeeds runs the plans of seeds first to first+seeds-1.
 func TestSeeds(t *testing.T) {
-	n := *seeds
-	if testing.Short() || raceEnabled {
-		n = min(n, 10)
+	n := cmp.Or(*seeds, 200)
+	if !testlevel.IsLong() || raceEnabled {
+		n = cmp.Or(*seeds, 10)
 	}
 	var total Stats
 	begin := time.Now()

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // findWithin runs seeds until one violates something.
@@ -25,8 +27,9 @@ func findWithin(seeds uint64, rules Rules) (seed uint64, violation string) {
 // TestRulesLeftOut: without any one rule of the hosts, a few seeds are enough to
 // find a violation of what that rule is for.
 func TestRulesLeftOut(t *testing.T) {
-	if raceEnabled || testing.Short() {
-		t.Skip("20 s of one processor, without the race detector: a run has one goroutine")
+	testlevel.Long(t, "takes 20 s of CPU time")
+	if raceEnabled {
+		t.Skip("a run has one goroutine, so the race detector finds nothing")
 	}
 	for name, c := range map[string]struct {
 		rules Rules

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 var (
@@ -46,8 +48,7 @@ func from(first uint64, count int) []uint64 {
 func runSeeds(t *testing.T, plan func(seed uint64) Plan, list []uint64) {
 	if *seeds != 0 {
 		list = from(*first, *seeds)
-	}
-	if testing.Short() {
+	} else if !testlevel.IsLong() {
 		list = list[:min(len(list), 3)]
 	}
 	total := Stats{ByFault: make(map[string]int)}

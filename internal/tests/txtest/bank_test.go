@@ -3,6 +3,7 @@
 package txtest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -20,18 +21,20 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
-var seeds = flag.Int("seeds", 2, "number of seeds of TestGuildBank, and of TestBank per store")
+var seeds = flag.Int("seeds", 0, "number of seeds of TestGuildBank, and of TestBank per store (default 1, or 2 in the long tests)")
 
 const bankAccounts = 12
 
 // TestBank runs transfers while nodes crash, stop, pause and lose their network, and while a tenth
 // of the commits and swaps are lost, late or unanswered.
 func TestBank(t *testing.T) {
+	testlevel.Landing(t, "a model")
 	stores := map[string]func(t *testing.T) orm.Store{
 		"memory": func(*testing.T) orm.Store { return ormtest.NewMemory().Late() },
 		"bolt": func(t *testing.T) orm.Store {
@@ -41,8 +44,8 @@ func TestBank(t *testing.T) {
 			return store
 		},
 	}
-	count, faults := *seeds, 6
-	if testing.Short() {
+	count, faults := cmp.Or(*seeds, 2), 6
+	if *seeds == 0 && !testlevel.IsLong() {
 		delete(stores, "bolt")
 		count, faults = 1, 2
 	}

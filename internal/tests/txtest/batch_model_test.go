@@ -3,6 +3,7 @@
 package txtest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,6 +21,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -27,8 +29,9 @@ import (
 // The guild's Note is a ledger of transfer numbers. The model replays that ledger, one transfer at a
 // time: every result, refusal and read must fit one of its states.
 func TestGuildBank(t *testing.T) {
-	count, faults := *seeds, 4
-	if testing.Short() {
+	testlevel.Landing(t, "a model")
+	count, faults := cmp.Or(*seeds, 2), 4
+	if *seeds == 0 && !testlevel.IsLong() {
 		count, faults = 1, 1
 	}
 	for seed := range uint64(count) {

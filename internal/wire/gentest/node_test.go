@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 func startNode(t testing.TB) *troupe.Node {
@@ -77,9 +78,7 @@ func TestDispatcherDescribesTheHandlers(t *testing.T) {
 
 // TestLocalSendAllocatesNothing is the promise of the envelopes.
 func TestLocalSendAllocatesNothing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("measures allocations")
-	}
+	testlevel.Long(t, "measures allocations")
 	node := startNode(t)
 	world := GameOf(node, 1)
 	require.NoError(t, world.Ping(context.Background()))

@@ -14,8 +14,8 @@ import (
 
 // TestRelease makes a release in a clone, and takes it from there with git, as users will.
 func TestRelease(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds all modules")
+	if os.Getenv("TROUPE_TEST_LONG") != "1" { // this module cannot import internal/testlevel
+		t.Skip("builds all modules: run it with TROUPE_TEST_LONG=1")
 	}
 	home := t.TempDir()
 	clone := filepath.Join(home, "clone")

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,10 +14,20 @@ const templates = "./cmd/troupe/internal/scaffold/"
 // slowest are the modules whose tests start first.
 var slowest = []string{".", "mq", "gate", "account", "orm/postgres", "orm/mysql", "cmd/troupe", "console", "orm/sqlite", "table/xlsx"}
 
-// simulations run only in the full suite.
-var simulations = regexp.MustCompile(`/internal/tests/(coresim|model|sim)$`)
+// landingOnly are the folders, with their subfolders, that the quick tests leave out, and so do not compile.
+var landingOnly = []string{
+	// models and simulations
+	"internal/tests/coresim", "internal/tests/model", "internal/tests/sim",
+	"gate/internal/sessionmodel", "gate/room/internal/roommodel",
+	// matrices of carriers and of clients in other languages, and the budgets
+	"gate/internal/carriers", "gate/conversations", "gate/internal/budget",
+	// tests that consist of starting processes
+	"cmd/troupe/internal/dev", "internal/nocache", "internal/proctest",
+	// the manual, the examples and the games
+	"docs", "examples", "cmd/troupe/internal/scaffold/_game", "cmd/troupe/internal/scaffold/_arena",
+}
 
-// portable are the packages that are tested on Windows and macOS. Their short tests need only Go.
+// portable are the packages that are tested on Windows and macOS. Their quick tests need only Go.
 var portable = []string{
 	".", "./orm", "./troupetest", "./transport", "./leaderboard", "./matchmaking",
 	"./internal/core/mpsc", "./internal/core/wheel",
@@ -27,7 +36,7 @@ var portable = []string{
 }
 
 // testedPackages returns the packages with tests for an operating system, in the order of their start.
-func testedPackages(root, system string) ([]string, error) {
+func testedPackages(root, system string, landing bool) ([]string, error) {
 	if system != "linux" {
 		return portable, nil
 	}
@@ -43,5 +52,14 @@ func testedPackages(root, system string) ([]string, error) {
 		args = append(args, game, game+"/game", game+"/bots", game+"/cmd/bots")
 	}
 	listed, err := repo.Output(root, nil, "go", args...)
-	return slices.DeleteFunc(strings.Fields(listed), simulations.MatchString), err
+	if landing {
+		return strings.Fields(listed), err
+	}
+	return slices.DeleteFunc(strings.Fields(listed), isLandingOnly), err
+}
+
+func isLandingOnly(importPath string) bool {
+	return slices.ContainsFunc(landingOnly, func(dir string) bool {
+		return strings.HasPrefix(importPath+"/", repo.RootPath+"/"+dir+"/")
+	})
 }

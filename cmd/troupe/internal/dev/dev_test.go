@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 func write(t *testing.T, dir string, files map[string]string) {
@@ -112,9 +113,7 @@ func main() {
 `
 
 func TestRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds programs")
-	}
+	testlevel.Long(t, "builds programs")
 	t.Setenv("GOWORK", "off")
 	dir, out, code := t.TempDir(), new(transcript), make(chan int, 1)
 	if got := Run(t.Context(), dir, nil, out, out); got != 2 {
@@ -255,9 +254,7 @@ func TestEndOfCommandStopsItsGenerator(t *testing.T) {
 }
 
 func TestKilledCommandStopsItsServer(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds programs")
-	}
+	testlevel.Long(t, "builds programs")
 	for _, args := range [][]string{{os.Args[0]}, throughGo(t)} {
 		dir, out := t.TempDir(), new(transcript)
 		write(t, dir, map[string]string{"go.mod": "module game\n\ngo 1.26\n", "main.go": program, "word.proto": "one"})

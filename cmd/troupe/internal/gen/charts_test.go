@@ -12,11 +12,13 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/load"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestCharts compares the palette of a package with the committed one, and runs a
 // chart with it.
 func TestCharts(t *testing.T) {
+	testlevel.Landing(t, "a large matrix")
 	t.Parallel()
 	const generated = "beast/beast_charts_troupe.go"
 	archive := parseArchive(t, "charts.txtar")

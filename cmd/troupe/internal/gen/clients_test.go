@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // everything is the package with every supported type.
@@ -94,7 +96,7 @@ func TestTypeScriptClient(t *testing.T) {
 	// Mini games have no TextEncoder and TextDecoder.
 	w.write("minigame.cjs", "delete globalThis.TextEncoder; delete globalThis.TextDecoder;")
 	run(t, dir, "node", "--require", "./minigame.cjs", "check.mjs", file, "GameEchoArgs")
-	if testing.Short() {
+	if !testlevel.IsLong() {
 		return
 	}
 	run(t, "../../../../web", "node", "test/cocos.mjs", dir, filepath.Join(dir, "game.ts"))

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // farmSource has the types and the declaration of one document. The tests replace # with a number, so
@@ -47,6 +49,7 @@ func refusals(err error) map[string]string {
 }
 
 func TestLockedDocuments(t *testing.T) {
+	testlevel.Landing(t, "a large matrix")
 	t.Parallel()
 	const version, raised = "orm.Version(2)", "orm.Version(3), orm.Upgrade(2, nil)"
 	cases := []struct {

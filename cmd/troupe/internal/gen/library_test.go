@@ -10,9 +10,12 @@ import (
 	"testing"
 
 	"golang.org/x/tools/txtar"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 func TestGeneratedFileHasOnlyTheGame(t *testing.T) {
+	testlevel.Landing(t, "a large matrix")
 	t.Parallel()
 	w := newWorkspace(t, []txtar.File{{Name: "game.go", Data: []byte(roomGame)}})
 	w.mustGen(".")

@@ -8,9 +8,11 @@ import (
 	"testing"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/gen"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 func TestNamespaceIsStable(t *testing.T) {
+	testlevel.Landing(t, "a large matrix")
 	t.Parallel()
 	w := newWorkspace(t, nil)
 	addPackage := func(name, actor string) {

@@ -9,12 +9,14 @@ import (
 	"testing"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/load"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 var warningLine = regexp.MustCompile(`^(.*):(\d+):(\d+): warning: (.*)$`)
 
 // TestHiddenHandlersAreWarnings: such code was valid in a release, so it must still generate.
 func TestHiddenHandlersAreWarnings(t *testing.T) {
+	testlevel.Landing(t, "a large matrix")
 	t.Parallel()
 	w := newWorkspace(t, parseArchive(t, "overrides.txtar").Files)
 	printed := w.mustGen(".")

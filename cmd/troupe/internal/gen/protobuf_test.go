@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 const protobufGame = questHeader + `import "example.com/game/pb"
@@ -66,6 +68,7 @@ func TestLockOfMessages(t *testing.T) {
 }
 
 func TestTagsWithMessages(t *testing.T) {
+	testlevel.Landing(t, "a large matrix")
 	t.Parallel()
 	w := newWorkspace(t, nil)
 	w.useMessages("openpb", `json:"id,omitempty"`, `orm:"index"`)

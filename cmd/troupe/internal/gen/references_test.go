@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 func referencesWorkspace(t *testing.T) workspace {
@@ -16,6 +18,7 @@ func referencesWorkspace(t *testing.T) workspace {
 }
 
 func TestReferencesFromTheFirstRun(t *testing.T) {
+	testlevel.Landing(t, "a large matrix")
 	w := referencesWorkspace(t)
 	w.mustGen("./...")
 	require.Contains(t, w.read("player/playerref/actor-refs_troupe.go"), "func PlayerOf(")
@@ -60,6 +63,7 @@ func TestReferencesKeepTheLock(t *testing.T) {
 }
 
 func TestReferencesRefuseCycles(t *testing.T) {
+	testlevel.Landing(t, "a large matrix")
 	w := referencesWorkspace(t)
 	w.write("player/playerref/card.go", "package playerref\n\ntype Card struct{ Level int32 }\n")
 	w.replace("guild/guild.go", "Leader(ctx context.Context", "Leader(ctx context.Context, c playerref.Card")

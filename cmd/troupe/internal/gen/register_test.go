@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"golang.org/x/tools/txtar"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 const registered = `package town
@@ -74,6 +76,7 @@ func TestRegisteredKinds(t *testing.T) {
 // TestEmbeddedActors: an actor has the handlers of the one that it embeds, and
 // references of its own, instead of the dispatcher of the other.
 func TestEmbeddedActors(t *testing.T) {
+	testlevel.Landing(t, "a large matrix")
 	t.Parallel()
 	w := newWorkspace(t, []txtar.File{{Name: "town.go", Data: []byte(registered + `
 // King is a Duel that can do more.

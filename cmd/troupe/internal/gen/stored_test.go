@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // questSource stores values in each way. The tests replace # with a number, and ' with a backquote.
@@ -74,6 +76,7 @@ func refusalsByNumber(err error) map[string]string {
 }
 
 func TestLockedValues(t *testing.T) {
+	testlevel.Landing(t, "a large matrix")
 	t.Parallel()
 	cases := []struct {
 		name  string

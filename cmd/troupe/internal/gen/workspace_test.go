@@ -18,6 +18,7 @@ import (
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/gen"
 	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestMain sets what all workspaces need; a test that sets it could not run in
@@ -40,9 +41,7 @@ type workspace struct {
 // compiles the package: a second of processor time.
 func long(t *testing.T) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("compiles many times: run it without -short")
-	}
+	testlevel.Long(t, "compiles many times")
 }
 
 // newWorkspace returns a module in a Go workspace with the modules of this repository, so that it
@@ -165,7 +164,7 @@ func (w workspace) goTest(patterns ...string) {
 	w.run("test", patterns)
 }
 
-// run ends the test under -short; what it has checked until then counts.
+// run ends the test unless the long tests run; what it has checked until then counts.
 func (w workspace) run(command string, patterns []string) {
 	w.Helper()
 	long(w.T)

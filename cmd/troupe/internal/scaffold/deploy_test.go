@@ -21,6 +21,7 @@ import (
 
 	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 const (
@@ -31,9 +32,7 @@ const (
 // TestDeployment starts the game as its Dockerfile and the manual's systemd unit do, and stops it as
 // they do. Only directories and ports are replaced.
 func TestDeployment(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the game")
-	}
+	testlevel.Long(t, "builds the game")
 	program := filepath.Join(t.TempDir(), templateName)
 	require.NoError(t, proctest.Build(t.Context(), program, "./_game"))
 	entryPoint := strings.Fields(strings.NewReplacer(`"`, "", ",", "").Replace(find(t, "_game/Dockerfile", `ENTRYPOINT \["/bin/mygame",(.*)\]`)))

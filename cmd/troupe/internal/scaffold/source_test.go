@@ -18,6 +18,7 @@ import (
 	"golang.org/x/mod/modfile"
 
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // folder is a directory in which a test runs git.
@@ -76,9 +77,7 @@ func newOrigin(t *testing.T) folder {
 }
 
 func TestKindsOfCopy(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs git and the go command many times")
-	}
+	testlevel.Landing(t, "runs git and the go command many times")
 	const unpublished = "not on a branch of a git remote"
 	origin := newOrigin(t)
 	for _, c := range []struct {

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 const (
@@ -57,9 +58,7 @@ func TestUsage(t *testing.T) {
 
 // startDemo returns the URL of the demo's admin server, and the folder of its workbooks.
 func startDemo(t *testing.T) (url, dir string) {
-	if testing.Short() {
-		t.Skip("builds a server and schema programs")
-	}
+	testlevel.Long(t, "builds a server and schema programs")
 	dir = t.TempDir()
 	executable := filepath.Join(t.TempDir(), "demo.exe")
 	runIn(t, demo, "go", "build", "-o", executable, ".")

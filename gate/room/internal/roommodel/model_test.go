@@ -17,11 +17,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/server"
 )
 
 var (
-	seeds    = flag.Int("seeds", 0, "number of seeds (default 20, with -short 1 or 2)")
+	seeds    = flag.Int("seeds", 0, "number of seeds (default 1 or 2, or 20 in the long tests)")
 	onlySeed = flag.Uint64("seed", 0, "run only this seed")
 	onlySize = flag.Int("nodes", 0, "number of nodes (default both 1 and 3)")
 	events   = flag.Bool("events", false, "print all events of a seed that fails")
@@ -46,7 +47,7 @@ func eachSeed(t *testing.T, shortSeeds int, open func(*testing.T) database, run 
 	switch {
 	case *onlySeed != 0:
 		first, count = *onlySeed, 1
-	case count == 0 && testing.Short():
+	case count == 0 && !testlevel.IsLong():
 		count = shortSeeds
 	case count == 0:
 		count = 20
