@@ -40,7 +40,7 @@ export GOFLAGS := $(PLAIN_FLAGS)
 
 # These targets run the long tests, many of which build programs in temporary folders. With -trimpath, those builds share
 # their packages. Leaving out debugger tables saves 1/6 of the time; stack traces stay complete.
-LONG := compat compat-all test-hotfix test-all databases model drill mono upgrade hosts proof bench-once mutants prove stress
+LONG := compat compat-all test-readme test-hotfix test-all databases model drill mono upgrade hosts proof bench-once mutants prove stress
 $(LONG): export TROUPE_TEST_LONG := 1
 $(LONG) race race-core: export GOFLAGS := $(PLAIN_FLAGS) -trimpath -gcflags=all=-dwarf=false
 
@@ -54,7 +54,7 @@ TEST_MANY := $(TEST) -p $$((2 * $$(getconf _NPROCESSORS_ONLN)))
 GO_TEST := go test -vet=off -timeout 30m -count=1
 
 # Compiling is half of the time of these targets. With fewer garbage collections it is 12 % faster.
-test-programs static compat web race-core lint-slow compat-all vet: export GOGC ?= 400
+test-programs static compat test-readme web race-core lint-slow compat-all vet: export GOGC ?= 400
 
 # packages turns modules into package patterns.
 packages = $(patsubst %,%/...,$(1))
@@ -73,7 +73,7 @@ help: ## list the targets
 
 # The landing check: .ci/run calls these targets.
 
-landing := test test-landing test-programs static compat web race-core
+landing := test test-landing test-programs static compat test-readme web race-core
 
 .PHONY: test
 test: $(if $(REUSE),bin/reuse) ## quick tests of the public packages, and of the core below them
@@ -87,6 +87,10 @@ test-landing: $(if $(REUSE),bin/reuse) ## a plain go test of the library's modul
 test-programs: bin/reuse ## a plain go test of the example games, chaos and tools, except those of `make compat`
 	@$(TEST_MANY) $(TESTFLAGS) ./examples/mmo/... ./examples/room/... ./examples/studio/... $$(go list -e ./chaos/... | grep -v /chaos/compat)
 	@$(call each,chaos/transports tools,$(TEST_MANY) $(TESTFLAGS) ./...)
+
+.PHONY: test-readme
+test-readme: bin/reuse ## each command of the README and of docs/start/examples.md
+	@$(TEST) $(TESTFLAGS) -run '^TestReadmeAndExamples$$' ./docs
 
 .PHONY: compat
 compat: api ## compatibility with the released commits: API, modules, generated code, stored data

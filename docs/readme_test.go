@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 const (
@@ -109,9 +110,7 @@ func TestTranslatedCommands(t *testing.T) {
 // The clone is shallow, so the game uses it as a local copy, and no commit of the test reaches the module
 // cache. The test can therefore share that cache, and the compiled dependencies, with all other tests.
 func TestReadmeAndExamples(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds programs")
-	}
+	testlevel.Long(t, "builds all examples") // the landing check has it as make test-readme
 	for _, program := range []string{"bash", "git", "make"} {
 		if _, err := exec.LookPath(program); err != nil {
 			proctest.Missing(t, "needs "+program)

@@ -24,7 +24,7 @@ jobs:
       fail-fast: false
       matrix:
         # The first three jobs are .ci/run. The others add the hot fix tests, and the other Go release.
-        targets: ${{ fromJSON(inputs.targets || '["test test-landing test-programs", "static compat", "web race-core", "test-hotfix", "test-go1.27"]') }}
+        targets: ${{ fromJSON(inputs.targets || '["test test-landing test-programs", "static compat test-readme", "web race-core", "test-hotfix", "test-go1.27"]') }}
     runs-on: ${{ inputs.runner || 'ubuntu-latest' }}
     timeout-minutes: ${{ inputs.targets && 180 || 60 }}
     # .ci/setup installs Debian packages as root. Tests of full disks mount small file systems.
