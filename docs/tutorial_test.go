@@ -45,7 +45,7 @@ func TestTutorial(t *testing.T) {
 func TestRooms(t *testing.T) {
 	s := newShell(t)
 	s.follow(1, section(t, readPage(t, "guides/rooms/first-room.md"), "A complete game"))
-	s.run("go vet ./... && grep -q 'class TugClient' page/game.js")
+	s.run("go vet ./...; grep -q 'class TugClient' page/game.js")
 }
 
 // follow writes the files of a step, types its commands, and then generates code as `troupe dev` does.
