@@ -25,7 +25,7 @@ var delaySeed uint64
 func init() { delaySeed = rand() }
 
 // chooseDelay delays 1/8 of all goroutines each time, and the others in 1/64 of the cases.
-// A delay is at most 2,048 rounds of the scheduler.
+// A delay is at most 2,048 rounds of the scheduler. It also ends after 5 ms, because busy goroutines make rounds long.
 func chooseDelay(gp *g) bool {
 	if gp == nil || gp.delayRounds > 0 || delaySeed == 0 {
 		return false
@@ -40,6 +40,7 @@ func chooseDelay(gp *g) bool {
 	} else {
 		gp.delayRounds = 2 << cheaprandn(11)
 	}
+	gp.delayEnd = nanotime() + 5e6
 	return true
 }
 
@@ -54,7 +55,7 @@ func delayRunning() {
 // requeueDelayed puts a delayed goroutine at the end of the global queue, instead of running it.
 func requeueDelayed(gp *g) bool {
 	chooseDelay(gp)
-	if gp.delayRounds <= 1 {
+	if gp.delayRounds <= 1 || nanotime() > gp.delayEnd {
 		gp.delayRounds = 0
 		return false
 	}
@@ -70,7 +71,7 @@ func requeueDelayed(gp *g) bool {
 type insertion struct{ file, anchor, text string }
 
 var delayInsertions = []insertion{
-	{"runtime2.go", "\tgcAssistBytes int64\n", "\tdelayRounds uint32\n"},
+	{"runtime2.go", "\tgcAssistBytes int64\n", "\tdelayEnd int64\n\tdelayRounds uint32\n"},
 	{"proc.go", "\texecute(gp, inheritTime)\n}\n", "\tif requeueDelayed(gp) {\n\t\tgoto top\n\t}\n"},
 	{"proc.go", "\trunqput(mp.p.ptr(), gp, next)\n", "\tdelayRunning()\n"}, // after waking a goroutine
 	{"proc.go", "\t\trunqput(pp, newg, true)\n", "\t\tdelayRunning()\n"},   // after starting one
