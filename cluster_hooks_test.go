@@ -897,6 +897,7 @@ func TestClusterTopicAgain(t *testing.T) {
 // TestClusterManyTopics: the other nodes know thousands of topics in a moment, that they are
 // gone as well, and all of them again after the session was lost.
 func TestClusterManyTopics(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	topics := clustertest.Size(2000, 5000)
 	kinds := func(int) []troupe.Kind { return []troupe.Kind{troupe.Local[clustertest.Reader]("reader")} }
 	clustertest.InCluster(t, troupetest.Config{Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *clustertest.World) {

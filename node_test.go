@@ -405,6 +405,7 @@ func TestStopInGroups(t *testing.T) {
 
 // TestStopSaysWhatIsNotSaved: by a database that refuses, and for want of time.
 func TestStopSaysWhatIsNotSaved(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	errFull := errors.New("the disk is full")
 	retiring(t, 0, func(t *testing.T, n *Node, _ *atomic.Int64) {
 		Provide(n, &probeHooks{deactivate: func(_ context.Context, p *probe) error {

@@ -19,6 +19,7 @@ import (
 	"github.com/troupe-go/troupe/account"
 	"github.com/troupe-go/troupe/account/internal/testgame"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
 )
@@ -196,6 +197,7 @@ func TestThrottle(t *testing.T) {
 }
 
 func TestRevocationEndsSessions(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	type revoke = func(w *world, played, other reply)
 	for why, revoke := range map[string]revoke{
 		"banned until 2000-01-02 00:00 UTC: <spam>": func(w *world, played, _ reply) {
@@ -252,6 +254,7 @@ func TestRevocationEndsSessions(t *testing.T) {
 }
 
 func TestBanReachesGatewayAfterPartition(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	run(t, 3, account.Config{}, func(t *testing.T, w *world) {
 		var ann reply
 		var session *client.Client

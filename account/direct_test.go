@@ -17,6 +17,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/account"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport/memory"
 )
 
@@ -116,6 +117,7 @@ func TestErasedPlayerCannotAttach(t *testing.T) {
 }
 
 func TestAccountsApplyToAttachedPlayers(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, c := range []struct {
 		name, goodbye string
 		mayReturn     bool // if the game's own login accepts the player

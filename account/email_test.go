@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/account"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // mailboxes has the delivered tokens, by address.
@@ -125,6 +126,7 @@ func TestFirstResetSuspendsProviders(t *testing.T) {
 }
 
 func TestMailsAreLimited(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	cfg, mail := withMail(true)
 	run(t, 1, cfg, func(t *testing.T, w *world) {
 		ann := w.register("ann")

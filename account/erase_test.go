@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/account"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/leaderboard"
 	"github.com/troupe-go/troupe/server"
 )
@@ -139,6 +140,7 @@ func TestErasureClosesAnInterruptedSession(t *testing.T) {
 }
 
 func TestErasureSurvivesCrash(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	started := make(chan string, 10)
 	forget := func(ctx context.Context, _ account.Account) error {
 		started <- server.FromContext(ctx).Node().Name()

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/account"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // The hashes are from the Python packages bcrypt, argon2-cffi and Django. Their password is short, and not normalized.
@@ -61,6 +62,7 @@ func TestTypoAfterBcryptsLimitKeepsThePassword(t *testing.T) {
 }
 
 func TestImportKeepsPlayers(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	run(t, 3, account.Config{}, func(t *testing.T, w *world) {
 		ctx, a := t.Context(), w.accounts()
 		for i, c := range []account.Character{{Player: 42}, {Player: 1<<62 + 1}, {Player: -7}, {Key: "42"}, {Key: "Zoë"}} {

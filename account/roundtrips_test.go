@@ -28,6 +28,7 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
@@ -43,6 +44,7 @@ const (
 // TestRoundTrips counts from the client's first request to the reply to its first call, in all placements.
 // go test -v prints the counts. Lower a budget when a change saves a round trip.
 func TestRoundTrips(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		c := startFarCluster(t)
 		// Shards move while the nodes join. A node that knows a former owner flushes that route with
@@ -81,6 +83,7 @@ func TestRoundTrips(t *testing.T) {
 // TestBanDuringLogin starts a login at each half round trip of a ban, and a ban at each of a login. The player
 // is refused, or is disconnected by a message that Ban has sent.
 func TestBanDuringLogin(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		c := startFarCluster(t)
 		accounts, _ := server.Shared[*account.Accounts](c.Server(0))

@@ -16,6 +16,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/flow"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/rollout"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -60,6 +61,7 @@ func wolfSays(do string) map[string][]byte {
 // TestVersionsOfACluster: a share of the actors tries a version, all get it, a build that lacks a
 // function refuses it, and panics take it back.
 func TestVersionsOfACluster(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		var mu sync.Mutex
 		sets := map[int]*rollout.Set{}

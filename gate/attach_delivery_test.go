@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/live"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport/memory"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 )
@@ -33,6 +34,7 @@ func (s *studio) run(script func(*hero) error) {
 }
 
 func TestAttachedRequestGetsOneResponse(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inStudio(t, ownGateway, gate.Config{}, func(_ *testing.T, s *studio) {
 		c := s.login(hero1)
 		c.send("stuck")

@@ -20,6 +20,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/transport/memory"
 	"google.golang.org/protobuf/proto"
@@ -115,6 +116,7 @@ func TestAttachedBadInput(t *testing.T) {
 }
 
 func TestAttachedConnectionOutlivesItsActor(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, fault := range map[string]func(s *studio, host int){
 		"move": func(s *studio, host int) {
 			require.NoError(s.t, s.Node(host).Inspect().Move(s.t.Context(), hero1, s.Node(3-host).Name()))

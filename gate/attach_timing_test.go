@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport/memory"
 )
 
@@ -58,6 +59,7 @@ func (s *studio) isOnline() (online bool) {
 }
 
 func TestAttachedSilentClientIsOffline(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inEachStudio(t, func(t *testing.T, s *studio) {
 		framing := lineFraming()
 		framing.HeartbeatInterval = 3 * time.Second
@@ -98,6 +100,7 @@ func withRequestTimeout(limit time.Duration) gate.Framing {
 }
 
 func TestAttachedLateRequestNeverRuns(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, delay := range map[string]func(s *studio){
 		"failover": func(s *studio) { s.Crash(s.host()) },
 		"mailbox": func(s *studio) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	nodetransport "github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
@@ -205,6 +206,7 @@ func TestDirectorySurvivesAllHomes(t *testing.T) {
 }
 
 func TestDirectoryFollowsTheMembers(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inDirectory(t, func(t *testing.T, w *clusterWorld) {
 		const players = 12
 		for id := range int64(players) {

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // mutedConn is a connection whose writes get lost once muted is set.
@@ -51,6 +52,7 @@ func (w *clusterWorld) loginAs(player troupe.Ref, gate, device string, ahead tim
 // TestSecondLoginOfAStrictPlayer: only a first client that is still there, on another device, keeps
 // the second out. That holds for the actor's RefuseSecond and for the gate's RefuseNew.
 func TestSecondLoginOfAStrictPlayer(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, tc := range map[string]struct {
 		device        string
 		dead, refused bool
@@ -91,6 +93,7 @@ func TestSecondLoginOfAStrictPlayer(t *testing.T) {
 // TestRefuseSecondAfterReactivation: the second login reaches a new activation before any event
 // of the first session does.
 func TestRefuseSecondAfterReactivation(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, tc := range map[string]struct {
 		firstGate, device string
 		dead, refused     bool

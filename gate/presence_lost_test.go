@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -37,6 +38,7 @@ func (w *clusterWorld) login(player troupe.Ref, gate string) error {
 
 // TestClusterActorHearsOfALostGate, though the client does not come back.
 func TestClusterActorHearsOfALostGate(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		w := startCluster(t)
 		player := w.playerOn("n1")
@@ -69,6 +71,7 @@ func TestClusterLoginThatFailedLate(t *testing.T) {
 
 // TestClusterSessionThatNoGateHas: its end got lost, or was overtaken by a sign of life.
 func TestClusterSessionThatNoGateHas(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		w := startCluster(t)
 		for i, gate := range []string{"n0", "n1"} { // n1 is also where the actors live

@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -95,6 +96,7 @@ func (s *orderStory) requireRan(numbers ...int) {
 // TestOrderAcrossGates: a request that is still between the old gate and the actor when its
 // session moves does not run after those through the new gate (GS4).
 func TestOrderAcrossGates(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, story := range map[string]func(s *orderStory) (ran []int){
 		"slow route": func(s *orderStory) []int {
 			s.c.Network().Set("n2", "n1", memory.Faults{Delay: 400 * time.Millisecond})

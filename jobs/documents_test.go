@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/internal/txn"
 	"github.com/troupe-go/troupe/jobs"
 	"github.com/troupe-go/troupe/orm"
@@ -75,6 +76,7 @@ func TestReceiptOutlivesATombstone(t *testing.T) { // J1
 }
 
 func TestVisitLeavesADeletedActorDeleted(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	var panicked atomic.Bool
 	for name, hooks := range map[string]heroHooks{
 		"defaults":     {},
@@ -143,6 +145,7 @@ func TestMessageAfterAVisitMeetsANewActor(t *testing.T) {
 }
 
 func TestCleanupOfOneDeletedDocument(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	fill := func(_ context.Context, h *hero) error {
 		h.mailbox.Data.Gold++
 		return nil

@@ -24,6 +24,7 @@ import (
 )
 
 func TestBusyActorIsRepeatedAndThenListed(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	simulate(t, options{players: 30, jobs: jobs.Config{Rate: 10}}, func(t *testing.T, w *world) {
 		w.put(map[string]string{"player/0": `{"Gold":"damaged"}`})
 		release := make(chan struct{})
@@ -193,6 +194,7 @@ func TestJobWaitsForTheDatabase(t *testing.T) {
 }
 
 func TestDatabaseOutageFailsNoActor(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	simulate(t, options{players: 100, jobs: jobs.Config{Rate: 20}}, func(t *testing.T, w *world) {
 		require.NoError(t, w.pay("pay", 5, jobs.All()))
 		time.Sleep(1500 * time.Millisecond)
@@ -257,6 +259,7 @@ func TestRollbackKeepsReceipts(t *testing.T) {
 }
 
 func TestJobWaitsForAnOlderNode(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	var upgraded atomic.Bool
 	version := func(node int, cfg *server.Config) {
 		if node == 2 && !upgraded.Load() {
@@ -341,6 +344,7 @@ func TestReceiptsFromAnotherDatabase(t *testing.T) {
 }
 
 func TestRestoredDatabase(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	simulate(t, options{players: 100, jobs: jobs.Config{Rate: 20}}, func(t *testing.T, w *world) {
 		require.NoError(t, w.pay("pay", 5, jobs.All()))
 		time.Sleep(2500 * time.Millisecond)

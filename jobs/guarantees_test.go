@@ -17,6 +17,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/jobtest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/jobs"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -118,6 +119,7 @@ func TestFailedStepChangesAndDelaysNothing(t *testing.T) { // J3
 }
 
 func TestSameNameStartsOnce(t *testing.T) { // J4
+	testlevel.Landing(t, "a simulation")
 	simulate(t, options{players: 10, disk: true}, func(t *testing.T, w *world) {
 		var clicks sync.WaitGroup
 		for i := range 6 {

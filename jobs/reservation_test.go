@@ -72,6 +72,7 @@ func withPlayers(options ...troupe.Option) func(int, *server.Config) {
 }
 
 func TestOfflineVisitsShareEntriesAndCommits(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, placement := range map[string][]troupe.Option{"default": nil, "local": {troupe.PlaceBy(troupe.PlaceLocal)}} {
 		t.Run(name, func(t *testing.T) {
 			simulate(t, options{players: 1001, server: withPlayers(placement...)}, func(t *testing.T, w *world) {

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/leaderboard"
 )
 
@@ -64,6 +65,7 @@ func TestReadsDoNotWaitForCommits(t *testing.T) {
 }
 
 func TestErasureAndExportReadOnlyOwnSeasons(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	runStandalone(t, leaderboard.Rules{}, func(t *testing.T, s *standalone) {
 		inParallel(200, func(i int) {
 			for season := range 3 {
@@ -95,6 +97,7 @@ func TestErasureAndExportReadOnlyOwnSeasons(t *testing.T) {
 }
 
 func TestErasureHoldsOneSeasonAtATime(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	const seasons, players, bytesPerEntry = 10, 2000, 200
 	heap := func() int64 {
 		var m runtime.MemStats

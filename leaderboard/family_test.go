@@ -12,12 +12,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/leaderboard"
 )
 
 func level(i int) leaderboard.Board { return levels.Board(fmt.Sprint(i)) }
 
 func TestIdleBoardsCostNothingAndPayOnTime(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	const boards = 300
 	runStandalone(t, leaderboard.Rules{Reset: "@hourly", Keep: 30 * time.Minute, Reward: rewardRank}, func(t *testing.T, s *standalone) {
 		inParallel(boards, func(i int) { s.submit(level(i), leaderboard.Score{Player: walletOf(i), ID: "a"}) })

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/leaderboard"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -43,6 +44,7 @@ func runPlain(t *testing.T, can orm.Capabilities, test func(t *testing.T, s *sta
 }
 
 func TestBoardsWorkOnPlainStores(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	const players = 400
 	for _, can := range []orm.Capabilities{{}, {AtomicGroups: true}, {Inserts: true}, {AtomicGroups: true, Inserts: true}} {
 		t.Run(fmt.Sprintf("atomic=%v,inserts=%v", can.AtomicGroups, can.Inserts), func(t *testing.T) {

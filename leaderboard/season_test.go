@@ -15,6 +15,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/clustertime"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/leaderboard"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -24,6 +25,7 @@ var midnight = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 func sleepUntil(d time.Duration) { time.Sleep(time.Until(midnight.Add(d))) }
 
 func TestSeasonsEndWithoutRequests(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	var calls atomic.Int64
 	rules := leaderboard.Rules{Reset: "@minutely", Keep: 90 * time.Second}
 	rules.SeasonEnded = func(ctx context.Context, from troupe.Caller, s leaderboard.Season) ([]troupe.Step, error) {
@@ -77,6 +79,7 @@ func TestUnpaidSeasonIsRetriedAndKept(t *testing.T) {
 }
 
 func TestMissedAndChangedResets(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	run(t, 1, leaderboard.Rules{}, func(t *testing.T, w *world) {
 		w.submit(leaderboard.Score{Player: player(1), ID: "a"})
 		require.Zero(t, w.seasons()[0].End)
@@ -93,6 +96,7 @@ func TestMissedAndChangedResets(t *testing.T) {
 }
 
 func TestReceiptsAreForgottenAfterADay(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	runStandalone(t, leaderboard.Rules{Scoring: leaderboard.Sum}, func(t *testing.T, s *standalone) {
 		submit := func(from, to int) (score int64) {
 			for id := from; id < to; id++ {

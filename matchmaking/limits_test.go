@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/matchmaking"
 )
 
@@ -25,6 +26,7 @@ func TestPartyTooLargeForItsQueue(t *testing.T) {
 }
 
 func TestPartyWithoutMatchIsReported(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	run(t, seatSetup(t, 0), func(t *testing.T, w *world) {
 		reported := func() bool {
 			for _, f := range w.Node(0).Inspect().Faults() {

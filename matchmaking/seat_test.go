@@ -77,6 +77,7 @@ func TestOldSeatIsKeptAndReported(t *testing.T) {
 }
 
 func TestSeatEndsAfterMaxSeat(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	run(t, seatSetup(t, 4*time.Minute), func(t *testing.T, w *world) {
 		w.seatAll()
 		time.Sleep(3 * time.Minute)

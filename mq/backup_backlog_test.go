@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/storetest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -29,6 +30,7 @@ func (s *heldBackup) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcom
 }
 
 func TestBackupReadsBacklogWithFewRequests(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	t.Parallel()
 	const senders = backupRows + 100
 	const firstSender = 300 // its key sorts after the receiver's, so that texts finds the receiver

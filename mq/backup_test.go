@@ -111,6 +111,7 @@ func TestEmptyDiskKeepsPendingMessages(t *testing.T) {
 
 // The senders cannot save that their messages are stored, for longer than the backup keeps other messages.
 func TestSendersRepeatProcessedMessages(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	t.Parallel()
 	for _, raise := range []bool{false, true} {
 		t.Run(fmt.Sprint("raise=", raise), func(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/errorlog"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -53,6 +54,7 @@ func (o *outboxOfOld) requireInDoubt(want ...string) DeadLetter {
 
 // TestCrashWithLostFiles: a message that its sender repeats to a new stream is not processed again (M16).
 func TestCrashWithLostFiles(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, partitions := range []int{1, 4} {
 		t.Run(fmt.Sprint(partitions), func(t *testing.T) {
 			inVirtualTime(t, func(t *testing.T) {

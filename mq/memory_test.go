@@ -11,10 +11,12 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/memlimit"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestDeliveryWhileMemoryIsLow has a memory that stays too full for wakeups, and has room for loads.
 func TestDeliveryWhileMemoryIsLow(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	const receivers, pause = 200, 2 * time.Minute
 	for name, send := range map[string]func(w *world, to string){
 		"messages": func(w *world, to string) { w.send("sender", to, "1") },

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -122,6 +123,7 @@ func TestFormatsOfOnePartition(t *testing.T) {
 // TestRaiseKeepsOrder: a receiver gets its parked messages before those of two later raises, and delays
 // no other receiver of its partition (M14).
 func TestRaiseKeepsOrder(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{Keep: time.Minute}).start()
 		late, healthy := keyIn(5, "late"), keyIn(5, "healthy")
@@ -163,6 +165,7 @@ func TestRaiseKeepsOrder(t *testing.T) {
 
 // TestStoredBeforeRaise: a sender that repeats messages after raises causes no second copy (M13).
 func TestStoredBeforeRaise(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{Keep: time.Minute}).start()
 		w.stream()
@@ -240,6 +243,7 @@ func TestAppendAfterEnd(t *testing.T) {
 
 // TestCrashDuringRaise: a raise that has begun completes by itself, and wakes the senders that it has stopped.
 func TestCrashDuringRaise(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, after := range []time.Duration{100, 1500, 2950, 3050, 4000} {
 		inVirtualTime(t, func(t *testing.T) {
 			w := newWorld(t, Config{}).start()
@@ -309,6 +313,7 @@ func TestRemindersByPartition(t *testing.T) {
 // TestDeletionWithPartitions: the row of a deleted document is removed, but not while the main stream
 // could deliver a message again.
 func TestDeletionWithPartitions(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{}).start().raise(2)
 		w.send("a", "chest", "delete")
@@ -357,6 +362,7 @@ func TestDeadLettersOfPartitions(t *testing.T) {
 
 // TestRestoreWithPartitions: all partitions are repaired, also one whose witness has not moved (M15).
 func TestRestoreWithPartitions(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inVirtualTime(t, func(t *testing.T) {
 		w, backUp := worldWithBackups(t, Config{Keep: time.Minute})
 		x, y := keyIn(2, "x"), keyIn(3, "y")
@@ -442,6 +448,7 @@ func (s *slowFinds) Find(ctx context.Context, table *orm.Table, q orm.Query) ([]
 
 // TestSlowQueryOfRaises: slow queries delay messages, but neither a sender nor a reader needs one for each message.
 func TestSlowQueryOfRaises(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, count := range []int{1, 2} {
 		inVirtualTime(t, func(t *testing.T) {
 			const senders, each = 100, 5
@@ -485,6 +492,7 @@ func TestRaiseWhileQueriesAreSlow(t *testing.T) {
 
 // TestHeldBeyondGiveUp: a message that waits only for those from before a raise does not become a dead letter.
 func TestHeldBeyondGiveUp(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{GiveUp: time.Minute}).start()
 		w.faults.Store("b: 1", handlerFails)
@@ -502,6 +510,7 @@ func TestHeldBeyondGiveUp(t *testing.T) {
 // TestRestoreToQuietRaise: a restore is detected although the old streams got no message between the backup
 // and the raise, and none after it.
 func TestRestoreToQuietRaise(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, count := range []int{1, 2} {
 		inVirtualTime(t, func(t *testing.T) {
 			w, backUp := worldWithBackups(t, Config{Keep: time.Minute})
@@ -522,6 +531,7 @@ func TestRestoreToQuietRaise(t *testing.T) {
 // TestRetryOfPartitionAfterRestore: a restore leaves no dead letter for the retry of a message that it
 // delivers again or rolls back. The retry of a message that was a dead letter at the backup stays.
 func TestRetryOfPartitionAfterRestore(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, count := range []int{1, 2} {
 		inVirtualTime(t, func(t *testing.T) {
 			w, backUp := worldWithBackups(t, Config{Keep: time.Minute, Tries: 8})

@@ -10,6 +10,8 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // busyServer creates one stream at a time, slowly, and finishes also if the caller has given up.
@@ -79,6 +81,7 @@ func TestRaiseOnBusyServer(t *testing.T) {
 
 // TestRaiseIsContinued: a repetition keeps the streams of its number, also under a new reader, and deletes others.
 func TestRaiseIsContinued(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for count, deleted := range map[int]int32{4: 3, 8: 0, 16: 3} {
 		inVirtualTime(t, func(t *testing.T) {
 			w := newWorld(t, Config{}).start()

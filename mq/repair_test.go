@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm/bolt"
 )
 
@@ -50,6 +51,7 @@ func (w *world) retryAll() {
 
 // TestRestoreWithLaterEvent: an event from after the backup does not hide the sender's last message.
 func TestRestoreWithLaterEvent(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, age := range []time.Duration{10 * time.Second, 3 * time.Minute} {
 		inVirtualTime(t, func(t *testing.T) {
 			w, backUp := worldWithBackups(t, Config{Keep: time.Minute})
@@ -73,6 +75,7 @@ func TestRestoreWithLaterEvent(t *testing.T) {
 // TestRetriesAfterRestores: each order has its effect once if the operator retries all dead letters, also
 // orders that the backup has, and after a second restore of the same backup.
 func TestRetriesAfterRestores(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inVirtualTime(t, func(t *testing.T) {
 		w, backUp := worldWithBackups(t, Config{Keep: time.Minute})
 		time.Sleep(5 * time.Second)
@@ -91,6 +94,7 @@ func TestRetriesAfterRestores(t *testing.T) {
 
 // TestRestoreWithManyOrders: the repair ends although its dead letters exceed the stream's limit.
 func TestRestoreWithManyOrders(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inVirtualTime(t, func(t *testing.T) {
 		const orders = 100
 		w, backUp := worldWithBackups(t, Config{Keep: time.Minute, MaxBytes: 1 << 20, KeepDead: century})
@@ -108,6 +112,7 @@ func TestRestoreWithManyOrders(t *testing.T) {
 
 // TestOldBackup: the database is restored from a backup that is much older than Keep (M10).
 func TestOldBackup(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	run := func(t *testing.T, cfg Config) *world {
 		cfg.Keep = time.Minute
 		w, backUp := worldWithBackups(t, cfg)

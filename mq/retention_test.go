@@ -124,6 +124,7 @@ func TestFullStreamCausesNoDoubt(t *testing.T) {
 
 // TestEventsArePurged: a game that only publishes events does not fill the stream.
 func TestEventsArePurged(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{Keep: time.Minute, MaxBytes: 1 << 20}).start()
 		for range 60 {
@@ -197,6 +198,7 @@ func TestDeadLetteredOnce(t *testing.T) {
 
 // TestLimitsFollowConfig: a restart applies new limits, and a lower one deletes no message.
 func TestLimitsFollowConfig(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{MaxBytes: 1 << 20}).start()
 		w.stream()

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 var sampleTrace = troupe.TraceContext{TraceID: [16]byte{0xab}, SpanID: [8]byte{0xcd}, Flags: 1}
@@ -18,6 +19,7 @@ var sampleTrace = troupe.TraceContext{TraceID: [16]byte{0xab}, SpanID: [8]byte{0
 // TestTraceContext: the trace context of a sender reaches handlers and consumer groups, also after the
 // message was parked and the node has crashed.
 func TestTraceContext(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{Keep: time.Minute}).start()
 		w.stream() // waits for the server

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/troupetest"
@@ -248,6 +249,7 @@ func TestRefundInTheMicrosecondOfTheLastMessage(t *testing.T) {
 
 // Donors 0 and 1 are stored, 2 was deleted, and 3 and 4 never existed.
 func TestGiftsToMissingActorsReturnOnceThroughCrashes(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for seed := range uint64(10) {
 		withDonors(t, func(t *testing.T, w *donors) {
 			w.activate(0)

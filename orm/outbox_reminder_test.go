@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -116,6 +117,7 @@ func TestRemindersFollowRenamedKind(t *testing.T) {
 
 // TestManyRemindersAtOnce: reminders of passivated actors do not wait for further sweeps.
 func TestManyRemindersAtOnce(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		const actors = 3000
 		b, due := newBank(t), time.Now().Add(90*time.Second)

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/rollout"
 )
 
@@ -108,6 +109,7 @@ func TestRollbackAfterCrashesIsChecked(t *testing.T) {
 }
 
 func TestRollbackAfterFailedSwitchIsChecked(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	// The hook of node 0 stands for a quest that an operator saves as soon as the node has the version.
 	startWith := func(t *testing.T, needed *atomic.Value) *world {
 		w := start(t, func(node int) []rollout.Hook {

@@ -455,6 +455,7 @@ func TestUndoTargetAndStaleUndo(t *testing.T) {
 }
 
 func TestApplyRightAfterACrash(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	delays := []time.Duration{0, time.Second, 3 * time.Second}
 	if !testlevel.IsLong() {
 		delays = delays[:1]

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/rollout"
@@ -41,6 +42,7 @@ func (w *world) each(fn func(node int)) {
 }
 
 func TestClusterRestartKeepsVersion(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		w := startDurable(t, true)
 		require.NoError(t, w.set(0).Apply(t.Context(), rules("a"), "", rollout.AtOnce()))
@@ -55,6 +57,7 @@ func TestClusterRestartKeepsVersion(t *testing.T) {
 }
 
 func TestProvenVersionIsNotOnProbationAfterStart(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		w := startDurable(t, false)
 		first, second := w.Add(), w.Add()

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -82,6 +83,7 @@ func TestStopReportsEarlierLossOfLease(t *testing.T) {
 }
 
 func TestStopDoesNotReportLossBeforeNewLease(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		c, deactivated := startWithSlowServer(t)
 		c.Isolate(2)

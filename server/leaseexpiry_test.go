@@ -118,6 +118,7 @@ func keepAdding(t *testing.T, c *troupetest.Cluster) {
 
 // TestSequentialStopLosesNothing: the servers that outlast the quorum save before their leases expire (D11).
 func TestSequentialStopLosesNothing(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	gaps := []time.Duration{0, time.Second, 3 * time.Second, 4 * time.Second, 4500 * time.Millisecond, 5 * time.Second, time.Minute}
 	if !testlevel.IsLong() {
 		gaps = []time.Duration{6 * time.Second}

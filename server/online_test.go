@@ -17,6 +17,7 @@ import (
 
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/commands"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -132,6 +133,7 @@ func TestUpgradeHoldSkipsOlderVoters(t *testing.T) {
 }
 
 func TestCheckRestart(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inDevCluster(t, func(t *testing.T, c *troupetest.Cluster) {
 		check := func() string { return askAdmin(c.Server(3), "_commands/check-restart", "") }
 		require.Contains(t, check(), "One node can be stopped")

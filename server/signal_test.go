@@ -14,10 +14,13 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestProcessSavesBeforeItEnds changes a document that only the shutdown saves.
 func TestProcessSavesBeforeItEnds(t *testing.T) {
+	testlevel.Landing(t, "starts processes")
 	// If the tests run under nohup, the children would inherit that. A handled signal is not inherited.
 	handled := make(chan os.Signal, 1)
 	signal.Notify(handled, syscall.SIGHUP)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -34,6 +35,7 @@ func reachAll(t *testing.T, c *troupetest.Cluster, when string) {
 // TestBrokenLink: while the way between two nodes is broken and both reach the third, every
 // node reaches every actor, whichever of them leads the log.
 func TestBrokenLink(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		c := troupetest.Start(t, troupetest.Config{Kinds: kinds})
 		for _, pair := range [][2]int{{0, 1}, {1, 2}, {0, 2}} {

@@ -17,6 +17,7 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -146,6 +147,7 @@ func (a *arena) online(id int64) (online bool) {
 var mobile = gatetest.LinkConfig{RoundTrip: roundTrip}
 
 func TestAPlayerWhoIsCutAtTheOfferGetsNoSeat(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for id := int64(1); id <= 3; id++ { // at each gate
 		inArena(t, func(t *testing.T, a *arena) {
 			link, session := a.connect(id, mobile)
@@ -173,6 +175,7 @@ func TestAPlayerWhoIsCutAtTheOfferGetsNoSeat(t *testing.T) {
 }
 
 func TestACutPlayerGetsNoSeatWhileItsGateEnds(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, end := range map[string]func(*arena){
 		"drain": func(a *arena) {
 			ctx, cancel := context.WithTimeout(a.t.Context(), time.Second)
@@ -233,6 +236,7 @@ func TestAFrameFromBeforeTheCutIsNoAnswer(t *testing.T) {
 }
 
 func TestTheProbeCostsARoundTrip(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, roundTrip := range []time.Duration{0, roundTrip, 2 * time.Second} {
 		inArena(t, func(t *testing.T, a *arena) {
 			_, session := a.connect(1, gatetest.LinkConfig{RoundTrip: roundTrip})
@@ -257,6 +261,7 @@ func TestAPlayerWhoIsPresentWithoutAClientGetsASeat(t *testing.T) {
 }
 
 func TestTheProbeDoesNotInterruptATransfer(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, transfer := range map[string]func(*arena, *client.Client){
 		"download": func(a *arena, _ *client.Client) {
 			_, _ = a.Gate(0).Broadcast(gate.Push{Event: 1, Data: make([]byte, 100_000)})

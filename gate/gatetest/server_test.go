@@ -92,6 +92,7 @@ func TestServerDrains(t *testing.T) {
 
 // TestServerRotatesKeys follows "Rotating the token key" in docs/operate/security.md.
 func TestServerRotatesKeys(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		var args []string
 		c := gatetest.Start(t, troupetest.Config{Disk: true, Server: func(node int) server.Config {
@@ -130,6 +131,7 @@ func TestServerRotatesKeys(t *testing.T) {
 
 // TestServerWaitsForTheKey: a gateway-only node starts long before the node that hosts the key.
 func TestServerWaitsForTheKey(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		c := gatetest.Start(t, troupetest.Config{Nodes: 3, Voters: 1, Server: func(node int) server.Config {
 			cfg := assembly(node)

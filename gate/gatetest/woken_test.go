@@ -108,6 +108,7 @@ func withLaptop(t *testing.T, name string, test func(t *testing.T, c *gatetest.C
 }
 
 func TestAWokenDeviceLeavesTheNewerLoginAlone(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	type world struct {
 		*gatetest.Cluster
 		phone *device

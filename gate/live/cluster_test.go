@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/live"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/transport/memory"
@@ -53,6 +54,7 @@ func (p *traveller) Where(context.Context) (string, error) { return p.Node().Nam
 // TestMirrorsSurviveNodes: the client goes from gate to gate, and the nodes of its actor and
 // of its gate die. In the end it sees what the actor has.
 func TestMirrorsSurviveNodes(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for seed := range uint64(2) {
 		synctest.Test(t, func(t *testing.T) { testNodes(t, rand.New(rand.NewPCG(seed, 1))) })
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/live"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -84,6 +85,7 @@ func (*fan) Wake(context.Context) error { return nil }
 // TestViewersFollowTheActor: whatever ends the instance of an actor on node 2, the clients at the
 // gate of node 0 see the next instance, in a view and in a space.
 func TestViewersFollowTheActor(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	fail := func(t *testing.T, c *gatetest.Cluster) {
 		require.Error(t, c.Node(0).Call(t.Context(), arenaRef, "Fail", nil))
 	}

@@ -143,6 +143,7 @@ func TestSecondPanicAtATablePausesItUntilMaxPause(t *testing.T) {
 }
 
 func TestPanicJustBeforeTheTimeout(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inCasino(t, 3, brokenDuel, func(t *testing.T, w *casino) {
 		players := w.pairs(2)
 		time.Sleep(time.Until(players[0].seesCasino().Room.Deadline) - 100*time.Millisecond)
@@ -220,6 +221,7 @@ func TestBlockedHandlerStopsTheClock(t *testing.T) {
 }
 
 func TestClientsLearnThatTheDatabaseHasStoppedTheirMatch(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	ticking := release{move: workingDuel.move, rules: func(c *cards.Casino, r *gameRules) {
 		workingDuel.rules(c, r)
 		r.Tick = func() { c.Doc.Data.Count++ }

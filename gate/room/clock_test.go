@@ -195,6 +195,7 @@ func TestTimeoutWaitsForBrokenLink(t *testing.T) {
 }
 
 func TestShortTimeoutRunsWithoutTheWatchdog(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inWorld(t, 5, func(t *testing.T, w *world) {
 		ann, nodes := w.spread("table", cards.Reflex)
 		time.Sleep(25 * time.Second)
@@ -210,6 +211,7 @@ func TestShortTimeoutRunsWithoutTheWatchdog(t *testing.T) {
 // The watchdog has saved only its first check here. Its successor therefore reports an outage
 // that has begun before the other nodes had started.
 func TestCrashOfWatchdogIsNoOutageOnNewNodes(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inWorld(t, 5, func(t *testing.T, w *world) {
 		ann, nodes := w.spread("table", cards.Blitz)
 		deadline := time.Now().Add(cards.BlitzMoveTime)

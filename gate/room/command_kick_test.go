@@ -8,9 +8,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 func TestDelayedKickStopsDirectCommands(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inRace(t, func(t *testing.T, w *world, ann *bot, nodes map[string]int) {
 		defer w.Heal()
 		session := w.Gate(nodes["gate"]).List()[0].Session

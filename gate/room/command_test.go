@@ -12,6 +12,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport/memory"
 )
 
@@ -121,6 +122,7 @@ func (w *world) finalSpeed(b *bot) int {
 }
 
 func TestRoomRefusesDelayedCommandsOfReplacedSession(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, path := range []string{"room", "player"} {
 		t.Run("to the "+path, func(t *testing.T) {
 			inRace(t, func(t *testing.T, w *world, old *bot, nodes map[string]int) {
@@ -140,6 +142,7 @@ func TestRoomRefusesDelayedCommandsOfReplacedSession(t *testing.T) {
 }
 
 func TestLoginEndsSessionThatThePlayerCannotReach(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inRace(t, func(t *testing.T, w *world, old *bot, nodes map[string]int) {
 		defer w.Heal()
 		w.Network().CutBoth(w.Name(nodes["player"]), w.Name(nodes["gate"]))
@@ -151,6 +154,7 @@ func TestLoginEndsSessionThatThePlayerCannotReach(t *testing.T) {
 }
 
 func TestCommandsKeepOrderOnStalledLink(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inRace(t, func(t *testing.T, w *world, ann *bot, nodes map[string]int) {
 		w.Network().CutBoth(w.Name(nodes["gate"]), w.Name(nodes["room"]))
 		require.NoError(t, ann.race.SendDrive(2))
@@ -164,6 +168,7 @@ func TestCommandsKeepOrderOnStalledLink(t *testing.T) {
 }
 
 func TestCommandFollowsMessagesOfItsPlayer(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inRace(t, func(t *testing.T, w *world, ann *bot, nodes map[string]int) {
 		const delay = 300 * time.Millisecond
 		time.Sleep(time.Second)
@@ -176,6 +181,7 @@ func TestCommandFollowsMessagesOfItsPlayer(t *testing.T) {
 }
 
 func TestCommandOnItsWayToThePlayerMissesTheNextRoom(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inRace(t, func(t *testing.T, w *world, ann *bot, nodes map[string]int) {
 		ctx, node := t.Context(), w.Node(nodes["player"])
 		next := w.placedOn(nodes["room"], func(i int64) troupe.Ref { return troupe.Name("race", fmt.Sprint("next", i)) })

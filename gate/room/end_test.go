@@ -41,6 +41,7 @@ func TestRulesThatKeepPanickingAbortTheRoom(t *testing.T) {
 }
 
 func TestRoomIsAbortedAfterMaxDuration(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inWorld(t, 1, func(t *testing.T, w *world) {
 		ann := w.seat("race", "endless", 1)[0]
 		time.Sleep(cards.MaxRaceTime - 5*time.Second)
@@ -104,6 +105,7 @@ func TestOperatorFreesSeatOfRoomThatCannotLoad(t *testing.T) {
 }
 
 func TestFailingResultFreesTheSeatAndIsRepeated(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, fault := range []string{"error", "panic", "rematch"} {
 		t.Run(fault, func(t *testing.T) {
 			inWorld(t, 1, func(t *testing.T, w *world) {

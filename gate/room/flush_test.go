@@ -9,11 +9,13 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
 
 func TestFlushIntervalKeepsResultsAndDeploysExact(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for interval, most := range map[time.Duration]int64{time.Second: 90, 10 * time.Second: 9} {
 		game := func(node int) server.Config {
 			cfg := assembly(node)

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -56,6 +57,7 @@ func (w *casino) houseMetric() (sums [2]int64) {
 }
 
 func TestBooksHaveEachMoveOfTheHouseOnce(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inCasino(t, 3, release{}, func(t *testing.T, w *casino) {
 		_, key := w.gamble(1, 2)
 		require.NoError(t, w.open("casino", "other", "high", 3))

@@ -10,11 +10,13 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 var panicsBeforeStart = release{rules: func(*cards.Casino, *gameRules) { panic("a fault") }}
 
 func TestPlayerLeavesRoomThatCannotRun(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, broken := range map[string]release{
 		"before Start": panicsBeforeStart, "after Start": {cannotActivate: true}, "no kind": {lacksKind: true}, "damaged row": {},
 	} {

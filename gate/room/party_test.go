@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // gather connects players, and puts them into one party.
@@ -111,6 +112,7 @@ func TestPartyRules(t *testing.T) {
 }
 
 func TestPartySurvivesDeployAndEndsWithItsLastMember(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inWorld(t, 1, func(t *testing.T, w *world) {
 		friends, code := w.gather(1, 2)
 		w.RestartAll()

@@ -12,7 +12,6 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/storetest"
-	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -162,7 +161,6 @@ func TestDatabaseOutage(t *testing.T) {
 // The nodes race for the first record. No fault of a node or of the database's replication then makes
 // one of them take the others for another cluster.
 func TestHeartbeatsOfSeveralNodes(t *testing.T) {
-	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		live := newDatabase()
 		c := troupetest.Start(t, troupetest.Config{Nodes: 4, Setup: func(_ int, n *troupe.Node) { troupe.Provide(n, live.open(t)) }})

@@ -17,7 +17,6 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/identity"
-	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -392,7 +391,6 @@ func containsCluster(row string) bool { return strings.Contains(row, `"generatio
 
 // Random deploys, crashes and cuts never leave two nodes with a valid lease, and never none for long.
 func TestOneHolderAtATime(t *testing.T) {
-	testlevel.Landing(t, "a simulation")
 	for seed := range uint64(10) {
 		synctest.Test(t, func(t *testing.T) {
 			random, live := rand.New(rand.NewPCG(seed, 0)), newDatabase()

@@ -20,7 +20,6 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/serving"
 	"github.com/troupe-go/troupe/internal/storetest"
-	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -226,7 +225,6 @@ func TestActorsThatCannotBeSavedMove(t *testing.T) {
 
 // The nodes notice the end of an outage at different times. That must not cost the last one its unsaved changes.
 func TestOutageOfAllNodesLosesNothing(t *testing.T) {
-	testlevel.Landing(t, "a simulation")
 	for extra := time.Duration(0); extra < 10*time.Second; extra += 2500 * time.Millisecond { // the length of a probe that hangs
 		testOutageOfAllNodes(t, extra)
 	}

@@ -10,6 +10,7 @@ import (
 	"go.etcd.io/bbolt"
 	"go.uber.org/goleak"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -35,6 +36,7 @@ func TestConformance(t *testing.T) { ormtest.Run(t, open) }
 // TestSpill runs the suite with so few fences in memory that they are written
 // out all the time.
 func TestSpill(t *testing.T) {
+	testlevel.Landing(t, "writes much data")
 	ormtest.Run(t, func(t *testing.T) orm.Store {
 		return openPath(t, filepath.Join(t.TempDir(), "docs.db"), Options{MaxFences: 1})
 	})

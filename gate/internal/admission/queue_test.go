@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 const defaultPending = 1024
@@ -181,6 +183,7 @@ func (p pool) query() {
 
 // TestLoginQueueInAFloodOfGuests offers five times the guests that a database can serve. Each step of a guest needs one query.
 func TestLoginQueueInAFloodOfGuests(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, db := range []struct {
 		conns     int
 		roundTrip time.Duration

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 var testCluster = core.ClusterID{1, 2, 3}
@@ -396,6 +397,7 @@ func TestMembership(t *testing.T) {
 // TestRest: the log grows per interval, not per actor: at rest, as fast with 6,000 claims
 // as without.
 func TestRest(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3)
 		c.ready()

@@ -12,11 +12,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/fields"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestJoinWhileLogIsBusy takes 8 s for the download, during which the log grows by more than
 // minFeedBytes and by 7,000 entries, but by less than the snapshot's size.
 func TestJoinWhileLogIsBusy(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 1)
 		c.ready()

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // onDisk starts three voters with data directories, in a bubble. start starts one
@@ -46,6 +47,7 @@ func copyDir(t *testing.T, from string) (to string) {
 // TestStaleDirectory restores the data directory of a voter from a copy: what it
 // has acknowledged since is gone, so it must not vote again.
 func TestStaleDirectory(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, between := range map[string]func(c *cluster, start func(string, func(*Config)) (*Node, error)){
 		// A copy of before the last start: the position is told at the start.
 		"of an earlier start": func(c *cluster, start func(string, func(*Config)) (*Node, error)) {
@@ -103,6 +105,7 @@ func TestStaleDirectory(t *testing.T) {
 // TestStaleDirectoryLater: a voter that was restored from a copy while it could ask
 // nobody halts when it hears from the others.
 func TestStaleDirectoryLater(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	synctest.Test(t, func(t *testing.T) {
 		c, dirs, start := onDisk(t)
 		for name := range dirs {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -26,6 +27,7 @@ func (d *diver) Dive(ctx context.Context, bottom int64) (depth int64, err error)
 // An endless recursion over new actors ends with an error that says so, also when each of
 // them is on another node than the last.
 func TestEndlessRecursion(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, place := range map[string]troupe.Placement{"one node": nil, "two nodes": byID} {
 		t.Run(name, func(t *testing.T) {
 			cfg := troupetest.Config{Nodes: 2, Kinds: func(int) []troupe.Kind {

@@ -95,6 +95,7 @@ func shardNodes(t *testing.T, c *troupetest.Cluster, from int) [16]string {
 // TestClusterRollingRestart restarts all nodes one by one under load from the
 // ones that run.
 func TestClusterRollingRestart(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	InCluster(t, troupetest.Config{Nodes: 4, Disk: true}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		l := StartLoad(c, []int{3}, SomeRefs(15), true)
 		time.Sleep(200 * time.Millisecond)

@@ -159,6 +159,7 @@ func TestLookoutIsDeterministicInVirtualTime(t *testing.T) {
 // Scans can miss turns that are shorter than their pauses, so the error depends on the scan times.
 // This test checks its distribution.
 func TestLookoutShortTurns(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	const profilers = 200
 	for name, load := range map[string]struct{ turn, period time.Duration }{
 		"slow ticks":                 {13 * time.Millisecond, 134 * time.Millisecond},

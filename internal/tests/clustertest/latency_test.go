@@ -114,6 +114,7 @@ func (c *farCluster) start(voter bool, names ...string) []*troupe.Node {
 // TestClusterAt300ms: at the documented limit and with default settings, a cluster forms, takes
 // nodes of both sorts, serves calls and keeps its leases.
 func TestClusterAt300ms(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	voters := []string{"a", "b", "c"}
 	inFarCluster(t, 300*time.Millisecond, voters, func(t *testing.T, c *farCluster) {
 		c.start(true, voters...)
@@ -166,6 +167,7 @@ func sessions(n *troupe.Node) (list []uint64) {
 
 // TestStartNamesTheLatency: beyond the limit, Start says why it fails.
 func TestStartNamesTheLatency(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, roundTrip := range []time.Duration{600 * time.Millisecond, 1200 * time.Millisecond, 2 * time.Second} {
 		for _, voter := range []bool{false, true} {
 			t.Run(fmt.Sprint(roundTrip, " voter=", voter), func(t *testing.T) {

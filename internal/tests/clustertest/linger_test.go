@@ -11,12 +11,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
 // TestWholeClusterReleasesItsLeases: the voters have nothing to save, and would be gone long before
 // the other nodes.
 func TestWholeClusterReleasesItsLeases(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, linger := range map[string]time.Duration{"at once": 0, "the others begin later": 5 * time.Second} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -279,6 +280,7 @@ func (l *logText) take() []string {
 // TestClusterLogsMembers: each of the others writes one line when a node goes, however
 // long it is away, and one when it is back.
 func TestClusterLogsMembers(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	log := &logText{}
 	cfg := troupetest.Config{Disk: true, Logger: slog.New(slog.NewTextHandler(log, nil))}
 	InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *World) {

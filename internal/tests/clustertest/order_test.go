@@ -30,6 +30,7 @@ func placeNext(_ troupe.Ref, hosts []troupe.Host, self int) int {
 // claim the id, and they all say so at the same time. One of them must do it,
 // and what was passed round meanwhile arrives in order.
 func TestClusterPlacementsDisagree(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, size := range []int{2, 3, 4} {
 		t.Run(fmt.Sprint(size), func(t *testing.T) { disagree(t, size, 1, placeNext) })
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -80,6 +81,7 @@ func TestVoterDoesNotRunWithoutItsVote(t *testing.T) {
 }
 
 func TestChangeVoters(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	var dirs [4]string
 	InCluster(t, troupetest.Config{Nodes: 4, Disk: true, Node: func(i int, cfg *troupe.Config) { dirs[i] = cfg.Cluster.DataDir }}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 		first := leader(t, c, 0)

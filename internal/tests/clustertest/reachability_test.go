@@ -155,6 +155,7 @@ func TestNodeWithoutIncomingConnectionsDialsItsCallers(t *testing.T) {
 }
 
 func TestTwoNodesWithoutIncomingConnectionsAreNotReady(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inSecured(t, time.Hour, func(t *testing.T, s *secured) {
 		ref := OwnedBy(t, s.Cluster, 0, "n3", 1)[0]
 		s.blocks.Store(new(func(_, to string) bool { return to == "n3" || to == "n4" }))

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -95,6 +96,7 @@ func TestClusterIDsOfOnePool(t *testing.T) {
 // TestClusterIDsWhenTheClockIsSet: a source whose clock was ahead and has been set right makes ids
 // again within a minute, and none twice.
 func TestClusterIDsWhenTheClockIsSet(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	cfg := troupetest.Config{Nodes: Size(2, 3), Voters: IdleVoters()}
 	for _, wrong := range []time.Duration{20 * time.Second, time.Hour, 30 * 24 * time.Hour} {
 		t.Run(wrong.String(), func(t *testing.T) {

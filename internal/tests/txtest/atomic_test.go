@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/internal/txn"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -75,6 +76,7 @@ func TestAtomicSavesBeforeItReturns(t *testing.T) {
 }
 
 func TestAtomicRollsBackAndKeepsEarlierChanges(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	tooLarge := func(_ context.Context, a *Account) error {
 		a.doc.Data.Note = strings.Repeat("x", 32<<20)
 		return nil

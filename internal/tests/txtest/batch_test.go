@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -275,6 +276,7 @@ func TestRefusalInABatch(t *testing.T) {
 // One of 16 transactions cannot commit, as the leader or as a follower. Accounts 1 and 10 are not on
 // the guild's node.
 func TestBatchCommitsWithoutTheTransactionAtFault(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	small := options{node: func(_ int, cfg *troupe.Config) { cfg.MaxMessageBytes = 10_000 }}
 	note := func(bytes int) Script {
 		return then(doomed(1), func(_ context.Context, a *Account) error { a.doc.Data.Note = strings.Repeat("x", bytes); return nil })
@@ -391,6 +393,7 @@ func TestPanicInABatch(t *testing.T) {
 }
 
 func TestBatchWithoutAReply(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	t.Run("the database has committed", func(t *testing.T) {
 		simulate(t, options{}, func(t *testing.T, w *world) {
 			actions, held := w.donations(6), w.holdCommit()

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/internal/txn"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/transport/memory"
@@ -56,6 +57,7 @@ func after(pause time.Duration, f func() error) func() error {
 // The caller is no participant, and sorts after the participants. The guild shares its node with
 // account 0, but not with account 1.
 func TestBystanderLearnsTheOutcome(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for busy := range int64(3) {
 		t.Run(fmt.Sprint("participant ", busy, " is busy"), func(t *testing.T) {
 			simulate(t, options{}, func(t *testing.T, w *world) {

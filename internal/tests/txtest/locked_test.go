@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -43,6 +44,7 @@ func (w *world) lockRows(d time.Duration, table string, accounts ...int64) *atom
 
 // Account 0 is on the guild's node, and the accounts 1 and 2 are not.
 func TestLockedAccountsDoNotDelayTheGuild(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	fromNode := func(w *world, id int64) error { return w.atomically(w.step(id, doomed(-1)), w.guildStep(doomed(1))) }
 	fromAccount := func(w *world, id int64) error { return w.pay(id, doomed(-1), doomed(1))() }
 	fromGuild := func(w *world, id int64) error { return w.inGuild(0, w.guildStep(doomed(-1)), w.step(id, doomed(1))) }
@@ -142,6 +144,7 @@ func (s *lockedAccount) Install(ctx context.Context, fences []orm.Install) ([]or
 }
 
 func TestPartnersDoNotWaitBehindALockedWrite(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, c := range map[string]struct {
 		fenced  bool
 		unsaved int64

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/internal/wire/wiretest"
 )
 
@@ -46,6 +47,7 @@ func TestAllPathsAgree(t *testing.T) {
 }
 
 func TestDamagedInput(t *testing.T) {
+	testlevel.Landing(t, "a large matrix")
 	t.Run("Echo", func(t *testing.T) { wiretest.New(t, gameEcho.AppendArgs, gameEcho.ParseArgs).Mutate(t) })
 	t.Run("Odd", func(t *testing.T) { wiretest.New(t, gameOdd.AppendArgs, gameOdd.ParseArgs).Mutate(t) })
 	t.Run("Trees", func(t *testing.T) { wiretest.New(t, gameTrees.AppendArgs, gameTrees.ParseArgs).Mutate(t) })

@@ -17,6 +17,7 @@ import (
 	"github.com/troupe-go/troupe/internal/protomsg/testpb/opaquepb"
 	"github.com/troupe-go/troupe/internal/protomsg/testpb/openpb"
 	"github.com/troupe-go/troupe/internal/shadow"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // A watched value has a plan and a current shadow.
@@ -60,6 +61,7 @@ func (w watched) requireRollback(t *testing.T, change func()) {
 
 // Package proto is the model for detecting, storing and undoing random changes.
 func TestRandomMessages(t *testing.T) {
+	testlevel.Landing(t, "a large matrix")
 	for _, m := range []proto.Message{new(openpb.Bag), new(opaquepb.Bag), new(opaquepb.Item), new(nextpb.Item), new(structpb.Struct)} {
 		r, w := rand.New(rand.NewPCG(1, 2)), watch(t, m)
 		for range 1000 {

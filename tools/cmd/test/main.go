@@ -85,7 +85,7 @@ func omissions(o options, system string) []string {
 	}
 	var lines []string
 	if !o.landing {
-		lines = append(lines, "Not run: models, simulations, examples and tests with several processes. Run: make test-landing")
+		lines = append(lines, "Not run: models, simulations, large matrices, examples and tests with several processes. Run: make test-landing")
 	}
 	for _, store := range []struct{ name, variable, dir string }{
 		{"PostgreSQL", "TROUPE_TEST_POSTGRES", "orm/postgres"},

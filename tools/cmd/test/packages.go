@@ -18,13 +18,13 @@ var slowest = []string{".", "mq", "gate", "account", "orm/postgres", "orm/mysql"
 var landingOnly = []string{
 	// models and simulations
 	"internal/tests/coresim", "internal/tests/model", "internal/tests/sim",
-	"gate/internal/sessionmodel", "gate/room/internal/roommodel",
+	"internal/identity", "internal/serving", "gate/internal/sessionmodel", "gate/room/internal/roommodel",
 	// matrices of carriers and of clients in other languages, and the budgets
 	"gate/internal/carriers", "gate/conversations", "gate/internal/budget",
 	// tests that consist of starting processes
-	"cmd/troupe/internal/dev", "internal/nocache", "internal/proctest",
+	"cmd/troupe/internal/dev", "internal/fixbuild", "internal/nocache", "internal/proctest",
 	// the manual, the examples and the games
-	"docs", "examples", "cmd/troupe/internal/scaffold/_game", "cmd/troupe/internal/scaffold/_arena",
+	"docs", "examples", "gate/room/internal/cards", "cmd/troupe/internal/scaffold/_game", "cmd/troupe/internal/scaffold/_arena",
 }
 
 // portable are the packages that are tested on Windows and macOS. Their quick tests need only Go.

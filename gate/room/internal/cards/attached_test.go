@@ -20,7 +20,6 @@ import (
 	"github.com/troupe-go/troupe/gate/live"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
-	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport/memory"
 )
 
@@ -155,7 +154,6 @@ func TestAudiencesOfARoom(t *testing.T) {
 }
 
 func TestShowFollowsLoginsAndNewInstances(t *testing.T) {
-	testlevel.Landing(t, "a simulation")
 	inWorld(t, 3, cards.Script{Rules: showingCount, Command: moveAndPush}, func(t *testing.T, w *world) {
 		ann, eve := w.attach(1), w.attach(3)
 		w.seat(ann.ref)
