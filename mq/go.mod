@@ -6,7 +6,7 @@ require (
 	github.com/nats-io/nats-server/v2 v2.15.3
 	github.com/nats-io/nats.go v1.56.0
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270103135004-8dd80909c1f4
+	github.com/troupe-go/troupe v0.0.0-20270104181235-960149ac1cbe
 	go.uber.org/goleak v1.3.0
 )
 
