@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/troupe-go/troupe/transport"
 )
@@ -40,7 +41,7 @@ func testOver(t *testing.T, f Fixture) {
 	var ra, rb Recorder
 	a, b := f.start(t, config("a", 1), &ra), f.start(t, config("b", 1), &rb)
 	l := connect(t, a, b.Self())
-	const rounds, senders = 10, 3
+	const rounds, senders, fullSpeed = 10, 3, 5000
 	var accepted atomic.Int64
 	for round := range rounds {
 		var over atomic.Bool
@@ -62,6 +63,9 @@ func testOver(t *testing.T, f Fixture) {
 					}
 					if i == 0 {
 						begun <- struct{}{}
+					}
+					if i > fullSpeed { // the test's goroutine is delayed, and must not find millions of frames
+						time.Sleep(time.Millisecond)
 					}
 				}
 			})
