@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -19,6 +20,7 @@ func TestOnlyFirstPanicOfBusyRoomRestartsIt(t *testing.T) {
 		for range 10 {
 			require.NoError(t, bob.Throw(ctx, succeed))
 		}
+		synctest.Wait() // the restart would discard the moves and events that are still on their way
 		require.Error(t, ann.Punch(ctx, explode))
 		for range 10 {
 			require.NoError(t, bob.Kick(ctx, succeed))
