@@ -76,7 +76,7 @@ const (
 const (
 	sampleSize = 16
 	// A list uses one more shard for each shardSize entries, so that a sample is a fair one.
-	shardSize = 64
+	shardSize = 256
 	maxShards = 32 // each Add reads the totals of all shards
 )
 

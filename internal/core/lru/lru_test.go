@@ -152,6 +152,7 @@ func TestFewEntriesLeaveInExactOrder(t *testing.T) {
 func TestOftenUsedEntriesStay(t *testing.T) {
 	const bound, hot = 1000, 300
 	w, misses := newWorld(t, 20_000, bound, 0), 0
+	w.list.shards = make([]shard, maxShards) // as on a large machine
 	for i := range len(w.objects) - hot {
 		w.now += time.Microsecond
 		w.objects[hot+i].use(0)
