@@ -111,7 +111,7 @@ func (w *world) check() {
 func TestListMatchesModel(t *testing.T) {
 	for seed := range uint64(20) {
 		r := rand.New(rand.NewPCG(seed, 0))
-		objects := []int{10, 400}[seed%2]
+		objects := []int{10, 400, 10, 4 * shardSize}[seed%4] // the last list has several shards
 		w := newWorld(t, objects, objects/2, int64(objects)*20)
 		for range 3000 {
 			o := w.objects[r.IntN(objects)]
