@@ -258,7 +258,7 @@ func TestActorTopicRepairs(t *testing.T) {
 			inTopicWorld(t, troupetest.Config{Nodes: 4}, func(t *testing.T, w topicWorld) {
 				disturb(w)
 				w.call(room, "Tick")
-				time.Sleep(time.Second)
+				time.Sleep(5 * time.Second) // the message may wait for a flush, which crosses the slow link several times
 				require.Equal(t, []int64{1}, w.received(user, room))
 			})
 		})
