@@ -162,6 +162,9 @@ func TestPassivationLosesNothing(t *testing.T) {
 					t.Error(err)
 					return
 				}
+				if i >= each {
+					time.Sleep(time.Millisecond) // or the senders keep the mailbox full, and the log grows without end
+				}
 				if i%20 == 0 { // let the mailbox run empty
 					if err := n.Call(bg, ID("probe", 1), "Log", nil); err != nil {
 						t.Error(err)
