@@ -59,6 +59,7 @@ type cluster struct {
 	reserved  reservations
 	backlog   startBacklog
 	lastRoute atomic.Uint64 // the latest route number; see D9
+	held      atomic.Int64  // the bytes that wait in cells for all other nodes
 
 	endedBy sessionIndexes // for each ended session, a log index at which it had ended
 	synced  sessionIndexes // for each member, a log index that it has applied
@@ -616,6 +617,7 @@ func (cl *cluster) stop(ctx context.Context) error {
 	var err error
 	cl.leaving.Store(true)
 	if s := cl.session.Load(); s != nil && !cl.node.aborted.Load() {
+		cl.emptySendQueues(ctx)
 		lost := s.Gate() == core.GateFenced // a failure to close a lost session is not an error
 		deadline, hasDeadline := ctx.Deadline()
 		endsSoon := hasDeadline && time.Until(deadline) < minLeaveTime

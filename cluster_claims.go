@@ -399,8 +399,8 @@ func (c *cell) leaveRemote() {
 	x := c.extra()
 	unowned := c.state == stateFresh && !c.owned()
 	idle := c.state == stateRemote || unowned
-	if idle && len(x.again) == 0 && x.unused.Load() > sweepRemoteAfter {
-		c.leave()
+	if idle && len(x.again) == 0 && x.unused.Load() > sweepRemoteAfter && c.leave() {
+		c.holdFor(nil)
 	}
 }
 
@@ -429,6 +429,7 @@ func (u *unusedClaims) add(id core.ID) {
 // leaveClaim is called when a cell ends. Its claim, if any, is kept until a later sweep, because
 // the actor may be activated again soon.
 func (c *cell) leaveClaim() {
+	c.holdFor(nil)
 	if n := c.kind.node; c.owned() && !n.stopping.Load() { // otherwise the claim ends with the session
 		n.cluster.unused.add(c.coreID())
 	}

@@ -65,8 +65,12 @@ func (c *cell) ready(t *runner) bool {
 	if m := t.env.meta; m != nil {
 		if err := c.stale(m); err != nil {
 			c.discard(&t.env, CountDropStale, err)
+			c.recountHeld()
 			return false
 		}
+	}
+	if c.state != stateRemote && c.postponeCall(&t.env) {
+		return false
 	}
 	switch c.state {
 	case stateActive:
@@ -75,28 +79,8 @@ func (c *cell) ready(t *runner) bool {
 		}
 		return c.checkLease(t) && c.checkEpoch(t)
 	case stateRemote:
-		if c.extra().mustPause() {
-			c.setAside(t)
-			return false
-		}
-		if err := c.forwardBlocker(t.env.meta); err != nil {
-			c.setAside(t)
-			c.where.Store(whereUnknown)
-			c.locateLater(err)
-			return false
-		}
-		if m := t.env.meta; m != nil && m.call != nil && !m.call.IsWaiting() { // the caller has given up (OL7)
-			c.discard(&t.env, CountDropExpired, ErrTimeout)
-			return false
-		}
-		switch err := c.forward(&t.env, Ref{}, 0); {
-		case err == nil:
-		case unreachable(err) && t.env.m != flushMethod:
-			c.setAside(t)
-			c.waitForOwner()
-		default:
-			c.discard(&t.env, CountDropUnreachable, err)
-		}
+		c.forwardOrHold(t)
+		c.recountHeld()
 		return false
 	}
 	if c.waits() {
@@ -111,11 +95,40 @@ func (c *cell) ready(t *runner) bool {
 	return c.checkLease(t) && c.activate(t)
 }
 
+// forwardOrHold is ready for a remote cell.
+func (c *cell) forwardOrHold(t *runner) {
+	if c.extra().mustPause() {
+		c.setAside(t)
+		return
+	}
+	if err := c.forwardBlocker(t.env.meta); err != nil {
+		c.setAside(t)
+		c.where.Store(whereUnknown)
+		c.locateLater(err)
+		return
+	}
+	if m := t.env.meta; m != nil && m.call != nil && !m.call.IsWaiting() { // the caller has given up (OL7)
+		c.discard(&t.env, CountDropExpired, ErrTimeout)
+		return
+	}
+	switch err := c.forward(&t.env, Ref{}, 0); {
+	case err == nil:
+	case unreachable(err) && t.env.m != flushMethod:
+		c.setAside(t)
+		c.waitForOwner()
+	case isQueueFull(err):
+		c.setAside(t)
+		c.waitForSpace()
+	default:
+		c.discard(&t.env, CountDropUnreachable, err)
+	}
+}
+
 // allowed is the fast path of ready for an active actor. It reports whether the message with meta m
 // can be handled without further work. row lets consecutive messages share a clock reading, so the
 // handler must start immediately.
 func (c *cell) allowed(x *cellExt, m *meta, row *metastore.Row) bool {
-	if m != nil && (m.toEpoch > c.epoch.Load() || c.stale(m) != nil) {
+	if m != nil && (m.toEpoch > c.epoch.Load() || c.stale(m) != nil || m.repliesAreBehind()) {
 		return false
 	}
 	return x.session.LiveIn(row)
@@ -398,7 +411,7 @@ const (
 	whereUnknown uint32 = iota
 	whereHere
 	whereRemote
-	whereLost // on a node that cannot be reached, see waitForOwner
+	whereLost // on a node that takes no message now; see waitForOwner and waitForSpace
 )
 
 // waitForOwner holds the messages of a remote cell whose owner is unreachable. The owner may have
@@ -418,8 +431,8 @@ func (c *cell) waitForOwner() {
 	}
 }
 
-// recheckOwner ends waitForOwner if the owner has changed or is reachable again. If the owner is
-// the same, the cell keeps its route, because earlier messages may still be in transit on it.
+// recheckOwner ends waitForOwner or waitForSpace, unless the owner is still unreachable. If the owner
+// is the same, the cell keeps its route, because earlier messages may still be in transit on it.
 func (c *cell) recheckOwner() {
 	x := c.extra()
 	switch {
@@ -554,6 +567,7 @@ func (c *cell) own(s *metastore.Session, epoch, disturbed uint64) {
 	x := c.extra()
 	x.session, x.link, x.remote, x.disturbed = s, nil, core.Owner{}, disturbed
 	x.passed, x.passedToNext, x.tries = false, false, 0
+	c.holdFor(nil)
 	c.epoch.Store(epoch)
 	c.state = stateFresh
 	c.where.Store(whereHere)
@@ -578,6 +592,7 @@ func (c *cell) goRemote(owner core.Owner) {
 	x.session, x.link, x.remote, x.ownerAt = nil, link, owner, 0
 	x.tries = 0
 	x.lastLink.Store(link)
+	c.holdFor(link)
 	c.state = stateRemote
 	c.where.Store(whereRemote)
 	c.nextRoute()
@@ -674,6 +689,7 @@ type locationExt struct {
 	remote       core.Owner
 	route        uint64 // the number of the route over link; see D9
 	ownerAt      uint64 // the log index at which remote was last confirmed as the owner
+	held         heldMessages
 	posted       *postHead
 	direct       atomic.Pointer[directRoute] // written on the turn
 	passed       bool                        // a message from another node was forwarded over link

@@ -18,6 +18,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/cluster/metastore"
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
+	"github.com/troupe-go/troupe/internal/cluster/sendqueue"
 	"github.com/troupe-go/troupe/internal/overload"
 	"github.com/troupe-go/troupe/internal/syncmap"
 	"github.com/troupe-go/troupe/transport"
@@ -332,9 +333,13 @@ type peerLink struct {
 	// limiter queues this node's external calls to the peer while the peer sheds calls.
 	limiter overload.Limiter
 	shed    atomic.Bool // whether the peer has shed a call since the last sample
+	// The bytes that wait for the peer in cells; see heldAccount.
+	held, heldForWait         atomic.Int64
+	queueWarning, heldWarning limitWarning
 
-	mu      sync.Mutex
-	waiting map[*cell]struct{} // cells that wait for the connection, or for the end of the session
+	mu        sync.Mutex
+	waiting   map[*cell]struct{} // cells that wait for the connection, or for the end of the session
+	needSpace map[*cell]struct{} // cells that wait for the send queue; nil unless wakeForSpace runs
 }
 
 // add registers a cell for the next wake.
@@ -360,7 +365,7 @@ func (l *peerLink) wake() {
 
 // dial makes the transport connect, unless it is doing so already. It sends an empty frame, which
 // the receiver ignores.
-func (l *peerLink) dial() error { return l.Send(transport.Meta{Lane: transport.LaneMessages}, nil) }
+func (l *peerLink) dial() error { return l.send(sendqueue.Control, transport.Meta{}, nil) }
 
 // noteConnection is called when a connection comes up or breaks. Several peerLinks may share the
 // connection, one for each session of the peer's process.

@@ -39,6 +39,7 @@ import (
 	"github.com/troupe-go/troupe/internal/cluster/frame"
 	"github.com/troupe-go/troupe/internal/cluster/metastore"
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
+	"github.com/troupe-go/troupe/internal/cluster/sendqueue"
 	"github.com/troupe-go/troupe/internal/core/mpsc"
 	"github.com/troupe-go/troupe/transport"
 )
@@ -113,7 +114,7 @@ func (cl *cluster) catchUp(c *cell, owner core.Owner) {
 		if err != nil {
 			return // it has left
 		}
-		if cl.confirm(link, c, func(time.Duration) error { return cl.sync(cl.ctx, link, index) }) {
+		if cl.confirm(link, c, func(timeout time.Duration) error { return cl.sync(cl.ctx, link, index, max(timeout, syncTimeout)) }) {
 			cl.synced.set(owner.Session, index)
 		}
 	})
@@ -150,9 +151,10 @@ func (e *envelope) passedOn() bool {
 //
 // The first attempts have short timeouts. Two nodes that have not yet learned of a move between
 // them may wait for each other's flush. By the next attempt, their directories have caught up.
+// Later attempts allow for a long send queue.
 const (
 	flushFirst   = 50 * time.Millisecond
-	flushTimeout = time.Second
+	flushTimeout = 6 * time.Second
 	flushPause   = 20 * time.Millisecond
 	flushLimit   = 15 * time.Second
 )
@@ -204,7 +206,7 @@ func (cl *cluster) ask(e envelope, link *peerLink, c *cell, epoch, hops uint64, 
 	call.m, call.target = flushMethod, c
 	// call.meta is not used, because finishCall does not reset hops for the next call.
 	e.meta = &meta{call: call, hops: hops}
-	if err := cl.send(link, c, &e, epoch, Ref{}, 0); err != nil {
+	if err := cl.send(link, c, &e, sendqueue.Control, epoch, Ref{}, 0); err != nil {
 		n.discardCall(call)
 		return err
 	}
@@ -224,13 +226,14 @@ const syncTimeout = 3 * time.Second
 // sync waits until the node at the end of link has applied the log up to index, and until the
 // messages that the two nodes sent each other before have arrived. The request is a flush
 // without a kind. Older versions refuse it at once, which leaves the round trip.
-func (cl *cluster) sync(ctx context.Context, link *peerLink, index uint64) error {
+func (cl *cluster) sync(ctx context.Context, link *peerLink, index uint64, timeout time.Duration) error {
 	n := cl.node
-	call := n.beginCall(nil, n.now()+int64(syncTimeout), nil)
+	call := n.beginCall(nil, n.now()+int64(timeout), nil)
 	call.m, call.env = flushMethod, envelope{m: flushMethod}
 	call.link.Store(link)
 	m := frame.Message{Epoch: index, Hops: 1, Call: call.Number()}
-	if err := link.Send(transport.Meta{Lane: transport.LaneMessages, Now: true}, m.AppendHead(nil)); err != nil {
+	how := sendqueue.Options{Class: sendqueue.Control, Barrier: true}
+	if err := sendAs(link.Link, how, transport.Meta{Now: true}, m.AppendHead(nil)); err != nil {
 		n.discardCall(call)
 		return sendError(err)
 	}
@@ -248,7 +251,7 @@ func (cl *cluster) sync(ctx context.Context, link *peerLink, index uint64) error
 
 // onSync answers sync.
 func (cl *cluster) onSync(from transport.Link, call, index uint64) {
-	r := &remoteReply{cl: cl, link: from, call: call}
+	r := &remoteReply{cl: cl, link: from, call: call, isSync: true}
 	cl.whenApplied(index, func() {
 		var err error
 		if cl.meta.Applied() < index {
@@ -259,46 +262,63 @@ func (cl *cluster) onSync(from transport.Link, call, index uint64) {
 }
 
 // forwardGrace is the time for what sync does not cover: a send that had chosen its route
-// already, and large messages, which others overtake.
+// already, and the large messages of older versions, which the reply overtakes.
 const forwardGrace = 200 * time.Millisecond
 
 // finishForwarding keeps a node that has handed everything over in the cluster until no message
 // needs its lease any more (D4). After the first round its peers send to the new owners. After
-// the second, those have what this node has forwarded. A peer that does not answer is left out.
+// the second, those have what this node has forwarded. A peer that is not connected is left out.
 func (cl *cluster) finishForwarding(ctx context.Context) {
-	var silent sync.Map
-	round := func() {
-		var peers sync.WaitGroup
-		for _, link := range cl.usedLinks() {
-			if _, ok := silent.Load(link); ok {
-				continue
-			}
-			peers.Go(func() {
-				if err := cl.sync(ctx, link, cl.meta.Applied()); err != nil {
-					cl.log.Debug("troupe: peer did not confirm the hand-over", "node", link.Peer().NodeID, "err", err)
-					silent.Store(link, true)
-				}
-			})
-		}
-		peers.Wait()
-	}
-	round()
+	silent := cl.syncAll(ctx, cl.usedLinks())
 	cl.sleep(forwardGrace)
-	for end := cl.node.now() + int64(syncTimeout); cl.holdsMessages() && cl.node.now() < end && ctx.Err() == nil; {
-		cl.sleep(flushPause)
-	}
-	round()
+	cl.sendHeld(ctx)
+	cl.syncAll(ctx, slices.DeleteFunc(cl.usedLinks(), func(l *peerLink) bool {
+		return slices.Contains(silent, l) && l.down.Load()
+	}))
 }
 
-// holdsMessages reports whether a message for another node waits in a cell here, as it does when
-// the actor has moved again.
-func (cl *cluster) holdsMessages() (found bool) {
-	for _, k := range cl.node.sortedKinds() {
-		if k.clustered {
-			k.registry.each(func(c *cell) { found = found || (c.where.Load() == whereUnknown && !c.quiet()) })
+// syncAll is sync with several nodes at once, for a stopping node. It returns those that did not answer.
+func (cl *cluster) syncAll(ctx context.Context, links []*peerLink) (silent []*peerLink) {
+	errs := make([]error, len(links))
+	var peers sync.WaitGroup
+	for i, link := range links {
+		peers.Go(func() { errs[i] = cl.syncWhileConnected(ctx, link) })
+	}
+	peers.Wait()
+	for i, link := range links {
+		if errs[i] != nil {
+			cl.log.Debug("troupe: peer did not confirm the hand-over", "node", link.Peer().NodeID, "err", errs[i])
+			silent = append(silent, link)
 		}
 	}
-	return found
+	return silent
+}
+
+// syncWhileConnected repeats sync for a connection that works, but has much to carry.
+func (cl *cluster) syncWhileConnected(ctx context.Context, link *peerLink) (err error) {
+	for timeout := syncTimeout; timeout < maxHeldWait; timeout *= 2 {
+		err = cl.sync(ctx, link, cl.meta.Applied(), timeout)
+		if !errors.Is(err, ErrTimeout) || link.down.Load() || ctx.Err() != nil || cl.isLeaseLow() {
+			break
+		}
+	}
+	return err
+}
+
+// emptySendQueues waits for the frames that are still queued when the actors have stopped. Other nodes
+// close their connections once the node lease is released.
+func (cl *cluster) emptySendQueues(ctx context.Context) {
+	if cl.noQuorum.Load() {
+		return
+	}
+	ctx, cancel := shareOf(ctx, finishShare)
+	defer cancel()
+	busy := slices.DeleteFunc(cl.usedLinks(), func(l *peerLink) bool { return l.down.Load() || !l.hasQueuedFrames() })
+	for _, link := range cl.syncAll(ctx, busy) {
+		if link.hasQueuedFrames() {
+			cl.log.Warn("troupe: stopping with messages that wait for other nodes", "to", link.Peer().NodeID, "remedy", stopRemedy)
+		}
+	}
 }
 
 // usedLinks returns the links to the members that this node is connected to, or has messages for.

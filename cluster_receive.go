@@ -24,6 +24,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/cluster/frame"
 	"github.com/troupe-go/troupe/internal/cluster/metastore"
+	"github.com/troupe-go/troupe/internal/cluster/sendqueue"
 	"github.com/troupe-go/troupe/internal/core/pending"
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/overload"
@@ -231,8 +232,7 @@ func (cl *cluster) shedCall(from transport.Link, msg *frame.Message) (slot *over
 	if !limiter.Active() || msg.Method == flushNumber || msg.From.Kind != 0 || len(msg.Chain) > 0 {
 		return nil, false
 	}
-	v := cl.view.Load()
-	if m := v.bySess[v.session[from.Peer().NodeID]]; m == nil || m.Version < versionLater {
+	if !cl.understandsLater(from) {
 		return nil, false
 	}
 	if k := cl.byHash[msg.Kind]; k == nil {
@@ -244,9 +244,20 @@ func (cl *cluster) shedCall(from transport.Link, msg *frame.Message) (slot *over
 	if ok {
 		return limiter, false
 	}
-	p := frame.Reply{Call: msg.Call, Status: frame.ReplyLater}
+	return nil, replyLater(from, msg.Call, after) == nil
+}
+
+func (cl *cluster) understandsLater(peer transport.Link) bool {
+	v := cl.view.Load()
+	m := v.bySess[v.session[peer.Peer().NodeID]]
+	return m != nil && m.Version >= versionLater
+}
+
+// replyLater asks the caller's node to repeat a call after a pause.
+func replyLater(to transport.Link, call uint64, after time.Duration) error {
+	p := frame.Reply{Call: call, Status: frame.ReplyLater}
 	b := binary.AppendUvarint(p.AppendHead(nil), uint64(after.Milliseconds()))
-	return nil, from.Send(transport.Meta{Lane: transport.LaneMessages, Key: msg.Call}, b) == nil
+	return sendAs(to, sendqueue.Options{Class: sendqueue.Control}, transport.Meta{Key: call}, b)
 }
 
 // retryShedCall sends a call again after the delay that the overloaded peer has requested. It also
@@ -449,6 +460,8 @@ func (cl *cluster) receive(c *cell, e envelope, fences uint64) error {
 		return cl.node.actorTopics.onHandOver(c, e)
 	case e.m == erased(&txProbeMethod.core):
 		return cl.node.transactions.onProbe(c, e)
+	case !c.kind.clustered && c.postponeCall(&e): // ready does this for other kinds
+		return nil
 	case c.kind.inline && e.meta.remote != nil && cl.deliverInline(c, &e):
 		return nil
 	case e.meta != nil && e.meta.remote == nil && e.meta.fromEpoch != 0:

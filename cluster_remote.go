@@ -8,7 +8,8 @@
 // a sendWindow carries backpressure across nodes.
 //
 // If the owner changes or is unreachable, the message stays in the cell; see cluster_order.go and
-// waitForOwner. cluster_receive.go is the receiving side.
+// waitForOwner. So it does if the send queue is full; see cluster_sendqueue.go. cluster_receive.go is
+// the receiving side.
 
 package troupe
 
@@ -23,6 +24,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/cluster/frame"
+	"github.com/troupe-go/troupe/internal/cluster/sendqueue"
 	"github.com/troupe-go/troupe/internal/core/mpsc"
 	"github.com/troupe-go/troupe/internal/overload"
 	"github.com/troupe-go/troupe/internal/tuning"
@@ -48,7 +50,16 @@ func (c *cell) sendForeign(ctx context.Context, node string, from *cell, e *enve
 	if from != nil && from.kind.clustered {
 		ref, epoch = from.ref(), from.epoch.Load()
 	}
-	return cl.send(link, c, e, 0, ref, epoch)
+	class := c.kind.oneWayClass(e.m.Info().Number)
+	err = cl.send(link, c, e, class, 0, ref, epoch)
+	if class == sendqueue.Held && !e.isLocalCall() && isQueueFull(err) { // the cell cannot hold e, so the sender waits
+		cl.node.blockSender(ctx, from, func() bool {
+			err = cl.send(link, c, e, class, 0, ref, epoch)
+			return !isQueueFull(err)
+		})
+	}
+	c.warnIfQueueFull(link, err)
+	return err
 }
 
 // frameBuffer is where a frame is encoded before it is copied into a
@@ -168,7 +179,7 @@ func (c *cell) pass(e *envelope, link *peerLink, epoch uint64, from Ref, fromEpo
 	if link.down.Load() {
 		return errDown
 	}
-	return cl.send(link, c, e, epoch, from, fromEpoch)
+	return cl.send(link, c, e, sendqueue.Held, epoch, from, fromEpoch)
 }
 
 // unclaimed reports whether this node must claim the id for e, a message from another node (D8). If
@@ -224,8 +235,8 @@ func (c *cell) sameOwner() bool {
 func (x *cellExt) knowsOwner(applied uint64) bool { return x.ownerAt == applied && applied != 0 }
 
 // send writes e to link. On success, the arguments are released, or kept by the waiting call. After
-// an error, the caller still owns e.
-func (cl *cluster) send(link *peerLink, c *cell, e *envelope, epoch uint64, from Ref, fromEpoch uint64) error {
+// an error, the caller still owns e. class applies if e is a one-way message.
+func (cl *cluster) send(link *peerLink, c *cell, e *envelope, class sendqueue.Class, epoch uint64, from Ref, fromEpoch uint64) error {
 	x := c.extra()
 	if x.unused.Load() != 0 {
 		x.unused.Store(0)
@@ -254,6 +265,11 @@ func (cl *cluster) send(link *peerLink, c *cell, e *envelope, epoch uint64, from
 			m.Chain = chainOf(meta.chain)
 		}
 	}
+	if m.Call != 0 {
+		class = callClass(m.Method)
+	} else if class == sendqueue.Held && link.isFull(class) {
+		return errQueueFull // saves the encoding
+	}
 	if !from.IsZero() {
 		m.From, m.FromEpoch = frameRefOf(from), fromEpoch
 	}
@@ -269,7 +285,7 @@ func (cl *cluster) send(link *peerLink, c *cell, e *envelope, epoch uint64, from
 			waiting.env = *e
 			waiting.link.Store(link)
 		}
-		err = link.Send(transport.Meta{Lane: transport.LaneMessages, Key: orderKey(m.Kind, m.ID, m.Name), Now: waiting != nil}, b)
+		err = link.send(class, transport.Meta{Key: orderKey(m.Kind, m.ID, m.Name), Now: waiting != nil}, b)
 	}
 	size := len(b)
 	cl.done(w)
@@ -343,20 +359,40 @@ func (c *cell) takeRemote() *cellExt {
 
 // sendDirect is the fast path of calls to an actor on another node: the sender's
 // goroutine takes the turn of the idle remote cell and writes the frame. It
-// reports false if the message has to queue behind others. See postDirect.
+// reports false if the caller has to queue the message in the cell. See postDirect.
 func (c *cell) sendDirect(from *cell, e *envelope) (sent bool, err error) {
-	x := c.takeRemote()
-	if x == nil {
+	if c.where.Load() == whereHere {
 		return false, nil
 	}
+	if x := c.takeRemote(); x != nil {
+		if sent, err := c.sendOnTurn(x, from, e); sent {
+			return true, err
+		}
+	}
+	err = c.admitHeld(c.kind.node.base, from, e)
+	return err != nil, err
+}
+
+// sendOnTurn sends e after takeRemote, and ends that turn. It reports false if e has to wait in the cell.
+func (c *cell) sendOnTurn(x *cellExt, from *cell, e *envelope) (sent bool, err error) {
 	var ref Ref
 	var epoch uint64
 	if from != nil && from.kind.clustered {
 		ref, epoch = from.ref(), from.epoch.Load()
 	}
-	err = c.kind.node.cluster.send(x.link, c, e, x.toEpoch(), ref, epoch)
+	link, class := x.link, c.kind.oneWayClass(e.m.Info().Number)
+	err = c.kind.node.cluster.send(link, c, e, class, x.toEpoch(), ref, epoch)
 	c.leaveTurn()
-	return !unreachable(err), err // if the owner is unreachable, the caller queues the message
+	if mustWait(class, err) {
+		return false, nil
+	}
+	c.warnIfQueueFull(link, err)
+	return true, err
+}
+
+// mustWait reports whether a new message whose send has failed with err is to wait in its cell.
+func mustWait(class sendqueue.Class, err error) bool {
+	return unreachable(err) || class == sendqueue.Held && isQueueFull(err)
 }
 
 // remoteReply answers a call from another node.
@@ -368,6 +404,8 @@ type remoteReply struct {
 	slot   *overload.Limiter // limiter in which the call holds a slot, or nil
 	// forClient: the caller is a gateway.
 	forClient bool
+	// isSync: the reply must follow all earlier frames; see sync.
+	isSync bool
 }
 
 // leave releases the limiter slot that the call holds.
@@ -419,10 +457,15 @@ func (r *remoteReply) send(p *frame.Reply, m erased, result pointer, cause error
 	if err == nil {
 		return
 	}
-	if errors.Is(err, ErrEncoding) || errors.Is(err, ErrTooLarge) || errors.Is(err, transport.ErrFrameTooLarge) {
-		// The result cannot be sent. Report that, so that the caller does not wait for its timeout.
+	// Report a result that cannot be sent, so that the caller does not wait for its timeout.
+	switch {
+	case errors.Is(err, ErrEncoding), errors.Is(err, ErrTooLarge), errors.Is(err, transport.ErrFrameTooLarge):
 		p.Status = frame.ReplyFailed
 		err = r.sendOnce(p, nil, nil, sendError(err))
+	case isQueueFull(err):
+		r.reportLost(m)
+		p.Status = frame.ReplyFailed
+		err = r.sendOnce(p, nil, nil, errReplyLost)
 	}
 	if err != nil {
 		r.cl.log.Debug("troupe: reply lost", "to", r.link.Peer().NodeID, "err", err)
@@ -444,7 +487,11 @@ func (r *remoteReply) sendOnce(p *frame.Reply, m erased, result pointer, cause e
 	if err = r.cl.finish(w, b, err); err != nil {
 		return err
 	}
-	return r.link.Send(transport.Meta{Lane: transport.LaneMessages, Key: r.call, Now: true}, b)
+	how := sendqueue.Options{Class: sendqueue.Control, Barrier: r.isSync}
+	if p.Status == frame.ReplyOK && m != flushMethod {
+		how.Class = sendqueue.Replies
+	}
+	return sendAs(r.link, how, transport.Meta{Key: r.call, Now: true}, b)
 }
 
 // outgoing holds the arguments and the frame buffer of a one-way message to another node. They are
@@ -508,10 +555,13 @@ func (m *typeless) postDirect(h *Handle, args *outgoing) (sent bool, err error) 
 	if w := c.directRoute(h.from, info.Number); w != nil {
 		err = m.post(c, args, w.head, w.link, transport.Meta{Lane: transport.LaneMessages, Key: w.key, Over: &w.over})
 		switch {
+		case err == nil:
+			return true, nil
 		case err == transport.ErrOver: //nolint:errorlint // as it is
 		case unreachable(err):
 			return false, nil
 		default:
+			c.warnIfQueueFull(w.link, err)
 			return true, h.postError(info.Name, err)
 		}
 	}
@@ -519,8 +569,8 @@ func (m *typeless) postDirect(h *Handle, args *outgoing) (sent bool, err error) 
 	if x == nil {
 		return false, nil
 	}
-	head := x.postHead(c, h.from, info.Number)
-	err = m.post(c, args, head.head, x.link, transport.Meta{Lane: transport.LaneMessages, Key: head.key})
+	link, head := x.link, x.postHead(c, h.from, info.Number)
+	err = m.post(c, args, head.head, link, transport.Meta{Lane: transport.LaneMessages, Key: head.key})
 	if c.kind.overflow == Wait {
 		if err == nil {
 			c.sentAhead(x.link, x.toEpoch(), len(head.head)+int(payloadBytes(m.sizing, args.args)))
@@ -529,9 +579,13 @@ func (m *typeless) postDirect(h *Handle, args *outgoing) (sent bool, err error) 
 		x.keepDirectRoute(head)
 	}
 	c.leaveTurn()
-	if unreachable(err) {
-		return false, nil // the message will wait for the owner in the mailbox
+	if err == nil {
+		return true, nil
 	}
+	if mustWait(c.kind.oneWayClass(info.Number), err) {
+		return false, nil
+	}
+	c.warnIfQueueFull(link, err)
 	return true, h.postError(info.Name, err)
 }
 
@@ -545,9 +599,6 @@ func unreachable(err error) bool {
 }
 
 func (h *Handle) postError(method string, err error) error {
-	if err == nil {
-		return nil
-	}
 	return &CallError{To: h.ref, Method: method, Err: sendError(err)}
 }
 
@@ -569,6 +620,9 @@ func (c *cell) postFrame(b []byte, link *peerLink, how transport.Meta) error {
 	}
 	if x := c.ext.Load(); x.unused.Load() != 0 {
 		x.unused.Store(0)
+	}
+	if c.kind.overflow == Wait {
+		return link.send(sendqueue.Held, how, b)
 	}
 	return link.Send(how, b)
 }

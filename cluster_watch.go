@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/cluster/frame"
+	"github.com/troupe-go/troupe/internal/cluster/sendqueue"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -298,7 +299,7 @@ func (cl *cluster) postWatch(f watchFrame) {
 	if err == nil {
 		f.from = cl.session.Load().Epoch()
 		key := orderKey(f.target.Kind, f.target.ID, f.target.Name) // ordered after the messages to the target
-		err = link.Send(transport.Meta{Lane: transport.LaneMessages, Key: key}, f.bytes())
+		err = link.send(sendqueue.Control, transport.Meta{Key: key}, f.bytes())
 	}
 	if err != nil && (cl.alive(f.to) || f.to > cl.meta.Applied()) {
 		cl.node.afterFunc(watchPause, f.to, func() { cl.postWatch(f) })

@@ -124,7 +124,7 @@ var (
 	ErrNoHost error = &sentinel{code: 20, text: "troupe: no node hosts this kind"}
 	// ErrAccess: the caller's access class or roles do not allow this method.
 	ErrAccess error = &sentinel{code: 21, text: "troupe: access denied"}
-	// ErrBackpressure: a send queue to another node is full. Nothing was sent.
+	// ErrBackpressure: too much waits to be sent between two nodes. The handler did not run.
 	ErrBackpressure error = &sentinel{code: 22, text: "troupe: send queue full"}
 	// ErrDuplicateKind: Register was called twice with one name.
 	ErrDuplicateKind error = &sentinel{code: 23, text: "troupe: duplicate kind"}

@@ -115,7 +115,7 @@ type DeadLetter struct {
 	// nodes do. A local one-way message does only between the virtual actors and shards of a cluster.
 	From Ref
 	// Reason is one of the sentinel errors: ErrActorStopped, ErrMailboxFull,
-	// ErrTimeout, ErrPoison, ErrActivation, ErrUnreachable, ErrFenced, ErrStopped.
+	// ErrTimeout, ErrPoison, ErrActivation, ErrUnreachable, ErrFenced, ErrStopped, ErrBackpressure.
 	Reason error
 }
 

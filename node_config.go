@@ -159,6 +159,8 @@ const (
 	DefaultUnsavedLimit  = 30 * time.Second
 	DefaultLowDisk       = 256 << 20
 	DefaultBallast       = 64 << 20
+
+	defaultMaxHeldBytes = 128 << 20
 )
 
 // ClusterConfig joins a node to a cluster of nodes that run the same binary. Config.Name must
@@ -230,6 +232,10 @@ type ClusterConfig struct {
 	// unsaved changes are lost, as after a crash. See Saver. Defaults to DefaultUnsavedLimit,
 	// 30 s; -1 keeps the actors until they can be saved.
 	UnsavedLimit time.Duration
+	// MaxHeldBytes bounds the messages that wait on this node for one other node, in addition to the send
+	// queue, for example after that node has crashed. One-way messages may use 3/8 of it, and those to kinds
+	// with the Wait policy 1/8. Further senders get ErrBackpressure, or wait. Defaults to 128 MiB.
+	MaxHeldBytes int64
 	// HoldVersion keeps the cluster at its active protocol version after a rolling
 	// upgrade, so that nodes can be rolled back until an operator calls
 	// Node.ConfirmUpgrade. It applies while any member has it; set it on all voters.
@@ -296,6 +302,8 @@ func (c ClusterConfig) withDefaults() (ClusterConfig, error) {
 		return bad("StartTimeout or RebalanceRate", "negative")
 	case c.UnsavedLimit < -1:
 		return bad("UnsavedLimit", "negative")
+	case c.MaxHeldBytes < 0:
+		return bad("MaxHeldBytes", "negative")
 	case c.LowDisk < -1 || c.Ballast < -1:
 		return bad("LowDisk or Ballast", "negative")
 	}
@@ -313,6 +321,9 @@ func (c ClusterConfig) withDefaults() (ClusterConfig, error) {
 	}
 	if c.UnsavedLimit == 0 {
 		c.UnsavedLimit = DefaultUnsavedLimit
+	}
+	if c.MaxHeldBytes == 0 {
+		c.MaxHeldBytes = defaultMaxHeldBytes
 	}
 	if c.LowDisk == 0 {
 		c.LowDisk = DefaultLowDisk

@@ -17,6 +17,7 @@ import (
 	"github.com/troupe-go/troupe/internal/cluster/frame"
 	"github.com/troupe-go/troupe/internal/cluster/metastore"
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
+	"github.com/troupe-go/troupe/internal/cluster/sendqueue"
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/wire"
 	"github.com/troupe-go/troupe/transport"
@@ -520,11 +521,18 @@ func (t *clusterTopics) publish(topic string, message reflect.Value, trace *Trac
 	if err := checkTopicMessage(codec, message, b[header:]); err != nil {
 		return 0, fmt.Errorf("publish %q: %w", topic, err)
 	}
+	class := sendqueue.OneWay
+	if strings.HasPrefix(topic, gateTopics) {
+		class = sendqueue.Pushes
+	}
 	var first error
 	for _, s := range targets {
 		link, err := t.cl.link(s)
 		if err == nil {
-			err = link.Send(transport.Meta{Lane: transport.LaneMessages, Key: hashName(topic)}, b)
+			err = link.send(class, transport.Meta{Key: hashName(topic)}, b)
+			if isQueueFull(err) {
+				t.cl.warnOfFullQueue(link, "topic", topic)
+			}
 		}
 		if err == nil {
 			reached++

@@ -153,6 +153,8 @@ type topicMessage struct {
 	Owner Ref    `troupe:"1"`
 	Topic string `troupe:"2"`
 	Body  []byte `troupe:"3,secret"` // it can have secret fields
+
+	sharedBy int `troupe:"-"` // how many messages on this node have the same Body; see heldSize
 }
 
 // topicControl maintains a subscription. It is sent as the node, not as an actor, because an
@@ -288,15 +290,20 @@ func (c *cell) publishOwn(topic string, codec *wire.Codec, message reflect.Value
 		trace = s.context()
 	}
 	var few [8]subscriber
-	for _, s := range t.audience(owner).appendTo(few[:0], topic) {
-		e := envelopeOf(topicMessageMethod, topicMessage{Owner: owner, Topic: topic, Body: body})
+	subscribers := t.audience(owner).appendTo(few[:0], topic)
+	for _, s := range subscribers {
+		e := envelopeOf(topicMessageMethod, topicMessage{Owner: owner, Topic: topic, Body: body, sharedBy: len(subscribers)})
 		e.meta = tracedMeta(trace)
 		switch err := t.post(c, s.Actor, e); {
 		case err == nil, errors.Is(err, ErrMailboxFull): // the mailbox has reported it
 		case errors.Is(err, ErrNoActor):
 			t.remove(owner, s)
 		default:
-			n.kindOf(s.Actor.Kind).count(CountDropUnreachable, 1)
+			reason := CountDropUnreachable
+			if errors.Is(err, ErrBackpressure) {
+				reason = CountDropFull
+			}
+			n.kindOf(s.Actor.Kind).count(reason, 1)
 			n.deadLetter(DeadLetter{To: s.Actor, Method: topicMessageMethod.Name, From: owner, Reason: err})
 		}
 	}

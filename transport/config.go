@@ -49,7 +49,8 @@ type Config struct {
 	MaxFrameBytes int
 
 	// QueueBytes and QueueFrames limit the send queue of one lane of one link. Above either
-	// limit, Send returns ErrBackpressure. The defaults are 16 MiB and 131,072.
+	// limit, Send returns ErrBackpressure. The defaults are 16 MiB and 131,072. In a cluster, calls,
+	// replies and other traffic have further space in proportion; see docs/reference/limits.md.
 	QueueBytes  int
 	QueueFrames int
 

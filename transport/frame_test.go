@@ -6,10 +6,12 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"maps"
 	"math/rand/v2"
 	"runtime"
 	"testing"
 
+	"github.com/troupe-go/troupe/internal/cluster/sendqueue"
 	"pgregory.net/rapid"
 )
 
@@ -51,7 +53,7 @@ func decodeAll(b []byte, maxFrameBytes int, rng *rand.Rand) (frames [][]byte, re
 func encode(frames [][]byte) (wire []byte) {
 	q := outQueue{maxBytes: 1 << 30, maxFrames: 1 << 30}
 	for _, frame := range frames {
-		q.push(0, frame)
+		q.push(sendqueue.Options{}, 0, frame)
 	}
 	for seg := q.next(); seg != nil; seg = q.next() {
 		wire = append(wire, seg.b...)
@@ -109,7 +111,8 @@ func FuzzFrameDecode(f *testing.F) {
 // TestQueueModel runs random operations against a queue whose connection
 // breaks at random points, with a decoder at the other end. It checks T1 and
 // T2: per key, what arrives is in order and arrives once; a frame that was
-// fully written on a connection arrives; none is lost in the queue.
+// fully written on a connection arrives; none is lost in the queue. A barrier
+// neither overtakes a frame nor is overtaken.
 func TestQueueModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		q := outQueue{maxBytes: 1 << 30, maxFrames: 1 << 30}
@@ -117,6 +120,11 @@ func TestQueueModel(t *testing.T) {
 		var pipe []byte             // written on the connection, not yet decoded
 		sent := map[uint64]uint32{} // frames pushed per key
 		next := map[uint64]uint32{} // frames arrived per key
+		type position struct {
+			key uint64
+			i   uint32
+		}
+		barriers := map[position]map[uint64]uint32{} // the frames per key that precede each barrier
 		frameOf := func(key uint64, i uint32, n int) []byte {
 			frame := make([]byte, max(n, 13))
 			binary.LittleEndian.PutUint64(frame, key)
@@ -137,6 +145,11 @@ func TestQueueModel(t *testing.T) {
 					key, i := binary.LittleEndian.Uint64(ev.frame), binary.LittleEndian.Uint32(ev.frame[8:])
 					if i != next[key] {
 						t.Fatalf("key %d: got frame %d, want %d", key, i, next[key])
+					}
+					for other := range sent {
+						if earlier, ok := barriers[position{key, i}]; ok && next[other] != earlier[other] {
+							t.Fatalf("key %d: %d frames arrived before a barrier, want %d", other, next[other], earlier[other])
+						}
 					}
 					next[key]++
 				}
@@ -172,13 +185,22 @@ func TestQueueModel(t *testing.T) {
 						t.Fatal(err)
 					}
 				} else {
-					q.push(key, frame)
+					how := sendqueue.Options{
+						Class:   sendqueue.Class(rapid.IntRange(0, sendqueue.Classes-1).Draw(t, "class")),
+						Barrier: rapid.IntRange(0, 3).Draw(t, "barrier") == 0,
+					}
+					if how.Barrier {
+						earlier := maps.Clone(sent)
+						earlier[key]--
+						barriers[position{key, earlier[key]}] = earlier
+					}
+					q.push(how, key, frame)
 				}
 			},
 			"push many": func(t *rapid.T) { // more than one segment holds
 				key := rapid.Uint64Range(0, 3).Draw(t, "key")
 				for range rapid.IntRange(2, 9).Draw(t, "n") {
-					q.push(key, frameOf(key, sent[key], chunkBytes-rapid.IntRange(0, 20000).Draw(t, "less")))
+					q.push(sendqueue.Options{}, key, frameOf(key, sent[key], chunkBytes-rapid.IntRange(0, 20000).Draw(t, "less")))
 					sent[key]++
 				}
 			},
@@ -216,8 +238,8 @@ func TestQueueModel(t *testing.T) {
 				t.Fatalf("key %d: %d arrived and %d dropped of %d", key, next[key], dropped[key], n)
 			}
 		}
-		if q.bytes != 0 || len(q.byKey) != 0 || len(q.streams) != 0 {
-			t.Fatalf("left over: %d bytes, %d streams", q.bytes, len(q.streams))
+		if q.bytes != 0 || len(q.byKey) != 0 || len(q.streams) != 0 || q.barrier != nil || q.used != (classUsage{}) {
+			t.Fatalf("left over: %d bytes, %d streams, %v by class", q.bytes, len(q.streams), q.used)
 		}
 	})
 }
@@ -283,7 +305,7 @@ func TestQueueAllocs(t *testing.T) {
 	frame := make([]byte, 32)
 	if n := testing.AllocsPerRun(1000, func() {
 		for range 100 {
-			q.push(1, frame)
+			q.push(sendqueue.Options{}, 1, frame)
 		}
 		seg := q.next()
 		q.finish(seg, len(seg.b))

@@ -22,6 +22,8 @@ import (
 	"errors"
 	"sync"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/cluster/sendqueue"
 )
 
 // lane holds one bidirectional connection of a link, its send queue and its dialing state.
@@ -82,9 +84,9 @@ func newLane(l *link, id Lane) *lane {
 	return ln
 }
 
-func (l *lane) send(m Meta, frame []byte) error {
+func (l *lane) send(how sendqueue.Options, m Meta, frame []byte) error {
 	l.mu.Lock()
-	if err := l.refuseLocked(len(frame)); err != nil {
+	if err := l.refuseLocked(how.Class, len(frame)); err != nil {
 		l.mu.Unlock()
 		return err
 	}
@@ -92,14 +94,14 @@ func (l *lane) send(m Meta, frame []byte) error {
 		l.mu.Unlock()
 		return ErrOver
 	}
-	l.q.push(m.Key, frame)
+	l.q.push(how, m.Key, frame)
 	l.kickAndUnlock(m.Now)
 	return nil
 }
 
 func (l *lane) sendAppend(m Meta, a encoding.BinaryAppender) error {
 	l.mu.Lock()
-	err := l.refuseLocked(0)
+	err := l.refuseLocked(sendqueue.OneWay, 0)
 	if err == nil && m.Over != nil && m.Over.Load() {
 		err = ErrOver
 	}
@@ -122,13 +124,13 @@ func (l *lane) pushAppendLocked(key uint64, a encoding.BinaryAppender) error {
 			l.mu.Unlock()
 		}
 	}()
-	err := l.q.pushAppend(key, a, l.refuseLocked)
+	err := l.q.pushAppend(key, a, func(n int) error { return l.refuseLocked(sendqueue.OneWay, n) })
 	returned = true
 	return err
 }
 
 // refuseLocked returns why a frame of n bytes cannot be accepted now, or nil if it can.
-func (l *lane) refuseLocked(n int) error {
+func (l *lane) refuseLocked(class sendqueue.Class, n int) error {
 	switch {
 	case l.closed != nil:
 		return l.sendError(ErrClosed, l.closed)
@@ -137,7 +139,7 @@ func (l *lane) refuseLocked(n int) error {
 	case l.unreachable != nil:
 		l.used = true
 		return l.sendError(ErrPeerUnreachable, l.unreachable)
-	case !l.q.room(n):
+	case !l.q.room(class, n):
 		l.ep.cfg.Metrics.Dropped(l.id, 1, ErrBackpressure)
 		return l.full
 	}

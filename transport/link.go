@@ -7,6 +7,8 @@ import (
 	"encoding"
 	"sync/atomic"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/cluster/sendqueue"
 )
 
 // link is one incarnation of one peer; see Link.
@@ -31,7 +33,25 @@ func (l *link) Send(m Meta, frame []byte) error {
 	if m.Lane >= laneCount {
 		m.Lane = LaneMessages
 	}
-	return l.lanes[m.Lane].send(m, frame)
+	return l.lanes[m.Lane].send(sendqueue.Options{}, m, frame)
+}
+
+// The next three methods are for the cluster, and apply to LaneMessages.
+
+// SendAs is Send for a class of traffic.
+func (l *link) SendAs(how sendqueue.Options, m Meta, frame []byte) error {
+	return l.lanes[LaneMessages].send(how, m, frame)
+}
+
+// IsFull reports whether the senders of a class other than OneWay should wait. It takes no lock.
+func (l *link) IsFull(class sendqueue.Class) bool { return l.lanes[LaneMessages].q.full[class].Load() }
+
+// IsEmpty reports whether all frames are written.
+func (l *link) IsEmpty() bool {
+	ln := l.lanes[LaneMessages]
+	ln.mu.Lock()
+	defer ln.mu.Unlock()
+	return ln.q.empty()
 }
 
 func (l *link) SendAppend(m Meta, a encoding.BinaryAppender) error {

@@ -5,7 +5,11 @@ package transport
 import (
 	"encoding"
 	"encoding/binary"
+	"slices"
 	"sync"
+	"sync/atomic"
+
+	"github.com/troupe-go/troupe/internal/cluster/sendqueue"
 )
 
 // outQueue holds the accepted frames of one lane that are not written yet. The lane's mutex guards
@@ -15,6 +19,9 @@ import (
 // the chunks of streams alternate with the segments. While a key has a stream, later frames with
 // that key are queued in the stream. That preserves invariant T1 (frames of one link, lane and key
 // stay in order) without delaying other keys.
+//
+// A barrier frame is ordered with all keys. If it is large or any stream exists, it starts a stream
+// that waits for all earlier frames, and takes all later ones until it is empty.
 //
 // A segment returned by next counts as queued until finish reports how much of it was written. The
 // unwritten part stays queued. That is invariant T2: a frame is exactly one of written, queued and
@@ -29,19 +36,26 @@ type outQueue struct {
 	bytes int        // accepted and not yet written, in segments and streams
 	count int        // the same in frames
 
+	used classUsage                     // of the segments and streams; a segment counts until all of it is written
+	full [sendqueue.Classes]atomic.Bool // Class.IsFull, which may be read without the mutex
+
 	streams  []*stream // oldest first; the first maxStreams are sent round-robin
 	byKey    map[uint64]*stream
-	turn     int    // which stream is next
-	chunked  bool   // the last segment handed out was a chunk
-	streamID uint32 // last one used
-	seq      uint64 // of the newest segment
-	epoch    uint32 // counts connections; a partly sent frame restarts on a new one
+	barrier  *stream // the last of streams if that began with a barrier frame, and nil otherwise
+	turn     int     // which stream is next
+	chunked  bool    // the last segment handed out was a chunk
+	streamID uint32  // last one used
+	seq      uint64  // of the newest segment
+	epoch    uint32  // counts connections; a partly sent frame restarts on a new one
 }
+
+type classUsage [sendqueue.Classes]sendqueue.Usage
 
 // segment is a run of encoded physical frames, written with one system call.
 type segment struct {
 	b      []byte
 	frames int
+	used   classUsage
 	seq    uint64  // grows along the queue; 0 for a chunk
 	from   *stream // set when it is one chunk of a stream
 	part   int     // payload bytes of that chunk
@@ -53,9 +67,14 @@ type stream struct {
 	key   uint64
 	id    uint32
 	epoch uint32
-	after uint64   // the stream waits until next has returned the segment with this seq
-	off   int      // bytes of msgs[0] already written on the connection of epoch
-	msgs  [][]byte // msgs[0] is larger than chunkBytes
+	after uint64        // the stream waits until next has returned the segment with this seq
+	off   int           // bytes of msgs[0] already written on the connection of epoch
+	msgs  []streamFrame // msgs[0] is larger than chunkBytes, unless this is a barrier that waits
+}
+
+type streamFrame struct {
+	b     []byte
+	class sendqueue.Class
 }
 
 const (
@@ -64,31 +83,91 @@ const (
 	maxFreeSegments = 2
 )
 
-// room reports whether n more bytes fit. An empty queue takes any frame.
-func (q *outQueue) room(n int) bool {
-	return q.count == 0 || (q.bytes+n <= q.maxBytes && q.count < q.maxFrames)
+// room reports whether a frame of n bytes fits into its class.
+func (q *outQueue) room(class sendqueue.Class, n int) bool {
+	return class.Admits(n, q.used[class], q.limit())
+}
+
+func (q *outQueue) limit() sendqueue.Usage {
+	return sendqueue.Usage{Bytes: q.maxBytes, Frames: q.maxFrames}
+}
+
+// charge adds to the usage of a class. The amounts are negative for frames that leave the queue.
+func (q *outQueue) charge(class sendqueue.Class, bytes, frames int) {
+	used := &q.used[class]
+	used.Bytes += bytes
+	used.Frames += frames
+	if class == sendqueue.OneWay {
+		return // its senders never wait
+	}
+	if full := class.IsFull(*used, q.limit()); full != q.full[class].Load() {
+		q.full[class].Store(full)
+	}
+}
+
+// releaseSegment returns the space of a segment that leaves the queue.
+func (q *outQueue) releaseSegment(s *segment) {
+	q.bytes -= len(s.b)
+	q.count -= s.frames
+	for class := range s.used {
+		if used := &s.used[class]; used.Frames > 0 {
+			q.charge(sendqueue.Class(class), -used.Bytes, -used.Frames)
+		}
+	}
+}
+
+// releaseFrame returns the space of a frame that leaves its stream.
+func (q *outQueue) releaseFrame(msg streamFrame) {
+	q.bytes -= len(msg.b)
+	q.count--
+	q.charge(msg.class, -len(msg.b), -1)
 }
 
 func (q *outQueue) empty() bool { return q.count == 0 }
 
 // push copies one frame in.
-func (q *outQueue) push(key uint64, frame []byte) {
-	if len(q.byKey) > 0 {
-		if s := q.byKey[key]; s != nil {
-			q.appendToStream(s, append([]byte(nil), frame...))
+func (q *outQueue) push(how sendqueue.Options, key uint64, frame []byte) {
+	if len(q.streams) > 0 || len(frame) > chunkBytes {
+		if q.pushToStream(how, key, frame) {
 			return
 		}
 	}
-	if len(frame) > chunkBytes {
-		q.newStream(key, append([]byte(nil), frame...))
-		return
+	q.pushToSegment(how.Class, frame)
+}
+
+// pushToStream copies a frame into a stream. It reports false if the frame belongs in a segment.
+func (q *outQueue) pushToStream(how sendqueue.Options, key uint64, frame []byte) bool {
+	s := q.barrier
+	switch {
+	case s != nil:
+	case how.Barrier:
+		s = q.newStream(key)
+		q.barrier = s
+	case q.byKey[key] != nil:
+		s = q.byKey[key]
+	case len(frame) > chunkBytes:
+		s = q.newStream(key)
+		if q.byKey == nil {
+			q.byKey = make(map[uint64]*stream)
+		}
+		q.byKey[key] = s
+	default:
+		return false
 	}
+	s.msgs = append(s.msgs, streamFrame{append([]byte(nil), frame...), how.Class})
+	q.bytes += len(frame)
+	q.count++
+	q.charge(how.Class, len(frame), 1)
+	return true
+}
+
+func (q *outQueue) pushToSegment(class sendqueue.Class, frame []byte) {
 	s := q.tail(headerBytes + len(frame))
 	n := len(s.b)
 	s.b = append(s.b, 0, 0, 0, 0)
 	putHeader(s.b[n:], kindData, len(frame))
 	s.b = append(s.b, frame...)
-	q.account(s, len(s.b)-n)
+	q.account(s, class, len(s.b)-n)
 }
 
 // pushAppend lets a encode a frame directly into the queue. It then calls check with the size of
@@ -115,26 +194,23 @@ func (q *outQueue) pushAppend(key uint64, a encoding.BinaryAppender, check func(
 	if err := check(n); err != nil {
 		return err
 	}
-	if n > chunkBytes || (len(q.byKey) > 0 && q.byKey[key] != nil) {
-		msg := append([]byte(nil), b[start+headerBytes:]...)
-		if f := q.byKey[key]; f != nil {
-			q.appendToStream(f, msg)
-		} else {
-			q.newStream(key, msg)
-		}
+	if q.pushToStream(sendqueue.Options{}, key, b[start+headerBytes:]) {
 		return nil
 	}
 	kept = true
 	s.b = b
 	putHeader(s.b[start:], kindData, n)
-	q.account(s, len(s.b)-start)
+	q.account(s, sendqueue.OneWay, len(s.b)-start)
 	return nil
 }
 
-func (q *outQueue) account(s *segment, n int) {
+func (q *outQueue) account(s *segment, class sendqueue.Class, n int) {
 	s.frames++
+	s.used[class].Bytes += n
+	s.used[class].Frames++
 	q.bytes += n
 	q.count++
+	q.charge(class, n, 1)
 }
 
 // tail returns the segment that the next n bytes go into.
@@ -192,20 +268,10 @@ func (q *outQueue) recycle(s *segment) {
 	}
 }
 
-func (q *outQueue) newStream(key uint64, msg []byte) {
+func (q *outQueue) newStream(key uint64) *stream {
 	s := &stream{key: key, after: q.seq}
-	if q.byKey == nil {
-		q.byKey = make(map[uint64]*stream)
-	}
-	q.byKey[key] = s
 	q.streams = append(q.streams, s)
-	q.appendToStream(s, msg)
-}
-
-func (q *outQueue) appendToStream(s *stream, msg []byte) {
-	s.msgs = append(s.msgs, msg)
-	q.bytes += len(msg)
-	q.count++
+	return s
 }
 
 // next removes and returns the segment to write next, or nil if there is none. It alternates
@@ -238,6 +304,9 @@ func (q *outQueue) nextStream() *stream {
 			q.turn = 0
 		}
 		s := q.streams[q.turn]
+		if q.mustWait(s) {
+			continue
+		}
 		if q.head == len(q.segs) || q.segs[q.head].seq > s.after {
 			return s
 		}
@@ -245,12 +314,15 @@ func (q *outQueue) nextStream() *stream {
 	return nil
 }
 
+// mustWait reports whether s is a barrier behind other streams.
+func (q *outQueue) mustWait(s *stream) bool { return s == q.barrier && len(q.streams) > 1 }
+
 func (q *outQueue) nextChunk(s *stream) *segment {
 	if s.epoch != q.epoch || s.off == 0 {
 		q.streamID++
 		s.epoch, s.off, s.id = q.epoch, 0, q.streamID
 	}
-	msg := s.msgs[0]
+	msg := s.msgs[0].b
 	part := min(chunkBytes, len(msg)-s.off)
 	seg := q.newSegment()
 	if s.off == 0 {
@@ -278,8 +350,7 @@ func (q *outQueue) finish(seg *segment, n int) {
 		return
 	}
 	if n == len(seg.b) {
-		q.bytes -= n
-		q.count -= seg.frames
+		q.releaseSegment(seg)
 		q.recycle(seg)
 		return
 	}
@@ -319,12 +390,11 @@ func (q *outQueue) finishChunk(seg *segment, written bool) {
 		return
 	}
 	s.off += part
-	if s.off < len(s.msgs[0]) {
+	if s.off < len(s.msgs[0].b) {
 		return
 	}
-	q.bytes -= len(s.msgs[0])
-	q.count--
-	s.msgs[0] = nil
+	q.releaseFrame(s.msgs[0])
+	s.msgs[0] = streamFrame{}
 	s.msgs, s.off = s.msgs[1:], 0
 	q.promote(s)
 }
@@ -332,27 +402,28 @@ func (q *outQueue) finishChunk(seg *segment, written bool) {
 // promote moves the small frames at the front of a stream to the segments, and
 // ends the stream when nothing large is left.
 func (q *outQueue) promote(s *stream) {
+	if q.mustWait(s) {
+		return
+	}
 	rest := s.msgs
-	for len(rest) > 0 && len(rest[0]) <= chunkBytes {
-		msg := rest[0]
-		rest = rest[1:]
-		q.bytes -= len(msg)
-		q.count--
-		delete(q.byKey, s.key) // push must not put it behind s again
-		q.push(s.key, msg)
-		q.byKey[s.key] = s
+	for len(rest) > 0 && len(rest[0].b) <= chunkBytes {
+		q.releaseFrame(rest[0])
+		q.pushToSegment(rest[0].class, rest[0].b)
+		rest[0], rest = streamFrame{}, rest[1:]
 	}
 	s.msgs = rest
 	if len(rest) > 0 {
 		s.after = q.seq
 		return
 	}
+	q.streams = slices.DeleteFunc(q.streams, func(other *stream) bool { return other == s })
+	if s == q.barrier {
+		q.barrier = nil
+		return
+	}
 	delete(q.byKey, s.key)
-	for i := range q.streams {
-		if q.streams[i] == s {
-			q.streams = append(q.streams[:i], q.streams[i+1:]...)
-			break
-		}
+	if q.barrier != nil {
+		q.promote(q.barrier)
 	}
 }
 
@@ -365,10 +436,9 @@ func (q *outQueue) dropLarger(n int, drop func(frame []byte)) {
 	for _, s := range append([]*stream(nil), q.streams...) {
 		kept := s.msgs[:0:0]
 		for _, msg := range s.msgs {
-			if len(msg) > n {
-				drop(msg)
-				q.bytes -= len(msg)
-				q.count--
+			if len(msg.b) > n {
+				drop(msg.b)
+				q.releaseFrame(msg)
 				continue
 			}
 			kept = append(kept, msg)
@@ -389,16 +459,14 @@ func (q *outQueue) drain(drop func(frame []byte)) {
 			drop(b[headerBytes:size])
 			b = b[size:]
 		}
-		q.bytes -= len(s.b)
-		q.count -= s.frames
+		q.releaseSegment(s)
 	}
 	for _, s := range q.streams {
 		for _, msg := range s.msgs {
-			drop(msg)
-			q.bytes -= len(msg)
-			q.count--
+			drop(msg.b)
+			q.releaseFrame(msg)
 		}
 		s.msgs = nil
 	}
-	q.segs, q.head, q.streams, q.byKey = nil, 0, nil, nil
+	q.segs, q.head, q.streams, q.byKey, q.barrier = nil, 0, nil, nil, nil
 }
