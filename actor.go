@@ -137,8 +137,8 @@ func (a *Actor) Stop() {
 	}
 }
 
-// Passivate removes a virtual actor from memory once its mailbox is empty. Its timers end with
-// it. Any goroutine may call it.
+// Passivate removes a virtual actor from memory once its mailbox is empty, and its futures and the work
+// of Go have ended. Its timers end with it. Any goroutine may call it.
 func (a *Actor) Passivate() {
 	if a.cell != nil {
 		a.cell.passivate()
@@ -157,7 +157,8 @@ func (a *Actor) Fenced() {
 
 // Do runs fn on the actor's turn, ahead of queued messages. Any goroutine may call it,
 // including the actor itself: a function without a context, such as the continuation of Go,
-// uses Do to get a context for calls and saves.
+// uses Do to get a context for calls and saves. If such functions and continuations keep the actor
+// busy for 10 ms, the messages that were queued before fn can run first.
 //
 // It returns ErrActorStopped, and does not call fn, if the actor has stopped. fn is also not
 // called if the instance that a belongs to has been replaced.
@@ -166,13 +167,13 @@ func (a *Actor) Do(fn func(ctx context.Context)) error {
 	if c == nil {
 		return errNoSender
 	}
-	ok := c.pushSystem(func(c *cell) {
+	ok := c.pushEntry(&sysMsg{kind: orderedTurn, run: func(c *cell) {
 		c.whenLeaseLive(func(c *cell) {
 			if c.isInstance(a) {
 				fn((*cellContext)(c))
 			}
 		})
-	})
+	}})
 	if !ok {
 		return ErrActorStopped
 	}
@@ -206,13 +207,12 @@ func callerNode(from Caller) (*Node, *cell) {
 // Go runs work on a new goroutine, and then runs done on the actor's turn, ahead of queued
 // messages. Use it for blocking work that must not delay the actor's other messages.
 //
-// work must not access the actor, and the messages that it sends come from the node. Its
-// context is canceled when the node stops. In a cluster the actor waits for work, so the
-// context is canceled 5 s later, or after half of the timeout of Stop. If work panics, done
-// receives an error that matches ErrPanic. done is not called if the actor was restarted,
-// passivated or stopped in the meantime.
+// work must not access the actor, and the messages that it sends come from the node. If work panics,
+// done receives an error that matches ErrPanic. done is not called if the actor was restarted, or
+// stopped by Actor.Stop, in the meantime. An actor with work in progress is neither passivated nor moved until done has run.
 //
-// An actor with work in progress is not passivated until done has run.
+// A stopping node cancels the context of work after 5 s or a third of the timeout of Stop. A standalone node does so
+// as soon as its actors are idle, and then waits up to 1 s for work. done runs before the actor's last save. Go then fails with ErrStopped.
 func Go[T any](a ActorHolder, work func(ctx context.Context) (T, error), done func(T, error)) error {
 	base := a.actorBase()
 	c := base.cell
@@ -220,27 +220,60 @@ func Go[T any](a ActorHolder, work func(ctx context.Context) (T, error), done fu
 		return errNoSender
 	}
 	n := c.kind.node
-	if !n.offTurn.enter() {
+	if !c.beginWork() {
 		return ErrStopped
 	}
-	c.extra().pending++
 	span := c.turnSpan()
 	go n.offTurn.run(func() {
 		var v T
 		err := errWorkExited
 		defer func() {
-			c.pushSystem(func(c *cell) {
-				c.extra().pending--
+			c.pushEntry(&sysMsg{kind: workResult, run: func(c *cell) {
+				c.endWork(err)
 				c.whenLeaseLive(func(c *cell) {
 					if c.isInstance(base) {
 						c.continueSpan(span, func() { done(v, err) })
 					}
 				})
-			})
+			}})
 		}()
 		v, err = protect(span.in(n.offTurn.ctx), n, c.ref(), work)
 	})
 	return nil
+}
+
+// beginWork counts the work of Go, unless the actor may begin no more.
+func (c *cell) beginWork() bool {
+	x := c.extra()
+	if x.closing || x.workWasCanceled || !c.kind.node.offTurn.enter() {
+		return false
+	}
+	x.addPending()
+	return true
+}
+
+// endWork is called on the turn after the work of Go has returned err.
+func (c *cell) endWork(err error) {
+	x := c.extra()
+	x.pending--
+	if err != nil && c.kind.node.isGraceOver() {
+		x.workWasCanceled = true // each retry would fail at once
+	}
+}
+
+// addPending counts a call or the work of Go that the actor begins.
+func (x *cellExt) addPending() {
+	x.pending++
+	x.noteWaiting()
+	if m := x.moving; m != nil && m.isDue() {
+		m.overlaps = true
+	}
+}
+
+func (x *cellExt) noteWaiting() {
+	if !x.mayWait.Load() {
+		x.mayWait.Store(true)
+	}
 }
 
 // errWorkExited is the error that done receives if work ended without returning.

@@ -250,6 +250,9 @@ func (c *cell) endInstance() {
 	}
 	c.endInterests(x)
 	x.failReplies()
+	if x.closing {
+		c.dropUnsentFutures()
+	}
 	if c.kind.node.aborted.Load() {
 		announceFailure(c, instance.Abort)
 	}

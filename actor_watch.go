@@ -142,13 +142,13 @@ func (n *Node) notifyTerminated(watcher, ref Ref, cause error) {
 	if c == nil {
 		return
 	}
-	c.pushSystem(func(c *cell) {
+	c.pushEntry(&sysMsg{kind: orderedTurn, run: func(c *cell) {
 		c.whenLeaseLive(func(c *cell) {
 			if w, ok := c.actor.(TerminationWatcher); ok {
 				w.OnTerminated((*cellContext)(c), ref, cause)
 			}
 		})
-	})
+	}})
 }
 
 // relationsExt holds an actor's subscriptions and watchers, guarded by mu.

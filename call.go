@@ -19,9 +19,10 @@ import (
 type call struct {
 	pending.Call // must be the first field; see callOf
 
-	meta    meta
-	reply   pointer
-	isAsync atomic.Bool // the caller is a future
+	meta  meta
+	reply pointer
+	// isAsync: the caller is a future. blocksActor: the caller is a turn that a stopping node may interrupt.
+	isAsync, blocksActor atomic.Bool
 
 	// These fields are for calls to other nodes. m decodes the reply. While the request is in
 	// flight, env owns the arguments, for a retry, and link is its connection; otherwise link is
@@ -80,7 +81,16 @@ func (n *Node) beginCall(from *cell, deadline int64, onEnd pending.Listener) *ca
 	}
 	c := callOf(n.calls.Begin(callerHash, deadline, onEnd))
 	c.meta.call = c
+	setFlag(&c.isAsync, onEnd != nil)
+	setFlag(&c.blocksActor, from != nil && onEnd == nil)
 	return c
+}
+
+// setFlag avoids the cost of a store if a recycled call has the value already.
+func setFlag(flag *atomic.Bool, value bool) {
+	if flag.Load() != value {
+		flag.Store(value)
+	}
 }
 
 // complete passes the outcome to the caller. It reports false if the caller has given up; the
@@ -165,7 +175,6 @@ func (n *Node) finishCall(c *call) {
 		c.link.Store(nil)
 	}
 	if c.isAsync.Load() {
-		c.isAsync.Store(false)
 		c.meta = meta{}
 	}
 	if m := &c.meta; m.chain != nil || m.trace != nil || m.queued != 0 || m.deadline != 0 || m.tries != 0 {

@@ -102,7 +102,7 @@ func deferReply(c *cell, result reflect.Type) (*deferredReply, error) {
 		return r, nil
 	}
 	x := c.extra()
-	x.defers.Store(true)
+	x.noteWaiting()
 	if len(x.replies) == cap(x.replies) {
 		x.dropClosedReplies()
 		x.replies = slices.Grow(x.replies, len(x.replies)) // so that the next scan is far away
@@ -226,13 +226,7 @@ func (x *cellExt) hasWaitingCallers() bool {
 // failAllReplies is called by a stopping node whose actors do not become idle. Some of them may wait for deferred
 // replies that only a timer or an external message would send.
 func (n *Node) failAllReplies() {
-	for _, k := range n.kinds {
-		k.registry.each(func(c *cell) {
-			if x := c.ext.Load(); x != nil && x.defers.Load() {
-				c.pushSystem(func(*cell) { x.failReplies() })
-			}
-		})
-	}
+	n.pushToActorsThatWait(func(c *cell) { c.extra().failReplies() })
 }
 
 // failReplies is called when the instance ends, or is about to.

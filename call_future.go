@@ -9,8 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-
-	"github.com/troupe-go/troupe/internal/core/pending"
 )
 
 // Future is the result of an asynchronous call: a call during which the calling actor goes on handling messages.
@@ -19,8 +17,8 @@ import (
 // R is the handler's result: struct{} if it has none, and a struct with one field for each if it has several.
 //
 // The call has the deadline and the trace of its context, or else Config.CallTimeout. Canceling the context afterward
-// has no effect. The actor is neither passivated nor moved until the call has ended. When a node of a cluster stops, its
-// calls fail with ErrCanceled after the time that Go's work gets. Like a one-way message, the call blocks its
+// has no effect. The actor is neither passivated nor moved until the call has ended. When its node stops, the call
+// fails with ErrCanceled after the time that Go's work gets, and the function of Then runs before the last save. Like a one-way message, the call blocks its
 // sender only for a mailbox that fills; see Overflow.
 //
 // The caller must be an actor. In a step or an atomic handler, the call fails with ErrInStep. Errors have type
@@ -31,8 +29,8 @@ type Future[R any] struct {
 }
 
 // Then calls done on the actor's turn, ahead of queued messages, after the call has succeeded or failed. That is
-// always a later turn, whose context has the trace but no deadline. done is not called if the actor has been stopped or restarted by then. If the caller was no
-// actor, Then calls done at once, with an error.
+// always a later turn, whose context has the trace but no deadline. done is not called if the actor has been restarted, or
+// stopped by Actor.Stop, by then. If the caller was no actor, Then calls done at once, with an error.
 func (f Future[R]) Then(done func(ctx context.Context, result R, err error)) {
 	f.state.then(func(ctx context.Context) {
 		result, err := f.Result()
@@ -122,7 +120,6 @@ var (
 	errNotAnActor  = fmt.Errorf("%w: only an actor can make an asynchronous call, as the Caller and on its turn", ErrBadArguments)
 	errNotEnded    = errors.New("troupe: the asynchronous call has not ended; use Then")
 	errOtherFuture = fmt.Errorf("%w: WhenAll got a Future of another actor or instance", ErrBadArguments)
-	errAskCanceled = fmt.Errorf("%w: the caller's node is stopping", ErrCanceled)
 )
 
 // future is the untyped state of a Future. Only the turn of its actor accesses it.
@@ -132,12 +129,14 @@ type future struct {
 	ended   bool
 	waiting []func() // called at the end
 
-	// These fields are set while the call is in flight.
-	handle Handle
+	handle Handle // zero for WhenAll
 	method erased
-	call   *call
-	span   *span
-	store  func(results pointer)
+
+	// These fields are set while the call is in flight. call is nil if a closing actor has not sent it.
+	call         *call
+	span         *span
+	store        func(results pointer)
+	older, newer *future // see lifeExt.futures
 }
 
 func newFuture(owner *cell) *future {
@@ -172,12 +171,17 @@ func (f *future) then(done func(context.Context)) {
 	}
 	c := f.owner.cell
 	span := c.turnSpan()
-	continuation := func(c *cell) {
-		if c.isInstance(f.owner) {
-			c.continueSpan(span, func() { done(span.in((*cellContext)(c))) })
-		}
+	turn := &sysMsg{kind: orderedTurn, run: func(c *cell) {
+		c.whenLeaseLive(func(c *cell) {
+			if c.isInstance(f.owner) {
+				c.continueSpan(span, func() { done(span.in((*cellContext)(c))) })
+			}
+		})
+	}}
+	if f.method != nil {
+		turn.kind, turn.callee = callResult, senderHash(f.handle.ref)
 	}
-	f.whenEnded(func() { c.pushSystem(func(c *cell) { c.whenLeaseLive(continuation) }) })
+	f.whenEnded(func() { c.pushEntry(turn) })
 }
 
 // joinFutures returns a future that ends with the result of collect, after all parts have ended.
@@ -211,19 +215,26 @@ func (f *future) send(ctx context.Context, h Handle, e envelope, store func(resu
 		f.end(h.failed(e, err))
 		return
 	}
+	n, caller := h.node, h.from
+	x := caller.extra()
+	if x.closing || n.stopping.Load() {
+		// The future fails in runLastTurns. If it failed now, a retry in its continuation would loop.
+		x.closing, f.handle, f.method = true, h, e.m
+		e.m.drop(e)
+		caller.linkFuture(f)
+		return
+	}
 	target, err := h.target()
 	if err != nil {
 		f.end(h.failed(e, err))
 		return
 	}
-	n, caller := h.node, h.from
 	from := n.inherit(ctx)
 	f.handle, f.method, f.store = h, e.m, store
 	f.call = n.beginCall(caller, from.deadline, f)
 	cl := f.call
 	cl.m, cl.target = e.m, target
 	cl.meta.deadline, cl.meta.from, cl.meta.fromEpoch = from.deadline, caller.ref(), caller.epoch.Load()
-	cl.isAsync.Store(true) // before the check below; see cancelAsyncCalls
 	if from.trace == nil {
 		from.trace = caller.turnSpan().context()
 	}
@@ -232,23 +243,19 @@ func (f *future) send(ctx context.Context, h Handle, e envelope, store func(resu
 		cl.meta.trace, cl.meta.queued = h.traceCall(target, &e, from.trace, &w), n.now()
 		f.span = w.span
 	}
-	caller.extra().pending++
+	x.addPending()
+	caller.linkFuture(f)
 	e.meta = &cl.meta
-	if n.offTurn.ctx.Err() != nil {
-		err = errAskCanceled
-	} else {
-		err = h.route(ctx, &e)
-	}
-	if err != nil {
+	if err := h.route(ctx, &e); err != nil {
 		e.m.drop(e)
 		cl.complete(nil, &refusal{err})
 	}
 }
 
 func (f *future) admit(ctx context.Context, h *Handle) error {
-	switch err := h.admit(); {
-	case err != nil:
-		return err
+	switch {
+	case h.kind == nil:
+		return h.noKindError()
 	case f.owner == nil:
 		return errNotAnActor
 	case h.from.uncommitted() != byNothing:
@@ -271,6 +278,7 @@ func (f *future) CallEnded() {
 // receive is the system entry of CallEnded.
 func (f *future) receive(c *cell) {
 	c.extra().pending--
+	c.unlinkFuture(f)
 	err := f.takeOutcome()
 	if err != nil {
 		err = f.handle.callFailed(f.method, err)
@@ -293,13 +301,44 @@ func (f *future) takeOutcome() error {
 	return err
 }
 
-// cancelAsyncCalls ends the asynchronous calls that keep actors from leaving a stopping node. The caller has
-// canceled offTurn.ctx, so no further one begins.
-func (n *Node) cancelAsyncCalls() {
-	n.calls.End(func(c *pending.Call, _ pending.Phase) error {
-		if callOf(c).isAsync.Load() {
-			return errAskCanceled
+// cancel ends the call of the closing actor c, unless it has just ended.
+func (f *future) cancel(c *cell) {
+	switch {
+	case f.call == nil:
+		c.unlinkFuture(f)
+		f.end(f.handle.callFailed(f.method, &refusal{errCallerStops}))
+	case f.handle.node.calls.Abandon(&f.call.Call):
+		f.call.Err = errCallerStops
+		f.receive(c)
+	}
+}
+
+func (c *cell) linkFuture(f *future) {
+	x := c.extra()
+	if x.futures != nil {
+		x.futures.newer = f
+	}
+	f.older, x.futures = x.futures, f
+}
+
+func (c *cell) unlinkFuture(f *future) {
+	if f.older != nil {
+		f.older.newer = f.newer
+	}
+	if f.newer != nil {
+		f.newer.older = f.older
+	} else {
+		c.extra().futures = f.older
+	}
+	f.older, f.newer = nil, nil
+}
+
+// hasSentFutures reports whether the actor waits for the outcome of an asynchronous call.
+func (x *cellExt) hasSentFutures() bool {
+	for f := x.futures; f != nil; f = f.older {
+		if f.call != nil {
+			return true
 		}
-		return nil
-	})
+	}
+	return false
 }

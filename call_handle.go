@@ -422,6 +422,7 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 	if (h.kind.inline || h.here && !h.kind.reentrant) && (h.ref.Node == "" || h.ref.Node == n.name) && c.where.Load() != whereRemote {
 		if ran, err := h.callInline(c, e, from, chain, w); ran {
 			if w.call != nil { // the reply is deferred
+				setFlag(&w.call.blocksActor, from.cell != nil && !h.from.isDeactivating())
 				h.handOn()
 				h.prepareWait(ctx, from, w)
 			}
@@ -429,6 +430,9 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 		}
 	}
 	cl := n.beginCall(from.cell, from.deadline, nil)
+	if h.from.isDeactivating() {
+		cl.blocksActor.Store(false) // the call is part of the save
+	}
 	cl.meta.chain, cl.meta.client = chain, h.client
 	cl.meta.deadline = from.deadline
 	if from.trace != nil {

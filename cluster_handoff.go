@@ -160,6 +160,15 @@ func (h *handOff) room(ctx context.Context, target uint64) bool {
 	}
 }
 
+// wakeAll makes the moving actors check whether they can leave.
+func (h *handOff) wakeAll() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for c := range h.underWay {
+		c.wake()
+	}
+}
+
 func (h *handOff) has(c *cell) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -213,7 +222,7 @@ func (c *cell) beginHandOff(h *handOff, target uint64) {
 	}
 	// A busy mailbox may never become empty. The messages that are queued now are handled here, and
 	// later ones are forwarded.
-	x.moving = &move{h: h, target: target, left: c.depth()}
+	x.moving = &move{h: h, target: target, left: c.queued()}
 }
 
 // move is the state of a hand-off while the actor still handles messages.
@@ -221,24 +230,79 @@ type move struct {
 	h      *handOff
 	target uint64
 	left   int // messages still to be handled here
+	// overlaps: the actor has begun a call or work since the move was due.
+	overlaps  bool
+	hasPaused bool  // for overlapping calls
+	resumesAt int64 // node time at which the last pause ends
 }
 
-// finishMove is called between messages while x.moving is set. It reports
-// whether the cell has stopped being active here.
-func (c *cell) finishMove(empty bool) bool {
+func (m *move) isDue() bool { return m.left <= 0 }
+
+// overlapPause is how long a moving actor whose calls overlap begins no message or timer, so that those calls can end. It
+// pauses only once, because a call may wait for one of those messages.
+const overlapPause = time.Second
+
+// countForMove counts a message that has left the mailbox.
+func (c *cell) countForMove() {
+	if x := c.ext.Load(); x != nil && x.moving != nil {
+		x.moving.left--
+	}
+}
+
+// isMoveDue reports whether the actor is to move before its next message. After the grace period of a stopping node,
+// the next owner handles the remaining messages.
+func (c *cell) isMoveDue() bool {
+	x := c.ext.Load()
+	return x != nil && x.moving != nil && (x.moving.isDue() || c.kind.node.isGraceOver())
+}
+
+// pausesForMove reports whether the actor runs only continuations for now.
+func (c *cell) pausesForMove() bool {
+	x := c.extra()
+	mustStop := x.stopping != nil && !x.stopping.passive
+	return x.moving != nil && x.pending > 0 && !mustStop && c.kind.node.now() < x.moving.resumesAt
+}
+
+func (c *cell) pauseForMove(d time.Duration) {
+	c.extra().moving.resumesAt = c.kind.node.now() + int64(d)
+	c.becomeLate()
+	time.AfterFunc(d, c.wake) // a stopping node may stop its wheel before then
+}
+
+// wake makes the cell check its state.
+func (c *cell) wake() { c.pushSystem(func(*cell) {}) }
+
+// finishCallsForMove reports whether an active actor has run all its continuations, which belong to this instance.
+func (c *cell) finishCallsForMove(m *move) bool {
+	x := c.extra()
+	switch {
+	case !x.closing && c.kind.node.isGraceOver():
+		x.closing = true
+		if x.hasSentFutures() {
+			c.pauseForMove(shortCallTime)
+		}
+	case x.pending > 0 && m.overlaps && !m.hasPaused && !x.closing:
+		m.hasPaused = true
+		c.pauseForMove(overlapPause)
+	}
+	if x.pending == 0 || x.closing && !c.pausesForMove() {
+		c.runLastTurns(lastPasses)
+	}
+	return x.pending == 0 && c.state == stateActive && x.moving == m
+}
+
+// finishMove is called between turns, if the move is due or the mailbox is empty. It reports whether the cell has a new
+// state, or has become late.
+func (c *cell) finishMove() bool {
 	x := c.extra()
 	m := x.moving
-	if !empty {
-		if m.left--; m.left >= 0 {
-			return false
-		}
-	}
-	if x.pending > 0 && c.state == stateActive {
-		return false // the continuation of Go or of a Future must run on this instance
+	m.left = 0
+	if c.state == stateActive && !c.finishCallsForMove(m) {
+		return c.state != stateActive || x.late != nil
 	}
 	if !c.owned() || c.leaseOver() {
 		c.endMove()
-		return false // run handles the lost ownership
+		return x.late != nil // run handles the lost ownership
 	}
 	x.moving = nil
 	if c.state == stateActive {
@@ -248,7 +312,7 @@ func (c *cell) finishMove(empty bool) bool {
 				n.log.Warn("troupe: deactivation failed, actor stays in memory", "actor", c.ref(), "err", err)
 			}
 			m.h.done(c)
-			return false
+			return x.late != nil
 		}
 		c.suspendInterests()
 		announceMove(c)
@@ -512,13 +576,7 @@ func (cl *cluster) drain(ctx context.Context) error {
 	run, stop := context.WithCancel(cl.ctx)
 	defer stop()
 	cl.wg.Go(func() { h.run(run) })
-	// An actor does not move while its off-turn work runs, and some work ends only with its
-	// context.
-	timeout := time.AfterFunc(offTurnTimeout(ctx), func() {
-		cl.node.offTurn.cancel()
-		cl.node.cancelAsyncCalls()
-	})
-	defer timeout.Stop()
+	defer context.AfterFunc(cl.node.offTurn.ctx, h.wakeAll)() // at the end of the grace period
 	majority := func() bool { return s.Left() >= cl.cfg.TTL/leaseKept-slack(took) }
 	for ctx.Err() == nil {
 		begun := time.Now()
@@ -584,16 +642,6 @@ func (cl *cluster) linger(ctx context.Context, hadOthers bool) {
 			return
 		}
 	}
-}
-
-// offTurnTimeout returns how long a stopping node waits before it cancels the work of Go: 5 s, or
-// half of the time that ctx has left.
-func offTurnTimeout(ctx context.Context) time.Duration {
-	timeout := 5 * time.Second
-	if d, ok := ctx.Deadline(); ok {
-		timeout = min(timeout, time.Until(d)/2)
-	}
-	return timeout
 }
 
 // giveUpDrain records that the actors are saved on this node instead of being handed over.

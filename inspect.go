@@ -506,7 +506,7 @@ func (t *tap) run(c *cell) {
 	}()
 	c.markInspected()
 	r, empty := c.turn, false
-	for n := 0; n < tapBatch && !empty && c.sys.Load() == nil; n++ {
+	for n := 0; n < tapBatch && !empty && c.sys.Load() == nil && !c.extra().hasLateWork(); n++ {
 		if !t.wanted(c) {
 			return
 		}
@@ -519,9 +519,7 @@ func (t *tap) run(c *cell) {
 		case mpsc.Popped:
 			t.pause = tapPause
 			r.handOn()
-			if e.m != flushMethod {
-				e.m = &tapped{e.m, t}
-			}
+			t.wrap(&e)
 			c.extra().systemRuns++ // a message resets the idle time
 			c.redeliver(e)
 		}
@@ -540,7 +538,31 @@ func (t *tap) run(c *cell) {
 		t.pause = min(2*t.pause, tapLongest)
 	}
 	again = true
-	c.pushSystemOwned(t.run)
+	next := &sysMsg{run: t.run}
+	if c.extra().hasLateWork() {
+		next.kind = timerTurn // the rounds handle the messages meanwhile; see tapIfWatched
+	}
+	c.pushOwned(next)
+}
+
+// wrap makes the handler of e record the message.
+func (t *tap) wrap(e *envelope) {
+	if e.m != flushMethod {
+		e.m = &tapped{e.m, t}
+	}
+}
+
+// tapIfWatched is called for each message of a late actor.
+func tapIfWatched(c *cell, e *envelope) {
+	if c.extra().inspectors.Load() == 0 {
+		return
+	}
+	book := c.kind.node.diagnostics()
+	book.mu.Lock()
+	defer book.mu.Unlock()
+	if t := book.taps[c]; t != nil {
+		t.wrap(e)
+	}
 }
 
 // since returns the recorded messages whose number is greater than after.

@@ -3,8 +3,8 @@
 // Mailboxes: the bounded queue of each actor, and what happens when it is full.
 //
 // A mailbox has two lanes. Messages go into a lock-free queue, or into a ring if the kind has
-// DropOldest, and are bounded by count and by bytes. The node's own work, such as timers and stop
-// requests, goes into the system lane, which is unbounded and runs first. Any goroutine may push.
+// DropOldest, and are bounded by count and by bytes. Timers, continuations and the node's own work
+// go into the system lane, which is unbounded; see mailbox_lane.go. Any goroutine may push.
 // Only the cell's consumer pops (A1 in mailbox_cell.go).
 //
 // A push can fail in two ways. If the mailbox is closed, the actor has ended, and the sender looks
@@ -650,49 +650,6 @@ type replier interface {
 	moved(m erased)
 }
 
-// sysMsg is an entry of the system lane.
-type sysMsg struct {
-	next *sysMsg
-	run  func(c *cell)
-}
-
-// pushSystem appends run to the system lane, and schedules the cell if it has no consumer. It
-// reports false if the cell is gone; run is then not called.
-func (b *mailbox) pushSystem(run func(c *cell)) bool {
-	m := &sysMsg{run: run}
-	for {
-		head := b.sys.Load()
-		if head == &laneClosed {
-			return false
-		}
-		m.next = head
-		if b.sys.CompareAndSwap(head, m) {
-			break
-		}
-	}
-	// The entry is stored before this check, and a consumer checks the lane again after it has gone
-	// idle (see goIdle). So one of the two sees the other.
-	if b.tryAcquire() || b.cell().unhold() {
-		b.cell().schedule()
-	}
-	return true
-}
-
-// pushSystemOwned is pushSystem for the consumer. It schedules nothing, because the consumer checks
-// the lane before it gives up the cell.
-func (b *mailbox) pushSystemOwned(run func(c *cell)) {
-	m := &sysMsg{run: run}
-	for {
-		m.next = b.sys.Load()
-		if m.next == &laneClosed || b.sys.CompareAndSwap(m.next, m) {
-			return
-		}
-	}
-}
-
-// laneClosed is the value of mailbox.sys once the cell is gone.
-var laneClosed sysMsg
-
 func (b *mailbox) tryAcquire() bool {
 	if x := b.ext.Load(); x != nil && x.ring != nil {
 		return asRing(x.ring).TryAcquire()
@@ -899,4 +856,5 @@ type mailboxExt struct {
 	gathered atomic.Bool
 	again    []envelope // messages to handle first when the cell stops waiting
 	rest     []envelope // messages that a running resume has not handled yet
+	late     *lateTurns // nil unless the actor is late; see mailbox_lane.go
 }

@@ -2,7 +2,7 @@
 
 // Turns: how the consumer of a cell runs handlers.
 //
-// run is the general loop. It runs the system lane, activates the actor if necessary, handles
+// run is the general loop. It runs the system lane (mailbox_lane.go), activates the actor if necessary, handles
 // messages and gives up the cell when the mailbox is empty. runOne, serveSome and serveOwned are
 // fast paths for an active actor whose messages need no preparation. callInline and callBack run a
 // turn on the caller's goroutine instead of a worker.
@@ -232,6 +232,7 @@ func (c *cell) run(t *runner) {
 	sampled := c.kind.node.sampler.begin(c)
 	turns, left := 0, c.kind.budget
 	spins := 0
+	var clock batchClock
 	c.turn = t
 	if c.where.Load() == whereRemote {
 		c.ext.Load().closeDirectRoute()
@@ -242,7 +243,7 @@ func (c *cell) run(t *runner) {
 			if handed { // system entries have turns of their own
 				c.extra().again = append(c.extra().again, t.env)
 				t.env, handed = envelope{}, false
-				c.pushSystemOwned((*cell).resumeHanded)
+				c.pushSystemOwned((*cell).queueHanded)
 			}
 			t.handOn()
 			c.runSystem()
@@ -260,34 +261,40 @@ func (c *cell) run(t *runner) {
 			}
 			continue
 		}
+		x := c.ext.Load()
 		switch {
+		case x != nil && x.late != nil:
+			if c.runRound(t) && c.holdAfterRun(t, turns, &sampled) {
+				return
+			}
+			continue
 		case c.state == stateGone:
 			c.turn = nil // a runner's slab refers to earlier cells, so the cells would keep each other alive
 			c.endRun(turns, &sampled)
 			return
 		case c.state == stateRemote && c.extra().pausing():
-			if x := c.extra(); x.stopping != nil && !x.stopping.passive {
+			if x.stopping != nil && !x.stopping.passive {
 				c.sendUnpaused()
 				continue
 			}
 			fallthrough
 		case c.waits():
-			x := c.extra()
 			stopRequested := x.stopping != nil && !x.stopping.passive
 			mustStay := c.state == waitsClaimEnd && !c.kind.node.stopping.Load() // see endClaimWait
 			if stopRequested && !mustStay {
 				c.terminate(x.stopping.cause, true)
 				continue
 			}
-			c.turn = nil
-			if c.hold() {
-				c.endRun(turns, &sampled)
+			if c.holdAfterRun(t, turns, &sampled) {
 				return
 			}
-			c.turn = t
 			continue
 		}
-		n, r := c.runMail(t, left)
+		most, isTimed := left, x != nil && len(x.attachments) > 0
+		if isTimed {
+			most = min(left, clock.most())
+		}
+		n, r := c.runMail(t, most)
 		turns, left = turns+n, left-n
 		switch r {
 		case mpsc.Popped:
@@ -296,6 +303,8 @@ func (c *cell) run(t *runner) {
 				left = c.kind.budget
 				c.turnEnd()
 				runtime.Gosched()
+			} else if isTimed && c.hasNextMessage(x) && clock.isOver(c.kind.node.now()) {
+				c.turnEnd()
 			}
 		case mpsc.Pending:
 			if spins++; spins > pendingSpins {
@@ -308,6 +317,22 @@ func (c *cell) run(t *runner) {
 			}
 		}
 	}
+}
+
+// holdAfterRun is hold, and ends the run if that succeeds.
+func (c *cell) holdAfterRun(t *runner, turns int, sampled *runSample) bool {
+	c.turn = nil
+	if !c.hold() {
+		c.turn = t
+		return false
+	}
+	c.endRun(turns, sampled)
+	return true
+}
+
+// hasNextMessage is a cheap check that the run goes on.
+func (c *cell) hasNextMessage(x *cellExt) bool {
+	return x.ring != nil || c.kind.stepsLast || asQueue(&c.queue).Ready()
 }
 
 // plain reports whether the cell's messages need no preparation before their handler runs.
@@ -332,18 +357,19 @@ func (c *cell) runMail(t *runner, most int) (n int, r mpsc.PopResult) {
 			return n, r
 		}
 	default:
+		if c.isMoveDue() && c.finishMove() {
+			return 0, mpsc.Popped
+		}
 		if r = c.pop(&t.env); r != mpsc.Popped {
 			return 0, r
 		}
+		c.countForMove()
 		t.handOn()
 	}
 	if !c.prepare(t) {
 		return n, r
 	}
 	c.handle(t)
-	if x := c.ext.Load(); x != nil && x.moving != nil {
-		c.finishMove(false)
-	}
 	return n + 1, r
 }
 
@@ -369,11 +395,8 @@ func (c *cell) goIdle(t *runner, turns int, sampled *runSample) bool {
 		x.admitWaiters(&c.mailbox)
 		return false
 	}
-	if c.finishStop(turns > 0) {
+	if c.ext.Load() != nil && c.finishRequests(turns > 0) {
 		return false // run acts on the new state
-	}
-	if x := c.ext.Load(); x != nil && x.moving != nil && c.finishMove(true) {
-		return false
 	}
 	k := c.kind
 	if c.state == stateActive {
@@ -394,6 +417,18 @@ func (c *cell) goIdle(t *runner, turns int, sampled *runSample) bool {
 	}
 	k.endRun(turns, sampled)
 	return true
+}
+
+// finishRequests executes the requests that wait for an empty mailbox. worked reports whether this run has handled a
+// message. The result reports whether the cell has a new state or more to do. The cell must have a cellExt.
+func (c *cell) finishRequests(worked bool) bool {
+	x := c.ext.Load()
+	if x.needsLastTurns {
+		x.needsLastTurns = false
+		c.runLastTurns(lastPasses)
+		return true
+	}
+	return c.finishStop(worked) || x.moving != nil && c.finishMove() || x.late != nil
 }
 
 func (c *cell) endRun(turns int, sampled *runSample) { c.kind.endRun(turns, sampled) }
@@ -884,10 +919,13 @@ func (c *cell) redeliver(e envelope) {
 	}
 }
 
-// resumeHanded handles the message that came with the cell, if run had to set it aside for the
-// system lane.
+// queueHanded is the last entry of the lane when run has set aside the message that came with the cell. The
+// earlier entries have now queued their continuations, which that message must follow (SL3).
+func (c *cell) queueHanded() { c.pushSystemOwned((*cell).resumeHanded) }
+
+// resumeHanded handles a message that was set aside for the system lane, unless a round will.
 func (c *cell) resumeHanded() {
-	if !c.waits() {
+	if !c.waits() && !c.isLate() {
 		c.resume()
 	}
 }
@@ -919,41 +957,4 @@ func (c *cell) runReentrant(e envelope, m *meta) {
 	result, err := c.invoke(tc, t, nil)
 	c.failLater(t)
 	answer(method, m, result, err)
-}
-
-// runSystem runs the entries of the system lane, oldest first.
-func (c *cell) runSystem() {
-	for {
-		newest := c.sys.Load()
-		if newest == nil || newest == &laneClosed {
-			return
-		}
-		if !c.sys.CompareAndSwap(newest, nil) {
-			continue
-		}
-		var oldest *sysMsg
-		for m := newest; m != nil; {
-			m, m.next, oldest = m.next, oldest, m
-		}
-		for m := oldest; m != nil; m = m.next {
-			if c.turn != nil {
-				c.turn.isLastEntry = m.next == nil
-			}
-			c.runOneSystem(m)
-		}
-	}
-}
-
-func (c *cell) runOneSystem(m *sysMsg) {
-	defer func() {
-		if v := recover(); v != nil {
-			c.fail(newPanicError(c, "system", v))
-		}
-	}()
-	if x := c.ext.Load(); x != nil {
-		x.systemRuns++
-	}
-	defer c.endTurn(c.beginTurn())
-	m.run(c)
-	observe(c, cause.TurnEnd)
 }

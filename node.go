@@ -274,7 +274,8 @@ func (n *Node) startKinds(ctx context.Context) error {
 
 // Stop shuts the node down gracefully. External messages are refused with ErrStopped, and
 // timers no longer fire. Actors handle their queued messages and the messages that they send
-// each other meanwhile. Then every actor is deactivated, which flushes its documents. Stop
+// each other meanwhile. Calls and work of Go that keep waiting are canceled, and their
+// continuations run. Then every actor is deactivated, which flushes its documents. Stop
 // waits for unfinished work, such as a blocked handler, for half of its timeout and at most 10
 // s, so that the other actors still have time to save.
 //
@@ -341,9 +342,11 @@ func (n *Node) stopLocked(ctx context.Context) error {
 	if n.cluster != nil {
 		n.cluster.unsaved.Begin()
 	}
+	endGrace := n.beginGrace(ctx)
 	err := n.finishWork(ctx)
 	n.stopping.Store(true)
 	err = errors.Join(err, n.stopCells(ctx))
+	endGrace()
 	if n.cluster != nil {
 		err = errors.Join(err, n.cluster.unsavedError())
 	}
@@ -386,38 +389,54 @@ func shareOf(ctx context.Context, share float64) (context.Context, context.Cance
 	return context.WithTimeout(ctx, time.Duration(float64(time.Until(d))*share))
 }
 
-// finishWork waits until all actors are idle, or its share of the time is over. In a cluster it
-// hands the actors over first.
-func (n *Node) finishWork(ctx context.Context) error {
+// finishWork waits until all actors are idle and have run their continuations, or its share of the time is over. In a
+// cluster it hands the actors over first.
+func (n *Node) finishWork(ctx context.Context) (err error) {
+	hasTime := true
 	if n.cluster != nil {
-		if over, err := n.leaveCluster(ctx); !over || err != nil {
-			n.timers.stop()
-			return err
-		}
+		hasTime, err = n.leaveCluster(ctx)
 	}
 	n.timers.stop() // first, because the timers of many actors would never let the node become idle
+	if n.aborted.Load() {
+		return err
+	}
 	share, cancel := shareOf(ctx, finishShare)
 	defer cancel()
-	limit := time.NewTimer(maxFinishTime)
-	defer limit.Stop()
-	replies := time.NewTicker(deferredReplyGrace)
-	defer replies.Stop()
-	for quiet, waits := schedulerOf(n).Quiet(), true; waits; {
-		select {
-		case <-quiet:
-			return nil
-		case <-replies.C:
-			n.failAllReplies()
-		case <-limit.C:
-			waits = false
-		case <-share.Done():
-			waits = false
+	if !hasTime { // the rest of the lease or of the timeout is for saving
+		short, cancel := context.WithTimeout(share, shortCallTime)
+		defer cancel()
+		if n.closeActors(short, shortCallTime) {
+			n.awaitQuiet(short, nil)
 		}
+		return err
 	}
-	if !n.aborted.Load() {
+	share, cancel = context.WithTimeout(share, maxFinishTime)
+	defer cancel()
+	n.awaitQuiet(share, n.offTurn.ctx.Done())
+	n.awaitFutures(share)
+	n.closeActors(share, canceledWorkTime)
+	if !n.awaitQuiet(share, nil) && !n.aborted.Load() {
 		n.log.Warn("troupe: actors still busy during shutdown, refusing their further messages")
 	}
 	return nil
+}
+
+// awaitQuiet waits until no actor runs, ctx ends or stop is closed. It reports whether no actor runs. stop may be nil.
+func (n *Node) awaitQuiet(ctx context.Context, stop <-chan struct{}) bool {
+	replies := time.NewTicker(deferredReplyGrace)
+	defer replies.Stop()
+	for quiet := schedulerOf(n).Quiet(); ; {
+		select {
+		case <-quiet:
+			return true
+		case <-replies.C:
+			n.failAllReplies()
+		case <-stop:
+			return false
+		case <-ctx.Done():
+			return false
+		}
+	}
 }
 
 // deferredReplyGrace is how long a stopping node with busy actors waits for deferred replies.

@@ -280,13 +280,17 @@ func (nt *nodeTimers) sweepOrphans() {
 // queueFiring runs a firing through the system lane of its actor.
 func queueFiring(f timerFiring) {
 	c := f.Value.base.cell
-	if !c.pushSystem(func(c *cell) { c.runTimer(f) }) {
+	if !c.pushEntry(entryOf(f)) {
 		driverOf(c.kind.node.timers).End(f, 1)
 	}
 }
 
-// runTimer runs the pending firings of a timer on the actor's turn. If the node lease is in doubt,
-// it defers them. The timer's Coalesce policy applies to firings that fall due meanwhile.
+func entryOf(f timerFiring) *sysMsg {
+	return &sysMsg{kind: timerTurn, run: func(c *cell) { c.runTimer(f) }}
+}
+
+// runTimer runs the next firing of a timer on the actor's turn. If the node lease is in doubt,
+// it defers the firing. The timer's Coalesce policy applies to firings that fall due meanwhile.
 func (c *cell) runTimer(f timerFiring) {
 	if c.state == stateActive && (!c.kind.clustered || c.ext.Load().session.Live()) {
 		c.runDue(f)
@@ -297,41 +301,36 @@ func (c *cell) runTimer(f timerFiring) {
 	}
 }
 
-// runDue runs the pending firings of a timer, or cancels the timer if its instance is not active.
+// runDue runs the next firing of a timer, and queues the one after it. It cancels the timer if its instance is not
+// active, or the node has stopped its timers.
 func (c *cell) runDue(f timerFiring) {
-	n := f.Timer.Begin(f.Gen)
-	if n == 0 {
+	if f.Timer.Begin(f.Gen) == 0 {
 		return
 	}
-	driver := driverOf(c.kind.node.timers)
-	if !c.isInstance(f.Value.base) {
+	timers := c.kind.node.timers
+	driver := driverOf(timers)
+	if !c.isInstance(f.Value.base) || timers.stopped.Load() {
 		driver.CancelLife(f.Timer, f.Gen)
 		return
 	}
-	c.kind.count(CountTimers, int64(n))
+	c.kind.count(CountTimers, 1)
 	c.use.Mark() // for a sweep whose request is next in the system lane
 	if x := c.ext.Load(); x != nil {
 		x.housekeeping = false
 		observeTick(x, f.Period)
 	}
-	ran := 0
-	for ran < n && f.Timer.Generation() == f.Gen {
-		ran++
-		if !c.runTimerFunc(f.Value.fn) {
-			break // the instance is gone, and so are its timers
-		}
-	}
+	c.runTimerFunc(f.Value.fn)
 	if f.Last() {
 		if driver.CancelLife(f.Timer, f.Gen) { // otherwise Timer.Stop has decremented the count
 			f.Value.base.pendingTimers.Add(-1)
 		}
-	} else if driver.End(f, ran) {
-		c.pushSystemOwned(func(c *cell) { c.runTimer(f) })
+	} else if driver.End(f, 1) {
+		c.pushOwned(entryOf(f))
 	}
 }
 
-// runTimerFunc calls fn as one turn. It reports false after a panic.
-func (c *cell) runTimerFunc(fn func(ctx context.Context)) (ok bool) {
+// runTimerFunc calls fn as one turn.
+func (c *cell) runTimerFunc(fn func(ctx context.Context)) {
 	t := c.turn
 	t.meta, t.doing = nil, doing{kind: cause.Timer, timer: fn}
 	finished := false
@@ -356,7 +355,6 @@ func (c *cell) runTimerFunc(fn func(ctx context.Context)) (ok bool) {
 	fn(ctx)
 	observe(c, cause.TurnEnd)
 	finished = true
-	return true
 }
 
 // CronTimer is a timer that follows a cron specification.
@@ -516,7 +514,7 @@ const (
 
 	// CoalesceCatchUp runs every firing, late if necessary, so that n periods give n firings.
 	// Use it for simulations with a fixed time step. At most 1,000 firings are queued; further
-	// ones are dropped.
+	// ones are dropped. The actor handles messages between late firings.
 	CoalesceCatchUp
 )
 

@@ -112,6 +112,9 @@ func (b *batch) fire(t *runner, i int64) {
 			break
 		}
 	}
+	if b.isLate.Load() && c.sys.Load() != nil && c.depth() > 0 {
+		c.becomeLate() // the messages may have waited for a slow timer already
+	}
 	c.turnEnd()
 	c.leaveTurn()
 }

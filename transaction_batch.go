@@ -124,7 +124,7 @@ func (b *txBatch) addFollower() (more bool) {
 	if m.call != nil && !m.call.IsWaiting() {
 		e := b.backlog.take()
 		c.discard(&e, CountDropExpired, ErrTimeout)
-		b.countForMove()
+		b.cell.countForMove()
 		return true
 	}
 	ctx := c.turn.newTurnContext(c, m)
@@ -228,12 +228,5 @@ func (b *txBatch) answer(f *txFollower, result txResult, err error) {
 	}
 	answer(f.m, f.meta, reply, err)
 	f.m.drop(f.envelope)
-	b.countForMove()
-}
-
-// countForMove counts a follower among the messages that the actor handles before it moves.
-func (b *txBatch) countForMove() {
-	if m := b.cell.extra().moving; m != nil {
-		m.left--
-	}
+	b.cell.countForMove()
 }

@@ -174,7 +174,9 @@ type stopRequest struct {
 	passive bool // a passivation: the cell stays if more messages arrive
 	idle    bool // a passivation of an idle or evicted actor; it is canceled if a message is handled first
 	visited bool // a passivation of an actor that a job has activated; any other message cancels it
-	done    []func()
+	// ranLastTurns: the request has waited for the actor's continuations once.
+	ranLastTurns bool
+	done         []func()
 }
 
 // stop asks the actor to stop once it has handled what is in its mailbox. Any
@@ -257,14 +259,20 @@ func (c *cell) finishStop(worked bool) bool {
 		return false
 	}
 	req := x.stopping
+	hasContinuations := x.pending > 0 || x.late != nil && len(x.late.ordered) > 0
+	isBusy := c.state == stateActive && hasContinuations
+	if req.idle && (worked || isBusy) || req.visited && isBusy {
+		x.stopping = nil // the actor is no longer idle
+		return false
+	}
+	if c.state == stateActive && !c.finishLastTurns(req) {
+		return c.state != stateActive || x.stopping != req
+	}
 	if !req.passive {
 		c.terminate(req.cause, true)
 		return true
 	}
 	x.stopping = nil
-	if req.idle && worked {
-		return false // the actor is no longer idle
-	}
 	if c.state != stateActive {
 		if c.state != stateFresh {
 			return false
@@ -274,9 +282,6 @@ func (c *cell) finishStop(worked bool) bool {
 			return true
 		}
 		return c.leaveOrRetry()
-	}
-	if x.pending > 0 {
-		return false
 	}
 	if c.leaseOver() {
 		c.loseOwnership()
@@ -303,6 +308,33 @@ func (c *cell) finishStop(worked bool) bool {
 	}
 	c.leaveOrRetry()
 	return true
+}
+
+// finishLastTurns runs the last turns of an active actor, and reports whether req can be executed now. Otherwise the
+// request stays, and the actor has a message to handle or a result to wait for.
+func (c *cell) finishLastTurns(req *stopRequest) bool {
+	x, n := c.extra(), c.kind.node
+	if req.passive && x.pending > 0 {
+		return false
+	}
+	if n.stopping.Load() {
+		x.closing = true
+	}
+	passes, isFirst := 1, !req.ranLastTurns
+	if isFirst || x.closing {
+		passes = lastPasses
+	}
+	hadTurns := c.runLastTurns(passes)
+	req.ranLastTurns = req.ranLastTurns || hadTurns
+	switch {
+	case c.state != stateActive || x.stopping != req:
+		return false
+	case isFirst && hadTurns && c.queued() > 0:
+		return false
+	case req.passive:
+		return x.pending == 0
+	}
+	return !x.closing || !x.hasSentFutures()
 }
 
 // leaveOrRetry is leave. If a pending system entry, such as an inspection, prevents that, the cell
@@ -422,6 +454,11 @@ func (c *cell) runDeactivate(mayStay bool) (err error) {
 	return err
 }
 
+// isDeactivating reports whether runDeactivate is running. It is called on the turn. c may be nil.
+func (c *cell) isDeactivating() bool {
+	return c != nil && c.turn != nil && c.turn.doing.kind == cause.Deactivate
+}
+
 func defaultPoolSize() int { return runtime.GOMAXPROCS(0) }
 
 // lifeExt holds the lifecycle state of a cell. Only the consumer accesses it, except for the atomic fields.
@@ -431,6 +468,7 @@ type lifeExt struct {
 
 	attachments []Attachment
 	pending     int              // off-turn work and asynchronous calls that have not ended
+	futures     *future          // the newest of those that have not ended, or nil
 	replies     []*deferredReply // of the instance; may include closed ones
 	stopping    *stopRequest
 	restarts    restartState
@@ -439,8 +477,10 @@ type lifeExt struct {
 	housekeeping bool
 	// metLock: a row of the actor may be locked; see transaction_locked.go.
 	metLock bool
-	// defers: an instance has deferred a reply. Any goroutine may read it.
-	defers atomic.Bool
+	// closing and needsLastTurns are for a stopping node; see call_stop.go. So is workWasCanceled, for Go.
+	closing, needsLastTurns, workWasCanceled bool
+	// mayWait: an instance has deferred a reply, or has increased pending. Any goroutine may read it.
+	mayWait atomic.Bool
 	// uncommitted is an uncommittedBy. Any goroutine may read it.
 	uncommitted atomic.Uint32
 }

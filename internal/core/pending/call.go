@@ -69,6 +69,9 @@ func (c *Call) Number() uint64 { return uint64(c.index)<<32 | uint64(c.serial) }
 // Serial identifies the current attempt. Only the holder of the request may call it.
 func (c *Call) Serial() uint32 { return c.serial }
 
+// Attempt is Serial for any goroutine. It is never 0, until a serial wraps around.
+func (c *Call) Attempt() uint32 { return uint32(c.state.Load() >> 8) }
+
 // Deadline returns the deadline on the table's clock, or 0 if the default is not stamped yet.
 func (c *Call) Deadline() int64 { return c.deadline.Load() }
 
