@@ -203,8 +203,9 @@ func (c *cell) resume() {
 	x := c.extra()
 	x.rest = append(x.again, x.rest...)
 	x.again = nil
+	var slice turnSlice
 	for len(x.rest) > 0 {
-		if c.waits() {
+		if c.waits() || c.leavesRestToRounds(&slice) {
 			x.again, x.rest = append(x.again, x.rest...), nil
 			return
 		}

@@ -217,10 +217,11 @@ func (c *cell) endLateTurns() {
 // leavesRestToRounds is called by resume before each message. It reports whether rounds must handle the remaining
 // messages, so that a long backlog delays no timer, save or move.
 func (c *cell) leavesRestToRounds(slice *turnSlice) bool {
-	if c.state != stateActive || c.kind.stepsLast { // its batches take their transactions from resume
+	if c.state == stateRemote || c.kind.stepsLast { // its batches take their transactions from resume
 		return false
 	}
-	if !c.isLate() && slice.admit(c.kind.node.now()) {
+	keepsUp := slice.admit(c.kind.node.now()) && !c.isLate()
+	if keepsUp || c.state != stateActive {
 		return false
 	}
 	c.becomeLate()

@@ -244,6 +244,30 @@ func TestSlowMessagesDelayNoSave(t *testing.T) {
 	})
 }
 
+// The messages wait for the claim of the star, and so are not in its mailbox.
+func TestBacklogOfAnActivationDelaysNoTimerAndKeepsItsOrder(t *testing.T) {
+	onClusterStage(t, func(t *testing.T, s *puppetStage) {
+		var ticks atomic.Int64
+		var want []string
+		s.send(func(_ context.Context, p *puppet) { tickEvery50(p, func() { ticks.Add(1) }) })
+		for i := range 100 {
+			name := strconv.Itoa(i)
+			want = append(want, name)
+			s.send(func(context.Context, *puppet) {
+				s.note(name)
+				time.Sleep(20 * time.Millisecond)
+				if i == 70 {
+					panic("a bug")
+				}
+			})
+		}
+		time.Sleep(time.Second)
+		require.Greater(t, ticks.Load(), int64(15))
+		s.ping()
+		require.Equal(t, want, s.noted())
+	})
+}
+
 func TestTapRecordsTheMessagesOfALateActor(t *testing.T) {
 	onStandaloneStage(t, func(t *testing.T, s *puppetStage) {
 		s.call(func(_ context.Context, p *puppet) { slowLanes["two ticks"](p, func() { time.Sleep(slowTurn) }) })

@@ -143,7 +143,6 @@ func TestRetriesOfGoDoNotPreventAStop(t *testing.T) {
 
 func TestBlockingCallsDoNotPreventAMove(t *testing.T) {
 	onClusterStage(t, func(t *testing.T, s *puppetStage) {
-		s.ping()
 		for range 10 {
 			s.send(func(ctx context.Context, p *puppet) {
 				if p.Node() != s.home {
