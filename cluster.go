@@ -73,6 +73,8 @@ type cluster struct {
 	ids          []*idLease
 	ended        bool // spawn starts no more goroutines
 
+	forwarded sync.Mutex // see onForwarded
+
 	buffers sync.Pool // of *frameBuffer
 	streaks sync.Pool // of *streak
 

@@ -278,16 +278,16 @@ func checkFence(ref Ref, epoch, newest uint64) error {
 // The reply to a flush is not checked, because it comes from a cell and not from an activation. A
 // node that has received the id, and waits for that same flush before it activates, still has the
 // epoch of an old activation. Messages of a lost session are refused anyway (D4).
-func (cl *cluster) checkReply(call *call, epoch uint64) error {
-	link, c := call.link.Load(), call.target
+func (cl *cluster) checkReply(call *call, session, epoch uint64) error {
+	c := call.target
 	toClusteredActor := c != nil && c.kind.clustered
 	fromActivation := epoch != 0 && call.m != flushMethod
-	if link == nil || !toClusteredActor || !fromActivation {
+	if !toClusteredActor || !fromActivation {
 		return nil
 	}
 	x := c.extra()
 	newest := x.answered.Load()
-	if !cl.alive(link.session) {
+	if !cl.alive(session) {
 		newest = max(newest, cl.newestEpoch(c.kind, c.ref()))
 	}
 	for epoch > newest && !x.answered.CompareAndSwap(newest, epoch) {

@@ -94,12 +94,13 @@ const featureKey = 0
 
 // The feature flags. Only two have an argument.
 const (
-	featureHoldVersion = 1
-	featureActorTopics = 2
-	featureStepsLast   = 3 // one term per kind, with its kindHash
-	featureHistory     = 4
-	featureJobs        = 5 // with the digest of the document versions
-	featureClaimAhead  = 6
+	featureHoldVersion   = 1
+	featureActorTopics   = 2
+	featureStepsLast     = 3 // one term per kind, with its kindHash
+	featureHistory       = 4
+	featureJobs          = 5 // with the digest of the document versions
+	featureClaimAhead    = 6
+	featureForwardsCalls = 7
 )
 
 // features are the capabilities and options of a member. The zero value describes the first release.
@@ -110,6 +111,8 @@ type features struct {
 	history     bool     // it can commit history entries in a transaction
 	claimAhead  bool     // it keeps the claim after a one-way topicTouch
 	jobs        jobsFeature
+
+	forwardsCalls bool // it knows the frames of cluster_forward.go
 }
 
 // jobsFeature is the argument of txn.Reserver.Announce. It is zero on a node without jobs.
@@ -142,6 +145,9 @@ func (a announcement) encode() []byte {
 	}
 	if a.features.claimAhead {
 		b = appendFeature(b, featureClaimAhead, 0)
+	}
+	if a.features.forwardsCalls {
+		b = appendFeature(b, featureForwardsCalls, 0)
 	}
 	return b
 }
@@ -186,6 +192,8 @@ func (f *features) add(value uint64) {
 		f.history = true
 	case value == featureClaimAhead:
 		f.claimAhead = true
+	case value == featureForwardsCalls:
+		f.forwardsCalls = true
 	case flag == featureStepsLast:
 		f.stepsLast = append(f.stepsLast, argument)
 	case flag == featureJobs:
@@ -202,6 +210,8 @@ func (cl *cluster) announcement() announcement {
 		claimAhead:  cl.cfg.versions.OrBuild().Max != core.FormatOldest,
 		actorTopics: cl.cfg.versions.OrBuild().Max != core.FormatOldest,
 		history:     !cl.cfg.noHistoryTerm,
+
+		forwardsCalls: cl.cfg.versions.OrBuild().Max != core.FormatOldest,
 	}}
 	for _, k := range cl.node.sortedKinds() {
 		if k.clustered {

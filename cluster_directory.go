@@ -35,7 +35,8 @@ import (
 //     is also refused if the session of the forwarding node has ended (see checkVia). In both cases
 //     the sender may already have sent newer messages to the next owner.
 //
-// D5 and D6 are in cluster_remote.go, D7 to D10 in cluster_order.go, and D11 in cluster_expiry.go.
+// D5 and D6 are in cluster_remote.go, D7 to D10 in cluster_order.go, D11 in cluster_expiry.go, and D12
+// in cluster_forward.go.
 
 // owned reports whether this node owns the id under its present session.
 func (c *cell) owned() bool {

@@ -326,7 +326,8 @@ func newView(sessions []*core.Session) *view {
 // peerLink is the connection to the node that holds a session.
 type peerLink struct {
 	transport.Link
-	session uint64
+	session  uint64
+	features features // of the session when the link was made; only for those that never change
 	// down reports that the connection is broken or not yet established. Messages to the peer's
 	// actors then wait in their cells on this node; see waitForOwner.
 	down atomic.Bool
@@ -405,9 +406,9 @@ func (cl *cluster) link(session uint64) (*peerLink, error) {
 	if !ok || !s.Alive() {
 		return nil, ErrUnreachable
 	}
-	incarnation := parseAnnouncement(s.Info.Meta).incarnation
+	announced := parseAnnouncement(s.Info.Meta)
 	l, err := cl.ep.Connect(transport.Peer{
-		NodeID: s.Node, ClusterID: cl.cfg.Name, Addr: s.Info.Address, Incarnation: incarnation,
+		NodeID: s.Node, ClusterID: cl.cfg.Name, Addr: s.Info.Address, Incarnation: announced.incarnation,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
@@ -415,7 +416,7 @@ func (cl *cluster) link(session uint64) (*peerLink, error) {
 	if _, closing := cl.closing[l]; closing {
 		return nil, ErrUnreachable
 	}
-	made := &peerLink{Link: l, session: session}
+	made := &peerLink{Link: l, session: session, features: announced.features}
 	if _, up := cl.up[l]; !up {
 		made.down.Store(true)
 	}

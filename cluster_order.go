@@ -139,10 +139,10 @@ func (c *cell) followed(ended bool) {
 	c.locate()
 }
 
-// passedOn reports whether e is a one-way message from another node, which a remote cell forwards.
-// A call is returned to its caller instead, and a flush waits for the messages before it.
+// passedOn reports whether e is a message from another node that a remote cell forwards. A blocking
+// call is returned to its caller instead, and a flush waits for the messages before it.
 func (e *envelope) passedOn() bool {
-	return e.meta != nil && e.meta.hops > 0 && e.meta.remote == nil
+	return e.meta != nil && e.meta.hops > 0 && (e.meta.remote == nil || e.meta.asyncReplier() != nil)
 }
 
 // A flush is answered within one round trip or, during a transfer, when the transfer ends. A failed
@@ -539,7 +539,7 @@ func (c *cell) gather() []envelope {
 		}
 	}
 	if len(all) > 1 && slices.ContainsFunc(all, func(e envelope) bool { return e.passes() > 0 }) {
-		arrange(all)
+		arrange(all, c.kind.node.isBoundToNode)
 	}
 	x.gathered.Store(len(all) > 0)
 	return all
@@ -550,10 +550,16 @@ var sentHere = new(meta)
 
 // arrange moves each message ahead of the later messages of its sender (D9). A flush is never moved
 // forward, so it stays behind the messages that it follows.
-func arrange(all []envelope) {
+//
+// The one-way messages of an actor that is bound to its node name no sender, so its calls are treated as
+// if they named none either.
+func arrange(all []envelope, isBoundToNode func(Ref) bool) {
 	metaOf := func(e envelope) *meta {
-		if e.meta == nil {
+		switch m := e.meta; {
+		case m == nil:
 			return sentHere
+		case (m.call != nil || m.remote != nil) && isBoundToNode(m.from):
+			return &meta{hops: m.hops, route: m.route, path: m.path}
 		}
 		return e.meta
 	}
@@ -577,6 +583,11 @@ func arrange(all []envelope) {
 		copy(all[at+1:i+1], all[at:i])
 		all[at] = e
 	}
+}
+
+func (n *Node) isBoundToNode(actor Ref) bool {
+	k := n.kindOf(actor.Kind)
+	return k != nil && !k.clustered
 }
 
 // passes returns the message's hops, which is 0 if it was sent on this node.

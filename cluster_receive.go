@@ -137,8 +137,9 @@ func (cl *cluster) refuseHeld(f heldFrame) {
 		return
 	}
 	if msg.Call != 0 {
-		r := &remoteReply{cl: cl, link: f.from, call: msg.Call}
-		r.reply(nil, nil, &refusal{ErrStopped})
+		if r, ok := cl.replierOf(f.from, &msg); ok {
+			r.reply(nil, nil, &refusal{ErrStopped})
+		}
 	} else if k := cl.byHash[msg.Kind]; k != nil {
 		k.lostFrame(&msg, ErrStopped)
 	}
@@ -157,6 +158,8 @@ func (cl *cluster) onFrame(from transport.Link, b []byte, s *streak) {
 		err = cl.onMessage(from, b, s)
 	case frame.TypeReply:
 		err = cl.onReply(from, b[1:])
+	case frame.TypeForwarded, frame.TypeForwardedReply:
+		err = cl.onForwarded(from, b)
 	case frame.TypePublish:
 		err = cl.topics.onPublish(from.Peer().Granted, b[1:])
 	case frame.TypeWatch:
@@ -204,8 +207,12 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 		return nil
 	}
 	if msg.Call != 0 {
+		r, ok := cl.replierOf(from, &msg)
+		if !ok {
+			return err
+		}
 		if !errors.Is(err, errReentrantCall) {
-			r := &remoteReply{cl: cl, link: from, call: msg.Call, slot: slot}
+			r.slot = slot
 			r.reply(nil, nil, &refusal{err})
 		}
 		return nil
@@ -416,7 +423,8 @@ func (cl *cluster) metaOf(from transport.Link, msg *frame.Message, c *cell) *met
 	in := &incoming{meta: head}
 	m := &in.meta
 	if msg.Call != 0 {
-		in.reply = remoteReply{cl: cl, link: from, call: msg.Call, target: c, forClient: msg.Client}
+		in.reply, _ = cl.replierOf(from, msg) // admitOrigin has made the same check
+		in.reply.target = c
 		m.remote = &in.reply
 		if msg.Budget != 0 {
 			m.deadline = cl.node.now() + int64(time.Duration(msg.Budget)*time.Millisecond)
@@ -504,27 +512,35 @@ func (cl *cluster) onReply(from transport.Link, b []byte) error {
 	if call == nil {
 		return nil // its caller has given up
 	}
-	asked := call.link.Load()
-	fromAskedNode := asked != nil && (asked.Link == from || asked.Peer().NodeID == from.Peer().NodeID)
-	if !fromAskedNode {
-		return nil // also if the call has been resent to another node
+	if asked := call.link.Load(); asked.leadsTo(from) { // not if the call has been resent to another node
+		cl.applyReply(call, &p, asked.session)
 	}
+	return nil
+}
+
+// leadsTo reports whether l, which may be nil, has the same node at its end as link.
+func (l *peerLink) leadsTo(link transport.Link) bool {
+	return l != nil && (l.Link == link || l.Peer().NodeID == link.Peer().NodeID)
+}
+
+// applyReply ends or repeats call, as the reply from the node with that session says.
+func (cl *cluster) applyReply(call *call, p *frame.Reply, session uint64) {
 	serial := uint32(p.Call)
 	switch p.Status {
 	case frame.ReplyMoved:
 		cl.retryCall(call, serial, ErrNotOwner, p.Epoch)
-		return nil
+		return
 	case frame.ReplyLater:
 		cl.retryShedCall(call, serial, p.Rest)
-		return nil
+		return
 	}
 	if !call.Move(serial, pending.Waiting, pending.Done) {
-		return nil
+		return
 	}
 	// The call cannot be reused before settle. A duplicate reply finds it done.
-	if err := cl.checkReply(call, p.Epoch); err != nil {
+	if err := cl.checkReply(call, session, p.Epoch); err != nil {
 		call.settle(nil, err)
-		return nil
+		return
 	}
 	switch p.Status {
 	case frame.ReplyOK:
@@ -539,7 +555,6 @@ func (cl *cluster) onReply(from transport.Link, b []byte) error {
 	default:
 		call.settle(nil, &refusal{parseError(p.Rest)})
 	}
-	return nil
 }
 
 // behindFor limits how long a call waits for this node's copy of the log to catch up. It exceeds
@@ -620,7 +635,7 @@ func (cl *cluster) whenApplied(index uint64, f func()) {
 
 // HandleDrop implements transport.Handler: a frame was accepted but certainly
 // not delivered.
-func (cl *cluster) HandleDrop(_ transport.Link, _ transport.Lane, b []byte, reason error) {
+func (cl *cluster) HandleDrop(to transport.Link, _ transport.Lane, b []byte, reason error) {
 	if len(b) > 0 && b[0] == frame.TypeWatch {
 		cl.watchDropped(b)
 	}
@@ -632,25 +647,26 @@ func (cl *cluster) HandleDrop(_ transport.Link, _ transport.Lane, b []byte, reas
 		return
 	}
 	k := cl.byHash[msg.Kind]
-	if msg.Call != 0 {
+	switch {
+	case isForwardedCall(&msg):
+		cl.forwardDropped(to, &msg, sendError(reason))
+	case msg.Call != 0:
 		cl.callDropped(msg.Call, sendError(reason), k != nil && k.clustered)
-		return
-	}
-	if k != nil {
+	case k != nil:
 		k.lostFrame(&msg, sendError(reason))
 	}
 }
 
 // callDropped handles a call whose request never left this node. If the destination has left the
 // cluster, or is unreachable and the target can move, the call returns to the target's cell and
-// waits for an owner. Otherwise it fails.
+// waits for an owner. Otherwise it fails, as an asynchronous call always does (D12).
 func (cl *cluster) callDropped(number uint64, reason error, mayMove bool) {
 	call := callOf(cl.node.calls.Find(number))
 	if call == nil {
 		return
 	}
 	canWaitForOwner := mayMove && !errors.Is(reason, ErrTooLarge)
-	if link := call.link.Load(); link != nil && (!cl.alive(link.session) || canWaitForOwner) {
+	if link := call.link.Load(); link != nil && !call.isAsync.Load() && (!cl.alive(link.session) || canWaitForOwner) {
 		cl.retryCall(call, uint32(number), reason, 0)
 		return
 	}

@@ -167,8 +167,8 @@ func (c *cell) pass(e *envelope, link *peerLink, epoch uint64, from Ref, fromEpo
 		}
 		cl.spawn(func() { waiter.reply(flushMethod, nil, cl.flush(link, c, epoch, hops, flushTimeout)) })
 		return nil
-	case m.remote != nil:
-		// A call from another node is not forwarded. Its caller looks up the owner again.
+	case m.remote != nil && !cl.mayForward(m, link):
+		// The caller looks up the owner again.
 		m.remote.moved(e.m)
 		e.m.drop(*e)
 		*e = envelope{}
@@ -205,7 +205,7 @@ func (c *cell) hostedBy(node string) bool {
 // session (D4).
 func (x *cellExt) toEpoch() uint64 { return max(x.remote.Epoch, x.remote.Session) }
 
-// maxHops limits how often a one-way message is forwarded.
+// maxHops limits how often a message is forwarded.
 const maxHops = 8
 
 // sameOwner reports whether a remote cell's owner is still the owner in this node's directory.
@@ -247,6 +247,7 @@ func (cl *cluster) send(link *peerLink, c *cell, e *envelope, class sendqueue.Cl
 	}
 	meta := e.meta
 	var waiting *call
+	var forwarded *remoteReply
 	if meta != nil {
 		if m.Hops = meta.hops + 1; m.Hops > 1 {
 			m.Via = cl.session.Load().Epoch()
@@ -258,11 +259,11 @@ func (cl *cluster) send(link *peerLink, c *cell, e *envelope, class sendqueue.Cl
 			m.FromSession = meta.fromSession
 		}
 		if waiting = meta.call; waiting != nil {
-			m.Call = waiting.Number()
-			if d := waiting.Deadline(); d != 0 {
-				m.Budget = uint64(max(d-cl.node.now(), int64(time.Millisecond))) / uint64(time.Millisecond)
-			}
-			m.Chain = chainOf(meta.chain)
+			m.Call, m.Budget, m.Chain = waiting.Number(), cl.budgetUntil(waiting.Deadline()), chainOf(meta.chain)
+			m.Async = waiting.isAsync.Load() && c.kind.clustered && link.features.forwardsCalls
+		} else if forwarded = meta.asyncReplier(); forwarded != nil {
+			m.Call, m.Budget, m.Async = forwarded.call, cl.budgetUntil(meta.deadline), true
+			m.FromSession = cl.callerSession(meta)
 		}
 	}
 	if m.Call != 0 {
@@ -285,7 +286,7 @@ func (cl *cluster) send(link *peerLink, c *cell, e *envelope, class sendqueue.Cl
 			waiting.env = *e
 			waiting.link.Store(link)
 		}
-		err = link.send(class, transport.Meta{Key: orderKey(m.Kind, m.ID, m.Name), Now: waiting != nil}, b)
+		err = link.send(class, transport.Meta{Key: orderKey(m.Kind, m.ID, m.Name), Now: m.Call != 0}, b)
 	}
 	size := len(b)
 	cl.done(w)
@@ -299,11 +300,22 @@ func (cl *cluster) send(link *peerLink, c *cell, e *envelope, class sendqueue.Cl
 	if c.kind.overflow == Wait && e.m != flushMethod {
 		c.sentAhead(link, epoch, size)
 	}
+	if forwarded != nil {
+		forwarded.forwardedTo(link.session)
+	}
 	if waiting == nil {
 		e.m.drop(*e)
 	}
 	*e = envelope{}
 	return nil
+}
+
+// budgetUntil returns frame.Message.Budget for a deadline in node time, which may be 0.
+func (cl *cluster) budgetUntil(deadline int64) uint64 {
+	if deadline == 0 {
+		return 0
+	}
+	return uint64(max(deadline-cl.node.now(), int64(time.Millisecond))) / uint64(time.Millisecond)
 }
 
 // chainOf returns the wire form of a call chain, with at most frame.MaxChain entries. If the chain
@@ -402,6 +414,10 @@ type remoteReply struct {
 	call   uint64
 	target *cell
 	slot   *overload.Limiter // limiter in which the call holds a slot, or nil
+	// caller is the session of the caller's node if the call was forwarded, and 0 if link leads there.
+	caller uint64
+	// isAsync is frame.Message.Async.
+	isAsync bool
 	// forClient: the caller is a gateway.
 	forClient bool
 	// isSync: the reply must follow all earlier frames; see sync.
@@ -423,9 +439,12 @@ func (r *remoteReply) reply(m erased, result pointer, err error) {
 		p.Epoch = r.target.epoch.Load()
 	}
 	if err != nil {
-		if p.Status, err = replyStatus(err); p.Status == frame.ReplyMoved {
-			p.Epoch = r.cl.meta.Applied()
-		}
+		p.Status, err = replyStatus(err)
+	}
+	if p.Status == frame.ReplyMoved && r.isAsync { // D12
+		p.Status, err = frame.ReplyRefused, ErrStopped
+	} else if p.Status == frame.ReplyMoved {
+		p.Epoch = r.cl.meta.Applied()
 	}
 	r.send(&p, m, result, err)
 	if m != nil {
@@ -491,7 +510,7 @@ func (r *remoteReply) sendOnce(p *frame.Reply, m erased, result pointer, cause e
 	if p.Status == frame.ReplyOK && m != flushMethod {
 		how.Class = sendqueue.Replies
 	}
-	return sendAs(r.link, how, transport.Meta{Key: r.call, Now: true}, b)
+	return r.sendFrame(how, b)
 }
 
 // outgoing holds the arguments and the frame buffer of a one-way message to another node. They are

@@ -249,7 +249,7 @@ func TestArrange(t *testing.T) {
 		at := rng.IntN(len(all) + 1)
 		before := slices.Clone(all[:at])
 		all = slices.Insert(all, at, envelope{m: flushMethod, meta: &meta{hops: 1}})
-		arrange(all)
+		arrange(all, func(Ref) bool { return false })
 		last := map[Ref]uint64{}
 		flushed := false
 		for _, e := range all {

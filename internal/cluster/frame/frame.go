@@ -6,7 +6,6 @@ package frame
 import (
 	"encoding/binary"
 	"errors"
-	"fmt"
 
 	"github.com/troupe-go/troupe/internal/fields"
 )
@@ -19,6 +18,8 @@ import (
 //	reply    type(1) status(1) call(8) epoch rest...
 //	publish  type(1) topic message...
 //	watch    type(1) what(1) to from watcher target [code user text]; see actor_watch.go of the root
+//	forwarded        type(1) call(8) session; see cluster_forward.go of the root
+//	forwarded reply  like a reply
 //
 // key is zigzag(id) or, with flagName, len name. epoch is the claim epoch that
 // the sender believes the target to have; when nobody has claimed it yet, that
@@ -30,9 +31,13 @@ const (
 	TypeReply   byte = 2
 	TypePublish byte = 3
 	TypeWatch   byte = 4
+
+	TypeForwarded      byte = 5
+	TypeForwardedReply byte = 6
 )
 
-// Flags of a message frame.
+// Flags of a message frame. All bits are in use. A new status or frame is sent only to members that have
+// announced its version or feature, and so is flagAsync.
 const (
 	flagName     byte = 1 << iota // string key
 	flagCall                      // call number and deadline follow
@@ -41,6 +46,7 @@ const (
 	flagTrace                     // trace context
 	flagFromName                  // the sender has a string key
 	flagSession                   // the message was passed on: its sender's session
+	flagAsync                     // the caller goes on sending; see Message.Async
 
 	// flagClient marks a client's message, which has no flagFrom. It shares a bit that older versions
 	// ignore without flagFrom, so it may be sent to any member.
@@ -84,6 +90,9 @@ type Message struct {
 	Args        []byte
 	// Client reports that a game client has sent the message. It is not encoded if From is set.
 	Client bool
+	// Async marks the call of a future. If it has more than one hop, Call is a number of the node
+	// with the session FromSession.
+	Async bool
 }
 
 // Ref names an actor; its kind is a hash.
@@ -92,10 +101,6 @@ type Ref struct {
 	ID   int64
 	Name string
 }
-
-// knownFlags are the flags that this build knows. A new flag, status or frame is
-// only sent to members whose Version is the one that it came with.
-const knownFlags = flagName | flagCall | flagFrom | flagChain | flagTrace | flagFromName | flagSession
 
 // ErrMalformed says that a frame is none that any version sends.
 var ErrMalformed = errors.New("troupe: malformed frame")
@@ -111,6 +116,7 @@ func (m *Message) AppendHead(b []byte) []byte {
 	set(m.Name != "", flagName)
 	set(m.Call != 0, flagCall)
 	set(m.From.Kind != 0, flagFrom)
+	set(m.Async, flagAsync)
 	set(m.From.Name != "", flagFromName)
 	set(m.Client && m.From.Kind == 0, flagClient)
 	set(len(m.Chain) > 0, flagChain)
@@ -193,9 +199,6 @@ func (r *Reader) Ref() (ref Ref) {
 func ParseMessage(b []byte, m *Message) error {
 	r := ReaderOf(b)
 	flags := r.Byte()
-	if flags&^knownFlags != 0 {
-		return fmt.Errorf("%w: unknown flags %#x", ErrMalformed, flags&^knownFlags)
-	}
 	m.Kind = r.Uint32()
 	m.ID, m.Name = r.key(flags&flagName != 0)
 	m.Method = int32(r.Varint())
@@ -211,6 +214,8 @@ func ParseMessage(b []byte, m *Message) error {
 		m.Budget = r.Uvarint()
 		r.Require(m.Call != 0)
 	}
+	m.Async = flags&flagAsync != 0
+	r.Require(!m.Async || flags&flagCall != 0 && flags&flagFrom != 0)
 	m.Client = flags&(flagFrom|flagClient) == flagClient
 	if flags&flagFrom != 0 {
 		m.From.Kind = r.Uint32()
@@ -221,6 +226,7 @@ func ParseMessage(b []byte, m *Message) error {
 			m.FromSession = r.Uvarint()
 		}
 	}
+	r.Require(!m.Async || m.Hops < 2 || m.FromSession != 0)
 	if flags&flagChain != 0 {
 		n := r.Uvarint()
 		if n > MaxChain {
@@ -271,4 +277,23 @@ func ParseReply(b []byte, p *Reply) error {
 		return ErrMalformed
 	}
 	return nil
+}
+
+// Forwarded tells a node that its call was forwarded to the session To.
+type Forwarded struct{ Call, To uint64 }
+
+// Append appends the whole frame.
+func (f Forwarded) Append(b []byte) []byte {
+	b = binary.LittleEndian.AppendUint64(append(b, TypeForwarded), f.Call)
+	return binary.AppendUvarint(b, f.To)
+}
+
+// ParseForwarded decodes such a frame behind its type byte.
+func ParseForwarded(b []byte) (Forwarded, error) {
+	r := ReaderOf(b)
+	f := Forwarded{Call: r.Uint64(), To: r.Uvarint()}
+	if r.Bad {
+		return f, ErrMalformed
+	}
+	return f, nil
 }

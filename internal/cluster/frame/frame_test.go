@@ -19,6 +19,7 @@ func FuzzMessageFrame(f *testing.F) {
 	}).AppendHead(nil)[1:])
 	f.Add((&Message{Kind: 7, Hops: 2, Way: 6, Via: 5, Path: "12345678", From: Ref{Kind: 1, ID: 1}, FromEpoch: 4, FromSession: 3}).AppendHead(nil)[1:])
 	f.Add((&Message{Kind: 7, ID: 1, Method: 3, Client: true}).AppendHead(nil)[1:])
+	f.Add((&Message{Kind: 7, Hops: 2, Call: 5, Async: true, From: Ref{Kind: 1, ID: 1}, FromSession: 3}).AppendHead(nil)[1:])
 	f.Add([]byte{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff})
 	f.Add([]byte("D00000000000000000")) // a sender without a kind, and its session
 	f.Fuzz(func(t *testing.T, b []byte) {
