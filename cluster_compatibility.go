@@ -101,6 +101,7 @@ const (
 	featureJobs          = 5 // with the digest of the document versions
 	featureClaimAhead    = 6
 	featureForwardsCalls = 7
+	featureFanOut        = 8
 )
 
 // features are the capabilities and options of a member. The zero value describes the first release.
@@ -113,6 +114,7 @@ type features struct {
 	jobs        jobsFeature
 
 	forwardsCalls bool // it knows the frames of cluster_forward.go
+	fanOut        bool // it knows the frame of topic_fanout.go
 }
 
 // jobsFeature is the argument of txn.Reserver.Announce. It is zero on a node without jobs.
@@ -148,6 +150,9 @@ func (a announcement) encode() []byte {
 	}
 	if a.features.forwardsCalls {
 		b = appendFeature(b, featureForwardsCalls, 0)
+	}
+	if a.features.fanOut {
+		b = appendFeature(b, featureFanOut, 0)
 	}
 	return b
 }
@@ -194,6 +199,8 @@ func (f *features) add(value uint64) {
 		f.claimAhead = true
 	case value == featureForwardsCalls:
 		f.forwardsCalls = true
+	case value == featureFanOut:
+		f.fanOut = true
 	case flag == featureStepsLast:
 		f.stepsLast = append(f.stepsLast, argument)
 	case flag == featureJobs:
@@ -211,7 +218,8 @@ func (cl *cluster) announcement() announcement {
 		actorTopics: cl.cfg.versions.OrBuild().Max != core.FormatOldest,
 		history:     !cl.cfg.noHistoryTerm,
 
-		forwardsCalls: cl.cfg.versions.OrBuild().Max != core.FormatOldest,
+		forwardsCalls: !cl.cfg.noLoadFrames,
+		fanOut:        !cl.cfg.noLoadFrames,
 	}}
 	for _, k := range cl.node.sortedKinds() {
 		if k.clustered {

@@ -108,12 +108,12 @@ var recordedAnnouncements = map[string]struct {
 		features{actorTopics: true, history: true, claimAhead: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
 	},
 	"current": {
-		"d804808080808020000000000440ffdc90c80100c3992c00000000000200000000060000000007",
-		features{actorTopics: true, history: true, claimAhead: true, forwardsCalls: true},
+		"d804808080808020000000000440ffdc90c80100c3992c000000000002000000000600000000070000000008",
+		features{actorTopics: true, history: true, claimAhead: true, forwardsCalls: true, fanOut: true},
 	},
 	"current with options": {
-		"d804808080808020000000000440ffdc90c80100c3992c0000000000010000000002000000008380fde78d120000000085b0eae5ed1f00000000060000000007",
-		features{actorTopics: true, history: true, claimAhead: true, forwardsCalls: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
+		"d804808080808020000000000440ffdc90c80100c3992c0000000000010000000002000000008380fde78d120000000085b0eae5ed1f000000000600000000070000000008",
+		features{actorTopics: true, history: true, claimAhead: true, forwardsCalls: true, fanOut: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
 	},
 }
 

@@ -590,6 +590,13 @@ func (c *cell) goRemote(owner core.Owner) {
 		c.locateLater(err)
 		return
 	}
+	c.routeTo(link, owner)
+	c.extra().again = c.gather()
+	c.resume()
+}
+
+// routeTo is goRemote without the messages that wait in the cell.
+func (c *cell) routeTo(link *peerLink, owner core.Owner) {
 	x := c.extra()
 	x.session, x.link, x.remote, x.ownerAt = nil, link, owner, 0
 	x.tries = 0
@@ -598,8 +605,6 @@ func (c *cell) goRemote(owner core.Owner) {
 	c.state = stateRemote
 	c.where.Store(whereRemote)
 	c.nextRoute()
-	x.again = c.gather()
-	c.resume()
 }
 
 // maxLocateTries limits the attempts to find an owner. With the growing pauses, they take about 6

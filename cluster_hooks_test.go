@@ -101,7 +101,7 @@ func TestClusterMalformedFrame(t *testing.T) {
 	clustertest.InCluster(t, troupetest.Config{Kinds: clustertest.RemoteKinds}, func(t *testing.T, c *troupetest.Cluster, _ *clustertest.World) {
 		_, err := clustertest.Where(c.Node(0), troupe.ID("remote", 2))
 		require.NoError(t, err)
-		for _, frame := range [][]byte{{99}, {1, 0xff}, {1, 0, 1}, {2, 77}, {3, 9}, {4}, {5, 1}, {6, 77}} {
+		for _, frame := range [][]byte{{99}, {1, 0xff}, {1, 0, 1}, {2, 77}, {3, 9}, {4}, {5, 1}, {6, 77}, {7, 3, 1}} {
 			ended := make(chan error, 1)
 			go func() { ended <- c.Node(0).Call(bg, troupe.ID("remote", 1), "Block", nil) }()
 			synctest.Wait()

@@ -132,6 +132,9 @@ func (q *startBacklog) release(handle func(heldFrame)) {
 
 // refuseHeld makes a dead letter of a one-way message, and sends a call back to its caller.
 func (cl *cluster) refuseHeld(f heldFrame) {
+	if len(f.b) > 0 && f.b[0] == frame.TypeFanOut {
+		cl.lostFanOut(f.b[1:], ErrStopped)
+	}
 	var msg frame.Message
 	if len(f.b) == 0 || f.b[0] != frame.TypeMessage || frame.ParseMessage(f.b[1:], &msg) != nil {
 		return
@@ -160,6 +163,8 @@ func (cl *cluster) onFrame(from transport.Link, b []byte, s *streak) {
 		err = cl.onReply(from, b[1:])
 	case frame.TypeForwarded, frame.TypeForwardedReply:
 		err = cl.onForwarded(from, b)
+	case frame.TypeFanOut:
+		err = cl.onFanOut(from, b[1:])
 	case frame.TypePublish:
 		err = cl.topics.onPublish(from.Peer().Granted, b[1:])
 	case frame.TypeWatch:
@@ -217,12 +222,17 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 		}
 		return nil
 	}
+	return cl.refuseOneWay(&msg, err)
+}
+
+// refuseOneWay makes a dead letter of a message that has failed with err. It returns err if the kind is unknown.
+func (cl *cluster) refuseOneWay(msg *frame.Message, err error) error {
 	k := cl.byHash[msg.Kind]
 	if k == nil {
 		return err
 	}
-	k.lostFrame(&msg, err)
-	cl.node.actorTopics.onRefused(&msg, Ref{Kind: k.name, ID: msg.ID, Name: msg.Name}, err)
+	k.lostFrame(msg, err)
+	cl.node.actorTopics.onRefused(msg, Ref{Kind: k.name, ID: msg.ID, Name: msg.Name}, err)
 	return nil
 }
 
@@ -638,6 +648,9 @@ func (cl *cluster) whenApplied(index uint64, f func()) {
 func (cl *cluster) HandleDrop(to transport.Link, _ transport.Lane, b []byte, reason error) {
 	if len(b) > 0 && b[0] == frame.TypeWatch {
 		cl.watchDropped(b)
+	}
+	if len(b) > 0 && b[0] == frame.TypeFanOut {
+		cl.lostFanOut(b[1:], sendError(reason))
 	}
 	if len(b) == 0 || b[0] != frame.TypeMessage {
 		return

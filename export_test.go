@@ -111,6 +111,9 @@ func OtherParticipants(a ActorHolder) []string { return (*causes)(a.actorBase().
 // ForgetHistory makes a node announce itself as versions without history do.
 func ForgetHistory(cfg *ClusterConfig) { cfg.noHistoryTerm = true }
 
+// ForgetLoadFrames makes a node announce neither forwarded calls nor the fan-out of actor topics.
+func ForgetLoadFrames(cfg *ClusterConfig) { cfg.noLoadFrames = true }
+
 // SetVersions makes a node speak other versions of the protocol than this build.
 func SetVersions(cfg *ClusterConfig, oldest, newest uint32) {
 	cfg.versions = core.Formats{Min: oldest, Max: newest}

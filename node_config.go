@@ -254,6 +254,7 @@ type ClusterConfig struct {
 
 	versions      core.Formats // zero means those of this build; for tests of upgrades
 	noHistoryTerm bool         // for tests of upgrades
+	noLoadFrames  bool         // for tests of upgrades: no forwarded calls, and no fan-out
 }
 
 // Server is a voter: the Config.Name of its node and the address others dial.

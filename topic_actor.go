@@ -63,9 +63,11 @@ func (t ActorTopic[M]) Subscribe(subscriber ActorHolder, owner Ref, fn func(ctx 
 	return unsubscribe, nil
 }
 
-// Publish sends message to the subscribers of the owner's topic, as one one-way message each. Call
-// it on the owner's turn. It never blocks. A message that a subscriber cannot take, for example
-// because its mailbox is full, becomes a dead letter and does not affect other subscribers.
+// Publish sends message to the subscribers of the owner's topic, as one one-way message each. The
+// subscribers on one other node share a frame. Call it on the owner's turn. It never blocks.
+//
+// A message that a subscriber cannot take, for example because its mailbox is full, becomes a dead
+// letter and does not affect other subscribers.
 //
 // Publish fails with ErrBadArguments for a bad name or owner, with ErrEncoding if M or the message
 // is not serializable, and with ErrTooLarge above Config.MaxMessageBytes. No subscriber gets the
@@ -120,7 +122,7 @@ func (k *kind) checkTopicOwner() error {
 	return nil
 }
 
-// actorTopics is a node's state of actor topics. All that they send is ordinary actor messages
+// actorTopics is a node's state of actor topics. All that they send arrives as ordinary actor messages
 // to built-in handlers, so routing, order, authorization and dead letters are those of any message.
 //
 //   - AT1 The owner's node keeps the subscribers (audience). An owner with subscribers keeps its
@@ -291,8 +293,13 @@ func (c *cell) publishOwn(topic string, codec *wire.Codec, message reflect.Value
 	}
 	var few [8]subscriber
 	subscribers := t.audience(owner).appendTo(few[:0], topic)
+	published := topicMessage{Owner: owner, Topic: topic, Body: body}
+	if n.cluster != nil && len(subscribers) > 1 && len(n.cluster.view.Load().members) > 1 {
+		subscribers = n.cluster.fanOut(c, subscribers, published, trace)
+	}
+	published.sharedBy = len(subscribers)
 	for _, s := range subscribers {
-		e := envelopeOf(topicMessageMethod, topicMessage{Owner: owner, Topic: topic, Body: body, sharedBy: len(subscribers)})
+		e := envelopeOf(topicMessageMethod, published)
 		e.meta = tracedMeta(trace)
 		switch err := t.post(c, s.Actor, e); {
 		case err == nil, errors.Is(err, ErrMailboxFull): // the mailbox has reported it

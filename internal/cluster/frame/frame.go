@@ -20,6 +20,7 @@ import (
 //	watch    type(1) what(1) to from watcher target [code user text]; see actor_watch.go of the root
 //	forwarded        type(1) call(8) session; see cluster_forward.go of the root
 //	forwarded reply  like a reply
+//	fan-out          type(1) count (ref epoch way)... message
 //
 // key is zigzag(id) or, with flagName, len name. epoch is the claim epoch that
 // the sender believes the target to have; when nobody has claimed it yet, that
@@ -34,6 +35,7 @@ const (
 
 	TypeForwarded      byte = 5
 	TypeForwardedReply byte = 6
+	TypeFanOut         byte = 7
 )
 
 // Flags of a message frame. All bits are in use. A new status or frame is sent only to members that have

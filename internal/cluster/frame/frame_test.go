@@ -62,3 +62,30 @@ func FuzzReplyFrame(f *testing.F) {
 		}
 	})
 }
+
+// FuzzFanOutFrame is FuzzMessageFrame for a message with several receivers.
+func FuzzFanOutFrame(f *testing.F) {
+	receivers := Receiver{Ref{Kind: 7, Name: "key"}, 3, 4}.Append(Receiver{Ref{Kind: 8, ID: -1}, 5, 6}.Append(nil))
+	f.Add(append(AppendFanOutHead(nil, 2, receivers, &Message{Method: -1, Hops: 1})[1:], "body"...))
+	f.Add([]byte{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1})
+	messages := func(f FanOut) (all []Message) {
+		for m := range f.Messages {
+			all = append(all, *m)
+		}
+		return all
+	}
+	f.Fuzz(func(t *testing.T, b []byte) {
+		parsed, err := ParseFanOut(b)
+		if err != nil {
+			return
+		}
+		var receivers []byte
+		for _, m := range messages(parsed) {
+			receivers = Receiver{Ref{m.Kind, m.ID, m.Name}, m.Epoch, m.Way}.Append(receivers)
+		}
+		again, err := ParseFanOut(append(AppendFanOutHead(nil, parsed.Count, receivers, &parsed.Message)[1:], parsed.Message.Args...))
+		if err != nil || !reflect.DeepEqual(messages(parsed), messages(again)) {
+			t.Fatalf("%+v became %+v, %v", parsed, again, err)
+		}
+	})
+}
