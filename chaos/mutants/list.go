@@ -123,6 +123,12 @@ var extra = []mutant{
 	{name: "turn-without-lease", layer: "L0", edits: []edit{
 		{"cluster_directory.go", "\tif lease == core.GateLive {\n\t\treturn true", "\tif true {\n\t\treturn true"},
 	}, check: []string{".", "-run", "TestClusterNoTurnWithoutLease"}},
+	{name: "drop-at-full-send-queue", layer: "L0", edits: []edit{
+		{"cluster_directory.go", "case isQueueFull(err):", "case false:"},
+	}, check: []string{"./internal/tests/clustertest", "-run", "TestGracefulStopForwardsMoreThanTheSendQueueHolds"}, anyFailure: true},
+	{name: "future-returned-after-move", layer: "L0", edits: []edit{
+		{"cluster_remote.go", "case m.remote != nil && !cl.mayForward(m, link):", "case m.remote != nil:"},
+	}, check: []string{"./internal/tests/clustertest", "-run", "TestFutureKeepsItsPlaceWhenItsTargetMoves"}},
 	{name: "no-epoch-in-documents", layer: "L2", edits: []edit{
 		{"node.go", "n.cluster.meta.Generation() + 1", "n.cluster.meta.Generation()"},
 	}, check: nodes()},
