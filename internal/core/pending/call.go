@@ -32,6 +32,8 @@ type Call struct {
 	Err     error
 	busy    atomic.Bool // the call is in use; meaningful only while it is shard.hot
 	inBurst bool        // the record was made for a caller that blocks
+	// isWatched: the call is in shard.watched. The shard's lock guards it.
+	isWatched bool
 	// index is the call's position in the table. Together with serial it forms the call's number.
 	index    uint32
 	serial   uint32
@@ -56,6 +58,15 @@ const (
 func word(serial uint32, phase Phase) uint64 { return uint64(serial)<<8 | uint64(phase) }
 
 func (p Phase) waits() bool { return p == Waiting || p == Moving || p == Shed }
+
+func (c *Call) begin(deadline int64, onEnd Listener) {
+	c.serial++
+	c.OnEnd = onEnd
+	if c.deadline.Load() != deadline {
+		c.deadline.Store(deadline)
+	}
+	c.state.Store(word(c.serial, Waiting))
+}
 
 // Phase returns the current phase.
 func (c *Call) Phase() Phase { return Phase(c.state.Load()) }

@@ -2,7 +2,19 @@
 
 package pending
 
-import "time"
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+)
+
+// Each sweep reads only the calls that are new, or whose deadline is within nearTime. It scans all calls of a
+// shard when the earliest other deadline is half as far away. So a shard is scanned at most twice in nearTime.
+const nearTime = int64(time.Second)
+
+// never is the scan time of a shard without distant deadlines.
+const never = math.MaxInt64
 
 // Start starts the sweeper. It must be called once at most.
 func (t *Table) Start() { go t.run() }
@@ -60,6 +72,10 @@ func (t *Table) run() {
 		if next == 0 && mayRelease {
 			next = releasePeriod
 		}
+		if t.nextScan != never {
+			untilScan := max(time.Duration(t.nextScan-t.cfg.Now()), period)
+			next = min(cmp.Or(next, untilScan), untilScan)
+		}
 		if next > 0 {
 			ticker.Reset(next)
 		}
@@ -74,16 +90,61 @@ func (t *Table) run() {
 	}
 }
 
-// sweep ends the calls whose deadline has passed, and returns how many wait.
-func (t *Table) sweep() (waiting int) {
+// sweep ends the calls whose deadline has passed, and returns how many have a near deadline. It sets nextScan.
+func (t *Table) sweep() (near int) {
 	now := t.cfg.Now()
-	return t.End(func(c *Call, phase Phase) error {
-		deadline := c.deadline.Load()
-		if deadline == 0 {
+	t.nextScan = never
+	for i := range t.shards {
+		s := &t.shards[i]
+		s.mu.Lock()
+		near += t.sweepLocked(s, now)
+		t.nextScan = min(t.nextScan, s.scanAt)
+		s.mu.Unlock()
+	}
+	return near
+}
+
+func (t *Table) sweepLocked(s *shard, now int64) (near int) {
+	if now >= s.scanAt {
+		s.scanAt = never
+		for _, c := range s.all {
+			if c != nil && c.IsWaiting() {
+				s.watchLocked(c)
+			}
+		}
+	}
+	if hot := s.hotCall(); hot != nil && hot.IsWaiting() { // Begin has taken it without the lock
+		s.watchLocked(hot)
+	}
+	s.watched = slices.DeleteFunc(s.watched, func(c *Call) bool {
+		c.isWatched = t.checkLocked(s, c, now)
+		return !c.isWatched
+	})
+	return len(s.watched)
+}
+
+func (s *shard) watchLocked(c *Call) {
+	if !c.isWatched {
+		c.isWatched = true
+		s.watched = append(s.watched, c)
+	}
+}
+
+// checkLocked ends c if its deadline has passed. It reports whether the next sweep must check c again.
+func (t *Table) checkLocked(s *shard, c *Call, now int64) (isNear bool) {
+	var deadline int64
+	waits := t.endLocked(s, c, func(c *Call, phase Phase) error {
+		if c.deadline.Load() == 0 {
 			c.deadline.CompareAndSwap(0, now+int64(t.cfg.Timeout))
-		} else if now >= deadline {
+		}
+		if deadline = c.deadline.Load(); deadline != 0 && now >= deadline {
 			return t.timeoutIn(phase)
 		}
 		return nil
 	})
+	if waits && deadline-now > nearTime {
+		s.scanAt = min(s.scanAt, deadline-nearTime/2)
+		return false
+	}
+	return waits
 }

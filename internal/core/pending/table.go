@@ -26,12 +26,12 @@ type Config struct {
 	// OnBurst is called when the table grows to BurstCalls records, without those that were made for a Listener.
 	OnBurst func()
 	// OnSweep is called before each sweep, with the time at which it was due. It returns the time until the next
-	// sweep if no call waits, or 0 for none.
+	// sweep if no call needs one, or 0 for none.
 	OnSweep func(due time.Time) (next time.Duration)
 }
 
-// Table owns the calls of a node. Deadlines are swept, so a call costs no timer. The sweeper runs while calls
-// are waiting, and parks otherwise. Any goroutine may call the methods.
+// Table owns the calls of a node. Deadlines are swept, so a call costs no timer. The sweeper runs after a call
+// has begun and while a deadline is near, and parks otherwise. Any goroutine may call the methods.
 type Table struct {
 	cfg    Config
 	parked atomic.Bool
@@ -44,6 +44,7 @@ type Table struct {
 	records      atomic.Int64 // of all shards; written only when a record is made or dropped
 	burstRecords atomic.Int64 // those of them with Call.inBurst
 	releasedAt   int64        // the time of the last releaseUnused; owned by the sweeper
+	nextScan     int64        // the earliest shard.scanAt; owned by the sweeper
 }
 
 const (
@@ -64,11 +65,14 @@ type shard struct {
 	all   []*Call // by index / Shards; nil where abandoned
 	free  []*Call
 	holes []hole
+	// watched are the calls that the next sweep reads. scanAt is when the others need that; see nearTime.
+	watched []*Call
+	scanAt  int64
 	// unneeded is the least length of free since the last releaseUnused.
 	unneeded int
 	// serial is the highest one of the slots that were cut from all. New slots continue from it.
 	serial uint32
-	_      [28]byte // a whole number of cache lines
+	_      [60]byte // a whole number of cache lines
 }
 
 func (s *shard) hotCall() *Call { return (*Call)(atomic.LoadPointer(&s.hot)) }
@@ -87,20 +91,16 @@ func (t *Table) Begin(callerHash uint32, deadline int64, onEnd Listener) *Call {
 	s := &t.shards[callerHash%Shards]
 	c := s.hotCall()
 	if c == nil || !c.busy.CompareAndSwap(false, true) {
-		c = t.beginSlow(s, callerHash%Shards, onEnd == nil)
+		c = t.beginSlow(s, callerHash%Shards, deadline, onEnd)
+	} else {
+		c.begin(deadline, onEnd)
 	}
-	c.serial++
-	c.OnEnd = onEnd
-	if c.deadline.Load() != deadline {
-		c.deadline.Store(deadline)
-	}
-	c.state.Store(word(c.serial, Waiting))
 	t.Wake()
 	return c
 }
 
 // beginSlow takes a call from the free list, or makes one.
-func (t *Table) beginSlow(s *shard, index uint32, blocks bool) (c *Call) {
+func (t *Table) beginSlow(s *shard, index uint32, deadline int64, onEnd Listener) (c *Call) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if n := len(s.free); n > 0 {
@@ -108,8 +108,10 @@ func (t *Table) beginSlow(s *shard, index uint32, blocks bool) (c *Call) {
 		s.free = s.free[:n-1]
 		s.unneeded = min(s.unneeded, n-1)
 	} else {
-		c = t.newCallLocked(s, index, blocks)
+		c = t.newCallLocked(s, index, onEnd == nil)
 	}
+	c.begin(deadline, onEnd) // under the lock, so that no sweep takes c for a call that has ended
+	s.watchLocked(c)
 	if s.hotCall() == nil {
 		c.busy.Store(true)
 		atomic.StorePointer(&s.hot, unsafe.Pointer(c))
@@ -232,7 +234,7 @@ func (t *Table) endLocked(s *shard, c *Call, cause func(*Call, Phase) error) (wa
 	return false
 }
 
-// releaseUnused shrinks the table after a burst, because each sweep reads all records.
+// releaseUnused shrinks the table after a burst, because a scan reads all records.
 func (t *Table) releaseUnused() {
 	now := t.cfg.Now()
 	if now-t.releasedAt < int64(releasePeriod) {
@@ -256,7 +258,7 @@ func (t *Table) shrinkLocked(s *shard, n int) {
 	for _, c := range s.free[:n] {
 		t.dropLocked(s, c)
 	}
-	s.free = slices.Clone(s.free[n:])
+	s.free, s.watched = slices.Clone(s.free[n:]), slices.Clone(s.watched)
 
 	end := len(s.all)
 	for end > 0 && s.all[end-1] == nil {
