@@ -23,6 +23,8 @@ type call struct {
 	reply pointer
 	// isAsync: the caller is a future. blocksActor: the caller is a turn that a stopping node may interrupt.
 	isAsync, blocksActor atomic.Bool
+	// hasSlot: the call holds a slot of this node's limiter; see releaseSlot.
+	hasSlot atomic.Bool
 
 	// These fields are for calls to other nodes. m decodes the reply. While the request is in
 	// flight, env owns the arguments, for a retry, and link is its connection; otherwise link is
@@ -90,6 +92,13 @@ func (n *Node) beginCall(from *cell, deadline int64, onEnd pending.Listener) *ca
 func setFlag(flag *atomic.Bool, value bool) {
 	if flag.Load() != value {
 		flag.Store(value)
+	}
+}
+
+// releaseSlot is called when the caller stops waiting, and by a callee that defers its reply.
+func (n *Node) releaseSlot(c *call) {
+	if c.hasSlot.Load() && c.hasSlot.Swap(false) {
+		n.monitor.Local.Release()
 	}
 }
 

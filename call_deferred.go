@@ -90,13 +90,14 @@ func deferReply(c *cell, result reflect.Type) (*deferredReply, error) {
 		r.to = &cl.meta
 	case m != nil && m.call != nil:
 		r.to = m
+		n.releaseSlot(m.call) // a waiting caller is no load
 	case m != nil && m.remote != nil:
 		r.to, r.deadline = m, m.deadline
 		if r.deadline == 0 {
 			r.deadline = n.now() + int64(n.cfg.CallTimeout)
 		}
 		if remote, ok := m.remote.(*remoteReply); ok {
-			remote.leave() // a waiting caller is no load
+			remote.leave()
 		}
 	default:
 		return r, nil

@@ -422,6 +422,8 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 	if (h.kind.inline || h.here && !h.kind.reentrant) && (h.ref.Node == "" || h.ref.Node == n.name) && c.where.Load() != whereRemote {
 		if ran, err := h.callInline(c, e, from, chain, w); ran {
 			if w.call != nil { // the reply is deferred
+				w.leave() // a waiting caller is no load
+				w.slots = [2]*overload.Limiter{}
 				setFlag(&w.call.blocksActor, from.cell != nil && !h.from.isDeactivating())
 				h.handOn()
 				h.prepareWait(ctx, from, w)
@@ -442,6 +444,10 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 		cl.meta.from, cl.meta.fromEpoch = chain.ref, chain.epoch
 	}
 	cl.m, cl.target = e.m, c
+	if w.slots[1] != nil {
+		w.slots[1] = nil
+		cl.hasSlot.Store(true)
+	}
 	h.handOn()
 	if err := h.submit(ctx, e, cl); err != nil {
 		return err
@@ -512,6 +518,7 @@ func (h *Handle) submit(ctx context.Context, e *envelope, cl *call) error {
 	e.meta = &cl.meta
 	err := h.route(ctx, e)
 	if err != nil {
+		h.node.releaseSlot(cl)
 		h.node.discardCall(cl)
 		e.meta = nil
 		return h.failed(*e, err)
@@ -533,14 +540,14 @@ func (h *Handle) answered(ctx context.Context, m erased, w *waiting) (result, er
 		return w.inline, w.err
 	}
 	r, err := result{}, error(nil)
-	if w.received || h.node.waitForCall(w.call, w.done) {
+	hasEnded := w.received || h.node.waitForCall(w.call, w.done)
+	h.node.releaseSlot(w.call)
+	if hasEnded {
 		r, err = h.node.outcome(w.call)
 	} else if err = contextError(ctx); err == ErrTimeout { //nolint:errorlint // as it is
 		err = w.call.Err
 	}
-	if w.slots[0] != nil || w.slots[1] != nil {
-		w.leave()
-	}
+	w.leave()
 	if w.release != nil {
 		w.release()
 	}

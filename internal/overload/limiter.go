@@ -31,6 +31,9 @@ var (
 //   - OL4: a queued call is kept until its deadline.
 //   - OL5: the newest call is admitted first, because the oldest is the most likely to time out.
 //
+// A burst of calls starts the Limiter as a precaution. Until it sees overload, the limit doubles while most admitted
+// calls do not complete: their callers only wait, for example for a deferred reply on another node.
+//
 // A Limiter is safe for concurrent use.
 type Limiter struct {
 	active atomic.Bool
@@ -42,11 +45,13 @@ type Limiter struct {
 	front      int       // all entries of queue before this index are nil
 	queued     int       // number of non-nil entries of queue
 	neededAt   int64     // last sample with overload, queued calls or shed calls
-	released   bool      // whether a call has completed since the last sample
-	releasedAt int64     // last sample at which released was true
+	released   int       // calls completed since the last sample
+	releasedAt int64     // last sample at which released was not 0
 	shed       int       // calls shed since the last sample
 	retryAfter int64     // delay that shed calls are given
 	stats      Stats
+	// isPrecaution: the Limiter was started for a burst, and has seen neither overload nor a long wait.
+	isPrecaution bool
 }
 
 // Stats counts the calls that a Limiter held back while it was active.
@@ -75,12 +80,23 @@ const (
 	compactAfter = 1 << 10                       // nil entries tolerated at the front of the queue
 	idleTime     = int64(time.Second)            // a Limiter stops when it is not needed for this long
 	stallTime    = int64(100 * time.Millisecond) // calls are stalled when none completes for this long
+	longWait     = int64(250 * time.Millisecond) // in the admission queue; it ends a precaution
 	shedTarget   = 128                           // shed calls per sample above which retryAfter grows
 	floodCalls   = shedTarget / 2
 )
 
 // Active reports whether calls have to acquire a slot.
 func (l *Limiter) Active() bool { return l.active.Load() }
+
+// isNeeded reports whether the Limiter is active, and not only as a precaution.
+func (l *Limiter) isNeeded() bool {
+	if !l.Active() {
+		return false
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return !l.isPrecaution
+}
 
 // flooded reports whether more than floodCalls are queued, or were shed since the last sample.
 func (l *Limiter) flooded() bool {
@@ -93,13 +109,16 @@ func (l *Limiter) flooded() bool {
 }
 
 // Start activates the Limiter. It reports false if the Limiter was already active.
-func (l *Limiter) Start(now int64) (started bool) {
+func (l *Limiter) Start(now int64) (started bool) { return l.start(now, false) }
+
+func (l *Limiter) start(now int64, isPrecaution bool) (started bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.Active() {
 		return false
 	}
 	l.limit, l.neededAt, l.releasedAt, l.stats = initialLimit, now, now, Stats{}
+	l.isPrecaution = isPrecaution
 	l.active.Store(true)
 	return true
 }
@@ -120,7 +139,7 @@ func (l *Limiter) Saturate(now int64, inFlight int) {
 	l.Start(now)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.inFlight, l.limit = inFlight, initialLimit
+	l.inFlight, l.limit, l.isPrecaution = inFlight, initialLimit, false
 }
 
 // Sample adjusts the limit. It starts the Limiter on overload, and stops it when it has not
@@ -134,17 +153,23 @@ func (l *Limiter) Sample(overloaded bool, now int64) (stats Stats, stopped bool)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.released {
-		l.released, l.releasedAt = false, now
+	callersWait := l.released < int(l.limit)/2
+	if l.released > 0 {
+		l.released, l.releasedAt = 0, now
 	}
+	isUsedUp := l.inFlight >= int(l.limit)*3/4
 	switch {
 	case overloaded && now-l.releasedAt < stallTime:
 		l.limit = max(minLimit, l.limit*0.9)
-	case l.inFlight >= int(l.limit)*3/4:
+	case isUsedUp && callersWait && l.isPrecaution && !overloaded:
+		l.limit *= 2
+	case isUsedUp:
 		l.limit += 1 + l.limit/16
 	}
 	l.admitLocked()
-	l.oldestLocked()
+	if oldest := l.oldestLocked(); overloaded || oldest != nil && now-oldest.since > longWait {
+		l.isPrecaution = false
+	}
 	if overloaded || l.queued > 0 || l.shed > 0 {
 		l.neededAt = now
 	}
@@ -309,7 +334,7 @@ func (l *Limiter) Release() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.inFlight--
-	l.released = true
+	l.released++
 	l.admitLocked()
 }
 

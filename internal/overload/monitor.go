@@ -63,7 +63,7 @@ func (m *Monitor) Latency() time.Duration { return time.Duration(m.latency.Load(
 func (m *Monitor) Full() bool { return m.fullness.full() }
 
 // Sample records one measurement, and adjusts Local and Remote. The node samples only while calls
-// are in flight, so that an idle node wakes no goroutine. Sample returns the time after which
+// begin, so that an idle node wakes no goroutine. Sample returns the time after which
 // another sample is needed even if no call is in flight, or 0 if none is needed.
 func (m *Monitor) Sample(s Sample, now int64, log *slog.Logger) (next time.Duration) {
 	measured := s.latency()
@@ -85,10 +85,12 @@ func (m *Monitor) Sample(s Sample, now int64, log *slog.Logger) (next time.Durat
 
 	remote, _ := m.Remote.Sample(overloaded, now)
 	local, _ := m.Local.Sample(overloaded, now)
-	m.episode.queued += local.delayed
-	m.episode.rejected += local.rejected
-	m.episode.shed += remote.delayed
-	untilRecovery := m.episode.update(m.limiting(), latency, now, log)
+	if m.episode.since != 0 {
+		m.episode.queued += local.delayed
+		m.episode.rejected += local.rejected
+		m.episode.shed += remote.delayed
+	}
+	untilRecovery := m.episode.update(m.Local.isNeeded() || m.Remote.Active(), latency, now, log)
 	// A full node may receive no calls, and needs samples to leave that state.
 	if m.limiting() || m.Peers.Load() > 0 || !m.fullness.settled() {
 		return SamplePeriod
@@ -128,10 +130,10 @@ func (m *Monitor) average(latency int64) int64 {
 }
 
 // Burst starts the Local limiter without waiting for a slow sample. The node calls Burst when
-// thousands of calls are in flight.
+// thousands of calls are in flight. That alone is not logged as overload.
 func (m *Monitor) Burst(now int64) {
 	if m.overloadAt >= 0 {
-		m.Local.Start(now)
+		m.Local.start(now, true)
 	}
 }
 
