@@ -37,6 +37,9 @@ func (instanceResolver) CheckDocuments(a *Actor) { scanDocuments(a.cell, scanned
 // SenderOf implements instance.Senders.
 func (instanceResolver) SenderOf(a *Actor) string { return (*causes)(a.cell).code().From }
 
+// SetScope implements instance.Scopes.
+func (instanceResolver) SetScope(a *Actor, s *instance.Scope) { a.cell.turn.scope = s }
+
 // currentActor returns nil if c is nil or has no instance.
 func currentActor(c *cell) *Actor {
 	if c == nil || c.actor == nil {

@@ -233,8 +233,8 @@ func (c *cell) endInstance() {
 	if k := c.kind; k.class == classStub && !k.clustered {
 		k.shardEnded(c.key.ID)
 	}
-	if c.timed {
-		c.timed = false
+	if c.timers != 0 {
+		c.timers = 0
 		c.kind.node.timers.orphans()
 	}
 	x := c.ext.Load()

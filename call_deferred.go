@@ -8,6 +8,9 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"time"
+
+	"github.com/troupe-go/troupe/internal/instance"
 )
 
 // Reply is a deferred reply: the response to a call whose handler has returned. DeferReply creates it. Use it only
@@ -23,7 +26,7 @@ type Reply[R any] struct{ state *deferredReply }
 // Reply has no caller.
 //
 // DeferReply fails with ErrInStep in a step or an atomic handler. It fails with ErrBadHandler in a timer, hook or
-// continuation, for a durable message or a call back to a Reentrant actor, and if the reply is deferred already.
+// continuation, for a durable message, a room's command or a call back to a Reentrant actor, and if the reply is deferred already.
 func DeferReply[R any](actor ActorHolder) (Reply[R], error) {
 	state, err := deferReply(actor.actorBase().cell, reflect.TypeFor[R]())
 	return Reply[R]{state}, err
@@ -61,6 +64,7 @@ type deferredReply struct {
 	method   erased
 	to       *meta // has the local or remote caller; nil for a one-way message, and once the reply is closed
 	deadline int64 // node time; used for a remote caller
+	span     *span // of the handler, if it is recorded; it ends with the reply
 
 	// A response before the handler has returned waits for that, because the handler still writes to the call.
 	inHandler bool
@@ -102,6 +106,7 @@ func deferReply(c *cell, result reflect.Type) (*deferredReply, error) {
 	default:
 		return r, nil
 	}
+	r.keepSpan(t.span, t.meta.deadline)
 	x := c.extra()
 	x.noteWaiting()
 	if len(x.replies) == cap(x.replies) {
@@ -110,6 +115,28 @@ func deferReply(c *cell, result reflect.Type) (*deferredReply, error) {
 	}
 	x.replies = append(x.replies, r)
 	return r, nil
+}
+
+// keepSpan makes s, which may be nil, last until the response or the caller's deadline, which is 0 for the default.
+func (r *deferredReply) keepSpan(s *span, deadline int64) {
+	if s == nil || s.end == nil {
+		return
+	}
+	n := r.cell.kind.node
+	timeout := n.cfg.CallTimeout
+	if deadline != 0 {
+		timeout = time.Duration(deadline - n.now())
+	}
+	r.span = s
+	n.after(timeout, r.cell, func(c *cell) {
+		c.markInspected() // this is no use of the actor
+		r.endSpan(ErrTimeout)
+	})
+}
+
+func (r *deferredReply) endSpan(err error) {
+	r.span.finish(err)
+	r.span = nil
 }
 
 func (c *cell) checkDeferral(t *runner, result reflect.Type) error {
@@ -125,6 +152,13 @@ func (c *cell) checkDeferral(t *runner, result reflect.Type) error {
 		return refuse("the actor waits for the caller of this call back, so it could not respond")
 	case t.deferred != nil:
 		return refuse("the reply is deferred already")
+	}
+	for _, a := range c.extra().attachments {
+		if guard, ok := a.(instance.DeferralGuard); ok {
+			if reason := guard.RefuseDeferral(t.at.m.Info().Name); reason != "" {
+				return refuse(reason)
+			}
+		}
 	}
 	return checkResultType(t.at.m, result)
 }
@@ -181,8 +215,10 @@ func (r *deferredReply) respond(reply pointer, err error) error {
 	to := r.to
 	r.to = nil
 	if !answer(r.method, to, reply, err) {
+		r.endSpan(errNoCaller)
 		return errNoCaller
 	}
+	r.endSpan(err)
 	return nil
 }
 
@@ -195,6 +231,7 @@ func (t *runner) endDeferral(err error) (isDeferred bool) {
 	r.inHandler, r.early = false, nil
 	if err != nil {
 		r.to = nil
+		r.endSpan(err)
 		return false
 	}
 	if early != nil {
@@ -215,7 +252,13 @@ func (t *runner) endInlineDeferral(err error) *call {
 }
 
 func (x *cellExt) dropClosedReplies() {
-	x.replies = slices.DeleteFunc(x.replies, func(r *deferredReply) bool { return !r.isWaiting() })
+	x.replies = slices.DeleteFunc(x.replies, func(r *deferredReply) bool {
+		isClosed := !r.isWaiting()
+		if isClosed && !r.inHandler {
+			r.endSpan(errNoCaller)
+		}
+		return isClosed
+	})
 }
 
 // hasWaitingCallers reports whether the instance has a deferred reply that is waiting.

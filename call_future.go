@@ -9,6 +9,8 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+
+	"github.com/troupe-go/troupe/internal/instance"
 )
 
 // Future is the result of an asynchronous call: a call during which the calling actor goes on handling messages.
@@ -170,10 +172,10 @@ func (f *future) then(done func(context.Context)) {
 		return
 	}
 	c := f.owner.cell
-	span := c.turnSpan()
+	span, scope := c.turnSpan(), c.turnScope()
 	turn := &sysMsg{kind: orderedTurn, run: func(c *cell) {
 		c.whenLeaseLive(func(c *cell) {
-			if c.isInstance(f.owner) {
+			if c.isInstance(f.owner) && (scope == nil || !scope.RolledBack) {
 				c.continueSpan(span, func() { done(span.in((*cellContext)(c))) })
 			}
 		})
@@ -182,6 +184,13 @@ func (f *future) then(done func(context.Context)) {
 		turn.kind, turn.callee = callResult, senderHash(f.handle.ref)
 	}
 	f.whenEnded(func() { c.pushEntry(turn) })
+}
+
+func (c *cell) turnScope() *instance.Scope {
+	if c.turn == nil {
+		return nil
+	}
+	return c.turn.scope
 }
 
 // joinFutures returns a future that ends with the result of collect, after all parts have ended.

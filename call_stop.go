@@ -100,9 +100,8 @@ func (n *Node) awaitFutures(ctx context.Context) {
 // timeout, and reports whether an actor may have a continuation to run.
 func (n *Node) closeActors(ctx context.Context, timeout time.Duration) bool {
 	found := n.pushToActorsThatWait(func(c *cell) {
-		x := c.extra()
-		x.closing, x.needsLastTurns = true, true
-		c.cancelFutures()
+		c.extra().closing = true
+		c.becomeLate().endsCalls = true
 	})
 	n.offTurn.cancel()
 	ctx, cancel := context.WithTimeout(ctx, timeout)

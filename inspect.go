@@ -201,7 +201,7 @@ func (i Inspector) describe(ctx context.Context, ref Ref, documents bool) (Actor
 			info.State = "idle"
 		}
 		if x := c.ext.Load(); x != nil {
-			info.OffTurn = x.pending
+			info.OffTurn = int(x.pending)
 		}
 		if c.actor == nil {
 			return

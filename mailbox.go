@@ -34,6 +34,7 @@ type Overflow uint8
 const (
 	// Refuse returns ErrMailboxFull to the sender, and logs a warning once a minute for each kind. It is the
 	// default. While a large mailbox is more than half full, about 1 in 60 sends on its node pauses for 1 ms.
+	// Timers, and actors that have called Every, never pause.
 	Refuse Overflow = iota
 	// DropOldest dead-letters the oldest message to free space. Use it for state updates, where
 	// only the newest matters.
@@ -154,11 +155,18 @@ func (b *mailbox) slowSender(from *cell) {
 	}
 	k := b.kind
 	isFilling := k.overflow == Refuse && k.limit > 0 && asQueue(&b.queue).Len() > k.limit/2
-	if !isFilling || from == b.cell() {
+	if !isFilling || from == b.cell() || delaysTimer(from) {
 		runtime.Gosched() // let the actor run while its messages are still in the CPU cache
 		return
 	}
 	time.Sleep(senderPause)
+}
+
+// delaysTimer reports whether a pause of the sender would delay a tick or a running timer. A timer can also send as the
+// node, or through an Inline actor. from may be nil.
+func delaysTimer(from *cell) bool {
+	ticks := from != nil && from.timers&usesEvery != 0
+	return ticks || calledBy((*cell).runTimerFunc)
 }
 
 // Every sender calls push, and then full if the result is Full. full applies the kind's Overflow
@@ -844,17 +852,17 @@ type mailboxExt struct {
 	// skip is how many more messages the consumer pops before it checks for waiters. stride is the
 	// value that skip is reset to; it is 0 if turns are slow.
 	skip, stride int32
+	// gathered reports that gather has moved the mailbox's messages into again. The mailbox then
+	// has space, but capacity requests of other nodes must wait: those nodes would fill it a second
+	// time.
+	gathered atomic.Bool
 	// waitQueue and window are nil until they are needed. window limits what this node sends to an
 	// actor on another node; see cluster_remote.go.
 	waitQueue atomic.Pointer[waitQueue]
 	window    atomic.Pointer[sendWindow]
 	// backlog is nil unless the kind has StepsLast.
 	backlog atomic.Pointer[txBacklog]
-	// gathered reports that gather has moved the mailbox's messages into again. The mailbox then
-	// has space, but capacity requests of other nodes must wait: those nodes would fill it a second
-	// time.
-	gathered atomic.Bool
-	again    []envelope // messages to handle first when the cell stops waiting
-	rest     []envelope // messages that a running resume has not handled yet
-	late     *lateTurns // nil unless the actor is late; see mailbox_lane.go
+	again   []envelope // messages to handle first when the cell stops waiting
+	rest    []envelope // messages that a running resume has not handled yet
+	late    *lateTurns // nil unless the actor is late; see mailbox_lane.go
 }

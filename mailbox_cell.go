@@ -39,7 +39,7 @@ type cell struct {
 	actor     ActorHolder // turn; nil unless active
 	turn      *runner     // turn; the runner of the current turn, for calls from the handler
 	state     cellState   // turn
-	timed     bool        // turn; the instance has had timers
+	timers    timerUse    // turn
 	contended uint8       // turn; above 0 after concurrent calls, see worker.yieldToCallers
 	// observed reports that the instance has a cause.Observer. Turn.
 	observed bool
@@ -50,6 +50,14 @@ type cell struct {
 	family   pointer       // a *family, or nil; see loadFamily
 	epoch    atomic.Uint64 // fencing epoch of the activation; written on the turn
 }
+
+// timerUse says which timers an instance has had.
+type timerUse uint8
+
+const (
+	usesTimers timerUse = 1 << iota
+	usesEvery
+)
 
 type cellState uint8
 

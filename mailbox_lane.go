@@ -158,11 +158,14 @@ type lateTurns struct {
 	owed, due int
 	// spent is the time of the turns since messages were last served.
 	spent int64
+	// endsCalls makes the next round begin with runLastTurns.
+	endsCalls bool
 }
 
 // hasLateWork reports whether the actor is late, and has turns or messages that only a round can run.
 func (x *cellExt) hasLateWork() bool {
-	return x.late != nil && len(x.late.ordered)+len(x.late.timers)+len(x.again) > 0
+	l := x.late
+	return l != nil && (l.endsCalls || len(l.ordered)+len(l.timers)+len(x.again) > 0)
 }
 
 // queued is depth with the messages that were set aside.
@@ -235,6 +238,10 @@ func (c *cell) runRound(t *runner) (waits bool) {
 	x := c.extra()
 	l := x.late
 	c.runSystem()
+	if l.endsCalls {
+		l.endsCalls = false
+		c.runLastTurns(lastPasses)
+	}
 	keepsUp := c.runSlice(l, &l.ordered)
 	c.turnEnd()
 	handled := c.serveRound(t, l, keepsUp)

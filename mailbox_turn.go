@@ -20,6 +20,7 @@ import (
 	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/cluster/metastore"
 	"github.com/troupe-go/troupe/internal/core/mpsc"
+	"github.com/troupe-go/troupe/internal/instance"
 	"github.com/troupe-go/troupe/internal/turnstile"
 )
 
@@ -218,6 +219,8 @@ type runner struct {
 	firstLink pointer
 	// deferred is set once the running handler has called DeferReply.
 	deferred *deferredReply
+	// scope is set by code that may roll back the changes of the running turn.
+	scope *instance.Scope
 	// isCallBack reports that the turn interrupts a waiting handler of a Reentrant actor.
 	isCallBack bool
 	// isLastEntry reports that runSystem has taken no entry after the running one.
@@ -423,11 +426,6 @@ func (c *cell) goIdle(t *runner, turns int, sampled *runSample) bool {
 // message. The result reports whether the cell has a new state or more to do. The cell must have a cellExt.
 func (c *cell) finishRequests(worked bool) bool {
 	x := c.ext.Load()
-	if x.needsLastTurns {
-		x.needsLastTurns = false
-		c.runLastTurns(lastPasses)
-		return true
-	}
 	return c.finishStop(worked) || x.moving != nil && c.finishMove() || x.late != nil
 }
 
@@ -666,10 +664,10 @@ func (c *cell) guard(t *runner) {
 	}
 	t.exited = newPanicError(c, e.m.Info().Name, recover())
 	t.at = nil
+	t.endSpan(t.exited)
 	if t.deferred != nil {
 		t.endDeferral(t.exited)
 	}
-	t.endSpan(t.exited)
 	t.endContext()
 	if e != &t.env {
 		t.env, *e = *e, envelope{}

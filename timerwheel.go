@@ -122,6 +122,7 @@ func (a *Actor) Every(period time.Duration, fn func(ctx context.Context), option
 	if t.timers == nil {
 		return Timer{}, errNoSender
 	}
+	a.cell.timers |= usesEvery
 	a.cell.noteTimerGap(o.first)
 	a.cell.noteTimerGap(period)
 	return t, nil
@@ -132,7 +133,7 @@ func (a *Actor) addTimer(fn func(ctx context.Context), first, period time.Durati
 	if a.cell == nil {
 		return Timer{}
 	}
-	a.cell.timed = true
+	a.cell.timers |= usesTimers
 	if period == 0 {
 		a.pendingTimers.Add(1) // before it can fire
 	}
@@ -400,7 +401,7 @@ func (a *Actor) Cron(spec string, loc *time.Location, fn func(ctx context.Contex
 	if a.cell == nil {
 		return nil, errNoSender
 	}
-	a.cell.timed = true
+	a.cell.timers |= usesTimers
 	t := &CronTimer{schedule: schedule, fn: fn}
 	t.timer.Value = timerTarget{base: a, fn: t.fire}
 	t.far.Value = timerTarget{fn: t.checkFar}

@@ -181,10 +181,17 @@ func (t *runner) enter(ctx context.Context, s *span) context.Context {
 	return s.in(ctx)
 }
 
-// endSpan ends the span of the running turn, if there is one.
+// endSpan ends the span of the running turn, if there is one and no deferred reply has taken it over.
 func (t *runner) endSpan(err error) {
-	if s := t.span; s != nil {
-		t.span = nil
+	if t.span != nil {
+		t.finishSpan(err)
+	}
+}
+
+func (t *runner) finishSpan(err error) {
+	s := t.span
+	t.span = nil
+	if t.deferred == nil || t.deferred.span != s {
 		s.finish(err)
 	}
 }

@@ -467,18 +467,18 @@ type lifeExt struct {
 	wakeup *wakeup.Visit
 
 	attachments []Attachment
-	pending     int              // off-turn work and asynchronous calls that have not ended
 	futures     *future          // the newest of those that have not ended, or nil
 	replies     []*deferredReply // of the instance; may include closed ones
 	stopping    *stopRequest
 	restarts    restartState
 	timerGap    time.Duration // the longest gap of the instance's frequent timers; see noteTimerGap
+	pending     int32         // off-turn work and asynchronous calls that have not ended
 	// housekeeping: there was no message and no ordinary timer since a turn of Housekeep.
 	housekeeping bool
 	// metLock: a row of the actor may be locked; see transaction_locked.go.
 	metLock bool
-	// closing and needsLastTurns are for a stopping node; see call_stop.go. So is workWasCanceled, for Go.
-	closing, needsLastTurns, workWasCanceled bool
+	// closing and, for Go, workWasCanceled are set only on a stopping node; see call_stop.go.
+	closing, workWasCanceled bool
 	// mayWait: an instance has deferred a reply, or has increased pending. Any goroutine may read it.
 	mayWait atomic.Bool
 	// uncommitted is an uncommittedBy. Any goroutine may read it.

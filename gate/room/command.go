@@ -15,6 +15,8 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/roomlink"
+	"github.com/troupe-go/troupe/internal/instance"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 // flushTimeout bounds how long a player holds its turn for a gate that asks for its route.
@@ -72,7 +74,9 @@ func (r *roomCore) runCommand(seat Seat, method int32, run func() ([]byte, error
 	var rollBack func() bool
 	isSuspect := r.service.faulty.needsCopy(r.self, method)
 	if isSuspect || r.commands.takeCopy(r.checks) {
-		rollBack = r.service.documents().Checkpoint(r)
+		var end func()
+		rollBack, end = r.beginUndoable()
+		defer end()
 	}
 	defer func() {
 		cause := recover()
@@ -94,6 +98,28 @@ func (r *roomCore) runCommand(seat Seat, method int32, run func() ([]byte, error
 		r.noteSuccess(method, func(failed troupe.Ref) bool { return failed == player })
 	}
 	return reply, err
+}
+
+// beginUndoable copies the room's state. rollBack restores the copy, and drops the continuations of the futures
+// since then. It reports false if the changes were saved. The caller must call end on the same turn.
+func (r *roomCore) beginUndoable() (rollBack func() bool, end func()) {
+	instances, _ := troupe.Service[private.Instances](r)
+	actor, scopes, scope := instances.ActorOf(r), instances.(instance.Scopes[troupe.Actor]), new(instance.Scope)
+	scopes.SetScope(actor, scope)
+	restore := r.service.documents().Checkpoint(r)
+	rollBack = func() bool {
+		scope.RolledBack = restore()
+		return scope.RolledBack
+	}
+	return rollBack, func() { scopes.SetScope(actor, nil) }
+}
+
+// RefuseDeferral implements instance.DeferralGuard.
+func (handlerGuard) RefuseDeferral(handler string) string {
+	if handler != commandHandler {
+		return ""
+	}
+	return "a room's command cannot defer its reply; return at once, and send the result as an event"
 }
 
 // undoCommand discards the changes of a command that has panicked. If it cannot roll them back, the panic

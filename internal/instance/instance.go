@@ -22,6 +22,24 @@ type Senders[Actor any] interface {
 	SenderOf(a *Actor) string
 }
 
+// Scopes is also implemented by a node's Resolver, for code that rolls an actor's changes back.
+type Scopes[Actor any] interface {
+	// SetScope ties the functions that a passes to Future.Then from now on to s, which may be nil.
+	SetScope(a *Actor, s *Scope)
+}
+
+// Scope is a part of a turn.
+type Scope struct {
+	// RolledBack drops the continuations of the Scope.
+	RolledBack bool
+}
+
+// DeferralGuard is an attachment that forbids troupe.DeferReply in some handlers.
+type DeferralGuard interface {
+	// RefuseDeferral returns the reason why a handler cannot defer its reply, or "".
+	RefuseDeferral(handler string) string
+}
+
 // ActorKey is the key of the *troupe.Actor in the context of a handler or hook. Use it only on that turn.
 type ActorKey struct{}
 
