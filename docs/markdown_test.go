@@ -126,6 +126,7 @@ func TestRecipes(t *testing.T) {
 	for _, name := range []string{"mail-to-all", "realms"} {
 		checkRecipes(t, readPage(t, "guides/data/"+name+".md"), "../examples/recipes/realms/*.go")
 	}
+	checkRecipes(t, readPage(t, "guides/actors/async-calls.md"), "../gate/internal/asyncguide/game.go")
 	pages, err := filepath.Glob("start/existing-server/*.md")
 	require.NoError(t, err)
 	require.NotEmpty(t, pages)
