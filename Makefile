@@ -216,7 +216,7 @@ race: bin/reuse ## a plain go test of the workspace under the race detector
 
 .PHONY: model
 model: bin/reuse ## the mailbox against its reference model; simulations with connections that open at once; rooms on PostgreSQL
-	@$(TEST) -tags mpscmodel ./internal/core/mpsc
+	@$(TEST) -tags mpscmodel ./internal/core/mpsc ./internal/core/sched
 	@$(TEST) -tags troupemodel ./internal/tests/sim
 	@cd gate/room/internal/roommodel && $(CHECK) $(GO_TEST) -overlay testdata/postgres.json -run TestPostgres -seeds 4
 

@@ -114,8 +114,28 @@ var listed = []mutant{
 	}, check: []string{"./gate", "-run", "TestResumeSendsWhatWasMissed"}, anyFailure: true},
 }
 
+func schedulerModel() []string {
+	return []string{"./internal/core/sched", "-tags", "mpscmodel", "-run", "TestRandomOrders"}
+}
+
 // extra are further ones.
 var extra = []mutant{
+	{name: "sched-yield-without-helper", layer: "L1", edits: []edit{
+		{"internal/core/sched/worker.go", "if w.queue.claimHelper() {", "if false {"},
+	}, check: schedulerModel(), anyFailure: true},
+	{name: "sched-listed-before-put", layer: "L1", edits: []edit{
+		{"internal/core/sched/worker.go", "\tmayPassQueue :=", "\tlisted := time.Duration(w.listed.Load())\n\tmayPassQueue :="},
+		{"internal/core/sched/worker.go", "if listed := time.Duration(w.listed.Load()); ", "if "},
+	}, check: schedulerModel(), anyFailure: true},
+	{name: "sched-unlisted-after-take", layer: "L1", edits: []edit{
+		{"internal/core/sched/slot.go", "\t\tw.listed.Store(0)\n", "\t\tdefer w.listed.Store(0)\n"},
+	}, check: schedulerModel(), anyFailure: true},
+	{name: "sched-period-read-once", layer: "L1", edits: []edit{
+		{"internal/core/sched/slot.go", "needed != c.period.Load()", "false"},
+	}, check: schedulerModel(), anyFailure: true},
+	{name: "sched-counted-read-once", layer: "L1", edits: []edit{
+		{"internal/core/sched/sched.go", "if !home.counted.Load() || !home.hot.CompareAndSwap(w, nil) {", "if true {"},
+	}, check: schedulerModel(), anyFailure: true},
 	{name: "expire-term", layer: "L1", ablation: true, check: model("expire-term")},
 	{name: "pause-detector", layer: "L0", ablation: true, check: coreTest("pause-hold")},
 	{name: "model-fence", layer: "L1", ablation: true, check: []string{"./internal/tests/model", "-run", "TestFenceAblations"}},

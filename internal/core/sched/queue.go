@@ -2,19 +2,14 @@
 
 package sched
 
-import (
-	"sync"
-	"sync/atomic"
-)
-
 // queue holds the waiting jobs of a worker or a shard. If a method returns needsHelper, the caller must wake a
 // helper for the queue (SC2).
 type queue[J any] struct {
 	isOwned     bool // by a worker; constant
-	ownerYields atomic.Bool
-	hasJobs     atomic.Bool // written under mu
+	ownerYields atomicBool
+	hasJobs     atomicBool // written under mu
 
-	mu        sync.Mutex
+	mu        mutex
 	jobs      ring[J]
 	hasHelper bool
 }

@@ -23,6 +23,8 @@
 //	SC5  Queues are FIFO, and at most slotStreak jobs from the slot pass the oldest job of a queue.
 //	SC6  Until Quiet or Close, starting and parking a worker writes only memory of one shard.
 //
+// model_test.go checks them in many orders of the atomic operations. It needs the build tag mpscmodel.
+//
 // # Sources
 //
 // The slot and the theft of half a queue are from Go's runtime. The limit on the slot is from Tokio.
@@ -31,7 +33,6 @@ package sched
 import (
 	"math/bits"
 	"sync"
-	"sync/atomic"
 
 	"github.com/troupe-go/troupe/internal/core/stripe"
 )
@@ -51,12 +52,12 @@ type Scheduler[J any] struct {
 	newRunner func(*Worker[J]) Runner[J]
 	shards    []shard[J] // a power of two
 	maxParked int        // of each shard, without its hot worker
-	closed    atomic.Bool
+	closed    atomicBool
 
 	checker checker
 
 	countOnce sync.Once
-	mu        sync.Mutex    // after shard.mu
+	mu        mutex         // after shard.mu
 	awake     int           // workers of the counted shards that are not parked
 	quiet     chan struct{} // closed when awake becomes 0; nil unless Quiet waits
 }
@@ -66,14 +67,14 @@ type Scheduler[J any] struct {
 type shard[J any] struct {
 	// hot is a parked worker that is taken and parked without the lock. It stays empty once counted is set: park
 	// checks counted after it stores a worker, and startCounting empties hot after it sets counted.
-	hot     atomic.Pointer[Worker[J]]
-	counted atomic.Bool
+	hot     atomicPointer[Worker[J]]
+	counted atomicBool
 
-	mu      sync.Mutex
+	mu      mutex
 	parked  []*Worker[J]
 	workers int          // that have not ended
 	watched []*Worker[J] // workers that have used their slot recently
-	period  atomic.Int64 // the shortest check period that one of watched needs, or 0
+	period  atomicInt64  // the shortest check period that one of watched needs, or 0
 
 	queue queue[J]
 	_     [64]byte

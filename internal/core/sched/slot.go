@@ -10,8 +10,6 @@ package sched
 
 import (
 	"slices"
-	"sync"
-	"sync/atomic"
 	"time"
 )
 
@@ -26,7 +24,7 @@ const (
 // slot holds the job that a worker runs next. Only that worker fills it. job belongs to the worker while the
 // slot is empty, and then to the goroutine that changes the state from full.
 type slot[J any] struct {
-	state atomic.Uint32 // the number of uses times slotUse, plus the phase
+	state atomicUint32 // the number of uses times slotUse, plus the phase
 	job   J
 }
 
@@ -78,9 +76,9 @@ func (s *slot[J]) takeAway(out *J) bool {
 
 // checker is the timer that runs checkSlots.
 type checker struct {
-	period atomic.Int64 // of the timer while it is armed or the check runs, and otherwise 0; written under mu
+	period atomicInt64 // of the timer while it is armed or the check runs, and otherwise 0; written under mu
 
-	mu      sync.Mutex
+	mu      mutex
 	timer   *time.Timer // nil until it is needed
 	stopped bool
 }

@@ -4,7 +4,6 @@ package sched
 
 import (
 	"runtime"
-	"sync/atomic"
 	"time"
 )
 
@@ -28,8 +27,8 @@ type Worker[J any] struct {
 	slice  timeSlice
 
 	slot     slot[J]
-	listed   atomic.Int64 // the check period that it needs; 0 if it is not in shard.watched
-	slotSeen uint32       // slot.state at the last check; guarded by shard.mu
+	listed   atomicInt64 // the check period that it needs; 0 if it is not in shard.watched
+	slotSeen uint32      // slot.state at the last check; guarded by shard.mu
 
 	queue  queue[J]
 	stolen ring[J] // empty, except during steal
