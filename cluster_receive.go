@@ -491,11 +491,7 @@ func (cl *cluster) receive(c *cell, e envelope, fences uint64) error {
 // deliverInline runs the turn of an idle Inline actor on the connection's reader, which saves two
 // goroutine switches. It reports false if the message has to be queued.
 func (cl *cluster) deliverInline(c *cell, e *envelope) bool {
-	if !c.tryAcquire() {
-		return false
-	}
-	if c.state != stateActive || c.sys.Load() != nil {
-		c.schedule()
+	if !c.tryBorrow() {
 		return false
 	}
 	t := cl.node.turns.Get().(*runner)
@@ -505,8 +501,7 @@ func (cl *cluster) deliverInline(c *cell, e *envelope) bool {
 		c.handle(t)
 		c.kind.count(CountTurns, 1)
 	}
-	c.turnEnd()
-	c.leaveTurn()
+	c.endBorrowed()
 	cl.node.putRunner(t)
 	return true
 }

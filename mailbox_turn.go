@@ -4,8 +4,11 @@
 //
 // run is the general loop. It runs the system lane (mailbox_lane.go), activates the actor if necessary, handles
 // messages and gives up the cell when the mailbox is empty. runOne, serveSome and serveOwned are
-// fast paths for an active actor whose messages need no preparation. callInline and callBack run a
-// turn on the caller's goroutine instead of a worker.
+// fast paths for an active actor whose messages need no preparation. Two kinds of turn begin elsewhere:
+//
+//   - An idle actor's turn on the goroutine of a caller, a connection or a batch of timers. It is between
+//     tryBorrow and endBorrowed.
+//   - A call back to a Reentrant actor that waits, from this node or another. That is runCallBack.
 //
 // A handler may panic or call runtime.Goexit. Every path records that in runner.exited, so that the
 // caller gets an error and the supervisor decides about the actor.
@@ -38,14 +41,6 @@ func (c *cell) stamp() *meta {
 	return m
 }
 
-// failLater is called after a reentrant call. If that handler panicked, the actor fails once the
-// outer handler has ended.
-func (c *cell) failLater(t *runner) {
-	if p := t.exited; p != nil {
-		c.pushSystem(func(c *cell) { c.fail(p) })
-	}
-}
-
 // failFirst makes the failure of a handler the next entry of the system lane. An earlier entry, such as
 // a flush, could save the handler's unfinished changes. The caller must be the consumer.
 func (c *cell) failFirst(cause *panicError) {
@@ -69,28 +64,63 @@ func (h *Handle) callBack(c *cell, e envelope, from callFrom, chain *chainLink) 
 	if release := from.cell.releaseTurn(from.chain); release != nil {
 		defer release()
 	}
-	v := c.beginInner(chain)
+	reply, ran, err := c.runCallBack(e, &meta{chain: chain, deadline: from.deadline, trace: from.trace})
+	switch {
+	case !ran && err != nil:
+		return result{}, h.failed(e, err), true
+	case err != nil:
+		m.putReply(reply)
+		return result{}, h.callFailed(m, err), true
+	}
+	return result{at: reply}, nil, ran
+}
+
+// runCallBack runs the handler of e while the actor's outer handler waits in the chain of m. If it has not run, the caller
+// still owns e. err is then the reason, or nil if no handler waits any more.
+func (c *cell) runCallBack(e envelope, m *meta) (reply pointer, ran bool, err error) {
+	v := c.beginInner(m.chain)
 	if v == nil {
-		return result{}, nil, false
+		return nil, false, nil
 	}
 	defer c.endTurn(v)
-	if err := c.awaitLease(from.deadline); err != nil {
-		return result{}, h.failed(e, err), true
+	if err := c.awaitLease(m.deadline); err != nil {
+		return nil, false, err
 	}
 	defer interrupt(c)()
 	outer := c.turn
 	defer func() { c.turn = outer }()
-	t := &runner{job: job{env: e}, isCallBack: true, meta: &meta{chain: chain, deadline: from.deadline, trace: from.trace}}
+	t := &runner{job: job{env: e}, isCallBack: true, meta: m}
 	c.turn = t
-	tc := t.newTurnContext(c, t.meta)
+	tc := t.newTurnContext(c, m)
 	defer tc.end()
-	reply, err := c.invoke(tc, t, nil)
-	c.failLater(t)
-	if err != nil {
-		m.putReply(reply)
-		return result{}, h.callFailed(m, err), true
+	reply, err = c.invoke(tc, t, nil)
+	if p := t.exited; p != nil { // the actor fails once the outer handler has ended
+		c.pushSystem(func(c *cell) { c.fail(p) })
 	}
-	return result{at: reply}, nil, true
+	return reply, true, err
+}
+
+// tryBorrow makes the caller the consumer of an active actor that has no other work, and reports whether it did. The
+// caller then sets c.turn, runs turns and calls endBorrowed.
+func (c *cell) tryBorrow() bool {
+	if !c.tryAcquire() {
+		return false
+	}
+	if c.state != stateActive || c.sys.Load() != nil {
+		c.schedule()
+		return false
+	}
+	return true
+}
+
+// endBorrowed ends the turns after tryBorrow.
+func (c *cell) endBorrowed() {
+	if p := c.turn.exited; p != nil {
+		c.failFirst(p)
+	} else {
+		c.turnEnd()
+	}
+	c.leaveTurn()
 }
 
 // maxInlineDepth bounds the turns that run on one goroutine's stack.
@@ -105,19 +135,15 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 			depth = t.depth + 1
 		}
 	}
-	if depth > maxInlineDepth || c.kind.retries > 0 || from.cell.outlived() || !c.tryAcquire() {
+	if depth > maxInlineDepth || c.kind.retries > 0 || from.cell.outlived() || !c.tryBorrow() {
+		return false, nil
+	}
+	if c.kind.clustered && !c.extra().session.Live() {
+		c.schedule() // the worker that gets the message waits for the lease
 		return false, nil
 	}
 	n := h.node
 	t := n.turns.Get().(*runner)
-	ready := c.state == stateActive && c.sys.Load() == nil
-	mayRun := ready && (!c.kind.clustered || c.extra().session.Live())
-	if !mayRun {
-		// The cell needs other work first, which is left to a worker.
-		n.turns.Put(t)
-		c.schedule()
-		return false, nil
-	}
 	m := e.m
 	t.env, t.depth = *e, depth
 	t.env.meta = nil
@@ -146,12 +172,7 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 	}
 	tc.end()
 	c.kind.endRun(1, &sampled)
-	if t.exited != nil {
-		c.failFirst(t.exited)
-	} else {
-		c.turnEnd()
-	}
-	c.leaveTurn()
+	c.endBorrowed()
 	if err == nil && reply == nil && w.call == nil {
 		w.inline = result{at: pointer(&t.scratch), turn: t}
 		return true, nil
@@ -931,28 +952,17 @@ func (c *cell) resumeHanded() {
 // runReentrant runs a call from another node to an actor that waits in the call's chain. If the
 // actor no longer waits, the call is queued like any other message.
 func (c *cell) runReentrant(e envelope, m *meta) {
-	v := c.beginInner(m.chain)
-	if v == nil {
-		if err := c.deliver(e); err != nil {
-			m.remote.reply(nil, nil, &refusal{err})
-		}
+	reply, ran, err := c.runCallBack(e, m)
+	if ran {
+		answer(e.m, m, reply, err)
 		return
 	}
-	defer c.endTurn(v)
-	if err := c.awaitLease(m.deadline); err != nil {
+	if err != nil {
 		e.m.drop(e)
-		m.remote.reply(nil, nil, &refusal{err})
-		return
+	} else {
+		err = c.deliver(e)
 	}
-	defer interrupt(c)()
-	outer := c.turn
-	defer func() { c.turn = outer }()
-	t := &runner{job: job{env: e}, isCallBack: true, meta: m}
-	c.turn = t
-	tc := t.newTurnContext(c, m)
-	defer tc.end()
-	method := e.m
-	result, err := c.invoke(tc, t, nil)
-	c.failLater(t)
-	answer(method, m, result, err)
+	if err != nil {
+		m.remote.reply(nil, nil, &refusal{err})
+	}
 }

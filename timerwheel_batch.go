@@ -96,7 +96,7 @@ func (b *batch) prefetch(from int64) int64 {
 func (b *batch) fire(t *runner, i int64) {
 	f := b.items[i]
 	c := f.Value.base.cell
-	if !c.tryAcquire() {
+	if !c.tryBorrow() {
 		queueFiring(f)
 		return
 	}
@@ -115,8 +115,7 @@ func (b *batch) fire(t *runner, i int64) {
 	if b.isLate.Load() && c.sys.Load() != nil && c.depth() > 0 {
 		c.becomeLate() // the messages may have waited for a slow timer already
 	}
-	c.turnEnd()
-	c.leaveTurn()
+	c.endBorrowed()
 }
 
 // release ends one use of the batch. The last user recycles it.
