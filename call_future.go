@@ -126,10 +126,12 @@ var (
 
 // future is the untyped state of a Future. Only the turn of its actor accesses it.
 type future struct {
-	owner   *Actor // nil if the caller is no actor
-	err     error
-	ended   bool
-	waiting []func() // called at the end
+	owner *Actor // nil if the caller is no actor
+	err   error
+	ended bool
+	// At the end, firstTurn is queued, and then notify is called. Each may be nil.
+	firstTurn *sysMsg
+	notify    func()
 
 	handle Handle // zero for WhenAll
 	method erased
@@ -151,18 +153,24 @@ func newFuture(owner *cell) *future {
 
 func (f *future) end(err error) {
 	f.err, f.ended = err, true
-	for _, notify := range f.waiting {
-		notify()
+	if f.firstTurn != nil {
+		f.owner.cell.pushEntry(f.firstTurn)
 	}
-	f.waiting = nil
+	if f.notify != nil {
+		f.notify()
+	}
+	f.firstTurn, f.notify = nil, nil
 }
 
 func (f *future) whenEnded(notify func()) {
-	if f.ended {
+	switch earlier := f.notify; {
+	case f.ended:
 		notify()
-		return
+	case earlier == nil:
+		f.notify = notify
+	default:
+		f.notify = func() { earlier(); notify() }
 	}
-	f.waiting = append(f.waiting, notify)
 }
 
 // then runs done as a turn of its own after the end, in the trace of the current turn. f may be nil.
@@ -182,6 +190,10 @@ func (f *future) then(done func(context.Context)) {
 	}}
 	if f.method != nil {
 		turn.kind, turn.callee = callResult, senderHash(f.handle.ref)
+	}
+	if !f.ended && f.firstTurn == nil && f.notify == nil {
+		f.firstTurn = turn // the usual case needs no further allocation
+		return
 	}
 	f.whenEnded(func() { c.pushEntry(turn) })
 }
