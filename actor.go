@@ -212,7 +212,7 @@ func callerNode(from Caller) (*Node, *cell) {
 // stopped by Actor.Stop, in the meantime. An actor with work in progress is neither passivated nor moved until done has run.
 //
 // A stopping node cancels the context of work after 5 s or a third of the timeout of Stop. A standalone node does so
-// as soon as its actors are idle, and then waits up to 1 s for work. done runs before the actor's last save. Go then fails with ErrStopped.
+// soon after its actors are idle, and then waits up to 1 s for work. done runs before the actor's last save. Go then fails with ErrStopped.
 func Go[T any](a ActorHolder, work func(ctx context.Context) (T, error), done func(T, error)) error {
 	base := a.actorBase()
 	c := base.cell

@@ -24,7 +24,7 @@ const (
 	// The grace period is a share of the time for Stop, and at most maxGrace.
 	maxGrace   = 5 * time.Second
 	graceShare = 3
-	// shortCallTime is how long a closing actor waits for the replies to its futures.
+	// shortCallTime is how long a closing actor waits for its futures, and an idle node for futures and work.
 	shortCallTime = 250 * time.Millisecond
 	// canceledWorkTime is how long an idle node waits for canceled work of Go. Some work ends only in OnDeactivate.
 	canceledWorkTime = time.Second
@@ -80,10 +80,11 @@ func (n *Node) endBlockingCalls(before map[*pending.Call]uint32, soon time.Durat
 	return waiting
 }
 
-// awaitFutures returns when no asynchronous call is in flight, after shortCallTime, or when ctx ends.
-func (n *Node) awaitFutures(ctx context.Context) {
+// awaitShortCalls returns when no future and no work of Go is in flight, after shortCallTime, or when ctx ends.
+func (n *Node) awaitShortCalls(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, shortCallTime)
 	defer cancel()
+	n.offTurn.work.Wait(ctx)
 	for {
 		found := false
 		n.calls.End(func(c *pending.Call, _ pending.Phase) error {

@@ -413,7 +413,7 @@ func (n *Node) finishWork(ctx context.Context) (err error) {
 	share, cancel = context.WithTimeout(share, maxFinishTime)
 	defer cancel()
 	n.awaitQuiet(share, n.offTurn.ctx.Done())
-	n.awaitFutures(share)
+	n.awaitShortCalls(share)
 	n.closeActors(share, canceledWorkTime)
 	if !n.awaitQuiet(share, nil) && !n.aborted.Load() {
 		n.log.Warn("troupe: actors still busy during shutdown, refusing their further messages")

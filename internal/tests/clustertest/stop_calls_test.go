@@ -41,6 +41,23 @@ func TestStopRunsEachContinuationBeforeTheSave(t *testing.T) {
 	})
 }
 
+func TestStopRunsShortWorkToItsEnd(t *testing.T) {
+	onBothStages(t, func(t *testing.T, s *puppetStage) {
+		s.call(func(_ context.Context, p *puppet) {
+			work := func(ctx context.Context) (int64, error) {
+				time.Sleep(100 * time.Millisecond)
+				return 1, ctx.Err()
+			}
+			assert.NoError(t, troupe.Go(p, work, func(gold int64, err error) {
+				assert.NoError(t, err)
+				p.gold = gold
+			}))
+		})
+		s.stop()
+		require.EqualValues(t, 1, s.savedGold(star.ID))
+	})
+}
+
 func TestStopOfTheLastNodeRunsContinuations(t *testing.T) {
 	onClusterStage(t, func(t *testing.T, s *puppetStage) {
 		s.call(func(_ context.Context, p *puppet) { p.ask(star, func(error) { p.gold++ }, "Keep") })
