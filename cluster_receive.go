@@ -103,6 +103,10 @@ func (cl *cluster) hold(from transport.Link, frames ...[]byte) bool {
 		q.bytes += len(frames[0]) + heldFrameBytes
 	}
 	q.mu.Unlock()
+	if len(frames) > 0 {
+		cl.node.repeats.Warn(cl.log, "troupe: too many messages wait for a node to start, message refused", "from", from.Peer().NodeID,
+			"remedy", "check why the start is slow, or lower ClusterConfig.RebalanceRate on the other nodes")
+	}
 	for _, b := range frames {
 		cl.refuseHeld(heldFrame{from, b})
 	}
