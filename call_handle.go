@@ -242,7 +242,7 @@ func (h *Handle) route(ctx context.Context, e *envelope) error {
 			return c.sendForeign(ctx, x.foreign, h.from, e)
 		}
 		if c.kind.clustered {
-			if sent, err := c.sendDirect(h.from, e); sent {
+			if sent, err := c.sendDirect(ctx, h.from, e); sent {
 				return err
 			}
 			h.stamp(e)

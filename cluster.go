@@ -91,6 +91,7 @@ type cluster struct {
 	unsaved      shutdown.Losses
 	finalSave    finalSave
 	draining     atomic.Bool
+	heldGivenUp  bool        // sendHeld has given up; only Stop accesses it
 	frozen       atomic.Bool // actors handle no messages, because they cannot be saved
 	leaving      atomic.Bool
 	updateFailed atomic.Bool // updateInfo failed, but the update may still commit

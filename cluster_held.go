@@ -229,22 +229,39 @@ const maxHeldWait = time.Minute
 // sendHeld waits until a stopping node has passed its held messages to the send queues.
 func (cl *cluster) sendHeld(ctx context.Context) {
 	for begun := time.Now(); ; cl.sleep(flushPause) {
-		patience, found := cl.heldPatience()
-		if !found {
-			return
+		patience, isCertain := cl.heldPatience()
+		if time.Since(begun) < patience && ctx.Err() == nil && cl.ctx.Err() == nil {
+			continue
 		}
-		if time.Since(begun) >= patience || ctx.Err() != nil || cl.ctx.Err() != nil {
+		if isCertain {
 			cl.log.Warn("troupe: stopping with messages that wait for other nodes", "waited", time.Since(begun), "remedy", stopRemedy)
-			return
+			cl.heldGivenUp = true
 		}
+		return
 	}
+}
+
+// sendLastHeld is sendHeld for the messages of the actors that were not handed over. It leaves most of the
+// time for saving those actors.
+func (cl *cluster) sendLastHeld(ctx context.Context) {
+	const share = 1.0 / 4
+	if cl.session.Load() == nil || cl.heldGivenUp || cl.node.aborted.Load() || cl.noQuorum.Load() || cl.isLeaseLow() {
+		return
+	}
+	if _, isCertain := cl.heldPatience(); !isCertain {
+		return
+	}
+	ctx, cancel := shareOf(ctx, share)
+	defer cancel()
+	cl.sendHeld(ctx)
 }
 
 const stopRemedy = "check the other nodes and the network, or give Stop more time"
 
-// heldPatience reports whether a cell holds messages for another node, and how long sendHeld should wait
-// for those. It also ends the pauses of cells whose sendWindow is full.
-func (cl *cluster) heldPatience() (patience time.Duration, found bool) {
+// heldPatience returns how long sendHeld should wait for the cells that may hold messages for other nodes,
+// and whether one certainly does. A cell can also wait for its owner without a message. heldPatience ends
+// the pauses of cells whose sendWindow is full.
+func (cl *cluster) heldPatience() (patience time.Duration, isCertain bool) {
 	forConnected, forFailover := maxHeldWait, cl.cfg.TTL+syncTimeout
 	if cl.isLeaseLow() {
 		forConnected, forFailover = syncTimeout, 0
@@ -258,7 +275,7 @@ func (cl *cluster) heldPatience() (patience time.Duration, found bool) {
 			if where == whereHere || c.quiet() || where == whereRemote && c.extra().held.count.Load() == 0 {
 				return
 			}
-			found = true
+			isCertain = isCertain || c.extra().held.count.Load() > 0 || c.depth() > 0
 			switch link := c.extra().held.currentLink(); {
 			case link == nil:
 				patience = max(patience, syncTimeout)
@@ -272,7 +289,7 @@ func (cl *cluster) heldPatience() (patience time.Duration, found bool) {
 			}
 		})
 	}
-	return patience, found
+	return patience, isCertain
 }
 
 // isLeaseLow reports whether a stopping node needs the rest of its lease to save actors.

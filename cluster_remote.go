@@ -372,7 +372,7 @@ func (c *cell) takeRemote() *cellExt {
 // sendDirect is the fast path of calls to an actor on another node: the sender's
 // goroutine takes the turn of the idle remote cell and writes the frame. It
 // reports false if the caller has to queue the message in the cell. See postDirect.
-func (c *cell) sendDirect(from *cell, e *envelope) (sent bool, err error) {
+func (c *cell) sendDirect(ctx context.Context, from *cell, e *envelope) (sent bool, err error) {
 	if c.where.Load() == whereHere {
 		return false, nil
 	}
@@ -381,7 +381,7 @@ func (c *cell) sendDirect(from *cell, e *envelope) (sent bool, err error) {
 			return true, err
 		}
 	}
-	err = c.admitHeld(c.kind.node.base, from, e)
+	err = c.admitHeld(ctx, from, e)
 	return err != nil, err
 }
 

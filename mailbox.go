@@ -274,7 +274,8 @@ func (k *kind) warnOfRefusal(letter DeadLetter) {
 		return
 	}
 	k.node.log.Warn("troupe: mailbox full, message refused", "actor", letter.To, "method", letter.Method, "err", letter.Reason,
-		"refused_total", k.total(CountDropFull))
+		"refused_total", k.total(CountDropFull),
+		"remedy", "raise MailboxLimit or MailboxBytes, or use OnFull(Wait) for a stream; a one-way sender on another node gets no error")
 }
 
 // deliver queues a message for a caller that must not block, such as a connection's reader or a

@@ -344,6 +344,9 @@ func (n *Node) stopLocked(ctx context.Context) error {
 	}
 	endGrace := n.beginGrace(ctx)
 	err := n.finishWork(ctx)
+	if n.cluster != nil {
+		n.cluster.sendLastHeld(ctx)
+	}
 	n.stopping.Store(true)
 	err = errors.Join(err, n.stopCells(ctx))
 	endGrace()

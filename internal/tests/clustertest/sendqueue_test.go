@@ -57,6 +57,15 @@ func (d *Depot) Ship(_ context.Context, size int) (err error) {
 	return err
 }
 
+// Dispatch sends parcels after a pause.
+func (d *Depot) Dispatch(_ context.Context, to troupe.Ref, count int64) (err error) {
+	time.Sleep(2 * time.Second)
+	for seq := int64(1); seq <= count; seq++ {
+		err = errors.Join(err, troupe.SendFrom(d, to, "Take", int64(1), seq, parcel))
+	}
+	return err
+}
+
 // SlowDepot takes long to move.
 type SlowDepot struct{ Depot }
 
@@ -216,6 +225,55 @@ func TestStoppingSenderWaitsForItsMessages(t *testing.T) {
 		}
 		c.Stop(1)
 		c.requireHandled(count)
+	})
+}
+
+func TestStopWaitsForMessagesSentAfterTheHandOver(t *testing.T) {
+	inNarrowCluster(t, narrowConfig{}, func(t *testing.T, c *narrowCluster) {
+		const count = 200
+		to := c.activate("stream", 1)[0]
+		require.NoError(t, c.Node(1).Send(troupe.ID("pool", 0), "Dispatch", to, int64(count)))
+		c.Stop(1)
+		c.requireHandled(count)
+	})
+}
+
+func TestContextEndsTheWaitOfASenderToACrashedNode(t *testing.T) {
+	counters := func() []troupe.Kind {
+		return []troupe.Kind{troupe.Virtual[counter]("counter", onLastNode(), troupe.OnFull(troupe.Wait))}
+	}
+	inNarrowCluster(t, narrowConfig{maxHeld: 64 << 10, kinds: counters}, func(t *testing.T, c *narrowCluster) {
+		to := c.activate("counter", 1)[0]
+		c.Crash(2)
+		time.Sleep(10 * linkDelay)
+		ctx, cancel := context.WithTimeout(bg, 100*time.Millisecond)
+		defer cancel()
+		begun := time.Now()
+		var err error
+		for sent := 0; err == nil && sent < 10; sent++ {
+			err = troupe.Post(troupe.HandleOf(c.Node(0), to).With(ctx), &counterAdd, counterData(parcel))
+			time.Sleep(time.Microsecond)
+		}
+		require.ErrorIs(t, err, troupe.ErrBackpressure)
+		require.Less(t, time.Since(begun), time.Second)
+	})
+}
+
+func TestFullRemoteMailboxNamesTheRemedy(t *testing.T) {
+	tiny := func() []troupe.Kind {
+		return []troupe.Kind{troupe.Virtual[remote]("tiny", onLastNode(), troupe.MailboxLimit(2))}
+	}
+	inNarrowCluster(t, narrowConfig{kinds: tiny}, func(t *testing.T, c *narrowCluster) {
+		to := troupe.ID("tiny", 1)
+		_, err := Where(c.Node(0), to)
+		require.NoError(t, err)
+		for range 10 {
+			time.Sleep(time.Millisecond)
+			require.NoError(t, c.Node(0).Send(to, "Sleep", int64(100)))
+		}
+		time.Sleep(time.Second)
+		require.NotEmpty(t, c.letters())
+		c.requireWarning("mailbox full", "OnFull(Wait)")
 	})
 }
 
