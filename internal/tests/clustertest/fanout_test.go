@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // Bulletin is numbered like the arguments of Notes.Note.
@@ -134,6 +135,7 @@ func TestTopicMessagesWaitForTheSendQueue(t *testing.T) {
 }
 
 func TestTopicMessagesFollowMovingSubscribers(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inNarrowCluster(t, narrowConfig{kinds: topicKinds, maxHeld: 1 << 20}, func(t *testing.T, c *narrowCluster) {
 		const readers, count = 40, 30
 		c.subscribe("reader", readers)

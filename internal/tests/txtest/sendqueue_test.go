@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
 )
@@ -46,6 +47,7 @@ func (w *world) fillSendQueues() (stop func()) {
 }
 
 func TestTransactionAndDurableMessageWithFullSendQueues(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	shortQueue := func(_ int, cfg *troupe.Config) {
 		inMemory := cfg.Cluster.Transport
 		cfg.Cluster.Transport = func(tc transport.Config) transport.Config {

@@ -24,7 +24,8 @@ var landingOnly = []string{
 	// tests that consist of starting processes
 	"cmd/troupe/internal/dev", "internal/fixbuild", "internal/nocache", "internal/proctest",
 	// the manual, the examples and the games
-	"docs", "examples", "gate/room/internal/cards", "cmd/troupe/internal/scaffold/_game", "cmd/troupe/internal/scaffold/_arena",
+	"docs", "examples", "gate/internal/asyncguide", "gate/room/internal/cards",
+	"cmd/troupe/internal/scaffold/_game", "cmd/troupe/internal/scaffold/_arena",
 }
 
 // portable are the packages that are tested on Windows and macOS. Their quick tests need only Go.
