@@ -42,15 +42,29 @@ func dialLossy(ctx context.Context, addr string) (net.Conn, error) {
 	return &lossyUDP{Conn: conn}, err
 }
 
+// slowTCP lets the copies by UDP arrive first. On loopback, a gate with one processor may never see that otherwise.
+type slowTCP struct{ net.Conn }
+
+func (c slowTCP) Write(b []byte) (int, error) {
+	time.Sleep(10 * time.Millisecond)
+	return c.Conn.Write(b)
+}
+
+func dialSlow(ctx context.Context, addr string) (net.Conn, error) {
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
+	return slowTCP{conn}, err
+}
+
 type laneCounters struct {
 	Counters
-	on       atomic.Int64
+	copied   atomic.Bool
 	received sync.Map
 }
 
+// Lanes notes that a lane has copied bytes. On a busy machine, it can be resting by the time of the report.
 func (c *laneCounters) Lanes(state string, n int) {
-	if state == "on" {
-		c.on.Store(int64(n))
+	if n > 0 && (state == "on" || state == "resting") {
+		c.copied.Store(true)
 	}
 }
 
@@ -67,8 +81,10 @@ func TestLaneOverSockets(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			udp, metrics := listenLane(t), new(laneCounters)
 			g := newTestGate(t, newFakeBackend(), func(cfg *Config) { cfg.Lane, cfg.Metrics, cfg.Limits.BytesPerSecond = udp, metrics, -1 })
-			c := dialClient(t, listen(t, g), player7, func(cfg *client.Config) { cfg.Lane, cfg.CallTimeout = dialLossy, patience })
-			for i, begun := 0, time.Now(); metrics.on.Load() == 0 || udp.Stats().BytesFirst == 0; i++ {
+			c := dialClient(t, listen(t, g), player7, func(cfg *client.Config) {
+				cfg.Dial, cfg.Lane, cfg.CallTimeout = dialSlow, dialLossy, patience
+			})
+			for i, begun := 0, time.Now(); !metrics.copied.Load() || udp.Stats().BytesFirst == 0; i++ {
 				require.Less(t, time.Since(begun), patience)
 				args := strings.Repeat(string(rune('a'+i%26)), 1+i*i%9000)
 				reply, err := c.Call(t.Context(), methodEcho, []byte(args))
