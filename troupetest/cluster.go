@@ -144,6 +144,8 @@ func (c *Cluster) startAll() {
 		c.t.Fatalf("troupetest: start (seed %d): %v", c.cfg.Seed, failed)
 	}
 	c.WaitMembers(len(c.nodes))
+	// The parts of a node, such as its gateway, learn of a member in the background. Virtual time advances only after that.
+	time.Sleep(10 * time.Millisecond)
 }
 
 // Name returns the name of a node, which is also its address.
