@@ -340,17 +340,17 @@ func (r PlayerRef) SendGuildPower() error {
 	return troupe.Post(r.Handle, &playerGuildPower, wire.Empty{})
 }
 
-// Explore calls the handler Player.Explore and waits for its reply.
+// FetchReport calls the handler Player.FetchReport and waits for its reply.
 //
-// Explore returns at once, and pushes the report later.
-func (r PlayerRef) Explore(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerExplore, wire.Empty{})
+// FetchReport returns at once, and pushes the report later.
+func (r PlayerRef) FetchReport(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerFetchReport, wire.Empty{})
 	return err
 }
 
-// SendExplore sends a one-way message to Player.Explore without waiting.
-func (r PlayerRef) SendExplore() error {
-	return troupe.Post(r.Handle, &playerExplore, wire.Empty{})
+// SendFetchReport sends a one-way message to Player.FetchReport without waiting.
+func (r PlayerRef) SendFetchReport() error {
+	return troupe.Post(r.Handle, &playerFetchReport, wire.Empty{})
 }
 
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -361,14 +361,14 @@ type playerHandlers interface {
 	Apply(ctx context.Context) error
 	Power(ctx context.Context) (int64, error)
 	GuildPower(ctx context.Context) (int64, error)
-	Explore(ctx context.Context) error
+	FetchReport(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerJoin, &playerApply, &playerPower, &playerGuildPower, &playerExplore}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerJoin, &playerApply, &playerPower, &playerGuildPower, &playerFetchReport}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -482,21 +482,21 @@ func playerInvokeGuildPower(ctx context.Context, self any, _ *wire.Empty, reply 
 	return err
 }
 
-var playerExplore = troupe.Method[wire.Empty, wire.Empty]{
+var playerFetchReport = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
-		Name:   "Explore",
+		Name:   "FetchReport",
 		Number: 6,
 		Access: troupe.AccessClient,
 	},
-	Invoke:      playerInvokeExplore,
+	Invoke:      playerInvokeFetchReport,
 	AppendArgs:  wire.AppendEmpty,
 	ParseArgs:   wire.ParseEmpty,
 	AppendReply: wire.AppendEmpty,
 	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeExplore(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Explore(ctx)
+func playerInvokeFetchReport(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).FetchReport(ctx)
 	return err
 }
 

@@ -163,10 +163,10 @@ func (g *Guild) Scout(context.Context) (string, error) {
 
 const eventReport = 2
 
-// Explore returns at once, and pushes the report later.
+// FetchReport returns at once, and pushes the report later.
 //
 //troupe:client
-func (p *Player) Explore(ctx context.Context) error {
+func (p *Player) FetchReport(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 	defer cancel()
 	future := GuildNamed(p, p.Doc.Data.Guild).AskScout(ctx)

@@ -83,8 +83,8 @@ func TestMemberGetsTheTotalPower(t *testing.T) {
 
 func TestReportOutlastsTheRequest(t *testing.T) {
 	inGuild(t, 1, func(t *testing.T, _ *gatetest.Cluster, m, _ member) {
-		require.NoError(t, m.Explore(t.Context()))
-		require.NoError(t, m.Explore(t.Context()), "a double click")
+		require.NoError(t, m.FetchReport(t.Context()))
+		require.NoError(t, m.FetchReport(t.Context()), "a double click")
 		time.Sleep(29 * time.Second)
 		require.Empty(t, m.reports)
 		time.Sleep(2 * time.Second)
@@ -95,7 +95,7 @@ func TestReportOutlastsTheRequest(t *testing.T) {
 
 func TestDeployEndsTheWaitWithAReport(t *testing.T) {
 	inGuild(t, 3, func(t *testing.T, c *gatetest.Cluster, m, _ member) {
-		require.NoError(t, m.Explore(t.Context()))
+		require.NoError(t, m.FetchReport(t.Context()))
 		for node := range 3 {
 			if c.Node(node).Active("guild") > 0 {
 				c.Stop(node)

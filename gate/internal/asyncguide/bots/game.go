@@ -64,16 +64,16 @@ func (r PlayerClient) SendGuildPower() error {
 	return r.session.SendRoute(r.route, 5, nil)
 }
 
-// Explore calls the handler Player.Explore and waits for its reply.
+// FetchReport calls the handler Player.FetchReport and waits for its reply.
 //
-// Explore returns at once, and pushes the report later.
-func (r PlayerClient) Explore(ctx context.Context) error {
+// FetchReport returns at once, and pushes the report later.
+func (r PlayerClient) FetchReport(ctx context.Context) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 6, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
-// SendExplore sends a one-way message to Player.Explore without waiting.
-func (r PlayerClient) SendExplore() error {
+// SendFetchReport sends a one-way message to Player.FetchReport without waiting.
+func (r PlayerClient) SendFetchReport() error {
 	return r.session.SendRoute(r.route, 6, nil)
 }
 
