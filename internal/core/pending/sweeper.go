@@ -72,8 +72,8 @@ func (t *Table) run() {
 		if next == 0 && mayRelease {
 			next = releasePeriod
 		}
-		if t.nextScan != never {
-			untilScan := max(time.Duration(t.nextScan-t.cfg.Now()), period)
+		if scanAt := t.nextScan(); scanAt != never {
+			untilScan := max(time.Duration(scanAt-t.cfg.Now()), period)
 			next = min(cmp.Or(next, untilScan), untilScan)
 		}
 		if next > 0 {
@@ -90,18 +90,28 @@ func (t *Table) run() {
 	}
 }
 
-// sweep ends the calls whose deadline has passed, and returns how many have a near deadline. It sets nextScan.
+// sweep ends the calls whose deadline has passed, and returns how many have a near deadline.
 func (t *Table) sweep() (near int) {
 	now := t.cfg.Now()
-	t.nextScan = never
 	for i := range t.shards {
 		s := &t.shards[i]
 		s.mu.Lock()
 		near += t.sweepLocked(s, now)
-		t.nextScan = min(t.nextScan, s.scanAt)
 		s.mu.Unlock()
 	}
 	return near
+}
+
+// nextScan returns the earliest scan time of the shards, or never.
+func (t *Table) nextScan() int64 {
+	earliest := int64(never)
+	for i := range t.shards {
+		s := &t.shards[i]
+		s.mu.Lock()
+		earliest = min(earliest, s.scanAt)
+		s.mu.Unlock()
+	}
+	return earliest
 }
 
 func (t *Table) sweepLocked(s *shard, now int64) (near int) {

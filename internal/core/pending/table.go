@@ -44,7 +44,6 @@ type Table struct {
 	records      atomic.Int64 // of all shards; written only when a record is made or dropped
 	burstRecords atomic.Int64 // those of them with Call.inBurst
 	releasedAt   int64        // the time of the last releaseUnused; owned by the sweeper
-	nextScan     int64        // the earliest shard.scanAt; owned by the sweeper
 }
 
 const (
