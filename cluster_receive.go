@@ -645,17 +645,24 @@ func (cl *cluster) whenApplied(index uint64, f func()) {
 // HandleDrop implements transport.Handler: a frame was accepted but certainly
 // not delivered.
 func (cl *cluster) HandleDrop(to transport.Link, _ transport.Lane, b []byte, reason error) {
-	if len(b) > 0 && b[0] == frame.TypeWatch {
-		cl.watchDropped(b)
-	}
-	if len(b) > 0 && b[0] == frame.TypeFanOut {
-		cl.lostFanOut(b[1:], sendError(reason))
-	}
-	if len(b) == 0 || b[0] != frame.TypeMessage {
+	if len(b) == 0 {
 		return
 	}
+	switch b[0] {
+	case frame.TypeWatch:
+		cl.watchDropped(b)
+	case frame.TypeFanOut:
+		cl.lostFanOut(b[1:], sendError(reason))
+	case frame.TypePublish:
+		cl.lostPublish(to, b[1:], sendError(reason))
+	case frame.TypeMessage:
+		cl.messageDropped(to, b[1:], reason)
+	}
+}
+
+func (cl *cluster) messageDropped(to transport.Link, b []byte, reason error) {
 	var msg frame.Message
-	if err := frame.ParseMessage(b[1:], &msg); err != nil {
+	if err := frame.ParseMessage(b, &msg); err != nil {
 		return
 	}
 	k := cl.byHash[msg.Kind]
@@ -678,7 +685,9 @@ func (cl *cluster) callDropped(number uint64, reason error, mayMove bool) {
 		return
 	}
 	canWaitForOwner := mayMove && !errors.Is(reason, ErrTooLarge)
-	if link := call.link.Load(); link != nil && !call.isAsync.Load() && (!cl.alive(link.session) || canWaitForOwner) {
+	link := call.link.Load()
+	mayRepeat := link != nil && !call.isAsync.Load()
+	if mayRepeat && (canWaitForOwner || !cl.alive(link.session)) {
 		cl.retryCall(call, uint32(number), reason, 0)
 		return
 	}

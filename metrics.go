@@ -109,6 +109,7 @@ type noMetrics struct{ NoMetrics }
 
 // DeadLetter describes a message that no handler processed.
 type DeadLetter struct {
+	// For the message of a global topic, To has only a node, and Method is the topic.
 	To     Ref
 	Method string
 	// From is the sender when it is an actor and the message carried it. Calls and messages between

@@ -543,6 +543,18 @@ func (t *clusterTopics) publish(topic string, message reflect.Value, trace *Trac
 	return reached, first
 }
 
+// lostPublish reports the message of a global topic that was accepted for a node, but never written.
+func (cl *cluster) lostPublish(to transport.Link, b []byte, reason error) {
+	r := fields.Reader{Rest: b}
+	topic, node := r.Text(), to.Peer().NodeID
+	if strings.HasPrefix(topic, gateTopics) {
+		return // the gateway reports lost pushes
+	}
+	cl.node.deadLetter(DeadLetter{To: Ref{Node: node}, Method: topic, Reason: reason})
+	cl.node.repeats.Warn(cl.log, "troupe: topic message lost", "topic", topic, "to", node, "err", reason,
+		"remedy", "check that node and the network; use durable messages for events that must not be lost")
+}
+
 // onPublish hands a message from another node, which has these roles, to the
 // subscribers here.
 func (t *clusterTopics) onPublish(roles []string, b []byte) error {
