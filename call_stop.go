@@ -102,7 +102,7 @@ func (n *Node) awaitShortCalls(ctx context.Context) {
 func (n *Node) closeActors(ctx context.Context, timeout time.Duration) bool {
 	found := n.pushToActorsThatWait(func(c *cell) {
 		c.extra().closing = true
-		c.becomeLate().endsCalls = true
+		c.beginRounds().endsCalls = true
 	})
 	n.offTurn.cancel()
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -147,10 +147,10 @@ func (c *cell) listFutures() (all []*future) {
 func (c *cell) runLastTurns(passes int) (ran bool) {
 	x, n := c.extra(), c.kind.node
 	hasCallsToEnd := x.closing && x.futures != nil
-	if c.sys.Load() == nil && x.late == nil && !hasCallsToEnd {
+	if c.sys.Load() == nil && x.delayed == nil && !hasCallsToEnd {
 		return false
 	}
-	wasLate, l, began := x.late != nil, c.becomeLate(), n.now()
+	wasLagging, l, began := x.delayed != nil, c.beginRounds(), n.now()
 	for pass := 1; ; pass++ {
 		if x.closing {
 			c.cancelFutures()
@@ -158,7 +158,7 @@ func (c *cell) runLastTurns(passes int) (ran bool) {
 		c.runSystem()
 		turns := len(l.ordered)
 		for left := turns; left > 0 && len(l.ordered) > 0; left-- {
-			c.runLateTurn(l, &l.ordered)
+			c.runDelayedTurn(l, &l.ordered)
 		}
 		if turns == 0 {
 			break
@@ -175,8 +175,8 @@ func (c *cell) runLastTurns(passes int) (ran bool) {
 			break
 		}
 	}
-	if !wasLate && x.late == l && !x.hasLateWork() {
-		x.late = nil
+	if !wasLagging && x.delayed == l && !x.hasDelayedWork() {
+		x.delayed = nil
 	}
 	return true
 }

@@ -131,7 +131,10 @@ func (cl *cluster) forwardedCall(from transport.Link, number uint64) *call {
 		return nil
 	}
 	target := call.target
-	if target == nil || !target.kind.clustered || from != nil && !target.kind.mayHost(from.Peer().Granted) {
+	if target == nil || !target.kind.clustered {
+		return nil
+	}
+	if from != nil && !target.kind.mayHost(from.Peer().Granted) {
 		return nil
 	}
 	return call

@@ -253,7 +253,10 @@ func (c *cell) countForMove() {
 // the next owner handles the remaining messages.
 func (c *cell) isMoveDue() bool {
 	x := c.ext.Load()
-	return x != nil && x.moving != nil && (x.moving.isDue() || c.kind.node.isGraceOver())
+	if x == nil || x.moving == nil {
+		return false
+	}
+	return x.moving.isDue() || c.kind.node.isGraceOver()
 }
 
 // pausesForMove reports whether the actor runs only continuations for now.
@@ -265,7 +268,7 @@ func (c *cell) pausesForMove() bool {
 
 func (c *cell) pauseForMove(d time.Duration) {
 	c.extra().moving.resumesAt = c.kind.node.now() + int64(d)
-	c.becomeLate()
+	c.beginRounds()
 	time.AfterFunc(d, c.wake) // a stopping node may stop its wheel before then
 }
 
@@ -292,17 +295,17 @@ func (c *cell) finishCallsForMove(m *move) bool {
 }
 
 // finishMove is called between turns, if the move is due or the mailbox is empty. It reports whether the cell has a new
-// state, or has become late.
+// state, or has begun to lag.
 func (c *cell) finishMove() bool {
 	x := c.extra()
 	m := x.moving
 	m.left = 0
 	if c.state == stateActive && !c.finishCallsForMove(m) {
-		return c.state != stateActive || x.late != nil
+		return c.state != stateActive || x.delayed != nil
 	}
 	if !c.owned() || c.leaseOver() {
 		c.endMove()
-		return x.late != nil // run handles the lost ownership
+		return x.delayed != nil // run handles the lost ownership
 	}
 	x.moving = nil
 	if c.state == stateActive {
@@ -312,7 +315,7 @@ func (c *cell) finishMove() bool {
 				n.log.Warn("troupe: deactivation failed, actor stays in memory", "actor", c.ref(), "err", err)
 			}
 			m.h.done(c)
-			return x.late != nil
+			return x.delayed != nil
 		}
 		c.suspendInterests()
 		announceMove(c)

@@ -216,10 +216,14 @@ func (c *cell) expectedLink() *peerLink {
 	if link == nil {
 		return nil
 	}
-	if link.down.Load() && isOwned || !link.down.Load() && link.isFull(sendqueue.Held) {
-		return link
+	mustWait := link.isFull(sendqueue.Held)
+	if link.down.Load() {
+		mustWait = isOwned // placement avoids that node
 	}
-	return nil // the message can be sent, or placement avoids that node
+	if !mustWait {
+		return nil
+	}
+	return link
 }
 
 // maxHeldWait limits how long a stopping node waits for held messages, which its remaining actors may
@@ -272,7 +276,8 @@ func (cl *cluster) heldPatience() (patience time.Duration, isCertain bool) {
 		}
 		k.registry.each(func(c *cell) {
 			where := c.where.Load()
-			if where == whereHere || c.quiet() || where == whereRemote && c.extra().held.count.Load() == 0 {
+			isOnlyBusy := where == whereRemote && c.extra().held.count.Load() == 0
+			if where == whereHere || c.quiet() || isOnlyBusy {
 				return
 			}
 			isCertain = isCertain || c.extra().held.count.Load() > 0 || c.depth() > 0

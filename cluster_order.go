@@ -142,7 +142,8 @@ func (c *cell) followed(ended bool) {
 // passedOn reports whether e is a message from another node that a remote cell forwards. A blocking
 // call is returned to its caller instead, and a flush waits for the messages before it.
 func (e *envelope) passedOn() bool {
-	return e.meta != nil && e.meta.hops > 0 && (e.meta.remote == nil || e.meta.asyncReplier() != nil)
+	isFromOtherNode := e.meta != nil && e.meta.hops > 0
+	return isFromOtherNode && (e.meta.remote == nil || e.meta.asyncReplier() != nil)
 }
 
 // A flush is answered within one round trip or, during a transfer, when the transfer ends. A failed

@@ -506,7 +506,7 @@ func (t *tap) run(c *cell) {
 	}()
 	c.markInspected()
 	r, empty := c.turn, false
-	for n := 0; n < tapBatch && !empty && c.sys.Load() == nil && !c.extra().hasLateWork(); n++ {
+	for n := 0; n < tapBatch && !empty && c.sys.Load() == nil && !c.extra().hasDelayedWork(); n++ {
 		if !t.wanted(c) {
 			return
 		}
@@ -539,7 +539,7 @@ func (t *tap) run(c *cell) {
 	}
 	again = true
 	next := &sysMsg{run: t.run}
-	if c.extra().hasLateWork() {
+	if c.extra().hasDelayedWork() {
 		next.kind = timerTurn // the rounds handle the messages meanwhile; see tapIfWatched
 	}
 	c.pushOwned(next)
@@ -693,6 +693,9 @@ func argumentsOf(m erased, e *envelope, room int) []Argument {
 	}
 	info, v := m.Info(), holder.argsIn(e)
 	for i := range v.NumField() {
+		if v.Type().Field(i).Tag.Get("troupe") == "-" {
+			continue // not a part of the message
+		}
 		a := Argument{Name: fmt.Sprint(i + 1)}
 		if i < len(info.ArgNames) {
 			a.Name = info.ArgNames[i]

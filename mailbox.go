@@ -863,7 +863,7 @@ type mailboxExt struct {
 	window    atomic.Pointer[sendWindow]
 	// backlog is nil unless the kind has StepsLast.
 	backlog atomic.Pointer[txBacklog]
-	again   []envelope // messages to handle first when the cell stops waiting
-	rest    []envelope // messages that a running resume has not handled yet
-	late    *lateTurns // nil unless the actor is late; see mailbox_lane.go
+	again   []envelope    // messages to handle first when the cell stops waiting
+	rest    []envelope    // messages that a running resume has not handled yet
+	delayed *delayedTurns // nil unless the actor is lagging; see mailbox_lane.go
 }

@@ -4,10 +4,10 @@
 //
 // The lane has the node's own work, which is short, and turns of the game: timers, continuations and the functions
 // of Do. All entries normally run in order, ahead of the mailbox. Turns can be slow, and can create each other without
-// end. Once they have used up a turnSlice, the actor is late: further turns wait in lateTurns, and the actor runs
+// end. Once they have used up a turnSlice, the actor is lagging: further turns wait in delayedTurns, and the actor runs
 // in rounds. Each round gives time to the continuations, the messages, a stop or move, and the timers.
 //
-//   - SL1: The node's work never waits in lateTurns. So a failure, a fence or a save runs before the next turn of a round.
+//   - SL1: The node's work never waits in delayedTurns. So a failure, a fence or a save runs before the next turn of a round.
 //   - SL2: Turns other than timers run in the order of the lane.
 //   - SL3: A message never overtakes a function of Do that was queued before it, or an earlier reply of its sender (P1).
 //   - SL4: The messages of a round may take as long as the turns before them, so neither starves the other.
@@ -31,7 +31,7 @@ type sysMsg struct {
 	callee uint32
 }
 
-// entryKind says which later messages may overtake an entry while its actor is late.
+// entryKind says which later messages may overtake an entry while its actor is lagging.
 type entryKind uint8
 
 const (
@@ -82,16 +82,16 @@ func (b *mailbox) pushOwned(m *sysMsg) bool {
 	}
 }
 
-// runSystem empties the system lane, oldest entry first. It runs each entry, or adds it to lateTurns.
+// runSystem empties the system lane, oldest entry first. It runs each entry, or adds it to delayedTurns.
 func (c *cell) runSystem() {
 	var slice turnSlice
 	for {
 		newest := c.sys.Load()
 		if newest == nil || newest == &laneClosed {
-			if c.state == stateActive || !c.isLate() {
+			if c.state == stateActive || !c.isLagging() {
 				return
 			}
-			c.endLateTurns()
+			c.endDelayedTurns()
 			continue
 		}
 		if !c.sys.CompareAndSwap(newest, nil) {
@@ -149,9 +149,9 @@ func (s *turnSlice) admit(now int64) bool {
 	return s.turns <= sliceTurns && now-s.began < int64(sliceTime)
 }
 
-// lateTurns holds the turns that a late actor has taken out of its lane. Only the consumer accesses it, and the cell
-// does not go idle while it has one. The mailbox of a late actor begins with mailboxExt.again.
-type lateTurns struct {
+// delayedTurns holds the turns that a lagging actor has taken out of its lane. Only the consumer accesses it, and the cell
+// does not go idle while it has one. The mailbox of a lagging actor begins with mailboxExt.again.
+type delayedTurns struct {
 	ordered []*sysMsg // all but the timers
 	timers  []*sysMsg
 	// The next owed messages were queued before all of ordered, except for its first due entries.
@@ -162,39 +162,39 @@ type lateTurns struct {
 	endsCalls bool
 }
 
-// hasLateWork reports whether the actor is late, and has turns or messages that only a round can run.
-func (x *cellExt) hasLateWork() bool {
-	l := x.late
+// hasDelayedWork reports whether the actor is lagging, and has turns or messages that only a round can run.
+func (x *cellExt) hasDelayedWork() bool {
+	l := x.delayed
 	return l != nil && (l.endsCalls || len(l.ordered)+len(l.timers)+len(x.again) > 0)
 }
 
 // queued is depth with the messages that were set aside.
 func (c *cell) queued() int { return c.depth() + len(c.extra().again) }
 
-func (c *cell) isLate() bool {
+func (c *cell) isLagging() bool {
 	x := c.ext.Load()
-	return x != nil && x.late != nil
+	return x != nil && x.delayed != nil
 }
 
-// becomeLate makes all further turns of the lane wait for a round.
-func (c *cell) becomeLate() *lateTurns {
+// beginRounds makes all further turns of the lane wait for a round.
+func (c *cell) beginRounds() *delayedTurns {
 	x := c.extra()
-	if x.late == nil {
-		x.late = &lateTurns{spent: int64(sliceTime)}
+	if x.delayed == nil {
+		x.delayed = &delayedTurns{spent: int64(sliceTime)}
 	}
-	return x.late
+	return x.delayed
 }
 
-// postpone adds a turn to lateTurns, unless it may run now. It reports whether it did.
+// postpone adds a turn to delayedTurns, unless it may run now. It reports whether it did.
 func (c *cell) postpone(m *sysMsg, slice *turnSlice) bool {
-	if !c.isLate() {
+	if !c.isLagging() {
 		now := c.kind.node.now()
 		if c.state != stateActive || slice.admit(now) {
 			return false
 		}
-		c.becomeLate().spent = now - slice.began
+		c.beginRounds().spent = now - slice.began
 	}
-	if l := c.extra().late; m.kind == timerTurn {
+	if l := c.extra().delayed; m.kind == timerTurn {
 		l.timers = append(l.timers, m)
 	} else {
 		l.ordered = append(l.ordered, m)
@@ -202,13 +202,13 @@ func (c *cell) postpone(m *sysMsg, slice *turnSlice) bool {
 	return true
 }
 
-// endLateTurns runs the waiting turns of a cell that is not active. They find that their instance is gone, or wait for
+// endDelayedTurns runs the waiting turns of a cell that is not active. They find that their instance is gone, or wait for
 // the node lease.
-func (c *cell) endLateTurns() {
+func (c *cell) endDelayedTurns() {
 	x := c.extra()
-	all := append(x.late.ordered, x.late.timers...)
-	*x.late = lateTurns{}
-	x.late = nil
+	all := append(x.delayed.ordered, x.delayed.timers...)
+	*x.delayed = delayedTurns{}
+	x.delayed = nil
 	for _, m := range all {
 		c.runOneSystem(m)
 	}
@@ -223,20 +223,20 @@ func (c *cell) leavesRestToRounds(slice *turnSlice) bool {
 	if c.state == stateRemote || c.kind.stepsLast { // its batches take their transactions from resume
 		return false
 	}
-	keepsUp := slice.admit(c.kind.node.now()) && !c.isLate()
+	keepsUp := slice.admit(c.kind.node.now()) && !c.isLagging()
 	if keepsUp || c.state != stateActive {
 		return false
 	}
-	c.becomeLate()
+	c.beginRounds()
 	c.pushSystemOwned(func(*cell) {}) // so that leaveTurn passes the cell to a worker
 	return true
 }
 
-// runRound runs one round of a late actor. It reports whether the actor has to wait for an entry of the lane,
+// runRound runs one round of a lagging actor. It reports whether the actor has to wait for an entry of the lane,
 // because it pauses for a move.
 func (c *cell) runRound(t *runner) (waits bool) {
 	x := c.extra()
-	l := x.late
+	l := x.delayed
 	c.runSystem()
 	if l.endsCalls {
 		l.endsCalls = false
@@ -249,39 +249,39 @@ func (c *cell) runRound(t *runner) (waits bool) {
 		c.kind.count(CountTurns, int64(handled))
 		c.turnEnd()
 	}
-	if x.late == l && c.queued() == 0 {
+	if x.delayed == l && c.queued() == 0 {
 		c.finishRequests(handled > 0)
 	}
 	if c.state == stateActive {
 		c.touchAfterRun(handled)
 	}
 	c.runSystem()
-	if x.late == l && c.pausesForMove() {
+	if x.delayed == l && c.pausesForMove() {
 		return len(l.ordered) == 0
 	}
 	c.runSlice(l, &l.timers)
-	if x.late == l && !x.hasLateWork() {
-		x.late = nil
+	if x.delayed == l && !x.hasDelayedWork() {
+		x.delayed = nil
 	}
 	return false
 }
 
 // runSlice runs turns from one of the lists of l for a turnSlice. It reports whether that list is then empty.
-func (c *cell) runSlice(l *lateTurns, list *[]*sysMsg) bool {
+func (c *cell) runSlice(l *delayedTurns, list *[]*sysMsg) bool {
 	if len(*list) == 0 {
 		return true
 	}
 	n := c.kind.node
 	var slice turnSlice
 	for len(*list) > 0 && slice.admit(n.now()) {
-		c.runLateTurn(l, list)
+		c.runDelayedTurn(l, list)
 	}
 	l.spent += n.now() - slice.began
 	return len(*list) == 0
 }
 
-// runLateTurn runs the first turn of a list of l, and then the node's work (SL1).
-func (c *cell) runLateTurn(l *lateTurns, list *[]*sysMsg) {
+// runDelayedTurn runs the first turn of a list of l, and then the node's work (SL1).
+func (c *cell) runDelayedTurn(l *delayedTurns, list *[]*sysMsg) {
 	m := (*list)[0]
 	(*list)[0] = nil
 	*list = (*list)[1:]
@@ -294,14 +294,14 @@ func (c *cell) runLateTurn(l *lateTurns, list *[]*sysMsg) {
 }
 
 // serveRound handles the messages of a round (SL4), and returns their number. keepsUp reports that only timers
-// are late. The other turns then keep their priority.
-func (c *cell) serveRound(t *runner, l *lateTurns, keepsUp bool) (handled int) {
+// are delayed. The other turns then keep their priority.
+func (c *cell) serveRound(t *runner, l *delayedTurns, keepsUp bool) (handled int) {
 	n := c.kind.node
 	until := n.now() + l.spent
 	queued := c.queued()
 	c.runSystem() // l now has every turn that precedes one of those messages
 	keepsUp = keepsUp && c.runSlice(l, &l.ordered)
-	for c.mayServeLate(l) && handled < queued && c.serveLate(t, l, queued-handled) {
+	for c.mayServeInRound(l) && handled < queued && c.serveInRound(t, l, queued-handled) {
 		handled++
 		c.runSystem()
 		keepsUp = keepsUp && c.runSlice(l, &l.ordered)
@@ -313,24 +313,24 @@ func (c *cell) serveRound(t *runner, l *lateTurns, keepsUp bool) (handled int) {
 	return handled
 }
 
-// mayServeLate moves the actor if that is due, and reports whether it goes on handling messages.
-func (c *cell) mayServeLate(l *lateTurns) bool {
+// mayServeInRound moves the actor if that is due, and reports whether it goes on handling messages.
+func (c *cell) mayServeInRound(l *delayedTurns) bool {
 	x := c.extra()
-	if x.late == l && c.isMoveDue() {
+	if x.delayed == l && c.isMoveDue() {
 		c.finishMove()
 		c.runSystem()
 	}
-	return x.late == l && !c.pausesForMove()
+	return x.delayed == l && !c.pausesForMove()
 }
 
-// serveLate handles the next message, unless it must wait for a turn in l (SL3). It reports whether it did. No turn
+// serveInRound handles the next message, unless it must wait for a turn in l (SL3). It reports whether it did. No turn
 // outside of l precedes the next queued messages.
-func (c *cell) serveLate(t *runner, l *lateTurns, queued int) bool {
+func (c *cell) serveInRound(t *runner, l *delayedTurns, queued int) bool {
 	if l.owed == 0 || len(l.ordered) == 0 {
 		l.owed, l.due = queued, len(l.ordered)
 	}
 	earlier := l.ordered[:l.due]
-	if slices.ContainsFunc(earlier, func(m *sysMsg) bool { return m.kind == orderedTurn }) || !c.popLate(&t.env) {
+	if slices.ContainsFunc(earlier, func(m *sysMsg) bool { return m.kind == orderedTurn }) || !c.popInRound(&t.env) {
 		return false
 	}
 	if mayFollowReply(t.env.meta, earlier) {
@@ -342,13 +342,13 @@ func (c *cell) serveLate(t *runner, l *lateTurns, queued int) bool {
 	c.countForMove()
 	tapIfWatched(c, &t.env)
 	t.handOn()
-	c.handleLate(t, l)
+	c.handleInRound(t, l)
 	return true
 }
 
-// handleLate handles the message in t.env. As in resume, the later ones are in rest meanwhile, because prepare may
+// handleInRound handles the message in t.env. As in resume, the later ones are in rest meanwhile, because prepare may
 // set that message aside.
-func (c *cell) handleLate(t *runner, l *lateTurns) {
+func (c *cell) handleInRound(t *runner, l *delayedTurns) {
 	x := c.extra()
 	x.again, x.rest = nil, x.again
 	if c.prepare(t) {
@@ -358,13 +358,13 @@ func (c *cell) handleLate(t *runner, l *lateTurns) {
 		x.rest = append(x.again, x.rest...)
 	}
 	x.again, x.rest = x.rest, nil
-	if x.late != l && len(x.again) > 0 {
+	if x.delayed != l && len(x.again) > 0 {
 		c.resumeHanded()
 	}
 }
 
-// popLate is pop for a late actor. It reports whether there was a message.
-func (c *cell) popLate(e *envelope) bool {
+// popInRound is pop for a lagging actor. It reports whether there was a message.
+func (c *cell) popInRound(e *envelope) bool {
 	x := c.extra()
 	if len(x.again) == 0 {
 		return c.pop(e) == mpsc.Popped
@@ -380,7 +380,7 @@ func (c *cell) popLate(e *envelope) bool {
 // mayFollowReply reports whether one of turns may be for a reply from the sender of a message. m is the
 // message's meta. A one-way message does not always name its sender.
 func mayFollowReply(m *meta, turns []*sysMsg) bool {
-	isAnonymous := m == nil || m.from.IsZero() && m.call == nil && m.remote == nil && !m.client
+	isAnonymous := m == nil || !m.namesSender()
 	if !isAnonymous && m.from.IsZero() {
 		return false // the sender is no actor
 	}
@@ -391,6 +391,11 @@ func mayFollowReply(m *meta, turns []*sysMsg) bool {
 	return slices.ContainsFunc(turns, func(turn *sysMsg) bool {
 		return turn.kind == callResult && (isAnonymous || turn.callee == sender)
 	})
+}
+
+// namesSender reports whether m shows who has sent its message: an actor, a caller or a client.
+func (m *meta) namesSender() bool {
+	return !m.from.IsZero() || m.call != nil || m.remote != nil || m.client
 }
 
 // batchClock ends a batch of slow messages before the kind's Budget is used up, so that the actor's

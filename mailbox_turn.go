@@ -287,7 +287,7 @@ func (c *cell) run(t *runner) {
 		}
 		x := c.ext.Load()
 		switch {
-		case x != nil && x.late != nil:
+		case x != nil && x.delayed != nil:
 			if c.runRound(t) && c.holdAfterRun(t, turns, &sampled) {
 				return
 			}
@@ -447,7 +447,7 @@ func (c *cell) goIdle(t *runner, turns int, sampled *runSample) bool {
 // message. The result reports whether the cell has a new state or more to do. The cell must have a cellExt.
 func (c *cell) finishRequests(worked bool) bool {
 	x := c.ext.Load()
-	return c.finishStop(worked) || x.moving != nil && c.finishMove() || x.late != nil
+	return c.finishStop(worked) || x.moving != nil && c.finishMove() || x.delayed != nil
 }
 
 func (c *cell) endRun(turns int, sampled *runSample) { c.kind.endRun(turns, sampled) }
@@ -944,7 +944,7 @@ func (c *cell) queueHanded() { c.pushSystemOwned((*cell).resumeHanded) }
 
 // resumeHanded handles a message that was set aside for the system lane, unless a round will.
 func (c *cell) resumeHanded() {
-	if !c.waits() && !c.isLate() {
+	if !c.waits() && !c.isLagging() {
 		c.resume()
 	}
 }

@@ -35,15 +35,15 @@ const (
 func (b *batch) start() {
 	b.users.Store(2) // lateTimer and this call
 	if b.lateTimer == nil {
-		b.lateTimer = time.AfterFunc(time.Hour, b.becomeLate) // the field must be set before the timer can fire
+		b.lateTimer = time.AfterFunc(time.Hour, b.beginRounds) // the field must be set before the timer can fire
 	}
 	b.lateTimer.Reset(batchLate)
 	b.addWorker()
 	b.release()
 }
 
-// becomeLate runs on the goroutine of lateTimer.
-func (b *batch) becomeLate() {
+// beginRounds runs on the goroutine of lateTimer.
+func (b *batch) beginRounds() {
 	b.isLate.Store(true)
 	b.addWorker()
 	b.release()
@@ -113,7 +113,7 @@ func (b *batch) fire(t *runner, i int64) {
 		}
 	}
 	if b.isLate.Load() && c.sys.Load() != nil && c.depth() > 0 {
-		c.becomeLate() // the messages may have waited for a slow timer already
+		c.beginRounds() // the messages may have waited for a slow timer already
 	}
 	c.endBorrowed()
 }

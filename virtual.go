@@ -259,9 +259,10 @@ func (c *cell) finishStop(worked bool) bool {
 		return false
 	}
 	req := x.stopping
-	hasContinuations := x.pending > 0 || x.late != nil && len(x.late.ordered) > 0
+	hasContinuations := x.pending > 0 || x.delayed != nil && len(x.delayed.ordered) > 0
 	isBusy := c.state == stateActive && hasContinuations
-	if req.idle && (worked || isBusy) || req.visited && isBusy {
+	yieldsToWork := req.idle || req.visited
+	if yieldsToWork && isBusy || req.idle && worked {
 		x.stopping = nil // the actor is no longer idle
 		return false
 	}

@@ -71,7 +71,7 @@ func TestEncodedMessagesAreNotShown(t *testing.T) {
 		require.NotContains(t, string(sender.Documents[0].Data), "Args")
 		var heard []troupe.Message
 		ask.get("/api/messages/account/2", &heard)
-		require.Len(t, heard[len(heard)-1].Args, 4)
+		require.Len(t, heard[len(heard)-1].Args, 3)
 		require.JSONEq(t, `"(secret)"`, string(heard[len(heard)-1].Args[2].Value))
 	})
 }
