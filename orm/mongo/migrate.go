@@ -15,10 +15,12 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/internal/conns"
 )
 
 // Migrate implements orm.Store. Behind a router, it also shards the collections.
 func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
+	s.log.CompareAndSwap(nil, conns.Log(ctx))
 	if err := s.examine(ctx); err != nil {
 		return err
 	}

@@ -20,6 +20,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -31,6 +32,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
 	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
 
+	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/conns"
 	"github.com/troupe-go/troupe/orm/internal/shards"
@@ -62,6 +64,8 @@ type Store struct {
 	swaps *conns.Slots
 	// mayHaveMoved: see checkMoved. direct: the URI has directConnection.
 	mayHaveMoved, direct bool
+	// membership is the result of watchMembership.
+	membership context.Context
 
 	server       atomic.Pointer[hello] // nil until examine has succeeded
 	lastRollBack atomic.Pointer[time.Time]
@@ -79,6 +83,9 @@ type Store struct {
 	closed   bool
 
 	warnOfPrivileges, noteLayout sync.Once
+	// log is the logger of the first Migrate, which precedes every save.
+	log      atomic.Pointer[slog.Logger]
+	logLimit loglimit.Limiter
 }
 
 // shardsMarker keeps the embedded field unexported.
@@ -94,11 +101,12 @@ func Open(uri string, opts Options) (*Store, error) {
 		opts.Writers = 4
 	}
 	connection := clientOptions(uri)
+	membership := watchMembership(connection)
 	client, err := mongo.Connect(connection)
 	if err != nil {
 		return nil, fmt.Errorf("orm/mongo: %w", err)
 	}
-	s := &Store{uri: uri, client: client, opts: opts, direct: connection.Direct != nil && *connection.Direct}
+	s := &Store{uri: uri, client: client, opts: opts, membership: membership, direct: connection.Direct != nil && *connection.Direct}
 	s.shardsMarker = shards.NewMarker(failures{s})
 	s.share, s.slots = share.New(poolSize(connection)), newSlots(poolSize(connection))
 	s.swaps = conns.NewSlots(max(1, s.slots.Size()/4))

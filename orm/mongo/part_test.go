@@ -3,6 +3,7 @@
 package mongo_test
 
 import (
+	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -54,3 +55,16 @@ func TestPartPrintsTheDatabaseInUse(t *testing.T) {
 	require.ErrorIs(t, err, orm.ErrConfig)
 	require.ErrorContains(t, err, "newDatabase=true")
 }
+
+func TestWrongReplicaSetIsNamed(t *testing.T) {
+	onAnyServer(t, func(t *testing.T, uri string) {
+		err := server.Run(t.Context(), server.Config{
+			Database: withPath(t, replicaSetOption.ReplaceAllString(uri, ""), randomName(), "replicaSet=other"), Parts: []server.Part{mongo.Part(mongo.Options{})},
+			Documents: []*orm.Type{orm.Document[struct{ N int }]("n")}, DataDir: t.TempDir(), HTTP: "off", AdminHTTP: "off",
+		})
+		require.ErrorIs(t, err, orm.ErrConfig)
+		require.ErrorContains(t, err, "replicaSet=other")
+	})
+}
+
+var replicaSetOption = regexp.MustCompile(`replicaSet=[^&]*&?`)

@@ -261,7 +261,8 @@ func (r *router) report(s *shard, now time.Time) {
 	switch {
 	case !s.reported && s.isDown() && now.Sub(s.silentSince) >= reportAfter:
 		s.reported = true
-		r.log.Error("orm/mongo: shard does not respond, its documents cannot be loaded or saved", "shard", s.name)
+		r.log.Error("orm/mongo: shard does not respond, its documents cannot be loaded or saved", "shard", s.name,
+			"remedy", "check the shard; if it is healthy, check the routers (mongos) and the configuration servers, which its requests need too")
 	case s.reported && s.silentSince.IsZero():
 		s.reported = false
 		r.log.Info("orm/mongo: shard responds again", "shard", s.name)

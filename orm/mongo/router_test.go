@@ -4,6 +4,7 @@ package mongo
 
 import (
 	"log/slog"
+	"strings"
 	"testing"
 	"time"
 
@@ -37,4 +38,14 @@ func TestJudge(t *testing.T) {
 		r.judge(start.Add(test.silentFor))
 		require.False(t, suspect.isDown(), name)
 	}
+}
+
+// A node cannot tell a failed shard from a router that cannot reach it.
+func TestReportNamesOtherCauses(t *testing.T) {
+	var log strings.Builder
+	r, s := &router{log: slog.New(slog.NewTextHandler(&log, nil))}, newShard("shard1")
+	s.silentSince = time.Now()
+	s.setDown(true)
+	r.report(s, s.silentSince.Add(reportAfter))
+	require.Regexp(t, "ERROR.*shard does not respond.*shard=shard1.*routers.*configuration servers", log.String())
 }

@@ -5,11 +5,17 @@
 package mongo
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/event"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
+
+	"github.com/troupe-go/troupe/orm"
 )
 
 // hello is the server's description of itself.
@@ -35,11 +41,32 @@ func (h *hello) hasBulkWrite() bool { return h.WireVersion >= 25 }
 var errNotPrimary = errors.New("orm/mongo: the server is not the primary of its replica set; " +
 	"wait for its election, or list the members in the URL and remove directConnection")
 
+// watchMembership returns a context that ends, with the remedy as its cause, if no server of the URL belongs to the
+// URL's replica set. The driver drops such servers for good, and its requests then wait for a timeout.
+func watchMembership(connection *options.ClientOptions) context.Context {
+	if connection.ReplicaSet == nil {
+		return context.Background()
+	}
+	ctx, end := context.WithCancelCause(context.Background())
+	connection.SetServerMonitor(&event.ServerMonitor{TopologyDescriptionChanged: func(e *event.TopologyDescriptionChangedEvent) {
+		isReplicaSet := strings.HasPrefix(e.NewDescription.Kind, "ReplicaSet") // Close leaves an unknown kind
+		droppedLast := len(e.PreviousDescription.Servers) > 0 && len(e.NewDescription.Servers) == 0
+		if isReplicaSet && droppedLast {
+			end(fmt.Errorf("orm/mongo: %w: the URL has replicaSet=%s, but none of its servers is a member of that replica set; "+
+				"remove the option if they are routers (mongos) or a standalone server, or else correct the name", orm.ErrConfig, *connection.ReplicaSet))
+		}
+	}})
+	return ctx
+}
+
 // askPrimary fails if the server is not the primary.
 func (s *Store) askPrimary(ctx context.Context) (*hello, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(s.membership, cancel)()
 	h := new(hello)
 	if err := s.client.Database("admin").RunCommand(ctx, bson.M{"hello": 1}).Decode(h); err != nil {
-		return nil, err
+		return nil, cmp.Or(context.Cause(s.membership), err)
 	}
 	if !h.Writable {
 		return nil, errNotPrimary

@@ -58,6 +58,8 @@ func (s *Store) saveAtomically(ctx context.Context, groups []orm.Group) ([]orm.O
 			return outcomes, nil
 		case errors.Is(err, errPartlyFenced):
 			continue
+		case hasCode(err, codeCannotPrepare):
+			return nil, s.reportArbiter(err)
 		case !isConflict(err):
 			return nil, err
 		}
@@ -65,6 +67,17 @@ func (s *Store) saveAtomically(ctx context.Context, groups []orm.Group) ([]orm.O
 			return nil, fmt.Errorf("%w; last attempt: %w", ctx.Err(), err)
 		}
 	}
+}
+
+// codeCannotPrepare is ReadConcernMajorityNotEnabled. A shard with an arbiter refuses a two-phase commit with it.
+const codeCannotPrepare = 148
+
+// reportArbiter logs the cause of a failed commit, because a player only sees a conflict. The result is not orm.ErrRefused,
+// so the save is repeated, and succeeds once the arbiter is gone.
+func (s *Store) reportArbiter(err error) error {
+	const remedy = "replace the arbiter by a member that stores data"
+	s.logLimit.Error(s.log.Load(), "orm/mongo: a shard has an arbiter, so transactions across shards fail", "err", err, "remedy", remedy)
+	return fmt.Errorf("orm/mongo: a shard has an arbiter; %s: %w", remedy, err)
 }
 
 func hasSeveralWrites(g orm.Group) bool { return len(g) > 1 }

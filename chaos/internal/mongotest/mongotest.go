@@ -126,6 +126,21 @@ func (c *Cluster) createOwner() {
 	c.clients[c.Addr] = c.connect(c.Addr, &options.Credential{Username: "owner", Password: password})
 }
 
+// AddArbiter gives a shard an arbiter, and returns a function that removes it.
+func (c *Cluster) AddArbiter(set ReplicaSet) (remove func()) {
+	// MongoDB refuses an arbiter that would change the implicit write concern.
+	c.Run(c.Addr, bson.D{{Key: "setDefaultRWConcern", Value: 1}, {Key: "defaultWriteConcern", Value: bson.M{"w": "majority"}}})
+	arbiter := c.launchSet(set.Name, 1, "--shardsvr").Members[0]
+	config := configOf(set)
+	members := config["members"].(bson.A)
+	reconfigure := func(members bson.A, version int) {
+		config["members"], config["version"] = members, version
+		c.eventually(c.Primary(set), bson.D{{Key: "replSetReconfig", Value: config}})
+	}
+	reconfigure(append(members, bson.M{"_id": len(members), "host": arbiter, "arbiterOnly": true}), 100)
+	return func() { reconfigure(members, 101) }
+}
+
 // AddShard starts one more shard, and adds it to the cluster.
 func (c *Cluster) AddShard() ReplicaSet {
 	set := c.launchSet(fmt.Sprint("shard", len(c.Shards)+1), 1, "--shardsvr")
@@ -170,12 +185,15 @@ func (c *Cluster) Restart(addr string) {
 }
 
 func (c *Cluster) initiate(set ReplicaSet) {
+	c.eventually(set.Members[0], bson.D{{Key: "replSetInitiate", Value: configOf(set)}})
+}
+
+func configOf(set ReplicaSet) bson.M {
 	var members bson.A
 	for i, addr := range set.Members {
 		members = append(members, bson.M{"_id": i, "host": addr})
 	}
-	config := bson.M{"_id": set.Name, "members": members, "settings": bson.M{"electionTimeoutMillis": 3000, "heartbeatIntervalMillis": 500}}
-	c.eventually(set.Members[0], bson.D{{Key: "replSetInitiate", Value: config}})
+	return bson.M{"_id": set.Name, "members": members, "settings": bson.M{"electionTimeoutMillis": 3000, "heartbeatIntervalMillis": 500}}
 }
 
 // Client returns a direct connection with all privileges. On a mongod, it uses the key of the replica set.
