@@ -5,6 +5,7 @@ package shards
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"testing"
@@ -32,13 +33,45 @@ func TestManualHasTheRoles(t *testing.T) {
 
 // runFromManual runs the manual's command that starts with a program.
 func (g *game) runFromManual(program string) {
+	out, err := g.fromManual(program).CombinedOutput()
+	require.NoError(g.t, err, "%s", out)
+}
+
+func (g *game) fromManual(program string) *exec.Cmd {
 	match := regexp.MustCompile("(?s)```sh\n(" + program + " .*?)```").FindStringSubmatch(manual(g.t))
 	require.NotNil(g.t, match, program)
 	cmd := exec.Command("bash", "-c", match[1])
 	cmd.Dir = g.mongo.Dir
 	cmd.Env = append(os.Environ(), "GAME="+g.url, "PATH="+mongotest.Programs(g.t)+":"+os.Getenv("PATH"))
-	out, err := cmd.CombinedOutput()
-	require.NoError(g.t, err, "%s", out)
+	return cmd
+}
+
+// TestFailedExportKeepsTheLastBackup lets the export fail after its first batch of rows.
+func TestFailedExportKeepsTheLastBackup(t *testing.T) {
+	g := startGame(t, mongotest.Config{Shards: 2})
+	for few := range slices.Chunk(purses(200), 4) {
+		each(t, few, g.call(walk))
+	}
+	g.stopServer()
+	read := func(name string) []byte {
+		data, err := os.ReadFile(filepath.Join(g.mongo.Dir, name))
+		require.NoError(t, err)
+		return data
+	}
+	g.runFromManual("mongoexport")
+	complete := read("monday.json")
+
+	const snapshotTooOld = 239
+	g.mongo.Run(g.mongo.Addr, bson.D{
+		{Key: "configureFailPoint", Value: "failCommand"},
+		{Key: "mode", Value: "alwaysOn"},
+		{Key: "data", Value: bson.M{"failCommands": bson.A{"getMore"}, "errorCode": snapshotTooOld}},
+	})
+	out, err := g.fromManual("mongoexport").CombinedOutput()
+	require.Error(t, err, "%s", out)
+	require.Equal(t, complete, read("monday.json"))
+	require.NotEmpty(t, read("monday.part"))
+	require.Less(t, len(read("monday.part")), len(complete))
 }
 
 func TestBackupAndRestore(t *testing.T) {
