@@ -58,6 +58,9 @@ type Presence struct {
 	misses int    // Missed events
 	viewer uint64 // the number of the last Viewer
 	owned  string // see Viewer.Owned
+	// viewed is the session for which the actor has had a Viewer or a reason to get one. It counts only with hasViewed.
+	viewed    SessionRef
+	hasViewed bool
 
 	// For an attached client; nil until they are needed.
 	stream   *streamPosition // of the last message to it
@@ -71,6 +74,14 @@ type Presence struct {
 // query, and as long for the older session's gate. A gate that does not respond ends its
 // session when it can be reached again.
 func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
+	err := p.handle(from, e)
+	if err == nil {
+		p.renewOutdatedViewer(from, e)
+	}
+	return err
+}
+
+func (p *Presence) handle(from troupe.Caller, e SessionEvent) error {
 	if e.Interrupted() {
 		p.interrupt(from, e)
 		return nil

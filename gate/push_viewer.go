@@ -76,10 +76,18 @@ func (v Viewer) Before(w Viewer) bool {
 // synchronizes state to the player: when the player enters, and after each event for which
 // Change.Renews is true.
 //
-// Check IsZero before you use Viewer.Player. Such an event can arrive after the session has ended.
+// Check IsZero before you use Viewer.Player. Such an event can arrive after the session has ended. The result
+// is also zero while an actor that has moved or restarted does not know its session. Such an event then follows.
 func (p *Presence) Viewer(from troupe.Caller) Viewer {
 	a, ok := private.ActorAs[fenced](from)
-	if !ok || p.session.IsZero() {
+	if !ok {
+		return Viewer{}
+	}
+	p.viewed, p.hasViewed = p.session, true
+	if p.session.IsZero() {
+		if p.closed == 0 {
+			p.Find(from)
+		}
 		return Viewer{}
 	}
 	f, now := a.Fence(), time.Now().UnixMilli()
@@ -91,6 +99,22 @@ func (p *Presence) Viewer(from troupe.Caller) Viewer {
 		Player: a.Ref(), Session: p.session,
 		Fence: Fence{Generation: f.Generation, Epoch: f.Epoch}, Number: p.viewer,
 		ListEdits: p.login.listEdits, Owned: p.owned,
+	}
+}
+
+// renewOutdatedViewer follows each event. If the last Viewer was zero or for another session, and e does not
+// make the actor get a new one, it sends the actor an event that does.
+func (p *Presence) renewOutdatedViewer(from troupe.Caller, e SessionEvent) {
+	isOutdated := p.hasViewed && p.viewed != p.session
+	if !isOutdated || !p.Online() {
+		return
+	}
+	p.viewed = p.session
+	if a, ok := private.ActorAs[fenced](from); ok && !e.Change.Renews() {
+		renewal := SessionEvent{Change: Skipped, Session: p.session, Identity: e.Identity}
+		if troupe.SendFrom(from, a.Ref(), SessionMethod, renewal) != nil {
+			p.viewed = SessionRef{} // the next event repeats it
+		}
 	}
 }
 

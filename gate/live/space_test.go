@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -176,5 +177,45 @@ func TestLargePushes(t *testing.T) {
 		settle()
 		require.EqualValues(t, 6, e.my().Gold)
 		require.NoError(t, e.Close())
+	})
+}
+
+// A wanderer is a player whose actor has no view of its own, which would look for the session.
+type wanderer struct {
+	troupe.Actor
+	client gate.Presence
+	zone   int64
+}
+
+func (p *wanderer) Session(ctx context.Context, e gate.SessionEvent) error {
+	if err := p.client.Handle(p, e); err != nil || p.zone == 0 || !e.Change.Renews() {
+		return err
+	}
+	return p.Travel(ctx, p.zone)
+}
+
+func (p *wanderer) Travel(_ context.Context, to int64) error {
+	p.zone = to
+	viewer := p.client.Viewer(p)
+	return p.Node().Send(troupe.ID("zone", to), "Edit", func(z *zone) { z.enter(viewer) })
+}
+
+func (p *wanderer) Rest(context.Context) error {
+	p.Passivate()
+	return nil
+}
+
+func TestTravelInTheFirstMessageOfAnInstance(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		ref := troupe.ID("wanderer", 7)
+		e := w.dial(ref)
+		require.NoError(t, w.node.Call(t.Context(), ref, "Rest", nil))
+		settle()
+		require.NoError(t, w.node.Call(t.Context(), ref, "Travel", nil, int64(2)))
+		settle()
+		require.NoError(t, e.Close())
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		assert.NotNil(t, e.near.Own())
 	})
 }

@@ -124,7 +124,8 @@ func run(t *testing.T, fn func(t *testing.T, w *world)) {
 		w.node, err = troupe.New(troupe.Config{Name: "n", Logger: w.log.logger()})
 		require.NoError(t, err)
 		require.NoError(t, w.node.Register(troupe.Virtual[player]("player"), troupe.Virtual[table]("table"), troupe.Virtual[zone]("zone"),
-			troupe.Virtual[keeper]("keeper"), troupe.Virtual[restless]("restless"), troupe.Virtual[guest]("guest"), troupe.Virtual[rink]("rink")))
+			troupe.Virtual[keeper]("keeper"), troupe.Virtual[restless]("restless"), troupe.Virtual[guest]("guest"), troupe.Virtual[rink]("rink"),
+			troupe.Virtual[wanderer]("wanderer")))
 		troupe.Provide(w.node, w.db)
 		troupe.Provide(w.node, &w.runs)
 		cluster, err := gate.Join(w.node)
