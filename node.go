@@ -137,6 +137,7 @@ func New(cfg Config) (*Node, error) {
 	n.topics.init(n)
 	n.actorTopics.node = n
 	Provide(n, &n.serving)
+	Provide(n, &n.repeats) // for the packages that have no part of their own on the node
 	Provide[serving.Registers[Member]](n, Member.registers)
 	if cfg.Cluster == nil {
 		Provide(n, identity.NewProcess())

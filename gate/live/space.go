@@ -121,10 +121,15 @@ func (s *Space[T]) Watch(handle int32, who gate.Viewer) {
 }
 
 // WatchAt is Watch for a client without a value of its own, such as a spectator. Its area of
-// interest is centered on a fixed position, and it sees no team fields. Each call sends a full snapshot.
+// interest is centered on a position, and it sees no team fields. A new viewer gets a full snapshot.
+// A further call with the same viewer moves the position.
 func (s *Space[T]) WatchAt(x, y float32, who gate.Viewer) {
 	was, known := s.cast.viewers[who.Player]
 	if who.IsZero() || known && who.Before(was) {
+		return
+	}
+	if was == who && s.cast.from[who.Player] == 0 {
+		s.area.MoveTo(x, y, who.Player)
 		return
 	}
 	s.addViewer(who, 0)
@@ -184,6 +189,10 @@ func (s *Space[T]) Tick() {
 	s.area.SetSight(c.typ.encoder(c.legacy == 0))
 	s.area.Tick(c.front, c)
 	c.check(c.news.Send(c.actor))
+	if c.head.seq >= c.nextRangeCheck {
+		c.nextRangeCheck = c.head.seq + rangeCheckMillis
+		s.checkRanges()
+	}
 }
 
 // A spaceHook ties a space to its actor's instance. It is empty while the space has no viewers,
@@ -227,6 +236,8 @@ type cast struct {
 	from   map[troupe.Ref]int32 // the handle from which each viewer watches
 	groups []audience           // indexed by the area's group numbers
 	news   gate.Batch           // the pushes of this tick, in one message for each gate
+
+	nextRangeCheck uint64 // the head.seq at which checkRanges is due
 }
 
 // Group implements space.Out.

@@ -345,7 +345,10 @@ func (v *View) changes() bool {
 	if l.Stored && v.subject.Stale != nil {
 		v.subject.Stale()
 	}
-	v.stats.Clamped += uint64(l.Clamped)
+	if l.Clamped > 0 {
+		v.stats.Clamped += uint64(l.Clamped)
+		warnIfClamped(v.actor, v.typ, v.subject.Live)
+	}
 	v.seq++
 	h := v.head(sayChanges)
 	var own map[string][]byte

@@ -5,6 +5,7 @@ package shadow
 import (
 	"encoding/binary"
 	"math"
+	"reflect"
 	"time"
 	"unsafe"
 )
@@ -159,6 +160,33 @@ func (v *value) clamps(x unsafe.Pointer) bool {
 		}
 	}
 	return false
+}
+
+// A Clamp is a field whose value clients cannot receive.
+type Clamp struct {
+	Path     string
+	Value    any
+	Min, Max float64
+}
+
+// Clamped returns the first field of the struct at live that is NaN, or out of the range of its step or pack.
+func (s *Sight) Clamped(live unsafe.Pointer) (Clamp, bool) {
+	for i := range s.spots {
+		t := &s.spots[i]
+		isQuantized := t.kind == kindSteps || t.kind == kindPack
+		if !isQuantized || !t.v.clamps(at(live, t.offset)) {
+			continue
+		}
+		c := Clamp{Path: s.details[i].Path, Max: math.MaxUint16 / t.v.steps}
+		if t.kind == kindSteps {
+			c.Min, c.Max = -maxSteps/t.v.steps, maxSteps/t.v.steps
+		}
+		if !s.details[i].Secret {
+			c.Value = reflect.NewAt(t.v.plan.Type, at(live, t.offset)).Elem().Interface()
+		}
+		return c, true
+	}
+	return Clamp{}, false
 }
 
 // pack converts each float of the array at x to 16 bits of steps, with the first in the lowest

@@ -150,6 +150,15 @@ func (a *Area[T, K]) Get(handle int32) *T {
 // Len returns how many entities there are.
 func (a *Area[T, K]) Len() int { return a.count }
 
+// All yields the entities.
+func (a *Area[T, K]) All(yield func(*T) bool) {
+	for _, e := range a.entities {
+		if e != nil && e.last == nil && !yield(e.live) {
+			return
+		}
+	}
+}
+
 // Near returns the entities in the cells that a watcher at (x, y) would see, as of the last tick.
 func (a *Area[T, K]) Near(x, y float32) iter.Seq2[int32, *T] {
 	return func(yield func(int32, *T) bool) {

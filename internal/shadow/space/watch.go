@@ -57,6 +57,15 @@ func (a *Area[T, K]) WatchAt(x, y float32, who K) {
 	a.watch(&entity[T, K]{cell: a.grid.cell(x, y)}, who) // it is in no cell's members, so no frame has it
 }
 
+// MoveTo changes the position of a watcher of WatchAt. The next tick sends it only the cells that it has not seen.
+func (a *Area[T, K]) MoveTo(x, y float32, who K) {
+	w, cell := a.watchers[who], a.grid.cell(x, y)
+	if w != nil && w.e.live == nil && w.e.cell != cell {
+		w.e.cell = cell
+		a.markDue(w)
+	}
+}
+
 func (a *Area[T, K]) watch(e *entity[T, K], who K) {
 	w := a.watchers[who]
 	if w == nil {
