@@ -78,6 +78,8 @@ type record struct {
 
 	// emitted counts the events that a rollback can still drop; see eventQueue.
 	emitted int `orm:"-"`
+	// emittedNear is the same for nearEvents.
+	emittedNear int `orm:"-"`
 }
 
 // member is a player of a room or a party.

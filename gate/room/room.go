@@ -74,9 +74,10 @@ type roomCore struct {
 	reported    *storedListing
 	refusedAt   time.Time // when Rules.Join has refused the last party; zero if it has accepted that party
 
-	view    live.View
-	viewers map[troupe.Ref]*viewer
-	events  eventQueue
+	view       live.View
+	viewers    map[troupe.Ref]*viewer
+	events     eventQueue
+	nearEvents nearEvents
 
 	ticker, maintenance, alarm troupe.Timer
 
@@ -86,6 +87,7 @@ type roomCore struct {
 	reconnected         time.Time // when they first responded again after a failed check
 	pinging, pingFailed bool
 
+	ticking   bool // Rules.Tick is running
 	resting   bool // the room leaves memory until its next deadline
 	recalling bool // ticks wait for the players who were present in the previous instance
 	advancing bool // a turn for advance is queued
@@ -234,7 +236,9 @@ func (r *roomCore) tick(context.Context) {
 	if d.ended() || d.isPaused() || awaitsViewers {
 		return
 	}
-	r.guard(r.rules.Tick)
+	r.ticking = true
+	r.guard(r.rules.Tick) // a panic ends the instance
+	r.ticking = false
 	r.syncSpaces()
 }
 

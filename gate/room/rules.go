@@ -50,7 +50,7 @@ type Rules[T, R any] struct {
 	Tick func()
 	// Every is the interval of Tick and of the updates that clients receive. Defaults to 50 ms.
 	Every time.Duration
-	// Spaces synchronize values that clients interpolate. They need a Tick.
+	// Spaces synchronize values that clients interpolate; see SpaceOf and Area. They need a Tick.
 	Spaces []Space
 	// Timeout is called when the time of Room.SetTimeout has passed.
 	Timeout func()

@@ -33,6 +33,11 @@ type RingData struct {
 //troupe:live 8 space
 type Fighter struct {
 	Count int32 `live:"all"`
+	// The other fields are for an area.
+	ID     int64      `live:"all"`
+	Pos    [2]float32 `live:"all,step=1/32,pack=16"`
+	Hidden bool
+	SeenBy []troupe.Ref
 }
 
 // Hit is an event.
@@ -49,6 +54,8 @@ type Hit struct {
 type Ring struct {
 	room.Room[RingData, Ticket, Prize]
 	script *Script
+	// Area is for the rules of the Script.
+	Area room.Area[Fighter]
 }
 
 // OnActivate continues the saved game.

@@ -579,7 +579,9 @@ func (*CasinoDataState) LiveView() int32 { return 6 }
 
 // FighterState is what clients see of Fighter. Receive it with a live.SpaceMirror[FighterState].
 type FighterState struct {
-	Count int32 `troupe:"1" live:"all"`
+	Count int32      `troupe:"1" live:"all"`
+	ID    int64      `troupe:"2" live:"all"`
+	Pos   [2]float32 `troupe:"3" live:"all,step=1/32,pack=16"`
 }
 
 // LiveView returns the number that identifies the view.

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: MIT
+
+// A room's area of interest. Each tick derives the space from the game's state, so a rollback of that state needs
+// no further step.
+
+package room
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/live"
+)
+
+// An Area is a Space with an area of interest (AOI): each client receives only the values near its own, such
+// as the creatures around its hero. V needs the directive //troupe:live with the word space.
+//
+// Keep an Area in the room's struct, set its fields in OnActivate, and list its address in Rules.Spaces. The game
+// changes, adds and removes the values directly. Clients recognize a value by its pointer. The functions
+// run after each Rules.Tick. They must not change the state, and their panics count like those of the rules.
+type Area[V any] struct {
+	// Grid divides the map into cells, and sets how many of them a client sees.
+	Grid live.Grid
+	// Values yields all values of the area. A stable order is faster than that of a map.
+	Values iter.Seq[*V]
+	// At returns the position of a value.
+	At func(value *V) (x, y float32)
+	// Center returns the value from which the player of a seat watches, usually its hero. With nil, that player
+	// sees no values. Center is also called for a player who is Gone and still watches the room.
+	Center func(seat Seat) *V
+	// Camera returns the position from which a spectator watches. Without Camera, spectators see no values.
+	Camera func(spectator troupe.Ref) (x, y float32)
+	// Hidden is optional. A hidden value is sent only to the players in seenBy, and to those who watch from that value.
+	// Each of these players costs a separate push per tick.
+	Hidden func(value *V) (seenBy []troupe.Ref, hidden bool)
+
+	room    *roomCore // nil until the room has started
+	values  shownValues[V]
+	viewers map[troupe.Ref]*areaViewer
+	index   cellIndex[V]
+}
+
+type areaViewer struct {
+	gate.Viewer
+	hasSeat, hasCenter bool // in the present sync
+}
+
+func (a *Area[V]) open(r *roomCore) error {
+	if a.Values == nil || a.At == nil || a.Center == nil {
+		return fmt.Errorf("%w: room.Area needs Values, At and Center", troupe.ErrBadConfig)
+	}
+	a.room, a.viewers, a.index = r, map[troupe.Ref]*areaViewer{}, cellIndex[V]{}
+	return a.values.open(r, a.Grid, a.At)
+}
+
+func (a *Area[V]) watch(who gate.Viewer) { a.viewers[who.Player] = &areaViewer{Viewer: who} }
+
+func (a *Area[V]) unwatch(player troupe.Ref) {
+	delete(a.viewers, player)
+	a.values.space.Unwatch(player)
+}
+
+func (a *Area[V]) sync(events []nearEvent) {
+	a.index.isBuilt = false
+	if !a.room.record.Data.ended() {
+		a.room.guard(func() { a.sendChanges(events) })
+		return
+	}
+	err := recovered(func() error { // a panic must not keep the room from ending
+		a.sendChanges(events)
+		return nil
+	})
+	if err != nil {
+		a.room.logUnsent("Area", err)
+	}
+}
+
+// The order of the steps lets clients receive the events and the final state of a value that leaves.
+func (a *Area[V]) sendChanges(events []nearEvent) {
+	a.values.addNew(a.Values)
+	a.updateVisibility()
+	for _, e := range events {
+		if e.area == Space(a) {
+			a.values.space.Emit(a.values.handleOf(e.value.(*V)), e.event, e.data)
+		}
+	}
+	a.centerViewers()
+	a.values.removeMissing()
+	a.placeOtherViewers()
+	a.values.space.Tick()
+}
+
+func (a *Area[V]) updateVisibility() {
+	if a.Hidden == nil {
+		return
+	}
+	for _, v := range a.values.present {
+		seenBy, hidden := a.Hidden(v.value)
+		switch {
+		case hidden && (!v.hidden || !slices.Equal(seenBy, v.seenBy)):
+			a.values.space.Only(v.handle, seenBy...)
+			v.seenBy = slices.Clone(seenBy)
+		case !hidden && v.hidden:
+			a.values.space.Everybody(v.handle)
+		}
+		v.hidden = hidden
+	}
+}
+
+// centerViewers lets the players watch from their values.
+func (a *Area[V]) centerViewers() {
+	members := a.room.record.Data.Members
+	for i := range members {
+		v := a.viewers[members[i].Player]
+		if v == nil {
+			continue
+		}
+		handle := a.values.presentHandleOf(a.Center(Seat(i)))
+		v.hasSeat, v.hasCenter = true, handle != 0
+		a.values.space.Watch(handle, v.Viewer) // it ignores the handle 0, and a repetition
+	}
+}
+
+// placeOtherViewers handles the viewers to which centerViewers has given no value.
+func (a *Area[V]) placeOtherViewers() {
+	for player, v := range a.viewers {
+		switch {
+		case v.hasCenter:
+		case v.hasSeat || a.Camera == nil:
+			a.values.space.Unwatch(player)
+		default:
+			x, y := a.Camera(player)
+			a.values.space.WatchAt(x, y, v.Viewer)
+		}
+		v.hasSeat, v.hasCenter = false, false
+	}
+}
+
+// Emit sends a one-time event, such as a hit, to the clients that see a value at the next tick. The value may
+// be new, or may leave in that tick. event is a number that the game defines, and data is copied. A rollback of the
+// state drops the event.
+func (a *Area[V]) Emit(value *V, event int32, data []byte) {
+	if a.room != nil && a.room.mayEmitNear() {
+		a.room.nearEvents.add(&a.room.record.Data, nearEvent{area: a, value: value, event: event, data: data})
+	}
+}
+
+// maxNearEvents bounds the events between two ticks. A paused or ended room does not tick.
+const maxNearEvents = 1 << 16
+
+func (r *roomCore) mayEmitNear() bool {
+	hasSpace := r.record.Data.emittedNear < maxNearEvents
+	if !hasSpace {
+		r.logUnsent("Area.Emit", fmt.Errorf("%w: more than %d events in one tick", troupe.ErrTooLarge, maxNearEvents))
+	}
+	return hasSpace
+}
+
+// A nearEvent is a call of Area.Emit.
+type nearEvent struct {
+	area  Space
+	value any
+	event int32
+	data  []byte
+}
+
+// nearEvents wait for the next tick. Only the first record.emittedNear count, because a rollback restores that number.
+type nearEvents struct {
+	list []nearEvent
+	data []byte // of all events
+}
+
+func (q *nearEvents) add(d *record, e nearEvent) {
+	start := len(q.data)
+	q.data = append(q.data, e.data...)
+	e.data = q.data[start:]
+	q.list = append(q.pending(d), e)
+	d.emittedNear = len(q.list)
+}
+
+func (q *nearEvents) pending(d *record) []nearEvent { return q.list[:min(d.emittedNear, len(q.list))] }
+
+func (q *nearEvents) clear(d *record) {
+	clear(q.list)
+	q.list, q.data, d.emittedNear = q.list[:0], q.data[:0], 0
+}
