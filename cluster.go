@@ -57,6 +57,7 @@ type cluster struct {
 	fences    fenceTable
 	unused    unusedClaims
 	reserved  reservations
+	pins      pins
 	backlog   startBacklog
 	lastRoute atomic.Uint64 // the latest route number; see D9
 	held      atomic.Int64  // the bytes that wait in cells for all other nodes

@@ -35,6 +35,7 @@ const (
 	takePartitionNumber = -7
 	visitAllNumber      = -9
 	eraseNumber         = -10
+	pinNumber           = -11
 )
 
 // methodNumber derives the wire number of a handler without a schema lock.

@@ -253,7 +253,7 @@ func (cl *cluster) placeShards(k *kind, h *handOff) {
 // decides where to:
 //
 //   - PlaceHash: to the node that the hash prefers. Each actor has one such node, which changes
-//     only with the members, so the moves come to an end.
+//     only with the members, so the moves come to an end. An operator's move overrides it; see pins.
 //   - BalanceLoad: from nodes with clearly more actors than the mean to nodes with fewer; see
 //     evenOut.
 //   - Any other placement: they do not move. PlaceLocal depends on where the messages come from,
@@ -272,6 +272,7 @@ func (cl *cluster) runRebalance() {
 		if cl.draining.Load() {
 			continue
 		}
+		cl.dropUnusedPins()
 		if limit := cl.cfg.RebalanceRate; limit > 0 {
 			limit = cl.rebalance(h, limit)
 			switch at := tick % balanceEvery; {
@@ -338,7 +339,7 @@ func (cl *cluster) rebalance(h *handOff, limit int) int {
 				return
 			}
 			target := hosts[PlaceHash(c.ref(), hosts, -1)]
-			if target.Node != cl.node.name && !cl.reserved.has(c.coreID()) {
+			if target.Node != cl.node.name && !cl.reserved.has(c.coreID()) && !cl.pins.has(c.ref()) {
 				if h.add(c, v.session[target.Node]) {
 					limit--
 				}

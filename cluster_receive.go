@@ -480,6 +480,8 @@ func (cl *cluster) receive(c *cell, e envelope, fences uint64) error {
 		return cl.deliverFlush(c, e)
 	case e.m == erased(&topicHandOverMethod.core):
 		return cl.node.actorTopics.onHandOver(c, e)
+	case e.m == erased(&pinMethod.core):
+		return cl.onPin(c, e)
 	case e.m == erased(&txProbeMethod.core):
 		return cl.node.transactions.onProbe(c, e)
 	case !c.kind.clustered && c.postponeCall(&e): // ready does this for other kinds

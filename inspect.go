@@ -186,7 +186,7 @@ func (i Inspector) Status(ctx context.Context, ref Ref) (ActorInfo, error) {
 func (i Inspector) describe(ctx context.Context, ref Ref, documents bool) (ActorInfo, error) {
 	info := ActorInfo{Ref: ref, Node: i.node.name, State: "busy", Documents: []Document{}}
 	if k := i.node.kindOf(ref.Kind); k != nil {
-		info.Movable = k.clustered && k.class == classVirtual && k.placement != nil && len(i.node.cluster.view.Load().hosts[k.name]) > 1
+		info.Movable = k.clustered && k.class == classVirtual && len(i.node.cluster.view.Load().hosts[k.name]) > 1
 		if c := k.registry.get(ref.ID, ref.Name); c != nil {
 			info.Running, info.Queued = isRunning(c), c.depth()
 		}
@@ -322,9 +322,9 @@ func (i Inspector) Panic(ctx context.Context, ref Ref) error {
 const movePatience = 5 * time.Second
 
 // Move hands a virtual actor on this node over to another node, as a graceful shutdown does:
-// the actor is saved, and its messages are forwarded. It returns when the actor has left. It
-// fails with ErrBadArguments if the kind cannot move, or is placed by hash, which would move
-// the actor back. It fails with ErrNoHost if the other node does not host the kind.
+// the actor is saved, and its messages are forwarded. It returns when the actor has left. An actor
+// that is placed by hash stays on the other node until it is passivated or that node stops. Move fails with
+// ErrBadArguments if the kind cannot move, and with ErrNoHost if the other node does not host the kind.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Move(ctx context.Context, ref Ref, node string) error {
@@ -336,8 +336,6 @@ func (i Inspector) Move(ctx context.Context, ref Ref, node string) error {
 		return fmt.Errorf("%w: this node is standalone, so %v cannot move", ErrBadArguments, ref)
 	case !k.clustered || k.class != classVirtual:
 		return fmt.Errorf("%w: %v is of a %s kind, which does not support this operation", ErrBadArguments, ref, classNames[k.class])
-	case k.placement == nil:
-		return fmt.Errorf("%w: %q is placed by hash, which would move %v back to this node", ErrBadArguments, k.name, ref)
 	}
 	cl := i.node.cluster
 	v := cl.view.Load()
@@ -350,6 +348,9 @@ func (i Inspector) Move(ctx context.Context, ref Ref, node string) error {
 	}
 	if node == i.node.name {
 		return nil
+	}
+	if err := cl.pinBeforeMove(c, v, node); err != nil {
+		return err
 	}
 	h := newHandOff(cl)
 	run, stop := context.WithCancel(cl.ctx)

@@ -200,9 +200,9 @@ type topicHandler interface {
 	onTopicControl(m *topicControl)
 }
 
-// registerTopics adds the built-in handlers, unless the program uses their numbers.
+// registerTopics adds the built-in handlers of topics and moves, unless the program uses their numbers.
 func (k *kind) registerTopics() {
-	for _, m := range []AnyMethod{topicMessageMethod, topicControlMethod, topicHandOverMethod} {
+	for _, m := range []AnyMethod{topicMessageMethod, topicControlMethod, topicHandOverMethod, pinMethod} {
 		if _, taken := k.byNumber[m.Info().Number]; !taken {
 			k.byNumber[m.Info().Number] = m.untyped()
 		}

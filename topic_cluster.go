@@ -95,7 +95,7 @@ func (t *actorTopics) adoptClaims() (count int) {
 			if k.class != classVirtual {
 				continue // a message activates a shard, which may fail every time
 			}
-			if c := k.find(ref); (c == nil || c.where.Load() != whereHere) && t.claimedHere(ref) {
+			if c := k.find(ref); (c == nil || c.where.Load() != whereHere) && t.node.cluster.hasClaim(ref) {
 				t.control(ref, topicControl{Op: op})
 				count++
 			}
@@ -104,12 +104,6 @@ func (t *actorTopics) adoptClaims() (count int) {
 	adopt(&t.audiences, topicTouch)
 	adopt(&t.resuming, topicResume)
 	return count
-}
-
-func (t *actorTopics) claimedHere(ref Ref) bool {
-	n := t.node
-	owner, _ := n.cluster.ownerOf(n.kindOf(ref.Kind), ref.ID, ref.Name)
-	return owner.Session == n.cluster.session.Load().Epoch()
 }
 
 // awaitAtOnce is how many subscribers of one owner awaitSubscribers calls at a time.
@@ -263,7 +257,7 @@ func (t *actorTopics) review() {
 
 // abandoned reports whether an entry from node time since is for an actor that will not be here.
 func (t *actorTopics) abandoned(ref Ref, since int64) bool {
-	return !t.claimedHere(ref) && t.node.now()-since > int64(arrivalWait)
+	return !t.node.cluster.hasClaim(ref) && t.node.now()-since > int64(arrivalWait)
 }
 
 func (t *actorTopics) reviewAudience(owner Ref, a *audience) {

@@ -289,10 +289,9 @@ func TestListen(t *testing.T) {
 		require.NoError(t, c.Node(0).Call(bg, troupe.ID("player", 1), "Grant", nil, 1))
 		time.Sleep(time.Second)
 		for body, want := range map[string]string{
-			`{"do":"move","ref":"guest/1","node":"n7","why":"x"}`:  `"n7" does not host guest`,
-			`{"do":"move","ref":"player/1","node":"n1","why":"x"}`: "placed by hash",
-			`{"do":"block","ref":"player/1","why":"x"}`:            "set console.Config.Block",
-			`{"do":"fly","ref":"player/1","why":"x"}`:              "want restart, move, block or drain",
+			`{"do":"move","ref":"guest/1","node":"n7","why":"x"}`: `"n7" does not host guest`,
+			`{"do":"block","ref":"player/1","why":"x"}`:           "set console.Config.Block",
+			`{"do":"fly","ref":"player/1","why":"x"}`:             "want restart, move, block or drain",
 		} {
 			require.GreaterOrEqual(t, ask.send("operate", "POST", "/api/act", body, &refused), 400, body)
 			require.Contains(t, refused.Error, want)

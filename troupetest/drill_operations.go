@@ -89,8 +89,8 @@ func (d Drill) onActor(do actorAction) action {
 	}
 }
 
-// move sends an actor to another node. An actor that Inspector.Move refuses, such as one that is
-// placed by hash, moves as it does in production: its node restarts.
+// move sends an actor to another node. An actor that Inspector.Move refuses, such as a singleton,
+// moves as it does in production: its node restarts.
 func move(ctx context.Context, c Target, ref troupe.Ref, home int, others []int) (string, error) {
 	for _, to := range others {
 		err := c.Node(home).Inspect().Move(ctx, ref, c.Name(to))

@@ -5,6 +5,7 @@ package clustertest
 import (
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -128,5 +129,33 @@ func TestShardsChanged(t *testing.T) {
 			time.Sleep(time.Second)
 			require.Equal(t, step.warnings, strings.Count(strings.Join(log.take(), "\n"), "kind=guild before=4 now=8"))
 		}
+	})
+}
+
+func TestMovedActorOfAHashedKindStays(t *testing.T) {
+	InCluster(t, troupetest.Config{Voters: 1}, func(t *testing.T, c *troupetest.Cluster, w *World) {
+		ref := troupe.ID("notes", 1)
+		where := func() int {
+			name, err := Where(c.Node(0), ref)
+			require.NoError(t, err)
+			return slices.Index([]string{"n0", "n1", "n2", "n3"}, name)
+		}
+		byHash := where()
+		other := 1 + byHash%2
+		l := StartLoad(c, []int{0}, []troupe.Ref{ref}, false)
+		require.NoError(t, c.Node(byHash).Inspect().Move(bg, ref, c.Name(other)))
+		time.Sleep(30 * time.Second)
+		require.Equal(t, other, where())
+		added := c.Add()
+		time.Sleep(5 * time.Second)
+		require.Equal(t, other, where(), "after a node has joined")
+		requireLossless(t, w, l)
+
+		c.Stop(added)
+		require.NoError(t, c.Node(other).Inspect().Passivate(bg, ref))
+		time.Sleep(5 * time.Second)
+		where()
+		time.Sleep(5 * time.Second)
+		require.Equal(t, byHash, where(), "after a passivation")
 	})
 }
