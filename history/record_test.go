@@ -256,6 +256,7 @@ func TestDatabaseDown(t *testing.T) {
 				}
 				require.Equal(t, turns+2, counted)
 				require.Less(t, len(entries), turns*2/3)
+				require.Regexp(t, "WARN.*merging the oldest unsaved history entries.*remedy=", w.log.String())
 				merged := entries[slices.IndexFunc(entries, func(e history.Entry) bool { return e.Merged > 0 })]
 				require.Equal(t, merged.Time, w.unavailable(1, merged.Time.Add(-time.Microsecond), "were merged").Earliest)
 				require.EqualValues(t, turns, w.goldAt(1, late))

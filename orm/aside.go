@@ -48,6 +48,7 @@ func (q *commitQueue) setAside(jobs []*job, limit int) bool {
 func (q *commitQueue) asideLocked(j *job) {
 	q.taken[j] = struct{}{}
 	q.asideBytes += j.bytes
+	q.uncountLazyLocked(j)
 	q.backLocked(j)
 }
 

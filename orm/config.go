@@ -52,8 +52,9 @@ type Config struct {
 	MaxBatchBytes int
 
 	// MaxPendingBytes limits the total size of encoded documents that wait for the database. Above
-	// the limit, changes stay in their actors and are picked up later. Actors that are checked for
-	// changes at the same moment can exceed the limit together. Defaults to 64 MiB.
+	// the limit, changes stay in their actors and are picked up later. Save ignores the limit, but
+	// cannot take 1/4 of it from the other changes. Actors that are checked for changes at the same
+	// moment can exceed the limit together. Defaults to 64 MiB.
 	MaxPendingBytes int
 
 	// MaxUnsavedAge is the age of the oldest unsaved change above which Load fails with ErrBacklog.

@@ -338,7 +338,7 @@ func (db *DB) flushDue(now time.Time) {
 // flushOldest schedules the flush of the oldest unit that was touched at or before due. It reports false
 // if there is none, or if the queue is full. Any goroutine may call it.
 func (db *DB) flushOldest(due time.Time) bool {
-	if db.full() {
+	if db.fullForFlushes() {
 		return false
 	}
 	u := db.touched.pop(due)
@@ -352,7 +352,19 @@ func (db *DB) flushOldest(due time.Time) bool {
 }
 
 // full reports whether the commit queue is full. Changes then stay in their actors, which is backpressure.
-func (db *DB) full() bool { return db.queue.waitingBytes() >= db.cfg.MaxPendingBytes }
+func (db *DB) full() bool {
+	all, _ := db.queue.waitingBytes()
+	return all >= db.cfg.MaxPendingBytes
+}
+
+// fullForFlushes is full for periodic flushes. They always have 1/4 of MaxPendingBytes, because Save
+// ignores the limit, and could keep the queue full.
+func (db *DB) fullForFlushes() bool {
+	all, lazy := db.queue.waitingBytes()
+	return all >= db.cfg.MaxPendingBytes && 4*lazy >= db.cfg.MaxPendingBytes
+}
+
+const behindRemedy = "check that the database is reachable; if it is too slow, give it more capacity, or raise orm.Config.FlushEvery"
 
 // watchBacklog refuses loads while the oldest unsaved change is older than MaxUnsavedAge.
 func (db *DB) watchBacklog(now time.Time) {
@@ -363,7 +375,7 @@ func (db *DB) watchBacklog(now time.Time) {
 	behind := age > db.cfg.MaxUnsavedAge
 	if db.behind.Swap(behind) != behind {
 		if behind {
-			db.log.Error("orm: database is behind, refusing loads", "oldest_unsaved", age)
+			db.log.Error("orm: database is behind, refusing loads", "oldest_unsaved", age, "remedy", behindRemedy)
 		} else {
 			db.log.Info("orm: database has caught up, accepting loads")
 		}

@@ -247,6 +247,7 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 		return nil, ErrClosed
 	}
 	if db.behind.Load() {
+		db.stats.add(CountBacklogRefusals, 1)
 		return nil, ErrBacklog
 	}
 	fence, err := fenceOf(owner)

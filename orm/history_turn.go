@@ -225,11 +225,16 @@ func (h *historyObserver) trim(b *binding) {
 	if r.bytes-oldest.bytes <= limit { // the oldest may be a large one that was merged before
 		return
 	}
+	entries := len(r.pending)
 	if err := r.merge(b.content(), limit/2); err != nil {
 		h.warnOnce(r, "orm: cannot merge history entries that wait for the database", "err", err)
 		return
 	}
-	h.warnOnce(r, "orm: database is behind, merging the oldest unsaved history entries")
+	if len(r.pending) < entries {
+		u.db.stats.add(CountHistoryMerges, 1)
+		u.db.repeats.Warn(u.db.log, "orm: database is behind, merging the oldest unsaved history entries", "type", r.typ.name, "key", r.key,
+			"remedy", "check the database, or remove the tag history from fields that change very often")
+	}
 }
 
 // beforeWrite records the latest changes and applies the size limits. The

@@ -22,10 +22,18 @@ const (
 	CountRefused
 	// CountLoads counts loaded documents.
 	CountLoads
+	// CountBacklogRefusals counts loads, transactions and atomic handlers that failed with ErrBacklog.
+	CountBacklogRefusals
+	// CountOutboxRefusals counts durable messages, events and reminders that failed with troupe.ErrOutboxFull.
+	CountOutboxRefusals
+	// CountHistoryMerges counts how often unsaved history entries were merged into one.
+	CountHistoryMerges
 	numCounters
 )
 
-var counterNames = [numCounters]string{"flushes", "documents", "bytes", "retries", "fenced", "refused", "loads"}
+var counterNames = [numCounters]string{
+	"flushes", "documents", "bytes", "retries", "fenced", "refused", "loads", "backlog_refusals", "outbox_refusals", "history_merges",
+}
 
 // String returns the snake-case name, for metric systems.
 func (c Counter) String() string { return counterNames[c] }

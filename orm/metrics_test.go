@@ -31,6 +31,12 @@ func (r *recorder) Add(c orm.Counter, n int64) {
 	r.counts[c] += n
 }
 
+func (r *recorder) count(c orm.Counter) int64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.counts[c]
+}
+
 func (r *recorder) Observe(s orm.Sample, value float64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -120,12 +120,12 @@ func (m *mailer) Post(l troupe.Letter) error {
 	switch {
 	case l.At > 0 && l.At > m.unit.clock().Due().UnixMicro():
 		if !reminders.fits(&l, MaxReminders, MaxReminderBytes) {
-			return fmt.Errorf("%w: it has %d reminders with %d bytes, the limits are %d and %d",
-				troupe.ErrOutboxFull, reminders.count, reminders.bytes, MaxReminders, MaxReminderBytes)
+			return m.refuse(&l, remindersRemedy, fmt.Errorf("%w: it has %d reminders with %d bytes, the limits are %d and %d",
+				troupe.ErrOutboxFull, reminders.count, reminders.bytes, MaxReminders, MaxReminderBytes))
 		}
 	case !immediate.fits(&l, MaxLetters, MaxLetterBytes):
-		return fmt.Errorf("%w: %d messages with %d bytes wait for the queue, the limits are %d and %d",
-			troupe.ErrOutboxFull, immediate.count, immediate.bytes, MaxLetters, MaxLetterBytes)
+		return m.refuse(&l, immediateRemedy, fmt.Errorf("%w: %d messages with %d bytes wait for the queue, the limits are %d and %d",
+			troupe.ErrOutboxFull, immediate.count, immediate.bytes, MaxLetters, MaxLetterBytes))
 	default:
 		m.number(&l)
 	}
@@ -142,6 +142,19 @@ func (m *mailer) Post(l troupe.Letter) error {
 	}
 	m.put(append(m.box.Out, l))
 	return nil
+}
+
+const (
+	immediateRemedy = "check the queue and the database; an actor that sends many messages must continue in a later turn"
+	remindersRemedy = "withdraw outdated reminders, or keep the times in the document and set a reminder only for the next one"
+)
+
+// refuse counts and logs a message that does not fit into the outbox, and returns err.
+func (m *mailer) refuse(l *troupe.Letter, remedy string, err error) error {
+	db := m.unit.db
+	db.stats.add(CountOutboxRefusals, 1)
+	db.repeats.Warn(db.log, "orm: outbox full, message refused", "actor", m.unit.key, "method", l.Method, "err", err, "remedy", remedy)
+	return err
 }
 
 // usage is the space that messages take in an outbox.
@@ -259,7 +272,12 @@ func (m *mailer) numbered() []troupe.Letter {
 // fireReminders turns due reminders into immediate messages, in the order of
 // their times. They may use half of the capacity for immediate messages. The
 // remaining reminders fire after the broker has stored those.
-func (m *mailer) fireReminders() {
+func (m *mailer) fireReminders() { m.fireRemindersInto(usage{}) }
+
+// fireRemindersInto is fireReminders after the broker has stored messages. The
+// reminders also get half of the freed space, and at least one place, because
+// new messages could otherwise keep them waiting forever.
+func (m *mailer) fireRemindersInto(freed usage) {
 	now := m.unit.clock().Due().UnixMicro()
 	var due, rest []troupe.Letter
 	for _, l := range m.box.Out {
@@ -271,13 +289,20 @@ func (m *mailer) fireReminders() {
 	}
 	slices.SortStableFunc(due, func(a, b troupe.Letter) int { return cmp.Compare(a.At, b.At) })
 	immediate, _ := usageOf(rest)
-	fired := 0
-	for ; fired < len(due) && (immediate.count == 0 || immediate.fits(&due[fired], MaxLetters/2, MaxLetterBytes/2)); fired++ {
-		immediate.add(&due[fired])
-		m.number(&due[fired])
+	isOwedOne := immediate.count == 0 || freed.count > 0 && immediate.bytes <= MaxLetterBytes
+	var fired usage
+	for i := range due {
+		l := &due[i]
+		fits := immediate.fits(l, MaxLetters/2, MaxLetterBytes/2) || fired.fits(l, freed.count/2, freed.bytes/2)
+		if !fits && (i > 0 || !isOwedOne) {
+			break
+		}
+		immediate.add(l)
+		fired.add(l)
+		m.number(l)
 	}
 	m.put(append(rest, due...))
-	if fired > 0 {
+	if fired.count > 0 {
 		m.unit.list(time.Now())
 	}
 }
@@ -362,13 +387,18 @@ func (m *mailer) tidy() {
 	stored := func(l troupe.Letter) bool { return l.Number != 0 && l.Number <= number }
 	if slices.ContainsFunc(m.box.Out, stored) {
 		m.box.Last = at
-		rest := slices.DeleteFunc(slices.Clone(m.box.Out), stored)
-		if len(rest) == 0 {
-			rest = nil
+		var rest []troupe.Letter // a new slice, because handle may restore the old one
+		var freed usage
+		for _, l := range m.box.Out {
+			if stored(l) {
+				freed.add(&l)
+			} else {
+				rest = append(rest, l)
+			}
 		}
 		m.put(rest)
 		if due := int64(m.box.Due); due != 0 && due <= time.Now().UnixMicro() {
-			m.fireReminders() // reminders were waiting for capacity
+			m.fireRemindersInto(freed) // reminders were waiting for capacity
 		}
 	}
 	if m.box.Deleted && len(m.box.Out) == 0 {

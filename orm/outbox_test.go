@@ -130,10 +130,14 @@ type bank struct {
 	down  atomic.Bool
 	node  *troupe.Node
 	db    *orm.DB
+	seen  *recorder
+	log   strings.Builder // of db
+	// carrier, if set, replaces queue for senders at the next start.
+	carrier troupe.Carrier
 }
 
 func newBank(t *testing.T) *bank {
-	b := &bank{t: t, store: ormtest.NewMemory(), queue: troupetest.NewQueue(t)}
+	b := &bank{t: t, store: ormtest.NewMemory(), queue: troupetest.NewQueue(t), seen: newRecorder()}
 	b.queue.Before = func(troupe.Ref, []troupe.Letter) error {
 		if b.down.Load() {
 			return errDown
@@ -145,13 +149,18 @@ func newBank(t *testing.T) *bank {
 }
 
 func (b *bank) start() {
-	b.db = openDB(b.t, b.store, orm.Config{Types: []*orm.Type{orm.Document[tellerData]("teller")}})
+	b.db = openDB(b.t, b.store, orm.Config{
+		Types: []*orm.Type{orm.Document[tellerData]("teller")}, Metrics: b.seen, Logger: slog.New(slog.NewTextHandler(&b.log, nil)),
+	})
 	node, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		b.t.Fatal(err)
 	}
 	troupe.Provide(node, b.db)
 	b.queue.Join(node)
+	if b.carrier != nil {
+		troupe.Provide(node, b.carrier)
+	}
 	if err := errors.Join(node.Register(troupe.Virtual[teller]("teller", troupe.IdleAfter(time.Minute))), node.Start(b.t.Context())); err != nil {
 		b.t.Fatal(err)
 	}

@@ -43,6 +43,7 @@ type job struct {
 
 	place place // guarded by the queue
 	then  *job  // guarded by the queue; the successor to queue when this job has finished
+	lazy  bool  // guarded by the queue; the job counts in lazyBytes
 
 	replaced atomic.Bool // by a newer job, so a nil err does not prove a write
 
@@ -112,7 +113,8 @@ func (j *job) reason() error {
 
 // commitQueue holds jobs until a committer takes a batch of them. Durable jobs,
 // which a caller waits for, go first. They leave 1/4 of every batch to the lazy
-// jobs of periodic flushes.
+// jobs of periodic flushes. A lazy job that does not fit into that share begins
+// the next batch.
 type commitQueue struct {
 	maxDocs, maxBytes int
 
@@ -123,6 +125,8 @@ type commitQueue struct {
 	taken      map[*job]struct{} // being written, or set aside
 	nbytes     int               // of all unfinished jobs
 	ndocs      int
+	lazyBytes  int    // of the unfinished lazy jobs that were not set aside
+	lazyFirst  bool   // the last batch had no space for the first lazy job
 	aside      []*job // see runAside; entries whose place is not placeAside are stale
 	asideBytes int
 	asideMore  chan struct{} // signaled when jobs were set aside
@@ -180,6 +184,10 @@ func (q *commitQueue) push(j *job, durable bool) {
 		return
 	}
 	q.countLocked(j, 1)
+	if !durable {
+		j.lazy = true
+		q.lazyBytes += j.bytes
+	}
 	q.addLocked(j, durable)
 	q.mu.Unlock()
 	q.wake()
@@ -257,10 +265,18 @@ func (q *commitQueue) follow(j, next *job) {
 func (q *commitQueue) dropLocked(j *job) {
 	delete(q.taken, j)
 	q.countLocked(j, -1)
+	q.uncountLazyLocked(j)
 	if j.place == placeAside || j.place == placeRetried {
 		q.asideBytes -= j.bytes
 	}
 	j.place = placeNone
+}
+
+func (q *commitQueue) uncountLazyLocked(j *job) {
+	if j.lazy {
+		j.lazy = false
+		q.lazyBytes -= j.bytes
+	}
 }
 
 func (q *commitQueue) wake() {
@@ -275,14 +291,18 @@ func (q *commitQueue) take() []*job {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	b := batch{maxDocs: q.maxDocs, maxBytes: q.maxBytes}
-	first := b
-	if q.lazy.peek() != nil {
-		first.maxDocs, first.maxBytes = max(1, q.maxDocs*3/4), max(1, q.maxBytes*3/4)
+	oldestLazy := q.lazy.peek()
+	if oldestLazy != nil {
+		b.maxDocs, b.maxBytes = max(1, q.maxDocs*3/4), max(1, q.maxBytes*3/4)
+		if q.lazyFirst {
+			b.takeFirst(&q.lazy)
+		}
 	}
-	first.fill(&q.durable)
-	b.jobs, b.docs, b.bytes = first.jobs, first.docs, first.bytes
+	b.fill(&q.durable)
+	b.maxDocs, b.maxBytes = q.maxDocs, q.maxBytes
 	b.fill(&q.lazy)
 	b.fill(&q.durable)
+	q.lazyFirst = oldestLazy != nil && oldestLazy.place == placeQueued
 	for _, j := range b.jobs {
 		q.taken[j] = struct{}{}
 	}
@@ -305,12 +325,18 @@ func (b *batch) fill(f *fifo) {
 		if len(b.jobs) > 0 && (b.docs+len(j.group) > b.maxDocs || b.bytes+j.bytes > b.maxBytes || j.alone || b.jobs[0].alone) {
 			return
 		}
-		b.jobs = append(b.jobs, j)
-		b.docs += len(j.group)
-		b.bytes += j.bytes
-		j.place = placeTaken
-		f.drop()
+		b.takeFirst(f)
 	}
+}
+
+// takeFirst moves the first job of f, which must exist, into the batch.
+func (b *batch) takeFirst(f *fifo) {
+	j := f.peek()
+	b.jobs = append(b.jobs, j)
+	b.docs += len(j.group)
+	b.bytes += j.bytes
+	j.place = placeTaken
+	f.drop()
 }
 
 // release removes finished jobs from the queue's accounting, and queues their
@@ -368,11 +394,11 @@ func (q *commitQueue) abandon() {
 }
 
 // waitingBytes returns the size of the unfinished jobs, without those that were
-// set aside.
-func (q *commitQueue) waitingBytes() int {
+// set aside, and the part of it that lazy jobs have.
+func (q *commitQueue) waitingBytes() (all, lazy int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.nbytes - q.asideBytes
+	return q.nbytes - q.asideBytes, q.lazyBytes
 }
 
 func (q *commitQueue) bytes() int {

@@ -111,6 +111,7 @@ func (p *participant) captureAll() error {
 // checkNoOutage refuses a commit whose outcome would probably stay unknown.
 func (db *DB) checkNoOutage() error {
 	if since := db.CannotSaveSince(); !since.IsZero() {
+		db.stats.add(CountBacklogRefusals, 1)
 		return fmt.Errorf("%w: no write was confirmed for %v", ErrBacklog, time.Since(since).Round(time.Second))
 	}
 	return nil

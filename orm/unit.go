@@ -184,7 +184,7 @@ func (u *unit) runFlush(context.Context) {
 		return
 	}
 	u.listed.Store(false)
-	if !u.settled() || fencing || u.db.full() {
+	if !u.settled() || fencing || u.db.fullForFlushes() {
 		isAside := !u.settled() && u.db.queue.isAside(u.sent)
 		if !fencing && isAside && u.changed() {
 			if _, err := u.overtake(); err != nil { // the newer state may no longer have the fault

@@ -23,6 +23,10 @@ var ormHelp = map[string]string{
 	"flush_seconds": "Duration of confirmed transactions.",
 	"queue_seconds": "Age of an actor's oldest change when its save was confirmed.",
 	"load_seconds":  "Duration of document loads.",
+
+	"backlog_refusals": "Loads, transactions and atomic handlers refused because the database is behind.",
+	"outbox_refusals":  "Durable messages, events and reminders refused because their outbox is full.",
+	"history_merges":   "Merges of history entries that wait for the database.",
 }
 
 // Documents is an orm.Metrics and a prometheus.Collector:
