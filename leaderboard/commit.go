@@ -69,6 +69,7 @@ func (k *keeper) commit(ctx context.Context, w *writes) {
 		}
 	}
 	h.Receipts = k.receipts.collect(w, k.board, k.clock, forget)
+	k.warnOfShortMemory()
 	if !k.held { // LB7
 		h.NoPages, h.NoBatches = len(k.current.pages) == 0, len(k.receipts.batches)+len(k.receipts.forgotten) == 0
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/internal/commands"
+	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -200,6 +201,7 @@ type service struct {
 	boards   map[Board]*definition  // constant
 	families map[Family]*definition // constant
 	stats    stats
+	repeats  loglimit.Limiter
 	store    *storeAccess
 
 	clustered bool

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"runtime/debug"
 	"slices"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/txn"
@@ -18,8 +19,12 @@ const (
 	// transactionWinners and the board are the 16 actors that a transaction can have.
 	transactionWinners = 15
 	// runWinners keeps a payment short, because a board does not move while one runs.
-	runWinners  = 10 * transactionWinners
-	loggedRanks = 20
+	runWinners = 10 * transactionWinners
+	// runTime is the time after which a payment begins no further transaction for winners.
+	runTime = 30 * time.Second
+	// attemptTimeout bounds the transaction of a reward, so that a blocked winner leaves time for the others.
+	attemptTimeout = 10 * time.Second
+	loggedRanks    = 20
 )
 
 // payment is a part of a season's rewards. It runs outside of the board's turn.
@@ -33,12 +38,17 @@ type payment struct {
 	winners     []Entry // consecutive ranks, for their first attempt
 	failed      []Entry // for another attempt
 	seasonEnded bool
+
+	until       time.Time // the end of runTime
+	failedAgain []int64   // the ranks of failed whose attempt has failed
 }
 
-// run returns errPaid if the board's record has changed meanwhile.
+// run returns errPaid if the board's record has changed meanwhile. It leaves the winners that do not fit into
+// runTime to the next payment.
 func (p *payment) run(ctx context.Context) error {
+	p.until = time.Now().Add(runTime)
 	for winners := range slices.Chunk(p.winners, transactionWinners) {
-		if err := p.payOrSkip(ctx, winners); err != nil {
+		if err := p.payOrSkip(ctx, winners); err != nil || p.isOver() {
 			return err
 		}
 	}
@@ -49,17 +59,21 @@ func (p *payment) run(ctx context.Context) error {
 	return errors.Join(err, p.endSeason(ctx))
 }
 
+func (p *payment) isOver() bool { return time.Now().After(p.until) }
+
 // retryFailed returns the first error, and lists the ranks if several winners have failed again.
 func (p *payment) retryFailed(ctx context.Context) error {
 	var first error
-	var ranks []int64
 	for _, winner := range p.failed {
 		if err := p.pay(ctx, winner); err != nil {
 			first = cmp.Or(first, fmt.Errorf("rank %d, %v: %w", winner.Rank, winner.Player, err))
-			ranks = append(ranks, winner.Rank)
+			p.failedAgain = append(p.failedAgain, winner.Rank)
+		}
+		if p.isOver() {
+			break
 		}
 	}
-	if len(ranks) > 1 {
+	if ranks := p.failedAgain; len(ranks) > 1 {
 		return fmt.Errorf("%d winners are unpaid, beginning with the ranks %v; %w", len(ranks), ranks[:min(len(ranks), loggedRanks)], first)
 	}
 	return first
@@ -72,11 +86,13 @@ func (p *payment) payOrSkip(ctx context.Context, winners []Entry) error {
 	case err == nil || errors.Is(err, errPaid):
 		return err
 	case len(winners) == 1:
+		ctx, cancel := context.WithTimeout(ctx, payTimeout)
+		defer cancel()
 		skip := rewardedArgs{Season: p.season.Number, Version: p.version, First: winners[0].Rank, Count: 1, Failed: true}
 		return troupe.Atomically(ctx, p.node, troupe.StepOf(p.season.Board.handle(p.node), rewardedMethod, skip))
 	}
 	for i := range winners {
-		if err := p.payOrSkip(ctx, winners[i:i+1]); err != nil {
+		if err := p.payOrSkip(ctx, winners[i:i+1]); err != nil || p.isOver() {
 			return err
 		}
 	}
@@ -98,6 +114,8 @@ func (p *payment) pay(ctx context.Context, winners ...Entry) error {
 			steps = append(steps, step)
 		}
 	}
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
+	defer cancel()
 	paid := rewardedArgs{Season: p.season.Number, Version: p.version, First: winners[0].Rank, Count: int64(len(winners))}
 	err := troupe.Atomically(ctx, p.node, append(steps, troupe.StepOf(p.season.Board.handle(p.node), rewardedMethod, paid))...)
 	if err == nil {
@@ -118,6 +136,8 @@ func (p *payment) rewardOf(winner Entry) (step troupe.Step, err error) {
 
 // endSeason runs Rules.SeasonEnded. A step for a removed player could create an erased actor again.
 func (p *payment) endSeason(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, payTimeout)
+	defer cancel()
 	steps, err := p.rules.SeasonEnded(context.WithValue(ctx, paymentKey{}, p.season), p.node, p.season)
 	if err != nil {
 		return err

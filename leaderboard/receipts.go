@@ -19,6 +19,8 @@ const (
 	batchReceipts = 32 // the head has fewer
 	maxReceipts   = 1 << 20
 	keepReceipts  = 24 * time.Hour
+	// shortMemory is the age below which a forgotten receipt is logged, because a retry may still arrive.
+	shortMemory = time.Hour
 	// forgetBatches bounds the batches that one commit removes.
 	forgetBatches = 256
 	// loadBatches is the number of batches in one query. PostgreSQL may sort all remaining batches for each query.
@@ -41,6 +43,8 @@ type receipts struct {
 	// forgotten has the keys of batches that are still stored.
 	forgotten []string
 	fixed     bool // the board has version 1
+	// lastForgotten is the time of the batch that was forgotten last, until warnOfShortMemory has seen it.
+	lastForgotten time.Time
 }
 
 type batchInfo struct {
@@ -145,8 +149,21 @@ func (r *receipts) forgetOldest() batchInfo {
 		r.earlier.remove(receipt)
 	}
 	r.batches[0] = batchInfo{}
-	r.batches = r.batches[1:]
+	r.batches, r.lastForgotten = r.batches[1:], oldest.time
 	return oldest
+}
+
+// warnOfShortMemory logs that maxReceipts has ended recent receipts. With Best, a repeated score changes nothing.
+func (k *keeper) warnOfShortMemory() {
+	forgotten := k.receipts.lastForgotten
+	if forgotten.IsZero() || k.rules == nil || k.rules.Scoring == Best {
+		return
+	}
+	k.receipts.lastForgotten = time.Time{}
+	if age := k.clock.Now().Sub(forgotten); age < shortMemory {
+		k.repeats.Warn(k.Logger(), "leaderboard: a busy board forgets submission IDs early, a later retry counts twice", "board", k.board,
+			"after", age.Round(time.Second), "remedy", "submit fewer scores, or split the board into a family")
+	}
 }
 
 // insertBatch moves the tail into batch, and adds that to a commit.

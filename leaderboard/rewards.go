@@ -110,8 +110,6 @@ func (t *table) fixedEntries(first, count int64) []Entry {
 
 func (k *keeper) run(p *payment) {
 	err := troupe.Go(k, func(ctx context.Context) (none struct{}, err error) {
-		ctx, cancel := context.WithTimeout(ctx, payTimeout)
-		defer cancel()
 		return none, p.run(ctx)
 	}, func(_ struct{}, err error) {
 		k.paying, k.paysWithdrawn = false, false
@@ -128,13 +126,33 @@ func (k *keeper) run(p *payment) {
 		s.RetryAt, k.changed = momentOf(k.clock.Due().Add(payRetry)), true
 		k.head.Data.Planned = momentOf(k.clock.Due())
 		k.stats.failures.Add(1)
-		message := "leaderboard: SeasonEnded failed, will retry"
-		if rewards, _ := k.debts(s); rewards {
-			message = "leaderboard: rewards failed, will retry"
-		}
-		k.Logger().Error(message, "board", k.board, "season", p.season.Number, "err", err)
+		s.retryLast(p.failedAgain)
+		k.logFailure(s, err)
 	})
 	k.paying = err == nil
+}
+
+// retryLast moves ranks to the end of the failed winners, so that the next payment begins with the others.
+func (s *pastSeason) retryLast(ranks []int64) {
+	for _, rank := range ranks {
+		if i := slices.Index(s.Failed, rank); i >= 0 {
+			s.Failed = append(slices.Delete(s.Failed, i, i+1), rank)
+		}
+	}
+}
+
+func (k *keeper) logFailure(s *pastSeason, err error) {
+	log := k.Logger().With("board", k.board, "season", s.Season.Number, "err", err)
+	rewards, _ := k.debts(s)
+	switch {
+	case !rewards:
+		log.Error("leaderboard: SeasonEnded failed, will retry")
+	case s.NextRank > 0 && len(s.Failed) >= maxFailed:
+		log.Error("leaderboard: too many rewards failed, later winners wait", "waiting", s.LastRank-s.NextRank+1,
+			"remedy", "correct Rules.Reward or its step; the payment then continues")
+	default:
+		log.Error("leaderboard: rewards failed, will retry")
+	}
 }
 
 // unchanged returns the season of a step, or nil if an entry was withdrawn since the payment has read the winners.

@@ -69,7 +69,18 @@ var rewardMethod = &troupe.Method[rewardArgs, struct{}]{
 	},
 }
 
-var walletMethods = []troupe.AnyMethod{rewardMethod}
+// blockMethod keeps a wallet busy.
+var blockMethod = &troupe.Method[blockArgs, struct{}]{
+	MethodInfo: troupe.MethodInfo{Name: "Block", Number: 2},
+	Invoke: func(_ context.Context, _ any, args *blockArgs, _ *struct{}) error {
+		time.Sleep(args.For)
+		return nil
+	},
+}
+
+type blockArgs struct{ For time.Duration }
+
+var walletMethods = []troupe.AnyMethod{rewardMethod, blockMethod}
 
 // reward is a Rules.SeasonEnded that records each season in wallet 1.
 func reward(ctx context.Context, from troupe.Caller, s leaderboard.Season) ([]troupe.Step, error) {
