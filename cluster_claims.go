@@ -24,10 +24,13 @@ import (
 )
 
 // claimQueue batches claims. Requests that arrive while claimInFlight batches are in flight form
-// the next batch.
+// the next batches. The queue has no limit, because the cells in it have accepted their messages.
 type claimQueue struct {
-	cl *cluster
-	in chan claimRequest
+	cl   *cluster
+	wake chan struct{} // capacity 1
+
+	mu      sync.Mutex
+	waiting []claimRequest
 }
 
 type claimRequest struct {
@@ -41,56 +44,62 @@ const (
 )
 
 func (q *claimQueue) init(cl *cluster) {
-	q.cl, q.in = cl, make(chan claimRequest, 4096)
+	q.cl, q.wake = cl, make(chan struct{}, 1)
 	Provide[wakeup.Claimer[Ref]](cl.node, q)
 }
 
 // add queues a claim. The outcome is passed to cell.claimed.
 func (q *claimQueue) add(c *cell, s *metastore.Session) {
-	if !q.ask(c, s) {
-		c.locateLater(ErrBackpressure)
-	}
+	q.mu.Lock()
+	q.waiting = append(q.waiting, claimRequest{c, s})
+	q.mu.Unlock()
+	q.signal()
 }
 
-// ask is like add, but only reports false if the queue is full.
-func (q *claimQueue) ask(c *cell, s *metastore.Session) bool {
+func (q *claimQueue) signal() {
 	select {
-	case q.in <- claimRequest{c, s}:
-		return true
+	case q.wake <- struct{}{}:
 	default:
-		return false
 	}
 }
 
 func (q *claimQueue) run() {
 	slots := make(chan struct{}, claimInFlight)
-	for {
-		var batch []claimRequest
+	for q.cl.ctx.Err() == nil {
 		select {
 		case <-q.cl.ctx.Done():
 			return
-		case r := <-q.in:
-			batch = append(batch, r)
+		case <-q.wake:
 		}
 		slots <- struct{}{}
-	gather:
-		for len(batch) < claimBatch {
-			select {
-			case r := <-q.in:
-				if r.session != batch[0].session {
-					r.cell.pushSystem(func(c *cell) { c.claimed(r.session, metastore.Grant{Err: metastore.ErrSessionLost}) })
-					continue
-				}
-				batch = append(batch, r)
-			default:
-				break gather
-			}
+		batch := q.take()
+		if len(batch) == 0 {
+			<-slots
+			continue
 		}
 		q.cl.wg.Go(func() {
 			q.claim(batch)
 			<-slots
 		})
 	}
+}
+
+// take removes the next batch. All its requests have the same session.
+func (q *claimQueue) take() []claimRequest {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	count := 0
+	for count < min(len(q.waiting), claimBatch) && q.waiting[count].session == q.waiting[0].session {
+		count++
+	}
+	batch := q.waiting[:count:count]
+	q.waiting = q.waiting[count:]
+	if len(q.waiting) == 0 {
+		q.waiting = nil
+	} else {
+		q.signal()
+	}
+	return batch
 }
 
 // claim commits a batch, and passes each outcome to its cell.

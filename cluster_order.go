@@ -429,7 +429,7 @@ func (c *cell) claimEarly() {
 	cl := c.kind.node.cluster
 	s := cl.session.Load()
 	if s.Gate() == core.GateLive && c.hostedBy(c.kind.node.name) {
-		_ = cl.claims.ask(c, s) // if the queue is full, the next flush tries again
+		cl.claims.add(c, s)
 	}
 }
 
