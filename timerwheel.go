@@ -305,7 +305,8 @@ func (c *cell) runTimer(f timerFiring) {
 // runDue runs the next firing of a timer, and queues the one after it. It cancels the timer if its instance is not
 // active, or the node has stopped its timers.
 func (c *cell) runDue(f timerFiring) {
-	if f.Timer.Begin(f.Gen) == 0 {
+	pending := f.Timer.Begin(f.Gen)
+	if pending == 0 {
 		return
 	}
 	timers := c.kind.node.timers
@@ -313,6 +314,9 @@ func (c *cell) runDue(f timerFiring) {
 	if !c.isInstance(f.Value.base) || timers.stopped.Load() {
 		driver.CancelLife(f.Timer, f.Gen)
 		return
+	}
+	if pending >= wheel.MaxCatchUpFirings {
+		c.warnOfDroppedFirings(f.Period)
 	}
 	c.kind.count(CountTimers, 1)
 	c.use.Mark() // for a sweep whose request is next in the system lane
@@ -328,6 +332,12 @@ func (c *cell) runDue(f timerFiring) {
 	} else if driver.End(f, 1) {
 		c.pushOwned(entryOf(f))
 	}
+}
+
+func (c *cell) warnOfDroppedFirings(period time.Duration) {
+	n := c.kind.node
+	n.repeats.Warn(n.log, "troupe: timer is too far behind, dropping firings", "actor", c.ref(), "period", period,
+		"remedy", "make the actor's turns shorter than the period, or compute the elapsed time instead of using CoalesceCatchUp")
 }
 
 // runTimerFunc calls fn as one turn.
@@ -515,7 +525,7 @@ const (
 
 	// CoalesceCatchUp runs every firing, late if necessary, so that n periods give n firings.
 	// Use it for simulations with a fixed time step. At most 1,000 firings are queued; further
-	// ones are dropped. The actor handles messages between late firings.
+	// ones are dropped with a warning. The actor handles messages between late firings.
 	CoalesceCatchUp
 )
 

@@ -335,6 +335,31 @@ func TestTimerOptions(t *testing.T) {
 	})
 }
 
+func TestCatchUpWarnsAtItsLimit(t *testing.T) {
+	for name, c := range map[string]struct {
+		hold  time.Duration
+		warns bool
+	}{"below": {9 * time.Second, false}, "above": {30 * time.Second, true}} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				const period = 10 * time.Millisecond
+				var log bytes.Buffer
+				n := startNode(t, Config{Logger: slog.New(slog.NewTextHandler(&log, nil)), CallTimeout: time.Minute}, Virtual[probe]("probe"))
+				var fired atomic.Int64
+				require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error {
+					_, err := p.Every(period, func(context.Context) { fired.Add(1) }, WithCoalesce(CoalesceCatchUp))
+					time.Sleep(c.hold)
+					return err
+				}))
+				synctest.Wait()
+				require.InDelta(t, min(int(c.hold/period), wheel.MaxCatchUpFirings), fired.Load(), 1)
+				require.NoError(t, n.Stop(t.Context()))
+				require.Equal(t, c.warns, bytes.Contains(log.Bytes(), []byte("timer is too far behind")), log.String())
+			})
+		})
+	}
+}
+
 // ticking is an actor with many timers.
 type ticking struct {
 	Actor

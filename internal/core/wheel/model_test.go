@@ -71,7 +71,7 @@ func (m *wheelModel) advance(now time.Duration) map[int]bool {
 		case Once:
 			t.waiting = min(2, t.waiting+1)
 		case CatchUp:
-			t.waiting = int(min(maxCatchUpFirings, int64(t.waiting)+passed))
+			t.waiting = int(min(MaxCatchUpFirings, int64(t.waiting)+passed))
 		}
 		t.floor = 0
 		if before == 0 {
@@ -214,9 +214,9 @@ func TestCoalesceFires(t *testing.T) {
 		{Once, 2, 9, 0},
 		{CatchUp, 0, 9, 9},
 		{CatchUp, 3, 9, 9},
-		{CatchUp, maxCatchUpFirings - 1, 9, 1},
-		{CatchUp, maxCatchUpFirings, 9, 0},
-		{CatchUp, 0, 1 << 40, maxCatchUpFirings},
+		{CatchUp, MaxCatchUpFirings - 1, 9, 1},
+		{CatchUp, MaxCatchUpFirings, 9, 0},
+		{CatchUp, 0, 1 << 40, MaxCatchUpFirings},
 	} {
 		require.Equal(t, c.want, c.policy.fires(c.waiting, c.passed), "%+v", c)
 	}

@@ -25,13 +25,13 @@ const (
 
 	// CatchUp runs every firing, late if need be, so that n periods
 	// mean n firings: for simulations with a fixed step. At most
-	// maxCatchUpFirings wait; what exceeds them is dropped.
+	// MaxCatchUpFirings wait; what exceeds them is dropped.
 	CatchUp
 )
 
-// maxCatchUpFirings limits the pending firings under CatchUp, so that a process that was suspended
+// MaxCatchUpFirings limits the pending firings under CatchUp, so that a process that was suspended
 // for an hour does not replay the whole hour.
-const maxCatchUpFirings = 1000
+const MaxCatchUpFirings = 1000
 
 // fires returns how many new firings the policy accepts. passed is the number that have just fallen
 // due, and waiting is the number of earlier ones that are queued or running.
@@ -41,7 +41,7 @@ func (c Policy) fires(waiting uint32, passed int64) uint32 {
 	case Once:
 		limit = 2 // the one that runs and the one that makes up for the rest
 	case CatchUp:
-		return uint32(min(passed, max(0, maxCatchUpFirings-int64(waiting))))
+		return uint32(min(passed, max(0, MaxCatchUpFirings-int64(waiting))))
 	}
 	return uint32(min(1, max(0, limit-int64(waiting))))
 }
@@ -94,7 +94,7 @@ type Timer[T any] struct {
 
 const (
 	wheelWaitingBits = 12
-	wheelWaitingMask = 1<<wheelWaitingBits - 1 // more than maxCatchUpFirings
+	wheelWaitingMask = 1<<wheelWaitingBits - 1 // more than MaxCatchUpFirings
 	wheelLastGen     = 1<<(32-wheelWaitingBits) - 1
 )
 
