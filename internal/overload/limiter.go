@@ -287,20 +287,10 @@ func (l *Limiter) TryAcquire() (retryAfter time.Duration, ok bool) {
 	return time.Duration(max(l.retryAfter, int64(SamplePeriod))), false
 }
 
-// evictOldestLocked compacts the queue and rejects the oldest waiter.
+// evictOldestLocked rejects the oldest waiter.
 func (l *Limiter) evictOldestLocked() {
-	kept := l.queue[:0]
-	for _, w := range l.queue {
-		if w != nil {
-			w.index = len(kept)
-			kept = append(kept, w)
-		}
-	}
-	clear(l.queue[len(kept):])
-	oldest := kept[0]
-	oldest.index = evicted
-	kept[0] = nil
-	l.queue, l.front = kept, 0
+	oldest := l.oldestLocked()
+	l.queue[oldest.index], oldest.index = nil, evicted
 	l.queued--
 	l.stats.rejected++
 	close(oldest.ready)

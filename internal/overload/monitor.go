@@ -162,7 +162,8 @@ func (e *episode) update(limiting bool, latency, now int64, log *slog.Logger) ti
 	switch {
 	case limiting && e.since == 0:
 		e.since = now
-		log.Warn("troupe: node overloaded, queueing external calls", "late", time.Duration(latency))
+		log.Warn("troupe: node overloaded, queueing external calls", "late", time.Duration(latency),
+			"remedy", "if it lasts, add CPUs or nodes, or find the busy actors in the console")
 		fallthrough
 	case limiting:
 		e.last = now
