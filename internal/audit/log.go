@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -34,8 +35,9 @@ type Recorder = interface {
 // Log writes the actions of one node. Entries stay in memory while the database fails, and on a node
 // without a database. Any goroutine may call its methods.
 type Log struct {
-	node *troupe.Node
-	wake chan struct{}
+	node    *troupe.Node
+	wake    chan struct{}
+	repeats loglimit.Limiter
 	// hasTable belongs to Run.
 	hasTable bool
 
@@ -43,6 +45,7 @@ type Log struct {
 	last    int64 // the time in the last ID
 	unsaved []*pending
 	failing bool
+	dropped int // entries that maxUnsaved has removed
 }
 
 type pending struct {
@@ -100,11 +103,16 @@ func (l *Log) newID(at time.Time) (id [16]byte) {
 func (l *Log) record(e Entry) {
 	p := &pending{e, make(chan struct{})}
 	l.mu.Lock()
-	l.unsaved = append(l.unsaved[max(0, len(l.unsaved)+1-maxUnsaved):], p)
-	failing := l.failing
+	excess := max(0, len(l.unsaved)+1-maxUnsaved)
+	l.unsaved, l.dropped = append(l.unsaved[excess:], p), l.dropped+excess
+	failing, dropped := l.failing, l.dropped
 	l.mu.Unlock()
 	if l.db() == nil {
 		return
+	}
+	if excess > 0 {
+		l.repeats.Warn(l.node.Logger(), "console: too many audit entries wait for the database, dropping the oldest", "dropped_total", dropped,
+			"remedy", "check the database; the log, or admin.Config.Audit, has all entries")
 	}
 	select {
 	case l.wake <- struct{}{}:
