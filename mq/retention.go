@@ -66,7 +66,7 @@ func (d *delivery) retain(ctx context.Context) {
 		*past = readLog{keep: q.cfg.Keep, era: d.s.era}
 	}
 	var failed, noHistory error
-	raiseCount := 0
+	raiseCount, hasWarned := 0, false
 	for applied := time.Now(); sleep(ctx, nil, lookEvery); {
 		state, _, err := d.s.state(ctx)
 		if err != nil {
@@ -91,6 +91,7 @@ func (d *delivery) retain(ctx context.Context) {
 				p := purge{d: d, until: min(old.done, d.head.Load()), forgotten: forgotten, span: span{era: d.s.era, first: max(state.FirstSeq, 1)}}
 				failed, noHistory = errors.Join(p.run(ctx), failed), p.noHistory
 				past.floor = max(past.floor, p.ready)
+				hasWarned = hasWarned || p.hasMessages && d.warnOfShortHistory(ctx)
 			}
 			past.reached = time.Now() // a long purge is no outage
 		}
@@ -100,6 +101,24 @@ func (d *delivery) retain(ctx context.Context) {
 			q.problems.set(faultReceivers.in(d.s.part), d.failing())
 		}
 	}
+}
+
+// warnOfShortHistory logs a warning, and reports true, if the size limit of the history has dropped
+// messages that the restore of a daily backup would need.
+func (d *delivery) warnOfShortHistory(ctx context.Context) bool {
+	history, err := d.s.auxiliary(ctx, historySuffix, false)
+	if history == nil || err != nil {
+		return false // the next purge checks again
+	}
+	info := history.CachedInfo()
+	covers := info.State.LastTime.Sub(info.State.FirstTime)
+	isFull := info.State.FirstSeq > 1 && int64(info.State.Bytes) > info.Config.MaxBytes/4*3
+	if !isFull || covers >= min(d.s.cfg.KeepHistory/2, 24*time.Hour) {
+		return false
+	}
+	d.r.q.log.Warn("mq: history is full, restoring an older database backup would lose messages", "stream", info.Config.Name,
+		"covers", covers.Round(time.Second), "remedy", raiseLimit+", or back up the database more often")
+	return true
 }
 
 // applyEvery is how often the reader compares the streams' settings with Config.

@@ -3,6 +3,7 @@
 package mq
 
 import (
+	"crypto/rand"
 	"fmt"
 	"strings"
 	"testing"
@@ -275,5 +276,48 @@ func TestSendersAreLimited(t *testing.T) {
 		require.NoError(t, <-woken)
 		time.Sleep(time.Second)
 		require.Len(t, w.saved()["b"], senders)
+	})
+}
+
+// TestFullDeadLetterStream: a message that cannot become a dead letter stays pending.
+func TestFullDeadLetterStream(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
+	inVirtualTime(t, func(t *testing.T) {
+		const sent = 8
+		w := newWorld(t, Config{Keep: time.Minute, MaxBytes: 1 << 20, Tries: 1}).start()
+		w.faults.Store("b", handlerFails)
+		for range sent {
+			require.NoError(t, w.try("a", entry{To: "b", Padding: make([]byte, 50<<10)}))
+			time.Sleep(2 * time.Second)
+		}
+		w.send("a", "c", "not delayed")
+		time.Sleep(10 * time.Second)
+		require.Contains(t, w.problem(faultDead).Remedy, "discard dead letters")
+		require.Equal(t, []string{"not delayed"}, w.saved()["c"])
+		require.Less(t, len(w.dead()), sent)
+		w.faults.Clear()
+		w.retryAll()
+		require.Len(t, w.saved()["b"], sent)
+	})
+}
+
+func TestShortHistoryIsLoggedOnce(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
+	inVirtualTime(t, func(t *testing.T) {
+		const warning = "history is full"
+		w := newWorld(t, Config{Keep: time.Minute, MaxBytes: 1 << 20}).start()
+		send := func(count int) {
+			for range count {
+				padding := make([]byte, 40<<10)
+				_, _ = rand.Read(padding) // the history is compressed
+				require.NoError(t, w.try("a", entry{To: "b", Padding: padding}))
+				time.Sleep(4 * time.Second)
+			}
+			time.Sleep(80 * time.Second)
+		}
+		send(5)
+		require.NotContains(t, w.log.String(), warning)
+		send(15)
+		require.Equal(t, 1, strings.Count(w.log.String(), warning))
 	})
 }
