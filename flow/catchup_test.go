@@ -195,3 +195,22 @@ func TestVersionStopsActions(t *testing.T) {
 		})
 	}
 }
+
+func TestRunsOfAnActorAreLimited(t *testing.T) {
+	var files []string
+	for i := range MaxRuns + 1 {
+		files = append(files, fmt.Sprint("quest", i), `{"id": "w", "wait": "1h"}`)
+	}
+	charts, err := open(files...)
+	require.NoError(t, err)
+	s := &session{charts: charts, now: at(0), self: &beast{}}
+	s.activate()
+	for i := range MaxRuns {
+		require.NoError(t, s.runs.Begin(fmt.Sprint("quest", i)))
+	}
+	last := fmt.Sprint("quest", MaxRuns)
+	require.ErrorIs(t, s.runs.Begin(last), ErrRuns)
+	require.Len(t, s.states, MaxRuns)
+	s.runs.End("quest0")
+	require.NoError(t, s.runs.Begin(last))
+}

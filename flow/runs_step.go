@@ -79,7 +79,8 @@ func (r *Runs[T]) skip(now int64, budget int) {
 		}
 	}
 	if charts != nil {
-		r.owner.Logger().Warn("flow: runs are too far behind, skipping to the present", "behind", time.Duration(now-r.at)*time.Millisecond, "charts", charts)
+		r.owner.Logger().Warn("flow: runs are too far behind, skipping to the present", "behind", time.Duration(now-r.at)*time.Millisecond, "charts", charts,
+			"remedy", "give the loops of these charts longer waits")
 	}
 	r.at = max(r.at, r.earliest(now))
 }

@@ -440,6 +440,8 @@ func TestLongestList(t *testing.T) {
 			require.NoError(t, jobs.Start(t.Context(), n, "pay", jobtest.PlayerOf(n, 0).StepReset(strings.Repeat("x", 60_000)), jobs.Only(actors...)))
 		}
 		require.ErrorIs(t, w.pay("more", 1, jobs.Only(append(actors, troupe.ID("player", 1))...)), troupe.ErrTooLarge)
+		tooLarge := jobtest.PlayerOf(w.Node(0), 0).StepReset(strings.Repeat("x", jobs.MaxArgumentBytes))
+		require.ErrorIs(t, jobs.Start(t.Context(), w.Node(0), "large", tooLarge, jobs.Only(actors[0])), troupe.ErrTooLarge)
 	})
 }
 

@@ -287,7 +287,8 @@ func (r *runner) finish(ctx context.Context) {
 		e.since = time.Time{}
 	}
 	if ended.pause != "" {
-		r.Logger().Warn("jobs: job paused", "job", d.Name, "cause", ended.pause, "failed", len(d.Failures))
+		r.Logger().Warn("jobs: job paused", "job", d.Name, "cause", ended.pause, "failed", len(d.Failures),
+			"remedy", "correct the errors that the command \"job show\" lists, and then retry the job")
 	}
 	if e.waiting != CauseUpgrade || !slices.ContainsFunc(d.Pending, func(p pending) bool { return p.Due != 0 }) {
 		e.waiting, e.err = "", ""
