@@ -194,6 +194,23 @@ func TestExpiringEvents(t *testing.T) {
 	}
 }
 
+// TestEventsExpireWhenDeadLettersAreFull: the loss is reported, and half of the stream stays free for messages.
+func TestEventsExpireWhenDeadLettersAreFull(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
+	inVirtualTime(t, func(t *testing.T) {
+		cfg := Config{Keep: time.Minute, MaxBytes: 1 << 20, Programs: map[string]Program{"shop": {Events: []string{"tick"}}}}
+		w := newWorld(t, cfg).start()
+		w.stream()
+		for range 50 {
+			require.NoError(t, w.try("a", entry{Event: true, To: "tick", Padding: make([]byte, 10<<10)}))
+			time.Sleep(3 * time.Second)
+		}
+		require.Contains(t, w.problem(faultDead).Cause, "events")
+		require.Contains(t, w.problem(faultDropped).Cause, "expired before consumer shop")
+		require.InDelta(t, 10, len(w.dead()), 3)
+	})
+}
+
 // TestManyFailingEvents: they do not stop the other events of their group, and are reported.
 func TestManyFailingEvents(t *testing.T) {
 	testlevel.Long(t, "much traffic over minutes of virtual time")

@@ -5,6 +5,7 @@ package orm_test
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -93,6 +94,42 @@ func TestBacklogIsCountedAndNamesTheRemedy(t *testing.T) {
 		down.Store(false)
 		require.NoError(t, db.Close(t.Context()))
 		require.Regexp(t, "refusing loads.*remedy=", log.String())
+	})
+}
+
+// The store fails the saves of many actors with an error that it does not classify.
+func TestManyFailingSavesLoseNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const limit = 100
+		store := ormtest.NewMemory()
+		var fixed atomic.Bool
+		store.Before = func(_ context.Context, groups []orm.Group) error {
+			isFaulty := func(w orm.Write) bool { return strings.Contains(string(w.Data), "faulty") }
+			if !fixed.Load() && slices.ContainsFunc(slices.Concat(groups...), isFaulty) {
+				return errDown
+			}
+			return nil
+		}
+		db := openDB(t, store, orm.Config{Logger: slog.New(slog.DiscardHandler)})
+		change := func(first, count int64, name string) {
+			for id := first; id < first+count; id++ {
+				h := newHero(t, db, id, 1, 1)
+				h.run(func() { h.doc.Data.Name = name })
+			}
+			time.Sleep(10 * time.Second)
+		}
+		change(0, limit-1, "faulty")
+		change(1000, 1, "healthy")
+		require.Len(t, store.Documents("player"), 1)
+		change(limit, 5, "faulty")
+		change(2*limit, 5, "faulty")
+		time.Sleep(time.Minute)
+		var doc orm.Doc[player]
+		doc.Use(db)
+		require.ErrorIs(t, doc.Load(t.Context(), newOwner(2000, 1, 1)), orm.ErrBacklog)
+		fixed.Store(true)
+		time.Sleep(time.Minute)
+		require.Len(t, store.Documents("player"), limit+10)
 	})
 }
 

@@ -673,6 +673,30 @@ func TestOverloadFailsNoBatch(t *testing.T) {
 	})
 }
 
+func TestFullBacklogRefusesOnlyNewTransactions(t *testing.T) {
+	simulate(t, options{guild: []troupe.Option{troupe.MailboxLimit(8)}}, func(t *testing.T, w *world) {
+		const accounts = 100
+		w.donations(accounts)
+		require.NoError(t, w.runInGuild(add(0)))
+		var all sync.WaitGroup
+		var committed atomic.Int64
+		for id := range int64(accounts) {
+			time.Sleep(commitTime / 4)
+			all.Go(func() {
+				if err := w.atomically(w.step(id, add(-1)), w.guildStep(then(add(1), sleep(commitTime)))); err == nil {
+					committed.Add(1)
+				} else if !errors.Is(err, troupe.ErrNotCommitted) || !errors.Is(err, troupe.ErrMailboxFull) {
+					t.Error(err)
+				}
+			})
+		}
+		all.Wait()
+		require.Greater(t, committed.Load(), int64(8))
+		require.Less(t, committed.Load(), int64(accounts))
+		w.requireGuild(committed.Load())
+	})
+}
+
 func TestTapShowsABatch(t *testing.T) {
 	simulate(t, options{}, func(t *testing.T, w *world) {
 		log, actions := w.logBatches(nil), w.donations(4)

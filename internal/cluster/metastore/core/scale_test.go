@@ -107,6 +107,21 @@ func TestDedupe(t *testing.T) {
 	require.Equal(t, CodeStale, write(c).Code)
 }
 
+func TestUnacknowledgedRequestsAreLimited(t *testing.T) {
+	s, index := openedState(t, "a")
+	write := func(req, ackBelow uint64) Code {
+		index++
+		got, err := s.Apply(index, 1, EncodeEntry(KVWrite{Session: 1, Req: req, AckBelow: ackBelow, Mode: KVPut, Key: "k"}))
+		require.NoError(t, err)
+		return got.Results[0].Code
+	}
+	for req := range uint64(maxRequests) {
+		require.Equal(t, CodeOK, write(req+1, 1))
+	}
+	require.Equal(t, CodeExhausted, write(maxRequests+1, 1))
+	require.Equal(t, CodeOK, write(maxRequests+1, 2))
+}
+
 func TestWorkersKeepTheirMark(t *testing.T) {
 	s, index := openedState(t, "a", "b")
 	do := func(c Command) Result {
