@@ -184,6 +184,29 @@ func TestMessages(t *testing.T) {
 	}
 }
 
+// metricName captures the part of a metric's name that its collector spells out.
+var metricName = regexp.MustCompile(`^troupe_(?:(?:orm|queue|leaderboard|gate|rooms)_)?(\w+?)(?:_total)?$`)
+
+// TestLimits checks that the library still has each warning and counter that reference/limits.md quotes.
+func TestLimits(t *testing.T) {
+	code := strings.Join(slices.Collect(maps.Values(library(t))), "\n")
+	tables := tablesOf(readPage(t, "reference/limits.md"))
+	require.NotEmpty(t, tables)
+	for _, table := range tables {
+		column := slices.Index(table.header, "warning and counter")
+		require.Positive(t, column, table.header)
+		for _, row := range table.rows {
+			for _, text := range quoted(row[column]) {
+				found := strings.Contains(code, text)
+				if m := metricName.FindStringSubmatch(text); m != nil {
+					found = regexp.MustCompile(`["_]` + m[1] + `(_total)?"`).MatchString(code)
+				}
+				assert.True(t, found, "the code has no warning or counter %q", text)
+			}
+		}
+	}
+}
+
 type table struct {
 	header []string
 	rows   [][]string
