@@ -85,6 +85,7 @@ type link struct {
 	closing   bool         // the goodbye is queued or sent
 	final     []byte       // the goodbye
 	why       frame.Reason // of the goodbye; constant once closing is set
+	meter     backlogMeter
 }
 
 // begin starts reading the link, in the poll.Pool if possible. The link counts
@@ -392,6 +393,7 @@ func (l *link) nextBatch(buf []byte) (batch []byte, copies *lane.Conn, last bool
 		l.writing = false
 	}
 	l.written += uint32(len(batch))
+	l.meter.batch = int32(len(batch))
 	return batch, l.lane, last
 }
 

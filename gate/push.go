@@ -38,7 +38,7 @@ type Push struct {
 	// node's MaxMessageBytes. Send larger data in parts.
 	Data []byte
 	// Volatile marks data that the next push replaces, such as positions. Volatile pushes
-	// are not buffered for a resume, and are dropped first when a client is slow. Other
+	// are not buffered for a resume, and are dropped while a client falls behind. Other
 	// pushes reach the client exactly once and in order, or the client is told to reload.
 	Volatile bool
 	// From and Fence identify the activation that pushes. The gate refuses an activation's
@@ -236,7 +236,7 @@ func (s *session) offer(p Push, body []byte) (err error) {
 			s.skipped = s.skipped || s.issued == 0
 			return errOffline
 		}
-		if over(s.out.queueBytes, half(lim.QueueBytes)) {
+		if over(s.out.queueBytes, half(lim.QueueBytes)) || s.link.isBehindLocked(len(body)) {
 			s.skipped = true
 			return ErrSlow
 		}

@@ -362,6 +362,7 @@ func (s *session) tellMissed() {
 	missed, skipped := s.missed, s.skipped
 	reads := s.state == sessionOpen && s.link != nil && !over(s.out.unread(), half(lim.WindowBytes)) &&
 		!over(s.out.queueBytes, half(lim.QueueBytes)/2)
+	reads = reads && !s.link.staysBehindLocked()
 	if reads {
 		s.missed, s.skipped = false, false
 	}

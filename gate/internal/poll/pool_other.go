@@ -26,3 +26,6 @@ func (*Pool) End()                                                  {}
 // SetUserTimeout exists on Linux only; elsewhere Timeouts.Write and Idle find
 // dead peers.
 func SetUserTimeout(syscall.RawConn, time.Duration) {}
+
+// Unsent cannot measure a socket on this platform.
+func Unsent(any) int { return 0 }
