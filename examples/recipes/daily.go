@@ -16,14 +16,30 @@ func (p *Player) startDailyReset() (err error) {
 	if p.reset, err = troupe.ParseCron(resetAt, time.UTC); err != nil {
 		return err
 	}
-	p.resetIfDue() // for a player who was offline at 05:00
-	_, err = p.Cron(resetAt, time.UTC, func(context.Context) { p.resetIfDue() })
+	check := func() {
+		if p.Doc.Exists() { // a reset would create an unknown or erased player
+			p.resetIfDue()
+		}
+	}
+	check() // for a player who was offline at 05:00
+	_, err = p.Cron(resetAt, time.UTC, func(context.Context) { check() })
 	return err
 }
 
+// resetIfDue resets the player once for each day. It stores a new player.
 func (p *Player) resetIfDue() {
-	if d := &p.Doc.Data; !time.Now().Before(d.NextReset) {
-		d.Claimed = false
+	d, now := &p.Doc.Data, time.Now()
+	next, scheduled := p.reset.Next(now)
+	if !scheduled {
+		return
+	}
+	if !now.Before(d.NextReset) {
+		d.NextReset = next
+		d.Claimed = false // reset your quests here too
+	}
+	// The clock was over a day ahead, or the resets were less frequent.
+	if second, _ := p.reset.Next(next); d.NextReset.After(second) {
+		d.NextReset = next
 	}
 }
 
@@ -37,7 +53,6 @@ func (p *Player) ClaimDaily(ctx context.Context) error {
 		return ErrClaimed
 	}
 	d.Claimed = true
-	d.NextReset, _ = p.reset.Next(time.Now())
 	d.Gold += 100
 	return p.Doc.Save(ctx)
 }

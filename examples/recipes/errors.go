@@ -19,4 +19,5 @@ var (
 	ErrNameTaken = &troupe.UserError{Code: 21, Text: "the name is taken"}
 	ErrInGuild   = &troupe.UserError{Code: 22, Text: "leave your guild first"}
 	ErrNotLeader = &troupe.UserError{Code: 23, Text: "you are not the leader"}
+	ErrLookAlike = &troupe.UserError{Code: 24, Text: "use ordinary letters"}
 )

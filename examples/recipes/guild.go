@@ -4,6 +4,7 @@ package recipes
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -14,6 +15,8 @@ import (
 )
 
 const maxMembers = 50
+
+const maxGuildName = 20 // characters
 
 // GuildData is the persistent state of a guild.
 type GuildData struct {
@@ -35,8 +38,12 @@ func (g *Guild) OnActivate(ctx context.Context) error {
 //
 //troupe:client
 func (p *Player) JoinGuild(ctx context.Context, name string, found bool) error {
-	if !validGuildName(name) {
-		return ErrBadName
+	name, err := p.guildName(ctx, name)
+	if err != nil {
+		return err
+	}
+	if p.Doc.Data.Guild == name {
+		return nil // a repeated request
 	}
 	return troupe.Atomically(ctx, p,
 		PlayerOf(p, p.ID()).StepEnterGuild(name),
@@ -67,14 +74,63 @@ func (g *Guild) Admit(_ context.Context, player int64, found bool) error {
 	case len(d.Members) >= maxMembers:
 		return ErrFull
 	}
+	if found {
+		*d = GuildData{} // inherits nothing from an ended guild with this name
+	}
 	d.Members = append(d.Members, player)
 	return nil
 }
 
-func validGuildName(name string) bool {
-	length := utf8.RuneCountInString(name)
-	isPrintable := !strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) })
-	return length >= 1 && length <= 20 && isPrintable
+// guildName returns the key of the guild that a player means by a typed name.
+func (p *Player) guildName(ctx context.Context, typed string) (string, error) {
+	name := cleanGuildName(typed)
+	refusal := checkGuildName(name)
+	if name == typed && refusal == nil {
+		return name, nil
+	}
+	// A guild that was founded under other rules keeps its name.
+	if typed != "" && len(typed) <= 200 && isPrintable(typed) {
+		members, err := GuildNamed(p, typed).Members(ctx)
+		if err != nil || len(members) > 0 {
+			return typed, err
+		}
+	}
+	return name, refusal
+}
+
+// cleanGuildName removes the differences that players can hardly see.
+func cleanGuildName(name string) string {
+	const blanks = "\u2800\ufffc\U00016FE4\U0001D159"
+	name = strings.Map(func(r rune) rune {
+		isInvisible := unicode.In(r, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point)
+		switch {
+		case isInvisible || strings.ContainsRune(blanks, r):
+			return -1
+		case r >= '！' && r <= '～': // the full-width forms of ASCII
+			return r - '！' + '!'
+		}
+		return r
+	}, name)
+	return strings.Join(strings.Fields(name), " ")
+}
+
+// lookAlike matches unusual spellings of ordinary letters.
+var lookAlike = regexp.MustCompile(`(^| )\pM` + // a mark without its letter
+	`|[\x{0300}-\x{036F}\x{3099}\x{309A}\x{1100}-\x{11FF}]` + // separate accents, and the parts of a Hangul syllable
+	`|[\x{2126}\x{212A}\x{212B}\x{2F00}-\x{2FDF}\x{FB00}-\x{FB06}\x{FFFD}]`) // units, radicals, ligatures, broken text
+
+func checkGuildName(name string) error {
+	switch {
+	case name == "" || utf8.RuneCountInString(name) > maxGuildName || !isPrintable(name):
+		return ErrBadName
+	case lookAlike.MatchString(name):
+		return ErrLookAlike
+	}
+	return nil
+}
+
+func isPrintable(text string) bool {
+	return utf8.ValidString(text) && !strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) })
 }
 
 // LeaveGuild leaves the player's guild, if there is one.

@@ -2,7 +2,10 @@
 
 package recipes
 
-import "context"
+import (
+	"context"
+	"slices"
+)
 
 // Goods is an amount of gold, or a number of items of one type.
 type Goods struct {
@@ -67,6 +70,23 @@ func (p *Player) spend(ctx context.Context, g Goods, send func() error) error {
 		p.add(g.Item, -g.Count)
 	}
 	return p.Doc.Save(ctx)
+}
+
+// once runs do, unless one of the last 100 successful requests had this ID.
+// Call it in an atomic handler, which saves the ID together with the changes.
+func (p *Player) once(request string, do func() error) error {
+	d := &p.Doc.Data
+	if request == "" || len(request) > 64 {
+		return ErrInvalid
+	}
+	if slices.Contains(d.Requests, request) {
+		return nil
+	}
+	if err := do(); err != nil {
+		return err
+	}
+	d.Requests = append(d.Requests[max(0, len(d.Requests)-99):], request)
+	return nil
 }
 
 func orEmpty[K comparable, V any](m map[K]V) map[K]V {

@@ -5,6 +5,7 @@ package recipes
 import (
 	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -37,7 +38,7 @@ func (m Mail) valid() bool {
 func (p *Player) WriteMail(
 	ctx context.Context, to int64, text string, attachment Goods,
 ) error {
-	mail := Mail{p.ID(), text, attachment}
+	mail := Mail{From: p.ID(), Text: text, Attachment: attachment}
 	if !mail.valid() {
 		return ErrInvalid
 	}
@@ -46,12 +47,25 @@ func (p *Player) WriteMail(
 	})
 }
 
+// WriteMailOnce is WriteMail for a client that repeats its request after a
+// timeout.
+//
+//troupe:client
+//troupe:atomic
+func (p *Player) WriteMailOnce(
+	ctx context.Context, request string, to int64, text string, goods Goods,
+) error {
+	return p.once(request, func() error {
+		return p.WriteMail(ctx, to, text, goods)
+	})
+}
+
 // ReceiveMail passes a mail on to the player's inbox.
 //
 //troupe:durable
 //troupe:existing else ReturnMail
 func (p *Player) ReceiveMail(ctx context.Context, mail Mail) error {
-	if !mail.valid() {
+	if mail.From == 0 && !mail.valid() { // WriteMail has accepted the others
 		return ErrInvalid
 	}
 	if err := InboxOf(p, p.ID()).DurableDeliver(mail); err != nil {
@@ -156,15 +170,28 @@ func (b *Inbox) Expire(_ context.Context, id int64) error {
 //troupe:durable
 //troupe:existing
 func (b *Inbox) Erase(ctx context.Context) error {
-	for _, mail := range b.doc.Data.Mails {
-		if mail.From == 0 {
+	const batch = 100 // fits into the outbox, whatever maxMails is
+	mails := b.doc.Data.Mails
+	ids := slices.Sorted(maps.Keys(mails))
+	ids = ids[:min(len(ids), batch)]
+	for _, id := range ids {
+		if mails[id].From == 0 {
 			continue
 		}
-		if err := hand(b, mail, mail.From); err != nil {
+		if err := hand(b, mails[id], mails[id].From); err != nil {
 			return err
 		}
 	}
-	return b.doc.Delete(ctx)
+	if len(ids) == len(mails) {
+		return b.doc.Delete(ctx)
+	}
+	if err := InboxOf(b, b.ID()).DurableErase(); err != nil { // continues with the next batch
+		return err
+	}
+	for _, id := range ids {
+		delete(mails, id)
+	}
+	return nil
 }
 
 // Mails returns the player's mails, by id.

@@ -14,7 +14,9 @@ func (p *Player) earnOffline() {
 	d := &p.Doc.Data
 	if !d.MinedUntil.IsZero() { // zero at the first login with this feature
 		absence := min(max(time.Since(d.MinedUntil), 0), maxOffline)
+		absence += d.BegunMinute
 		d.Unclaimed += d.Miners * int64(absence/time.Minute)
+		d.BegunMinute = absence % time.Minute // counts toward the next absence
 	}
 	d.MinedUntil = time.Now()
 }

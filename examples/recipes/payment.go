@@ -3,6 +3,7 @@
 package recipes
 
 import (
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
@@ -21,20 +22,28 @@ import (
 func (p *Player) Fulfill(ctx context.Context, order string, g Goods) error {
 	d := &p.Doc.Data
 	if !d.Orders[order] && !d.Refunded[order] {
-		d.Orders = orEmpty(d.Orders)
-		d.Orders[order] = true
+		if !g.valid() {
+			return ErrInvalid
+		}
+		d.Orders, d.Granted = orEmpty(d.Orders), orEmpty(d.Granted)
+		d.Orders[order], d.Granted[order] = true, g
 		p.add(g.Item, g.Count)
 	}
 	return p.Doc.Save(ctx) // also for a duplicate, because the first save may have failed
 }
 
-// Refund takes the goods of an order back once. A player who has spent them gets a negative count.
+// Refund takes the goods that an order has granted back once. g counts only for an order that Granted lacks.
 //
 //troupe:existing else RefuseOrder
 func (p *Player) Refund(ctx context.Context, order string, g Goods) error {
 	d := &p.Doc.Data
 	if d.Orders[order] {
+		g = cmp.Or(d.Granted[order], g)
+		if !g.valid() {
+			return ErrInvalid
+		}
 		delete(d.Orders, order)
+		delete(d.Granted, order)
 		p.add(g.Item, -g.Count)
 	}
 	d.Refunded = orEmpty(d.Refunded)
@@ -53,9 +62,9 @@ type payment struct {
 	Refund bool
 }
 
+// valid leaves the goods to Fulfill and Refund, which do not need them for a known order.
 func (p payment) valid() bool {
-	hasOrder := p.Order != "" && len(p.Order) <= 64
-	return hasOrder && p.Player != 0 && p.Goods.valid()
+	return p.Order != "" && len(p.Order) <= 64 && p.Player != 0
 }
 
 // PaymentCallback serves a payment provider, which repeats each request until it gets status 200.
@@ -79,6 +88,8 @@ func PaymentCallback(node *troupe.Node, secret []byte) http.HandlerFunc {
 		}
 		err = apply(r.Context(), paid.Order, paid.Goods)
 		switch {
+		case errors.Is(err, ErrInvalid):
+			http.Error(w, "invalid order", http.StatusBadRequest)
 		case errors.Is(err, ErrNotFound):
 			node.Logger().Warn("payment: unknown or erased player", "order", paid.Order, "player", paid.Player)
 			http.Error(w, "unknown player", http.StatusNotFound)

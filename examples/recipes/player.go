@@ -46,10 +46,14 @@ type PlayerData struct {
 	Price  int64 // of the next miner
 
 	Items       map[string]int64 // counts by name
+	Requests    []string         // repeated requests
 	NextReset   time.Time        // daily reset
 	Claimed     bool             // daily reset
-	StaminaFull time.Time        // stamina
+	Stamina     int64            // stamina
+	StaminaAt   time.Time        // stamina
+	StaminaFull time.Time        // stamina, only in older documents
 	MinedUntil  time.Time        // offline earnings
+	BegunMinute time.Duration    // offline earnings
 	Unclaimed   int64            // offline earnings
 	Trades      int64            // trading
 	Offer       Offer            // trading
@@ -58,6 +62,7 @@ type PlayerData struct {
 	AddedBy     map[int64]bool   // friends
 	Guild       string           // guilds
 	Orders      map[string]bool  // payments
+	Granted     map[string]Goods // payments
 	Refunded    map[string]bool  // payments
 	Outbox      orm.Outbox       // needed to send and receive durable messages
 }
@@ -78,11 +83,26 @@ func (p *Player) OnActivate(ctx context.Context) error {
 	d := &p.Doc.Data
 	d.Gold += d.Items["gold"] // older documents have the gold among the items
 	delete(d.Items, "gold")
+	p.convertStamina()
+	p.regainStamina()
 	return p.startDailyReset()
+}
+
+// convertStamina converts an older document, which has only the time at which the stamina is full.
+func (p *Player) convertStamina() {
+	const oldMax, oldEvery = 20, 5 * time.Minute // the settings with which the game has stored StaminaFull
+	d := &p.Doc.Data
+	if wait := min(time.Until(d.StaminaFull), oldMax*oldEvery); wait > 0 {
+		regained := oldMax*oldEvery - wait
+		d.Stamina = int64(regained / oldEvery)
+		d.StaminaAt = time.Now().Add(-(regained % oldEvery))
+	}
+	d.StaminaFull = time.Time{}
 }
 
 // Create stands in for a login, which stores a new player.
 func (p *Player) Create(ctx context.Context) error {
+	p.resetIfDue()
 	p.earnOffline()
 	return p.Doc.Save(ctx)
 }

@@ -3,132 +3,14 @@
 package recipes
 
 import (
-	"context"
-	"log/slog"
+	"math"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
-	"github.com/troupe-go/troupe/troupetest"
-	"go.uber.org/goleak"
 )
-
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
-
-func gold(n int64) Goods { return Goods{"gold", n} }
-
-var sword = Goods{"sword", 1}
-
-// world is a standalone node whose database and queue survive its crashes.
-type world struct {
-	t     *testing.T
-	store *ormtest.Memory
-	queue *troupetest.Queue
-	db    *orm.DB
-	node  *troupe.Node
-}
-
-// run runs a test in virtual time.
-func run(t *testing.T, test func(t *testing.T, w *world)) {
-	synctest.Test(t, func(t *testing.T) {
-		w := &world{t: t, store: ormtest.NewMemory(), queue: troupetest.NewQueue(t)}
-		w.start()
-		defer w.crash()
-		test(t, w)
-		require.Empty(t, w.queue.Dead())
-	})
-}
-
-func (w *world) start() {
-	quiet := slog.New(slog.DiscardHandler)
-	var err error
-	w.db, err = orm.Open(w.t.Context(), w.store, orm.Config{Types: Documents(), Logger: quiet})
-	require.NoError(w.t, err)
-	w.node, err = troupe.New(troupe.Config{Logger: quiet})
-	require.NoError(w.t, err)
-	troupe.Provide(w.node, w.db)
-	if w.queue != nil {
-		w.queue.Join(w.node)
-	}
-	require.NoError(w.t, w.node.Register(Kinds()...))
-	require.NoError(w.t, w.node.Start(w.t.Context()))
-}
-
-// crash stops the node without saving.
-func (w *world) crash() {
-	canceled, cancel := context.WithCancel(context.Background())
-	cancel()
-	_ = w.db.Close(canceled)
-	w.node.Abort()
-}
-
-// outage crashes the node and starts it again after d.
-func (w *world) outage(d time.Duration) {
-	w.crash()
-	time.Sleep(d)
-	w.start()
-}
-
-// settle waits for durable messages, including those that a crash has interrupted.
-func settle() { time.Sleep(20 * time.Second) }
-
-func (w *world) player(id int64) PlayerRef { return PlayerOf(w.node, id) }
-
-func (w *world) status(id int64) Status {
-	s, err := w.player(id).Status(w.t.Context())
-	require.NoError(w.t, err)
-	return s
-}
-
-func (w *world) create(ids ...int64) {
-	for _, id := range ids {
-		require.NoError(w.t, w.player(id).Create(w.t.Context()))
-	}
-}
-
-// stored returns a player's saved document, and whether there is one.
-func (w *world) stored(id int64) (d PlayerData, found bool) {
-	found, err := w.db.Read(w.t.Context(), w.player(id).Ref(), &d)
-	require.NoError(w.t, err)
-	return d, found
-}
-
-// absent checks that the players have neither a document nor an inbox.
-func (w *world) absent(ids ...int64) {
-	w.t.Helper()
-	for _, id := range ids {
-		d, found := w.stored(id)
-		require.False(w.t, found, "player %d: %+v", id, d)
-		var inbox InboxData
-		found, err := w.db.Read(w.t.Context(), InboxOf(w.node, id).Ref(), &inbox)
-		require.NoError(w.t, err)
-		require.False(w.t, found, "inbox %d: %+v", id, inbox)
-	}
-}
-
-func (w *world) mails(id int64) map[int64]Mail {
-	mails, err := w.player(id).Mails(w.t.Context())
-	require.NoError(w.t, err)
-	return mails
-}
-
-// shortenMailLifetime saves the virtual week in which the queue would poll.
-func shortenMailLifetime(t *testing.T) {
-	before := mailLifetime
-	mailLifetime = 5 * time.Minute
-	t.Cleanup(func() { mailLifetime = before })
-}
-
-// owns checks a player's gold and swords.
-func (w *world) owns(id, gold, swords int64) {
-	w.t.Helper()
-	s := w.status(id)
-	require.Equal(w.t, [2]int64{gold, swords}, [2]int64{s.Gold, s.Swords}, "gold and swords of player %d", id)
-}
 
 func TestDailyReset(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { // virtual time starts at midnight UTC
@@ -177,6 +59,41 @@ func TestStamina(t *testing.T) {
 	})
 }
 
+func TestDailyResetCreatesNoPlayer(t *testing.T) {
+	runAt(t, nil, 5*time.Hour-time.Minute, func(t *testing.T, w *world) {
+		w.create(1)
+		require.NoError(t, w.player(1).Erase(t.Context()))
+		w.status(2)
+		time.Sleep(2 * time.Minute) // both are active at 05:00
+		w.restart(0)
+		w.absent(1, 2)
+	})
+}
+
+func TestStaminaRefusesBadCosts(t *testing.T) {
+	var p Player
+	for _, cost := range []int64{maxStamina + 1, 30_744_575, math.MaxInt64} {
+		require.ErrorIs(t, p.spendStamina(cost), ErrNoStamina, cost)
+	}
+	for _, cost := range []int64{-1, math.MinInt64} {
+		require.ErrorIs(t, p.spendStamina(cost), ErrInvalid, cost)
+	}
+	require.NoError(t, p.spendStamina(maxStamina))
+	require.Zero(t, p.regainStamina())
+}
+
+func TestBegunMinutesArePaid(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		w.saveVeterans(veteranData{Miners: 1}, 1)
+		w.create(1)
+		for range 60 {
+			w.outage(119 * time.Second)
+			w.create(1)
+		}
+		w.earnsOffline(1, 119)
+	})
+}
+
 func TestOfflineEarnings(t *testing.T) {
 	run(t, func(t *testing.T, w *world) {
 		w.saveVeterans(veteranData{Miners: 3}, 1)
@@ -185,10 +102,7 @@ func TestOfflineEarnings(t *testing.T) {
 			earned  int64
 		}{{time.Hour, 0}, {90*time.Minute + 30*time.Second, 270}, {time.Second, 0}, {72 * time.Hour, 1440}} {
 			w.outage(c.absence)
-			w.create(1)
-			earned, err := w.player(1).ClaimOffline(t.Context())
-			require.NoError(t, err)
-			require.Equal(t, c.earned, earned, "after %v", c.absence)
+			w.earnsOffline(1, c.earned)
 		}
 		w.owns(1, 1710, 0)
 	})
@@ -314,6 +228,11 @@ func TestTrade(t *testing.T) {
 			require.NoError(w.t, err)
 			return accept(w, more)
 		}, ErrNotEnough, false},
+		{"the buyer lacks the price", func(w *world) error {
+			dear, err := w.player(1).OfferTrade(w.t.Context(), 2, sword, gold(101))
+			require.NoError(w.t, err)
+			return accept(w, dear)
+		}, ErrNotEnoughGold, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			run(t, func(t *testing.T, w *world) {
@@ -340,60 +259,4 @@ func TestTrade(t *testing.T) {
 			})
 		})
 	}
-}
-
-// veteran is the player of a release without the recipes.
-type veteran struct {
-	troupe.Actor
-	doc orm.Doc[veteranData]
-}
-
-type veteranData struct {
-	Miners int64
-	Items  map[string]int64
-}
-
-func (v *veteran) Set(ctx context.Context, d veteranData) error {
-	if err := v.doc.Load(ctx, v); err != nil {
-		return err
-	}
-	v.doc.Data = d
-	return v.doc.Save(ctx)
-}
-
-// saveVeterans stores players with a release that lacks the recipes.
-func (w *world) saveVeterans(d veteranData, ids ...int64) {
-	t, ctx := w.t, w.t.Context()
-	w.crash()
-	db, err := orm.Open(ctx, w.store, orm.Config{Types: []*orm.Type{orm.Document[veteranData]("player")}})
-	require.NoError(t, err)
-	node, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
-	require.NoError(t, err)
-	troupe.Provide(node, db)
-	require.NoError(t, node.Register(troupe.Virtual[veteran]("player")))
-	require.NoError(t, node.Start(ctx))
-	for _, id := range ids {
-		require.NoError(t, node.Call(ctx, troupe.ID("player", id), "Set", nil, d))
-	}
-	require.NoError(t, node.Stop(ctx))
-	require.NoError(t, db.Close(ctx))
-	w.start()
-}
-
-func TestPlayerFromBeforeTheRecipesExists(t *testing.T) {
-	run(t, func(t *testing.T, w *world) {
-		ctx := t.Context()
-		w.saveVeterans(veteranData{Items: map[string]int64{"gold": 5000}}, 2, 3, 4)
-		require.NoError(t, w.player(1).SetFriend(ctx, 2, true))
-		require.NoError(t, w.player(3).Receive(ctx, gold(1)))
-		require.NoError(t, w.player(4).Fulfill(ctx, "order", gold(2)))
-		settle()
-		w.outage(time.Second)
-		w.owns(2, 5000, 0)
-		w.owns(3, 5001, 0)
-		w.owns(4, 5002, 0)
-		friends, err := w.player(2).Friends(ctx)
-		require.NoError(t, err)
-		require.Equal(t, []Friend{{ID: 1}}, friends)
-	})
 }

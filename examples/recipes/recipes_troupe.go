@@ -933,6 +933,20 @@ func (r PlayerRef) SendWriteMail(to int64, text string, attachment Goods) error 
 	return troupe.Post(r.Handle, &playerWriteMail, playerWriteMailArgs{To: to, Text: text, Attachment: attachment})
 }
 
+// WriteMailOnce calls the handler Player.WriteMailOnce and waits for its reply.
+//
+// WriteMailOnce is WriteMail for a client that repeats its request after a
+// timeout.
+func (r PlayerRef) WriteMailOnce(ctx context.Context, request string, to int64, text string, goods Goods) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerWriteMailOnce, playerWriteMailOnceArgs{Request: request, To: to, Text: text, Goods: goods})
+	return err
+}
+
+// SendWriteMailOnce sends a one-way message to Player.WriteMailOnce without waiting.
+func (r PlayerRef) SendWriteMailOnce(request string, to int64, text string, goods Goods) error {
+	return troupe.Post(r.Handle, &playerWriteMailOnce, playerWriteMailOnceArgs{Request: request, To: to, Text: text, Goods: goods})
+}
+
 // ReceiveMail calls the handler Player.ReceiveMail and waits for its reply.
 //
 // ReceiveMail passes a mail on to the player's inbox.
@@ -1032,7 +1046,7 @@ func (r PlayerRef) SendFulfill(order string, g Goods) error {
 
 // Refund calls the handler Player.Refund and waits for its reply.
 //
-// Refund takes the goods of an order back once. A player who has spent them gets a negative count.
+// Refund takes the goods that an order has granted back once. g counts only for an order that Granted lacks.
 func (r PlayerRef) Refund(ctx context.Context, order string, g Goods) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerRefund, playerRefundArgs{Order: order, G: g})
 	return err
@@ -1121,9 +1135,23 @@ func (r PlayerRef) SendExplore() error {
 	return troupe.Post(r.Handle, &playerExplore, wire.Empty{})
 }
 
+// ExploreOnce calls the handler Player.ExploreOnce and waits for its reply.
+//
+// ExploreOnce is Explore for a client that repeats its request after a timeout.
+func (r PlayerRef) ExploreOnce(ctx context.Context, request string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerExploreOnce, playerExploreOnceArgs{Request: request})
+	return err
+}
+
+// SendExploreOnce sends a one-way message to Player.ExploreOnce without waiting.
+func (r PlayerRef) SendExploreOnce(request string) error {
+	return troupe.Post(r.Handle, &playerExploreOnce, playerExploreOnceArgs{Request: request})
+}
+
 // OfferTrade calls the handler Player.OfferTrade and waits for its reply.
 //
 // OfferTrade replaces the player's open offer, sends the new one to the buyer, and returns it.
+// An open offer with the same terms stays valid, so that a repeated request does not fail the buyer's.
 func (r PlayerRef) OfferTrade(ctx context.Context, buyer int64, goods Goods, price Goods) (Offer, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerOfferTrade, playerOfferTradeArgs{Buyer: buyer, Goods: goods, Price: price})
 	return reply.R0, err
@@ -1184,6 +1212,25 @@ func (r PlayerRef) AcceptTrade(ctx context.Context, seen Offer) error {
 // SendAcceptTrade sends a one-way message to Player.AcceptTrade without waiting.
 func (r PlayerRef) SendAcceptTrade(seen Offer) error {
 	return troupe.Post(r.Handle, &playerAcceptTrade, playerAcceptTradeArgs{Seen: seen})
+}
+
+// CheckOffer calls the handler Player.CheckOffer and waits for its reply.
+//
+// CheckOffer returns ErrNotFound unless the open offer has these terms.
+func (r PlayerRef) CheckOffer(ctx context.Context, o Offer) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerCheckOffer, playerCheckOfferArgs{O: o})
+	return err
+}
+
+// SendCheckOffer sends a one-way message to Player.CheckOffer without waiting.
+func (r PlayerRef) SendCheckOffer(o Offer) error {
+	return troupe.Post(r.Handle, &playerCheckOffer, playerCheckOfferArgs{O: o})
+}
+
+// StepCheckOffer returns a call of Player.CheckOffer as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r PlayerRef) StepCheckOffer(o Offer) troupe.Step {
+	return troupe.StepOf(r.Handle, &playerCheckOffer, playerCheckOfferArgs{O: o})
 }
 
 // CloseOffer calls the handler Player.CloseOffer and waits for its reply.
@@ -1256,6 +1303,7 @@ type playerHandlers interface {
 	Grant(ctx context.Context, g Goods) error
 	Receive(ctx context.Context, g Goods) error
 	WriteMail(ctx context.Context, to int64, text string, attachment Goods) error
+	WriteMailOnce(ctx context.Context, request string, to int64, text string, goods Goods) error
 	ReceiveMail(ctx context.Context, mail Mail) error
 	ReturnMail(ctx context.Context, mail Mail) error
 	Mails(ctx context.Context) (map[int64]Mail, error)
@@ -1269,11 +1317,13 @@ type playerHandlers interface {
 	Status(ctx context.Context) (Status, error)
 	Stamina(ctx context.Context) (int64, int64, error)
 	Explore(ctx context.Context) error
+	ExploreOnce(ctx context.Context, request string) error
 	OfferTrade(ctx context.Context, buyer int64, goods Goods, price Goods) (Offer, error)
 	Offered(ctx context.Context, o Offer) error
 	LastOffer(ctx context.Context) (Offer, error)
 	CancelTrade(ctx context.Context) error
 	AcceptTrade(ctx context.Context, seen Offer) error
+	CheckOffer(ctx context.Context, o Offer) error
 	CloseOffer(ctx context.Context, o Offer) error
 	Swap(ctx context.Context, give Goods, get Goods) error
 }
@@ -1282,7 +1332,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerWriteMail, &playerClaimMail, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade, &playerCloseOffer, &playerSwap, &playerSetFriend, &playerFriendChanged, &playerFriends, &playerSetOnline, &playerFulfill, &playerFriendGone, &playerRefund, &playerReceive, &playerCreate, &playerErase, &playerDeclineFriend, &playerRefuseOrder, &playerJoinGuild, &playerEnterGuild, &playerLeaveGuild, &playerRemoveMember, &playerExitGuild, &playerGuildMembers, &playerReceiveMail, &playerReturnMail, &playerMails, &playerClaimOffline, &playerStamina, &playerExplore, &playerOffered, &playerLastOffer}
+var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerWriteMail, &playerClaimMail, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade, &playerCloseOffer, &playerSwap, &playerSetFriend, &playerFriendChanged, &playerFriends, &playerSetOnline, &playerFulfill, &playerFriendGone, &playerRefund, &playerReceive, &playerCreate, &playerErase, &playerDeclineFriend, &playerRefuseOrder, &playerJoinGuild, &playerEnterGuild, &playerLeaveGuild, &playerRemoveMember, &playerExitGuild, &playerGuildMembers, &playerReceiveMail, &playerReturnMail, &playerMails, &playerClaimOffline, &playerStamina, &playerExplore, &playerOffered, &playerLastOffer, &playerWriteMailOnce, &playerExploreOnce, &playerCheckOffer}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -1667,6 +1717,34 @@ func playerInvokeWriteMail(ctx context.Context, self any, args *playerWriteMailA
 	return err
 }
 
+type playerWriteMailOnceArgs struct {
+	Request string `troupe:"1"`
+	To      int64  `troupe:"2"`
+	Text    string `troupe:"3"`
+	Goods   Goods  `troupe:"4"`
+}
+
+var playerWriteMailOnce = troupe.Method[playerWriteMailOnceArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "WriteMailOnce",
+		Number:   42,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"request", "to", "text", "goods"},
+	},
+	Invoke:      playerInvokeWriteMailOnce,
+	AppendArgs:  playerWriteMailOnceAppendArgs,
+	ParseArgs:   playerWriteMailOnceParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeWriteMailOnce(ctx context.Context, self any, args *playerWriteMailOnceArgs, _ *wire.Empty) (err error) {
+	return troupe.RunAtomic(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).WriteMailOnce(ctx, args.Request, args.To, args.Text, args.Goods)
+		return err
+	})
+}
+
 type playerReceiveMailArgs struct {
 	Mail Mail `troupe:"1"`
 }
@@ -1974,6 +2052,31 @@ func playerInvokeExplore(ctx context.Context, self any, _ *wire.Empty, _ *wire.E
 	})
 }
 
+type playerExploreOnceArgs struct {
+	Request string `troupe:"1"`
+}
+
+var playerExploreOnce = troupe.Method[playerExploreOnceArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "ExploreOnce",
+		Number:   43,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"request"},
+	},
+	Invoke:      playerInvokeExploreOnce,
+	AppendArgs:  playerExploreOnceAppendArgs,
+	ParseArgs:   playerExploreOnceParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeExploreOnce(ctx context.Context, self any, args *playerExploreOnceArgs, _ *wire.Empty) (err error) {
+	return troupe.RunAtomic(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).ExploreOnce(ctx, args.Request)
+		return err
+	})
+}
+
 type playerOfferTradeArgs struct {
 	Buyer int64 `troupe:"1"`
 	Goods Goods `troupe:"2"`
@@ -2089,6 +2192,30 @@ var playerAcceptTrade = troupe.Method[playerAcceptTradeArgs, wire.Empty]{
 
 func playerInvokeAcceptTrade(ctx context.Context, self any, args *playerAcceptTradeArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).AcceptTrade(ctx, args.Seen)
+	return err
+}
+
+type playerCheckOfferArgs struct {
+	O Offer `troupe:"1"`
+}
+
+var playerCheckOffer = troupe.Method[playerCheckOfferArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "CheckOffer",
+		Number:   44,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"o"},
+		Step:     true,
+	},
+	Invoke:      playerInvokeCheckOffer,
+	AppendArgs:  playerCheckOfferAppendArgs,
+	ParseArgs:   playerCheckOfferParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeCheckOffer(ctx context.Context, self any, args *playerCheckOfferArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).CheckOffer(ctx, args.O)
 	return err
 }
 
@@ -2945,6 +3072,57 @@ func playerWriteMailParseArgs(b []byte, m *playerWriteMailArgs) error {
 	return nil
 }
 
+func playerWriteMailOnceAppendArgs(b []byte, m *playerWriteMailOnceArgs) []byte {
+	if m.Request != "" {
+		b = wire.PutString(b, 0xa, m.Request)
+	}
+	if m.To != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.To))
+	}
+	if m.Text != "" {
+		b = wire.PutString(b, 0x1a, m.Text)
+	}
+	{
+		start := len(b) + 1
+		b = append(b, 0x22, 0)
+		b = troupeAppendGoods(b, &m.Goods, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerWriteMailOnceParseArgs(b []byte, m *playerWriteMailOnceArgs) error {
+	*m = playerWriteMailOnceArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Request
+			m.Request, i = wire.StringAt(b, i)
+		case 0x10: // To
+			m.To = int64(v)
+		case 0x1a: // Text
+			m.Text, i = wire.StringAt(b, i)
+		case 0x22: // Goods
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseGoods(content, &m.Goods, 2); err != nil {
+					return wire.InField("playerWriteMailOnceArgs.Goods", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("playerWriteMailOnceArgs 1:Request 2:To 3:Text 4:Goods", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerReceiveMailAppendArgs(b []byte, m *playerReceiveMailArgs) []byte {
 	{
 		start := len(b) + 1
@@ -3339,6 +3517,34 @@ func playerStaminaParseReply(b []byte, m *playerStaminaReply) error {
 	return nil
 }
 
+func playerExploreOnceAppendArgs(b []byte, m *playerExploreOnceArgs) []byte {
+	if m.Request != "" {
+		b = wire.PutString(b, 0xa, m.Request)
+	}
+	return b
+}
+
+func playerExploreOnceParseArgs(b []byte, m *playerExploreOnceArgs) error {
+	*m = playerExploreOnceArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Request
+			m.Request, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerExploreOnceArgs 1:Request", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerOfferTradeAppendArgs(b []byte, m *playerOfferTradeArgs) []byte {
 	if m.Buyer != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Buyer))
@@ -3532,6 +3738,42 @@ func playerAcceptTradeParseArgs(b []byte, m *playerAcceptTradeArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerAcceptTradeArgs 1:Seen", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCheckOfferAppendArgs(b []byte, m *playerCheckOfferArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendOffer(b, &m.O, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerCheckOfferParseArgs(b []byte, m *playerCheckOfferArgs) error {
+	*m = playerCheckOfferArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // O
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseOffer(content, &m.O, 2); err != nil {
+					return wire.InField("playerCheckOfferArgs.O", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerCheckOfferArgs 1:O", tag, i)
 		}
 	}
 	return nil

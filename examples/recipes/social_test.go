@@ -7,7 +7,9 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http/httptest"
 	"strings"
 	"sync/atomic"
@@ -95,9 +97,6 @@ func TestGuild(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, want, got)
 		}
-		for _, name := range []string{"", "a\x00b", strings.Repeat("名", 21)} {
-			require.ErrorIs(t, ann.JoinGuild(ctx, name, true), ErrBadName)
-		}
 		require.ErrorIs(t, ann.JoinGuild(ctx, "Diggers", false), ErrNotFound)
 		require.NoError(t, ann.JoinGuild(ctx, "Diggers", true))
 		require.ErrorIs(t, ann.JoinGuild(ctx, "Miners", true), ErrInGuild)
@@ -121,6 +120,64 @@ func TestGuild(t *testing.T) {
 		require.ErrorIs(t, bob.JoinGuild(ctx, "Diggers", false), ErrFull)
 		sees(bob)
 	})
+}
+
+func TestGuildNames(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		player := int64(0)
+		join := func(name string, found bool) error {
+			player++
+			return w.player(player).JoinGuild(t.Context(), name, found)
+		}
+		for name, others := range map[string][]string{
+			"Diggers": {"Diggers ", " Diggers", "Diggers\u3164", "Diggers\ufe0f", "Dig\u200bgers", "Dig\u00adgers", "\u202eDiggers", "Diggers\u2800", "Ｄｉｇｇｅｒｓ"},
+			"星 騎士団":   {"星\u3000騎士団", "星  騎士団", "星\u00a0騎士団"},
+			"❤":       {"❤\ufe0f"},
+			"Café":    nil, "한글": nil, "ガ": nil, "กิลด์": nil, "संघ": nil, "Hội": nil, strings.Repeat("名", 20): nil,
+		} {
+			require.NoError(t, join(name, true), name)
+			for _, other := range others {
+				require.ErrorIs(t, join(other, true), ErrNameTaken, "%+q", other)
+				require.NoError(t, join(other, false), "%+q", other)
+				d, _ := w.stored(player)
+				require.Equal(t, name, d.Guild)
+			}
+		}
+		for want, names := range map[error][]string{
+			ErrBadName:   {"", " ", "\u3164", "\u200b\u3000", "a\x00b", strings.Repeat("名", 21), strings.Repeat("a", 9000)},
+			ErrLookAlike: {"Cafe\u0301", "\u1112\u1161\u11ab글", "カ\u3099", "\u212aing", "\u0e34", "a\xff"},
+		} {
+			for _, name := range names {
+				require.ErrorIs(t, join(name, true), want, "%+q", name)
+			}
+		}
+	})
+}
+
+func TestRefundTakesTheGrantedGoods(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		w.create(1)
+		for order, named := range map[string]Goods{"larger": gold(800), "smaller": gold(1), "other": sword, "no longer sold": {}} {
+			require.NoError(t, w.player(1).Fulfill(t.Context(), order, gold(500)))
+			w.outage(time.Second)
+			require.NoError(t, w.player(1).Fulfill(t.Context(), order, named))
+			w.owns(1, 500, 0)
+			require.NoError(t, w.player(1).Refund(t.Context(), order, named))
+			w.owns(1, 0, 0)
+		}
+	})
+}
+
+// TestDocumentHoldsTheOrders checks the number in docs/guides/data/payments.md.
+func TestDocumentHoldsTheOrders(t *testing.T) {
+	d := PlayerData{Orders: map[string]bool{}, Granted: map[string]Goods{}}
+	for i := range 4000 {
+		order := fmt.Sprintf("%064d", i)
+		d.Orders[order], d.Granted[order] = true, Goods{strings.Repeat("i", 64), 1_000_000}
+	}
+	stored, err := json.Marshal(d)
+	require.NoError(t, err)
+	require.Less(t, len(stored), 1<<20, "the default of MaxDocBytes")
 }
 
 func TestPayment(t *testing.T) {

@@ -3,7 +3,9 @@
 package recipes
 
 import (
+	"cmp"
 	"context"
+	"errors"
 
 	"github.com/troupe-go/troupe"
 )
@@ -15,6 +17,7 @@ type Offer struct {
 }
 
 // OfferTrade replaces the player's open offer, sends the new one to the buyer, and returns it.
+// An open offer with the same terms stays valid, so that a repeated request does not fail the buyer's.
 //
 //troupe:client
 func (p *Player) OfferTrade(ctx context.Context, buyer int64, goods, price Goods) (Offer, error) {
@@ -22,8 +25,12 @@ func (p *Player) OfferTrade(ctx context.Context, buyer int64, goods, price Goods
 		return Offer{}, ErrInvalid
 	}
 	d := &p.Doc.Data
-	d.Trades++
-	d.Offer = Offer{p.ID(), buyer, d.Trades, goods, price}
+	offer := Offer{Seller: p.ID(), Buyer: buyer, Number: d.Trades, Goods: goods, Price: price}
+	if offer != d.Offer {
+		d.Trades++
+		offer.Number = d.Trades
+		d.Offer = offer
+	}
 	if err := p.Doc.Save(ctx); err != nil {
 		return Offer{}, err
 	}
@@ -61,19 +68,35 @@ func (p *Player) AcceptTrade(ctx context.Context, seen Offer) error {
 		return ErrInvalid
 	}
 	seller, buyer := PlayerOf(p, seen.Seller), PlayerOf(p, seen.Buyer)
-	return troupe.Atomically(ctx, p,
+	err := troupe.Atomically(ctx, p,
 		seller.StepCloseOffer(seen),
 		seller.StepSwap(seen.Goods, seen.Price),
 		buyer.StepSwap(seen.Price, seen.Goods))
+	if _, refused := errors.AsType[*troupe.UserError](err); !refused {
+		return err
+	}
+	// The buyer's step runs first. In a repeated request, it can refuse because
+	// the buyer has already paid. A closed offer is then the true cause.
+	return cmp.Or(troupe.Atomically(ctx, p, seller.StepCheckOffer(seen)), err)
+}
+
+// CheckOffer returns ErrNotFound unless the open offer has these terms.
+//
+//troupe:step
+func (p *Player) CheckOffer(_ context.Context, o Offer) error {
+	if p.Doc.Data.Offer != o {
+		return ErrNotFound
+	}
+	return nil
 }
 
 // CloseOffer ends the open offer if it has these terms. An offer can therefore
 // be accepted only once.
 //
 //troupe:step
-func (p *Player) CloseOffer(_ context.Context, o Offer) error {
-	if p.Doc.Data.Offer != o {
-		return ErrNotFound
+func (p *Player) CloseOffer(ctx context.Context, o Offer) error {
+	if err := p.CheckOffer(ctx, o); err != nil {
+		return err
 	}
 	p.Doc.Data.Offer = Offer{}
 	return nil

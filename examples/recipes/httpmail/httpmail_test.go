@@ -121,6 +121,30 @@ func (f *failingService) RoundTrip(*http.Request) (*http.Response, error) {
 	return w.Result(), nil
 }
 
+// slowService accepts each mail, but its first response never arrives.
+type slowService struct{ accepted int }
+
+func (s *slowService) RoundTrip(r *http.Request) (*http.Response, error) {
+	s.accepted++
+	if s.accepted == 1 {
+		<-r.Context().Done()
+		return nil, r.Context().Err()
+	}
+	return new(failingService).RoundTrip(r)
+}
+
+// TestSendAfterATimeout: the mail may have been sent, so only the caller repeats it.
+func TestSendAfterATimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		service := new(slowService)
+		send := resend{key: testKey, transport: service}.send
+		require.ErrorIs(t, send(t.Context(), "a@mail.test", "Reset", link), context.DeadlineExceeded)
+		require.Equal(t, 1, service.accepted)
+		require.NoError(t, send(t.Context(), "a@mail.test", "Reset", link))
+		require.Equal(t, 2, service.accepted)
+	})
+}
+
 func TestFailures(t *testing.T) {
 	const limited = `{"name":"rate_limit_exceeded"}`
 	const echo = `{"name":"validation_error","message":"` + testKey + ` a@mail.test ` + link + `"}`

@@ -49,13 +49,16 @@ func (g *Gifts) Since(ctx context.Context, seen int) ([]Gift, error) {
 //
 //troupe:client
 func (p *Player) CollectGifts(ctx context.Context) error {
-	d := &p.Doc.Data
-	gifts, err := GiftsOf(p).Since(ctx, d.GiftsSeen)
-	for _, gift := range gifts {
-		d.GiftsSeen++ // also for an expired gift
+	d, seen := &p.Doc.Data, p.Doc.Data.GiftsSeen
+	gifts, err := GiftsOf(p).Since(ctx, seen)
+	if err != nil {
+		return err
+	}
+	for i, gift := range gifts {
 		if time.Now().Before(gift.Expires) {
 			d.Gold += gift.Gold
+			d.GiftsSeen = seen + i + 1 // only here, in case the clock is ahead
 		}
 	}
-	return err
+	return nil
 }

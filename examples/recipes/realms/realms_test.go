@@ -3,7 +3,9 @@
 package realms
 
 import (
+	"errors"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"sync"
 	"testing"
@@ -13,7 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/testlevel"
+	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
@@ -71,6 +75,34 @@ func TestGifts(t *testing.T) {
 	})
 }
 
+// TestGiftsAfterACorrectedClock: a login while the clock is ahead does not cost the player a gift.
+func TestGiftsAfterACorrectedClock(t *testing.T) {
+	store := ormtest.NewMemory()
+	for _, c := range []struct {
+		clock time.Duration
+		gold  int64
+	}{{48 * time.Hour, 0}, {0, 5}, {48 * time.Hour, 5}, {0, 5}} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, gift := t.Context(), Gift{"launch", 5, time.Now().Add(time.Hour)}
+			time.Sleep(c.clock)
+			db, err := orm.Open(ctx, store, orm.Config{Types: Config().Documents})
+			require.NoError(t, err)
+			node, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
+			require.NoError(t, err)
+			troupe.Provide(node, db)
+			require.NoError(t, node.Register(Config().Kinds...))
+			require.NoError(t, node.Start(ctx))
+			defer func() { require.NoError(t, errors.Join(node.Stop(ctx), db.Close(ctx))) }()
+
+			require.NoError(t, GiftsOf(node).Add(ctx, gift))
+			require.NoError(t, PlayerOf(node, 1).CollectGifts(ctx))
+			profile, err := PlayerOf(node, 1).Profile(ctx)
+			require.NoError(t, err)
+			require.Equal(t, c.gold, profile.Gold)
+		})
+	}
+}
+
 func TestRealmMerge(t *testing.T) {
 	run(t, func(t *testing.T, w world) {
 		ctx := t.Context()
@@ -83,6 +115,7 @@ func TestRealmMerge(t *testing.T) {
 		w.crash()
 		require.NoError(t, MergeRealms(ctx, w.Node(0), 2, 1))
 		for id := range int64(100) {
+			require.NoError(t, w.player(id).JoinRealm(ctx, int32(1+id%2)), "a repeated request does not undo the merge")
 			require.Equal(t, Profile{1, id % 2 * 1000}, w.profile(id))
 		}
 	})

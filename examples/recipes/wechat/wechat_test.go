@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/examples/recipes/wechat/wechattest"
@@ -41,6 +42,40 @@ func TestCodeWorksOnce(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "openid-1", user)
 	require.ErrorIs(t, failure(t, app, code, "40163"), errRefused)
+}
+
+// TestNewSecret deploys a corrected secret. The failed login has not used its code up.
+func TestNewSecret(t *testing.T) {
+	wx := wechattest.Start(t)
+	old, code := newApp(wx.URL), wx.Login("openid-1")
+	old.Secret = "an old secret"
+	require.NotErrorIs(t, failure(t, old, code, "AppSecret is wrong"), errRefused)
+	user, err := newApp(wx.URL).Check(t.Context(), code)
+	require.NoError(t, err)
+	require.Equal(t, "openid-1", user)
+}
+
+// TestLoginAfterALostResponse: the timeout is no refusal, and a new code finds the same user.
+func TestLoginAfterALostResponse(t *testing.T) {
+	wx := wechattest.Start(t)
+	ctx, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+	lossy := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		_, err := newApp(wx.URL).Check(t.Context(), r.FormValue("js_code"))
+		assert.NoError(t, err)
+		giveUp()
+		<-r.Context().Done()
+	}))
+	defer lossy.Close()
+	code := wx.Login("openid-1")
+	_, err := newApp(lossy.URL).Check(ctx, code)
+	require.ErrorIs(t, err, context.Canceled)
+	require.NotErrorIs(t, err, errRefused)
+
+	require.ErrorIs(t, failure(t, newApp(wx.URL), code, "the code has been used"), errRefused)
+	user, err := newApp(wx.URL).Check(t.Context(), wx.Login("openid-1"))
+	require.NoError(t, err)
+	require.Equal(t, "openid-1", user)
 }
 
 func TestBadCodesAreRefused(t *testing.T) {
@@ -93,16 +128,4 @@ func TestBrokenResponses(t *testing.T) {
 		t.Cleanup(broken.Close)
 		require.NotErrorIs(t, failure(t, newApp(broken.URL), "code", want), errRefused)
 	}
-}
-
-func TestContextEndsTheWait(t *testing.T) {
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		cancel()
-		<-r.Context().Done()
-	}))
-	defer silent.Close()
-	_, err := newApp(silent.URL).Check(ctx, "code")
-	require.ErrorIs(t, err, context.Canceled)
 }

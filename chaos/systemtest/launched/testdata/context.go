@@ -26,3 +26,6 @@ var (
 	refs                           []troupe.Ref
 	score                          leaderboard.Score
 )
+
+// WeeklyRules lets the test change the rules of the leaderboard in a deploy.
+var WeeklyRules = &weekly

@@ -25,6 +25,7 @@ import (
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/live"
 	"github.com/troupe-go/troupe/jobs"
+	"github.com/troupe-go/troupe/leaderboard"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
@@ -88,6 +89,7 @@ func TestPlay(t *testing.T) {
 		w.playInGuild(ann, bob)
 		w.compete(ann, bob)
 		w.stayAway(ann)
+		w.changeWinners(bob, dormant)
 
 		require.NoError(t, game.PlayerOf(w.Node(0), bob.id).Erase(t.Context()))
 		members, err := ann.GuildMembers(t.Context())
@@ -95,7 +97,7 @@ func TestPlay(t *testing.T) {
 		require.Equal(t, []int64{ann.id}, members)
 
 		w.login(dormant)
-		w.owns(dormant, savedGold+1)
+		w.owns(dormant, savedGold+1+500)
 		mails, err := dormant.Mails(t.Context())
 		require.NoError(t, err)
 		require.Len(t, mails, 1)
@@ -178,7 +180,8 @@ func (w world) shop(ann *bot) {
 	require.NoError(w, ann.Buy(ctx, "order", "sword"))
 	require.NoError(w, ann.Buy(ctx, "order", "sword"))
 	require.NoError(w, ann.ClaimDaily(ctx))
-	require.NoError(w, ann.Explore(ctx))
+	require.NoError(w, ann.ExploreOnce(ctx, "expedition"))
+	require.NoError(w, ann.ExploreOnce(ctx, "expedition"))
 	gift := game.Gift{Name: "launch", Gold: 7, Expires: time.Now().Add(time.Hour)}
 	require.NoError(w, game.GiftsOf(w.Node(0)).Add(ctx, gift))
 	require.NoError(w, ann.CollectGifts(ctx))
@@ -192,7 +195,9 @@ func (w world) socialize(ann, bob, dormant *bot) {
 	ctx, gold := w.Context(), func(n int64) bots.Goods { return bots.Goods{Item: "gold", Count: n} }
 	for _, id := range []int64{bob.id, dormant.id, unknown} {
 		require.NoError(w, ann.SetFriend(ctx, id, true))
-		require.NoError(w, ann.WriteMail(ctx, id, "Hello", gold(4)))
+		for range 2 {
+			require.NoError(w, ann.WriteMailOnce(ctx, fmt.Sprint(id), id, "Hello", gold(4)))
+		}
 		require.NoError(w, ann.Give(ctx, id, 1))
 	}
 	require.NoError(w, bob.SetFriend(ctx, ann.id, true))
@@ -212,6 +217,7 @@ func (w world) socialize(ann, bob, dormant *bot) {
 	offer, err := bob.LastOffer(ctx)
 	require.NoError(w, err)
 	require.NoError(w, bob.AcceptTrade(ctx, offer))
+	require.ErrorContains(w, bob.AcceptTrade(ctx, offer), game.ErrNotFound.Text, "bob cannot pay a second time")
 	offer.Seller = unknown
 	require.Error(w, bob.AcceptTrade(ctx, offer))
 	_, err = ann.Donate(ctx)
@@ -225,6 +231,7 @@ func (w world) playInGuild(ann, bob *bot) {
 	require.NoError(w, ann.Rename(ctx, "Ann"))
 	require.NoError(w, ann.JoinGuild(ctx, "Diggers", true))
 	require.NoError(w, bob.JoinGuild(ctx, "Diggers", false))
+	require.NoError(w, bob.JoinGuild(ctx, "Diggers ", false))
 	require.Error(w, ann.RemoveMember(ctx, unknown))
 	require.NoError(w, bob.Listen(ctx))
 	require.NoError(w, ann.Say(ctx, "Hello"))
@@ -238,8 +245,10 @@ func (w world) playInGuild(ann, bob *bot) {
 func (w world) compete(ann, bob *bot) {
 	ctx := w.Context()
 	require.NoError(w, ann.Compete(ctx))
+	require.NoError(w, ann.Compete(ctx))
 	require.NoError(w, bob.Compete(ctx))
 	require.True(w, ann.sees().At.Playing)
+	require.ErrorContains(w, ann.Compete(ctx), "already in a room")
 	for range 20 {
 		require.NoError(w, bots.NewContestClient(ann.session).Dig(ctx))
 	}
@@ -247,9 +256,35 @@ func (w world) compete(ann, bob *bot) {
 	top, err := bob.TopTen(ctx)
 	require.NoError(w, err)
 	require.Equal(w, []bots.Rank{{Name: "Ann", Score: 50}}, top)
-	require.NoError(w, game.Weekly.EndSeason(ctx, w.Node(0), 1))
+	for range 2 {
+		require.NoError(w, game.Weekly.EndSeason(ctx, w.Node(0), 1))
+	}
 	w.owns(ann, 1650)
 	require.NoError(w, bob.session.Close())
+}
+
+// changeWinners changes the leaderboard in the middle of two seasons. Only the second season pays rank 2.
+func (w world) changeWinners(first, second *bot) {
+	ctx := w.Context()
+	for i, rules := range []struct {
+		winners int
+		reset   string
+	}{{1, "@daily"}, {2, "@monthly"}} {
+		submit := func() {
+			for b, value := range map[*bot]int64{first: 9, second: 5} {
+				score := leaderboard.Score{Player: troupe.ID("player", b.id), ID: fmt.Sprint("match ", i), Value: value}
+				entry, err := game.Weekly.Submit(ctx, w.Node(0), score)
+				require.NoError(w, err)
+				require.Equal(w, value, entry.Score)
+			}
+		}
+		submit()
+		game.WeeklyRules.Winners, game.WeeklyRules.Reset = rules.winners, rules.reset
+		w.RestartAll()
+		submit() // repeated
+		require.NoError(w, game.Weekly.EndSeason(ctx, w.Node(0), int64(2+i)))
+		time.Sleep(5 * time.Second)
+	}
 }
 
 // stayAway logs ann out for ten minutes, in which a job pays the players with miners.
