@@ -4,6 +4,7 @@ package recipes
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -15,6 +16,9 @@ const resetAt = "0 5 * * *" // 05:00 every day
 func (p *Player) startDailyReset() (err error) {
 	if p.reset, err = troupe.ParseCron(resetAt, time.UTC); err != nil {
 		return err
+	}
+	if _, fires := p.reset.Next(time.Now()); !fires {
+		return errors.New("resetAt never fires")
 	}
 	check := func() {
 		if p.Doc.Exists() { // a reset would create an unknown or erased player
@@ -29,18 +33,26 @@ func (p *Player) startDailyReset() (err error) {
 // resetIfDue resets the player once for each day. It stores a new player.
 func (p *Player) resetIfDue() {
 	d, now := &p.Doc.Data, time.Now()
-	next, scheduled := p.reset.Next(now)
-	if !scheduled {
-		return
-	}
 	if !now.Before(d.NextReset) {
-		d.NextReset = next
 		d.Claimed = false // reset your quests here too
 	}
-	// The clock was over a day ahead, or the resets were less frequent.
-	if second, _ := p.reset.Next(next); d.NextReset.After(second) {
-		d.NextReset = next
+	d.NextReset = p.nextReset(d.NextReset, now)
+}
+
+// nextReset returns the time to store. It also corrects a stored time from another schedule, or from a wrong clock.
+func (p *Player) nextReset(stored, now time.Time) time.Time {
+	next, _ := p.reset.Next(now)
+	second, _ := p.reset.Next(next)
+	if now.Before(stored) && !stored.After(second) {
+		return stored // a clock that is a little behind must not repeat a reset
 	}
+	scheduled, _ := p.reset.Next(stored.Add(-time.Second))
+	hasMoved := !scheduled.Equal(stored)
+	isShortDay := next.After(stored) && next.Sub(stored) < second.Sub(next)/2
+	if hasMoved && isShortDay {
+		return second // a reset that has moved from 05:00 to 06:00 must not come twice
+	}
+	return next
 }
 
 // ClaimDaily grants the daily reward.

@@ -267,7 +267,7 @@ func (w world) compete(ann, bob *bot) {
 func (w world) changeWinners(first, second *bot) {
 	ctx := w.Context()
 	for i, rules := range []struct {
-		winners int
+		winners int64
 		reset   string
 	}{{1, "@daily"}, {2, "@monthly"}} {
 		submit := func() {

@@ -72,11 +72,12 @@ func TestChangedSchedule(t *testing.T) {
 		hours    []int // of the rewards, since the first midnight
 	}{
 		{daily, "0 4 * * *", []int{7, 29, 52}},
-		{daily, "0 6 * * *", []int{7, 29, 30, 54}},
+		{daily, "0 6 * * *", []int{7, 29, 54}},
 		{daily, "CRON_TZ=Asia/Tokyo 0 5 * * *", []int{7, 29, 44}},
 		{daily, weekly, []int{7, 29}},
 		{weekly, daily, []int{7, 29, 53}},
-		{daily, "0 5 31 6 *", []int{7}}, // never fires
+		{daily, "0 5,6 * * *", []int{7, 29, 30, 53, 54}},
+		{daily, "@every 10h", []int{7, 29, 39, 49, 59}},
 	} {
 		runAt(t, nil, 7*time.Hour, func(t *testing.T, w *world) {
 			deploy(w, &resetAt, c.from)
@@ -94,6 +95,13 @@ func TestChangedSchedule(t *testing.T) {
 			require.Equal(t, c.hours, hours, "from %s to %s", c.from, c.to)
 		})
 	}
+}
+
+func TestScheduleThatNeverFiresPaysNothing(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		deploy(w, &resetAt, "0 5 31 6 *")
+		require.ErrorContains(t, w.player(1).ClaimDaily(t.Context()), "never fires")
+	})
 }
 
 func TestChangedStamina(t *testing.T) {
