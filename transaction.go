@@ -72,8 +72,11 @@ func StepOf[A, R any](h Handle, m *Method[A, R], args A) Step {
 }
 
 // Atomically runs steps on up to MaxParticipants actors as one transaction: the documents of all of
-// them change, or none does. The steps of one actor run in the given order. from is a node or an
-// actor, which may be one of the participants. docs/guides/data/transactions.md is the guide.
+// them change, or none does. from is a node or an actor, which may be one of the participants.
+// docs/guides/data/transactions.md is the guide.
+//
+// The steps of from run first, and those of kinds with StepsLast run last. Otherwise the actors are sorted by
+// kind, name and ID. The steps of one actor run in the given order. The first step that fails determines the error.
 //
 //	err := troupe.Atomically(ctx, from,
 //		PlayerOf(from, ann).StepSwap(trade, sword, gold),
