@@ -121,6 +121,9 @@ func (a *Accounts) serve(w http.ResponseWriter, r *http.Request) {
 }
 
 func (a *Accounts) refusalOf(ctx context.Context, err error) (refused *refusal) {
+	if errors.Is(err, errHashQueue) {
+		a.limits.Warn(a.log, "account: too many passwords wait for a hash; add CPUs or nodes, or raise Config.Hashes")
+	}
 	if errors.As(err, &refused) {
 		return refused
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/internal/clustertime"
+	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/orm"
@@ -34,19 +35,20 @@ type Accounts struct {
 	log        *slog.Logger
 	providers  map[string]provider
 	hasher     hasher
-	deliveries chan func(context.Context) // of tokens and notices
-	common     string                     // see readCommonPasswords
+	deliveries deliveryQueue
+	common     string // see readCommonPasswords
 	index      searchIndex
 	recent     recentRecords
 	findings   atomic.Pointer[[]admin.Finding]
 	// lastDue is when a sweep was last due, in nanoseconds since 1970.
 	lastDue atomic.Int64
-	logged  sync.Map // the time of the last log line, by topic; see mayLog
+	logged  sync.Map         // the time of the last log line, by topic; see mayLog
+	limits  loglimit.Limiter // of the queues; it counts the lines that it omits
 }
 
 // Part returns the server part "account". It needs the part "gate", and a store with transactions.
 func Part(cfg Config) server.Part {
-	a := &Accounts{cfg: cfg, deliveries: make(chan func(context.Context), maxWaiting)}
+	a := &Accounts{cfg: cfg, deliveries: deliveryQueue{waiting: make(chan func(context.Context), maxWaiting)}}
 	// Gateway-only nodes serve the login too. An actor is needed only for a change, so it leaves soon.
 	open, idle := troupe.Callers("gate"), troupe.IdleAfter(time.Minute)
 	return server.Part{
@@ -144,9 +146,7 @@ func (a *Accounts) start(ctx context.Context, s *server.Server) error {
 		}
 	}
 	if a.cfg.SendReset != nil || a.cfg.SendConfirm != nil || a.cfg.SendNotice != nil {
-		for range deliveryWorkers {
-			s.Go(a.deliverUntilStop)
-		}
+		a.startDeliveries(s)
 	}
 	compared := a.watchForRestore()
 	if !isGatewayOnly(s) { // such a node may not call Erase

@@ -42,6 +42,9 @@ const costFormat = "$argon2id$v=19$m=%d,t=%d,p=1$"
 
 func (c cost) prefix() string { return fmt.Sprintf(costFormat, c.kib, c.passes) }
 
+// errHashQueue refuses a request at one of the limits of a hasher.
+var errHashQueue = fmt.Errorf("%w", errBusy)
+
 // hasher bounds the CPU and memory that password hashes take.
 type hasher struct {
 	cost
@@ -80,13 +83,13 @@ func (h *hasher) runInSlot(ctx context.Context, work func()) error {
 	}
 	defer h.count(from, -1)
 	if !h.count(from, 1) {
-		return errBusy
+		return errHashQueue
 	}
 	select {
 	case h.slots <- struct{}{}:
 		defer func() { <-h.slots }()
 	case <-time.After(hashWait):
-		return errBusy
+		return errHashQueue
 	case <-ctx.Done():
 		return ctx.Err()
 	}

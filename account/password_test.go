@@ -5,6 +5,7 @@ package account
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"net/netip"
 	"strings"
 	"testing"
@@ -43,6 +44,15 @@ func TestWaitForHashIsBounded(t *testing.T) {
 		for range maxWaiting + 10 {
 			require.ErrorIs(t, <-results, errBusy)
 		}
+	})
+}
+
+func TestFullHashQueueIsLogged(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		a := &Accounts{log: slog.New(slog.NewTextHandler(&log, nil))} // its hasher has no slot
+		require.Equal(t, errBusy, a.refusalOf(t.Context(), a.hasher.check(t.Context(), "", "")))
+		require.Contains(t, log.String(), "raise Config.Hashes")
 	})
 }
 
