@@ -58,6 +58,7 @@ func (g *Gate) queueLogin(w http.ResponseWriter, r *http.Request) bool {
 	if g.awaitEndpoint(r.Context()) {
 		return true
 	}
+	g.noteShedLogin()
 	setRetry(w.Header(), g.retryAfter())
 	http.Error(w, fullText, http.StatusServiceUnavailable)
 	return false

@@ -61,6 +61,7 @@ func (s *shedder) shed(conn net.Conn) bool {
 		return false
 	}
 	_, _ = conn.Read(arrived) // with unread data, Close would reset the connection
+	s.g.noteShedLogin()
 	poll.TryWrite(raw, s.rejection(r))
 	_ = conn.Close()
 	return true

@@ -37,6 +37,7 @@ func (t *signUpTurn) Take(ctx context.Context) (retryAfter time.Duration, ok boo
 	if t.running {
 		return 0, true
 	}
+	t.g.noteShedLogin()
 	return setRetry(t.header, t.g.scheduleRetry()), false
 }
 

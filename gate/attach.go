@@ -177,7 +177,7 @@ func isTooShort(d time.Duration) bool { return d != 0 && d < time.Millisecond }
 // loginAttached is greet for a client that is already authenticated.
 func (g *Gate) loginAttached(ctx context.Context, l *link, who Identity) error {
 	defer g.pending.Add(-1)
-	if over(int(g.pending.Add(1)), g.cfg.Limits.Pending) {
+	if !g.beginHandshake() {
 		return g.fullError()
 	}
 	g.work.begin()

@@ -38,13 +38,13 @@ func TestAttachedRequestGetsOneResponse(t *testing.T) {
 	inStudio(t, ownGateway, gate.Config{}, func(_ *testing.T, s *studio) {
 		c := s.login(hero1)
 		c.send("stuck")
-		c.expect("failed fedcba98/7: 0 outcome unknown")
+		c.expect("failed fedcba98/7: 0 server overloaded: timed out; outcome unknown")
 		c.echo("next")
 		s.atomically(c, func(*hero) error {
 			time.Sleep(35 * time.Second)
 			return errTooDear
 		})
-		c.expect("failed 80/0: 0 outcome unknown")
+		c.expect("failed 80/0: 0 server overloaded: timed out; outcome unknown")
 		c.echo("next")
 	})
 }

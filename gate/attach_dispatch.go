@@ -150,12 +150,12 @@ func sendReply(player troupe.Caller, client *Presence, f Frame, reply envelope) 
 // reportFailure pushes the failure of a handler, so that it follows the handler's messages. It returns the error for the gate.
 func reportFailure(player troupe.Caller, client *Presence, f Frame, isRolledBack bool, err error) error {
 	status := handlerStatus(err)
-	if c, joined := troupe.Service[*Cluster](player); joined && status == errInDoubt {
+	if c, joined := troupe.Service[*Cluster](player); joined && status.Is(errInDoubt) {
 		c.failures.Log(c.node.Logger(), slog.LevelWarn, f.key().String(), "gate: request failed",
 			"player", private.ActorOf(player).Ref(), "message", f.key(), "error", quote(err.Error()))
 	}
-	if status == errInDoubt && isRolledBack {
-		status = errNotDone
+	if status.Is(errInDoubt) && isRolledBack {
+		status = errNotDone.because(err)
 	}
 	if client.session.ID != f.Session {
 		return err

@@ -106,7 +106,7 @@ func (g *Gate) AttachConn(ctx context.Context, conn net.Conn, receive func() ([]
 // runDialog gives a client that the dialog refuses the time to read the response.
 func (g *Gate) runDialog(ctx context.Context, conn net.Conn, dialog Dialog) (who Identity, framing Framing, err error) {
 	defer g.pending.Add(-1)
-	if over(int(g.pending.Add(1)), g.cfg.Limits.Pending) {
+	if !g.beginHandshake() {
 		return who, framing, errTooManyDialogs
 	}
 	if g.cfg.withServer != nil {

@@ -186,7 +186,7 @@ func (s *session) executeFrame(f Frame, here *inlineCall) {
 	}
 	switch {
 	case status == errNone:
-	case status == errBusy && c.kicked.Load(): // it has not run, like the requests behind it
+	case status.Is(errBusy) && c.kicked.Load(): // it has not run, like the requests behind it
 	case status.User == badMessageCode:
 		s.end(frame.Goodbye{Reason: frame.ReasonProtocol, Text: cut(status.Text, frame.MaxTextBytes)})
 	case c.framing.Failed == nil:
@@ -224,8 +224,8 @@ func (s *session) performFrame(f *Frame, inline bool) (status *StatusError) {
 		}
 	}()
 	defer g.inflight.Add(-1)
-	if over(int(g.inflight.Add(1)), g.cfg.Limits.InFlight) {
-		return errBusy
+	if !g.beginRequest(f.OneWay) {
+		return errInFlight
 	}
 	left := s.timeLeft(f)
 	if left <= 0 {
@@ -289,7 +289,7 @@ func (s *session) callFrame(ctx context.Context, f *Frame, beginBy time.Time, in
 			g.tell(s, s.presence(), "") // the Presence adopts the session, or ends it as replaced
 		}
 		if isLimited && time.Until(beginBy) < pause {
-			return tooLate, err
+			return tooLate.because(err), err
 		}
 		if g.pause(pause) != nil || g.find(s.id) == nil || s.attached.kicked.Load() {
 			return errBusy, err
@@ -308,7 +308,7 @@ func handlerStatus(err error) *StatusError {
 	if ok && status.Code == uint32(troupe.CodeUser) {
 		return status
 	}
-	return errInDoubt
+	return errInDoubt.because(err)
 }
 
 // giveUpAfter returns how long a reader may execute a request of the session, or a negative time for no limit.

@@ -179,14 +179,14 @@ func TestAttachedRequestInACrash(t *testing.T) {
 		c.send("slow")
 		time.Sleep(time.Second)
 		s.Crash(host)
-		c.expect("failed fedcba98/6: 0 outcome unknown")
+		c.expect("failed fedcba98/6: 0 server unavailable: node unreachable; outcome unknown")
 		time.Sleep(time.Second)
 		c.echo("next")
 		require.NotContains(t, s.take()[1:], "slow")
 
 		s.Stop(3 - host)
 		c.send("a")
-		c.expect("failed fedcba98/3: 0 busy, try again")
+		c.expect("failed fedcba98/3: 0 server unavailable: no node for this request; busy, try again")
 	})
 }
 
@@ -292,7 +292,7 @@ func TestAttachedLimits(t *testing.T) {
 		c := s.login(hero1)
 		time.Sleep(10 * time.Second)
 		refused(gate.Identity{Player: hero1}, gate.Goodbye{Reason: "duplicate"})
-		refused(gate.Identity{Player: troupe.ID("hero", 2)}, gate.Goodbye{Reason: "busy", RetryAfter: time.Second})
+		refused(gate.Identity{Player: troupe.ID("hero", 2)}, gate.Goodbye{Reason: "busy", Text: "the server is full, please wait", RetryAfter: time.Second})
 
 		begun := time.Now()
 		c.echo(strings.Repeat("x", 20_000), "delayed")

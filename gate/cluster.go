@@ -244,11 +244,14 @@ func (c *Cluster) noteMembers() {
 	}
 }
 
-// memberSession returns the Member.Session of a member.
+// memberSession returns the Member.Session of a member. The node can receive messages from a new
+// member before memberChanged has run, so c.memberSessions is not enough to rule a name out.
 func (c *Cluster) memberSession(name string) (session uint64, ok bool) {
 	if memberSessions := c.memberSessions.Load(); memberSessions != nil {
 		session, ok = (*memberSessions)[name]
-		return session, ok
+	}
+	if ok {
+		return session, true
 	}
 	for _, m := range c.node.Members() {
 		if m.Name == name {

@@ -5,6 +5,7 @@ package gate
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/codec"
@@ -107,7 +108,11 @@ func (c *Cluster) send(gate string, m *gateMessage) error {
 	if cap(buf.Bytes) <= 2*maxBatchBytes {
 		c.buffers.Put(buf)
 	}
-	if err != nil && m.Loss == nil { // the tracker repeats a loss report
+	isTrackedEnd := m.End != nil && m.Number != 0
+	switch {
+	case isTrackedEnd && errors.Is(err, troupe.ErrBackpressure): // the tracker repeats it
+		return nil
+	case err != nil && m.Loss == nil: // the tracker repeats a loss report
 		c.tracker.refused(gate, m.Number)
 	}
 	return err
@@ -221,6 +226,9 @@ func (c *Cluster) passOn(g *Gate, session uint64, m *gateMessage) error {
 	return c.tell(to, m)
 }
 
+// replyPause is the time between two attempts to put a releaseReply into a full send queue.
+const replyPause = 20 * time.Millisecond
+
 // release handles another gate's request for a session. It uses a goroutine,
 // because Release waits for running requests and must not delay later pushes.
 func (c *Cluster) release(g *Gate, call releaseCall) {
@@ -229,7 +237,12 @@ func (c *Cluster) release(g *Gate, call releaseCall) {
 		defer cancel()
 		state, err := g.Release(ctx, call.Request)
 		reply := &releaseReply{Call: call.Call, OK: err == nil, State: state, Senders: state.senders, Busy: errors.Is(err, errBusy)}
-		if err := c.tell(call.From, &gateMessage{Reply: reply}); err != nil && reply.OK {
+		err = c.tell(call.From, &gateMessage{Reply: reply})
+		for errors.Is(err, troupe.ErrBackpressure) && ctx.Err() == nil { // the reply has the only copy of the session
+			time.Sleep(replyPause)
+			err = c.tell(call.From, &gateMessage{Reply: reply})
+		}
+		if err != nil && reply.OK {
 			g.lose(SessionRef{Gate: state.Gate, ID: state.ID}, state.Identity)
 			c.node.Logger().Warn("gate: session lost during transfer to another gate", "player", state.Identity.Player, "to", call.From, "error", err)
 		}

@@ -31,7 +31,8 @@ const SessionMethod = "Session"
 //
 // A handler's error reaches the client with its text if it is a troupe.Coder with a
 // nonzero code. The error of a transaction that was rolled back for another reason becomes
-// CodeNotDone. The gate logs any other error, and the client sees only an internal error.
+// CodeNotDone. After an overload, the client gets the cause and whether the request may have run.
+// The gate logs any other error, and the client sees only an internal error.
 func NewNodeBackend(node *troupe.Node) Backend { return &nodeBackend{node: node} }
 
 type nodeBackend struct {
@@ -161,9 +162,16 @@ func clientError(err error) error {
 		text = strings.ReplaceAll(innerCall.ReplaceAllString(text, ""), troupe.ErrNotCommitted.Error()+": ", "")
 		return &StatusError{Code: uint32(code), User: user, Text: text}
 	case txn.RolledBack(err):
-		return fmt.Errorf("%w: %w", errNotDone, err)
-	case errors.Is(cause, troupe.ErrBusy):
+		return fmt.Errorf("%w: %w", errNotDone.because(err), err)
+	case hasNotRun(err) && errors.Is(cause, troupe.ErrBusy):
 		return errBusy
+	case inner:
+		code = troupe.CodeUser
+	}
+	underLoad := newLoadError(err, code)
+	switch {
+	case underLoad != nil && !errors.Is(cause, troupe.ErrPanic):
+		return underLoad
 	case inner:
 		return errors.New(err.Error()) // drop the chain, so that the inner error cannot set the status
 	case code == troupe.CodeUser:

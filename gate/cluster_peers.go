@@ -37,6 +37,9 @@ func (p *nodePeers) Release(ctx context.Context, gate string, r ReleaseRequest) 
 	request := &releaseCall{Call: call, From: c.node.Name(), Request: r}
 	if err := c.tell(gate, &gateMessage{Release: request}); err != nil {
 		cancel()
+		if errors.Is(err, troupe.ErrBackpressure) { // the session stays, and the client repeats its resume
+			return SessionState{}, errBusy.because(err)
+		}
 		return SessionState{}, ErrReload
 	}
 	gone := c.probe(ctx, gate)

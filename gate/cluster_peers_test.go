@@ -3,6 +3,7 @@
 package gate
 
 import (
+	"maps"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -28,5 +29,20 @@ func TestReleaseFromNodeWithoutGate(t *testing.T) {
 		_, err := peers.Release(t.Context(), c.Name(1), ReleaseRequest{Session: 1, Serial: 1, To: c.Name(0)})
 		require.ErrorIs(t, err, ErrReload)
 		require.Less(t, time.Since(begun), time.Second)
+	})
+}
+
+// A node has a new member before its watchers learn of it.
+func TestPushToAGateThatHasJustJoined(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := startCluster(t)
+		player := w.playerOn("n2")
+		_, in := w.client(player, "n0")
+		before := maps.Clone(*w.joins["n2"].memberSessions.Load())
+		delete(before, "n0")
+		w.joins["n2"].memberSessions.Store(&before)
+		require.NoError(t, w.c.Node(2).Call(t.Context(), player, "Tell", nil, "welcome"))
+		time.Sleep(time.Second)
+		require.Equal(t, []string{"welcome"}, in.all())
 	})
 }

@@ -205,7 +205,7 @@ type Limits struct {
 	// the gate stops reading from the client. They default to 64 and 256 KiB.
 	InboxRequests, InboxBytes int
 	// InFlight limits the requests of all sessions that are running in the backend. Excess
-	// requests are refused as busy. Defaults to 16,384.
+	// requests are refused as busy, unless they are one-way. Defaults to 16,384.
 	InFlight int
 	// WindowBytes is the amount of data that a client may leave unacknowledged. Each frame
 	// counts with 64 bytes of overhead. The largest unacknowledged reply does not count.

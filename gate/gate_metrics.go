@@ -22,7 +22,8 @@ type Metrics interface {
 	Pushed(event int32, bytes int)
 	Dropped(event int32, reason string)
 	// Refused counts refused connections, logins and resumes. Requests over
-	// Limits.RoutedPerSecond count with the reason "routed".
+	// Limits.RoutedPerSecond count with the reason "routed", and the sessions that end
+	// because their clients are slow with "slow".
 	Refused(reason string)
 }
 

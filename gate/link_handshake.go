@@ -42,6 +42,9 @@ func (g *Gate) finishHandshake(l *link, err error) {
 		l.refuse(bye.Goodbye)
 	}
 	g.metrics.Refused(reason)
+	if errors.Is(err, errSessionLimit) {
+		g.warnLimit(sessionLimit)
+	}
 	// A connection without a hello is usually a health check.
 	isOrdinary := bye == nil || bye.Reason == frame.ReasonReload || bye.Reason == frame.ReasonMove || errors.Is(err, errResumeToken)
 	isShuttingDown := bye != nil && bye.Reason == frame.ReasonBusy && g.closed()
@@ -58,8 +61,8 @@ func (g *Gate) finishHandshake(l *link, err error) {
 // pending until it returns.
 func (g *Gate) greet(l *link, begun time.Time) error {
 	defer g.pending.Add(-1)
-	if over(int(g.pending.Add(1)), g.cfg.Limits.Pending) {
-		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy, RetryMillis: 1000}}
+	if !g.beginHandshake() {
+		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy, Text: fullText, RetryMillis: 1000}}
 	}
 	if t := g.cfg.Timeouts.Login; t > 0 {
 		_ = l.conn.SetReadDeadline(begun.Add(t))
@@ -107,6 +110,7 @@ func parseHello(payload []byte) (frame.Hello, error) {
 // login opens a new session.
 func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello, authenticate func(context.Context, AuthRequest) (Identity, error)) error {
 	if !g.loginQueue.Wait(ctx, admission.AtHandshake) {
+		g.warnLimit(loginQueueLimit)
 		return g.fullError()
 	}
 	defer g.loginQueue.Leave()
@@ -117,6 +121,7 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello, authentica
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy}}
 	}
 	if !g.sessionCap.Allows(time.Since(g.begun), g.Sessions()) { // connected players have priority
+		g.warnLimit(loginQueueLimit)
 		return g.fullError()
 	}
 	who, err := authenticate(ctx, AuthRequest{Token: hello.Token, Device: hello.Device, Client: hello.Client, Remote: l.conn.RemoteAddr()})
@@ -224,8 +229,10 @@ func loginError(err error) error {
 	case errors.Is(err, ErrToken):
 	case errors.As(err, &status) && (status.Code == CodeDenied || status.Code == uint32(troupe.CodeUser)):
 		bye.Text = cut(status.Text, frame.MaxTextBytes)
+	case errors.Is(err, errSessionLimit):
+		bye = frame.Goodbye{Reason: frame.ReasonBusy, Text: fullText, RetryMillis: 1000}
 	default: // the backend has failed, not the client
-		bye.Reason, bye.RetryMillis = frame.ReasonBusy, 1000
+		bye = frame.Goodbye{Reason: frame.ReasonBusy, Text: loadCause(err), RetryMillis: 1000}
 		if call := (*troupe.CallError)(nil); errors.As(err, &call) && call.After > 0 {
 			bye.RetryMillis = uint64(call.After.Milliseconds())
 		}
@@ -264,7 +271,7 @@ func (g *Gate) roomLocked(player troupe.Ref, device string) error {
 	old := g.players[player]
 	switch {
 	case old == nil && over(len(g.sessions)+len(g.arriving)+1, g.cfg.Limits.Sessions):
-		return errBusy
+		return errSessionLimit
 	case old != nil && g.cfg.OnDuplicate == RefuseNew && !sameDevice(old.who.Device, device):
 		switch old.probe() {
 		case clientAlive:

@@ -142,6 +142,7 @@ func (l *link) throttle() error {
 		return nil
 	}
 	if l.g.cfg.OnFlood == FloodClose {
+		l.g.warnLimit(floodLimit, "player", l.s.who.Player)
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonFlood, RetryMillis: 1000}}
 	}
 	return l.delay(pause, messageRate, lim.MessagesPerSecond)

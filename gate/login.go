@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/internal/wakeup"
 )
 
@@ -24,7 +25,7 @@ type LoginConfig struct {
 	// 4 KiB. Errors map to HTTP responses as follows:
 	//   - A *StatusError is shown to the client with status 403, or 503 for CodeBusy.
 	//   - The text of a troupe.Coder is shown likewise, even if it comes from a called actor.
-	//   - troupe.ErrBusy is a 503, and any other error is a 500, without the error's text.
+	//   - An overload, such as troupe.ErrBusy or a timeout, is a 503. Any other error is a 500, without its text.
 	Authenticate func(ctx context.Context, r *http.Request) (Identity, error)
 	// Gates returns the gates to choose from. Required.
 	Gates func(ctx context.Context) ([]Info, error)
@@ -76,7 +77,8 @@ func newLoginHandler(cfg LoginConfig) (*loginHandler, error) {
 }
 
 type loginHandler struct {
-	cfg LoginConfig
+	cfg      LoginConfig
+	failures loglimit.Limiter
 	// Part sets these. If admit reports false, it has responded. Otherwise leave follows.
 	admit   func(http.ResponseWriter, *http.Request) bool
 	leave   func()
@@ -188,7 +190,11 @@ func (h *loginHandler) refuse(w http.ResponseWriter, r *http.Request, err error)
 	case errors.As(err, &status) && status.Code != CodeInternal:
 		code, text = http.StatusForbidden, status.Text
 	default:
-		h.cfg.Logger.Warn("gate: login failed", "remote", r.RemoteAddr, "error", quote(err.Error()))
+		if busy := errBusy.because(err); busy != errBusy {
+			code, text = http.StatusServiceUnavailable, busy.Text
+			w.Header().Set("Retry-After", "1")
+		}
+		h.failures.Warn(h.cfg.Logger, "gate: login failed", "remote", r.RemoteAddr, "error", quote(err.Error()))
 	}
 	http.Error(w, text, code)
 }

@@ -75,17 +75,20 @@ func (p *Presence) check(a timed) {
 	if p.checksLeft > 1 {
 		p.checksLeft--
 		_ = tellGate(a, p.session.Gate, &gateMessage{Follow: &followArgs{Session: p.session.ID, State: true}})
-	} else if !isAwaited(a) {
+	} else if !isAtAGate(a, p.session.ID) {
 		e := SessionEvent{Change: Closed, Session: p.session, Identity: Identity{Player: a.Ref(), Issued: p.login.issued}, Reason: reasonGateLost}
 		_ = a.Node().Send(a.Ref(), SessionMethod, e)
 	}
 	p.lookLater(a)
 }
 
-// isAwaited reports whether a gate waits for the actor's player to return from an interruption.
-func isAwaited(a timed) bool {
+// isAtAGate reports whether a gate has the session, whose events a full send queue can refuse, or waits for
+// the actor's player to return from an interruption.
+func isAtAGate(a timed, session uint64) bool {
 	c, ok := troupe.Service[*Cluster](a)
-	return ok && slices.ContainsFunc(c.queryGates(hasArgs{Player: a.Ref(), Offline: true}), func(r hasReply) bool { return r.Interrupted.Ended != 0 })
+	return ok && slices.ContainsFunc(c.queryGates(hasArgs{Player: a.Ref(), Offline: true}), func(r hasReply) bool {
+		return r.Session.ID == session || r.Interrupted.Ended != 0
+	})
 }
 
 // gateHas asks a gate whether it has a session or knows the session's new gate. With probe, it also asks

@@ -8,6 +8,7 @@ package gate
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -24,6 +25,9 @@ const (
 	maxWaitingBytes = 8 << 20
 	waitingOverhead = 128
 )
+
+// errHeldPushes refuses a push above maxWaitingBytes.
+var errHeldPushes = fmt.Errorf("%w yet, and 8 MiB of pushes wait for one", ErrNoSession)
 
 // A heldQueue has the pushes that a Presence holds back.
 type heldQueue struct {
@@ -67,6 +71,9 @@ func (p *Presence) push(from troupe.Caller, w Push) error {
 			p.hold(from, w)
 			return nil
 		}
+		if mustWait {
+			warnHeldPushes(from)
+		}
 		p.sendHeld(from)
 	}
 	return p.send(from, w)
@@ -92,7 +99,17 @@ func (p *Presence) pushWithoutSession(from troupe.Caller, w Push) error {
 		p.dropped++
 		p.attach(from)
 	}
-	return ErrNoSession
+	if expired {
+		return ErrNoSession
+	}
+	warnHeldPushes(from)
+	return errHeldPushes
+}
+
+func warnHeldPushes(from troupe.Caller) {
+	if c, joined := troupe.Service[*Cluster](from); joined {
+		c.failures.Warn(c.node.Logger(), "gate: too many pushes wait for a session; push large data after the session's event, or in smaller amounts")
+	}
 }
 
 // send passes a push to the session's gate.

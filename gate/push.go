@@ -188,8 +188,12 @@ func (s *session) push(p Push, body []byte) error {
 		s.g.metrics.Pushed(p.Event, len(p.Data))
 	case errors.Is(err, ErrSlow):
 		s.g.metrics.Dropped(p.Event, "slow")
-		if !p.Volatile && s.g.cfg.OnSlow == SlowClose {
+		switch {
+		case p.Volatile:
+		case s.g.cfg.OnSlow == SlowClose:
 			s.g.tooSlow(s)
+		default:
+			s.warnSlow()
 		}
 	case errors.Is(err, ErrStale):
 		s.g.metrics.Dropped(p.Event, "stale")
@@ -278,7 +282,10 @@ func half(limit int) int {
 }
 
 func (g *Gate) tooSlow(s *session) {
-	s.end(frame.Goodbye{Reason: frame.ReasonSlow})
+	s.warnSlow()
+	if s.end(frame.Goodbye{Reason: frame.ReasonSlow}) {
+		g.metrics.Refused("slow")
+	}
 }
 
 // tell sends a session event to the backend, and only logs a failure. The

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"runtime/debug"
 	"time"
 
@@ -186,9 +185,8 @@ func (s *session) execute(r frame.Request, here *inlineCall) []byte {
 		data, err = nil, errLargeReply
 	}
 	status := s.g.statusOf(err)
-	if status == errInternal || status == errNotDone && !errors.Is(err, troupe.ErrConflict) { // conflicts are routine
-		s.g.failures.Log(s.g.log, slog.LevelWarn, fmt.Sprint(target.Kind, r.Method), "gate: request failed",
-			"player", s.who.Player, "target", target, "method", r.Method, "error", quote(err.Error()))
+	if err != nil && status.User == 0 {
+		s.logFailure(target, r.Method, status, err)
 	}
 	took := time.Since(s.g.begun) - start
 	if here != nil {
@@ -264,11 +262,11 @@ func (s *session) perform(r frame.Request, here *inlineCall) (target troupe.Ref,
 			data, err = nil, errInDoubt
 		}
 	}()
-	if n := g.inflight.Add(1); over(int(n), g.cfg.Limits.InFlight) {
-		g.inflight.Add(-1)
-		return target, info, nil, errBusy
-	}
+	oneWay, traced := r.Flags&frame.FlagOneWay != 0, false
 	defer g.inflight.Add(-1)
+	if !g.beginRequest(oneWay) {
+		return target, info, nil, errInFlight
+	}
 	if target, err = s.resolve(ctx, r); err != nil {
 		return target, info, nil, err
 	}
@@ -287,7 +285,6 @@ func (s *session) perform(r frame.Request, here *inlineCall) (target troupe.Ref,
 			return target, info, nil, denied(err)
 		}
 	}
-	oneWay, traced := r.Flags&frame.FlagOneWay != 0, false
 	to, method, args, access := target, info.Number, r.Args, troupe.AccessClient
 	if node != nil && target == s.who.Player {
 		route, buf := s.routeOf(node.node, &r, info.Name)
@@ -326,6 +323,14 @@ func (s *session) perform(r frame.Request, here *inlineCall) (target troupe.Ref,
 	default:
 		data, err = node.node.CallEncoded(ctx, to, method, args, access)
 	}
+	if node != nil && oneWay && (err != nil || s.resendFailed.Load()) {
+		err = s.resend(err, func() error {
+			if err := s.beginSend(r.Seq, to, here); err != nil {
+				return err
+			}
+			return node.node.SendEncodedWith(ctx, to, method, args, access)
+		})
+	}
 	if node != nil {
 		err = clientError(err)
 	}
@@ -351,7 +356,8 @@ func (s *session) resolve(ctx context.Context, r frame.Request) (troupe.Ref, err
 	s.mu.Unlock()
 	if !allowed {
 		s.g.metrics.Refused("routed")
-		return troupe.Ref{Kind: route.Kind}, errBusy
+		s.g.warnLimit(routedLimit, "player", s.who.Player)
+		return troupe.Ref{Kind: route.Kind}, errRoutedRate
 	}
 	target := troupe.Ref{Kind: route.Kind, ID: r.ID, Name: r.Name}
 	if err := route.Authorize(ctx, s.who, target); err != nil {
@@ -360,11 +366,14 @@ func (s *session) resolve(ctx context.Context, r frame.Request) (troupe.Ref, err
 	return target, nil
 }
 
-// denied keeps a hook's *StatusError and hides any other text.
+// denied keeps a hook's *StatusError and hides any other text. A hook that has failed under load has not denied the request.
 func denied(err error) error {
 	var status *StatusError
 	if errors.As(err, &status) {
 		return status
+	}
+	if busy := errBusy.because(err); busy != errBusy {
+		return &loadError{busy, err}
 	}
 	return errDenied
 }

@@ -25,16 +25,14 @@ func TestClientErrors(t *testing.T) {
 		err  error
 		want *StatusError
 	}{
-		"the game's":                    {late, told},
-		"of another actor":              {room(late), told},
-		"of a third":                    {room(room(late)), told},
-		"with words around it":          {fmt.Errorf("no points: %w", room(late)), &StatusError{Code: 1, User: 3, Text: "no points: too late"}},
-		"an actor with an odd name":     {&troupe.CallError{To: troupe.Name("guild", "Knights of: Ni. No"), Method: "Join", Err: late}, told},
-		"the request's mailbox is full": {troupe.ErrMailboxFull, &StatusError{Code: 8, Text: troupe.ErrMailboxFull.Error()}},
-		"another mailbox is full":       {room(troupe.ErrMailboxFull), errInternal},
-		"another call timed out":        {room(troupe.ErrTimeout), errInternal},
-		"no code":                       {errors.New("db-1.internal"), errInternal},
-		"no code in another actor":      {room(errors.New("db-1.internal")), errInternal},
+		"the game's":                 {late, told},
+		"of another actor":           {room(late), told},
+		"of a third":                 {room(room(late)), told},
+		"with words around it":       {fmt.Errorf("no points: %w", room(late)), &StatusError{Code: 1, User: 3, Text: "no points: too late"}},
+		"an actor with an odd name":  {&troupe.CallError{To: troupe.Name("guild", "Knights of: Ni. No"), Method: "Join", Err: late}, told},
+		"another actor has panicked": {room(troupe.ErrPanic), errInternal},
+		"no code":                    {errors.New("db-1.internal"), errInternal},
+		"no code in another actor":   {room(errors.New("db-1.internal")), errInternal},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for where, cause := range map[string]error{"this node": row.err, "another": sent(row.err)} {

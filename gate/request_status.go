@@ -52,6 +52,9 @@ var (
 	errInternal = &StatusError{Code: CodeInternal, Text: "internal error"}
 	errInDoubt  = &StatusError{Code: CodeUnknown, Text: "outcome unknown"}
 	errNotDone  = &StatusError{Code: CodeNotDone, Text: "not done, try again"}
+	// errInFlight and errRoutedRate refuse a request at Limits.InFlight and Limits.RoutedPerSecond.
+	errInFlight   = &StatusError{Code: CodeBusy, Text: overloadedText + "too many requests; " + errBusy.Text}
+	errRoutedRate = &StatusError{Code: CodeBusy, Text: "too many requests on routes; " + errBusy.Text}
 	// errLargeReply: the request has had its effect.
 	errLargeReply = &StatusError{Code: CodeUnknown, Text: "the reply is too large"}
 )

@@ -45,6 +45,8 @@ type session struct {
 
 	// maybeDelayed is set after link.delayed or link.hasPaused. It saves upkeep a cache miss for each idle link.
 	maybeDelayed atomic.Bool
+	// resendFailed is true from a one-way request that resend has given up until the next that is sent.
+	resendFailed atomic.Bool
 
 	// mu guards everything below. It is never held during a call to the backend
 	// or a hook. The fields that upkeep reads come first, for cache locality,

@@ -23,6 +23,8 @@ type backlog struct {
 	peak  int       // the maximum of bytes in this period
 	slow  bool      // the backlog did not shrink enough in the last period
 	stuck bool      // it was already slow, and is still at its peak
+	// crowdedOut is true if only Limits.BurstTotal has refused the last frame.
+	crowdedOut bool
 }
 
 // set records the current size. The backlog must shrink by step in each period,
@@ -94,7 +96,21 @@ func (s *session) hasRoomLocked(more int) bool {
 	}
 	s.measureLocked() // the period may be over
 	added := int64(bytes - s.behind.bytes)
-	return !s.behind.slow && !over(bytes, lim.BurstBytes) && !over(int(s.g.behind.Load()+added), lim.BurstTotal)
+	hasOwnRoom := !s.behind.slow && !over(bytes, lim.BurstBytes)
+	s.behind.crowdedOut = hasOwnRoom && over(int(s.g.behind.Load()+added), lim.BurstTotal)
+	return hasOwnRoom && !s.behind.crowdedOut
+}
+
+// warnSlow logs the limit at which the session has lost a push, or ends.
+func (s *session) warnSlow() {
+	s.mu.Lock()
+	crowdedOut := s.behind.crowdedOut
+	s.mu.Unlock()
+	reached := clientBufferLimit
+	if crowdedOut {
+		reached = allBuffersLimit
+	}
+	s.g.warnLimit(reached, "player", s.who.Player)
 }
 
 // fullLocked reports whether there is no room for a reply. Replies are never

@@ -119,7 +119,7 @@ func (g *Gate) storeAtStop(ctx context.Context, c *Cluster, sessions []interrupt
 		lists[""] = all[:len(all)-omitted]
 	})
 	if err == nil && omitted > 0 {
-		g.warnUnstored(omitted, fmt.Errorf("the limit is %d sessions", maxStoredSessions))
+		g.warnUnstored(omitted, fmt.Errorf("the limit is %d sessions; stop the gateways one after the other", maxStoredSessions))
 	}
 	return err
 }

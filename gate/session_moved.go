@@ -132,6 +132,11 @@ func (g *Gate) postpone(id uint64, p Push) (expected bool, err error) {
 	if g.expected.Load() == 0 {
 		return false, nil
 	}
+	defer func() { // after the unlock
+		if errors.Is(err, ErrSlow) && !p.Volatile {
+			g.warnLimit(arrivalLimit)
+		}
+	}()
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	a := g.arriving[id]

@@ -54,17 +54,17 @@ func TestStatusOfATransaction(t *testing.T) {
 			}{
 				{"refusal", client.StatusError{Code: 1, User: 7, Text: "pay: not enough gold"}},
 				{"conflict", notDone},
-				{"deadline", notDone},
+				{"deadline", client.StatusError{Code: gate.CodeNotDone, Text: "server overloaded: timed out; not done, try again"}},
 				{"error", notDone},
 				{"panic", notDone},
 				{"own panic", notDone},
 				{"database", notDone},
-				{"unknown", client.StatusError{Code: gate.CodeInternal, Text: "internal error"}},
+				{"unknown", client.StatusError{Code: gate.CodeUnknown, Text: "server overloaded: timed out; outcome unknown"}},
 			} {
 				failSave.Store(row.trouble == "database")
 				_, err := session.Call(t.Context(), 2, append([]byte{1<<3 | 2, byte(len(row.trouble))}, row.trouble...))
 				require.Equal(t, &row.want, err, "%s at gate %d", row.trouble, node)
-				require.Equal(t, row.want == notDone, client.NotDone(err))
+				require.Equal(t, row.want.Code == gate.CodeNotDone, client.NotDone(err))
 				time.Sleep(2 * troupe.DefaultDeadlockTimeout) // until the step has ended
 			}
 		}

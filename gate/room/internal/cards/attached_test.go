@@ -300,7 +300,7 @@ func TestABusyRoomDiscardsACommandAfterItsTimeout(t *testing.T) {
 		fmt.Fprintln(bob, "throw", succeed)
 		wait(15 * time.Second)
 		fmt.Fprintln(bob, "throw", succeed)
-		require.Equal(t, []string{"outcome unknown", "hit 1"}, bob.take())
+		require.Equal(t, []string{"server overloaded: timed out; outcome unknown", "hit 1"}, bob.take())
 
 		require.NoError(t, ann.SendPunch(block))
 		wait(100 * time.Millisecond)
