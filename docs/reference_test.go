@@ -32,7 +32,6 @@ var settingTables = []struct {
 	page, heading string
 	dir, typ      string
 	row           string // the first cell, if the table has one row per struct
-	partial       bool   // the table has only the main fields
 }{
 	{page: "reference/configuration.md", heading: "troupe.Config", dir: ".", typ: "Config"},
 	{page: "reference/configuration.md", heading: "troupe.ClusterConfig", dir: ".", typ: "ClusterConfig"},
@@ -43,7 +42,6 @@ var settingTables = []struct {
 	{page: "reference/configuration.md", heading: "Options of the stores", dir: "orm/mysql", typ: "Options", row: "`orm/mysql`"},
 	{page: "reference/configuration.md", heading: "Options of the stores", dir: "orm/mongo", typ: "Options", row: "`orm/mongo`"},
 	{page: "reference/accounts.md", heading: "Setup", dir: "account", typ: "Config"},
-	{page: "reference/gateway.md", heading: "Rate limits", dir: "gate", typ: "Limits", partial: true},
 	{page: "reference/console.md", heading: "Setting up the console", dir: "console", typ: "Config"},
 	{page: "reference/queue.md", heading: "Servers and settings", dir: "mq", typ: "Config"},
 	{page: "reference/tracing.md", heading: "Sampling", dir: "observe/otel", typ: "Options"},
@@ -58,13 +56,26 @@ func TestSettings(t *testing.T) {
 			}
 			pkg := parsePackage(t, s.dir)
 			listed, fields := checkDefaults(t, table, pkg), pkg.fields(s.typ)
-			if s.partial {
-				assert.Subset(t, fields, listed)
-			} else {
-				assert.ElementsMatch(t, fields, listed, "A is the code, B is %s", s.page)
-			}
+			assert.ElementsMatch(t, fields, listed, "A is the code, B is %s", s.page)
 		})
 	}
+}
+
+// fieldsWithDefaults matches a cell such as "`InboxRequests`, `InboxBytes`: 64, 256 KiB".
+var fieldsWithDefaults = regexp.MustCompile("^((?:`\\w+`(?:, )?)+): ([^`]+)$")
+
+func TestLimitsOfTheGateway(t *testing.T) {
+	settings := table{header: []string{"field", "default"}}
+	for _, heading := range []string{"Logins", "Requests", "Pushes"} {
+		for _, row := range tableBelow(t, "reference/limits.md", heading).rows {
+			if m := fieldsWithDefaults.FindStringSubmatch(row[1]); m != nil {
+				settings.rows = append(settings.rows, m[1:])
+			}
+		}
+	}
+	require.Len(t, settings.rows, 10)
+	pkg := parsePackage(t, "gate")
+	assert.Subset(t, pkg.fields("Limits"), checkDefaults(t, settings, pkg))
 }
 
 func TestOptionsOfKinds(t *testing.T) {
