@@ -42,11 +42,21 @@ func TestDecodeJSONReadsWhatEditorsSave(t *testing.T) {
 	for name, text := range map[string]string{
 		"clean": clean, "byte order mark": "\ufeff" + clean, "CRLF": strings.ReplaceAll(clean, "\n", "\r\n"),
 		"UTF-16 LE": inUTF16(binary.LittleEndian), "UTF-16 BE": inUTF16(binary.BigEndian),
-		"GBK": strings.Replace(clean, "双倍经验", "\xcb\xab\xb1\xb6\xbe\xad\xd1\xe9", 1),
 	} {
 		rules, err := decodeRules(text)
 		require.NoError(t, err, name)
 		require.Equal(t, eventRules{Title: "双倍经验", MaxLevel: 60, Length: 48 * time.Hour, Omitted: 7}, rules, name)
+	}
+}
+
+func TestDecodeJSONRefusesCodePages(t *testing.T) {
+	for codePage, title := range map[string]string{
+		"GBK": "\xcb\xab\xb1\xb6\xbe\xad\xd1\xe9", "CP949": "\xbb\xf5\xc7\xd8 \xbc\xb1\xb9\xb0", "Big5": "\xac\xa1\xb0\xca",
+		"Shift JIS": "\x83\x43\x83\x78\x83\x93\x83\x67", "Windows-1250": "Ve\xe8er", "Windows-1251": "\xcf\xf0\xe8\xe7", "Windows-1252": "F\xeate",
+	} {
+		_, err := decodeRules("{\n\"Title\": \"" + title + "\"}")
+		require.Error(t, err, codePage)
+		require.Regexp(t, `^rules.json(:2|: line 2).* not UTF-8.* as UTF-8`, err.Error(), codePage)
 	}
 }
 
