@@ -173,7 +173,12 @@ func (s *sheet) bind(columns []column) bool {
 				continue
 			}
 		}
-		if other := s.root.add(i, path); other != noColumn {
+		other := s.root.add(i, path)
+		switch {
+		case other != noColumn && c.merged != "":
+			s.fail(cellError(c.merged), i, s.headerRow)
+			continue
+		case other != noColumn:
 			s.fail(problemf("the column is also at %s; correct the name or the number of one, or remove one if it is a copy", "该列与 %s 重复；请修改其中一列的名称或编号；若是副本，请删除", s.cellName(other, s.headerRow)), i, s.headerRow)
 			continue
 		}

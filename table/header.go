@@ -145,6 +145,8 @@ type column struct {
 	cells []string // one for each row of names, with merged cells filled in
 	name  string
 	path  []step // nil if the name means no field
+	// merged is a cell of the header that belongs to a range which begins in an earlier column, or "".
+	merged string
 }
 
 // readHeader returns the columns, and sets headerEnd. Without the option header, the rows below the
@@ -234,10 +236,13 @@ func (s *sheet) combine(rows map[int][]string, levels []int) (columns []column) 
 		width = max(width, len(rows[row]))
 	}
 	for i := range width {
-		cells := make([]string, len(levels))
+		cells, merged := make([]string, len(levels)), ""
 		for level, row := range levels {
 			cells[level] = at(i, row)
 			if a, ok := s.mergedArea(cells[level]); ok {
+				if a.Left < i {
+					merged = cells[level]
+				}
 				if cells[level] = at(a.Left, a.Top); level > 0 && a.Top <= levels[level-1] {
 					cells[level] = ""
 				}
@@ -254,6 +259,7 @@ func (s *sheet) combine(rows map[int][]string, levels []int) (columns []column) 
 				c.name, c.path = below.name, below.path
 			}
 		}
+		c.merged = merged
 		columns = append(columns, c)
 	}
 	hasUnnamed := slices.ContainsFunc(columns, func(c column) bool { return c.name == unnamedColumn })
@@ -283,7 +289,7 @@ func (s *sheet) columnOf(cells []string) column {
 	for n := len(cells); n > 0; n-- {
 		name := joinNames(cells[:n])
 		if path := s.resolve(name); path != nil && (n == len(cells) || path[len(path)-1].field.kind != kindStruct) {
-			return column{cells, name, path}
+			return column{cells: cells, name: name, path: path}
 		}
 	}
 	return column{cells: cells, name: joinNames(cells)}

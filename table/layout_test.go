@@ -82,6 +82,7 @@ func TestLayoutProblems(t *testing.T) {
 
 		u + "!D2 (Wieght): Upgrades has no such column; did":  upgrades("x\nItem,Level,Cost,Wieght\nint\n7,1,,2"),
 		u + "!E2 (Needs): the column is also at D2":           upgrades("x\nItem,Level,Cost,Needs[1],Needs\nint\n7,1"),
+		u + "!D2 (Level): the cells C2:D2 are merged":         upgrades("x\nItem,Cost,Level,#MERGED!C2:D2\nint\n7,,1,#MERGED!C4:D4"),
 		u + ": the column names are not where":                upgrades("Item,Level,Cost\n7,1"),
 		r + "!B2 (Gift): Items has no row 8":                  studioFiles("Rules.csv", "BagSize,1\nGift,8"),
 		r + "!C1 (BagSize): the table has one value for each": studioFiles("Rules.csv", "BagSize,1,2"),
