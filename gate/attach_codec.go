@@ -17,11 +17,11 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/protomsg"
-	"github.com/troupe-go/troupe/wire"
 	"google.golang.org/protobuf/proto"
 )
 
 // A Codec encodes the bodies of a game's own protocol; see NewCodecRouter. Its functions are called from many goroutines.
+// With every codec, a Router refuses a request with more than 63 levels, which could keep its player from being saved.
 //
 // A route is a string of 1 to 255 bytes for Frame.Route, or an integer that fits into 32 bits for Frame.ID. It may
 // have a named type, such as a protobuf enum.
@@ -35,7 +35,7 @@ type Codec struct {
 var (
 	// JSON uses encoding/json. An empty body is the zero value.
 	JSON = Codec{Marshal: json.Marshal, Unmarshal: unmarshalJSON}
-	// Protobuf uses the binary form of protobuf messages. A request may have 63 levels. U+FFFD replaces invalid UTF-8 in a reply or a push.
+	// Protobuf uses the binary form of protobuf messages. U+FFFD replaces invalid UTF-8 in a reply or a push.
 	Protobuf = Codec{Marshal: marshalProtobuf, Unmarshal: unmarshalProtobuf, needsProtobuf: true}
 )
 
@@ -96,9 +96,6 @@ func appendProtobuf(b []byte, m proto.Message) ([]byte, error) {
 	protomsg.ReplaceStrings(valid, func(s string) string { return strings.ToValidUTF8(s, "\uFFFD") })
 	return proto.MarshalOptions{}.MarshalAppend(b, valid)
 }
-
-// maxRequestDepth is the deepest request that a handler can store, or pass on as an argument of a message.
-const maxRequestDepth = wire.MaxDepth - 1
 
 func unmarshalProtobuf(body []byte, message any) error {
 	m, ok := message.(proto.Message)

@@ -48,8 +48,8 @@ func (r *Router[P]) Dispatch(ctx context.Context, player P, client *Presence, f 
 	if !known {
 		return &troupe.UserError{Code: badMessageCode, Text: unknownMessageText + f.key().String()}
 	}
-	request := route.newRequest()
-	if err := r.codec.Unmarshal(f.Body, request); err != nil {
+	request, err := route.decode(r.codec, f.Body)
+	if err != nil {
 		return &troupe.UserError{Code: badMessageCode, Text: fmt.Sprintf("malformed body of message %v (%s): %v", f.key(), route.name(f.key()), err)}
 	}
 	if requests := client.requests; f.Deadline != 0 {
@@ -66,7 +66,6 @@ func (r *Router[P]) Dispatch(ctx context.Context, player P, client *Presence, f 
 		handlerFailed = err != nil
 		return err
 	}
-	var err error
 	if route.atomic {
 		err = runHolding(ctx, player, run)
 	} else {

@@ -35,14 +35,12 @@ type messageTypes struct {
 	checksum uint64                  // of list
 }
 
-func (t *messageTypes) add(key routeKey, name string, newRequest func() any, codec Codec) {
+func (t *messageTypes) add(key routeKey, route *routeInfo, codec Codec) {
+	name := route.name(key)
 	t.list = append(t.list, messageType{key.id, key.route, name})
 	t.checksum = crc64.Update(t.checksum, crc64.MakeTable(crc64.ISO), []byte(key.String()+name))
 	t.decoders = append(t.decoders, func(body []byte) any {
-		request := newRequest()
-		if codec.Unmarshal(body, request) != nil {
-			return nil
-		}
+		request, _ := route.decode(codec, body) // nil for a malformed body
 		return request
 	})
 }

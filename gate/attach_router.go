@@ -47,10 +47,14 @@ type routeInfo struct {
 	newRequest func() any
 	replyType  reflect.Type
 	atomic     bool
+	// hasAnyDepth reports whether the requests must be measured. It is a function because it reads the
+	// descriptors of protobuf messages, which may not exist yet when a package variable is initialized.
+	hasAnyDepth func() bool
 }
 
 func newHandler[M, T, R any](info routeInfo, handler func(M, context.Context, *T) (R, error)) Handler[M] {
 	info.newRequest, info.replyType = func() any { return new(T) }, reflect.TypeFor[R]()
+	info.hasAnyDepth = lazyHasAnyDepth(reflect.TypeFor[T]())
 	handle := func(ctx context.Context, owner M, request any) (any, error) { return handler(owner, ctx, request.(*T)) }
 	return Handler[M]{[]messageRoute[M]{{info, handle}}}
 }
@@ -131,7 +135,7 @@ func newRouter[P troupe.Caller](ids MessageIDs, codec Codec, handlers []Handler[
 				panic(fmt.Sprintf("gate: router: the handler for %T: %v", route.newRequest(), err))
 			}
 			r.routes[key] = route
-			r.types.add(key, route.name(key), route.newRequest, codec)
+			r.types.add(key, &route.routeInfo, codec)
 		}
 	}
 	return r

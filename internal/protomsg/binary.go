@@ -16,16 +16,17 @@ const maxDepth = 500
 
 // CheckDepth fails for a message of this type that has a cycle. Only other messages may be encoded or cloned.
 func (t *Type) CheckDepth(m proto.Message) error {
-	if t.IsRecursive && !isWithin(m.ProtoReflect(), maxDepth) {
+	if t.IsRecursive && !IsWithin(m.ProtoReflect(), maxDepth) {
 		return fmt.Errorf("%v has a cycle, or more than %d levels of messages", t.Go, maxDepth)
 	}
 	return nil
 }
 
-func isWithin(m protoreflect.Message, levels int) bool {
+// IsWithin reports whether m has at most so many levels of messages, including itself.
+func IsWithin(m protoreflect.Message, levels int) bool {
 	ok := levels > 0
 	check := func(v protoreflect.Value) bool {
-		ok = ok && isWithin(v.Message(), levels-1)
+		ok = ok && IsWithin(v.Message(), levels-1)
 		return ok
 	}
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {

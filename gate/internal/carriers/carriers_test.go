@@ -27,9 +27,9 @@ type carrier struct {
 	holds func(value) bool
 }
 
-// carriers lists everything that carries a game's values. Add each new carrier or encoder here, and to
-// "Values without an encoding" in docs/reference/serialization.md.
-var carriers = []carrier{
+// carriers lists everything that carries a game's values; complete_test.go checks that none is missing.
+// "Values without an encoding" in docs/reference/serialization.md describes them.
+var carriers = append([]carrier{
 	{name: "call", send: fromNear(func(ctx context.Context, w *world, h *Holder, v value) error { return w.far(h).Take(ctx, v) })},
 	{name: "call by reflection", send: func(w *world, v value) error {
 		return w.Node(0).Call(w.t.Context(), w.ref("reflected"), "Take", nil, v)
@@ -88,7 +88,7 @@ var carriers = []carrier{
 	{name: "atomic reply to an attached client", text: hardvalues.Replaced, send: askAttached(idAtomicReply), holds: isMessage},
 	{name: "push to an attached client", text: hardvalues.Replaced, send: askAttached(idPush), holds: isMessage},
 	{name: "push of a room to an attached client", text: hardvalues.Replaced, send: pushOfRoom, holds: isMessage},
-}
+}, codecCarriers()...)
 
 func TestValueArrivesOrItsSenderGetsAnError(t *testing.T) {
 	cases := hardvalues.Cases()

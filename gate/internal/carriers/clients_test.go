@@ -197,8 +197,8 @@ func (w *world) attach(player troupe.Ref) net.Conn {
 }
 
 // exchange sends one frame, and returns the body of the response.
-func (w *world) exchange(id uint32, body []byte) ([]byte, error) {
-	near := w.attach(w.ref("attached"))
+func (w *world) exchange(kind string, id uint32, body []byte) ([]byte, error) {
+	near := w.attach(w.ref(kind))
 	defer near.Close()
 	if _, err := near.Write(appendFrame(nil, id, body)); err != nil {
 		return nil, err
@@ -223,7 +223,7 @@ func (w *world) readBody(near net.Conn) ([]byte, error) {
 func requestOfAttached(w *world, v value) error {
 	body, err := proto.Marshal(v.Message)
 	if err == nil {
-		_, err = w.exchange(idValue, body)
+		_, err = w.exchange("attached", idValue, body)
 	}
 	require.NoError(w.t, w.Node(0).Call(w.t.Context(), w.ref("attached"), "Save", nil))
 	return err
@@ -231,7 +231,7 @@ func requestOfAttached(w *world, v value) error {
 
 func askAttached(id uint32) func(*world, value) error {
 	return func(w *world, _ value) error {
-		body, err := w.exchange(id, nil)
+		body, err := w.exchange("attached", id, nil)
 		if id == idAtomicReply {
 			require.Equal(w.t, err == nil, w.stored("attached").Saves == 1, "the handler is saved only with its reply: %v", err)
 		}

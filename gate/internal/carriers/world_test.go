@@ -60,7 +60,7 @@ func (w *world) assemble(int) server.Config {
 		Kinds: []troupe.Kind{
 			troupe.Virtual[Holder]("near", near), troupe.Virtual[Holder]("far", far), troupe.Virtual[reflected]("reflected", far),
 			troupe.Virtual[attached]("attached", far), troupe.Virtual[Guest]("player", near), troupe.Virtual[Booth]("booth", far),
-			troupe.Virtual[seeker]("seeker", near),
+			troupe.Virtual[seeker]("seeker", near), troupe.Virtual[coded]("coded", far),
 		},
 		Documents: []*orm.Type{
 			orm.Document[Data]("holder"), orm.Document[GuestData]("player"), orm.Document[BoothData]("booth"), orm.Document[seekerData]("seeker"),
