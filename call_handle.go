@@ -115,7 +115,7 @@ func (h *Handle) isStale() bool { return h.to == nil || asQueue(&h.to.queue).IsC
 // post sends j.env, a message for m, and takes ownership of it.
 func (h *Handle) post(m *typeless, j *job) error {
 	e := &j.env
-	if h.to != nil && h.kind.near && h.ctx == nil && !h.node.draining.Load() && h.from.turnSpan() == nil &&
+	if h.to != nil && h.kind.near && h.ctx == nil && !h.node.draining.Load() && h.from.turnSpan() == nil && h.from.uncommitted() < byFallback &&
 		(len(m.sizing) == 0 || h.kind.limitBytes < 0) {
 		switch r := asQueue(&h.to.queue).PushOrAcquire(e); r {
 		case mpsc.Pushed:
@@ -151,7 +151,7 @@ func (h *Handle) post(m *typeless, j *job) error {
 
 // goesOut reports whether a one-way message may be encoded at once for another node.
 func (h *Handle) goesOut() bool {
-	if h.kind == nil || !h.kind.clustered || h.ctx != nil || h.from.turnSpan() != nil {
+	if h.kind == nil || !h.kind.clustered || h.ctx != nil || h.from.turnSpan() != nil || h.from.uncommitted() >= byFallback {
 		return false
 	}
 	return h.to != nil && h.to.where.Load() == whereRemote
@@ -189,6 +189,9 @@ func (h *Handle) sendSlow(e envelope) error {
 	if err == nil {
 		if trace := h.trace(); trace != nil {
 			e.meta = &meta{trace: trace, queued: h.node.now()}
+		}
+		if bounces := bouncesOut(h.from); bounces > 0 {
+			e.meta = e.meta.withBounces(bounces)
 		}
 		err = h.route(h.ctx, &e)
 	}

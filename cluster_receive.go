@@ -28,6 +28,7 @@ import (
 	"github.com/troupe-go/troupe/internal/core/pending"
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/overload"
+	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -379,6 +380,11 @@ func (cl *cluster) accept(from transport.Link, msg *frame.Message) (envelope, *c
 		e.words[0] = askForRoom
 	}
 	e.meta = cl.metaOf(from, msg, c)
+	if msg.Call == 0 && m.Info().Existing {
+		if args, bounces := wakeup.CutBounces(msg.Args); bounces > 0 {
+			e.meta, msg.Args = e.meta.withBounces(bounces), args // a streak must compare the count too
+		}
+	}
 	if e.meta.chain != nil {
 		if err := cl.checkChain(c, &e); err != nil {
 			if !errors.Is(err, errReentrantCall) {

@@ -28,6 +28,7 @@ import (
 	"github.com/troupe-go/troupe/internal/core/mpsc"
 	"github.com/troupe-go/troupe/internal/overload"
 	"github.com/troupe-go/troupe/internal/tuning"
+	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -248,7 +249,9 @@ func (cl *cluster) send(link *peerLink, c *cell, e *envelope, class sendqueue.Cl
 	meta := e.meta
 	var waiting *call
 	var forwarded *remoteReply
+	var bounces uint8
 	if meta != nil {
+		bounces = meta.bounces
 		if m.Hops = meta.hops + 1; m.Hops > 1 {
 			m.Via = cl.session.Load().Epoch()
 			m.Way, m.Path = meta.route, meta.pathWith(m.Way)
@@ -275,7 +278,7 @@ func (cl *cluster) send(link *peerLink, c *cell, e *envelope, class sendqueue.Cl
 		m.From, m.FromEpoch = frameRefOf(from), fromEpoch
 	}
 	w := cl.buffer()
-	b, err := e.m.encodeArgs(m.AppendHead(w.b[:0]), *e)
+	b, err := e.m.encodeArgs(wakeup.AddBounces(m.AppendHead(w.b[:0]), bounces), *e)
 	if e.wantsRoom() {
 		b = append(b, askForRoom)
 	}

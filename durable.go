@@ -13,6 +13,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/userjson"
+	"github.com/troupe-go/troupe/internal/wakeup"
 )
 
 // Durable messages survive crashes of their sender, their receiver and the whole cluster, and take
@@ -137,7 +138,7 @@ type Taken struct {
 	// Failed is the reason why the message after Done was not processed. It is empty if all
 	// were processed.
 	Failed string `troupe:"2"`
-	// Hopeless reports a permanent failure: the arguments do not match the handler.
+	// Hopeless reports a permanent failure, such as arguments that do not match the handler.
 	Hopeless bool `troupe:"3"`
 }
 
@@ -175,6 +176,9 @@ func PostDurable[A, R any](h Handle, m *Method[A, R], at time.Time, args A) erro
 	if err == nil {
 		if !at.IsZero() {
 			l.At = at.UnixMicro()
+		}
+		if bounces := bouncesOut(h.from); bounces > 0 {
+			l.Args = append(wakeup.AddBounces(nil, bounces), l.Args...)
 		}
 		err = h.node.postTraced(box, l, h.trace())
 	}
@@ -238,7 +242,8 @@ func WithdrawDurable[A, R any](h Handle, m *Method[A, R], args A) int {
 		return 0 // such a message cannot have been sent
 	}
 	return box.Withdraw(func(o *Letter) bool {
-		return o.To == l.To && o.Method == l.Method && bytes.Equal(o.Args, l.Args)
+		sent, _ := wakeup.CutBounces(o.Args)
+		return o.To == l.To && o.Method == l.Method && bytes.Equal(sent, l.Args)
 	})
 }
 
@@ -347,6 +352,7 @@ func takeIn(ctx context.Context, self any, args *takeArgs, reply *Taken) error {
 	taken, err := box.Take(ctx, args.Letters, func(a *Arrival) error {
 		describe := func() cause.Cause { return durableCause(a) }
 		defer attribute(c, attribute(c, doing{describe: describe}))
+		defer adoptBounces(c.turn, a)()
 		err := admitDurable(c, a)
 		if err == nil {
 			err = c.openTraced(ctx, self, a)
@@ -391,7 +397,7 @@ func Hopeless(err error) bool { return errors.Is(err, errHopeless) }
 // open runs the handler of a durable message.
 func (k *kind) open(ctx context.Context, self any, a *Arrival) error {
 	if a.Skip {
-		return nil
+		return k.skipDeadLetter(ctx, self, a)
 	}
 	m, ok := k.byName[a.Method]
 	if !ok {

@@ -649,6 +649,8 @@ type meta struct {
 	tries int
 	// client reports that the message entered the cluster with AccessClient.
 	client bool
+	// bounces counts the fallbacks in a row that have led to the message; see virtual_bounces.go.
+	bounces uint8
 }
 
 // replier sends the outcome of a call back to another node. It takes ownership of the reply; err is

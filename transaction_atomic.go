@@ -107,7 +107,7 @@ const (
 	byNothing uncommittedBy = iota
 	byStep
 	byAtomic
-	byFallback // of RunIfStored
+	byFallback // of RunIfStored, which adds meta.bounces to it
 )
 
 // uncommitted may be called on any goroutine, and with a nil cell.

@@ -130,7 +130,8 @@ var errNotStored = fmt.Errorf("%w: it has no stored document, and the handler do
 // is dropped. RunIfStored implements the directive //troupe:existing, together with MethodInfo.Existing.
 //
 // The durable messages of fallback are sent, but the actor is not created. InStep is true in fallback,
-// and OnActivate may have ended at its Load.
+// and OnActivate may have ended at its Load. After 8 fallbacks in a row, a message that still finds
+// no receiver becomes a dead letter.
 //
 // Used by generated code; applications rarely need it.
 func RunIfStored(ctx context.Context, actor ActorHolder, handler, fallback func(ctx context.Context) error) error {
@@ -160,13 +161,29 @@ func RunIfStored(ctx context.Context, actor ActorHolder, handler, fallback func(
 		documents.BeginFallback()
 		defer documents.EndFallback()
 	}
-	if fallback == nil {
+	bounces := bouncesIn(c)
+	switch {
+	case fallback == nil && bounces > 0:
+		warnOfDroppedReturn(c)
 		return errNotStored
+	case fallback == nil:
+		return errNotStored
+	case bounces >= maxBounces:
+		return endBounces(c)
 	}
 	// A call back would run on an instance whose changes are discarded.
 	x := c.extra()
-	defer x.uncommitted.Store(x.uncommitted.Swap(uint32(byFallback)))
+	defer x.uncommitted.Store(x.uncommitted.Swap(uint32(byFallback) + uint32(bounces)))
 	return fallback(ctx)
+}
+
+// skipDeadLetter keeps the receipt of a dead letter from creating an actor that its handler would not have created.
+func (k *kind) skipDeadLetter(ctx context.Context, self any, a *Arrival) error {
+	if !k.needsStored(a.Method) {
+		return nil
+	}
+	nothing := func(context.Context) error { return nil }
+	return RunIfStored(ctx, self.(ActorHolder), nothing, nothing)
 }
 
 // needsStored reports whether the kind has a handler of that name which never creates its receiver.

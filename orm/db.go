@@ -26,8 +26,8 @@ import (
 //
 // From Open to Close, a DB runs one flusher goroutine, Config.Writers committer goroutines, one
 // goroutine that retries isolated failing groups, Config.Writers+1 writers of transactions and, if the
-// store implements FenceLater, one that writes fences. Another goroutine occasionally checks for
-// renamed kinds.
+// store implements FenceLater, one that writes fences. Other goroutines occasionally check for
+// renamed kinds, and remove the rows of actors that were never stored.
 type DB struct {
 	identityHolder
 	privateHolder
@@ -56,6 +56,9 @@ type DB struct {
 	installCreates bool
 	// shortLived has the types whose empty rows are purged. It is read-only after the node has started.
 	shortLived map[*Type]bool
+	// purger removes the unused rows in removals. It is nil unless the store supports that.
+	purger   PurgeStore
+	removals removals
 	// backgroundQueue has the groups of backgroundParticipant.
 	backgroundQueue txQueue
 
@@ -132,6 +135,9 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	}
 	db.checkProtections()
 	db.swapper, _ = Swapper(store)
+	if !db.overrides.preventsPurge() {
+		db.purger, _ = store.(PurgeStore)
+	}
 	db.queue.init(cfg)
 	db.fences.init()
 	db.stats.metrics = cfg.Metrics
@@ -224,6 +230,7 @@ func (db *DB) Close(ctx context.Context) error {
 	db.backgroundQueue.shut()
 	await(ctx, db.queue.shut())
 	await(ctx, db.fences.shut())
+	db.removals.await(ctx)
 	var err error
 	if n := db.queue.docs(); n > 0 {
 		err = fmt.Errorf("orm: close: %d documents unsaved: %w", n, ctx.Err())

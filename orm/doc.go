@@ -56,6 +56,8 @@
 //   - O8: The exception to O2 and O6 is the purge of a ShortLived type. It removes a row that has had no
 //     document and the same token for a day. No write and no deferred fence creates a row of such a type, and
 //     a new row gets a fence and load number that the old row never had.
+//   - O9: An owner that ends without any document removes its rows that have never held one, if they still
+//     have its token. A load that may meet that removal writes its fence at once.
 //
 // Change detection uses a plan that is compiled at startup, so any struct works without generated
 // code, and adjacent plain fields cost one memory comparison.

@@ -260,7 +260,7 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 	}
 	defer pacer.End(memlimit.Load)
 	start := time.Now()
-	row, in, err := db.readFence(ctx, owner, typ, key, FirstToken(fence, db.loadNumber(typ, fence, key)))
+	row, in, err := db.readFence(ctx, owner, typ, key, FirstToken(fence, db.loadNumber(fence, key)))
 	if err != nil {
 		db.trouble.loadFailed(err)
 		return nil, err
@@ -268,9 +268,10 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 	pacer.Loaded(len(row.Data))
 	db.stats.add(CountLoads, 1)
 	db.cfg.Metrics.Observe(SampleLoadSeconds, time.Since(start).Seconds())
-	b := &binding{typ: typ, key: key, live: live, shadow: typ.newShadow(), token: row.Token, install: in}
+	b := &binding{typ: typ, key: key, live: live, shadow: typ.newShadow(), token: row.Token, rowToken: row.Token, install: in}
 	typ.setZero(live)
 	if row.Data == nil || private.SkipsData(ctx) {
+		b.unused = isUnused(&row, false)
 		return b, nil
 	}
 	skipped, err := typ.decode(row.Schema, row.Data, live)
@@ -290,6 +291,7 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 	}
 	b.exists, b.stale = true, row.Schema < typ.version
 	b.tombstone = typ.isTombstone(live)
+	b.unused = isUnused(&row, b.tombstone)
 	typ.compare.Copy(b.shadow, live)
 	return b, nil
 }

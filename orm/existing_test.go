@@ -35,9 +35,17 @@ type donor struct {
 
 type noStartingGold struct{}
 
+// refusedDonor is an ID whose OnActivate fails after its load.
+const refusedDonor = 404
+
+var errRefusedDonor = errors.New("no such donor")
+
 func (d *donor) OnActivate(ctx context.Context) error {
 	if err := d.doc.Load(ctx, d); err != nil {
 		return err
+	}
+	if d.ID() == refusedDonor {
+		return errRefusedDonor
 	}
 	if _, none := troupe.Service[noStartingGold](d); !none && !d.doc.Exists() {
 		d.doc.Data.Gold = startingGold
@@ -80,20 +88,47 @@ var (
 			return self.(*donor).doc.Delete(ctx)
 		},
 	}
-	donorRun = &troupe.Method[donorScript, struct{}]{
+	donorRun = &troupe.Method[struct{}, struct{}]{
 		MethodInfo: troupe.MethodInfo{Name: "Run", Number: 4},
-		Invoke: func(ctx context.Context, self any, args *donorScript, _ *struct{}) error {
-			return args.Run(ctx, self.(*donor))
+		Invoke: func(ctx context.Context, self any, _, _ *struct{}) error {
+			script, _ := troupe.Service[*donorScript](self.(*donor))
+			return script.Run(ctx, self.(*donor))
 		},
 	}
 )
 
+var donorBook = &troupe.Method[donation, struct{}]{
+	MethodInfo: troupe.MethodInfo{Name: "Book", Number: 6, Step: true},
+	Invoke: func(_ context.Context, self any, args *donation, _ *struct{}) error {
+		d := &self.(*donor).doc.Data
+		if d.Gold += args.Gold; d.Gold < 0 {
+			return errors.New("not enough gold")
+		}
+		return nil
+	},
+}
+
+// donorBounce and donorToss return a gift through their own handler, as a durable and as a one-way message.
+var (
+	donorBounce = returningMethod("Bounce", 7, func(to troupe.Handle, m *troupe.Method[donation, struct{}], gift donation) error {
+		return troupe.PostDurable(to, m, time.Time{}, gift)
+	})
+	donorToss = returningMethod("Toss", 8, troupe.Post)
+)
+
+func returningMethod(name string, number int32, send func(troupe.Handle, *troupe.Method[donation, struct{}], donation) error) (m *troupe.Method[donation, struct{}]) {
+	return existingMethod(name, number, func(d *donor, gift *donation) error {
+		return send(donorOf(d, gift.From), m, donation{From: d.ID(), Gold: gift.Gold})
+	})
+}
+
+// donorScript is a service that all nodes share.
 type donorScript struct {
 	Run func(context.Context, *donor) error
 }
 
 func (*donor) TroupeMethods() []troupe.AnyMethod {
-	return []troupe.AnyMethod{donorRefund, donorGift, donorBroken, donorRun, donorErase}
+	return []troupe.AnyMethod{donorRefund, donorGift, donorBroken, donorRun, donorErase, donorBook, donorBounce, donorToss}
 }
 
 func donorOf(from troupe.Caller, id int64) troupe.Handle {
@@ -102,11 +137,12 @@ func donorOf(from troupe.Caller, id int64) troupe.Handle {
 
 // donors is a node whose database and queue survive its crashes.
 type donors struct {
-	t     *testing.T
-	store *ormtest.Memory
-	queue *troupetest.Queue
-	db    *orm.DB
-	node  *troupe.Node
+	t      *testing.T
+	store  *ormtest.Memory
+	queue  *troupetest.Queue
+	db     *orm.DB
+	node   *troupe.Node
+	script donorScript
 }
 
 func withDonors(t *testing.T, test func(t *testing.T, w *donors)) {
@@ -126,6 +162,7 @@ func (w *donors) start() {
 	w.node, err = troupe.New(troupe.Config{Logger: quiet})
 	require.NoError(w.t, err)
 	troupe.Provide(w.node, w.db)
+	troupe.Provide(w.node, &w.script)
 	w.queue.Join(w.node)
 	require.NoError(w.t, errors.Join(w.node.Register(troupe.Virtual[donor]("donor")), w.node.Start(w.t.Context())))
 }
@@ -138,7 +175,8 @@ func (w *donors) crash() {
 }
 
 func (w *donors) run(id int64, script func(context.Context, *donor) error) error {
-	_, err := troupe.Invoke(w.t.Context(), donorOf(w.node, id), donorRun, donorScript{script})
+	w.script.Run = script
+	_, err := troupe.Invoke(w.t.Context(), donorOf(w.node, id), donorRun, struct{}{})
 	return err
 }
 
@@ -281,5 +319,62 @@ func TestDurableMessageWithInvalidTextFailsAtSender(t *testing.T) {
 		time.Sleep(time.Minute)
 		require.Equal(t, map[int64]int64{1: startingGold, 2: startingGold}, w.stored())
 		require.Empty(t, w.queue.Dead())
+	})
+}
+
+func TestGiftBetweenMissingActorsBecomesADeadLetter(t *testing.T) {
+	withDonorCluster(t, func(t *testing.T, w *donorCluster) {
+		w.create(1)
+		w.activate(3) // an active actor without a document is missing too
+		require.NoError(t, w.run(1, func(ctx context.Context, d *donor) error {
+			return errors.Join(
+				troupe.PostDurable(donorOf(d, 2), donorBounce, time.Time{}, donation{From: 1, Gold: 7}),
+				troupe.PostDurable(donorOf(d, 3), donorBounce, time.Time{}, donation{From: 4, Gold: 7}),
+				d.doc.Delete(ctx))
+		}))
+		time.Sleep(3 * time.Minute)
+		require.Len(t, w.queue.Dead(), 2)
+		require.Contains(t, w.queue.Dead()[0].Reason, "no receiver 9 times in a row")
+		require.Contains(t, w.log.String(), "bounces between missing actors")
+		require.Equal(t, []string{"donor/1"}, w.rows())
+		require.Empty(t, w.stored())
+	})
+}
+
+func TestOneWayGiftBetweenMissingActorsBecomesADeadLetter(t *testing.T) {
+	withDonorCluster(t, func(t *testing.T, w *donorCluster) {
+		const pairs = 6
+		for id := range int64(pairs) {
+			if id%2 == 0 {
+				w.activate(id)
+				w.activate(id + pairs)
+			}
+			require.NoError(t, troupe.Post(donorOf(w.node, id), donorToss, donation{From: id + pairs}))
+		}
+		time.Sleep(time.Minute)
+		require.EqualValues(t, pairs, w.deadLetters.Load())
+		require.Contains(t, w.log.String(), "bounces between missing actors")
+		require.Empty(t, w.rows())
+	})
+}
+
+func TestGiftReturnsThroughItsOwnHandler(t *testing.T) {
+	withDonors(t, func(t *testing.T, w *donors) {
+		w.activate(1)
+		for range 20 {
+			require.NoError(t, w.give(1, 2, donorBounce, ""))
+		}
+		time.Sleep(time.Minute)
+		require.Equal(t, map[int64]int64{1: startingGold}, w.stored())
+		require.Empty(t, w.queue.Dead())
+	})
+}
+
+func TestRefundForAMissingActorIsLogged(t *testing.T) {
+	withDonorCluster(t, func(t *testing.T, w *donorCluster) {
+		_, err := troupe.Invoke(t.Context(), donorOf(w.node, 2), donorGift, donation{From: 1, Gold: 7})
+		require.NoError(t, err)
+		time.Sleep(10 * time.Second)
+		require.Regexp(t, `message of a fallback dropped.* to=donor/1 method=Refund from=donor/2`, w.log.String())
 	})
 }

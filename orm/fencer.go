@@ -266,13 +266,15 @@ func (db *DB) readFence(ctx context.Context, owner Owner, typ *Type, key string,
 	}
 	row, err := db.later.Read(ctx, table, key)
 	mayBePurged := row.Data == nil && db.shortLived[typ] // before a later fence arrives (O8)
+	isMissing := row.Token == Token{}
+	mayBeRemoved := !isMissing && isUnused(&row, false) && db.mayBeUnknown(owner) // by the last owner (O9)
 	switch {
 	case err != nil:
 		return Row{}, nil, err
 	case mayBePurged:
 		row, err = db.fenceEmptyRow(ctx, table, key, row, first)
 		return row, nil, err
-	case row.Token == Token{} && !db.createsLater(row, first):
+	case mayBeRemoved, isMissing && !db.createsLater(row, first):
 		row, err = db.store.LoadFence(ctx, table, key, first)
 		return row, nil, err
 	case !CanLoad(row.Token, first.Fence()):
@@ -290,8 +292,8 @@ func (db *DB) readFence(ctx context.Context, owner Owner, typ *Type, key string,
 
 // createsLater reports whether the fence of a row that no owner has loaded may follow the load.
 //
-// "Missing" is one more state for the compare-and-set (O1), and a row never returns to it (O6). If the fence
-// creates the row, no other owner has written since the read. The wait for the disk is only moved: the
+// "Missing" is one more state for the compare-and-set (O1), and a row that had a document never returns to it (O6).
+// If the fence creates the row, no other owner has stored a document since the read. The wait for the disk is only moved: the
 // owner writes nothing before Install has returned, so a database crash cannot lose the row of an owner
 // that has a write in flight. LoadFence of an older version either precedes the fence, which then fails, or
 // replaces it.

@@ -24,8 +24,10 @@ import (
 	"github.com/troupe-go/troupe/internal/sleep"
 )
 
-// PurgeStore is a Store that can remove rows without a document, for the types that are ShortLived. With
-// any other store, or without Capabilities.Inserts, these rows stay.
+// PurgeStore is a Store that can remove rows without a document, for the types that are ShortLived and for
+// actors that were never stored. With any other store, these rows stay. ShortLived also needs Capabilities.Inserts.
+//
+// A load must return the Schema of the row's last write, also if that was a deletion. It is 0 for a new row.
 type PurgeStore interface {
 	Store
 	// EmptyRows examines up to limit rows whose keys follow after, in the order of their keys. It returns

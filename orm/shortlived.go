@@ -31,10 +31,10 @@ func (t *Type) checkShortLived() error {
 // minRandomLoad is the smallest random load number. Counted numbers stay below it.
 const minRandomLoad = 1 << 29
 
-// loadNumber returns the number of the next load of a row. Standalone nodes share one fence, and rely on the
-// row to keep their numbers apart. A purge ends that, so the numbers of a short-lived type are random.
-func (db *DB) loadNumber(typ *Type, fence Fence, key string) uint32 {
-	if fence.Generation == 0 && db.shortLived[typ] {
+// loadNumber returns the number of the next load of a row. Standalone nodes share one fence, and a row
+// that was removed (O8, O9) cannot keep their numbers apart. Their numbers are therefore random.
+func (db *DB) loadNumber(fence Fence, key string) uint32 {
+	if fence.Generation == 0 {
 		return minRandomLoad + rand.Uint32N(minRandomLoad)
 	}
 	return db.loads.next(key)

@@ -254,7 +254,7 @@ func (p *participant) Resolve(ctx context.Context) (committed bool, err error) {
 		case err != nil:
 			return false, err
 		case now == next:
-			anchor.token, p.writes[0].resolved = now, true
+			anchor.token, anchor.rowToken, p.writes[0].resolved = now, now, true
 			return now == yes, nil
 		case now == prepared, now == yes: // an earlier attempt may arrive late
 			was, next = prepared, yes

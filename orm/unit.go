@@ -121,6 +121,9 @@ type binding struct {
 	tombstone bool
 	// hasFallbackMail: the outbox is written, also in a provisional visit; see existing.go.
 	hasFallbackMail bool
+	// unused: the row has never held a document; see unused.go. rowToken is its token, unless a write has failed.
+	unused   bool
+	rowToken Token
 	// visit is nil unless a provisional visit has found the document missing or deleted.
 	visit   *visit
 	history *recorder // nil unless the type has marked fields
@@ -335,6 +338,7 @@ func (b *binding) markSent(data []byte) {
 	}
 	b.exists, b.tombstone = data != nil, b.typ.isTombstone(content)
 	b.remove = b.remove && !b.exists
+	b.unused, b.rowToken = b.staysUnused(data), b.token
 	b.stale = false
 }
 
@@ -379,6 +383,7 @@ func (db *DB) prepare(b *binding) (Write, error) {
 	deleted := b.remove && b.typ.isZero(content)
 	if b.absent() || deleted { // a proof must not create the document
 		w.Index = w.Table.ZeroIndex()
+		b.markIfUnused(&w)
 		return w, nil
 	}
 	var err error
@@ -394,6 +399,7 @@ func (db *DB) prepare(b *binding) (Write, error) {
 	}
 	db.checkSharing(b)
 	w.Schema, w.Index = b.typ.versionOf(content), b.typ.index(content)
+	b.markIfUnused(&w)
 	return w, nil
 }
 
@@ -546,6 +552,7 @@ func (u *unit) InstanceEnded() {
 	if u.mail != nil {
 		u.mail.close()
 	}
+	u.removeUnusedRows() // after a failed OnActivate, for example
 	u.docs = nil
 	u.end()
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/typed"
+	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/internal/wire"
 )
 
@@ -190,7 +191,7 @@ func (t *Tally) checkArguments(m troupe.AnyMethod, a *troupe.Arrival) error {
 	if err := codec.Parse(a.Args, args); err != nil {
 		return unreadable(err)
 	}
-	if codec.HasUnknownFields(a.Args) {
+	if sent, _ := wakeup.CutBounces(a.Args); codec.HasUnknownFields(sent) {
 		return errUnknown
 	}
 	return nil

@@ -4,6 +4,7 @@ package bolt
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"go.etcd.io/bbolt"
@@ -55,6 +56,9 @@ func (tab *table) emptyRows(tx *bbolt.Tx, after string, limit int) (empty []orm.
 	return empty, "", nil
 }
 
+// errOnlyInMemory rolls back a purge that changes nothing in the file, because a commit would wait for the disk.
+var errOnlyInMemory = errors.New("the rows have only fences in memory")
+
 // Purge implements orm.PurgeStore.
 func (s *Store) Purge(ctx context.Context, t *orm.Table, rows []orm.Row) error {
 	tab, err := s.table(t)
@@ -74,6 +78,7 @@ func (s *Store) Purge(ctx context.Context, t *orm.Table, rows []orm.Row) error {
 	defer release()
 	var removed orm.Group
 	err = s.db.Update(func(tx *bbolt.Tx) error {
+		isInFile := false
 		for i := range removals {
 			w := &removals[i]
 			rec, err := tab.get(tx, w.Key)
@@ -83,14 +88,18 @@ func (s *Store) Purge(ctx context.Context, t *orm.Table, rows []orm.Row) error {
 			if rec.data != nil || s.rowToken(w, rec.token) != w.Token {
 				continue
 			}
+			isInFile = isInFile || tx.Bucket(tab.rows).Get(storedKey(w.Key)) != nil
 			if err := tab.remove(tx, w.Key, &rec); err != nil {
 				return err
 			}
 			removed = append(removed, *w)
 		}
+		if !isInFile {
+			return errOnlyInMemory
+		}
 		return nil
 	})
-	if err != nil {
+	if err != nil && !errors.Is(err, errOnlyInMemory) {
 		return classify(err)
 	}
 	s.dropFences([]orm.Group{removed}, []orm.Outcome{orm.Saved})

@@ -58,6 +58,8 @@ func Run(t *testing.T, open Open, skip ...string) {
 		{"Delete", testDelete},
 		{"Purge", testPurge},
 		{"PurgeRace", testPurgeRace},
+		{"SchemaOfEmptyRow", testSchemaOfEmptyRow},
+		{"UnusedRows", testUnusedRows},
 		{"FindAmongEmptyRows", testFindAmongEmptyRows},
 		{"Groups", testGroups},
 		{"Insert", testInsert},
