@@ -62,7 +62,7 @@ func endBounces(c *cell) error {
 	method := (*causes)(c).Cause().Handler
 	n.log.Warn("troupe: message bounces between missing actors, dead-lettering it", "to", c.ref(), "method", method)
 	if isOneWay := m.call == nil && m.remote == nil; isOneWay {
-		c.kind.count(CountDropPoison, 1)
+		c.kind.count(CountDropUnreachable, 1)
 		n.deadLetter(DeadLetter{To: c.ref(), Method: method, From: m.from, Reason: errBounces})
 	}
 	return &hopeless{errBounces}

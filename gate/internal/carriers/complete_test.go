@@ -58,7 +58,7 @@ var carrierOf = map[string]string{
 // notCarriers have a parameter of an open type, but encode no value of a game for a receiver.
 var notCarriers = []string{
 	"troupe.Provide", "troupe.WithdrawDurable", "gate.HandleRoute", "gate.HandleRouteAtomic", "client.Account.Do",
-	"live.On", "live.Tracker.Track", "room.RunCommand", "room.SpaceOf", "orm.Where",
+	"live.On", "live.Tracker.Track", "room.Area.Emit", "room.RunCommand", "room.SpaceOf", "orm.Where",
 }
 
 func TestEveryFunctionThatTakesAValueHasACarrier(t *testing.T) {
@@ -72,8 +72,9 @@ func TestEveryFunctionThatTakesAValueHasACarrier(t *testing.T) {
 			}
 		}
 	}
-	assert.ElementsMatch(t, slices.AppendSeq(slices.Clone(notCarriers), maps.Keys(carrierOf)), found,
-		"add each new function to carrierOf, with a row in carriers, or to notCarriers")
+	listed := slices.AppendSeq(slices.Clone(notCarriers), maps.Keys(carrierOf))
+	assert.Empty(t, without(found, listed), "add each new function to carrierOf, with a row in carriers, or to notCarriers")
+	assert.Empty(t, without(listed, found), "these functions no longer exist")
 	for function, name := range carrierOf {
 		assert.True(t, slices.ContainsFunc(carriers, func(c carrier) bool { return c.name == name }), "%s: carriers has no row %q", function, name)
 	}
@@ -92,6 +93,10 @@ func TestEveryCodecHasCarriers(t *testing.T) {
 		}
 	}
 	assert.ElementsMatch(t, listed, found, "add each new codec to codecs")
+}
+
+func without(names, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
 }
 
 func parsePackage(t *testing.T, folder string) (files []*ast.File) {
