@@ -380,6 +380,9 @@ func (d *docCore) Delete(ctx context.Context, data unsafe.Pointer) error {
 		return fmt.Errorf("delete %s: %w", d.doc.key, troupe.ErrInStep)
 	}
 	d.unit.history.beforeDelete(d.doc)
+	if d.unit.db.shortLived[d.doc.typ] { // matches and rooms make a decision final this way; the purge removes the row
+		d.doc.unused = false
+	}
 	d.doc.typ.setZero(data)
 	d.doc.remove, d.doc.stale, d.doc.stored = true, true, nil
 	if m := d.unit.mail; m != nil && m.doc == d.doc {
