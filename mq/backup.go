@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The backup of a standalone node's queue, in a shared database (M17). It lets the node start with an empty disk.
+// The backup of a standalone node's queue, in its database (M17). It lets the node start with an empty disk.
 //
 // One goroutine copies the messages of all streams to the database, in stream order and in batches. A message
 // counts as stored, and is delivered, only after that. So the backup has every message that has left an
@@ -74,6 +74,8 @@ type backup struct {
 	garbage []string
 	// incomplete: the streams have changed in a way that only a complete copy can follow.
 	incomplete bool
+	// label is that of the server's files.
+	label filesLabel
 }
 
 type handledEvent struct {
@@ -247,7 +249,21 @@ func (b *backup) serve(ctx context.Context, requests []backupRequest) error {
 			w.remove(rowID{deadStream, r.until.Seq})
 		}
 	}
+	if len(wanted) > 0 {
+		b.noteIdle(false)
+	}
 	return w.flush(ctx)
+}
+
+// noteIdle updates the label of the server's files.
+func (b *backup) noteIdle(idle bool) {
+	if b.label.Idle == idle || b.fenced.Load() {
+		return
+	}
+	b.label.Idle = idle
+	if err := b.label.write(b.q.cfg.singleFolder()); err != nil { // only the refusal of an empty database depends on it
+		b.q.log.Debug("mq: failed to update the label of the queue's files", "err", err)
+	}
 }
 
 // follow adds the messages of a stream up to a sequence number to w.
@@ -287,7 +303,7 @@ func (b *backup) follow(ctx context.Context, w *backupWrite, p partition, until 
 
 // retriedDeadLetter returns the number of the dead letter that SendAgain has sent with a subject.
 func retriedDeadLetter(s *stream, subject string) (number uint64, ok bool) {
-	rest, ok := strings.CutPrefix(subject, s.name+".dead.")
+	rest, ok := strings.CutPrefix(subject, s.name+"."+retrySender+".")
 	if !ok {
 		return 0, false
 	}

@@ -6,7 +6,6 @@ package mq
 
 import (
 	"context"
-	"errors"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/undelivered"
@@ -19,15 +18,11 @@ type backupReader struct{}
 // ReadQueued adds the backup's messages to tally, including processed ones whose rows remain. found is
 // false if the database has no backup. It only reads, so a node may use the backup meanwhile.
 func (backupReader) ReadQueued(ctx context.Context, store orm.Store, tally *undelivered.Tally) (found bool, err error) {
-	shared, ok := store.(orm.TokenStore)
+	table, ok := backupIn(store)
 	if !ok {
 		return false, nil
 	}
-	table := newBackupStore(shared)
 	head, err := table.readHead(ctx)
-	if errors.Is(err, orm.ErrSchema) {
-		return false, nil
-	}
 	if err != nil || head.Generation == 0 {
 		return false, err
 	}

@@ -26,7 +26,7 @@ func (b *backup) copyAll(ctx context.Context) error {
 	}
 	w := b.newWrite()
 	w.generation, w.rows = max(time.Now().UnixMicro(), b.head.Generation+1), make(map[rowID]backupRow)
-	next := backupHead{Generation: w.generation, Ends: make(map[partition]troupe.Mark), Consumers: need.consumers}
+	next := backupHead{Generation: w.generation, Game: b.head.Game, Opened: b.head.Opened, Ends: make(map[partition]troupe.Mark), Consumers: need.consumers}
 	for _, p := range append(raises.partitions(), deadStream) {
 		if err := b.copyStream(ctx, w, &next, p, need); err != nil {
 			return err

@@ -5,10 +5,12 @@
 package mq
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -20,8 +22,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// backupDatabase returns the node's database if that can keep a backup, and otherwise nil. The embedded
-// store is on the same disk as the queue's files.
+// backupDatabase returns the node's database if that can keep a backup, and otherwise nil.
 func (q *Queue) backupDatabase() (*orm.DB, backupStore) {
 	db, ok := troupe.Service[*orm.DB](q.node)
 	if !ok || db == nil {
@@ -34,13 +35,12 @@ func (q *Queue) backupDatabase() (*orm.DB, backupStore) {
 	return db, table
 }
 
-// backupIn returns the table of the backup, if the store can keep one.
+// backupIn returns the table of the backup, if the store can keep one and may outlive the queue's files: on a
+// server, or as the embedded store's backup.
 func backupIn(store orm.Store) (table backupStore, ok bool) {
-	shared, ok := store.(orm.TokenStore)
-	if !ok || !store.Capabilities().Inserts {
-		return backupStore{}, false
-	}
-	return newBackupStore(shared), true
+	_, isShared := store.(orm.TokenStore)
+	_, hasBackups := store.(interface{ Backup(io.Writer) error })
+	return newBackupStore(store), (isShared || hasBackups) && store.Capabilities().Inserts
 }
 
 func (q *Queue) newBackup(db *orm.DB, table backupStore) *backup {
@@ -90,6 +90,7 @@ func (q *Queue) startStandalone() error {
 		return err
 	}
 	b.start()
+	q.checked.Store(true) // by compareFiles
 	err = q.connect(site{server: server, replicas: 1, backup: b})
 	if err != nil {
 		b.close()
@@ -154,32 +155,82 @@ func (b *backup) fence(ctx context.Context) error {
 	return err
 }
 
-// startFromBackup starts the single server, on restored files if its own lack messages of the backup.
+// startFromBackup starts the single server, on restored files unless its own continue the backup (M18).
 // continues reports that the backup was made from the server's files.
 func (q *Queue) startFromBackup(ctx context.Context, db *orm.DB, table backupStore, head backupHead) (server ownServer, continues bool, err error) {
+	if err := q.selectFiles(ctx, head); err != nil {
+		return nil, false, err
+	}
 	current, err := q.isCurrent(ctx, head)
 	if err != nil {
 		return nil, false, err
 	}
+	isLater := false
 	if !current || q.cfg.hasSingleFiles() {
 		server, err = startSingle(&q.cfg, q.log)
-		if err != nil || !current {
-			return server, false, err
-		}
-		continues, err = q.hasMessagesOf(ctx, server, head)
-		if continues {
-			return server, true, nil
-		}
-		stopServer(server)
 		if err != nil {
 			return nil, false, err
 		}
+		continues, isLater, err = q.compareFiles(ctx, server, head, current)
+		if err != nil {
+			stopServer(server)
+			return nil, false, err
+		}
+		if continues || !current {
+			return server, continues, nil
+		}
 	}
-	if err := q.restoreFiles(ctx, db, table, head); err != nil {
+	if err := q.restoreFiles(ctx, db, table, head, server, isLater); err != nil {
 		return nil, false, err
 	}
 	server, err = startSingle(&q.cfg, q.log)
 	return server, false, err
+}
+
+// compareFiles reports whether the files of a server continue a backup, or else whether they are known to be later than
+// the database. If the backup is not current, it has the reader repair such files.
+func (q *Queue) compareFiles(ctx context.Context, server ownServer, head backupHead, current bool) (continues, isLater bool, err error) {
+	nc, js, err := q.connectOwn(server)
+	if err != nil {
+		return false, false, err
+	}
+	defer nc.Close()
+	if current {
+		opened := readLabel(q.cfg.singleFolder()).Opened
+		if opened != 0 && head.Opened != 0 && opened != head.Opened {
+			return false, opened > head.Opened, nil
+		}
+		if has, err := q.hasMessagesOf(ctx, js, head); !has {
+			return false, false, err
+		}
+	}
+	raises, err := q.currentRaises(ctx)
+	if err != nil {
+		return false, false, err
+	}
+	var main *stream
+	for _, p := range raises.partitions() {
+		s, err := q.openOwnStream(ctx, js, p)
+		if err != nil {
+			return false, false, err
+		}
+		main = cmp.Or(main, s)
+		copied := troupe.Mark{}
+		if current {
+			copied = head.Ends[p]
+		}
+		switch err := q.compareFully(ctx, s, copied); {
+		case errors.Is(err, errRestored) && current:
+			return false, true, nil
+		case errors.Is(err, errRestored):
+			return false, true, main.storeWitness(ctx, toRepair)
+		case errors.Is(err, errToRepair): // the backup may have been copied from the files before their repair
+			return current, true, nil
+		case err != nil:
+			return false, false, err
+		}
+	}
+	return current, false, nil
 }
 
 // isCurrent reports whether there is a backup, and no reader has gone beyond it. A reader does that in a
@@ -208,12 +259,7 @@ func (q *Queue) isCurrent(ctx context.Context, head backupHead) (bool, error) {
 }
 
 // hasMessagesOf reports whether each stream of a server has reached its end in the backup.
-func (q *Queue) hasMessagesOf(ctx context.Context, server ownServer, head backupHead) (bool, error) {
-	nc, js, err := q.connectOwn(server)
-	if err != nil {
-		return false, err
-	}
-	defer nc.Close()
+func (q *Queue) hasMessagesOf(ctx context.Context, js jetstream.JetStream, head backupHead) (bool, error) {
 	for p, end := range head.Ends {
 		name := q.cfg.Name + deadSuffix
 		if p != deadStream {
@@ -257,11 +303,26 @@ func (b *backup) open(ctx context.Context, server ownServer, continues bool) (er
 	}
 	b.saved = b.head.Ends
 	err = b.catchUp(ctx, continues)
+	if err == nil {
+		err = b.labelFiles(ctx)
+	}
 	if err != nil {
 		b.nc.Close()
 		return fmt.Errorf("copy the queue to the database: %w", err)
 	}
 	return nil
+}
+
+// labelFiles gives the head and the server's files a new common label. After a crash between the two, the next start restores the files.
+func (b *backup) labelFiles(ctx context.Context) error {
+	folder, w := b.q.cfg.singleFolder(), b.newWrite()
+	w.head.Game = cmp.Or(b.head.Game, readLabel(folder).Game, b.head.Ends[mainStream].Era)
+	w.head.Opened = max(time.Now().UnixMicro(), b.head.Opened+1)
+	if err := w.flush(ctx); err != nil {
+		return err
+	}
+	b.label = filesLabel{Game: b.head.Game, Opened: b.head.Opened, Idle: len(b.rows) == 0}
+	return b.label.write(folder)
 }
 
 func (b *backup) catchUp(ctx context.Context, continues bool) (err error) {
@@ -380,7 +441,7 @@ func (q *Queue) inheritBackup() (ready bool, err error) {
 	if len(reader.Layout.Servers) == 0 && reader.Era != 0 {
 		head, err = table.readHead(ctx)
 	}
-	if err != nil && !errors.Is(err, orm.ErrSchema) {
+	if err != nil {
 		return false, err
 	}
 	current, err := q.isCurrent(ctx, head)
@@ -394,6 +455,9 @@ func (q *Queue) inheritBackup() (ready bool, err error) {
 		}
 		stopServer(server)
 		q.hasOldBackup = true
+	}
+	if err := q.cfg.removeLabel(); err != nil {
+		return false, err
 	}
 	q.inherited = true
 	return true, nil

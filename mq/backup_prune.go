@@ -96,12 +96,17 @@ func (n *needs) has(id rowID, row *backupRow) bool {
 		return true
 	}
 	if row.isMessage {
-		saved := n.offsets[id.stream]
-		return saved == nil || saved.isPending(&postman.Letter{To: row.to, Arrival: troupe.Arrival{At: troupe.Mark{Seq: id.seq}}})
+		return n.isPending(id, row)
 	}
 	return row.event != "" && slices.ContainsFunc(n.consumers, func(c backupConsumer) bool {
 		return c.receives(row.event, row.consumer) && id.seq >= c.Next && !n.handled[handledEvent{c.Name, id.seq}]
 	})
+}
+
+// isPending reports whether a row may be a message that waits for its receiver.
+func (n *needs) isPending(id rowID, row *backupRow) bool {
+	saved := n.offsets[id.stream]
+	return row.isMessage && (saved == nil || saved.isPending(&postman.Letter{To: row.to, Arrival: troupe.Arrival{At: troupe.Mark{Seq: id.seq}}}))
 }
 
 // findNeeds queries the database only if streams is not empty. All messages that are younger than keep are needed.
@@ -218,11 +223,14 @@ func (b *backup) prune(ctx context.Context, keep time.Duration) error {
 		}
 		w.head.Doubt = max(w.head.Doubt, doubt)
 	}
+	idle := true
 	for id, row := range b.rows {
 		if len(w.writes) < maxPruned && !need.has(id, &row) {
 			w.remove(id)
 		}
+		idle = idle && !need.isPending(id, &row)
 	}
+	b.noteIdle(idle)
 	garbage := b.garbage[:min(len(b.garbage), maxPruned)]
 	for _, key := range garbage {
 		w.writes = append(w.writes, b.removal(key))

@@ -6,7 +6,6 @@ package mq
 
 import (
 	"context"
-	"errors"
 	"sync"
 
 	"github.com/troupe-go/troupe"
@@ -64,7 +63,7 @@ func (r *restore) readReceivers(ctx context.Context, batch []restoredRow) {
 		if s == nil || classOf(row.message.Subject) != classMessage {
 			continue
 		}
-		l := r.formerStream(s, row.id).messageOf(recordOf(row.message.raw(row.id.seq)))
+		l := s.inEra(r.head.Ends[row.id.stream].Era).messageOf(recordOf(row.message.raw(row.id.seq)))
 		_, known := r.outboxes[l.To]
 		if !known && l.Invalid == "" && !r.isDoneByReader(row.id, &l) {
 			missing[l.To] = true
@@ -118,7 +117,7 @@ func (r *restore) readOutbox(ctx context.Context, to troupe.Ref) (*orm.Outbox, e
 	switch {
 	case err == nil:
 		return &orm.Outbox{In: box.In, Partitions: box.Partitions, InPartition: box.InPartition}, nil
-	case errors.Is(err, orm.ErrData), errors.Is(err, orm.ErrNewer), errors.Is(err, orm.ErrUpgrade):
+	case isUnreadable(err):
 		return nil, nil
 	}
 	return nil, err

@@ -10,6 +10,7 @@
 package mq
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -50,10 +52,14 @@ type restore struct {
 	acks     []jetstream.PubAckFuture
 
 	pending, events, deadLetters int
+	undone                       repairCounts
 }
 
-// restoreFiles replaces the files of the single server with streams from the backup.
-func (q *Queue) restoreFiles(ctx context.Context, db *orm.DB, from backupStore, head backupHead) error {
+// restoreFiles replaces the files of the single server with streams from the backup. replaced is the server
+// of the present files, or nil. restoreFiles stops it. isLater: those files are known to be from after the backup.
+func (q *Queue) restoreFiles(ctx context.Context, db *orm.DB, from backupStore, head backupHead, replaced ownServer, isLater bool) error {
+	stopReplaced := sync.OnceFunc(func() { stopServer(replaced) })
+	defer stopReplaced()
 	// The server does not sync each message, so its files get their final name only when they are complete.
 	cfg := q.cfg
 	cfg.SyncLater, cfg.DataDir = true, filepath.Join(q.cfg.DataDir, "restoring")
@@ -65,8 +71,12 @@ func (q *Queue) restoreFiles(ctx context.Context, db *orm.DB, from backupStore, 
 		return err
 	}
 	r := &restore{q: q, db: db, head: head}
-	err = r.run(ctx, server, from)
+	err = r.run(ctx, server, from, replaced)
 	stopServer(server)
+	stopReplaced()
+	if err == nil {
+		err = filesLabel{Game: cmp.Or(head.Game, readLabel(q.cfg.singleFolder()).Game)}.write(cfg.singleFolder())
+	}
 	if err == nil {
 		err = replaceFolder(q.cfg.singleFolder(), cfg.singleFolder())
 	}
@@ -74,6 +84,10 @@ func (q *Queue) restoreFiles(ctx context.Context, db *orm.DB, from backupStore, 
 		return fmt.Errorf("restore the queue from the database: %w", err)
 	}
 	q.log.Info("mq: queue restored from the database", "pending", r.pending, "events", r.events, "dead_letters", r.deadLetters)
+	if isLater || r.undone != (repairCounts{}) {
+		r.undone.pending = r.pending
+		q.logRepair(q.cfg.Name, r.undone)
+	}
 	return nil
 }
 
@@ -101,7 +115,7 @@ func replaceFolder(folder, next string) error {
 	return os.Rename(next, folder)
 }
 
-func (r *restore) run(ctx context.Context, server ownServer, from backupStore) error {
+func (r *restore) run(ctx context.Context, server ownServer, from backupStore, replaced ownServer) error {
 	nc, js, err := r.q.connectOwn(server)
 	if err != nil {
 		return err
@@ -113,6 +127,11 @@ func (r *restore) run(ctx context.Context, server ownServer, from backupStore) e
 	}
 	if err := r.addAll(ctx, from); err != nil {
 		return err
+	}
+	if replaced != nil {
+		if r.undone, err = r.addUndone(ctx, replaced); err != nil {
+			return err
+		}
 	}
 	return r.awaitAcks(ctx)
 }
@@ -147,7 +166,7 @@ func (r *restore) createStreams(ctx context.Context) (err error) {
 		}
 		c := r.streamConfig(p, "")
 		c.Metadata = map[string]string{
-			metaEra: strconv.FormatUint(max(era, data.Era+1), 10), metaRestored: "true",
+			metaEra: strconv.FormatUint(max(era, data.Era+1), 10), metaRestored: strconv.FormatUint(data.Era, 10),
 			metaForgotten: strconv.FormatInt(r.head.Forgotten, 10), metaDoubt: strconv.FormatInt(r.head.Doubt, 10),
 		}
 		if _, err := openOrCreate(ctx, r.js, c, 1); err != nil {
@@ -194,7 +213,7 @@ func (r *restore) add(ctx context.Context, id rowID, m *backupMessage) error {
 	}
 	rec := recordOf(m.raw(id.seq))
 	rec.Subject = subject
-	old := r.formerStream(s, id)
+	old := s.inEra(r.head.Ends[id.stream].Era)
 	l := old.messageOf(rec)
 	switch isMessage := classOf(subject) == classMessage; {
 	case isMessage && l.Invalid == errAfterEnd.Error(): // its sender sends it again
@@ -219,11 +238,6 @@ func (r *restore) add(ctx context.Context, id rowID, m *backupMessage) error {
 	delete(header, headerRetryOf) // both refer to the old era
 	delete(header, headerRetryFrom)
 	return r.publish(ctx, &nats.Msg{Subject: subject, Header: header, Data: m.Data})
-}
-
-// formerStream returns the stream s in the era in which it had a row of the backup.
-func (r *restore) formerStream(s *stream, id rowID) *stream {
-	return &stream{cfg: s.cfg, part: s.part, name: s.name, era: r.head.Ends[id.stream].Era, maxData: s.maxData, kindNames: s.kindNames, knownRaises: s.knownRaises}
 }
 
 // isDoneByReader reports whether the reader's saved offsets are beyond a message.

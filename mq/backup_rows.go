@@ -8,6 +8,7 @@ package mq
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -45,6 +46,10 @@ const (
 type backupHead struct {
 	// Generation is the first part of the messages' keys. It is 0 before the first complete copy.
 	Generation int64 `json:"generation"`
+	// Game tells the databases of different games apart. It is the era in which the game first had this field.
+	Game uint64 `json:"game,omitempty"`
+	// Opened is when a node last opened the backup, in microseconds since 1970. Older versions drop both fields.
+	Opened int64 `json:"opened,omitempty"`
 	// Ends has the last message that was copied from each stream.
 	Ends map[partition]troupe.Mark `json:"ends"`
 	// Forgotten and Doubt are the greatest metaForgotten at the complete copy, and the greatest metaDoubt.
@@ -122,11 +127,11 @@ func parseRowKey(key string) (generation int64, id rowID, err error) {
 
 // backupStore is the table.
 type backupStore struct {
-	store orm.TokenStore
+	store orm.Store
 	table *orm.Table
 }
 
-func newBackupStore(store orm.TokenStore) backupStore {
+func newBackupStore(store orm.Store) backupStore {
 	noColumns := func(int, []byte) ([]any, error) { return nil, nil }
 	return backupStore{store, &orm.Table{Name: backupTable, Extract: noColumns}}
 }
@@ -144,9 +149,12 @@ func decodeHead(row orm.Row) (head backupHead, err error) {
 	return head, nil
 }
 
-// readHead returns the head without fencing its writer.
+// readHead returns the head without fencing its writer. It is zero if the table is missing.
 func (t backupStore) readHead(ctx context.Context) (backupHead, error) {
 	rows, err := t.store.Find(ctx, t.table, orm.Query{Limit: 1})
+	if errors.Is(err, orm.ErrSchema) {
+		return backupHead{}, nil
+	}
 	if err != nil || len(rows) == 0 || rows[0].Key != headKey {
 		return backupHead{}, err
 	}
@@ -195,7 +203,7 @@ func (t backupStore) keysExcept(ctx context.Context, generation int64) (keys []s
 	const limit = 5000
 	for after := headKey; ; {
 		page, cancel := context.WithTimeout(ctx, backupTimeout)
-		rows, err := t.store.Tokens(page, t.table, after, limit)
+		rows, err := t.keys(page, after, limit)
 		cancel()
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", backupTable, err)
@@ -206,10 +214,17 @@ func (t backupStore) keysExcept(ctx context.Context, generation int64) (keys []s
 				keys = append(keys, row.Key)
 			}
 		}
-		if len(rows) < limit {
+		if len(rows) < maxPage {
 			return keys, nil
 		}
 	}
+}
+
+func (t backupStore) keys(ctx context.Context, after string, limit int) ([]orm.Row, error) {
+	if shared, ok := t.store.(orm.TokenStore); ok {
+		return shared.Tokens(ctx, t.table, after, limit)
+	}
+	return t.store.Find(ctx, t.table, orm.Query{Limit: min(limit, maxPage), After: &orm.Position{Key: after}})
 }
 
 // removeAll deletes rows without a fence. Only the last process that has fenced the head can make a generation

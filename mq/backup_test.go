@@ -559,7 +559,7 @@ func TestQueueRunsWithoutItsTable(t *testing.T) {
 	}
 }
 
-func TestEmbeddedStoreHasNoBackup(t *testing.T) {
+func TestStoreInMemoryHasNoBackup(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t, Config{})
 	p.write(1, 2, "a")

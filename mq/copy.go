@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// The queue of a standalone node in the command copy-database. With the embedded store, only the queue's files have
-// the pending messages. With other stores, only the backup may have them (M17).
+// The queue of a standalone node in the command copy-database. The rows of the backup (M17) move with the other
+// tables. But with the embedded store of an older version, only the queue's files have the pending messages.
 
 package mq
 
@@ -18,13 +18,13 @@ import (
 // mover works without a running queue. Part shares it with package server.
 type mover struct{ cfg Config }
 
-// MoveQueue copies the queue's files to the backup in the store to, or restores them from the backup in from, if
-// only one of the two stores can have a backup. to must have the rows of from, and documents must have the types of
+// MoveQueue copies the queue's files to the backup in the store to, unless that is current. If to cannot have a backup,
+// MoveQueue restores the files from the backup in from. to must have the rows of from, and documents must have the types of
 // all receivers. note is for the operator.
 func (m mover) MoveQueue(ctx context.Context, from, to orm.Store, documents orm.Config) (note string, err error) {
 	source, sourceHasBackup := backupIn(from)
 	target, targetHasBackup := backupIn(to)
-	if len(m.cfg.Servers) > 0 || sourceHasBackup == targetHasBackup {
+	if len(m.cfg.Servers) > 0 || !sourceHasBackup && !targetHasBackup {
 		return "", nil
 	}
 	q, db, err := m.stoppedQueue(ctx, to, documents)
@@ -104,6 +104,14 @@ func (m mover) stoppedQueue(ctx context.Context, store orm.Store, documents orm.
 }
 
 func (q *Queue) backUpFiles(db *orm.DB, table backupStore) (note string, err error) {
+	const complete = "The target also has the pending messages of the queue."
+	head, err := table.readHead(q.ctx)
+	if err != nil {
+		return "", err
+	}
+	if current, err := q.isCurrent(q.ctx, head); err != nil || current {
+		return complete, err
+	}
 	if !q.cfg.hasSingleFiles() {
 		reader, err := readerInDatabase(q.ctx, q.node, mainStream)
 		if err != nil || reader.Era == 0 {
@@ -111,6 +119,9 @@ func (q *Queue) backUpFiles(db *orm.DB, table backupStore) (note string, err err
 		}
 		return fmt.Sprintf("Warning: the queue's files are not in %s, so the target lacks the messages that wait in them. "+
 			"Make the first start with the server's own -data, as a standalone server: it then copies them.", q.cfg.DataDir), nil
+	}
+	if err := q.checkRepaired(); err != nil {
+		return "", err
 	}
 	b := q.newBackup(db, table)
 	if err := b.fence(q.ctx); err != nil {
@@ -122,16 +133,28 @@ func (q *Queue) backUpFiles(db *orm.DB, table backupStore) (note string, err err
 	}
 	b.nc.Close()
 	stopServer(server)
-	return "The target also has the pending messages of the queue.", nil
+	return complete, nil
+}
+
+// checkRepaired fails if the queue's files have messages that a database restore has rolled back.
+func (q *Queue) checkRepaired() error {
+	server, err := startSingle(&q.cfg, q.log)
+	if err != nil {
+		return err
+	}
+	defer stopServer(server)
+	_, isLater, err := q.compareFiles(q.ctx, server, backupHead{}, false)
+	if err == nil && isLater {
+		return fmt.Errorf("the source is older than the queue's files in %s; run cancel-copy, start the server on the source until it "+
+			`logs "queue repaired", and copy again`, q.cfg.DataDir)
+	}
+	return err
 }
 
 func (q *Queue) restoreFrom(db *orm.DB, table backupStore) (note string, err error) {
 	head, err := table.readHead(q.ctx)
-	if err != nil && !errors.Is(err, orm.ErrSchema) {
+	if err != nil || head.Generation == 0 {
 		return "", err
-	}
-	if head.Generation == 0 {
-		return "", nil
 	}
 	server, _, err := q.startFromBackup(q.ctx, db, table, head)
 	if err != nil {

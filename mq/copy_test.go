@@ -62,10 +62,13 @@ func TestMovedQueueKeepsPendingMessages(t *testing.T) {
 func TestMoveWithoutTheQueuesFilesWarns(t *testing.T) {
 	t.Parallel()
 	c := newContainer(t, Config{})
+	c.deploy(func() {
+		c.stop()
+		c.store = c.shared.Memory // a version without the backup
+	})
 	c.write(1, 2, "a")
 	c.want(2, "a")
 	c.stop()
-	c.store = c.shared.Memory
 	require.Contains(t, c.moveTo(func() {}, c.shared, t.TempDir()), "the queue's files are not in")
 	c.start()
 }

@@ -33,7 +33,12 @@ const (
 	headerRetryOf = "Troupe-Retry-Of"
 	// headerRetryFrom replaces headerRetryOf if that message was in a partition. It has the fields of origin.
 	headerRetryFrom = "Troupe-Retry-From"
+	// headerRepair has deadLetter.repair.
+	headerRepair = "Troupe-Repair"
 )
+
+// retrySender is the first part of the sender of SendAgain.
+const retrySender = "dead"
 
 // deadLetter is a message or event that is about to be stored as a dead letter.
 type deadLetter struct {
@@ -48,6 +53,8 @@ type deadLetter struct {
 	// consumer is set for an event. method is then the event's name.
 	consumer string
 	proto    string // troupe.Letter.Proto
+	// repair is set by a repair, to the end of the message's stream.
+	repair uint64
 }
 
 // maxReason bounds the error text of a dead letter, in bytes.
@@ -65,6 +72,9 @@ func (s *stream) addDeadLetter(ctx context.Context, d deadLetter) error {
 	}
 	if d.json {
 		m.Header.Set(headerType, typeJSON)
+	}
+	if d.repair != 0 {
+		m.Header.Set(headerRepair, strconv.FormatUint(d.repair, 10))
 	}
 	if d.consumer != "" {
 		m.Header.Set(headerConsumer, d.consumer)
@@ -204,23 +214,31 @@ func parseOrigin(text string) (o origin) {
 	return o
 }
 
-// deadSince returns the sequence numbers of the messages that were dead-lettered after a reader saved
+// deadRef describes the dead letter of a message.
+type deadRef struct {
+	number uint64
+	repair uint64 // see deadLetter.repair
+}
+
+// deadSince returns, by sequence number, the messages that were dead-lettered after a reader saved
 // data. Its successor reads them again, and must neither process nor dead-letter them a second time.
-func (s *stream) deadSince(ctx context.Context, data *ReaderData) (map[uint64]bool, error) {
+func (s *stream) deadSince(ctx context.Context, data *ReaderData) (map[uint64]deadRef, error) {
+	dead := make(map[uint64]deadRef)
 	info, err := s.dead.Info(ctx)
 	if err != nil || info.State.Msgs == 0 {
-		return nil, err
+		return dead, err
 	}
 	c := jetstream.ConsumerConfig{HeadersOnly: true}
 	if data.ReadAt != 0 && len(data.Late) < postman.MaxAside { // otherwise the reader's offset may be much older than ReadAt
 		since := time.Unix(0, data.ReadAt).Add(-time.Minute)
 		c.OptStartTime = &since
 	}
-	dead, prefix := make(map[uint64]bool), s.part.idPrefix()+fmt.Sprint(s.era, "-")
+	prefix := s.part.idPrefix() + fmt.Sprint(s.era, "-")
 	err = s.scan(ctx, s.dead, c, info.State.LastSeq, func(m *jetstream.RawStreamMsg) error {
 		if rest, ok := strings.CutPrefix(m.Header.Get(jetstream.MsgIDHeader), prefix); ok {
 			if seq, err := strconv.ParseUint(rest, 10, 64); err == nil {
-				dead[seq] = true
+				repair, _ := strconv.ParseUint(m.Header.Get(headerRepair), 10, 64) // 0 if it is missing
+				dead[seq] = deadRef{m.Sequence, repair}
 			}
 		}
 		return nil
@@ -329,7 +347,7 @@ func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 	if d.To.IsZero() && d.Consumer == "" {
 		return fmt.Errorf("%w: %d has no receiver and can only be discarded: %s", ErrNoLetter, number, d.Reason)
 	}
-	sender := fmt.Sprintf("dead.%d-%d", s.era, number)
+	sender := fmt.Sprintf("%s.%d-%d", retrySender, s.era, number)
 	m := &nats.Msg{
 		Subject: messageSubject(s.name, sender, d.To, d.Method), Data: d.Args,
 		Header: nats.Header{headerExpected: {"0"}, headerExpectedSubject: {s.name + "." + sender + ".>"}},

@@ -28,7 +28,7 @@ type delivery struct {
 	began   time.Time
 	pending pending
 	// dead has the messages that an earlier reader dead-lettered. Constant.
-	dead map[uint64]bool
+	dead map[uint64]deadRef
 	// doubtUntil is the stream's metaDoubt. Constant.
 	doubtUntil int64
 	// indexed is closed when pending has the messages that an earlier reader set aside.
@@ -37,6 +37,8 @@ type delivery struct {
 	head atomic.Uint64
 	// seen is head, or a later internal message.
 	seen atomic.Uint64
+	// readUntil is a time up to which all stored messages have been read, in nanoseconds since 1970.
+	readUntil atomic.Int64
 	// decided is the sequence number up to which awaitEnd has nothing to wait for. Only read uses it.
 	decided uint64
 	// parked is the parked stream, once a message is parked.
@@ -82,6 +84,9 @@ func (r *reading) newDelivery(s *stream, data *ReaderData, saved offsets) (*deli
 	if d.dead, err = s.deadSince(r.ctx, data); err != nil {
 		return nil, err
 	}
+	if err := d.addRetried(r.ctx, data); err != nil {
+		return nil, err
+	}
 	if d.doubtUntil, err = s.doubtUntil(r.ctx); err != nil {
 		return nil, err
 	}
@@ -118,6 +123,31 @@ func (r *reading) newDelivery(s *stream, data *ReaderData, saved offsets) (*deli
 		Tries:    q.cfg.Tries, RetryMin: 100 * time.Millisecond, RetryMax: 5 * time.Minute, GiveUp: q.cfg.GiveUp,
 	}, s.era, d.head.Load(), places)
 	return d, nil
+}
+
+// addRetried adds the messages to d.dead whose dead letters were retried, and so deleted, after a reader saved data.
+func (d *delivery) addRetried(ctx context.Context, data *ReaderData) error {
+	main, err := d.r.q.open(ctx)
+	if err != nil {
+		return err
+	}
+	from := uint64(0)
+	if d.s.part == mainStream {
+		from = data.Read + 1
+	}
+	for {
+		m, err := main.nextIn(ctx, main.messages, main.name+"."+retrySender+".>", from)
+		if m == nil {
+			return err
+		}
+		switch r := recordOf(m); {
+		case r.RetryOf != 0 && d.s.part == mainStream:
+			d.dead[r.RetryOf] = deadRef{}
+		case r.RetryFrom.Partition == d.s.part && r.RetryFrom.Era == d.s.era:
+			d.dead[r.RetryFrom.Seq] = deadRef{}
+		}
+		from = m.Sequence + 1
+	}
 }
 
 // index adds the messages of the main stream that an earlier reader set aside to pending. Other
@@ -180,15 +210,24 @@ func (d *delivery) read(ctx context.Context, next *uint64, wait *time.Duration) 
 		if err != nil {
 			return err
 		}
+		if m == nil {
+			d.readUntil.Store(time.Now().UnixNano())
+		}
 		if m == nil || m.Sequence < *next {
 			continue
 		}
 		if err := d.accept(ctx, m); err != nil {
 			return err
 		}
+		d.readUntil.Store(m.Time.UnixNano())
 		d.seen.Store(m.Sequence)
 		*next, *wait = m.Sequence+1, idleAfter
 	}
+}
+
+// isUpToDate reports whether only recent messages are unread. d may be nil.
+func (d *delivery) isUpToDate() bool {
+	return d != nil && time.Since(time.Unix(0, d.readUntil.Load())) <= redeliveryTime
 }
 
 // accept takes over the next message of the stream.

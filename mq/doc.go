@@ -31,15 +31,19 @@
 //   - M9: a stream that is new, or has lost its end, begins an era, and offsets of an older era
 //     are smaller.
 //   - M10: a restored database is older than the stream. Before any sender continues, messages that
-//     were pending at the backup are made pending again, and those sent later become dead letters.
+//     were pending at the backup are made pending again, and those sent later become dead letters. An unread
+//     message that its sender does not know proves a restore, so a deleted sender keeps its outbox until the
+//     readers are beyond its messages. The history keeps what a repair removes, in case the backup was the wrong one.
 //   - M11: purging does not wait for any receiver. A pending message is copied to the parked stream,
 //     and the reader's index points there, before the main stream loses it.
 //   - M16: a sender that has not saved that a message is stored repeats it, and a stream that has lost its
 //     files cannot refuse it. So a new era records until when delivered messages were sent, and its reader
 //     dead-letters the actors' messages up to that time. A reader knows that time exactly, and saves it when
 //     it stops or loses the servers. After a crash, its successor takes the time of its own activation.
-//   - M17: a standalone node with a shared database copies each message to that database before the message
-//     counts as stored or is delivered. A start without the queue's files restores them; see backup.go.
+//   - M17: a standalone node copies each message to its database before the message counts as stored or is
+//     delivered. A start without the queue's files restores them; see backup.go.
+//   - M18: such a node trusts only files that continue that copy. After a database restore, it restores the files
+//     instead of repairing them, and dead-letters their later messages. It sets the files of another game aside.
 //
 // # Partitions
 //

@@ -133,7 +133,7 @@ func doubtOf(info *jetstream.StreamInfo) int64 {
 // messageOf returns a record as a message for the delivery worker.
 func (d *delivery) messageOf(r *record) postman.Letter {
 	l := d.s.messageOf(r)
-	l.Skip = d.dead[r.Seq]
+	_, l.Skip = d.dead[r.Seq]
 	if r.Number != 0 && d.doubtUntil != 0 && r.At <= d.doubtUntil {
 		l.Doubt = reasonLostFiles
 	}

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/fnv"
+	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -43,6 +44,8 @@ func hashOf(to troupe.Ref) uint64 {
 type backlogQuery struct {
 	Partition int         `troupe:"1"`
 	End       troupe.Mark `troupe:"2"`
+	// Behind: the reader of Partition has old unread messages, whose senders may be in any partition.
+	Behind bool `troupe:"3"`
 }
 
 type backlogResponse struct {
@@ -62,6 +65,9 @@ var backlogMethod = &troupe.Method[backlogQuery, backlogResponse]{
 }
 
 func (r *reading) backlog(query *backlogQuery) backlogResponse {
+	if p := query.Partition; !query.Behind && p >= 0 && p < len(r.upToDate) {
+		r.upToDate[p].Store(time.Now().UnixNano())
+	}
 	d := r.current()
 	if d == nil || (troupe.Mark{Era: d.s.era, Seq: d.seen.Load()}).Less(query.End) {
 		return backlogResponse{}
@@ -71,7 +77,7 @@ func (r *reading) backlog(query *backlogQuery) backlogResponse {
 	default:
 		return backlogResponse{}
 	}
-	response := backlogResponse{Complete: true, Settled: r.isSettled()}
+	response := backlogResponse{Complete: true, Settled: r.isSettled() && (r.part != mainStream || r.allUpToDate())}
 	if d.s.era == query.End.Era {
 		for _, to := range d.pending.receivers(query.End.Seq) {
 			if partition(query.Partition).has(to) {
@@ -80,6 +86,13 @@ func (r *reading) backlog(query *backlogQuery) backlogResponse {
 		}
 	}
 	return response
+}
+
+// allUpToDate reports whether the readers of all current partitions have recently reported that they are not behind.
+func (r *reading) allUpToDate() bool {
+	return !slices.ContainsFunc(partitionsOf(r.q.view.known().count()), func(p partition) bool {
+		return time.Since(time.Unix(0, r.upToDate[p].Load())) > 5*noteEvery
+	})
 }
 
 // watchEarlier keeps r.earlier up to date until the reading ends. It goes on when nothing is pending,
@@ -119,7 +132,7 @@ func (r *reading) askEarlier() (*earlier, error) {
 	e := &earlier{pending: make(map[uint64]bool), settled: time.Now()}
 	for _, p := range raises.earlier(r.part) {
 		_, end := raises.endOf(p)
-		response, err := troupe.Invoke(ctx, troupe.HandleOf(r.q.node, p.reader()), backlogMethod, backlogQuery{int(r.part), end})
+		response, err := troupe.Invoke(ctx, troupe.HandleOf(r.q.node, p.reader()), backlogMethod, backlogQuery{int(r.part), end, !r.current().isUpToDate()})
 		if err == nil && !response.Complete {
 			err = errors.New("it has not read all messages from before the raise")
 		}

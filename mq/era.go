@@ -7,6 +7,7 @@ package mq
 import (
 	"context"
 	"errors"
+	"strconv"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -19,7 +20,7 @@ import (
 func (r *reading) begin(s *stream) error {
 	data := r.state()
 	if s.era > data.Era {
-		if data.Era != 0 && s.begin == 0 && !s.restored {
+		if s.replacesLost(&data) {
 			if err := r.noteLoss(s); err != nil {
 				return err
 			}
@@ -59,6 +60,12 @@ func (r *reading) begin(s *stream) error {
 		return err
 	}
 	return errEra
+}
+
+// replacesLost reports whether the stream lacks the messages of the earlier era in which a reader has saved data.
+func (s *stream) replacesLost(data *ReaderData) bool {
+	isRestored := s.restoredFor == strconv.FormatUint(data.Era, 10) || s.restoredFor == "true"
+	return data.Era != 0 && data.Era < s.era && s.begin == 0 && !isRestored
 }
 
 // hasLostEnd reports whether the stream lacks the last message that was read, and returns its newest state.

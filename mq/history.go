@@ -16,8 +16,17 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// headerSpan has the span of a chunk, in the order of its fields.
-const headerSpan = "Troupe-Span"
+// A chunk has one of these headers, with its span in the order of the fields.
+const (
+	headerSpan = "Troupe-Span"
+	// headerRemoved marks the messages that a repair has deleted. span.last is the end of the stream at that repair.
+	headerRemoved = "Troupe-Removed"
+)
+
+// maxChunkBytes bounds the sum of record.chunkBytes in a chunk of several records.
+func (s *stream) maxChunkBytes() int { return int(min(int64(s.maxData/2), s.cfg.MaxBytes/16)) }
+
+func (r *record) chunkBytes() int { return len(r.Subject) + len(r.Data) + recordBytes }
 
 // span is the part of the main stream that a chunk covers, including its events, which the chunk omits.
 type span struct {
@@ -27,7 +36,7 @@ type span struct {
 }
 
 // archive stores a chunk in the history stream, which must exist.
-func (s *stream) archive(ctx context.Context, at span, records []*record) error {
+func (s *stream) archive(ctx context.Context, header string, at span, records []*record) error {
 	var data bytes.Buffer
 	w, err := flate.NewWriter(&data, flate.BestSpeed)
 	if err != nil {
@@ -43,14 +52,14 @@ func (s *stream) archive(ctx context.Context, at span, records []*record) error 
 	defer cancel()
 	_, err = s.publish(ctx, &nats.Msg{
 		Subject: s.name + historySuffix + ".chunk", Data: data.Bytes(),
-		Header: nats.Header{headerSpan: {fmt.Sprint(at.era, at.first, at.last, at.from, at.until)}},
+		Header: nats.Header{header: {fmt.Sprint(at.era, at.first, at.last, at.from, at.until)}},
 	})
 	return err
 }
 
-// scanHistory calls visit for each chunk of this era that want accepts, the oldest first. Chunks overlap
+// scanHistory calls visit for each chunk with a header that want accepts, the oldest first. Chunks overlap
 // if a purge was interrupted.
-func (s *stream) scanHistory(ctx context.Context, want func(span) bool, visit func(span, []*record) error) error {
+func (s *stream) scanHistory(ctx context.Context, header string, want func(span) bool, visit func(span, []*record) error) error {
 	history, err := s.auxiliary(ctx, historySuffix, false)
 	if history == nil {
 		return err
@@ -62,7 +71,7 @@ func (s *stream) scanHistory(ctx context.Context, want func(span) bool, visit fu
 	var chunks []chunk
 	err = s.scan(ctx, history, jetstream.ConsumerConfig{HeadersOnly: true}, history.CachedInfo().State.LastSeq, func(m *jetstream.RawStreamMsg) error {
 		c := chunk{seq: m.Sequence}
-		if _, err := fmt.Sscan(m.Header.Get(headerSpan), &c.era, &c.first, &c.last, &c.from, &c.until); err == nil && c.era == s.era && want(c.span) {
+		if _, err := fmt.Sscan(m.Header.Get(header), &c.era, &c.first, &c.last, &c.from, &c.until); err == nil && want(c.span) {
 			chunks = append(chunks, c)
 		}
 		return nil

@@ -44,7 +44,7 @@ type site struct {
 	// replicas is the replica count of the streams that this node creates, or
 	// replicasOwn or replicasNone.
 	replicas int
-	// backup is nil except on a standalone node with a shared database.
+	// backup is nil except on a standalone node; see backupIn.
 	backup *backup
 }
 

@@ -91,6 +91,7 @@ func (d *delivery) purgeParked(ctx context.Context) error {
 	info, needed := parked.CachedInfo(), d.pending.firstParked()
 	keep := slices.Min(append(slices.Collect(maps.Values(needed)), info.State.LastSeq+1))
 	if info.State.Msgs > 0 && keep > info.State.FirstSeq {
+		d.witnessPurge(ctx)
 		if err := s.purge(ctx, parked, jetstream.WithPurgeSequence(keep)); err != nil {
 			return err
 		}

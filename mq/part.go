@@ -39,7 +39,7 @@ func Part(cfg Config) server.Part {
 			s.Share(mover{cfg.withDataDir(s)})
 			return nil
 		},
-		Setup: func(_ context.Context, s *server.Server) error { return setUp(s, cfg) },
+		Setup: func(ctx context.Context, s *server.Server) error { return setUp(ctx, s, cfg) },
 	}
 }
 
@@ -57,7 +57,7 @@ func (c Config) withDataDir(s *server.Server) Config {
 	return c
 }
 
-func setUp(s *server.Server, cfg Config) error {
+func setUp(ctx context.Context, s *server.Server, cfg Config) error {
 	cfg = cfg.withDataDir(s)
 	if cc := s.Config().Node.Cluster; cc != nil && len(cfg.Servers) == 0 {
 		cfg.Credentials = cmp.Or(cfg.Credentials, cc.Credentials)
@@ -78,6 +78,11 @@ func setUp(s *server.Server, cfg Config) error {
 		return err
 	}
 	s.OnStop(q.Stop)
+	if c := s.Config(); !c.StartEmpty {
+		if err := q.checkNotEmpty(ctx, c.Node.Cluster != nil); err != nil {
+			return err
+		}
+	}
 	s.Share(q)
 	s.Share(restartCheck{q})
 	s.Share(successorCheck{q})

@@ -37,6 +37,8 @@ type reading struct {
 	// earlier is nil for the main stream, and until the readers of all earlier streams have answered.
 	earlier atomic.Pointer[earlier]
 	sweeper postman.Sweeper
+	// upToDate has, for the main reader, when each partition's reader has last reported that it is, in nanoseconds since 1970.
+	upToDate [2 * maxPartitions]atomic.Int64
 	// lastWitness belongs to follow, and after ended to the reader.
 	lastWitness witnessed
 
@@ -170,20 +172,21 @@ func (r *reading) Admit(ctx context.Context, ref troupe.Ref) (done func(), err e
 // wake activates an actor that is due.
 func (r *reading) wake(ctx context.Context, ref troupe.Ref) error {
 	var messages []troupe.Arrival
-	earlierSettled := r.part == mainStream || r.earlier.Load().isSettled()
-	if !r.isSettled() || !earlierSettled {
-		// Old messages may still be redelivered. An empty delivery makes a deleted document keep its offset.
+	othersSettled := r.part == mainStream || r.earlier.Load().isSettled()
+	if !r.isSettled() || !othersSettled {
+		// Old messages may still be redelivered, or compared with their senders. An empty delivery makes a deleted document keep its outbox.
 		messages = []troupe.Arrival{{Skip: true}}
 	}
 	_, err := troupe.DeliverLetters(ctx, r.q.node, ref, messages)
 	return err
 }
 
-// isSettled reports whether the reader's successor would deliver only recent messages again.
+// isSettled reports whether the reader's successor would read only recent messages, and deliver only recent ones again.
 func (r *reading) isSettled() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.delivery != nil && time.Since(r.delivery.began) >= redeliveryTime && time.Since(r.checkpoint.at) <= redeliveryTime
+	d := r.delivery
+	return d.isUpToDate() && time.Since(d.began) >= redeliveryTime && time.Since(r.checkpoint.at) <= redeliveryTime
 }
 
 // current returns the delivery, or nil while there is none.
@@ -227,7 +230,8 @@ func (r *reading) follow(s *stream) error {
 	if err := r.spreadRestore(s); err != nil {
 		return err
 	}
-	if err := r.examine(s); err != nil {
+	repaired, err := r.examine(s)
+	if err != nil {
 		return err
 	}
 	data := r.state()
@@ -246,7 +250,13 @@ func (r *reading) follow(s *stream) error {
 		r.note(new(ReaderData))
 		r.setDelivery(nil)
 	}()
-	tasks.Go(func() { r.lastWitness = r.witness(ctx, s) })
+	tasks.Go(func() {
+		for repaired && d.advanceWitness(ctx) != nil && sleep(ctx, nil, readAgain) { // it ends the wait of the senders
+		}
+		if ctx.Err() == nil {
+			r.lastWitness = r.witness(ctx, s)
+		}
+	})
 	if s.events != nil {
 		tasks.Go(func() { r.q.guardEvents(ctx, s) })
 	}

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -35,7 +36,10 @@ type record struct {
 	RetryFrom origin
 	// Trace is troupe.Letter.Trace.
 	Trace string
+	// IsCopy: the message was restored from the backup, and first stored in an earlier era.
+	IsCopy bool
 
+	isKept bool   // see headerKept
 	size   int    // of Data, also if that was not read
 	parked uint64 // the sequence number in the parked stream, if it was read from there
 }
@@ -49,7 +53,13 @@ func recordOf(m *jetstream.RawStreamMsg) *record {
 		r.RetryFrom = parseOrigin(from)
 	}
 	r.Trace = traceOf(m.Header).Traceparent()
+	r.IsCopy, r.isKept = m.Header.Get(headerStored) != "", m.Header.Get(headerKept) != ""
 	return r
+}
+
+// isRetry reports whether the message repeats another one of the queue that s belongs to.
+func (r *record) isRetry(s *stream) bool {
+	return r.RetryOf != 0 || r.RetryFrom != (origin{}) || strings.HasPrefix(r.Subject, s.name+"."+retrySender+".")
 }
 
 // raw is the reverse of recordOf, without the origin of a retry.

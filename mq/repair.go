@@ -29,17 +29,19 @@ import (
 //	sent later by a program          becomes a dead letter: its sender still counts on it
 //	sent later by an actor           is removed: the sender's state was rolled back with it
 //
-// It may be interrupted and repeated at any time.
+// It may be interrupted and repeated at any time. The backup may be the wrong one, so the history keeps
+// the removed messages, and a repair revises the decisions of those repairs that its backup precedes.
 type repair struct {
+	*outboxReader
+	repairCounts
+
 	r     *reading
-	s     *stream
-	db    *orm.DB
 	data  ReaderData // as the backup has it
 	saved offsets
-	first uint64 // of the main stream
+	// first and last are the sequence numbers of the main stream.
+	first, last uint64
 
-	outboxes map[troupe.Ref]*orm.Outbox
-	dead     map[uint64]bool // by sequence number
+	dead map[uint64]deadRef // by sequence number
 	// unconfirmed has, by sender address, the last purged message that is still
 	// in the sender's outbox.
 	unconfirmed map[string]troupe.Letter
@@ -48,8 +50,20 @@ type repair struct {
 	retries   []retry // decided last, when examined is complete
 	writes    []func() error
 	hasParked bool
+	// removed has the messages that writes is about to delete, and removedBytes their size.
+	removed      []*record
+	removedBytes int
+	// revived has the messages that an earlier repair has removed from the main stream, and that are pending again.
+	revived []*record
+}
 
-	pending, external, rolledBack int
+// repairCounts counts the messages of a repair by their fate.
+type repairCounts struct{ pending, external, rolledBack int }
+
+func (q *Queue) logRepair(stream string, c repairCounts) {
+	q.log.Error("mq: database was restored from a backup, queue repaired", errorlog.DataLoss, "stream", stream, "known", c.pending, "letters", c.external+c.rolledBack,
+		"from_programs", c.external, "rolled_back", c.rolledBack,
+		"remedy", `review the dead letters marked "in doubt" on the page Queue, and retry those whose effect is missing; if the game has accounts, use "Erase again" on the page Accounts`)
 }
 
 // retry is a message of SendAgain, in the stream with that suffix.
@@ -63,40 +77,38 @@ type retry struct {
 const maxRolledBack = 1000
 
 const (
+	reasonSentLater  = "in doubt: a program sent it after the backup from which the database was restored"
 	reasonRolledBack = "rolled back; do not retry: the database was restored to a state in which its sender had not sent it"
 	// formerReasonRolledBack is in the dead letters that older versions have stored.
 	formerReasonRolledBack = "in doubt: the documents of its sender do not know it, since the database was restored to an earlier state"
 )
 
-// examine repairs the queue if the database is older than the stream.
-func (r *reading) examine(s *stream) error {
+// examine repairs the queue if the database is older than the stream. Senders then wait for advanceWitness.
+func (r *reading) examine(s *stream) (repaired bool, err error) {
 	data := r.state()
 	if err := s.catchUp(r.ctx); err != nil {
-		return err
+		return false, err
 	}
 	was, err := s.loadWitness(r.ctx)
 	if err != nil || !data.place().Less(was) {
-		return err
+		return false, err
 	}
 	db, ok := troupe.Service[*orm.DB](r.q.node)
 	if !ok {
-		return ErrNotReady
+		return false, ErrNotReady
 	}
 	p := &repair{
-		r: r, s: s, db: db, data: data, saved: s.offsetsOf(&data),
-		outboxes: make(map[troupe.Ref]*orm.Outbox), unconfirmed: make(map[string]troupe.Letter),
-		examined: make(map[uint64]bool),
+		outboxReader: newOutboxReader(db, s), r: r, data: data, saved: s.offsetsOf(&data),
+		unconfirmed: make(map[string]troupe.Letter), examined: make(map[uint64]bool),
 	}
 	if err := p.run(r.ctx); err != nil {
-		return fmt.Errorf("repair after a database restore: %w", err)
+		return false, fmt.Errorf("repair after a database restore: %w", err)
 	}
 	if err := s.backup.copyAgain(r.ctx); err != nil {
-		return err
+		return false, err
 	}
-	r.q.log.Error("mq: database was restored from a backup, queue repaired", errorlog.DataLoss, "stream", s.name, "known", p.pending, "letters", p.external+p.rolledBack,
-		"from_programs", p.external, "rolled_back", p.rolledBack,
-		"remedy", `review the dead letters marked "in doubt" on the page Queue, and retry those whose effect is missing; if the game has accounts, use "Erase again" on the page Accounts`)
-	return s.storeWitness(r.ctx, data.place())
+	r.q.logRepair(s.name, p.repairCounts)
+	return true, nil
 }
 
 func (p *repair) run(ctx context.Context) error {
@@ -105,18 +117,18 @@ func (p *repair) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.first = max(state.FirstSeq, 1)
-	if p.dead, err = s.deadSince(ctx, &p.data); err != nil {
+	p.first, p.last = max(state.FirstSeq, 1), state.LastSeq
+	if err := p.loadDead(ctx); err != nil {
 		return err
-	}
-	if p.dead == nil {
-		p.dead = make(map[uint64]bool)
 	}
 	err = s.scanParked(ctx, false, func(m *record) error { return p.examine(ctx, m, parkedSuffix) })
 	if err != nil {
 		return err
 	}
 	if err := p.replay(ctx, state); err != nil {
+		return err
+	}
+	if err := p.replayRemoved(ctx); err != nil {
 		return err
 	}
 	err = s.scan(ctx, s.messages, jetstream.ConsumerConfig{OptStartSeq: p.data.Read + 1}, state.LastSeq, func(m *jetstream.RawStreamMsg) error {
@@ -135,6 +147,9 @@ func (p *repair) run(ctx context.Context) error {
 		}
 	}
 	if err := p.flush(); err != nil {
+		return err
+	}
+	if err := p.sendRevived(ctx); err != nil {
 		return err
 	}
 	for sender, m := range p.unconfirmed {
@@ -158,8 +173,10 @@ func (p *repair) replay(ctx context.Context, state jetstream.StreamState) error 
 			gaps = append(gaps, fmt.Sprintf("numbers %d to %d, stored from %s to %s", next, end-1, from, time.Unix(0, until).UTC().Format(time.RFC3339)))
 		}
 	}
-	want := func(c span) bool { return c.first < p.first && (c.last >= p.saved.first || c.until >= recent) }
-	err := p.s.scanHistory(ctx, want, func(c span, records []*record) error {
+	want := func(c span) bool {
+		return c.era == p.s.era && c.first < p.first && (c.last >= p.saved.first || c.until >= recent)
+	}
+	err := p.s.scanHistory(ctx, headerSpan, want, func(c span, records []*record) error {
 		gap(c.first, c.from)
 		for _, m := range records {
 			if m.Seq <= seen || m.Seq >= p.first {
@@ -211,10 +228,15 @@ func (p *repair) lateReceivers() string {
 // examine decides about one message, which is in the stream with that suffix.
 func (p *repair) examine(ctx context.Context, m *record, suffix string) error {
 	s, l := p.s, p.s.messageOf(m)
+	dead, isDead := p.dead[m.Seq]
+	isFinal := dead.repair != 0 && !p.precedes(dead.repair)
 	if !p.saved.isPending(&l) {
-		return nil
+		if dead.repair == 0 || isFinal {
+			return nil
+		}
+		return p.discardDead(ctx, m.Seq) // the backup has processed it
 	}
-	seen := p.examined[m.Seq] || p.dead[m.Seq]
+	seen := p.examined[m.Seq] || isFinal
 	if p.examined[m.Seq] = true; seen && suffix == historySuffix {
 		return nil
 	}
@@ -228,7 +250,17 @@ func (p *repair) examine(ctx context.Context, m *record, suffix string) error {
 	case !known:
 		return p.remove(ctx, m, suffix)
 	}
+	if isDead && dead.repair == 0 {
+		return nil
+	}
+	if err := p.discardDead(ctx, m.Seq); err != nil {
+		return err
+	}
 	if p.pending++; suffix != historySuffix {
+		return nil
+	}
+	if m.Seq >= p.first {
+		p.revived = append(p.revived, m)
 		return nil
 	}
 	if !p.hasParked {
@@ -263,24 +295,37 @@ func (p *repair) isKnown(ctx context.Context, m *record, l *postman.Letter) (boo
 // remove takes a message that was sent after the backup out of the queue.
 func (p *repair) remove(ctx context.Context, m *record, suffix string) error {
 	l := p.s.messageOf(m)
-	why := "in doubt: a program sent it after the backup from which the database was restored"
 	duplicate, err := p.isDuplicate(ctx, m, l)
 	if err != nil {
 		return err
 	}
-	keep := !p.dead[m.Seq] && !duplicate
+	if dead := p.dead[m.Seq]; dead.repair == 0 && m.Number != 0 { // a failed handler's dead letter could be retried
+		if err := p.discardDead(ctx, m.Seq); err != nil {
+			return err
+		}
+	}
+	dead := deadLetterOf(&l, reasonSentLater, 0)
+	dead.repair = p.last
+	_, isDead := p.dead[m.Seq]
+	keep := !isDead && !duplicate
 	switch {
 	case keep && m.Number != 0:
-		why = reasonRolledBack
+		dead.why = reasonRolledBack
 		p.rolledBack++
 		keep = p.rolledBack <= maxRolledBack
 	case keep:
 		p.external++
 	}
-	p.dead[m.Seq] = true
+	if !isDead {
+		p.dead[m.Seq] = deadRef{repair: p.last}
+	}
+	if suffix != historySuffix {
+		if err := p.noteRemoved(m); err != nil {
+			return err
+		}
+	}
 	return p.write(func() error {
 		if keep {
-			dead := deadLetterOf(&l, why, 0)
 			if err := p.s.addDeadLetter(ctx, dead); err != nil {
 				return fmt.Errorf("%w: %w", errNoDeadLetter, err)
 			}
@@ -295,7 +340,9 @@ func (p *repair) remove(ctx context.Context, m *record, suffix string) error {
 func (p *repair) isDuplicate(ctx context.Context, m *record, l postman.Letter) (bool, error) {
 	from := m.RetryFrom
 	if from.Partition == mainStream {
-		return p.examined[m.RetryOf], nil
+		l.At.Seq = m.RetryOf
+		isInStream := m.RetryOf >= p.first && m.RetryOf <= p.data.Read && p.saved.isPending(&l)
+		return p.examined[m.RetryOf] || isInStream, nil
 	}
 	data, err := readerInDatabase(ctx, p.r.q.node, from.Partition)
 	if err != nil || data.Era != from.Era {
@@ -354,6 +401,9 @@ func (p *repair) write(request func() error) error {
 }
 
 func (p *repair) flush() error {
+	if err := p.archiveRemoved(p.r.ctx); err != nil {
+		return err
+	}
 	writes := p.writes
 	p.writes = nil
 	run := func(i int) (err error) {
@@ -379,54 +429,17 @@ func (p *repair) flush() error {
 	}
 }
 
-// outboxOf returns the restored outbox of a message's sender, which is empty if that is no actor.
-func (p *repair) outboxOf(ctx context.Context, m *record) (*orm.Outbox, error) {
-	sender, invalid := senderOf(m.Subject)
-	if m.Number == 0 || invalid != nil {
-		return &orm.Outbox{}, nil //nolint:nilerr // the sender is no actor
-	}
-	sender.Kind, _ = p.s.kindNames(sender.Kind)
-	return p.outbox(ctx, sender)
-}
-
-// outbox returns an actor's restored outbox, which is empty if it has none.
-func (p *repair) outbox(ctx context.Context, of troupe.Ref) (*orm.Outbox, error) {
-	if box := p.outboxes[of]; box != nil {
-		return box, nil
-	}
-	box, _, err := p.db.StoredOutbox(ctx, of)
-	if err != nil && !errors.Is(err, orm.ErrKey) {
-		return nil, err
-	}
-	for i := range box.Out {
-		box.Out[i].Args, box.Out[i].Proto.Forms = nil, "" // the map may get many outboxes
-	}
-	p.outboxes[of] = &box
-	return &box, nil
-}
-
-// isKnownTo reports whether an outbox has sent the message. No message may have left the outbox since
-// it was restored.
-func (r *record) isKnownTo(box *orm.Outbox) bool {
-	if r.Number == 0 || r.Number > box.Sent || r.At > box.SentAt {
-		return false
-	}
-	for i := range box.Out {
-		if box.Out[i].Number == r.Number {
-			return box.Out[i].At == r.At
-		}
-	}
-	return true
-}
-
 // noteUnconfirmed remembers a purged message that its restored sender would send again.
 func (p *repair) noteUnconfirmed(ctx context.Context, m *record) error {
 	box, err := p.outboxOf(ctx, m)
-	if err == nil && slices.ContainsFunc(box.Out, func(l troupe.Letter) bool { return l.Number == m.Number && l.At == m.At }) {
-		parts := strings.SplitN(m.Subject, ".", 4)
-		p.unconfirmed[parts[1]+"."+parts[2]] = troupe.Letter{Number: m.Number, At: m.At}
+	if err != nil || !m.waitsIn(box) {
+		return err
 	}
-	return err
+	parts := strings.SplitN(m.Subject, ".", 4)
+	if sender := parts[1] + "." + parts[2]; p.unconfirmed[sender].Number < m.Number {
+		p.unconfirmed[sender] = troupe.Letter{Number: m.Number, At: m.At}
+	}
+	return nil
 }
 
 // confirm lets a sender find its last message, which was purged, so that it is not in doubt (M8). A

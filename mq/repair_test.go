@@ -13,30 +13,62 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/testlevel"
+	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
 )
 
-// worldWithBackups returns a started world, and a function that makes a backup of its database. The
-// function that this returns restarts the world with that backup.
-func worldWithBackups(t *testing.T, cfg Config) (*world, func() (restore func())) {
-	w, file := newWorld(t, cfg), filepath.Join(t.TempDir(), "world.db")
-	var store *bolt.Store
-	open := func() {
-		var err error
-		store, err = bolt.Open(file, bolt.Options{})
-		require.NoError(t, err)
-		w.store = store
-		w.start().stream()
+// restorable is a started world on the embedded store.
+type restorable struct {
+	*world
+	file string
+	bolt *bolt.Store
+	// inPlace: the database has no copy of the queue, as in a cluster. A restore is then repaired in the queue's files.
+	inPlace bool
+}
+
+// withoutCopy hides that a store has backups.
+type withoutCopy struct{ orm.Store }
+
+func newRestorable(t *testing.T, cfg Config, inPlace bool) *restorable {
+	w := &restorable{world: newWorld(t, cfg), file: filepath.Join(t.TempDir(), "world.db"), inPlace: inPlace}
+	w.open()
+	return w
+}
+
+func (w *restorable) open() {
+	var err error
+	w.bolt, err = bolt.Open(w.file, bolt.Options{})
+	require.NoError(w.t, err)
+	if w.store = w.bolt; w.inPlace {
+		w.store = withoutCopy{w.bolt}
 	}
-	open()
-	return w, func() func() {
-		var backup bytes.Buffer
-		require.NoError(t, store.Backup(&backup))
-		return func() {
-			w.stop()
-			require.NoError(t, os.WriteFile(file, backup.Bytes(), 0o600))
-			open()
-		}
+	w.start().stream()
+}
+
+// backUp returns a function that restarts the world with a backup of this moment.
+func (w *restorable) backUp() (restore func()) {
+	var backup bytes.Buffer
+	require.NoError(w.t, w.bolt.Backup(&backup))
+	return func() {
+		w.stop()
+		require.NoError(w.t, os.WriteFile(w.file, backup.Bytes(), 0o600))
+		w.open()
+	}
+}
+
+// worldWithBackups returns a world that is repaired in place, and its method backUp.
+func worldWithBackups(t *testing.T, cfg Config) (*world, func() (restore func())) {
+	w := newRestorable(t, cfg, true)
+	return w.world, w.backUp
+}
+
+// inBothModes runs a test with a queue that is rebuilt from the database (M18), and with one that is repaired in place (M10).
+func inBothModes(t *testing.T, cfg Config, test func(t *testing.T, w *restorable)) {
+	testlevel.Landing(t, "a simulation")
+	for name, inPlace := range map[string]bool{"rebuilt": false, "in place": true} {
+		t.Run(name, func(t *testing.T) {
+			inVirtualTime(t, func(t *testing.T) { test(t, newRestorable(t, cfg, inPlace)) })
+		})
 	}
 }
 
@@ -51,15 +83,13 @@ func (w *world) retryAll() {
 
 // TestRestoreWithLaterEvent: an event from after the backup does not hide the sender's last message.
 func TestRestoreWithLaterEvent(t *testing.T) {
-	testlevel.Landing(t, "a simulation")
 	for _, age := range []time.Duration{10 * time.Second, 3 * time.Minute} {
-		inVirtualTime(t, func(t *testing.T) {
-			w, backUp := worldWithBackups(t, Config{Keep: time.Minute})
+		inBothModes(t, Config{Keep: time.Minute}, func(t *testing.T, w *restorable) {
 			w.send("a", "b", "1")
 			time.Sleep(5 * time.Second)
 			w.send("a", "b", "2")
 			time.Sleep(10 * time.Millisecond)
-			restore := backUp()
+			restore := w.backUp()
 			time.Sleep(age)
 			w.emit("tick", "")
 			time.Sleep(10 * time.Second)
@@ -75,13 +105,11 @@ func TestRestoreWithLaterEvent(t *testing.T) {
 // TestRetriesAfterRestores: each order has its effect once if the operator retries all dead letters, also
 // orders that the backup has, and after a second restore of the same backup.
 func TestRetriesAfterRestores(t *testing.T) {
-	testlevel.Landing(t, "a simulation")
-	inVirtualTime(t, func(t *testing.T) {
-		w, backUp := worldWithBackups(t, Config{Keep: time.Minute})
+	inBothModes(t, Config{Keep: time.Minute}, func(t *testing.T, w *restorable) {
 		time.Sleep(5 * time.Second)
 		require.NoError(t, w.as("shop", "1", "b", entry{Text: "before"}))
 		time.Sleep(10 * time.Millisecond)
-		restore := backUp()
+		restore := w.backUp()
 		require.NoError(t, w.as("shop", "2", "b", entry{Text: "after"}))
 		for range 2 {
 			time.Sleep(3 * time.Minute)
@@ -94,12 +122,10 @@ func TestRetriesAfterRestores(t *testing.T) {
 
 // TestRestoreWithManyOrders: the repair ends although its dead letters exceed the stream's limit.
 func TestRestoreWithManyOrders(t *testing.T) {
-	testlevel.Landing(t, "a simulation")
-	inVirtualTime(t, func(t *testing.T) {
+	inBothModes(t, Config{Keep: time.Minute, MaxBytes: 1 << 20, KeepDead: century}, func(t *testing.T, w *restorable) {
 		const orders = 100
-		w, backUp := worldWithBackups(t, Config{Keep: time.Minute, MaxBytes: 1 << 20, KeepDead: century})
 		time.Sleep(5 * time.Second)
-		restore := backUp()
+		restore := w.backUp()
 		for i := range orders {
 			require.NoError(t, w.as("shop", fmt.Sprint(i), "b", entry{Padding: make([]byte, 7<<10)}))
 		}

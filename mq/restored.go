@@ -23,6 +23,7 @@ import (
 // reader copies its saved offset from the database into the stream. That copy
 // is called the witness. If the offset in the database is smaller than the
 // witness, senders wait until the reader has repaired the queue; see repair.go.
+// unread.go covers the messages beyond the witness.
 
 // witnessSubject is the subject suffix of the witness. Its data is an era and a
 // sequence number.
@@ -32,8 +33,8 @@ const witnessSubject = "." + kindName + ".0.read"
 // a receiver.
 const barrierSubject = "." + kindName + ".0.here"
 
-// endData is the data of a barrier that a raise has stored. It moves the reader's offset, and so the
-// witness: the stream may get no further message that would reveal a restore to before the raise.
+// endData is the data of a barrier that a raise, a repair or a purge has stored. It moves the reader's offset, and so
+// the witness: the stream may get no further message that would reveal a restore to before that step.
 const endData = "end"
 
 // sentSuffix is the subject suffix of a placeholder for a sender's last
@@ -94,8 +95,31 @@ func readerInDatabase(ctx context.Context, node *troupe.Node, p partition) (*Rea
 	return data, err
 }
 
-// compare fails while the database is older than the stream.
+// compare is for senders. It fails while the database may be older than the stream.
 func (q *Queue) compare(ctx context.Context, s *stream) error {
+	if err := q.awaitReader(ctx, s); err != nil {
+		return err
+	}
+	return q.compareWitness(ctx, s) // second, because a repair sets the witness and then deletes unread messages
+}
+
+// compareFully fails while the database is older than the stream. It does not examine the messages up to copied.
+func (q *Queue) compareFully(ctx context.Context, s *stream, copied troupe.Mark) error {
+	if err := q.compareWitness(ctx, s); err != nil {
+		return err
+	}
+	saved, err := readerInDatabase(ctx, q.node, s.part)
+	if err != nil {
+		return err
+	}
+	if copied.Less(saved.place()) {
+		copied = saved.place()
+	}
+	return q.compareUnread(ctx, s, copied)
+}
+
+// compareWitness fails while the reader's saved offset is less than the witness.
+func (q *Queue) compareWitness(ctx context.Context, s *stream) error {
 	if err := s.catchUp(ctx); err != nil {
 		return err
 	}
@@ -162,17 +186,21 @@ func (q *Queue) compareEach(ctx context.Context, raises raiseList) error {
 // witness of a quiet stream may not have moved since the backup. The main reader calls it before its own
 // repair, and the other readers begin after that.
 func (r *reading) spreadRestore(main *stream) error {
-	all := main.knownRaises().partitions()
-	if r.part != mainStream || len(all) == 1 {
+	if r.part != mainStream {
 		return nil
 	}
+	compare := r.q.compareWitness
+	if !r.q.checked.Load() {
+		compare = func(ctx context.Context, s *stream) error { return r.q.compareFully(ctx, s, troupe.Mark{}) }
+	}
+	all := main.knownRaises().partitions()
 	streams, restored := make([]*stream, len(all)), false
 	for i, p := range all {
 		s, err := r.q.openPartition(r.ctx, p)
 		if err != nil {
 			return err
 		}
-		switch err := r.q.compare(r.ctx, s); {
+		switch err := compare(r.ctx, s); {
 		case errors.Is(err, errRestored), errors.Is(err, errToRepair) && p == mainStream: // the latter after a crash in the loop below
 			restored = true
 		case err != nil && !errors.Is(err, errToRepair):
@@ -186,7 +214,42 @@ func (r *reading) spreadRestore(main *stream) error {
 			return err
 		}
 	}
+	r.q.checked.Store(true)
 	return nil
+}
+
+// advanceWitness moves the witness beyond the offsets of all backups so far. It needs a running delivery.
+func (d *delivery) advanceWitness(ctx context.Context) error {
+	request, cancel := context.WithTimeout(ctx, d.s.timeout)
+	defer cancel()
+	var end uint64
+	ack, err := d.s.js.Publish(request, d.s.name+barrierSubject, []byte(endData))
+	switch {
+	case err == nil:
+		end = ack.Sequence
+	case !noRoom(err):
+		return err
+	}
+	for d.r.state().Read < end {
+		if !sleep(ctx, nil, beginEvery) {
+			return ctx.Err()
+		}
+	}
+	read := d.r.state()
+	if err := d.r.save(ctx); err != nil {
+		return err
+	}
+	return d.s.storeWitness(ctx, read.place())
+}
+
+// witnessPurge precedes the removal of processed messages, which a backup with the present offset may have as pending.
+// A failure must not stop the purge, and the next message moves the witness too.
+func (d *delivery) witnessPurge(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, d.s.timeout)
+	defer cancel()
+	if err := d.advanceWitness(ctx); err != nil {
+		d.r.q.log.Debug("mq: witness not advanced before a purge", "err", err)
+	}
 }
 
 // witnessed is a stream that needs no repair, and the last witness that this reader has stored there.

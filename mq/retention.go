@@ -157,7 +157,7 @@ func (p *purge) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	chunkBytes, mayPark := int(min(int64(s.maxData/2), s.cfg.MaxBytes/16)), d.r.mayPark.Load()
+	chunkBytes, mayPark := s.maxChunkBytes(), d.r.mayPark.Load()
 	var stopped error
 	err = s.scan(ctx, s.messages, jetstream.ConsumerConfig{OptStartSeq: p.span.first}, p.until, func(m *jetstream.RawStreamMsg) error {
 		if size := len(m.Subject) + len(m.Data) + recordBytes; p.bytes+size > chunkBytes {
@@ -183,7 +183,7 @@ func (p *purge) run(ctx context.Context) error {
 				return errStop
 			}
 			if l.Invalid == "" {
-				p.records, p.bytes = append(p.records, r), p.bytes+len(r.Subject)+len(r.Data)+recordBytes
+				p.records, p.bytes = append(p.records, r), p.bytes+r.chunkBytes()
 			}
 		}
 		p.span.last, p.span.until = m.Sequence, m.Time.UnixNano()
@@ -227,7 +227,7 @@ func (p *purge) flush(ctx context.Context) error {
 		return err
 	})
 	if err == nil && p.noHistory == nil {
-		if err = s.archive(ctx, p.span, p.records); isRefused(err) {
+		if err = s.archive(ctx, headerSpan, p.span, p.records); isRefused(err) {
 			p.noHistory, err = err, nil
 		}
 	}
@@ -247,6 +247,7 @@ func (p *purge) remove(ctx context.Context) error {
 		return nil
 	}
 	if p.hasMessages {
+		p.d.witnessPurge(ctx)
 		if err := s.note(ctx, map[string]uint64{metaForgotten: uint64(p.forgotten.UnixMicro())}); err != nil {
 			return err
 		}

@@ -33,8 +33,8 @@ type stream struct {
 	// era is the time at which the stream's current era began, in microseconds since 1970. begin is the last
 	// sequence number of the previous era (M9).
 	era, begin uint64
-	// restored: the stream was created from the backup, so its era has lost no message.
-	restored bool
+	// restoredFor is the value of metaRestored.
+	restoredFor string
 	// backup is nil if the queue has none.
 	backup *backup
 	// agrees is true when the database is known not to be older than the stream.
@@ -68,7 +68,8 @@ const (
 	metaForgotten = "troupe.forgotten"
 	// metaDoubt: actors' messages that were sent until then may have been delivered in an earlier era (M16).
 	metaDoubt = "troupe.doubt"
-	// metaRestored: see stream.restored.
+	// metaRestored is set in a stream that was created from the backup. It is the era of the reader's document then, for which
+	// the stream has lost no message. Older versions set it to "true".
 	metaRestored = "troupe.restored"
 )
 
@@ -136,7 +137,7 @@ func (q *Queue) openStream(ctx context.Context, js jetstream.JetStream, p partit
 		senders = maxSendersAlone
 	}
 	s.senders = make(chan struct{}, senders/p.among())
-	s.era, s.restored = eraOf(info), info.Config.Metadata[metaRestored] != ""
+	s.era, s.restoredFor = eraOf(info), info.Config.Metadata[metaRestored]
 	s.begin, _ = strconv.ParseUint(info.Config.Metadata[metaBegin], 10, 64) // 0 if it is missing
 	return s, nil
 }
@@ -158,6 +159,11 @@ func eraOf(info *jetstream.StreamInfo) uint64 {
 		return era
 	}
 	return uint64(info.Created.UnixMicro())
+}
+
+// inEra returns a stream that only decodes the messages of another era.
+func (s *stream) inEra(era uint64) *stream {
+	return &stream{cfg: s.cfg, part: s.part, name: s.name, era: era, maxData: s.maxData, kindNames: s.kindNames, knownRaises: s.knownRaises}
 }
 
 // state returns the current state of the stream, and the time in metaForgotten.
@@ -228,6 +234,7 @@ func (s *stream) message(sender string, l *troupe.Letter) *nats.Msg {
 	m := &nats.Msg{Data: l.Args, Header: nats.Header{
 		headerNumber: {strconv.FormatUint(l.Number, 10)},
 		headerAt:     {strconv.FormatInt(l.At, 10)},
+		headerKept:   {"1"},
 	}}
 	setTrace(m.Header, l.Trace)
 	if l.To.IsZero() {

@@ -38,14 +38,14 @@ type mailer struct {
 	saves  int         // calls of unit.save
 	packed uint64      // sequence number of the last message that was included in a write
 	// keepUntil is when the row of a deleted document is due for removal, in microseconds since 1970.
-	// Until then the queue may redeliver a message or deliver a reminder. The queue confirms the removal
-	// by waking the actor without messages. 0: nothing is expected.
+	// Until then the queue may redeliver a message, deliver a reminder, or compare a sent message with the
+	// outbox. The queue confirms the removal by waking the actor without messages. 0: nothing is expected.
 	keepUntil int64
 	// inFallback is true while the actor responds to a message that must not create it; see existing.go.
 	inFallback bool
 }
 
-// keepDeleted is how long after a delivery a deleted document waits before it is due.
+// keepDeleted is how long after its last message a deleted document waits before it is due.
 const keepDeleted = time.Minute
 
 // expectDelivery extends keepUntil.
@@ -79,7 +79,7 @@ func (u *unit) openOutbox(b *binding) error {
 	u.mail = m
 	if m.box.Deleted && len(m.box.Out) == 0 {
 		m.keepUntil = int64(m.box.Due)
-	} else if m.box.In != (troupe.Mark{}) || m.box.Partitions != 0 {
+	} else if m.box.In != (troupe.Mark{}) || m.box.Partitions != 0 || m.box.Sent != 0 {
 		m.expectDelivery()
 	}
 	if len(m.box.Out) > 0 || m.box.Deleted {
@@ -312,9 +312,6 @@ func (m *mailer) number(l *troupe.Letter) {
 	m.box.Sent++
 	m.box.SentAt = max(m.box.SentAt+1, time.Now().UnixMicro())
 	l.Number, l.At = m.box.Sent, m.box.SentAt
-	if !l.To.IsZero() && m.isSelf(l) {
-		m.expectDelivery()
-	}
 }
 
 // isSelf reports whether the actor has sent l to itself.
@@ -387,6 +384,7 @@ func (m *mailer) tidy() {
 	stored := func(l troupe.Letter) bool { return l.Number != 0 && l.Number <= number }
 	if slices.ContainsFunc(m.box.Out, stored) {
 		m.box.Last = at
+		m.expectDelivery()
 		var rest []troupe.Letter // a new slice, because handle may restore the old one
 		var freed usage
 		for _, l := range m.box.Out {

@@ -356,6 +356,10 @@ func TestNewStateKeepsTheOutbox(t *testing.T) {
 		if got := b.stored(2); got.Gold != 10 {
 			t.Errorf("received: %+v", got)
 		}
+		if box, _, err := b.db.StoredOutbox(t.Context(), troupe.ID("teller", 3)); err != nil || box.Sent != 1 {
+			t.Errorf("the queue could not tell the deleted sender from a rolled-back one: %+v, %v", box, err)
+		}
+		time.Sleep(time.Minute)
 		if doc := b.store.Documents("teller")["teller/3"]; doc != "" {
 			t.Errorf("still there: %s", doc)
 		}

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: MIT
+
+// The part of a repair that makes up for an earlier repair with the wrong backup (M10).
+
+package mq
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/nats-io/nats.go"
+)
+
+// precedes reports whether the backup is from before the repair at which the stream had that end. A repair
+// moves the reader's offset beyond its end before any sender continues.
+func (p *repair) precedes(end uint64) bool { return p.data.Read <= end }
+
+// loadDead finds the dead letters that concern the repair.
+func (p *repair) loadDead(ctx context.Context) (err error) {
+	since := p.data
+	if len(since.Late) > 0 { // an earlier repair may have rolled back messages of these receivers
+		since.ReadAt = 0
+	}
+	if p.dead, err = p.s.deadSince(ctx, &since); err != nil {
+		return err
+	}
+	for seq, dead := range p.dead {
+		isProcessed := seq < p.saved.first // examine decides about later messages
+		if isProcessed && dead.repair != 0 && p.precedes(dead.repair) {
+			if err := p.discardDead(ctx, seq); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// discardDead deletes the dead letter of a message, if it has one.
+func (p *repair) discardDead(ctx context.Context, seq uint64) error {
+	number := p.dead[seq].number
+	if number == 0 {
+		return nil
+	}
+	delete(p.dead, seq)
+	if err := p.r.q.ThrowAway(ctx, number); !errors.Is(err, ErrNoLetter) {
+		return err
+	}
+	return nil
+}
+
+// noteRemoved adds a message to the next chunk of archiveRemoved.
+func (p *repair) noteRemoved(m *record) error {
+	if p.removedBytes+m.chunkBytes() > p.s.maxChunkBytes() {
+		if err := p.flush(); err != nil {
+			return err
+		}
+	}
+	p.removed, p.removedBytes = append(p.removed, m), p.removedBytes+m.chunkBytes()
+	return nil
+}
+
+// archiveRemoved copies the messages that are about to be deleted to the history.
+func (p *repair) archiveRemoved(ctx context.Context) error {
+	if len(p.removed) == 0 {
+		return nil
+	}
+	_, err := p.s.auxiliary(ctx, historySuffix, true)
+	if err == nil {
+		err = p.s.archive(ctx, headerRemoved, span{era: p.s.era, first: p.last, last: p.last}, p.removed)
+	}
+	p.removed, p.removedBytes = nil, 0
+	if isRefused(err) && !isUnavailable(err) { // the game must go on, as after a purge without history
+		p.r.q.problems.report(faultHistory.in(p.s.part), err)
+		return nil
+	}
+	return err
+}
+
+// replayRemoved examines the messages that the repairs after the backup have removed.
+func (p *repair) replayRemoved(ctx context.Context) error {
+	isLater := func(c span) bool { return c.era == p.s.era && p.precedes(c.last) }
+	return p.s.scanHistory(ctx, headerRemoved, isLater, func(_ span, records []*record) error {
+		for _, m := range records {
+			if m.Seq >= p.first {
+				present, err := p.s.get(ctx, p.s.messages, m.Seq) // if that repair was interrupted
+				if err != nil {
+					return err
+				}
+				if present != nil {
+					continue
+				}
+			}
+			if err := p.noteUnconfirmed(ctx, m); err != nil {
+				return err
+			}
+			if err := p.examine(ctx, m, historySuffix); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// sendRevived appends the revived messages as retries, because the parked stream has only purged messages. A retry
+// has a later offset, so its receiver cannot detect a repetition.
+func (p *repair) sendRevived(ctx context.Context) error {
+	main, err := p.r.q.open(ctx)
+	if err != nil {
+		return err
+	}
+	slices.SortFunc(p.revived, func(a, b *record) int { return cmp.Compare(a.Seq, b.Seq) })
+	for _, m := range p.revived {
+		l := p.s.messageOf(m)
+		if l.Invalid != "" {
+			continue
+		}
+		box, err := p.outbox(ctx, l.To)
+		if err != nil {
+			return err
+		}
+		if hasPassed(box, &l.Arrival) {
+			continue
+		}
+		sender := fmt.Sprintf("restored.%d-%d-%d", p.s.part, p.s.era, m.Seq)
+		retry := &nats.Msg{Subject: messageSubject(main.name, sender, l.To, l.Method), Data: m.Data, Header: nats.Header{}}
+		if m.JSON {
+			retry.Header.Set(headerType, typeJSON)
+		}
+		if p.s.part == mainStream {
+			retry.Header.Set(headerRetryOf, strconv.FormatUint(m.Seq, 10))
+		} else {
+			origin{p.s.part, p.s.era, m.Seq}.writeTo(retry.Header)
+		}
+		main.expect(retry, sender, 0)
+		request, cancel := context.WithTimeout(ctx, main.timeout)
+		_, err = main.publish(request, retry)
+		cancel()
+		if err != nil && !errors.Is(err, errBehind) { // an interrupted repair has sent it
+			return err
+		}
+	}
+	return nil
+}
