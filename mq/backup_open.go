@@ -90,7 +90,7 @@ func (q *Queue) startStandalone() error {
 		return err
 	}
 	b.start()
-	q.checked.Store(true) // by compareFiles
+	q.noteChecked() // by compareFiles
 	err = q.connect(site{server: server, replicas: 1, backup: b})
 	if err != nil {
 		b.close()

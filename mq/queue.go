@@ -63,8 +63,8 @@ type Queue struct {
 	// agreed is true when this node has verified that the database is not older than any partition (M15).
 	agreed    atomic.Bool
 	comparing attempts // runs that comparison
-	// checked is true when the unread messages have been compared with the database since this node's start; see unread.go.
-	checked atomic.Bool
+	// checked is true, by partition, when the messages from before this node's start need no comparison; see unread.go.
+	checked [2 * maxPartitions]atomic.Bool
 
 	// denied is true on a gateway-only node, which may not use the embedded servers.
 	denied atomic.Bool

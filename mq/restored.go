@@ -189,10 +189,6 @@ func (r *reading) spreadRestore(main *stream) error {
 	if r.part != mainStream {
 		return nil
 	}
-	compare := r.q.compareWitness
-	if !r.q.checked.Load() {
-		compare = func(ctx context.Context, s *stream) error { return r.q.compareFully(ctx, s, troupe.Mark{}) }
-	}
 	all := main.knownRaises().partitions()
 	streams, restored := make([]*stream, len(all)), false
 	for i, p := range all {
@@ -200,7 +196,7 @@ func (r *reading) spreadRestore(main *stream) error {
 		if err != nil {
 			return err
 		}
-		switch err := compare(r.ctx, s); {
+		switch err := r.compare(s); {
 		case errors.Is(err, errRestored), errors.Is(err, errToRepair) && p == mainStream: // the latter after a crash in the loop below
 			restored = true
 		case err != nil && !errors.Is(err, errToRepair):
@@ -214,8 +210,20 @@ func (r *reading) spreadRestore(main *stream) error {
 			return err
 		}
 	}
-	r.q.checked.Store(true)
+	r.q.noteChecked()
 	return nil
+}
+
+// compare fails while the database is older than the stream. It compares the unread messages once on each node.
+func (r *reading) compare(s *stream) error {
+	checked := &r.q.checked[s.part]
+	if !checked.Load() {
+		err := r.q.compareFully(r.ctx, s, troupe.Mark{})
+		if !checked.Load() { // or else the stream had no unread message, and those that were found are new
+			return err
+		}
+	}
+	return r.q.compareWitness(r.ctx, s)
 }
 
 // advanceWitness moves the witness beyond the offsets of all backups so far. It needs a running delivery.

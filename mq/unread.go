@@ -93,26 +93,39 @@ var errUnchecked = errors.New("senders wait until the reader has compared the qu
 
 // awaitReader returns when the main reader has compared the unread messages, or if the stream has none.
 func (q *Queue) awaitReader(ctx context.Context, s *stream) error {
-	if q.checked.Load() {
+	checked := &q.checked[s.part]
+	if checked.Load() {
 		return nil
 	}
-	needed, err := q.needsReader(ctx, s)
-	if err != nil || !needed {
+	if err := s.catchUp(ctx); err != nil { // a new leader may lack the last messages
 		return err
+	}
+	needed, err := q.needsReader(ctx, s)
+	if err != nil {
+		return err
+	}
+	if !needed {
+		checked.Store(true)
 	}
 	ctx, cancel := context.WithTimeout(ctx, askTime)
 	defer cancel()
-	for !q.checked.Load() {
+	for !checked.Load() {
 		response, err := troupe.Invoke(ctx, troupe.HandleOf(q.node, mainStream.reader()), backlogMethod, backlogQuery{})
 		cannotAsk := errors.Is(err, troupe.ErrUnknownMethod) || errors.Is(err, troupe.ErrAccess) // an older reader, or a gateway-only node
 		switch {
 		case response.Complete, cannotAsk:
-			q.checked.Store(true)
+			q.noteChecked()
 		case !sleep(ctx, nil, beginEvery):
 			return errors.Join(errUnchecked, err)
 		}
 	}
 	return nil
+}
+
+func (q *Queue) noteChecked() {
+	for p := range q.checked {
+		q.checked[p].Store(true)
+	}
 }
 
 // needsReader reports whether the stream has unread messages of actors, or has replaced a lost one.
