@@ -9,12 +9,8 @@ package server
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
-	"io"
 	"net/url"
-	"os"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -56,7 +52,7 @@ type handover struct {
 // newProcess describes a standalone server to package identity.
 func (s *Server) newProcess() *identity.Process {
 	c, p := &s.cfg, identity.NewProcess()
-	p.Program = identity.Program{Game: c.Name, Host: hostOf(c.URL), Dev: s.dev, Build: buildID()}
+	p.Program = identity.Program{Game: c.Name, Host: hostOf(c.URL), Dev: s.dev, Build: string(identity.ReadBuild())}
 	p.FormerHost, p.HasPlayers = hostOf(c.FormerURL), s.public.listener != nil
 	if !c.Offline || c.DataDir != defaultDataDir {
 		p.Dir = c.DataDir
@@ -72,25 +68,6 @@ func hostOf(address string) string {
 		return ""
 	}
 	return strings.TrimSuffix(strings.ToLower(u.Hostname()), ".")
-}
-
-// buildID is the same in all replicas of a deploy. It hashes the beginning of the executable, which has
-// Go's hash of the whole program. It is empty if that file cannot be read.
-func buildID() string {
-	path, err := os.Executable()
-	if err != nil {
-		return ""
-	}
-	file, err := os.Open(path)
-	if err != nil {
-		return ""
-	}
-	defer file.Close()
-	sum := sha256.New()
-	if _, err := io.Copy(sum, io.LimitReader(file, 64<<10)); err != nil {
-		return ""
-	}
-	return hex.EncodeToString(sum.Sum(nil)[:8])
 }
 
 // prepareHandover runs after the database is open, and before the Setup of the parts.
