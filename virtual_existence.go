@@ -10,6 +10,7 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+	"slices"
 
 	"github.com/troupe-go/troupe/internal/memlimit"
 	"github.com/troupe-go/troupe/internal/wakeup"
@@ -56,7 +57,7 @@ func wakeupFor(c *cell, e *envelope) *wakeup.Visit {
 		}
 	default:
 		switch {
-		case e.m != nil && e.m.Info().Existing:
+		case e.m != nil && e.m.Info().Existing, isForStoredPlayer(c.kind, e):
 			why = wakeup.Message
 		case isLogout(c.kind.node, e):
 			why = wakeup.Logout
@@ -69,17 +70,39 @@ func wakeupFor(c *cell, e *envelope) *wakeup.Visit {
 
 // isLogout reports whether e is the Closed event of an interrupted session, which can arrive after its player's erasure.
 func isLogout(n *Node, e *envelope) bool {
-	if e.m == nil || e.m.Info().Name != wakeup.SessionHandler {
+	event, isEvent := onlyArgument(e, wakeup.SessionHandler)
+	if !isEvent {
 		return false
 	}
 	matches, hasGates := Service[wakeup.IsLogout](n)
-	method, readable := e.m.(interface{ argsIn(*envelope) reflect.Value })
-	if !hasGates || !readable {
+	return hasGates && matches(event)
+}
+
+// isForStoredPlayer reports whether e is a message of a room, a party or a match, which can arrive after its player's erasure.
+func isForStoredPlayer(k *kind, e *envelope) bool {
+	message, isMessage := onlyArgument(e, wakeup.RoomHandler, wakeup.MatchmakingHandler, wakeup.SessionHandler)
+	if !isMessage {
 		return false
 	}
+	matches, hasRooms := Service[wakeup.IsForStoredPlayer](k.node)
+	return hasRooms && matches(k.name, message)
+}
+
+// onlyArgument returns the argument of a message, if it is for a handler with one of the names, and one parameter.
+func onlyArgument(e *envelope, handlers ...string) (argument any, ok bool) {
+	if e.m == nil || !slices.Contains(handlers, e.m.Info().Name) {
+		return nil, false
+	}
+	method, readable := e.m.(interface{ argsIn(*envelope) reflect.Value })
+	if !readable {
+		return nil, false
+	}
 	args := method.argsIn(e)
-	hasEvent := args.Kind() == reflect.Struct && args.NumField() == 1 && args.Field(0).CanInterface()
-	return hasEvent && matches(args.Field(0).Interface())
+	hasOne := args.Kind() == reflect.Struct && args.NumField() == 1 && args.Field(0).CanInterface()
+	if !hasOne {
+		return nil, false
+	}
+	return args.Field(0).Interface(), true
 }
 
 // activateForVisit runs OnActivate. It ignores the error or panic with which an interrupted one ends.

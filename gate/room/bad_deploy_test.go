@@ -122,9 +122,10 @@ func TestCommandThatWorksForOthers(t *testing.T) {
 		assert.False(t, honest.me().At.Paused)
 		requireRefused(t, players[1].move(0), room.ErrPaused)
 		require.NoError(t, players[0].move(0), "another move shows that the player is not stuck")
-		require.NoError(t, players[3].move(1), "the game does not wait for the player 3")
+		requireRefused(t, players[3].move(1), room.ErrPaused)
 		time.Sleep(time.Second)
-		assert.False(t, players[0].me().At.Paused || players[3].me().At.Paused)
+		assert.False(t, players[0].me().At.Paused)
+		assert.True(t, players[2].me().At.Paused)
 	})
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
 	"github.com/troupe-go/troupe/gate/room/internal/cards/bots"
+	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
@@ -32,8 +33,12 @@ type release struct {
 	enter func(p *cards.Player) error // by default, it pays buyIn
 	move  func(c *cards.Casino, seat room.Seat, n int64) error
 	state []orm.TypeOption
+	// startingGold is that of a new player.
+	startingGold int64
+	// executable is empty for a release that only a restart with another configuration brings.
+	executable identity.Build
 
-	cannotStart, cannotActivate, lacksKind, lacksResult bool
+	cannotStart, cannotActivate, lacksKind, lacksResult, movable bool
 }
 
 // A casino is a world with public rooms and stakes.
@@ -67,21 +72,27 @@ func (w *casino) assembly(node int) server.Config {
 		enter = payBuyIn
 	}
 	build.Rules, build.PanicsAfterStart = w.release.rules, w.release.cannotActivate
+	build.StartingGold = w.release.startingGold
 	build.Move, build.PanicsBeforeStart = w.release.move, w.release.cannotStart
-	lacksResult := w.release.lacksResult
+	lacksResult, executable := w.release.lacksResult, w.release.executable
 	build.Options = func(p *cards.Player, opts *playerOptions) {
 		opts.Enter = func(context.Context, room.Entry) error { return enter(p) }
 		if lacksResult {
 			opts.Result = nil
 		}
 	}
+	casinos := troupe.Virtual[cards.Casino]("casino")
+	if w.release.movable {
+		casinos = troupe.Virtual[cards.Casino]("casino", troupe.PlaceBy(troupe.PlaceLocal))
+	}
 	if !w.release.lacksKind {
-		cfg.Kinds = append(cfg.Kinds, troupe.Virtual[cards.Casino]("casino"), troupe.Virtual[cards.Quiz]("quiz"))
+		cfg.Kinds = append(cfg.Kinds, casinos, troupe.Virtual[cards.Quiz]("quiz"))
 	}
 	cfg.Documents = append(cfg.Documents, orm.Document[cards.CasinoData]("casino", w.release.state...), orm.Document[cards.QuizData]("quiz"))
 	cfg.Parts[1] = room.Part(room.Config{MaxParty: 3, PublicRooms: true})
-	cfg.Parts = append(cfg.Parts, server.Part{Name: "build", Setup: func(_ context.Context, s *server.Server) error {
+	cfg.Parts = append(cfg.Parts, server.Part{Name: "build", After: []string{"room"}, Setup: func(_ context.Context, s *server.Server) error {
 		troupe.Provide(s.Node(), &build)
+		troupe.Provide(s.Node(), executable)
 		if w.queue != nil {
 			w.queue.Join(s.Node())
 		}

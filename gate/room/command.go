@@ -68,7 +68,7 @@ func (r *roomCore) runCommand(seat Seat, method int32, run func() ([]byte, error
 		return nil, ErrNoSeat
 	}
 	player, isRetry := r.PlayerAt(seat), r.record.Data.isPaused()
-	if isRetry && !r.mayRetry(method) {
+	if isRetry && !r.mayRetry(player, method) {
 		return nil, ErrPaused
 	}
 	var rollBack func() bool
@@ -95,7 +95,7 @@ func (r *roomCore) runCommand(seat Seat, method int32, run func() ([]byte, error
 	reply, err = run()
 	hasFailedBefore := isSuspect || method == r.record.Data.BrokenCommand
 	if err == nil && hasFailedBefore {
-		r.noteSuccess(method, func(failed troupe.Ref) bool { return failed == player })
+		r.noteSuccess(player, method)
 	}
 	return reply, err
 }
@@ -127,9 +127,10 @@ func (handlerGuard) RefuseDeferral(handler string) string {
 func (r *roomCore) undoCommand(player troupe.Ref, method int32, cause any, rollBack func() bool) {
 	r.service.faulty.addPanic(r.self, player, method)
 	rolledBack := rollBack != nil && rollBack()
-	if time.Since(r.commands.lastPanic) >= logEvery {
-		r.commands.lastPanic = time.Now()
-		r.Logger().Error("room: command panicked", "player", player, "panic", fmt.Sprint(cause), "stack", string(debug.Stack()))
+	isNews := r.commands.notePanic(player, method)
+	if isNews {
+		r.Logger().Error("room: command panicked", "room", r.self, "player", player, "command", r.commandName(method),
+			"panic", fmt.Sprint(cause), "stack", string(debug.Stack()))
 	}
 	if !rolledBack {
 		panic(cause)

@@ -13,7 +13,7 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// keepFailuresFor is how long a panic counts, unless it has paused its room.
+// keepFailuresFor is how long a panic can pause its room. Its player then counts only as a victim.
 const keepFailuresFor = 10 * time.Minute
 
 // A commandID names a command of a kind of room.
@@ -28,9 +28,17 @@ type commandFailure struct {
 	Player  troupe.Ref
 	// Recent reports that the command has not succeeded for any player of the node since.
 	Recent bool
+	// Victim reports that the player's room has continued, so the player may have lost its stake.
+	Victim bool `json:",omitzero"`
 
-	first, last time.Time // of the panics
+	first, last time.Time // of the panics; last is zero if they were not on this node
 	kept        time.Time // the last panic, or the last check of the paused room
+	paused      bool      // the command has paused the room
+	mayBeFixed  bool      // this node has started after the panics
+}
+
+func (f commandFailure) isSame(other commandFailure) bool {
+	return f.Command == other.Command && f.Player == other.Player
 }
 
 // faultyCommands has the commands that have panicked on one node. Any goroutine may use it.
@@ -41,7 +49,9 @@ type faultyCommands struct {
 	mu       sync.RWMutex
 	commands map[commandID]*faultyCommand
 	failures map[troupe.Ref][]commandFailure // by room
+	victims  victims
 	verdicts []commandVerdict
+	judged   time.Time // of the last sample to which the watchdog has responded
 }
 
 type faultyCommand struct {
@@ -52,33 +62,61 @@ type faultyCommand struct {
 func (f *faultyCommands) addPanic(room, player troupe.Ref, method int32) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	now := time.Now()
+	failure := f.addLocked(room, commandFailure{Command: commandID{Kind: room.Kind, Method: method}, Player: player, first: now})
+	failure.last, failure.kept, failure.mayBeFixed = now, now, false
+}
+
+// adopt adds the failures that a room has stored.
+func (f *faultyCommands) adopt(room troupe.Ref, stored []commandFailure) {
+	for _, failure := range stored {
+		f.mu.Lock()
+		f.addLocked(room, failure)
+		f.mu.Unlock()
+	}
+}
+
+// addLocked adds a failure unless the node has it, and returns the node's.
+func (f *faultyCommands) addLocked(room troupe.Ref, failure commandFailure) *commandFailure {
 	if f.commands == nil {
 		f.commands, f.failures = map[commandID]*faultyCommand{}, map[troupe.Ref][]commandFailure{}
 		f.hasAny.Store(true)
 		close(f.firstPanic)
 	}
-	id, now := commandID{Kind: room.Kind, Method: method}, time.Now()
-	if f.commands[id] == nil {
-		f.commands[id] = &faultyCommand{firstRoom: room}
+	if f.commands[failure.Command] == nil {
+		f.commands[failure.Command] = &faultyCommand{firstRoom: room}
 	}
-	list := f.failures[room]
-	i := slices.IndexFunc(list, func(old commandFailure) bool { return old.Command == id && old.Player == player })
+	i := slices.IndexFunc(f.failures[room], failure.isSame)
 	if i < 0 {
-		i, list = len(list), append(list, commandFailure{Command: id, Player: player, first: now})
+		i, f.failures[room] = len(f.failures[room]), append(f.failures[room], failure)
 	}
-	list[i].last, list[i].kept = now, now
-	f.failures[room] = list
+	return &f.failures[room][i]
 }
 
-// addSuccess ends the failures of a command in a room that match.
-func (f *faultyCommands) addSuccess(room troupe.Ref, method int32, match func(player troupe.Ref) bool) {
+// addSuccess ends a player's failure in a room.
+func (f *faultyCommands) addSuccess(room, player troupe.Ref, method int32) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	id := commandID{Kind: room.Kind, Method: method}
 	if command := f.commands[id]; command != nil {
 		command.succeeded = time.Now()
-		f.dropLocked(room, func(old commandFailure) bool { return old.Command == id && match(old.Player) })
+		f.dropLocked(room, commandFailure{Command: id, Player: player}.isSame)
 	}
+}
+
+// dropOthers ends the failures in a room that are not in a list.
+func (f *faultyCommands) dropOthers(room troupe.Ref, list []commandFailure) {
+	f.drop(room, func(old commandFailure) bool { return !slices.ContainsFunc(list, old.isSame) })
+}
+
+// drop ends the failures in a room that match.
+func (f *faultyCommands) drop(room troupe.Ref, match func(commandFailure) bool) {
+	if !f.hasAny.Load() {
+		return
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.dropLocked(room, match)
 }
 
 func (f *faultyCommands) dropLocked(room troupe.Ref, match func(commandFailure) bool) {
@@ -118,21 +156,23 @@ func (f *faultyCommands) failuresIn(room troupe.Ref) []commandFailure {
 func (f *faultyCommands) copyLocked(room troupe.Ref) []commandFailure {
 	list := slices.Clone(f.failures[room])
 	for i := range list {
-		list[i].Recent = !f.commands[list[i].Command].succeeded.After(list[i].last)
+		last := list[i].last
+		list[i].Recent = !last.IsZero() && !f.commands[list[i].Command].succeeded.After(last)
 	}
 	return list
 }
 
-// keep delays the expiry of the failures in a room.
-func (f *faultyCommands) keep(room troupe.Ref) {
+// keep delays the expiry of the failures in a room that a command has paused.
+func (f *faultyCommands) keep(room troupe.Ref, method int32) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for i := range f.failures[room] {
-		f.failures[room][i].kept = time.Now()
+		failure := &f.failures[room][i]
+		failure.kept, failure.paused = time.Now(), failure.Command.Method == method
 	}
 }
 
-// sample expires failures, and returns as many of the others as a verdict needs.
+// sample expires failures, and returns as many of the others as a verdict needs. The node's victims follow those.
 func (f *faultyCommands) sample() (sample []commandFailure) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -144,6 +184,9 @@ func (f *faultyCommands) sample() (sample []commandFailure) {
 	for room := range f.failures {
 		f.dropLocked(room, func(old commandFailure) bool { return time.Since(old.kept) > keepFailuresFor })
 		for _, next := range f.copyLocked(room) {
+			if !next.paused && time.Since(next.first) > verdictTime {
+				f.victims.add(next)
+			}
 			key := group{next.Command, next.Recent}
 			isNewPlayer := !slices.ContainsFunc(groups[key], func(old commandFailure) bool { return old.Player == next.Player })
 			if isNewPlayer && len(groups[key]) < playersDespiteSuccess {
@@ -152,13 +195,23 @@ func (f *faultyCommands) sample() (sample []commandFailure) {
 			}
 		}
 	}
-	return sample
+	if len(sample) == 0 {
+		return nil
+	}
+	return append(sample, f.victims.failures()...)
 }
 
-func (f *faultyCommands) setVerdicts(verdicts []commandVerdict) {
+func (f *faultyCommands) setVerdicts(verdicts []commandVerdict, judged time.Time) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.verdicts = verdicts
+	f.verdicts, f.judged = verdicts, judged
+}
+
+// isJudged reports whether the watchdog has responded since a failure has begun.
+func (f *faultyCommands) isJudged(failure commandFailure) bool {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+	return f.judged.After(failure.first)
 }
 
 // isBroken reports whether the last verdict applies to a failure.

@@ -8,21 +8,45 @@
 
 package room
 
-import "time"
+import (
+	"maps"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
 
 // copyBurst is the number of ordinary commands in a row that run with a copy. A room gains one more per maintainEvery.
 const copyBurst = 4
 
 // commandGuard decides which commands of one room run with a copy.
 type commandGuard struct {
-	fullAt    int       // the value of Room.checks at which the whole copyBurst is available
-	lastPanic time.Time // that was logged
+	fullAt int                         // the value of Room.checks at which the whole copyBurst is available
+	logged map[playerCommand]time.Time // nil until the first panic
+}
+
+type playerCommand struct {
+	player troupe.Ref
+	method int32
+}
+
+// notePanic reports whether to log a panic. The log must name each player, and a client must not fill it.
+func (g *commandGuard) notePanic(player troupe.Ref, method int32) bool {
+	if g.logged == nil {
+		g.logged = map[playerCommand]time.Time{}
+	}
+	maps.DeleteFunc(g.logged, func(_ playerCommand, at time.Time) bool { return time.Since(at) >= logEvery })
+	key := playerCommand{player, method}
+	_, isLogged := g.logged[key]
+	if !isLogged {
+		g.logged[key] = time.Now()
+	}
+	return !isLogged
 }
 
 // takeCopy reports whether the room can afford a copy, and counts it. After a panic, it always can.
 func (g *commandGuard) takeCopy(checks int) bool {
 	if g.fullAt-checks >= copyBurst {
-		return !g.lastPanic.IsZero()
+		return g.logged != nil
 	}
 	g.fullAt = max(g.fullAt, checks) + 1
 	return true

@@ -30,7 +30,7 @@ func (r *roomCore) failures() []commandFailure {
 func (r *roomCore) blockingFailure() (earliest commandFailure, found bool) {
 	failures := r.failures()
 	for _, f := range failures {
-		hasPausedBefore := f.Command.Method == r.record.Data.BrokenCommand && f.Recent
+		hasPausedBefore := f.Command.Method == r.record.Data.BrokenCommand
 		isBroken := hasPausedBefore || r.service.faulty.isBroken(f) || r.failsForAll(failures, f.Command)
 		isEarliest := !found || f.first.Before(earliest.first)
 		if isBroken && isEarliest {
@@ -64,6 +64,7 @@ func (r *roomCore) pauseIfBlocked() {
 	}
 	d := &r.record.Data
 	d.BrokenCommand = f.Command.Method
+	r.service.faulty.keep(r.self, d.BrokenCommand)
 	r.beginPause(fmt.Sprintf("its command %s keeps panicking", r.commandName(f.Command.Method)), later(f.first.Round(0), d.Resumed))
 	r.resumeAt = 0 // as soon as the command no longer blocks
 	r.tellViewers(true)
@@ -82,38 +83,35 @@ func (r *roomCore) commandName(method int32) string {
 // awaitsVerdict reports whether a due timeout must wait, because a command has just begun to panic.
 func (r *roomCore) awaitsVerdict(deadline time.Time) bool {
 	return slices.ContainsFunc(r.failures(), func(f commandFailure) bool {
-		return f.first.Before(deadline) && time.Since(f.first) < verdictTime
+		wait := verdictTime
+		if !r.service.faulty.isJudged(f) { // only the watchdog knows the earlier victims
+			wait = failoverTime
+		}
+		return f.first.Before(deadline) && time.Since(f.first) < wait
 	})
 }
 
-// mayRetry reports whether a paused room runs a command, which may show that it works again.
-func (r *roomCore) mayRetry(method int32) bool {
+// mayRetry reports whether a paused room runs a command. Only a player for whom it has panicked can show that
+// it works again. The success of an opponent would let the clock of that player run.
+func (r *roomCore) mayRetry(player troupe.Ref, method int32) bool {
 	if r.unloaded || r.record.Data.BrokenCommand == 0 {
 		return false
 	}
-	return slices.ContainsFunc(r.failures(), func(f commandFailure) bool { return f.Command.Method == method })
+	return slices.ContainsFunc(r.failures(), func(f commandFailure) bool { return f.Command.Method == method && f.Player == player })
 }
 
-// retry runs a command of a paused room, and keeps its changes only if it ends the pause. The move of a player whom the command
-// has not failed must also replace the timeout. A move without effect would otherwise let the clock of a stuck opponent run.
+// retry runs a command of a paused room, and keeps its changes only if it succeeds. The pause lasts while another player is blocked.
 func (r *roomCore) retry(player troupe.Ref, method int32, run func() ([]byte, error), rollBack func() bool) ([]byte, error) {
 	d := &r.record.Data
-	hasFailed := slices.ContainsFunc(r.failures(), func(f commandFailure) bool { return f.Command.Method == method && f.Player == player })
-	timeoutSet := d.TimeoutSet
 	reply, err := run()
 	if err != nil {
 		rollBack()
 		return nil, err
 	}
-	clockWaits := d.Timeout > 0 && d.TimeoutSet.Equal(timeoutSet)
-	if clockWaits && !hasFailed {
-		rolledBack := rollBack()
-		if rolledBack {
-			return nil, ErrPaused
-		}
-		return reply, nil // an atomic command has saved its changes
+	r.noteSuccess(player, method)
+	if next, blocked := r.blockingFailure(); blocked {
+		d.BrokenCommand = next.Command.Method
 	}
-	r.noteSuccess(method, func(troupe.Ref) bool { return true })
 	_ = r.Do(func(ctx context.Context) { // or else the next instance resumes
 		if d.isPaused() {
 			r.maintainPause(ctx)
@@ -122,10 +120,10 @@ func (r *roomCore) retry(player troupe.Ref, method int32, run func() ([]byte, er
 	return reply, nil
 }
 
-// noteSuccess follows a command that has returned nil. It ends that command's failures for the players that match.
-func (r *roomCore) noteSuccess(method int32, match func(player troupe.Ref) bool) {
+// noteSuccess follows a command that has returned nil. It ends only that player's failure.
+func (r *roomCore) noteSuccess(player troupe.Ref, method int32) {
 	d := &r.record.Data
-	r.service.faulty.addSuccess(r.self, method, match)
+	r.service.faulty.addSuccess(r.self, player, method)
 	stillFails := slices.ContainsFunc(r.failures(), func(f commandFailure) bool { return f.Command.Method == method })
 	if d.BrokenCommand == method && !stillFails {
 		d.BrokenCommand = 0

@@ -4,6 +4,9 @@
 //
 // Each node lists the players for whom a command has panicked, until it succeeds for them. While a node has such players,
 // it sends a few to the watchdog each second, and gets the verdict on those of the whole cluster.
+//
+// A player whose room continues after the panic is a victim. The watchdog stores the victims without a time limit, because
+// neither a success of the command nor a new build shows that a rare move works.
 
 package room
 
@@ -62,6 +65,34 @@ func countPlayers(failures []commandFailure) int {
 	return len(players)
 }
 
+// A victim is a player who may have lost a stake to a command.
+type victim struct {
+	Command commandID
+	Player  troupe.Ref
+}
+
+// victims has the first victims of each command. A panic for any other player then makes that command broken.
+type victims []victim
+
+func (list *victims) add(f commandFailure) {
+	next, count := victim{Command: f.Command, Player: f.Player}, 0
+	for _, old := range *list {
+		if old.Command == next.Command {
+			count++
+		}
+	}
+	if count < playersDespiteSuccess-1 && !slices.Contains(*list, next) {
+		*list = append(*list, next)
+	}
+}
+
+func (list *victims) failures() (failures []commandFailure) {
+	for _, v := range *list {
+		failures = append(failures, commandFailure{Command: v.Command, Player: v.Player, Victim: true})
+	}
+	return failures
+}
+
 const opJudge operation = "judge"
 
 // judgeRequest has the sample of one node. The watchdog replies with a judgeReply.
@@ -87,9 +118,19 @@ type nodeSample struct {
 	at       time.Time
 }
 
-func (c clusterFailures) judge(_ context.Context, m judgeRequest) (judgeReply, error) {
-	c[m.Node] = nodeSample{failures: m.Failures, at: time.Now()}
-	var all []commandFailure
+func (w *watchdog) judge(_ context.Context, m judgeRequest) (judgeReply, error) {
+	stored := &w.doc.Data.Victims
+	for _, f := range m.Failures {
+		if f.Victim {
+			stored.add(f)
+		}
+	}
+	w.failures[m.Node] = nodeSample{failures: m.Failures, at: time.Now()}
+	return judgeReply{Verdicts: judge(append(w.failures.current(), stored.failures()...))}, nil
+}
+
+// current expires samples, and returns the failures of the others.
+func (c clusterFailures) current() (all []commandFailure) {
 	for node, sample := range c {
 		if time.Since(sample.at) > sampleLifetime {
 			delete(c, node)
@@ -97,7 +138,7 @@ func (c clusterFailures) judge(_ context.Context, m judgeRequest) (judgeReply, e
 			all = append(all, sample.failures...)
 		}
 	}
-	return judgeReply{Verdicts: judge(all)}, nil
+	return all
 }
 
 // judgeCommands renews the verdicts once a second, from the first panic until ctx ends.
@@ -110,28 +151,28 @@ func (s *service) judgeCommands(ctx context.Context) error {
 	ticker := time.NewTicker(maintainEvery)
 	defer ticker.Stop()
 	var cluster []commandVerdict
+	var judged time.Time
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-ticker.C:
 		}
-		sample := s.faulty.sample()
-		cluster = s.askForVerdicts(ctx, sample, cluster)
-		s.faulty.setVerdicts(append(judge(sample), cluster...))
+		asked, sample := time.Now(), s.faulty.sample()
+		verdicts, err := s.askForVerdicts(ctx, sample)
+		if err == nil { // the watchdog can fail, or have a release without verdicts
+			cluster, judged = verdicts, asked
+		}
+		s.faulty.setVerdicts(append(judge(sample), cluster...), judged)
 	}
 }
 
-// askForVerdicts returns the last verdicts if the watchdog fails, or has a release without them.
-func (s *service) askForVerdicts(ctx context.Context, sample []commandFailure, last []commandVerdict) []commandVerdict {
+func (s *service) askForVerdicts(ctx context.Context, sample []commandFailure) ([]commandVerdict, error) {
 	if len(sample) == 0 {
-		return nil
+		return nil, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, maintainEvery)
 	defer cancel()
 	reply, err := call[judgeReply](ctx, s.node.WhileDraining(), troupe.ID(watchdogKind, 0), judgeRequest{Node: s.node.Name(), Failures: sample})
-	if err != nil {
-		return last
-	}
-	return reply.Verdicts
+	return reply.Verdicts, err
 }

@@ -17,12 +17,13 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/sleep"
+	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/orm"
 )
 
 const (
 	// messageHandler is the handler of players, rooms and parties that receives a message.
-	messageHandler = "RoomMessage"
+	messageHandler = wakeup.RoomHandler
 	commandHandler = "RoomCommand"
 
 	operationPrefix = `{"Op":"`

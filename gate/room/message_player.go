@@ -5,7 +5,10 @@
 package room
 
 import (
+	"encoding/json"
+
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate"
 )
 
 const (
@@ -20,6 +23,34 @@ const (
 	opSettle  operation = "settle"
 	opDismiss operation = "dismiss"
 )
+
+// isForStoredPlayer implements wakeup.IsForStoredPlayer. A message can be in transit during an erasure, or follow it
+// in the mailbox. Only a login and the game's own room.Open may create a player.
+func (s *service) isForStoredPlayer(kind string, message any) bool {
+	if s.players[kind] == nil {
+		return false
+	}
+	switch m := message.(type) {
+	case []byte:
+		return !mayCreatePlayer(m)
+	case gate.SessionEvent: // a room that ends its instance sends Skipped to all its viewers
+		return m.Change == gate.Skipped
+	default: // a matchmaking.Event follows a stored search
+		return true
+	}
+}
+
+func mayCreatePlayer(data []byte) bool {
+	switch operationOf(data) {
+	case opRoute:
+		return true
+	case opReserve:
+		var m reserveRequest
+		return json.Unmarshal(data, &m) == nil && !m.Matched && m.Party == ""
+	default:
+		return false
+	}
+}
 
 // reserveRequest asks for a pass for the room From.
 type reserveRequest struct {

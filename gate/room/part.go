@@ -14,7 +14,9 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/roomlink"
+	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -60,6 +62,8 @@ func Part(cfg Config) server.Part {
 			s.Go(svc.monitor.run)
 			s.Go(svc.judgeCommands)
 			troupe.Provide(s.Node(), svc)
+			troupe.Provide[wakeup.IsForStoredPlayer](s.Node(), svc.isForStoredPlayer)
+			troupe.Provide(s.Node(), identity.ReadBuild())
 			troupe.Provide[roomlink.Rooms](s.Node(), newRouter(s.Node()))
 			s.Share(svc)
 			mountPage(s.Admin(), svc)
@@ -109,13 +113,14 @@ type service struct {
 	// failedStarts counts the activations of rooms that have failed after Start.
 	failedStarts panicCounts
 	faulty       faultyCommands
+	started      time.Time
 	// misconfigured is when reportConfig has last logged, in Unix seconds.
 	misconfigured atomic.Int64
 }
 
 func newService(cfg Config, db *orm.DB) *service {
 	return &service{
-		cfg: cfg, db: db, faulty: faultyCommands{firstPanic: make(chan struct{})},
+		cfg: cfg, db: db, started: wallClock(), faulty: faultyCommands{firstPanic: make(chan struct{})},
 		fields: map[reflect.Type][]int{}, rooms: map[string]bool{}, stats: map[string]*stats{}, players: map[string]reflect.Type{},
 	}
 }

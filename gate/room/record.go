@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/wallclock"
 )
 
@@ -73,6 +74,9 @@ type record struct {
 	MaxPause time.Duration `orm:"omitzero"`
 	// BrokenCommand is the number of the command that has paused the room, until it succeeds.
 	BrokenCommand int32 `orm:"omitzero"`
+	// Failures is a copy of the node's failures in this room, which have happened in FailedBuild.
+	Failures    []storedFailure `orm:"omitzero"`
+	FailedBuild identity.Build  `orm:"omitzero"`
 	// Stopped is when the room has left its node although it had work to do, or zero.
 	Stopped time.Time `orm:"omitzero"`
 

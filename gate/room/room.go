@@ -53,6 +53,8 @@ type roomCore struct {
 	frozen   bool // the node has stopped the room, because it cannot save
 	resuming bool // this turn tries to end a pause
 	resumeAt int  // the check at which a paused room tries its rules again
+	deciding int  // the running calls of reportStatus and fixResults
+	aborting bool // Rules.Finish(true) is running
 
 	holds  map[int64]hold       // by pass
 	offers map[troupe.Ref]entry // of the players who are calling Open themselves
@@ -151,6 +153,7 @@ func (r *roomCore) continueRoom(ctx context.Context, svc *service, fault error) 
 	if !r.record.Data.exists() {
 		return nil
 	}
+	r.loadFailures()
 	r.takeOver()
 	r.record.Data.MaxPlayers = cmp.Or(r.rules.MaxPlayers, r.record.Data.MaxPlayers)
 	r.record.Data.MaxPause = r.rules.MaxPause
@@ -263,7 +266,8 @@ func (r *roomCore) PlayerAt(seat Seat) troupe.Ref {
 }
 
 // StatusAt returns the presence of a seat's player. It returns Gone if the room has no such seat.
-// The statuses do not change after the room has ended.
+// The statuses do not change after the room has ended. Only in Rules.Finish(true), a leaver is Absent if
+// it gets an aborted result although its result was not held.
 //
 //troupe:ignore
 func (r *Room[S, T, R]) StatusAt(seat Seat) Status { return r.core().StatusAt(seat) }
@@ -272,7 +276,7 @@ func (r *roomCore) StatusAt(seat Seat) Status {
 	if seat < 0 || int(seat) >= r.Seats() {
 		return Gone
 	}
-	return r.record.Data.Members[seat].Status
+	return r.statusForRules(&r.record.Data.Members[seat])
 }
 
 // End ends the game. Commands, ticks and the timeout stop. After this turn, each player gets its
@@ -341,13 +345,19 @@ func (r *roomCore) AbortRoom(ctx context.Context) error {
 
 // abort ends a room that cannot continue, and tells the operator.
 func (r *roomCore) abort(cause string) {
-	r.Logger().Error("room: aborted", "cause", cause)
 	r.endByAbort()
+	if r.record.Data.Aborted {
+		r.Logger().Error("room: aborted", "cause", cause)
+	}
 }
 
 func (r *roomCore) endByAbort() {
-	d := &r.record.Data
-	d.Aborted, d.AbortHasResults = true, r.hasResultsForAbort()
+	d, hasResults := &r.record.Data, r.hasResultsForAbort()
+	hasEnded := r.decideLeavers()
+	if hasEnded {
+		return
+	}
+	d.Aborted, d.AbortHasResults = true, hasResults
 	r.reportLostPurchases()
 	if d.isPaused() {
 		r.endPause()
@@ -435,7 +445,7 @@ func (r *roomCore) publish() {
 		if m.Left {
 			m.Status = Gone
 		}
-		members = append(members, Member{Name: m.Name, Status: m.Status, Stake: m.Stake})
+		members = append(members, Member{Name: m.Name, Status: r.statusForRules(&m), Stake: m.Stake})
 	}
 	*r.info = Info{Members: members, Mode: d.Mode, Over: d.ended(), Aborted: d.Aborted, Key: r.self.Name, Access: d.Access, Pot: d.Pot}
 	if d.Timeout > 0 && !d.isPaused() && !r.frozen {

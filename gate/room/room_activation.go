@@ -63,7 +63,7 @@ func (r *roomCore) announcePause(ctx context.Context) error {
 	r.publish()
 	r.report()
 	for _, m := range r.record.Data.Members {
-		if m.Status != Gone {
+		if m.Status != Gone && !m.Left {
 			send(r, m.Player, pauseNotice{From: r.self, Paused: true})
 		}
 	}

@@ -102,6 +102,9 @@ func (departure) TurnEnd() {}
 func (d departure) Deactivate(context.Context) error {
 	r, data := d.room, &d.room.record.Data
 	hasRun := data.exists() && !r.advanced.IsZero()
+	if hasRun {
+		r.storeFailures()
+	}
 	if hasRun && data.isRunning() && !r.resting {
 		data.Stopped = wallClock()
 		data.Due = earlier(data.Due, data.Stopped.Add(returnWithin))

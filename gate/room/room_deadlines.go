@@ -63,6 +63,7 @@ func (r *roomCore) advance(ctx context.Context) {
 	if d.isRunning() {
 		r.pauseIfBlocked()
 	}
+	r.storeFailures()
 	if d.isRunning() {
 		r.expireGrace()
 		r.expireTimeout()

@@ -221,6 +221,8 @@ func (r *roomCore) setStatus(seat Seat, status Status) {
 // reportStatus tells the game of the new status of seats, and then ends a room that has no players left.
 func (r *roomCore) reportStatus(seats ...Seat) {
 	d := &r.record.Data
+	r.deciding++
+	defer func() { r.deciding-- }()
 	r.changed()
 	for _, seat := range seats {
 		if r.rules.Status != nil && !d.ended() {

@@ -70,9 +70,10 @@ func (r *roomCore) pauseEnd() time.Time {
 
 // maintainPause runs at each check of a paused room.
 func (r *roomCore) maintainPause(ctx context.Context) {
-	_, blocked := r.blockingFailure()
+	r.retryAfterRestart()
+	f, blocked := r.blockingFailure()
 	if blocked {
-		r.service.faulty.keep(r.self)
+		r.service.faulty.keep(r.self, f.Command.Method)
 	}
 	due := r.checks >= r.resumeAt && !blocked
 	switch {

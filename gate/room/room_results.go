@@ -25,16 +25,64 @@ func (r *roomCore) finish() {
 	case r.rules.Finish == nil:
 	case !d.Aborted:
 		r.guard(func() { r.rules.Finish(false) })
-	default: // a panic must not keep the room from ending
-		err := recovered(func() error {
-			r.rules.Finish(true)
-			return nil
-		})
-		if err != nil {
-			r.Logger().Error("room: Finish panicked", "error", err)
-		}
+	default:
+		r.finishAborted()
 	}
 	r.syncSpaces()
+}
+
+// finishAborted calls Rules.Finish(true). A panic must not keep the room from ending.
+func (r *roomCore) finishAborted() {
+	r.aborting = true
+	r.publish()
+	err := recovered(func() error {
+		r.rules.Finish(true)
+		return nil
+	})
+	r.aborting = false
+	r.publish()
+	if err != nil {
+		r.Logger().Error("room: Finish panicked", "error", err)
+	}
+}
+
+// statusForRules lets Rules.Finish(true) treat a leaver whose rules could not run like the other players with an aborted result.
+func (r *roomCore) statusForRules(m *member) Status {
+	if r.aborting && m.isUndecidedLeaver() {
+		return Absent
+	}
+	return m.Status
+}
+
+// isUndecidedLeaver reports whether Rules.Result is due for a player who is Gone.
+func (m *member) isUndecidedLeaver() bool {
+	return m.Status == Gone && !m.isDecided() && m.HeldFor == 0
+}
+
+// decideLeavers precedes an abort. It runs the rules for the players who have left, as a room that continues would,
+// and reports whether that has ended the room. After a panic, those players get aborted results.
+func (r *roomCore) decideLeavers() (hasEnded bool) {
+	d := &r.record.Data
+	hasLeavers := slices.ContainsFunc(d.Members, func(m member) bool { return m.Left || m.isUndecidedLeaver() })
+	canRunRules := !r.unloaded && !r.discarded && r.deciding == 0 // those rules can call AbortRoom
+	if d.ended() || !hasLeavers || !canRunRules {
+		return false
+	}
+	rollBack := r.service.documents().Checkpoint(r)
+	err := recovered(func() error {
+		if d.isPaused() {
+			r.reportStatus(r.endPause()...)
+		}
+		r.endIfEmpty()
+		r.reportLastChanges()
+		r.fixResults()
+		return nil
+	})
+	if err != nil {
+		rollBack()
+		r.Logger().Error("room: rules panicked in an abort, leavers get aborted results", "error", err)
+	}
+	return err == nil && d.ended()
 }
 
 // decide fixes the results of the players who are no longer in the game. They are saved together
@@ -72,12 +120,13 @@ func (r *roomCore) needsRulesForResults() bool {
 	if d.Aborted || d.Finished {
 		return false
 	}
-	awaitsResult := func(m member) bool { return m.Status == Gone && !m.isDecided() && !d.isHeld(&m) }
-	return d.ended() || slices.ContainsFunc(d.Members, awaitsResult)
+	return d.ended() || slices.ContainsFunc(d.Members, func(m member) bool { return m.isUndecidedLeaver() })
 }
 
 func (r *roomCore) fixResults() {
 	d := &r.record.Data
+	r.deciding++
+	defer func() { r.deciding-- }()
 	r.finish()
 	var seats []Seat
 	for i := range d.Members {

@@ -30,6 +30,7 @@ type summary struct {
 	// Checked is a recent time at which the server was available.
 	Checked time.Time
 	Outages outages
+	Victims victims `orm:"omitzero"`
 
 	// These are the fields of the books.
 	Accounts accounts       `orm:"omitzero"`
@@ -121,7 +122,7 @@ func (w *watchdog) RoomMessage(ctx context.Context, data []byte) (reply []byte, 
 	if operationOf(data) != opJudge {
 		return nil, unknownOperation(data)
 	}
-	return serve(ctx, data, w.failures.judge)
+	return serve(ctx, data, w.judge)
 }
 
 func (w *watchdog) inOutage(now time.Time) bool {

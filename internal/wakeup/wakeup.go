@@ -28,6 +28,16 @@ const SessionHandler = "Session"
 // IsLogout is a service of package gate. It reports whether the argument of a SessionHandler ends an interrupted session.
 type IsLogout func(event any) bool
 
+// These handlers of a player receive the messages of the packages room and matchmaking.
+const (
+	RoomHandler        = "RoomMessage"
+	MatchmakingHandler = "Matchmaking"
+)
+
+// IsForStoredPlayer is a service of package room. It reports whether the argument of a kind's RoomHandler,
+// MatchmakingHandler or SessionHandler concerns only a player that is stored.
+type IsForStoredPlayer func(kind string, message any) bool
+
 // Visit is such an activation. It belongs to the actor's turn.
 type Visit struct {
 	Cause Cause

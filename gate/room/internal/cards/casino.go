@@ -17,6 +17,8 @@ const CasinoSeats = 4
 type Build struct {
 	Rules   func(c *Casino, rules *room.Rules[Ticket, Prize])
 	Options func(p *Player, opts *room.Options[Ticket, Prize])
+	// StartingGold is given to a new player in its OnActivate.
+	StartingGold int64
 	// Move is the command Move of a Casino.
 	Move func(c *Casino, seat room.Seat, n int64) error
 	// PanicsBeforeStart and PanicsAfterStart make the OnActivate of a Casino fail.

@@ -61,10 +61,15 @@ func (p *Player) OnActivate(ctx context.Context) error {
 	if p.ID() >= FirstPayingPlayer {
 		opts.Enter = p.charge
 	}
-	if build, ok := troupe.Service[*Build](p); ok && build.Options != nil {
+	build, hasBuild := troupe.Service[*Build](p)
+	if hasBuild && build.Options != nil {
 		build.Options(p, &opts)
 	}
-	return p.Start(ctx, opts)
+	err := p.Start(ctx, opts)
+	if err == nil && hasBuild && !p.Doc.Exists() {
+		p.Doc.Data.Gold = build.StartingGold
+	}
+	return err
 }
 
 func (p *Player) charge(context.Context, room.Entry) error {

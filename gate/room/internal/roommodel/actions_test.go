@@ -42,6 +42,7 @@ var (
 	}
 	whileSearching = []choice{{8, action.leave}, {30, action.wait}}
 	whilePlaying   = []choice{{22, action.move}, {22, action.step}, {12, action.count}, {6, action.leave}, {2, action.ram}, {2, action.abort}, {12, action.disturbRoom}}
+	whilePaused    = []choice{{30, action.wait}, {20, action.leave}, {15, action.erase}, {8, action.abort}}
 	always         = []choice{
 		{4, action.open},
 		{2, action.leave},
@@ -64,6 +65,8 @@ func (a action) choices() []choice {
 	switch {
 	case a.device == nil:
 		return whileOffline
+	case a.screen.playing && a.screen.paused:
+		return slices.Concat(whilePaused, always)
 	case a.screen.playing:
 		return slices.Concat(whilePlaying, always)
 	case a.screen.searching:
@@ -394,6 +397,9 @@ func (a action) erase() {
 		return
 	}
 	a.depart()
+	if a.screen.playing && a.random.IntN(2) == 0 {
+		a.unloadRoom()
+	}
 	a.await(5*time.Minute, time.Second, func() error {
 		err := a.call(a.node(), playerRef(id), wakeup.EraseMethod)
 		if err != nil {
@@ -406,6 +412,13 @@ func (a action) erase() {
 		l.checkErased(id, seats)
 		a.id, a.invitation = a.newAccount(), ""
 	})
+}
+
+// unloadRoom lets the next message activate the player's room, which then contacts its present players.
+func (a action) unloadRoom() {
+	a.report(fmt.Sprint("unload ", a.screen.at), a.through(a.node(), func(ctx context.Context, n *troupe.Node) error {
+		return n.Inspect().Passivate(ctx, a.screen.at)
+	}))
 }
 
 func (a action) disturbPlayer() { a.disturb(playerRef(a.id)) }

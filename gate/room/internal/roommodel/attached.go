@@ -83,6 +83,10 @@ func (p *Player) Frame(ctx context.Context, f gate.Frame) error {
 
 // Session sends the player's state whenever an attached client may lack it.
 func (p *Player) Session(ctx context.Context, e gate.SessionEvent) error {
+	isFromGate := e.Change != gate.Opened && e.Change != gate.Skipped
+	if isFromGate && !p.Doc.Exists() { // unlike package account, the model does not end the sessions before an erasure
+		p.Doc.Data.Created = false
+	}
 	err := p.Player.Session(ctx, e)
 	needsState := !p.hasSentState || e.Change.Renews()
 	if err == nil && needsState && p.Client.Online() {

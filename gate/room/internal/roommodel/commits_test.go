@@ -161,6 +161,9 @@ func (l *ledger) checkReceipt(player int64, r Receipt, earlier []Receipt) {
 		l.violate("RM4: player %d has the result %+v of a seat that is not saved", player, r)
 		return
 	}
+	if r.Gone && r.Aborted { // Rules.Status and Rules.Result of this game always work
+		l.violate("RM4: player %d has left %v before its abort, but has an aborted result", player, r.Room)
+	}
 	seat := state.Seats[r.Seat]
 	decided := seat.Prize != 0 || state.Abort
 	matches := r == Receipt{Room: r.Room, Seat: r.Seat, Gone: seat.Gone, Aborted: seat.Prize == 0, Prize: seat.Prize}

@@ -6,7 +6,8 @@
 //	RM2 A player has at most one seat.
 //	RM3 An acknowledged atomic command is saved, and a refused one has no effect. A room loses other
 //	    changes only in a crash or a panic, and then at most those of the flush interval.
-//	RM4 Each seat gets exactly one result, which matches the room's saved state.
+//	RM4 Each seat gets exactly one result, which matches the room's saved state. A later abort does not
+//	    change the result of a player who has left, also in a pause.
 //	RM5 An erased player is Gone, loses its name, gets no result, and is not created again.
 //	RM6 A connected member sees its room again, and no client sees the hand of another player.
 //	RM7 A grace time or a timeout ends only after it has passed while the server was available. A room

@@ -49,6 +49,8 @@ type Receipt struct {
 type PlayerData struct {
 	At       room.State `live:"owner"`
 	Receipts []Receipt
+	// Created is a starting value, so each activation stores a player that does not exist.
+	Created bool
 }
 
 // Player is the actor of one player.
@@ -73,6 +75,7 @@ func (p *Player) OnActivate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	p.Doc.Data.Created = true
 	return p.tracker.Track(p, &p.Doc.Data, func([]live.Update) { p.pushState() })
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/roommodel/cash"
+	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
@@ -139,8 +140,9 @@ func (s *stakes) assembly() server.Config {
 			matchmaking.Part(matchmaking.Config[cash.Ticket]{
 				Rule: matchmaking.ByRating[cash.Ticket](nil, matchmaking.RatingRule{Size: 2}), Begin: room.Begin[cash.Ticket]("match"), MaxParty: 2,
 			}),
-			{Name: "build", Setup: func(_ context.Context, s *server.Server) error {
+			{Name: "build", After: []string{"room"}, Setup: func(_ context.Context, s *server.Server) error {
 				troupe.Provide(s.Node(), &build)
+				troupe.Provide(s.Node(), identity.Build(build.Broken))
 				return nil
 			}},
 		},
