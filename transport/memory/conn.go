@@ -134,7 +134,7 @@ func (p *pipe) takeLocked(b []byte, now time.Time) (n int) {
 func (p *pipe) write(b []byte) (n int, err error) {
 	for {
 		changed := p.watch()
-		delay := p.net.delay(p.route)
+		delay, bandwidth := p.net.delay(p.route), p.net.bandwidth(p.route)
 		cut := p.net.isCut(route{p.route.to, p.route.from}) || p.net.isCut(p.route)
 		now := time.Now()
 		p.mu.Lock()
@@ -155,6 +155,9 @@ func (p *pipe) write(b []byte) (n int, err error) {
 		if k := min(len(b), bufferBytes-p.bytes); k > 0 || len(b) == 0 {
 			if at := now.Add(delay); at.After(p.last) {
 				p.last = at
+			}
+			if bandwidth > 0 {
+				p.last = p.last.Add(time.Duration(k) * time.Second / time.Duration(bandwidth))
 			}
 			if k > 0 {
 				p.chunks = append(p.chunks, chunk{at: p.last, b: append([]byte(nil), b[:k]...)})

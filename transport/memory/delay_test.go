@@ -72,3 +72,21 @@ func TestBatchDelay(t *testing.T) {
 		require.ErrorContains(t, err, "BatchDelay")
 	}
 }
+
+func TestBandwidth(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const bandwidth = 100 << 10
+		w := &world{net: memory.New(1), rb: &transporttest.Recorder{}}
+		b := w.node(t, "b", w.rb)
+		defer b.Close()
+		a := w.node(t, "a", &transporttest.Recorder{})
+		defer a.Close()
+		w.net.Set("a", "b", memory.Faults{Bandwidth: bandwidth})
+		link, err := a.Connect(b.Self())
+		require.NoError(t, err)
+		begin := time.Now()
+		require.NoError(t, link.Send(transport.Meta{Lane: transport.LaneMessages}, make([]byte, 4*bandwidth)))
+		w.rb.Until(t, "the frame", func(frames, _ []transporttest.Frame, _ []transport.PeerEvent) bool { return len(frames) == 1 })
+		require.InDelta(t, 4, time.Since(begin).Seconds(), 0.1)
+	})
+}

@@ -38,6 +38,9 @@ type Faults struct {
 
 	// ReorderBy defaults to 10 ms.
 	ReorderBy time.Duration
+
+	// Bandwidth is how many bytes each connection carries per second. Zero means no limit.
+	Bandwidth int
 }
 
 // Network connects hosts by name. Its methods are safe for concurrent use.
@@ -239,6 +242,13 @@ func (n *Network) delay(r route) time.Duration {
 		d += time.Duration(l.rng.Int64N(int64(f.Jitter)))
 	}
 	return d
+}
+
+// bandwidth returns Faults.Bandwidth of r.
+func (n *Network) bandwidth(r route) int {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.faultsLocked(n.linkLocked(r)).Bandwidth
 }
 
 func (n *Network) faultsLocked(l *linkState) Faults {
