@@ -162,24 +162,34 @@ type fenceTable struct {
 // senders without an entry.
 const maxFences = 1 << 16
 
-// check refuses a message whose sending activation is superseded.
-func (f *fenceTable) check(cl *cluster, node string, msg *frame.Message) error {
+// check refuses a message for the kind to whose sending activation is superseded. It reports isLate instead
+// for a one-way message that was valid when it was sent, and that its receiver has to check (D14).
+func (f *fenceTable) check(cl *cluster, node string, to *kind, msg *frame.Message) (isLate bool, err error) {
 	if msg.From.Kind == 0 || msg.FromEpoch == 0 {
-		return nil
+		return false, nil
 	}
 	from := cl.refOf(msg.From)
 	k := cl.node.kindOf(from.Kind)
 	if k == nil || !k.clustered {
-		return nil
+		return false, nil
 	}
 	session := cl.sessionOf(node, msg)
 	// A claim has a greater epoch than its session.
 	held := session != 0 && session < msg.FromEpoch && cl.alive(session)
-	err := f.pass(cl, k, from, msg.FromEpoch, held)
-	if err != nil {
-		k.count(CountDropStale, 1)
+	err = f.pass(cl, k, from, msg.FromEpoch, held)
+	if err == nil {
+		return false, nil
 	}
-	return err
+	wasHandedOver := held && cl.newestEpoch(k, from) > msg.FromEpoch && cl.alive(session)
+	wasAccepted := msg.Hops > 1 // by the node that has forwarded it
+	if msg.Call == 0 && (wasHandedOver || wasAccepted) {
+		if to.clustered {
+			return true, nil
+		}
+		cl.warnOfOvertaken(from, to)
+	}
+	k.count(CountDropStale, 1)
+	return false, err
 }
 
 // checkVia refuses a message that was forwarded under a session that has ended (D4). Its sender may
@@ -229,7 +239,7 @@ func (f *fenceTable) awaitOlder(seen, epoch uint64) {
 func (f *fenceTable) deliver(c *cell, e envelope, version uint64) error {
 	f.delivering.RLock()
 	defer f.delivering.RUnlock()
-	if f.version.Load() != version {
+	if f.version.Load() != version && !e.meta.isLate {
 		f.mu.Lock()
 		seen := f.seen[e.meta.from]
 		f.mu.Unlock()
@@ -271,7 +281,7 @@ func checkFence(ref Ref, epoch, newest uint64) error {
 	return fmt.Errorf("%w: from %v with epoch %d, the newest is %d", ErrFenced, ref, epoch, newest)
 }
 
-// checkReply refuses the reply of a superseded activation. The handler may have run, so the outcome
+// checkReply refuses the reply of an activation that has lost its claim. The handler may have run, so the outcome
 // of the call is unknown. The newest accepted epoch is kept in the target's cell, so replies need
 // no table lookup.
 //
@@ -287,8 +297,12 @@ func (cl *cluster) checkReply(call *call, session, epoch uint64) error {
 	}
 	x := c.extra()
 	newest := x.answered.Load()
-	if !cl.alive(session) {
+	knowsNewest := cl.meta.Applied() >= newest
+	switch {
+	case !cl.alive(session):
 		newest = max(newest, cl.newestEpoch(c.kind, c.ref()))
+	case epoch < newest && knowsNewest:
+		return nil // the actor has replied, and was then handed over
 	}
 	for epoch > newest && !x.answered.CompareAndSwap(newest, epoch) {
 		newest = max(newest, x.answered.Load())

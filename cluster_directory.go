@@ -35,8 +35,8 @@ import (
 //     is also refused if the session of the forwarding node has ended (see checkVia). In both cases
 //     the sender may already have sent newer messages to the next owner.
 //
-// D5 and D6 are in cluster_remote.go, D7 to D10 in cluster_order.go, D11 in cluster_expiry.go, and D12
-// in cluster_forward.go.
+// D5 and D6 are in cluster_remote.go, D7 to D10 in cluster_order.go, D11 in cluster_expiry.go, D12
+// in cluster_forward.go, and D13 and D14 in cluster_sender.go.
 
 // owned reports whether this node owns the id under its present session.
 func (c *cell) owned() bool {
@@ -158,7 +158,7 @@ func (c *cell) forwardBlocker(m *meta) error {
 }
 
 // stale returns an error if a message was delayed past the end of one of this node's sessions, and
-// must be refused. There are two cases:
+// must be refused. It also applies D14. There are two cases:
 //
 //   - The message came from another node and is addressed to the ended session (D4). Its sender may
 //     have sent newer messages to the next owner. A call gets the reply "moved".
@@ -168,6 +168,11 @@ func (c *cell) stale(m *meta) error {
 	cl := c.kind.node.cluster
 	if cl.session.Load() == nil {
 		return nil // the node is joining
+	}
+	if m.fromEpoch != 0 && (m.isLate || c.extra().senders != nil) && c.owned() {
+		if err := c.checkSender(m); err != nil {
+			return err
+		}
 	}
 	if m.hops > 0 {
 		if m.toEpoch != 0 && m.toEpoch < cl.session.Load().Epoch() {
@@ -470,6 +475,7 @@ func (c *cell) locate() {
 	case x.link != nil && owner.Session != x.remote.Session && cl.alive(x.remote.Session):
 		c.follow() // the previous route must be flushed first (D3)
 	case ok && owner.Session == s.Epoch():
+		c.trackSenders()
 		c.ownFound(s, owner.Epoch)
 	case ok && cl.mustCatchUp(x.link, owner):
 		cl.catchUp(c, owner)
@@ -569,6 +575,7 @@ func (c *cell) own(s *metastore.Session, epoch, disturbed uint64) {
 	x := c.extra()
 	x.session, x.link, x.remote, x.disturbed = s, nil, core.Owner{}, disturbed
 	x.passed, x.passedToNext, x.tries = false, false, 0
+	x.hasBegunMove.Store(false)
 	c.holdFor(nil)
 	c.epoch.Store(epoch)
 	c.state = stateFresh
@@ -697,13 +704,17 @@ type locationExt struct {
 	route        uint64 // the number of the route over link; see D9
 	ownerAt      uint64 // the log index at which remote was last confirmed as the owner
 	held         heldMessages
+	sent         sentMessages
+	senders      *recentSenders // nil unless the claim has just arrived
 	posted       *postHead
 	direct       atomic.Pointer[directRoute] // written on the turn
 	passed       bool                        // a message from another node was forwarded over link
+	hasForwarded atomic.Bool                 // passed has been true, and so lastLink is set
 	passedToNext bool                        // in waitsFlush: such a message was already forwarded to the next owner
 	earlyClaim   uint64                      // the epoch of a claim that was granted in waitsFlush (D8)
 	disturbed    uint64                      // core.State.Disturbed at the time of the claim
 	moving       *move
+	hasBegunMove atomic.Bool // under the present claim; the messages that arrive may then be forwarded
 	tries        int
 	since        uint32               // the node time of the activation in seconds; see begun
 	deferred     []func(*cell)        // see whenLeaseLive

@@ -28,6 +28,8 @@ import (
 //     first (see endMove). Otherwise drain would wait for it.
 type handOff struct {
 	cl *cluster
+	// awaitUntil limits patience, to leave time for a drain's transfers. It may be zero.
+	awaitUntil time.Time
 
 	mu       sync.Mutex
 	underWay map[*cell]*handOffState    // until the claim is transferred or the hand-off is given up
@@ -209,6 +211,7 @@ func (c *cell) beginHandOff(h *handOff, target uint64) {
 		h.done(c)
 		return
 	case c.state == waitsBackoff: // it restarts on the target node
+		x.hasBegunMove.Store(true)
 		h.arrive(c, target)
 		return
 	case c.state != stateActive && c.state != stateFresh:
@@ -222,6 +225,7 @@ func (c *cell) beginHandOff(h *handOff, target uint64) {
 	}
 	// A busy mailbox may never become empty. The messages that are queued now are handled here, and
 	// later ones are forwarded.
+	x.hasBegunMove.Store(true)
 	x.moving = &move{h: h, target: target, left: c.queued()}
 }
 
@@ -340,9 +344,20 @@ func (h *handOff) arrive(c *cell, target uint64) {
 	x := c.extra()
 	c.state = waitsClaimEnd
 	l := outgoingClaim{c, x.session, c.epoch.Load()}
-	if !c.handOverTopics(target, func() { h.queue(target, l) }) {
-		h.queue(target, l)
+	queue := func() { h.queue(target, l) }
+	c.awaitSent(h.patience(), func(onTurn bool) {
+		if !onTurn || c.state != waitsClaimEnd || !c.handOverTopics(target, max(h.patience(), syncTimeout), queue) {
+			queue()
+		}
+	})
+}
+
+// patience is how long an actor without an instance may wait for a busy link before its transfer.
+func (h *handOff) patience() time.Duration {
+	if h.awaitUntil.IsZero() {
+		return flushLimit
 	}
+	return min(flushLimit, time.Until(h.awaitUntil))
 }
 
 // queue makes l ready for the transfer.
@@ -528,6 +543,9 @@ const drainShare = 3
 // the lease is for saving the actors.
 const leaseKept = 2
 
+// transferShare: in the last 1/4 of a drain, no actor waits for its messages to arrive.
+const transferShare = 4
+
 // commitRoundTrips is what a request to the majority may take, with a new connection. On a slow
 // network, drainShare and leaseKept allow for that in addition.
 const commitRoundTrips = 8
@@ -576,6 +594,9 @@ func (cl *cluster) drain(ctx context.Context) error {
 		return fmt.Errorf("drain: %w", metaError(err))
 	}
 	h := newHandOff(cl)
+	if deadline, ok := ctx.Deadline(); ok {
+		h.awaitUntil = deadline.Add(-time.Until(deadline) / transferShare)
+	}
 	run, stop := context.WithCancel(cl.ctx)
 	defer stop()
 	cl.wg.Go(func() { h.run(run) })
@@ -684,6 +705,17 @@ func (cl *cluster) moveAll(ctx context.Context, h *handOff, goOn func() bool) (c
 		})
 	}
 	return count
+}
+
+// hasActorsToMove reports whether a cell has found its claim on this node after a drain. During the drain it was
+// still looking for its owner, because its transfer had failed or its claim had only just arrived.
+func (cl *cluster) hasActorsToMove() (found bool) {
+	for _, k := range cl.node.sortedKinds() {
+		if _, hosts := cl.otherHosts(k); k.clustered && len(hosts) > 0 {
+			k.registry.each(func(c *cell) { found = found || c.where.Load() == whereHere })
+		}
+	}
+	return found
 }
 
 // otherHosts returns the current view, and the other hosts of a kind in that view.

@@ -341,6 +341,8 @@ type peerLink struct {
 	mu        sync.Mutex
 	waiting   map[*cell]struct{} // cells that wait for the connection, or for the end of the session
 	needSpace map[*cell]struct{} // cells that wait for the send queue; nil unless wakeForSpace runs
+	nextSync  chan struct{}      // see cluster.nextSync; nil if no actor waits for it
+	isSyncing bool
 }
 
 // add registers a cell for the next wake.

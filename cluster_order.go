@@ -194,13 +194,13 @@ func (cl *cluster) confirm(link *peerLink, c *cell, request func(timeout time.Du
 // flush waits, for at most timeout, until the messages that were sent to c's id over link have
 // arrived.
 func (cl *cluster) flush(link *peerLink, c *cell, epoch, hops uint64, timeout time.Duration) error {
-	return cl.ask(envelope{m: flushMethod}, link, c, epoch, hops, timeout)
+	return cl.ask(cl.ctx, envelope{m: flushMethod}, link, c, epoch, hops, timeout)
 }
 
 // ask sends e, a flush or another request without a result, and waits for the reply for at most
 // timeout.
-func (cl *cluster) ask(e envelope, link *peerLink, c *cell, epoch, hops uint64, timeout time.Duration) error {
-	ctx, cancel := context.WithTimeout(cl.ctx, timeout)
+func (cl *cluster) ask(ctx context.Context, e envelope, link *peerLink, c *cell, epoch, hops uint64, timeout time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	n := cl.node
 	call := n.beginCall(nil, n.now()+int64(timeout), nil)
@@ -276,6 +276,46 @@ func (cl *cluster) finishForwarding(ctx context.Context) {
 	cl.syncAll(ctx, slices.DeleteFunc(cl.usedLinks(), func(l *peerLink) bool {
 		return slices.Contains(silent, l) && l.down.Load()
 	}))
+	cl.flushForwarded(ctx)
+}
+
+// flushForwarded waits until the forwarded messages have reached their actors, which may have moved again. Once
+// this node has left, their senders have no route to flush.
+func (cl *cluster) flushForwarded(ctx context.Context) {
+	var flushes sync.WaitGroup
+	defer flushes.Wait()
+	slots := make(chan struct{}, maxHandOffs)
+	for _, c := range cl.forwarders() {
+		link := c.extra().lastLink.Load()
+		if link.down.Load() || ctx.Err() != nil || cl.isLeaseLow() {
+			continue
+		}
+		slots <- struct{}{}
+		flushes.Go(func() {
+			defer func() { <-slots }()
+			cl.confirm(link, c, func(timeout time.Duration) error {
+				if ctx.Err() != nil || link.down.Load() || cl.isLeaseLow() {
+					return nil
+				}
+				return cl.ask(ctx, envelope{m: flushMethod}, link, c, 0, 0, timeout) // without an epoch; see deliverFlush
+			})
+		})
+	}
+}
+
+// forwarders returns the cells that have forwarded a message of another node, and whose actors are not here.
+func (cl *cluster) forwarders() (cells []*cell) {
+	for _, k := range cl.node.sortedKinds() {
+		if !k.clustered {
+			continue
+		}
+		k.registry.each(func(c *cell) {
+			if x := c.ext.Load(); x != nil && x.hasForwarded.Load() && c.where.Load() != whereHere {
+				cells = append(cells, c)
+			}
+		})
+	}
+	return cells
 }
 
 // syncAll is sync with several nodes at once, for a stopping node. It returns those that did not answer.
@@ -378,6 +418,11 @@ func (n *Node) AwaitHandled(ctx context.Context, ref Ref) error {
 func (cl *cluster) deliverFlush(c *cell, e envelope) error {
 	if e.meta == nil || e.meta.remote == nil {
 		return fmt.Errorf("%w: flush request without a remote caller", ErrBadArguments)
+	}
+	isFromStoppingNode := e.meta.toEpoch == 0
+	if isFromStoppingNode && c.where.Load() == whereHere && !c.extra().hasBegunMove.Load() {
+		e.meta.remote.reply(flushMethod, nil, nil) // a slow handler must not delay that stop
+		return nil
 	}
 	if !c.pushSystem(func(c *cell) { c.flushed(e) }) {
 		return ErrActorStopped

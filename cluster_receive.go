@@ -358,7 +358,8 @@ func (cl *cluster) accept(from transport.Link, msg *frame.Message) (envelope, *c
 	if err := k.admit(peer.NodeID, peer.Granted, m, msg); err != nil {
 		return envelope{}, nil, err
 	}
-	if err := cl.fences.check(cl, peer.NodeID, msg); err != nil {
+	isLate, err := cl.fences.check(cl, peer.NodeID, k, msg)
+	if err != nil {
 		return envelope{}, nil, err
 	}
 	if err := cl.checkVia(k, msg); err != nil {
@@ -379,7 +380,7 @@ func (cl *cluster) accept(from transport.Link, msg *frame.Message) (envelope, *c
 	if m == flushMethod && len(msg.Args) > 0 {
 		e.words[0] = askForRoom
 	}
-	e.meta = cl.metaOf(from, msg, c)
+	e.meta = cl.metaOf(from, msg, c, isLate)
 	if msg.Call == 0 && m.Info().Existing {
 		if args, bounces := wakeup.CutBounces(msg.Args); bounces > 0 {
 			e.meta, msg.Args = e.meta.withBounces(bounces), args // a streak must compare the count too
@@ -419,10 +420,10 @@ type incoming struct {
 
 // metaOf returns the meta of a received message. Consecutive one-way messages with equal metadata
 // share one.
-func (cl *cluster) metaOf(from transport.Link, msg *frame.Message, c *cell) *meta {
+func (cl *cluster) metaOf(from transport.Link, msg *frame.Message, c *cell, isLate bool) *meta {
 	head := meta{
 		toEpoch: msg.Epoch, hops: max(msg.Hops, 1), route: msg.Way, path: msg.Path,
-		trace: (*TraceContext)(msg.Trace), fromEpoch: msg.FromEpoch, client: msg.Client,
+		trace: (*TraceContext)(msg.Trace), fromEpoch: msg.FromEpoch, client: msg.Client, isLate: isLate,
 	}
 	if head.trace != nil {
 		head.queued = cl.node.now()

@@ -51,6 +51,9 @@ func (c *cell) sendForeign(ctx context.Context, node string, from *cell, e *enve
 	if from != nil && from.kind.clustered {
 		ref, epoch = from.ref(), from.epoch.Load()
 	}
+	if !e.isLocalCall() {
+		from.noteSentOver(link.bit())
+	}
 	class := c.kind.oneWayClass(e.m.Info().Number)
 	err = cl.send(link, c, e, class, 0, ref, epoch)
 	if class == sendqueue.Held && !e.isLocalCall() && isQueueFull(err) { // the cell cannot hold e, so the sender waits
@@ -141,6 +144,7 @@ func (c *cell) forward(e *envelope, from Ref, fromEpoch uint64) error {
 	}
 	if e.passedOn() {
 		x.passed = true
+		x.hasForwarded.Store(true)
 	}
 	err := c.pass(e, x.link, x.toEpoch(), from, fromEpoch)
 	if err != nil && !c.sameOwner() {
@@ -162,8 +166,8 @@ func (c *cell) pass(e *envelope, link *peerLink, epoch uint64, from Ref, fromEpo
 		// node completes.
 		waiter, hops := m.remote, m.hops
 		*e = envelope{}
-		if hops >= maxHops {
-			waiter.reply(flushMethod, nil, nil) // the flush is going in a circle
+		if _, isMarker := waiter.(cellMarker); isMarker || hops >= maxHops { // otherwise it would go in a circle
+			waiter.reply(flushMethod, nil, nil)
 			return nil
 		}
 		cl.spawn(func() { waiter.reply(flushMethod, nil, cl.flush(link, c, epoch, hops, flushTimeout)) })
@@ -385,6 +389,9 @@ func (c *cell) sendDirect(ctx context.Context, from *cell, e *envelope) (sent bo
 		}
 	}
 	err = c.admitHeld(ctx, from, e)
+	if err == nil && !e.isLocalCall() {
+		from.noteQueuedIn(c)
+	}
 	return err != nil, err
 }
 
@@ -396,6 +403,9 @@ func (c *cell) sendOnTurn(x *cellExt, from *cell, e *envelope) (sent bool, err e
 		ref, epoch = from.ref(), from.epoch.Load()
 	}
 	link, class := x.link, c.kind.oneWayClass(e.m.Info().Number)
+	if !e.isLocalCall() {
+		from.noteSentOver(link.bit())
+	}
 	err = c.kind.node.cluster.send(link, c, e, class, x.toEpoch(), ref, epoch)
 	c.leaveTurn()
 	if mustWait(class, err) {
@@ -592,6 +602,7 @@ func (m *typeless) postDirect(h *Handle, args *outgoing) (sent bool, err error) 
 		return false, nil
 	}
 	link, head := x.link, x.postHead(c, h.from, info.Number)
+	h.from.noteSentOver(link.bit()) // also for the directRoute that this may open
 	err = m.post(c, args, head.head, link, transport.Meta{Lane: transport.LaneMessages, Key: head.key})
 	if c.kind.overflow == Wait {
 		if err == nil {
@@ -879,7 +890,7 @@ func (c *cell) askForRoom(link *peerLink, epoch uint64, series int) {
 	for again := true; again; {
 		sent := x.window.Load().sentSoFar()
 		for {
-			err := cl.ask(envelope{m: flushMethod, words: [3]uint64{askForRoom}}, link, c, epoch, 0, cl.node.cfg.CallTimeout)
+			err := cl.ask(cl.ctx, envelope{m: flushMethod, words: [3]uint64{askForRoom}}, link, c, epoch, 0, cl.node.cfg.CallTimeout)
 			transient := errors.Is(err, ErrTimeout) || errors.Is(err, ErrBackpressure)
 			if !transient || !cl.alive(link.session) || cl.ctx.Err() != nil {
 				break // after any other error, none of the messages is still waiting there

@@ -651,6 +651,8 @@ type meta struct {
 	client bool
 	// bounces counts the fallbacks in a row that have led to the message; see virtual_bounces.go.
 	bounces uint8
+	// isLate reports that the message has arrived after its sender's next activation has begun (D14).
+	isLate bool
 }
 
 // replier sends the outcome of a call back to another node. It takes ownership of the reply; err is

@@ -604,6 +604,25 @@ func (n *Node) leaveCluster(ctx context.Context) (over bool, err error) {
 	}
 	share, cancel := shareOf(ctx, handOverShare)
 	defer cancel()
+	if over, err = n.handOver(ctx, share); !over || len(n.cluster.view.Load().members) <= 1 {
+		return over, err
+	}
+	if finisher, ok := Service[shutdown.Finisher](n); ok {
+		finisher.Finish(share)
+	}
+	for {
+		n.cluster.finishForwarding(share)
+		if share.Err() != nil || !n.cluster.hasActorsToMove() {
+			return true, nil
+		}
+		if over, err = n.handOver(ctx, share); !over {
+			return false, err
+		}
+	}
+}
+
+// handOver is one drain of leaveCluster, within share.
+func (n *Node) handOver(ctx, share context.Context) (over bool, err error) {
 	if err := n.cluster.drain(share); err != nil {
 		if share.Err() == nil || ctx.Err() != nil {
 			return false, err
@@ -611,16 +630,7 @@ func (n *Node) leaveCluster(ctx context.Context) (over bool, err error) {
 		n.log.Warn("troupe: stopping busy actors without hand-over", "err", err)
 		return false, nil
 	}
-	if n.cluster.noQuorum.Load() {
-		return false, nil
-	}
-	if len(n.cluster.view.Load().members) > 1 {
-		if finisher, ok := Service[shutdown.Finisher](n); ok {
-			finisher.Finish(share)
-		}
-		n.cluster.finishForwarding(share)
-	}
-	return true, nil
+	return !n.cluster.noQuorum.Load(), nil
 }
 
 // Abort ends the node as a crash would. No further handler starts, nothing is saved or handed

@@ -108,6 +108,9 @@ func PublishCounted[M any](from Caller, topic string, message M) (reached int, e
 		return here, err
 	}
 	there, err := n.cluster.topics.publish(topic, reflect.ValueOf(&message).Elem(), trace)
+	if there > 0 {
+		c.noteSentOver(allLinks)
+	}
 	return here + there, err
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/cluster/frame"
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/internal/syncmap"
 )
 
@@ -47,13 +48,14 @@ var topicHandOverMethod = &Method[topicHandOver, struct{}]{
 }
 
 // handOverWait limits how long a move waits for the subscribers, and then for a next node that
-// refuses them. Each response of that node has syncTimeout. After that the actor moves anyway.
+// refuses them. After that the actor moves anyway.
 const handOverWait = 500 * time.Millisecond
 
 // handOverTopics prepares the transfer of c's claim to the session target, and then calls
 // transfer on another goroutine. It reports false, and does nothing, if c has no part in an
-// actor topic. It is called on the turn, after the instance has ended.
-func (c *cell) handOverTopics(target uint64, transfer func()) bool {
+// actor topic. It is called on the turn, after the instance has ended. timeout is that of each
+// request to the next node, which waits behind the other traffic to that node.
+func (c *cell) handOverTopics(target uint64, timeout time.Duration, transfer func()) bool {
 	t, cl, ref := c.topics(), c.kind.node.cluster, c.ref()
 	if !t.used.Load() {
 		return false
@@ -68,7 +70,7 @@ func (c *cell) handOverTopics(target uint64, transfer func()) bool {
 	}
 	cl.spawn(func() {
 		t.awaitSubscribers(ref, list)
-		err := cl.sendHandOver(c.kind.newCell(ref.ID, ref.Name), target, list, resume)
+		err := cl.sendHandOver(c.kind.newCell(ref.ID, ref.Name), target, topicHandOver{list, resume}, timeout)
 		if n := t.node; err != nil && n.callbacks.mayLog("topic hand-over", time.Duration(n.now())) {
 			n.log.Warn("troupe: failed to hand over subscriptions, topic messages may be lost", "actor", ref, "err", err)
 		}
@@ -129,8 +131,9 @@ func (t *actorTopics) awaitSubscribers(owner Ref, list []subscriber) {
 	calls.Wait()
 }
 
-// sendHandOver sends list to the session target, in parts that fit into a message.
-func (cl *cluster) sendHandOver(address *cell, target uint64, list []subscriber, resume bool) error {
+// sendHandOver sends m to the session target, in parts that fit into a message.
+func (cl *cluster) sendHandOver(address *cell, target uint64, m topicHandOver, timeout time.Duration) error {
+	list := m.Subscribers
 	link, err := cl.link(target)
 	if err != nil {
 		return err
@@ -144,7 +147,7 @@ func (cl *cluster) sendHandOver(address *cell, target uint64, list []subscriber,
 				break
 			}
 		}
-		if err := cl.askHandOver(link, address, topicHandOver{Subscribers: list[:count], Resume: resume}); err != nil {
+		if err := cl.askHandOver(link, address, topicHandOver{Subscribers: list[:count], Resume: m.Resume}, timeout); err != nil {
 			return err
 		}
 		if list = list[count:]; len(list) == 0 {
@@ -155,14 +158,28 @@ func (cl *cluster) sendHandOver(address *cell, target uint64, list []subscriber,
 
 // askHandOver sends one part. It repeats the part for a node that is starting: such a node is a
 // member, but refuses messages with ErrNotOwner until it has learned that itself.
-func (cl *cluster) askHandOver(link *peerLink, address *cell, m topicHandOver) error {
+func (cl *cluster) askHandOver(link *peerLink, address *cell, m topicHandOver, timeout time.Duration) error {
 	const pause = 10 * time.Millisecond
+	ctx, cancel := cl.whileBusy(link)
+	defer cancel()
 	for end := cl.node.now() + int64(handOverWait); ; {
-		err := cl.ask(envelopeOf(topicHandOverMethod, m), link, address, 0, 0, syncTimeout)
+		err := cl.ask(ctx, envelopeOf(topicHandOverMethod, m), link, address, 0, 0, timeout)
 		if !errors.Is(err, ErrNotOwner) || cl.node.now() >= end || !cl.sleep(pause) {
 			return err
 		}
 	}
+}
+
+// whileBusy returns a context that ends after syncTimeout, or later while frames are queued for link.
+func (cl *cluster) whileBusy(link *peerLink) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(cl.ctx)
+	cl.spawn(func() {
+		defer cancel()
+		for isBusy := true; isBusy && sleep.For(ctx, syncTimeout); {
+			isBusy = link.hasQueuedFrames()
+		}
+	})
+	return ctx, cancel
 }
 
 // onHandOver stores what the previous node of c's actor has sent. It runs on a connection's reader.

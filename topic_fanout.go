@@ -21,6 +21,7 @@ import (
 // fanOut is the state of one Publish.
 type fanOut struct {
 	cl      *cluster
+	owner   *cell
 	head    frame.Message // without a target
 	message topicMessage
 	groups  map[*peerLink]*fanOutGroup
@@ -46,7 +47,7 @@ const receiverBytes = 32 << 10
 // fanOut sends message to the subscribers on other nodes that can share frames, and returns all others.
 // It reuses the memory of subscribers. It is called on the owner's turn.
 func (cl *cluster) fanOut(owner *cell, subscribers []subscriber, message topicMessage, trace *TraceContext) []subscriber {
-	f := fanOut{cl: cl, message: message, head: frame.Message{
+	f := fanOut{cl: cl, owner: owner, message: message, head: frame.Message{
 		Method: topicMessageNumber, Hops: 1, From: frameRefOf(message.Owner), FromEpoch: owner.epoch.Load(), Trace: (*frame.Trace)(trace),
 	}}
 	others := subscribers[:0]
@@ -152,6 +153,7 @@ func (c *cell) routeAhead() {
 func (f *fanOut) send(link *peerLink) {
 	g := f.groups[link]
 	delete(f.groups, link)
+	f.owner.noteSentOver(link.bit())
 	e, w := envelopeOf(topicMessageMethod, f.message), f.cl.buffer()
 	b, err := e.m.encodeArgs(frame.AppendFanOutHead(w.b[:0], len(g.members), g.receivers, &f.head), e)
 	e.m.drop(e)
