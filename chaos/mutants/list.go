@@ -39,6 +39,11 @@ func nodes() []string {
 	return []string{"./internal/tests/sim", "-run", "TestSeeds", "-failfast", "-shrink", "0", "-timeout", "90s", "-seeds", "40"}
 }
 
+// underLoad is the load model of that simulation.
+func underLoad() []string {
+	return []string{"./internal/tests/sim", "-run", "TestLoad", "-failfast", "-shrink", "0", "-timeout", "150s", "-seeds", "100"}
+}
+
 // raftNodes is the simulation of the metastore with the real raft.
 func raftNodes() []string {
 	return []string{"./internal/cluster/metastore", "-run", "TestSimulation", "-failfast", "-timeout", "200s", "-sim.seeds", "60"}
@@ -143,12 +148,12 @@ var extra = []mutant{
 	{name: "turn-without-lease", layer: "L0", edits: []edit{
 		{"cluster_directory.go", "\tif lease == core.GateLive {\n\t\treturn true", "\tif true {\n\t\treturn true"},
 	}, check: []string{".", "-run", "TestClusterNoTurnWithoutLease"}},
-	{name: "drop-at-full-send-queue", layer: "L0", edits: []edit{
+	{name: "drop-at-full-send-queue", layer: "L2", edits: []edit{
 		{"cluster_directory.go", "case isQueueFull(err):", "case false:"},
-	}, check: []string{"./internal/tests/clustertest", "-run", "TestGracefulStopForwardsMoreThanTheSendQueueHolds"}, anyFailure: true},
-	{name: "future-returned-after-move", layer: "L0", edits: []edit{
+	}, check: underLoad()},
+	{name: "future-returned-after-move", layer: "L2", edits: []edit{
 		{"cluster_remote.go", "case m.remote != nil && !cl.mayForward(m, link):", "case m.remote != nil:"},
-	}, check: []string{"./internal/tests/clustertest", "-run", "TestFutureKeepsItsPlaceWhenItsTargetMoves"}},
+	}, check: underLoad()},
 	{name: "no-epoch-in-documents", layer: "L2", edits: []edit{
 		{"node.go", "n.cluster.meta.Generation() + 1", "n.cluster.meta.Generation()"},
 	}, check: nodes()},

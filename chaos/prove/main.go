@@ -83,6 +83,7 @@ func (p plan) steps() []step {
 		{"L2: whole nodes, raft, documents in virtual time", test("./internal/tests/sim", "TestSeeds", "-seeds", fmt.Sprint(p.seeds), "-shrink", "0"), lines(totals)},
 		{"L2: shards that send to each other while they move", test("./internal/tests/sim", "TestDesks", "-seeds", fmt.Sprint(p.seeds), "-shrink", "0"), lines(totals)},
 		{"L2: the same, with nodes that learn late what the others know", test("./internal/tests/sim", "TestLate", "-seeds", fmt.Sprint(p.seeds), "-shrink", "0"), lines(totals)},
+		{"L2: whole nodes under load", test("./internal/tests/sim", "TestLoad", "-seeds", fmt.Sprint(p.seeds), "-shrink", "0"), lines(totals)},
 	}
 	real := func(title string, duration time.Duration, rate int, args ...string) {
 		n := len(list)

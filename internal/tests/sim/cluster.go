@@ -4,6 +4,7 @@ package sim
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"path/filepath"
@@ -28,6 +29,8 @@ const (
 	clients   = 6
 	ttl       = 2 * time.Second
 	faultTime = 30 * time.Second
+
+	flushEvery = 500 * time.Millisecond
 )
 
 // cluster is the nodes and the network.
@@ -41,16 +44,16 @@ type cluster struct {
 	typ  *orm.Type
 
 	usual memory.Faults // see Plan
+	load  *loadRun      // nil unless the plan has a Load
 
 	ctx context.Context
-	wg  sync.WaitGroup
 
 	ahead [nodes]atomic.Int64 // a node's clock shows at least this, see pause
 
-	mu    sync.Mutex
-	up    [nodes]*member
-	cuts  map[[2]int]int // how many faults cut a direction
-	rough bool           // a stop did not hand everything over
+	mu      sync.Mutex
+	up      [nodes]*member
+	cuts    map[[2]int]int // how many faults cut a direction
+	stopErr error          // of the stops that did not hand everything over
 }
 
 // member is a running node.
@@ -78,13 +81,17 @@ func (c *cluster) make(i int) (*member, error) {
 			cc.Bootstrap = append(cc.Bootstrap, troupe.Server{Name: nodeName(v), Addr: nodeName(v)})
 		}
 	}
-	n, err := troupe.New(troupe.Config{Name: nodeName(i), Logger: c.log.With("node", i), Cluster: cc})
+	cfg := troupe.Config{Name: nodeName(i), Logger: c.log.With("node", i), Cluster: cc}
+	if c.load != nil {
+		c.load.configure(&cfg)
+	}
+	n, err := troupe.New(cfg)
 	if err != nil {
 		return nil, err
 	}
 	m := &member{node: n, session: &session{database: c.db}}
 	m.db, err = orm.Open(c.ctx, c.store(m.session), orm.Config{
-		Types: []*orm.Type{c.typ}, FlushEvery: 500 * time.Millisecond, SaveTimeout: 2 * time.Second,
+		Types: []*orm.Type{c.typ}, FlushEvery: flushEvery, SaveTimeout: 2 * time.Second,
 		Logger: slog.New(slog.DiscardHandler), // failures are what it is for
 	})
 	if err != nil {
@@ -92,6 +99,9 @@ func (c *cluster) make(i int) (*member, error) {
 	}
 	troupe.Provide(n, c.hist)
 	troupe.Provide(n, m.db)
+	if c.load != nil {
+		return m, c.load.register(n)
+	}
 	return m, n.Register(troupe.Virtual[entity]("entity", c.placement(i)...), troupe.Virtual[witness]("witness", c.placement(i)...),
 		troupe.Stub[desk]("desk", troupe.Shards(desks)))
 }
@@ -116,10 +126,10 @@ func (c *cluster) placement(i int) []troupe.Option {
 	})}
 }
 
-// start starts all nodes at once.
-func (c *cluster) start(ctx context.Context) error {
-	errs := make(chan error, nodes)
-	for i := range nodes {
+// start starts the first count nodes at once.
+func (c *cluster) start(ctx context.Context, count int) error {
+	errs := make(chan error, count)
+	for i := range count {
 		m, err := c.make(i)
 		if err != nil {
 			return err
@@ -128,7 +138,7 @@ func (c *cluster) start(ctx context.Context) error {
 		go func() { errs <- m.node.Start(ctx) }()
 	}
 	var first error
-	for range nodes {
+	for range count {
 		if err := <-errs; err != nil && first == nil {
 			first = err
 		}
@@ -182,6 +192,9 @@ func (c *cluster) crash(i int) bool {
 		return false
 	}
 	m.session.gone.Store(true)
+	if c.load != nil {
+		c.load.ledger.crashed(m.node)
+	}
 	routes := c.routes(Fault{Kind: "isolate", Node: i})
 	c.cut(routes, 1)
 	c.net.Kill(nodeName(i))
@@ -198,7 +211,11 @@ func (c *cluster) stop(i int) bool {
 	if m == nil {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Second)
+	timeout := 15 * time.Second
+	if c.load != nil {
+		timeout += c.load.backlogTime()
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	err := m.node.Stop(ctx)
 	if e := m.db.Close(ctx); err == nil {
@@ -207,10 +224,11 @@ func (c *cluster) stop(i int) bool {
 	if err != nil {
 		c.hist.note("stop of n%d: %v", i, err)
 		c.mu.Lock()
-		c.rough = true
+		c.stopErr = errors.Join(c.stopErr, err)
 		c.mu.Unlock()
 		m.session.gone.Store(true)
 	}
+	c.hist.note("n%d has stopped", i)
 	return true
 }
 

@@ -24,7 +24,8 @@ var errConnection = errors.New("sim: connection to the database lost")
 // repeats, reorders and hides writes.
 type database struct {
 	history *history
-	trouble bool // whether writes misbehave at all
+	trouble bool              // whether writes misbehave at all
+	onWrite func(data []byte) // may be nil
 
 	mu   sync.Mutex
 	rng  *rand.Rand
@@ -43,7 +44,7 @@ type session struct {
 	cut  atomic.Bool // the node cannot reach the database
 }
 
-var _ orm.Store = (*session)(nil)
+var _ orm.TokenSwapper = (*session)(nil)
 
 // Capabilities implements orm.Store.
 func (s *session) Capabilities() orm.Capabilities {
@@ -200,6 +201,28 @@ func (s *session) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, 
 	return s.request(ctx, func() []orm.Outcome { return s.apply(groups) })
 }
 
+// SwapToken implements orm.TokenSwapper.
+func (s *session) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
+	f := s.draw()
+	if err := s.travel(ctx, f.there); err != nil {
+		return orm.Token{}, err
+	}
+	return s.swap(t.Name+"/"+key, was, next), s.travel(ctx, f.back)
+}
+
+func (d *database) swap(key string, was, next orm.Token) orm.Token {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	r := d.rows[key]
+	if r == nil {
+		return orm.Token{}
+	}
+	if r.Token == was {
+		r.Token = next
+	}
+	return r.Token
+}
+
 // request lets a request that writes meet its fate.
 func (s *session) request(ctx context.Context, write func() []orm.Outcome) ([]orm.Outcome, error) {
 	f := s.draw()
@@ -250,6 +273,9 @@ func (d *database) applyLocked(g orm.Group) orm.Outcome {
 		}
 		*r = orm.Row{Key: w.Key, Token: w.Token, Schema: w.Schema, Data: bytes.Clone(w.Data)}
 		d.history.accepted(key, w.Token, w.Token.Fence(), false)
+		if d.onWrite != nil {
+			d.onWrite(w.Data)
+		}
 	}
 	return orm.Saved
 }

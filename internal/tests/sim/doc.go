@@ -12,6 +12,9 @@
 //	                                v
 //	         checks: I1 I2 I3 I4 I5 I6 I7 I10 I11 I13 I14
 //
+// A plan with a Load runs the load model (load_*.go) on the same cluster instead, and
+// checks I18 to I23.
+//
 // Run it with
 //
 //	go test ./internal/tests/sim -seeds 200 -first 1

@@ -37,6 +37,8 @@ type Plan struct {
 	Faults []Fault
 	// Usual is how the network is when nothing is wrong with it.
 	Usual memory.Faults
+	// Load, if set, replaces the entities and desks by the load model.
+	Load *Load
 }
 
 // kinds of faults; the numbers of the fault list are in the comments.
@@ -139,6 +141,8 @@ func (c *cluster) inject(ctx context.Context, f Fault) {
 			sleep.For(ctx, f.For)
 			c.restart(f.Node)
 		}
+	case "join":
+		c.restart(f.Node)
 	case "pause":
 		c.pause(f.Node)
 		fallthrough

@@ -44,6 +44,7 @@ type Stats struct {
 	Virtual                         time.Duration
 	Worst                           time.Duration // an entity's longest time without an answer
 	ByFault                         map[string]int
+	Outcomes                        map[string]int // of the load model's work, by form
 }
 
 // runningAt is who handles an entity's messages.
@@ -69,7 +70,7 @@ type lastSaid struct {
 func newHistory() *history {
 	return &history{
 		begin: time.Now(), tokens: make(map[string]orm.Token), running: make(map[string]runningAt),
-		said: make(map[heardAt]lastSaid), stats: Stats{Runs: 1, ByFault: make(map[string]int)},
+		said: make(map[heardAt]lastSaid), stats: Stats{Runs: 1, ByFault: make(map[string]int), Outcomes: make(map[string]int)},
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"testing"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -25,28 +26,25 @@ type Result struct {
 	Stats      Stats
 }
 
-// Run runs a plan in the synctest bubble it is called in. dir is for the nodes'
-// files and must be empty. The error says that the run could not begin.
-func Run(dir string, p Plan, log *slog.Logger) (Result, error) {
+// Run runs a plan in the synctest bubble of t. The error says that the run could not begin.
+func Run(t testing.TB, p Plan, log *slog.Logger) (Result, error) {
 	hist := newHistory()
 	hist.twice = p.has("duplicate")
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	c := &cluster{
-		hist: hist, net: memory.New(p.Seed), dir: dir, log: log, seed: p.Seed, ctx: ctx,
-		db:   newDatabase(p.Seed, hist, !p.Gentle),
+		hist: hist, net: memory.New(p.Seed), dir: t.TempDir(), log: log, seed: p.Seed, ctx: ctx,
+		db:   newDatabase(p.Seed, hist, !p.Gentle && p.Load == nil),
 		cuts: make(map[[2]int]int), typ: orm.Document[journal]("journal"), usual: p.Usual,
 	}
 	defer c.close()
-	if err := c.start(ctx); err != nil {
+	run := c.runEntities
+	if p.Load != nil {
+		run = newLoadRun(t, c, p.Load).run
+	}
+	if err := run(ctx, p); err != nil {
 		return Result{}, fmt.Errorf("start: %w", err)
 	}
-	c.play(ctx, p)
-	end := c.settle(ctx, p)
-	cancel()
-	c.wg.Wait()
-	gentle := p.Gentle && !c.rough
-	hist.check(end, gentle)
 	hist.mu.Lock() // writes that were sent late may still arrive
 	defer hist.mu.Unlock()
 	hist.stats.Virtual = time.Since(hist.begin)
@@ -55,6 +53,16 @@ func Run(dir string, p Plan, log *slog.Logger) (Result, error) {
 		hist.stats.ByFault[f.Kind]++
 	}
 	return Result{hist.violations, hist.events, hist.stats}, nil
+}
+
+// runEntities runs and checks a plan without a Load.
+func (c *cluster) runEntities(ctx context.Context, p Plan) error {
+	if err := c.start(ctx, nodes); err != nil {
+		return err
+	}
+	c.play(ctx, p)
+	c.hist.check(c.settle(ctx, p), p.Gentle && c.stopErr == nil)
+	return nil
 }
 
 // play runs the workload and the faults.

@@ -28,14 +28,20 @@ var (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // TestSeeds runs the plans of seeds first to first+seeds-1.
-func TestSeeds(t *testing.T) { runSeeds(t, NewPlan, from(1, 20)) }
+func TestSeeds(t *testing.T) { runSeeds(t, NewPlan, from(1, 20), 3) }
 
 // TestDesks does so for desks alone (I2, I11, I14). The usual seeds are those that
 // have found something.
-func TestDesks(t *testing.T) { runSeeds(t, DeskPlan, []uint64{3, 6, 20, 23, 29}) }
+func TestDesks(t *testing.T) { runSeeds(t, DeskPlan, []uint64{3, 6, 20, 23, 29}, 3) }
 
 // TestLate is TestDesks with nodes that learn late what the others know.
-func TestLate(t *testing.T) { runSeeds(t, LatePlan, from(1, 5)) }
+func TestLate(t *testing.T) { runSeeds(t, LatePlan, from(1, 5), 3) }
+
+// TestLoad runs the load model (I18 to I23).
+func TestLoad(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
+	runSeeds(t, LoadPlan, from(1, 100), 20)
+}
 
 func from(first uint64, count int) []uint64 {
 	list := make([]uint64, count)
@@ -45,13 +51,14 @@ func from(first uint64, count int) []uint64 {
 	return list
 }
 
-func runSeeds(t *testing.T, plan func(seed uint64) Plan, list []uint64) {
+// runSeeds runs the seeds of list in the long tests, and otherwise the first few.
+func runSeeds(t *testing.T, plan func(seed uint64) Plan, list []uint64, few int) {
 	if *seeds != 0 {
 		list = from(*first, *seeds)
 	} else if !testlevel.IsLong() {
-		list = list[:min(len(list), 3)]
+		list = list[:min(len(list), few)]
 	}
-	total := Stats{ByFault: make(map[string]int)}
+	total := Stats{ByFault: make(map[string]int), Outcomes: make(map[string]int)}
 	begin := time.Now()
 	for _, seed := range list {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
@@ -69,13 +76,12 @@ func runSeeds(t *testing.T, plan func(seed uint64) Plan, list []uint64) {
 // simulate runs a plan in virtual time.
 func simulate(t *testing.T, plan Plan) (r Result) {
 	t.Helper()
-	dir := t.TempDir()
 	log := slog.New(slog.DiscardHandler)
 	if *logs {
 		log = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	}
 	var err error
-	synctest.Test(t, func(*testing.T) { r, err = Run(dir, plan, log) })
+	synctest.Test(t, func(t *testing.T) { r, err = Run(t, plan, log) })
 	if err != nil {
 		t.Fatalf("seed %d: %v", plan.Seed, err)
 	}

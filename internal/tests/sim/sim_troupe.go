@@ -4,6 +4,7 @@ package sim
 
 import (
 	"context"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/wire"
@@ -345,6 +346,469 @@ func entityInvokeNotes(ctx context.Context, self any, _ *wire.Empty, reply *enti
 	return err
 }
 
+// listenerRef is a typed reference to one actor of kind "listener".
+type listenerRef struct {
+	troupe.Handle
+}
+
+// listenerAt returns a typed reference to the actor that ref identifies.
+func listenerAt(from troupe.Caller, ref troupe.Ref) listenerRef {
+	return listenerRef{troupe.HandleOf(from, ref)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r listenerRef) With(ctx context.Context) listenerRef {
+	return listenerRef{r.Handle.With(ctx)}
+}
+
+// listenerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type listenerHandlers interface {
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ listenerHandlers = (*listener)(nil)
+
+// listenerMethods lists the handlers in order of their numbers.
+var listenerMethods = []troupe.AnyMethod{}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*listener) TroupeMethods() []troupe.AnyMethod { return listenerMethods }
+
+// receiverRef is a typed reference to one actor of kind "player".
+type receiverRef struct {
+	troupe.Handle
+}
+
+// receiverAt returns a typed reference to the actor that ref identifies.
+func receiverAt(from troupe.Caller, ref troupe.Ref) receiverRef {
+	return receiverRef{troupe.HandleOf(from, ref)}
+}
+
+// receiverOf returns a reference to the player with the given id.
+func receiverOf(from troupe.Caller, id int64) receiverRef {
+	return receiverRef{troupe.HandleOf(from, troupe.ID("player", id))}
+}
+
+// receiverNamed returns a reference to the player with the given name.
+func receiverNamed(from troupe.Caller, name string) receiverRef {
+	return receiverRef{troupe.HandleNamed(from, "player", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r receiverRef) With(ctx context.Context) receiverRef {
+	return receiverRef{r.Handle.With(ctx)}
+}
+
+// Take calls the handler receiver.Take and waits for its reply.
+//
+// Take handles a one-way message.
+func (r receiverRef) Take(ctx context.Context, data []byte) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &receiverTake, receiverTakeArgs{Data: data})
+	return err
+}
+
+// SendTake sends a one-way message to receiver.Take without waiting.
+func (r receiverRef) SendTake(data []byte) error {
+	return troupe.Post(r.Handle, &receiverTake, receiverTakeArgs{Data: data})
+}
+
+// Fetch calls the handler receiver.Fetch and waits for its reply.
+//
+// Fetch handles a blocking call or a future.
+func (r receiverRef) Fetch(ctx context.Context, data []byte) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &receiverFetch, receiverFetchArgs{Data: data})
+	return reply.R0, err
+}
+
+// SendFetch sends a one-way message to receiver.Fetch without waiting.
+func (r receiverRef) SendFetch(data []byte) error {
+	return troupe.Post(r.Handle, &receiverFetch, receiverFetchArgs{Data: data})
+}
+
+// AskFetch calls the handler receiver.Fetch without blocking the calling actor. See Future.
+func (r receiverRef) AskFetch(ctx context.Context, data []byte) (reply troupe.Future[[]byte]) {
+	troupe.InvokeAsync(ctx, r.Handle, &receiverFetch, receiverFetchArgs{Data: data}, &reply)
+	return reply
+}
+
+// Order calls the handler receiver.Order and waits for its reply.
+//
+// Order replies from a timer.
+func (r receiverRef) Order(ctx context.Context, data []byte) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &receiverOrder, receiverOrderArgs{Data: data})
+	return reply.R0, err
+}
+
+// SendOrder sends a one-way message to receiver.Order without waiting.
+func (r receiverRef) SendOrder(data []byte) error {
+	return troupe.Post(r.Handle, &receiverOrder, receiverOrderArgs{Data: data})
+}
+
+// AskOrder calls the handler receiver.Order without blocking the calling actor. See Future.
+func (r receiverRef) AskOrder(ctx context.Context, data []byte) (reply troupe.Future[[]byte]) {
+	troupe.InvokeAsync(ctx, r.Handle, &receiverOrder, receiverOrderArgs{Data: data}, &reply)
+	return reply
+}
+
+// Trade calls the handler receiver.Trade and waits for its reply.
+//
+// Trade is a step of a transaction.
+func (r receiverRef) Trade(ctx context.Context, data []byte) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &receiverTrade, receiverTradeArgs{Data: data})
+	return err
+}
+
+// SendTrade sends a one-way message to receiver.Trade without waiting.
+func (r receiverRef) SendTrade(data []byte) error {
+	return troupe.Post(r.Handle, &receiverTrade, receiverTradeArgs{Data: data})
+}
+
+// StepTrade returns a call of receiver.Trade as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r receiverRef) StepTrade(data []byte) troupe.Step {
+	return troupe.StepOf(r.Handle, &receiverTrade, receiverTradeArgs{Data: data})
+}
+
+// Gift calls the handler receiver.Gift and waits for its reply.
+//
+// Gift handles a durable message.
+func (r receiverRef) Gift(ctx context.Context, data []byte) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &receiverGift, receiverGiftArgs{Data: data})
+	return err
+}
+
+// SendGift sends a one-way message to receiver.Gift without waiting.
+func (r receiverRef) SendGift(data []byte) error {
+	return troupe.Post(r.Handle, &receiverGift, receiverGiftArgs{Data: data})
+}
+
+// DurableGift sends a durable message to receiver.Gift. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
+func (r receiverRef) DurableGift(data []byte) error {
+	return troupe.PostDurable(r.Handle, &receiverGift, time.Time{}, receiverGiftArgs{Data: data})
+}
+
+// DurableGift is like receiverRef.DurableGift, but sends at the scheduled time.
+func (r receiverLater) DurableGift(data []byte) error {
+	return troupe.PostDurable(r.handle, &receiverGift, r.at, receiverGiftArgs{Data: data})
+}
+
+// WithdrawGift cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
+func (r receiverRef) WithdrawGift(data []byte) int {
+	return troupe.WithdrawDurable(r.Handle, &receiverGift, receiverGiftArgs{Data: data})
+}
+
+// Applied calls the handler receiver.Applied and waits for its reply.
+//
+// Applied returns account.Applied.
+func (r receiverRef) Applied(ctx context.Context) ([]int64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &receiverApplied, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendApplied sends a one-way message to receiver.Applied without waiting.
+func (r receiverRef) SendApplied() error {
+	return troupe.Post(r.Handle, &receiverApplied, wire.Empty{})
+}
+
+// receiverLater schedules durable messages for a future time.
+type receiverLater struct {
+	handle troupe.Handle
+	at     time.Time
+}
+
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
+func (r receiverRef) At(at time.Time) receiverLater {
+	return receiverLater{r.Handle, at}
+}
+
+// receiverHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type receiverHandlers interface {
+	Take(ctx context.Context, data []byte) error
+	Fetch(ctx context.Context, data []byte) ([]byte, error)
+	Order(ctx context.Context, data []byte) ([]byte, error)
+	Trade(ctx context.Context, data []byte) error
+	Gift(ctx context.Context, data []byte) error
+	Applied(ctx context.Context) ([]int64, error)
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ receiverHandlers = (*receiver)(nil)
+
+// receiverMethods lists the handlers in order of their numbers.
+var receiverMethods = []troupe.AnyMethod{&receiverTake, &receiverFetch, &receiverOrder, &receiverTrade, &receiverGift, &receiverApplied}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*receiver) TroupeMethods() []troupe.AnyMethod { return receiverMethods }
+
+type receiverTakeArgs struct {
+	Data []byte `troupe:"1"`
+}
+
+var receiverTake = troupe.Method[receiverTakeArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Take",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"data"},
+	},
+	Invoke:      receiverInvokeTake,
+	AppendArgs:  receiverTakeAppendArgs,
+	ParseArgs:   receiverTakeParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func receiverInvokeTake(ctx context.Context, self any, args *receiverTakeArgs, _ *wire.Empty) (err error) {
+	err = self.(receiverHandlers).Take(ctx, args.Data)
+	return err
+}
+
+type receiverFetchArgs struct {
+	Data []byte `troupe:"1"`
+}
+
+type receiverFetchReply struct {
+	R0 []byte `troupe:"1"`
+}
+
+var receiverFetch = troupe.Method[receiverFetchArgs, receiverFetchReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Fetch",
+		Number:   2,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"data"},
+	},
+	Invoke:      receiverInvokeFetch,
+	AppendArgs:  receiverFetchAppendArgs,
+	ParseArgs:   receiverFetchParseArgs,
+	AppendReply: receiverFetchAppendReply,
+	ParseReply:  receiverFetchParseReply,
+}
+
+func receiverInvokeFetch(ctx context.Context, self any, args *receiverFetchArgs, reply *receiverFetchReply) (err error) {
+	reply.R0, err = self.(receiverHandlers).Fetch(ctx, args.Data)
+	return err
+}
+
+type receiverOrderArgs struct {
+	Data []byte `troupe:"1"`
+}
+
+type receiverOrderReply struct {
+	R0 []byte `troupe:"1"`
+}
+
+var receiverOrder = troupe.Method[receiverOrderArgs, receiverOrderReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Order",
+		Number:   3,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"data"},
+	},
+	Invoke:      receiverInvokeOrder,
+	AppendArgs:  receiverOrderAppendArgs,
+	ParseArgs:   receiverOrderParseArgs,
+	AppendReply: receiverOrderAppendReply,
+	ParseReply:  receiverOrderParseReply,
+}
+
+func receiverInvokeOrder(ctx context.Context, self any, args *receiverOrderArgs, reply *receiverOrderReply) (err error) {
+	reply.R0, err = self.(receiverHandlers).Order(ctx, args.Data)
+	return err
+}
+
+type receiverTradeArgs struct {
+	Data []byte `troupe:"1"`
+}
+
+var receiverTrade = troupe.Method[receiverTradeArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Trade",
+		Number:   4,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"data"},
+		Step:     true,
+	},
+	Invoke:      receiverInvokeTrade,
+	AppendArgs:  receiverTradeAppendArgs,
+	ParseArgs:   receiverTradeParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func receiverInvokeTrade(ctx context.Context, self any, args *receiverTradeArgs, _ *wire.Empty) (err error) {
+	err = self.(receiverHandlers).Trade(ctx, args.Data)
+	return err
+}
+
+type receiverGiftArgs struct {
+	Data []byte `troupe:"1"`
+}
+
+var receiverGift = troupe.Method[receiverGiftArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Gift",
+		Number:   5,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"data"},
+		Durable:  true,
+	},
+	Invoke:      receiverInvokeGift,
+	AppendArgs:  receiverGiftAppendArgs,
+	ParseArgs:   receiverGiftParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func receiverInvokeGift(ctx context.Context, self any, args *receiverGiftArgs, _ *wire.Empty) (err error) {
+	err = self.(receiverHandlers).Gift(ctx, args.Data)
+	return err
+}
+
+type receiverAppliedReply struct {
+	R0 []int64 `troupe:"1"`
+}
+
+var receiverApplied = troupe.Method[wire.Empty, receiverAppliedReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Applied",
+		Number: 6,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      receiverInvokeApplied,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: receiverAppliedAppendReply,
+	ParseReply:  receiverAppliedParseReply,
+}
+
+func receiverInvokeApplied(ctx context.Context, self any, _ *wire.Empty, reply *receiverAppliedReply) (err error) {
+	reply.R0, err = self.(receiverHandlers).Applied(ctx)
+	return err
+}
+
+// senderRef is a typed reference to one actor of kind "sender".
+type senderRef struct {
+	troupe.Handle
+}
+
+// senderAt returns a typed reference to the actor that ref identifies.
+func senderAt(from troupe.Caller, ref troupe.Ref) senderRef {
+	return senderRef{troupe.HandleOf(from, ref)}
+}
+
+// senderOf returns a reference to the sender with the given id.
+func senderOf(from troupe.Caller, id int64) senderRef {
+	return senderRef{troupe.HandleOf(from, troupe.ID("sender", id))}
+}
+
+// senderNamed returns a reference to the sender with the given name.
+func senderNamed(from troupe.Caller, name string) senderRef {
+	return senderRef{troupe.HandleNamed(from, "sender", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r senderRef) With(ctx context.Context) senderRef {
+	return senderRef{r.Handle.With(ctx)}
+}
+
+// Work calls the handler sender.Work and waits for its reply.
+//
+// Work makes one burst of work, and returns its bytes.
+func (r senderRef) Work(ctx context.Context, seed uint64) (int64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &senderWork, senderWorkArgs{Seed: seed})
+	return reply.R0, err
+}
+
+// SendWork sends a one-way message to sender.Work without waiting.
+func (r senderRef) SendWork(seed uint64) error {
+	return troupe.Post(r.Handle, &senderWork, senderWorkArgs{Seed: seed})
+}
+
+// Audience calls the handler sender.Audience and waits for its reply.
+//
+// Audience returns the number of subscribers.
+func (r senderRef) Audience(ctx context.Context) (int64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &senderAudience, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendAudience sends a one-way message to sender.Audience without waiting.
+func (r senderRef) SendAudience() error {
+	return troupe.Post(r.Handle, &senderAudience, wire.Empty{})
+}
+
+// senderHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type senderHandlers interface {
+	Work(ctx context.Context, seed uint64) (int64, error)
+	Audience(ctx context.Context) (int64, error)
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ senderHandlers = (*sender)(nil)
+
+// senderMethods lists the handlers in order of their numbers.
+var senderMethods = []troupe.AnyMethod{&senderWork, &senderAudience}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*sender) TroupeMethods() []troupe.AnyMethod { return senderMethods }
+
+type senderWorkArgs struct {
+	Seed uint64 `troupe:"1"`
+}
+
+type senderWorkReply struct {
+	R0 int64 `troupe:"1"`
+}
+
+var senderWork = troupe.Method[senderWorkArgs, senderWorkReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Work",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"seed"},
+	},
+	Invoke:      senderInvokeWork,
+	AppendArgs:  senderWorkAppendArgs,
+	ParseArgs:   senderWorkParseArgs,
+	AppendReply: senderWorkAppendReply,
+	ParseReply:  senderWorkParseReply,
+}
+
+func senderInvokeWork(ctx context.Context, self any, args *senderWorkArgs, reply *senderWorkReply) (err error) {
+	reply.R0, err = self.(senderHandlers).Work(ctx, args.Seed)
+	return err
+}
+
+type senderAudienceReply struct {
+	R0 int64 `troupe:"1"`
+}
+
+var senderAudience = troupe.Method[wire.Empty, senderAudienceReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Audience",
+		Number: 2,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      senderInvokeAudience,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: senderAudienceAppendReply,
+	ParseReply:  senderAudienceParseReply,
+}
+
+func senderInvokeAudience(ctx context.Context, self any, _ *wire.Empty, reply *senderAudienceReply) (err error) {
+	reply.R0, err = self.(senderHandlers).Audience(ctx)
+	return err
+}
+
 // witnessRef is a typed reference to one actor of kind "witness".
 type witnessRef struct {
 	troupe.Handle
@@ -664,6 +1128,312 @@ func entityNotesParseReply(b []byte, m *entityNotesReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("entityNotesReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func receiverTakeAppendArgs(b []byte, m *receiverTakeArgs) []byte {
+	if len(m.Data) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Data)
+	}
+	return b
+}
+
+func receiverTakeParseArgs(b []byte, m *receiverTakeArgs) error {
+	*m = receiverTakeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Data
+			m.Data, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("receiverTakeArgs 1:Data", tag, i)
+		}
+	}
+	return nil
+}
+
+func receiverFetchAppendArgs(b []byte, m *receiverFetchArgs) []byte {
+	if len(m.Data) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Data)
+	}
+	return b
+}
+
+func receiverFetchParseArgs(b []byte, m *receiverFetchArgs) error {
+	*m = receiverFetchArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Data
+			m.Data, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("receiverFetchArgs 1:Data", tag, i)
+		}
+	}
+	return nil
+}
+
+func receiverFetchAppendReply(b []byte, m *receiverFetchReply) []byte {
+	if len(m.R0) > 0 {
+		b = wire.PutBytes(b, 0xa, m.R0)
+	}
+	return b
+}
+
+func receiverFetchParseReply(b []byte, m *receiverFetchReply) error {
+	*m = receiverFetchReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			m.R0, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("receiverFetchReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func receiverOrderAppendArgs(b []byte, m *receiverOrderArgs) []byte {
+	if len(m.Data) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Data)
+	}
+	return b
+}
+
+func receiverOrderParseArgs(b []byte, m *receiverOrderArgs) error {
+	*m = receiverOrderArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Data
+			m.Data, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("receiverOrderArgs 1:Data", tag, i)
+		}
+	}
+	return nil
+}
+
+func receiverOrderAppendReply(b []byte, m *receiverOrderReply) []byte {
+	if len(m.R0) > 0 {
+		b = wire.PutBytes(b, 0xa, m.R0)
+	}
+	return b
+}
+
+func receiverOrderParseReply(b []byte, m *receiverOrderReply) error {
+	*m = receiverOrderReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			m.R0, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("receiverOrderReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func receiverTradeAppendArgs(b []byte, m *receiverTradeArgs) []byte {
+	if len(m.Data) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Data)
+	}
+	return b
+}
+
+func receiverTradeParseArgs(b []byte, m *receiverTradeArgs) error {
+	*m = receiverTradeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Data
+			m.Data, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("receiverTradeArgs 1:Data", tag, i)
+		}
+	}
+	return nil
+}
+
+func receiverGiftAppendArgs(b []byte, m *receiverGiftArgs) []byte {
+	if len(m.Data) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Data)
+	}
+	return b
+}
+
+func receiverGiftParseArgs(b []byte, m *receiverGiftArgs) error {
+	*m = receiverGiftArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Data
+			m.Data, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("receiverGiftArgs 1:Data", tag, i)
+		}
+	}
+	return nil
+}
+
+func receiverAppliedAppendReply(b []byte, m *receiverAppliedReply) []byte {
+	b = wire.PutNumbers(b, 0xa, m.R0)
+	return b
+}
+
+func receiverAppliedParseReply(b []byte, m *receiverAppliedReply) error {
+	*m = receiverAppliedReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa, 0x8: // R0
+			m.R0, i = wire.Numbers(m.R0, b, i, tag, v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("receiverAppliedReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func senderWorkAppendArgs(b []byte, m *senderWorkArgs) []byte {
+	if m.Seed != 0 {
+		b = wire.PutVarint(b, 0x8, m.Seed)
+	}
+	return b
+}
+
+func senderWorkParseArgs(b []byte, m *senderWorkArgs) error {
+	*m = senderWorkArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Seed
+			m.Seed = v
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("senderWorkArgs 1:Seed", tag, i)
+		}
+	}
+	return nil
+}
+
+func senderWorkAppendReply(b []byte, m *senderWorkReply) []byte {
+	if m.R0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
+	}
+	return b
+}
+
+func senderWorkParseReply(b []byte, m *senderWorkReply) error {
+	*m = senderWorkReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("senderWorkReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func senderAudienceAppendReply(b []byte, m *senderAudienceReply) []byte {
+	if m.R0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
+	}
+	return b
+}
+
+func senderAudienceParseReply(b []byte, m *senderAudienceReply) error {
+	*m = senderAudienceReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("senderAudienceReply 1:R0", tag, i)
 		}
 	}
 	return nil
