@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
@@ -28,6 +29,9 @@ func withDonorCluster(t *testing.T, test func(t *testing.T, w *donorCluster)) {
 	for _, nodes := range []int{1, 3} {
 		for _, defersFences := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%d nodes, FenceLater %t", nodes, defersFences), func(t *testing.T) {
+				if nodes > 1 {
+					testlevel.Landing(t, "minutes of a cluster's virtual time")
+				}
 				synctest.Test(t, func(t *testing.T) { test(t, startDonorCluster(t, nodes, defersFences)) })
 			})
 		}
@@ -251,4 +255,35 @@ func TestUnsavedDocumentWithHistoryKeepsItsRow(t *testing.T) {
 		time.Sleep(time.Second)
 		require.Len(t, store.Tokens("ledger"), 1, "the token orders the entries of the second owner")
 	})
+}
+
+// The next owner may have an older version, which would defer its fence.
+func TestDeactivationInAClusterWaitsForTheRemoval(t *testing.T) {
+	for delay, wantRows := range map[time.Duration]int{100 * time.Millisecond: 0, 3 * time.Second: 1} {
+		synctest.Test(t, func(t *testing.T) {
+			store := newSlowPurge(delay)
+			db := openDB(t, store, orm.Config{Types: []*orm.Type{orm.Document[donorData]("donor")}, Logger: slog.New(slog.DiscardHandler)})
+			c := troupetest.Start(t, troupetest.Config{
+				Nodes: 2, Voters: 1,
+				Kinds: func(int) []troupe.Kind { return []troupe.Kind{troupe.Virtual[donor]("donor")} },
+				Setup: func(_ int, n *troupe.Node) { troupe.Provide(n, db) },
+			})
+			refund := func() {
+				_, err := troupe.Invoke(t.Context(), donorOf(c.Node(0), 1), donorRefund, donation{})
+				require.ErrorIs(t, err, troupe.ErrNoActor)
+			}
+			refund()
+			rowsAtNextLoad := -1
+			store.memory.OnLoad = func(context.Context, string) error {
+				if rowsAtNextLoad < 0 {
+					rowsAtNextLoad = len(store.memory.Tokens("donor"))
+				}
+				return nil
+			}
+			refund()
+			require.Equal(t, wantRows, rowsAtNextLoad, "the wait ends after a second")
+			time.Sleep(time.Minute)
+			require.Empty(t, store.memory.Tokens("donor"))
+		})
+	}
 }
