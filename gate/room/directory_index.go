@@ -23,8 +23,16 @@ type roomIndex struct {
 	pruned time.Time
 }
 
-// roomsByFree has a list of *indexedRoom for each number of free seats.
-type roomsByFree [maxPlayers + 1]list.List
+// roomsByFree has a list of *indexedRoom for each number of free seats, up to the largest that has occurred.
+type roomsByFree []*list.List
+
+// bucket returns the list for a number of free seats.
+func (r *roomsByFree) bucket(free int) *list.List {
+	for len(*r) <= free {
+		*r = append(*r, list.New())
+	}
+	return (*r)[free]
+}
 
 type indexedRoom struct {
 	storedListing
@@ -82,7 +90,7 @@ func (x *roomIndex) set(key string, listing storedListing) *indexedRoom {
 	}
 	room := x.rooms[key]
 	if room == nil {
-		room = &indexedRoom{key: key, bucket: &x.byFree[0]}
+		room = &indexedRoom{key: key, bucket: x.byFree.bucket(0)}
 		room.element, x.rooms[key] = room.bucket.PushBack(room), room
 	}
 	room.storedListing = listing
@@ -99,9 +107,9 @@ func (x *roomIndex) remove(room *indexedRoom) {
 // sort moves a room to the list for its number of free seats.
 func (x *roomIndex) sort(room *indexedRoom) {
 	free := min(max(room.Free-room.expected, 0), maxPlayers)
-	bucket := &x.byFree[free]
+	bucket := x.byFree.bucket(free)
 	if room.Avoided {
-		bucket = &x.avoided[free]
+		bucket = x.avoided.bucket(free)
 	}
 	if room.bucket != nil && room.bucket != bucket {
 		room.bucket.Remove(room.element)
@@ -153,8 +161,8 @@ func (x *roomIndex) expireArrivals() {
 
 // fullest returns the suitable room with the fewest free seats, at least seats, or nil. Rooms with Avoided are the last choice.
 func (x *roomIndex) fullest(seats int, suits func(*indexedRoom) bool) *indexedRoom {
-	for _, rooms := range [...]*roomsByFree{&x.byFree, &x.avoided} {
-		for free := max(seats, 1); free <= maxPlayers; free++ {
+	for _, rooms := range [...]roomsByFree{x.byFree, x.avoided} {
+		for free := max(seats, 1); free < len(rooms); free++ {
 			for e := rooms[free].Front(); e != nil; e = e.Next() {
 				if room := e.Value.(*indexedRoom); suits(room) {
 					return room
@@ -179,8 +187,10 @@ func (x *roomIndex) list() []Listing {
 	var rooms []Listing
 	for i := range x.byFree {
 		free := (i + 1) % len(x.byFree) // the full rooms are last
-		rooms = appendListings(rooms, &x.byFree[free])
-		rooms = appendListings(rooms, &x.avoided[free])
+		rooms = appendListings(rooms, x.byFree[free])
+		if free < len(x.avoided) {
+			rooms = appendListings(rooms, x.avoided[free])
+		}
 	}
 	return rooms
 }

@@ -24,6 +24,18 @@ func TestReloadYieldsToRecentReports(t *testing.T) {
 	assert.Equal(t, []Listing{{Key: "closed"}}, x.list())
 }
 
+func TestIndexGrowsOnlyWithItsLargestRoom(t *testing.T) {
+	var x roomIndex
+	x.update("table", storedListing{Directory: "zone:", Free: 4}, "", nil)
+	assert.Len(t, x.byFree, 5)
+	for key, free := range map[string]int{"empty": maxPlayers, "half": maxPlayers / 2, "full": 0} {
+		x.update(key, storedListing{Directory: "zone:", Free: free}, "", nil)
+	}
+	x.update("avoided", storedListing{Directory: "zone:", Free: 5, Avoided: true}, "", nil)
+	assert.Equal(t, "half", x.fullest(5, func(*indexedRoom) bool { return true }).key)
+	assert.Equal(t, []Listing{{Key: "table"}, {Key: "avoided"}, {Key: "half"}, {Key: "empty"}, {Key: "full"}}, x.list())
+}
+
 // BenchmarkRoomIndex measures the work of a join and of a list that depends on the number of rooms.
 func BenchmarkRoomIndex(b *testing.B) {
 	listing := func() storedListing {

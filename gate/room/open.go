@@ -49,7 +49,7 @@ func openForMatch(ctx context.Context, node *troupe.Node, room troupe.Ref, queue
 	return err
 }
 
-// Open opens a room for 1 to 256 players, who need not be online. room has a string key of the
+// Open opens a room for 1 to 1,024 players, who need not be online. room has a string key of the
 // game's choice, and mode is passed to Rules.Open. from is a node or an actor, which may be one of the players.
 //
 // If Open returns nil, the room is saved with all its players. ErrNotFree, ErrNotOpened and a UserError

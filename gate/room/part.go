@@ -90,8 +90,8 @@ func Part(cfg Config) server.Part {
 
 func (c Config) check() error {
 	switch {
-	case c.MaxParty < 0 || c.MaxParty > maxPlayers:
-		return fmt.Errorf("%w: room.Config.MaxParty is %d, want 0 to %d", troupe.ErrBadConfig, c.MaxParty, maxPlayers)
+	case c.MaxParty < 0 || c.MaxParty > maxParty:
+		return fmt.Errorf("%w: room.Config.MaxParty is %d, want 0 to %d", troupe.ErrBadConfig, c.MaxParty, maxParty)
 	case c.PartyGrace < minGrace:
 		return fmt.Errorf("%w: room.Config.PartyGrace is %v, want at least %v", troupe.ErrBadConfig, c.PartyGrace, minGrace)
 	}

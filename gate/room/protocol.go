@@ -41,7 +41,8 @@ const (
 	// logEvery bounds the log lines of one room about one kind of fault.
 	logEvery = time.Minute
 
-	maxPlayers   = 256
+	maxPlayers   = 1024
+	maxParty     = 256
 	maxNameBytes = 128 // of a player's name, a mode and a room's key
 )
 

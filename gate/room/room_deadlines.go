@@ -60,7 +60,7 @@ func (r *roomCore) advance(ctx context.Context) {
 	r.pauseIfStalled(r.advanced)
 	r.advanced = time.Now()
 	r.noteFailures()
-	if d.isRunning() {
+	if d.isRunning() && !r.declinesPause() {
 		r.pauseIfBlocked()
 	}
 	r.storeFailures()

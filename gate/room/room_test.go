@@ -128,7 +128,7 @@ func TestOpenSeatsAllPlayersOrNone(t *testing.T) {
 
 func TestOpenChecksItsArguments(t *testing.T) {
 	inWorld(t, 1, func(t *testing.T, w *world) {
-		many := make([]int64, 257)
+		many := make([]int64, 1025)
 		for i := range many {
 			many[i] = int64(i + 1)
 		}

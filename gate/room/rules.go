@@ -75,7 +75,10 @@ type Rules[T, R any] struct {
 	// MaxPause is how long a room whose rules or commands keep panicking, or whose state or kind is missing, waits for a
 	// correction before it is aborted. Defaults to MaxDuration, but to at least 30 minutes and at most 24 hours.
 	MaxPause time.Duration
-	// MaxPlayers lets players join the running room, up to this number and at most 256; see Room.SetAccess and Room.SetMaxPlayers.
+	// NoCommandPause keeps the room running when a command panics for several players, as a zone of an open world should.
+	// The command fails only for those players, and their clock runs. It has no effect while a player or the Pot has a stake.
+	NoCommandPause bool
+	// MaxPlayers lets players join the running room, up to this number and at most 1,024; see Room.SetAccess and Room.SetMaxPlayers.
 	// Defaults to 0: the room keeps the players of its opening.
 	MaxPlayers int
 	// MaxSpectators defaults to 100. -1 means none.
@@ -91,7 +94,7 @@ type Opening[T any] struct {
 	Mode string
 	// Matched reports that matchmaking has chosen the players.
 	Matched bool
-	// Players has 1 to 256 elements, in the order of the seats.
+	// Players has 1 to 1,024 elements, in the order of the seats.
 	Players []Entrant[T]
 
 	settings []byte
@@ -162,7 +165,7 @@ type plainRules struct {
 	Show    func(seat Seat, client Audience)
 
 	Every, Grace, Keep, MaxDuration, MaxPause   time.Duration
-	Endless, hasResult                          bool
+	Endless, NoCommandPause, hasResult          bool
 	MaxPlayers, MaxSpectators, MaxSnapshotBytes int
 }
 
@@ -170,7 +173,8 @@ func (r *Rules[T, R]) plain() plainRules {
 	return plainRules{
 		Tick: r.Tick, Spaces: r.Spaces, Timeout: r.Timeout, Status: r.Status, Finish: r.Finish, Show: r.Show,
 		Every: r.Every, Grace: r.Grace, Keep: r.Keep, MaxDuration: r.MaxDuration, MaxPause: r.MaxPause,
-		Endless: r.Endless, hasResult: r.Result != nil, MaxPlayers: r.MaxPlayers, MaxSpectators: r.MaxSpectators, MaxSnapshotBytes: r.MaxSnapshotBytes,
+		Endless: r.Endless, NoCommandPause: r.NoCommandPause, hasResult: r.Result != nil,
+		MaxPlayers: r.MaxPlayers, MaxSpectators: r.MaxSpectators, MaxSnapshotBytes: r.MaxSnapshotBytes,
 	}
 }
 

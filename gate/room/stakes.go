@@ -124,6 +124,17 @@ func (r *roomCore) MoveStake(from, to Seat, amount int64) error {
 	return err
 }
 
+// hasStakes reports whether the pot holds an amount, or a player without a result has one or has paid one in.
+func (r *record) hasStakes() bool {
+	for i := range r.Members {
+		m := &r.Members[i]
+		if m.Stake != 0 || m.Paid != 0 && !m.isDecided() {
+			return true
+		}
+	}
+	return r.Pot != 0
+}
+
 // balanceOf returns nil for the House, and for a seat that has no stake any more.
 func (r *record) balanceOf(seat Seat) *int64 {
 	if seat == Pot {
