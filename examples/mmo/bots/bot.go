@@ -4,7 +4,6 @@ package bots
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -12,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/examples/mmo/gameclient"
 	"github.com/troupe-go/troupe/gate/client"
@@ -28,6 +28,7 @@ type bot struct {
 	rand    *rand.Rand
 	client  *client.Client
 	player  gameclient.PlayerClient
+	line    gameclient.LineClient
 
 	trail      trail // recent moves, from which other bots compute the latency
 	ackedCount atomic.Int64
@@ -46,9 +47,10 @@ type bot struct {
 	near live.SpaceMirror[game.Creature]
 	now  time.Time // arrival time of the push that near is applying
 	id   int64
-	zone game.ZoneEvent
+	zone content.Zone
 	x, y float32
 
+	placements live.Events[gameclient.PlacedEvent]
 	sheet      live.Mirror[game.PlayerData]
 	trades     int64 // the most completed trades that sheet has shown
 	trade      int64 // the ID of the open trade
@@ -56,7 +58,6 @@ type bot struct {
 
 	goalX, goalY float32
 	reach        float32 // maximum distance from the center of a town
-	seq          int32
 	acked        map[int64]gameclient.Receipt
 	doubt        map[int64]bool // purchases whose outcome never became known
 }
@@ -73,6 +74,7 @@ const (
 
 func (b *bot) run(ctx context.Context) {
 	b.near.OnEnter, b.near.OnChange = b.met, b.saw
+	b.placements.OnEvent = b.placed
 	b.acked, b.doubt = map[int64]gameclient.Receipt{}, map[int64]bool{}
 	if err := b.connect(ctx); err != nil {
 		b.fleet.failed("connect", err)
@@ -117,7 +119,7 @@ func (b *bot) connect(ctx context.Context) (err error) {
 		})
 		cancel()
 		if err == nil {
-			b.player = gameclient.NewPlayerClient(b.client)
+			b.player, b.line = gameclient.NewPlayerClient(b.client), gameclient.NewLineClient(b.client)
 			return nil
 		}
 		if !b.sleep(ctx, time.Duration(b.rand.IntN(500))*time.Millisecond) {
@@ -241,7 +243,7 @@ func (b *bot) onPush(p client.Push) {
 	b.fleet.bytes.Add(int64(len(p.Data)))
 	if p.Event != live.Event || !p.Volatile { // only the zone's updates are volatile
 		b.fleet.events.Add(1)
-		b.onEvent(p)
+		b.onSheet(p)
 		return
 	}
 	b.fleet.frames.Add(1)
@@ -328,35 +330,18 @@ func (b *bot) alive(now time.Time) {
 	}
 }
 
-func (b *bot) onEvent(p client.Push) {
-	switch p.Event {
-	case live.Event:
-		b.onSheet(p)
-	case game.EventZone:
-		var e game.ZoneEvent
-		if json.Unmarshal(p.Data, &e) == nil {
-			b.mu.Lock()
-			if e.Zone != b.zone.Zone {
-				b.goalX, b.goalY = e.X, e.Y
-				b.x, b.y = e.X, e.Y
-			}
-			b.zone = e
-			b.mu.Unlock()
-		}
-	case game.EventPlace:
-		var e game.PlaceEvent
-		if json.Unmarshal(p.Data, &e) == nil {
-			b.mu.Lock()
-			b.x, b.y = e.X, e.Y
-			b.mu.Unlock()
-		}
+// placed takes the position that the line has for the bot. It runs with mu held.
+func (b *bot) placed(e gameclient.PlacedEvent) {
+	if e.Zone != b.zone.ID {
+		b.goalX, b.goalY = e.X, e.Y
 	}
+	b.zone, b.x, b.y = b.fleet.cfg.Tables().Zones[e.Zone], e.X, e.Y
 }
 
 // step walks towards the goal.
 func (b *bot) step(now time.Time) {
 	b.mu.Lock()
-	if b.zone.Zone == 0 {
+	if b.zone.ID == 0 {
 		b.mu.Unlock()
 		return
 	}
@@ -371,11 +356,9 @@ func (b *bot) step(now time.Time) {
 	}
 	b.x, b.y = min(max(b.x, 0), game.ZoneSize-0.1), min(max(b.y, 0), game.ZoneSize-0.1)
 	x, y := int32(b.x*game.Scale), int32(b.y*game.Scale)
-	b.seq++
-	seq := b.seq
 	b.mu.Unlock()
 	b.trail.note(spot(x, y), now)
-	if err := b.player.SendMove(x, y, seq); err == nil {
+	if err := b.line.SendMove(x, y); err == nil {
 		b.fleet.moves.Add(1)
 	}
 }
@@ -386,7 +369,7 @@ func (b *bot) chooseGoal() {
 	switch r := b.rand.IntN(100); {
 	case r < 3 && b.fleet.cfg.Count > 20 && !b.townie(): // travel to another zone
 		to := b.rand.IntN(4)
-		if z.Neighbours[to] == 0 {
+		if []int64{z.North, z.East, z.South, z.West}[to] == 0 {
 			return
 		}
 		b.goalX, b.goalY = b.x, b.y
@@ -401,7 +384,7 @@ func (b *bot) chooseGoal() {
 			b.goalX = 2
 		}
 	case r < 40:
-		b.goalX, b.goalY = b.about(z.TownX, z.TownY)
+		b.goalX, b.goalY = b.about(z.Town[0], z.Town[1])
 	default:
 		b.goalX, b.goalY = inside(b.x+b.rand.Float32()*500-250), inside(b.y+b.rand.Float32()*500-250)
 	}
@@ -420,15 +403,15 @@ func (b *bot) fight() {
 			best, reach = s, d
 		}
 	}
-	var handle int32
+	var serial int32
 	if best != nil {
-		handle = best.Handle
+		serial = best.State.Serial
 		if reach > 30 {
 			b.goalX, b.goalY = best.State.X(), best.State.Y()
 		}
 	}
 	b.mu.Unlock()
 	if best != nil && reach < 40 {
-		_ = b.player.SendAttack(handle) // without a session, the bot's loop ends anyway
+		_ = b.line.SendAttack(serial) // without a session, the bot's loop ends anyway
 	}
 }

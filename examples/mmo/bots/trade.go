@@ -16,7 +16,7 @@ const (
 	personTradeSteps = 1800
 )
 
-// onSheet applies a push to the mirror of the bot's own state. The mirror of the zone gets it too,
+// onSheet applies a push to the mirror of the bot's own state, and to its events. The mirror of the zone gets it too,
 // because the client reports a new session to all mirrors in such a push.
 func (b *bot) onSheet(p client.Push) {
 	b.mu.Lock()
@@ -26,6 +26,9 @@ func (b *bot) onSheet(p client.Push) {
 	}
 	if _, err := b.near.Take(p.Event, p.Data); err != nil {
 		b.fleet.failed("frame", err)
+	}
+	if _, err := b.placements.Take(p.Event, p.Data); err != nil {
+		b.fleet.failed("event", err)
 	}
 	b.trades = max(b.trades, b.sheet.State.Trades)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/flow"
+	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/history"
 	"github.com/troupe-go/troupe/jobs"
 	"github.com/troupe-go/troupe/server"
@@ -33,6 +34,7 @@ func Assembly(c *content.Content, open func() (*flow.Charts, error), group strin
 		Name: "mmo", Kinds: Kinds(), Documents: Documents(),
 		Parts: []server.Part{
 			c.Part(group, append([]table.Option{validate}, options...)...),
+			room.Part(room.Config{PublicRooms: true}),
 			jobs.Part(jobs.Config{}),
 			history.Part(history.Config{Keep: 7 * 24 * time.Hour}),
 			{Name: "charts", Setup: func(ctx context.Context, s *server.Server) error {

@@ -2,6 +2,11 @@
 
 package game
 
+import (
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/room"
+)
+
 // Creature is the state of a player, monster or dropped item that nearby clients see.
 //
 //troupe:live 2 space
@@ -14,6 +19,11 @@ type Creature struct {
 	Level int32      `live:"all"`
 	Name  string     `live:"all"`
 	ID    int64      `live:"all"` // of the player, monster or item
+	// Serial identifies the creature in its line, for Attack and EventHit.
+	Serial int32 `live:"all"`
+
+	Seat   room.Seat    // of a hero
+	Owners []troupe.Ref `orm:"omitzero"` // of personal loot
 }
 
 // The types of creatures.
@@ -41,3 +51,8 @@ func (c *Creature) place() (x, y float32) { return c.Pos[0], c.Pos[1] }
 
 // far returns the distance between two creatures.
 func (c *Creature) far(from *Creature) float32 { return distance(c.X(), c.Y(), from.X(), from.Y()) }
+
+// visibility shows personal loot only to its owners.
+func (c *Creature) visibility() (seenBy []troupe.Ref, hidden bool) {
+	return c.Owners, len(c.Owners) > 0
+}

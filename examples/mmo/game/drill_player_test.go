@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -20,46 +21,82 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/live"
+	"github.com/troupe-go/troupe/gate/room"
 )
 
 // drillPlayer is a client of TestDrill with its mirrors.
 type drillPlayer struct {
 	gameclient.PlayerClient
-	w      *drillWorld
-	name   string
-	ref    troupe.Ref
-	idle   bool // sends nothing, so no request of its own repairs its mirrors
-	bought int
-	with   string      // the player whom it invites to trades
-	rejoin atomic.Bool // the session is new
+	gameclient.LineClient
+	session *client.Client
+	w       *drillWorld
+	name    string
+	ref     troupe.Ref
+	idle    bool // sends nothing, so no request of its own repairs its mirrors
+	bought  int
+	with    string      // the player whom it invites to trades
+	rejoin  atomic.Bool // the session is new
 
 	mu    sync.Mutex
 	sheet live.Mirror[PlayerData]
 	near  live.SpaceMirror[Creature]
+	line  live.Mirror[gameclient.LineDataState]
 }
 
 // enter creates a character, logs it in and puts it into the town of a zone.
 func (w *drillWorld) enter(name string, zone int64) *drillPlayer {
-	ctx, n := w.t.Context(), w.Node(0)
+	dial := w.Dial
+	if zone == 2 { // these players have a lossy network, and lanes
+		dial = w.Link(gatetest.LinkConfig{RoundTrip: 80 * time.Millisecond, Loss: 0.05, Lane: true, Seed: uint64(name[0])}).Dial
+	}
+	p := w.logIn(name, 0, dial)
+	x, y := service[*content.Content](w.Node(0)).Tables().Zones[zone].Square()
+	p.teleport(zone, x, y)
+	return p
+}
+
+// logIn creates a character on a node, and connects its client.
+func (w *drillWorld) logIn(name string, node int, dial func(troupe.Ref, client.Config) *client.Client) *drillPlayer {
+	ctx, n := w.t.Context(), w.Node(node)
 	id, err := ReserveName(ctx, n, name, "secret")
 	require.NoError(w.t, err)
 	require.NoError(w.t, PlayerOf(n, id).Born(ctx, name))
 	p := &drillPlayer{w: w, name: name, ref: troupe.ID(KindPlayer, id)}
-	dial := w.Dial
-	if zone == 2 { // these players have a lossy network, and lanes
-		dial = w.Link(gatetest.LinkConfig{RoundTrip: 80 * time.Millisecond, Loss: 0.05, Lane: true, Seed: uint64(id)}).Dial
-	}
-	p.PlayerClient = gameclient.NewPlayerClient(dial(p.ref, client.Config{
+	p.session = dial(p.ref, client.Config{
 		OnPush: p.push, BackoffMax: time.Second,
 		OnState: func(e client.Event) {
 			if e.State == client.Connected {
 				p.rejoin.Store(true)
 			}
 		},
-	}))
-	x, y := service[*content.Content](n).Tables().Zones[zone].Square()
-	require.NoError(w.t, PlayerOf(n, id).Teleport(ctx, zone, x, y))
+	})
+	p.PlayerClient, p.LineClient = gameclient.NewPlayerClient(p.session), gameclient.NewLineClient(p.session)
 	return p
+}
+
+// anyNode returns a node that is running.
+func (w *drillWorld) anyNode() *troupe.Node {
+	for i := range w.Size() {
+		if n := w.Node(i); n != nil {
+			return n
+		}
+	}
+	return nil
+}
+
+func (p *drillPlayer) actor() PlayerRef { return PlayerAt(p.w.anyNode(), p.ref) }
+
+// teleport returns when the client has received the new place.
+func (p *drillPlayer) teleport(zone int64, x, y float32) {
+	require.NoError(p.w.t, p.actor().Teleport(p.w.t.Context(), zone, x, y))
+	time.Sleep(time.Second)
+}
+
+// at returns the seat that the client knows.
+func (p *drillPlayer) at() room.State {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.sheet.State.At
 }
 
 func (p *drillPlayer) push(e client.Push) {
@@ -67,7 +104,8 @@ func (p *drillPlayer) push(e client.Push) {
 	defer p.mu.Unlock()
 	_, errSheet := p.sheet.Take(e.Event, e.Data)
 	_, errNear := p.near.Take(e.Event, e.Data)
-	if err := errors.Join(errSheet, errNear); err != nil {
+	_, errLine := p.line.Take(e.Event, e.Data)
+	if err := errors.Join(errSheet, errNear, errLine); err != nil {
 		p.w.t.Errorf("%s cannot apply a push: %v", p.name, err)
 	}
 }
@@ -136,7 +174,7 @@ func (p *drillPlayer) walk(ctx context.Context, step int32) error {
 		return nil
 	}
 	stride := 10 - 20*float32(step/16%2)
-	return p.Move(ctx, int32((at.X()+stride)*Scale), int32(at.Y()*Scale), step)
+	return p.Move(ctx, int32((at.X()+stride)*Scale), int32(at.Y()*Scale))
 }
 
 // internal reports whether err is anything but a rule of the game or a request to try again.
@@ -158,10 +196,18 @@ func (p *drillPlayer) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	sight, err := p.w.sight(ctx, self.Zone, self.ID)
+	key := p.at().Room
+	if key == "" {
+		return fmt.Errorf("%s is in no line", p.name)
+	}
+	line, err := p.w.line(ctx, n, key)
 	if err != nil {
 		return err
 	}
+	if line.hero(self.ID) == nil {
+		return fmt.Errorf("%s is not in its line", p.name)
+	}
+	sight := line.sight(line.hero(self.ID))
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	s := &p.sheet.State
@@ -171,7 +217,7 @@ func (p *drillPlayer) check(ctx context.Context) error {
 	}
 	seen := map[int32]Creature{}
 	for e := range p.near.All() {
-		seen[e.Handle] = e.State
+		seen[e.State.Serial] = e.State
 	}
 	if !maps.EqualFunc(seen, sight, sameCreature) {
 		return fmt.Errorf("%s sees %v, zone %d has %v", p.name, seen, self.Zone, sight)
@@ -182,6 +228,6 @@ func (p *drillPlayer) check(ctx context.Context) error {
 // sameCreature allows for the rounding of positions on the wire.
 func sameCreature(a, b Creature) bool {
 	near := a.far(&b) <= 2.0/Scale
-	a.Pos = b.Pos
-	return near && a == b
+	a.Pos, a.Seat = b.Pos, b.Seat
+	return near && reflect.DeepEqual(a, b)
 }

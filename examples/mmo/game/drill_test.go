@@ -5,10 +5,14 @@ package game
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
+	"os"
+	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -43,10 +47,12 @@ func TestDrill(t *testing.T) {
 				players := []*drillPlayer{w.enter("Ann", 1), w.enter("Bob", 1), w.enter("Cid", 2), w.enter("Dee", 2)}
 				players[1].idle, players[3].idle = true, true
 				players[0].with, players[2].with = "Cid", "Ann"
-				actors := []troupe.Ref{troupe.ID(KindZone, 1), troupe.ID(KindZone, 2), players[0].ref, players[1].ref}
+				actors := func() []troupe.Ref {
+					return []troupe.Ref{troupe.Name(KindLine, players[0].at().Room), troupe.Name(KindLine, players[2].at().Room), players[0].ref, players[1].ref}
+				}
 				troupetest.Drill{
 					Seed: seed, Rounds: 2,
-					Within: 3 * time.Second, // below touchEvery, after which the game repairs a frozen view by itself
+					Within: 3 * time.Second,
 					Workload: func(ctx context.Context) error {
 						var all sync.WaitGroup
 						for _, p := range players {
@@ -55,7 +61,7 @@ func TestDrill(t *testing.T) {
 						all.Wait()
 						return nil
 					},
-					Actors:     func() []troupe.Ref { return actors },
+					Actors:     actors,
 					Apply:      w.apply,
 					Undo:       w.undo,
 					Operations: []troupetest.Operation{{Name: "compensate", Do: w.compensate}},
@@ -78,12 +84,15 @@ func TestDrill(t *testing.T) {
 // separate processes do.
 type drillWorld struct {
 	*gatetest.Cluster
-	t        *testing.T
-	zones    sync.Map  // zone id -> player id -> handle -> Creature; see probedZone
-	versions []version // the built-in one, then those that were applied and not undone
-	applies  int
-	paid     int64 // the sum of all compensations for one player
-	trades   int64 // in the database at the last check
+	t              *testing.T
+	store          *ormtest.Memory
+	contentDir     string
+	isDatabaseDown atomic.Bool
+	lines          sync.Map  // key -> *LineData; see probedLine
+	versions       []version // the built-in one, then those that were applied and not undone
+	applies        int
+	paid           int64 // the sum of all compensations for one player
+	trades         int64 // in the database at the last check
 }
 
 // version identifies the tables and charts of a node by values that each apply changes.
@@ -94,19 +103,20 @@ type version struct {
 
 const commonChart = "monster/common"
 
-// probedZone is a zone that records its creatures when it is asked for its status.
-type probedZone struct{ Zone }
+// probedLine is a line that records a copy of its state when it is asked for its status.
+type probedLine struct{ Line }
 
-func (z *probedZone) Status(ctx context.Context) (ZoneStatus, error) {
-	sight := map[int64]map[int32]Creature{}
-	for id, v := range z.visitors {
-		sight[id] = map[int32]Creature{}
-		for handle, c := range z.space.Near(v.c.X(), v.c.Y()) {
-			sight[id][handle] = *c
-		}
+func (l *probedLine) Status(ctx context.Context) (LineStatus, error) {
+	var state LineData
+	data, err := json.Marshal(l.Doc.Data)
+	if err == nil {
+		err = json.Unmarshal(data, &state)
 	}
-	service[*drillWorld](z).zones.Store(z.ID(), sight)
-	return z.Zone.Status(ctx)
+	if err != nil {
+		return LineStatus{}, err
+	}
+	service[*drillWorld](l).lines.Store(l.Ref().Name, &state)
+	return l.Line.Status(ctx)
 }
 
 func service[T any](from troupe.Caller) T {
@@ -114,10 +124,23 @@ func service[T any](from troupe.Caller) T {
 	return s
 }
 
-func startDrillWorld(t *testing.T, seed uint64) *drillWorld {
-	w := &drillWorld{t: t}
+func startDrillWorld(t *testing.T, seed uint64) *drillWorld { return startWorldWith(t, seed, nil) }
+
+// startWorldWith replaces built-in tables with files, which are given by name.
+func startWorldWith(t *testing.T, seed uint64, files map[string]string) *drillWorld {
+	w := &drillWorld{t: t, store: ormtest.NewMemory(), contentDir: t.TempDir()}
+	for name, text := range files {
+		require.NoError(t, os.WriteFile(filepath.Join(w.contentDir, name), []byte(text), 0o600))
+	}
+	w.store.Before = func(context.Context, []orm.Group) error {
+		if w.isDatabaseDown.Load() {
+			return errors.New("the database is down")
+		}
+		return nil
+	}
 	w.Cluster = gatetest.Start(t, troupetest.Config{
-		Seed: seed, Disk: true, Store: ormtest.NewMemory(), Server: w.assembly,
+		Seed: seed, Disk: true, Store: w.store, Server: w.assembly,
+		Roles: func(int) []string { return []string{"gm"} }, // for the system handlers
 		Setup: func(_ int, n *troupe.Node) { troupe.Provide(n, w) },
 	})
 	w.versions = []version{w.version(0)}
@@ -125,10 +148,10 @@ func startDrillWorld(t *testing.T, seed uint64) *drillWorld {
 }
 
 func (w *drillWorld) assembly(node int) server.Config {
-	tables, err := content.Open("")
+	tables, err := content.Open(w.contentDir)
 	require.NoError(w.t, err)
 	cfg := Assembly(tables, LazyCharts(tables), fmt.Sprint(node), node)
-	cfg.Kinds[1] = troupe.Virtual[probedZone](KindZone, troupe.IdleAfter(-1))
+	cfg.Kinds[1] = troupe.Virtual[probedLine](KindLine)
 	cfg.Parts = append(cfg.Parts, gate.Part(gate.PartConfig{}), mq.Part(mq.Config{}))
 	return cfg
 }
@@ -241,19 +264,45 @@ func (w *drillWorld) home(ctx context.Context, ref troupe.Ref) (*troupe.Node, er
 	return nil, fmt.Errorf("%v is not active", ref)
 }
 
-// sight returns the creatures that a zone has around a player, by handle.
-func (w *drillWorld) sight(ctx context.Context, zone, player int64) (map[int32]Creature, error) {
-	n, err := w.home(ctx, troupe.ID(KindZone, zone))
-	if err != nil {
+// line returns the present state of a line.
+func (w *drillWorld) line(ctx context.Context, from *troupe.Node, key string) (*LineData, error) {
+	if _, err := LineNamed(from, key).Status(ctx); err != nil {
 		return nil, err
 	}
-	if _, err := ZoneOf(n, zone).Status(ctx); err != nil {
-		return nil, err
+	state, _ := w.lines.Load(key)
+	return state.(*LineData), nil
+}
+
+func (d *LineData) hero(player int64) *Hero {
+	for _, h := range d.Heroes {
+		if h != nil && h.ID == player {
+			return h
+		}
 	}
-	all, _ := w.zones.Load(zone)
-	sight, ok := all.(map[int64]map[int32]Creature)[player]
-	if !ok {
-		return nil, fmt.Errorf("player %d is not in zone %d", player, zone)
+	return nil
+}
+
+// sight returns the creatures in the nine cells around a hero, by serial.
+func (d *LineData) sight(hero *Hero) map[int32]Creature {
+	sight := map[int32]Creature{}
+	isNear := func(a, b float32) bool {
+		return max(int(a/cellSize)-int(b/cellSize), int(b/cellSize)-int(a/cellSize)) <= 1
 	}
-	return sight, nil
+	add := func(c Creature) {
+		if isNear(c.X(), hero.X()) && isNear(c.Y(), hero.Y()) {
+			sight[c.Serial] = c
+		}
+	}
+	for _, h := range d.Heroes {
+		if h != nil {
+			add(h.Creature)
+		}
+	}
+	for _, m := range d.Monsters {
+		add(m.Creature)
+	}
+	for _, loot := range d.Loot {
+		add(loot.Creature)
+	}
+	return sight
 }

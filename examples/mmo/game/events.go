@@ -7,32 +7,14 @@ import "encoding/json"
 // The events that are pushed to clients. They are rare, so they use JSON. Package live synchronizes the state
 // of players and creatures.
 const (
-	EventZone   int32 = 3 // ZoneEvent: the player has entered a zone
 	EventChat   int32 = 4 // ChatEvent
 	EventMail   int32 = 5 // MailEvent
-	EventPlace  int32 = 6 // PlaceEvent: the server has corrected the player's position
 	EventNotice int32 = 7 // NoticeEvent
 )
 
-// EventHit is emitted for a Creature that was hit. Its data is the attacker's handle and the damage, each in
+// EventHit is emitted for a Creature that was hit. Its data is the attacker's Serial and the damage, each in
 // 4 bytes, big-endian.
 const EventHit int32 = 1
-
-// ZoneEvent describes the zone that a player has entered. IDs are strings, because they exceed the precision
-// of JavaScript's numbers.
-type ZoneEvent struct {
-	Zone       int64    `json:"zone"`
-	Name       string   `json:"name"`
-	Look       uint8    `json:"look"`
-	Node       string   `json:"node"`
-	Player     int64    `json:"player,string"`
-	X          float32  `json:"x"`
-	Y          float32  `json:"y"`
-	TownX      float32  `json:"townX"`
-	TownY      float32  `json:"townY"`
-	Neighbours [4]int64 `json:"neighbours"`
-	Tick       int      `json:"tickMillis"`
-}
 
 // ChatEvent is a line of chat.
 type ChatEvent struct {
@@ -46,13 +28,6 @@ type ChatEvent struct {
 type MailEvent struct {
 	From    string `json:"from"`
 	Subject string `json:"subject"`
-}
-
-// PlaceEvent sets a player's position.
-type PlaceEvent struct {
-	X   float32 `json:"x"`
-	Y   float32 `json:"y"`
-	Why string  `json:"why,omitempty"`
 }
 
 // NoticeEvent is a line for the log on the screen.

@@ -5,6 +5,7 @@ package game
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"path/filepath"
 	"sync/atomic"
 	"testing"
@@ -14,8 +15,10 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
+	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
 	"go.uber.org/goleak"
 )
@@ -24,28 +27,18 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // world is one node with the game and a database file that outlives it.
 type world struct {
-	t    *testing.T
-	path string
-	node *troupe.Node
-	db   *orm.DB
-	gone bool
-	down atomic.Bool // the database refuses to write
+	t      *testing.T
+	path   string
+	server *server.Server
+	node   *troupe.Node
+	db     *orm.DB
+	gone   bool
+	down   atomic.Bool // the database refuses to write
 
 	queue *troupetest.Queue
 	cut   atomic.Bool // the queue takes no letters
 
 	maxDocBytes int
-	attack      atomic.Int32 // of the player whom a zone heard of last
-}
-
-// heardZone is a zone that tells the test of its visitors.
-type heardZone struct{ Zone }
-
-func (z *heardZone) Enter(ctx context.Context, v Visitor) error {
-	if attack, ok := troupe.Service[*atomic.Int32](z); ok {
-		attack.Store(v.Attack)
-	}
-	return z.Zone.Enter(ctx, v)
 }
 
 // store is a database that can be down.
@@ -78,31 +71,28 @@ func newSmallWorld(t *testing.T, maxDocBytes int) *world {
 }
 
 func (w *world) start() {
-	node, err := troupe.New(troupe.Config{})
-	require.NoError(w.t, err)
-	_, err = gate.Join(node)
-	require.NoError(w.t, err)
 	file, err := bolt.Open(w.path, bolt.Options{})
-	require.NoError(w.t, err)
-	w.db, err = orm.Open(w.t.Context(), &store{file, &w.down}, orm.Config{Types: Documents(), MaxDocBytes: w.maxDocBytes})
 	require.NoError(w.t, err)
 	tables, err := content.Open("")
 	require.NoError(w.t, err)
 	charts, err := Charts(tables)
 	require.NoError(w.t, err)
-	ids, err := node.NewIDSource(w.t.Context(), "ids", troupe.SnowflakeConfig{Worker: 1})
+	w.server, err = server.New(w.t.Context(), server.Config{
+		Kinds: Kinds(), Documents: Documents(), Parts: []server.Part{room.Part(room.Config{PublicRooms: true})},
+		Store: &store{file, &w.down}, DB: orm.Config{MaxDocBytes: w.maxDocBytes}, DataDir: filepath.Dir(w.path), Offline: true,
+		Node: troupe.Config{Logger: slog.New(slog.DiscardHandler)},
+	})
 	require.NoError(w.t, err)
-	troupe.Provide(node, w.db)
-	w.queue.Join(node)
-	troupe.Provide(node, tables)
-	troupe.Provide(node, charts)
-	troupe.Provide(node, ids)
-	troupe.Provide(node, &w.attack)
-	kinds := Kinds()
-	kinds[1] = troupe.Virtual[heardZone](KindZone, troupe.IdleAfter(-1))
-	require.NoError(w.t, node.Register(kinds...))
-	require.NoError(w.t, node.Start(w.t.Context()))
-	w.node, w.gone = node, false
+	w.node, w.db, w.gone = w.server.Node(), w.server.DB(), false
+	_, err = gate.Join(w.node)
+	require.NoError(w.t, err)
+	ids, err := w.node.NewIDSource(w.t.Context(), "ids", troupe.SnowflakeConfig{Worker: 1})
+	require.NoError(w.t, err)
+	w.queue.Join(w.node)
+	troupe.Provide(w.node, tables)
+	troupe.Provide(w.node, charts)
+	troupe.Provide(w.node, ids)
+	require.NoError(w.t, w.server.Start(w.t.Context()))
 }
 
 // stop ends the node in order.
@@ -111,8 +101,7 @@ func (w *world) stop() {
 		return
 	}
 	w.gone = true
-	require.NoError(w.t, w.node.Stop(context.Background()))
-	require.NoError(w.t, w.db.Close(context.Background()))
+	require.NoError(w.t, w.server.Stop(context.Background()))
 }
 
 // crash ends the node so that nothing is written any more: what is in the
@@ -121,8 +110,8 @@ func (w *world) crash() {
 	w.gone = true
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()
-	_ = w.db.Close(ended)  // writes that wait are given up: that is the point
-	_ = w.node.Stop(ended) // what actors want to flush has nowhere to go
+	_ = w.db.Close(ended)    // writes that wait are given up: that is the point
+	_ = w.server.Stop(ended) // what actors want to flush has nowhere to go
 }
 
 // hero makes a character.

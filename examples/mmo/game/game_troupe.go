@@ -4,12 +4,16 @@ package game
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/gatewire"
+	room2 "github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/gate/room/roomwire"
+	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/wire"
 )
 
@@ -396,6 +400,357 @@ func guildInvokeMembers(ctx context.Context, self any, _ *wire.Empty, reply *gui
 	return err
 }
 
+// LineRef is a typed reference to one actor of kind "line".
+type LineRef struct {
+	troupe.Handle
+}
+
+// LineAt returns a typed reference to the actor that ref identifies.
+func LineAt(from troupe.Caller, ref troupe.Ref) LineRef {
+	return LineRef{troupe.HandleOf(from, ref)}
+}
+
+// LineOf returns a reference to the line with the given id.
+func LineOf(from troupe.Caller, id int64) LineRef {
+	return LineRef{troupe.HandleOf(from, troupe.ID("line", id))}
+}
+
+// LineNamed returns a reference to the line with the given name.
+func LineNamed(from troupe.Caller, name string) LineRef {
+	return LineRef{troupe.HandleNamed(from, "line", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r LineRef) With(ctx context.Context) LineRef {
+	return LineRef{r.Handle.With(ctx)}
+}
+
+// Status calls the handler Line.Status and waits for its reply.
+//
+// Status is for operators.
+func (r LineRef) Status(ctx context.Context) (LineStatus, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &lineStatus, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendStatus sends a one-way message to Line.Status without waiting.
+func (r LineRef) SendStatus() error {
+	return troupe.Post(r.Handle, &lineStatus, wire.Empty{})
+}
+
+// Spawn calls the handler Line.Spawn and waits for its reply.
+//
+// Spawn creates monsters that do not respawn.
+func (r LineRef) Spawn(ctx context.Context, monster int32, count int32, x float32, y float32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &lineSpawn, lineSpawnArgs{Monster: monster, Count: count, X: x, Y: y})
+	return err
+}
+
+// SendSpawn sends a one-way message to Line.Spawn without waiting.
+func (r LineRef) SendSpawn(monster int32, count int32, x float32, y float32) error {
+	return troupe.Post(r.Handle, &lineSpawn, lineSpawnArgs{Monster: monster, Count: count, X: x, Y: y})
+}
+
+// Attack calls the handler Line.Attack and waits for its reply.
+//
+// Attack strikes the monster with this serial once.
+func (r LineRef) Attack(ctx context.Context, seat room2.Seat, serial int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &lineAttack, lineAttackArgs{Seat: seat, Serial: serial})
+	return err
+}
+
+// SendAttack sends a one-way message to Line.Attack without waiting.
+func (r LineRef) SendAttack(seat room2.Seat, serial int32) error {
+	return troupe.Post(r.Handle, &lineAttack, lineAttackArgs{Seat: seat, Serial: serial})
+}
+
+// Equip calls the handler Line.Equip and waits for its reply.
+//
+// Equip updates a hero's stats. Its player repeats the message, so a loss or a
+// crash only delays the change.
+func (r LineRef) Equip(ctx context.Context, player int64, stats Stats) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &lineEquip, lineEquipArgs{Player: player, Stats: stats})
+	return err
+}
+
+// SendEquip sends a one-way message to Line.Equip without waiting.
+func (r LineRef) SendEquip(player int64, stats Stats) error {
+	return troupe.Post(r.Handle, &lineEquip, lineEquipArgs{Player: player, Stats: stats})
+}
+
+// Move calls the handler Line.Move and waits for its reply.
+//
+// Move applies a hero's new position, in 1/32 units.
+func (r LineRef) Move(ctx context.Context, seat room2.Seat, x int32, y int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &lineMove, lineMoveArgs{Seat: seat, X: x, Y: y})
+	return err
+}
+
+// SendMove sends a one-way message to Line.Move without waiting.
+func (r LineRef) SendMove(seat room2.Seat, x int32, y int32) error {
+	return troupe.Post(r.Handle, &lineMove, lineMoveArgs{Seat: seat, X: x, Y: y})
+}
+
+// RoomCommand calls the handler Line.RoomCommand and waits for its reply.
+//
+// RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
+// place if the room has commands. Games do not call it.
+func (r LineRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &lineRoomCommand, pass, method, args, oneWay)
+}
+
+// SendRoomCommand sends a one-way message to Line.RoomCommand without waiting.
+func (r LineRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
+	return roomwire.SendRoomRoomCommand(r.Handle, &lineRoomCommand, pass, method, args, oneWay)
+}
+
+// AbortRoom calls the handler Line.AbortRoom and waits for its reply.
+//
+// AbortRoom ends the game without results: each player that has none yet gets a Result with
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+func (r LineRef) AbortRoom(ctx context.Context) error {
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &lineAbortRoom)
+}
+
+// SendAbortRoom sends a one-way message to Line.AbortRoom without waiting.
+func (r LineRef) SendAbortRoom() error {
+	return roomwire.SendRoomAbortRoom(r.Handle, &lineAbortRoom)
+}
+
+// RoomMessage calls the handler Line.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r LineRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &lineRoomMessage, data)
+}
+
+// SendRoomMessage sends a one-way message to Line.RoomMessage without waiting.
+func (r LineRef) SendRoomMessage(data []byte) error {
+	return roomwire.SendRoomRoomMessage(r.Handle, &lineRoomMessage, data)
+}
+
+// lineHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type lineHandlers interface {
+	Status(ctx context.Context) (LineStatus, error)
+	Spawn(ctx context.Context, monster int32, count int32, x float32, y float32) error
+	Attack(ctx context.Context, seat room2.Seat, serial int32) error
+	Equip(ctx context.Context, player int64, stats Stats) error
+	Move(ctx context.Context, seat room2.Seat, x int32, y int32) error
+	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
+	AbortRoom(ctx context.Context) error
+	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ lineHandlers = (*Line)(nil)
+
+// lineMethods lists the handlers in order of their numbers.
+var lineMethods = []troupe.AnyMethod{&lineStatus, &lineSpawn, &lineAttack, &lineEquip, &lineMove, &lineRoomCommand, &lineAbortRoom, &lineRoomMessage}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Line) TroupeMethods() []troupe.AnyMethod { return lineMethods }
+
+type lineStatusReply struct {
+	R0 LineStatus `troupe:"1"`
+}
+
+var lineStatus = troupe.Method[wire.Empty, lineStatusReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Status",
+		Number: 1,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      lineInvokeStatus,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: lineStatusAppendReply,
+	ParseReply:  lineStatusParseReply,
+}
+
+func lineInvokeStatus(ctx context.Context, self any, _ *wire.Empty, reply *lineStatusReply) (err error) {
+	reply.R0, err = self.(lineHandlers).Status(ctx)
+	return err
+}
+
+type lineSpawnArgs struct {
+	Monster int32   `troupe:"1"`
+	Count   int32   `troupe:"2"`
+	X       float32 `troupe:"3"`
+	Y       float32 `troupe:"4"`
+}
+
+var lineSpawn = troupe.Method[lineSpawnArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Spawn",
+		Number:   2,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"monster", "count", "x", "y"},
+	},
+	Invoke:      lineInvokeSpawn,
+	AppendArgs:  lineSpawnAppendArgs,
+	ParseArgs:   lineSpawnParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func lineInvokeSpawn(ctx context.Context, self any, args *lineSpawnArgs, _ *wire.Empty) (err error) {
+	err = self.(lineHandlers).Spawn(ctx, args.Monster, args.Count, args.X, args.Y)
+	return err
+}
+
+type lineAttackArgs struct {
+	Seat   room2.Seat `troupe:"1"`
+	Serial int32      `troupe:"2"`
+}
+
+var lineAttack = troupe.Method[lineAttackArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Attack",
+		Number:   3,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"seat", "serial"},
+	},
+	Invoke: func(ctx context.Context, self any, args *lineAttackArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 3, func() error { return lineInvokeAttack(ctx, self, args, reply) })
+	},
+	AppendArgs:  lineAttackAppendArgs,
+	ParseArgs:   lineAttackParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func lineInvokeAttack(ctx context.Context, self any, args *lineAttackArgs, _ *wire.Empty) (err error) {
+	err = self.(lineHandlers).Attack(ctx, args.Seat, args.Serial)
+	return err
+}
+
+type lineEquipArgs struct {
+	Player int64 `troupe:"1"`
+	Stats  Stats `troupe:"2"`
+}
+
+var lineEquip = troupe.Method[lineEquipArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Equip",
+		Number:   4,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"player", "stats"},
+	},
+	Invoke:      lineInvokeEquip,
+	AppendArgs:  lineEquipAppendArgs,
+	ParseArgs:   lineEquipParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func lineInvokeEquip(ctx context.Context, self any, args *lineEquipArgs, _ *wire.Empty) (err error) {
+	err = self.(lineHandlers).Equip(ctx, args.Player, args.Stats)
+	return err
+}
+
+type lineMoveArgs struct {
+	Seat room2.Seat `troupe:"1"`
+	X    int32      `troupe:"2"`
+	Y    int32      `troupe:"3"`
+}
+
+var lineMove = troupe.Method[lineMoveArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Move",
+		Number:   5,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"seat", "x", "y"},
+	},
+	Invoke: func(ctx context.Context, self any, args *lineMoveArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 5, func() error { return lineInvokeMove(ctx, self, args, reply) })
+	},
+	AppendArgs:  lineMoveAppendArgs,
+	ParseArgs:   lineMoveParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func lineInvokeMove(ctx context.Context, self any, args *lineMoveArgs, _ *wire.Empty) (err error) {
+	err = self.(lineHandlers).Move(ctx, args.Seat, args.X, args.Y)
+	return err
+}
+
+var lineRoomCommand = troupe.InheritedMethod{Number: 6, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, lineCommands)
+}}
+
+var lineAbortRoom = troupe.InheritedMethod{Number: 7, New: roomwire.NewRoomAbortRoom}
+
+var lineRoomMessage = troupe.InheritedMethod{Number: 8, New: roomwire.NewRoomRoomMessage}
+
+// lineCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
+func lineCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
+	switch method {
+	case 3:
+		var parsed lineAttackArgs
+		if err := lineAttackParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Attack: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.Seat = seat
+		return nil, lineInvokeAttack(ctx, self, &parsed, nil)
+	case 5:
+		var parsed lineMoveArgs
+		if err := lineMoveParseArgs(args, &parsed); err != nil {
+			return nil, fmt.Errorf("%w: Move: %w", troupe.ErrBadArguments, err)
+		}
+		parsed.Seat = seat
+		return nil, lineInvokeMove(ctx, self, &parsed, nil)
+	}
+	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "line", method)
+}
+
+// LineOfSeatRef passes commands from a player's actor to that player's seat.
+type LineOfSeatRef struct {
+	player troupe.Caller
+}
+
+// LineOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "line".
+func LineOfSeat(player troupe.Caller) LineOfSeatRef { return LineOfSeatRef{player} }
+
+// Attack calls the command Line.Attack and waits for its reply.
+func (r LineOfSeatRef) Attack(ctx context.Context, serial int32) error {
+	_, err := room2.CallSeat(ctx, r.player, "line", 3, lineAttackAppendArgs(nil, &lineAttackArgs{Serial: serial}), false)
+	return err
+}
+
+// SendAttack sends the command Line.Attack without waiting. The room drops the command's error.
+func (r LineOfSeatRef) SendAttack(serial int32) error {
+	encoded := lineAttackAppendArgs(nil, &lineAttackArgs{Serial: serial})
+	err := lineAttackParseArgs(encoded, new(lineAttackArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Attack: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "line", 3, encoded, true)
+	return err
+}
+
+// Move calls the command Line.Move and waits for its reply.
+func (r LineOfSeatRef) Move(ctx context.Context, x int32, y int32) error {
+	_, err := room2.CallSeat(ctx, r.player, "line", 5, lineMoveAppendArgs(nil, &lineMoveArgs{X: x, Y: y}), false)
+	return err
+}
+
+// SendMove sends the command Line.Move without waiting. The room drops the command's error.
+func (r LineOfSeatRef) SendMove(x int32, y int32) error {
+	encoded := lineMoveAppendArgs(nil, &lineMoveArgs{X: x, Y: y})
+	err := lineMoveParseArgs(encoded, new(lineMoveArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Move: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "line", 5, encoded, true)
+	return err
+}
+
 // MailboxRef is a typed reference to one actor of kind "mailbox".
 type MailboxRef struct {
 	troupe.Handle
@@ -770,6 +1125,87 @@ func namesInvokeFind(ctx context.Context, self any, args *namesFindArgs, reply *
 	return err
 }
 
+// PartyRef is a typed reference to one actor of kind "party".
+type PartyRef struct {
+	troupe.Handle
+}
+
+// PartyAt returns a typed reference to the actor that ref identifies.
+func PartyAt(from troupe.Caller, ref troupe.Ref) PartyRef {
+	return PartyRef{troupe.HandleOf(from, ref)}
+}
+
+// PartyOf returns a reference to the party with the given id.
+func PartyOf(from troupe.Caller, id int64) PartyRef {
+	return PartyRef{troupe.HandleOf(from, troupe.ID("party", id))}
+}
+
+// PartyNamed returns a reference to the party with the given name.
+func PartyNamed(from troupe.Caller, name string) PartyRef {
+	return PartyRef{troupe.HandleNamed(from, "party", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r PartyRef) With(ctx context.Context) PartyRef {
+	return PartyRef{r.Handle.With(ctx)}
+}
+
+// Dungeon calls the handler Party.Dungeon and waits for its reply.
+//
+// Dungeon returns the key of the present run. If that key is ended, the next
+// run begins.
+func (r PartyRef) Dungeon(ctx context.Context, ended string) (string, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &partyDungeon, partyDungeonArgs{Ended: ended})
+	return reply.R0, err
+}
+
+// SendDungeon sends a one-way message to Party.Dungeon without waiting.
+func (r PartyRef) SendDungeon(ended string) error {
+	return troupe.Post(r.Handle, &partyDungeon, partyDungeonArgs{Ended: ended})
+}
+
+// partyHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type partyHandlers interface {
+	Dungeon(ctx context.Context, ended string) (string, error)
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ partyHandlers = (*Party)(nil)
+
+// partyMethods lists the handlers in order of their numbers.
+var partyMethods = []troupe.AnyMethod{&partyDungeon}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Party) TroupeMethods() []troupe.AnyMethod { return partyMethods }
+
+type partyDungeonArgs struct {
+	Ended string `troupe:"1"`
+}
+
+type partyDungeonReply struct {
+	R0 string `troupe:"1"`
+}
+
+var partyDungeon = troupe.Method[partyDungeonArgs, partyDungeonReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Dungeon",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"ended"},
+	},
+	Invoke:      partyInvokeDungeon,
+	AppendArgs:  partyDungeonAppendArgs,
+	ParseArgs:   partyDungeonParseArgs,
+	AppendReply: partyDungeonAppendReply,
+	ParseReply:  partyDungeonParseReply,
+}
+
+func partyInvokeDungeon(ctx context.Context, self any, args *partyDungeonArgs, reply *partyDungeonReply) (err error) {
+	reply.R0, err = self.(partyHandlers).Dungeon(ctx, args.Ended)
+	return err
+}
+
 // PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
 	troupe.Handle
@@ -793,6 +1229,20 @@ func PlayerNamed(from troupe.Caller, name string) PlayerRef {
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r PlayerRef) With(ctx context.Context) PlayerRef {
 	return PlayerRef{r.Handle.With(ctx)}
+}
+
+// EnterDungeon calls the handler Player.EnterDungeon and waits for its reply.
+//
+// EnterDungeon takes the player into the dungeon of a party. All players who
+// name the same party share one dungeon, wherever they come from.
+func (r PlayerRef) EnterDungeon(ctx context.Context, party string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerEnterDungeon, playerEnterDungeonArgs{Party: party})
+	return err
+}
+
+// SendEnterDungeon sends a one-way message to Player.EnterDungeon without waiting.
+func (r PlayerRef) SendEnterDungeon(party string) error {
+	return troupe.Post(r.Handle, &playerEnterDungeon, playerEnterDungeonArgs{Party: party})
 }
 
 // Born calls the handler Player.Born and waits for its reply.
@@ -823,7 +1273,7 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 
 // Join calls the handler Player.Join and waits for its reply.
 //
-// Join puts the player into the world and returns its state.
+// Join puts the player into the world, also after WatchLine, and returns its state.
 func (r PlayerRef) Join(ctx context.Context) (Self, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerJoin, wire.Empty{})
 	return reply.R0, err
@@ -847,6 +1297,20 @@ func (r PlayerRef) SendSheet() error {
 	return troupe.Post(r.Handle, &playerSheet, wire.Empty{})
 }
 
+// Use calls the handler Player.Use and waits for its reply.
+//
+// Use consumes one potion or other food. The change of the bag leads to
+// sendStats (G9).
+func (r PlayerRef) Use(ctx context.Context, item int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerUse, playerUseArgs{Item: item})
+	return err
+}
+
+// SendUse sends a one-way message to Player.Use without waiting.
+func (r PlayerRef) SendUse(item int32) error {
+	return troupe.Post(r.Handle, &playerUse, playerUseArgs{Item: item})
+}
+
 // Compensate calls the handler Player.Compensate and waits for its reply.
 //
 // Compensate pays gold after an outage. An operator runs it on all players as a job, and support on one player.
@@ -868,7 +1332,7 @@ func (r PlayerRef) StepCompensate(gold int64) troupe.Step {
 
 // Slew calls the handler Player.Slew and waits for its reply.
 //
-// Slew reports to the player's quests that the player has helped to kill a monster.
+// Slew lets a game master count a kill for the player's quests.
 func (r PlayerRef) Slew(ctx context.Context, monster int32) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerSlew, playerSlewArgs{Monster: monster})
 	return err
@@ -877,6 +1341,19 @@ func (r PlayerRef) Slew(ctx context.Context, monster int32) error {
 // SendSlew sends a one-way message to Player.Slew without waiting.
 func (r PlayerRef) SendSlew(monster int32) error {
 	return troupe.Post(r.Handle, &playerSlew, playerSlewArgs{Monster: monster})
+}
+
+// Walked calls the handler Player.Walked and waits for its reply.
+//
+// Walked reports the deed Walk. The client calls it, because its moves do not pass the player's actor.
+func (r PlayerRef) Walked(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerWalked, wire.Empty{})
+	return err
+}
+
+// SendWalked sends a one-way message to Player.Walked without waiting.
+func (r PlayerRef) SendWalked() error {
+	return troupe.Post(r.Handle, &playerWalked, wire.Empty{})
 }
 
 // SkipTasks calls the handler Player.SkipTasks and waits for its reply.
@@ -919,19 +1396,6 @@ func (r PlayerRef) SendSell(item int32, count int32) error {
 	return troupe.Post(r.Handle, &playerSell, playerSellArgs{Item: item, Count: count})
 }
 
-// Use calls the handler Player.Use and waits for its reply.
-//
-// Use consumes one item.
-func (r PlayerRef) Use(ctx context.Context, item int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerUse, playerUseArgs{Item: item})
-	return err
-}
-
-// SendUse sends a one-way message to Player.Use without waiting.
-func (r PlayerRef) SendUse(item int32) error {
-	return troupe.Post(r.Handle, &playerUse, playerUseArgs{Item: item})
-}
-
 // Wares calls the handler Player.Wares and waits for its reply.
 //
 // Wares lists the items of the game.
@@ -956,19 +1420,6 @@ func (r PlayerRef) Grant(ctx context.Context, gold int64, item int32, count int3
 // SendGrant sends a one-way message to Player.Grant without waiting.
 func (r PlayerRef) SendGrant(gold int64, item int32, count int32) error {
 	return troupe.Post(r.Handle, &playerGrant, playerGrantArgs{Gold: gold, Item: item, Count: count})
-}
-
-// Teleport calls the handler Player.Teleport and waits for its reply.
-//
-// Teleport lets a game master move a player.
-func (r PlayerRef) Teleport(ctx context.Context, zone int64, x float32, y float32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerTeleport, playerTeleportArgs{Zone: zone, X: x, Y: y})
-	return err
-}
-
-// SendTeleport sends a one-way message to Player.Teleport without waiting.
-func (r PlayerRef) SendTeleport(zone int64, x float32, y float32) error {
-	return troupe.Post(r.Handle, &playerTeleport, playerTeleportArgs{Zone: zone, X: x, Y: y})
 }
 
 // Say calls the handler Player.Say and waits for its reply.
@@ -1284,62 +1735,75 @@ func (r PlayerRef) StepAgree(trade int64, by int64, revision int32) troupe.Step 
 	return troupe.StepOf(r.Handle, &playerAgree, playerAgreeArgs{Trade: trade, By: by, Revision: revision})
 }
 
-// Move calls the handler Player.Move and waits for its reply.
+// ReturnHome calls the handler Player.ReturnHome and waits for its reply.
 //
-// Move reports the client's position, in 1/32 units. seq numbers the move.
-func (r PlayerRef) Move(ctx context.Context, x int32, y int32, seq int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerMove, playerMoveArgs{X: x, Y: y, Seq: seq})
+// ReturnHome takes the player to the first town, also from a dungeon or a
+// paused line.
+func (r PlayerRef) ReturnHome(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerReturnHome, wire.Empty{})
 	return err
 }
 
-// SendMove sends a one-way message to Player.Move without waiting.
-func (r PlayerRef) SendMove(x int32, y int32, seq int32) error {
-	return troupe.Post(r.Handle, &playerMove, playerMoveArgs{X: x, Y: y, Seq: seq})
+// SendReturnHome sends a one-way message to Player.ReturnHome without waiting.
+func (r PlayerRef) SendReturnHome() error {
+	return troupe.Post(r.Handle, &playerReturnHome, wire.Empty{})
 }
 
-// Cross calls the handler Player.Cross and waits for its reply.
+// Teleport calls the handler Player.Teleport and waits for its reply.
 //
-// Cross is sent by a zone when the player has reached its border. It can arrive several times, because the
-// client keeps sending its old position until it learns of the new zone.
-func (r PlayerRef) Cross(ctx context.Context, from int64, to int64, x float32, y float32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerCross, playerCrossArgs{From: from, To: to, X: x, Y: y})
+// Teleport lets a game master move a player.
+func (r PlayerRef) Teleport(ctx context.Context, zone int64, x float32, y float32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerTeleport, playerTeleportArgs{Zone: zone, X: x, Y: y})
 	return err
 }
 
-// SendCross sends a one-way message to Player.Cross without waiting.
-func (r PlayerRef) SendCross(from int64, to int64, x float32, y float32) error {
-	return troupe.Post(r.Handle, &playerCross, playerCrossArgs{From: from, To: to, X: x, Y: y})
+// SendTeleport sends a one-way message to Player.Teleport without waiting.
+func (r PlayerRef) SendTeleport(zone int64, x float32, y float32) error {
+	return troupe.Post(r.Handle, &playerTeleport, playerTeleportArgs{Zone: zone, X: x, Y: y})
 }
 
-// Unknown calls the handler Player.Unknown and waits for its reply.
+// Lines calls the handler Player.Lines and waits for its reply.
 //
-// Unknown is a zone's response to a player that it does not know.
-func (r PlayerRef) Unknown(ctx context.Context, zone int64) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerUnknown, playerUnknownArgs{Zone: zone})
+// Lines returns the lines of the player's zone, the oldest first.
+func (r PlayerRef) Lines(ctx context.Context) ([]room2.Listing, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerLines, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendLines sends a one-way message to Player.Lines without waiting.
+func (r PlayerRef) SendLines() error {
+	return troupe.Post(r.Handle, &playerLines, wire.Empty{})
+}
+
+// SwitchLine calls the handler Player.SwitchLine and waits for its reply.
+//
+// SwitchLine moves the player to another line of its zone.
+func (r PlayerRef) SwitchLine(ctx context.Context, key string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerSwitchLine, playerSwitchLineArgs{Key: key})
 	return err
 }
 
-// SendUnknown sends a one-way message to Player.Unknown without waiting.
-func (r PlayerRef) SendUnknown(zone int64) error {
-	return troupe.Post(r.Handle, &playerUnknown, playerUnknownArgs{Zone: zone})
+// SendSwitchLine sends a one-way message to Player.SwitchLine without waiting.
+func (r PlayerRef) SendSwitchLine(key string) error {
+	return troupe.Post(r.Handle, &playerSwitchLine, playerSwitchLineArgs{Key: key})
 }
 
-// Entered calls the handler Player.Entered and waits for its reply.
+// WatchLine calls the handler Player.WatchLine and waits for its reply.
 //
-// Entered is a zone's response to Enter.
-func (r PlayerRef) Entered(ctx context.Context, e ZoneEvent) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerEntered, playerEnteredArgs{E: e})
+// WatchLine makes the player a spectator of a line of its zone, until Join.
+func (r PlayerRef) WatchLine(ctx context.Context, key string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerWatchLine, playerWatchLineArgs{Key: key})
 	return err
 }
 
-// SendEntered sends a one-way message to Player.Entered without waiting.
-func (r PlayerRef) SendEntered(e ZoneEvent) error {
-	return troupe.Post(r.Handle, &playerEntered, playerEnteredArgs{E: e})
+// SendWatchLine sends a one-way message to Player.WatchLine without waiting.
+func (r PlayerRef) SendWatchLine(key string) error {
+	return troupe.Post(r.Handle, &playerWatchLine, playerWatchLineArgs{Key: key})
 }
 
 // Where calls the handler Player.Where and waits for its reply.
 //
-// Where returns the nodes of the player and of its zone.
+// Where returns the node of the player's actor, and its zone.
 func (r PlayerRef) Where(ctx context.Context) (Place, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerWhere, wire.Empty{})
 	return reply.R0, err
@@ -1350,57 +1814,150 @@ func (r PlayerRef) SendWhere() error {
 	return troupe.Post(r.Handle, &playerWhere, wire.Empty{})
 }
 
-// Attack calls the handler Player.Attack and waits for its reply.
+// RoomCall calls the handler Player.RoomCall and waits for its reply.
 //
-// Attack strikes the monster with this handle once.
-func (r PlayerRef) Attack(ctx context.Context, handle int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerAttack, playerAttackArgs{Handle: handle})
-	return err
+// RoomCall passes a command to the player's room, and returns its reply. Generated clients call it.
+func (r PlayerRef) RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error) {
+	return roomwire.CallPlayerRoomCall(ctx, r.Handle, &playerRoomCall, kind, method, args)
 }
 
-// SendAttack sends a one-way message to Player.Attack without waiting.
-func (r PlayerRef) SendAttack(handle int32) error {
-	return troupe.Post(r.Handle, &playerAttack, playerAttackArgs{Handle: handle})
+// SendRoomCall sends a one-way message to Player.RoomCall without waiting.
+func (r PlayerRef) SendRoomCall(kind string, method int32, args []byte) error {
+	return roomwire.SendPlayerRoomCall(r.Handle, &playerRoomCall, kind, method, args)
 }
 
-// Reward calls the handler Player.Reward and waits for its reply.
+// RoomSend calls the handler Player.RoomSend and waits for its reply.
 //
-// Reward adds a zone's reward for a kill or for collected loot. It does not wait for a save, so a crash can
-// lose the rewards of the last second.
-func (r PlayerRef) Reward(ctx context.Context, gold int64, xp int64, item int32, count int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerReward, playerRewardArgs{Gold: gold, Xp: xp, Item: item, Count: count})
-	return err
+// RoomSend passes a command to the player's room without waiting. Generated clients call it.
+func (r PlayerRef) RoomSend(ctx context.Context, kind string, method int32, args []byte) error {
+	return roomwire.CallPlayerRoomSend(ctx, r.Handle, &playerRoomSend, kind, method, args)
 }
 
-// SendReward sends a one-way message to Player.Reward without waiting.
-func (r PlayerRef) SendReward(gold int64, xp int64, item int32, count int32) error {
-	return troupe.Post(r.Handle, &playerReward, playerRewardArgs{Gold: gold, Xp: xp, Item: item, Count: count})
+// SendRoomSend sends a one-way message to Player.RoomSend without waiting.
+func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
+	return roomwire.SendPlayerRoomSend(r.Handle, &playerRoomSend, kind, method, args)
 }
 
-// Health calls the handler Player.Health and waits for its reply.
+// Leave calls the handler Player.Leave and waits for its reply.
 //
-// Health receives the player's hit points from the zone.
-func (r PlayerRef) Health(ctx context.Context, hp int32, died bool) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerHealth, playerHealthArgs{Hp: hp, Died: died})
-	return err
+// Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
+// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+func (r PlayerRef) Leave(ctx context.Context) error {
+	return roomwire.CallPlayerLeave(ctx, r.Handle, &playerLeave)
 }
 
-// SendHealth sends a one-way message to Player.Health without waiting.
-func (r PlayerRef) SendHealth(hp int32, died bool) error {
-	return troupe.Post(r.Handle, &playerHealth, playerHealthArgs{Hp: hp, Died: died})
+// SendLeave sends a one-way message to Player.Leave without waiting.
+func (r PlayerRef) SendLeave() error {
+	return roomwire.SendPlayerLeave(r.Handle, &playerLeave)
 }
 
-// Placed calls the handler Player.Placed and waits for its reply.
+// Erase calls the handler Player.Erase and waits for its reply.
 //
-// Placed receives a corrected position from the zone.
-func (r PlayerRef) Placed(ctx context.Context, x float32, y float32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerPlaced, playerPlacedArgs{X: x, Y: y})
-	return err
+// Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
+// it. A game with other data declares its own Erase, and calls this method last.
+func (r PlayerRef) Erase(ctx context.Context) error {
+	return roomwire.CallPlayerErase(ctx, r.Handle, &playerErase)
 }
 
-// SendPlaced sends a one-way message to Player.Placed without waiting.
-func (r PlayerRef) SendPlaced(x float32, y float32) error {
-	return troupe.Post(r.Handle, &playerPlaced, playerPlacedArgs{X: x, Y: y})
+// SendErase sends a one-way message to Player.Erase without waiting.
+func (r PlayerRef) SendErase() error {
+	return roomwire.SendPlayerErase(r.Handle, &playerErase)
+}
+
+// RoomMessage calls the handler Player.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r PlayerRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	return roomwire.CallPlayerRoomMessage(ctx, r.Handle, &playerRoomMessage, data)
+}
+
+// SendRoomMessage sends a one-way message to Player.RoomMessage without waiting.
+func (r PlayerRef) SendRoomMessage(data []byte) error {
+	return roomwire.SendPlayerRoomMessage(r.Handle, &playerRoomMessage, data)
+}
+
+// CreateParty calls the handler Player.CreateParty and waits for its reply.
+//
+// CreateParty creates a party with the player as its leader, and returns its invitation code. For a
+// player who is in a party, it returns the code of that party. The code is also in State.Party.
+//
+// CreateParty fails with ErrTooManyAttempts.
+func (r PlayerRef) CreateParty(ctx context.Context) (string, error) {
+	return roomwire.CallPlayerCreateParty(ctx, r.Handle, &playerCreateParty)
+}
+
+// SendCreateParty sends a one-way message to Player.CreateParty without waiting.
+func (r PlayerRef) SendCreateParty() error {
+	return roomwire.SendPlayerCreateParty(r.Handle, &playerCreateParty)
+}
+
+// JoinParty calls the handler Player.JoinParty and waits for its reply.
+//
+// JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
+// hyphens in the code do not matter.
+//
+// JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+func (r PlayerRef) JoinParty(ctx context.Context, code string) error {
+	return roomwire.CallPlayerJoinParty(ctx, r.Handle, &playerJoinParty, code)
+}
+
+// SendJoinParty sends a one-way message to Player.JoinParty without waiting.
+func (r PlayerRef) SendJoinParty(code string) error {
+	return roomwire.SendPlayerJoinParty(r.Handle, &playerJoinParty, code)
+}
+
+// LeaveParty calls the handler Player.LeaveParty and waits for its reply.
+//
+// LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
+func (r PlayerRef) LeaveParty(ctx context.Context) error {
+	return roomwire.CallPlayerLeaveParty(ctx, r.Handle, &playerLeaveParty)
+}
+
+// SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
+func (r PlayerRef) SendLeaveParty() error {
+	return roomwire.SendPlayerLeaveParty(r.Handle, &playerLeaveParty)
+}
+
+// RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
+//
+// RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+// That player cannot join this party again.
+//
+// RemoveFromParty fails with ErrNoParty or ErrNotLeader.
+func (r PlayerRef) RemoveFromParty(ctx context.Context, member int32) error {
+	return roomwire.CallPlayerRemoveFromParty(ctx, r.Handle, &playerRemoveFromParty, member)
+}
+
+// SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
+func (r PlayerRef) SendRemoveFromParty(member int32) error {
+	return roomwire.SendPlayerRemoveFromParty(r.Handle, &playerRemoveFromParty, member)
+}
+
+// Matchmaking calls the handler Player.Matchmaking and waits for its reply.
+//
+// Matchmaking receives the events of package matchmaking.
+func (r PlayerRef) Matchmaking(ctx context.Context, e matchmaking.Event) error {
+	return roomwire.CallPlayerMatchmaking(ctx, r.Handle, &playerMatchmaking, e)
+}
+
+// SendMatchmaking sends a one-way message to Player.Matchmaking without waiting.
+func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
+	return roomwire.SendPlayerMatchmaking(r.Handle, &playerMatchmaking, e)
+}
+
+// AbortRoom calls the handler Player.AbortRoom and waits for its reply.
+//
+// AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
+// room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
+// stake is freed only if the database has that seat.
+func (r PlayerRef) AbortRoom(ctx context.Context) error {
+	return roomwire.CallPlayerAbortRoom(ctx, r.Handle, &playerAbortRoom)
+}
+
+// SendAbortRoom sends a one-way message to Player.AbortRoom without waiting.
+func (r PlayerRef) SendAbortRoom() error {
+	return roomwire.SendPlayerAbortRoom(r.Handle, &playerAbortRoom)
 }
 
 // PlayerLater schedules durable messages for a future time.
@@ -1418,19 +1975,20 @@ func (r PlayerRef) At(at time.Time) PlayerLater {
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
+	EnterDungeon(ctx context.Context, party string) error
 	Born(ctx context.Context, name string) error
 	Session(ctx context.Context, e gate.SessionEvent) error
 	Join(ctx context.Context) (Self, error)
 	Sheet(ctx context.Context) (Self, error)
+	Use(ctx context.Context, item int32) error
 	Compensate(ctx context.Context, gold int64) error
 	Slew(ctx context.Context, monster int32) error
+	Walked(ctx context.Context) error
 	SkipTasks(ctx context.Context) error
 	Buy(ctx context.Context, item int32, count int32, number int64) (Receipt, error)
 	Sell(ctx context.Context, item int32, count int32) (int64, error)
-	Use(ctx context.Context, item int32) error
 	Wares(ctx context.Context) ([]Ware, error)
 	Grant(ctx context.Context, gold int64, item int32, count int32) (int64, error)
-	Teleport(ctx context.Context, zone int64, x float32, y float32) error
 	Say(ctx context.Context, channel string, to string, text string) error
 	Hear(ctx context.Context, line ChatEvent, from int64) error
 	Unheard(ctx context.Context, name string) error
@@ -1452,25 +2010,57 @@ type playerHandlers interface {
 	BeginTrade(ctx context.Context, trade int64, partner int64, name string) error
 	SetOffer(ctx context.Context, trade int64, by int64, offer Goods) error
 	Agree(ctx context.Context, trade int64, by int64, revision int32) error
-	Move(ctx context.Context, x int32, y int32, seq int32) error
-	Cross(ctx context.Context, from int64, to int64, x float32, y float32) error
-	Unknown(ctx context.Context, zone int64) error
-	Entered(ctx context.Context, e ZoneEvent) error
+	ReturnHome(ctx context.Context) error
+	Teleport(ctx context.Context, zone int64, x float32, y float32) error
+	Lines(ctx context.Context) ([]room2.Listing, error)
+	SwitchLine(ctx context.Context, key string) error
+	WatchLine(ctx context.Context, key string) error
 	Where(ctx context.Context) (Place, error)
-	Attack(ctx context.Context, handle int32) error
-	Reward(ctx context.Context, gold int64, xp int64, item int32, count int32) error
-	Health(ctx context.Context, hp int32, died bool) error
-	Placed(ctx context.Context, x float32, y float32) error
+	RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error)
+	RoomSend(ctx context.Context, kind string, method int32, args []byte) error
+	Leave(ctx context.Context) error
+	Erase(ctx context.Context) error
+	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	CreateParty(ctx context.Context) (string, error)
+	JoinParty(ctx context.Context, code string) error
+	LeaveParty(ctx context.Context) error
+	RemoveFromParty(ctx context.Context, member int32) error
+	Matchmaking(ctx context.Context, e matchmaking.Event) error
+	AbortRoom(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerBorn, &playerSession, &playerJoin, &playerSheet, &playerSay, &playerHear, &playerFoundGuild, &playerJoinGuild, &playerLeaveGuild, &playerGuildMembers, &playerRanking, &playerWrite, &playerNotified, &playerInbox, &playerClaim, &playerBuy, &playerSell, &playerUse, &playerWares, &playerGrant, &playerTeleport, &playerMove, &playerUnknown, &playerEntered, &playerWhere, &playerAttack, &playerReward, &playerHealth, &playerPlaced, &playerUnheard, &playerCross, &playerSlew, &playerReturned, &playerSkipTasks, &playerOpenTrade, &playerOfferTrade, &playerConfirmTrade, &playerCancelTrade, &playerTradeClosed, &playerBeginTrade, &playerSetOffer, &playerAgree, &playerCompensate}
+var playerMethods = []troupe.AnyMethod{&playerBorn, &playerSession, &playerJoin, &playerSheet, &playerSay, &playerHear, &playerFoundGuild, &playerJoinGuild, &playerLeaveGuild, &playerGuildMembers, &playerRanking, &playerWrite, &playerNotified, &playerInbox, &playerClaim, &playerBuy, &playerSell, &playerUse, &playerWares, &playerGrant, &playerTeleport, &playerWhere, &playerUnheard, &playerSlew, &playerReturned, &playerSkipTasks, &playerOpenTrade, &playerOfferTrade, &playerConfirmTrade, &playerCancelTrade, &playerTradeClosed, &playerBeginTrade, &playerSetOffer, &playerAgree, &playerCompensate, &playerEnterDungeon, &playerWalked, &playerReturnHome, &playerLines, &playerSwitchLine, &playerWatchLine, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerRoomCall, &playerRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
+
+type playerEnterDungeonArgs struct {
+	Party string `troupe:"1"`
+}
+
+var playerEnterDungeon = troupe.Method[playerEnterDungeonArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "EnterDungeon",
+		Number:   45,
+		Access:   troupe.AccessClient,
+		MaxBytes: 64,
+		ArgNames: []string{"party"},
+	},
+	Invoke:      playerInvokeEnterDungeon,
+	AppendArgs:  playerEnterDungeonAppendArgs,
+	ParseArgs:   playerEnterDungeonParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeEnterDungeon(ctx context.Context, self any, args *playerEnterDungeonArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).EnterDungeon(ctx, args.Party)
+	return err
+}
 
 type playerBornArgs struct {
 	Name string `troupe:"1"`
@@ -1562,6 +2152,31 @@ func playerInvokeSheet(ctx context.Context, self any, _ *wire.Empty, reply *play
 	return err
 }
 
+type playerUseArgs struct {
+	Item int32 `troupe:"1"`
+}
+
+var playerUse = troupe.Method[playerUseArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Use",
+		Number:   19,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"item"},
+	},
+	Invoke:      playerInvokeUse,
+	AppendArgs:  playerUseAppendArgs,
+	ParseArgs:   playerUseParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeUse(ctx context.Context, self any, args *playerUseArgs, _ *wire.Empty) (err error) {
+	return troupe.RunAtomic(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).Use(ctx, args.Item)
+		return err
+	})
+}
+
 type playerCompensateArgs struct {
 	Gold int64 `troupe:"1"`
 }
@@ -1596,7 +2211,7 @@ var playerSlew = troupe.Method[playerSlewArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Slew",
 		Number:   33,
-		Access:   troupe.AccessServer,
+		Access:   troupe.AccessSystem,
 		ArgNames: []string{"monster"},
 	},
 	Invoke:      playerInvokeSlew,
@@ -1608,6 +2223,24 @@ var playerSlew = troupe.Method[playerSlewArgs, wire.Empty]{
 
 func playerInvokeSlew(ctx context.Context, self any, args *playerSlewArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Slew(ctx, args.Monster)
+	return err
+}
+
+var playerWalked = troupe.Method[wire.Empty, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Walked",
+		Number: 46,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeWalked,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeWalked(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).Walked(ctx)
 	return err
 }
 
@@ -1687,29 +2320,6 @@ func playerInvokeSell(ctx context.Context, self any, args *playerSellArgs, reply
 	return err
 }
 
-type playerUseArgs struct {
-	Item int32 `troupe:"1"`
-}
-
-var playerUse = troupe.Method[playerUseArgs, wire.Empty]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Use",
-		Number:   19,
-		Access:   troupe.AccessClient,
-		ArgNames: []string{"item"},
-	},
-	Invoke:      playerInvokeUse,
-	AppendArgs:  playerUseAppendArgs,
-	ParseArgs:   playerUseParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
-}
-
-func playerInvokeUse(ctx context.Context, self any, args *playerUseArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Use(ctx, args.Item)
-	return err
-}
-
 type playerWaresReply struct {
 	R0 []Ware `troupe:"1"`
 }
@@ -1758,31 +2368,6 @@ var playerGrant = troupe.Method[playerGrantArgs, playerGrantReply]{
 
 func playerInvokeGrant(ctx context.Context, self any, args *playerGrantArgs, reply *playerGrantReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Grant(ctx, args.Gold, args.Item, args.Count)
-	return err
-}
-
-type playerTeleportArgs struct {
-	Zone int64   `troupe:"1"`
-	X    float32 `troupe:"2"`
-	Y    float32 `troupe:"3"`
-}
-
-var playerTeleport = troupe.Method[playerTeleportArgs, wire.Empty]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Teleport",
-		Number:   22,
-		Access:   troupe.AccessSystem,
-		ArgNames: []string{"zone", "x", "y"},
-	},
-	Invoke:      playerInvokeTeleport,
-	AppendArgs:  playerTeleportAppendArgs,
-	ParseArgs:   playerTeleportParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
-}
-
-func playerInvokeTeleport(ctx context.Context, self any, args *playerTeleportArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Teleport(ctx, args.Zone, args.X, args.Y)
 	return err
 }
 
@@ -2288,102 +2873,116 @@ func playerInvokeAgree(ctx context.Context, self any, args *playerAgreeArgs, _ *
 	return err
 }
 
-type playerMoveArgs struct {
-	X   int32 `troupe:"1"`
-	Y   int32 `troupe:"2"`
-	Seq int32 `troupe:"3"`
-}
-
-var playerMove = troupe.Method[playerMoveArgs, wire.Empty]{
+var playerReturnHome = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
-		Name:      "Move",
-		Number:    23,
-		Access:    troupe.AccessClient,
-		MaxBytes:  64,
-		ArgNames:  []string{"x", "y", "seq"},
-		NoHistory: true,
+		Name:   "ReturnHome",
+		Number: 47,
+		Access: troupe.AccessClient,
 	},
-	Invoke:      playerInvokeMove,
-	AppendArgs:  playerMoveAppendArgs,
-	ParseArgs:   playerMoveParseArgs,
+	Invoke:      playerInvokeReturnHome,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: wire.AppendEmpty,
 	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeMove(ctx context.Context, self any, args *playerMoveArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Move(ctx, args.X, args.Y, args.Seq)
+func playerInvokeReturnHome(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).ReturnHome(ctx)
 	return err
 }
 
-type playerCrossArgs struct {
-	From int64   `troupe:"1"`
-	To   int64   `troupe:"2"`
-	X    float32 `troupe:"3"`
-	Y    float32 `troupe:"4"`
+type playerTeleportArgs struct {
+	Zone int64   `troupe:"1"`
+	X    float32 `troupe:"2"`
+	Y    float32 `troupe:"3"`
 }
 
-var playerCross = troupe.Method[playerCrossArgs, wire.Empty]{
+var playerTeleport = troupe.Method[playerTeleportArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Cross",
-		Number:   32,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"from", "to", "x", "y"},
+		Name:     "Teleport",
+		Number:   22,
+		Access:   troupe.AccessSystem,
+		ArgNames: []string{"zone", "x", "y"},
 	},
-	Invoke:      playerInvokeCross,
-	AppendArgs:  playerCrossAppendArgs,
-	ParseArgs:   playerCrossParseArgs,
+	Invoke:      playerInvokeTeleport,
+	AppendArgs:  playerTeleportAppendArgs,
+	ParseArgs:   playerTeleportParseArgs,
 	AppendReply: wire.AppendEmpty,
 	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeCross(ctx context.Context, self any, args *playerCrossArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Cross(ctx, args.From, args.To, args.X, args.Y)
+func playerInvokeTeleport(ctx context.Context, self any, args *playerTeleportArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).Teleport(ctx, args.Zone, args.X, args.Y)
 	return err
 }
 
-type playerUnknownArgs struct {
-	Zone int64 `troupe:"1"`
+type playerLinesReply struct {
+	R0 []room2.Listing `troupe:"1"`
 }
 
-var playerUnknown = troupe.Method[playerUnknownArgs, wire.Empty]{
+var playerLines = troupe.Method[wire.Empty, playerLinesReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Unknown",
-		Number:   24,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"zone"},
+		Name:   "Lines",
+		Number: 48,
+		Access: troupe.AccessClient,
 	},
-	Invoke:      playerInvokeUnknown,
-	AppendArgs:  playerUnknownAppendArgs,
-	ParseArgs:   playerUnknownParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
+	Invoke:      playerInvokeLines,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: playerLinesAppendReply,
+	ParseReply:  playerLinesParseReply,
 }
 
-func playerInvokeUnknown(ctx context.Context, self any, args *playerUnknownArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Unknown(ctx, args.Zone)
+func playerInvokeLines(ctx context.Context, self any, _ *wire.Empty, reply *playerLinesReply) (err error) {
+	reply.R0, err = self.(playerHandlers).Lines(ctx)
 	return err
 }
 
-type playerEnteredArgs struct {
-	E ZoneEvent `troupe:"1"`
+type playerSwitchLineArgs struct {
+	Key string `troupe:"1"`
 }
 
-var playerEntered = troupe.Method[playerEnteredArgs, wire.Empty]{
+var playerSwitchLine = troupe.Method[playerSwitchLineArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Entered",
-		Number:   25,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"e"},
+		Name:     "SwitchLine",
+		Number:   49,
+		Access:   troupe.AccessClient,
+		MaxBytes: 256,
+		ArgNames: []string{"key"},
 	},
-	Invoke:      playerInvokeEntered,
-	AppendArgs:  playerEnteredAppendArgs,
-	ParseArgs:   playerEnteredParseArgs,
+	Invoke:      playerInvokeSwitchLine,
+	AppendArgs:  playerSwitchLineAppendArgs,
+	ParseArgs:   playerSwitchLineParseArgs,
 	AppendReply: wire.AppendEmpty,
 	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeEntered(ctx context.Context, self any, args *playerEnteredArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Entered(ctx, args.E)
+func playerInvokeSwitchLine(ctx context.Context, self any, args *playerSwitchLineArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).SwitchLine(ctx, args.Key)
+	return err
+}
+
+type playerWatchLineArgs struct {
+	Key string `troupe:"1"`
+}
+
+var playerWatchLine = troupe.Method[playerWatchLineArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "WatchLine",
+		Number:   50,
+		Access:   troupe.AccessClient,
+		MaxBytes: 256,
+		ArgNames: []string{"key"},
+	},
+	Invoke:      playerInvokeWatchLine,
+	AppendArgs:  playerWatchLineAppendArgs,
+	ParseArgs:   playerWatchLineParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeWatchLine(ctx context.Context, self any, args *playerWatchLineArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).WatchLine(ctx, args.Key)
 	return err
 }
 
@@ -2409,103 +3008,27 @@ func playerInvokeWhere(ctx context.Context, self any, _ *wire.Empty, reply *play
 	return err
 }
 
-type playerAttackArgs struct {
-	Handle int32 `troupe:"1"`
-}
+var playerRoomCall = troupe.InheritedMethod{Number: 16382, New: roomwire.NewPlayerRoomCall}
 
-var playerAttack = troupe.Method[playerAttackArgs, wire.Empty]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Attack",
-		Number:   27,
-		Access:   troupe.AccessClient,
-		MaxBytes: 64,
-		ArgNames: []string{"handle"},
-	},
-	Invoke:      playerInvokeAttack,
-	AppendArgs:  playerAttackAppendArgs,
-	ParseArgs:   playerAttackParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
-}
+var playerRoomSend = troupe.InheritedMethod{Number: 16383, New: roomwire.NewPlayerRoomSend}
 
-func playerInvokeAttack(ctx context.Context, self any, args *playerAttackArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Attack(ctx, args.Handle)
-	return err
-}
+var playerLeave = troupe.InheritedMethod{Number: 51, New: roomwire.NewPlayerLeave}
 
-type playerRewardArgs struct {
-	Gold  int64 `troupe:"1"`
-	Xp    int64 `troupe:"2"`
-	Item  int32 `troupe:"3"`
-	Count int32 `troupe:"4"`
-}
+var playerErase = troupe.InheritedMethod{Number: 52, New: roomwire.NewPlayerErase}
 
-var playerReward = troupe.Method[playerRewardArgs, wire.Empty]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Reward",
-		Number:   28,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"gold", "xp", "item", "count"},
-	},
-	Invoke:      playerInvokeReward,
-	AppendArgs:  playerRewardAppendArgs,
-	ParseArgs:   playerRewardParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
-}
+var playerRoomMessage = troupe.InheritedMethod{Number: 53, New: roomwire.NewPlayerRoomMessage}
 
-func playerInvokeReward(ctx context.Context, self any, args *playerRewardArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Reward(ctx, args.Gold, args.Xp, args.Item, args.Count)
-	return err
-}
+var playerCreateParty = troupe.InheritedMethod{Number: 54, New: roomwire.NewPlayerCreateParty}
 
-type playerHealthArgs struct {
-	Hp   int32 `troupe:"1"`
-	Died bool  `troupe:"2"`
-}
+var playerJoinParty = troupe.InheritedMethod{Number: 55, New: roomwire.NewPlayerJoinParty}
 
-var playerHealth = troupe.Method[playerHealthArgs, wire.Empty]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Health",
-		Number:   29,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"hp", "died"},
-	},
-	Invoke:      playerInvokeHealth,
-	AppendArgs:  playerHealthAppendArgs,
-	ParseArgs:   playerHealthParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
-}
+var playerLeaveParty = troupe.InheritedMethod{Number: 56, New: roomwire.NewPlayerLeaveParty}
 
-func playerInvokeHealth(ctx context.Context, self any, args *playerHealthArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Health(ctx, args.Hp, args.Died)
-	return err
-}
+var playerRemoveFromParty = troupe.InheritedMethod{Number: 57, New: roomwire.NewPlayerRemoveFromParty}
 
-type playerPlacedArgs struct {
-	X float32 `troupe:"1"`
-	Y float32 `troupe:"2"`
-}
+var playerMatchmaking = troupe.InheritedMethod{Number: 58, New: roomwire.NewPlayerMatchmaking}
 
-var playerPlaced = troupe.Method[playerPlacedArgs, wire.Empty]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Placed",
-		Number:   30,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"x", "y"},
-	},
-	Invoke:      playerInvokePlaced,
-	AppendArgs:  playerPlacedAppendArgs,
-	ParseArgs:   playerPlacedParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
-}
-
-func playerInvokePlaced(ctx context.Context, self any, args *playerPlacedArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Placed(ctx, args.X, args.Y)
-	return err
-}
+var playerAbortRoom = troupe.InheritedMethod{Number: 59, New: roomwire.NewPlayerAbortRoom}
 
 // RankRef is a typed reference to one actor of kind "rank".
 type RankRef struct {
@@ -2714,58 +3237,6 @@ func (r ZoneRef) With(ctx context.Context) ZoneRef {
 	return ZoneRef{r.Handle.With(ctx)}
 }
 
-// Enter calls the handler Zone.Enter and waits for its reply.
-//
-// Enter adds a player to the zone, or updates its attributes.
-func (r ZoneRef) Enter(ctx context.Context, v Visitor) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &zoneEnter, zoneEnterArgs{V: v})
-	return err
-}
-
-// SendEnter sends a one-way message to Zone.Enter without waiting.
-func (r ZoneRef) SendEnter(v Visitor) error {
-	return troupe.Post(r.Handle, &zoneEnter, zoneEnterArgs{V: v})
-}
-
-// Leave calls the handler Zone.Leave and waits for its reply.
-//
-// Leave removes a player from the zone.
-func (r ZoneRef) Leave(ctx context.Context, player int64) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &zoneLeave, zoneLeaveArgs{Player: player})
-	return err
-}
-
-// SendLeave sends a one-way message to Zone.Leave without waiting.
-func (r ZoneRef) SendLeave(player int64) error {
-	return troupe.Post(r.Handle, &zoneLeave, zoneLeaveArgs{Player: player})
-}
-
-// Touch calls the handler Zone.Touch and waits for its reply.
-//
-// Touch renews a player's entry, and names its current session.
-func (r ZoneRef) Touch(ctx context.Context, player int64, session gate.SessionRef) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &zoneTouch, zoneTouchArgs{Player: player, Session: session})
-	return err
-}
-
-// SendTouch sends a one-way message to Zone.Touch without waiting.
-func (r ZoneRef) SendTouch(player int64, session gate.SessionRef) error {
-	return troupe.Post(r.Handle, &zoneTouch, zoneTouchArgs{Player: player, Session: session})
-}
-
-// Heal calls the handler Zone.Heal and waits for its reply.
-//
-// Heal gives a player hit points.
-func (r ZoneRef) Heal(ctx context.Context, player int64, hp int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &zoneHeal, zoneHealArgs{Player: player, Hp: hp})
-	return err
-}
-
-// SendHeal sends a one-way message to Zone.Heal without waiting.
-func (r ZoneRef) SendHeal(player int64, hp int32) error {
-	return troupe.Post(r.Handle, &zoneHeal, zoneHealArgs{Player: player, Hp: hp})
-}
-
 // Status calls the handler Zone.Status and waits for its reply.
 //
 // Status is for the console.
@@ -2781,10 +3252,11 @@ func (r ZoneRef) SendStatus() error {
 
 // Spawn calls the handler Zone.Spawn and waits for its reply.
 //
-// Spawn lets a game master create monsters.
-func (r ZoneRef) Spawn(ctx context.Context, monster int32, count int32, x float32, y float32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &zoneSpawn, zoneSpawnArgs{Monster: monster, Count: count, X: x, Y: y})
-	return err
+// Spawn lets a game master create monsters in each line of the zone. It returns the number of those lines,
+// which is 0 if the zone has had no player for keepEmpty.
+func (r ZoneRef) Spawn(ctx context.Context, monster int32, count int32, x float32, y float32) (int32, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &zoneSpawn, zoneSpawnArgs{Monster: monster, Count: count, X: x, Y: y})
+	return reply.R0, err
 }
 
 // SendSpawn sends a one-way message to Zone.Spawn without waiting.
@@ -2792,148 +3264,21 @@ func (r ZoneRef) SendSpawn(monster int32, count int32, x float32, y float32) err
 	return troupe.Post(r.Handle, &zoneSpawn, zoneSpawnArgs{Monster: monster, Count: count, X: x, Y: y})
 }
 
-// Attack calls the handler Zone.Attack and waits for its reply.
-//
-// Attack strikes a monster.
-func (r ZoneRef) Attack(ctx context.Context, player int64, handle int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &zoneAttack, zoneAttackArgs{Player: player, Handle: handle})
-	return err
-}
-
-// SendAttack sends a one-way message to Zone.Attack without waiting.
-func (r ZoneRef) SendAttack(player int64, handle int32) error {
-	return troupe.Post(r.Handle, &zoneAttack, zoneAttackArgs{Player: player, Handle: handle})
-}
-
-// Move calls the handler Zone.Move and waits for its reply.
-//
-// Move applies a player's new position, in 1/32 units. A player who reaches the border to another zone gets
-// Cross.
-func (r ZoneRef) Move(ctx context.Context, player int64, x int32, y int32, a3 int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &zoneMove, zoneMoveArgs{Player: player, X: x, Y: y, A3: a3})
-	return err
-}
-
-// SendMove sends a one-way message to Zone.Move without waiting.
-func (r ZoneRef) SendMove(player int64, x int32, y int32, a3 int32) error {
-	return troupe.Post(r.Handle, &zoneMove, zoneMoveArgs{Player: player, X: x, Y: y, A3: a3})
-}
-
 // zoneHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type zoneHandlers interface {
-	Enter(ctx context.Context, v Visitor) error
-	Leave(ctx context.Context, player int64) error
-	Touch(ctx context.Context, player int64, session gate.SessionRef) error
-	Heal(ctx context.Context, player int64, hp int32) error
 	Status(ctx context.Context) (ZoneStatus, error)
-	Spawn(ctx context.Context, monster int32, count int32, x float32, y float32) error
-	Attack(ctx context.Context, player int64, handle int32) error
-	Move(ctx context.Context, player int64, x int32, y int32, a3 int32) error
+	Spawn(ctx context.Context, monster int32, count int32, x float32, y float32) (int32, error)
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ zoneHandlers = (*Zone)(nil)
 
 // zoneMethods lists the handlers in order of their numbers.
-var zoneMethods = []troupe.AnyMethod{&zoneEnter, &zoneLeave, &zoneTouch, &zoneMove, &zoneHeal, &zoneStatus, &zoneSpawn, &zoneAttack}
+var zoneMethods = []troupe.AnyMethod{&zoneStatus, &zoneSpawn}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Zone) TroupeMethods() []troupe.AnyMethod { return zoneMethods }
-
-type zoneEnterArgs struct {
-	V Visitor `troupe:"1"`
-}
-
-var zoneEnter = troupe.Method[zoneEnterArgs, wire.Empty]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Enter",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"v"},
-	},
-	Invoke:      zoneInvokeEnter,
-	AppendArgs:  zoneEnterAppendArgs,
-	ParseArgs:   zoneEnterParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
-}
-
-func zoneInvokeEnter(ctx context.Context, self any, args *zoneEnterArgs, _ *wire.Empty) (err error) {
-	err = self.(zoneHandlers).Enter(ctx, args.V)
-	return err
-}
-
-type zoneLeaveArgs struct {
-	Player int64 `troupe:"1"`
-}
-
-var zoneLeave = troupe.Method[zoneLeaveArgs, wire.Empty]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Leave",
-		Number:   2,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"player"},
-	},
-	Invoke:      zoneInvokeLeave,
-	AppendArgs:  zoneLeaveAppendArgs,
-	ParseArgs:   zoneLeaveParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
-}
-
-func zoneInvokeLeave(ctx context.Context, self any, args *zoneLeaveArgs, _ *wire.Empty) (err error) {
-	err = self.(zoneHandlers).Leave(ctx, args.Player)
-	return err
-}
-
-type zoneTouchArgs struct {
-	Player  int64           `troupe:"1"`
-	Session gate.SessionRef `troupe:"2"`
-}
-
-var zoneTouch = troupe.Method[zoneTouchArgs, wire.Empty]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Touch",
-		Number:   3,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"player", "session"},
-	},
-	Invoke:      zoneInvokeTouch,
-	AppendArgs:  zoneTouchAppendArgs,
-	ParseArgs:   zoneTouchParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
-}
-
-func zoneInvokeTouch(ctx context.Context, self any, args *zoneTouchArgs, _ *wire.Empty) (err error) {
-	err = self.(zoneHandlers).Touch(ctx, args.Player, args.Session)
-	return err
-}
-
-type zoneHealArgs struct {
-	Player int64 `troupe:"1"`
-	Hp     int32 `troupe:"2"`
-}
-
-var zoneHeal = troupe.Method[zoneHealArgs, wire.Empty]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Heal",
-		Number:   5,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"player", "hp"},
-	},
-	Invoke:      zoneInvokeHeal,
-	AppendArgs:  zoneHealAppendArgs,
-	ParseArgs:   zoneHealParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
-}
-
-func zoneInvokeHeal(ctx context.Context, self any, args *zoneHealArgs, _ *wire.Empty) (err error) {
-	err = self.(zoneHandlers).Heal(ctx, args.Player, args.Hp)
-	return err
-}
 
 type zoneStatusReply struct {
 	R0 ZoneStatus `troupe:"1"`
@@ -2964,7 +3309,11 @@ type zoneSpawnArgs struct {
 	Y       float32 `troupe:"4"`
 }
 
-var zoneSpawn = troupe.Method[zoneSpawnArgs, wire.Empty]{
+type zoneSpawnReply struct {
+	R0 int32 `troupe:"1"`
+}
+
+var zoneSpawn = troupe.Method[zoneSpawnArgs, zoneSpawnReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Spawn",
 		Number:   7,
@@ -2974,62 +3323,12 @@ var zoneSpawn = troupe.Method[zoneSpawnArgs, wire.Empty]{
 	Invoke:      zoneInvokeSpawn,
 	AppendArgs:  zoneSpawnAppendArgs,
 	ParseArgs:   zoneSpawnParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
+	AppendReply: zoneSpawnAppendReply,
+	ParseReply:  zoneSpawnParseReply,
 }
 
-func zoneInvokeSpawn(ctx context.Context, self any, args *zoneSpawnArgs, _ *wire.Empty) (err error) {
-	err = self.(zoneHandlers).Spawn(ctx, args.Monster, args.Count, args.X, args.Y)
-	return err
-}
-
-type zoneAttackArgs struct {
-	Player int64 `troupe:"1"`
-	Handle int32 `troupe:"2"`
-}
-
-var zoneAttack = troupe.Method[zoneAttackArgs, wire.Empty]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Attack",
-		Number:   8,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"player", "handle"},
-	},
-	Invoke:      zoneInvokeAttack,
-	AppendArgs:  zoneAttackAppendArgs,
-	ParseArgs:   zoneAttackParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
-}
-
-func zoneInvokeAttack(ctx context.Context, self any, args *zoneAttackArgs, _ *wire.Empty) (err error) {
-	err = self.(zoneHandlers).Attack(ctx, args.Player, args.Handle)
-	return err
-}
-
-type zoneMoveArgs struct {
-	Player int64 `troupe:"1"`
-	X      int32 `troupe:"2"`
-	Y      int32 `troupe:"3"`
-	A3     int32 `troupe:"4"`
-}
-
-var zoneMove = troupe.Method[zoneMoveArgs, wire.Empty]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Move",
-		Number:   4,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"player", "x", "y", "a3"},
-	},
-	Invoke:      zoneInvokeMove,
-	AppendArgs:  zoneMoveAppendArgs,
-	ParseArgs:   zoneMoveParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
-}
-
-func zoneInvokeMove(ctx context.Context, self any, args *zoneMoveArgs, _ *wire.Empty) (err error) {
-	err = self.(zoneHandlers).Move(ctx, args.Player, args.X, args.Y, args.A3)
+func zoneInvokeSpawn(ctx context.Context, self any, args *zoneSpawnArgs, reply *zoneSpawnReply) (err error) {
+	reply.R0, err = self.(zoneHandlers).Spawn(ctx, args.Monster, args.Count, args.X, args.Y)
 	return err
 }
 
@@ -3275,6 +3574,218 @@ func guildMembersParseReply(b []byte, m *guildMembersReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("guildMembersReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func lineStatusAppendReply(b []byte, m *lineStatusReply) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendLineStatus(b, &m.R0, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func lineStatusParseReply(b []byte, m *lineStatusReply) error {
+	*m = lineStatusReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseLineStatus(content, &m.R0, 2); err != nil {
+					return wire.InField("lineStatusReply.R0", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("lineStatusReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func lineSpawnAppendArgs(b []byte, m *lineSpawnArgs) []byte {
+	if m.Monster != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Monster))
+	}
+	if m.Count != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
+	}
+	if v := math.Float32bits(m.X); v != 0 {
+		b = wire.PutFixed32(b, 0x1d, v)
+	}
+	if v := math.Float32bits(m.Y); v != 0 {
+		b = wire.PutFixed32(b, 0x25, v)
+	}
+	return b
+}
+
+func lineSpawnParseArgs(b []byte, m *lineSpawnArgs) error {
+	*m = lineSpawnArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Monster
+			m.Monster = int32(v)
+			if uint64(m.Monster) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // Count
+			m.Count = int32(v)
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
+		case 0x1d: // X
+			m.X, i = wire.Float32At(b, i)
+		case 0x25: // Y
+			m.Y, i = wire.Float32At(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("lineSpawnArgs 1:Monster 2:Count 3:X 4:Y", tag, i)
+		}
+	}
+	return nil
+}
+
+func lineAttackAppendArgs(b []byte, m *lineAttackArgs) []byte {
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
+	}
+	if m.Serial != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Serial))
+	}
+	return b
+}
+
+func lineAttackParseArgs(b []byte, m *lineAttackArgs) error {
+	*m = lineAttackArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Seat
+			m.Seat = room2.Seat(v)
+			if uint64(m.Seat) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // Serial
+			m.Serial = int32(v)
+			if uint64(m.Serial) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("lineAttackArgs 1:Seat 2:Serial", tag, i)
+		}
+	}
+	return nil
+}
+
+func lineEquipAppendArgs(b []byte, m *lineEquipArgs) []byte {
+	if m.Player != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Player))
+	}
+	{
+		start := len(b) + 1
+		b = append(b, 0x12, 0)
+		b = troupeAppendStats(b, &m.Stats, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func lineEquipParseArgs(b []byte, m *lineEquipArgs) error {
+	*m = lineEquipArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Player
+			m.Player = int64(v)
+		case 0x12: // Stats
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseStats(content, &m.Stats, 2); err != nil {
+					return wire.InField("lineEquipArgs.Stats", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("lineEquipArgs 1:Player 2:Stats", tag, i)
+		}
+	}
+	return nil
+}
+
+func lineMoveAppendArgs(b []byte, m *lineMoveArgs) []byte {
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Seat))
+	}
+	if m.X != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.X))
+	}
+	if m.Y != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Y))
+	}
+	return b
+}
+
+func lineMoveParseArgs(b []byte, m *lineMoveArgs) error {
+	*m = lineMoveArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Seat
+			m.Seat = room2.Seat(v)
+			if uint64(m.Seat) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // X
+			m.X = int32(v)
+			if uint64(m.X) != v {
+				i = wire.BadRange
+			}
+		case 0x18: // Y
+			m.Y = int32(v)
+			if uint64(m.Y) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("lineMoveArgs 1:Seat 2:X 3:Y", tag, i)
 		}
 	}
 	return nil
@@ -3571,6 +4082,90 @@ func namesFindParseReply(b []byte, m *namesFindReply) error {
 	return nil
 }
 
+func partyDungeonAppendArgs(b []byte, m *partyDungeonArgs) []byte {
+	if m.Ended != "" {
+		b = wire.PutString(b, 0xa, m.Ended)
+	}
+	return b
+}
+
+func partyDungeonParseArgs(b []byte, m *partyDungeonArgs) error {
+	*m = partyDungeonArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Ended
+			m.Ended, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("partyDungeonArgs 1:Ended", tag, i)
+		}
+	}
+	return nil
+}
+
+func partyDungeonAppendReply(b []byte, m *partyDungeonReply) []byte {
+	if m.R0 != "" {
+		b = wire.PutString(b, 0xa, m.R0)
+	}
+	return b
+}
+
+func partyDungeonParseReply(b []byte, m *partyDungeonReply) error {
+	*m = partyDungeonReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			m.R0, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("partyDungeonReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEnterDungeonAppendArgs(b []byte, m *playerEnterDungeonArgs) []byte {
+	if m.Party != "" {
+		b = wire.PutString(b, 0xa, m.Party)
+	}
+	return b
+}
+
+func playerEnterDungeonParseArgs(b []byte, m *playerEnterDungeonArgs) error {
+	*m = playerEnterDungeonArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Party
+			m.Party, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerEnterDungeonArgs 1:Party", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerBornAppendArgs(b []byte, m *playerBornArgs) []byte {
 	if m.Name != "" {
 		b = wire.PutString(b, 0xa, m.Name)
@@ -3702,6 +4297,37 @@ func playerSheetParseReply(b []byte, m *playerSheetReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSheetReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerUseAppendArgs(b []byte, m *playerUseArgs) []byte {
+	if m.Item != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
+	}
+	return b
+}
+
+func playerUseParseArgs(b []byte, m *playerUseArgs) error {
+	*m = playerUseArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Item
+			m.Item = int32(v)
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerUseArgs 1:Item", tag, i)
 		}
 	}
 	return nil
@@ -3913,37 +4539,6 @@ func playerSellParseReply(b []byte, m *playerSellReply) error {
 	return nil
 }
 
-func playerUseAppendArgs(b []byte, m *playerUseArgs) []byte {
-	if m.Item != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Item))
-	}
-	return b
-}
-
-func playerUseParseArgs(b []byte, m *playerUseArgs) error {
-	*m = playerUseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Item
-			m.Item = int32(v)
-			if uint64(m.Item) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerUseArgs 1:Item", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerWaresAppendReply(b []byte, m *playerWaresReply) []byte {
 	for i := range m.R0 {
 		start := len(b) + 1
@@ -4052,44 +4647,6 @@ func playerGrantParseReply(b []byte, m *playerGrantReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerGrantReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerTeleportAppendArgs(b []byte, m *playerTeleportArgs) []byte {
-	if m.Zone != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Zone))
-	}
-	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.PutFixed32(b, 0x15, v)
-	}
-	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.PutFixed32(b, 0x1d, v)
-	}
-	return b
-}
-
-func playerTeleportParseArgs(b []byte, m *playerTeleportArgs) error {
-	*m = playerTeleportArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Zone
-			m.Zone = int64(v)
-		case 0x15: // X
-			m.X, i = wire.Float32At(b, i)
-		case 0x1d: // Y
-			m.Y, i = wire.Float32At(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("playerTeleportArgs 1:Zone 2:X 3:Y", tag, i)
 		}
 	}
 	return nil
@@ -4810,105 +5367,21 @@ func playerAgreeParseArgs(b []byte, m *playerAgreeArgs) error {
 	return nil
 }
 
-func playerMoveAppendArgs(b []byte, m *playerMoveArgs) []byte {
-	if m.X != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.X))
-	}
-	if m.Y != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Y))
-	}
-	if m.Seq != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Seq))
-	}
-	return b
-}
-
-func playerMoveParseArgs(b []byte, m *playerMoveArgs) error {
-	*m = playerMoveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // X
-			m.X = int32(v)
-			if uint64(m.X) != v {
-				i = wire.BadRange
-			}
-		case 0x10: // Y
-			m.Y = int32(v)
-			if uint64(m.Y) != v {
-				i = wire.BadRange
-			}
-		case 0x18: // Seq
-			m.Seq = int32(v)
-			if uint64(m.Seq) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("playerMoveArgs 1:X 2:Y 3:Seq", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCrossAppendArgs(b []byte, m *playerCrossArgs) []byte {
-	if m.From != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.From))
-	}
-	if m.To != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.To))
-	}
-	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.PutFixed32(b, 0x1d, v)
-	}
-	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.PutFixed32(b, 0x25, v)
-	}
-	return b
-}
-
-func playerCrossParseArgs(b []byte, m *playerCrossArgs) error {
-	*m = playerCrossArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // From
-			m.From = int64(v)
-		case 0x10: // To
-			m.To = int64(v)
-		case 0x1d: // X
-			m.X, i = wire.Float32At(b, i)
-		case 0x25: // Y
-			m.Y, i = wire.Float32At(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("playerCrossArgs 1:From 2:To 3:X 4:Y", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerUnknownAppendArgs(b []byte, m *playerUnknownArgs) []byte {
+func playerTeleportAppendArgs(b []byte, m *playerTeleportArgs) []byte {
 	if m.Zone != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Zone))
 	}
+	if v := math.Float32bits(m.X); v != 0 {
+		b = wire.PutFixed32(b, 0x15, v)
+	}
+	if v := math.Float32bits(m.Y); v != 0 {
+		b = wire.PutFixed32(b, 0x1d, v)
+	}
 	return b
 }
 
-func playerUnknownParseArgs(b []byte, m *playerUnknownArgs) error {
-	*m = playerUnknownArgs{}
+func playerTeleportParseArgs(b []byte, m *playerTeleportArgs) error {
+	*m = playerTeleportArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -4918,28 +5391,32 @@ func playerUnknownParseArgs(b []byte, m *playerUnknownArgs) error {
 		switch tag {
 		case 0x8: // Zone
 			m.Zone = int64(v)
+		case 0x15: // X
+			m.X, i = wire.Float32At(b, i)
+		case 0x1d: // Y
+			m.Y, i = wire.Float32At(b, i)
 		default:
-			i = wire.SkipAt(b, i, tag, 1)
+			i = wire.SkipAt(b, i, tag, 3)
 		}
 		if i < 0 {
-			return wire.Refused("playerUnknownArgs 1:Zone", tag, i)
+			return wire.Refused("playerTeleportArgs 1:Zone 2:X 3:Y", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerEnteredAppendArgs(b []byte, m *playerEnteredArgs) []byte {
-	{
+func playerLinesAppendReply(b []byte, m *playerLinesReply) []byte {
+	for i := range m.R0 {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendZoneEvent(b, &m.E, 2)
-		b = wire.PutClose(b, start)
+		b = roomwire.AppendListing(b, &m.R0[i], 2)
+		b = wire.Close(b, start)
 	}
 	return b
 }
 
-func playerEnteredParseArgs(b []byte, m *playerEnteredArgs) error {
-	*m = playerEnteredArgs{}
+func playerLinesParseReply(b []byte, m *playerLinesReply) error {
+	*m = playerLinesReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -4947,18 +5424,79 @@ func playerEnteredParseArgs(b []byte, m *playerEnteredArgs) error {
 		tag, _, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0xa: // E
+		case 0xa: // R0
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]room2.Listing, wire.CountAt(b, i, tag))...)
+			}
+			m.R0 = m.R0[:n+1]
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParseZoneEvent(content, &m.E, 2); err != nil {
-					return wire.InField("playerEnteredArgs.E", err)
+				if err := roomwire.ParseListing(content, &m.R0[n], 2); err != nil {
+					return wire.InField("playerLinesReply.R0", err)
 				}
 			}
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}
 		if i < 0 {
-			return wire.Refused("playerEnteredArgs 1:E", tag, i)
+			return wire.Refused("playerLinesReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSwitchLineAppendArgs(b []byte, m *playerSwitchLineArgs) []byte {
+	if m.Key != "" {
+		b = wire.PutString(b, 0xa, m.Key)
+	}
+	return b
+}
+
+func playerSwitchLineParseArgs(b []byte, m *playerSwitchLineArgs) error {
+	*m = playerSwitchLineArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Key
+			m.Key, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerSwitchLineArgs 1:Key", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerWatchLineAppendArgs(b []byte, m *playerWatchLineArgs) []byte {
+	if m.Key != "" {
+		b = wire.PutString(b, 0xa, m.Key)
+	}
+	return b
+}
+
+func playerWatchLineParseArgs(b []byte, m *playerWatchLineArgs) error {
+	*m = playerWatchLineArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Key
+			m.Key, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerWatchLineArgs 1:Key", tag, i)
 		}
 	}
 	return nil
@@ -4995,155 +5533,6 @@ func playerWhereParseReply(b []byte, m *playerWhereReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerWhereReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAttackAppendArgs(b []byte, m *playerAttackArgs) []byte {
-	if m.Handle != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Handle))
-	}
-	return b
-}
-
-func playerAttackParseArgs(b []byte, m *playerAttackArgs) error {
-	*m = playerAttackArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Handle
-			m.Handle = int32(v)
-			if uint64(m.Handle) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerAttackArgs 1:Handle", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRewardAppendArgs(b []byte, m *playerRewardArgs) []byte {
-	if m.Gold != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
-	}
-	if m.Xp != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Xp))
-	}
-	if m.Item != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Item))
-	}
-	if m.Count != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Count))
-	}
-	return b
-}
-
-func playerRewardParseArgs(b []byte, m *playerRewardArgs) error {
-	*m = playerRewardArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Gold
-			m.Gold = int64(v)
-		case 0x10: // Xp
-			m.Xp = int64(v)
-		case 0x18: // Item
-			m.Item = int32(v)
-			if uint64(m.Item) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Count
-			m.Count = int32(v)
-			if uint64(m.Count) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("playerRewardArgs 1:Gold 2:Xp 3:Item 4:Count", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerHealthAppendArgs(b []byte, m *playerHealthArgs) []byte {
-	if m.Hp != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Hp))
-	}
-	if m.Died {
-		b = append(b, 0x10, 1)
-	}
-	return b
-}
-
-func playerHealthParseArgs(b []byte, m *playerHealthArgs) error {
-	*m = playerHealthArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Hp
-			m.Hp = int32(v)
-			if uint64(m.Hp) != v {
-				i = wire.BadRange
-			}
-		case 0x10: // Died
-			m.Died = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("playerHealthArgs 1:Hp 2:Died", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlacedAppendArgs(b []byte, m *playerPlacedArgs) []byte {
-	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.PutFixed32(b, 0xd, v)
-	}
-	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.PutFixed32(b, 0x15, v)
-	}
-	return b
-}
-
-func playerPlacedParseArgs(b []byte, m *playerPlacedArgs) error {
-	*m = playerPlacedArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xd: // X
-			m.X, i = wire.Float32At(b, i)
-		case 0x15: // Y
-			m.Y, i = wire.Float32At(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlacedArgs 1:X 2:Y", tag, i)
 		}
 	}
 	return nil
@@ -5285,147 +5674,6 @@ func vaultSecretParseReply(b []byte, m *vaultSecretReply) error {
 	return nil
 }
 
-func zoneEnterAppendArgs(b []byte, m *zoneEnterArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendVisitor(b, &m.V, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func zoneEnterParseArgs(b []byte, m *zoneEnterArgs) error {
-	*m = zoneEnterArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // V
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParseVisitor(content, &m.V, 2); err != nil {
-					return wire.InField("zoneEnterArgs.V", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("zoneEnterArgs 1:V", tag, i)
-		}
-	}
-	return nil
-}
-
-func zoneLeaveAppendArgs(b []byte, m *zoneLeaveArgs) []byte {
-	if m.Player != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Player))
-	}
-	return b
-}
-
-func zoneLeaveParseArgs(b []byte, m *zoneLeaveArgs) error {
-	*m = zoneLeaveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Player
-			m.Player = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("zoneLeaveArgs 1:Player", tag, i)
-		}
-	}
-	return nil
-}
-
-func zoneTouchAppendArgs(b []byte, m *zoneTouchArgs) []byte {
-	if m.Player != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Player))
-	}
-	{
-		start := len(b) + 1
-		b = append(b, 0x12, 0)
-		b = gatewire.AppendSessionRef(b, &m.Session, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func zoneTouchParseArgs(b []byte, m *zoneTouchArgs) error {
-	*m = zoneTouchArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Player
-			m.Player = int64(v)
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := gatewire.ParseSessionRef(content, &m.Session, 2); err != nil {
-					return wire.InField("zoneTouchArgs.Session", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("zoneTouchArgs 1:Player 2:Session", tag, i)
-		}
-	}
-	return nil
-}
-
-func zoneHealAppendArgs(b []byte, m *zoneHealArgs) []byte {
-	if m.Player != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Player))
-	}
-	if m.Hp != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Hp))
-	}
-	return b
-}
-
-func zoneHealParseArgs(b []byte, m *zoneHealArgs) error {
-	*m = zoneHealArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Player
-			m.Player = int64(v)
-		case 0x10: // Hp
-			m.Hp = int32(v)
-			if uint64(m.Hp) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("zoneHealArgs 1:Player 2:Hp", tag, i)
-		}
-	}
-	return nil
-}
-
 func zoneStatusAppendReply(b []byte, m *zoneStatusReply) []byte {
 	{
 		start := len(b) + 1
@@ -5511,18 +5759,15 @@ func zoneSpawnParseArgs(b []byte, m *zoneSpawnArgs) error {
 	return nil
 }
 
-func zoneAttackAppendArgs(b []byte, m *zoneAttackArgs) []byte {
-	if m.Player != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Player))
-	}
-	if m.Handle != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Handle))
+func zoneSpawnAppendReply(b []byte, m *zoneSpawnReply) []byte {
+	if m.R0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
 	}
 	return b
 }
 
-func zoneAttackParseArgs(b []byte, m *zoneAttackArgs) error {
-	*m = zoneAttackArgs{}
+func zoneSpawnParseReply(b []byte, m *zoneSpawnReply) error {
+	*m = zoneSpawnReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -5530,70 +5775,16 @@ func zoneAttackParseArgs(b []byte, m *zoneAttackArgs) error {
 		tag, v, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0x8: // Player
-			m.Player = int64(v)
-		case 0x10: // Handle
-			m.Handle = int32(v)
-			if uint64(m.Handle) != v {
+		case 0x8: // R0
+			m.R0 = int32(v)
+			if uint64(m.R0) != v {
 				i = wire.BadRange
 			}
 		default:
-			i = wire.SkipAt(b, i, tag, 2)
+			i = wire.SkipAt(b, i, tag, 1)
 		}
 		if i < 0 {
-			return wire.Refused("zoneAttackArgs 1:Player 2:Handle", tag, i)
-		}
-	}
-	return nil
-}
-
-func zoneMoveAppendArgs(b []byte, m *zoneMoveArgs) []byte {
-	if m.Player != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Player))
-	}
-	if m.X != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.X))
-	}
-	if m.Y != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Y))
-	}
-	if m.A3 != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.A3))
-	}
-	return b
-}
-
-func zoneMoveParseArgs(b []byte, m *zoneMoveArgs) error {
-	*m = zoneMoveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Player
-			m.Player = int64(v)
-		case 0x10: // X
-			m.X = int32(v)
-			if uint64(m.X) != v {
-				i = wire.BadRange
-			}
-		case 0x18: // Y
-			m.Y = int32(v)
-			if uint64(m.Y) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // A3
-			m.A3 = int32(v)
-			if uint64(m.A3) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("zoneMoveArgs 1:Player 2:X 3:Y 4:A3", tag, i)
+			return wire.Refused("zoneSpawnReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -5770,6 +5961,88 @@ func troupeParseLetter(b []byte, m *Letter, depth int) error {
 	return nil
 }
 
+func troupeAppendLineStatus(b []byte, m *LineStatus, _ int) []byte {
+	if m.Key != "" {
+		b = wire.PutString(b, 0xa, m.Key)
+	}
+	if m.Node != "" {
+		b = wire.PutString(b, 0x12, m.Node)
+	}
+	if m.Players != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Players))
+	}
+	if m.Monsters != 0 {
+		b = wire.PutVarint(b, 0x20, uint64(m.Monsters))
+	}
+	if m.Moves != 0 {
+		b = wire.PutVarint(b, 0x28, uint64(m.Moves))
+	}
+	if m.Ticks != 0 {
+		b = wire.PutVarint(b, 0x30, uint64(m.Ticks))
+	}
+	if m.TickMean != 0 {
+		b = wire.AppendDuration(append(b, 0x3a), m.TickMean)
+	}
+	if m.TickMax != 0 {
+		b = wire.AppendDuration(append(b, 0x42), m.TickMax)
+	}
+	return b
+}
+
+func troupeParseLineStatus(b []byte, m *LineStatus, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Key
+			m.Key, i = wire.StringAt(b, i)
+		case 0x12: // Node
+			m.Node, i = wire.StringAt(b, i)
+		case 0x18: // Players
+			m.Players = int32(v)
+			if uint64(m.Players) != v {
+				i = wire.BadRange
+			}
+		case 0x20: // Monsters
+			m.Monsters = int32(v)
+			if uint64(m.Monsters) != v {
+				i = wire.BadRange
+			}
+		case 0x28: // Moves
+			m.Moves = int64(v)
+		case 0x30: // Ticks
+			m.Ticks = int64(v)
+		case 0x3a: // TickMean
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Duration(content, m.TickMean)
+				if err != nil {
+					return wire.InField("LineStatus.TickMean", err)
+				}
+				m.TickMean = v
+			}
+		case 0x42: // TickMax
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Duration(content, m.TickMax)
+				if err != nil {
+					return wire.InField("LineStatus.TickMax", err)
+				}
+				m.TickMax = v
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 8)
+		}
+		if i < 0 {
+			return wire.Refused("LineStatus 1:Key 2:Node 3:Players 4:Monsters 5:Moves 6:Ticks 7:TickMean 8:TickMax", tag, i)
+		}
+	}
+	return nil
+}
+
 func troupeAppendPlace(b []byte, m *Place, _ int) []byte {
 	if m.PlayerNode != "" {
 		b = wire.PutString(b, 0xa, m.PlayerNode)
@@ -5780,10 +6053,6 @@ func troupeAppendPlace(b []byte, m *Place, _ int) []byte {
 	if m.ZoneName != "" {
 		b = wire.PutString(b, 0x1a, m.ZoneName)
 	}
-	if m.ZoneNode != "" {
-		b = wire.PutString(b, 0x22, m.ZoneNode)
-	}
-	b = wire.PutNumbers(b, 0x2a, m.Neighbours)
 	return b
 }
 
@@ -5801,15 +6070,11 @@ func troupeParsePlace(b []byte, m *Place, depth int) error {
 			m.Zone = int64(v)
 		case 0x1a: // ZoneName
 			m.ZoneName, i = wire.StringAt(b, i)
-		case 0x22: // ZoneNode
-			m.ZoneNode, i = wire.StringAt(b, i)
-		case 0x2a, 0x28: // Neighbours
-			m.Neighbours, i = wire.Numbers(m.Neighbours, b, i, tag, v)
 		default:
-			i = wire.SkipAt(b, i, tag, 5)
+			i = wire.SkipAt(b, i, tag, 3)
 		}
 		if i < 0 {
-			return wire.Refused("Place 1:PlayerNode 2:Zone 3:ZoneName 4:ZoneNode 5:Neighbours", tag, i)
+			return wire.Refused("Place 1:PlayerNode 2:Zone 3:ZoneName", tag, i)
 		}
 	}
 	return nil
@@ -6094,51 +6359,26 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 	return nil
 }
 
-func troupeAppendVisitor(b []byte, m *Visitor, depth int) []byte {
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x12, m.Name)
-	}
-	if m.Look != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Look))
-	}
+func troupeAppendStats(b []byte, m *Stats, _ int) []byte {
 	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Level))
-	}
-	if m.HP != 0 {
-		b = wire.PutVarint(b, 0x28, uint64(m.HP))
+		b = wire.PutVarint(b, 0x8, uint64(m.Level))
 	}
 	if m.MaxHP != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.MaxHP))
+		b = wire.PutVarint(b, 0x10, uint64(m.MaxHP))
 	}
 	if m.Attack != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.Attack))
+		b = wire.PutVarint(b, 0x18, uint64(m.Attack))
 	}
 	if m.Defense != 0 {
-		b = wire.PutVarint(b, 0x40, uint64(m.Defense))
+		b = wire.PutVarint(b, 0x20, uint64(m.Defense))
 	}
-	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.PutFixed32(b, 0x4d, v)
-	}
-	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.PutFixed32(b, 0x55, v)
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 11)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x5a, 0)
-			b = gatewire.AppendViewer(b, &m.Viewer, depth+1)
-			b = wire.PutClose(b, start)
-		}
+	if m.Drunk != 0 {
+		b = wire.PutVarint(b, 0x28, uint64(m.Drunk))
 	}
 	return b
 }
 
-func troupeParseVisitor(b []byte, m *Visitor, depth int) error {
+func troupeParseStats(b []byte, m *Stats, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
@@ -6146,56 +6386,33 @@ func troupeParseVisitor(b []byte, m *Visitor, depth int) error {
 		tag, v, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0x8: // ID
-			m.ID = int64(v)
-		case 0x12: // Name
-			m.Name, i = wire.StringAt(b, i)
-		case 0x18: // Look
-			m.Look = int32(v)
-			if uint64(m.Look) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Level
+		case 0x8: // Level
 			m.Level = int32(v)
 			if uint64(m.Level) != v {
 				i = wire.BadRange
 			}
-		case 0x28: // HP
-			m.HP = int32(v)
-			if uint64(m.HP) != v {
-				i = wire.BadRange
-			}
-		case 0x30: // MaxHP
+		case 0x10: // MaxHP
 			m.MaxHP = int32(v)
 			if uint64(m.MaxHP) != v {
 				i = wire.BadRange
 			}
-		case 0x38: // Attack
+		case 0x18: // Attack
 			m.Attack = int32(v)
 			if uint64(m.Attack) != v {
 				i = wire.BadRange
 			}
-		case 0x40: // Defense
+		case 0x20: // Defense
 			m.Defense = int32(v)
 			if uint64(m.Defense) != v {
 				i = wire.BadRange
 			}
-		case 0x4d: // X
-			m.X, i = wire.Float32At(b, i)
-		case 0x55: // Y
-			m.Y, i = wire.Float32At(b, i)
-		case 0x5a: // Viewer
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := gatewire.ParseViewer(content, &m.Viewer, depth+1); err != nil {
-					return wire.InField("Visitor.Viewer", err)
-				}
-			}
+		case 0x28: // Drunk
+			m.Drunk = int64(v)
 		default:
-			i = wire.SkipAt(b, i, tag, 11)
+			i = wire.SkipAt(b, i, tag, 5)
 		}
 		if i < 0 {
-			return wire.Refused("Visitor 1:ID 2:Name 3:Look 4:Level 5:HP 6:MaxHP 7:Attack 8:Defense 9:X 10:Y 11:Viewer", tag, i)
+			return wire.Refused("Stats 1:Level 2:MaxHP 3:Attack 4:Defense 5:Drunk", tag, i)
 		}
 	}
 	return nil
@@ -6275,115 +6492,7 @@ func troupeParseWare(b []byte, m *Ware, depth int) error {
 	return nil
 }
 
-func troupeAppendZoneEvent(b []byte, m *ZoneEvent, _ int) []byte {
-	if m.Zone != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Zone))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x12, m.Name)
-	}
-	if m.Look != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Look))
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x22, m.Node)
-	}
-	if m.Player != 0 {
-		b = wire.PutVarint(b, 0x28, uint64(m.Player))
-	}
-	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.PutFixed32(b, 0x35, v)
-	}
-	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.PutFixed32(b, 0x3d, v)
-	}
-	if v := math.Float32bits(m.TownX); v != 0 {
-		b = wire.PutFixed32(b, 0x45, v)
-	}
-	if v := math.Float32bits(m.TownY); v != 0 {
-		b = wire.PutFixed32(b, 0x4d, v)
-	}
-	if m.Neighbours != ([4]int64{}) {
-		start := len(b) + 1
-		b = append(b, 0x52, 0)
-		for _, v := range m.Neighbours {
-			b = wire.AppendVarint(b, uint64(v))
-		}
-		b = wire.Close(b, start)
-	}
-	if m.Tick != 0 {
-		b = wire.PutVarint(b, 0x58, uint64(m.Tick))
-	}
-	return b
-}
-
-func troupeParseZoneEvent(b []byte, m *ZoneEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	var filled10 int
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Zone
-			m.Zone = int64(v)
-		case 0x12: // Name
-			m.Name, i = wire.StringAt(b, i)
-		case 0x18: // Look
-			m.Look = uint8(v)
-			if uint64(m.Look) != v {
-				i = wire.BadRange
-			}
-		case 0x22: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x28: // Player
-			m.Player = int64(v)
-		case 0x35: // X
-			m.X, i = wire.Float32At(b, i)
-		case 0x3d: // Y
-			m.Y, i = wire.Float32At(b, i)
-		case 0x45: // TownX
-			m.TownX, i = wire.Float32At(b, i)
-		case 0x4d: // TownY
-			m.TownY, i = wire.Float32At(b, i)
-		case 0x52: // Neighbours, packed
-			packed, next := wire.BytesAt(b, i)
-			for b, i := packed, 0; i < len(b); {
-				if filled10 == len(m.Neighbours) {
-					return wire.InField("ZoneEvent.Neighbours", wire.ErrLength)
-				}
-				v, next := wire.VarintAt(b, i)
-				i = next
-				m.Neighbours[filled10] = int64(v)
-				if i < 0 {
-					return wire.InField("ZoneEvent.Neighbours", wire.Error(i))
-				}
-				filled10++
-			}
-			i = next
-		case 0x50: // Neighbours
-			if filled10 == len(m.Neighbours) {
-				return wire.InField("ZoneEvent.Neighbours", wire.ErrLength)
-			}
-			filled10++
-			m.Neighbours[filled10-1] = int64(v)
-		case 0x58: // Tick
-			m.Tick = int(v)
-			if uint64(m.Tick) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 11)
-		}
-		if i < 0 {
-			return wire.Refused("ZoneEvent 1:Zone 2:Name 3:Look 4:Node 5:Player 6:X 7:Y 8:TownX 9:TownY 10:Neighbours 11:Tick", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendZoneStatus(b []byte, m *ZoneStatus, _ int) []byte {
+func troupeAppendZoneStatus(b []byte, m *ZoneStatus, depth int) []byte {
 	if m.ID != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.ID))
 	}
@@ -6410,6 +6519,16 @@ func troupeAppendZoneStatus(b []byte, m *ZoneStatus, _ int) []byte {
 	}
 	if m.TickMax != 0 {
 		b = wire.AppendDuration(append(b, 0x4a), m.TickMax)
+	}
+	for i := range m.Lines {
+		if depth >= wire.MaxDepth {
+			b = wire.AppendRefused(b, 10)
+		} else {
+			start := len(b) + 1
+			b = append(b, 0x52, 0)
+			b = troupeAppendLineStatus(b, &m.Lines[i], depth+1)
+			b = wire.Close(b, start)
+		}
 	}
 	return b
 }
@@ -6460,11 +6579,23 @@ func troupeParseZoneStatus(b []byte, m *ZoneStatus, depth int) error {
 				}
 				m.TickMax = v
 			}
+		case 0x52: // Lines
+			n := len(m.Lines)
+			if n == cap(m.Lines) {
+				m.Lines = append(m.Lines, make([]LineStatus, wire.CountAt(b, i, tag))...)
+			}
+			m.Lines = m.Lines[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseLineStatus(content, &m.Lines[n], depth+1); err != nil {
+					return wire.InField("ZoneStatus.Lines", err)
+				}
+			}
 		default:
-			i = wire.SkipAt(b, i, tag, 9)
+			i = wire.SkipAt(b, i, tag, 10)
 		}
 		if i < 0 {
-			return wire.Refused("ZoneStatus 1:ID 2:Name 3:Node 4:Players 5:Monsters 6:Moves 7:Ticks 8:TickMean 9:TickMax", tag, i)
+			return wire.Refused("ZoneStatus 1:ID 2:Name 3:Node 4:Players 5:Monsters 6:Moves 7:Ticks 8:TickMean 9:TickMax 10:Lines", tag, i)
 		}
 	}
 	return nil
@@ -6472,6 +6603,21 @@ func troupeParseZoneStatus(b []byte, m *ZoneStatus, depth int) error {
 
 // LiveView returns the number that identifies the view to clients.
 func (*Creature) LiveView() int32 { return 2 }
+
+// LiveView returns the number that identifies the view to clients.
+func (*Defeated) LiveView() int32 { return 5 }
+
+// LiveEvent marks the type as a room.Event.
+func (*Defeated) LiveEvent() {}
+
+// LiveView returns the number that identifies the view to clients.
+func (*LineData) LiveView() int32 { return 3 }
+
+// LiveView returns the number that identifies the view to clients.
+func (*Placed) LiveView() int32 { return 4 }
+
+// LiveEvent marks the type as a room.Event.
+func (*Placed) LiveEvent() {}
 
 // LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }

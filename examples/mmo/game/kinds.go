@@ -16,6 +16,7 @@ import (
 const (
 	KindPlayer = "player"
 	KindZone   = "zone"
+	KindLine   = "line"
 )
 
 // ErrServices means that the node lacks a service that troupe.Provide should have added.
@@ -24,8 +25,10 @@ var ErrServices = errors.New("game: the node needs Provide of *content.Content, 
 // Kinds returns the kinds that every node registers.
 func Kinds() []troupe.Kind {
 	return []troupe.Kind{
-		troupe.Virtual[Player](KindPlayer, troupe.IdleAfter(2*time.Minute), troupe.PlaceBy(troupe.PlaceLocal)), // near its gate,
-		troupe.Virtual[Zone](KindZone, troupe.IdleAfter(-1)),
+		troupe.Virtual[Player](KindPlayer, troupe.IdleAfter(2*time.Minute), troupe.PlaceBy(troupe.PlaceLocal)), // near its gate
+		troupe.Virtual[Line](KindLine),
+		troupe.Virtual[Zone](KindZone),
+		troupe.Virtual[Party]("party", troupe.IdleAfter(time.Minute)),
 		troupe.Virtual[Mailbox]("mailbox", troupe.IdleAfter(time.Minute)),
 		troupe.Virtual[Guild]("guild", troupe.IdleAfter(5*time.Minute)),
 		troupe.Stub[Names]("names", troupe.Shards(16)),
@@ -39,6 +42,8 @@ func Kinds() []troupe.Kind {
 func Documents() []*orm.Type {
 	return []*orm.Type{
 		orm.Document[PlayerData]("player"),
+		orm.Document[LineData]("line", orm.ShortLived(), orm.FlushEvery(5*time.Second)),
+		orm.Document[PartyData]("party"),
 		orm.Document[MailboxData]("mailbox"),
 		orm.Document[GuildData]("guild"),
 		orm.Document[NamesData]("names"),

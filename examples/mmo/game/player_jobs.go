@@ -18,7 +18,7 @@ const maxCompensation = 100_000
 //troupe:job
 //troupe:support
 func (p *Player) Compensate(_ context.Context, gold int64) error {
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	switch {
 	case gold < 1 || gold > maxCompensation:
 		return fmt.Errorf("a compensation is 1 to %d gold", maxCompensation)

@@ -10,9 +10,6 @@ import "context"
 // firstSteps is the quest for new characters.
 const firstSteps = "quest/first-steps"
 
-// movesPerWalk is the number of moves that count as the deed Walk.
-const movesPerWalk = 5
-
 // Deed is a task of the quest firstSteps.
 type Deed string
 
@@ -47,7 +44,18 @@ func (p *Player) offer() {
 	}
 }
 
-// Slew reports to the player's quests that the player has helped to kill a monster.
+// tellKills passes the stored kills to the quests. It has its own turn, because the rollback of a result
+// would not undo the steps of a running quest.
+func (p *Player) tellKills(context.Context) {
+	for _, monster := range p.Doc.Data.Slain {
+		p.quests.Tell(Slain{Monster: MonsterID(monster)})
+	}
+	p.Doc.Data.Slain = nil
+}
+
+// Slew lets a game master count a kill for the player's quests.
+//
+//troupe:system
 func (p *Player) Slew(_ context.Context, monster int32) error {
 	p.quests.Tell(Slain{Monster: MonsterID(monster)})
 	return nil
@@ -63,7 +71,7 @@ func (p *Player) notice(text string) { p.push(EventNotice, NoticeEvent{Text: tex
 //troupe:chart 奖励
 //troupe:param gold =0 0..100000
 func (p *Player) pay(gold int64, item ItemID) {
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	d.book(gold, 0, 0)
 	if item != 0 {
 		d.book(0, int32(item), d.fitting(int32(item), 1))
@@ -74,15 +82,15 @@ func (p *Player) pay(gold int64, item ItemID) {
 //
 //troupe:chart 任务
 func (p *Player) task(deed Deed, text string) {
-	p.doc.Data.Tasks = append(p.doc.Data.Tasks, Task{Deed: string(deed), Text: text})
+	p.Doc.Data.Tasks = append(p.Doc.Data.Tasks, Task{Deed: string(deed), Text: text})
 }
 
 // tick crosses a line off.
 //
 //troupe:chart 打勾
 func (p *Player) tick(deed Deed) {
-	for i := range p.doc.Data.Tasks {
-		if t := &p.doc.Data.Tasks[i]; t.Deed == string(deed) {
+	for i := range p.Doc.Data.Tasks {
+		if t := &p.Doc.Data.Tasks[i]; t.Deed == string(deed) {
 			t.Done = true
 		}
 	}
@@ -91,12 +99,20 @@ func (p *Player) tick(deed Deed) {
 // clearTasks takes all lines off the screen.
 //
 //troupe:chart 清空任务
-func (p *Player) clearTasks() { p.doc.Data.Tasks = nil }
+func (p *Player) clearTasks() { p.Doc.Data.Tasks = nil }
 
 // otherNodes: the cluster has others than the one that the player lives on.
 //
 //troupe:chart 有其他节点
 func (p *Player) otherNodes() bool { return len(p.Node().Members()) > 1 }
+
+// Walked reports the deed Walk. The client calls it, because its moves do not pass the player's actor.
+//
+//troupe:client
+func (p *Player) Walked(context.Context) error {
+	p.quests.Tell(Did{Walk})
+	return nil
+}
 
 // SkipTasks ends the quest firstSteps, because the player has closed its list.
 //

@@ -15,10 +15,10 @@ import (
 //troupe:client
 //troupe:max 64
 func (p *Player) Buy(ctx context.Context, item, count int32, number int64) (Receipt, error) {
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	for _, r := range d.Purchases {
 		if r.Number == number {
-			return r, p.doc.Save(ctx) // the first call may have failed to save
+			return r, p.Doc.Save(ctx) // the first call may have failed to save
 		}
 	}
 	receipt, err := p.buy(item, count, number)
@@ -26,7 +26,7 @@ func (p *Player) Buy(ctx context.Context, item, count int32, number int64) (Rece
 		return Receipt{}, err
 	}
 	p.quests.Tell(Did{Buy})
-	if err := p.doc.Save(ctx); err != nil {
+	if err := p.Doc.Save(ctx); err != nil {
 		return Receipt{}, err
 	}
 	return receipt, nil
@@ -34,7 +34,7 @@ func (p *Player) Buy(ctx context.Context, item, count int32, number int64) (Rece
 
 // buy changes the document.
 func (p *Player) buy(item, count int32, number int64) (Receipt, error) {
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	t := p.content.Tables()
 	for _, ware := range t.Shop {
 		if ware.ID != item {
@@ -49,7 +49,7 @@ func (p *Player) buy(item, count int32, number int64) (Receipt, error) {
 		case d.Bag[item]+count > maxStack:
 			return Receipt{}, ErrFull
 		}
-		p.doc.Because(fmt.Sprint("purchase ", number))
+		p.Doc.Because(fmt.Sprint("purchase ", number))
 		d.book(-cost, item, count)
 		d.Bought++
 		r := Receipt{Number: number, Item: item, Count: count, Price: cost, Gold: d.Gold, At: time.Now().UTC()}
@@ -66,7 +66,7 @@ func (p *Player) buy(item, count int32, number int64) (Receipt, error) {
 //
 //troupe:client
 func (p *Player) Sell(ctx context.Context, item, count int32) (int64, error) {
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	it, ok := p.content.Tables().Items[item]
 	switch {
 	case !ok:
@@ -77,24 +77,10 @@ func (p *Player) Sell(ctx context.Context, item, count int32) (int64, error) {
 		return 0, ErrNoItem
 	}
 	d.book(it.Price/2*int64(count), item, -count)
-	if err := p.doc.Save(ctx); err != nil {
+	if err := p.Doc.Save(ctx); err != nil {
 		return 0, err
 	}
 	return d.Gold, nil
-}
-
-// Use consumes one item.
-//
-//troupe:client
-func (p *Player) Use(_ context.Context, item int32) error {
-	d := &p.doc.Data
-	it, ok := p.content.Tables().Items[item]
-	if !ok || it.Heal == 0 || d.Bag[item] < 1 {
-		return ErrNoItem
-	}
-	d.book(0, item, -1)
-	d.HP = min(d.HP+it.Heal, p.maxHP())
-	return ZoneOf(p, d.Zone).SendHeal(p.ID(), it.Heal)
 }
 
 // Wares lists the items of the game.
@@ -118,8 +104,8 @@ func (p *Player) Wares(context.Context) ([]Ware, error) {
 }
 
 func (p *Player) bag() []Stack {
-	stacks := make([]Stack, 0, len(p.doc.Data.Bag))
-	for item, count := range p.doc.Data.Bag {
+	stacks := make([]Stack, 0, len(p.Doc.Data.Bag))
+	for item, count := range p.Doc.Data.Bag {
 		stacks = append(stacks, Stack{Item: item, Count: count})
 	}
 	sort.Slice(stacks, func(i, j int) bool { return stacks[i].Item < stacks[j].Item })
@@ -130,7 +116,7 @@ func (p *Player) bag() []Stack {
 //
 //troupe:system
 func (p *Player) Grant(ctx context.Context, gold int64, item, count int32) (int64, error) {
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	if d.Name == "" {
 		return 0, ErrNobody
 	}
@@ -138,20 +124,9 @@ func (p *Player) Grant(ctx context.Context, gold int64, item, count int32) (int6
 	if _, ok := p.content.Tables().Items[item]; ok && count > 0 {
 		d.book(0, item, d.fitting(item, count))
 	}
-	if err := p.doc.Save(ctx); err != nil {
+	if err := p.Doc.Save(ctx); err != nil {
 		return 0, err
 	}
 	p.announceItem("a gift")
 	return d.Gold, nil
-}
-
-// Teleport lets a game master move a player.
-//
-//troupe:system
-func (p *Player) Teleport(_ context.Context, zone int64, x, y float32) error {
-	if _, ok := p.content.Tables().Zones[zone]; !ok {
-		return ErrNotThere
-	}
-	p.travel(zone, x, y)
-	return nil
 }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -22,8 +21,15 @@ const (
 	ChannelWhisper = "whisper"
 )
 
-func zoneChannel(zone int64) string    { return "zone:" + strconv.FormatInt(zone, 10) }
 func guildChannel(guild string) string { return "guild:" + guild }
+
+// zoneChannel reaches all lines of the player's zone, or only its party in the dungeon.
+func (p *Player) zoneChannel() string {
+	if d := &p.Doc.Data; d.Zone == Crypt {
+		return "party:" + d.Party
+	}
+	return "zone:" + modeOf(p.Doc.Data.Zone)
+}
 
 // Say speaks on a channel. to is a name, for whispers only.
 //
@@ -34,13 +40,13 @@ func (p *Player) Say(ctx context.Context, channel, to, text string) error {
 	if n := utf8.RuneCountInString(text); n < 1 || n > maxText {
 		return ErrText
 	}
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	line := ChatEvent{Channel: channel, From: d.Name, Text: text, At: time.Now().UnixMilli()}
 	switch channel {
 	case ChannelWorld:
 		return p.say(ChannelWorld, line)
 	case ChannelZone:
-		return p.say(zoneChannel(d.Zone), line)
+		return p.say(p.zoneChannel(), line)
 	case ChannelGuild:
 		if d.Guild == "" {
 			return ErrGuild
@@ -68,8 +74,8 @@ func (p *Player) say(channel string, line ChatEvent) error {
 
 // Hear delivers a whisper from another player. If this player is offline, the sender gets Unheard.
 func (p *Player) Hear(_ context.Context, line ChatEvent, from int64) error {
-	if p.client.Session().IsZero() {
-		return PlayerOf(p, from).SendUnheard(p.doc.Data.Name)
+	if p.Client.Session().IsZero() {
+		return PlayerOf(p, from).SendUnheard(p.Doc.Data.Name)
 	}
 	p.push(EventChat, line)
 	return nil
@@ -91,19 +97,19 @@ func (p *Player) lookUp(ctx context.Context, name string) (int64, error) {
 
 // channels returns the chat channels that the player listens to.
 func (p *Player) channels() []string {
-	list := []string{ChannelWorld, zoneChannel(p.doc.Data.Zone)}
-	if g := p.doc.Data.Guild; g != "" {
+	list := []string{ChannelWorld, p.zoneChannel()}
+	if g := p.Doc.Data.Guild; g != "" {
 		list = append(list, guildChannel(g))
 	}
 	return list
 }
 
 func (p *Player) joinChannels() {
-	if p.client.Session().IsZero() {
+	if p.Client.Session().IsZero() {
 		return
 	}
 	for _, c := range p.channels() {
-		_ = ChatForName(p, c).SendJoin(c, p.ID(), p.client.Session())
+		_ = ChatForName(p, c).SendJoin(c, p.ID(), p.Client.Session())
 	}
 }
 
@@ -134,22 +140,22 @@ func (p *Player) joinGuild(ctx context.Context, name string, found bool) error {
 	if err != nil {
 		return err
 	}
-	if p.doc.Data.Guild != "" {
+	if p.Doc.Data.Guild != "" {
 		return ErrGuild
 	}
-	if err := GuildNamed(p, fold(name)).Join(ctx, name, p.ID(), p.doc.Data.Name, found); err != nil {
+	if err := GuildNamed(p, fold(name)).Join(ctx, name, p.ID(), p.Doc.Data.Name, found); err != nil {
 		return err
 	}
-	p.doc.Data.Guild = fold(name)
+	p.Doc.Data.Guild = fold(name)
 	p.joinChannels()
-	return p.doc.Save(ctx)
+	return p.Doc.Save(ctx)
 }
 
 // LeaveGuild leaves the guild.
 //
 //troupe:client
 func (p *Player) LeaveGuild(ctx context.Context) error {
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	if d.Guild == "" {
 		return ErrGuild
 	}
@@ -158,17 +164,17 @@ func (p *Player) LeaveGuild(ctx context.Context) error {
 	}
 	p.leaveChannel(guildChannel(d.Guild))
 	d.Guild = ""
-	return p.doc.Save(ctx)
+	return p.Doc.Save(ctx)
 }
 
 // GuildMembers lists the names in the player's guild.
 //
 //troupe:client
 func (p *Player) GuildMembers(ctx context.Context) ([]string, error) {
-	if p.doc.Data.Guild == "" {
+	if p.Doc.Data.Guild == "" {
 		return nil, nil
 	}
-	return GuildNamed(p, p.doc.Data.Guild).Members(ctx)
+	return GuildNamed(p, p.Doc.Data.Guild).Members(ctx)
 }
 
 // Ranking returns the best players.
@@ -182,7 +188,7 @@ func (p *Player) Ranking(ctx context.Context) ([]Standing, error) { return RankO
 //troupe:client
 //troupe:max 2048
 func (p *Player) Write(ctx context.Context, to, subject, text string, gold int64, item, count int32) error {
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	if n := utf8.RuneCountInString(text); n > maxText || utf8.RuneCountInString(subject) > 40 {
 		return ErrText
 	}
@@ -215,18 +221,18 @@ func (p *Player) Write(ctx context.Context, to, subject, text string, gold int64
 		return err
 	}
 	d.book(-gold, item, -count)
-	return p.doc.Save(ctx) // saves the letter and the removal of its attachments together
+	return p.Doc.Save(ctx) // saves the letter and the removal of its attachments together
 }
 
 // sendKept sends the unconfirmed letters that an older release has stored. A mailbox that already has such a
 // letter recognizes its ID.
 func (p *Player) sendKept() error {
-	for _, l := range p.doc.Data.Outbox {
+	for _, l := range p.Doc.Data.Outbox {
 		if err := MailboxOf(p, l.To).DurableReceive(p.ID(), l); err != nil {
 			return err
 		}
 	}
-	p.doc.Data.Outbox = nil
+	p.Doc.Data.Outbox = nil
 	return nil
 }
 
@@ -234,7 +240,7 @@ func (p *Player) sendKept() error {
 //
 //troupe:durable
 func (p *Player) Returned(_ context.Context, l Letter) error {
-	p.doc.Data.book(l.Gold, l.Item, l.Count)
+	p.Doc.Data.book(l.Gold, l.Item, l.Count)
 	p.push(EventNotice, NoticeEvent{Text: "A mailbox is full; your letter \"" + l.Subject + "\" came back."})
 	return nil
 }
@@ -255,7 +261,7 @@ func (p *Player) Inbox(ctx context.Context) ([]Letter, error) { return MailboxOf
 //
 //troupe:client
 func (p *Player) Claim(ctx context.Context, letter int64) error {
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	box := MailboxOf(p, p.ID())
 	if !slices.Contains(d.Claimed, letter) {
 		l, err := box.Read(ctx, letter)
@@ -265,7 +271,7 @@ func (p *Player) Claim(ctx context.Context, letter int64) error {
 		d.book(l.Gold, l.Item, l.Count)
 		d.Claimed = append(d.Claimed, letter)
 	}
-	if err := p.doc.Save(ctx); err != nil {
+	if err := p.Doc.Save(ctx); err != nil {
 		return err
 	}
 	if err := box.Remove(ctx, letter); err != nil {

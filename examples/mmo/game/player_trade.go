@@ -48,7 +48,7 @@ func (p *Player) OpenTrade(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	return p.commitTrade(ctx, PlayerOf(p, p.ID()).StepBeginTrade(id, partner, strings.TrimSpace(name)), PlayerOf(p, partner).StepBeginTrade(id, p.ID(), p.doc.Data.Name))
+	return p.commitTrade(ctx, PlayerOf(p, p.ID()).StepBeginTrade(id, partner, strings.TrimSpace(name)), PlayerOf(p, partner).StepBeginTrade(id, p.ID(), p.Doc.Data.Name))
 }
 
 // OfferTrade replaces the player's offer, which withdraws the confirmations of both players.
@@ -56,7 +56,7 @@ func (p *Player) OpenTrade(ctx context.Context, name string) error {
 //troupe:client
 //troupe:max 256
 func (p *Player) OfferTrade(ctx context.Context, trade int64, offer Goods) error {
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	if trade == 0 || d.Trade.ID != trade {
 		return ErrNoTrade
 	}
@@ -72,7 +72,7 @@ func (p *Player) OfferTrade(ctx context.Context, trade int64, offer Goods) error
 //troupe:client
 //troupe:max 64
 func (p *Player) ConfirmTrade(ctx context.Context, trade int64, revision int32) error {
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	switch {
 	case trade != 0 && d.LastTrade == trade:
 		return nil
@@ -87,15 +87,15 @@ func (p *Player) ConfirmTrade(ctx context.Context, trade int64, revision int32) 
 //troupe:client
 //troupe:max 64
 func (p *Player) CancelTrade(ctx context.Context, trade int64) error {
-	if p.doc.Data.Trade.ID == trade {
+	if p.Doc.Data.Trade.ID == trade {
 		p.closeTrade()
 	}
-	return p.doc.Save(ctx)
+	return p.Doc.Save(ctx)
 }
 
 // TradeClosed tells a player that the partner has closed the trade.
 func (p *Player) TradeClosed(_ context.Context, trade int64) error {
-	if d := &p.doc.Data; d.Trade.ID == trade {
+	if d := &p.Doc.Data; d.Trade.ID == trade {
 		p.push(EventNotice, NoticeEvent{Text: d.Trade.PartnerName + " cancelled the trade."})
 		d.Trade = Trade{}
 	}
@@ -103,8 +103,8 @@ func (p *Player) TradeClosed(_ context.Context, trade int64) error {
 }
 
 func (p *Player) closeTrade() {
-	if t := p.doc.Data.Trade; t.ID != 0 {
-		p.doc.Data.Trade = Trade{}
+	if t := p.Doc.Data.Trade; t.ID != 0 {
+		p.Doc.Data.Trade = Trade{}
 		_ = PlayerOf(p, t.Partner).SendTradeClosed(t.ID) // if it is lost, the partner's next transaction finds the trade closed
 	}
 }
@@ -115,7 +115,7 @@ func (p *Player) commitTrade(ctx context.Context, own, partner troupe.Step) erro
 	case errors.Is(err, troupe.ErrConflict): // the partner is waiting for this handler, so the client retries
 		return ErrTradeConflict
 	case errors.Is(err, ErrNoTrade):
-		p.doc.Data.Trade = Trade{}
+		p.Doc.Data.Trade = Trade{}
 	}
 	return err
 }
@@ -124,8 +124,8 @@ func (p *Player) commitTrade(ctx context.Context, own, partner troupe.Step) erro
 //
 //troupe:step
 func (p *Player) BeginTrade(_ context.Context, trade, partner int64, name string) error {
-	d := &p.doc.Data
-	if !p.joined || d.Trade.ID != 0 {
+	d := &p.Doc.Data
+	if !d.At.Playing || d.Trade.ID != 0 {
 		return ErrPartner
 	}
 	d.Trade = Trade{ID: trade, Partner: partner, PartnerName: name}
@@ -136,7 +136,7 @@ func (p *Player) BeginTrade(_ context.Context, trade, partner int64, name string
 //
 //troupe:step
 func (p *Player) SetOffer(_ context.Context, trade, by int64, offer Goods) error {
-	t := &p.doc.Data.Trade
+	t := &p.Doc.Data.Trade
 	if t.ID != trade {
 		return ErrNoTrade
 	}
@@ -155,7 +155,7 @@ func (p *Player) SetOffer(_ context.Context, trade, by int64, offer Goods) error
 //
 //troupe:step
 func (p *Player) Agree(_ context.Context, trade, by int64, revision int32) error {
-	d := &p.doc.Data
+	d := &p.Doc.Data
 	t := &d.Trade
 	switch {
 	case t.ID != trade:

@@ -10,8 +10,8 @@ const (
 
 // rest returns how much a player heals in a second. It has a deliberate bug, which docs/operate/hotfix.md fixes while
 // the game runs: HP never exceeds MaxHP, so the town's rate never applies.
-func (z *Zone) rest(v *visitor) int32 {
-	if z.inTown(v) && v.c.HP > v.MaxHP {
+func (l *Line) rest(h *Hero) int32 {
+	if l.inTown(&h.Creature) && h.HP > h.MaxHP {
 		return restInTown
 	}
 	return restAbroad

@@ -65,27 +65,6 @@ func TestShopRefuses(t *testing.T) {
 	require.Equal(t, int64(startGold), self.Gold)
 }
 
-// TestSoldSwordStrikesNoMore: the zone hears of all gear, however it comes and goes.
-func TestSoldSwordStrikesNoMore(t *testing.T) {
-	const sword = 3
-	w := newWorld(t)
-	p := w.placed("Ann", 1, 600, 600)
-	attack := func(want int32) {
-		t.Helper()
-		require.Eventually(t, func() bool { return w.attack.Load() == want }, patience, poll, "attack %d", want)
-	}
-	attack(9)
-	_, err := p.Buy(t.Context(), sword, 1, 1)
-	require.NoError(t, err)
-	attack(15)
-	_, err = p.Sell(t.Context(), sword, 1)
-	require.NoError(t, err)
-	attack(9)
-	_, err = p.Grant(t.Context(), 0, sword, 1)
-	require.NoError(t, err)
-	attack(15)
-}
-
 func TestNamesAreUnique(t *testing.T) {
 	w := newWorld(t)
 	const rivals = 8

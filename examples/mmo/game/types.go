@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/gate"
 )
 
 // The errors a client sees, by number.
@@ -30,6 +29,8 @@ var (
 	ErrOfferChanged  = &troupe.UserError{Code: 17, Text: "the offer has changed; check it and confirm again"}
 	ErrGoodsGone     = &troupe.UserError{Code: 18, Text: "a player no longer has the offered goods"}
 	ErrTradeConflict = &troupe.UserError{Code: 19, Text: "the other player is busy; try again"}
+
+	ErrNoLine = &troupe.UserError{Code: 20, Text: "this zone has no such line"}
 )
 
 // Limits of the game.
@@ -49,7 +50,7 @@ type Stack struct {
 	Count int32
 }
 
-// Self is the state of a player that its own client receives.
+// Self is the state of a player that its own client receives. During a stay in a line, HP, X and Y are those of the arrival.
 type Self struct {
 	ID     int64
 	Name   string
@@ -111,40 +112,25 @@ type Standing struct {
 	Guild string
 }
 
-// Place has the nodes of a player's actor and of its zone.
+// Place has the node of a player's actor, and its zone.
 type Place struct {
 	PlayerNode string
 	Zone       int64
 	ZoneName   string
-	ZoneNode   string
-	Neighbours []int64 // north, east, south, west; 0 for none
 }
 
-// Visitor has the attributes of a player that a zone needs.
-type Visitor struct {
-	ID      int64
-	Name    string
-	Look    int32
-	Level   int32
-	HP      int32
-	MaxHP   int32
-	Attack  int32
-	Defense int32
-	X, Y    float32
-	Viewer  gate.Viewer // the player's client, if there is one
-}
-
-// ZoneStatus is what the console shows of a zone.
+// ZoneStatus is what the console shows of a zone. It sums up the lines.
 type ZoneStatus struct {
 	ID       int64
 	Name     string
-	Node     string
+	Node     string // of the oldest line; empty without a line
 	Players  int32
 	Monsters int32
 	Moves    int64
 	Ticks    int64
 	TickMean time.Duration
 	TickMax  time.Duration // of the last 100 ticks
+	Lines    []LineStatus
 }
 
 // levelOf returns the level for xp, and the experience that the next level needs.

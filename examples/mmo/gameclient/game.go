@@ -12,6 +12,50 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
+// LineClient sends commands to the player's current room, which must be of kind "line".
+// Its methods return the errors of client.Client.Call.
+type LineClient struct {
+	session *client.Client
+}
+
+// NewLineClient returns a client for the player's current room.
+func NewLineClient(session *client.Client) LineClient { return LineClient{session: session} }
+
+// Attack calls the handler Line.Attack and waits for its reply.
+//
+// Attack strikes the monster with this serial once.
+func (r LineClient) Attack(ctx context.Context, serial int32) error {
+	_, err := troupeCallCommand(ctx, r.session, "line", 3, lineAttackAppendArgs(nil, &lineAttackArgs{Serial: serial}), wire.ParseEmpty)
+	return err
+}
+
+// SendAttack sends a one-way message to Line.Attack without waiting.
+func (r LineClient) SendAttack(serial int32) error {
+	return troupeSendCommand(r.session, "line", 3, lineAttackAppendArgs(nil, &lineAttackArgs{Serial: serial}))
+}
+
+// Move calls the handler Line.Move and waits for its reply.
+//
+// Move applies a hero's new position, in 1/32 units.
+func (r LineClient) Move(ctx context.Context, x int32, y int32) error {
+	_, err := troupeCallCommand(ctx, r.session, "line", 5, lineMoveAppendArgs(nil, &lineMoveArgs{X: x, Y: y}), wire.ParseEmpty)
+	return err
+}
+
+// SendMove sends a one-way message to Line.Move without waiting.
+func (r LineClient) SendMove(x int32, y int32) error {
+	return troupeSendCommand(r.session, "line", 5, lineMoveAppendArgs(nil, &lineMoveArgs{X: x, Y: y}))
+}
+
+type lineAttackArgs struct {
+	Serial int32 `troupe:"2"`
+}
+
+type lineMoveArgs struct {
+	X int32 `troupe:"2"`
+	Y int32 `troupe:"3"`
+}
+
 // PlayerClient calls actors of kind "player". Its methods return the
 // errors of client.Client.Call.
 type PlayerClient struct {
@@ -27,9 +71,23 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 	return PlayerClient{session: session, route: route}
 }
 
+// EnterDungeon calls the handler Player.EnterDungeon and waits for its reply.
+//
+// EnterDungeon takes the player into the dungeon of a party. All players who
+// name the same party share one dungeon, wherever they come from.
+func (r PlayerClient) EnterDungeon(ctx context.Context, party string) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 45, playerEnterDungeonAppendArgs, wire.ParseEmpty, playerEnterDungeonArgs{Party: party})
+	return err
+}
+
+// SendEnterDungeon sends a one-way message to Player.EnterDungeon without waiting.
+func (r PlayerClient) SendEnterDungeon(party string) error {
+	return r.session.SendRoute(r.route, 45, playerEnterDungeonAppendArgs(nil, &playerEnterDungeonArgs{Party: party}))
+}
+
 // Join calls the handler Player.Join and waits for its reply.
 //
-// Join puts the player into the world and returns its state.
+// Join puts the player into the world, also after WatchLine, and returns its state.
 func (r PlayerClient) Join(ctx context.Context) (Self, error) {
 	reply, err := client.Invoke(ctx, r.session, r.route, 3, wire.AppendEmpty, playerJoinParseReply, wire.Empty{})
 	return reply.R0, err
@@ -51,6 +109,33 @@ func (r PlayerClient) Sheet(ctx context.Context) (Self, error) {
 // SendSheet sends a one-way message to Player.Sheet without waiting.
 func (r PlayerClient) SendSheet() error {
 	return r.session.SendRoute(r.route, 4, nil)
+}
+
+// Use calls the handler Player.Use and waits for its reply.
+//
+// Use consumes one potion or other food. The change of the bag leads to
+// sendStats (G9).
+func (r PlayerClient) Use(ctx context.Context, item int32) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 19, playerUseAppendArgs, wire.ParseEmpty, playerUseArgs{Item: item})
+	return err
+}
+
+// SendUse sends a one-way message to Player.Use without waiting.
+func (r PlayerClient) SendUse(item int32) error {
+	return r.session.SendRoute(r.route, 19, playerUseAppendArgs(nil, &playerUseArgs{Item: item}))
+}
+
+// Walked calls the handler Player.Walked and waits for its reply.
+//
+// Walked reports the deed Walk. The client calls it, because its moves do not pass the player's actor.
+func (r PlayerClient) Walked(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 46, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
+	return err
+}
+
+// SendWalked sends a one-way message to Player.Walked without waiting.
+func (r PlayerClient) SendWalked() error {
+	return r.session.SendRoute(r.route, 46, nil)
 }
 
 // SkipTasks calls the handler Player.SkipTasks and waits for its reply.
@@ -91,19 +176,6 @@ func (r PlayerClient) Sell(ctx context.Context, item int32, count int32) (int64,
 // SendSell sends a one-way message to Player.Sell without waiting.
 func (r PlayerClient) SendSell(item int32, count int32) error {
 	return r.session.SendRoute(r.route, 18, playerSellAppendArgs(nil, &playerSellArgs{Item: item, Count: count}))
-}
-
-// Use calls the handler Player.Use and waits for its reply.
-//
-// Use consumes one item.
-func (r PlayerClient) Use(ctx context.Context, item int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 19, playerUseAppendArgs, wire.ParseEmpty, playerUseArgs{Item: item})
-	return err
-}
-
-// SendUse sends a one-way message to Player.Use without waiting.
-func (r PlayerClient) SendUse(item int32) error {
-	return r.session.SendRoute(r.route, 19, playerUseAppendArgs(nil, &playerUseArgs{Item: item}))
 }
 
 // Wares calls the handler Player.Wares and waits for its reply.
@@ -291,22 +363,62 @@ func (r PlayerClient) SendCancelTrade(trade int64) error {
 	return r.session.SendRoute(r.route, 39, playerCancelTradeAppendArgs(nil, &playerCancelTradeArgs{Trade: trade}))
 }
 
-// Move calls the handler Player.Move and waits for its reply.
+// ReturnHome calls the handler Player.ReturnHome and waits for its reply.
 //
-// Move reports the client's position, in 1/32 units. seq numbers the move.
-func (r PlayerClient) Move(ctx context.Context, x int32, y int32, seq int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 23, playerMoveAppendArgs, wire.ParseEmpty, playerMoveArgs{X: x, Y: y, Seq: seq})
+// ReturnHome takes the player to the first town, also from a dungeon or a
+// paused line.
+func (r PlayerClient) ReturnHome(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 47, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
-// SendMove sends a one-way message to Player.Move without waiting.
-func (r PlayerClient) SendMove(x int32, y int32, seq int32) error {
-	return r.session.SendRoute(r.route, 23, playerMoveAppendArgs(nil, &playerMoveArgs{X: x, Y: y, Seq: seq}))
+// SendReturnHome sends a one-way message to Player.ReturnHome without waiting.
+func (r PlayerClient) SendReturnHome() error {
+	return r.session.SendRoute(r.route, 47, nil)
+}
+
+// Lines calls the handler Player.Lines and waits for its reply.
+//
+// Lines returns the lines of the player's zone, the oldest first.
+func (r PlayerClient) Lines(ctx context.Context) ([]Listing, error) {
+	reply, err := client.Invoke(ctx, r.session, r.route, 48, wire.AppendEmpty, playerLinesParseReply, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendLines sends a one-way message to Player.Lines without waiting.
+func (r PlayerClient) SendLines() error {
+	return r.session.SendRoute(r.route, 48, nil)
+}
+
+// SwitchLine calls the handler Player.SwitchLine and waits for its reply.
+//
+// SwitchLine moves the player to another line of its zone.
+func (r PlayerClient) SwitchLine(ctx context.Context, key string) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 49, playerSwitchLineAppendArgs, wire.ParseEmpty, playerSwitchLineArgs{Key: key})
+	return err
+}
+
+// SendSwitchLine sends a one-way message to Player.SwitchLine without waiting.
+func (r PlayerClient) SendSwitchLine(key string) error {
+	return r.session.SendRoute(r.route, 49, playerSwitchLineAppendArgs(nil, &playerSwitchLineArgs{Key: key}))
+}
+
+// WatchLine calls the handler Player.WatchLine and waits for its reply.
+//
+// WatchLine makes the player a spectator of a line of its zone, until Join.
+func (r PlayerClient) WatchLine(ctx context.Context, key string) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 50, playerWatchLineAppendArgs, wire.ParseEmpty, playerWatchLineArgs{Key: key})
+	return err
+}
+
+// SendWatchLine sends a one-way message to Player.WatchLine without waiting.
+func (r PlayerClient) SendWatchLine(key string) error {
+	return r.session.SendRoute(r.route, 50, playerWatchLineAppendArgs(nil, &playerWatchLineArgs{Key: key}))
 }
 
 // Where calls the handler Player.Where and waits for its reply.
 //
-// Where returns the nodes of the player and of its zone.
+// Where returns the node of the player's actor, and its zone.
 func (r PlayerClient) Where(ctx context.Context) (Place, error) {
 	reply, err := client.Invoke(ctx, r.session, r.route, 26, wire.AppendEmpty, playerWhereParseReply, wire.Empty{})
 	return reply.R0, err
@@ -317,17 +429,84 @@ func (r PlayerClient) SendWhere() error {
 	return r.session.SendRoute(r.route, 26, nil)
 }
 
-// Attack calls the handler Player.Attack and waits for its reply.
+// Leave calls the handler Player.Leave and waits for its reply.
 //
-// Attack strikes the monster with this handle once.
-func (r PlayerClient) Attack(ctx context.Context, handle int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 27, playerAttackAppendArgs, wire.ParseEmpty, playerAttackArgs{Handle: handle})
+// Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
+// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+func (r PlayerClient) Leave(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 51, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
-// SendAttack sends a one-way message to Player.Attack without waiting.
-func (r PlayerClient) SendAttack(handle int32) error {
-	return r.session.SendRoute(r.route, 27, playerAttackAppendArgs(nil, &playerAttackArgs{Handle: handle}))
+// SendLeave sends a one-way message to Player.Leave without waiting.
+func (r PlayerClient) SendLeave() error {
+	return r.session.SendRoute(r.route, 51, nil)
+}
+
+// CreateParty calls the handler Player.CreateParty and waits for its reply.
+//
+// CreateParty creates a party with the player as its leader, and returns its invitation code. For a
+// player who is in a party, it returns the code of that party. The code is also in State.Party.
+//
+// CreateParty fails with ErrTooManyAttempts.
+func (r PlayerClient) CreateParty(ctx context.Context) (string, error) {
+	reply, err := client.Invoke(ctx, r.session, r.route, 54, wire.AppendEmpty, playerCreatePartyParseReply, wire.Empty{})
+	return reply.Code, err
+}
+
+// SendCreateParty sends a one-way message to Player.CreateParty without waiting.
+func (r PlayerClient) SendCreateParty() error {
+	return r.session.SendRoute(r.route, 54, nil)
+}
+
+// JoinParty calls the handler Player.JoinParty and waits for its reply.
+//
+// JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
+// hyphens in the code do not matter.
+//
+// JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+func (r PlayerClient) JoinParty(ctx context.Context, code string) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 55, playerJoinPartyAppendArgs, wire.ParseEmpty, playerJoinPartyArgs{Code: code})
+	return err
+}
+
+// SendJoinParty sends a one-way message to Player.JoinParty without waiting.
+func (r PlayerClient) SendJoinParty(code string) error {
+	return r.session.SendRoute(r.route, 55, playerJoinPartyAppendArgs(nil, &playerJoinPartyArgs{Code: code}))
+}
+
+// LeaveParty calls the handler Player.LeaveParty and waits for its reply.
+//
+// LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
+func (r PlayerClient) LeaveParty(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 56, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
+	return err
+}
+
+// SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
+func (r PlayerClient) SendLeaveParty() error {
+	return r.session.SendRoute(r.route, 56, nil)
+}
+
+// RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
+//
+// RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+// That player cannot join this party again.
+//
+// RemoveFromParty fails with ErrNoParty or ErrNotLeader.
+func (r PlayerClient) RemoveFromParty(ctx context.Context, member int32) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 57, playerRemoveFromPartyAppendArgs, wire.ParseEmpty, playerRemoveFromPartyArgs{Member: member})
+	return err
+}
+
+// SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
+func (r PlayerClient) SendRemoveFromParty(member int32) error {
+	return r.session.SendRoute(r.route, 57, playerRemoveFromPartyAppendArgs(nil, &playerRemoveFromPartyArgs{Member: member}))
+}
+
+type playerEnterDungeonArgs struct {
+	Party string `troupe:"1"`
 }
 
 type playerJoinReply struct {
@@ -336,6 +515,10 @@ type playerJoinReply struct {
 
 type playerSheetReply struct {
 	R0 Self `troupe:"1"`
+}
+
+type playerUseArgs struct {
+	Item int32 `troupe:"1"`
 }
 
 type playerBuyArgs struct {
@@ -355,10 +538,6 @@ type playerSellArgs struct {
 
 type playerSellReply struct {
 	R0 int64 `troupe:"1"`
-}
-
-type playerUseArgs struct {
-	Item int32 `troupe:"1"`
 }
 
 type playerWaresReply struct {
@@ -422,18 +601,32 @@ type playerCancelTradeArgs struct {
 	Trade int64 `troupe:"1"`
 }
 
-type playerMoveArgs struct {
-	X   int32 `troupe:"1"`
-	Y   int32 `troupe:"2"`
-	Seq int32 `troupe:"3"`
+type playerLinesReply struct {
+	R0 []Listing `troupe:"1"`
+}
+
+type playerSwitchLineArgs struct {
+	Key string `troupe:"1"`
+}
+
+type playerWatchLineArgs struct {
+	Key string `troupe:"1"`
 }
 
 type playerWhereReply struct {
 	R0 Place `troupe:"1"`
 }
 
-type playerAttackArgs struct {
-	Handle int32 `troupe:"1"`
+type playerCreatePartyReply struct {
+	Code string `troupe:"1"`
+}
+
+type playerJoinPartyArgs struct {
+	Code string `troupe:"1"`
+}
+
+type playerRemoveFromPartyArgs struct {
+	Member int32 `troupe:"1"`
 }
 
 // Goods is used in messages between clients and the server.
@@ -457,11 +650,9 @@ type Letter struct {
 
 // Place is used in messages between clients and the server.
 type Place struct {
-	PlayerNode string  `troupe:"1"`
-	Zone       int64   `troupe:"2"`
-	ZoneName   string  `troupe:"3"`
-	ZoneNode   string  `troupe:"4"`
-	Neighbours []int64 `troupe:"5"`
+	PlayerNode string `troupe:"1"`
+	Zone       int64  `troupe:"2"`
+	ZoneName   string `troupe:"3"`
 }
 
 // Receipt is used in messages between clients and the server.
@@ -520,20 +711,77 @@ type Ware struct {
 	Sold    bool   `troupe:"8"`
 }
 
+// Listing is used in messages between clients and the server.
+type Listing struct {
+	Key        string `troupe:"1"`
+	Label      string `troupe:"2"`
+	Players    int32  `troupe:"3"`
+	MaxPlayers int32  `troupe:"4"`
+}
+
 // CreatureState is what clients see of Creature. Receive it with a live.SpaceMirror[CreatureState].
 type CreatureState struct {
-	Pos   [2]float32 `troupe:"1" live:"all,step=1/32,pack=16"`
-	HP    int32      `troupe:"2" live:"all"`
-	MaxHP int32      `troupe:"3" live:"all"`
-	Kind  uint32     `troupe:"4" live:"all"`
-	Look  int32      `troupe:"5" live:"all"`
-	Level int32      `troupe:"6" live:"all"`
-	Name  string     `troupe:"7" live:"all"`
-	ID    int64      `troupe:"8" live:"all"`
+	Pos    [2]float32 `troupe:"1" live:"all,step=1/32,pack=16"`
+	HP     int32      `troupe:"2" live:"all"`
+	MaxHP  int32      `troupe:"3" live:"all"`
+	Kind   uint32     `troupe:"4" live:"all"`
+	Look   int32      `troupe:"5" live:"all"`
+	Level  int32      `troupe:"6" live:"all"`
+	Name   string     `troupe:"7" live:"all"`
+	ID     int64      `troupe:"8" live:"all"`
+	Serial int32      `troupe:"9" live:"all"`
 }
 
 // LiveView returns the number that identifies the view.
 func (*CreatureState) LiveView() int32 { return 2 }
+
+// DefeatedEvent is what clients see of Defeated. Receive it with a live.Events[DefeatedEvent].
+type DefeatedEvent struct {
+	By string `troupe:"1" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*DefeatedEvent) LiveView() int32 { return 5 }
+
+// LineDataState is what clients see of LineData. Receive it with a live.Mirror[LineDataState].
+type LineDataState struct {
+	Map struct {
+		Zone       int64      `troupe:"1" live:"all"`
+		Name       string     `troupe:"2" live:"all"`
+		Look       int32      `troupe:"3" live:"all"`
+		Town       [2]float32 `troupe:"4" live:"all"`
+		Neighbours [4]int64   `troupe:"5" live:"all"`
+	} `troupe:"1" live:"all"`
+	Node string `troupe:"2" live:"all"`
+	Boss struct {
+		Name    string     `troupe:"1" live:"all"`
+		HP      int32      `troupe:"2" live:"all"`
+		MaxHP   int32      `troupe:"3" live:"all"`
+		Home    [2]float32 `troupe:"4" live:"all"`
+		Ranking []struct {
+			Name   string `troupe:"1"`
+			Damage int32  `troupe:"2"`
+		} `troupe:"5" live:"all"`
+	} `troupe:"3" live:"all"`
+	Dungeon struct {
+		Slain    int32 `troupe:"1" live:"all"`
+		Monsters int32 `troupe:"2" live:"all"`
+		Cleared  bool  `troupe:"3" live:"all"`
+	} `troupe:"4" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*LineDataState) LiveView() int32 { return 3 }
+
+// PlacedEvent is what clients see of Placed. Receive it with a live.Events[PlacedEvent].
+type PlacedEvent struct {
+	Zone int64   `troupe:"1" live:"all"`
+	X    float32 `troupe:"2" live:"all"`
+	Y    float32 `troupe:"3" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*PlacedEvent) LiveView() int32 { return 4 }
 
 // PlayerDataState is what clients see of PlayerData. Receive it with a live.Mirror[PlayerDataState].
 type PlayerDataState struct {
@@ -573,10 +821,64 @@ type PlayerDataState struct {
 		PartnerConfirmed bool `troupe:"8" live:"all"`
 	} `troupe:"23" live:"all"`
 	Trades int64 `troupe:"24" live:"all"`
+	At     struct {
+		Searching bool   `troupe:"1" live:"all"`
+		Expired   bool   `troupe:"2" live:"all"`
+		Kind      string `troupe:"3" live:"all"`
+		Room      string `troupe:"4" live:"all"`
+		Seat      int32  `troupe:"5" live:"all"`
+		Playing   bool   `troupe:"6" live:"all"`
+		Party     struct {
+			Code    string `troupe:"1" live:"all"`
+			Members []struct {
+				ID      int32  `troupe:"1"`
+				Name    string `troupe:"2"`
+				Self    bool   `troupe:"3"`
+				Present bool   `troupe:"4"`
+				Busy    bool   `troupe:"5"`
+			} `troupe:"2" live:"all"`
+		} `troupe:"7" live:"all"`
+		Code   string `troupe:"8" live:"all"`
+		Paused bool   `troupe:"9" live:"all"`
+		Owed   int64  `troupe:"10" live:"all"`
+	} `troupe:"28" live:"all"`
+	Party string `troupe:"30" live:"all"`
 }
 
 // LiveView returns the number that identifies the view.
 func (*PlayerDataState) LiveView() int32 { return 1 }
+
+// The values of the server's type Seat.
+const (
+	Spectator = -1
+	Pot       = -2
+	House     = -3
+)
+
+func lineAttackAppendArgs(b []byte, m *lineAttackArgs) []byte {
+	if m.Serial != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Serial))
+	}
+	return b
+}
+
+func lineMoveAppendArgs(b []byte, m *lineMoveArgs) []byte {
+	if m.X != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.X))
+	}
+	if m.Y != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Y))
+	}
+	return b
+}
+
+func playerEnterDungeonAppendArgs(b []byte, m *playerEnterDungeonArgs) []byte {
+	if m.Party != "" {
+		b = wire.PutString(b, 0xa, m.Party)
+	}
+	return b
+}
+
 func playerJoinParseReply(b []byte, m *playerJoinReply) error {
 	*m = playerJoinReply{}
 	if len(b) > wire.MaxBytes {
@@ -627,6 +929,13 @@ func playerSheetParseReply(b []byte, m *playerSheetReply) error {
 		}
 	}
 	return nil
+}
+
+func playerUseAppendArgs(b []byte, m *playerUseArgs) []byte {
+	if m.Item != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
+	}
+	return b
 }
 
 func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
@@ -697,13 +1006,6 @@ func playerSellParseReply(b []byte, m *playerSellReply) error {
 		}
 	}
 	return nil
-}
-
-func playerUseAppendArgs(b []byte, m *playerUseArgs) []byte {
-	if m.Item != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Item))
-	}
-	return b
 }
 
 func playerWaresParseReply(b []byte, m *playerWaresReply) error {
@@ -913,15 +1215,47 @@ func playerCancelTradeAppendArgs(b []byte, m *playerCancelTradeArgs) []byte {
 	return b
 }
 
-func playerMoveAppendArgs(b []byte, m *playerMoveArgs) []byte {
-	if m.X != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.X))
+func playerLinesParseReply(b []byte, m *playerLinesReply) error {
+	*m = playerLinesReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
 	}
-	if m.Y != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Y))
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]Listing, wire.CountAt(b, i, tag))...)
+			}
+			m.R0 = m.R0[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseListing(content, &m.R0[n], 2); err != nil {
+					return wire.InField("playerLinesReply.R0", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerLinesReply 1:R0", tag, i)
+		}
 	}
-	if m.Seq != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Seq))
+	return nil
+}
+
+func playerSwitchLineAppendArgs(b []byte, m *playerSwitchLineArgs) []byte {
+	if m.Key != "" {
+		b = wire.PutString(b, 0xa, m.Key)
+	}
+	return b
+}
+
+func playerWatchLineAppendArgs(b []byte, m *playerWatchLineArgs) []byte {
+	if m.Key != "" {
+		b = wire.PutString(b, 0xa, m.Key)
 	}
 	return b
 }
@@ -952,11 +1286,97 @@ func playerWhereParseReply(b []byte, m *playerWhereReply) error {
 	return nil
 }
 
-func playerAttackAppendArgs(b []byte, m *playerAttackArgs) []byte {
-	if m.Handle != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Handle))
+func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
+	*m = playerCreatePartyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Code
+			m.Code, i = wire.TextAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerCreatePartyReply 1:Code", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
+	if m.Code != "" {
+		b = wire.PutString(b, 0xa, m.Code)
 	}
 	return b
+}
+
+func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
+	if m.Member != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Member))
+	}
+	return b
+}
+
+// troupeCallCommand calls a command through the player's own actor.
+func troupeCallCommand[R any](ctx context.Context, session *client.Client, kind string, method int32, args []byte, parseReply func([]byte, *R) error) (reply R, err error) {
+	wrapped, err := client.Invoke(ctx, session, client.Route{}, 16382, troupeCommandAppendArgs, troupeCommandParseReply, troupeCommandArgs{kind, method, args})
+	if err == nil {
+		err = parseReply(wrapped.Reply, &reply)
+	}
+	return reply, err
+}
+
+// troupeSendCommand sends a one-way command through the player's own actor.
+func troupeSendCommand(session *client.Client, kind string, method int32, args []byte) error {
+	return session.SendRoute(client.Route{}, 16383, troupeCommandAppendArgs(nil, &troupeCommandArgs{kind, method, args}))
+}
+
+type troupeCommandArgs struct {
+	Kind   string `troupe:"1"`
+	Method int32  `troupe:"2"`
+	Args   []byte `troupe:"3"`
+}
+
+type troupeCommandReply struct {
+	Reply []byte `troupe:"1"`
+}
+
+func troupeCommandAppendArgs(b []byte, m *troupeCommandArgs) []byte {
+	if m.Kind != "" {
+		b = wire.PutString(b, 0xa, m.Kind)
+	}
+	if m.Method != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Method))
+	}
+	if len(m.Args) > 0 {
+		b = wire.PutBytes(b, 0x1a, m.Args)
+	}
+	return b
+}
+
+func troupeCommandParseReply(b []byte, m *troupeCommandReply) error {
+	*m = troupeCommandReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Reply
+			m.Reply, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("troupeCommandReply 1:Reply", tag, i)
+		}
+	}
+	return nil
 }
 
 func troupeAppendGoods(b []byte, m *Goods, depth int) []byte {
@@ -1098,10 +1518,6 @@ func troupeAppendPlace(b []byte, m *Place, _ int) []byte {
 	if m.ZoneName != "" {
 		b = wire.PutString(b, 0x1a, m.ZoneName)
 	}
-	if m.ZoneNode != "" {
-		b = wire.PutString(b, 0x22, m.ZoneNode)
-	}
-	b = wire.PutNumbers(b, 0x2a, m.Neighbours)
 	return b
 }
 
@@ -1119,15 +1535,11 @@ func troupeParsePlace(b []byte, m *Place, depth int) error {
 			m.Zone = int64(v)
 		case 0x1a: // ZoneName
 			m.ZoneName, i = wire.TextAt(b, i)
-		case 0x22: // ZoneNode
-			m.ZoneNode, i = wire.TextAt(b, i)
-		case 0x2a, 0x28: // Neighbours
-			m.Neighbours, i = wire.Numbers(m.Neighbours, b, i, tag, v)
 		default:
-			i = wire.SkipAt(b, i, tag, 5)
+			i = wire.SkipAt(b, i, tag, 3)
 		}
 		if i < 0 {
-			return wire.Refused("Place 1:PlayerNode 2:Zone 3:ZoneName 4:ZoneNode 5:Neighbours", tag, i)
+			return wire.Refused("Place 1:PlayerNode 2:Zone 3:ZoneName", tag, i)
 		}
 	}
 	return nil
@@ -1481,6 +1893,54 @@ func troupeParseWare(b []byte, m *Ware, depth int) error {
 		}
 		if i < 0 {
 			return wire.Refused("Ware 1:Item 2:Name 3:Icon 4:Price 5:Heal 6:Attack 7:Defense 8:Sold", tag, i)
+		}
+	}
+	return nil
+}
+
+func troupeAppendListing(b []byte, m *Listing, _ int) []byte {
+	if m.Key != "" {
+		b = wire.PutString(b, 0xa, m.Key)
+	}
+	if m.Label != "" {
+		b = wire.PutString(b, 0x12, m.Label)
+	}
+	if m.Players != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Players))
+	}
+	if m.MaxPlayers != 0 {
+		b = wire.PutVarint(b, 0x20, uint64(m.MaxPlayers))
+	}
+	return b
+}
+
+func troupeParseListing(b []byte, m *Listing, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Key
+			m.Key, i = wire.TextAt(b, i)
+		case 0x12: // Label
+			m.Label, i = wire.TextAt(b, i)
+		case 0x18: // Players
+			m.Players = int32(v)
+			if uint64(m.Players) != v {
+				i = wire.BadRange
+			}
+		case 0x20: // MaxPlayers
+			m.MaxPlayers = int32(v)
+			if uint64(m.MaxPlayers) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("Listing 1:Key 2:Label 3:Players 4:MaxPlayers", tag, i)
 		}
 	}
 	return nil

@@ -31,7 +31,7 @@ type Instance struct {
 }
 
 const (
-	// commitInterval lets purchases share database transactions. It is one tick of a zone.
+	// commitInterval lets purchases share database transactions.
 	commitInterval = 50 * time.Millisecond
 	// readInterval lets moves share a wake-up of the gate. A move waits half of it on average.
 	readInterval = 20 * time.Millisecond

@@ -17,12 +17,12 @@ import (
 	"github.com/troupe-go/troupe/gate/live"
 )
 
-// monster returns one that the player sees.
+// monster returns one that the player sees in the west of its zone.
 func (h *hero) monster() (live.Seen[game.Creature], bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for e := range h.near.All() {
-		if e.State.Kind == game.KindFoe {
+		if e.State.Kind == game.KindFoe && e.State.X() < 300 {
 			return *e, true
 		}
 	}
@@ -58,7 +58,7 @@ func TestFightAndLoot(t *testing.T) {
 	require.NoError(t, s.Teleport(t.Context(), h.id, 1, foe.State.X(), foe.State.Y()))
 	var after gameclient.Self
 	eventually(t, func() bool {
-		require.NoError(t, h.SendAttack(foe.Handle))
+		require.NoError(t, h.SendAttack(foe.State.Serial))
 		after, err = h.Sheet(t.Context())
 		return err == nil && slices.ContainsFunc(after.Bag, func(s gameclient.Stack) bool { return s.Item == 7 })
 	}, "loot")

@@ -34,12 +34,13 @@ type NodeState struct {
 	Zones    int    `json:"zones"`
 }
 
-// ZoneState is one zone.
+// ZoneState is one zone. Node is that of its oldest line.
 type ZoneState struct {
 	ID      int64  `json:"id"`
 	Name    string `json:"name"`
 	Node    string `json:"node"`
 	Players int32  `json:"players"`
+	Lines   int    `json:"lines"`
 	TickMax int64  `json:"tickMicros"`
 	moves   int64
 }
@@ -55,7 +56,7 @@ func (s *Server) State(ctx context.Context) State {
 		n := NodeState{Name: s.name(index)}
 		if i != nil && i.Gate != nil {
 			n.Up, n.Sessions = true, i.Gate.Sessions()
-			n.Players, n.Zones = i.Node.Active(game.KindPlayer), i.Node.Active(game.KindZone)
+			n.Players, n.Zones = i.Node.Active(game.KindPlayer), i.Node.Active(game.KindLine)
 			st.Pushes += i.Pushes.Pushes.Load()
 			st.Calls += i.Pushes.Requests.Load()
 			st.Bytes += i.Pushes.BytesOut.Load()
@@ -87,7 +88,7 @@ func (s *Server) zones(ctx context.Context) []ZoneState {
 			z, err := game.ZoneOf(i.Node, id).Status(ctx)
 			states[n] = ZoneState{ID: id, Name: s.content.Tables().Zones[id].Name}
 			if err == nil {
-				states[n] = ZoneState{ID: id, Name: z.Name, Node: z.Node, Players: z.Players, TickMax: z.TickMax.Microseconds(), moves: z.Moves}
+				states[n] = ZoneState{ID: id, Name: z.Name, Node: z.Node, Players: z.Players, Lines: len(z.Lines), TickMax: z.TickMax.Microseconds(), moves: z.Moves}
 			}
 		}()
 	}

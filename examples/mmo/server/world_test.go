@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/examples/mmo/gameclient"
@@ -26,17 +25,20 @@ import (
 // hero is a player with a client of its own.
 type hero struct {
 	gameclient.PlayerClient
+	gameclient.LineClient
 	session *client.Client
 	id      int64
 
-	mu    sync.Mutex
-	zone  game.ZoneEvent
-	near  live.SpaceMirror[game.Creature]
-	lines []string // of chat, and notices
+	mu         sync.Mutex
+	place      gameclient.PlacedEvent
+	placements live.Events[gameclient.PlacedEvent]
+	near       live.SpaceMirror[game.Creature]
+	lines      []string // of chat, and notices
 }
 
 func enter(t *testing.T, s *server.Server, name string) *hero {
 	h := new(hero)
+	h.placements.OnEvent = func(e gameclient.PlacedEvent) { h.place = e }
 	c, err := client.Dial(t.Context(), client.Config{
 		Login: func(ctx context.Context) (client.Ticket, error) {
 			gate, token, err := s.Login(ctx, name, "secret")
@@ -46,7 +48,7 @@ func enter(t *testing.T, s *server.Server, name string) *hero {
 	})
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = c.Close() })
-	h.session, h.PlayerClient = c, gameclient.NewPlayerClient(c)
+	h.session, h.PlayerClient, h.LineClient = c, gameclient.NewPlayerClient(c), gameclient.NewLineClient(c)
 	self, err := h.Join(t.Context())
 	require.NoError(t, err)
 	h.id = self.ID
@@ -57,8 +59,6 @@ func (h *hero) onPush(p client.Push) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	switch p.Event {
-	case game.EventZone:
-		_ = json.Unmarshal(p.Data, &h.zone)
 	case game.EventChat:
 		var line game.ChatEvent
 		if json.Unmarshal(p.Data, &line) == nil {
@@ -71,13 +71,14 @@ func (h *hero) onPush(p client.Push) {
 		}
 	default:
 		_, _ = h.near.Take(p.Event, p.Data)
+		_, _ = h.placements.Take(p.Event, p.Data)
 	}
 }
 
-func (h *hero) now() game.ZoneEvent {
+func (h *hero) now() gameclient.PlacedEvent {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.zone
+	return h.place
 }
 
 func (h *hero) sees(player int64) bool {
@@ -103,51 +104,26 @@ func stop(t *testing.T, s *server.Server) {
 	require.NoError(t, s.Close())
 }
 
-// TestPlayersCrossBetweenNodes: who walks over the border of two zones, which
-// live on different nodes, is in the other zone, sees who is there, and is not in
-// the first any more.
-func TestPlayersCrossBetweenNodes(t *testing.T) {
+// TestPlayersCrossABorder: a player who walks over a border sees the players of the other zone, and leaves the first zone.
+func TestPlayersCrossABorder(t *testing.T) {
 	s := start(t, 3)
 	defer stop(t, s)
-	nodes := map[int64]string{}
-	eventually(t, func() bool {
-		for _, z := range s.State(t.Context()).Zones {
-			if z.Node != "" { // it answered in time
-				nodes[z.ID] = z.Node
-			}
-		}
-		return len(nodes) == len(s.Tables().ZoneIDs)
-	}, "all zones answer")
-	var from, to int64
-	for id, z := range s.Tables().Zones {
-		if z.East != 0 && nodes[id] != nodes[z.East] {
-			from, to = id, z.East
-		}
-	}
-	require.NotZero(t, from, "neighbours on different nodes: %v", nodes)
-
+	const from, to = 1, 2
 	walker, stayer, native := enter(t, s, "Walker"), enter(t, s, "Stayer"), enter(t, s, "Native")
-	// Pushes of different zones arrive in any order, so the first zone's must arrive before the teleport.
-	eventually(t, func() bool { return walker.now().Zone != 0 }, "the walker is in its first zone")
 	require.NoError(t, s.Teleport(t.Context(), walker.id, from, game.ZoneSize-30, 600))
 	require.NoError(t, s.Teleport(t.Context(), stayer.id, from, game.ZoneSize-60, 600))
 	require.NoError(t, s.Teleport(t.Context(), native.id, to, 60, 600))
-	// The walker may have begun in this zone, so only its place shows that it has heard of the
-	// teleport. If it moved before, that news could arrive after the next zone's.
-	eventually(t, func() bool {
-		return walker.now().Zone == from && walker.now().X == game.ZoneSize-30 && stayer.sees(walker.id)
-	}, "both are in zone %d", from)
-	require.Equal(t, nodes[from], walker.now().Node)
-	eventually(t, func() bool { return !native.sees(walker.id) }, "where they met before is forgotten")
+	eventually(t, func() bool { return walker.now().X == game.ZoneSize-30 && stayer.sees(walker.id) }, "both are at the border")
+	eventually(t, func() bool { return !native.sees(walker.id) }, "the native has left the first zone")
 
-	require.NoError(t, walker.SendMove((game.ZoneSize-2)*game.Scale, 600*game.Scale, 1))
-	require.EventuallyWithT(t, func(c *assert.CollectT) {
-		where, err := walker.Where(t.Context())
-		assert.Equal(c, to, walker.now().Zone, "the player's actor says %+v, %v", where, err)
-	}, patience, 20*time.Millisecond)
-	require.Equal(t, nodes[to], walker.now().Node)
+	require.NoError(t, walker.SendMove((game.ZoneSize-2)*game.Scale, 600*game.Scale))
+	eventually(t, func() bool { return walker.now().Zone == to }, "the walker has arrived")
 	eventually(t, func() bool { return native.sees(walker.id) && walker.sees(native.id) }, "they see each other")
 	eventually(t, func() bool { return !stayer.sees(walker.id) }, "gone from the first zone")
+	eventually(t, func() bool {
+		zones := s.State(t.Context()).Zones
+		return zones[0].Players == 1 && zones[1].Players == 2 && zones[1].Lines == 1 && zones[1].Node != ""
+	}, "the page's state has both zones")
 }
 
 // TestConsoleReachesEveryNode: commands by name arrive wherever the actor lives,

@@ -73,7 +73,7 @@ function NodeRow({ world, node, alone }: { world: World; node: NodeState; alone:
         <b>{node.name}</b>
         <span class="tags">
           {world.playerNode === node.name && <em class="you">you</em>}
-          {world.zone?.node === node.name && <em class="zone">zone</em>}
+          {world.zone?.node === node.name && <em class="zone">line</em>}
           {world.gate === node.name && <em class="gate">gate</em>}
         </span>
         <small>{node.up ? `${node.sessions} player${node.sessions === 1 ? "" : "s"} at its gate` : "down, coming back…"}</small>
@@ -92,7 +92,7 @@ export function ClusterPanel({ world }: { world: World }) {
     <aside class="side">
       <div class="mapbox glass">
         <Minimap world={world} />
-        <div class="where"><b id="zone">{world.zone?.name ?? "…"}</b><span>{live?.zones.find((z) => z.id === world.zone?.zone)?.players ?? 0} here</span></div>
+        <div class="where"><b id="zone">{world.zone?.name ?? "…"}</b><span id="line">{world.lineNumber > 0 && `line ${world.lineNumber}`}</span></div>
         <button class="pill" aria-expanded={open} onClick={() => setOpen(!open)}>
           {live?.nodes.map((node) => <i key={node.name} class={node.up ? "" : "down"} style={{ background: colourOf(world, node.name) }} />)} cluster {open ? "▴" : "▾"}
         </button>
@@ -101,7 +101,7 @@ export function ClusterPanel({ world }: { world: World }) {
         <div class="cluster glass">
           <div class="owners">
             <span>You live on <b id="player-node" style={{ color: colourOf(world, world.playerNode) }}>{world.playerNode || "…"}</b></span>
-            <span>The zone on <b id="zone-node" style={{ color: colourOf(world, world.zone?.node ?? "") }}>{world.zone?.node || "…"}</b></span>
+            <span>Your line on <b id="zone-node" style={{ color: colourOf(world, world.zone?.node ?? "") }}>{world.zone?.node || "…"}</b></span>
           </div>
           <ul>{live.nodes.map((node) => <NodeRow key={node.name} world={world} node={node} alone={live.nodes.length < 2} />)}</ul>
           <div class="sparks">

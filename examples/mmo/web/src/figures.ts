@@ -6,6 +6,9 @@ import type { Prop } from "./scenery";
 
 type Ctx = CanvasRenderingContext2D;
 
+/** BOSS is the look of a boss. */
+export const BOSS = 4;
+
 const TUNICS = ["#c8553d", "#2f6690", "#6a994e", "#8e5aa8", "#d68c45", "#3a7d7c", "#b5446e", "#5a6acf", "#a98467", "#4f772d", "#e0a458", "#577590"];
 const HAIR = ["#3b2a20", "#6b4426", "#c99a4b", "#1f1d1d", "#8d3b1f", "#b9b4aa"];
 
@@ -74,6 +77,7 @@ export function monster(g: Ctx, look: number, dx: number, walking: number, t: nu
   g.scale(dx < 0 ? -1 : 1, 1);
   if (look === 2) wolf(g, walking, t);
   else if (look === 3) skeleton(g, walking, t);
+  else if (look === BOSS) { g.scale(2.4, 2.4); skeleton(g, walking, t); }
   else slime(g, walking, t);
   g.restore();
 }

@@ -100,6 +100,70 @@ function takeMillis(r: BinaryReader): number {
   return finish(r, end, millis);
 }
 
+/** CommandCaller sends the commands of one kind of room through the player's own actor. */
+class CommandCaller {
+  private readonly player: Caller;
+  private readonly kind: string;
+
+  constructor(player: Caller, kind: string) {
+    this.player = player;
+    this.kind = kind;
+  }
+
+  async call(method: number, args: Uint8Array): Promise<Uint8Array> {
+    const bytes = await this.player.call(16382, this.wrap(method, args));
+    const r = openReader(bytes);
+    let reply: Uint8Array = new Uint8Array(0);
+    while (r.pos < bytes.length) {
+      const [no, type] = r.tag();
+      if (no === 1 && type === 2) reply = r.bytes();
+      else skip(r, no, type, [1]);
+    }
+    return finish(r, bytes.length, reply);
+  }
+
+  send(method: number, args: Uint8Array): void {
+    this.player.send(16383, this.wrap(method, args));
+  }
+
+  private wrap(method: number, args: Uint8Array): Uint8Array {
+    const w = openWriter().tag(1, 2).string(this.kind).tag(2, 0).int32(method);
+    if (args.length > 0) w.tag(3, 2).bytes(args);
+    return w.finish();
+  }
+}
+
+/** LineClient sends commands to the player's current room, which must be of kind "line". */
+export class LineClient {
+  private readonly caller: CommandCaller;
+
+  constructor(caller: Caller) {
+    this.caller = new CommandCaller(caller, "line");
+  }
+
+  /** Attack strikes the monster with this serial once. */
+  async attack(serial: number): Promise<void> {
+    const reply = await this.caller.call(3, encodeLineAttackArgs({ serial }));
+    decodeLineAttackReply(reply);
+  }
+
+  /** sendAttack sends a one-way message. The server sends no reply and no error. */
+  sendAttack(serial: number): void {
+    this.caller.send(3, encodeLineAttackArgs({ serial }));
+  }
+
+  /** Move applies a hero's new position, in 1/32 units. */
+  async move(x: number, y: number): Promise<void> {
+    const reply = await this.caller.call(5, encodeLineMoveArgs({ x, y }));
+    decodeLineMoveReply(reply);
+  }
+
+  /** sendMove sends a one-way message. The server sends no reply and no error. */
+  sendMove(x: number, y: number): void {
+    this.caller.send(5, encodeLineMoveArgs({ x, y }));
+  }
+}
+
 /** PlayerClient calls actors of kind "player". Without a route, it calls the player's own actor. */
 export class PlayerClient {
   private readonly caller: Caller;
@@ -110,7 +174,19 @@ export class PlayerClient {
     this.route = route;
   }
 
-  /** Join puts the player into the world and returns its state. */
+  /** EnterDungeon takes the player into the dungeon of a party. All players who
+   * name the same party share one dungeon, wherever they come from. */
+  async enterDungeon(party: string): Promise<void> {
+    const reply = await this.caller.call(45, encodePlayerEnterDungeonArgs({ party }), this.route);
+    decodePlayerEnterDungeonReply(reply);
+  }
+
+  /** sendEnterDungeon sends a one-way message. The server sends no reply and no error. */
+  sendEnterDungeon(party: string): void {
+    this.caller.send(45, encodePlayerEnterDungeonArgs({ party }), this.route);
+  }
+
+  /** Join puts the player into the world, also after WatchLine, and returns its state. */
   async join(): Promise<Self> {
     const reply = await this.caller.call(3, encodePlayerJoinArgs({}), this.route);
     return decodePlayerJoinReply(reply).r0;
@@ -130,6 +206,29 @@ export class PlayerClient {
   /** sendSheet sends a one-way message. The server sends no reply and no error. */
   sendSheet(): void {
     this.caller.send(4, encodePlayerSheetArgs({}), this.route);
+  }
+
+  /** Use consumes one potion or other food. The change of the bag leads to
+   * sendStats (G9). */
+  async use(item: number): Promise<void> {
+    const reply = await this.caller.call(19, encodePlayerUseArgs({ item }), this.route);
+    decodePlayerUseReply(reply);
+  }
+
+  /** sendUse sends a one-way message. The server sends no reply and no error. */
+  sendUse(item: number): void {
+    this.caller.send(19, encodePlayerUseArgs({ item }), this.route);
+  }
+
+  /** Walked reports the deed Walk. The client calls it, because its moves do not pass the player's actor. */
+  async walked(): Promise<void> {
+    const reply = await this.caller.call(46, encodePlayerWalkedArgs({}), this.route);
+    decodePlayerWalkedReply(reply);
+  }
+
+  /** sendWalked sends a one-way message. The server sends no reply and no error. */
+  sendWalked(): void {
+    this.caller.send(46, encodePlayerWalkedArgs({}), this.route);
   }
 
   /** SkipTasks ends the quest firstSteps, because the player has closed its list. */
@@ -164,17 +263,6 @@ export class PlayerClient {
   /** sendSell sends a one-way message. The server sends no reply and no error. */
   sendSell(item: number, count: number): void {
     this.caller.send(18, encodePlayerSellArgs({ item, count }), this.route);
-  }
-
-  /** Use consumes one item. */
-  async use(item: number): Promise<void> {
-    const reply = await this.caller.call(19, encodePlayerUseArgs({ item }), this.route);
-    decodePlayerUseReply(reply);
-  }
-
-  /** sendUse sends a one-way message. The server sends no reply and no error. */
-  sendUse(item: number): void {
-    this.caller.send(19, encodePlayerUseArgs({ item }), this.route);
   }
 
   /** Wares lists the items of the game. */
@@ -334,18 +422,52 @@ export class PlayerClient {
     this.caller.send(39, encodePlayerCancelTradeArgs({ trade }), this.route);
   }
 
-  /** Move reports the client's position, in 1/32 units. seq numbers the move. */
-  async move(x: number, y: number, seq: number): Promise<void> {
-    const reply = await this.caller.call(23, encodePlayerMoveArgs({ x, y, seq }), this.route);
-    decodePlayerMoveReply(reply);
+  /** ReturnHome takes the player to the first town, also from a dungeon or a
+   * paused line. */
+  async returnHome(): Promise<void> {
+    const reply = await this.caller.call(47, encodePlayerReturnHomeArgs({}), this.route);
+    decodePlayerReturnHomeReply(reply);
   }
 
-  /** sendMove sends a one-way message. The server sends no reply and no error. */
-  sendMove(x: number, y: number, seq: number): void {
-    this.caller.send(23, encodePlayerMoveArgs({ x, y, seq }), this.route);
+  /** sendReturnHome sends a one-way message. The server sends no reply and no error. */
+  sendReturnHome(): void {
+    this.caller.send(47, encodePlayerReturnHomeArgs({}), this.route);
   }
 
-  /** Where returns the nodes of the player and of its zone. */
+  /** Lines returns the lines of the player's zone, the oldest first. */
+  async lines(): Promise<Listing[]> {
+    const reply = await this.caller.call(48, encodePlayerLinesArgs({}), this.route);
+    return decodePlayerLinesReply(reply).r0;
+  }
+
+  /** sendLines sends a one-way message. The server sends no reply and no error. */
+  sendLines(): void {
+    this.caller.send(48, encodePlayerLinesArgs({}), this.route);
+  }
+
+  /** SwitchLine moves the player to another line of its zone. */
+  async switchLine(key: string): Promise<void> {
+    const reply = await this.caller.call(49, encodePlayerSwitchLineArgs({ key }), this.route);
+    decodePlayerSwitchLineReply(reply);
+  }
+
+  /** sendSwitchLine sends a one-way message. The server sends no reply and no error. */
+  sendSwitchLine(key: string): void {
+    this.caller.send(49, encodePlayerSwitchLineArgs({ key }), this.route);
+  }
+
+  /** WatchLine makes the player a spectator of a line of its zone, until Join. */
+  async watchLine(key: string): Promise<void> {
+    const reply = await this.caller.call(50, encodePlayerWatchLineArgs({ key }), this.route);
+    decodePlayerWatchLineReply(reply);
+  }
+
+  /** sendWatchLine sends a one-way message. The server sends no reply and no error. */
+  sendWatchLine(key: string): void {
+    this.caller.send(50, encodePlayerWatchLineArgs({ key }), this.route);
+  }
+
+  /** Where returns the node of the player's actor, and its zone. */
   async where(): Promise<Place> {
     const reply = await this.caller.call(26, encodePlayerWhereArgs({}), this.route);
     return decodePlayerWhereReply(reply).r0;
@@ -356,15 +478,70 @@ export class PlayerClient {
     this.caller.send(26, encodePlayerWhereArgs({}), this.route);
   }
 
-  /** Attack strikes the monster with this handle once. */
-  async attack(handle: number): Promise<void> {
-    const reply = await this.caller.call(27, encodePlayerAttackArgs({ handle }), this.route);
-    decodePlayerAttackReply(reply);
+  /** Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
+   * Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
+   * If a match has just been found, Leave fails with matchmaking.ErrMatched. */
+  async leave(): Promise<void> {
+    const reply = await this.caller.call(51, encodePlayerLeaveArgs({}), this.route);
+    decodePlayerLeaveReply(reply);
   }
 
-  /** sendAttack sends a one-way message. The server sends no reply and no error. */
-  sendAttack(handle: number): void {
-    this.caller.send(27, encodePlayerAttackArgs({ handle }), this.route);
+  /** sendLeave sends a one-way message. The server sends no reply and no error. */
+  sendLeave(): void {
+    this.caller.send(51, encodePlayerLeaveArgs({}), this.route);
+  }
+
+  /** CreateParty creates a party with the player as its leader, and returns its invitation code. For a
+   * player who is in a party, it returns the code of that party. The code is also in State.Party.
+   * 
+   * CreateParty fails with ErrTooManyAttempts. */
+  async createParty(): Promise<string> {
+    const reply = await this.caller.call(54, encodePlayerCreatePartyArgs({}), this.route);
+    return decodePlayerCreatePartyReply(reply).code;
+  }
+
+  /** sendCreateParty sends a one-way message. The server sends no reply and no error. */
+  sendCreateParty(): void {
+    this.caller.send(54, encodePlayerCreatePartyArgs({}), this.route);
+  }
+
+  /** JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
+   * hyphens in the code do not matter.
+   * 
+   * JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search. */
+  async joinParty(code: string): Promise<void> {
+    const reply = await this.caller.call(55, encodePlayerJoinPartyArgs({ code }), this.route);
+    decodePlayerJoinPartyReply(reply);
+  }
+
+  /** sendJoinParty sends a one-way message. The server sends no reply and no error. */
+  sendJoinParty(code: string): void {
+    this.caller.send(55, encodePlayerJoinPartyArgs({ code }), this.route);
+  }
+
+  /** LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat. */
+  async leaveParty(): Promise<void> {
+    const reply = await this.caller.call(56, encodePlayerLeavePartyArgs({}), this.route);
+    decodePlayerLeavePartyReply(reply);
+  }
+
+  /** sendLeaveParty sends a one-way message. The server sends no reply and no error. */
+  sendLeaveParty(): void {
+    this.caller.send(56, encodePlayerLeavePartyArgs({}), this.route);
+  }
+
+  /** RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+   * That player cannot join this party again.
+   * 
+   * RemoveFromParty fails with ErrNoParty or ErrNotLeader. */
+  async removeFromParty(member: number): Promise<void> {
+    const reply = await this.caller.call(57, encodePlayerRemoveFromPartyArgs({ member }), this.route);
+    decodePlayerRemoveFromPartyReply(reply);
+  }
+
+  /** sendRemoveFromParty sends a one-way message. The server sends no reply and no error. */
+  sendRemoveFromParty(member: number): void {
+    this.caller.send(57, encodePlayerRemoveFromPartyArgs({ member }), this.route);
   }
 }
 
@@ -502,8 +679,6 @@ export interface Place {
   playerNode: string;
   zone: bigint;
   zoneName: string;
-  zoneNode: string;
-  neighbours: bigint[];
 }
 
 export function newPlace(): Place {
@@ -511,8 +686,6 @@ export function newPlace(): Place {
     playerNode: "",
     zone: BigInt(0),
     zoneName: "",
-    zoneNode: "",
-    neighbours: [],
   };
 }
 
@@ -520,12 +693,6 @@ function writePlace(w: BinaryWriter, m: Place): BinaryWriter {
   if (m.playerNode.length > 0) w.tag(1, 2).string(m.playerNode);
   if (m.zone !== BigInt(0)) w.tag(2, 0).int64(m.zone);
   if (m.zoneName.length > 0) w.tag(3, 2).string(m.zoneName);
-  if (m.zoneNode.length > 0) w.tag(4, 2).string(m.zoneNode);
-  if (m.neighbours.length > 0) {
-    w.tag(5, 2).fork();
-    for (const v of m.neighbours) w.int64(v);
-    w.join();
-  }
   return w;
 }
 
@@ -542,17 +709,8 @@ function readPlace(r: BinaryReader, end: number, m: Place): Place {
       case 26:
         m.zoneName = r.string(true);
         break;
-      case 34:
-        m.zoneNode = r.string(true);
-        break;
-      case 42:
-        for (const stop = r.uint32() + r.pos; r.pos < stop; ) m.neighbours.push(BigInt(r.int64()));
-        break;
-      case 40:
-        m.neighbours.push(BigInt(r.int64()));
-        break;
       default:
-        skip(r, no, type, [1, 2, 3, 4, 5]);
+        skip(r, no, type, [1, 2, 3]);
     }
   }
   return finish(r, end, m);
@@ -939,6 +1097,240 @@ export function decodeWare(bytes: Uint8Array): Ware {
   return readWare(openReader(bytes), bytes.length, newWare());
 }
 
+export interface Listing {
+  key: string;
+  label: string;
+  players: number;
+  maxPlayers: number;
+}
+
+export function newListing(): Listing {
+  return {
+    key: "",
+    label: "",
+    players: 0,
+    maxPlayers: 0,
+  };
+}
+
+function writeListing(w: BinaryWriter, m: Listing): BinaryWriter {
+  if (m.key.length > 0) w.tag(1, 2).string(m.key);
+  if (m.label.length > 0) w.tag(2, 2).string(m.label);
+  if (m.players !== 0) w.tag(3, 0).int32(m.players);
+  if (m.maxPlayers !== 0) w.tag(4, 0).int32(m.maxPlayers);
+  return w;
+}
+
+function readListing(r: BinaryReader, end: number, m: Listing): Listing {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.key = r.string(true);
+        break;
+      case 18:
+        m.label = r.string(true);
+        break;
+      case 24:
+        m.players = r.int32();
+        break;
+      case 32:
+        m.maxPlayers = r.int32();
+        break;
+      default:
+        skip(r, no, type, [1, 2, 3, 4]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeListing(m: Listing): Uint8Array {
+  return writeListing(openWriter(), m).finish();
+}
+
+export function decodeListing(bytes: Uint8Array): Listing {
+  return readListing(openReader(bytes), bytes.length, newListing());
+}
+
+export interface LineAttackArgs {
+  serial: number;
+}
+
+function writeLineAttackArgs(w: BinaryWriter, m: LineAttackArgs): BinaryWriter {
+  if (m.serial !== 0) w.tag(2, 0).int32(m.serial);
+  return w;
+}
+
+function readLineAttackArgs(r: BinaryReader, end: number, m: LineAttackArgs): LineAttackArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 16:
+        m.serial = r.int32();
+        break;
+      default:
+        skip(r, no, type, [2]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeLineAttackArgs(m: LineAttackArgs): Uint8Array {
+  return writeLineAttackArgs(openWriter(), m).finish();
+}
+
+export function decodeLineAttackArgs(bytes: Uint8Array): LineAttackArgs {
+  return readLineAttackArgs(openReader(bytes), bytes.length, { serial: 0 });
+}
+
+export interface LineAttackReply {
+}
+
+function writeLineAttackReply(w: BinaryWriter, m: LineAttackReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readLineAttackReply(r: BinaryReader, end: number, m: LineAttackReply): LineAttackReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeLineAttackReply(m: LineAttackReply): Uint8Array {
+  return writeLineAttackReply(openWriter(), m).finish();
+}
+
+export function decodeLineAttackReply(bytes: Uint8Array): LineAttackReply {
+  return readLineAttackReply(openReader(bytes), bytes.length, {});
+}
+
+export interface LineMoveArgs {
+  x: number;
+  y: number;
+}
+
+function writeLineMoveArgs(w: BinaryWriter, m: LineMoveArgs): BinaryWriter {
+  if (m.x !== 0) w.tag(2, 0).int32(m.x);
+  if (m.y !== 0) w.tag(3, 0).int32(m.y);
+  return w;
+}
+
+function readLineMoveArgs(r: BinaryReader, end: number, m: LineMoveArgs): LineMoveArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 16:
+        m.x = r.int32();
+        break;
+      case 24:
+        m.y = r.int32();
+        break;
+      default:
+        skip(r, no, type, [2, 3]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeLineMoveArgs(m: LineMoveArgs): Uint8Array {
+  return writeLineMoveArgs(openWriter(), m).finish();
+}
+
+export function decodeLineMoveArgs(bytes: Uint8Array): LineMoveArgs {
+  return readLineMoveArgs(openReader(bytes), bytes.length, { x: 0, y: 0 });
+}
+
+export interface LineMoveReply {
+}
+
+function writeLineMoveReply(w: BinaryWriter, m: LineMoveReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readLineMoveReply(r: BinaryReader, end: number, m: LineMoveReply): LineMoveReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeLineMoveReply(m: LineMoveReply): Uint8Array {
+  return writeLineMoveReply(openWriter(), m).finish();
+}
+
+export function decodeLineMoveReply(bytes: Uint8Array): LineMoveReply {
+  return readLineMoveReply(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerEnterDungeonArgs {
+  party: string;
+}
+
+function writePlayerEnterDungeonArgs(w: BinaryWriter, m: PlayerEnterDungeonArgs): BinaryWriter {
+  if (m.party.length > 0) w.tag(1, 2).string(m.party);
+  return w;
+}
+
+function readPlayerEnterDungeonArgs(r: BinaryReader, end: number, m: PlayerEnterDungeonArgs): PlayerEnterDungeonArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.party = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerEnterDungeonArgs(m: PlayerEnterDungeonArgs): Uint8Array {
+  return writePlayerEnterDungeonArgs(openWriter(), m).finish();
+}
+
+export function decodePlayerEnterDungeonArgs(bytes: Uint8Array): PlayerEnterDungeonArgs {
+  return readPlayerEnterDungeonArgs(openReader(bytes), bytes.length, { party: "" });
+}
+
+export interface PlayerEnterDungeonReply {
+}
+
+function writePlayerEnterDungeonReply(w: BinaryWriter, m: PlayerEnterDungeonReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerEnterDungeonReply(r: BinaryReader, end: number, m: PlayerEnterDungeonReply): PlayerEnterDungeonReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerEnterDungeonReply(m: PlayerEnterDungeonReply): Uint8Array {
+  return writePlayerEnterDungeonReply(openWriter(), m).finish();
+}
+
+export function decodePlayerEnterDungeonReply(bytes: Uint8Array): PlayerEnterDungeonReply {
+  return readPlayerEnterDungeonReply(openReader(bytes), bytes.length, {});
+}
+
 export interface PlayerJoinArgs {
 }
 
@@ -1059,6 +1451,118 @@ export function encodePlayerSheetReply(m: PlayerSheetReply): Uint8Array {
 
 export function decodePlayerSheetReply(bytes: Uint8Array): PlayerSheetReply {
   return readPlayerSheetReply(openReader(bytes), bytes.length, { r0: newSelf() });
+}
+
+export interface PlayerUseArgs {
+  item: number;
+}
+
+function writePlayerUseArgs(w: BinaryWriter, m: PlayerUseArgs): BinaryWriter {
+  if (m.item !== 0) w.tag(1, 0).int32(m.item);
+  return w;
+}
+
+function readPlayerUseArgs(r: BinaryReader, end: number, m: PlayerUseArgs): PlayerUseArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 8:
+        m.item = r.int32();
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerUseArgs(m: PlayerUseArgs): Uint8Array {
+  return writePlayerUseArgs(openWriter(), m).finish();
+}
+
+export function decodePlayerUseArgs(bytes: Uint8Array): PlayerUseArgs {
+  return readPlayerUseArgs(openReader(bytes), bytes.length, { item: 0 });
+}
+
+export interface PlayerUseReply {
+}
+
+function writePlayerUseReply(w: BinaryWriter, m: PlayerUseReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerUseReply(r: BinaryReader, end: number, m: PlayerUseReply): PlayerUseReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerUseReply(m: PlayerUseReply): Uint8Array {
+  return writePlayerUseReply(openWriter(), m).finish();
+}
+
+export function decodePlayerUseReply(bytes: Uint8Array): PlayerUseReply {
+  return readPlayerUseReply(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerWalkedArgs {
+}
+
+function writePlayerWalkedArgs(w: BinaryWriter, m: PlayerWalkedArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerWalkedArgs(r: BinaryReader, end: number, m: PlayerWalkedArgs): PlayerWalkedArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerWalkedArgs(m: PlayerWalkedArgs): Uint8Array {
+  return writePlayerWalkedArgs(openWriter(), m).finish();
+}
+
+export function decodePlayerWalkedArgs(bytes: Uint8Array): PlayerWalkedArgs {
+  return readPlayerWalkedArgs(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerWalkedReply {
+}
+
+function writePlayerWalkedReply(w: BinaryWriter, m: PlayerWalkedReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerWalkedReply(r: BinaryReader, end: number, m: PlayerWalkedReply): PlayerWalkedReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerWalkedReply(m: PlayerWalkedReply): Uint8Array {
+  return writePlayerWalkedReply(openWriter(), m).finish();
+}
+
+export function decodePlayerWalkedReply(bytes: Uint8Array): PlayerWalkedReply {
+  return readPlayerWalkedReply(openReader(bytes), bytes.length, {});
 }
 
 export interface PlayerSkipTasksArgs {
@@ -1255,64 +1759,6 @@ export function encodePlayerSellReply(m: PlayerSellReply): Uint8Array {
 
 export function decodePlayerSellReply(bytes: Uint8Array): PlayerSellReply {
   return readPlayerSellReply(openReader(bytes), bytes.length, { r0: BigInt(0) });
-}
-
-export interface PlayerUseArgs {
-  item: number;
-}
-
-function writePlayerUseArgs(w: BinaryWriter, m: PlayerUseArgs): BinaryWriter {
-  if (m.item !== 0) w.tag(1, 0).int32(m.item);
-  return w;
-}
-
-function readPlayerUseArgs(r: BinaryReader, end: number, m: PlayerUseArgs): PlayerUseArgs {
-  while (r.pos < end) {
-    const [no, type] = r.tag();
-    switch (no * 8 + type) {
-      case 8:
-        m.item = r.int32();
-        break;
-      default:
-        skip(r, no, type, [1]);
-    }
-  }
-  return finish(r, end, m);
-}
-
-export function encodePlayerUseArgs(m: PlayerUseArgs): Uint8Array {
-  return writePlayerUseArgs(openWriter(), m).finish();
-}
-
-export function decodePlayerUseArgs(bytes: Uint8Array): PlayerUseArgs {
-  return readPlayerUseArgs(openReader(bytes), bytes.length, { item: 0 });
-}
-
-export interface PlayerUseReply {
-}
-
-function writePlayerUseReply(w: BinaryWriter, m: PlayerUseReply): BinaryWriter {
-  void m;
-  return w;
-}
-
-function readPlayerUseReply(r: BinaryReader, end: number, m: PlayerUseReply): PlayerUseReply {
-  while (r.pos < end) {
-    const [no, type] = r.tag();
-    switch (no * 8 + type) {
-      default:
-        skip(r, no, type, []);
-    }
-  }
-  return finish(r, end, m);
-}
-
-export function encodePlayerUseReply(m: PlayerUseReply): Uint8Array {
-  return writePlayerUseReply(openWriter(), m).finish();
-}
-
-export function decodePlayerUseReply(bytes: Uint8Array): PlayerUseReply {
-  return readPlayerUseReply(openReader(bytes), bytes.length, {});
 }
 
 export interface PlayerWaresArgs {
@@ -2179,56 +2625,15 @@ export function decodePlayerCancelTradeReply(bytes: Uint8Array): PlayerCancelTra
   return readPlayerCancelTradeReply(openReader(bytes), bytes.length, {});
 }
 
-export interface PlayerMoveArgs {
-  x: number;
-  y: number;
-  seq: number;
+export interface PlayerReturnHomeArgs {
 }
 
-function writePlayerMoveArgs(w: BinaryWriter, m: PlayerMoveArgs): BinaryWriter {
-  if (m.x !== 0) w.tag(1, 0).int32(m.x);
-  if (m.y !== 0) w.tag(2, 0).int32(m.y);
-  if (m.seq !== 0) w.tag(3, 0).int32(m.seq);
-  return w;
-}
-
-function readPlayerMoveArgs(r: BinaryReader, end: number, m: PlayerMoveArgs): PlayerMoveArgs {
-  while (r.pos < end) {
-    const [no, type] = r.tag();
-    switch (no * 8 + type) {
-      case 8:
-        m.x = r.int32();
-        break;
-      case 16:
-        m.y = r.int32();
-        break;
-      case 24:
-        m.seq = r.int32();
-        break;
-      default:
-        skip(r, no, type, [1, 2, 3]);
-    }
-  }
-  return finish(r, end, m);
-}
-
-export function encodePlayerMoveArgs(m: PlayerMoveArgs): Uint8Array {
-  return writePlayerMoveArgs(openWriter(), m).finish();
-}
-
-export function decodePlayerMoveArgs(bytes: Uint8Array): PlayerMoveArgs {
-  return readPlayerMoveArgs(openReader(bytes), bytes.length, { x: 0, y: 0, seq: 0 });
-}
-
-export interface PlayerMoveReply {
-}
-
-function writePlayerMoveReply(w: BinaryWriter, m: PlayerMoveReply): BinaryWriter {
+function writePlayerReturnHomeArgs(w: BinaryWriter, m: PlayerReturnHomeArgs): BinaryWriter {
   void m;
   return w;
 }
 
-function readPlayerMoveReply(r: BinaryReader, end: number, m: PlayerMoveReply): PlayerMoveReply {
+function readPlayerReturnHomeArgs(r: BinaryReader, end: number, m: PlayerReturnHomeArgs): PlayerReturnHomeArgs {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
@@ -2239,12 +2644,215 @@ function readPlayerMoveReply(r: BinaryReader, end: number, m: PlayerMoveReply): 
   return finish(r, end, m);
 }
 
-export function encodePlayerMoveReply(m: PlayerMoveReply): Uint8Array {
-  return writePlayerMoveReply(openWriter(), m).finish();
+export function encodePlayerReturnHomeArgs(m: PlayerReturnHomeArgs): Uint8Array {
+  return writePlayerReturnHomeArgs(openWriter(), m).finish();
 }
 
-export function decodePlayerMoveReply(bytes: Uint8Array): PlayerMoveReply {
-  return readPlayerMoveReply(openReader(bytes), bytes.length, {});
+export function decodePlayerReturnHomeArgs(bytes: Uint8Array): PlayerReturnHomeArgs {
+  return readPlayerReturnHomeArgs(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerReturnHomeReply {
+}
+
+function writePlayerReturnHomeReply(w: BinaryWriter, m: PlayerReturnHomeReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerReturnHomeReply(r: BinaryReader, end: number, m: PlayerReturnHomeReply): PlayerReturnHomeReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerReturnHomeReply(m: PlayerReturnHomeReply): Uint8Array {
+  return writePlayerReturnHomeReply(openWriter(), m).finish();
+}
+
+export function decodePlayerReturnHomeReply(bytes: Uint8Array): PlayerReturnHomeReply {
+  return readPlayerReturnHomeReply(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerLinesArgs {
+}
+
+function writePlayerLinesArgs(w: BinaryWriter, m: PlayerLinesArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerLinesArgs(r: BinaryReader, end: number, m: PlayerLinesArgs): PlayerLinesArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerLinesArgs(m: PlayerLinesArgs): Uint8Array {
+  return writePlayerLinesArgs(openWriter(), m).finish();
+}
+
+export function decodePlayerLinesArgs(bytes: Uint8Array): PlayerLinesArgs {
+  return readPlayerLinesArgs(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerLinesReply {
+  r0: Listing[];
+}
+
+function writePlayerLinesReply(w: BinaryWriter, m: PlayerLinesReply): BinaryWriter {
+  for (const v of m.r0) {
+    writeListing(w.tag(1, 2).fork(), v).join();
+  }
+  return w;
+}
+
+function readPlayerLinesReply(r: BinaryReader, end: number, m: PlayerLinesReply): PlayerLinesReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.r0.push(readListing(r, r.uint32() + r.pos, newListing()));
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerLinesReply(m: PlayerLinesReply): Uint8Array {
+  return writePlayerLinesReply(openWriter(), m).finish();
+}
+
+export function decodePlayerLinesReply(bytes: Uint8Array): PlayerLinesReply {
+  return readPlayerLinesReply(openReader(bytes), bytes.length, { r0: [] });
+}
+
+export interface PlayerSwitchLineArgs {
+  key: string;
+}
+
+function writePlayerSwitchLineArgs(w: BinaryWriter, m: PlayerSwitchLineArgs): BinaryWriter {
+  if (m.key.length > 0) w.tag(1, 2).string(m.key);
+  return w;
+}
+
+function readPlayerSwitchLineArgs(r: BinaryReader, end: number, m: PlayerSwitchLineArgs): PlayerSwitchLineArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.key = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerSwitchLineArgs(m: PlayerSwitchLineArgs): Uint8Array {
+  return writePlayerSwitchLineArgs(openWriter(), m).finish();
+}
+
+export function decodePlayerSwitchLineArgs(bytes: Uint8Array): PlayerSwitchLineArgs {
+  return readPlayerSwitchLineArgs(openReader(bytes), bytes.length, { key: "" });
+}
+
+export interface PlayerSwitchLineReply {
+}
+
+function writePlayerSwitchLineReply(w: BinaryWriter, m: PlayerSwitchLineReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerSwitchLineReply(r: BinaryReader, end: number, m: PlayerSwitchLineReply): PlayerSwitchLineReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerSwitchLineReply(m: PlayerSwitchLineReply): Uint8Array {
+  return writePlayerSwitchLineReply(openWriter(), m).finish();
+}
+
+export function decodePlayerSwitchLineReply(bytes: Uint8Array): PlayerSwitchLineReply {
+  return readPlayerSwitchLineReply(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerWatchLineArgs {
+  key: string;
+}
+
+function writePlayerWatchLineArgs(w: BinaryWriter, m: PlayerWatchLineArgs): BinaryWriter {
+  if (m.key.length > 0) w.tag(1, 2).string(m.key);
+  return w;
+}
+
+function readPlayerWatchLineArgs(r: BinaryReader, end: number, m: PlayerWatchLineArgs): PlayerWatchLineArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.key = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerWatchLineArgs(m: PlayerWatchLineArgs): Uint8Array {
+  return writePlayerWatchLineArgs(openWriter(), m).finish();
+}
+
+export function decodePlayerWatchLineArgs(bytes: Uint8Array): PlayerWatchLineArgs {
+  return readPlayerWatchLineArgs(openReader(bytes), bytes.length, { key: "" });
+}
+
+export interface PlayerWatchLineReply {
+}
+
+function writePlayerWatchLineReply(w: BinaryWriter, m: PlayerWatchLineReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerWatchLineReply(r: BinaryReader, end: number, m: PlayerWatchLineReply): PlayerWatchLineReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerWatchLineReply(m: PlayerWatchLineReply): Uint8Array {
+  return writePlayerWatchLineReply(openWriter(), m).finish();
+}
+
+export function decodePlayerWatchLineReply(bytes: Uint8Array): PlayerWatchLineReply {
+  return readPlayerWatchLineReply(openReader(bytes), bytes.length, {});
 }
 
 export interface PlayerWhereArgs {
@@ -2308,46 +2916,15 @@ export function decodePlayerWhereReply(bytes: Uint8Array): PlayerWhereReply {
   return readPlayerWhereReply(openReader(bytes), bytes.length, { r0: newPlace() });
 }
 
-export interface PlayerAttackArgs {
-  handle: number;
+export interface PlayerLeaveArgs {
 }
 
-function writePlayerAttackArgs(w: BinaryWriter, m: PlayerAttackArgs): BinaryWriter {
-  if (m.handle !== 0) w.tag(1, 0).int32(m.handle);
-  return w;
-}
-
-function readPlayerAttackArgs(r: BinaryReader, end: number, m: PlayerAttackArgs): PlayerAttackArgs {
-  while (r.pos < end) {
-    const [no, type] = r.tag();
-    switch (no * 8 + type) {
-      case 8:
-        m.handle = r.int32();
-        break;
-      default:
-        skip(r, no, type, [1]);
-    }
-  }
-  return finish(r, end, m);
-}
-
-export function encodePlayerAttackArgs(m: PlayerAttackArgs): Uint8Array {
-  return writePlayerAttackArgs(openWriter(), m).finish();
-}
-
-export function decodePlayerAttackArgs(bytes: Uint8Array): PlayerAttackArgs {
-  return readPlayerAttackArgs(openReader(bytes), bytes.length, { handle: 0 });
-}
-
-export interface PlayerAttackReply {
-}
-
-function writePlayerAttackReply(w: BinaryWriter, m: PlayerAttackReply): BinaryWriter {
+function writePlayerLeaveArgs(w: BinaryWriter, m: PlayerLeaveArgs): BinaryWriter {
   void m;
   return w;
 }
 
-function readPlayerAttackReply(r: BinaryReader, end: number, m: PlayerAttackReply): PlayerAttackReply {
+function readPlayerLeaveArgs(r: BinaryReader, end: number, m: PlayerLeaveArgs): PlayerLeaveArgs {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
@@ -2358,12 +2935,302 @@ function readPlayerAttackReply(r: BinaryReader, end: number, m: PlayerAttackRepl
   return finish(r, end, m);
 }
 
-export function encodePlayerAttackReply(m: PlayerAttackReply): Uint8Array {
-  return writePlayerAttackReply(openWriter(), m).finish();
+export function encodePlayerLeaveArgs(m: PlayerLeaveArgs): Uint8Array {
+  return writePlayerLeaveArgs(openWriter(), m).finish();
 }
 
-export function decodePlayerAttackReply(bytes: Uint8Array): PlayerAttackReply {
-  return readPlayerAttackReply(openReader(bytes), bytes.length, {});
+export function decodePlayerLeaveArgs(bytes: Uint8Array): PlayerLeaveArgs {
+  return readPlayerLeaveArgs(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerLeaveReply {
+}
+
+function writePlayerLeaveReply(w: BinaryWriter, m: PlayerLeaveReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerLeaveReply(r: BinaryReader, end: number, m: PlayerLeaveReply): PlayerLeaveReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerLeaveReply(m: PlayerLeaveReply): Uint8Array {
+  return writePlayerLeaveReply(openWriter(), m).finish();
+}
+
+export function decodePlayerLeaveReply(bytes: Uint8Array): PlayerLeaveReply {
+  return readPlayerLeaveReply(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerCreatePartyArgs {
+}
+
+function writePlayerCreatePartyArgs(w: BinaryWriter, m: PlayerCreatePartyArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerCreatePartyArgs(r: BinaryReader, end: number, m: PlayerCreatePartyArgs): PlayerCreatePartyArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerCreatePartyArgs(m: PlayerCreatePartyArgs): Uint8Array {
+  return writePlayerCreatePartyArgs(openWriter(), m).finish();
+}
+
+export function decodePlayerCreatePartyArgs(bytes: Uint8Array): PlayerCreatePartyArgs {
+  return readPlayerCreatePartyArgs(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerCreatePartyReply {
+  code: string;
+}
+
+function writePlayerCreatePartyReply(w: BinaryWriter, m: PlayerCreatePartyReply): BinaryWriter {
+  if (m.code.length > 0) w.tag(1, 2).string(m.code);
+  return w;
+}
+
+function readPlayerCreatePartyReply(r: BinaryReader, end: number, m: PlayerCreatePartyReply): PlayerCreatePartyReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.code = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerCreatePartyReply(m: PlayerCreatePartyReply): Uint8Array {
+  return writePlayerCreatePartyReply(openWriter(), m).finish();
+}
+
+export function decodePlayerCreatePartyReply(bytes: Uint8Array): PlayerCreatePartyReply {
+  return readPlayerCreatePartyReply(openReader(bytes), bytes.length, { code: "" });
+}
+
+export interface PlayerJoinPartyArgs {
+  code: string;
+}
+
+function writePlayerJoinPartyArgs(w: BinaryWriter, m: PlayerJoinPartyArgs): BinaryWriter {
+  if (m.code.length > 0) w.tag(1, 2).string(m.code);
+  return w;
+}
+
+function readPlayerJoinPartyArgs(r: BinaryReader, end: number, m: PlayerJoinPartyArgs): PlayerJoinPartyArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.code = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerJoinPartyArgs(m: PlayerJoinPartyArgs): Uint8Array {
+  return writePlayerJoinPartyArgs(openWriter(), m).finish();
+}
+
+export function decodePlayerJoinPartyArgs(bytes: Uint8Array): PlayerJoinPartyArgs {
+  return readPlayerJoinPartyArgs(openReader(bytes), bytes.length, { code: "" });
+}
+
+export interface PlayerJoinPartyReply {
+}
+
+function writePlayerJoinPartyReply(w: BinaryWriter, m: PlayerJoinPartyReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerJoinPartyReply(r: BinaryReader, end: number, m: PlayerJoinPartyReply): PlayerJoinPartyReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerJoinPartyReply(m: PlayerJoinPartyReply): Uint8Array {
+  return writePlayerJoinPartyReply(openWriter(), m).finish();
+}
+
+export function decodePlayerJoinPartyReply(bytes: Uint8Array): PlayerJoinPartyReply {
+  return readPlayerJoinPartyReply(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerLeavePartyArgs {
+}
+
+function writePlayerLeavePartyArgs(w: BinaryWriter, m: PlayerLeavePartyArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerLeavePartyArgs(r: BinaryReader, end: number, m: PlayerLeavePartyArgs): PlayerLeavePartyArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerLeavePartyArgs(m: PlayerLeavePartyArgs): Uint8Array {
+  return writePlayerLeavePartyArgs(openWriter(), m).finish();
+}
+
+export function decodePlayerLeavePartyArgs(bytes: Uint8Array): PlayerLeavePartyArgs {
+  return readPlayerLeavePartyArgs(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerLeavePartyReply {
+}
+
+function writePlayerLeavePartyReply(w: BinaryWriter, m: PlayerLeavePartyReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerLeavePartyReply(r: BinaryReader, end: number, m: PlayerLeavePartyReply): PlayerLeavePartyReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerLeavePartyReply(m: PlayerLeavePartyReply): Uint8Array {
+  return writePlayerLeavePartyReply(openWriter(), m).finish();
+}
+
+export function decodePlayerLeavePartyReply(bytes: Uint8Array): PlayerLeavePartyReply {
+  return readPlayerLeavePartyReply(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerRemoveFromPartyArgs {
+  member: number;
+}
+
+function writePlayerRemoveFromPartyArgs(w: BinaryWriter, m: PlayerRemoveFromPartyArgs): BinaryWriter {
+  if (m.member !== 0) w.tag(1, 0).int32(m.member);
+  return w;
+}
+
+function readPlayerRemoveFromPartyArgs(r: BinaryReader, end: number, m: PlayerRemoveFromPartyArgs): PlayerRemoveFromPartyArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 8:
+        m.member = r.int32();
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerRemoveFromPartyArgs(m: PlayerRemoveFromPartyArgs): Uint8Array {
+  return writePlayerRemoveFromPartyArgs(openWriter(), m).finish();
+}
+
+export function decodePlayerRemoveFromPartyArgs(bytes: Uint8Array): PlayerRemoveFromPartyArgs {
+  return readPlayerRemoveFromPartyArgs(openReader(bytes), bytes.length, { member: 0 });
+}
+
+export interface PlayerRemoveFromPartyReply {
+}
+
+function writePlayerRemoveFromPartyReply(w: BinaryWriter, m: PlayerRemoveFromPartyReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerRemoveFromPartyReply(r: BinaryReader, end: number, m: PlayerRemoveFromPartyReply): PlayerRemoveFromPartyReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerRemoveFromPartyReply(m: PlayerRemoveFromPartyReply): Uint8Array {
+  return writePlayerRemoveFromPartyReply(openWriter(), m).finish();
+}
+
+export function decodePlayerRemoveFromPartyReply(bytes: Uint8Array): PlayerRemoveFromPartyReply {
+  return readPlayerRemoveFromPartyReply(openReader(bytes), bytes.length, {});
+}
+
+/** TroupeEventSource receives the one-time events of one type. Each is a snapshot for an empty mirror. */
+class TroupeEventSource<T extends object> {
+  readonly number: number;
+  private readonly shape: ConstructorParameters<typeof View>[1];
+  private listeners: ((event: T) => void)[] = [];
+
+  constructor(number: number, shape: ConstructorParameters<typeof View>[1]) {
+    this.number = number;
+    this.shape = shape;
+  }
+
+  /** subscribe calls listener with each event, and returns a function that unsubscribes. */
+  subscribe(listener: (event: T) => void): () => void {
+    const own = (event: T) => listener(event); // the same function may be given twice
+    this.listeners = [...this.listeners, own];
+    return () => { this.listeners = this.listeners.filter((other) => other !== own); };
+  }
+
+  picture(): unknown { return undefined; }
+
+  take(...push: Parameters<View<T>["take"]>): void {
+    const mirror = new View<T>(this.number, this.shape);
+    mirror.take(...push);
+    if (!mirror.shown) return;
+    for (const listener of this.listeners) {
+      try {
+        listener(mirror.state);
+      } catch (err) { // Views would take it for a malformed push
+        const log = (globalThis as { console?: { error(err: unknown): void } }).console;
+        if (log) log.error(err);
+      }
+    }
+  }
 }
 
 /** Creature is the state of a player, monster or dropped item that nearby clients see. */
@@ -2376,15 +3243,76 @@ export interface CreatureState {
   readonly level: number;
   readonly name: string;
   readonly id: bigint;
+  readonly serial: number;
 }
 
 /** CreatureField has the field bits that Space.onChange reports. */
-export const CreatureField = { pos: 1, hp: 2, maxHp: 4, kind: 8, look: 16, level: 32, name: 64, id: 128 } as const;
+export const CreatureField = { pos: 1, hp: 2, maxHp: 4, kind: 8, look: 16, level: 32, name: 64, id: 128, serial: 256 } as const;
 
 /** CreatureSpace holds the synchronized Creature entities in the client's area of interest. Pass it to Views. */
 export class CreatureSpace extends Space<CreatureState> {
   constructor() {
-    super(2, { struct: [[1, "pos", { pack: 2, per: 32 }], [2, "hp", "int"], [3, "maxHp", "int"], [4, "kind", "uint"], [5, "look", "int"], [6, "level", "int"], [7, "name", "string"], [8, "id", "int64"]] });
+    super(2, { struct: [[1, "pos", { pack: 2, per: 32 }], [2, "hp", "int"], [3, "maxHp", "int"], [4, "kind", "uint"], [5, "look", "int"], [6, "level", "int"], [7, "name", "string"], [8, "id", "int64"], [9, "serial", "int"]] });
+  }
+}
+
+/** Defeated tells a client that its hero has fallen. */
+export interface DefeatedEvent {
+  readonly by: string;
+}
+
+/** DefeatedEvents receives each Defeated that a room emits. Pass it to Views. */
+export class DefeatedEvents extends TroupeEventSource<DefeatedEvent> {
+  constructor() {
+    super(5, { struct: [[1, "by", "string"]] });
+  }
+}
+
+/** LineData is the stored state of a line. All its players see the tagged fields, wherever they are. */
+export interface LineDataState {
+  readonly map: {
+    readonly zone: bigint;
+    readonly name: string;
+    readonly look: number;
+    readonly town: ReadonlyArray<number>;
+    readonly neighbours: ReadonlyArray<bigint>;
+  };
+  readonly node: string;
+  readonly boss: {
+    readonly name: string;
+    readonly hp: number;
+    readonly maxHp: number;
+    readonly home: ReadonlyArray<number>;
+    readonly ranking: ReadonlyArray<{
+      readonly name: string;
+      readonly damage: number;
+    }>;
+  };
+  readonly dungeon: {
+    readonly slain: number;
+    readonly monsters: number;
+    readonly cleared: boolean;
+  };
+}
+
+/** LineDataView holds the synchronized state of one LineData. Pass it to Views. */
+export class LineDataView extends View<LineDataState> {
+  constructor() {
+    super(3, { struct: [[1, "map", { struct: [[1, "zone", "int64"], [2, "name", "string"], [3, "look", "int"], [4, "town", { list: "float", length: 2 }], [5, "neighbours", { list: "int64", length: 4 }]] }], [2, "node", "string"], [3, "boss", { struct: [[1, "name", "string"], [2, "hp", "int"], [3, "maxHp", "int"], [4, "home", { list: "float", length: 2 }], [5, "ranking", { list: { struct: [[1, "name", "string"], [2, "damage", "int"]] }, length: 0 }]] }], [4, "dungeon", { struct: [[1, "slain", "int"], [2, "monsters", "int"], [3, "cleared", "bool"]] }]] });
+  }
+}
+
+/** Placed tells a client where its hero stands: at the arrival, and after a correction. */
+export interface PlacedEvent {
+  readonly zone: bigint;
+  readonly x: number;
+  readonly y: number;
+}
+
+/** PlacedEvents receives each Placed that a room emits. Pass it to Views. */
+export class PlacedEvents extends TroupeEventSource<PlacedEvent> {
+  constructor() {
+    super(4, { struct: [[1, "zone", "int64"], [2, "x", "float"], [3, "y", "float"]] });
   }
 }
 
@@ -2426,11 +3354,39 @@ export interface PlayerDataState {
     readonly partnerConfirmed: boolean;
   };
   readonly trades: bigint;
+  readonly at: {
+    readonly searching: boolean;
+    readonly expired: boolean;
+    readonly kind: string;
+    readonly room: string;
+    readonly seat: number;
+    readonly playing: boolean;
+    readonly party: {
+      readonly code: string;
+      readonly members: ReadonlyArray<{
+        readonly id: number;
+        readonly name: string;
+        readonly self: boolean;
+        readonly present: boolean;
+        readonly busy: boolean;
+      }>;
+    };
+    readonly code: string;
+    readonly paused: boolean;
+    readonly owed: bigint;
+  };
+  readonly party: string;
 }
 
 /** PlayerDataView holds the synchronized state of one PlayerData. Pass it to Views. */
 export class PlayerDataView extends View<PlayerDataState> {
   constructor() {
-    super(1, { struct: [[3, "gold", "int64"], [4, "xp", "int64"], [5, "hp", "int"], [9, "bag", { map: ["int", "int"] }], [14, "guild", "string"], [18, "level", "int"], [19, "nextXp", "int64"], [20, "maxHp", "int"], [22, "tasks", { list: { struct: [[1, "deed", "string"], [2, "text", "string"], [3, "done", "bool"]] }, length: 0 }], [23, "trade", { struct: [[1, "id", "int64"], [2, "partner", "int64"], [3, "partnerName", "string"], [4, "revision", "int"], [5, "give", { struct: [[1, "gold", "int64"], [2, "items", { list: { struct: [[1, "item", "int"], [2, "count", "int"]] }, length: 0 }]] }], [6, "get", { struct: [[1, "gold", "int64"], [2, "items", { list: { struct: [[1, "item", "int"], [2, "count", "int"]] }, length: 0 }]] }], [7, "confirmed", "bool"], [8, "partnerConfirmed", "bool"]] }], [24, "trades", "int64"]] });
+    super(1, { struct: [[3, "gold", "int64"], [4, "xp", "int64"], [5, "hp", "int"], [9, "bag", { map: ["int", "int"] }], [14, "guild", "string"], [18, "level", "int"], [19, "nextXp", "int64"], [20, "maxHp", "int"], [22, "tasks", { list: { struct: [[1, "deed", "string"], [2, "text", "string"], [3, "done", "bool"]] }, length: 0 }], [23, "trade", { struct: [[1, "id", "int64"], [2, "partner", "int64"], [3, "partnerName", "string"], [4, "revision", "int"], [5, "give", { struct: [[1, "gold", "int64"], [2, "items", { list: { struct: [[1, "item", "int"], [2, "count", "int"]] }, length: 0 }]] }], [6, "get", { struct: [[1, "gold", "int64"], [2, "items", { list: { struct: [[1, "item", "int"], [2, "count", "int"]] }, length: 0 }]] }], [7, "confirmed", "bool"], [8, "partnerConfirmed", "bool"]] }], [24, "trades", "int64"], [28, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }], [8, "code", "string"], [9, "paused", "bool"], [10, "owed", "int64"]] }], [30, "party", "string"]] });
   }
 }
+
+export const Seat = {
+  Spectator: -1,
+  Pot: -2,
+  House: -3,
+} as const;

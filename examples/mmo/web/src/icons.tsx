@@ -30,3 +30,7 @@ const PATHS: Record<string, string> = {
 };
 
 export const Glyph = ({ name }: { name: string }) => <svg class="glyph" viewBox="0 0 24 24" aria-hidden="true"><path d={PATHS[name] ?? ""} fill="currentColor" fill-rule="evenodd" /></svg>;
+
+export function Bar({ part, kind, text }: { part: number; kind: string; text: string }) {
+  return <div class={`bar ${kind}`}><i style={{ width: `${Math.min(Math.max(part, 0), 1) * 100}%` }} /><span>{text}</span></div>;
+}

@@ -4,11 +4,12 @@ import { render } from "preact";
 import { useEffect, useReducer, useRef, useState } from "preact/hooks";
 import { ClusterPanel } from "./cluster";
 import { Chat } from "./chat";
-import { Glyph } from "./icons";
+import { Bar, Glyph } from "./icons";
 import { listen } from "./input";
 import { BagPanel, GuildPanel, MailPanel, RankPanel, ShopPanel } from "./panels";
 import { Renderer } from "./render";
 import { TOUCH } from "./screen";
+import { Fight, WorldPanel } from "./lines";
 import { Tasks } from "./tasks";
 import { TradePanel } from "./trade";
 import { message, world } from "./world";
@@ -54,32 +55,29 @@ function Login() {
   );
 }
 
-function Bar({ part, kind, text }: { part: number; kind: string; text: string }) {
-  return <div class={`bar ${kind}`}><i style={{ width: `${Math.min(Math.max(part, 0), 1) * 100}%` }} /><span>{text}</span></div>;
-}
-
 /** previous returns the experience points at which a level begins. */
 function previous(level: number): number { return (level * (level - 1) / 2) * 50; }
 
 function Portrait() {
   const w = useWorld(), s = w.sheet.state;
   if (!w.self) return null;
+  const hp = w.near.own?.state.hp ?? s.hp; // the line owns the hit points during a stay
   const from = s.level === 1 ? 0 : previous(s.level), span = Number(s.nextXp) - from;
   return (
     <section class="portrait glass">
       <div class="level" title="Level">{s.level}</div>
       <div class="stats">
         <header><b>{w.self.name}</b><span class="gold" id="gold"><Glyph name="coin" />{String(s.gold)}</span></header>
-        <Bar kind="hp" part={s.hp / s.maxHp} text={`${s.hp} / ${s.maxHp}`} />
+        <Bar kind="hp" part={hp / s.maxHp} text={`${hp} / ${s.maxHp}`} />
         <Bar kind="xp" part={(Number(s.xp) - from) / Math.max(span, 1)} text={`${s.xp} / ${s.nextXp} XP`} />
       </div>
     </section>
   );
 }
 
-const PANELS = { bag: BagPanel, shop: ShopPanel, trade: TradePanel, mail: MailPanel, guild: GuildPanel, rank: RankPanel };
+const PANELS = { world: WorldPanel, bag: BagPanel, shop: ShopPanel, trade: TradePanel, mail: MailPanel, guild: GuildPanel, rank: RankPanel };
 type PanelName = keyof typeof PANELS;
-const TITLES: Record<PanelName, string> = { bag: "Bag", shop: "Shop", trade: "Trade", mail: "Mail", guild: "Guild", rank: "Ranking" };
+const TITLES: Record<PanelName, string> = { world: "World", bag: "Bag", shop: "Shop", trade: "Trade", mail: "Mail", guild: "Guild", rank: "Ranking" };
 
 function Game() {
   const w = useWorld();
@@ -104,10 +102,11 @@ function Game() {
   return (
     <>
       <Portrait />
-      <Tasks world={w} />
+      <div class="goals"><Tasks world={w} /><Fight world={w} /></div>
       <ClusterPanel world={w} />
       <div class="notices" aria-live="polite">{w.notices.map((n) => <div key={n.id}>{n.text}</div>)}</div>
       {w.link === "lost" && <div class="lost">{w.ended ? `The session has ended: ${w.ended}` : "Connection lost. Finding another gate…"}</div>}
+      {w.link === "online" && w.sheet.state.at.paused && <div class="lost">This line is paused.</div>}
       {Panel && (
         <section class="panel glass" aria-label={TITLES[open]}>
           <header><Glyph name={open} /><h2>{TITLES[open]}</h2><button class="close" aria-label="Close" onClick={() => setOpen(undefined)}>×</button></header>

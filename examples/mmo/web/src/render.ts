@@ -65,7 +65,7 @@ export class Renderer {
 
   /** idle draws the background of the login form. */
   private idle(g: CanvasRenderingContext2D, now: number, width: number, height: number): void {
-    const zone = { zone: 1, name: "", look: 1, node: "", x: 640, y: 640, townX: 640, townY: 640, neighbours: [0, 2, 4, 0] as [number, number, number, number] };
+    const zone = { zone: 1, name: "", look: 1, node: "", townX: 640, townY: 640, neighbours: [0, 2, 4, 0] };
     this.scenery ??= new Scenery(zone);
     const scale = Math.max(width / 420, height / 380), t = now / 1000;
     const x = 640 + Math.cos(t * 0.05) * 60, y = 630 + Math.sin(t * 0.07) * 40;
@@ -106,7 +106,7 @@ export class Renderer {
       list.push({ y: e.y, draw: () => this.entity(g, e, now) });
     }
     if (!this.world.zone) list.push(...this.strollers(g, t));
-    if (this.world.self && this.world.zone) list.push({ y: this.world.y, draw: () => this.own(g, now) });
+    if (this.world.self && this.world.zone && !this.world.watching) list.push({ y: this.world.y, draw: () => this.own(g, now) });
     list.sort((a, b) => a.y - b.y);
     for (const thing of list) thing.draw();
     this.labels(g, own);
@@ -152,15 +152,16 @@ export class Renderer {
       g.fillStyle = colour;
       g.fillText(text, x, y);
     };
-    if (this.world.self && this.world.zone) plate(this.world.x, this.world.y - 18.6, this.world.self.name, "#ffe9a3");
+    if (this.world.self && this.world.zone && !this.world.watching) plate(this.world.x, this.world.y - 18.6, this.world.self.name, "#ffe9a3");
     const near = [...this.world.view.entities.values()].filter((e) => e.handle !== own && e.is.kind !== Kind.Loot)
       .map((e) => ({ e, far: Math.hypot(e.x - this.world.x, e.y - this.world.y) })).sort((a, b) => a.far - b.far);
     const houses = this.scenery!.props.filter((p) => p.kind === "house");
     const indoors = (e: Entity) => houses.some((p) => p.y > e.y && p.y - e.y < p.size * 1.2 && Math.abs(p.x - e.x) < p.size * 0.8);
     for (const { e, far } of near) {
       if (indoors(e)) continue; // the roof hides the figure, so hide its name too
-      const high = e.is.kind === Kind.Player ? 18.6 : e.is.look === 3 ? 19 : 14.5;
+      const high = e.is.kind === Kind.Player ? 18.6 : e.is.look === figures.BOSS ? 44 : e.is.look === 3 ? 19 : 14.5;
       if (e.is.kind === Kind.Player && far < 170) plate(e.x, e.y - high, e.is.name, "#ffffff");
+      if (e.is.kind === Kind.Monster && e.is.look === figures.BOSS) plate(e.x, e.y - high, e.is.name, "#ffb4a2");
       if (e.is.hp < e.is.maxHp && e.is.maxHp > 0) {
         const width = 12;
         g.fillStyle = "rgba(15, 20, 12, 0.65)";

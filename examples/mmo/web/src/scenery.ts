@@ -15,6 +15,7 @@ const PALETTES: Record<number, Palette> = {
   4: { base: "#6d9763", patch: "#628a63", blade: "#8cb37c", path: "#a99a78", tree: "#4a7350", trunk: "#5b4b38", accent: ["#cdb4db", "#f7e1a0"], trees: 6, rocks: 1 },
   5: { base: "#9c9482", patch: "#918977", blade: "#aca491", path: "#c9bda1", tree: "#6f6a58", trunk: "#4c463b", accent: ["#e8e2d0"], trees: 2, rocks: 8 },
   6: { base: "#8c9a63", patch: "#818f5a", blade: "#a3ad79", path: "#c5b285", tree: "#566b43", trunk: "#5d4a37", accent: ["#b388c9", "#d9a5d0"], trees: 4, rocks: 4 },
+  7: { base: "#4a4756", patch: "#423f4d", blade: "#575466", path: "#6d6878", tree: "#35323f", trunk: "#2a2732", accent: ["#9a86d8"], trees: 0, rocks: 14 },
 };
 
 /** random returns a generator of numbers in [0, 1) that depends on its seed only. */

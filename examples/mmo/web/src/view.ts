@@ -35,9 +35,9 @@ export class View {
     near.onLeave((e) => this.entities.delete(e.handle));
   }
 
-  /** hit starts the animation of an attack. from and to are handles. */
-  hit(from: number, to: number, amount: number, now: number): void {
-    const victim = this.entities.get(to), striker = this.entities.get(from);
+  /** hit starts the animation of an attack. attacker is a serial, and to is a handle. */
+  hit(attacker: number, to: number, amount: number, now: number): void {
+    const victim = this.entities.get(to), striker = [...this.entities.values()].find((e) => e.is.serial === attacker), from = striker?.handle ?? 0;
     if (!victim) return;
     victim.struck = now;
     this.hits.push({ from, to, amount, t: now, x: victim.x, y: victim.y });

@@ -4,14 +4,17 @@
 // The canvas reads the state at each frame. The panels render again when it changes.
 
 import { Client, StatusError, Views, type PushEvent, type State } from "@troupe/client";
-import { CreatureSpace, PlayerClient, PlayerDataView, type Letter, type Self, type Standing, type Ware } from "./game";
+import {
+  CreatureSpace, DefeatedEvents, LineClient, LineDataView, PlacedEvents, PlayerClient, PlayerDataView,
+  type Letter, type Listing, type Self, type Standing, type Ware,
+} from "./game";
 import { SCALE, SIZE, View, Kind, type Entity } from "./view";
 
-const enum Event { Zone = 3, Chat = 4, Mail = 5, Place = 6, Notice = 7 }
+const enum Event { Chat = 4, Mail = 5, Notice = 7 }
 
 export interface Zone {
   zone: number; name: string; look: number; node: string;
-  x: number; y: number; townX: number; townY: number; neighbours: [number, number, number, number];
+  townX: number; townY: number; neighbours: number[];
 }
 export interface ChatLine { channel: string; from: string; text: string; at: number }
 export interface NodeState { name: string; up: boolean; sessions: number; players: number; zones: number }
@@ -24,13 +27,16 @@ export interface Rates { moves: number; pushes: number; calls: number; kilobytes
 const SPEED = 62; // units per second
 const MOVE_EVERY = 100; // milliseconds
 const LOGIN_TIME = 12_000; // milliseconds; the server retries a login for 8 s
-const AHEAD = 40; // units that the page may be ahead of the position in a Zone event without a correction
+const AHEAD = 40; // units that the page may be ahead of a hero that appears, without a correction
+const MOVES_PER_WALK = 5; // moves that count as the task "walk"
+export const CRYPT = -1; // the zone of the dungeon
 
 type Link = "offline" | "online" | "lost";
 
 export class World {
   client: Client | undefined;
   player: PlayerClient | undefined;
+  private commands: LineClient | undefined;
   link: Link = "offline";
   ended = "";
   name = "";
@@ -39,7 +45,15 @@ export class World {
   readonly sheet = new PlayerDataView();
   readonly near = new CreatureSpace();
   readonly view = new View(this.near);
-  private readonly views = new Views(this.sheet, this.near);
+  /** The state that all players of the line see. */
+  readonly line = new LineDataView();
+  private readonly placements = new PlacedEvents();
+  private readonly defeats = new DefeatedEvents();
+  private readonly views = new Views(this.sheet, this.near, this.line, this.placements, this.defeats);
+  /** The lines of the zone, the oldest first. */
+  lines: Listing[] = [];
+  /** The player is a spectator. */
+  watching = false;
   zone: Zone | undefined;
   gate = "";
   playerNode = "";
@@ -57,7 +71,7 @@ export class World {
   history: Rates[] = [];
   moved = 0; // moves sent
   frames = 0; // updates of the nearby creatures received
-  private seq = 0;
+  private hp = 0; // as the panels last showed it
   private sentAt = 0;
   private sentX = -1;
   private sentY = -1;
@@ -67,10 +81,53 @@ export class World {
   private scheduled = false;
 
   constructor() {
-    this.sheet.subscribe(() => this.changed());
+    let room = "";
+    this.sheet.subscribe(() => {
+      const { at } = this.sheet.state;
+      if (at.playing) this.watching = false;
+      if (at.room !== room) void this.where();
+      room = at.room;
+      this.changed();
+    });
+    this.line.subscribe(() => this.readLine());
+    this.placements.subscribe((e) => this.place(e.x, e.y));
+    this.defeats.subscribe((e) => this.notice(`${e.by} has defeated you.`));
+    this.near.onEnter(({ state }) => { // a page that replaces another one gets no Placed
+      const isOwn = state.kind === Kind.Player && state.name.toLowerCase() === this.name.toLowerCase();
+      if (isOwn && Math.hypot(state.pos[0] - this.x, state.pos[1] - this.y) > AHEAD) this.place(...state.pos);
+    });
     this.near.onEvent((e, _, data) => { // the only event is a hit
-      const d = new DataView(data.buffer, data.byteOffset), from = d.getUint32(0);
-      this.view.hit(from, e.handle, d.getUint32(4), performance.now());
+      const d = new DataView(data.buffer, data.byteOffset);
+      this.view.hit(d.getUint32(0), e.handle, d.getUint32(4), performance.now());
+    });
+    this.near.onChange((e) => { if (e.handle === this.me && e.state.hp !== this.hp) { this.hp = e.state.hp; this.changed(); } });
+  }
+
+  private place(x: number, y: number): void {
+    this.x = x;
+    this.y = y;
+    this.sentX = -1;
+  }
+
+  private readLine(): void {
+    const { map, node } = this.line.state, zone = Number(map.zone);
+    if (zone === 0) return; // between two lines
+    if (this.zone && this.zone.zone !== zone) this.notice(`Welcome to ${map.name}`);
+    this.zone = { zone, name: map.name, look: map.look, node, townX: map.town[0]!, townY: map.town[1]!, neighbours: map.neighbours.map(Number) };
+    this.changed();
+  }
+
+  /** lineNumber counts from 1. It is 0 in a dungeon, and until the list has the player's line. */
+  get lineNumber(): number { return this.lines.findIndex((l) => l.key === this.sheet.state.at.room) + 1; }
+
+  /** watchLine makes the player a spectator. The server's camera is at the boss, or else in the town. */
+  async watchLine(key: string): Promise<void> {
+    await this.attempt(async () => {
+      await this.player!.watchLine(key);
+      const { boss, map } = this.line.state, [x, y] = boss.name ? boss.home : map.town;
+      this.watching = true;
+      this.place(x!, y!);
+      this.changed();
     });
   }
 
@@ -114,6 +171,7 @@ export class World {
       onState: (s) => this.state(s),
     });
     this.player = new PlayerClient(this.client);
+    this.commands = new LineClient(this.client);
     this.setWares(await this.player.wares());
   }
 
@@ -135,12 +193,11 @@ export class World {
     this.changed();
   }
 
-  private async join(): Promise<void> {
+  /** join puts the player into the world, also after watching a line. */
+  async join(): Promise<void> {
     try {
-      const known = this.self !== undefined;
       this.self = await this.player!.join();
       this.playerNode = this.self.node;
-      if (!known) { this.x = this.self.x; this.y = this.self.y; }
       void this.refreshMail();
     } catch (err) {
       if (!this.ended) setTimeout(() => void this.join(), 300);
@@ -156,14 +213,6 @@ export class World {
     }
     const data = JSON.parse(new TextDecoder().decode(p.data));
     switch (p.event) {
-      case Event.Zone: {
-        const far = Math.hypot(data.x - this.x, data.y - this.y) > AHEAD;
-        if (this.zone?.zone !== data.zone || far) { this.x = data.x; this.y = data.y; this.sentX = -1; }
-        if (this.zone && this.zone.zone !== data.zone) this.notice(`Welcome to ${data.name}`);
-        this.zone = data;
-        void this.where();
-        break;
-      }
       case Event.Chat:
         // A channel sends its recent lines each time that the player joins it, so skip duplicates.
         if (!this.chat.some((c) => c.at === data.at && c.from === data.from && c.text === data.text)) this.chat = [...this.chat.slice(-79), data];
@@ -173,7 +222,6 @@ export class World {
         this.notice(`A letter from ${data.from}`);
         void this.refreshMail();
         break;
-      case Event.Place: this.x = data.x; this.y = data.y; this.sentX = -1; break;
       case Event.Notice: this.notice(data.text); break;
     }
     this.changed();
@@ -231,9 +279,9 @@ export class World {
     try {
       const place = await this.player!.where();
       this.playerNode = place.playerNode;
-      if (place.zoneNode && this.zone) this.zone.node = place.zoneNode;
+      this.lines = await this.player!.lines();
       this.changed();
-    } catch { /* the next Zone event or cluster update repeats the call */ }
+    } catch { /* the next cluster update repeats the call */ }
   }
 
   /**
@@ -280,7 +328,7 @@ export class World {
 
   /** step moves the player. seconds is the time since the last frame. */
   step(now: number, seconds: number): void {
-    if (!this.zone || !this.self || this.link === "offline") return;
+    if (!this.zone || !this.self || this.link === "offline" || this.watching) return;
     const length = Math.hypot(this.inputX, this.inputY);
     if (length > 0.1) {
       const pace = (SPEED * Math.min(length, 1) * seconds) / length;
@@ -296,10 +344,9 @@ export class World {
       this.sentAt = now;
       this.sentX = this.x;
       this.sentY = this.y;
-      this.seq = (this.seq + 1) & 0xff;
-      this.moved++;
+      if (++this.moved === MOVES_PER_WALK) void this.attempt(() => this.player!.walked());
       try {
-        this.player!.sendMove(Math.floor(this.x * SCALE), Math.floor(this.y * SCALE), this.seq);
+        this.commands!.sendMove(Math.floor(this.x * SCALE), Math.floor(this.y * SCALE));
       } catch { /* the send queue is full; the next move replaces this one */ }
     }
   }
@@ -322,7 +369,7 @@ export class World {
     this.swing = now;
     if (!foe) return;
     this.dx = Math.sign(foe.x - this.x) || this.dx;
-    try { this.player?.sendAttack(foe.handle); } catch { /* the send queue is full; the player can attack again */ }
+    try { this.commands?.sendAttack(foe.is.serial); } catch { /* the send queue is full; the player can attack again */ }
   }
 
   /** bag lists the items in the bag, in a fixed order. */

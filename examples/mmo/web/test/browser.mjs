@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // The page in a real browser: log in, move, chat between two pages, trade, buy, kill
-// the owner, still there with the same gold.
+// the owner, still there with the same gold, watch the boss, enter the dungeon.
 //
 //   node test/browser.mjs [url]
 //
@@ -219,6 +219,33 @@ async function run(url, browser) {
     console.log("--  kill the owner: this is one node, skipped");
   }
 
+  await step("watch the boss, and play again", async () => {
+    await bob.tap("#open-world");
+    await bob.tap("[data-watch='1']");
+    await bob.waitForFunction(() => [...window.world.view.entities.values()].some((e) => e.is.name === "Bone Giant") && window.world.me === undefined);
+    await bob.waitForSelector(".bar.boss:has-text('Bone Giant')");
+    await bob.tap("#play");
+    await bob.waitForSelector("[data-switch='1']:text-is('Here')");
+    if (shots) await bob.screenshot({ path: `${shots}/mmo-lines-phone.png` });
+    await bob.tap(".panel .close");
+  });
+
+  await step("a party shares a dungeon, and returns to town", async () => {
+    for (const page of [ann, bob]) {
+      await page.click("#open-world");
+      await page.fill("#party", `Band-${suffix}`);
+      await page.click("text=Enter the Crypt");
+      await page.waitForSelector("#progress:has-text('0 of 7 slain')");
+    }
+    await ann.waitForFunction((name) => [...window.world.view.entities.values()].some((e) => e.is.name === name), `Bob-${suffix}`);
+    if (shots) await ann.screenshot({ path: `${shots}/mmo-dungeon.png` });
+    for (const page of [ann, bob]) {
+      await page.click("#home");
+      await page.waitForSelector("#zone:text-is('Greenmeadow')");
+      await page.click(".panel .close");
+    }
+  });
+
   await step("tabs in the background keep nobody out", async () => {
     const context = await newContext(browser, { viewport: { width: 320, height: 640 } });
     for (let i = 0; i < 6; i++) {
@@ -242,7 +269,7 @@ async function run(url, browser) {
     const page = await enter(browser, url, `Cid-${suffix}`, { width: 844, height: 390 }, true);
     await page.waitForSelector(".mapbox");
     const covered = await page.evaluate(() => {
-      const parts = [...document.querySelectorAll(".portrait, .tasks, .mapbox, .chat, .menu, .actions")].map((e) => ({ name: e.className, r: e.getBoundingClientRect() }));
+      const parts = [...document.querySelectorAll(".portrait, .tasks, .fight, .mapbox, .chat, .menu, .actions")].map((e) => ({ name: e.className, r: e.getBoundingClientRect() }));
       return parts.flatMap((a, i) => parts.slice(i + 1).filter((b) =>
         a.r.left < b.r.right && b.r.left < a.r.right && a.r.top < b.r.bottom && b.r.top < a.r.bottom).map((b) => `${a.name} and ${b.name}`));
     });
