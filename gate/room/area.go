@@ -46,6 +46,7 @@ type Area[V any] struct {
 type areaViewer struct {
 	gate.Viewer
 	hasSeat, hasCenter bool // in the present sync
+	hasPlayed          bool // false for a former player who has returned as a spectator
 }
 
 func (a *Area[V]) open(r *roomCore) error {
@@ -119,7 +120,8 @@ func (a *Area[V]) centerViewers() {
 			continue
 		}
 		handle := a.values.presentHandleOf(a.Center(Seat(i)))
-		v.hasSeat, v.hasCenter = true, handle != 0
+		v.hasPlayed = v.hasPlayed || a.room.record.Data.plays(Seat(i))
+		v.hasSeat, v.hasCenter = v.hasPlayed, handle != 0
 		a.values.space.Watch(handle, v.Viewer) // it ignores the handle 0, and a repetition
 	}
 }
