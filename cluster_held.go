@@ -206,21 +206,14 @@ func (c *cell) expectedLink() *peerLink {
 	}
 	owner, isOwned := c.lookup()
 	if v := cl.view.Load(); !isOwned && c.kind.class == classVirtual && len(v.hosts[c.kind.name]) > 0 {
-		hosts := v.hosts[c.kind.name]
+		hosts := cl.withoutLost(v.hosts[c.kind.name])
 		self := slices.IndexFunc(hosts, func(h Host) bool { return h.Node == cl.node.name })
 		owner.Session = v.session[hosts[cl.choose(c, hosts, self)].Node]
 	}
 	cl.mu.Lock()
 	link := cl.links[owner.Session]
 	cl.mu.Unlock()
-	if link == nil {
-		return nil
-	}
-	mustWait := link.isFull(sendqueue.Held)
-	if link.down.Load() {
-		mustWait = isOwned // placement avoids that node
-	}
-	if !mustWait {
+	if link == nil || !link.down.Load() && !link.isFull(sendqueue.Held) {
 		return nil
 	}
 	return link

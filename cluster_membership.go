@@ -458,6 +458,11 @@ func (cl *cluster) reachable(c *cell, hosts []Host) []Host {
 	if c.kind.class != classVirtual || c.extra().link != nil {
 		return hosts
 	}
+	return cl.withoutLost(hosts)
+}
+
+// withoutLost is reachable for a virtual actor without a route. Any goroutine may call it.
+func (cl *cluster) withoutLost(hosts []Host) []Host {
 	now := cl.node.now()
 	lost := func(h Host) bool {
 		since, ok := cl.lost.since.Load(h.Node)

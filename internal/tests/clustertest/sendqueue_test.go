@@ -358,6 +358,26 @@ func TestMessagesForACrashedNodeAreBounded(t *testing.T) {
 	}
 }
 
+// n1 has never sent a message to n2, so no connection breaks, and its placement goes on choosing n2.
+func TestFirstMessagesToACrashedNodeAreBounded(t *testing.T) {
+	const maxHeld = 1 << 20
+	inNarrowCluster(t, narrowConfig{maxHeld: maxHeld}, func(t *testing.T, c *narrowCluster) {
+		c.Crash(2)
+		time.Sleep(10 * linkDelay)
+		var err error
+		accepted := 0
+		for ; accepted < 400; accepted++ {
+			if err = c.Node(1).Send(troupe.ID("depot", int64(accepted)), "Take", int64(1), int64(1), parcel); err != nil {
+				break
+			}
+			time.Sleep(time.Millisecond)
+		}
+		require.ErrorIs(t, err, troupe.ErrBackpressure)
+		require.Less(t, accepted*len(parcel.Data), maxHeld/2)
+		c.requireHandled(accepted)
+	})
+}
+
 func TestFirstMessagesToASlowNodeAreBounded(t *testing.T) {
 	const maxHeld = 256 << 10
 	inNarrowCluster(t, narrowConfig{maxHeld: maxHeld}, func(t *testing.T, c *narrowCluster) {
