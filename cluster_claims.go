@@ -25,12 +25,13 @@ import (
 
 // claimQueue batches claims. Requests that arrive while claimInFlight batches are in flight form
 // the next batches. The queue has no limit, because the cells in it have accepted their messages.
+// Claims for calls have their own list, so that a burst of one-way messages does not make a login miss its deadline.
 type claimQueue struct {
 	cl   *cluster
 	wake chan struct{} // capacity 1
 
-	mu      sync.Mutex
-	waiting []claimRequest
+	mu               sync.Mutex
+	forCalls, others []claimRequest
 }
 
 type claimRequest struct {
@@ -48,10 +49,14 @@ func (q *claimQueue) init(cl *cluster) {
 	Provide[wakeup.Claimer[Ref]](cl.node, q)
 }
 
-// add queues a claim. The outcome is passed to cell.claimed.
+// add queues a claim. The outcome is passed to cell.claimed. It is called on the turn.
 func (q *claimQueue) add(c *cell, s *metastore.Session) {
+	list := &q.others
+	if slices.ContainsFunc(c.extra().again, func(e envelope) bool { return e.isCall() }) {
+		list = &q.forCalls
+	}
 	q.mu.Lock()
-	q.waiting = append(q.waiting, claimRequest{c, s})
+	*list = append(*list, claimRequest{c, s})
 	q.mu.Unlock()
 	q.signal()
 }
@@ -84,21 +89,32 @@ func (q *claimQueue) run() {
 	}
 }
 
-// take removes the next batch. All its requests have the same session.
-func (q *claimQueue) take() []claimRequest {
+// isCall reports whether a caller on any node waits for e.
+func (e *envelope) isCall() bool { return e.meta != nil && (e.meta.call != nil || e.meta.remote != nil) }
+
+// take removes the next batch. All its requests have the same session. It begins with the claims for calls, which
+// leave half of the batch to the others.
+func (q *claimQueue) take() (batch []claimRequest) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	count := 0
-	for count < min(len(q.waiting), claimBatch) && q.waiting[count].session == q.waiting[0].session {
-		count++
-	}
-	batch := q.waiting[:count:count]
-	q.waiting = q.waiting[count:]
-	if len(q.waiting) == 0 {
-		q.waiting = nil
-	} else {
+	batch = moveClaims(batch, &q.forCalls, claimBatch-min(len(q.others), claimBatch/2))
+	batch = moveClaims(batch, &q.others, claimBatch)
+	if len(q.forCalls)+len(q.others) > 0 {
 		q.signal()
 	}
+	return batch
+}
+
+// moveClaims moves requests of the batch's session from the front of list to batch, until batch has that length.
+func moveClaims(batch []claimRequest, list *[]claimRequest, length int) []claimRequest {
+	rest := *list
+	for len(rest) > 0 && len(batch) < length && (len(batch) == 0 || rest[0].session == batch[0].session) {
+		batch, rest = append(batch, rest[0]), rest[1:]
+	}
+	if len(rest) == 0 {
+		rest = nil
+	}
+	*list = rest
 	return batch
 }
 

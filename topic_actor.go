@@ -350,7 +350,7 @@ func (c *cell) handledWithoutInstance(r *runner) bool {
 	default:
 		c.sendUnsubscribe(message.Owner, message.Topic)
 	}
-	isCall := e.meta != nil && (e.meta.call != nil || e.meta.remote != nil)
+	isCall := e.isCall()
 	if isCall {
 		answer(e.m, e.meta, e.m.(*typeless).emptyReply(), nil)
 	}

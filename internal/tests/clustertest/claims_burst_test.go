@@ -22,9 +22,14 @@ func TestBurstOfFirstMessagesWaitsForItsClaims(t *testing.T) {
 		for id := range int64(actors) {
 			require.NoError(t, c.Node(1).Send(troupe.ID("near", id), "Note", int64(1), int64(1)))
 		}
+		time.Sleep(time.Second)
+		for node := range 2 {
+			err := c.Node(node).Call(bg, troupe.ID("near", int64(actors+node)), "Count", new(int64))
+			require.NoError(t, err, "the claim for a call does not wait for the burst")
+		}
 		time.Sleep(20 * time.Second)
 		require.Equal(t, actors, c.Count())
 		c.requireHandled(actors)
-		require.Equal(t, actors, c.Node(1).Active("near"))
+		require.Equal(t, actors+2, c.Node(1).Active("near"))
 	})
 }
