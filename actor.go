@@ -161,13 +161,16 @@ func (a *Actor) Fenced() {
 // busy for 10 ms, the messages that were queued before fn can run first.
 //
 // It returns ErrActorStopped, and does not call fn, if the actor has stopped. fn is also not
-// called if the instance that a belongs to has been replaced.
+// called if the instance that a belongs to has been replaced, or if a stopping node has no time for it.
 func (a *Actor) Do(fn func(ctx context.Context)) error {
 	c := a.cell
 	if c == nil {
 		return errNoSender
 	}
-	ok := c.pushEntry(&sysMsg{kind: orderedTurn, run: func(c *cell) {
+	if x := c.ext.Load(); x != nil && x.refusesDo.Load() {
+		return ErrActorStopped
+	}
+	ok := c.pushEntry(&sysMsg{kind: orderedTurn, isDo: true, run: func(c *cell) {
 		c.whenLeaseLive(func(c *cell) {
 			if c.isInstance(a) {
 				fn((*cellContext)(c))

@@ -27,6 +27,7 @@ type sysMsg struct {
 	next *sysMsg
 	run  func(c *cell)
 	kind entryKind
+	isDo bool // the entry is a function of Do
 	// callee is the senderHash of the actor that has responded, for a callResult.
 	callee uint32
 }

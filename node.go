@@ -458,6 +458,8 @@ func (n *Node) stopCells(ctx context.Context) error {
 		n.hooksUntil.Store(int64(d.Sub(n.begin)))
 	}
 	defer cancel()
+	defer n.dropAfterShare(saving, messagesShare, (*cell).dropMessages)()
+	defer n.dropAfterShare(saving, functionsShare, (*cell).dropFunctions)()
 	r := newCellStopper(n)
 	if r.run(saving) {
 		if err := n.unsaved.error(); err != nil {

@@ -487,6 +487,8 @@ type lifeExt struct {
 	closing, workWasCanceled bool
 	// mayWait: an instance has deferred a reply, or has increased pending. Any goroutine may read it.
 	mayWait atomic.Bool
+	// refusesDo is set by dropFunctions. Any goroutine may read it.
+	refusesDo atomic.Bool
 	// uncommitted is an uncommittedBy. Any goroutine may read it.
 	uncommitted atomic.Uint32
 }
