@@ -87,7 +87,8 @@ func (r *roomCore) awaitsVerdict(deadline time.Time) bool {
 		if !r.service.faulty.isJudged(f) { // only the watchdog knows the earlier victims
 			wait = failoverTime
 		}
-		return f.first.Before(deadline) && time.Since(f.first) < wait
+		isNew := f.first.Before(deadline) && time.Since(f.first) < wait
+		return isNew || r.service.faulty.isBroken(f) // the verdict can arrive after pauseIfBlocked
 	})
 }
 

@@ -31,6 +31,14 @@ func (w *casino) openDuel(id, opponentID int64) (player, opponent *bot) {
 
 func duelOf(id int64) troupe.Ref { return troupe.Name("casino", fmt.Sprint("duel", id)) }
 
+// failForOne lets a move panic, and then another succeed.
+func (w *casino) failForOne(victim, opponent *bot) {
+	w.t.Helper()
+	require.Error(w.t, victim.move(-1))
+	time.Sleep(time.Millisecond) // only a later success counts
+	require.NoError(w.t, opponent.move(0))
+}
+
 func (w *casino) moveToNextNode(ref troupe.Ref) {
 	w.t.Helper()
 	from := w.nodeOf(ref)
@@ -79,8 +87,7 @@ func TestAtMostFourPlayersLoseToOneCommand(t *testing.T) {
 				victims := []int64{1, 2, 3, 4, 5, 6}
 				for _, id := range victims {
 					victim, opponent := w.openDuel(id, 100+id)
-					require.Error(t, victim.move(-1))
-					require.NoError(t, opponent.move(0), "the command works for others")
+					w.failForOne(victim, opponent)
 					if c.atOnce != nil {
 						c.atOnce(w, victim)
 					}
@@ -118,9 +125,7 @@ func TestVictimsOutlastTheirBuild(t *testing.T) {
 func TestTimeoutWaitsForTheWatchdogsVictims(t *testing.T) {
 	inCasino(t, 1, fragileDuel, func(t *testing.T, w *casino) {
 		for id := int64(1); id <= 4; id++ {
-			victim, opponent := w.openDuel(id, 100+id)
-			require.Error(t, victim.move(-1))
-			require.NoError(t, opponent.move(0))
+			w.failForOne(w.openDuel(id, 100+id))
 			time.Sleep(40 * time.Second)
 		}
 		w.deploy(fragileDuel)
