@@ -247,7 +247,7 @@ func (r *restore) isDoneByReader(id rowID, l *postman.Letter) bool {
 }
 
 func (r *restore) addDead(ctx context.Context, m *backupMessage) error {
-	r.dead[m.Header.Get(jetstream.MsgIDHeader)] = true
+	r.dead[deadID(m.Header)] = true
 	cfg := &r.q.cfg
 	if firstStored(m.Header, time.Now()).Before(cfg.clock.Confirmed().Add(-cfg.KeepDead)) {
 		return nil

@@ -182,7 +182,7 @@ func (u *undone) isCovered(at troupe.Mark) bool {
 func (u *undone) addDeadLetters(ctx context.Context, old *stream) error {
 	return old.scan(ctx, old.dead, jetstream.ConsumerConfig{}, old.dead.CachedInfo().State.LastSeq, func(m *jetstream.RawStreamMsg) error {
 		var at troupe.Mark
-		id := m.Header.Get(jetstream.MsgIDHeader)
+		id := deadID(m.Header)
 		_, err := fmt.Sscanf(id, "%d-%d", &at.Era, &at.Seq)
 		isLater := err == nil && u.head.Ends[mainStream].Less(at)
 		if !isLater || u.dead[id] || u.isCovered(at) {

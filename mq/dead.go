@@ -35,6 +35,8 @@ const (
 	headerRetryFrom = "Troupe-Retry-From"
 	// headerRepair has deadLetter.repair.
 	headerRepair = "Troupe-Repair"
+	// headerFormer has the reason that a dead letter had before a repair marked it as rolled back.
+	headerFormer = "Troupe-Former-Reason"
 )
 
 // retrySender is the first part of the sender of SendAgain.
@@ -218,6 +220,14 @@ func parseOrigin(text string) (o origin) {
 type deadRef struct {
 	number uint64
 	repair uint64 // see deadLetter.repair
+	former string // see headerFormer
+}
+
+// deadID returns deadLetter.id with its partition's prefix. A repair that replaces a dead letter adds a suffix, because
+// the stream drops a repeated ID.
+func deadID(header nats.Header) string {
+	id, _, _ := strings.Cut(header.Get(jetstream.MsgIDHeader), "/")
+	return id
 }
 
 // deadSince returns, by sequence number, the messages that were dead-lettered after a reader saved
@@ -235,10 +245,10 @@ func (s *stream) deadSince(ctx context.Context, data *ReaderData) (map[uint64]de
 	}
 	prefix := s.part.idPrefix() + fmt.Sprint(s.era, "-")
 	err = s.scan(ctx, s.dead, c, info.State.LastSeq, func(m *jetstream.RawStreamMsg) error {
-		if rest, ok := strings.CutPrefix(m.Header.Get(jetstream.MsgIDHeader), prefix); ok {
-			if seq, err := strconv.ParseUint(rest, 10, 64); err == nil {
+		if rest, ok := strings.CutPrefix(deadID(m.Header), prefix); ok {
+			if seq, err := strconv.ParseUint(rest, 10, 64); err == nil && dead[seq].number == 0 { // a second one is from an interrupted replaceDead
 				repair, _ := strconv.ParseUint(m.Header.Get(headerRepair), 10, 64) // 0 if it is missing
-				dead[seq] = deadRef{m.Sequence, repair}
+				dead[seq] = deadRef{m.Sequence, repair, m.Header.Get(headerFormer)}
 			}
 		}
 		return nil
@@ -355,7 +365,7 @@ func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 	if d.JSON {
 		m.Header.Set(headerType, typeJSON)
 	}
-	id := header.Get(jetstream.MsgIDHeader)
+	id := deadID(header)
 	if seq, ok := strings.CutPrefix(id, fmt.Sprint(s.era, "-")); ok {
 		m.Header.Set(headerRetryOf, seq)
 	}

@@ -7,6 +7,7 @@ package mq
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strconv"
 	"time"
 
@@ -24,11 +25,18 @@ func (r *reading) begin(s *stream) error {
 			if err := r.noteLoss(s); err != nil {
 				return err
 			}
+			if err := r.listLost(s, &data); err != nil {
+				return err
+			}
 			r.q.log.Error("mq: stream was recreated, messages between sender and receiver may be lost", errorlog.DataLoss, "stream", s.name, "read", data.Read,
-				"remedy", "review the dead letters that are in doubt")
+				"read_until", time.Unix(0, data.ReadAt),
+				"remedy", `review the dead letters marked "lost" or "in doubt", and have programs repeat their messages from read_until on; earlier dead letters are only in the log`)
 		}
 		data = ReaderData{Era: s.era, Floor: s.begin, Read: s.begin}
 		r.set(data)
+		if err := r.save(r.ctx); err != nil { // a backup without the era could not tell that its files are lost
+			return fmt.Errorf("%w: save the reader's document: %w", ErrNotReady, err)
+		}
 	}
 	state, _, err := s.state(r.ctx)
 	if err != nil {

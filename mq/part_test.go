@@ -4,6 +4,7 @@ package mq_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
@@ -104,9 +106,56 @@ func TestPartRefusesTakenPorts(t *testing.T) {
 	} {
 		_, err := server.New(t.Context(), server.Config{
 			HTTP: server.Off, AdminHTTP: server.Off, DataDir: t.TempDir(), Store: ormtest.NewMemory(),
-			Node: troupe.Config{Name: "n1"}, Peers: peers, Parts: []server.Part{mq.Part(mq.Config{})},
+			Node: troupe.Config{Name: "n1"}, Peers: peers,
+			Kinds: []troupe.Kind{troupe.Virtual[unreachable]("player")}, Parts: []server.Part{mq.Part(mq.Config{})},
 		})
 		require.ErrorContains(t, err, want)
 		require.ErrorContains(t, err, "the queue needs the node's port plus 100 and plus 200")
 	}
+}
+
+// unreachable cannot be activated, so its messages stay pending.
+type unreachable struct{ troupe.Actor }
+
+func (*unreachable) OnActivate(context.Context) error { return errors.New("the document is damaged") }
+
+func (*unreachable) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMethod{grant} }
+
+var grant = &troupe.Method[struct{}, struct{}]{
+	MethodInfo: troupe.MethodInfo{Name: "Grant", Number: 1, Durable: true},
+	Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return nil },
+}
+
+func TestEmptyDatabaseIsRefusedBesidePendingMessages(t *testing.T) {
+	testlevel.Landing(t, "six starts")
+	dir := t.TempDir()
+	// run starts a server on a database, and stops it after use.
+	run := func(database string, startEmpty bool, use func(*server.Server, *mq.Queue)) error {
+		s, err := server.New(t.Context(), server.Config{
+			Offline: true, DataDir: dir, Database: filepath.Join(dir, database), StartEmpty: startEmpty, Parts: []server.Part{mq.Part(mq.Config{})},
+		})
+		if err != nil {
+			return err
+		}
+		require.NoError(t, s.Start(t.Context()))
+		queue, _ := server.Shared[*mq.Queue](s)
+		require.NoError(t, queue.Wait(t.Context()))
+		use(s, queue)
+		return s.Stop(t.Context())
+	}
+	pending := func(want int) func(*server.Server, *mq.Queue) {
+		return func(_ *server.Server, queue *mq.Queue) {
+			require.Eventually(t, func() bool { return queue.Status(t.Context()).InTrouble == want }, time.Minute, 10*time.Millisecond)
+		}
+	}
+	require.NoError(t, run("idle", false, pending(0)))
+	require.NoError(t, run("game", false, func(s *server.Server, queue *mq.Queue) {
+		player := troupe.HandleOf(s.Node(), troupe.ID("player", 1)).With(queue.As(t.Context(), "shop", "1"))
+		require.NoError(t, troupe.PostDurable(player, grant, time.Time{}, struct{}{}))
+	}), "an idle queue allows an empty database")
+	for range 2 {
+		require.ErrorContains(t, run("empty", false, pending(0)), "add -start-empty")
+	}
+	require.NoError(t, run("empty", true, pending(0)))
+	require.NoError(t, run("game", false, pending(1)))
 }

@@ -228,15 +228,11 @@ func (p *repair) lateReceivers() string {
 // examine decides about one message, which is in the stream with that suffix.
 func (p *repair) examine(ctx context.Context, m *record, suffix string) error {
 	s, l := p.s, p.s.messageOf(m)
-	dead, isDead := p.dead[m.Seq]
-	isFinal := dead.repair != 0 && !p.precedes(dead.repair)
 	if !p.saved.isPending(&l) {
-		if dead.repair == 0 || isFinal {
-			return nil
-		}
-		return p.discardDead(ctx, m.Seq) // the backup has processed it
+		return p.undoDead(ctx, m.Seq)
 	}
-	seen := p.examined[m.Seq] || isFinal
+	listedAt := p.dead[m.Seq].repair
+	seen := p.examined[m.Seq] || listedAt != 0 && !p.precedes(listedAt)
 	if p.examined[m.Seq] = true; seen && suffix == historySuffix {
 		return nil
 	}
@@ -250,10 +246,8 @@ func (p *repair) examine(ctx context.Context, m *record, suffix string) error {
 	case !known:
 		return p.remove(ctx, m, suffix)
 	}
-	if isDead && dead.repair == 0 {
-		return nil
-	}
-	if err := p.discardDead(ctx, m.Seq); err != nil {
+	err = p.undoDead(ctx, m.Seq)
+	if _, isDead := p.dead[m.Seq]; err != nil || isDead {
 		return err
 	}
 	if p.pending++; suffix != historySuffix {
@@ -299,8 +293,8 @@ func (p *repair) remove(ctx context.Context, m *record, suffix string) error {
 	if err != nil {
 		return err
 	}
-	if dead := p.dead[m.Seq]; dead.repair == 0 && m.Number != 0 { // a failed handler's dead letter could be retried
-		if err := p.discardDead(ctx, m.Seq); err != nil {
+	if dead := p.dead[m.Seq]; dead.number != 0 && dead.repair == 0 && m.Number != 0 {
+		if err := p.replaceDead(ctx, m.Seq, true); err != nil {
 			return err
 		}
 	}
@@ -317,7 +311,7 @@ func (p *repair) remove(ctx context.Context, m *record, suffix string) error {
 		p.external++
 	}
 	if !isDead {
-		p.dead[m.Seq] = deadRef{repair: p.last}
+		p.dead[m.Seq] = deadRef{}
 	}
 	if suffix != historySuffix {
 		if err := p.noteRemoved(m); err != nil {

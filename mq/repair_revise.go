@@ -13,6 +13,7 @@ import (
 	"strconv"
 
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 )
 
 // precedes reports whether the backup is from before the repair at which the stream had that end. A repair
@@ -28,10 +29,9 @@ func (p *repair) loadDead(ctx context.Context) (err error) {
 	if p.dead, err = p.s.deadSince(ctx, &since); err != nil {
 		return err
 	}
-	for seq, dead := range p.dead {
-		isProcessed := seq < p.saved.first // examine decides about later messages
-		if isProcessed && dead.repair != 0 && p.precedes(dead.repair) {
-			if err := p.discardDead(ctx, seq); err != nil {
+	for seq := range p.dead {
+		if seq < p.saved.first { // examine decides about later messages
+			if err := p.undoDead(ctx, seq); err != nil {
 				return err
 			}
 		}
@@ -39,17 +39,45 @@ func (p *repair) loadDead(ctx context.Context) (err error) {
 	return nil
 }
 
-// discardDead deletes the dead letter of a message, if it has one.
-func (p *repair) discardDead(ctx context.Context, seq uint64) error {
-	number := p.dead[seq].number
-	if number == 0 {
+// undoDead reverts what a repair after the backup has done to the dead letter of a message that the backup knows.
+func (p *repair) undoDead(ctx context.Context, seq uint64) error {
+	dead := p.dead[seq]
+	switch {
+	case dead.number == 0, dead.repair == 0, !p.precedes(dead.repair):
 		return nil
+	case dead.former != "":
+		return p.replaceDead(ctx, seq, false)
 	}
 	delete(p.dead, seq)
-	if err := p.r.q.ThrowAway(ctx, number); !errors.Is(err, ErrNoLetter) {
+	return p.r.q.ThrowAway(ctx, dead.number)
+}
+
+// replaceDead marks the dead letter of a message as rolled back, so that no operator retries it, or removes that mark.
+func (p *repair) replaceDead(ctx context.Context, seq uint64, rolledBack bool) error {
+	old, err := p.s.get(ctx, p.s.dead, p.dead[seq].number)
+	if old == nil {
 		return err
 	}
-	return nil
+	m := backupMessageOf(old)
+	p.dead[seq] = deadRef{}
+	why := m.Header.Get(headerFormer)
+	m.Header.Del(headerFormer)
+	m.Header.Del(headerRepair)
+	if rolledBack {
+		why = reasonRolledBack
+		m.Header.Set(headerFormer, m.Header.Get(headerReason))
+		m.Header.Set(headerRepair, strconv.FormatUint(p.last, 10))
+	}
+	m.Header.Set(headerReason, why)
+	m.Header.Set(jetstream.MsgIDHeader, fmt.Sprint(deadID(m.Header), "/", old.Sequence))
+	return p.write(func() error {
+		request, cancel := context.WithTimeout(ctx, p.s.timeout)
+		defer cancel()
+		if _, err := p.s.publish(request, &nats.Msg{Subject: m.Subject, Header: m.Header, Data: m.Data}); err != nil {
+			return fmt.Errorf("%w: %w", errNoDeadLetter, err)
+		}
+		return p.r.q.ThrowAway(ctx, old.Sequence)
+	})
 }
 
 // noteRemoved adds a message to the next chunk of archiveRemoved.

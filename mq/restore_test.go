@@ -5,13 +5,21 @@
 package mq
 
 import (
+	"context"
+	"fmt"
 	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/testlevel"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/bolt"
 )
 
 // leavePending sends a message that only the queue has: its sender has saved that it is stored, and its receiver fails.
@@ -28,6 +36,15 @@ func (w *restorable) settle(key string) []string {
 	w.faults.Clear()
 	time.Sleep(2 * time.Minute)
 	return w.saved()[key]
+}
+
+// stopReader lets a reader fall behind until the next start.
+func (w *world) stopReader(p partition) {
+	w.queue.mu.Lock()
+	r := w.queue.readers[p]
+	w.queue.mu.Unlock()
+	r.stop()
+	<-r.ended
 }
 
 func (w *restorable) reasons() (reasons []string) {
@@ -82,9 +99,7 @@ func TestDeletedSenderIsNotRolledBack(t *testing.T) {
 				x, y := keyIn(2, "x"), keyIn(3, "y")
 				w.raise(2).send(x, y, "1")
 				time.Sleep(time.Minute)
-				stopped := w.queue.readers[3] // the sender belongs to the other reader
-				stopped.stop()
-				<-stopped.ended
+				w.stopReader(3) // the sender belongs to the other reader
 				w.send(x, y, "2")
 				w.send("other", x, "delete")
 				time.Sleep(behind)
@@ -126,6 +141,28 @@ func TestWrongBackupFirst(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestWrongBackupKeepsDeadLetters(t *testing.T) {
+	inBothModes(t, Config{Tries: 9}, func(t *testing.T, w *restorable) {
+		time.Sleep(10 * time.Second)
+		monday := w.backUp()
+		w.leavePending("a", "b", "1")
+		time.Sleep(2 * time.Minute)
+		tuesday, failed := w.backUp(), w.reasons()
+		require.Len(t, failed, 1)
+		for range 2 {
+			monday()
+			time.Sleep(10 * time.Second)
+			require.Equal(t, []string{reasonRolledBack}, w.reasons())
+			tuesday()
+			time.Sleep(10 * time.Second)
+			require.Equal(t, failed, w.reasons())
+		}
+		w.faults.Clear()
+		w.retryAll()
+		require.Equal(t, []string{"1"}, w.saved()["b"])
+	})
 }
 
 func TestNewerBackupFirst(t *testing.T) {
@@ -214,5 +251,129 @@ func TestDeadLettersOutliveTheHistory(t *testing.T) {
 		require.Contains(t, w.problem(faultRestore).Cause, "the history does not reach back")
 		require.NoError(t, w.queue.SendAgain(t.Context(), w.dead()[0].Number))
 		require.Equal(t, []string{"order"}, w.settle("c"))
+	})
+}
+
+// Without the copy in the database, the messages are lost with the files.
+func TestRestoreWithoutFilesListsTheActors(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
+	for _, partitions := range []int{1, 2} {
+		inVirtualTime(t, func(t *testing.T) {
+			w := newRestorable(t, Config{}, true)
+			w.raise(partitions).send("earlier", "b", "1")
+			time.Sleep(time.Minute)
+			w.send("a", keyIn(3, "x"), "1")
+			w.leavePending("a", keyIn(2, "failing"), "1")
+			w.stopReader(partitionOf(troupe.Name(w.kind, "b"), partitions))
+			w.leavePending("unread", "b", "2")
+			restore := w.backUp()
+			w.stop()
+			w.cfg.DataDir = t.TempDir()
+			restore()
+			w.send("unread", "b", "3")
+			require.Equal(t, []string{"1", "3"}, w.settle("b"))
+			list := strings.Join(w.reasons(), "\n")
+			require.Contains(t, list, lostReceivers+"ledger/"+keyIn(2, "failing"))
+			require.Regexp(t, lostSenders+".*ledger/unread", list)
+			require.NotContains(t, list, "earlier")
+		})
+	}
+}
+
+func TestJoinNames(t *testing.T) {
+	long := strings.Repeat("x", maxReason-len("p: a, "))
+	require.Empty(t, joinNames("p: ", nil))
+	require.Equal(t, []string{"p: a, " + long, "p: b, c"}, joinNames("p: ", []string{"a", long, "b", "c"}))
+}
+
+// countedStore counts the commits of the queue's copy, and the queries for ledgers and readers.
+type countedStore struct {
+	*bolt.Store
+	commits, ledgerReads, readerReads atomic.Int64
+}
+
+func (s *countedStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	if groups[0][0].Table.Name == backupTable {
+		s.commits.Add(1)
+	}
+	return s.Store.Save(ctx, groups)
+}
+
+func (s *countedStore) Find(ctx context.Context, table *orm.Table, q orm.Query) ([]orm.Row, error) {
+	switch {
+	case table.Name == kindName:
+		s.readerReads.Add(1)
+	case table.Name == "ledger" && q.After != nil && q.OrderBy == "": // the query for one key
+		s.ledgerReads.Add(1)
+	}
+	return s.Store.Find(ctx, table, q)
+}
+
+func newCountedStore(t *testing.T) *countedStore {
+	store, err := bolt.Open(filepath.Join(t.TempDir(), "world.db"), bolt.Options{})
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, store.Close()) })
+	return &countedStore{Store: store}
+}
+
+// Close leaves the store open for the next start.
+func (*countedStore) Close() error { return nil }
+
+func TestCommitsOfTheEmbeddedStore(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
+	inVirtualTime(t, func(t *testing.T) {
+		store := newCountedStore(t)
+		w := newWorld(t, Config{})
+		w.store = store
+		w.start().stream()
+		time.Sleep(time.Minute)
+		count := func(run func()) int64 {
+			before := store.commits.Load()
+			run()
+			return store.commits.Load() - before
+		}
+		require.Zero(t, count(func() { time.Sleep(time.Minute) }), "at rest")
+		w.stopReader(mainStream) // it would commit the first messages of a batch while the others are appended
+		batch := &outboxOfOld{w: w}
+		for _, size := range []int{1, 200} {
+			for range size {
+				batch.add("b", "")
+			}
+			require.EqualValues(t, 1, count(batch.carryAll), "a batch of %d", size)
+		}
+		w.stop()
+		w.start().stream()
+		require.LessOrEqual(t, count(func() { time.Sleep(time.Minute) }), int64(1), "the removal of the rows")
+	})
+}
+
+// 48 queues share the servers and the database of one reader, as the nodes of a cluster do.
+func TestReadsOfAStart(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
+	inVirtualTime(t, func(t *testing.T) {
+		const nodes, senders, each = 48, 100, 3
+		store := newCountedStore(t)
+		w := newWorld(t, Config{})
+		w.store = withoutCopy{store}
+		w.start().stream()
+		time.Sleep(5 * time.Second)
+		w.stopReader(mainStream)
+		for i := range senders * each {
+			w.send(fmt.Sprint("from", i%senders), "b", "")
+		}
+		time.Sleep(10 * time.Second)
+		w.crash()
+		store.ledgerReads.Store(0)
+		s := w.start().stream()
+		require.True(t, assertSoon(w.queue.checked[mainStream].Load))
+		time.Sleep(time.Minute)
+		store.readerReads.Store(0)
+		for range nodes {
+			require.NoError(t, (&Queue{node: w.node}).compare(t.Context(), s))
+		}
+		require.EqualValues(t, 2*nodes, store.readerReads.Load())
+		require.EqualValues(t, senders, store.ledgerReads.Load())
+		require.Len(t, w.saved()["b"], senders*each)
+		require.Empty(t, w.dead())
 	})
 }

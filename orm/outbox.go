@@ -154,6 +154,31 @@ func dueQuery(column string, before int64, limit int) Query {
 	}}
 }
 
+// eachSender implements private.DB.
+func (db *DB) eachSender(ctx context.Context, visit func(from troupe.Ref, last troupe.Mark, sentAt int64)) error {
+	for _, typ := range db.types {
+		if !typ.hasOutbox() {
+			continue
+		}
+		err := db.scan(ctx, typ, Query{Limit: countPage}, func(row *Row) bool {
+			doc := reflect.New(typ.goType).UnsafePointer()
+			from, isActor := db.RefOf(row.Key)
+			if _, err := typ.decode(row.Schema, row.Data, doc); err != nil || !isActor {
+				return true
+			}
+			box := typ.outboxAt(doc)
+			if waiting, _ := usageOf(box.Out); box.Sent > uint64(waiting.count) {
+				visit(from, box.Last, box.SentAt)
+			}
+			return true
+		})
+		if err != nil {
+			return fmt.Errorf("outboxes of %s: %w", typ.name, err)
+		}
+	}
+	return nil
+}
+
 // StoredOutbox returns the saved outbox of an actor, or false if there is none. Message brokers use
 // it to check whether a sender has a record of a message. It reads only the database, and blocks.
 func (db *DB) StoredOutbox(ctx context.Context, ref troupe.Ref) (Outbox, bool, error) {

@@ -41,6 +41,10 @@ func (p privateDB) DueAmong(ctx context.Context, t time.Time, limit int, match f
 	return p.db.dueAmong(ctx, t, limit, match, true)
 }
 
+func (p privateDB) EachSender(ctx context.Context, visit func(from troupe.Ref, last troupe.Mark, sentAt int64)) error {
+	return p.db.eachSender(ctx, visit)
+}
+
 func (p privateDB) Journal() private.Journal[Table, Row] {
 	j := private.Journal[Table, Row]{Links: p.db.links, Key: p.db.keyOf}
 	for _, t := range p.db.cfg.Types {

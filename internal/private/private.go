@@ -81,6 +81,9 @@ type DB[Store, Table, Row, Condition, FindOption any] interface {
 	// DueAmong is Due for the actors that match. It also reads the due rows of the others. It is for polling:
 	// on a standalone node, it can miss the writes of other programs for 30 s.
 	DueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error)
+	// EachSender reads all documents with an outbox. It calls visit for those from which a message has left, with
+	// Outbox.Last and Outbox.SentAt. It skips unreadable documents.
+	EachSender(ctx context.Context, visit func(from troupe.Ref, last troupe.Mark, sentAt int64)) error
 	// SwapRow writes a row, and creates a missing table. It reports false if MayReplace has refused, or if
 	// another writer has interfered. It limits its wait for a row lock as a transaction does.
 	SwapRow(ctx context.Context, table *Table, next UnownedRow) (bool, error)

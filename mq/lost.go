@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: MIT
+
+// The list of actors whose messages were in a stream that has lost its files (M9). Without the backup of M17, the
+// database has only the offsets of those messages, so the list names their receivers and senders.
+
+package mq
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/orm"
+)
+
+const (
+	lostReceivers = "lost: the queue's files had delayed messages for these receivers: "
+	lostSenders   = "lost: the queue's files may have had the last messages of these senders: "
+	lostNumbers   = "lost: the queue's files had unfinished messages from number %d on, around %s; programs must repeat theirs"
+	lostUnlisted  = "lost: the list of senders is incomplete; all messages that were stored after %s may be lost: %v"
+	// maxListTime limits the search for senders, for which delivery waits.
+	maxListTime = time.Minute
+	// storeMargin covers the time from sending a message to storing it, and readMargin that from reading it to its result.
+	storeMargin, readMargin = 5 * time.Second, time.Minute
+)
+
+// listLost stores the list as dead letters. data is the reader's document from the lost era.
+func (r *reading) listLost(s *stream, data *ReaderData) error {
+	var receivers []string
+	for _, place := range data.Late {
+		receivers = append(receivers, place.To.String())
+	}
+	reasons := joinNames(lostReceivers, receivers)
+	if r.part == mainStream {
+		if data.Floor < data.Read {
+			reasons = append(reasons, fmt.Sprintf(lostNumbers, data.Floor+1, time.Unix(0, data.ReadAt).UTC().Format(time.RFC3339)))
+		}
+		senders, err := r.findLostSenders(s, data)
+		reasons = append(reasons, joinNames(lostSenders, senders)...)
+		if err != nil {
+			reasons = append(reasons, fmt.Sprintf(lostUnlisted, time.Unix(0, data.ReadAt).UTC().Format(time.RFC3339), err))
+		}
+	}
+	for _, why := range reasons {
+		err := s.addDeadLetter(r.ctx, deadLetter{from: kindName, why: why, id: fmt.Sprint("lost ", s.era, digest(why))})
+		if err != nil && !noRoom(err) {
+			return err
+		}
+		r.q.log.Warn("mq: actors affected by the loss of the queue's files", "list", why)
+	}
+	return nil
+}
+
+// joinNames returns as few reasons of dead letters as have all names.
+func joinNames(prefix string, names []string) (reasons []string) {
+	for len(names) > 0 {
+		count, size := 1, len(prefix)+len(names[0])
+		for ; count < len(names) && size+len(", ")+len(names[count]) <= maxReason; count++ {
+			size += len(", ") + len(names[count])
+		}
+		reasons, names = append(reasons, prefix+strings.Join(names[:count], ", ")), names[count:]
+	}
+	return reasons
+}
+
+// findLostSenders reads all outboxes. It returns the senders whose last stored message no reader has finished or set aside.
+func (r *reading) findLostSenders(s *stream, data *ReaderData) (names []string, err error) {
+	db, ok := troupe.Service[*orm.DB](r.q.node)
+	if !ok {
+		return nil, ErrNotReady
+	}
+	ctx, cancel := context.WithTimeout(r.ctx, maxListTime)
+	defer cancel()
+	since, err := r.unfinishedSince(ctx, s.knownRaises())
+	if err != nil {
+		return nil, err
+	}
+	err = private.Of(db).EachSender(ctx, func(from troupe.Ref, last troupe.Mark, sentAt int64) {
+		inMain := last.Era == data.Era && last.Seq > data.Floor
+		inPartition := !since.IsZero() && sentAt >= since.UnixMicro() && sentAt < int64(s.era)
+		if inMain || inPartition {
+			names = append(names, from.String())
+		}
+	})
+	return names, err
+}
+
+// unfinishedSince returns a time before which no unfinished message of a partition was sent, or zero without partitions.
+// Outboxes have no offset of a partition.
+func (r *reading) unfinishedSince(ctx context.Context, raises raiseList) (since time.Time, err error) {
+	for _, p := range raises.partitions()[1:] {
+		data, err := readerInDatabase(ctx, r.q.node, p)
+		if err != nil {
+			return since, err
+		}
+		mayBeUnfinished := p.among() == raises.count() || data.Floor < data.Read
+		at := time.Unix(0, data.ReadAt).Add(-storeMargin)
+		if data.ReadAt == 0 {
+			at = time.UnixMicro(raises[len(raises)-1].At).Add(-storeMargin)
+		}
+		if data.Floor < data.Read {
+			at = at.Add(-readMargin)
+		}
+		if mayBeUnfinished && (since.IsZero() || at.Before(since)) {
+			since = at
+		}
+	}
+	return since, nil
+}
