@@ -389,10 +389,14 @@ func (d *delivery) addDeadLetter(ctx context.Context, l postman.Letter, why stri
 		return errHeld
 	}
 	err := d.r.q.addDeadLetter(ctx, d.s, deadLetterOf(&l, why, tries))
-	if err == nil {
-		d.pending.done(l.To, l.At.Seq)
+	if err != nil {
+		return err
 	}
-	return err
+	if d.s.backup == nil {
+		d.r.deadReceivers.add(l.To)
+	}
+	d.pending.done(l.To, l.At.Seq)
+	return nil
 }
 
 // reject dead-letters an invalid message, or drops it if there is no room: it cannot be retried, and a

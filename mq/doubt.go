@@ -25,8 +25,8 @@ type horizon struct {
 	paused bool
 }
 
-// pauseKey is the key of the document that has a reader's horizon while the reader is paused. It is a
-// second ReaderData, because older versions refuse a further field.
+// pauseKey is the key of the document that has a reader's horizon while the reader is paused, and its
+// deadReceivers in Late. It is a second ReaderData, because older versions refuse a further field.
 func (p partition) pauseKey() string { return fmt.Sprintf("%s/%d/paused", kindName, p) }
 
 // pauseRecord returns the content of that document for a reader at data.

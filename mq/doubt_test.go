@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -44,7 +45,7 @@ func (o *outboxOfOld) requireInDoubt(want ...string) DeadLetter {
 	o.carryAll()
 	time.Sleep(5 * time.Second)
 	require.Equal(t, want, o.w.saved()["b"])
-	dead := o.w.dead()
+	dead := slices.DeleteFunc(o.w.dead(), func(d DeadLetter) bool { return strings.HasPrefix(d.Reason, lostOfPrograms) })
 	require.Len(t, dead, 1)
 	require.Contains(t, dead[0].Reason, "in doubt")
 	require.Equal(t, o.messages[0].Args, dead[0].Args)

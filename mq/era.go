@@ -29,8 +29,7 @@ func (r *reading) begin(s *stream) error {
 				return err
 			}
 			r.q.log.Error("mq: stream was recreated, messages between sender and receiver may be lost", errorlog.DataLoss, "stream", s.name, "read", data.Read,
-				"read_until", time.Unix(0, data.ReadAt),
-				"remedy", `review the dead letters marked "lost" or "in doubt", and have programs repeat their messages from read_until on; earlier dead letters are only in the log`)
+				"remedy", `review the dead letters marked "lost" or "in doubt"`)
 		}
 		data = ReaderData{Era: s.era, Floor: s.begin, Read: s.begin}
 		r.set(data)

@@ -117,7 +117,7 @@ func (q *Queue) checkNotEmpty(ctx context.Context, inCluster bool) error {
 		return err
 	}
 	return fmt.Errorf("%w, but the queue in %s may have pending messages; check -db, or finish the restore; "+
-		"to start without the game's data, add -start-empty (see docs/operate/backup.md)", errEmptyDatabase, q.cfg.DataDir)
+		"to start without the game's data, add -start-empty (see docs/incidents/queue.md)", errEmptyDatabase, q.cfg.DataDir)
 }
 
 var errEmptyDatabase = errors.New("the database is empty")

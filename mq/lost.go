@@ -12,15 +12,17 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/postman"
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
 const (
-	lostReceivers = "lost: the queue's files had delayed messages for these receivers: "
-	lostSenders   = "lost: the queue's files may have had the last messages of these senders: "
-	lostNumbers   = "lost: the queue's files had unfinished messages from number %d on, around %s; programs must repeat theirs"
-	lostUnlisted  = "lost: the list of senders is incomplete; all messages that were stored after %s may be lost: %v"
+	lostReceivers  = "lost: the queue's files had delayed messages for these receivers: "
+	lostDead       = "lost: the queue's files had dead letters for these receivers: "
+	lostSenders    = "lost: the queue's files may have had the last messages of these senders: "
+	lostOfPrograms = "lost: programs must repeat the messages that they have sent to the queue since "
+	lostUnlisted   = "lost: the list of senders is incomplete: "
 	// maxListTime limits the search for senders, for which delivery waits.
 	maxListTime = time.Minute
 	// storeMargin covers the time from sending a message to storing it, and readMargin that from reading it to its result.
@@ -29,20 +31,14 @@ const (
 
 // listLost stores the list as dead letters. data is the reader's document from the lost era.
 func (r *reading) listLost(s *stream, data *ReaderData) error {
-	var receivers []string
-	for _, place := range data.Late {
-		receivers = append(receivers, place.To.String())
-	}
-	reasons := joinNames(lostReceivers, receivers)
+	reasons := append(joinNames(lostReceivers, namesOf(data.Late)), joinNames(lostDead, namesOf(r.deadReceivers.get()))...)
 	if r.part == mainStream {
-		if data.Floor < data.Read {
-			reasons = append(reasons, fmt.Sprintf(lostNumbers, data.Floor+1, time.Unix(0, data.ReadAt).UTC().Format(time.RFC3339)))
-		}
 		senders, err := r.findLostSenders(s, data)
 		reasons = append(reasons, joinNames(lostSenders, senders)...)
 		if err != nil {
-			reasons = append(reasons, fmt.Sprintf(lostUnlisted, time.Unix(0, data.ReadAt).UTC().Format(time.RFC3339), err))
+			reasons = append(reasons, fmt.Sprint(lostUnlisted, err))
 		}
+		reasons = append(reasons, lostOfPrograms+data.finishedAt().UTC().Format(time.RFC3339))
 	}
 	for _, why := range reasons {
 		err := s.addDeadLetter(r.ctx, deadLetter{from: kindName, why: why, id: fmt.Sprint("lost ", s.era, digest(why))})
@@ -52,6 +48,13 @@ func (r *reading) listLost(s *stream, data *ReaderData) error {
 		r.q.log.Warn("mq: actors affected by the loss of the queue's files", "list", why)
 	}
 	return nil
+}
+
+func namesOf(places []postman.Place) (names []string) {
+	for _, place := range places {
+		names = append(names, place.To.String())
+	}
+	return names
 }
 
 // joinNames returns as few reasons of dead letters as have all names.
@@ -88,6 +91,18 @@ func (r *reading) findLostSenders(s *stream, data *ReaderData) (names []string, 
 	return names, err
 }
 
+// finishedAt returns a time such that the reader has finished or set aside all messages that were sent before it.
+func (d *ReaderData) finishedAt() time.Time {
+	at := time.Unix(0, d.ReadAt)
+	if d.ReadAt == 0 {
+		at = time.UnixMicro(int64(d.Era))
+	}
+	if d.Floor < d.Read {
+		at = at.Add(-readMargin)
+	}
+	return at.Add(-storeMargin)
+}
+
 // unfinishedSince returns a time before which no unfinished message of a partition was sent, or zero without partitions.
 // Outboxes have no offset of a partition.
 func (r *reading) unfinishedSince(ctx context.Context, raises raiseList) (since time.Time, err error) {
@@ -97,12 +112,9 @@ func (r *reading) unfinishedSince(ctx context.Context, raises raiseList) (since 
 			return since, err
 		}
 		mayBeUnfinished := p.among() == raises.count() || data.Floor < data.Read
-		at := time.Unix(0, data.ReadAt).Add(-storeMargin)
-		if data.ReadAt == 0 {
+		at := data.finishedAt()
+		if data.Era == 0 {
 			at = time.UnixMicro(raises[len(raises)-1].At).Add(-storeMargin)
-		}
-		if data.Floor < data.Read {
-			at = at.Add(-readMargin)
 		}
 		if mayBeUnfinished && (since.IsZero() || at.Before(since)) {
 			since = at

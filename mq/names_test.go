@@ -80,6 +80,7 @@ func TestSenderAddresses(t *testing.T) {
 			require.NoError(t, w.as("ledger", "a", "b", entry{}))
 		}
 		carry(troupe.Name("ledger", "renamed"), now+4)
+		time.Sleep(time.Second) // an unread message without a stored outbox would prove a restore
 		w.stop()
 		w.kind, w.former = "book", map[string]string{"book": "ledger"}
 		w.start()

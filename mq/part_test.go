@@ -132,7 +132,8 @@ func TestEmptyDatabaseIsRefusedBesidePendingMessages(t *testing.T) {
 	// run starts a server on a database, and stops it after use.
 	run := func(database string, startEmpty bool, use func(*server.Server, *mq.Queue)) error {
 		s, err := server.New(t.Context(), server.Config{
-			Offline: true, DataDir: dir, Database: filepath.Join(dir, database), StartEmpty: startEmpty, Parts: []server.Part{mq.Part(mq.Config{})},
+			Offline: true, DataDir: dir, Database: filepath.Join(dir, database), StartEmpty: startEmpty,
+			Kinds: []troupe.Kind{troupe.Virtual[unreachable]("player")}, Parts: []server.Part{mq.Part(mq.Config{})},
 		})
 		if err != nil {
 			return err

@@ -39,6 +39,8 @@ type reading struct {
 	sweeper postman.Sweeper
 	// upToDate has, for the main reader, when each partition's reader has last reported that it is, in nanoseconds since 1970.
 	upToDate [2 * maxPartitions]atomic.Int64
+	// deadReceivers is not maintained if the queue has a backup.
+	deadReceivers deadReceivers
 	// lastWitness belongs to follow, and after ended to the reader.
 	lastWitness witnessed
 
@@ -53,6 +55,7 @@ type reading struct {
 // newReading resumes at the loaded documents of a reader.
 func newReading(q *Queue, p partition, of *reader) *reading {
 	r := &reading{q: q, part: p, data: of.doc.Data, horizon: inheritHorizon(&of.doc.Data, &of.pause.Data), save: of.saveNow, ended: make(chan struct{})}
+	r.deadReceivers.list = slices.Clone(of.pause.Data.Late)
 	r.ctx, r.stop = context.WithCancel(q.ctx)
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -121,6 +121,9 @@ func (p *repair) run(ctx context.Context) error {
 	if err := p.loadDead(ctx); err != nil {
 		return err
 	}
+	if err := p.markPartitions(ctx); err != nil {
+		return err
+	}
 	err = s.scanParked(ctx, false, func(m *record) error { return p.examine(ctx, m, parkedSuffix) })
 	if err != nil {
 		return err
@@ -294,7 +297,8 @@ func (p *repair) remove(ctx context.Context, m *record, suffix string) error {
 		return err
 	}
 	if dead := p.dead[m.Seq]; dead.number != 0 && dead.repair == 0 && m.Number != 0 {
-		if err := p.replaceDead(ctx, m.Seq, true); err != nil {
+		p.dead[m.Seq] = deadRef{}
+		if err := p.replaceDead(ctx, dead.number, true, p.last); err != nil {
 			return err
 		}
 	}

@@ -46,27 +46,58 @@ func (p *repair) undoDead(ctx context.Context, seq uint64) error {
 	case dead.number == 0, dead.repair == 0, !p.precedes(dead.repair):
 		return nil
 	case dead.former != "":
-		return p.replaceDead(ctx, seq, false)
+		p.dead[seq] = deadRef{}
+		return p.replaceDead(ctx, dead.number, false, 0)
 	}
 	delete(p.dead, seq)
 	return p.r.q.ThrowAway(ctx, dead.number)
 }
 
-// replaceDead marks the dead letter of a message as rolled back, so that no operator retries it, or removes that mark.
-func (p *repair) replaceDead(ctx context.Context, seq uint64, rolledBack bool) error {
-	old, err := p.s.get(ctx, p.s.dead, p.dead[seq].number)
+// markPartitions marks the dead letters of partitions as rolled back if the backup is from before their raise, because
+// no reader repairs those streams. It removes that mark from the backup's own partitions.
+func (p *repair) markPartitions(ctx context.Context) error {
+	info, err := p.s.dead.Info(ctx)
+	if err != nil || p.s.part != mainStream {
+		return err
+	}
+	eras := make(map[partition]uint64)
+	for _, part := range p.s.knownRaises().partitions() {
+		data, err := readerInDatabase(ctx, p.r.q.node, part)
+		if err != nil {
+			return err
+		}
+		eras[part] = data.Era
+	}
+	return p.s.scan(ctx, p.s.dead, jetstream.ConsumerConfig{HeadersOnly: true}, info.State.LastSeq, func(m *jetstream.RawStreamMsg) error {
+		from := originOf(deadID(m.Header))
+		era, isRaised := eras[from.Partition]
+		isMarked := m.Header.Get(headerFormer) != "" && m.Header.Get(headerRepair) == ""
+		switch {
+		case !isRaised && m.Header.Get(headerReason) != reasonRolledBack:
+			return p.replaceDead(ctx, m.Sequence, true, 0)
+		case isRaised && isMarked && era <= from.Era:
+			return p.replaceDead(ctx, m.Sequence, false, 0)
+		}
+		return nil
+	})
+}
+
+// replaceDead marks a dead letter as rolled back, so that no operator retries it, or removes that mark. repair is as in deadLetter.
+func (p *repair) replaceDead(ctx context.Context, number uint64, rolledBack bool, repair uint64) error {
+	old, err := p.s.get(ctx, p.s.dead, number)
 	if old == nil {
 		return err
 	}
 	m := backupMessageOf(old)
-	p.dead[seq] = deadRef{}
 	why := m.Header.Get(headerFormer)
 	m.Header.Del(headerFormer)
 	m.Header.Del(headerRepair)
 	if rolledBack {
 		why = reasonRolledBack
 		m.Header.Set(headerFormer, m.Header.Get(headerReason))
-		m.Header.Set(headerRepair, strconv.FormatUint(p.last, 10))
+	}
+	if repair != 0 {
+		m.Header.Set(headerRepair, strconv.FormatUint(repair, 10))
 	}
 	m.Header.Set(headerReason, why)
 	m.Header.Set(jetstream.MsgIDHeader, fmt.Sprint(deadID(m.Header), "/", old.Sequence))

@@ -144,25 +144,26 @@ func TestWrongBackupFirst(t *testing.T) {
 }
 
 func TestWrongBackupKeepsDeadLetters(t *testing.T) {
-	inBothModes(t, Config{Tries: 9}, func(t *testing.T, w *restorable) {
-		time.Sleep(10 * time.Second)
-		monday := w.backUp()
-		w.leavePending("a", "b", "1")
-		time.Sleep(2 * time.Minute)
-		tuesday, failed := w.backUp(), w.reasons()
-		require.Len(t, failed, 1)
-		for range 2 {
+	for _, partitions := range []int{1, 2} {
+		inBothModes(t, Config{Tries: 9}, func(t *testing.T, w *restorable) {
+			time.Sleep(10 * time.Second)
+			monday := w.backUp()
+			w.raise(partitions)
+			w.leavePending("a", "b", "1")
+			time.Sleep(2 * time.Minute)
+			tuesday, failed := w.backUp(), w.reasons()
+			require.Len(t, failed, 1)
 			monday()
 			time.Sleep(10 * time.Second)
 			require.Equal(t, []string{reasonRolledBack}, w.reasons())
 			tuesday()
 			time.Sleep(10 * time.Second)
 			require.Equal(t, failed, w.reasons())
-		}
-		w.faults.Clear()
-		w.retryAll()
-		require.Equal(t, []string{"1"}, w.saved()["b"])
-	})
+			w.faults.Clear()
+			w.retryAll()
+			require.Equal(t, []string{"1"}, w.saved()["b"])
+		})
+	}
 }
 
 func TestNewerBackupFirst(t *testing.T) {
@@ -259,9 +260,10 @@ func TestRestoreWithoutFilesListsTheActors(t *testing.T) {
 	testlevel.Landing(t, "a simulation")
 	for _, partitions := range []int{1, 2} {
 		inVirtualTime(t, func(t *testing.T) {
-			w := newRestorable(t, Config{}, true)
+			w := newRestorable(t, Config{Tries: 10}, true)
 			w.raise(partitions).send("earlier", "b", "1")
-			time.Sleep(time.Minute)
+			w.leavePending("a", "dead", "1")
+			time.Sleep(2 * time.Minute)
 			w.send("a", keyIn(3, "x"), "1")
 			w.leavePending("a", keyIn(2, "failing"), "1")
 			w.stopReader(partitionOf(troupe.Name(w.kind, "b"), partitions))
@@ -275,6 +277,7 @@ func TestRestoreWithoutFilesListsTheActors(t *testing.T) {
 			list := strings.Join(w.reasons(), "\n")
 			require.Contains(t, list, lostReceivers+"ledger/"+keyIn(2, "failing"))
 			require.Regexp(t, lostSenders+".*ledger/unread", list)
+			require.Contains(t, list, lostDead+"ledger/dead")
 			require.NotContains(t, list, "earlier")
 		})
 	}
@@ -286,10 +289,10 @@ func TestJoinNames(t *testing.T) {
 	require.Equal(t, []string{"p: a, " + long, "p: b, c"}, joinNames("p: ", []string{"a", long, "b", "c"}))
 }
 
-// countedStore counts the commits of the queue's copy, and the queries for ledgers and readers.
+// countedStore counts the commits of the queue's copy, and the queries for senders and readers.
 type countedStore struct {
 	*bolt.Store
-	commits, ledgerReads, readerReads atomic.Int64
+	commits, senderReads, readerReads atomic.Int64
 }
 
 func (s *countedStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
@@ -303,8 +306,8 @@ func (s *countedStore) Find(ctx context.Context, table *orm.Table, q orm.Query) 
 	switch {
 	case table.Name == kindName:
 		s.readerReads.Add(1)
-	case table.Name == "ledger" && q.After != nil && q.OrderBy == "": // the query for one key
-		s.ledgerReads.Add(1)
+	case table.Name == "ledger" && q.After != nil && strings.Contains(q.After.Key, "fro"): // the query for the key of a sender
+		s.senderReads.Add(1)
 	}
 	return s.Store.Find(ctx, table, q)
 }
@@ -363,7 +366,7 @@ func TestReadsOfAStart(t *testing.T) {
 		}
 		time.Sleep(10 * time.Second)
 		w.crash()
-		store.ledgerReads.Store(0)
+		store.senderReads.Store(0)
 		s := w.start().stream()
 		require.True(t, assertSoon(w.queue.checked[mainStream].Load))
 		time.Sleep(time.Minute)
@@ -372,7 +375,7 @@ func TestReadsOfAStart(t *testing.T) {
 			require.NoError(t, (&Queue{node: w.node}).compare(t.Context(), s))
 		}
 		require.EqualValues(t, 2*nodes, store.readerReads.Load())
-		require.EqualValues(t, senders, store.ledgerReads.Load())
+		require.EqualValues(t, senders, store.senderReads.Load())
 		require.Len(t, w.saved()["b"], senders*each)
 		require.Empty(t, w.dead())
 	})

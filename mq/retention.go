@@ -72,6 +72,9 @@ func (d *delivery) retain(ctx context.Context) {
 		if err != nil {
 			continue // the reading goroutine reports it
 		}
+		if d.s.backup == nil {
+			_ = d.r.deadReceivers.refresh(ctx, d.s) // the next iteration retries
+		}
 		now := time.Now()
 		past.reach(now)
 		if now.Sub(applied) >= applyEvery || raiseCount != len(d.s.knownRaises()) {

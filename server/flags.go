@@ -99,7 +99,7 @@ func (c *Config) defineFlags(fs *flag.FlagSet) {
 }
 
 func (c *Config) defineLaterFlags(fs *flag.FlagSet) {
-	fs.BoolVar(&c.StartEmpty, "start-empty", c.StartEmpty, "start on an empty -db although the embedded store in -data has the game's data")
+	fs.BoolVar(&c.StartEmpty, "start-empty", c.StartEmpty, "start on an empty -db although -data has the game's embedded store or pending messages")
 	fs.Func("memory-limit", "memory that this process may use: a `size` such as 512MiB, or off (default: that of the container or machine)", func(v string) (err error) {
 		c.MemoryLimit, err = parseMemoryLimit(v)
 		return err
