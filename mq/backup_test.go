@@ -312,7 +312,7 @@ func TestRollbackWithAnEmptyDisk(t *testing.T) {
 		c.stop()
 		c.store = c.shared
 	})
-	dead := c.deadLetters()
+	dead := withoutLostList(c.deadLetters())
 	require.Len(t, dead, 1)
 	require.Equal(t, reasonOutdated, dead[0].Reason)
 	c.waiting.Store(false)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/storetest"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -71,4 +72,17 @@ func TestMoveWithoutTheQueuesFilesWarns(t *testing.T) {
 	c.stop()
 	require.Contains(t, c.moveTo(func() {}, c.shared, t.TempDir()), "the queue's files are not in")
 	c.start()
+}
+
+// The copy would have messages that the restore has rolled back.
+func TestMoveOfUnrepairedFilesIsRefused(t *testing.T) {
+	t.Parallel()
+	p := newPlace(t, Config{})
+	p.write(1, 2, "rolled back")
+	p.want(2, "rolled back")
+	p.stop()
+	restored := storetest.New()
+	documents := orm.Config{Types: append(Documents(), orm.Document[boxData]("box"))}
+	_, err := mover{p.cfg}.MoveQueue(t.Context(), restored.Memory, restored, documents)
+	require.ErrorContains(t, err, "the source is older than the queue's files")
 }

@@ -219,15 +219,25 @@ func parseOrigin(text string) (o origin) {
 // deadRef describes the dead letter of a message.
 type deadRef struct {
 	number uint64
+	first  uint64 // the number before any repair replaced it
 	repair uint64 // see deadLetter.repair
 	former string // see headerFormer
 }
 
-// deadID returns deadLetter.id with its partition's prefix. A repair that replaces a dead letter adds a suffix, because
-// the stream drops a repeated ID.
+// deadID returns deadLetter.id with its partition's prefix. A repair that replaces a dead letter appends "/" and the old
+// number, because the stream drops a repeated ID.
 func deadID(header nats.Header) string {
 	id, _, _ := strings.Cut(header.Get(jetstream.MsgIDHeader), "/")
 	return id
+}
+
+func deadRefOf(m *jetstream.RawStreamMsg) deadRef {
+	d := deadRef{number: m.Sequence, first: m.Sequence, former: m.Header.Get(headerFormer)}
+	d.repair, _ = strconv.ParseUint(m.Header.Get(headerRepair), 10, 64) // 0 if it is missing
+	if _, numbers, isReplaced := strings.Cut(m.Header.Get(jetstream.MsgIDHeader), "/"); isReplaced {
+		_, _ = fmt.Sscanf(numbers, "%d", &d.first) // replaceDead has written it
+	}
+	return d
 }
 
 // deadSince returns, by sequence number, the messages that were dead-lettered after a reader saved
@@ -247,8 +257,7 @@ func (s *stream) deadSince(ctx context.Context, data *ReaderData) (map[uint64]de
 	err = s.scan(ctx, s.dead, c, info.State.LastSeq, func(m *jetstream.RawStreamMsg) error {
 		if rest, ok := strings.CutPrefix(deadID(m.Header), prefix); ok {
 			if seq, err := strconv.ParseUint(rest, 10, 64); err == nil && dead[seq].number == 0 { // a second one is from an interrupted replaceDead
-				repair, _ := strconv.ParseUint(m.Header.Get(headerRepair), 10, 64) // 0 if it is missing
-				dead[seq] = deadRef{m.Sequence, repair, m.Header.Get(headerFormer)}
+				dead[seq] = deadRefOf(m)
 			}
 		}
 		return nil

@@ -37,6 +37,11 @@ func (w *world) startWithoutFiles() {
 	time.Sleep(time.Second)
 }
 
+// withoutLostList drops the dead letters that only report the loss of the files.
+func withoutLostList(dead []DeadLetter) []DeadLetter {
+	return slices.DeleteFunc(dead, func(d DeadLetter) bool { return strings.HasPrefix(d.Reason, "lost:") })
+}
+
 // requireInDoubt sends the outbox again, and requires that only its first message is a dead letter.
 func (o *outboxOfOld) requireInDoubt(want ...string) DeadLetter {
 	t := o.w.t
@@ -45,7 +50,7 @@ func (o *outboxOfOld) requireInDoubt(want ...string) DeadLetter {
 	o.carryAll()
 	time.Sleep(5 * time.Second)
 	require.Equal(t, want, o.w.saved()["b"])
-	dead := slices.DeleteFunc(o.w.dead(), func(d DeadLetter) bool { return strings.HasPrefix(d.Reason, lostOfPrograms) })
+	dead := withoutLostList(o.w.dead())
 	require.Len(t, dead, 1)
 	require.Contains(t, dead[0].Reason, "in doubt")
 	require.Equal(t, o.messages[0].Args, dead[0].Args)
@@ -153,7 +158,7 @@ func TestReaderResumesAfterStop(t *testing.T) {
 		w.startWithoutFiles()
 		time.Sleep(10 * time.Second)
 		require.Equal(t, []string{"processed", "last"}, w.saved()["b"])
-		require.Len(t, w.dead(), 1)
+		require.Len(t, withoutLostList(w.dead()), 1)
 	})
 }
 
@@ -187,5 +192,5 @@ func TestOutageCausesNoDoubt(t *testing.T) {
 	p.want(2, "a", "b", "c")
 	dead, err := p.queue.DeadLetters(t.Context(), 0, 10)
 	require.NoError(t, err)
-	require.Empty(t, dead)
+	require.Empty(t, withoutLostList(dead))
 }

@@ -31,6 +31,11 @@ func (r *reading) begin(s *stream) error {
 			r.q.log.Error("mq: stream was recreated, messages between sender and receiver may be lost", errorlog.DataLoss, "stream", s.name, "read", data.Read,
 				"remedy", `review the dead letters marked "lost" or "in doubt"`)
 		}
+		if data.Era != 0 {
+			if err := r.noteFork(s); err != nil {
+				return err
+			}
+		}
 		data = ReaderData{Era: s.era, Floor: s.begin, Read: s.begin}
 		r.set(data)
 		if err := r.save(r.ctx); err != nil { // a backup without the era could not tell that its files are lost

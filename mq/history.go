@@ -19,7 +19,8 @@ import (
 // A chunk has one of these headers, with its span in the order of the fields.
 const (
 	headerSpan = "Troupe-Span"
-	// headerRemoved marks the messages that a repair has deleted. span.last is the end of the stream at that repair.
+	// headerRemoved marks the messages that a repair has deleted. span.last is the end of the stream at that repair,
+	// and span.from the number of the last dead letter.
 	headerRemoved = "Troupe-Removed"
 )
 

@@ -40,6 +40,9 @@ type repair struct {
 	saved offsets
 	// first and last are the sequence numbers of the main stream.
 	first, last uint64
+	// fork is the end of the stream at the first repair after the backup. Later messages were sent from another
+	// backup's outboxes, and so may have the numbers of known messages. deadFork is the last dead letter at that repair.
+	fork, deadFork uint64
 
 	dead map[uint64]deadRef // by sequence number
 	// unconfirmed has, by sender address, the last purged message that is still
@@ -118,6 +121,9 @@ func (p *repair) run(ctx context.Context) error {
 		return err
 	}
 	p.first, p.last = max(state.FirstSeq, 1), state.LastSeq
+	if err := p.findFork(ctx); err != nil {
+		return err
+	}
 	if err := p.loadDead(ctx); err != nil {
 		return err
 	}
@@ -232,7 +238,7 @@ func (p *repair) lateReceivers() string {
 func (p *repair) examine(ctx context.Context, m *record, suffix string) error {
 	s, l := p.s, p.s.messageOf(m)
 	if !p.saved.isPending(&l) {
-		return p.undoDead(ctx, m.Seq)
+		return p.undoDead(ctx, m.Seq, false)
 	}
 	listedAt := p.dead[m.Seq].repair
 	seen := p.examined[m.Seq] || listedAt != 0 && !p.precedes(listedAt)
@@ -249,7 +255,7 @@ func (p *repair) examine(ctx context.Context, m *record, suffix string) error {
 	case !known:
 		return p.remove(ctx, m, suffix)
 	}
-	err = p.undoDead(ctx, m.Seq)
+	err = p.undoDead(ctx, m.Seq, true)
 	if _, isDead := p.dead[m.Seq]; err != nil || isDead {
 		return err
 	}
@@ -279,7 +285,7 @@ func (p *repair) isKnown(ctx context.Context, m *record, l *postman.Letter) (boo
 		return true, nil
 	}
 	box, err := p.outboxOf(ctx, m)
-	if err != nil || m.isKnownTo(box) {
+	if err != nil || p.isSentBy(m, box) {
 		return err == nil, err
 	}
 	if m.Number != 0 || l.Invalid != "" {
@@ -287,6 +293,10 @@ func (p *repair) isKnown(ctx context.Context, m *record, l *postman.Letter) (boo
 	}
 	box, err = p.outbox(ctx, l.To)
 	return err == nil && !box.In.Less(l.At), err
+}
+
+func (p *repair) isSentBy(m *record, box *orm.Outbox) bool {
+	return m.waitsIn(box) || m.Seq <= p.fork && m.isKnownTo(box)
 }
 
 // remove takes a message that was sent after the backup out of the queue.
@@ -356,7 +366,7 @@ func (p *repair) isDuplicate(ctx context.Context, m *record, l postman.Letter) (
 // the messages that the sender is about to repeat.
 func (p *repair) removeRolledBack(ctx context.Context, m *record) error {
 	box, err := p.outboxOf(ctx, m)
-	if err != nil || m.Number == 0 || m.isKnownTo(box) {
+	if err != nil || m.Number == 0 || p.isSentBy(m, box) {
 		return err
 	}
 	return p.write(func() error { return p.delete(ctx, m, "") })
@@ -399,8 +409,11 @@ func (p *repair) write(request func() error) error {
 }
 
 func (p *repair) flush() error {
-	if err := p.archiveRemoved(p.r.ctx); err != nil {
-		return err
+	if len(p.removed) > 0 {
+		if err := p.r.archiveRemoved(p.r.ctx, p.s, p.last, p.removed); err != nil {
+			return err
+		}
+		p.removed, p.removedBytes = nil, 0
 	}
 	writes := p.writes
 	p.writes = nil

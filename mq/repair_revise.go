@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 
@@ -19,6 +20,21 @@ import (
 // precedes reports whether the backup is from before the repair at which the stream had that end. A repair
 // moves the reader's offset beyond its end before any sender continues.
 func (p *repair) precedes(end uint64) bool { return p.data.Read <= end }
+
+// findFork sets p.fork and p.deadFork, and records this repair for later ones.
+func (p *repair) findFork(ctx context.Context) error {
+	p.fork, p.deadFork = p.last, math.MaxUint64
+	note := func(c span) bool {
+		if c.era == p.s.era && p.precedes(c.last) {
+			p.fork, p.deadFork = min(p.fork, c.last), min(p.deadFork, uint64(c.from))
+		}
+		return false
+	}
+	if err := p.s.scanHistory(ctx, headerRemoved, note, nil); err != nil {
+		return err
+	}
+	return p.r.archiveRemoved(ctx, p.s, p.last, nil)
+}
 
 // loadDead finds the dead letters that concern the repair.
 func (p *repair) loadDead(ctx context.Context) (err error) {
@@ -31,7 +47,7 @@ func (p *repair) loadDead(ctx context.Context) (err error) {
 	}
 	for seq := range p.dead {
 		if seq < p.saved.first { // examine decides about later messages
-			if err := p.undoDead(ctx, seq); err != nil {
+			if err := p.undoDead(ctx, seq, false); err != nil {
 				return err
 			}
 		}
@@ -39,11 +55,15 @@ func (p *repair) loadDead(ctx context.Context) (err error) {
 	return nil
 }
 
-// undoDead reverts what a repair after the backup has done to the dead letter of a message that the backup knows.
-func (p *repair) undoDead(ctx context.Context, seq uint64) error {
+// undoDead reverts what other restores have done to the dead letter of a message that the backup knows.
+func (p *repair) undoDead(ctx context.Context, seq uint64, isPending bool) error {
 	dead := p.dead[seq]
+	failedAgain := !isPending && dead.first > p.deadFork // on another backup, which had not processed it yet
 	switch {
-	case dead.number == 0, dead.repair == 0, !p.precedes(dead.repair):
+	case failedAgain && dead.repair == 0:
+		p.dead[seq] = deadRef{}
+		return p.replaceDead(ctx, dead.number, true, p.last)
+	case dead.repair == 0, !p.precedes(dead.repair), failedAgain && dead.former != "":
 		return nil
 	case dead.former != "":
 		p.dead[seq] = deadRef{}
@@ -100,7 +120,7 @@ func (p *repair) replaceDead(ctx context.Context, number uint64, rolledBack bool
 		m.Header.Set(headerRepair, strconv.FormatUint(repair, 10))
 	}
 	m.Header.Set(headerReason, why)
-	m.Header.Set(jetstream.MsgIDHeader, fmt.Sprint(deadID(m.Header), "/", old.Sequence))
+	m.Header.Set(jetstream.MsgIDHeader, fmt.Sprint(m.Header.Get(jetstream.MsgIDHeader), "/", old.Sequence))
 	return p.write(func() error {
 		request, cancel := context.WithTimeout(ctx, p.s.timeout)
 		defer cancel()
@@ -111,7 +131,7 @@ func (p *repair) replaceDead(ctx context.Context, number uint64, rolledBack bool
 	})
 }
 
-// noteRemoved adds a message to the next chunk of archiveRemoved.
+// noteRemoved adds a message to the next chunk of removed messages.
 func (p *repair) noteRemoved(m *record) error {
 	if p.removedBytes+m.chunkBytes() > p.s.maxChunkBytes() {
 		if err := p.flush(); err != nil {
@@ -122,21 +142,29 @@ func (p *repair) noteRemoved(m *record) error {
 	return nil
 }
 
-// archiveRemoved copies the messages that are about to be deleted to the history.
-func (p *repair) archiveRemoved(ctx context.Context) error {
-	if len(p.removed) == 0 {
-		return nil
+// archiveRemoved copies messages to the history that the repair of a stream with that end is about to delete.
+func (r *reading) archiveRemoved(ctx context.Context, s *stream, end uint64, removed []*record) error {
+	dead, err := s.dead.Info(ctx)
+	if err != nil {
+		return err
 	}
-	_, err := p.s.auxiliary(ctx, historySuffix, true)
-	if err == nil {
-		err = p.s.archive(ctx, headerRemoved, span{era: p.s.era, first: p.last, last: p.last}, p.removed)
+	if _, err = s.auxiliary(ctx, historySuffix, true); err == nil {
+		err = s.archive(ctx, headerRemoved, span{era: s.era, first: end, last: end, from: int64(dead.State.LastSeq)}, removed)
 	}
-	p.removed, p.removedBytes = nil, 0
 	if isRefused(err) && !isUnavailable(err) { // the game must go on, as after a purge without history
-		p.r.q.problems.report(faultHistory.in(p.s.part), err)
+		r.q.problems.report(faultHistory.in(s.part), err)
 		return nil
 	}
 	return err
+}
+
+// noteFork records that all messages of a stream are from after the database's backup, if another reader has used it.
+func (r *reading) noteFork(s *stream) error {
+	was, err := s.loadWitness(r.ctx)
+	if err != nil || was.Era != s.era {
+		return err
+	}
+	return r.archiveRemoved(r.ctx, s, s.begin, nil)
 }
 
 // replayRemoved examines the messages that the repairs after the backup have removed.

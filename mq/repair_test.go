@@ -24,6 +24,8 @@ type restorable struct {
 	bolt *bolt.Store
 	// inPlace: the database has no copy of the queue, as in a cluster. A restore is then repaired in the queue's files.
 	inPlace bool
+	// beforeQueue, if set, runs after each start of the node, before its queue is available.
+	beforeQueue func()
 }
 
 // withoutCopy hides that a store has backups.
@@ -42,7 +44,11 @@ func (w *restorable) open() {
 	if w.store = w.bolt; w.inPlace {
 		w.store = withoutCopy{w.bolt}
 	}
-	w.start().stream()
+	w.start()
+	if w.beforeQueue != nil {
+		w.beforeQueue()
+	}
+	w.stream()
 }
 
 // backUp returns a function that restarts the world with a backup of this moment.

@@ -166,6 +166,43 @@ func TestWrongBackupKeepsDeadLetters(t *testing.T) {
 	}
 }
 
+// The sender repeats a number on the wrong backup, and sends again on the right one before the repair.
+func TestWrongBackupReusesNumbers(t *testing.T) {
+	inBothModes(t, Config{}, func(t *testing.T, w *restorable) {
+		time.Sleep(10 * time.Second)
+		monday := w.backUp()
+		w.send("a", "b", "1")
+		time.Sleep(10 * time.Second)
+		tuesday := w.backUp()
+		monday()
+		w.leavePending("a", "b", "rolled back")
+		w.beforeQueue = func() { w.send("a", "b", "2") }
+		tuesday()
+		require.Equal(t, []string{"1", "2"}, w.settle("b"))
+	})
+}
+
+func TestMessageFailsOnlyOnTheWrongBackup(t *testing.T) {
+	inBothModes(t, Config{Tries: 9}, func(t *testing.T, w *restorable) {
+		w.leavePending("a", "b", "1")
+		monday := w.backUp()
+		w.send("a", "c", "1")
+		w.settle("b")
+		tuesday := w.backUp()
+		w.faults.Store("b", handlerFails)
+		monday()
+		time.Sleep(2 * time.Minute)
+		require.Len(t, w.dead(), 2)
+		for range 2 {
+			tuesday()
+			require.Equal(t, []string{"1"}, w.settle("b"))
+			for _, d := range w.dead() {
+				require.True(t, d.RolledBack, d.Reason)
+			}
+		}
+	})
+}
+
 func TestNewerBackupFirst(t *testing.T) {
 	inBothModes(t, Config{Keep: time.Minute, KeepHistory: century}, func(t *testing.T, w *restorable) {
 		w.leavePending("a", "b", "1")
@@ -228,6 +265,7 @@ func TestOtherDatabaseSetsTheFilesAside(t *testing.T) {
 		w.leavePending("a", "b", "1")
 		own := w.backUp()
 		require.NoError(t, w.as("shop", "1", "b", entry{Text: "order"}))
+		time.Sleep(10 * time.Second)
 		other()
 		require.Equal(t, []string{"of the other game"}, w.settle("b"))
 		require.Empty(t, w.dead())

@@ -207,5 +207,5 @@ func (r *record) isKnownTo(box *orm.Outbox) bool {
 
 // waitsIn reports whether an outbox still has the message, and so sends it again.
 func (r *record) waitsIn(box *orm.Outbox) bool {
-	return slices.ContainsFunc(box.Out, func(l troupe.Letter) bool { return l.Number == r.Number && l.At == r.At })
+	return r.Number != 0 && slices.ContainsFunc(box.Out, func(l troupe.Letter) bool { return l.Number == r.Number && l.At == r.At })
 }
