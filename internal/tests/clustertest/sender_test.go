@@ -183,10 +183,11 @@ func TestTopicHandOverWaitsForABusyLink(t *testing.T) {
 		const readers = 2
 		c.subscribe("reader", readers)
 		near := c.activate("near", 1)[0]
-		c.throttle(0, 1, 16) // the connection's buffer takes 4 s
+		// The connection's buffer then takes 4 s.
+		c.throttle(0, 1, 16)
 		c.Network().Set("n2", "n1", memory.Faults{Delay: 20 * linkDelay}) // for the renewed subscriptions
 		waitForMove := c.inBackground(func() error { return c.Node(0).Inspect().Move(bg, office, "n1") })
-		time.Sleep(3 * linkDelay) // the move has begun, and waits for the readers
+		time.Sleep(linkDelay) // the move has begun, and waits for the readers
 		require.NoError(t, c.Node(0).Send(near, "Take", int64(2), int64(1), Parcel{make([]byte, 600<<10)}))
 		waitForMove()
 		time.Sleep(5 * linkDelay) // n1 learns of its claim

@@ -12,11 +12,11 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// The topics of the load model.
-const (
-	news     troupe.ActorTopic[[]byte] = "news"
-	bulletin                           = "bulletin"
-)
+// news is the actor topic of each sender.
+const news troupe.ActorTopic[[]byte] = "news"
+
+// bulletin is the global topic.
+const bulletin = "bulletin"
 
 // receiverKinds are virtual actors with OnFull(Refuse), the same with OnFull(Wait), and shards.
 var receiverKinds = []string{"player", "stream", "zone"}

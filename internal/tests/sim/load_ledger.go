@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -97,8 +98,18 @@ func (c client) Node() *troupe.Node { return c.node }
 
 // actorRecord is the history of one actor.
 type actorRecord struct {
-	hosts   []*troupe.Node // of its activations
+	hosts   []*troupe.Node  // of its activations
+	since   []time.Duration // the start of each
 	unsaved []*change
+}
+
+// activationAt returns the node of the last activation that has begun by a time, and when the next one has begun.
+func (r *actorRecord) activationAt(at time.Duration) (node string, until time.Duration) {
+	next := slices.IndexFunc(r.since, func(since time.Duration) bool { return since > at })
+	if next < 0 {
+		return r.hosts[len(r.hosts)-1].Name(), math.MaxInt64
+	}
+	return r.hosts[next-1].Name(), r.since[next]
 }
 
 // change is a change of a document.
@@ -254,7 +265,7 @@ func (l *ledger) activated(a origin, loaded int) {
 	if len(r.unsaved) > 0 && r.hosts[len(r.hosts)-1] != l.crash.node {
 		l.hist.violated("I22: %v lost %d changes without a crash: it loaded change %d", a.Ref(), len(r.unsaved), loaded)
 	}
-	r.hosts, r.unsaved = append(r.hosts, a.Node()), nil
+	r.hosts, r.since, r.unsaved = append(r.hosts, a.Node()), append(r.since, l.now()), nil
 }
 
 // changed records a change of an actor's document, and returns its number.

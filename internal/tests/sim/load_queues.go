@@ -24,7 +24,7 @@ type stay struct {
 }
 
 // checkQueues is I23. It does not trust the counters of the nodes, but adds up the messages that were accepted and
-// had not yet arrived or been handled. It leaves out the actors that have moved, whose messages change queues.
+// had not yet arrived or been handled. It leaves out the queues that a message enters because its receiver moves.
 func (l *ledger) checkQueues(f findings) {
 	if l.load.Batches {
 		return
@@ -55,13 +55,13 @@ func (l *ledger) addStays(stays map[queueName][]stay, m *message) {
 	if m.replier != nil {
 		add(queueName{from: m.replier.Name(), to: m.node.Name(), traffic: "replies"}, stay{m.repliedAt, m.replyArrivedAt, m.replySize})
 	}
+	if m.form == transaction || m.form == durableMessage {
+		return // other nodes pass them on
+	}
 	var counted []string
 	for _, d := range m.deliveries {
-		hosts := l.actors[d.to].hosts
-		if len(hosts) > 1 || m.form == transaction || m.form == durableMessage {
-			continue
-		}
-		node, queuedAt := hosts[0].Name(), m.sentAt
+		node, until := l.actors[d.to].activationAt(m.begunAt)
+		queuedAt := m.sentAt
 		if node != m.node.Name() {
 			queuedAt = m.arrivedAt[node]
 		}
@@ -71,7 +71,7 @@ func (l *ledger) addStays(stays map[queueName][]stay, m *message) {
 		}
 		// A topic's message and a repeated call can arrive more than once, and the senders to a stream wait.
 		arrivesOnce := m.form == oneWay || m.form == future || m.form == deferredReply
-		if arrivesOnce && d.to.Kind != "stream" {
+		if arrivesOnce && d.to.Kind != "stream" && d.handledAt < until {
 			add(queueName{actor: d.to}, stay{queuedAt, d.handledAt, m.size})
 		}
 	}
