@@ -124,6 +124,7 @@ func (c *cell) serveSteps(ctx context.Context, request *txRequest) (txResult, er
 	if c.kind.stepsLast && request.endsHere() {
 		return commitWithWaiting(ctx, c, request)
 	}
+	c.turnEnd() // the wait may be long, and the save of earlier changes must then be due (P4)
 	return c.participate(ctx, request, txWait{node: c.kind.node, holder: c})
 }
 

@@ -304,3 +304,27 @@ func TestTapHidesArgumentsAndDocuments(t *testing.T) {
 		require.Equal(t, []troupe.Argument{{Name: "Keep", Value: []byte(`"account/1"`)}}, messages[0].Args)
 	})
 }
+
+// A change is saved between two slow transactions, also if it was made in one batch of messages with the first.
+func TestSaveRunsBetweenSlowTransactions(t *testing.T) {
+	simulate(t, options{}, func(t *testing.T, w *world) {
+		const slow = 2 * time.Second // longer than FlushEvery
+		pause := func(d time.Duration, err error) Script {
+			return func(context.Context, *Account) error { time.Sleep(d); return err }
+		}
+		walk := func(_ context.Context, a *Account) error { a.doc.Data.Walked++; return nil }
+		require.NoError(t, w.run(0, pause(0, nil)))
+		time.Sleep(slow)
+		for _, script := range []Script{pause(20*time.Millisecond, nil), pause(0, nil), pause(0, nil), walk} {
+			require.NoError(t, w.account(0).SendRun(w.shared.Add(script)))
+		}
+		results := make(chan error, 2)
+		for range cap(results) {
+			go func() { results <- w.atomically(w.step(0, pause(slow, errRefused))) }()
+		}
+		time.Sleep(slow + slow/2)
+		require.Equal(t, 1, stored[Data](w)["account/0"].Walked)
+		require.ErrorIs(t, <-results, errRefused)
+		require.ErrorIs(t, <-results, errRefused)
+	})
+}
