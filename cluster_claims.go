@@ -90,7 +90,9 @@ func (q *claimQueue) run() {
 }
 
 // isCall reports whether a caller on any node waits for e.
-func (e *envelope) isCall() bool { return e.meta != nil && (e.meta.call != nil || e.meta.remote != nil) }
+func (e *envelope) isCall() bool {
+	return e.meta != nil && (e.meta.call != nil || e.meta.remote != nil)
+}
 
 // take removes the next batch. All its requests have the same session. It begins with the claims for calls, which
 // leave half of the batch to the others.
