@@ -73,6 +73,8 @@ func (p *Presence) push(from troupe.Caller, w Push) error {
 		}
 		if mustWait {
 			warnHeldPushes(from)
+		} else {
+			warnUnsettled(from)
 		}
 		p.sendHeld(from)
 	}
@@ -109,6 +111,13 @@ func (p *Presence) pushWithoutSession(from troupe.Caller, w Push) error {
 func warnHeldPushes(from troupe.Caller) {
 	if c, joined := troupe.Service[*Cluster](from); joined {
 		c.failures.Warn(c.node.Logger(), "gate: too many pushes wait for a session; push large data after the session's event, or in smaller amounts")
+	}
+}
+
+func warnUnsettled(from troupe.Caller) {
+	if c, joined := troupe.Service[*Cluster](from); joined {
+		c.failures.Warn(c.node.Logger(), "gate: previous gate did not confirm delivery, pushes may be reordered",
+			"remedy", "check the load of the gates and the network between the nodes")
 	}
 }
 
@@ -150,6 +159,9 @@ func (p *Presence) holdBack(from troupe.Caller, d time.Duration) {
 	p.settleTimer.Stop()
 	p.settleTimer = a.After(d, func(context.Context) {
 		if !p.settles.IsZero() { // otherwise they have been sent
+			if p.waiting.ordinary() > 0 {
+				warnUnsettled(a)
+			}
 			p.settle(a)
 		}
 	})

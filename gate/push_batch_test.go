@@ -5,6 +5,8 @@ package gate
 import (
 	"context"
 	"fmt"
+	"log/slog"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -12,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/transport/memory"
+	"github.com/troupe-go/troupe/troupetest"
 )
 
 // TestBatch: groups and single sessions at three gates get their events in the
@@ -100,4 +103,26 @@ func TestMovedSessionKeepsThePushOrder(t *testing.T) {
 		time.Sleep(2 * time.Second) // virtual
 		require.Equal(t, want, in.all())
 	})
+}
+
+func TestPushesThatMayOvertakeAreLogged(t *testing.T) {
+	for delay, warns := range map[time.Duration]bool{10 * time.Millisecond: false, 700 * time.Millisecond: true} {
+		t.Run(delay.String(), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				log := new(logBuffer)
+				w := startClusterOf(t, troupetest.Config{TTL: 10 * time.Second, Logger: slog.New(slog.NewTextHandler(log, nil))})
+				player := w.playerOn("n2")
+				w.client(player, "n0")
+				w.c.Network().Set("n2", "n0", memory.Faults{Delay: 2 * delay})
+				drained := make(chan error, 1)
+				go func() { drained <- w.gates["n0"].Drain(t.Context()) }()
+				for range 30 {
+					require.NoError(t, w.c.Node(2).Call(t.Context(), player, "Tell", nil, "news"))
+					time.Sleep(100 * time.Millisecond) // virtual
+				}
+				require.NoError(t, <-drained)
+				require.Equal(t, warns, strings.Contains(log.String(), "previous gate did not confirm delivery"))
+			})
+		})
+	}
 }
