@@ -20,6 +20,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/core/mpsc"
+	"github.com/troupe-go/troupe/internal/turnstile"
 )
 
 // sysMsg is an entry of the system lane.
@@ -124,8 +125,22 @@ func (c *cell) runOneSystem(m *sysMsg) {
 		x.systemRuns++
 	}
 	defer c.endTurn(c.beginTurn())
-	m.run(c)
+	if m.kind == nodeWork {
+		m.run(c)
+	} else {
+		c.runGameTurn(m.run)
+	}
 	observe(c, cause.TurnEnd)
+}
+
+// runGameTurn runs a timer, a continuation or a function of Do. Like a message, it waits while a hot fix is
+// applied. Package hotfix looks for this function's name in stacks.
+func (c *cell) runGameTurn(run func(c *cell)) {
+	if t := c.turn; turnstile.Shut() && t != nil && !t.counted {
+		t.count(nil, func() { c.runGameTurn(run) })
+		return
+	}
+	run(c)
 }
 
 // turnSlice measures consecutive turns of the lane.

@@ -103,7 +103,7 @@ func (b *batch) fire(t *runner, i int64) {
 	c.turn, t.cell = t, c
 	for {
 		begun := c.beginTurn()
-		c.runTimer(b.items[i])
+		c.runGameTurn(func(c *cell) { c.runTimer(b.items[i]) })
 		c.endTurn(begun)
 		i++
 		isSameActor := i < int64(len(b.items)) && b.items[i].Value.base.cell == c

@@ -15,7 +15,7 @@ import (
 // impatient is how long hold polls without sleeping: a timer would come late on a busy machine.
 const impatient = 2 * time.Millisecond
 
-// hold lets no message begin until open is called, except those that a turn waits for. It returns
+// hold lets no turn begin until open is called, except those that a turn waits for. It returns
 // as soon as no handler runs, or after the time given, with how many still do. open returns how long
 // messages had to wait.
 //
@@ -114,7 +114,7 @@ func classify(stack []uintptr) (inTurn, counted bool) {
 		switch {
 		case is("/turnstile.Wait"), is("/hotfix.findTurns"), is("/hotfix.(*process).use"), is("/rollout.(*herald).Follow"):
 			return false, false // it waits for this very change, perhaps on another node of the process
-		case is("/troupe.(*cell).serve"), is("/troupe.(*cell).invoke"):
+		case is("/troupe.(*cell).serve"), is("/troupe.(*cell).invoke"), is("/troupe.(*cell).runGameTurn"):
 			entries++
 		case is("/troupe.(*runner).count"):
 			counts++

@@ -15,7 +15,10 @@ import (
 )
 
 // pit stops goroutines at a given stack depth.
-type pit struct{ reached, leave chan struct{} }
+type pit struct {
+	reached, leave chan struct{}
+	node           *troupe.Node
+}
 
 //go:noinline
 func (p *pit) descend(depth int) {
@@ -35,13 +38,37 @@ func (m *miner) Descend(_ context.Context, depth int) error {
 	return nil
 }
 
+// Begin descends in a later turn that is no message.
+func (m *miner) Begin(ctx context.Context, turn string) error {
+	p, _ := troupe.Service[*pit](m)
+	descend := func(context.Context) { p.descend(1) }
+	switch turn {
+	case "timer":
+		m.After(20*time.Millisecond, descend)
+	case "continuation":
+		future := troupe.AskFrom[struct{}](ctx, m, m.Ref(), "Begin", "")
+		future.Then(func(ctx context.Context, _ struct{}, _ error) { descend(ctx) })
+	case "Do":
+		return m.Do(descend)
+	case "timer that calls":
+		m.After(20*time.Millisecond, func(ctx context.Context) {
+			p.descend(1)
+			if troupe.CallFrom(ctx, m, troupe.ID("miner", 2), "Begin", nil, "") == nil {
+				p.descend(1)
+			}
+		})
+	}
+	return nil
+}
+
 func startMine(t *testing.T) (*pit, func(depth int)) {
 	t.Helper()
-	p := &pit{make(chan struct{}), make(chan struct{})}
+	p := &pit{reached: make(chan struct{}), leave: make(chan struct{})}
 	node, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
+	p.node = node
 	troupe.Provide(node, p)
 	if err := node.Register(troupe.Virtual[miner]("miner")); err != nil {
 		t.Fatal(err)
@@ -100,6 +127,46 @@ func TestHoldCountsNewTurns(t *testing.T) {
 	wantBusy(t, 1, time.Millisecond)
 	p.leave <- struct{}{}
 	wantBusy(t, 0, time.Minute)
+}
+
+// begin returns once such a turn of miner.Begin is in the pit.
+func (p *pit) begin(t *testing.T, turn string) {
+	t.Helper()
+	if err := p.node.Send(troupe.ID("miner", 1), "Begin", turn); err != nil {
+		t.Fatal(err)
+	}
+	<-p.reached
+}
+
+func TestHoldSeesTurnsThatAreNoMessages(t *testing.T) {
+	for _, turn := range []string{"timer", "continuation", "Do"} {
+		t.Run(turn, func(t *testing.T) {
+			p, _ := startMine(t)
+			p.begin(t, turn)
+			wantBusy(t, 1, time.Millisecond)
+			p.leave <- struct{}{}
+			wantBusy(t, 0, time.Minute)
+
+			turnstile.Count()
+			p.begin(t, turn)
+			if found := findTurns(); found.all != 1 || found.uncounted != 0 || turnstile.Running() != 1 {
+				t.Errorf("profile: %+v, turnstile: %d; want one counted turn", found, turnstile.Running())
+			}
+			wantBusy(t, 1, time.Millisecond)
+		})
+	}
+}
+
+func TestHoldLetsTheCallOfATimerPass(t *testing.T) {
+	p, _ := startMine(t)
+	p.begin(t, "timer that calls")
+	defer turnstile.Close()()
+	p.leave <- struct{}{}
+	select {
+	case <-p.reached:
+	case <-time.After(10 * time.Second):
+		t.Fatal("the call waits at the turnstile")
+	}
 }
 
 // BenchmarkHold reports how long messages wait in a process with many connections.
