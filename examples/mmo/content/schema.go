@@ -78,11 +78,11 @@ type Zone struct {
 	South  int64      `json:"south" table:"optional,ref=Zones"`
 	West   int64      `json:"west" table:"optional,ref=Zones"`
 	Spawns []Spawn    `json:"spawns" table:"optional"`
-	Cap    int        `json:"cap,omitzero" table:"optional,min=0,max=256"` // players in one line; 0 for the default
+	Cap    int        `json:"cap,omitzero" table:"optional,min=0,max=1024"` // players in one line; 0 for the default
 }
 
 // MaxCap is the largest Zone.Cap.
-const MaxCap = 256
+const MaxCap = 1024
 
 // Square returns where players appear in the zone's town: in front of the fountain in its middle.
 func (z Zone) Square() (x, y float32) { return z.Town[0], z.Town[1] + 44 }

@@ -88,8 +88,9 @@ type drillWorld struct {
 	store          *ormtest.Memory
 	contentDir     string
 	isDatabaseDown atomic.Bool
-	lines          sync.Map  // key -> *LineData; see probedLine
-	versions       []version // the built-in one, then those that were applied and not undone
+	brokenLine     atomic.Pointer[string] // a key
+	lines          sync.Map               // key -> *LineData; see probedLine
+	versions       []version              // the built-in one, then those that were applied and not undone
 	applies        int
 	paid           int64 // the sum of all compensations for one player
 	trades         int64 // in the database at the last check
@@ -105,6 +106,15 @@ const commonChart = "monster/common"
 
 // probedLine is a line that records a copy of its state when it is asked for its status.
 type probedLine struct{ Line }
+
+// OnActivate fails for the line that the test has broken.
+func (l *probedLine) OnActivate(ctx context.Context) error {
+	err := l.Line.OnActivate(ctx)
+	if key := service[*drillWorld](l).brokenLine.Load(); key != nil && *key == l.Ref().Name {
+		return errors.New("the line is broken")
+	}
+	return err
+}
 
 func (l *probedLine) Status(ctx context.Context) (LineStatus, error) {
 	var state LineData

@@ -90,16 +90,17 @@ func (l *Line) rules() room.Rules[Ticket, Prize] {
 		Hidden: (*Creature).visibility,
 	}
 	return room.Rules[Ticket, Prize]{
-		MaxPlayers: content.MaxCap,
-		Endless:    true,
-		Grace:      15 * time.Second,
-		Every:      tickEvery,
-		Spaces:     []room.Space{&l.area},
-		Open:       l.open,
-		Join:       l.join,
-		Status:     l.status,
-		Tick:       l.tick,
-		Result:     l.result,
+		MaxPlayers:     content.MaxCap,
+		Endless:        true,
+		NoCommandPause: true,
+		Grace:          15 * time.Second,
+		Every:          tickEvery,
+		Spaces:         []room.Space{&l.area},
+		Open:           l.open,
+		Join:           l.join,
+		Status:         l.status,
+		Tick:           l.tick,
+		Result:         l.result,
 	}
 }
 

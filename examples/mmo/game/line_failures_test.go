@@ -120,6 +120,29 @@ func TestPotionHealsOnceThroughCrashes(t *testing.T) {
 	})
 }
 
+func TestHeroLeavesABrokenLine(t *testing.T) {
+	inWorldWith(t, strawTables, func(w *drillWorld) {
+		t, ann := w.t, w.enterAt("Ann", 0, 2, 200, 200)
+		w.spawn(2, slime, 1, 200, 200)
+		ann.huntUntil(func() bool { return len(ann.sees(KindFoe)) == 0 })
+		broken := ann.lineRef()
+		w.brokenLine.Store(&broken.Name)
+		w.Stop(w.nodeOf(broken))
+		time.Sleep(time.Minute)
+		require.NoError(t, ann.ReturnHome(t.Context()))
+		time.Sleep(time.Second)
+		require.EqualValues(t, 1, ann.view().Map.Zone)
+
+		w.brokenLine.Store(nil)
+		time.Sleep(time.Minute)
+		d, err := w.line(t.Context(), w.anyNode(), broken.Name)
+		require.NoError(t, err)
+		require.Nil(t, d.hero(ann.ref.ID))
+		require.EqualValues(t, 8, ann.self().XP)
+		require.EqualValues(t, 1, ann.self().Zone, "the late result does not move the hero")
+	})
+}
+
 func TestRepeatedStatsHealOnce(t *testing.T) {
 	h := Hero{Creature: Creature{HP: 10}}
 	for _, step := range []struct{ drunk, hp int64 }{{0, 10}, {40, 50}, {40, 50}, {0, 50}, {55, 65}, {500, 100}} {

@@ -192,7 +192,7 @@ func (p *Player) logOut(ctx context.Context) error {
 	p.closeTrade()
 	p.leaveChannels()
 	p.offlineSince = time.Now()
-	return p.Leave(ctx) // after an error, the seat ends with Rules.Grace
+	return p.leaveLine(ctx) // after an error, the seat ends with Rules.Grace
 }
 
 // Join puts the player into the world, also after WatchLine, and returns its state.
