@@ -16,7 +16,7 @@ const WorldBoss int32 = -1
 func worldBoss() content.Monster {
 	const ring, potion = 5, 1
 	return content.Monster{
-		ID: WorldBoss, Name: "Bone Giant", Look: 4, HP: 6000, Damage: 14, Speed: 20, Aggro: 50, XP: 3000, Gold: 2000, Respawn: 90,
+		ID: WorldBoss, Name: "Bone Giant", Look: 4, HP: 12000, Damage: 14, Speed: 4, Aggro: 30, XP: 6000, Gold: 2000, Respawn: 30,
 		Drops: []content.Drop{{Item: ring, Chance: 0.3}, {Item: potion, Chance: 1}},
 	}
 }

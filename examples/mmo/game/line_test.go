@@ -11,6 +11,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 func requireRefusal(t *testing.T, err error, want *troupe.UserError) {
@@ -54,6 +55,7 @@ func TestSpectatorSeesTheBossAndHasNoHero(t *testing.T) {
 		require.NoError(w.t, ann.WatchLine(w.t.Context(), ann.at().Room))
 		time.Sleep(10 * time.Second)
 		require.Len(w.t, ann.sees(KindFoe), 1)
+		require.Zero(w.t, ann.own())
 		require.Nil(w.t, ann.lineState().hero(ann.ref.ID))
 		_, err := ann.Join(w.t.Context())
 		require.NoError(w.t, err)
@@ -123,6 +125,7 @@ func TestWolvesQuest(t *testing.T) {
 }
 
 func TestBossPaysByDamageAndDropsPersonalLoot(t *testing.T) {
+	testlevel.Landing(t, "a fight of five minutes")
 	inWorldWith(t, strawTables, func(w *drillWorld) {
 		const shield, ring = 4, 5
 		t, home, boss := w.t, worldBossHome(), worldBoss()
