@@ -109,6 +109,7 @@ type probedLine struct{ Line }
 
 // OnActivate fails for the line that the test has broken.
 func (l *probedLine) OnActivate(ctx context.Context) error {
+	service[*drillWorld](l).lines.LoadOrStore(l.Ref().Name, new(LineData))
 	err := l.Line.OnActivate(ctx)
 	if key := service[*drillWorld](l).brokenLine.Load(); key != nil && *key == l.Ref().Name {
 		return errors.New("the line is broken")
@@ -117,6 +118,9 @@ func (l *probedLine) OnActivate(ctx context.Context) error {
 }
 
 func (l *probedLine) Status(ctx context.Context) (LineStatus, error) {
+	for _, loot := range l.Doc.Data.Loot {
+		loot.Until = l.Doc.Data.Tick + lootTicks // so that a test can count all drops
+	}
 	var state LineData
 	data, err := json.Marshal(l.Doc.Data)
 	if err == nil {

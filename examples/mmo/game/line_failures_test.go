@@ -62,12 +62,12 @@ func TestRewardsSurviveTheCrashOfThePlayersNode(t *testing.T) {
 }
 
 // seats returns how many of the running lines have a hero of each player.
-func (w *drillWorld) seats(from *troupe.Node, keys ...string) map[int64]int {
-	ctx, cancel := context.WithTimeout(w.t.Context(), time.Millisecond) // so that all lines respond at one moment
-	defer cancel()
+func (w *drillWorld) seats(from *troupe.Node) map[int64]int {
 	seats := map[int64]int{}
-	for _, key := range keys {
-		d, err := w.line(ctx, from, key)
+	for key := range w.lines.Range { // a player opens another line while its zone's line is away
+		ctx, cancel := context.WithTimeout(w.t.Context(), time.Millisecond)
+		d, err := w.line(ctx, from, key.(string))
+		cancel()
 		if err != nil {
 			continue // its node is away
 		}
@@ -91,7 +91,7 @@ func TestCrashAfterATravelLeavesNoGhost(t *testing.T) {
 		require.NoError(w.t, ann.actor().Teleport(w.t.Context(), 2, 640, 400))
 		w.Crash(doomed)
 		for range failover / tickEvery {
-			require.Equal(w.t, 1, w.seats(witness, west.Name, east.Name)[ann.ref.ID])
+			require.Equal(w.t, 1, w.seats(witness)[ann.ref.ID])
 			time.Sleep(tickEvery)
 		}
 		require.Equal(w.t, [2]float32{640, 400}, ann.own().Pos)
@@ -100,6 +100,7 @@ func TestCrashAfterATravelLeavesNoGhost(t *testing.T) {
 
 // A crash follows each potion at once. The line has then not saved the healing.
 func TestPotionHealsOnceThroughCrashes(t *testing.T) {
+	testlevel.Landing(t, "three nodes for two minutes")
 	inWorldWith(t, strawTables, func(w *drillWorld) {
 		t, ann := w.t, w.enterAt("Ann", 0, 2, 200, 200)
 		ann.grant(potion, 4)
@@ -121,6 +122,7 @@ func TestPotionHealsOnceThroughCrashes(t *testing.T) {
 }
 
 func TestHeroLeavesABrokenLine(t *testing.T) {
+	testlevel.Landing(t, "three nodes for two minutes")
 	inWorldWith(t, strawTables, func(w *drillWorld) {
 		t, ann := w.t, w.enterAt("Ann", 0, 2, 200, 200)
 		w.spawn(2, slime, 1, 200, 200)
@@ -277,7 +279,7 @@ func playThroughFailures(t *testing.T, seed uint64) {
 			watching, stopWatching := context.WithCancel(t.Context())
 			witness := w.Node((node + 1) % w.Size())
 			var watcher sync.WaitGroup
-			watcher.Go(func() { w.watchSeats(watching, witness, lines) })
+			watcher.Go(func() { w.watchSeats(watching, witness) })
 			fail(node)
 			time.Sleep(5*time.Second + time.Duration(seed*37%100)*time.Millisecond)
 			stopWatching()
@@ -289,7 +291,7 @@ func playThroughFailures(t *testing.T, seed uint64) {
 	time.Sleep(failover)
 
 	var xp, gold, items int64
-	seats := w.seats(w.anyNode(), lines...)
+	seats := w.seats(w.anyNode())
 	for i, p := range players {
 		self := p.self()
 		xp, gold, items = xp+self.XP, gold+self.Gold-startGold, items+int64(count(self.Bag, jelly))
@@ -327,10 +329,10 @@ func (p *drillPlayer) roam(ctx context.Context) (journeys int) {
 	return journeys
 }
 
-func (w *drillWorld) watchSeats(ctx context.Context, from *troupe.Node, lines []string) {
+func (w *drillWorld) watchSeats(ctx context.Context, from *troupe.Node) {
 	for ctx.Err() == nil {
 		time.Sleep(5*tickEvery + time.Millisecond)
-		for player, seats := range w.seats(from, lines...) {
+		for player, seats := range w.seats(from) {
 			if seats > 1 {
 				w.t.Errorf("player %d is in %d lines", player, seats)
 			}
