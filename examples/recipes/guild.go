@@ -151,9 +151,14 @@ func (p *Player) RemoveMember(ctx context.Context, member int64) error {
 	if name == "" {
 		return ErrNotFound
 	}
-	return troupe.Atomically(ctx, p,
+	guild := GuildNamed(p, name)
+	err := troupe.Atomically(ctx, p,
 		PlayerOf(p, member).StepExitGuild(name),
-		GuildNamed(p, name).StepDismiss(p.ID(), member))
+		guild.StepDismiss(p.ID(), member))
+	if err == nil && member == p.ID() {
+		_ = guild.SendDeleteIfEnded() // a loss leaves only a guild without members
+	}
+	return err
 }
 
 // ExitGuild is the member's side of RemoveMember.
@@ -181,6 +186,15 @@ func (g *Guild) Dismiss(_ context.Context, by, member int64) error {
 	}
 	d.Members = slices.Delete(d.Members, i, i+1)
 	return nil
+}
+
+// DeleteIfEnded deletes a guild without members, which a step cannot do. A client
+// could otherwise fill the database by founding and leaving guilds.
+func (g *Guild) DeleteIfEnded(ctx context.Context) error {
+	if len(g.doc.Data.Members) > 0 {
+		return nil
+	}
+	return g.doc.Delete(ctx)
 }
 
 // GuildMembers returns the members of the player's guild, the leader first.

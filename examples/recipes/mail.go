@@ -6,6 +6,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -29,8 +30,12 @@ type Mail struct {
 func (m Mail) hasAttachment() bool { return m.Attachment != Goods{} }
 
 func (m Mail) valid() bool {
-	return len(m.Text) <= 1000 && (!m.hasAttachment() || m.Attachment.valid())
+	isText := len(m.Text) <= 1000 && !strings.ContainsFunc(m.Text, isControl)
+	return isText && (!m.hasAttachment() || m.Attachment.valid())
 }
+
+// isControl reports whether a character takes 6 bytes in a document. Mails of such characters could keep an inbox from being saved.
+func isControl(r rune) bool { return r < ' ' && !strings.ContainsRune("\t\n\r", r) }
 
 // WriteMail takes the attachment from the player and sends the mail.
 //

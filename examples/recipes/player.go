@@ -35,7 +35,7 @@ func Documents() []*orm.Type {
 	return []*orm.Type{
 		orm.Document[PlayerData]("player"),
 		orm.Document[InboxData]("inbox"),
-		orm.Document[GuildData]("guild"),
+		orm.Document[GuildData]("guild", orm.ShortLived()),
 	}
 }
 
@@ -62,9 +62,10 @@ type PlayerData struct {
 	AddedBy     map[int64]bool   // friends
 	Guild       string           // guilds
 	Orders      map[string]bool  // payments
-	Granted     map[string]Goods // payments
 	Refunded    map[string]bool  // payments
 	Outbox      orm.Outbox       // needed to send and receive durable messages
+
+	Granted map[string]map[string]int64 // payments: counts by item and orderHash
 }
 
 // Player is the actor of one player.

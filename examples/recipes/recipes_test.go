@@ -4,11 +4,13 @@ package recipes
 
 import (
 	"math"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
@@ -134,6 +136,25 @@ func TestMail(t *testing.T) {
 		time.Sleep(mailLifetime) // the others expire while the inbox is not in memory
 		w.owns(1, 995, 0)
 		w.owns(2, 5, 0)
+	})
+}
+
+func TestFullInboxFitsItsDocument(t *testing.T) {
+	testlevel.Landing(t, "saves a large inbox 500 times")
+	run(t, func(t *testing.T, w *world) {
+		w.create(1, 2)
+		require.ErrorIs(t, w.player(2).WriteMail(t.Context(), 1, strings.Repeat("\x01", 1000), Goods{}), ErrInvalid)
+		for range maxMails {
+			require.NoError(t, w.player(2).WriteMail(t.Context(), 1, strings.Repeat("\t\r\n\"", 250), Goods{}))
+			time.Sleep(100 * time.Millisecond)
+		}
+		for i := range maxShopMails - maxMails {
+			require.NoError(t, w.player(1).ReceiveMail(t.Context(), Mail{Text: strings.Repeat("line\n", 200), Attachment: Goods{longID(i), 1}}))
+			time.Sleep(100 * time.Millisecond)
+		}
+		settle()
+		w.restart(time.Second)
+		require.Len(t, w.mails(1), maxShopMails)
 	})
 }
 

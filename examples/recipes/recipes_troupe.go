@@ -74,6 +74,20 @@ func (r GuildRef) StepDismiss(by int64, member int64) troupe.Step {
 	return troupe.StepOf(r.Handle, &guildDismiss, guildDismissArgs{By: by, Member: member})
 }
 
+// DeleteIfEnded calls the handler Guild.DeleteIfEnded and waits for its reply.
+//
+// DeleteIfEnded deletes a guild without members, which a step cannot do. A client
+// could otherwise fill the database by founding and leaving guilds.
+func (r GuildRef) DeleteIfEnded(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &guildDeleteIfEnded, wire.Empty{})
+	return err
+}
+
+// SendDeleteIfEnded sends a one-way message to Guild.DeleteIfEnded without waiting.
+func (r GuildRef) SendDeleteIfEnded() error {
+	return troupe.Post(r.Handle, &guildDeleteIfEnded, wire.Empty{})
+}
+
 // Members calls the handler Guild.Members and waits for its reply.
 //
 // Members returns a copy of the list.
@@ -92,6 +106,7 @@ func (r GuildRef) SendMembers() error {
 type guildHandlers interface {
 	Admit(ctx context.Context, player int64, found bool) error
 	Dismiss(ctx context.Context, by int64, member int64) error
+	DeleteIfEnded(ctx context.Context) error
 	Members(ctx context.Context) ([]int64, error)
 }
 
@@ -99,7 +114,7 @@ type guildHandlers interface {
 var _ guildHandlers = (*Guild)(nil)
 
 // guildMethods lists the handlers in order of their numbers.
-var guildMethods = []troupe.AnyMethod{&guildAdmit, &guildDismiss, &guildMembers}
+var guildMethods = []troupe.AnyMethod{&guildAdmit, &guildDismiss, &guildMembers, &guildDeleteIfEnded}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Guild) TroupeMethods() []troupe.AnyMethod { return guildMethods }
@@ -151,6 +166,24 @@ var guildDismiss = troupe.Method[guildDismissArgs, wire.Empty]{
 
 func guildInvokeDismiss(ctx context.Context, self any, args *guildDismissArgs, _ *wire.Empty) (err error) {
 	err = self.(guildHandlers).Dismiss(ctx, args.By, args.Member)
+	return err
+}
+
+var guildDeleteIfEnded = troupe.Method[wire.Empty, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "DeleteIfEnded",
+		Number: 4,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      guildInvokeDeleteIfEnded,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func guildInvokeDeleteIfEnded(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	err = self.(guildHandlers).DeleteIfEnded(ctx)
 	return err
 }
 

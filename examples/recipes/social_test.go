@@ -122,6 +122,26 @@ func TestGuild(t *testing.T) {
 	})
 }
 
+func TestEndedGuildIsDeleted(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		ctx := t.Context()
+		w.create(1, 2)
+		for i := range 10 {
+			require.NoError(t, w.player(1).JoinGuild(ctx, fmt.Sprint("guild ", i%5), true))
+			require.NoError(t, w.player(1).LeaveGuild(ctx))
+		}
+		require.NoError(t, w.player(2).JoinGuild(ctx, "guild 4", true))
+		require.NoError(t, w.player(1).JoinGuild(ctx, "guild 4", false))
+		require.NoError(t, w.player(1).LeaveGuild(ctx))
+		settle()
+		w.outage(time.Second)
+		require.Len(t, w.store.Documents("guild"), 1)
+		members, err := w.player(2).GuildMembers(ctx)
+		require.NoError(t, err)
+		require.Equal(t, []int64{2}, members)
+	})
+}
+
 func TestGuildNames(t *testing.T) {
 	run(t, func(t *testing.T, w *world) {
 		player := int64(0)
@@ -168,16 +188,59 @@ func TestRefundTakesTheGrantedGoods(t *testing.T) {
 	})
 }
 
-// TestDocumentHoldsTheOrders checks the number in docs/guides/data/payments.md.
-func TestDocumentHoldsTheOrders(t *testing.T) {
-	d := PlayerData{Orders: map[string]bool{}, Granted: map[string]Goods{}}
-	for i := range 4000 {
-		order := fmt.Sprintf("%064d", i)
-		d.Orders[order], d.Granted[order] = true, Goods{strings.Repeat("i", 64), 1_000_000}
+// withOrders returns a player whose orders have the longest IDs, and name 100 items of the longest names.
+// The first ones are from a release that stored no goods.
+func withOrders(t *testing.T, earlier, total int) documents {
+	d := PlayerData{Orders: map[string]bool{}, Granted: map[string]map[string]int64{}}
+	for i := range total {
+		order, item := longID(i), longID(i%100)
+		d.Orders[order] = true
+		if i >= earlier {
+			d.Granted[item] = orEmpty(d.Granted[item])
+			d.Granted[item][orderHash(order)] = 1_000_000
+		}
 	}
 	stored, err := json.Marshal(d)
 	require.NoError(t, err)
-	require.Less(t, len(stored), 1<<20, "the default of MaxDocBytes")
+	return documents{"player": {"player/1": stored}}
+}
+
+func longID(i int) string { return fmt.Sprintf("%064d", i) }
+
+// TestDocumentHoldsTheOrders checks the number in docs/guides/data/payments.md.
+func TestDocumentHoldsTheOrders(t *testing.T) {
+	for _, earlier := range []int{0, 9000} {
+		runAt(t, withOrders(t, earlier, 9999), 0, func(t *testing.T, w *world) {
+			require.NoError(t, w.player(1).Fulfill(t.Context(), longID(9999), gold(500)))
+			w.outage(time.Second)
+			w.owns(1, 500, 0)
+			require.NoError(t, w.player(1).Refund(t.Context(), longID(9999), gold(800)))
+			w.owns(1, 0, 0)
+		})
+	}
+}
+
+func TestTooManyOrdersStopNoSave(t *testing.T) {
+	runAt(t, withOrders(t, 14_400, 14_400), 0, func(t *testing.T, w *world) {
+		ctx, player := t.Context(), w.player(1)
+		require.ErrorIs(t, player.Fulfill(ctx, "new", gold(500)), ErrFull)
+		require.Equal(t, 503, w.pay("key", `{"order": "new", "player": 1, "goods": {"item": "gold", "count": 500}}`))
+		require.NoError(t, player.Fulfill(ctx, longID(0), gold(500)), "a duplicate")
+		require.NoError(t, player.Refund(ctx, longID(1), gold(30)))
+		require.NoError(t, player.ClaimDaily(ctx))
+		w.outage(time.Second)
+		w.owns(1, 70, 0)
+	})
+}
+
+// pay sends a callback that is signed with key, and returns its status.
+func (w *world) pay(key, body string) int {
+	mac := hmac.New(sha256.New, []byte(key))
+	mac.Write([]byte(body))
+	r, response := httptest.NewRequest("POST", "/paid", strings.NewReader(body)), httptest.NewRecorder()
+	r.Header.Set("Signature", hex.EncodeToString(mac.Sum(nil)))
+	PaymentCallback(w.node, []byte("key"))(response, r)
+	return response.Code
 }
 
 func TestPayment(t *testing.T) {
@@ -189,39 +252,31 @@ func TestPayment(t *testing.T) {
 			}
 			return nil
 		}
-		pay := func(key, body string) int {
-			mac := hmac.New(sha256.New, []byte(key))
-			mac.Write([]byte(body))
-			r, response := httptest.NewRequest("POST", "/paid", strings.NewReader(body)), httptest.NewRecorder()
-			r.Header.Set("Signature", hex.EncodeToString(mac.Sum(nil)))
-			PaymentCallback(w.node, []byte("key"))(response, r)
-			return response.Code
-		}
 		const order = `{"order": "A-1", "player": 1, "goods": {"item": "gold", "count": 500}}`
-		require.Equal(t, 404, pay("key", order))
+		require.Equal(t, 404, w.pay("key", order))
 		w.create(1)
-		require.Equal(t, 403, pay("other", order))
-		require.Equal(t, 400, pay("key", strings.Replace(order, "500", "-5", 1)))
-		require.Equal(t, 400, pay("key", strings.Replace(order, "gold", "", 1)))
+		require.Equal(t, 403, w.pay("other", order))
+		require.Equal(t, 400, w.pay("key", strings.Replace(order, "500", "-5", 1)))
+		require.Equal(t, 400, w.pay("key", strings.Replace(order, "gold", "", 1)))
 		w.owns(1, 0, 0)
 
 		down.Store(true)
-		require.Equal(t, 503, pay("key", order))
-		require.Equal(t, 503, pay("key", order), "a duplicate of an order that is not saved")
+		require.Equal(t, 503, w.pay("key", order))
+		require.Equal(t, 503, w.pay("key", order), "a duplicate of an order that is not saved")
 		w.crash()
 		down.Store(false)
 		w.start()
-		require.Equal(t, 200, pay("key", order))
+		require.Equal(t, 200, w.pay("key", order))
 		w.outage(time.Hour) // longer than the queue detects duplicates
 		w.owns(1, 500, 0)
-		require.Equal(t, 200, pay("key", order))
-		require.Equal(t, 200, pay("key", strings.Replace(order, "A-1", "A-2", 1)))
+		require.Equal(t, 200, w.pay("key", order))
+		require.Equal(t, 200, w.pay("key", strings.Replace(order, "A-1", "A-2", 1)))
 		w.owns(1, 1000, 0)
 
 		require.NoError(t, w.player(1).WriteMail(t.Context(), 1, "spent", gold(900)))
 		refund := strings.Replace(order, "{", `{"refund": true, `, 1)
 		for _, body := range []string{refund, refund, order} {
-			require.Equal(t, 200, pay("key", body))
+			require.Equal(t, 200, w.pay("key", body))
 			w.owns(1, -400, 0)
 		}
 		require.ErrorIs(t, w.player(1).WriteMail(t.Context(), 1, "", gold(1)), ErrNotEnoughGold)

@@ -47,7 +47,7 @@ var (
 
 // importable has the packages that the guides use.
 func importable() []string {
-	paths := strings.Fields(`cmp context crypto/hmac crypto/sha256 encoding/hex encoding/json errors fmt io log/slog maps
+	paths := strings.Fields(`cmp context crypto/hmac crypto/sha256 encoding/base64 encoding/hex encoding/json errors fmt io log/slog maps
 		math/rand/v2 net/http os regexp slices strings time unicode unicode/utf8 mygame/game github.com/troupe-go/troupe`)
 	for name := range strings.FieldsSeq("account admin flow gate gate/live gate/room history jobs leaderboard matchmaking mq orm server") {
 		paths = append(paths, "github.com/troupe-go/troupe/"+name)

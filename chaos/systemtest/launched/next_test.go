@@ -33,7 +33,7 @@ var nextSteps = map[string][]string{
 	},
 	"trade.go":   {"Goods, Price          Goods", "Goods, Price Goods\nNote string"},
 	"friends.go": {"const (", "var ("},
-	"payment.go": {"= true, g\n", "= true, g\np.recordOrder(order)\n"},
+	"payment.go": {"= true, g.Count\n", "= true, g.Count\np.recordOrder(order)\n"},
 	"guild.go": {
 		"const maxMembers", "var maxMembers", "const maxGuildName", "var maxGuildName",
 		"type GuildData struct {", "type GuildData struct {\nGold int64\nInvited []int64\nOutbox orm.Outbox",

@@ -197,8 +197,8 @@ func (w world) socialize(ann, bob, dormant *bot) {
 		require.NoError(w, ann.SetFriend(ctx, id, true))
 		for range 2 {
 			require.NoError(w, ann.WriteMailOnce(ctx, fmt.Sprint(id), id, "Hello", gold(4)))
+			require.NoError(w, ann.Give(ctx, fmt.Sprint("gift ", id), id, 1))
 		}
-		require.NoError(w, ann.Give(ctx, id, 1))
 	}
 	require.NoError(w, bob.SetFriend(ctx, ann.id, true))
 	w.owns(ann, 590)

@@ -41,8 +41,8 @@ func (p *Player) recordOrder(order string) {
 		if time.Since(at) > 365*24*time.Hour {
 			delete(d.OrderTimes, old)
 			delete(d.Orders, old)
-			delete(d.Granted, old)
 			delete(d.Refunded, old)
+			p.takeGranted(old)
 		}
 	}
 }

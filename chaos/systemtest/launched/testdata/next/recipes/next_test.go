@@ -284,7 +284,7 @@ func TestOldOrdersAreDropped(t *testing.T) {
 		w.must(w.player(1).Refund(t.Context(), "1", gold(800)))
 		w.owns(1, 5, 0)
 		d, _ := w.stored(1)
-		require.Equal(t, map[string]Goods{"2": gold(4)}, d.Granted)
+		require.Equal(t, map[string]map[string]int64{"gold": {orderHash("2"): 4}}, d.Granted)
 	})
 }
 
