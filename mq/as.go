@@ -55,6 +55,7 @@ func (o *outside) Post(l troupe.Letter) error {
 	if o.role == "" || o.id == "" {
 		return fmt.Errorf("%w: As needs a role and an id", ErrConfig)
 	}
+	o.q.hasPrograms.Store(true)
 	o.q.awaitStart(o.ctx)
 	s, err := o.q.openForSenders(o.ctx, mainStream)
 	if err != nil {

@@ -247,10 +247,10 @@ func (d *delivery) accept(ctx context.Context, m *jetstream.RawStreamMsg) error 
 		if err := d.awaitEnd(ctx, r); err != nil {
 			return err
 		}
-		if r.Number != 0 {
-			if err := d.r.extendHorizon(ctx, r); err != nil {
-				return err
-			}
+		if r.Number == 0 {
+			d.r.q.hasPrograms.Store(true)
+		} else if err := d.r.extendHorizon(ctx, r); err != nil {
+			return err
 		}
 		l := d.messageOf(r)
 		if l.Skip && l.Invalid != "" {

@@ -29,6 +29,27 @@ const (
 	storeMargin, readMargin = 5 * time.Second, time.Minute
 )
 
+// programUse tells whether programs send messages. A reader saves it in the field Floor of its second document; see pauseKey.
+type programUse uint64
+
+const (
+	programsUnknown programUse = iota
+	programsSeen
+	// programsNone: a reader has stopped in order, and no reader has seen a message of a program.
+	programsNone
+)
+
+// programUse returns the value to save.
+func (r *reading) programUse() programUse {
+	switch {
+	case r.programs == programsSeen, r.q.hasPrograms.Load():
+		return programsSeen
+	case r.ctx.Err() != nil:
+		return programsNone
+	}
+	return programsUnknown
+}
+
 // listLost stores the list as dead letters. data is the reader's document from the lost era.
 func (r *reading) listLost(s *stream, data *ReaderData) error {
 	reasons := append(joinNames(lostReceivers, namesOf(data.Late)), joinNames(lostDead, namesOf(r.deadReceivers.get()))...)
@@ -38,7 +59,9 @@ func (r *reading) listLost(s *stream, data *ReaderData) error {
 		if err != nil {
 			reasons = append(reasons, fmt.Sprint(lostUnlisted, err))
 		}
-		reasons = append(reasons, lostOfPrograms+data.finishedAt().UTC().Format(time.RFC3339))
+		if r.programs != programsNone {
+			reasons = append(reasons, lostOfPrograms+data.finishedAt().UTC().Format(time.RFC3339))
+		}
 	}
 	for _, why := range reasons {
 		err := s.addDeadLetter(r.ctx, deadLetter{from: kindName, why: why, id: fmt.Sprint("lost ", s.era, digest(why))})

@@ -70,6 +70,8 @@ type Queue struct {
 	denied atomic.Bool
 	// hasSenders is true once an actor of this node has sent a message.
 	hasSenders atomic.Bool
+	// hasPrograms is true once this node has sent or read a message that is from no actor.
+	hasPrograms atomic.Bool
 
 	versions  versions // of Config.Servers
 	problems  problems

@@ -156,7 +156,7 @@ func (r *reader) OnActivate(ctx context.Context) error {
 func (r *reader) note() {
 	h := r.reading.note(&r.doc.Data)
 	r.pause.Data = h.pauseRecord(&r.doc.Data)
-	r.pause.Data.Late = r.reading.deadReceivers.get()
+	r.pause.Data.Late, r.pause.Data.Floor = r.reading.deadReceivers.get(), uint64(r.reading.programUse())
 }
 
 // allKnowParked reports whether every node that could become the reader knows the parked stream. An

@@ -41,6 +41,8 @@ type reading struct {
 	upToDate [2 * maxPartitions]atomic.Int64
 	// deadReceivers is not maintained if the queue has a backup.
 	deadReceivers deadReceivers
+	// programs is what the predecessor has saved. Constant.
+	programs programUse
 	// lastWitness belongs to follow, and after ended to the reader.
 	lastWitness witnessed
 
@@ -55,7 +57,7 @@ type reading struct {
 // newReading resumes at the loaded documents of a reader.
 func newReading(q *Queue, p partition, of *reader) *reading {
 	r := &reading{q: q, part: p, data: of.doc.Data, horizon: inheritHorizon(&of.doc.Data, &of.pause.Data), save: of.saveNow, ended: make(chan struct{})}
-	r.deadReceivers.list = slices.Clone(of.pause.Data.Late)
+	r.deadReceivers.list, r.programs = slices.Clone(of.pause.Data.Late), programUse(of.pause.Data.Floor)
 	r.ctx, r.stop = context.WithCancel(q.ctx)
 	q.mu.Lock()
 	defer q.mu.Unlock()

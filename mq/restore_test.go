@@ -321,6 +321,25 @@ func TestRestoreWithoutFilesListsTheActors(t *testing.T) {
 	}
 }
 
+func TestLostFilesOfIdleQueue(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
+	inVirtualTime(t, func(t *testing.T) {
+		w := newRestorable(t, Config{}, true)
+		loseFiles := func() []string {
+			time.Sleep(10 * time.Second)
+			w.stop()
+			w.cfg.DataDir = t.TempDir()
+			w.open()
+			time.Sleep(10 * time.Second)
+			return w.reasons()
+		}
+		w.send("a", "b", "1")
+		require.Empty(t, loseFiles())
+		require.NoError(t, w.as("shop", "1", "b", entry{}))
+		require.Contains(t, strings.Join(loseFiles(), "\n"), lostOfPrograms, "a program can send after the reader has stopped")
+	})
+}
+
 func TestJoinNames(t *testing.T) {
 	long := strings.Repeat("x", maxReason-len("p: a, "))
 	require.Empty(t, joinNames("p: ", nil))

@@ -194,7 +194,7 @@ func TestAdoptLeavesNoDeadLetters(t *testing.T) {
 		f.run("systemctl restart mygame # on all nodes")
 		f.awaitQueue()
 		t.Log("calls that failed without a cluster:", players.settle() != nil)
-		require.Contains(t, f.adminJSON("n1", "/queue/overview"), `"dead":0`)
+		require.Contains(t, f.adminJSON("n1", "/queue/overview"), `"dead":0`, f.adminJSON("n1", "/queue/dead"))
 	}
 }
 
