@@ -215,11 +215,12 @@ race: bin/reuse ## a plain go test of the workspace under the race detector
 	@$(TEST) -race $(TESTFLAGS) $(call packages,$(filter-out ./cmd/troupe ./orm/mongo ./orm/sqlite,$(WORKSPACE)))
 
 .PHONY: model
-model: bin/reuse ## the mailbox against its reference model; simulations with connections that open at once, and under load; rooms on PostgreSQL
+model: bin/reuse ## the mailbox against its reference model; simulations with connections that open at once, and under load; rooms and restores on PostgreSQL
 	@$(TEST) -tags mpscmodel ./internal/core/mpsc ./internal/core/sched
 	@$(TEST) -tags troupemodel ./internal/tests/sim
 	@$(CHECK) $(GO_TEST) -tags troupemodel ./internal/tests/sim -run TestLoad -first 101 -seeds 100
 	@cd gate/room/internal/roommodel && $(CHECK) $(GO_TEST) -overlay testdata/postgres.json -run TestPostgres -seeds 4
+	@cd mq && $(CHECK) $(GO_TEST) -overlay testdata/postgres.json -run TestPostgres -model.seeds 4
 
 .PHONY: drill
 drill: bin/reuse ## the operations drill of the examples and of jobs, with SEEDS (30) seeds each

@@ -21,7 +21,7 @@ import (
 	"github.com/troupe-go/troupe/troupetest"
 )
 
-var modelSeeds = flag.Uint64("model.seeds", 0, "number of seeds of TestModel, on all backends (default 1 on two backends, or 3 in the long tests)")
+var modelSeeds = flag.Uint64("model.seeds", 0, "number of seeds of each model; TestModel then uses all backends (default: a few, and more in the long tests)")
 
 // TestModel runs one seeded workload against an embedded server and against troupetest.Queue. Healthy
 // traffic, three times what the stream holds, is mixed with failing handlers, actors that cannot be
