@@ -128,10 +128,11 @@ func (q *Queue) noteChecked() {
 	}
 }
 
-// needsReader reports whether the stream has unread messages of actors, or has replaced a lost one.
+// needsReader reports whether the stream has unread messages of actors, is new, or has replaced a lost one.
 func (q *Queue) needsReader(ctx context.Context, s *stream) (bool, error) {
 	saved, err := readerInDatabase(ctx, q.node, s.part)
-	if err != nil || s.replacesLost(saved) {
+	isNewQueue := s.part == mainStream && saved.Era == 0 // a backup of this moment could not tell that its files are lost
+	if err != nil || isNewQueue || s.replacesLost(saved) {
 		return true, err
 	}
 	for _, class := range []string{"to", "event"} {
