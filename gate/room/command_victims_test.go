@@ -25,7 +25,7 @@ func (w *casino) openDuel(id, opponentID int64) (player, opponent *bot) {
 	w.t.Helper()
 	player, opponent = w.connect(id), w.connect(opponentID)
 	require.NoError(w.t, w.open("casino", duelOf(id).Name, "low", id, opponentID))
-	time.Sleep(time.Second)
+	time.Sleep(1200 * time.Millisecond) // a check of the room between the next two moves could pause it
 	return player, opponent
 }
 
