@@ -6,7 +6,6 @@
 package orm
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -69,7 +68,7 @@ func (u *unit) canWait(since, now time.Time) bool {
 	mayWait := func(b *binding) bool {
 		mustRewrite := b.stale && b.watcher == nil // a view sets stale for each change that it shows
 		isOrdinaryUpdate := b.exists && !b.remove && !mustRewrite && !b.history.hasUnsent()
-		return isOrdinaryUpdate && ageAtNextFlush < cmp.Or(b.typ.flushEvery, u.db.cfg.FlushEvery)
+		return isOrdinaryUpdate && ageAtNextFlush < u.flushEveryOf(b)
 	}
 	// In this order, a unit without a longer interval needs no additional comparison.
 	return slices.ContainsFunc(u.docs, func(b *binding) bool { return mayWait(b) && b.changed() }) &&

@@ -121,6 +121,8 @@ type binding struct {
 	tombstone bool
 	// hasFallbackMail: the outbox is written, also in a provisional visit; see existing.go.
 	hasFallbackMail bool
+	// auxiliary: the document has other limits; see auxiliary.go.
+	auxiliary bool
 	// unused: the row has never held a document; see unused.go. rowToken is its token, unless a write has failed.
 	unused   bool
 	rowToken Token
@@ -393,7 +395,7 @@ func (db *DB) prepare(b *binding) (Write, error) {
 	if b.stored != nil {
 		w.Data = b.typ.codec.KeepUnknown(b.typ.plan, b.stored, w.Data)
 	}
-	if len(w.Data) > db.cfg.MaxDocBytes {
+	if len(w.Data) > db.maxBytesOf(b) {
 		return w, fmt.Errorf("%w: document %s of %s has %d bytes, Config.MaxDocBytes is %d",
 			ErrTooLarge, b.typ.name, b.key, len(w.Data), db.cfg.MaxDocBytes)
 	}

@@ -57,6 +57,9 @@ type Documents interface {
 	// restores the documents and their durable messages. It reports false, and changes nothing, if the
 	// actor has saved or loaded a document since, or if a document has a pointer cycle.
 	Checkpoint(owner Owner) (rollBack func() bool)
+	// MarkAuxiliary lets a loaded document have four times orm.Config.MaxDocBytes. Its changes wait for the longest
+	// flush interval among the actor's documents, up to 10 s. data points to the document's Data. Call it on the actor's turn.
+	MarkAuxiliary(owner Owner, data any)
 	// OnFailedShard reports whether an actor's documents are on a shard of the database that is down. It does not block.
 	// A node learns of a failure from its own requests to the shard, after about 1 s.
 	OnFailedShard(actor troupe.Ref) bool
