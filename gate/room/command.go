@@ -50,7 +50,7 @@ func Dispatch(ctx context.Context, self any, commands Commands, pass int64, meth
 	if err != nil {
 		return nil, err
 	}
-	seat, ok := r.record.Data.seatOf(pass)
+	seat, ok := r.seatOf(pass)
 	session, args := roomlink.CutSession(args)
 	err = ErrNoSeat
 	if ok && !r.record.Data.isReplaced(seat, session) {
@@ -68,12 +68,17 @@ func (r *roomCore) runCommand(seat Seat, method int32, run func() ([]byte, error
 		return nil, ErrNoSeat
 	}
 	player, isRetry := r.PlayerAt(seat), r.record.Data.isPaused()
-	if isRetry && !r.mayRetry(player, method) {
+	if isRetry && !r.mayRetry(&r.record.Data.Members[seat], method) {
 		return nil, ErrPaused
 	}
 	var rollBack func() bool
 	isSuspect := r.service.faulty.needsCopy(r.self, method)
-	if isSuspect || r.commands.takeCopy(r.checks) {
+	switch treatment := r.treatmentOf(seat, method, isSuspect); {
+	case treatment == refuseCall && isRetry:
+		return nil, ErrPaused
+	case treatment == refuseCall:
+		return nil, errCommandPanicked
+	case treatment == runWithCopy:
 		var end func()
 		rollBack, end = r.beginUndoable()
 		defer end()

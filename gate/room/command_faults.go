@@ -143,6 +143,19 @@ func (f *faultyCommands) needsCopy(room troupe.Ref, method int32) bool {
 	return false
 }
 
+// hasFailure reports whether a command has panicked for a player of a room, and has not succeeded since.
+func (f *faultyCommands) hasFailure(room, player troupe.Ref, method int32) bool {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+	failures := f.failures[room]
+	for i := range failures {
+		if failures[i].Player == player && failures[i].Command.Method == method {
+			return true
+		}
+	}
+	return false
+}
+
 // failuresIn returns the failures in a room.
 func (f *faultyCommands) failuresIn(room troupe.Ref) []commandFailure {
 	if !f.hasAny.Load() {

@@ -20,8 +20,9 @@ const copyBurst = 4
 
 // commandGuard decides which commands of one room run with a copy.
 type commandGuard struct {
-	fullAt int                         // the value of Room.checks at which the whole copyBurst is available
-	logged map[playerCommand]time.Time // nil until the first panic
+	fullAt  int                         // the value of Room.checks at which the whole copyBurst is available
+	logged  map[playerCommand]time.Time // nil until the first panic
+	rations map[int32]*ration           // by method; see command_ration.go
 }
 
 type playerCommand struct {

@@ -17,11 +17,14 @@ import (
 // verdictTime is how long after a player's first panic its node has the verdict of the cluster.
 const verdictTime = 3 * maintainEvery
 
-// failures returns those of the players who are still in the game.
+// failures returns those of the players who are still in the game. It returns none while Rules.NoCommandPause applies.
 func (r *roomCore) failures() []commandFailure {
 	d := &r.record.Data
+	if r.rules.NoCommandPause && !d.hasStakes() {
+		return nil
+	}
 	return slices.DeleteFunc(r.service.faulty.failuresIn(r.self), func(f commandFailure) bool {
-		i := d.indexOf(f.Player)
+		i := r.indexOf(f.Player)
 		return !d.plays(Seat(i)) || d.Members[i].Left
 	})
 }
@@ -65,7 +68,11 @@ func (r *roomCore) pauseIfBlocked() {
 	d := &r.record.Data
 	d.BrokenCommand = f.Command.Method
 	r.service.faulty.keep(r.self, d.BrokenCommand)
-	r.beginPause(fmt.Sprintf("its command %s keeps panicking", r.commandName(f.Command.Method)), later(f.first.Round(0), d.Resumed))
+	since := later(f.first.Round(0), d.Resumed)
+	if r.rules.NoCommandPause { // the room has played on until its first stake, and that time must not count toward MaxPause
+		since = later(since, wallClock().Add(-failoverTime))
+	}
+	r.beginPause(fmt.Sprintf("its command %s keeps panicking", r.commandName(f.Command.Method)), since)
 	r.resumeAt = 0 // as soon as the command no longer blocks
 	r.tellViewers(true)
 }
@@ -94,11 +101,11 @@ func (r *roomCore) awaitsVerdict(deadline time.Time) bool {
 
 // mayRetry reports whether a paused room runs a command. Only a player for whom it has panicked can show that
 // it works again. The success of an opponent would let the clock of that player run.
-func (r *roomCore) mayRetry(player troupe.Ref, method int32) bool {
-	if r.unloaded || r.record.Data.BrokenCommand == 0 {
+func (r *roomCore) mayRetry(m *member, method int32) bool {
+	if r.unloaded || r.record.Data.BrokenCommand == 0 || m.Left {
 		return false
 	}
-	return slices.ContainsFunc(r.failures(), func(f commandFailure) bool { return f.Command.Method == method && f.Player == player })
+	return r.service.faulty.hasFailure(r.self, m.Player, method)
 }
 
 // retry runs a command of a paused room, and keeps its changes only if it succeeds. The pause lasts while another player is blocked.
@@ -125,8 +132,8 @@ func (r *roomCore) retry(player troupe.Ref, method int32, run func() ([]byte, er
 func (r *roomCore) noteSuccess(player troupe.Ref, method int32) {
 	d := &r.record.Data
 	r.service.faulty.addSuccess(r.self, player, method)
-	stillFails := slices.ContainsFunc(r.failures(), func(f commandFailure) bool { return f.Command.Method == method })
-	if d.BrokenCommand == method && !stillFails {
+	isOfMethod := func(f commandFailure) bool { return f.Command.Method == method }
+	if d.BrokenCommand == method && !slices.ContainsFunc(r.failures(), isOfMethod) {
 		d.BrokenCommand = 0
 	}
 }

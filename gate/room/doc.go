@@ -30,6 +30,8 @@
 //
 // Settlements take the same way, and are numbered. The player saves the last number with their effects.
 //
+// A room with more than 256 seats groups its saves, and rations its copies; see room_large.go and command_ration.go.
+//
 // The record also holds the stakes. A room whose rules or state are broken therefore runs on its record
 // alone: it pauses, lets its players leave, and pays them if it is aborted. If its kind is missing, an
 // actor of this package does that. The sums of the house go from the record to 16 shards of the books.

@@ -7,6 +7,7 @@ package room
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -106,11 +107,10 @@ type addressees struct {
 // An emittedEvent is an event, or a message of Audience.Push.
 type emittedEvent struct {
 	addressees
-	event int32
-	push  []byte
-	at    time.Time
-	// excluded are the players that have stopped viewing since the event.
-	excluded []troupe.Ref
+	event  int32
+	push   []byte
+	at     time.Time
+	serial int // eventQueue.released before this event
 }
 
 // An eventQueue is the attachment that passes a room's events to its view. The zero value has no events.
@@ -128,6 +128,9 @@ type eventQueue struct {
 
 	kept      []emittedEvent
 	keptBytes int
+	released  int // counts the events
+	// left has the value of released at which a player has last stopped viewing.
+	left map[troupe.Ref]int
 	// Until returnBy, a new viewer may be one of the previous instance.
 	returnBy time.Time
 }
@@ -173,6 +176,8 @@ func (q *eventQueue) Deactivate(context.Context) error {
 func (q *eventQueue) release(count int) {
 	for _, e := range q.pending[:count] {
 		q.send(e)
+		e.serial = q.released
+		q.released++
 		if !e.isSnapshot {
 			q.kept = append(q.kept, e)
 			q.keptBytes += len(e.push) + keptEventOverhead
@@ -207,11 +212,15 @@ func (q *eventQueue) expire() {
 // exclude is called when a player stops viewing, so that it gets no event twice if it returns.
 func (q *eventQueue) exclude(player troupe.Ref) {
 	q.expire()
-	for i := range q.kept {
-		if e := &q.kept[i]; !slices.Contains(e.excluded, player) {
-			e.excluded = append(e.excluded, player)
-		}
+	if len(q.kept) == 0 {
+		q.left = nil
+		return
 	}
+	if q.left == nil {
+		q.left = map[troupe.Ref]int{}
+	}
+	maps.DeleteFunc(q.left, func(_ troupe.Ref, at int) bool { return at <= q.kept[0].serial })
+	q.left[player] = q.released
 }
 
 // missedBy returns the kept events that were meant for a player who was no viewer.
@@ -224,7 +233,7 @@ func (q *eventQueue) missedBy(player troupe.Ref) (missed []emittedEvent) {
 		isForRole := !e.onlySpectators || q.record.spectates(player)
 		isForGroup := e.player.IsZero() && wasInRoom && isForRole
 		isAddressed := e.player == player || isForGroup
-		if isAddressed && !slices.Contains(e.excluded, player) {
+		if isAddressed && e.serial >= q.left[player] {
 			missed = append(missed, e)
 		}
 	}

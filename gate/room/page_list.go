@@ -21,6 +21,8 @@ import (
 const (
 	// pageRooms bounds the rooms of one response, and scanRecords the records of one query.
 	pageRooms, scanRecords = 50, 1000
+	// pageSeats ends a response with large rooms earlier.
+	pageSeats = pageRooms * largeAbove
 	// scanTime is when a search responds with the rooms that it has found so far.
 	scanTime = 3 * time.Second
 )
@@ -135,6 +137,7 @@ func (p *adminPage) scan(r *http.Request, q pageQuery) (pageResult, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), pageTimeout)
 	defer cancel()
 	result, begun := pageResult{Rooms: []shownRoom{}, Next: q.After}, time.Now()
+	seats := 0
 	notDeleted := orm.Where("Due", orm.Gt, time.Unix(0, 0)) // lets the database skip the empty rows by an index
 	for limit := pageRooms + 1; time.Since(begun) < scanTime; limit = scanRecords {
 		page, err := orm.Find[record](ctx, p.service.db, notDeleted, orm.After(&orm.Position{Key: result.Next}), orm.Limit(limit))
@@ -148,10 +151,11 @@ func (p *adminPage) scan(r *http.Request, q pageQuery) (pageResult, error) {
 			room := describeRoom(found.Ref, &found.Data)
 			isRoom := found.Ref.Kind != partyKind && found.Data.exists()
 			if isRoom && q.matches(room) && p.mayRead(r, found.Ref) {
-				if len(result.Rooms) == pageRooms {
+				if len(result.Rooms) == pageRooms || seats >= pageSeats {
 					return result, nil
 				}
 				result.Rooms = append(result.Rooms, room)
+				seats += len(room.Seats)
 			}
 			result.Next = found.Key
 		}

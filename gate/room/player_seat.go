@@ -157,8 +157,10 @@ func (p *playerCore) encodedTicket(e Entry) (json.RawMessage, error) {
 }
 
 func (p *playerCore) noteSeated(m seatedNotice) {
-	switch {
-	case !p.state.Stored.isAt(m.From, m.Pass):
+	switch s := &p.state.Stored; {
+	case s.owing(m.Pass) >= 0: // the player may have left while the room could not run
+		p.repeatLeaves()
+	case !s.isAt(m.From, m.Pass):
 	case p.state.isReserved():
 		p.takeSeat(m.Seat, m.Code)
 	case p.client.Online(): // a new instance of the room has no viewers

@@ -89,17 +89,17 @@ type record struct {
 // member is a player of a room or a party.
 type member struct {
 	Player troupe.Ref
-	Name   string
+	Name   string `orm:"omitzero"`
 	Status Status
 	Since  time.Time // when Status has changed
-	Number int32     // PartyMember.ID
+	Number int32     `orm:"omitzero"` // PartyMember.ID
 
 	Pass    int64
-	Outcome *outcome // nil until the player has left, or the room has ended
+	Outcome *outcome `orm:"omitzero"` // nil until the player has left, or the room has ended
 	// Done is set when the player has confirmed its result, or gets none.
-	Done     bool
-	Failures int       // of deliveries
-	Retry    time.Time // the earliest time of the next delivery
+	Done     bool      `orm:"omitzero"`
+	Failures int       `orm:"omitzero"` // of deliveries
+	Retry    time.Time `orm:"omitzero"` // the earliest time of the next delivery
 
 	// Stake is the seat's balance, until it becomes Outcome.Payout. Bet is its part of the pot.
 	Stake int64 `orm:"omitzero"`
@@ -128,7 +128,12 @@ func (r *record) ended() bool { return !r.Ended.IsZero() }
 
 // indexOf returns the index of a player in Members, or -1.
 func (r *record) indexOf(player troupe.Ref) int {
-	return slices.IndexFunc(r.Members, func(m member) bool { return m.Player == player })
+	for i := range r.Members {
+		if r.Members[i].Player == player {
+			return i
+		}
+	}
+	return -1
 }
 
 // seatOf returns the seat that has a pass.

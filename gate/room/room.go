@@ -59,6 +59,7 @@ type roomCore struct {
 	holds  map[int64]hold       // by pass
 	offers map[troupe.Ref]entry // of the players who are calling Open themselves
 	saves  saves
+	large  *largeRoom // nil unless the room is large
 	// trackers has Now of each live.Tracker of the room.
 	trackers []func()
 	// delivering has the players whose results are in transit, by pass. The Ref is zero while the result is being saved.
@@ -150,6 +151,7 @@ func (r *roomCore) continueRoom(ctx context.Context, svc *service, fault error) 
 	r.service = svc
 	r.viewers, r.delivering = map[troupe.Ref]*viewer{}, map[int64]troupe.Ref{}
 	r.holds, r.offers, r.saves.replies = map[int64]hold{}, map[troupe.Ref]entry{}, map[fact]*pendingReply{}
+	r.noteSize()
 	if !r.record.Data.exists() {
 		return nil
 	}
@@ -424,6 +426,11 @@ func (r *roomCore) RoomMessage(ctx context.Context, data []byte) (reply []byte, 
 func (r *roomCore) changed() {
 	r.record.Data.renewLease(time.Now())
 	r.publish()
+	r.advanceSoon()
+}
+
+// advanceSoon is the part of changed that suffices for a change which neither clients nor the directory see.
+func (r *roomCore) advanceSoon() {
 	if r.advancing {
 		return
 	}

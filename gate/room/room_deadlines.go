@@ -60,7 +60,7 @@ func (r *roomCore) advance(ctx context.Context) {
 	r.pauseIfStalled(r.advanced)
 	r.advanced = time.Now()
 	r.noteFailures()
-	if d.isRunning() && !r.declinesPause() {
+	if d.isRunning() {
 		r.pauseIfBlocked()
 	}
 	r.storeFailures()

@@ -39,7 +39,7 @@ func (r *record) occupied() (count int) {
 }
 
 func (r *roomCore) freeSeats() int {
-	if len(r.record.Data.Owed) >= maxOwed {
+	if len(r.record.Data.Owed) >= max(maxOwed, r.Seats()) {
 		return 0
 	}
 	return max(0, r.size()-r.record.Data.occupied())
@@ -62,7 +62,7 @@ func (r *roomCore) hasPlace(player troupe.Ref) bool {
 			return true
 		}
 	}
-	i := r.record.Data.indexOf(player)
+	i := r.indexOf(player)
 	return i >= 0 && !r.record.Data.Members[i].isVacant()
 }
 

@@ -53,7 +53,7 @@ func (r *roomCore) beat(m roomBeat) {
 		m.Viewer, m.Interrupted = gate.Viewer{}, true
 	}
 	d := &r.record.Data
-	seat, seated := d.seatOf(m.Pass)
+	seat, seated := r.seatOf(m.Pass)
 	holdsSeat := seated && !d.Members[seat].Done
 	hasUnknownPass := m.Pass != 0 && !holdsSeat
 	if hasUnknownPass || r.show(m.From, m.Viewer, m.Name) != nil {
@@ -98,11 +98,11 @@ func (r *roomCore) tellSeated(entries []entry) {
 // A player who does not respond is absent until it does.
 func (r *roomCore) recallPlayers() {
 	d := &r.record.Data
-	if d.ended() || !d.hasPresent() {
+	if d.ended() || !slices.ContainsFunc(d.Members, r.isRecalled) {
 		return
 	}
 	for i, m := range d.Members {
-		if m.Status == Present && !m.Left {
+		if r.isRecalled(m) {
 			send(r, m.Player, r.seated(m.Pass, Seat(i)))
 		}
 	}
@@ -117,14 +117,21 @@ func (r *roomCore) recallPlayers() {
 	})
 }
 
+// isRecalled reports whether a new instance asks for a player. A large room also asks the absent ones. It saves their
+// arrival late, and they may have left for another zone while it could not run.
+func (r *roomCore) isRecalled(m member) bool {
+	mayBePresent := m.Status == Present || m.Status == Absent && r.large != nil
+	return mayBePresent && !m.Left
+}
+
 func (r *roomCore) lacksView(m member) bool {
-	return m.Status == Present && r.viewers[m.Player] == nil
+	return r.isRecalled(m) && r.viewers[m.Player] == nil
 }
 
 // rename updates the name of a player who is not Gone.
 func (r *roomCore) rename(player troupe.Ref, name string) {
 	d := &r.record.Data
-	i := d.indexOf(player)
+	i := r.indexOf(player)
 	if i >= 0 && d.Members[i].Status != Gone && d.Members[i].Name != name {
 		d.Members[i].Name = name
 		r.publish()
@@ -152,7 +159,7 @@ func (r *roomCore) show(player troupe.Ref, who gate.Viewer, name string) error {
 		return nil
 	case r.record.Data.bans(player):
 		return ErrBanned
-	case v == nil && r.record.Data.indexOf(player) < 0 && r.spectators() >= r.rules.MaxSpectators:
+	case v == nil && r.indexOf(player) < 0 && r.spectators() >= r.rules.MaxSpectators:
 		return ErrFull
 	}
 	r.addViewer(who, v == nil)

@@ -123,6 +123,7 @@ func (r *roomCore) begin(ctx context.Context, m openRequest) (err error) {
 		d.Members = append(d.Members, memberOf(e))
 	}
 	r.record.Data = d
+	r.noteSize()
 	r.takeOver()
 	r.publish()
 	err = recovered(func() error { return r.game.open(ctx, &m, players) })

@@ -85,6 +85,3 @@ func (r *roomCore) endIfEmpty() {
 		r.End()
 	}
 }
-
-// declinesPause reports whether Rules.NoCommandPause applies now.
-func (r *roomCore) declinesPause() bool { return r.rules.NoCommandPause && !r.record.Data.hasStakes() }

@@ -74,7 +74,7 @@ func (r *roomCore) afterSave(ctx context.Context, then func()) {
 // continueSave starts the next write. After a failure, package orm logs the cause, and the next check tries again.
 func (r *roomCore) continueSave(ctx context.Context) {
 	s := &r.saves
-	if s.running || len(s.waiting) == 0 || !r.service.canSave() {
+	if s.running || len(s.waiting) == 0 || !r.service.canSave() || r.postponeSave() {
 		return
 	}
 	await, err := r.startSave(ctx)
@@ -93,6 +93,7 @@ func (r *roomCore) continueSave(ctx context.Context) {
 	}, func(saved bool, err error) {
 		s.running = false
 		if saved {
+			r.large.noteSaved()
 			s.complete(covered)
 		}
 		if err == nil && len(s.waiting) > 0 {

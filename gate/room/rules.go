@@ -79,12 +79,12 @@ type Rules[T, R any] struct {
 	// The command fails only for those players, and their clock runs. It has no effect while a player or the Pot has a stake.
 	NoCommandPause bool
 	// MaxPlayers lets players join the running room, up to this number and at most 1,024; see Room.SetAccess and Room.SetMaxPlayers.
-	// Defaults to 0: the room keeps the players of its opening.
+	// Defaults to 0: the room keeps the players of its opening. Above 256, the room saves less often; see "Large rooms" in docs/reference/rooms.md.
 	MaxPlayers int
 	// MaxSpectators defaults to 100. -1 means none.
 	MaxSpectators int
 	// MaxSnapshotBytes limits the state that one client receives, and each event or message; see live.MaxBytes.
-	// Defaults to 128 KiB, and can be up to 3 MiB.
+	// Defaults to 128 KiB, or to 512 KiB with MaxPlayers above 256, and can be up to 3 MiB.
 	MaxSnapshotBytes int
 }
 
@@ -189,7 +189,11 @@ func (r plainRules) withDefaults() (plainRules, error) {
 	}
 	r.Every, r.Grace, r.Keep = cmp.Or(r.Every, 50*time.Millisecond), cmp.Or(r.Grace, time.Minute), cmp.Or(r.Keep, time.Minute)
 	r.MaxDuration, r.MaxSpectators = cmp.Or(r.MaxDuration, longest), cmp.Or(r.MaxSpectators, 100)
-	r.MaxSnapshotBytes = cmp.Or(r.MaxSnapshotBytes, 128<<10)
+	snapshotBytes := 128 << 10
+	if r.MaxPlayers > largeAbove {
+		snapshotBytes = 512 << 10
+	}
+	r.MaxSnapshotBytes = cmp.Or(r.MaxSnapshotBytes, snapshotBytes)
 	r.MaxPause = cmp.Or(r.MaxPause, min(max(r.MaxDuration, 30*time.Minute), 24*time.Hour))
 	switch {
 	case r.MaxPause < time.Second:

@@ -17,6 +17,8 @@ const (
 	// failing results therefore leave space for those of the others.
 	maxSettlementBytesOfRoom = 256 << 10
 	maxSettlementBytesOfSeat = maxSettlementBytesOfRoom / 8
+	// settlementBytesPerSeat raises the limit of a room with more than 512 seats.
+	settlementBytesPerSeat = 512
 
 	// maxHeld bounds the time of HoldResult.
 	maxHeld = 24 * time.Hour
@@ -27,7 +29,8 @@ const (
 // A player gets its settlements in order, and before the result of its stay.
 //
 // Settle fails with ErrNoSeat once the seat's result is fixed. It fails with troupe.ErrTooLarge while the player has more than
-// 32 KiB of settlements to apply, or all players 256 KiB. After an error, keep the prize in the state for Rules.Result.
+// 32 KiB of settlements to apply, or all players 256 KiB (512 bytes per seat, if that is more). After an error, keep
+// the prize in the state for Rules.Result.
 //
 //troupe:ignore
 func (r *Room[S, T, R]) Settle(seat Seat, value R) error { return r.core().Settle(seat, value) }
@@ -42,15 +45,16 @@ func (r *roomCore) Settle(seat Seat, value any) error {
 	if err != nil {
 		return r.refuseSettlement(m, fmt.Errorf("%w: room: the settlement cannot be stored: %w", troupe.ErrEncoding, err))
 	}
+	roomLimit := max(maxSettlementBytesOfRoom, len(d.Members)*settlementBytesPerSeat)
 	fitsSeat := m.settlementBytes()+len(data) <= maxSettlementBytesOfSeat
-	fitsRoom := d.settlementBytes()+len(data) <= maxSettlementBytesOfRoom
+	fitsRoom := d.settlementBytes()+len(data) <= roomLimit
 	if !fitsSeat || !fitsRoom {
 		return r.refuseSettlement(m, fmt.Errorf("%w: room: a settlement of %d bytes follows %d that the player has not applied; "+
-			"the limits are 32 KiB for a player and 256 KiB for a room", troupe.ErrTooLarge, len(data), len(m.Settlements)))
+			"the limits are 32 KiB for a player and %d KiB for this room", troupe.ErrTooLarge, len(data), len(m.Settlements), roomLimit>>10))
 	}
 	m.Settlements = append(m.Settlements, string(data))
 	m.Settled++
-	r.changed()
+	r.advanceSoon()
 	return nil
 }
 

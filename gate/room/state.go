@@ -12,7 +12,7 @@ import (
 const (
 	// keptStays is the number of past rooms, in addition to those that owe a result, that a player's erasure visits.
 	keptStays = 3
-	// maxOwed bounds the past rooms whose results a player has not applied, and a room's record.Owed.
+	// maxOwed bounds the past rooms whose results a player has not applied, and the record.Owed of a room with fewer seats.
 	maxOwed = 256
 )
 

@@ -71,12 +71,13 @@ func assembly(int) server.Config {
 // A world is a cluster with the games of package cards.
 type world struct {
 	*gatetest.Cluster
-	t        *testing.T
-	store    *ormtest.Memory
-	down     atomic.Bool  // the database refuses writes
-	ahead    atomic.Bool  // timeouts are stored as by a clock that is a year ahead
-	commit   atomic.Int64 // the duration of a commit
-	raceRows atomic.Int64 // written states and records
+	t           *testing.T
+	store       *ormtest.Memory
+	down        atomic.Bool  // the database refuses writes
+	ahead       atomic.Bool  // timeouts are stored as by a clock that is a year ahead
+	commit      atomic.Int64 // the duration of a commit
+	raceRows    atomic.Int64 // written states and records
+	casinoSaves atomic.Int64 // written records
 	// lateKey is the key of a document whose next save succeeds, but is confirmed only after a room has stopped waiting.
 	lateKey atomic.Pointer[string]
 	// brokenKey is the key of a document that cannot be loaded.
@@ -124,6 +125,9 @@ func (w *world) beforeSave(_ context.Context, groups []orm.Group) error {
 		for i := range group {
 			if strings.HasPrefix(group[i].Key, "race/") {
 				w.raceRows.Add(1)
+			}
+			if strings.HasPrefix(group[i].Key, "casino/") && group[i].Table.Name == "troupe_room" {
+				w.casinoSaves.Add(1)
 			}
 			if w.ahead.Load() && group[i].Data != nil {
 				group[i].Data = bytes.ReplaceAll(group[i].Data, []byte(`"TimeoutSet":"2000`), []byte(`"TimeoutSet":"2001`))

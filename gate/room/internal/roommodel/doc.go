@@ -22,9 +22,11 @@
 //	RM14 A bad deploy pauses a room, which then runs no rule. It resumes after a rollback, or is aborted after MaxPause.
 //	RM15 A player gets each settlement once, in order, and before its result. A held result waits for the end of its hold.
 //	RM16 The books of the house have exactly what the players have lost.
+//	RM17 A room with NoCommandPause is not paused by a command unless it has a stake.
 //
 // TestModel checks RM1 to RM10, and TestModelWithAttachedClients does so with both kinds of client.
 // TestStakes checks RM11 to RM16 with the game of package cash, under the same faults. TestStakesWithAttachedClients has both kinds of client.
+// TestZones checks RM11 to RM17 with large rooms, whose seats cost no stake.
 // This command runs both on TROUPE_TEST_POSTGRES:
 //
 //	go test -overlay testdata/postgres.json -run TestPostgres

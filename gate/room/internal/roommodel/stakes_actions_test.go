@@ -148,7 +148,11 @@ func (s *stakes) cashOut(a action) {
 
 func (s *stakes) bet(a action) {
 	s.share(a)
-	a.report("bet", a.cashTable().Wager(a.ctx, a.id, a.amount()))
+	chips := a.amount()
+	if s.books.build.Zones && a.random.IntN(2) == 0 { // a player without chips can make this bet
+		chips = 0
+	}
+	a.report("bet", a.cashTable().Wager(a.ctx, a.id, chips))
 }
 
 func (s *stakes) takeBack(a action) { a.report("take back", a.cashTable().TakeBack(a.ctx, a.id)) }
@@ -192,6 +196,10 @@ func (s *stakes) admit(a action) {
 }
 
 func (s *stakes) buy(a action) {
+	if s.books.build.Zones && a.random.IntN(4) > 0 { // most zones must stay without a stake
+		s.bet(a)
+		return
+	}
 	gold := a.amount()
 	s.purchase(a, gold, func() error { return a.cashPlayer().BuyChips(a.ctx, gold) })
 }

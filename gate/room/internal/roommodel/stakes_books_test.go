@@ -23,6 +23,7 @@ type books struct {
 	tables  map[troupe.Ref]*table // of both kinds, until their deletion
 	results map[string]bool       // by Result.ID
 	rake    int64                 // with the pots that no player was left to get
+	fees    int64                 // that have not become stakes
 	booked  map[string]int64      // the winnings of the house, by the shard of the books
 
 	build     cash.Build // of the nodes that start from now on
@@ -242,6 +243,10 @@ func (t *table) playing() []*stay {
 	return slices.DeleteFunc(slices.Clone(t.seats[:]), func(s *stay) bool { return s == nil || s.decided })
 }
 
+func (t *table) hasStakes() bool {
+	return t.pot > 0 || slices.ContainsFunc(t.playing(), func(s *stay) bool { return s.chips > 0 || s.paid > 0 })
+}
+
 // play applies an event of a seat.
 func (b *books) play(t *table, e cash.Event) {
 	i := slices.IndexFunc(t.playing(), func(s *stay) bool { return s.seat == e.Seat && (e.Kind == cash.Won || s.player == e.Player) })
@@ -332,6 +337,9 @@ func (b *books) checkPhase(t *table, before phase) {
 		if t.firstPause.IsZero() {
 			t.firstPause = t.phase.Paused
 		}
+		if b.build.Zones && t.phase.cause() == "command" && !t.hasStakes() {
+			b.violate("RM17: %v has no stakes, but pauses: %s", t.ref, t.phase.PauseCause)
+		}
 		if !isBuildBad {
 			b.violate("RM14: %v pauses without a bad deploy: %s", t.ref, t.phase.PauseCause)
 		}
@@ -352,6 +360,10 @@ func (b *books) savedWallet(id int64, next *cash.Wallet, partner troupe.Ref) {
 		w.gold += p.Gold
 		if fee := -p.Gold; fee > 0 {
 			w.last = &stay{player: id, room: p.Room, fee: fee, paid: fee, chips: fee}
+			if b.build.Zones {
+				w.last.paid, w.last.chips = 0, 0
+				b.fees += fee
+			}
 			w.unpaid = append(w.unpaid, w.last)
 		} else if p.Points > 0 {
 			b.settle(id, p)
@@ -410,7 +422,7 @@ func (b *books) payOut(id int64, p cash.Payment) {
 
 // checkTotal runs after all rooms are deleted, and all players have returned.
 func (b *books) checkTotal() {
-	created := b.rake
+	created := b.rake + b.fees
 	for id, w := range b.wallets {
 		created += w.gold - cash.StartingGold(id)
 		for _, s := range w.unpaid {

@@ -48,6 +48,15 @@ var (
 
 func TestStakes(t *testing.T) { testStakes(t, inMemory) }
 
+// TestZones is TestStakes with cash.Build.Zones. Every other seed deploys the broken command.
+func TestZones(t *testing.T) {
+	eachSeed(t, 1, inMemory, func(m *model) {
+		s := newStakes(m)
+		s.books.build.Zones = true
+		s.run()
+	})
+}
+
 func testStakes(t *testing.T, open func(*testing.T) database) {
 	var mu sync.Mutex
 	runs, total := 0, map[string]int{}
@@ -113,7 +122,8 @@ func (s *stakes) run() {
 		s.ledger.counts["command panicked"] = panics
 		require.Empty(s.t, s.books.tables, "RM9: states are left")
 		for _, event := range commonEvents {
-			require.Positive(s.t, s.ledger.counts[event], event)
+			isRareInZones := s.books.build.Zones && event == "purchase"
+			require.True(s.t, s.ledger.counts[event] > 0 || isRareInZones, event)
 		}
 	})
 }
@@ -131,9 +141,13 @@ func (s *stakes) assembly() server.Config {
 	if build.Broken != missingKind {
 		kinds = append(kinds, troupe.Virtual[cash.Table]("table", movable))
 	}
+	var stateOptions []orm.TypeOption
+	if build.Zones {
+		stateOptions = append(stateOptions, orm.FlushEvery(5*time.Second))
+	}
 	return server.Config{
 		Kinds:     kinds,
-		Documents: []*orm.Type{orm.Document[cash.Wallet]("wallet"), orm.Document[cash.State](cashStates)},
+		Documents: []*orm.Type{orm.Document[cash.Wallet]("wallet"), orm.Document[cash.State](cashStates, stateOptions...)},
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{Authenticate: noLogin}),
 			room.Part(room.Config{MaxParty: 3, PartyGrace: partyGrace, PublicRooms: true}),
@@ -158,7 +172,12 @@ const (
 // defects has thirteen elements, so the seeds combine each with both types of store, and with all times of the rollback.
 var defects = []string{"Tick", loading, "Timeout", "OnActivate", "Status", loading, "Result", "Finish", "OnActivate", "Wager", missingKind, "Wager", missingKind}
 
-func (s *stakes) defect() string { return defects[s.seed%uint64(len(defects))] }
+func (s *stakes) defect() string {
+	if s.books.build.Zones && s.seed%2 == 1 {
+		return "Wager"
+	}
+	return defects[s.seed%uint64(len(defects))]
+}
 
 // badDeploy deploys a defect. The rollback follows before or after cash.MaxPause.
 func (s *stakes) badDeploy() {

@@ -22,6 +22,8 @@ type Build struct {
 	ResultFault func(player int64) error
 	// OwnProtocol turns the messages for attached clients on.
 	OwnProtocol bool
+	// Zones makes tables large rooms with Rules.NoCommandPause. The fee is then no stake, so only purchases are.
+	Zones bool
 }
 
 // A Payment is a call of Options.Enter or of Options.Result.
@@ -59,6 +61,9 @@ func (p *Player) OnActivate(ctx context.Context) error {
 	build, _ := troupe.Service[*Build](p)
 	p.fee, p.speaksOwnProtocol = build.Fee, build.OwnProtocol
 	game, d := p.options(), &p.Doc.Data
+	if build.Zones {
+		game.Enter = p.enterWithoutStake
+	}
 	err := p.Start(ctx, room.Options[Ticket, Prize]{
 		Ticket: func(string) Ticket { return Ticket{Way: p.way} },
 		Enter: func(ctx context.Context, e room.Entry) error {
@@ -85,6 +90,14 @@ func (p *Player) OnActivate(ctx context.Context) error {
 		err = p.tracker.Track(p, d, p.pushWallet)
 	}
 	return err
+}
+
+func (p *Player) enterWithoutStake(context.Context, room.Entry) error {
+	if p.Doc.Data.Gold < p.fee {
+		return ErrNoGold
+	}
+	p.Doc.Data.Gold -= p.fee
+	return nil
 }
 
 // Sit asks for a seat in one of the ways. target is the key or the code of a table.

@@ -73,6 +73,9 @@ func startAudited(ctx context.Context, r *room.Room[State, Ticket, Prize], rules
 		rules.Tick = a.tick
 	}
 	rules.Grace, rules.Keep, rules.MaxPause = 20*time.Second, 10*time.Second, MaxPause
+	if build.Zones && rules.Endless {
+		rules.MaxPlayers, rules.NoCommandPause = 1024, true
+	}
 	if build.OwnProtocol {
 		rules.Show = a.show
 	}
@@ -95,7 +98,7 @@ func (a *audit) panicIfBroken(rule string) {
 
 func (a *audit) open(_ context.Context, o room.Opening[Ticket]) error {
 	a.openers = len(o.Players)
-	return nil
+	return a.room.SetMaxPlayers(Seats)
 }
 
 // join refuses some players after it has seated them.
