@@ -29,7 +29,7 @@ export function WorldPanel({ world }: { world: World }) {
           );
         })}
       </ul>
-      <p class="dim">The Crypt is a dungeon for up to five players who enter the same party name.</p>
+      <p class="dim">The Crypt is a dungeon for up to five players who enter the same party name. Its guards wait east of the entrance.</p>
       <form class="write" onSubmit={enter}>
         <input id="party" placeholder="Party name" aria-label="Party name" value={party} maxLength={16} onInput={(e) => setParty((e.target as HTMLInputElement).value)} />
         <button disabled={party.trim().length < 3}>Enter the Crypt</button>

@@ -4,7 +4,7 @@
 // random seed, so all players see the same trees.
 
 import { CELL, SIDE } from "./view";
-import type { Zone } from "./world";
+import { CRYPT, type Zone } from "./world";
 
 interface Palette { base: string; patch: string; blade: string; path: string; tree: string; trunk: string; accent: string[]; trees: number; rocks: number }
 
@@ -69,8 +69,10 @@ export class Scenery {
     const { townX: x, townY: y } = this.zone;
     this.props.push({ kind: "fountain", x, y, size: 16, tone: 0 });
     const houses: [number, number, number][] = [[-66, -52, 0.05], [58, -60, 0.4], [-70, 46, 0.7], [66, 50, 0.25]];
-    for (const [dx, dy, tone] of houses) this.props.push({ kind: "house", x: x + dx, y: y + dy, size: 24, tone });
-    this.props.push({ kind: "stall", x: x - 2, y: y - 56, size: 15, tone: 0.1 }, { kind: "stall", x: x + 4, y: y + 66, size: 15, tone: 0.6 });
+    if (this.zone.zone !== CRYPT) {
+      for (const [dx, dy, tone] of houses) this.props.push({ kind: "house", x: x + dx, y: y + dy, size: 24, tone });
+      this.props.push({ kind: "stall", x: x - 2, y: y - 56, size: 15, tone: 0.1 }, { kind: "stall", x: x + 4, y: y + 66, size: 15, tone: 0.6 });
+    }
     for (const [dx, dy] of [[-34, -30], [34, -30], [-34, 30], [34, 30]] as const) this.props.push({ kind: "lamp", x: x + dx, y: y + dy, size: 9, tone: 0 });
     this.props.sort((a, b) => a.y - b.y);
   }

@@ -69,7 +69,7 @@ export class World {
   live: Live | undefined;
   rates: Rates = { moves: 0, pushes: 0, calls: 0, kilobytes: 0 };
   history: Rates[] = [];
-  moved = 0; // moves sent
+  moved = 0; // moves sent while walking
   frames = 0; // updates of the nearby creatures received
   private hp = 0; // as the panels last showed it
   private sentAt = 0;
@@ -344,7 +344,7 @@ export class World {
       this.sentAt = now;
       this.sentX = this.x;
       this.sentY = this.y;
-      if (++this.moved === MOVES_PER_WALK) void this.attempt(() => this.player!.walked());
+      if (this.walking > 0 && ++this.moved === MOVES_PER_WALK) void this.attempt(() => this.player!.walked());
       try {
         this.commands!.sendMove(Math.floor(this.x * SCALE), Math.floor(this.y * SCALE));
       } catch { /* the send queue is full; the next move replaces this one */ }
