@@ -98,11 +98,18 @@ func (m *restoreModel) checkEffects() books {
 // settleTime covers the longest reminder, and the longest pause between two attempts of a delivery.
 const settleTime = maxDelay + 6*time.Minute
 
+func (m *restoreModel) deadline() time.Time {
+	if m.inRealTime {
+		return time.Now().Add(time.Minute)
+	}
+	return time.Now().Add(settleTime)
+}
+
 // writeOffLosses waits until each missing gift has arrived, is a dead letter, or is listed as lost.
 func (m *restoreModel) writeOffLosses() {
 	m.faults.Clear()
-	for deadline := time.Now().Add(settleTime); ; {
-		time.Sleep(maxDelay) // a gift that can still arrive does so
+	for deadline := m.deadline(); ; {
+		m.sleep(maxDelay) // a gift that can still arrive does so
 		missing, dead := m.checkEffects().missing(), m.dead()
 		for id, g := range missing {
 			isDead := slices.ContainsFunc(dead, func(d DeadLetter) bool { return giftID(d) == id && !d.RolledBack })
@@ -138,9 +145,9 @@ func listsAsLost(reason string, g gift) bool {
 func (m *restoreModel) settle() {
 	m.note("settle")
 	m.faults.Clear()
-	deadline := time.Now().Add(settleTime)
+	deadline := m.deadline()
 	for isComplete := false; !isComplete; {
-		time.Sleep(10 * time.Second)
+		m.sleep(10 * time.Second)
 		b := m.checkEffects()
 		missing := b.missing()
 		for _, id := range m.lost {

@@ -31,10 +31,10 @@ func (m *restoreModel) act() {
 		g.PassTo = anyOf(m, players...)
 		m.pay(payment{Gift: g})
 	case n < 52:
-		g.Delay = anyOf(m, time.Second, 20*time.Second, maxDelay)
+		g.Delay = m.scale(anyOf(m, time.Second, 20*time.Second, maxDelay))
 		m.pay(payment{Gift: g})
 	case n < 68:
-		g.From, g.Delay = anyOf(m, guests...), anyOf(m, 0, 0, 0, 20*time.Second)
+		g.From, g.Delay = anyOf(m, guests...), m.scale(anyOf(m, 0, 0, 0, 20*time.Second))
 		m.pay(payment{Gift: g, Deletes: !m.oneIn(3)})
 	case n < 73:
 		m.pay(payment{Gift: g, AtStop: true})
@@ -61,11 +61,11 @@ func (m *restoreModel) pause() {
 			runtime.Gosched()
 		}
 	case n < 26:
-		time.Sleep(time.Duration(1+m.random.IntN(50)) * time.Millisecond)
+		m.sleep(time.Duration(1+m.random.IntN(50)) * time.Millisecond)
 	case n < 39:
-		time.Sleep(time.Duration(m.random.IntN(4000)) * time.Millisecond)
+		m.sleep(time.Duration(m.random.IntN(4000)) * time.Millisecond)
 	default:
-		time.Sleep(2*m.cfg.Keep + 10*time.Second)
+		m.sleep(2*m.cfg.Keep + 10*time.Second)
 	}
 }
 
@@ -135,5 +135,5 @@ func (m *restoreModel) leaveUnreadOfDeleted() {
 	g := m.newGift(anyOf(m, guests...), anyOf(m, players...))
 	m.breakHandler(g.To)
 	m.pay(payment{Gift: g, Deletes: true})
-	time.Sleep(time.Duration(1+m.random.IntN(900)) * time.Millisecond)
+	m.sleep(time.Duration(1+m.random.IntN(900)) * time.Millisecond)
 }

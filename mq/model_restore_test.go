@@ -27,8 +27,7 @@ import (
 //	go test -overlay testdata/postgres.json -run TestPostgres
 func TestModelOfRestores(t *testing.T) { testRestores(t, newEmbeddedDatabase, false) }
 
-// TestModelOfRepairs is TestModelOfRestores for a node that repairs its queue as a cluster does. The queue's files are
-// either kept or lost. No gift takes effect twice, and the dead letters list each gift that was lost with the files.
+// TestModelOfRepairs is TestClusterRestores on one node in virtual time, where seeds are cheap and messages are purged.
 func TestModelOfRepairs(t *testing.T) { testRestores(t, newEmbeddedDatabase, true) }
 
 func testRestores(t *testing.T, newDatabase func(*testing.T) modelDatabase, asCluster bool) {
@@ -52,6 +51,20 @@ func testRestores(t *testing.T, newDatabase func(*testing.T) modelDatabase, asCl
 	}
 }
 
+// TestClusterRestores is TestModelOfRestores on three voters. Their queue's files are either kept or lost. No gift
+// takes effect twice, and the dead letters list each gift that the files took with them.
+func TestClusterRestores(t *testing.T) {
+	testlevel.Long(t, "three real nodes")
+	for seed := range cmp.Or(*modelSeeds, 2) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			m := newRestoreModel(t, newEmbeddedDatabase(t), seed)
+			m.cfg.MaxBytes = 16 << 20
+			m.game, m.isCluster, m.inRealTime = newClusterGame(m.world), true, true
+			m.run()
+		})
+	}
+}
+
 const (
 	restoreRounds = 5
 	maxDelay      = 3 * time.Minute
@@ -67,12 +80,13 @@ var (
 
 type restoreModel struct {
 	*world
-	random    *rand.Rand
-	database  modelDatabase
-	game      deployment
-	isCluster bool // the database has no copy of the queue
-	began     time.Time
-	raises    bool // the partitions are raised at random moments
+	random     *rand.Rand
+	database   modelDatabase
+	game       deployment
+	isCluster  bool // the database has no copy of the queue
+	inRealTime bool
+	began      time.Time
+	raises     bool // the partitions are raised at random moments
 
 	// accepted has the confirmed gifts of the database in use. A restore rolls it back.
 	accepted []gift
@@ -150,13 +164,23 @@ func (m *restoreModel) run() {
 		}
 	}
 	m.settle()
-	time.Sleep(settleTime) // a rolled-back reminder would arrive
+	m.sleep(settleTime) // a rolled-back reminder would arrive
 	m.settle()
 }
 
 func (m *restoreModel) note(format string, args ...any) {
 	fmt.Fprintf(&m.log, "%9.3f %s\n", time.Since(m.began).Seconds(), fmt.Sprintf(format, args...))
 }
+
+// scale shortens a duration in real time.
+func (m *restoreModel) scale(d time.Duration) time.Duration {
+	if m.inRealTime {
+		return min(d/5, 4*time.Second)
+	}
+	return d
+}
+
+func (m *restoreModel) sleep(d time.Duration) { time.Sleep(m.scale(d)) }
 
 func (m *restoreModel) oneIn(n int) bool { return m.random.IntN(n) == 0 }
 
