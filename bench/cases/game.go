@@ -3,6 +3,7 @@
 package cases
 
 import (
+	"fmt"
 	"strings"
 	"time"
 
@@ -46,4 +47,30 @@ func gameCases() []compare.Case {
 		About:      "CPU time of the server and PostgreSQL for one second, with 1,000 rooms without a tick whose players are offline",
 		Contenders: []compare.Contender{{Name: compare.Ours, Program: "game"}},
 	})
+}
+
+// openWorldCases run an open world whose zones are rooms. peers/game has the work. Their N is the number of players.
+func openWorldCases() (all []compare.Case) {
+	for _, c := range []struct {
+		name, about string
+		players     []int
+	}{
+		{"crowd", "one second in which all players move 10 times in one cell", []int{100, 500, 1000}},
+		{"journey", "a single journey out of a zone or into it", []int{50, 1000}},
+		{"traffic", "a journey, while each player travels once in five minutes", []int{50, 1000}},
+		{"portal", "a journey, when all players take one portal at once", []int{1000}},
+	} {
+		for i, players := range c.players {
+			next := compare.Case{
+				Name: fmt.Sprintf("zone/%s/%d", c.name, players), N: players, Long: true, Runs: 1, Timeout: 10 * time.Minute,
+				About:      "CPU time of the server and PostgreSQL for " + c.about,
+				Contenders: []compare.Contender{{Name: compare.Ours, Program: "game"}},
+			}
+			if i == 0 {
+				next.SmokeN = 20
+			}
+			all = append(all, next)
+		}
+	}
+	return all
 }

@@ -2,7 +2,7 @@
 
 // Game measures the cases game/*: one game on troupe, Nakama and Colyseus. Each sample starts
 // PostgreSQL and one server, plays as that server's clients, and checks all results.
-// It also measures the cases year/*.
+// It also measures the cases year/* and zone/*.
 // With the arguments "serve" and a game, this program is troupe's server.
 package main
 
@@ -11,6 +11,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -37,6 +38,10 @@ var scenarios = map[string]scenario{
 	"board/submit":    onBoard(400, latencyTime, (*board).submit),
 	"board/top":       onBoard(200, steadyTime, (*board).checkTop),
 	"board/rank":      onBoard(200, steadyTime, (*board).checkRank),
+	"zone/crowd":      crowd,
+	"zone/journey":    loneJourney,
+	"zone/traffic":    steadyJourneys,
+	"zone/portal":     portalRush,
 }
 
 // contendersOf returns the functions that prepare the servers of a scenario, by name.
@@ -44,6 +49,9 @@ func contendersOf(scenario string) map[string]func(context.Context) (contender, 
 	game := "actors"
 	if strings.HasPrefix(scenario, "arena/") || scenario == "resting" {
 		game = "arena"
+	}
+	if strings.HasPrefix(scenario, "zone/") {
+		game = "zone"
 	}
 	return map[string]func(context.Context) (contender, error){
 		compare.Ours: func(context.Context) (contender, error) { return newTroupeServer(game) },
@@ -65,6 +73,9 @@ func main() {
 	flag.Parse()
 	name, who, _ := strings.Cut(*child, ",")
 	short := strings.TrimPrefix(name, "game/")
+	if strings.HasPrefix(name, "zone/") {
+		short = path.Dir(name) // the last element is the number of players
+	}
 	play, prepare := scenarios[short], contendersOf(short)[who]
 	var known []compare.Case
 	if play != nil && prepare != nil {

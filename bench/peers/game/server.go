@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe/bench/peers/game/actors"
 	"github.com/troupe-go/troupe/bench/peers/game/arena"
 	"github.com/troupe-go/troupe/bench/peers/game/year"
+	"github.com/troupe-go/troupe/bench/peers/game/zone"
 	"github.com/troupe-go/troupe/console"
 	"github.com/troupe-go/troupe/gate"
 	rooms "github.com/troupe-go/troupe/gate/room"
@@ -26,10 +27,11 @@ import (
 //go:generate ../../../bin/troupe gen -go bots/game.go ./actors
 //go:generate ../../../bin/troupe gen -go arena/bots/game.go ./arena
 //go:generate ../../../bin/troupe gen -go year/bots/game.go ./year
+//go:generate ../../../bin/troupe gen -go zone/bots/game.go ./zone
 
 // games has the assemblies of troupe's server, by the name of their package. They must not set an
 // option that `troupe new` leaves at its default.
-var games = map[string]func() server.Config{"actors": actorsGame, "arena": arenaGame, "year": year.Game}
+var games = map[string]func() server.Config{"actors": actorsGame, "arena": arenaGame, "year": year.Game, "zone": zone.Game}
 
 // serve is troupe's server. It adds the parts of `troupe new` to a game.
 func serve(game server.Config) {
