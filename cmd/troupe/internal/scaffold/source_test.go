@@ -186,7 +186,7 @@ func TestOnlyNetworkFailuresBlameTheNetwork(t *testing.T) {
 	t.Setenv("GONOPROXY", "none")
 	dir := filepath.Join(t.TempDir(), "rpg")
 	err := game{dir: dir, module: "git.example/rpg", name: "rpg"}.create(t.Context(), local, io.Discard)
-	require.ErrorContains(t, err, "go.mod", "the copy is an empty folder")
+	require.ErrorContains(t, err, local.localCopy, "the copy is an empty folder") // the rest depends on the module cache
 	require.NotContains(t, err.Error(), "check the network")
 
 	var printed bytes.Buffer
