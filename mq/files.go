@@ -14,6 +14,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 )
 
 const labelFile = "troupe.json"
@@ -102,12 +103,13 @@ func (c *Config) mayHavePending() bool {
 	return false
 }
 
-// checkNotEmpty refuses a database that has never had a queue, beside files that may have pending messages. It makes
-// no request on a node without such files.
+// checkNotEmpty refuses a database that has never had a queue, beside files or Config.Servers that may have pending
+// messages. It makes no request on a node that has neither.
 func (q *Queue) checkNotEmpty(ctx context.Context, inCluster bool) error {
 	db, _ := q.backupDatabase()
 	mayBeVolatile := db == nil && !inCluster // a store in memory is empty at each start
-	if len(q.cfg.Servers) > 0 || mayBeVolatile || !q.cfg.mayHavePending() {
+	hasServers := len(q.cfg.Servers) > 0
+	if mayBeVolatile || !hasServers && !q.cfg.mayHavePending() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, backupTimeout)
@@ -116,8 +118,37 @@ func (q *Queue) checkNotEmpty(ctx context.Context, inCluster bool) error {
 	if err != nil || !isEmpty {
 		return err
 	}
-	return fmt.Errorf("%w, but the queue in %s may have pending messages; check -db, or finish the restore; "+
-		"to start without the game's data, add -start-empty (see docs/incidents/queue.md)", errEmptyDatabase, q.cfg.DataDir)
+	where := "in " + q.cfg.DataDir
+	if hasServers {
+		if !q.areServersUsed(ctx) {
+			return nil
+		}
+		isEmpty, err = q.isDatabaseEmpty(ctx) // another node of a new game may have begun meanwhile
+		if err != nil || !isEmpty {
+			return err
+		}
+		where = "on the servers of -nats"
+	}
+	return fmt.Errorf("%w, but the queue %s may have pending messages; check -db, or finish the restore; "+
+		"to start without the game's data, add -start-empty (see docs/incidents/queue.md)", errEmptyDatabase, where)
+}
+
+// areServersUsed reports whether a game has sent messages through Config.Servers. It reports false if they are
+// unavailable, because a new game may start before them.
+func (q *Queue) areServersUsed(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, 2*q.cfg.requestTimeout)
+	defer cancel()
+	if q.Wait(ctx) != nil {
+		return false
+	}
+	s, err := q.open(ctx)
+	if err != nil {
+		return false
+	}
+	return slices.ContainsFunc([]string{witnessSubject, ".*.*.to.>"}, func(subject string) bool {
+		m, _ := s.nextIn(ctx, s.messages, s.name+subject, 0) // nil after an error
+		return m != nil
+	})
 }
 
 var errEmptyDatabase = errors.New("the database is empty")

@@ -3,6 +3,7 @@
 package mq
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -17,7 +18,10 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/testlevel"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -69,6 +73,35 @@ func TestSyncWarning(t *testing.T) {
 		w.stop()
 		require.Equal(t, !declared, strings.Contains(w.log.String(), "sync_interval"))
 	}
+}
+
+func TestOwnServersRefuseAnEmptyDatabase(t *testing.T) {
+	t.Parallel()
+	url := configuredServer(t, "jetstream { DIR }").ClientURL()
+	check := func(store orm.Store) error {
+		db, err := orm.Open(t.Context(), store, orm.Config{Types: Documents()})
+		require.NoError(t, err)
+		node, err := troupe.New(troupe.Config{})
+		require.NoError(t, err)
+		troupe.Provide(node, db)
+		q, err := Join(node, Config{Servers: []string{url}, SyncLater: true})
+		require.NoError(t, err)
+		defer func() {
+			require.NoError(t, errors.Join(node.Stop(t.Context()), q.Stop(t.Context()), db.Close(t.Context())))
+		}()
+		return q.checkNotEmpty(t.Context(), true)
+	}
+	require.NoError(t, check(ormtest.NewMemory()), "a new game")
+
+	w := newWorld(t, Config{Servers: []string{url}}).start()
+	w.stream()
+	w.faults.Store("b", handlerFails)
+	require.NoError(t, w.as("shop", "1", "b", entry{Text: "pending"}))
+	w.stop()
+	for range 2 {
+		require.ErrorIs(t, check(ormtest.NewMemory()), errEmptyDatabase)
+	}
+	require.NoError(t, check(w.store))
 }
 
 // TestReplicas: an account without room for three replicas gets an error instead of one replica, unless

@@ -113,7 +113,7 @@ type Config struct {
 	Database string
 	// StartEmpty (-start-empty) allows a start on an empty Database although the embedded store in DataDir has
 	// the game's data. The command copy-database moves that data instead. It also allows that start
-	// although the queue in DataDir may have pending messages.
+	// although the queue may have pending messages.
 	StartEmpty bool
 
 	// Peers (-peers) are the initial voters of a cluster. Give every node the same list, and never
