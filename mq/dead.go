@@ -82,7 +82,12 @@ func (s *stream) addDeadLetter(ctx context.Context, d deadLetter) error {
 		m.Header.Set(headerConsumer, d.consumer)
 		s.setProto(m, d.proto)
 	}
-	ack, err := s.js.PublishMsg(publish, m, jetstream.WithMsgID(s.part.idPrefix()+part(d.id)))
+	id := s.part.idPrefix() + part(d.id)
+	ack, err := s.js.PublishMsg(publish, m, jetstream.WithMsgID(id))
+	for err == nil && ack.Duplicate && d.repair != 0 { // a repair has found no such dead letter, so it was deleted within Keep
+		id = fmt.Sprint(id, "/", ack.Sequence)
+		ack, err = s.js.PublishMsg(publish, m, jetstream.WithMsgID(id))
+	}
 	if errors.Is(err, nats.ErrMaxPayload) { // an external program's message may leave no space for the headers
 		m.Header = nats.Header{}
 		if d.json {

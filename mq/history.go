@@ -22,7 +22,14 @@ const (
 	// headerRemoved marks the messages that a repair has deleted. span.last is the end of the stream at that repair,
 	// and span.from the number of the last dead letter.
 	headerRemoved = "Troupe-Removed"
+	// headerResumed marks an empty chunk of noteResume. The dead letters after span.from were stored after the
+	// reader had saved the offset span.last.
+	headerResumed = "Troupe-Resumed"
 )
+
+// headerWithdrawn marks a dead letter in the history. It has the era and the sequence number of the message, and the ends
+// of the stream at the repairs that have stored and withdrawn the dead letter.
+const headerWithdrawn = "Troupe-Withdrawn"
 
 // maxChunkBytes bounds the sum of record.chunkBytes in a chunk of several records.
 func (s *stream) maxChunkBytes() int { return int(min(int64(s.maxData/2), s.cfg.MaxBytes/16)) }

@@ -258,6 +258,11 @@ func (r *reading) follow(s *stream) error {
 	tasks.Go(func() {
 		for repaired && d.advanceWitness(ctx) != nil && sleep(ctx, nil, readAgain) { // it ends the wait of the senders
 		}
+		if hasDelayed := saved.first <= data.Read; hasDelayed && !repaired && s.backup == nil {
+			if err := d.noteResume(ctx); err != nil { // delivery must go on
+				r.q.log.Debug("mq: start of the reader not noted in the history", "err", err)
+			}
+		}
 		if ctx.Err() == nil {
 			r.lastWitness = r.witness(ctx, s)
 		}

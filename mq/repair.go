@@ -41,7 +41,8 @@ type repair struct {
 	// first and last are the sequence numbers of the main stream.
 	first, last uint64
 	// fork is the end of the stream at the first repair after the backup. Later messages were sent from another
-	// backup's outboxes, and so may have the numbers of known messages. deadFork is the last dead letter at that repair.
+	// backup's outboxes, and so may have the numbers of known messages. deadFork is the last dead letter at that repair,
+	// or at an earlier noteResume.
 	fork, deadFork uint64
 
 	dead map[uint64]deadRef // by sequence number
@@ -147,6 +148,9 @@ func (p *repair) run(ctx context.Context) error {
 		return p.removeRolledBack(ctx, recordOf(m))
 	})
 	if err != nil {
+		return err
+	}
+	if err := p.listWithdrawn(ctx); err != nil {
 		return err
 	}
 	slices.SortStableFunc(p.retries, func(a, b retry) int { return cmp.Compare(a.Seq, b.Seq) })

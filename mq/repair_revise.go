@@ -33,6 +33,15 @@ func (p *repair) findFork(ctx context.Context) error {
 	if err := p.s.scanHistory(ctx, headerRemoved, note, nil); err != nil {
 		return err
 	}
+	noteResumed := func(c span) bool {
+		if c.era == p.s.era && p.data.Read < c.last {
+			p.deadFork = min(p.deadFork, uint64(c.from))
+		}
+		return false
+	}
+	if err := p.s.scanHistory(ctx, headerResumed, noteResumed, nil); err != nil {
+		return err
+	}
 	return p.r.archiveRemoved(ctx, p.s, p.last, nil)
 }
 
@@ -69,8 +78,7 @@ func (p *repair) undoDead(ctx context.Context, seq uint64, isPending bool) error
 		p.dead[seq] = deadRef{}
 		return p.replaceDead(ctx, dead.number, false, 0)
 	}
-	delete(p.dead, seq)
-	return p.r.q.ThrowAway(ctx, dead.number)
+	return p.withdraw(ctx, seq)
 }
 
 // markPartitions marks the dead letters of partitions as rolled back if the backup is from before their raise, because
@@ -144,12 +152,24 @@ func (p *repair) noteRemoved(m *record) error {
 
 // archiveRemoved copies messages to the history that the repair of a stream with that end is about to delete.
 func (r *reading) archiveRemoved(ctx context.Context, s *stream, end uint64, removed []*record) error {
+	return r.archiveAt(ctx, s, headerRemoved, end, removed)
+}
+
+// archiveAt stores a chunk whose span has a sequence number of the stream, and the number of the last dead letter.
+func (r *reading) archiveAt(ctx context.Context, s *stream, header string, seq uint64, records []*record) error {
 	dead, err := s.dead.Info(ctx)
 	if err != nil {
 		return err
 	}
-	if _, err = s.auxiliary(ctx, historySuffix, true); err == nil {
-		err = s.archive(ctx, headerRemoved, span{era: s.era, first: end, last: end, from: int64(dead.State.LastSeq)}, removed)
+	at := span{era: s.era, first: seq, last: seq, from: int64(dead.State.LastSeq)}
+	return r.inHistory(ctx, s, func() error { return s.archive(ctx, header, at, records) })
+}
+
+// inHistory runs a write to the history, and reports a refusal.
+func (r *reading) inHistory(ctx context.Context, s *stream, write func() error) error {
+	_, err := s.auxiliary(ctx, historySuffix, true)
+	if err == nil {
+		err = write()
 	}
 	if isRefused(err) && !isUnavailable(err) { // the game must go on, as after a purge without history
 		r.q.problems.report(faultHistory.in(s.part), err)
@@ -165,6 +185,21 @@ func (r *reading) noteFork(s *stream) error {
 		return err
 	}
 	return r.archiveRemoved(r.ctx, s, s.begin, nil)
+}
+
+// noteResume is for a reader that begins with delayed messages. Its database may be a backup that differs from a later one
+// only by their results, so no offset reveals the restore. The next repair must tell which dead letters came after it.
+func (d *delivery) noteResume(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, d.s.timeout)
+	defer cancel()
+	if err := d.advanceWitness(ctx); err != nil {
+		return err
+	}
+	saved, err := d.s.loadWitness(ctx)
+	if err != nil || saved.Era != d.s.era {
+		return err
+	}
+	return d.r.archiveAt(ctx, d.s, headerResumed, saved.Seq, nil)
 }
 
 // replayRemoved examines the messages that the repairs after the backup have removed.

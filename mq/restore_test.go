@@ -203,6 +203,69 @@ func TestMessageFailsOnlyOnTheWrongBackup(t *testing.T) {
 	})
 }
 
+// The backups have the same offset, so the restore of the first one is not detected.
+func TestNoMessageBetweenTheBackups(t *testing.T) {
+	inBothModes(t, Config{Tries: 9}, func(t *testing.T, w *restorable) {
+		w.leavePending("a", "b", "1")
+		monday := w.backUp()
+		w.settle("b")
+		tuesday := w.backUp()
+		w.faults.Store("b", handlerFails)
+		monday()
+		time.Sleep(2 * time.Minute)
+		wednesday, failed := w.backUp(), w.reasons()
+		require.Len(t, failed, 1)
+		tuesday()
+		require.Equal(t, []string{"1"}, w.settle("b"))
+		for _, d := range w.dead() {
+			require.True(t, d.RolledBack, d.Reason)
+		}
+		wednesday()
+		require.Empty(t, w.settle("b"))
+		require.Equal(t, failed, w.reasons())
+	})
+}
+
+// The operator returns to the game that has continued from the older backup, and so lacks the order.
+func TestRestoreOfAnAbandonedBranch(t *testing.T) {
+	inBothModes(t, Config{}, func(t *testing.T, w *restorable) {
+		time.Sleep(10 * time.Second)
+		monday := w.backUp()
+		require.NoError(t, w.as("shop", "1", "b", entry{Text: "order"}))
+		time.Sleep(10 * time.Second)
+		tuesday := w.backUp()
+		monday()
+		time.Sleep(10 * time.Second)
+		wednesday := w.backUp()
+		for range 2 {
+			tuesday()
+			require.Equal(t, []string{"order"}, w.settle("b"))
+			require.Empty(t, w.dead())
+			wednesday()
+			require.Empty(t, w.settle("b"))
+			require.Equal(t, []string{reasonSentLater}, w.reasons())
+		}
+		for range 2 {
+			wednesday()
+			w.retryAll()
+			require.Equal(t, []string{"order"}, w.saved()["b"])
+		}
+	})
+}
+
+// Config.Servers keep running during a restore, and so remember the IDs of deleted dead letters.
+func TestRepairRepeatsADeletedDeadLetter(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{}).start()
+		for range 3 {
+			require.NoError(t, w.stream().addDeadLetter(t.Context(), deadLetter{why: reasonSentLater, id: "1-1", repair: 1}))
+			dead := w.dead()
+			require.Len(t, dead, 1)
+			require.NoError(t, w.queue.ThrowAway(t.Context(), dead[0].Number))
+		}
+	})
+}
+
 func TestNewerBackupFirst(t *testing.T) {
 	inBothModes(t, Config{Keep: time.Minute, KeepHistory: century}, func(t *testing.T, w *restorable) {
 		w.leavePending("a", "b", "1")
