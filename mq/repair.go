@@ -310,7 +310,8 @@ func (p *repair) remove(ctx context.Context, m *record, suffix string) error {
 	if err != nil {
 		return err
 	}
-	if dead := p.dead[m.Seq]; dead.number != 0 && dead.repair == 0 && m.Number != 0 {
+	mustNotRetry := m.Number != 0 || duplicate
+	if dead := p.dead[m.Seq]; dead.number != 0 && dead.repair == 0 && mustNotRetry {
 		p.dead[m.Seq] = deadRef{}
 		if err := p.replaceDead(ctx, dead.number, true, p.last); err != nil {
 			return err

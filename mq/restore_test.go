@@ -316,6 +316,25 @@ func TestRestoreWithLaterDeadLetters(t *testing.T) {
 	})
 }
 
+// The dead letter of a failed retry stands for a message that the restore makes pending again, or rolls back.
+func TestRestoreAfterAFailedRetry(t *testing.T) {
+	inBothModes(t, Config{Tries: 9}, func(t *testing.T, w *restorable) {
+		w.leavePending("a", "b", "pending")
+		restore := w.backUp()
+		w.leavePending("a", "c", "rolled back")
+		time.Sleep(2 * time.Minute)
+		w.retryAll()
+		time.Sleep(2 * time.Minute)
+		require.Len(t, w.dead(), 2)
+		w.faults.Clear()
+		restore()
+		require.Equal(t, []string{"pending"}, w.settle("b"))
+		for _, d := range w.dead() {
+			require.True(t, d.RolledBack, d.Reason)
+		}
+	})
+}
+
 func TestOtherDatabaseSetsTheFilesAside(t *testing.T) {
 	testlevel.Landing(t, "a simulation")
 	inVirtualTime(t, func(t *testing.T) {
