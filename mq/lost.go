@@ -53,15 +53,20 @@ func (r *reading) programUse() programUse {
 // listLost stores the list as dead letters. data is the reader's document from the lost era.
 func (r *reading) listLost(s *stream, data *ReaderData) error {
 	reasons := append(joinNames(lostReceivers, namesOf(data.Late)), joinNames(lostDead, namesOf(r.deadReceivers.get()))...)
-	if r.part == mainStream {
+	main, err := r.q.open(r.ctx)
+	if err != nil {
+		return err
+	}
+	isLostAlone := main.era < data.Era // a raise has replaced the partition, after the restore of an earlier backup
+	if r.part == mainStream || isLostAlone {
 		senders, err := r.findLostSenders(s, data)
 		reasons = append(reasons, joinNames(lostSenders, senders)...)
 		if err != nil {
 			reasons = append(reasons, fmt.Sprint(lostUnlisted, err))
 		}
-		if r.programs != programsNone {
-			reasons = append(reasons, lostOfPrograms+data.finishedAt().UTC().Format(time.RFC3339))
-		}
+	}
+	if r.part == mainStream && r.programs != programsNone {
+		reasons = append(reasons, lostOfPrograms+data.finishedAt().UTC().Format(time.RFC3339))
 	}
 	for _, why := range reasons {
 		err := s.addDeadLetter(r.ctx, deadLetter{from: kindName, why: why, id: fmt.Sprint("lost ", s.era, digest(why))})

@@ -117,6 +117,10 @@ func (m *restoreModel) breakHandler(player string) {
 func (m *restoreModel) raisePartitions() {
 	m.note("raise the partitions")
 	m.repeat(func() error { return m.queue.RaisePartitions(m.t.Context(), 2) })
+	if m.raise == 0 {
+		m.lastRaise++
+		m.raise = m.lastRaise
+	}
 }
 
 // leavePending makes sure that the queue has a gift that neither its sender nor its receiver has.

@@ -87,6 +87,8 @@ type restoreModel struct {
 	inRealTime bool
 	began      time.Time
 	raises     bool // the partitions are raised at random moments
+	// raise numbers the raise of the database in use, and lastRaise the one whose streams the queue has. Both are 0 before it.
+	raise, lastRaise int
 
 	// accepted has the confirmed gifts of the database in use. A restore rolls it back.
 	accepted []gift
@@ -114,6 +116,7 @@ type modelBackup struct {
 	accepted []gift
 	lost     []int
 	files    string // the queue's folder at the time
+	raise    int
 }
 
 func newRestoreModel(t *testing.T, database modelDatabase, seed uint64) *restoreModel {
@@ -208,7 +211,7 @@ func (m *restoreModel) backUp() {
 	if m.node != nil {
 		running = m.store
 	}
-	m.backups = append(m.backups, modelBackup{m.database.backUp(m.t, running), slices.Clone(m.accepted), slices.Clone(m.lost), m.cfg.DataDir})
+	m.backups = append(m.backups, modelBackup{m.database.backUp(m.t, running), slices.Clone(m.accepted), slices.Clone(m.lost), m.cfg.DataDir, m.raise})
 }
 
 // end stops or crashes the node.
@@ -252,7 +255,9 @@ func (m *restoreModel) restore(backup int) {
 		m.cfg.DataDir = m.copyFiles(m.foreignFiles)
 	}
 	m.start()
-	if m.isCluster && m.cfg.DataDir != m.backups[backup].files {
+	m.raise = m.backups[backup].raise
+	lacksPartitions := m.raise != 0 && m.raise != m.lastRaise
+	if m.isCluster && (m.cfg.DataDir != m.backups[backup].files || lacksPartitions) {
 		m.writeOffLosses()
 	}
 }

@@ -422,6 +422,25 @@ func TestLostFilesOfIdleQueue(t *testing.T) {
 	})
 }
 
+// A raise on the wrong backup replaces the partitions of the right one.
+func TestRaiseOnTheWrongBackupListsTheSenders(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
+	inVirtualTime(t, func(t *testing.T) {
+		w := newRestorable(t, Config{}, true)
+		time.Sleep(10 * time.Second)
+		monday := w.backUp()
+		w.raise(2)
+		w.leavePending("a", "b", "1")
+		tuesday := w.backUp()
+		monday()
+		time.Sleep(10 * time.Second)
+		w.raise(2)
+		tuesday()
+		require.Empty(t, w.settle("b"))
+		require.Contains(t, w.reasons(), lostSenders+"ledger/a")
+	})
+}
+
 func TestJoinNames(t *testing.T) {
 	long := strings.Repeat("x", maxReason-len("p: a, "))
 	require.Empty(t, joinNames("p: ", nil))
