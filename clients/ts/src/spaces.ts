@@ -196,7 +196,7 @@ export class Space<T extends object> implements Shown {
     while (c.at < end) {
       const v = c.number();
       if (v === 0) {
-        const event = c.number(), data = c.bytes(c.number());
+        const event = c.number() | 0, data = c.bytes(c.number());
         if (e) this.events.push([e, event, data]);
         continue;
       }

@@ -91,3 +91,11 @@ test("pushes that are cut off do no harm", () => {
     }
   }
 });
+
+test("the number of an event can be negative", () => {
+  const minusThree = "fdffffff0f", threeHundred = "ac02";
+  const steps = recorded.map(({ push }) => ({
+    push: push.replace(`0e090d8005600400${threeHundred}`, `11090d8005600400${minusThree}`), // the section grows by 3 bytes
+  }));
+  assert.ok(play(steps).heard.includes("bob: -3 ouch"));
+});
