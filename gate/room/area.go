@@ -6,6 +6,7 @@
 package room
 
 import (
+	"context"
 	"fmt"
 	"iter"
 	"slices"
@@ -24,7 +25,7 @@ import (
 type Area[V any] struct {
 	// Grid divides the map into cells, and sets how many of them a client sees.
 	Grid live.Grid
-	// Values yields all values of the area. A stable order is faster than that of a map.
+	// Values yields all values of the area, as pointers into the state and not to copies. A stable order is faster than that of a map.
 	Values iter.Seq[*V]
 	// At returns the position of a value.
 	At func(value *V) (x, y float32)
@@ -34,13 +35,16 @@ type Area[V any] struct {
 	// Camera returns the position from which a spectator watches. Without Camera, spectators see no values.
 	Camera func(spectator troupe.Ref) (x, y float32)
 	// Hidden is optional. A hidden value is sent only to the players in seenBy, and to those who watch from that value.
-	// Each of these players costs a separate push per tick.
+	// Each of these players costs a separate push per tick. Hidden is called once more for a value that has left
+	// Values, before its final state is sent. A panic in that call is only logged, and hides the value.
 	Hidden func(value *V) (seenBy []troupe.Ref, hidden bool)
 
 	room    *roomCore // nil until the room has started
 	values  shownValues[V]
 	viewers map[troupe.Ref]*areaViewer
 	index   cellIndex[V]
+	// hasWarned is set once a center outside of Values has been logged.
+	hasWarned bool
 }
 
 type areaViewer struct {
@@ -54,7 +58,20 @@ func (a *Area[V]) open(r *roomCore) error {
 		return fmt.Errorf("%w: room.Area needs Values, At and Center", troupe.ErrBadConfig)
 	}
 	a.room, a.viewers, a.index = r, map[troupe.Ref]*areaViewer{}, cellIndex[V]{}
+	if a.Hidden != nil {
+		r.Attach(lastCheck(a.hideBeforeLastTick)) // before the space, which ticks once more when it is deactivated
+	}
 	return a.values.open(r, a.Grid, a.At)
+}
+
+// A lastCheck is a troupe.Attachment that runs when the room moves or stops.
+type lastCheck func()
+
+func (lastCheck) TurnEnd() {}
+
+func (check lastCheck) Deactivate(context.Context) error {
+	check()
+	return nil
 }
 
 func (a *Area[V]) watch(who gate.Viewer) { a.viewers[who.Player] = &areaViewer{Viewer: who} }
@@ -101,13 +118,44 @@ func (a *Area[V]) updateVisibility() {
 	for _, v := range a.values.present {
 		seenBy, hidden := a.Hidden(v.value)
 		switch {
-		case hidden && (!v.hidden || !slices.Equal(seenBy, v.seenBy)):
-			a.values.space.Only(v.handle, seenBy...)
-			v.seenBy = slices.Clone(seenBy)
-		case !hidden && v.hidden:
+		case hidden:
+			a.hide(v, seenBy)
+		case v.hidden:
 			a.values.space.Everybody(v.handle)
+			v.hidden = false
 		}
-		v.hidden = hidden
+	}
+	for _, v := range a.values.previous {
+		if v.round != a.values.round {
+			a.hideBeforeLastUpdate(v)
+		}
+	}
+}
+
+func (a *Area[V]) hide(v *shownValue[V], seenBy []troupe.Ref) {
+	if !v.hidden || !slices.Equal(seenBy, v.seenBy) {
+		a.values.space.Only(v.handle, seenBy...)
+		v.hidden, v.seenBy = true, slices.Clone(seenBy)
+	}
+}
+
+func (a *Area[V]) hideBeforeLastTick() {
+	for _, v := range a.values.present {
+		a.hideBeforeLastUpdate(v)
+	}
+}
+
+// hideBeforeLastUpdate never reveals a value, because the state may no longer have the reason for hiding it.
+func (a *Area[V]) hideBeforeLastUpdate(v *shownValue[V]) {
+	err := recovered(func() error {
+		if seenBy, hidden := a.Hidden(v.value); hidden {
+			a.hide(v, seenBy)
+		}
+		return nil
+	})
+	if err != nil {
+		a.hide(v, nil)
+		a.room.logUnsent("Area.Hidden", err)
 	}
 }
 
@@ -119,8 +167,14 @@ func (a *Area[V]) centerViewers() {
 		if v == nil {
 			continue
 		}
-		handle := a.values.presentHandleOf(a.Center(Seat(i)))
-		v.hasPlayed = v.hasPlayed || a.room.record.Data.plays(Seat(i))
+		center, plays := a.Center(Seat(i)), a.room.record.Data.plays(Seat(i))
+		handle := a.values.presentHandleOf(center)
+		isStray := plays && center != nil && handle == 0
+		if isStray && !a.hasWarned {
+			a.hasWarned = true
+			a.room.Logger().Warn("room: player sees no values, because Area.Values does not yield the pointer that Area.Center returns", "seat", i)
+		}
+		v.hasPlayed = v.hasPlayed || plays
 		v.hasSeat, v.hasCenter = v.hasPlayed, handle != 0
 		a.values.space.Watch(handle, v.Viewer) // it ignores the handle 0, and a repetition
 	}
@@ -143,9 +197,9 @@ func (a *Area[V]) placeOtherViewers() {
 
 // Emit sends a one-time event, such as a hit, to the clients that see a value at the next tick. The value may
 // be new, or may leave in that tick. event is a number that the game defines, and data is copied. A rollback of the
-// state drops the event.
+// state drops the event. Area.Hidden at that tick decides which clients receive it. Emit logs an error above Rules.MaxSnapshotBytes.
 func (a *Area[V]) Emit(value *V, event int32, data []byte) {
-	if a.room != nil && a.room.mayEmitNear() {
+	if a.room != nil && a.room.mayEmitNear(len(data)) {
 		a.room.nearEvents.add(&a.room.record.Data, nearEvent{area: a, value: value, event: event, data: data})
 	}
 }
@@ -153,7 +207,11 @@ func (a *Area[V]) Emit(value *V, event int32, data []byte) {
 // maxNearEvents bounds the events between two ticks. A paused or ended room does not tick.
 const maxNearEvents = 1 << 16
 
-func (r *roomCore) mayEmitNear() bool {
+func (r *roomCore) mayEmitNear(size int) bool {
+	if limit := r.rules.MaxSnapshotBytes; size > limit {
+		r.logUnsent("Area.Emit", fmt.Errorf("%w: %d bytes exceed Rules.MaxSnapshotBytes, which is %d", troupe.ErrTooLarge, size, limit))
+		return false
+	}
 	hasSpace := r.record.Data.emittedNear < maxNearEvents
 	if !hasSpace {
 		r.logUnsent("Area.Emit", fmt.Errorf("%w: more than %d events in one tick", troupe.ErrTooLarge, maxNearEvents))

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -210,6 +211,11 @@ func (r plainRules) withDefaults() (plainRules, error) {
 		return r, fmt.Errorf("%w: room.Rules.Keep is %v and MaxDuration is %v, want at least 1s each", troupe.ErrBadConfig, r.Keep, r.MaxDuration)
 	case len(r.Spaces) > 0 && r.Tick == nil:
 		return r, fmt.Errorf("%w: room.Rules.Spaces needs a Tick", troupe.ErrBadConfig)
+	}
+	for i, s := range r.Spaces {
+		if slices.Contains(r.Spaces[:i], s) {
+			return r, fmt.Errorf("%w: room.Rules.Spaces lists a space twice", troupe.ErrBadConfig)
+		}
 	}
 	return r, nil
 }

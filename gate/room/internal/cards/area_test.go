@@ -327,3 +327,107 @@ func TestClampedPositionIsLoggedWithItsField(t *testing.T) {
 		require.InDelta(t, 5, w.timesLogged(`field=Pos value="[3000 -200]" min=0 max=2047.96875`), 1)
 	})
 }
+
+// A value can be hidden after the last tick that has checked it.
+func TestLastUpdateOfHiddenValueStaysSecret(t *testing.T) {
+	const secret = 77
+	for _, end := range []string{"removal", "removal with a panic in Hidden", "move"} {
+		t.Run(end, func(t *testing.T) {
+			var z zone
+			script := z.script()
+			working := script.Rules
+			script.Rules = func(r *cards.Ring) rules {
+				rules := working(r)
+				rules.Every = time.Second
+				if end == "removal with a panic in Hidden" {
+					r.Area.Hidden = func(f *cards.Fighter) ([]troupe.Ref, bool) { return nil, fighter(r, f.ID).Hidden }
+				}
+				return rules
+			}
+			inWorld(t, 3, script, func(t *testing.T, w *world) {
+				ann, bob := w.pair()
+				wait(2 * time.Second)
+				require.Contains(t, bob.sees(), int64(1))
+				var hasLeaked atomic.Bool
+				check := func(f *live.Seen[bots.FighterState]) { hasLeaked.CompareAndSwap(false, f.State.Count == secret) }
+				bob.mu.Lock()
+				bob.fighters.OnEnter, bob.fighters.OnChange, bob.fighters.OnLeave = check, check, check
+				bob.mu.Unlock()
+
+				var host *troupe.Node
+				z.do(w, ann, func(r *cards.Ring) {
+					f := fighter(r, 1)
+					f.Hidden, f.Count, host = true, secret, r.Node()
+					if end != "move" {
+						removeFighter(r, 1)
+					}
+				})
+				if end == "move" {
+					other := w.Name(0)
+					if host == w.Node(0) {
+						other = w.Name(1)
+					}
+					require.NoError(t, host.Inspect().Move(t.Context(), troupe.Name("ring", "first"), other))
+				}
+				wait(5 * time.Second)
+				require.False(t, hasLeaked.Load())
+				require.Equal(t, map[int64][2]float32{2: {5, 5}}, bob.sees())
+				require.Zero(t, w.timesLogged("panic in handler"))
+			})
+		})
+	}
+}
+
+func TestOversizedAreaEventIsLoggedAndSparesOthers(t *testing.T) {
+	var z zone
+	inWorld(t, 1, z.script(), func(t *testing.T, w *world) {
+		ann, _ := w.pair()
+		events := ann.recordEvents()
+		z.do(w, ann, func(r *cards.Ring) {
+			r.Area.Emit(fighter(r, 1), 1, make([]byte, 5<<20))
+			r.Area.Emit(fighter(r, 2), 2, []byte("small"))
+		})
+		require.Equal(t, []string{"2:2:small"}, events())
+		require.Equal(t, 1, w.timesLogged("room: event not sent"))
+	})
+}
+
+func TestCenterOutsideOfValuesIsLogged(t *testing.T) {
+	const warning = "Area.Values does not yield"
+	var z zone
+	script, returnsCopy := z.script(), atomic.Bool{}
+	working := script.Rules
+	script.Rules = func(r *cards.Ring) rules {
+		rules, center := working(r), r.Area.Center
+		r.Area.Center = func(seat room.Seat) *cards.Fighter {
+			if returnsCopy.Load() {
+				return new(*fighter(r, 2))
+			}
+			return center(seat)
+		}
+		return rules
+	}
+	inWorld(t, 1, script, func(t *testing.T, w *world) {
+		ann, _ := w.pair()
+		z.do(w, ann, func(r *cards.Ring) { removeFighter(r, 1) })
+		require.Zero(t, w.timesLogged(warning), "Center may return nil")
+		returnsCopy.Store(true)
+		wait(time.Second)
+		require.Equal(t, 1, w.timesLogged(warning))
+	})
+}
+
+func TestAreaThatIsListedTwiceIsRefused(t *testing.T) {
+	var z zone
+	script := z.script()
+	working := script.Rules
+	script.Rules = func(r *cards.Ring) rules {
+		rules := working(r)
+		rules.Spaces = append(rules.Spaces, &r.Area)
+		return rules
+	}
+	inWorld(t, 1, script, func(t *testing.T, w *world) {
+		err := room.Open(t.Context(), w.Node(0), troupe.Name("ring", "first"), "", w.connect(1).ref)
+		require.ErrorContains(t, err, "lists a space twice")
+	})
+}
