@@ -63,7 +63,6 @@ type Player struct {
 	content  actorTables
 	ids      *troupe.IDSource
 	arrival  troupe.Timer
-	watching bool  // the player is a spectator, and stays out of the world
 	rankedXP int64 // the experience last sent to the rank list
 	// offlineSince is the time since which the player has had no session.
 	offlineSince time.Time
@@ -203,7 +202,6 @@ func (p *Player) Join(ctx context.Context) (Self, error) {
 		return Self{}, ErrNobody
 	}
 	p.offer()
-	p.watching = false
 	err := p.arrive(ctx)
 	return p.self(), err
 }
