@@ -57,6 +57,7 @@ type faultyCommands struct {
 type faultyCommand struct {
 	firstRoom troupe.Ref // of the first panic
 	succeeded time.Time
+	panicked  time.Time
 }
 
 func (f *faultyCommands) addPanic(room, player troupe.Ref, method int32) {
@@ -65,6 +66,7 @@ func (f *faultyCommands) addPanic(room, player troupe.Ref, method int32) {
 	now := time.Now()
 	failure := f.addLocked(room, commandFailure{Command: commandID{Kind: room.Kind, Method: method}, Player: player, first: now})
 	failure.last, failure.kept, failure.mayBeFixed = now, now, false
+	f.commands[failure.Command].panicked = now
 }
 
 // adopt adds the failures that a room has stored.
@@ -141,6 +143,14 @@ func (f *faultyCommands) needsCopy(room troupe.Ref, method int32) bool {
 		}
 	}
 	return false
+}
+
+// hasPanickedWithin reports whether a command has recently panicked in any room of the node.
+func (f *faultyCommands) hasPanickedWithin(period time.Duration, id commandID) bool {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+	command := f.commands[id]
+	return command != nil && time.Since(command.panicked) < period
 }
 
 // hasFailure reports whether a command has panicked for a player of a room, and has not succeeded since.

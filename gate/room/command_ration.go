@@ -5,9 +5,17 @@
 
 package room
 
+import (
+	"context"
+	"time"
+)
+
 // copiedSeatsPerCheck bounds the optional copies for one command, and separately its repetitions after a panic.
 // The number of seats stands for the cost of a copy.
 const copiedSeatsPerCheck = 1 << 15
+
+// saveOftenFor is how long after a command's last panic its calls without a copy cause saves.
+const saveOftenFor = time.Minute
 
 // A treatment is how a room runs one call of a command.
 type treatment int
@@ -22,6 +30,7 @@ const (
 type ration struct {
 	check           int // the value of roomCore.checks to which the next two counts belong
 	copies, retries int
+	isExceeded      bool // a call has run without a copy since the last check
 	// tried has the pass that has last called the command with a copy, by seat.
 	tried map[Seat]int64
 }
@@ -51,12 +60,27 @@ func (r *roomCore) rationedTreatmentOf(seat Seat, method int32) treatment {
 	case hasFailed:
 		used.retries++
 	case used.tried[seat] == m.Pass && used.copies >= limit:
+		used.isExceeded = true
 		return runWithoutCopy
 	default:
 		used.tried[seat] = m.Pass
 		used.copies++
 	}
 	return runWithCopy
+}
+
+// saveIfAtRisk runs in each check. A command that keeps breaking for further players restarts the room for each
+// of them. If those restarts were more frequent than the saves, no player would make progress.
+func (r *roomCore) saveIfAtRisk(ctx context.Context) {
+	isAtRisk := false
+	for method, used := range r.commands.rations {
+		id := commandID{Kind: r.self.Kind, Method: method}
+		isAtRisk = isAtRisk || used.isExceeded && r.service.faulty.hasPanickedWithin(saveOftenFor, id)
+		used.isExceeded = false
+	}
+	if isAtRisk && len(r.saves.waiting) == 0 {
+		r.afterSave(ctx, func() {})
+	}
 }
 
 func (g *commandGuard) rationOf(method int32, check int) *ration {

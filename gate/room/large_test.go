@@ -166,6 +166,48 @@ func TestBrokenMoveRestartsALargeRoomOnce(t *testing.T) {
 	})
 }
 
+func TestLargeRoomKeepsProgressWhileAMoveBreaksForFurtherPlayers(t *testing.T) {
+	testlevel.Landing(t, "300 players")
+	const seats = 300
+	var instances atomic.Int64
+	inCasino(t, 1, openWorld().with(func(*cards.Casino, *gameRules) { instances.Add(1) }), func(t *testing.T, w *casino) {
+		key := w.crowd(seats)
+		moveAll := func() {
+			for seat := range room.Seat(seats) {
+				_, err := w.at(key).Move(t.Context(), seat, 0)
+				require.NoError(t, err)
+			}
+		}
+		breakFor := func(seat room.Seat) {
+			moveAll() // uses up the copies
+			before := instances.Load()
+			_, err := w.at(key).Move(t.Context(), seat, -1)
+			require.Error(t, err)
+			w.onRoom(key, func(*cards.Casino) {})
+			require.Equal(t, before+1, instances.Load(), "the room restarts")
+		}
+		breakFor(0)
+		for round := range 3 {
+			time.Sleep(2 * time.Second) // each new instance saves once
+			moveAll()
+			moveAll()
+			var count int64
+			w.onRoom(key, func(c *cards.Casino) { count = int64(c.Doc.Data.Count) })
+			time.Sleep(2 * time.Second)
+			breakFor(room.Seat(round + 1))
+			w.onRoom(key, func(c *cards.Casino) { assert.EqualValues(t, count, c.Doc.Data.Count, "round %d", round) })
+		}
+
+		time.Sleep(time.Minute)
+		w.casinoSaves.Store(0)
+		for range 10 {
+			moveAll()
+			time.Sleep(time.Second)
+		}
+		assert.Less(t, w.casinoSaves.Load(), int64(5), "a minute later, the room no longer saves each second")
+	})
+}
+
 func TestHeroLeavesAnyBrokenZone(t *testing.T) {
 	testlevel.Landing(t, "a simulation")
 	defects := map[string]release{

@@ -32,6 +32,7 @@ func (r *roomCore) maintain(ctx context.Context) {
 	if !d.exists() {
 		return
 	}
+	r.saveIfAtRisk(ctx)
 	if !d.ended() && d.hasPresent() {
 		r.service.monitor.refresh()
 	}
