@@ -26,7 +26,7 @@ var ErrServices = errors.New("game: the node needs Provide of *content.Content, 
 func Kinds() []troupe.Kind {
 	return []troupe.Kind{
 		troupe.Virtual[Player](KindPlayer, troupe.IdleAfter(2*time.Minute), troupe.PlaceBy(troupe.PlaceLocal)), // near its gate
-		troupe.Virtual[Line](KindLine),
+		troupe.Virtual[Line](KindLine, troupe.Supervise(troupe.Supervision{MaxBackoff: 200 * time.Millisecond})),
 		troupe.Virtual[Zone](KindZone),
 		troupe.Virtual[Party]("party", troupe.IdleAfter(time.Minute)),
 		troupe.Virtual[Mailbox]("mailbox", troupe.IdleAfter(time.Minute)),
