@@ -21,7 +21,7 @@ const manual = repository + "/docs/"
 // A single block is left out with <!-- not pasted: REASON --> on the line before it. So are whole programs, which doccheck compiles.
 var notPasted = map[string][]string{
 	"builds a game of its own": {
-		"rooms/", "gameplay/matchmaking", "players/connect", "data/persistence", "content/behavior-trees", "content/chart-",
+		"rooms/", "world/", "gameplay/matchmaking", "players/connect", "data/persistence", "content/behavior-trees", "content/chart-",
 	},
 	"replaces code that room.Player or the starter has": {
 		"players/state-sync", "players/track-changes", "players/accounts", "players/custom-login", "players/email",

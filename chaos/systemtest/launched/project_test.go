@@ -83,7 +83,7 @@ func (p project) addRecipes(recipes string) {
 	p.write("grown/player.go", p.replace(grown,
 		"import (", "import (\n\"github.com/troupe-go/troupe/gate\"\n\"github.com/troupe-go/troupe/gate/live\"",
 		document+p.between(grown, document, "\n\n"), "//troupe:live 1\n"+document+p.between(original, document, "\n}"),
-		"map[string]int64 //", "map[string]int64 `orm:\"history\"` //",
+		"map[string]int64 // counts", "map[string]int64 `orm:\"history\"` // counts",
 		actor, actor+p.between(original, "orm.Doc[PlayerData]", "\n}"),
 		"return p.startDailyReset()", `d.Price = price(d.Miners)
 			if err := p.view.Show(p, &p.Doc, live.Owner(&p.client)); err != nil {

@@ -119,21 +119,21 @@ type PartyData struct {
 // Party gives each dungeon run of a party a new key.
 type Party struct {
 	troupe.Actor
-	doc orm.Doc[PartyData]
+	Doc orm.Doc[PartyData]
 }
 
 // OnActivate loads the party.
-func (p *Party) OnActivate(ctx context.Context) error { return p.doc.Load(ctx, p) }
+func (p *Party) OnActivate(ctx context.Context) error { return p.Doc.Load(ctx, p) }
 
 // Dungeon returns the key of the present run. If that key is ended, the next
 // run begins.
 func (p *Party) Dungeon(ctx context.Context, ended string) (string, error) {
 	if ended == p.key() {
-		p.doc.Data.Run++
+		p.Doc.Data.Run++
 	}
-	return p.key(), p.doc.Save(ctx)
+	return p.key(), p.Doc.Save(ctx)
 }
 
 func (p *Party) key() string {
-	return fmt.Sprint("crypt-", p.Ref().Name, "-", p.doc.Data.Run)
+	return fmt.Sprint("crypt-", p.Ref().Name, "-", p.Doc.Data.Run)
 }
