@@ -110,7 +110,10 @@ func (q *claimQueue) take() (batch []claimRequest) {
 // moveClaims moves requests of the batch's session from the front of list to batch, until batch has that length.
 func moveClaims(batch []claimRequest, list *[]claimRequest, length int) []claimRequest {
 	rest := *list
-	for len(rest) > 0 && len(batch) < length && (len(batch) == 0 || rest[0].session == batch[0].session) {
+	for len(rest) > 0 && len(batch) < length {
+		if len(batch) > 0 && rest[0].session != batch[0].session {
+			break
+		}
 		batch, rest = append(batch, rest[0]), rest[1:]
 	}
 	if len(rest) == 0 {

@@ -169,7 +169,8 @@ func (c *cell) stale(m *meta) error {
 	if cl.session.Load() == nil {
 		return nil // the node is joining
 	}
-	if m.fromEpoch != 0 && (m.isLate || c.extra().senders != nil) && c.owned() {
+	needsSenderCheck := m.fromEpoch != 0 && (m.isLate || c.extra().senders != nil)
+	if needsSenderCheck && c.owned() {
 		if err := c.checkSender(m); err != nil {
 			return err
 		}

@@ -323,7 +323,8 @@ func (s *session) perform(r frame.Request, here *inlineCall) (target troupe.Ref,
 	default:
 		data, err = node.node.CallEncoded(ctx, to, method, args, access)
 	}
-	if node != nil && oneWay && (err != nil || s.resendFailed.Load()) {
+	mayResend := node != nil && oneWay
+	if mayResend && (err != nil || s.resendFailed.Load()) {
 		err = s.resend(err, func() error {
 			if err := s.beginSend(r.Seq, to, here); err != nil {
 				return err

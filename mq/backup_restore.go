@@ -129,7 +129,8 @@ func (r *restore) run(ctx context.Context, server ownServer, from backupStore, r
 		return err
 	}
 	if replaced != nil {
-		if r.undone, err = r.addUndone(ctx, replaced); err != nil {
+		r.undone, err = r.addUndone(ctx, replaced)
+		if err != nil {
 			return err
 		}
 	}

@@ -106,7 +106,8 @@ func (s *stream) scanChunks(ctx context.Context, visit func(span, []*record) err
 			}
 			c, records, size = span{era: s.era, first: c.last + 1}, nil, r.chunkBytes()
 		}
-		if c.last = r.Seq; classOf(r.Subject) == classMessage {
+		c.last = r.Seq
+		if classOf(r.Subject) == classMessage {
 			records = append(records, r)
 		}
 		return nil
@@ -158,7 +159,8 @@ func (u *undone) add(ctx context.Context, old *stream, m *record) error {
 			return nil
 		}
 	}
-	if u.counts.rolledBack++; u.counts.rolledBack > maxRolledBack {
+	u.counts.rolledBack++
+	if u.counts.rolledBack > maxRolledBack {
 		return nil
 	}
 	dead.why = reasonRolledBack

@@ -51,7 +51,8 @@ func (p *repair) loadDead(ctx context.Context) (err error) {
 	if len(since.Late) > 0 { // an earlier repair may have rolled back messages of these receivers
 		since.ReadAt = 0
 	}
-	if p.dead, err = p.s.deadSince(ctx, &since); err != nil {
+	p.dead, err = p.s.deadSince(ctx, &since)
+	if err != nil {
 		return err
 	}
 	for seq := range p.dead {

@@ -103,7 +103,8 @@ func (l *ledger) checkDeliveries(f findings) {
 			continue
 		}
 		for _, d := range m.deliveries {
-			isRefused := m.err != nil && m.form != globalTopic && (!m.form.hasReply() || isSafeToRetry(m.err))
+			hasCertainOutcome := !m.form.hasReply() || isSafeToRetry(m.err)
+			isRefused := m.err != nil && m.form != globalTopic && hasCertainOutcome
 			switch {
 			case d.handled > 1:
 				f.add("I18: handled twice", "%v by %v", m, d.to)
@@ -146,7 +147,8 @@ func (m *message) isCanceled() bool {
 
 // senderHasLeft reports whether m has ended with its short timeout, or with its sender's node.
 func (m *message) senderHasLeft() bool {
-	return m.isHasty && errors.Is(m.err, troupe.ErrTimeout) || m.isCanceled() && m.hasEndedInStop
+	hasTimedOut := m.isHasty && errors.Is(m.err, troupe.ErrTimeout)
+	return hasTimedOut || m.isCanceled() && m.hasEndedInStop
 }
 
 // checkCall checks a call that was not refused, and that has not met the crash.
