@@ -5,7 +5,6 @@ package gate
 import (
 	"io"
 	"net"
-	"os"
 	"testing"
 	"time"
 
@@ -25,13 +24,17 @@ func TestBacklogIncludesTheSocket(t *testing.T) {
 	wrapped := &streamConn{Conn: &meteredConn{Conn: socket}}
 	require.Zero(t, poll.Unsent(innermost(wrapped)))
 
-	require.NoError(t, socket.SetWriteDeadline(time.Now().Add(100*time.Millisecond)))
-	written, err := socket.Write(make([]byte, 32<<20))
-	require.ErrorIs(t, err, os.ErrDeadlineExceeded)
-	require.Positive(t, poll.Unsent(innermost(wrapped)))
+	const size = 32 << 20 // more than the buffers of both ends
+	written := make(chan error, 1)
+	go func() {
+		_, err := socket.Write(make([]byte, size))
+		written <- err
+	}()
+	require.Eventually(t, func() bool { return poll.Unsent(innermost(wrapped)) > 0 }, time.Minute, time.Millisecond)
 
-	_, err = io.CopyN(io.Discard, reader, int64(written))
+	_, err = io.CopyN(io.Discard, reader, size)
 	require.NoError(t, err)
+	require.NoError(t, <-written)
 	require.Zero(t, poll.Unsent(innermost(wrapped)))
 	require.NoError(t, socket.Close())
 	require.Zero(t, poll.Unsent(innermost(wrapped)))
