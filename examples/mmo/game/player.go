@@ -54,6 +54,8 @@ type PlayerData struct {
 	Drunk  int64      // see Stats
 	Healed int64
 	Slain  []int32 // kills that the quests have not been told yet
+
+	Watching bool // the player is a spectator, and stays out of the world
 }
 
 // Player is a character. A client can call only its own Player, and the commands of its line.
@@ -202,6 +204,7 @@ func (p *Player) Join(ctx context.Context) (Self, error) {
 		return Self{}, ErrNobody
 	}
 	p.offer()
+	p.Doc.Data.Watching = false
 	err := p.arrive(ctx)
 	return p.self(), err
 }

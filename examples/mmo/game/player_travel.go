@@ -46,7 +46,7 @@ func (p *Player) result(_ context.Context, r room.Result[Prize]) error {
 func (p *Player) arriveAfter(delay time.Duration) {
 	p.arrival.Stop()
 	p.arrival = p.After(delay, func(ctx context.Context) {
-		if !p.Client.Online() || p.isWatching() {
+		if !p.Client.Online() || p.Doc.Data.Watching {
 			return
 		}
 		if err := p.arrive(ctx); err != nil {
@@ -82,7 +82,7 @@ func (p *Player) leaveLine(ctx context.Context) error {
 	if err := p.Leave(ctx); err != nil {
 		return err
 	}
-	p.Doc.Data.Line = ""
+	p.Doc.Data.Line, p.Doc.Data.Watching = "", false
 	p.arriveAfter(0) // in case the caller finds no other seat
 	return nil
 }
@@ -157,12 +157,9 @@ func (p *Player) WatchLine(ctx context.Context, key string) error {
 	if err := p.leaveFor(ctx, key); err != nil {
 		return err
 	}
-	return p.Spectate(ctx, troupe.Name(KindLine, key))
-}
-
-func (p *Player) isWatching() bool {
-	at := &p.Doc.Data.At
-	return at.Room != "" && at.Seat == room.Spectator
+	err := p.Spectate(ctx, troupe.Name(KindLine, key))
+	p.Doc.Data.Watching = err == nil
+	return err
 }
 
 // leaveFor checks a client's key, which must not lead to another zone.
