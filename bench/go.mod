@@ -15,9 +15,9 @@ require (
 	github.com/nats-io/nats-server/v2 v2.15.3
 	github.com/nats-io/nats.go v1.56.0
 	github.com/tochemey/goakt/v3 v3.0.0
-	github.com/troupe-go/troupe v0.0.0-20270104221203-d195ed59c93a
-	github.com/troupe-go/troupe/gate v0.0.0-20270104221203-d195ed59c93a
-	github.com/troupe-go/troupe/mq v0.0.0-20270104221203-d195ed59c93a
+	github.com/troupe-go/troupe v0.0.0-20270104225016-523241fbfc25
+	github.com/troupe-go/troupe/gate v0.0.0-20270104225016-523241fbfc25
+	github.com/troupe-go/troupe/mq v0.0.0-20270104225016-523241fbfc25
 	google.golang.org/protobuf v1.36.12
 )
 
@@ -88,8 +88,8 @@ require (
 	github.com/tidwall/match v1.1.1 // indirect
 	github.com/tidwall/redcon v1.6.2 // indirect
 	github.com/tochemey/olric v0.2.0 // indirect
-	github.com/troupe-go/troupe/cmd/troupe v0.0.0-20270104221203-d195ed59c93a // indirect
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270104221203-d195ed59c93a // indirect
+	github.com/troupe-go/troupe/cmd/troupe v0.0.0-20270104225016-523241fbfc25 // indirect
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270104225016-523241fbfc25 // indirect
 	github.com/twmb/murmur3 v1.1.8 // indirect
 	github.com/vmihailenco/msgpack/v5 v5.4.1 // indirect
 	github.com/vmihailenco/tagparser/v2 v2.0.0 // indirect

@@ -4,11 +4,11 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270104221203-d195ed59c93a
-	github.com/troupe-go/troupe/console v0.0.0-20270104221203-d195ed59c93a
-	github.com/troupe-go/troupe/gate v0.0.0-20270104221203-d195ed59c93a
-	github.com/troupe-go/troupe/mq v0.0.0-20270104221203-d195ed59c93a
-	github.com/troupe-go/troupe/orm/mysql v0.0.0-20270104221203-d195ed59c93a
+	github.com/troupe-go/troupe v0.0.0-20270104225016-523241fbfc25
+	github.com/troupe-go/troupe/console v0.0.0-20270104225016-523241fbfc25
+	github.com/troupe-go/troupe/gate v0.0.0-20270104225016-523241fbfc25
+	github.com/troupe-go/troupe/mq v0.0.0-20270104225016-523241fbfc25
+	github.com/troupe-go/troupe/orm/mysql v0.0.0-20270104225016-523241fbfc25
 	google.golang.org/protobuf v1.36.12
 )
 
