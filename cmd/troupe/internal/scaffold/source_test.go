@@ -184,9 +184,11 @@ func TestOnlyNetworkFailuresBlameTheNetwork(t *testing.T) {
 
 	t.Setenv("GOPROXY", "file:///"+strings.TrimPrefix(filepath.ToSlash(t.TempDir()), "/")) // it has no module
 	t.Setenv("GONOPROXY", "none")
+	t.Setenv("GOMODCACHE", t.TempDir()) // a cached module would change the error, and be checked over the network
+	t.Setenv("GOSUMDB", "off")
 	dir := filepath.Join(t.TempDir(), "rpg")
 	err := game{dir: dir, module: "git.example/rpg", name: "rpg"}.create(t.Context(), local, io.Discard)
-	require.ErrorContains(t, err, local.localCopy, "the copy is an empty folder") // the rest depends on the module cache
+	require.ErrorContains(t, err, local.localCopy, "the copy is an empty folder")
 	require.NotContains(t, err.Error(), "check the network")
 
 	var printed bytes.Buffer
