@@ -268,7 +268,9 @@ async function run(url, browser) {
   await step("a phone on its side: nothing covers anything", async () => {
     const page = await enter(browser, url, `Cid-${suffix}`, { width: 844, height: 390 }, true);
     await page.waitForSelector(".mapbox");
-    const covered = await page.evaluate(() => {
+    await page.waitForSelector(".tasks");
+    const covered = await page.evaluate(async () => {
+      await Promise.all(document.querySelector(".tasks").getAnimations().map((a) => a.finished)); // the panel slides in from below
       const parts = [...document.querySelectorAll(".portrait, .tasks, .fight, .mapbox, .chat, .menu, .actions")].map((e) => ({ name: e.className, r: e.getBoundingClientRect() }));
       return parts.flatMap((a, i) => parts.slice(i + 1).filter((b) =>
         a.r.left < b.r.right && b.r.left < a.r.right && a.r.top < b.r.bottom && b.r.top < a.r.bottom).map((b) => `${a.name} and ${b.name}`));
