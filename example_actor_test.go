@@ -569,7 +569,7 @@ func (b *Boss) hurt() {
 // runtime timer.
 func ExampleActor_Every() {
 	ctx := context.Background()
-	node, err := troupe.New(troupe.Config{WheelTick: time.Millisecond})
+	node, err := troupe.New(troupe.Config{})
 	if err != nil {
 		log.Fatal(err)
 	}

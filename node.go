@@ -100,6 +100,7 @@ const (
 
 // New returns a node that is not running. It starts nothing.
 func New(cfg Config) (*Node, error) {
+	wheelTick := cfg.WheelTick
 	cfg, err := cfg.withDefaults()
 	if err != nil {
 		return nil, err
@@ -133,7 +134,7 @@ func New(cfg Config) (*Node, error) {
 	n.sampler.watch(nil)
 	n.calls = newCallTable(n)
 	n.monitor.SetThresholds(cfg.Late, cfg.FullAt)
-	n.timers = newNodeTimers(n)
+	n.timers = newNodeTimers(n, wheelTick)
 	n.topics.init(n)
 	n.actorTopics.node = n
 	Provide(n, &n.serving)

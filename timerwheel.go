@@ -12,6 +12,7 @@
 package troupe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -62,8 +63,8 @@ func WithCoalesce(c Coalesce) TimerOption {
 	return func(o *timerOptions) { o.policy = c }
 }
 
-// After calls fn once on the actor's turn, after d, rounded up to the node's WheelTick. It
-// needs no goroutine and no runtime timer.
+// After calls fn once on the actor's turn, after d. Config.WheelTick describes the resolution.
+// After needs no goroutine and no runtime timer.
 //
 // A virtual actor stays in memory until the timer fires, regardless of IdleAfter, MaxActive and
 // MaxActiveBytes. But a timer ends with its instance: when the actor moves to another node, or
@@ -84,7 +85,8 @@ func (a *Actor) After(d time.Duration, fn func(ctx context.Context)) Timer {
 // Housekeep is After for work that does not count as use of the actor. The timer does not keep a
 // virtual actor in memory, and its turn does not restart IdleAfter. Neither do calls of Do that
 // follow it before the next message or ordinary timer, such as the saving of documents. fn may
-// still run if the timer expires just before Stop. Stop the timer when the instance ends.
+// still run if the timer expires just before Stop. Stop the timer when the instance ends. Even a short
+// delay has the resolution of a slow timer.
 //
 // Used by packages that attach state to actors, such as flow; applications do not need it.
 func Housekeep(of ActorHolder, d time.Duration, fn func(ctx context.Context)) Timer {
@@ -105,8 +107,8 @@ func Housekeep(of ActorHolder, d time.Duration, fn func(ctx context.Context)) Ti
 }
 
 // Every calls fn on the actor's turn every period, without drift: firing n is due at start + n
-// periods. A period of zero or less is refused with ErrBadPeriod. A period below the node's
-// WheelTick is raised to WheelTick.
+// periods. A period of zero or less is refused with ErrBadPeriod. A period below the
+// resolution is raised to it; see Config.WheelTick.
 //
 // The timer does not keep a virtual actor in memory. If the period is longer than IdleAfter, an
 // otherwise idle actor is passivated before the next firing.
@@ -128,6 +130,10 @@ func (a *Actor) Every(period time.Duration, fn func(ctx context.Context), option
 	return t, nil
 }
 
+// fastTimer is the longest period, or delay of After, that gets the fine resolution of Config.WheelTick.
+// It covers game loops of 10 Hz and more.
+const fastTimer = 100 * time.Millisecond
+
 // addTimer adds a timer to the wheel. It returns the zero Timer if the actor has no node.
 func (a *Actor) addTimer(fn func(ctx context.Context), first, period time.Duration, c Coalesce) Timer {
 	if a.cell == nil {
@@ -138,7 +144,12 @@ func (a *Actor) addTimer(fn func(ctx context.Context), first, period time.Durati
 		a.pendingTimers.Add(1) // before it can fire
 	}
 	t := Timer{timers: a.cell.kind.node.timers}
-	t.place, t.gen = driverOf(t.timers).Add(a.cell.hash(), timerTarget{base: a, fn: fn}, first, period, wheel.Policy(c))
+	driver, target := driverOf(t.timers), timerTarget{base: a, fn: fn}
+	if cmp.Or(period, first) <= fastTimer {
+		t.place, t.gen = driver.AddPrecise(a.cell.hash(), target, first, period, wheel.Policy(c))
+	} else {
+		t.place, t.gen = driver.Add(a.cell.hash(), target, first, period, wheel.Policy(c))
+	}
 	return t
 }
 
@@ -177,10 +188,11 @@ const (
 	sweepAfter = 5 * time.Second
 )
 
-func newNodeTimers(n *Node) *nodeTimers {
+// newNodeTimers takes Config.WheelTick as the user gave it, because 0 differs from DefaultWheelTick.
+func newNodeTimers(n *Node, tick time.Duration) *nodeTimers {
 	nt := &nodeTimers{node: n}
 	nt.filling = nt.emptyBatch()
-	nt.driver = wheel.NewDriver(n.cfg.WheelTick, 0, nt.deliver)
+	nt.driver = wheel.NewDriver(tick, 0, nt.deliver)
 	nt.sweep.Value = timerTarget{fn: func(context.Context) { nt.sweepOrphans() }}
 	return nt
 }
@@ -505,7 +517,7 @@ func (t *CronTimer) Stop() bool {
 }
 
 // ErrBadPeriod reports a periodic timer whose period is zero or negative. A positive period
-// below Config.WheelTick is raised to one tick instead.
+// below the resolution of timers is raised to it instead; see Config.WheelTick.
 var ErrBadPeriod = errors.New("troupe: timer period must be positive")
 
 // Coalesce is the policy of a periodic timer for missed firings, which occur when the actor is

@@ -40,7 +40,7 @@ func (p *Presence) Find(from troupe.Caller) {
 }
 
 // findDelay lets the actor handle the event that has activated it. After a login, Find then needs no message.
-const findDelay = time.Millisecond
+const findDelay = 5 * time.Millisecond
 
 func (p *Presence) askGates(from troupe.Caller) {
 	a, ok := private.ActorAs[fenced](from)

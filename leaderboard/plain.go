@@ -21,7 +21,7 @@ const (
 	plainChangeBytes = 8192
 	// plainForgetBatches replaces forgetBatches, so that a commit is short.
 	plainForgetBatches = 16
-	plainDelay         = time.Millisecond
+	plainDelay         = 5 * time.Millisecond
 	// partialKeys exceeds the number of keys that one commit takes from head.Sequence, with its scores.
 	partialKeys = 1 << 20
 )

@@ -11,8 +11,13 @@ type wheelList[T any] struct{ head, tail *wheelChunk[T] }
 // wheelChunkLen makes a chunk 256 bytes on 64-bit machines, 9 bytes a timer.
 const wheelChunkLen = 29
 
-// wheelMaxSpares bounds the empty chunks kept for reuse, 16 KiB a wheel.
-const wheelMaxSpares = 64
+const (
+	// wheelMaxSpares bounds the empty chunks kept for reuse, 16 KiB a wheel.
+	wheelMaxSpares = 64
+	// preciseMaxSpares is that bound for a precise wheel. Timers of up to 100 ms occupy 400 of its slots, which
+	// become empty before each cascade.
+	preciseMaxSpares = 512
+)
 
 // wheelChunk holds the timers items[first:end] of one slot, with nil where one
 // was cancelled. It exists only as long as it holds a timer (live > 0).
@@ -78,7 +83,7 @@ func (w *wheel[T]) dropChunk(c *wheelChunk[T]) {
 // garbage collector.
 func (w *wheel[T]) recycle(c *wheelChunk[T]) {
 	c.next, c.prev, c.first, c.end, c.live = nil, nil, 0, 0, 0
-	if w.spares < wheelMaxSpares {
+	if w.spares < w.maxSpares {
 		c.next = w.spare
 		w.spare = c
 		w.spares++

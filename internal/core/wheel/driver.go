@@ -13,6 +13,8 @@ import (
 const (
 	defaultWheelTick = 10 * time.Millisecond
 	minWheelTick     = time.Millisecond
+	// preciseTick is the tick of the precise wheels. It is below 1 ms because the runtime's timer adds up to 1 ms.
+	preciseTick = 250 * time.Microsecond
 
 	maxWheelShards = 16
 	wheelBatch     = 512 // firings delivered per call; bounds a lock's hold time
@@ -26,14 +28,23 @@ const (
 // many actors arm timers at the same time. Timers of one key that are due in
 // the same tick fire in the order in which they were armed.
 //
+// With the default tick, a second set of shards holds the timers of AddPrecise. One fine wheel
+// for all timers would give slow timers smaller batches and more cascades. After a firing of a precise
+// timer, the precise wheels rest for minWheelTick. A lone timer is therefore punctual, and many timers
+// share at most 1,000 wake-ups per second.
+//
 // Time is the monotonic clock: steps of the wall clock have no effect. While
 // no timer is armed, and between ticks that need work, the goroutine sleeps.
 // In a testing/synctest bubble it follows the bubble's clock.
 type Driver[T any] struct {
 	begin   time.Time
-	tick    time.Duration
+	tick    time.Duration // the shortest tick of any shard, and the unit of wakeAt and restUntil
 	deliver func([]Firing[T])
 	shards  []wheelShard[T]
+
+	keyMask      uint8 // selects a shard within its set
+	firstPrecise uint8 // index of the first precise shard, or 0 if there is none
+	restUntil    atomic.Int64
 
 	// wakeAt is the tick at which the goroutine will wake. It is 0 while the goroutine fires
 	// timers, because it scans the shards afterward anyway. It is MaxInt64 from the start of that
@@ -43,6 +54,8 @@ type Driver[T any] struct {
 	wakeAt atomic.Int64
 	wake   chan struct{} // capacity 1
 
+	wakeups atomic.Uint64
+
 	startOnce, stopOnce sync.Once
 	quit, done          chan struct{}
 }
@@ -51,19 +64,19 @@ type wheelShard[T any] struct {
 	mu    sync.Mutex
 	wheel wheel[T]
 	pool  timerPool[T]
+
+	scale     int64 // ticks of the driver per tick of the wheel; constant
+	isPrecise bool  // constant
 }
 
-// NewDriver returns a driver that is not started. tick defaults to 10 ms
-// and is at least 1 ms; shards is rounded up to a power of two and defaults to
-// the number of processors, at most 16.
+// NewDriver returns a driver that is not started. tick is at least 1 ms, and applies to all timers.
+// A tick of 0 means 10 ms, with precise wheels for AddPrecise. shards is rounded up to a power of two
+// and defaults to the number of processors, at most 16.
 //
 // deliver is called on the driver's goroutine, with no lock held. It receives at most wheelBatch
 // firings, in a slice that is valid until it returns. After the last batch of due timers, it is
 // called once with nil. It must not block, because all other timers wait for it.
 func NewDriver[T any](tick time.Duration, shards int, deliver func([]Firing[T])) *Driver[T] {
-	if tick == 0 {
-		tick = defaultWheelTick
-	}
 	if shards <= 0 {
 		shards = runtime.GOMAXPROCS(0)
 	}
@@ -75,13 +88,25 @@ func NewDriver[T any](tick time.Duration, shards int, deliver func([]Firing[T]))
 		begin:   time.Now(),
 		tick:    max(tick, minWheelTick),
 		deliver: deliver,
-		shards:  make([]wheelShard[T], n),
+		keyMask: uint8(n - 1),
 		wake:    make(chan struct{}, 1),
 		quit:    make(chan struct{}),
 		done:    make(chan struct{}),
 	}
+	coarseTick := d.tick
+	if tick == 0 {
+		coarseTick, d.tick, d.firstPrecise = defaultWheelTick, preciseTick, uint8(n)
+	}
+	d.shards = make([]wheelShard[T], n+int(d.firstPrecise))
 	for i := range d.shards {
-		d.shards[i].wheel.init(d.tick)
+		s := &d.shards[i]
+		s.isPrecise = i >= n
+		if s.isPrecise {
+			s.wheel.init(preciseTick, preciseMaxSpares)
+		} else {
+			s.wheel.init(coarseTick, wheelMaxSpares)
+		}
+		s.scale = s.wheel.tick / int64(d.tick)
 	}
 	return d
 }
@@ -116,7 +141,7 @@ func (d *Driver[T]) Arm(key uint64, t *Timer[T], delay, period time.Duration, c 
 	}
 	due := s.wheel.arm(t, at, period, c)
 	s.mu.Unlock()
-	d.wakeFor(due)
+	d.wakeFor(d.wakeTick(s, due))
 }
 
 // timeAfter returns the time that is delay from now.
@@ -128,7 +153,15 @@ func (d *Driver[T]) timeAfter(delay time.Duration) time.Duration {
 	return at
 }
 
-func (d *Driver[T]) shardOf(key uint64) uint8 { return uint8(key & uint64(len(d.shards)-1)) }
+func (d *Driver[T]) shardOf(key uint64) uint8 { return uint8(key) & d.keyMask }
+
+// wakeTick returns the driver's tick in which it handles tick due of the wheel of s.
+func (d *Driver[T]) wakeTick(s *wheelShard[T], due int64) int64 {
+	if s.isPrecise {
+		return max(due, d.restUntil.Load())
+	}
+	return due * s.scale
+}
 
 // wakeFor wakes the goroutine if it would sleep beyond tick due.
 func (d *Driver[T]) wakeFor(due int64) {
@@ -163,6 +196,9 @@ func (d *Driver[T]) Armed() (timers int, skipped uint64) {
 	return timers, skipped
 }
 
+// Wakeups returns how often the goroutine has woken.
+func (d *Driver[T]) Wakeups() uint64 { return d.wakeups.Load() }
+
 // now returns the monotonic time since the driver was made.
 func (d *Driver[T]) now() time.Duration { return time.Since(d.begin) }
 
@@ -173,6 +209,7 @@ func (d *Driver[T]) run() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
+		d.wakeups.Add(1)
 		d.wakeAt.Store(0)
 		d.fire(batch)
 		sleep, ok := d.next()
@@ -203,6 +240,9 @@ func (d *Driver[T]) fire(batch []Firing[T]) {
 			fired, more := s.wheel.advance(now, batch[:0])
 			s.mu.Unlock()
 			if len(fired) > 0 {
+				if s.isPrecise {
+					d.restUntil.Store(int64((now + minWheelTick) / preciseTick))
+				}
 				d.deliver(fired)
 				clear(fired) // do not keep timers alive
 				delivered = true
@@ -228,7 +268,7 @@ func (d *Driver[T]) next() (time.Duration, bool) {
 		s := &d.shards[i]
 		s.mu.Lock()
 		if tick, ok := s.wheel.nextTick(); ok {
-			first = min(first, tick)
+			first = min(first, d.wakeTick(s, tick))
 		}
 		s.mu.Unlock()
 	}

@@ -59,8 +59,20 @@ func (p *timerPool[T]) put(t *Timer[T]) {
 // Add is like Arm, but takes the timer from the driver's pool. t and gen together identify the
 // timer until it is cancelled or its last firing has ended.
 func (d *Driver[T]) Add(key uint64, value T, delay, period time.Duration, c Policy) (t *Timer[T], gen uint32) {
+	return d.add(d.shardOf(key), value, delay, period, c)
+}
+
+// AddPrecise is like Add, but the timer expires less than 1 ms after its time, and its period is at least 1 ms.
+// It can therefore overtake a timer of Add. If the driver was given a tick, AddPrecise is Add.
+func (d *Driver[T]) AddPrecise(key uint64, value T, delay, period time.Duration, c Policy) (t *Timer[T], gen uint32) {
+	if period > 0 {
+		period = max(period, minWheelTick)
+	}
+	return d.add(d.firstPrecise+d.shardOf(key), value, delay, period, c)
+}
+
+func (d *Driver[T]) add(shard uint8, value T, delay, period time.Duration, c Policy) (t *Timer[T], gen uint32) {
 	at := d.timeAfter(delay)
-	shard := d.shardOf(key)
 	s := &d.shards[shard]
 	s.mu.Lock()
 	t = s.pool.get()
@@ -71,7 +83,7 @@ func (d *Driver[T]) Add(key uint64, value T, delay, period time.Duration, c Poli
 	due := s.wheel.arm(t, at, period, c)
 	gen = t.Generation()
 	s.mu.Unlock()
-	d.wakeFor(due)
+	d.wakeFor(d.wakeTick(s, due))
 	return t, gen
 }
 

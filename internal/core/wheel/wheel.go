@@ -68,6 +68,7 @@ type wheel[T any] struct {
 	lists       [wheelLists]wheelList[T]
 	spare       *wheelChunk[T] // empty chunks for reuse, linked by next
 	spares      int
+	maxSpares   int
 	prefetchSum int64 // see prefetch
 }
 
@@ -82,8 +83,10 @@ type Firing[T any] struct {
 	Period time.Duration // 0 if the timer fires once
 }
 
-// init sets the resolution. tick must be positive.
-func (w *wheel[T]) init(tick time.Duration) { w.tick = int64(tick) }
+// init sets the resolution, and the number of empty chunks to keep. tick must be positive.
+func (w *wheel[T]) init(tick time.Duration, maxSpares int) {
+	w.tick, w.maxSpares = int64(tick), maxSpares
+}
 
 // arm makes t expire at the first tick boundary at or after at, and then every period if period is
 // positive. If t is already armed, it is moved. Its pending firings are invalidated. arm returns

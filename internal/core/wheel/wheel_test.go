@@ -18,7 +18,7 @@ const wheelTestTick = time.Millisecond
 
 func newTestWheel() *wheel[int] {
 	w := &wheel[int]{}
-	w.init(wheelTestTick)
+	w.init(wheelTestTick, wheelMaxSpares)
 	return w
 }
 
