@@ -187,7 +187,10 @@ func (p *repair) replay(ctx context.Context, state jetstream.StreamState) error 
 		}
 	}
 	want := func(c span) bool {
-		return c.era == p.s.era && c.first < p.first && (c.last >= p.saved.first || c.until >= recent)
+		hasLeftStream := c.era == p.s.era && c.first < p.first
+		reachesBackup := c.last >= p.saved.first
+		mayBeInOutbox := c.until >= recent
+		return hasLeftStream && (reachesBackup || mayBeInOutbox)
 	}
 	err := p.s.scanHistory(ctx, headerSpan, want, func(c span, records []*record) error {
 		gap(c.first, c.from)

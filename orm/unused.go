@@ -42,7 +42,11 @@ func isUnused(row *Row, tombstone bool) bool {
 // staysUnused reports whether the row is unused after a write of the present state. data is its encoding, or nil.
 func (b *binding) staysUnused(data []byte) bool {
 	hasHistory := b.history != nil && b.history.count > 0
-	return b.unused && !hasHistory && (data == nil || b.typ.isTombstone(b.content()))
+	if !b.unused || hasHistory {
+		return false
+	}
+	hasNoData := data == nil
+	return hasNoData || b.typ.isTombstone(b.content())
 }
 
 // markIfUnused keeps an unused row recognizable after the write w.

@@ -148,7 +148,14 @@ func (m *message) isCanceled() bool {
 // senderHasLeft reports whether m has ended with its short timeout, or with its sender's node.
 func (m *message) senderHasLeft() bool {
 	hasTimedOut := m.isHasty && errors.Is(m.err, troupe.ErrTimeout)
-	return hasTimedOut || m.isCanceled() && m.hasEndedInStop
+	hasStopped := m.isCanceled() && m.hasEndedInStop
+	return hasTimedOut || hasStopped
+}
+
+// isCanceledByMove reports whether a move of the receiver can have canceled the deferred reply to m.
+func (l *ledger) isCanceledByMove(m *message) bool {
+	wasDeferred := m.repliedAt == 0 && m.deliveries[0].handled > 0
+	return wasDeferred && m.isCanceled() && len(l.actors[m.target()].hosts) > 1
 }
 
 // checkCall checks a call that was not refused, and that has not met the crash.
@@ -158,8 +165,7 @@ func (l *ledger) checkCall(f findings, m *message, reported map[mailing]int) {
 	case m.ends == 0:
 		f.add("I19: a continuation did not run", "%v to %v", m, to)
 	case m.err == nil, m.senderHasLeft():
-	case m.repliedAt == 0 && m.deliveries[0].handled > 0 && m.isCanceled() && len(l.actors[to].hosts) > 1:
-		// A move cancels the deferred replies.
+	case l.isCanceledByMove(m):
 	case m.repliedAt == 0:
 		f.add("I18: failed "+m.form.String(), "%v at %v: %v", m, m.endedAt, m.err)
 	case errors.Is(m.err, troupe.ErrUnreachable) && reported[m.mailing(to)] > 0:
@@ -211,7 +217,8 @@ func (l *ledger) isStatedLimit(letter letterRecord) bool {
 // hasWarned reports whether a node, or any node if that is empty, has logged a warning with these parts.
 func (l *ledger) hasWarned(node, message, attributes string) bool {
 	return slices.ContainsFunc(l.warnings, func(w warning) bool {
-		return (node == "" || w.node == node) && strings.Contains(w.message, message) && strings.Contains(w.attributes, attributes)
+		isFromNode := node == "" || w.node == node
+		return isFromNode && strings.Contains(w.message, message) && strings.Contains(w.attributes, attributes)
 	})
 }
 
@@ -255,13 +262,17 @@ func (l *ledger) checkApplied(f findings) {
 		}
 	}
 	for _, m := range l.messages {
-		isRefused := m.form == durableMessage && m.err != nil || errors.Is(m.err, troupe.ErrNotCommitted)
+		hasFailedToSend := m.form == durableMessage && m.err != nil
+		isRefused := hasFailedToSend || errors.Is(m.err, troupe.ErrNotCommitted)
 		mayBeUnsaved := m.form == durableMessage && m.node == l.crash.node
-		switch count := effects[m]; {
+		count := effects[m]
+		mustBeApplied := m.err == nil && !mayBeUnsaved
+		needsAllEffects := count > 0 || mustBeApplied
+		switch {
 		case m.form != transaction && m.form != durableMessage:
 		case isRefused && count > 0:
 			f.add("I18: refused but applied", "%v: %v", m, m.err)
-		case count != len(m.deliveries) && (count > 0 || m.err == nil && !mayBeUnsaved):
+		case count != len(m.deliveries) && needsAllEffects:
 			f.add("I18: lost "+m.form.String(), "%v to %v has %d effects", m, m.target(), count)
 		}
 	}
