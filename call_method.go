@@ -352,9 +352,8 @@ func (m *typeless) invoke(ctx context.Context, self any, e *envelope, s *scratch
 		e.ptr = nil
 		return reply, err
 	}
-	a := e.ptr
-	err = m.whole().Invoke(ctx, self, a, r)
-	m.release(a, e.pooled())
+	err = m.whole().Invoke(ctx, self, e.ptr, r)
+	m.drop(*e)
 	e.ptr = nil
 	return reply, err
 }
@@ -387,7 +386,7 @@ func wipe(p unsafe.Pointer, size uintptr, pointers bool) {
 }
 
 func (m *typeless) drop(e envelope) {
-	if !m.inline() && e.ptr != nil {
+	if !m.inline() && e.ptr != nil && e.words[0] != sharedArgs {
 		m.release(e.ptr, e.pooled())
 	}
 }

@@ -590,7 +590,7 @@ type envelope struct {
 	// meta is nil for a plain local send: no reply, no chain, no trace.
 	meta *meta
 	// ptr points to the argument struct, which comes from the method's pool unless words[0] is
-	// slabArgs. For inline arguments, ptr is their leading pointer, or nil if they have none.
+	// slabArgs or sharedArgs. For inline arguments, ptr is their leading pointer, or nil if they have none.
 	ptr unsafe.Pointer
 	// words holds inline arguments: up to inlineBytes without pointers, which follow the leading
 	// pointer if there is one. For example, a string or slice and a number fit.
@@ -601,6 +601,9 @@ func (e *envelope) payloadBytes() int64 { return e.m.payloadBytes(e.ptr, e.words
 
 // slabArgs marks arguments from an argSlab.
 const slabArgs = 1
+
+// sharedArgs marks arguments that several envelopes have. Nothing modifies or releases them.
+const sharedArgs = 2
 
 // pooled reports whether the arguments go back to the method's pool.
 func (e *envelope) pooled() bool { return e.ptr != nil && e.words[0] != slabArgs }

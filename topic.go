@@ -53,7 +53,7 @@ func Subscribe[M any](a ActorHolder, topic string, fn func(ctx context.Context, 
 			return nil
 		},
 	}
-	s.typed, s.method = m, m.untyped()
+	s.method = m.untyped().(*typeless)
 	n := c.kind.node
 	if n.cluster != nil {
 		if err := n.cluster.topics.check(topic); err != nil {
@@ -122,14 +122,22 @@ func publishLocal[M any](n *Node, topic string, message M, trace *TraceContext) 
 	if typ != reflect.TypeFor[M]() {
 		return 0, fmt.Errorf("publish %q: %w: subscribers take %v, got %T", topic, ErrBadArguments, typ, message)
 	}
-	traced := tracedMeta(trace)
+	e := envelope{meta: tracedMeta(trace)}
+	if at := subs[0].method.inside(&e); at != nil {
+		*(*M)(at) = message
+	} else {
+		e.ptr, e.words[0] = pointer(&topicArgs[M]{message}), sharedArgs
+	}
+	offerAll(subs, e)
+	return len(subs), nil
+}
+
+// offerAll queues e, whose arguments are inline or shared, for each subscription.
+func offerAll(subs []*subscription, e envelope) {
 	for _, s := range subs {
-		m := s.typed.(*Method[topicArgs[M], struct{}])
-		e := envelope{m: &m.core, meta: traced}
-		*(*topicArgs[M])(argsOutside(m, &e)) = topicArgs[M]{message}
+		e.m = s.method
 		s.cell.offer(e)
 	}
-	return len(subs), nil
 }
 
 // tracedMeta returns the meta of a published message: nil unless it has a trace context.
@@ -148,8 +156,7 @@ type subscription struct {
 	topic  string
 	cell   *cell
 	base   *Actor
-	typed  any // the *Method[topicArgs[M], struct{}]
-	method erased
+	method *typeless // of a Method[topicArgs[M], struct{}]
 	ended  atomic.Bool
 	index  int // in topic.subs, guarded by the topicTable
 }
@@ -162,14 +169,6 @@ func (s *subscription) cancel() {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	delete(x.subscribed, s)
-}
-
-// deliverAny delivers a message from another node; v has the topic's type.
-func (s *subscription) deliverAny(v reflect.Value, m *meta) {
-	if e, err := s.method.setArgs([]any{v.Interface()}); err == nil {
-		e.meta = m
-		s.cell.offer(e)
-	}
 }
 
 // topicTable holds the subscriptions of a node.
@@ -577,13 +576,16 @@ func (t *clusterTopics) onPublish(roles []string, b []byte) error {
 	if err != nil {
 		return fmt.Errorf("topic %q: %w", topic, err)
 	}
-	v := reflect.New(typ).Elem()
-	if err := codec.Parse(r.Rest, v); err != nil {
+	message := reflect.New(typ) // has the layout of its topicArgs
+	if err := codec.Parse(r.Rest, message.Elem()); err != nil {
 		return fmt.Errorf("topic %q: %w", topic, err)
 	}
-	traced := tracedMeta((*TraceContext)(frame.TopicTrace(r.Rest)))
-	for _, s := range subs {
-		s.deliverAny(v, traced)
+	e := envelope{meta: tracedMeta((*TraceContext)(frame.TopicTrace(r.Rest)))}
+	if m := subs[0].method; m.inline() {
+		m.load(&e, message.UnsafePointer())
+	} else {
+		e.ptr, e.words[0] = message.UnsafePointer(), sharedArgs
 	}
+	offerAll(subs, e)
 	return nil
 }
