@@ -155,8 +155,8 @@ func (n *Node) notifyTerminated(watcher, ref Ref, cause error) {
 type relationsExt struct {
 	mu         sync.Mutex
 	subscribed map[*subscription]struct{}
-	watchers   map[watcher]uint64     // the value is watcher.request, which is 0 in the key
-	interests  map[*interest]struct{} // turn, not mu
-	suspended  *suspension            // turn, not mu
-	watched    int                    // the number of watchers at which ended ones are removed
+	watchers   map[watcher]uint64 // the value is watcher.request, which is 0 in the key
+	interests  []*interest        // turn, not mu; see findInterest
+	suspended  *suspension        // turn, not mu
+	watched    int                // the number of watchers at which ended ones are removed
 }

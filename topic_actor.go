@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"sync"
 	"sync/atomic"
 
 	"github.com/troupe-go/troupe/internal/syncmap"
@@ -48,12 +49,13 @@ func (t ActorTopic[M]) Subscribe(subscriber ActorHolder, owner Ref, fn func(ctx 
 		err = fmt.Errorf("%w: the function is nil", ErrBadArguments)
 	}
 	if err == nil {
-		unsubscribe, err = c.subscribeTo(owner, string(t), func(ctx context.Context, body []byte) error {
-			var message M
-			if err := codec.Parse(body, reflect.ValueOf(&message).Elem()); err != nil {
+		mayShare := isCopiedByAssignment(codec.Type())
+		unsubscribe, err = c.subscribeTo(owner, string(t), func(ctx context.Context, m *topicMessage) error {
+			message, err := m.decode(codec, mayShare)
+			if err != nil {
 				return fmt.Errorf("%w: topic %q: %w", ErrBadArguments, string(t), err)
 			}
-			fn(ctx, message)
+			fn(ctx, *(*M)(message))
 			return nil
 		})
 	}
@@ -90,7 +92,9 @@ func (t ActorTopic[M]) Subscribers(owner ActorHolder) int {
 	if c == nil {
 		return 0
 	}
-	return len(c.topics().audience(c.ref()).appendTo(nil, string(t)))
+	a := c.topics().audience(c.ref())
+	defer a.giveBack()
+	return len(a.borrow(string(t)))
 }
 
 func (t ActorTopic[M]) prepare(a ActorHolder) (*cell, *wire.Codec, error) {
@@ -146,18 +150,10 @@ type actorTopics struct {
 	interests syncmap.Map // owner's Ref -> *interestSet
 	resuming  syncmap.Map // subscriber's Ref -> node time of the entry (AT4)
 	reviews   atomic.Int32
+	groups    sync.Pool // of *fanOutGroup
 }
 
 func (c *cell) topics() *actorTopics { return &c.kind.node.actorTopics }
-
-// topicMessage is a published message on its way to one subscriber.
-type topicMessage struct {
-	Owner Ref    `troupe:"1"`
-	Topic string `troupe:"2"`
-	Body  []byte `troupe:"3,secret"` // it can have secret fields
-
-	sharedBy int `troupe:"-"` // how many messages on this node have the same Body; see heldSize
-}
 
 // topicControl maintains a subscription. It is sent as the node, not as an actor, because an
 // actor's message would fence the messages of its previous activation that are still in transit.
@@ -291,15 +287,23 @@ func (c *cell) publishOwn(topic string, codec *wire.Codec, message reflect.Value
 		defer s.finish(nil)
 		trace = s.context()
 	}
-	var few [8]subscriber
-	subscribers := t.audience(owner).appendTo(few[:0], topic)
-	published := topicMessage{Owner: owner, Topic: topic, Body: body}
-	if n.cluster != nil && len(subscribers) > 1 && len(n.cluster.view.Load().members) > 1 {
-		subscribers = n.cluster.fanOut(c, subscribers, published, trace)
+	a := t.audience(owner)
+	subscribers := a.borrow(topic)
+	defer a.giveBack()
+	if len(subscribers) == 0 {
+		return nil
 	}
-	published.sharedBy = len(subscribers)
-	for _, s := range subscribers {
-		e := envelopeOf(topicMessageMethod, published)
+	published := topicMessage{Owner: owner, Topic: topic, Body: body}
+	left := len(subscribers)
+	var isSent []bool
+	if n.cluster != nil && left > 1 && len(n.cluster.view.Load().members) > 1 {
+		isSent, left = n.cluster.fanOut(c, subscribers, published, trace)
+	}
+	e := published.shareAmong(left)
+	for i, s := range subscribers {
+		if isSent != nil && isSent[i] {
+			continue
+		}
 		e.meta = tracedMeta(trace)
 		switch err := t.post(c, s.Actor, e); {
 		case err == nil, errors.Is(err, ErrMailboxFull): // the mailbox has reported it
@@ -328,7 +332,7 @@ func (c *cell) onTopicControl(m *topicControl) {
 	case topicUnsubscribe:
 		t.remove(c.ref(), s)
 	case topicConfirm:
-		if i := t.interest(m.Peer, c, m.Topic); i != nil && i.nonce == m.Nonce {
+		if i := c.interest(&m.Peer, m.Topic); i != nil && i.nonce == m.Nonce {
 			i.confirm(m.Epoch)
 		}
 	}

@@ -7,6 +7,7 @@ package troupe
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"strings"
 	"sync"
 	"time"
@@ -30,6 +31,8 @@ type audience struct {
 	list    []subscriber // sorted by compareSubscribers
 	added   int64        // node time of the last addition
 	deleted bool         // from the node's table
+	readers int          // calls of borrow without giveBack
+	isLent  bool         // a reader may have the memory of list
 }
 
 func (t *actorTopics) audience(owner Ref) *audience {
@@ -44,19 +47,35 @@ func (t *actorTopics) audience(owner Ref) *audience {
 // hasSubscribers reports whether the cell has to keep its claim (AT1).
 func (c *cell) hasSubscribers() bool { return c.topics().audience(c.ref()) != nil }
 
-// appendTo appends the subscribers of a topic to list.
-func (a *audience) appendTo(list []subscriber, topic string) []subscriber {
+// borrow returns the subscribers of a topic. The list does not change until the caller calls giveBack.
+func (a *audience) borrow(topic string) []subscriber {
 	if a == nil {
-		return list
+		return nil
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	first, _ := slices.BinarySearchFunc(a.list, topic, func(s subscriber, topic string) int { return strings.Compare(s.Topic, topic) })
-	end := first
-	for end < len(a.list) && a.list[end].Topic == topic {
-		end++
+	a.readers++
+	a.isLent = true
+	first := sort.Search(len(a.list), func(i int) bool { return a.list[i].Topic >= topic })
+	end := sort.Search(len(a.list), func(i int) bool { return a.list[i].Topic > topic })
+	return a.list[first:end]
+}
+
+func (a *audience) giveBack() {
+	if a == nil {
+		return
 	}
-	return append(list, a.list[first:end]...)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.readers--
+	a.isLent = a.isLent && a.readers > 0
+}
+
+// unshareLocked is called before a change of the list.
+func (a *audience) unshareLocked() {
+	if a.isLent {
+		a.list, a.isLent = slices.Clone(a.list), false
+	}
 }
 
 // snapshot returns a copy of all subscribers, and the node time of the last addition.
@@ -100,6 +119,7 @@ func (a *audience) add(s subscriber, now int64) bool {
 	if a.deleted {
 		return false
 	}
+	a.unshareLocked()
 	if i, found := slices.BinarySearchFunc(a.list, s, compareSubscribers); found {
 		a.list[i].Epoch = max(a.list[i].Epoch, s.Epoch)
 	} else {
@@ -121,6 +141,7 @@ func (t *actorTopics) remove(owner Ref, s subscriber) {
 	if !found || a.list[i].Epoch > s.Epoch {
 		return
 	}
+	a.unshareLocked()
 	switch a.list = slices.Delete(a.list, i, i+1); {
 	case len(a.list) == 0:
 		a.deleted = true

@@ -25,7 +25,9 @@ type fanOut struct {
 	head    frame.Message // without a target
 	message topicMessage
 	groups  map[*peerLink]*fanOutGroup
-	others  []subscriber // those that need their own message
+	isSent  []bool // for each subscriber: a frame has its message
+	sent    int
+	checked *kind // the last kind that has passed hasHandler
 }
 
 // fanOutGroup has the subscribers of one frame.
@@ -35,7 +37,7 @@ type fanOutGroup struct {
 }
 
 type fanOutMember struct {
-	subscriber
+	index int // of the subscriber
 	cell  *cell
 	epoch uint64 // frame.Receiver.Epoch
 }
@@ -44,53 +46,66 @@ type fanOutMember struct {
 // limit allows for that.
 const receiverBytes = 32 << 10
 
-// fanOut sends message to the subscribers on other nodes that can share frames, and returns all others.
-// It reuses the memory of subscribers. It is called on the owner's turn.
-func (cl *cluster) fanOut(owner *cell, subscribers []subscriber, message topicMessage, trace *TraceContext) []subscriber {
+// fanOut sends message to the subscribers on other nodes that can share frames, and reports which those are.
+// left is the number of the others. It is called on the owner's turn.
+func (cl *cluster) fanOut(owner *cell, subscribers []subscriber, message topicMessage, trace *TraceContext) (isSent []bool, left int) {
 	f := fanOut{cl: cl, owner: owner, message: message, head: frame.Message{
 		Method: topicMessageNumber, Hops: 1, From: frameRefOf(message.Owner), FromEpoch: owner.epoch.Load(), Trace: (*frame.Trace)(trace),
 	}}
-	others := subscribers[:0]
-	for _, s := range subscribers {
-		if !f.add(s) {
-			others = append(others, s)
-		}
+	f.isSent = make([]bool, len(subscribers))
+	for i := range subscribers {
+		f.add(i, &subscribers[i].Actor)
 	}
 	for link := range f.groups {
 		f.send(link)
 	}
-	return append(others, f.others...)
+	return f.isSent, len(subscribers) - f.sent
 }
 
-// add puts s into the group of its node, and reports whether that is possible.
-func (f *fanOut) add(s subscriber) bool {
-	k := f.cl.node.kindOf(s.Actor.Kind)
-	isLocal := !k.clustered && (s.Actor.Node == "" || s.Actor.Node == f.cl.node.name)
-	if isLocal || k.byNumber[topicMessageNumber] != erased(&topicMessageMethod.core) {
-		return false
+// add puts a subscriber into the group of its node, if that is possible.
+func (f *fanOut) add(index int, actor *Ref) {
+	k := f.cl.node.kindOf(actor.Kind)
+	isLocal := !k.clustered && (actor.Node == "" || actor.Node == f.cl.node.name)
+	if isLocal || !f.hasHandler(k) {
+		return
 	}
-	c, err := k.resolve(s.Actor)
+	c, err := k.resolve(*actor)
 	if err != nil {
-		return false
+		return
 	}
 	link, receiver := c.takeForFanOut()
 	if link == nil {
-		return false
+		return
 	}
-	g := f.groups[link]
-	if g == nil {
-		if f.groups == nil {
-			f.groups = make(map[*peerLink]*fanOutGroup)
-		}
-		g = new(fanOutGroup)
-		f.groups[link] = g
-	}
-	g.members = append(g.members, fanOutMember{s, c, receiver.Epoch})
+	g := f.groupOf(link)
+	g.members = append(g.members, fanOutMember{index, c, receiver.Epoch})
 	g.receivers = receiver.Append(g.receivers)
 	if len(g.receivers) >= f.cl.node.cfg.MaxMessageBytes+receiverBytes {
 		f.send(link)
 	}
-	return true
+}
+
+// hasHandler reports whether k has the built-in handler of topic messages.
+func (f *fanOut) hasHandler(k *kind) bool {
+	if k != f.checked && k.byNumber[topicMessageNumber] == erased(&topicMessageMethod.core) {
+		f.checked = k
+	}
+	return k == f.checked
+}
+
+func (f *fanOut) groupOf(link *peerLink) *fanOutGroup {
+	if g := f.groups[link]; g != nil {
+		return g
+	}
+	g, ok := f.cl.node.actorTopics.groups.Get().(*fanOutGroup)
+	if !ok {
+		g = new(fanOutGroup)
+	}
+	if f.groups == nil {
+		f.groups = make(map[*peerLink]*fanOutGroup)
+	}
+	f.groups[link] = g
+	return g
 }
 
 // takeForFanOut returns the link to the node of c's actor, and its entry in a frame. The caller then has
@@ -163,16 +178,23 @@ func (f *fanOut) send(link *peerLink) {
 	w.b = b[:0]
 	f.cl.done(w)
 	for _, m := range g.members {
-		if err != nil {
-			f.others = append(f.others, m.subscriber)
-		} else if m.cell.kind.overflow == Wait {
+		f.isSent[m.index] = err == nil
+		if err == nil && m.cell.kind.overflow == Wait {
 			m.cell.sentAhead(link, m.epoch, len(f.message.Body))
 		}
 		if m.cell.kind.clustered {
-			m.cell.extra().unused.Store(0)
+			if x := m.cell.extra(); x.unused.Load() != 0 {
+				x.unused.Store(0)
+			}
 			m.cell.leaveTurn()
 		}
 	}
+	if err == nil {
+		f.sent += len(g.members)
+	}
+	clear(g.members)
+	g.members, g.receivers = g.members[:0], g.receivers[:0]
+	f.cl.node.actorTopics.groups.Put(g)
 }
 
 // onFanOut delivers the messages of a frame. They share their body. It runs on a connection's reader.
@@ -188,12 +210,11 @@ func (cl *cluster) onFanOut(from transport.Link, b []byte) error {
 	if err != nil {
 		return err
 	}
-	message := *argsOf(topicMessageMethod, &decoded)
+	r := fanIn{cl: cl, from: from, shared: argsOf(topicMessageMethod, &decoded).shareAmong(f.Count)}
 	decoded.m.drop(decoded)
-	message.sharedBy = f.Count
 	var failed error
 	for msg := range f.Messages {
-		if err := cl.receiveShared(from, *msg, message); err != nil {
+		if err := r.receive(msg); err != nil {
 			if err := cl.refuseOneWay(msg, err); err != nil {
 				failed = err
 			}
@@ -202,21 +223,63 @@ func (cl *cluster) onFanOut(from transport.Link, b []byte) error {
 	return failed
 }
 
-// receiveShared is onMessage for one receiver, whose arguments are decoded already.
-func (cl *cluster) receiveShared(from transport.Link, msg frame.Message, message topicMessage) error {
-	msg.Args = nil
-	fences := cl.fences.version.Load()
-	e, c, err := cl.accept(from, &msg)
+// fanIn is the state of the delivery of one frame. Only the key, the epoch and the route differ between
+// the receivers of one kind. So the checks of one hold for the next, as in a streak.
+type fanIn struct {
+	cl     *cluster
+	from   transport.Link
+	shared envelope
+
+	// These describe the last message that has passed cluster.accept.
+	kind *kind
+	meta *meta
+	seen streakView
+}
+
+// receive is onMessage for one receiver.
+func (r *fanIn) receive(msg *frame.Message) error {
+	now := r.cl.streakView()
+	isChecked := r.kind != nil && r.kind.hash == msg.Kind && r.seen == now
+	if !isChecked {
+		if err := r.check(*msg, now); err != nil {
+			return err
+		}
+	}
+	c, err := r.kind.resolve(Ref{ID: msg.ID, Name: msg.Name})
 	if err != nil {
 		return err
 	}
-	args := argsOf(topicMessageMethod, &e)
-	if args == nil {
-		e.m.drop(e)
+	head := *r.meta
+	head.toEpoch, head.route = msg.Epoch, msg.Way
+	e := r.shared
+	e.meta = c.incomingMeta(&head)
+	return r.cl.receive(c, e, now.fences)
+}
+
+func (r *fanIn) check(msg frame.Message, now streakView) error {
+	msg.Args = nil
+	e, c, err := r.cl.accept(r.from, &msg)
+	if err != nil {
+		return err
+	}
+	e.m.drop(e)
+	if e.m != r.shared.m {
 		return fmt.Errorf("%w: %s has its own handler %d", ErrUnknownMethod, c.kind.name, topicMessageNumber)
 	}
-	*args = message
-	return cl.receive(c, e, fences)
+	r.kind, r.meta, r.seen = c.kind, e.meta, now
+	return nil
+}
+
+// incomingMeta returns a meta that equals head. Consecutive one-way messages with equal metadata share one.
+func (c *cell) incomingMeta(head *meta) *meta {
+	came := &c.extra().lastIncoming
+	if last := came.Load(); last != nil && *last == *head {
+		return last
+	}
+	m := new(meta)
+	*m = *head
+	came.Store(m)
+	return m
 }
 
 // lostFanOut reports the messages of a frame that reaches none of its receivers.

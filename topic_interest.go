@@ -5,10 +5,12 @@
 package troupe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -33,31 +35,26 @@ type interest struct {
 
 // topicFunc is the function of one call of Subscribe.
 type topicFunc struct {
-	handle func(ctx context.Context, body []byte) error
+	handle func(ctx context.Context, m *topicMessage) error
 	ended  atomic.Bool
 }
 
 // interestSet holds a node's interests in the topics of one owner.
 type interestSet struct {
 	mu      sync.Mutex
-	all     map[interestKey]*interest
+	all     map[*interest]struct{}
 	deleted bool // from the node's table
 }
 
-type interestKey struct {
-	cell  *cell
-	topic string
-}
-
 // subscribeTo is ActorTopic.Subscribe without the message type. It runs on the turn.
-func (c *cell) subscribeTo(owner Ref, topic string, handle func(context.Context, []byte) error) (unsubscribe func(), err error) {
+func (c *cell) subscribeTo(owner Ref, topic string, handle func(context.Context, *topicMessage) error) (unsubscribe func(), err error) {
 	if owner.Name != "" {
 		owner.ID = 0
 	}
 	if err := c.checkOwner(owner); err != nil {
 		return nil, err
 	}
-	i := c.topics().interest(owner, c, topic)
+	i := c.interest(&owner, topic)
 	if i == nil {
 		i = &interest{cell: c, owner: owner, topic: topic, nonce: rand.Uint64()}
 		i.begin()
@@ -99,15 +96,21 @@ func (t *actorTopics) interestSet(owner Ref) *interestSet {
 	return set
 }
 
-// interest returns the subscription of c's instance to a topic, or nil.
-func (t *actorTopics) interest(owner Ref, c *cell, topic string) *interest {
-	set := t.interestSet(owner)
-	if set == nil {
-		return nil
+// interest returns the subscription of c's instance to a topic, or nil. It runs on the turn.
+func (c *cell) interest(owner *Ref, topic string) *interest {
+	x := c.extra()
+	if at, found := x.findInterest(owner, topic); found {
+		return x.interests[at]
 	}
-	set.mu.Lock()
-	defer set.mu.Unlock()
-	return set.all[interestKey{c, topic}]
+	return nil
+}
+
+// findInterest searches x.interests, and defines their order.
+func (x *cellExt) findInterest(owner *Ref, topic string) (at int, found bool) {
+	return slices.BinarySearchFunc(x.interests, owner, func(i *interest, owner *Ref) int {
+		return cmp.Or(cmp.Compare(i.owner.ID, owner.ID), strings.Compare(i.owner.Name, owner.Name),
+			strings.Compare(i.owner.Kind, owner.Kind), strings.Compare(i.topic, topic))
+	})
 }
 
 // add reports false if the set is no longer in the node's table.
@@ -115,7 +118,7 @@ func (s *interestSet) add(i *interest) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.deleted {
-		s.all[interestKey{i.cell, i.topic}] = i
+		s.all[i] = struct{}{}
 	}
 	return !s.deleted
 }
@@ -124,7 +127,7 @@ func (s *interestSet) add(i *interest) bool {
 func (s *interestSet) renewLapsed() (count int) {
 	var lapsed []*interest
 	s.mu.Lock()
-	for _, i := range s.all {
+	for i := range s.all {
 		if !i.inEffect() {
 			lapsed = append(lapsed, i)
 		}
@@ -147,15 +150,13 @@ func (i *interest) begin() {
 	for added := false; !added; {
 		v, ok := t.interests.Load(i.owner)
 		if !ok {
-			v, _ = t.interests.LoadOrStore(i.owner, &interestSet{all: make(map[interestKey]*interest)})
+			v, _ = t.interests.LoadOrStore(i.owner, &interestSet{all: make(map[*interest]struct{})})
 		}
 		added = v.(*interestSet).add(i)
 	}
 	x := c.extra()
-	if x.interests == nil {
-		x.interests = make(map[*interest]struct{})
-	}
-	x.interests[i] = struct{}{}
+	at, _ := x.findInterest(&i.owner, i.topic)
+	x.interests = slices.Insert(x.interests, at, i)
 	if t.node.cluster == nil {
 		t.add(i.owner, subscriber{Topic: i.topic, Actor: c.ref()})
 		return
@@ -168,13 +169,15 @@ func (i *interest) end() {
 	i.ended.Store(true)
 	i.handlers = nil
 	t, x := i.cell.topics(), i.cell.extra()
-	if delete(x.interests, i); len(x.interests) == 0 {
+	at, _ := x.findInterest(&i.owner, i.topic)
+	x.interests = slices.Delete(x.interests, at, at+1)
+	if len(x.interests) == 0 {
 		x.interests = nil
 	}
 	set := t.interestSet(i.owner)
 	set.mu.Lock()
 	defer set.mu.Unlock()
-	if delete(set.all, interestKey{i.cell, i.topic}); len(set.all) == 0 {
+	if delete(set.all, i); len(set.all) == 0 {
 		set.deleted = true
 		t.interests.CompareAndDelete(i.owner, set)
 	}
@@ -268,7 +271,7 @@ func (c *cell) sendUnsubscribe(owner Ref, topic string) {
 
 // onTopicMessage runs on the turn of an instance.
 func (c *cell) onTopicMessage(ctx context.Context, m *topicMessage) {
-	i := c.topics().interest(m.Owner, c, m.Topic)
+	i := c.interest(&m.Owner, m.Topic)
 	if i == nil {
 		c.sendUnsubscribe(m.Owner, m.Topic) // AT5
 		return
@@ -277,7 +280,7 @@ func (c *cell) onTopicMessage(ctx context.Context, m *topicMessage) {
 		if f.ended.Load() {
 			continue
 		}
-		if err := f.handle(ctx, m.Body); err != nil {
+		if err := f.handle(ctx, m); err != nil {
 			c.kind.count(CountDropUnreachable, 1) // as for arguments that cannot be decoded
 			c.kind.node.deadLetter(DeadLetter{To: c.ref(), Method: topicMessageMethod.Name, From: m.Owner, Reason: err})
 		}
@@ -286,7 +289,7 @@ func (c *cell) onTopicMessage(ctx context.Context, m *topicMessage) {
 
 // endInterests unsubscribes an instance that ends.
 func (c *cell) endInterests(x *cellExt) {
-	for i := range x.interests {
+	for _, i := range slices.Backward(x.interests) {
 		i.end()
 		c.sendUnsubscribe(i.owner, i.topic)
 	}
@@ -318,7 +321,7 @@ type ownedTopic struct {
 func (c *cell) suspendInterests() (resume bool) {
 	x := c.extra()
 	resume = len(x.interests) > 0 && c.kind.class == classVirtual
-	for i := range x.interests {
+	for _, i := range slices.Backward(x.interests) {
 		i.end()
 	}
 	if resume {
@@ -346,7 +349,7 @@ func (x *cellExt) noteSuspended() {
 		x.suspended = &suspension{topics: make(map[ownedTopic]struct{})}
 	}
 	x.suspended.forNext = true
-	for i := range x.interests {
+	for _, i := range x.interests {
 		x.suspended.topics[ownedTopic{i.owner, i.topic}] = struct{}{}
 	}
 }
