@@ -82,12 +82,7 @@ func TestOlderNodeGetsNoForwardedCallOrFanOut(t *testing.T) {
 						return
 					}
 					troupe.ForgetLoadFrames(cfg.Cluster)
-					inMemory := cfg.Cluster.Transport
-					cfg.Cluster.Transport = func(tc transport.Config) transport.Config {
-						tc = inMemory(tc)
-						tc.Intercept = olderReader{t}
-						return tc
-					}
+					interceptWith(cfg, olderReader{t})
 				},
 			}
 			clustertest.InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *clustertest.World) {

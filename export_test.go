@@ -320,6 +320,11 @@ func ActorTopicEntries(n *Node) (count int) {
 	return count
 }
 
+// AddSubscriber adds an actor, which need not exist, to the subscribers of an actor topic.
+func AddSubscriber(n *Node, owner Ref, topic string, actor Ref) {
+	n.actorTopics.add(owner, subscriber{Topic: topic, Actor: actor})
+}
+
 // Owner returns the node that has the claim of a virtual actor in the directory of n, or "".
 func Owner(n *Node, ref Ref) string {
 	owner, _ := n.cluster.ownerOf(n.kindOf(ref.Kind), ref.ID, ref.Name)

@@ -22,7 +22,10 @@ import (
 
 var topicSeeds = flag.Int("topic.seeds", 0, "number of seeds of the simulations of actor topics")
 
-// topicSimulation publishes, subscribes and unsubscribes while it disturbs the cluster.
+// overtakenBytes is the size of a message that the transport lets the frames of other actors overtake.
+const overtakenBytes = 40 << 10
+
+// topicSimulation publishes, sends, subscribes and unsubscribes while it disturbs the cluster.
 type topicSimulation struct {
 	topicWorld
 	rand          *rand.Rand
@@ -82,7 +85,13 @@ func (s *topicSimulation) underLoad(disturb func()) {
 	}
 	// The model records what the actors did, so a request that fails changes no expectation.
 	for _, owner := range s.owners {
-		repeat(15*time.Millisecond, func(r *rand.Rand) { _ = s.anyNode(r).Send(owner, "Tick") })
+		repeat(15*time.Millisecond, func(r *rand.Rand) {
+			size := 0
+			if r.IntN(20) == 0 {
+				size = overtakenBytes
+			}
+			_ = s.anyNode(r).Send(owner, "Whisper", []troupe.Ref{pick(r, s.users), pick(r, s.users)}, size)
+		})
 	}
 	repeat(300*time.Millisecond, func(r *rand.Rand) {
 		_ = s.anyNode(r).Send(pick(r, s.users), pick(r, []string{"Join", "Leave"}), pick(r, s.owners))

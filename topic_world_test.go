@@ -6,6 +6,7 @@ package troupe_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -36,13 +37,33 @@ type topicModel struct {
 	activations map[troupe.Ref]int
 	traces      map[troupe.Ref]troupe.TraceContext
 	letters     []troupe.DeadLetter
+
+	// The place of the last publication or direct message of Whisper, and those that came after a later one.
+	place     map[pair]int64
+	overtaken []string
 }
 
 func newTopicModel() *topicModel {
 	return &topicModel{
 		published: map[troupe.Ref]int64{}, wanted: map[pair]int64{}, got: map[pair][]int64{},
-		activations: map[troupe.Ref]int{}, traces: map[troupe.Ref]troupe.TraceContext{},
+		activations: map[troupe.Ref]int{}, traces: map[troupe.Ref]troupe.TraceContext{}, place: map[pair]int64{},
 	}
+}
+
+// An owner sends a direct message, publishes, and sends another. All three have the same number.
+const (
+	beforeTick = iota
+	atTick
+	afterTick
+	tickSteps
+)
+
+func (m *topicModel) arrivedLocked(p pair, seq, step int64) {
+	place := tickSteps*seq + step
+	if last := m.place[p]; place < last {
+		m.overtaken = append(m.overtaken, fmt.Sprintf("%v: %d.%d after %d.%d", p, seq, step, last/tickSteps, last%tickSteps))
+	}
+	m.place[p] = place
 }
 
 func (m *topicModel) locked(f func()) {
@@ -74,6 +95,7 @@ func (m *topicModel) activated(ref troupe.Ref) (count int) {
 func (m *topicModel) requireOrdered(t *testing.T) {
 	t.Helper()
 	m.locked(func() {
+		require.Empty(t, m.overtaken, "P1")
 		for p, list := range m.got {
 			for i := 1; i < len(list); i++ {
 				require.Less(t, list[i-1], list[i], "%v", p)
@@ -135,6 +157,7 @@ func (a *ticker) subscribe(owner troupe.Ref) (err error) {
 		p := pair{a.Ref(), owner}
 		a.m.locked(func() {
 			a.m.got[p] = append(a.m.got[p], seq)
+			a.m.arrivedLocked(p, seq, atTick)
 			a.m.traces[a.Ref()], _ = troupe.TraceOf(ctx)
 		})
 	})
@@ -176,13 +199,29 @@ func (a *ticker) Last(context.Context) (last int64, err error) {
 	return last, nil
 }
 
-func (a *ticker) Tick(context.Context) error {
+func (a *ticker) Tick(ctx context.Context) error { return a.Whisper(ctx, nil, 0) }
+
+// Whisper publishes the next number between two direct messages to each listener. The first has that many bytes.
+func (a *ticker) Whisper(_ context.Context, listeners []troupe.Ref, size int) (err error) {
 	var seq int64
 	a.m.locked(func() {
 		a.m.published[a.Ref()]++
 		seq = a.m.published[a.Ref()]
 	})
-	return ticks.Publish(a, seq)
+	send := func(step int64, padding []byte) {
+		for _, listener := range listeners {
+			err = errors.Join(err, troupe.SendFrom(a, listener, "Hear", a.Ref(), seq, step, padding))
+		}
+	}
+	send(beforeTick, make([]byte, size))
+	err = errors.Join(err, ticks.Publish(a, seq))
+	send(afterTick, nil)
+	return err
+}
+
+func (a *ticker) Hear(_ context.Context, owner troupe.Ref, seq, step int64, _ []byte) error {
+	a.m.locked(func() { a.m.arrivedLocked(pair{a.Ref(), owner}, seq, step) })
+	return nil
 }
 
 func (a *ticker) Count(context.Context) (int, error) { return ticks.Subscribers(a), nil }

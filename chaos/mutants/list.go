@@ -57,6 +57,11 @@ func sessionTest(name string) []string {
 	return []string{"./gate/internal/sessionmodel", "-run", name, "-failfast", "-timeout", "200s"}
 }
 
+// topics is the simulation of actor topics.
+func topics() []string {
+	return []string{".", "-run", "TestActorTopicSimulation", "-failfast", "-topic.seeds", "4"}
+}
+
 // rooms is the model of package room.
 func rooms() []string {
 	return []string{"./gate/room/internal/roommodel", "-run", "TestModel", "-failfast", "-timeout", "200s"}
@@ -209,6 +214,13 @@ var extra = []mutant{
 	{name: "session-list-not-kept", layer: "L2", edits: []edit{
 		{"gate/gate.go", "\t\tg.handOverInterrupted(ctx)", "\t\tg.interrupted.close()"},
 	}, check: sessions()},
+	{name: "topic-frame-without-barrier", layer: "L2", edits: []edit{
+		{"topic_fanout.go", "Class: sendqueue.Topics, Barrier: true}", "Class: sendqueue.Topics}"},
+	}, check: topics(), anyFailure: true},
+	{name: "topic-frame-passes-cell", layer: "L2", edits: []edit{
+		{"topic_fanout.go", "\tif x == nil {\n", "\tif link := c.extra().lastLink.Load(); x == nil && c.where.Load() != whereHere {\n\t\treturn link, receiver\n\t} else if x == nil {\n"},
+		{"topic_fanout.go", "\t\tif m.cell.kind.clustered {", "\t\tif m.cell.kind.clustered && m.epoch != 0 {"},
+	}, check: topics(), anyFailure: true},
 	{name: "room-opens-again", layer: "L2", edits: []edit{
 		{"gate/room/room_open.go", "if !r.record.Data.Opened.IsZero() {", "if r.record.Data.exists() && !r.record.Data.ended() {"},
 	}, check: rooms()},

@@ -5,6 +5,7 @@ package clustertest
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -131,6 +132,16 @@ func TestTopicMessagesWaitForTheSendQueue(t *testing.T) {
 			require.NoError(t, c.Node(0).Call(bg, office, "Announce", nil, 16<<10))
 		}
 		c.requireHandled(readers * count)
+	})
+}
+
+// The direct messages fill the send queue, and then wait in the cells of the subscribers.
+func TestTopicMessagesKeepTheirPlaceBehindHeldMessages(t *testing.T) {
+	inNarrowCluster(t, narrowConfig{kinds: topicKinds}, func(t *testing.T, c *narrowCluster) {
+		readers := c.subscribe("patient", 4)
+		sizes := slices.Repeat([]int{8 << 10, 10}, 40)
+		require.NoError(t, c.Node(0).Call(bg, office, "Alternate", nil, readers, sizes))
+		c.requireHandled(len(sizes) * len(readers))
 	})
 }
 
