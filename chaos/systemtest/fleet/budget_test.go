@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/chaos/internal/roomgame"
 	"github.com/troupe-go/troupe/chaos/internal/roomgame/bots"
 	"github.com/troupe-go/troupe/troupetest"
@@ -53,13 +54,13 @@ func (w *world) background() cost { return w.measure(cost{}, func() {}) }
 
 func (w *world) bound(action string, got, limit cost) {
 	w.t.Helper()
-	w.t.Logf("%s: %v", action, got)
+	w.t.Logf("%s: %v (at most %.1f frames)", action, got, limit.frames)
 	assert.LessOrEqual(w.t, got.frames, limit.frames, "frames of: %s", action)
 	assert.LessOrEqual(w.t, got.requests, limit.requests, "database requests of: %s", action)
 	assert.LessOrEqual(w.t, got.rows, limit.rows, "written rows of: %s", action)
 }
 
-// TestBudgets has the same bounds for each size, so an action that asks every node fails it.
+// No bound of TestBudgets grows with the nodes that an action does not use, so an action that asks every node fails it.
 func TestBudgets(t *testing.T) {
 	sizes := []int{4, 24}
 	if *largeSize > 0 {
@@ -87,13 +88,49 @@ func (w *world) boundGame(idle cost) {
 	var hosts []*guest
 	w.bound("match, with its room", w.measure(idle, func() { hosts = w.match(all) }).per(rooms), cost{145, 36, 36})
 	w.each(hosts, (*guest).kickoff)
+	// Each window then has one timeout of each room, and the rooms end between two timeouts.
+	time.Sleep(roomgame.TurnTime / 2)
 	ticking := w.background()
-	w.bound("second of a room", ticking.minus(idle, 1).per(rooms*int(window.Seconds())), cost{95, 2, 2.5})
+	w.bound("second of a room", ticking.minus(idle, 1).per(rooms*int(window.Seconds())), cost{w.roomFrames(all), 2, 2.5})
 	steering := w.measure(ticking, func() { w.each(slices.Repeat(all, commands), (*guest).steer) })
 	w.bound("command", steering.per(players*commands), cost{3, 0.2, 0.2})
 	w.bound("results and scores", w.measure(idle, func() { w.each(hosts, (*guest).quit) }).per(rooms), cost{80, 10, 14})
 	w.awaitPrizes(all)
 	w.logout(all)
+}
+
+// roomFrames returns the bound on the frames per second of a room of these players, on average. It depends on the
+// number of other nodes that the room's players use. A larger cluster spreads them further, until each gate and each
+// player has its own node. The bound is then 104.3, for any size.
+func (w *world) roomFrames(players []*guest) float64 {
+	const (
+		call     = 2 // a request and its reply
+		ticks    = float64(time.Second / roomgame.TickEvery)
+		timeouts = float64(time.Second) / float64(roomgame.TurnTime)
+		beats    = 1.0 / 3 // of a player to its room; the Alive events of its gate are no more frequent
+
+		perRoom   = call + 1                  // the query to the watchdog, and other periodic work that falls into the window
+		perGate   = ticks + call              // one packet per tick, and the query for lost packets
+		perNode   = timeouts * call           // a timeout waits until the node responds
+		perPlayer = timeouts*2*call + 2*beats // a timeout also asks the player to check its gate
+	)
+	type link struct {
+		room troupe.Ref
+		node int
+	}
+	rooms, gates, nodes := map[troupe.Ref]bool{}, map[link]bool{}, map[link]bool{}
+	for _, g := range players {
+		room := g.room()
+		rooms[room] = true
+		if gate := indexOf(g.gate()); gate != w.homeOf(room) {
+			gates[link{room, gate}], nodes[link{room, gate}] = true, true
+		}
+		if home := w.homeOf(g.ref); home != w.homeOf(room) {
+			nodes[link{room, home}] = true
+		}
+	}
+	total := perGate*float64(len(gates)) + perNode*float64(len(nodes)) + perPlayer*float64(len(players))
+	return perRoom + total/float64(len(rooms))
 }
 
 // boundMove compares the stop of a node with online players to the stop of an empty node.

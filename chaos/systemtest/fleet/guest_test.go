@@ -152,6 +152,13 @@ func (g *guest) state() bots.PlayerDataState {
 
 func (g *guest) room() troupe.Ref { return troupe.Name("arena", g.state().At.Room) }
 
+// gate returns the gate of the player's session.
+func (g *guest) gate() string {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.gates[len(g.gates)-1]
+}
+
 // uses reports whether the player's gate, actor or room is on a node.
 func (g *guest) uses(node int) bool {
 	hasRoom := g.state().At.Playing && g.w.homeOf(g.room()) == node
