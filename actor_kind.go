@@ -246,6 +246,11 @@ type kind struct {
 
 	restarting []atomic.Bool // per shard of a standalone node: restartShard is under way
 
+	// The templates are what the handles of the kind share; see Handle.to.
+	templates            [templateCount]sending
+	foreignTemplates     syncmap.Map // foreignTemplate -> *sending
+	foreignTemplateCount atomic.Int64
+
 	nextPick     atomic.Uint64
 	foreignCount atomic.Int64
 	foreign      syncmap.Map // Ref of an actor on another node -> *cell
@@ -307,6 +312,7 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 	kd.registerTopics()
 	kd.numberByName()
 	kd.registry.Init()
+	kd.initTemplates()
 	kd.initCounts()
 	if kd.maxActive > 0 || kd.maxBytes > 0 {
 		kd.bounds = lru.New(kd.maxActive, kd.maxBytes)

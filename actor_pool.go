@@ -19,11 +19,13 @@ func (k *kind) startPool() {
 // Pick returns a handle to a member of a pool, chosen round-robin.
 func Pick(from Caller, kindName string) Handle {
 	n, _ := callerNode(from)
-	if n == nil || n.kindOf(kindName) == nil {
-		return HandleOf(from, ID(kindName, 0))
+	var member uint64
+	if n != nil {
+		if k := n.kindOf(kindName); k != nil {
+			member = k.nextPick.Add(1) % uint64(k.members())
+		}
 	}
-	turn := n.kindOf(kindName).nextPick.Add(1)
-	return HandleOf(from, ID(kindName, int64(turn%uint64(kindCount(from, kindName)))))
+	return HandleOf(from, ID(kindName, int64(member)))
 }
 
 // PickFor returns a handle to the member of a pool that all messages with this

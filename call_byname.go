@@ -74,11 +74,11 @@ func CallFrom(ctx context.Context, from Caller, ref Ref, method string, result a
 }
 
 // prepare finds the target's method and packs the arguments.
-func prepare(from Caller, ref Ref, method string, args []any) (Handle, envelope, error) {
+func prepare(from Caller, ref Ref, method string, args []any) (sending, envelope, error) {
 	if ref.IsZero() {
-		return Handle{}, envelope{}, ErrNoActor
+		return sending{}, envelope{}, ErrNoActor
 	}
-	h := HandleOf(from, ref)
+	h := sendingOf(from, ref)
 	if h.node == nil {
 		return h, envelope{}, errNoSender
 	}
@@ -201,8 +201,8 @@ func (n *Node) SendEncodedHere(ref Ref, number int32, args []byte, access Access
 	return nil, h.sendSlow(e)
 }
 
-func (n *Node) prepareEncoded(ref Ref, number int32, args []byte, access Access) (Handle, envelope, error) {
-	h := HandleOf(n, ref)
+func (n *Node) prepareEncoded(ref Ref, number int32, args []byte, access Access) (sending, envelope, error) {
+	h := sendingOf(n, ref)
 	if ref.IsZero() {
 		return h, envelope{}, ErrNoActor
 	}

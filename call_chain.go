@@ -21,7 +21,7 @@ type chainLink struct {
 
 // extendChain returns the chain of a call that an actor makes. A worker reuses the link of an actor that begins
 // one chain after another. A Reentrant actor does not, because it tells its handlers apart by their chains.
-func (h *Handle) extendChain(from callFrom) *chainLink {
+func (h *sending) extendChain(from callFrom) *chainLink {
 	c, epoch := from.cell, from.cell.epoch.Load()
 	mayReuse := h.from != nil && from.chain == nil && !c.kind.reentrant && c.turn != nil
 	if mayReuse {

@@ -15,7 +15,7 @@ import (
 )
 
 // mayLeaveNode reports whether a message is for another node, or for an actor whose node is not known yet.
-func (h *Handle) mayLeaveNode() bool {
+func (h *sending) mayLeaveNode() bool {
 	switch {
 	case h.kind == nil || h.node.cluster == nil:
 		return false
@@ -27,7 +27,7 @@ func (h *Handle) mayLeaveNode() bool {
 
 // checkOutgoing fails if another node would refuse a one-way message. args points to the
 // arguments of e. codec is nil if they have no encoding, which the send reports.
-func (h *Handle) checkOutgoing(codec *wire.Codec, e *envelope, args unsafe.Pointer) error {
+func (h *sending) checkOutgoing(codec *wire.Codec, e *envelope, args unsafe.Pointer) error {
 	if codec == nil || !h.mayLeaveNode() {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (h *Handle) checkOutgoing(codec *wire.Codec, e *envelope, args unsafe.Point
 
 // checkSizeBeforePlacement fails with ErrTooLarge for a message that would wait for the placement of its receiver, and
 // then not fit into a frame. The only member of a cluster needs no frame.
-func (h *Handle) checkSizeBeforePlacement(e *envelope) error {
+func (h *sending) checkSizeBeforePlacement(e *envelope) error {
 	if e.ptr == nil { // the arguments are a few words in the envelope
 		return nil
 	}

@@ -94,7 +94,7 @@ func InvokeAsync[T, A, R any](ctx context.Context, h Handle, m *Method[A, R], ar
 	}
 	*(*A)(at) = args
 	f, result := newFuture(h.from), new(T)
-	f.send(ctx, h, e, func(at pointer) { *result = *(*T)(at) })
+	f.send(ctx, h.opened(), e, func(at pointer) { *result = *(*T)(at) })
 	*out = Future[T]{f, result}
 }
 
@@ -133,7 +133,7 @@ type future struct {
 	firstTurn *sysMsg
 	notify    func()
 
-	handle Handle // zero for WhenAll
+	handle sending // zero for WhenAll
 	method erased
 
 	// These fields are set while the call is in flight. call is nil if a closing actor has not sent it.
@@ -231,7 +231,7 @@ func joinFutures(owner *cell, parts []*future, collect func() error) *future {
 }
 
 // send begins the call, and takes ownership of e. store copies the results out of the reply.
-func (f *future) send(ctx context.Context, h Handle, e envelope, store func(results pointer)) {
+func (f *future) send(ctx context.Context, h sending, e envelope, store func(results pointer)) {
 	if err := f.admit(ctx, &h); err != nil {
 		f.end(h.failed(e, err))
 		return
@@ -273,7 +273,7 @@ func (f *future) send(ctx context.Context, h Handle, e envelope, store func(resu
 	}
 }
 
-func (f *future) admit(ctx context.Context, h *Handle) error {
+func (f *future) admit(ctx context.Context, h *sending) error {
 	switch {
 	case h.kind == nil:
 		return h.noKindError()

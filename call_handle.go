@@ -4,11 +4,8 @@ package troupe
 
 import (
 	"context"
-	"errors"
-	"runtime"
 
 	"github.com/troupe-go/troupe/internal/core/mpsc"
-	"github.com/troupe-go/troupe/internal/overload"
 )
 
 // Caller is the sender of a message: a *Node, or an actor (any struct that embeds Actor). Calls
@@ -28,40 +25,112 @@ type Caller interface {
 //
 // Used by generated code; applications rarely need it.
 type Handle struct {
-	node *Node
+	// The compiler keeps a struct of at most four words in registers. A larger one is copied five times on its
+	// way from PlayerOf to Post. So to has three forms, and only the last one is allocated:
+	//
+	//   - The target's *cell, which has the key. id is then an index of kind.templates.
+	//   - A constant *sending without a sender and a key, for a target with the integer key id and no known cell.
+	//   - A whole sending, for With and all other targets. It is no pointer, so that equal handles compare equal.
+	to   any
 	from *cell // nil when sent from the node
-	to   *cell // the cached cell of the target; nil if it must be looked up
-	kind *kind
-	ref  Ref
-	ctx  context.Context
-	// whileDraining: a draining node still accepts the messages; see Node.WhileDraining.
-	whileDraining bool
-	// here: the caller's goroutine may run the turn, see Node.CallEncodedHere.
-	here bool
-	// client: the caller passes on a client's message.
-	client bool
+	id   int64
+}
+
+// The bits of an index of kind.templates.
+const (
+	templateNamesNode = 1 << iota
+	templateWhileDraining
+	templateCount
+)
+
+// initTemplates fills k.templates.
+func (k *kind) initTemplates() {
+	for i := range k.templates {
+		t := &k.templates[i]
+		t.node, t.kind, t.ref.Kind, t.whileDraining = k.node, k, k.name, i&templateWhileDraining != 0
+		if i&templateNamesNode != 0 {
+			t.ref.Node = k.node.name
+		}
+	}
 }
 
 // HandleOf returns a handle to ref. It never fails: an unknown kind is reported
 // by the first message.
 //
 // Used by generated code; applications rarely need it.
-func HandleOf(from Caller, ref Ref) (h Handle) {
-	// The fields are assigned one by one. A copy of a whole struct that was just written stalls the CPU.
-	h.ref.Kind, h.ref.ID, h.ref.Name, h.ref.Node = ref.Kind, ref.ID, ref.Name, ref.Node
-	if from == nil {
-		return h
+func HandleOf(from Caller, ref Ref) Handle {
+	n, sender := callerNode(from)
+	if n == nil {
+		return Handle{to: sendingOf(from, ref)}
 	}
-	h.node, h.from = from.callerOf()
-	h.whileDraining = takenWhileDraining(from, h.from)
-	if h.node == nil {
-		return h
+	k := n.kindOf(ref.Kind)
+	if k == nil {
+		return Handle{to: sendingOf(from, ref)}
 	}
-	h.kind = h.node.kindOf(ref.Kind)
-	if h.kind != nil {
-		h.to = h.kind.peek(&h.ref)
+	var template int64
+	if takenWhileDraining(from, sender) {
+		template = templateWhileDraining
 	}
-	return h
+	if ref.Node != "" {
+		if ref.Node != n.name {
+			return k.foreignHandle(from, ref)
+		}
+		template |= templateNamesNode
+	}
+	if c := cellOf(k.registry.Peek(ref.ID, ref.Name)); c != nil && c.key.ID == ref.ID {
+		return Handle{c, sender, template}
+	}
+	if ref.Name != "" {
+		return Handle{to: sendingOf(from, ref)}
+	}
+	return Handle{&k.templates[template], sender, ref.ID}
+}
+
+// foreignTemplate is a key of kind.foreignTemplates.
+type foreignTemplate struct {
+	node          string
+	whileDraining bool
+}
+
+// maxForeignTemplates bounds kind.foreignTemplates. A template is never replaced, because handles compare by its address.
+const maxForeignTemplates = 4096
+
+// foreignHandle is HandleOf for a Ref that names another node.
+func (k *kind) foreignHandle(from Caller, ref Ref) Handle {
+	s := sendingOf(from, ref)
+	if ref.Name != "" {
+		return Handle{to: s}
+	}
+	template, ok := k.foreignTemplates.Load(foreignTemplate{ref.Node, s.whileDraining})
+	if !ok {
+		if k.foreignTemplateCount.Add(1) > maxForeignTemplates {
+			return Handle{to: s}
+		}
+		made := s
+		made.from, made.ref.ID = nil, 0
+		template, _ = k.foreignTemplates.LoadOrStore(foreignTemplate{ref.Node, s.whileDraining}, &made)
+	}
+	return Handle{template, s.from, ref.ID}
+}
+
+// open expands h into the zero *s.
+func (h Handle) open(s *sending) {
+	switch to := h.to.(type) {
+	case *cell:
+		*s = to.kind.templates[h.id]
+		s.from, s.to, s.ref.ID, s.ref.Name = h.from, to, to.key.ID, to.name()
+	case *sending:
+		*s = *to
+		s.from, s.ref.ID = h.from, h.id
+	case sending:
+		*s = to
+	}
+}
+
+// opened is open for code that is not hot.
+func (h Handle) opened() (s sending) {
+	h.open(&s)
+	return s
 }
 
 // HandleNamed is HandleOf for a string key. An empty name refers to the actor with the integer
@@ -70,8 +139,11 @@ func HandleOf(from Caller, ref Ref) (h Handle) {
 // Used by generated code; applications rarely need it.
 func HandleNamed(from Caller, kind, name string) Handle {
 	h := HandleOf(from, Name(kind, name))
-	if name == "" && h.kind != nil && !h.kind.emptyNameLogged.Swap(true) {
-		h.node.log.Warn("troupe: empty actor name refers to the actor with ID 0", "actor", h.ref,
+	if name != "" {
+		return h
+	}
+	if s := h.opened(); s.kind != nil && !s.kind.emptyNameLogged.Swap(true) {
+		s.node.log.Warn("troupe: empty actor name refers to the actor with ID 0", "actor", s.ref,
 			"remedy", "Key is empty for an actor with an integer key; refer to it by its Ref, as in PlayerAt(p, p.Ref())")
 	}
 	return h
@@ -80,15 +152,17 @@ func HandleNamed(from Caller, kind, name string) Handle {
 // Ref returns the Ref of the handle's actor.
 //
 // Used by generated code; applications rarely need it.
-func (h Handle) Ref() Ref { return h.ref }
+func (h Handle) Ref() Ref { return h.opened().ref }
 
 // With returns a handle whose one-way sends carry the trace context of ctx, instead of that of the
-// sender's turn. A send that waits for mailbox capacity (see Wait) gives up when ctx ends.
+// sender's turn. A send that waits for mailbox capacity (see Wait) gives up when ctx ends. With
+// allocates, so keep its result for a series of sends.
 //
 // Used by generated code; applications rarely need it.
 func (h Handle) With(ctx context.Context) Handle {
-	h.ctx = ctx
-	return h
+	s := h.opened()
+	s.ctx = ctx
+	return Handle{to: s}
 }
 
 // Post sends a one-way message. Generated Send methods call it. It returns once the message is
@@ -109,52 +183,51 @@ func Post[A, R any](h Handle, m *Method[A, R], args A) error {
 	return h.post(&m.core, &j)
 }
 
-// isStale reports whether the target's cell may have been created or replaced after the handle.
-func (h *Handle) isStale() bool { return h.to == nil || asQueue(&h.to.queue).IsClosed() }
-
 // post sends j.env, a message for m, and takes ownership of it.
-func (h *Handle) post(m *typeless, j *job) error {
-	e := &j.env
-	if h.to != nil && h.kind.near && h.ctx == nil && !h.node.draining.Load() && h.from.turnSpan() == nil && h.from.uncommitted() < byFallback &&
-		(len(m.sizing) == 0 || h.kind.limitBytes < 0) {
-		switch r := asQueue(&h.to.queue).PushOrAcquire(e); r {
-		case mpsc.Pushed:
-			return nil
-		case mpsc.Acquired:
-			h.to.start(j, h.from)
-			return nil
-		case mpsc.PushedAhead:
-			h.to.slowSender(h.from)
-			return nil
-		}
+func (h Handle) post(m *typeless, j *job) error {
+	if c, ok := h.to.(*cell); ok && c.postNear(h.from, m, j) {
+		return nil
 	}
-	if h.kind != nil && h.isStale() {
-		h.to = h.kind.peek(&h.ref)
-		if !h.isStale() {
-			return h.post(m, j)
-		}
-	}
-	args := m.inside(e)
-	if args == nil {
-		args = e.ptr
-	}
-	if err := h.checkOutgoing(m.codecs.args.wire, e, args); err != nil {
-		return h.failed(*e, err)
-	}
-	if h.goesOut() {
-		if sent, err := m.postOut(h, e); sent {
-			return err
-		}
-	}
-	return h.sendSlow(*e)
+	var s sending
+	h.open(&s)
+	return s.post(m, j)
 }
 
-// goesOut reports whether a one-way message may be encoded at once for another node.
-func (h *Handle) goesOut() bool {
-	if h.kind == nil || !h.kind.clustered || h.ctx != nil || h.from.turnSpan() != nil || h.from.uncommitted() >= byFallback {
+// postNear is the fast path of a send to an actor on this node. It reports false if the message in j.env needs the
+// general path, and then leaves j unchanged.
+//
+// In a cluster, the actor can lose its lease or move away at any time. The message is then in the same cell as
+// after the general path. Its consumer checks the lease before the handler, and forwards messages in order (D1, D2).
+func (c *cell) postNear(from *cell, m *typeless, j *job) bool {
+	k := c.kind
+	isHere := k.near || k.direct && c.where.Load() == whereHere
+	carriesContext := from.turnSpan() != nil || from.uncommitted() >= byFallback
+	if !isHere || carriesContext || k.node.draining.Load() {
 		return false
 	}
-	return h.to != nil && h.to.where.Load() == whereRemote
+	e := &j.env
+	if k.clustered && from != nil && from.kind.clustered {
+		e.meta = from.stamp() // see sending.stamp
+	}
+	var r mpsc.PushResult
+	if len(m.sizing) == 0 || k.limitBytes < 0 {
+		r = asQueue(&c.queue).PushOrAcquire(e)
+	} else {
+		r = c.pushSizedOrAcquire(e, m.payloadBytes(e.ptr, e.words[0]))
+	}
+	switch r {
+	case mpsc.Pushed:
+	case mpsc.Acquired:
+		c.start(j, from)
+	case mpsc.PushedFirst:
+		c.afterPush(r, from)
+	case mpsc.PushedAhead:
+		c.slowSender(from)
+	default:
+		e.meta = nil
+		return false
+	}
+	return true
 }
 
 // Invoke calls a method and waits for its reply. Generated call methods use it. The deadline is
@@ -163,416 +236,24 @@ func (h *Handle) goesOut() bool {
 //
 // Used by generated code; applications rarely need it.
 func Invoke[A, R any](ctx context.Context, h Handle, m *Method[A, R], args A) (reply R, err error) {
+	var s sending
+	h.open(&s)
 	e, w := envelope{m: &m.core}, waiting{}
 	at := m.core.inside(&e)
 	if at == nil {
 		at = argsOutside(m, &e)
 	}
 	*(*A)(at) = args
-	if c := h.ask(ctx, &e, &w); c != nil {
+	if c := s.ask(ctx, &e, &w); c != nil {
 		// The receive is inlined here. After a goroutine switch, the CPU mispredicts the return to
 		// each frame that was entered before it.
 		<-c.Ended
 	}
-	r, err := h.answered(ctx, &m.core, &w)
+	r, err := s.answered(ctx, &m.core, &w)
 	if err != nil {
 		return reply, err
 	}
 	reply = *(*R)(r.at)
-	h.node.release(&m.core, r)
+	s.node.release(&m.core, r)
 	return reply, nil
-}
-
-// sendSlow is every send that the fast path of Post does not handle.
-func (h *Handle) sendSlow(e envelope) error {
-	err := h.admit()
-	if err == nil {
-		if trace := h.trace(); trace != nil {
-			e.meta = &meta{trace: trace, queued: h.node.now()}
-		}
-		if bounces := bouncesOut(h.from); bounces > 0 {
-			e.meta = e.meta.withBounces(bounces)
-		}
-		err = h.route(h.ctx, &e)
-	}
-	if err != nil {
-		return h.failed(e, err)
-	}
-	return nil
-}
-
-// failed wraps err for the sender and releases the message.
-func (h *Handle) failed(e envelope, err error) error {
-	name := e.m.Info().Name
-	e.m.drop(e)
-	failed := &CallError{To: h.ref, Method: name, Err: err}
-	if err == ErrBusy { //nolint:errorlint // admissionError does not wrap it
-		failed.After = h.node.monitor.RetryAfter(h.node.now())
-	}
-	return h.reportFailure(failed)
-}
-
-// admit returns an error if the handle is invalid or the node does not accept its messages.
-func (h *Handle) admit() error {
-	if h.kind == nil { // a non-nil kind implies a node and a valid Ref
-		return h.noKindError()
-	}
-	return h.node.admit(h.whileDraining)
-}
-
-// noKindError returns the reason why h has no kind.
-func (h *Handle) noKindError() error {
-	switch {
-	case h.ref.IsZero():
-		return ErrNoActor
-	case h.node == nil:
-		return errNoSender
-	}
-	return h.node.unknownKind(h.ref.Kind)
-}
-
-// route puts e into the target's mailbox, or sends it to another node.
-func (h *Handle) route(ctx context.Context, e *envelope) error {
-	c := h.to
-	for {
-		if c == nil {
-			var err error
-			if c, err = h.kind.resolve(h.ref); err != nil {
-				return err
-			}
-		}
-		if x := c.ext.Load(); x != nil && x.foreign != "" {
-			return c.sendForeign(ctx, x.foreign, h.from, e)
-		}
-		if c.kind.clustered {
-			if sent, err := c.sendDirect(ctx, h.from, e); sent {
-				return err
-			}
-			h.stamp(e)
-		}
-		if e.meta != nil && e.meta.call != nil && c.kind.everFits(e) && c.tryAcquire() {
-			if e.meta.call.OnEnd == nil {
-				c.startCall(&job{env: *e})
-			} else {
-				c.start(&job{env: *e}, h.from) // the caller goes on
-			}
-			return nil // a call to an idle actor bypasses the queue
-		}
-		switch r := c.push(e); r {
-		case mpsc.Full:
-			if closed, err := c.full(e, pusher{senderWaits, ctx, h.from}); !closed {
-				return err
-			}
-		case mpsc.Closed:
-		default:
-			if r == mpsc.PushedAhead && ctx != noWaiting {
-				c.slowSender(h.from)
-				return nil
-			}
-			c.afterPush(r, h.from)
-			return nil
-		}
-		// The cell is gone: virtual actors and stubs get a new one. A kept handle finds its own cell gone at
-		// every message, and must not yield for that.
-		if c != h.to {
-			runtime.Gosched()
-		}
-		c, h.to = nil, nil
-	}
-}
-
-// stamp records the sender in a one-way message to a clustered actor. Even if the target is on this
-// node now, the message may be forwarded later. The next owner needs the sender's epoch to fence
-// the message after this node's lease has ended.
-func (h *Handle) stamp(e *envelope) {
-	switch {
-	case h.from == nil || !h.from.kind.clustered || e.meta != nil && e.meta.call != nil:
-	case e.meta == nil:
-		e.meta = h.from.stamp()
-	default:
-		own := h.from.stamp() // which also fences earlier activations
-		e.meta.from, e.meta.fromEpoch = own.from, own.fromEpoch
-	}
-}
-
-// waiting is the caller's state of a call in progress.
-type waiting struct {
-	call     *call  // nil if the call ran inline
-	inline   result // the result of a call that ran inline
-	done     <-chan struct{}
-	release  func()               // takes back the turn of a Reentrant caller
-	received bool                 // call.Ended has been received from
-	err      error                // the call was not sent, or has failed inline
-	slots    [2]*overload.Limiter // limiters in which the call holds a slot: the target node's, this node's
-	span     *span                // of a traced call to another node
-}
-
-// leave releases the limiter slots that the call holds.
-func (w *waiting) leave() {
-	if w.slots[0] != nil {
-		w.slots[0].Release()
-	}
-	if w.slots[1] != nil {
-		w.slots[1].Release()
-	}
-}
-
-// call sends e, of which it takes ownership, and waits for the reply. If err is nil, the caller
-// must release the result.
-func (h *Handle) call(ctx context.Context, e *envelope) (result, error) {
-	w, m := waiting{}, e.m
-	if c := h.ask(ctx, e, &w); c != nil {
-		<-c.Ended
-	}
-	return h.answered(ctx, m, &w)
-}
-
-// ask sends e and takes ownership of it. If it returns a call, the caller must receive from the
-// call's Ended. In any case, answered then returns the outcome.
-func (h *Handle) ask(ctx context.Context, e *envelope, w *waiting) *call {
-	if h.isSimpleCall(ctx) {
-		// If the actor is idle, the message bypasses its mailbox.
-		c := h.to
-		w.call = h.begin(e.m)
-		if (c.ext.Load() == nil || c.kind.inRow) && c.kind.everFits(e) && asQueue(&c.queue).TryAcquire() {
-			j := job{env: *e}
-			j.env.meta = &w.call.meta
-			c.startCall(&j)
-		} else {
-			w.err = h.submit(ctx, e, w.call)
-		}
-	} else {
-		w.err = h.request(ctx, e, w)
-	}
-	if w.err != nil || w.call == nil || w.done != nil {
-		return nil
-	}
-	w.received = true
-	return w.call
-}
-
-// isSimpleCall reports whether a call can skip request: the target is on this node, and there is no
-// deadline, call chain or trace to pass on.
-func (h *Handle) isSimpleCall(ctx context.Context) bool {
-	if h.from != nil || typeOf(ctx) != background || h.kind == nil {
-		return false
-	}
-	if h.isStale() {
-		h.to = h.kind.peek(&h.ref)
-	}
-	c, k := h.to, h.kind
-	return c != nil && !h.node.monitor.Local.Active() && (k.plain || k.inRow && c.where.Load() == whereHere) && !k.inline && h.admit() == nil
-}
-
-// begin returns the record of a simple call.
-func (h *Handle) begin(m erased) *call {
-	c := h.node.beginCall(nil, 0, nil)
-	c.m, c.target = m, h.to // needed if the call is forwarded, or a reply from another node names it
-	c.meta.client = h.client
-	return c
-}
-
-// request is the general path of ask. It applies admission control, checks for cycles, and runs the
-// call inline or sends it.
-func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
-	if err := h.admit(); err != nil {
-		return h.failed(*e, err)
-	}
-	n := h.node
-	from := n.inherit(ctx)
-	if h.from == nil && from.cell == nil && (n.monitor.Local.Active() || n.monitor.Peers.Load() > 0) && e.m.Info().Access != AccessSystem {
-		if err := h.acquireSlots(ctx, w); err != nil {
-			return h.failed(*e, err)
-		}
-	}
-	if h.from != nil {
-		from.cell = h.from
-		if t := h.from.turn; t != nil && t.meta != nil {
-			from.chain = t.meta.chain
-		}
-		if from.trace == nil {
-			from.trace = h.from.turnSpan().context()
-		}
-	}
-	var chain *chainLink
-	if from.cell != nil {
-		if from.cell.inStep() {
-			return h.failed(*e, ErrInStep)
-		}
-		chain = h.extendChain(from)
-		if chain.depth > maxCallDepth {
-			return h.failed(*e, chain.tooDeep(h.ref))
-		}
-	}
-	if from.deadline == 0 && ctx.Err() != nil {
-		return h.failed(*e, contextError(ctx))
-	}
-	c, err := h.target()
-	if err != nil {
-		return h.failed(*e, err)
-	}
-	if chain != nil && !c.idleHere() && (c.waitsIn(chain) || h.kind.clustered && chain.contains(h.ref)) {
-		if !c.allowsCallBack() {
-			return h.failed(*e, &CycleError{Chain: append(chain.refs(), h.ref)})
-		}
-		if c.waitsIn(chain) {
-			if r, err, ok := h.callBack(c, *e, from, chain); ok {
-				w.inline = r
-				return err
-			}
-		}
-	}
-	if (h.kind.inline || h.here && !h.kind.reentrant) && (h.ref.Node == "" || h.ref.Node == n.name) && c.where.Load() != whereRemote {
-		if ran, err := h.callInline(c, e, from, chain, w); ran {
-			if w.call != nil { // the reply is deferred
-				w.leave() // a waiting caller is no load
-				w.slots = [2]*overload.Limiter{}
-				setFlag(&w.call.blocksActor, from.cell != nil && !h.from.isDeactivating())
-				h.handOn()
-				h.prepareWait(ctx, from, w)
-			}
-			return err
-		}
-	}
-	cl := n.beginCall(from.cell, from.deadline, nil)
-	if h.from.isDeactivating() {
-		cl.blocksActor.Store(false) // the call is part of the save
-	}
-	cl.meta.chain, cl.meta.client = chain, h.client
-	cl.meta.deadline = from.deadline
-	if from.trace != nil {
-		cl.meta.trace, cl.meta.queued = h.traceCall(c, e, from.trace, w), n.now()
-	}
-	if from.cell != nil {
-		cl.meta.from, cl.meta.fromEpoch = chain.ref, chain.epoch
-	}
-	cl.m, cl.target = e.m, c
-	if w.slots[1] != nil {
-		w.slots[1] = nil
-		cl.hasSlot.Store(true)
-	}
-	h.handOn()
-	if err := h.submit(ctx, e, cl); err != nil {
-		return err
-	}
-	w.call = cl
-	h.prepareWait(ctx, from, w)
-	return nil
-}
-
-// target returns the current cell of the handle's actor, and caches it.
-func (h *Handle) target() (c *cell, err error) {
-	if !h.isStale() {
-		return h.to, nil
-	}
-	h.to, err = h.kind.resolve(h.ref)
-	return h.to, err
-}
-
-func (h *Handle) handOn() {
-	if h.from != nil {
-		h.from.turn.handOn()
-	}
-}
-
-// prepareWait is called before the caller blocks for w.call.
-func (h *Handle) prepareWait(ctx context.Context, from callFrom, w *waiting) {
-	if from.cell != nil {
-		w.release = from.cell.releaseTurn(from.chain)
-	}
-	if !isTurnContext(ctx) {
-		w.done = ctx.Done()
-	}
-}
-
-// acquireSlots waits until an external call is admitted: first by the limiter for the target's
-// node, if that node is shedding calls, and then by this node's limiter.
-func (h *Handle) acquireSlots(ctx context.Context, w *waiting) error {
-	n := h.node
-	limiters := [2]*overload.Limiter{nil, &n.monitor.Local}
-	if h.to == nil {
-		h.to = h.kind.find(h.ref)
-	}
-	if h.to != nil && h.to.where.Load() == whereRemote {
-		limiters[0] = &h.to.extra().lastLink.Load().limiter
-	}
-	for i, l := range limiters {
-		if l == nil || !l.Active() {
-			continue
-		}
-		if err := l.Acquire(ctx, n.now(), n.cfg.CallTimeout); err != nil {
-			return admissionError(err)
-		}
-		w.slots[i] = l
-	}
-	return nil
-}
-
-// admissionError maps an error of overload.Limiter.Acquire to the public error.
-func admissionError(err error) error {
-	if errors.Is(err, overload.ErrCanceled) {
-		return ErrCanceled
-	}
-	return ErrBusy
-}
-
-// submit sends e as the request of cl.
-func (h *Handle) submit(ctx context.Context, e *envelope, cl *call) error {
-	e.meta = &cl.meta
-	err := h.route(ctx, e)
-	if err != nil {
-		h.node.releaseSlot(cl)
-		h.node.discardCall(cl)
-		e.meta = nil
-		return h.failed(*e, err)
-	}
-	return nil
-}
-
-// answered returns the result of a call to m. It waits for the reply unless the caller has done
-// that.
-func (h *Handle) answered(ctx context.Context, m erased, w *waiting) (result, error) {
-	if s := w.span; s != nil {
-		w.span = nil
-		r, err := h.answered(ctx, m, w)
-		s.finish(err)
-		return r, err
-	}
-	if w.err != nil || w.call == nil {
-		w.leave()
-		return w.inline, w.err
-	}
-	r, err := result{}, error(nil)
-	hasEnded := w.received || h.node.waitForCall(w.call, w.done)
-	h.node.releaseSlot(w.call)
-	if hasEnded {
-		r, err = h.node.outcome(w.call)
-	} else if err = contextError(ctx); err == ErrTimeout { //nolint:errorlint // as it is
-		err = w.call.Err
-	}
-	w.leave()
-	if w.release != nil {
-		w.release()
-	}
-	if err != nil {
-		return result{}, h.callFailed(m, h.explainTimeout(ctx, err))
-	}
-	return r, nil
-}
-
-// callFailed wraps the error of a call that reached its target, or may have.
-func (h *Handle) callFailed(m erased, err error) error {
-	sent := true
-	refused, ok := err.(*refusal) //nolint:errorlint // a refusal is never wrapped, a handler's error may be anything
-	switch {
-	case ok:
-		sent, err = false, refused.err
-	case err == context.DeadlineExceeded: //nolint:errorlint // only the context's own error, and not one that wraps it
-		err = ErrTimeout // the handler noticed the deadline before the caller did
-	}
-	failed := &CallError{To: h.ref, Method: m.Info().Name, Sent: sent, Err: err}
-	if ok && err == ErrBusy { //nolint:errorlint // as in errShed
-		failed.After = h.node.monitor.RetryAfter(h.node.now())
-	}
-	return h.reportFailure(failed)
 }

@@ -62,7 +62,7 @@ func TestKeptHandleDoesNotYield(t *testing.T) {
 	_, err := Invoke(bg, HandleOf(n, ref), &doMethod, nothing)
 	require.NoError(t, err)
 	kept := HandleOf(n, ref)
-	kept.to.passivate()
+	kept.opened().to.passivate()
 	require.Eventually(t, func() bool { return n.kindOf("doer").find(ref) == nil }, time.Minute, time.Millisecond)
 
 	var yields atomic.Int64

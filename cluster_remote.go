@@ -553,7 +553,7 @@ type postKey struct {
 }
 
 // postOut is postDirect for the message in e. It takes ownership of e if it reports sent.
-func (m *typeless) postOut(h *Handle, e *envelope) (sent bool, err error) {
+func (m *typeless) postOut(h *sending, e *envelope) (sent bool, err error) {
 	o, ok := m.out.Get().(*outgoing)
 	if !ok {
 		o = &outgoing{}
@@ -579,7 +579,7 @@ func (m *typeless) postOut(h *Handle, e *envelope) (sent bool, err error) {
 
 // postDirect encodes args into a frame and sends it to the owner of h.to. It reports false if the
 // message has to take the slow path, for example because it must queue behind others.
-func (m *typeless) postDirect(h *Handle, args *outgoing) (sent bool, err error) {
+func (m *typeless) postDirect(h *sending, args *outgoing) (sent bool, err error) {
 	c, info := h.to, &m.whole().MethodInfo
 	if h.admit() != nil {
 		return false, nil
@@ -631,7 +631,7 @@ func unreachable(err error) bool {
 	return err != nil && (errors.Is(err, transport.ErrPeerUnreachable) || errors.Is(err, transport.ErrClosed))
 }
 
-func (h *Handle) postError(method string, err error) error {
+func (h *sending) postError(method string, err error) error {
 	return &CallError{To: h.ref, Method: method, Err: sendError(err)}
 }
 

@@ -169,7 +169,8 @@ type Postbox interface {
 //
 // Used by generated code; applications rarely need it.
 func PostDurable[A, R any](h Handle, m *Method[A, R], at time.Time, args A) error {
-	l, box, err := letterFor(&h, m, &args)
+	s := h.opened()
+	l, box, err := letterFor(&s, m, &args)
 	if err == nil {
 		err = checkArgs(m.untyped(), l.Args)
 	}
@@ -177,13 +178,13 @@ func PostDurable[A, R any](h Handle, m *Method[A, R], at time.Time, args A) erro
 		if !at.IsZero() {
 			l.At = at.UnixMicro()
 		}
-		if bounces := bouncesOut(h.from); bounces > 0 {
+		if bounces := bouncesOut(s.from); bounces > 0 {
 			l.Args = append(wakeup.AddBounces(nil, bounces), l.Args...)
 		}
-		err = h.node.postTraced(box, l, h.trace())
+		err = s.node.postTraced(box, l, s.trace())
 	}
 	if err != nil {
-		return &CallError{To: h.ref, Method: m.Name, Err: err}
+		return &CallError{To: s.ref, Method: m.Name, Err: err}
 	}
 	return nil
 }
@@ -237,7 +238,8 @@ func WithPostbox(ctx context.Context, box Postbox) context.Context {
 //
 // Used by generated code; applications rarely need it.
 func WithdrawDurable[A, R any](h Handle, m *Method[A, R], args A) int {
-	l, box, err := letterFor(&h, m, &args)
+	s := h.opened()
+	l, box, err := letterFor(&s, m, &args)
 	if err != nil {
 		return 0 // such a message cannot have been sent
 	}
@@ -248,7 +250,7 @@ func WithdrawDurable[A, R any](h Handle, m *Method[A, R], args A) int {
 }
 
 // letterFor returns the Letter for a message, without its time, and the sender's outbox.
-func letterFor[A, R any](h *Handle, m *Method[A, R], args *A) (Letter, Postbox, error) {
+func letterFor[A, R any](h *sending, m *Method[A, R], args *A) (Letter, Postbox, error) {
 	box := postboxOf(h.from)
 	if box == nil && h.ctx != nil {
 		box, _ = h.ctx.Value(postboxKey{}).(Postbox)
@@ -310,7 +312,7 @@ func DeliverLetters(ctx context.Context, from Caller, to Ref, letters []Arrival)
 		m = takePartitionMethod
 	}
 	h := HandleOf(from, to)
-	if cut := h.kind.firstCreating(letters); cut > 0 {
+	if cut := h.opened().kind.firstCreating(letters); cut > 0 {
 		taken, err := Invoke(ctx, h, m, takeArgs{letters[:cut]})
 		if err != nil || taken.Failed != "" {
 			return taken, err

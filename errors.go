@@ -430,7 +430,7 @@ var (
 
 // explainTimeout replaces ErrTimeout with errHiddenCycle if a handler made the call without its
 // context or its actor, which hides a call cycle (U3).
-func (h *Handle) explainTimeout(ctx context.Context, err error) error {
+func (h *sending) explainTimeout(ctx context.Context, err error) error {
 	if err != ErrTimeout || h.from != nil || h.node.inherit(ctx).cell != nil || !insideTurn() { //nolint:errorlint // the sweeper's own
 		return err
 	}

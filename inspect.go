@@ -756,7 +756,7 @@ func (i Inspector) Wait(ctx context.Context, ref Ref) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
-	h, begin := HandleOf(i.node.WhileDraining(), ref), time.Now()
+	h, begin := sendingOf(i.node.WhileDraining(), ref), time.Now()
 	r, err := h.call(ctx, &e)
 	if err != nil {
 		return time.Since(begin), err

@@ -91,7 +91,7 @@ type failureHook struct {
 const failurePause = time.Millisecond
 
 // reportFailure passes err to the failure hook if it qualifies, and returns err.
-func (h *Handle) reportFailure(err *CallError) error {
+func (h *sending) reportFailure(err *CallError) error {
 	if h.node == nil {
 		return err
 	}

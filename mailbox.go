@@ -170,7 +170,7 @@ func delaysTimer(from *cell) bool {
 }
 
 // Every sender calls push, and then full if the result is Full. full applies the kind's Overflow
-// policy. The callers differ in what waits under the Wait policy: Handle.route blocks the sender,
+// policy. The callers differ in what waits under the Wait policy: sending.route blocks the sender,
 // deliver queues only the message, and offer refuses the message. The fast path of Post and
 // pushMany push directly, and fall back to these functions.
 
@@ -191,26 +191,42 @@ func (b *mailbox) insert(e *envelope) mpsc.PushResult {
 		if k.limitBytes < 0 {
 			return asQueue(&b.queue).Push(e)
 		}
-		n := e.payloadBytes()
-		if n == 0 {
-			return asQueue(&b.queue).Push(e)
-		}
-		x := b.extra()
-		if x.bytes.Add(n) > k.limitBytes {
-			x.bytes.Add(-n)
-			return mpsc.Full
-		}
-		r := asQueue(&b.queue).Push(e)
-		if !r.OK() {
-			x.bytes.Add(-n)
-		}
-		return r
+		return b.pushSized(e, e.payloadBytes())
 	}
 	r, oldest, evicted := asRing(b.extra().ring).Push(*e)
 	if evicted {
 		k.discard(b.ref(), &oldest, CountDropOldest, ErrMailboxFull)
 	}
 	return r
+}
+
+// pushSized pushes a message whose strings and slices have n bytes, and charges them against MailboxBytes.
+func (b *mailbox) pushSized(e *envelope, n int64) mpsc.PushResult {
+	if n == 0 {
+		return asQueue(&b.queue).Push(e)
+	}
+	x := b.extra()
+	if x.bytes.Add(n) > b.kind.limitBytes {
+		x.bytes.Add(-n)
+		return mpsc.Full
+	}
+	r := asQueue(&b.queue).Push(e)
+	if !r.OK() {
+		x.bytes.Add(-n)
+	}
+	return r
+}
+
+// pushSizedOrAcquire is pushSized for the fast path of Post. A message for an idle actor is never queued, so it is not
+// charged, and the actor needs no cellExt.
+func (b *mailbox) pushSizedOrAcquire(e *envelope, n int64) mpsc.PushResult {
+	if n <= b.kind.limitBytes && asQueue(&b.queue).TryAcquire() {
+		return mpsc.Acquired
+	}
+	if x := b.ext.Load(); x != nil && x.hasWaiters() {
+		return mpsc.Full // small messages would keep a large one waiting
+	}
+	return b.pushSized(e, n)
 }
 
 // pusher describes the origin of a message that has found the mailbox full.

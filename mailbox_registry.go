@@ -51,7 +51,7 @@ func (k *kind) find(ref Ref) *cell {
 	return k.registry.get(ref.ID, ref.Name)
 }
 
-// peek is find for a cache, such as Handle.to. It takes no lock, and may miss the cell.
+// peek is find for a cache, such as sending.to. It takes no lock, and may miss the cell.
 func (k *kind) peek(ref *Ref) *cell {
 	if ref.Node != "" && ref.Node != k.node.name {
 		return nil

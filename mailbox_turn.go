@@ -59,7 +59,7 @@ func (c *cell) failFirst(cause *panicError) {
 // callBack runs a call to a Reentrant actor that waits in the call chain, on the goroutine of the
 // innermost callee. The actor's outer handler is suspended meanwhile. callBack reports false if no
 // handler waits any more, because its call has timed out.
-func (h *Handle) callBack(c *cell, e envelope, from callFrom, chain *chainLink) (result, error, bool) {
+func (h *sending) callBack(c *cell, e envelope, from callFrom, chain *chainLink) (result, error, bool) {
 	m := e.m
 	if release := from.cell.releaseTurn(from.chain); release != nil {
 		defer release()
@@ -128,7 +128,7 @@ const maxInlineDepth = 16
 
 // callInline runs the turn of an idle target on the caller's goroutine. It reports false if that is
 // not possible; the caller then still owns the message. It sets w.inline, or w.call if the reply is deferred.
-func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLink, w *waiting) (ran bool, err error) {
+func (h *sending) callInline(c *cell, e *envelope, from callFrom, chain *chainLink, w *waiting) (ran bool, err error) {
 	depth := 0
 	if from.cell != nil {
 		if t := from.cell.turn; t != nil {

@@ -191,7 +191,7 @@ func (n *Node) Register(kinds ...Kind) error {
 	}
 	for name, kd := range added {
 		n.kinds[name] = kd
-		n.kindCache[kindCacheIndex(name)] = kd
+		n.cacheKind(kd)
 	}
 	return nil
 }
@@ -508,17 +508,31 @@ func (n *Node) notRunning() error {
 
 // kindOf returns a registered kind, or nil. Each new reference needs it, so it tries kindCache before the map.
 func (n *Node) kindOf(name string) *kind {
-	if k := n.kindCache[kindCacheIndex(name)]; k != nil && k.name == name {
-		return k
+	for i := kindCacheIndex(name); n.kindCache[i] != nil; i++ {
+		if k := n.kindCache[i]; k.name == name {
+			return k
+		}
 	}
 	return n.kinds[name]
+}
+
+// cacheKind puts k into the first free entry from its index on. Half of the entries stay free, which ends each search.
+func (n *Node) cacheKind(k *kind) {
+	if len(n.kinds) > len(n.kindCache)/2 {
+		return
+	}
+	i := kindCacheIndex(k.name)
+	for n.kindCache[i] != nil {
+		i++
+	}
+	n.kindCache[i] = k
 }
 
 func kindCacheIndex(name string) uint8 {
 	if name == "" {
 		return 0
 	}
-	return uint8(len(name))*31 + name[0]*7 + name[len(name)-1]
+	return uint8(len(name))*31 + name[0]*7 + name[len(name)/2]*13 + name[len(name)-1]
 }
 
 // Provide registers a dependency, such as a database or a configuration, that the node's actors

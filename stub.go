@@ -55,6 +55,11 @@ func kindCount(from Caller, kindName string) int {
 	if k == nil {
 		return 1
 	}
+	return k.members()
+}
+
+// members returns the number of shards of a stub, or the size of a pool.
+func (k *kind) members() int {
 	if k.class == classPool {
 		return k.size
 	}

@@ -249,7 +249,7 @@ var noWaiting = func() context.Context {
 
 // post sends e from an actor, or from the node if from is nil. It never blocks.
 func (t *actorTopics) post(from *cell, to Ref, e envelope) error {
-	h := Handle{node: t.node, from: from, kind: t.node.kindOf(to.Kind), ref: to, whileDraining: true}
+	h := sending{node: t.node, from: from, kind: t.node.kindOf(to.Kind), ref: to, whileDraining: true}
 	err := h.admit()
 	if err == nil {
 		err = h.route(noWaiting, &e)

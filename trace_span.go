@@ -164,7 +164,7 @@ func (c *cell) turnSpan() *span {
 }
 
 // trace returns the trace context for a message without a context of its own, or nil.
-func (h *Handle) trace() *TraceContext {
+func (h *sending) trace() *TraceContext {
 	if h.ctx != nil {
 		if tc := h.node.traceIn(h.ctx); tc != nil {
 			return tc
@@ -211,7 +211,7 @@ func (c *cell) traceTurn(ctx context.Context, t *runner, e *envelope, m *meta, o
 
 // traceCall starts the caller's span if the target may be on another node, and returns the trace
 // context for the request.
-func (h *Handle) traceCall(c *cell, e *envelope, parent *TraceContext, w *waiting) *TraceContext {
+func (h *sending) traceCall(c *cell, e *envelope, parent *TraceContext, w *waiting) *TraceContext {
 	x := c.ext.Load()
 	if !(c.kind.clustered && c.where.Load() != whereHere || x != nil && x.foreign != "") {
 		return parent

@@ -24,7 +24,7 @@ func TestTracedSendFencesEarlierActivations(t *testing.T) {
 	defer func() { n.cluster, k.clustered = nil, false }()
 	c.epoch.Store(5)
 
-	h := Handle{node: n, from: c, kind: k}.With(WithTrace(t.Context(), TraceContext{TraceID: [16]byte{1}, SpanID: [8]byte{1}}))
+	h := sending{node: n, from: c, kind: k, ctx: WithTrace(t.Context(), TraceContext{TraceID: [16]byte{1}, SpanID: [8]byte{1}})}
 	e := envelope{meta: &meta{trace: h.trace()}}
 	h.stamp(&e)
 	require.NotNil(t, e.meta.trace)

@@ -61,7 +61,7 @@ type Step struct {
 //
 // Used by generated code; applications rarely need it.
 func StepOf[A, R any](h Handle, m *Method[A, R], args A) Step {
-	s := Step{to: h.ref, method: m.Name}
+	s := Step{to: h.Ref(), method: m.Name}
 	m.untyped()
 	if m.AppendArgs != nil {
 		s.args = m.AppendArgs(nil, &args)
@@ -284,7 +284,7 @@ func (n *Node) awaitTurnEnd(ctx context.Context, ref Ref) error {
 				return contextError(ctx)
 			}
 		}
-		h := HandleOf(n.WhileDraining(), ref)
+		h := sendingOf(n.WhileDraining(), ref)
 		r, err := h.call(bareContext{ctx}, &envelope{m: flushMethod})
 		var failed *CallError
 		switch {
@@ -297,7 +297,7 @@ func (n *Node) awaitTurnEnd(ctx context.Context, ref Ref) error {
 			return failed.Err
 		}
 		// Unlike other calls, a flush neither opens a connection nor waits for the next owner.
-		_, _ = Invoke(bareContext{ctx}, h, txProbeMethod, txProbe{}) // the next flush reports a failure
+		_, _ = Invoke(bareContext{ctx}, HandleOf(n.WhileDraining(), ref), txProbeMethod, txProbe{}) // the next flush reports a failure
 		sleep.For(ctx, pause)
 	}
 	return contextError(ctx)
