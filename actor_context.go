@@ -68,7 +68,12 @@ func (t *turnContext) stamped() int64 {
 }
 
 // Done is closed at the deadline, when the turn ends, or when the node stops.
-func (t *turnContext) Done() <-chan struct{} { return t.context().Done() }
+func (t *turnContext) Done() <-chan struct{} {
+	if t.ended.Load() != turnIsOver {
+		t.cell.expectBlocking()
+	}
+	return t.context().Done()
+}
 
 // Err returns what ended the context.
 func (t *turnContext) Err() error {
@@ -133,7 +138,10 @@ type cellContext cell
 func (c *cellContext) Deadline() (time.Time, bool) { return time.Time{}, false }
 
 // Done is closed when the node stops.
-func (c *cellContext) Done() <-chan struct{} { return c.kind.node.base.Done() }
+func (c *cellContext) Done() <-chan struct{} {
+	(*cell)(c).expectBlocking()
+	return c.kind.node.base.Done()
+}
 
 // Err returns an error when the node stops.
 func (c *cellContext) Err() error { return c.kind.node.base.Err() }

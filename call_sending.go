@@ -149,8 +149,10 @@ func (h *sending) route(ctx context.Context, e *envelope) error {
 			}
 			h.stamp(e)
 		}
-		if e.meta != nil && e.meta.call != nil && c.kind.everFits(e) && c.tryAcquire() {
-			if e.meta.call.OnEnd == nil {
+		isCall := e.meta != nil && e.meta.call != nil
+		callerBlocks := isCall && e.meta.call.OnEnd == nil
+		if isCall && c.kind.everFits(e) && c.tryAcquire() {
+			if callerBlocks {
 				c.startCall(&job{env: *e})
 			} else {
 				c.start(&job{env: *e}, h.from) // the caller goes on
@@ -164,11 +166,14 @@ func (h *sending) route(ctx context.Context, e *envelope) error {
 			}
 		case mpsc.Closed:
 		default:
-			if r == mpsc.PushedAhead && ctx != noWaiting {
+			switch {
+			case r == mpsc.PushedAhead && ctx != noWaiting:
 				c.slowSender(h.from)
-				return nil
+			case r == mpsc.PushedFirst && callerBlocks:
+				c.startCall(&job{}) // the actor went idle after tryAcquire
+			default:
+				c.afterPush(r, h.from)
 			}
-			c.afterPush(r, h.from)
 			return nil
 		}
 		// The cell is gone: virtual actors and stubs get a new one. A kept handle finds its own cell gone at
@@ -327,7 +332,7 @@ func (h *sending) request(ctx context.Context, e *envelope, w *waiting) error {
 				w.leave() // a waiting caller is no load
 				w.slots = [2]*overload.Limiter{}
 				setFlag(&w.call.blocksActor, from.cell != nil && !h.from.isDeactivating())
-				h.handOn()
+				from.cell.beforeBlocking()
 				h.prepareWait(ctx, from, w)
 			}
 			return err
@@ -350,7 +355,7 @@ func (h *sending) request(ctx context.Context, e *envelope, w *waiting) error {
 		w.slots[1] = nil
 		cl.hasSlot.Store(true)
 	}
-	h.handOn()
+	from.cell.beforeBlocking()
 	if err := h.submit(ctx, e, cl); err != nil {
 		return err
 	}
@@ -366,12 +371,6 @@ func (h *sending) target() (c *cell, err error) {
 	}
 	h.to, err = h.kind.resolve(h.ref)
 	return h.to, err
-}
-
-func (h *sending) handOn() {
-	if h.from != nil {
-		h.from.turn.handOn()
-	}
 }
 
 // prepareWait is called before the caller blocks for w.call.

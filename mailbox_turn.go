@@ -61,6 +61,7 @@ func (c *cell) failFirst(cause *panicError) {
 // handler waits any more, because its call has timed out.
 func (h *sending) callBack(c *cell, e envelope, from callFrom, chain *chainLink) (result, error, bool) {
 	m := e.m
+	from.cell.beforeBlocking()
 	if release := from.cell.releaseTurn(from.chain); release != nil {
 		defer release()
 	}
@@ -145,7 +146,7 @@ func (h *sending) callInline(c *cell, e *envelope, from callFrom, chain *chainLi
 	n := h.node
 	t := n.turns.Get().(*runner)
 	m := e.m
-	t.env, t.depth = *e, depth
+	t.env, t.depth, t.callersWorker = *e, depth, from.cell.busyWorker()
 	t.env.meta = nil
 	t.inline = meta{chain: chain, deadline: from.deadline, trace: from.trace}
 	t.meta = &t.inline
@@ -216,6 +217,9 @@ func (c *cell) leaveTurn() {
 type runner struct {
 	job            // env is the message to handle, and cell is the running cell of a worker
 	worker pointer // see workerOf; nil unless a worker runs the turn and can run another cell next
+	// callersWorker is the busyWorker of the caller of an inline turn.
+	callersWorker pointer
+
 	inline meta
 	meta   *meta // of the current message; nil for a plain send
 	// at is the message whose handler is running. ctx is its context, if it has its own.
@@ -447,7 +451,13 @@ func (c *cell) goIdle(t *runner, turns int, sampled *runSample) bool {
 // message. The result reports whether the cell has a new state or more to do. The cell must have a cellExt.
 func (c *cell) finishRequests(worked bool) bool {
 	x := c.ext.Load()
-	return c.finishStop(worked) || x.moving != nil && c.finishMove() || x.delayed != nil
+	if c.finishStop(worked) {
+		return true
+	}
+	if isMoving := x.moving != nil; isMoving && c.finishMove() {
+		return true
+	}
+	return c.isLagging()
 }
 
 func (c *cell) endRun(turns int, sampled *runSample) { c.kind.endRun(turns, sampled) }

@@ -59,12 +59,51 @@ func (c *cell) startCall(j *job) {
 	schedulerOf(c.kind.node).Start(j)
 }
 
-// handOn lets other workers take the actors that this turn has woken. It is called before the turn blocks,
-// or is followed by another.
+// handOn lets other workers take the actors that this turn has woken. The turn's goroutine calls it before another turn.
 func (t *runner) handOn() {
 	if t != nil && t.worker != nil {
 		workerOf(t).Share()
 	}
+}
+
+// No actor waits for the scheduler's timer while the turn that has woken it blocks in the library:
+//
+//   - A wait that ends with the turn's context, or a context derived from it, has called Done of the turn's context.
+//     That calls expectBlocking. It also covers the game's own waits, such as database queries.
+//   - All other waits call beforeBlocking: calls, the sender's pause, and the work that has a span, such as a save.
+
+// beforeBlocking passes the actor that the running turn has woken to another worker. Any goroutine may call it, and c may be nil.
+func (c *cell) beforeBlocking() {
+	if w := c.busyWorker(); w != nil {
+		(*sched.Worker[job])(w).HandOver()
+	}
+}
+
+// expectBlocking is beforeBlocking, and also covers the actors that the turn wakes later.
+func (c *cell) expectBlocking() {
+	if w := c.busyWorker(); w != nil {
+		(*sched.Worker[job])(w).ExpectBlocking()
+	}
+}
+
+// busyWorker returns the worker whose goroutine runs the actor's turn, or nil.
+//
+// Other goroutines than the consumer call it without synchronization, because atomic stores would slow down every turn.
+// Each read is of one word, so the result is nil or a worker of this node. An outdated result only starts a job earlier.
+//
+//go:norace
+func (c *cell) busyWorker() pointer {
+	if c == nil {
+		return nil
+	}
+	t := c.turn
+	if t == nil {
+		return nil
+	}
+	if w := t.worker; w != nil {
+		return w
+	}
+	return t.callersWorker
 }
 
 // workerRunner is the runner of a worker. It implements sched.Runner.

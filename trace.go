@@ -163,10 +163,11 @@ type SpanInfo struct {
 //
 // Used by packages gate, orm and mq; applications use the API of their tracer.
 func StartSpan(ctx context.Context, from Caller, s SpanInfo) (_ context.Context, end func(error)) {
-	n, _ := callerNode(from)
+	n, c := callerNode(from)
 	if n == nil {
 		return ctx, endNothing
 	}
+	c.beforeBlocking()
 	started := n.startSpan(ctx, &s)
 	if started == nil {
 		return ctx, endNothing

@@ -98,6 +98,19 @@ func (w *world) chain(length int) *task {
 	})
 }
 
+// awaitQuiet returns the rule that it has seen broken, or "".
+func (w *world) awaitQuiet() string {
+	select {
+	case <-w.sched.Quiet():
+	case <-time.After(settleTime):
+		return "SC4: Quiet waits for a parked worker"
+	}
+	if w.waiting.Load()+w.running.Load() > 0 {
+		return "SC4: Quiet has not waited for a job"
+	}
+	return ""
+}
+
 // Each scenario starts some jobs. It returns the rule that it has seen broken, or "".
 var scenarios = map[string]func(w *world) string{
 	"slot": func(w *world) string {
@@ -109,6 +122,13 @@ var scenarios = map[string]func(w *world) string{
 		w.sleepUpTo(3 * LentCheckPeriod)
 		w.sched.Submit(w.fillSlotTwice())
 		return ""
+	},
+	"hand-over during Quiet": func(w *world) string {
+		w.sched.Start(w.job(func(worker *Worker[task]) {
+			worker.Add(w.leaf())
+			go worker.HandOver()
+		}))
+		return w.awaitQuiet()
 	},
 	"yield": func(w *world) string {
 		w.sched.Start(w.chain(firstStride + 1))
@@ -123,15 +143,7 @@ var scenarios = map[string]func(w *world) string{
 	"parking during Quiet": func(w *world) string {
 		w.sched.Start(w.leaf())
 		w.sleepUpTo(CheckPeriod / 10)
-		select {
-		case <-w.sched.Quiet():
-		case <-time.After(settleTime):
-			return "SC4: Quiet waits for a parked worker"
-		}
-		if w.waiting.Load()+w.running.Load() > 0 {
-			return "SC4: Quiet has not waited for a job"
-		}
-		return ""
+		return w.awaitQuiet()
 	},
 }
 

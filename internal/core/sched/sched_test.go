@@ -106,6 +106,8 @@ func (p *program) run(w *Worker[task], number int) {
 			time.Sleep(time.Duration(p.intN(3)) * time.Duration(p.intN(3)) * p.longest / 1e6)
 		case 1:
 			w.Share()
+		case 4:
+			go w.ExpectBlocking()
 		case 2:
 			runtime.Gosched()
 		case 3:
@@ -198,6 +200,31 @@ func TestQueuedJobsWaitForNoTimer(t *testing.T) {
 		s.Start(&fanOut)
 		synctest.Wait()
 		require.EqualValues(t, 5000, begun.Load())
+	})
+}
+
+func TestExpectBlockingLastsForOneJob(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := start(t, 256)
+		var begun atomic.Int64
+		leaf := task(func(*Worker[task]) { begun.Add(1) })
+		begunWhileBlocked := func() int64 {
+			time.Sleep(time.Nanosecond)
+			return begun.Load()
+		}
+		counts := make(chan int64, 3)
+		first := task(func(w *Worker[task]) {
+			w.Add(&leaf)
+			go w.ExpectBlocking()
+			counts <- begunWhileBlocked()
+			w.Add(&leaf)
+			counts <- begunWhileBlocked()
+			w.next() // as after the job
+			w.Add(&leaf)
+			counts <- begunWhileBlocked()
+		})
+		s.Start(&first)
+		require.Equal(t, []int64{1, 2, 2}, []int64{<-counts, <-counts, <-counts})
 	})
 }
 

@@ -159,7 +159,7 @@ func (s *Scheduler[J]) neededPeriod() (period int64) {
 }
 
 // checkShard unlists the workers that have not filled their slot since the previous check, and empties those
-// slots. The lock keeps such a worker from parking before another one has its job (SC4).
+// slots.
 func (s *Scheduler[J]) checkShard(home *shard[J]) {
 	home.mu.Lock()
 	defer home.mu.Unlock()
@@ -171,11 +171,17 @@ func (s *Scheduler[J]) checkShard(home *shard[J]) {
 			return false
 		}
 		w.listed.Store(0)
-		var job J
-		if w.slot.takeAway(&job) {
-			s.takeLocked(home).start(&job)
-		}
+		s.handOverLocked(w)
 		return true
 	})
 	home.period.Store(period)
+}
+
+// handOverLocked passes the job in the slot of w to another worker. The lock of w.home keeps that shard from counting w as
+// parked before the other worker has the job (SC4).
+func (s *Scheduler[J]) handOverLocked(w *Worker[J]) {
+	var job J
+	if w.slot.takeAway(&job) {
+		s.takeLocked(w.home).start(&job)
+	}
 }

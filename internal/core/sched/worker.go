@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Worker is a goroutine that runs jobs. Only its running job may call its methods.
+// Worker is a goroutine that runs jobs. Only its running job may call Add and Share.
 type Worker[J any] struct {
 	sched  *Scheduler[J]
 	home   *shard[J]
@@ -26,6 +26,8 @@ type Worker[J any] struct {
 	streak uint8 // jobs from the slot since the last one from the queue
 	slice  timeSlice
 
+	mayBlock atomicBool // see ExpectBlocking
+
 	slot     slot[J]
 	listed   atomicInt64 // the check period that it needs; 0 if it is not in shard.watched
 	slotSeen uint32      // slot.state at the last check; guarded by shard.mu
@@ -41,7 +43,7 @@ const slotStreak = 8
 // Add queues a copy of job behind the running job.
 func (w *Worker[J]) Add(job *J) {
 	mayPassQueue := w.streak < slotStreak || w.queue.isEmpty()
-	if !mayPassQueue || !w.slot.put(job) {
+	if !mayPassQueue || w.mayBlock.Load() || !w.slot.put(job) {
 		w.enqueue(job)
 		return
 	}
@@ -59,6 +61,24 @@ func (w *Worker[J]) Share() {
 	if w.slot.isFull() {
 		w.share()
 	}
+}
+
+// HandOver is Share for any goroutine. The job goes straight to another worker.
+func (w *Worker[J]) HandOver() {
+	if !w.slot.isFull() {
+		return
+	}
+	w.home.mu.Lock()
+	defer w.home.mu.Unlock()
+	w.sched.handOverLocked(w)
+}
+
+// ExpectBlocking is HandOver, and also keeps the further jobs of the running job out of the slot. Any goroutine may call it.
+func (w *Worker[J]) ExpectBlocking() {
+	if !w.mayBlock.Load() {
+		w.mayBlock.Store(true)
+	}
+	w.HandOver()
 }
 
 func (w *Worker[J]) share() {
@@ -121,6 +141,9 @@ func (w *Worker[J]) work() {
 
 // next moves the worker's next job to w.job, and reports whether there was one.
 func (w *Worker[J]) next() bool {
+	if w.mayBlock.Load() {
+		w.mayBlock.Store(false)
+	}
 	if w.slot.take(w.job) {
 		w.streak++
 		return true
