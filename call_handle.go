@@ -177,6 +177,12 @@ func Post[A, R any](h Handle, m *Method[A, R], args A) error {
 	j.env.m = &m.core
 	at := m.core.inside(&j.env)
 	if at == nil {
+		if m.core.pointerAt.Load() != 0 {
+			copied := args // the address of args would keep it out of registers
+			if h.postRotated(&m.core, pointer(&copied)) {
+				return nil
+			}
+		}
 		at = argsOutside(m, &j.env)
 	}
 	*(*A)(at) = args
@@ -213,7 +219,7 @@ func (c *cell) postNear(from *cell, m *typeless, j *job) bool {
 	if len(m.sizing) == 0 || k.limitBytes < 0 {
 		r = asQueue(&c.queue).PushOrAcquire(e)
 	} else {
-		r = c.pushSizedOrAcquire(e, m.payloadBytes(e.ptr, e.words[0]))
+		r = c.pushSizedOrAcquire(e, e.payloadBytes())
 	}
 	switch r {
 	case mpsc.Pushed:

@@ -5,6 +5,7 @@ package troupe
 import (
 	"context"
 	"errors"
+	"fmt"
 	"reflect"
 	"runtime"
 	"strconv"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/core/mpsc"
 	"github.com/troupe-go/troupe/wire"
 )
 
@@ -44,6 +46,192 @@ func TestEmptyNameWarnsOnce(t *testing.T) {
 	require.Len(t, first, 1)
 	HandleNamed(n, "counter", "")
 	require.Equal(t, first, n.Inspect().Faults())
+}
+
+func TestHandlesKeepTheirRefAndCompareEqual(t *testing.T) {
+	n := startNode(t, Config{Name: "here"}, Virtual[counter]("counter"))
+	for _, active := range []Ref{ID("counter", 1), Name("counter", "active")} {
+		require.NoError(t, n.Call(bg, active, "Add", nil, 1))
+	}
+	var refs []Ref
+	for _, kind := range []string{"counter", "unknown", ""} {
+		for _, node := range []string{"", "here", "there"} {
+			for _, name := range []string{"", "active", "inactive"} {
+				for id := range int64(3) {
+					refs = append(refs, Ref{Kind: kind, Node: node, ID: id, Name: name})
+				}
+			}
+		}
+	}
+	for i := range maxForeignTemplates + 1 {
+		refs = append(refs, Ref{Kind: "counter", Node: strconv.Itoa(i), ID: 1})
+	}
+	seen := map[Handle]bool{}
+	for _, from := range []Caller{n, n.WhileDraining(), nil} {
+		for _, ref := range refs {
+			h := HandleOf(from, ref)
+			require.Equal(t, ref, h.Ref())
+			require.True(t, h.opened() == sendingOf(from, ref), ref)
+			require.False(t, seen[h], ref)
+			seen[h], seen[h.With(bg)] = true, true
+			ref.Name, ref.Node = strings.Clone(ref.Name), strings.Clone(ref.Node)
+			require.True(t, seen[HandleOf(from, ref)] && seen[HandleOf(from, ref).With(bg)], ref)
+		}
+	}
+}
+
+func TestHandlesAllocateNothing(t *testing.T) {
+	n := startNode(t, Config{Name: "here"}, Virtual[counter]("counter"))
+	refs := []Ref{ID("counter", 1), Name("counter", "active"), ID("counter", 2), {Kind: "counter", Node: "there", ID: 1}}
+	for _, active := range refs[:2] {
+		require.NoError(t, n.Call(bg, active, "Add", nil, 1))
+	}
+	for _, ref := range refs {
+		require.Zero(t, testing.AllocsPerRun(100, func() { HandleOf(n.WhileDraining(), ref) }), ref)
+	}
+}
+
+func TestKindsWithSimilarNames(t *testing.T) {
+	var kinds []Kind
+	for i := range 300 {
+		kinds = append(kinds, Virtual[counter](fmt.Sprintf("a%03d-...z", i)))
+	}
+	n := startNode(t, Config{}, kinds...)
+	for _, k := range kinds {
+		require.Equal(t, k.name, n.kindOf(k.name).name)
+	}
+	require.Nil(t, n.kindOf("a300-...z"))
+}
+
+// collector has one handler for each layout of arguments. It records them, and waits for its gate.
+type collector struct {
+	Actor
+	gate chan struct{}
+	got  []any
+}
+
+func collecting[A any](number int32) *Method[A, struct{}] {
+	return &Method[A, struct{}]{
+		MethodInfo: MethodInfo{Name: "Collect" + strconv.Itoa(int(number)), Number: number},
+		Invoke: func(_ context.Context, self any, args *A, _ *struct{}) error {
+			c := self.(*collector)
+			if c.gate != nil {
+				<-c.gate
+			}
+			c.got = append(c.got, *args)
+			return nil
+		},
+	}
+}
+
+type (
+	middleString struct {
+		A    int32
+		Text string
+		B    int64
+	}
+	lateSlice struct {
+		A, B int32
+		Data []int32
+	}
+	lastPointer struct {
+		A, B, C int64
+		P       *oneString
+	}
+)
+
+var (
+	collectNothing = collecting[struct{}](1)
+	collectOne     = collecting[oneString](2)
+	collectLate    = collecting[lateString](3)
+	collectMiddle  = collecting[middleString](4)
+	collectSlice   = collecting[lateSlice](5)
+	collectPointer = collecting[lastPointer](6)
+	collectTwo     = collecting[twoStrings](7)
+)
+
+func (*collector) TroupeMethods() []AnyMethod {
+	return []AnyMethod{collectNothing, collectOne, collectLate, collectMiddle, collectSlice, collectPointer, collectTwo}
+}
+
+func TestSendsWithPointersTakeTheFastPath(t *testing.T) {
+	text := strings.Repeat("x", 100)
+	testFastSend(t, collectOne, 100, oneString{text})
+	testFastSend(t, collectLate, 100, lateString{1, text})
+	testFastSend(t, collectMiddle, 100, middleString{1, text, 2})
+	testFastSend(t, collectSlice, 12, lateSlice{1, 2, []int32{3, 4, 5}})
+	testFastSend(t, collectPointer, 0, lastPointer{1, 2, 3, &oneString{text}})
+	testFastSend(t, collectTwo, 200, twoStrings{text, text})
+}
+
+// testFastSend fills a mailbox that has space for the bytes of three messages.
+func testFastSend[A any](t *testing.T, m *Method[A, struct{}], bytes int64, args A) {
+	t.Helper()
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n, ref := startNode(t, cfg, Virtual[collector]("collector", MailboxBytes(3*bytes+1))), ID("collector", 1)
+		_, err := Invoke(bg, HandleOf(n, ref), collectNothing, struct{}{})
+		require.NoError(t, err)
+		synctest.Wait()
+		h, c := HandleOf(n, ref), n.kindOf("collector").find(ref)
+		actor := c.actor.(*collector)
+		actor.gate, actor.got = make(chan struct{}), nil
+
+		require.NoError(t, Post(h, m, args))
+		synctest.Wait()
+		require.Zero(t, c.queue.Charged.Load())
+		require.Equal(t, cfg.Cluster != nil, c.ext.Load() != nil, "only an actor in a cluster needs a cellExt")
+		for range 3 {
+			require.NoError(t, Post(h, m, args))
+		}
+		require.Equal(t, 3*bytes, c.queue.Charged.Load())
+		if bytes > 0 {
+			require.ErrorIs(t, Post(h, m, args), ErrMailboxFull)
+		}
+		runtime.GC()
+		close(actor.gate)
+		synctest.Wait()
+		require.Equal(t, []any{args, args, args, args}, actor.got)
+		require.Zero(t, c.queue.Charged.Load())
+		require.True(t, c.postNear(nil, &collectNothing.core, &job{env: envelope{m: &collectNothing.core}}))
+	})
+}
+
+func TestMessageAboveMailboxBytesIsRefusedByAnIdleActor(t *testing.T) {
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n, ref := startNode(t, cfg, Virtual[collector]("collector", MailboxBytes(10))), ID("collector", 1)
+		_, err := Invoke(bg, HandleOf(n, ref), collectNothing, struct{}{})
+		require.NoError(t, err)
+		synctest.Wait()
+		require.ErrorIs(t, Post(HandleOf(n, ref), collectOne, oneString{"eleven byte"}), ErrTooLarge)
+		require.ErrorIs(t, Post(HandleOf(n, ref), collectLate, lateString{1, "eleven byte"}), ErrTooLarge)
+	})
+}
+
+// A queued message is encoded when its actor moves, cloned for Retries, and read by the console.
+func TestRotatedArgumentsOutsideOfAHandler(t *testing.T) {
+	if strconv.IntSize != 64 {
+		t.Skip("arguments with pointers are pooled")
+	}
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, Config{}, Local[collector]("collector"))
+		ref, err := Spawn[collector](n, "collector", nil)
+		require.NoError(t, err)
+		synctest.Wait()
+		c, args := n.kindOf("collector").find(ref), middleString{1, "text", 2}
+		require.True(t, c.tryAcquire())
+		defer c.schedule()
+		require.NoError(t, Post(HandleOf(n, ref), collectMiddle, args))
+		var e envelope
+		require.Equal(t, mpsc.Popped, c.pop(&e))
+		m := e.m.(rotated)
+		m.drop(m.clone(e))
+		encoded, err := m.encodeArgs(nil, e)
+		require.NoError(t, err)
+		decoded, err := m.decodeArgs(encoded)
+		require.NoError(t, err)
+		require.Equal(t, args, collectMiddle.core.argsIn(&decoded).Interface())
+		require.Equal(t, args, m.argsIn(&e).Interface())
+	})
 }
 
 // doer runs what it is sent, through a dispatcher.
@@ -141,6 +329,26 @@ func BenchmarkSendTyped(b *testing.B) {
 		}
 	}
 	<-done
+}
+
+func BenchmarkReference(b *testing.B) {
+	n := startNode(b, Config{}, Virtual[counter]("counter"))
+	require.NoError(b, n.Call(bg, ID("counter", 1), "Add", nil, 1))
+	require.NoError(b, n.Call(bg, Name("counter", "active"), "Add", nil, 1))
+	for name, reference := range map[string]func() Handle{
+		"integer key":   func() Handle { return HandleOf(n, ID("counter", 1)) },
+		"string key":    func() Handle { return HandleNamed(n, "counter", "active") },
+		"inactive name": func() Handle { return HandleNamed(n, "counter", "inactive") },
+		"another node":  func() Handle { return HandleOf(n, Ref{Kind: "counter", Node: "there", ID: 1}) },
+		"With":          func() Handle { return HandleOf(n, ID("counter", 1)).With(bg) },
+	} {
+		b.Run(name, func(b *testing.B) {
+			b.ReportAllocs()
+			for b.Loop() {
+				reference()
+			}
+		})
+	}
 }
 
 func BenchmarkChannelSend(b *testing.B) {
@@ -318,11 +526,15 @@ type (
 
 // TestWhereArgumentsLie: which arguments need no memory beside the envelope.
 func TestWhereArgumentsLie(t *testing.T) {
-	for _, v := range []any{oneString{}, ledArgs{}, struct{ P *int }{}} {
-		require.Equal(t, strconv.IntSize == 64, pointerFirst(reflect.TypeOf(v)), "%T", v)
+	for word, values := range [][]any{{oneString{}, ledArgs{}, struct{ P *int }{}}, {lateString{}}} {
+		for _, v := range values {
+			at, ok := onlyPointer(reflect.TypeOf(v))
+			require.Equal(t, strconv.IntSize == 64, ok && at == uintptr(word), "%T", v)
+		}
 	}
-	for _, v := range []any{struct{}{}, struct{ N int }{}, twoStrings{}, lateString{}, longArgs{}, struct{ V any }{}} {
-		require.False(t, pointerFirst(reflect.TypeOf(v)), "%T", v)
+	for _, v := range []any{struct{}{}, struct{ N int }{}, twoStrings{}, longArgs{}, struct{ V any }{}, struct{ S oneString }{}} {
+		_, ok := onlyPointer(reflect.TypeOf(v))
+		require.False(t, ok, "%T", v)
 	}
 }
 

@@ -103,7 +103,9 @@ type typeless struct {
 	once sync.Once
 	// inlineAt is the offset of A in an envelope; see envelope.ptr and words. It is 0 if A does not fit, and
 	// until know has finished.
-	inlineAt  atomic.Uintptr
+	inlineAt atomic.Uintptr
+	// pointerAt is the index of the only word of A that is a pointer, if A fits into an envelope only as rotated. Otherwise it is 0.
+	pointerAt atomic.Uintptr
 	argsType  reflect.Type
 	replyType reflect.Type
 	argsSize  uintptr
@@ -263,9 +265,12 @@ func (m *typeless) know(toArgs, toReply any) erased {
 		m.small = m.replySize <= unsafe.Sizeof(scratch{}) && !m.replyPtrs
 		m.codecs.compile(args, reply)
 		m.useReflectionForWrappers()
+		pointerAt, hasOnePointer := onlyPointer(args)
 		switch {
-		case pointerFirst(args):
+		case hasOnePointer && pointerAt == 0:
 			m.inlineAt.Store(unsafe.Offsetof(envelope{}.ptr))
+		case hasOnePointer:
+			m.pointerAt.Store(pointerAt)
 		case m.argsSize <= inlineBytes && !m.argsPtrs:
 			m.inlineAt.Store(unsafe.Offsetof(envelope{}.words))
 		}
@@ -403,10 +408,15 @@ func (m *typeless) payloadBytes(ptr unsafe.Pointer, word uint64) int64 {
 	if !m.led() {
 		return payloadBytes(m.sizing, ptr)
 	}
+	return m.bytesOfLength(word)
+}
+
+// bytesOfLength is payloadBytes for arguments in an envelope, in which the length follows the only pointer.
+func (m *typeless) bytesOfLength(length uint64) int64 {
 	if len(m.sizing) == 0 {
 		return 0
 	}
-	return int64(word) * m.sizing[0].elem // the length follows the pointer
+	return int64(length) * m.sizing[0].elem
 }
 
 func (m *typeless) clone(e envelope) envelope {
@@ -577,24 +587,25 @@ func payloadBytes(fields []sizedField, p unsafe.Pointer) int64 {
 	return n
 }
 
-// pointerFirst reports whether the struct type t can be stored in an envelope, starting at its field ptr. The
-// struct must fit, begin with a string, slice, map or pointer, and hold no other pointer. This needs a 64-bit
-// platform, where a length has the size of an element of envelope.words.
-func pointerFirst(t reflect.Type) bool {
-	if unsafe.Sizeof(uintptr(0)) != 8 || t.Kind() != reflect.Struct || t.NumField() == 0 || t.Size() > 8+inlineBytes {
-		return false
+// onlyPointer returns the index of the word of the struct type t that is a pointer, if t can be stored in an envelope. The
+// struct must fit, have one string, slice, map or pointer, and hold no other pointer. This needs a 64-bit platform, where
+// a length has the size of an element of envelope.words.
+func onlyPointer(t reflect.Type) (word uintptr, ok bool) {
+	if unsafe.Sizeof(uintptr(0)) != 8 || t.Kind() != reflect.Struct || t.Size() > 8+inlineBytes {
+		return 0, false
 	}
-	switch t.Field(0).Type.Kind() {
-	case reflect.String, reflect.Slice, reflect.Pointer, reflect.Map:
-	default:
-		return false
-	}
-	for i := 1; i < t.NumField(); i++ {
-		if hasPointers(t.Field(i).Type) {
-			return false
+	for f := range t.Fields() {
+		if !hasPointers(f.Type) {
+			continue
 		}
+		kind := f.Type.Kind()
+		beginsWithPointer := kind == reflect.String || kind == reflect.Slice || kind == reflect.Pointer || kind == reflect.Map
+		if ok || !beginsWithPointer {
+			return 0, false
+		}
+		word, ok = f.Offset/8, true
 	}
-	return true
+	return word, ok
 }
 
 // hasPointers reports whether values of type t hold anything the garbage

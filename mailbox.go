@@ -77,14 +77,22 @@ func (k *kind) everFits(e *envelope) bool {
 
 // mailbox holds an actor's address and everything that is queued for the actor. It is always the
 // first field of a cell.
+//
+// A cell has three cache lines. The first one has the fields before queue, which senders and the consumer mostly read.
+// Senders write the second one, and the consumer the third. Otherwise each message would move further lines between CPUs.
 type mailbox struct {
-	key   registry.Entry // must be the first field; see cellOf
-	queue queueState
+	key registry.Entry // must be the first field; see cellOf
 	// sys is the system lane, a stack of continuations, timer firings and stop requests. It is
 	// unbounded and runs before the queue.
-	sys  atomic.Pointer[sysMsg]
-	kind *kind                   // has the bounds and the overflow policy
-	ext  atomic.Pointer[cellExt] // rarely needed fields, including mailboxExt
+	sys   atomic.Pointer[sysMsg]
+	kind  *kind                   // has the bounds and the overflow policy
+	ext   atomic.Pointer[cellExt] // rarely needed fields, including mailboxExt
+	where atomic.Uint32           // in a cluster: a hint for senders, see cluster_directory.go
+	held  atomic.Uint32           // 1 while the cell waits without a consumer (see hold), or tapWaits
+	epoch atomic.Uint64           // fencing epoch of the activation; written on the turn
+	init  initFunc                // the init function passed to Spawn, or nil; constant
+
+	queue queueState // its Charged counts bytes against MailboxBytes
 }
 
 // queueState and ringState have the fields of the generic types, but not their methods, which every
@@ -150,9 +158,7 @@ const senderPause = time.Millisecond
 
 // slowSender is called after PushedAhead by a sender that may block. from is the sending actor, or nil.
 func (b *mailbox) slowSender(from *cell) {
-	if from != nil {
-		from.turn.handOn()
-	}
+	from.beforeBlocking()
 	k := b.kind
 	isFilling := k.overflow == Refuse && k.limit > 0 && asQueue(&b.queue).Len() > k.limit/2
 	if !isFilling || from == b.cell() || delaysTimer(from) {
@@ -176,12 +182,19 @@ func delaysTimer(from *cell) bool {
 
 // push appends e if the kind's bounds allow it and no other message waits for space.
 func (b *mailbox) push(e *envelope) mpsc.PushResult {
-	if b.kind.overflow == Wait {
-		if x := b.ext.Load(); x != nil && x.hasWaiters() {
-			return mpsc.Full // K1
-		}
+	if b.hasWaiters() {
+		return mpsc.Full // K1
 	}
 	return b.insert(e)
+}
+
+// hasWaiters reports whether a message waits for space.
+func (b *mailbox) hasWaiters() bool {
+	if b.kind.overflow != Wait {
+		return false
+	}
+	x := b.ext.Load()
+	return x != nil && x.hasWaiters()
 }
 
 // insert is push without the check for waiters.
@@ -205,14 +218,14 @@ func (b *mailbox) pushSized(e *envelope, n int64) mpsc.PushResult {
 	if n == 0 {
 		return asQueue(&b.queue).Push(e)
 	}
-	x := b.extra()
-	if x.bytes.Add(n) > b.kind.limitBytes {
-		x.bytes.Add(-n)
+	b.extra() // the consumer subtracts the bytes only if the cell has a cellExt
+	if b.queue.Charged.Add(n) > b.kind.limitBytes {
+		b.queue.Charged.Add(-n)
 		return mpsc.Full
 	}
 	r := asQueue(&b.queue).Push(e)
 	if !r.OK() {
-		x.bytes.Add(-n)
+		b.queue.Charged.Add(-n)
 	}
 	return r
 }
@@ -223,7 +236,7 @@ func (b *mailbox) pushSizedOrAcquire(e *envelope, n int64) mpsc.PushResult {
 	if n <= b.kind.limitBytes && asQueue(&b.queue).TryAcquire() {
 		return mpsc.Acquired
 	}
-	if x := b.ext.Load(); x != nil && x.hasWaiters() {
+	if b.hasWaiters() {
 		return mpsc.Full // small messages would keep a large one waiting
 	}
 	return b.pushSized(e, n)
@@ -555,9 +568,7 @@ func (l *waitQueue) tryClose(b *mailbox) bool {
 func (b *mailbox) waitForRoom(ctx context.Context, from *cell, e *envelope) (closed bool, err error) {
 	ctx, cancel := b.kind.node.waitContext(ctx)
 	defer cancel()
-	if from != nil {
-		from.turn.handOn()
-	}
+	from.beforeBlocking()
 	w := &waiter{e: *e, admitted: make(chan bool, 1)}
 	if b.addWaiter(w) == mpsc.Closed {
 		return true, nil
@@ -713,7 +724,11 @@ func (b *mailbox) tryClose() bool {
 func (b *mailbox) pop(e *envelope) mpsc.PopResult {
 	x := b.ext.Load()
 	if x == nil {
-		return asQueue(&b.queue).Pop(e)
+		r := asQueue(&b.queue).Pop(e)
+		if x = b.ext.Load(); x != nil && r == mpsc.Popped { // the sender has just made it, and may have charged bytes
+			x.took(b, e)
+		}
+		return r
 	}
 	if b.kind.stepsLast {
 		return backlogOf(b).pop(e)
@@ -796,12 +811,12 @@ func (x *cellExt) pop(b *mailbox, e *envelope) mpsc.PopResult {
 
 // took updates the byte count and checks for waiters after a pop.
 func (x *cellExt) took(b *mailbox, e *envelope) {
-	if x.bytes.Load() != 0 {
+	if mayBeCharged := e.ptr != nil && b.kind.limitBytes >= 0; mayBeCharged || x.freed > 0 {
 		// Freed bytes are subtracted in batches, to save atomic operations. A batch ends when no
 		// further message is ready, or before it is large enough for a sender to notice.
 		x.freed += e.payloadBytes()
 		if x.freed > 0 && (!asQueue(&b.queue).Ready() || x.freed > b.kind.limitBytes/64) {
-			x.bytes.Add(-x.freed)
+			b.queue.Charged.Add(-x.freed)
 			x.freed = 0
 		}
 	}
@@ -838,13 +853,13 @@ func (b *mailbox) pushMany(es []envelope) int {
 	if limit >= 0 {
 		size = payloadSum(es)
 	}
-	if size > 0 && x.bytes.Add(size) > limit {
-		x.bytes.Add(-size)
+	if size > 0 && b.queue.Charged.Add(size) > limit {
+		b.queue.Charged.Add(-size)
 		return 0
 	}
 	n, first, r := asQueue(&b.queue).PushMany(es)
 	if size > 0 && !r.OK() {
-		x.bytes.Add(-payloadSum(es[n:]))
+		b.queue.Charged.Add(-payloadSum(es[n:]))
 	}
 	if first {
 		b.cell().schedule()
@@ -866,9 +881,7 @@ func payloadSum(es []envelope) (n int64) {
 type mailboxExt struct {
 	// ring replaces the queue in kinds that drop the oldest. Constant.
 	ring *ringState
-	// bytes is the amount charged against MailboxBytes. freed is the part of it that the consumer
-	// has popped but not yet subtracted.
-	bytes atomic.Int64
+	// freed is the part of queue.Charged that the consumer has popped but not yet subtracted.
 	freed int64
 	// waiters is the length of the wait queue, written under its lock. It is stored here because
 	// the consumer reads it on the hot path.

@@ -43,12 +43,8 @@ type cell struct {
 	contended uint8       // turn; above 0 after concurrent calls, see worker.yieldToCallers
 	// observed reports that the instance has a cause.Observer. Turn.
 	observed bool
-	where    atomic.Uint32 // in a cluster: a hint for senders, see cluster_directory.go
-	held     atomic.Uint32 // 1 while the cell waits without a consumer (see hold), or tapWaits
-	use      lru.Use       // of a virtual actor with IdleAfter
-	init     initFunc      // the init function passed to Spawn, or nil; constant
-	family   pointer       // a *family, or nil; see loadFamily
-	epoch    atomic.Uint64 // fencing epoch of the activation; written on the turn
+	use      lru.Use // of a virtual actor with IdleAfter
+	family   pointer // a *family, or nil; see loadFamily
 }
 
 // timerUse says which timers an instance has had.

@@ -86,7 +86,11 @@ type Queue[T any] struct {
 
 	rests uint32 // number of rests so far; owned by the consumer, which writes tail at the same time
 
-	_ [20]byte // keeps the consumer's fields off the cache line of tail
+	// Charged is for the user of the queue, who can add up the sizes of the messages in it. It shares the cache line
+	// of tail, which a producer writes anyway.
+	Charged atomic.Int64
+
+	_ [8]byte // keeps the consumer's fields off the cache line of tail
 
 	// consumed counts the pops. Written by the consumer.
 	consumed atomic.Uint64
