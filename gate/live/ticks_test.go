@@ -107,7 +107,7 @@ func (m match) eachPhase(t *testing.T, check func(t *testing.T, pushes, seen int
 
 func TestViewSendsEveryTick(t *testing.T) {
 	all := func(t *testing.T, _, seen int) { require.Equal(t, matchTicks, seen) }
-	for _, rate := range []time.Duration{10, 20, 30, 50, 60, 100} {
+	for _, rate := range []time.Duration{10, 20, 30, 50, 60, 64, 100, 128} {
 		period := time.Second / rate
 		match{tick: period, every: period}.eachPhase(t, all)
 		match{tick: period, every: period, moves: true}.eachPhase(t, all)
