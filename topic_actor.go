@@ -22,7 +22,8 @@ import (
 // Unlike the topics of Subscribe and Publish, with which it shares no names, an actor topic
 // writes nothing to the Raft log and uses memory only on the nodes of its owner and subscribers.
 // Use it when there are many topics with few subscribers each. The name has 1 to 255 bytes. M
-// must be serializable, and each subscriber gets its own copy of a message.
+// must be serializable, and each subscriber gets its own copy of a message. A node decodes a message
+// once for all of its subscribers, unless M contains a slice, a map or a pointer.
 type ActorTopic[M any] string
 
 // maxActorTopicBytes is the longest name of an ActorTopic.

@@ -2,8 +2,8 @@
 
 // Sending a message of an actor topic to many subscribers on another node in one frame.
 //
-// The frame stands for one ordinary message to each of its receivers, and the receiving node checks and
-// delivers each as such. The publisher holds the turns of their remote cells until the frame is queued,
+// The frame stands for one ordinary message to each of its receivers, and the receiving node delivers
+// each as such (see fanIn). The publisher holds the turns of their remote cells until the frame is queued,
 // as a barrier, so each message has the same place as if its cell had sent it (D5). A subscriber whose cell
 // is busy or holds messages gets its own message instead.
 
