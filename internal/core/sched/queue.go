@@ -2,6 +2,8 @@
 
 package sched
 
+import "weak"
+
 // queue holds the waiting jobs of a worker or a shard. If a method returns needsHelper, the caller must wake a
 // helper for the queue (SC2).
 type queue[J any] struct {
@@ -90,9 +92,13 @@ type ring[J any] struct {
 	items  []J // a power of two, or none
 	head   int
 	length int
+
+	kept  []J               // the buffer of keptItems, once the ring has outgrown it
+	spare weak.Pointer[[]J] // the longer buffer of the last burst
 }
 
-// An empty ring releases its buffer if that is longer than keptItems.
+// An empty ring releases its buffer if that is longer than keptItems. The next burst takes it again, unless
+// the garbage collector has freed it.
 const (
 	firstItems = 8
 	keptItems  = 128
@@ -110,10 +116,21 @@ func (r *ring[J]) extend() *J {
 }
 
 func (r *ring[J]) grow() {
-	items := make([]J, max(firstItems, 2*len(r.items)))
+	items := r.longerBuffer()
 	wrapped := copy(items, r.items[r.head:])
 	copy(items[wrapped:], r.items[:r.head])
+	if len(r.items) == keptItems {
+		clear(r.items)
+		r.kept = r.items
+	}
 	r.items, r.head = items, 0
+}
+
+func (r *ring[J]) longerBuffer() []J {
+	if spare := r.spare.Value(); spare != nil && len(r.items) == keptItems {
+		return *spare
+	}
+	return make([]J, max(firstItems, 2*len(r.items)))
 }
 
 // pop moves the oldest job to out. The ring must not be empty.
@@ -124,6 +141,11 @@ func (r *ring[J]) pop(out *J) {
 	r.head = (r.head + 1) & (len(r.items) - 1)
 	r.length--
 	if r.length == 0 && len(r.items) > keptItems {
-		*r = ring[J]{}
+		r.release()
 	}
+}
+
+func (r *ring[J]) release() {
+	spare := r.items
+	r.items, r.head, r.spare = r.kept, 0, weak.Make(&spare)
 }

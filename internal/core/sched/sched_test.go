@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"runtime"
+	"runtime/debug"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -340,4 +341,27 @@ func TestRingMatchesSlice(t *testing.T) {
 		model = model[1:]
 		require.Len(t, model, jobs.length)
 	}
+}
+
+func TestRingReusesTheBufferOfABurstUntilACollection(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	var jobs ring[*int]
+	burst := func() (buffer **int) {
+		numbers := make([]int, 10*keptItems)
+		for i := range numbers {
+			job := &numbers[i]
+			jobs.push(&job)
+		}
+		buffer = &jobs.items[0]
+		for i := range numbers {
+			var job *int
+			jobs.pop(&job)
+			require.Same(t, &numbers[i], job)
+		}
+		return buffer
+	}
+	require.Same(t, burst(), burst())
+	require.Equal(t, make([]*int, keptItems), jobs.items)
+	runtime.GC()
+	require.Nil(t, jobs.spare.Value())
 }
