@@ -81,7 +81,7 @@ func TestBatchBeginsABurst(t *testing.T) {
 	server := start(t, devConfig("server"), &funcHandler{})
 	l := connect(t, start(t, devConfig("client"), &funcHandler{}), server.Self()).(*link).lanes[LaneMessages]
 	burstAfter := func(frames int) bool {
-		l.uncork(nil, frames)
+		l.uncork(nil, frames, 0)
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		return l.burst

@@ -14,9 +14,10 @@ import (
 // conn is one established connection of a lane. It has a reader goroutine and a writer goroutine.
 type conn struct {
 	lane     *lane
-	nc       net.Conn // TLS or plain
-	sock     net.Conn // the socket below TLS; equal to nc without TLS
-	raw      *rawWriter
+	nc       net.Conn    // TLS or plain
+	sock     net.Conn    // the socket below TLS; equal to nc without TLS
+	raw      *rawWriter  // nil if inline writes are not possible
+	records  *recordConn // nil without TLS on a TCP socket, and until ready
 	peer     Peer
 	id       nonce
 	notAfter time.Time // see expiryOf
@@ -87,12 +88,19 @@ func (c *conn) failLocked(err error) {
 	if c.err == nil {
 		c.err = c.wrap(err)
 	}
-	select {
-	case <-c.dead:
-	default:
+	if !c.isDead() {
 		close(c.dead)
 	}
 	c.detachLocked()
+}
+
+func (c *conn) isDead() bool {
+	select {
+	case <-c.dead:
+		return true
+	default:
+		return false
+	}
 }
 
 // detachLocked takes the connection out of its lane.
@@ -141,10 +149,8 @@ func (c *conn) closeWithReason(reason error) {
 	}
 	l.writing = true
 	l.mu.Unlock()
-	if _, err := c.nc.Write(appendClose(nil, reason)); err == nil {
-		if cw, ok := c.nc.(interface{ CloseWrite() error }); ok {
-			_ = cw.CloseWrite()
-		}
+	if !c.isDead() { // otherwise the last write may have ended inside a frame
+		c.writeLast(appendClose(nil, reason))
 	}
 	l.mu.Lock()
 	c.failLocked(reason)

@@ -8,7 +8,8 @@
 // write. A frame with Meta.Now on an idle connection is written immediately by its sender. The
 // receiver handles many frames per read, and batches its responses into one write.
 //
-// A connection costs two goroutines and about 70 KiB. An idle endpoint has two more goroutines.
+// A connection costs two goroutines and about 70 KiB. With TLS, it keeps about 100 KiB more once it has
+// received a burst. An endpoint has two more goroutines, and keeps up to 8 MiB of buffers while large frames pass.
 //
 // # Ordering
 //

@@ -38,7 +38,8 @@ type Endpoint struct {
 	pending  chan struct{} // one token per handshake under way
 	warnedAt time.Time     // owned by the maintenance goroutine
 	segments sync.Pool     // *segment, shared by all queues
-	expiries syncmap.Map   // *streamConn -> time.Time, see watchExpiry
+	buffers  bufferPool
+	expiries syncmap.Map // *streamConn -> time.Time, see watchExpiry
 	relays   relays
 	detours  detours
 
@@ -338,6 +339,7 @@ func (e *Endpoint) runMaintenance() {
 				l.tick(now)
 			}
 			e.forgetPast()
+			e.buffers.trim()
 			e.closeExpiredStreams(now)
 			e.warnExpiry(now)
 		case <-e.ctx.Done():

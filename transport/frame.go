@@ -5,6 +5,7 @@ package transport
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 )
 
 // A physical frame is a 4-byte little-endian header and a body of at most
@@ -19,7 +20,7 @@ import (
 //
 // Frames above chunkBytes are cut into chunks, so nothing on the wire is larger
 // than the fixed read buffer, and a large frame never holds the connection for
-// more than one chunk. There is no checksum: TCP and TLS have theirs.
+// more than three chunks. There is no checksum: TCP and TLS have theirs.
 const (
 	headerBytes    = 4
 	chunkBytes     = 32 << 10 // largest payload of one physical frame
@@ -81,7 +82,8 @@ type event struct {
 type decoder struct {
 	maxFrameBytes int
 	streams       []partial // at most maxStreams
-	spare         []byte    // the buffer of the last large frame, for the next
+	buffers       *bufferPool
+	lent          []byte // the buffer of the last event's frame, if that was large
 }
 
 // partial is a large frame that is being reassembled.
@@ -91,8 +93,15 @@ type partial struct {
 	buf   []byte
 }
 
-// maxSpareBytes is the largest reassembly buffer kept between large frames.
-const maxSpareBytes = 1 << 20
+// add appends data. The buffer grows with what has arrived, not with what was announced.
+func (p *partial) add(data []byte, buffers *bufferPool) {
+	if need := len(p.buf) + len(data); need > cap(p.buf) {
+		grown := append(buffers.get(min(4*need, p.total)), p.buf...)
+		buffers.put(p.buf)
+		p.buf = grown
+	}
+	p.buf = append(p.buf, data...)
+}
 
 // whole is the fast path of next. If b begins with a complete data frame, whole returns its size
 // including the header. Otherwise it returns 0, and the caller must use next.
@@ -111,6 +120,8 @@ func (d *decoder) whole(b []byte) int {
 // used, or 0 when b does not hold a whole one yet. The frame of the event lies
 // in b or in the decoder and is valid until the next call.
 func (d *decoder) next(b []byte) (ev event, used int, err error) {
+	d.buffers.put(d.lent)
+	d.lent = nil
 	if len(b) < headerBytes {
 		return ev, 0, nil
 	}
@@ -173,8 +184,8 @@ func (d *decoder) first(body []byte) error {
 	case d.find(id) >= 0:
 		return fmt.Errorf("%w: stream %d begins twice", ErrMalformed, id)
 	}
-	p := partial{id: id, total: total, buf: append(d.spare[:0], data...)}
-	d.spare = nil
+	p := partial{id: id, total: total}
+	p.add(data, d.buffers)
 	d.streams = append(d.streams, p)
 	return nil
 }
@@ -191,14 +202,11 @@ func (d *decoder) more(ev *event, body []byte) error {
 	if len(p.buf)+len(data) > p.total {
 		return fmt.Errorf("%w: large frame is longer than announced", ErrMalformed)
 	}
-	p.buf = append(p.buf, data...) // grows with what arrived, not with what was announced
+	p.add(data, d.buffers)
 	if len(p.buf) < p.total {
 		return nil
 	}
-	ev.frame, ev.whole = p.buf, true
-	if cap(p.buf) <= maxSpareBytes {
-		d.spare = p.buf
-	}
+	ev.frame, ev.whole, d.lent = slices.Clip(p.buf), true, p.buf
 	last := len(d.streams) - 1
 	d.streams[i] = d.streams[last]
 	d.streams[last] = partial{}

@@ -313,3 +313,51 @@ func TestQueueAllocs(t *testing.T) {
 		t.Errorf("%v allocations per 100 frames", n)
 	}
 }
+
+// A large frame leaves in one write, and allocates no buffer at either end.
+func TestLargeFramesReuseBuffers(t *testing.T) {
+	var buffers bufferPool
+	q := outQueue{maxBytes: 1 << 20, maxFrames: 10, buffers: &buffers}
+	d := decoder{maxFrameBytes: 1 << 20, buffers: &buffers}
+	var used [2]map[*byte]bool // by the queue, and by the decoder
+	used[0], used[1] = map[*byte]bool{}, map[*byte]bool{}
+	for i := range 10 {
+		frame := bytes.Repeat([]byte{byte(i)}, 2*chunkBytes+100-i)
+		q.push(sendqueue.Options{}, 1, frame)
+		used[0][&q.streams[0].msgs[0].b[0]] = true
+		seg := q.next()
+		var ev event
+		for rest := seg.b; len(rest) > 0; {
+			var n int
+			var err error
+			if ev, n, err = d.next(rest); err != nil {
+				t.Fatal(err)
+			}
+			rest = rest[n:]
+		}
+		q.finish(seg, len(seg.b))
+		if !bytes.Equal(ev.frame[:cap(ev.frame)], frame) {
+			t.Fatalf("frame %d is incomplete, or shows bytes of another", i)
+		}
+		used[1][&ev.frame[0]] = true
+	}
+	if len(used[0]) > 2 || len(used[1]) > 2 {
+		t.Errorf("the queue has used %d buffers, and the decoder %d", len(used[0]), len(used[1]))
+	}
+}
+
+// A large frame whose end is being written is either written or dropped, never both (T2).
+func TestDrainDuringTheEndOfAFrame(t *testing.T) {
+	for missing, wantDropped := range []int{1, 2} {
+		q := outQueue{maxBytes: 1 << 20, maxFrames: 10}
+		q.push(sendqueue.Options{}, 1, make([]byte, chunkBytes+1))
+		q.push(sendqueue.Options{}, 1, make([]byte, 10))
+		seg, dropped := q.next(), 0
+		q.drain(func([]byte) { dropped++ })
+		q.finish(seg, len(seg.b)-missing)
+		q.drain(func([]byte) { dropped++ })
+		if dropped != wantDropped || !q.empty() || q.used != (classUsage{}) {
+			t.Errorf("%d bytes not written: %d frames dropped, want %d; %v still queued", missing, dropped, wantDropped, q.used)
+		}
+	}
+}

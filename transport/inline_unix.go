@@ -5,7 +5,6 @@
 package transport
 
 import (
-	"fmt"
 	"net"
 	"syscall"
 )
@@ -51,9 +50,6 @@ func (w *rawWriter) tryWrite(b []byte) (n int, err error) {
 	w.b = nil
 	if err == nil && w.err != nil && w.err != syscall.EAGAIN { //nolint:errorlint // as above
 		err = w.err
-	}
-	if err != nil {
-		err = fmt.Errorf("%w: %w", ErrConnLost, err)
 	}
 	return max(w.n, 0), err
 }

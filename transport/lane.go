@@ -10,7 +10,7 @@
 //   - With Meta.Now, the sender writes inline, unless many goroutines are sending (burst).
 //   - Otherwise the connection's writer goroutine is woken, possibly after Config.BatchDelay.
 //
-// Inline writes never block, and need a plain TCP socket (conn.raw). The writer completes a partial
+// Inline writes never block, and need a TCP socket (conn.raw). The writer completes a partial
 // write. When a connection fails, unwritten frames stay queued for the next one. They are dropped
 // and reported if the lane is closed or stays down for Config.UnreachableAfter.
 
@@ -20,6 +20,7 @@ import (
 	"context"
 	"encoding"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -78,7 +79,7 @@ func newLane(l *link, id Lane) *lane {
 	ln := &lane{link: l, id: id, ep: l.ep}
 	ln.idle.L = &ln.mu
 	ln.q.maxBytes, ln.q.maxFrames = l.ep.cfg.QueueBytes, l.ep.cfg.QueueFrames
-	ln.q.pool = &l.ep.segments
+	ln.q.pool, ln.q.buffers = &l.ep.segments, &l.ep.buffers
 	ln.maxFrame = l.ep.cfg.MaxFrameBytes
 	ln.full = &SendError{NodeID: l.Peer().NodeID, Lane: id, Err: ErrBackpressure}
 	return ln
@@ -202,13 +203,13 @@ func (l *lane) writeInlineAndUnlock(c *conn) {
 	l.writing = true
 	l.mu.Unlock()
 	frames := seg.frames
-	n, err := c.raw.tryWrite(seg.b)
+	n, isDone, err := c.write(seg.b, 0, false)
 	c.writes.Add(1)
 	if err != nil {
-		c.fail(err)
+		c.fail(fmt.Errorf("%w: %w", ErrConnLost, err))
 	}
 	l.mu.Lock()
-	if err == nil && n < len(seg.b) && l.conn == c {
+	if !isDone && !c.isDead() {
 		c.unfinished, c.unfinishedAt = seg, n
 		l.wakeLocked(c)
 		l.mu.Unlock()
@@ -301,9 +302,9 @@ func (l *lane) cork() {
 	l.mu.Unlock()
 }
 
-// uncork flushes the frames that were queued while the reader handled a batch. frames is the size
-// of that batch. The reader writes inline if the connection supports it.
-func (l *lane) uncork(c *conn, frames int) {
+// uncork flushes the frames that were queued while the reader handled a batch. frames and bytes are
+// the size of that batch. The reader writes inline if the connection supports it, and more input is unlikely to wait.
+func (l *lane) uncork(c *conn, frames, bytes int) {
 	l.mu.Lock()
 	l.corked = false
 	if frames >= burstFrames {
@@ -312,7 +313,7 @@ func (l *lane) uncork(c *conn, frames int) {
 	switch {
 	case l.conn == nil || l.writing || l.q.empty() || !l.conn.ready:
 		l.mu.Unlock()
-	case l.conn == c && c.raw != nil:
+	case l.conn == c && c.raw != nil && bytes < floodBytes:
 		l.writeInlineAndUnlock(c)
 	default:
 		l.wakeLocked(l.conn)

@@ -5,6 +5,7 @@ package transport
 import (
 	"encoding"
 	"encoding/binary"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -29,12 +30,13 @@ import (
 type outQueue struct {
 	maxBytes, maxFrames int
 
-	segs  []*segment // small frames, oldest first; head is the index of the first
-	head  int
-	free  []*segment // a few empty segments to reuse
-	pool  *sync.Pool // shared source of further segments; may be nil
-	bytes int        // accepted and not yet written, in segments and streams
-	count int        // the same in frames
+	segs    []*segment // small frames, oldest first; head is the index of the first
+	head    int
+	free    []*segment  // a few small, empty segments to reuse
+	pool    *sync.Pool  // shared source of further segments; may be nil
+	buffers *bufferPool // for the frames of streams
+	bytes   int         // accepted and not yet written, in segments and streams
+	count   int         // the same in frames
 
 	used classUsage                     // of the segments and streams; a segment counts until all of it is written
 	full [sendqueue.Classes]atomic.Bool // Class.IsFull, which may be read without the mutex
@@ -56,9 +58,9 @@ type segment struct {
 	b      []byte
 	frames int
 	used   classUsage
-	seq    uint64  // grows along the queue; 0 for a chunk
-	from   *stream // set when it is one chunk of a stream
-	part   int     // payload bytes of that chunk
+	seq    uint64  // grows along the queue; 0 for chunks
+	from   *stream // set when it has chunks of a stream, which all belong to one frame
+	part   int     // payload bytes of those chunks
 	epoch  uint32
 }
 
@@ -70,6 +72,8 @@ type stream struct {
 	after uint64        // the stream waits until next has returned the segment with this seq
 	off   int           // bytes of msgs[0] already written on the connection of epoch
 	msgs  []streamFrame // msgs[0] is larger than chunkBytes, unless this is a barrier that waits
+	// isEnding reports that the end of msgs[0] is being written, so that the frame may arrive.
+	isEnding bool
 }
 
 type streamFrame struct {
@@ -78,9 +82,10 @@ type streamFrame struct {
 }
 
 const (
-	segmentBytes    = 64 << 10 // the target size of one write
-	minSegmentBytes = 2 << 10
-	maxFreeSegments = 2
+	segmentBytes        = 64 << 10 // the target size of one write
+	minSegmentBytes     = 2 << 10
+	maxFreeSegments     = 2
+	maxFreeSegmentBytes = 16 << 10 // larger segments go to the shared pool, so an idle lane keeps little
 )
 
 // room reports whether a frame of n bytes fits into its class.
@@ -154,7 +159,7 @@ func (q *outQueue) pushToStream(how sendqueue.Options, key uint64, frame []byte)
 	default:
 		return false
 	}
-	s.msgs = append(s.msgs, streamFrame{append([]byte(nil), frame...), how.Class})
+	s.msgs = append(s.msgs, streamFrame{append(q.buffers.get(len(frame)), frame...), how.Class})
 	q.bytes += len(frame)
 	q.count++
 	q.charge(how.Class, len(frame), 1)
@@ -261,7 +266,7 @@ func (q *outQueue) recycle(s *segment) {
 		return
 	}
 	*s = segment{b: s.b[:0]}
-	if len(q.free) < maxFreeSegments {
+	if len(q.free) < maxFreeSegments && cap(s.b) <= maxFreeSegmentBytes {
 		q.free = append(q.free, s)
 	} else if q.pool != nil {
 		q.pool.Put(s)
@@ -275,7 +280,7 @@ func (q *outQueue) newStream(key uint64) *stream {
 }
 
 // next removes and returns the segment to write next, or nil if there is none. It alternates
-// between the oldest segment of small frames and one chunk of a stream. The caller must write the
+// between the oldest segment of small frames and one segment of a stream. The caller must write the
 // segment and call finish before it calls next again.
 func (q *outQueue) next() *segment {
 	small := q.head < len(q.segs)
@@ -323,21 +328,30 @@ func (q *outQueue) nextChunk(s *stream) *segment {
 		s.epoch, s.off, s.id = q.epoch, 0, q.streamID
 	}
 	msg := s.msgs[0].b
-	part := min(chunkBytes, len(msg)-s.off)
-	seg := q.newSegment()
-	if s.off == 0 {
-		seg.b = append(seg.b, 0, 0, 0, 0)
-		putHeader(seg.b, kindFirst, 8+part)
-		seg.b = binary.LittleEndian.AppendUint32(seg.b, s.id)
-		seg.b = binary.LittleEndian.AppendUint32(seg.b, uint32(len(msg)))
-	} else {
-		seg.b = append(seg.b, 0, 0, 0, 0)
-		putHeader(seg.b, kindMore, 4+part)
-		seg.b = binary.LittleEndian.AppendUint32(seg.b, s.id)
+	part := len(msg) - s.off
+	if part > segmentBytes+chunkBytes { // a short remainder gets no write of its own
+		part = segmentBytes
 	}
-	seg.b = append(seg.b, msg[s.off:s.off+part]...)
+	seg := q.newSegment()
+	seg.b = slices.Grow(seg.b, part+(part/chunkBytes+1)*(headerBytes+chunkOverhead))
+	for at := s.off; at < s.off+part; at += chunkBytes {
+		seg.b = s.appendChunk(seg.b, at)
+	}
 	seg.from, seg.part, seg.epoch = s, part, q.epoch
+	s.isEnding = s.off+part == len(msg)
 	return seg
+}
+
+// appendChunk appends the physical frame for the chunk of msgs[0] that begins at an offset.
+func (s *stream) appendChunk(b []byte, at int) []byte {
+	msg, start, kind := s.msgs[0].b, len(b), kindMore
+	b = binary.LittleEndian.AppendUint32(append(b, 0, 0, 0, 0), s.id)
+	if at == 0 {
+		b, kind = binary.LittleEndian.AppendUint32(b, uint32(len(msg))), kindFirst
+	}
+	b = append(b, msg[at:min(at+chunkBytes, len(msg))]...)
+	putHeader(b[start:], kind, len(b)-start-headerBytes)
+	return b
 }
 
 // finish takes back a segment of which the first n bytes were written.
@@ -382,6 +396,7 @@ func (q *outQueue) unget(seg *segment) {
 func (q *outQueue) finishChunk(seg *segment, written bool) {
 	s, part, epoch := seg.from, seg.part, seg.epoch
 	q.recycle(seg)
+	s.isEnding = false
 	if len(s.msgs) == 0 || s.epoch != epoch {
 		return // dropped meanwhile
 	}
@@ -394,6 +409,7 @@ func (q *outQueue) finishChunk(seg *segment, written bool) {
 		return
 	}
 	q.releaseFrame(s.msgs[0])
+	q.buffers.put(s.msgs[0].b)
 	s.msgs[0] = streamFrame{}
 	s.msgs, s.off = s.msgs[1:], 0
 	q.promote(s)
@@ -409,6 +425,7 @@ func (q *outQueue) promote(s *stream) {
 	for len(rest) > 0 && len(rest[0].b) <= chunkBytes {
 		q.releaseFrame(rest[0])
 		q.pushToSegment(rest[0].class, rest[0].b)
+		q.buffers.put(rest[0].b)
 		rest[0], rest = streamFrame{}, rest[1:]
 	}
 	s.msgs = rest
@@ -451,7 +468,7 @@ func (q *outQueue) dropLarger(n int, drop func(frame []byte)) {
 }
 
 // drain empties the queue and calls drop for each frame, per key in order. A
-// segment that is being written is not part of it.
+// segment that is being written is not part of it, nor is a large frame that ends in that segment.
 func (q *outQueue) drain(drop func(frame []byte)) {
 	for _, s := range q.segs[q.head:] {
 		for b := s.b; len(b) > 0; {
@@ -461,12 +478,21 @@ func (q *outQueue) drain(drop func(frame []byte)) {
 		}
 		q.releaseSegment(s)
 	}
+	q.segs, q.head = nil, 0
 	for _, s := range q.streams {
-		for _, msg := range s.msgs {
+		keep := 0
+		if s.isEnding {
+			keep = 1
+		}
+		for _, msg := range s.msgs[keep:] {
 			drop(msg.b)
 			q.releaseFrame(msg)
 		}
-		s.msgs = nil
+		s.msgs = slices.Delete(s.msgs, keep, len(s.msgs))
 	}
-	q.segs, q.head, q.streams, q.byKey, q.barrier = nil, 0, nil, nil, nil
+	q.streams = slices.DeleteFunc(q.streams, func(s *stream) bool { return !s.isEnding })
+	maps.DeleteFunc(q.byKey, func(_ uint64, s *stream) bool { return !s.isEnding })
+	if q.barrier != nil && !q.barrier.isEnding {
+		q.barrier = nil
+	}
 }

@@ -42,7 +42,7 @@ func (c *conn) runRead(prev *conn) {
 
 func (c *conn) read(h Handler) error {
 	l := c.lane
-	dec := decoder{maxFrameBytes: l.ep.cfg.MaxFrameBytes}
+	dec := decoder{maxFrameBytes: l.ep.cfg.MaxFrameBytes, buffers: &l.ep.buffers}
 	d := l.deliverer(h)
 	buf := make([]byte, readBufferBytes)
 	have := 0
@@ -56,7 +56,7 @@ func (c *conn) read(h Handler) error {
 			if frames > 0 && l.ep.cfg.Intercept == nil {
 				h.HandleBatchEnd(d.link, l.id)
 			}
-			l.uncork(c, frames)
+			l.uncork(c, frames, n)
 			l.ep.cfg.Metrics.Read(l.id, frames, n)
 			if err == nil && c.refused.Load() {
 				err = fmt.Errorf("%w: refused by the handler", ErrMalformed)

@@ -183,7 +183,7 @@ func (e *Endpoint) secureServer(ctx context.Context, sock net.Conn) (net.Conn, *
 	}
 	var id Peer
 	limit := &authLimit{Conn: sock, left: maxTLSHandshakeBytes}
-	tc := tls.Server(limit, e.cfg.Credentials.tlsConfig(e.verifyPeer(&id, ""), x509.ExtKeyUsageClientAuth))
+	tc := tls.Server(e.belowTLS(limit, sock), e.cfg.Credentials.tlsConfig(e.verifyPeer(&id, ""), x509.ExtKeyUsageClientAuth))
 	if err := tc.HandshakeContext(ctx); err != nil {
 		return nil, nil, fmt.Errorf("%w: tls: %w", ErrHandshake, err)
 	}
@@ -221,7 +221,7 @@ func (e *Endpoint) secureClient(ctx context.Context, sock net.Conn, wantNode str
 		return sock, nil, nil
 	}
 	var id Peer
-	tc := tls.Client(sock, e.cfg.Credentials.tlsConfig(e.verifyPeer(&id, wantNode), x509.ExtKeyUsageServerAuth))
+	tc := tls.Client(e.belowTLS(sock, sock), e.cfg.Credentials.tlsConfig(e.verifyPeer(&id, wantNode), x509.ExtKeyUsageServerAuth))
 	if err := tc.HandshakeContext(ctx); err != nil {
 		return nil, nil, fmt.Errorf("%w: tls: %w", ErrHandshake, err)
 	}

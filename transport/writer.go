@@ -56,11 +56,52 @@ func (c *conn) writeFirst() bool {
 	}
 	l.mu.Lock()
 	c.ready = true
+	if r, ok := c.sock.(*recordConn); ok && l.conn == c {
+		r.collect()
+		c.records, c.raw = r, r.raw
+	}
 	if l.conn == c && !l.writing && !l.q.empty() {
 		l.wakeLocked(c)
 	}
 	l.mu.Unlock()
 	return true
+}
+
+// write writes b from the offset at, which is 0 unless it continues a call that was not done. Without wait, it
+// writes only what the socket takes at once. n is the offset up to which the peer can receive b. The caller has the
+// right to write (T3).
+func (c *conn) write(b []byte, at int, wait bool) (n int, isDone bool, err error) {
+	r := c.records
+	if r == nil {
+		if wait {
+			n, err = c.nc.Write(b[at:])
+		} else {
+			n, err = c.raw.tryWrite(b[at:])
+		}
+		return at + n, at+n == len(b), err
+	}
+	if r.sealed == nil {
+		if err := r.seal(c.nc, b); err != nil {
+			return 0, false, err
+		}
+	}
+	if isDone, err = r.flush(wait); isDone {
+		return len(b), true, err
+	}
+	return min(r.readable(), len(b)), false, err
+}
+
+// writeLast writes b, and ends this direction of the connection. The caller has the right to write (T3).
+func (c *conn) writeLast(b []byte) {
+	if _, _, err := c.write(b, 0, true); err != nil {
+		return
+	}
+	if c.records != nil {
+		c.records.collecting.Store(false)
+	}
+	if cw, ok := c.nc.(interface{ CloseWrite() error }); ok {
+		_ = cw.CloseWrite()
+	}
 }
 
 // releaseWrite releases the right to write if the writer holds it, and requeues a partly written
@@ -91,7 +132,7 @@ func (c *conn) writeQueue() bool {
 		return true
 	}
 	for {
-		if l.conn != c {
+		if l.conn != c && c.unfinished == nil { // a close frame must not follow a part of a segment
 			l.mu.Unlock()
 			c.releaseWrite()
 			return false
@@ -99,7 +140,7 @@ func (c *conn) writeQueue() bool {
 		if c.ping {
 			c.ping = false
 			l.mu.Unlock()
-			if _, err := c.nc.Write(pingFrame); err != nil {
+			if _, _, err := c.write(pingFrame, 0, true); err != nil {
 				c.fail(fmt.Errorf("%w: %w", ErrConnLost, err))
 			}
 			c.writes.Add(1)
@@ -122,14 +163,14 @@ func (c *conn) writeQueue() bool {
 		frames, queued := seg.frames, l.q.count
 		total += frames
 		l.mu.Unlock()
-		n, err := c.nc.Write(seg.b[at:])
+		n, _, err := c.write(seg.b, at, true)
 		c.writes.Add(1)
-		l.ep.cfg.Metrics.Wrote(l.id, frames, n, queued-frames)
+		l.ep.cfg.Metrics.Wrote(l.id, frames, n-at, queued-frames)
 		if err != nil {
 			c.fail(fmt.Errorf("%w: %w", ErrConnLost, err))
 		}
 		l.mu.Lock()
-		l.q.finish(seg, at+n)
+		l.q.finish(seg, n)
 		left = max(left, l.q.bytes)
 		l.signalSpaceLocked()
 	}
