@@ -4,6 +4,7 @@ package transport
 
 import (
 	"context"
+	"crypto/tls"
 	"net"
 )
 
@@ -37,3 +38,32 @@ func (e *Endpoint) DialRelayForTest(ctx context.Context, via, addr string) (net.
 
 // RelayMax is how many connections a node relays.
 const RelayMax = relayMax
+
+// MaxPoolBytes limits PooledForTest.
+const MaxPoolBytes = maxPoolBytes
+
+// PooledForTest returns the bytes that e keeps for reuse.
+func (e *Endpoint) PooledForTest() int {
+	e.buffers.mu.Lock()
+	defer e.buffers.mu.Unlock()
+	return e.buffers.bytes
+}
+
+// TrimForTest does the pool's maintenance once.
+func (e *Endpoint) TrimForTest() { e.buffers.trim() }
+
+// WriteRecordsForTest runs TLS on sock as a lane does. It returns a function that writes one segment, and returns how
+// much of it counts as written.
+func WriteRecordsForTest(sock net.Conn, cfg *tls.Config) (func(segment []byte) (int, error), error) {
+	records := &recordConn{Conn: sock}
+	secure := tls.Client(records, cfg)
+	if err := secure.Handshake(); err != nil {
+		return nil, err
+	}
+	records.collect()
+	c := &conn{nc: secure, records: records}
+	return func(segment []byte) (int, error) {
+		n, _, err := c.write(segment, 0, true)
+		return n, err
+	}, nil
+}
