@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Authorization and fencing of messages between nodes.
+// Authorization of messages between nodes, and the checks of replies and forwarded messages. cluster_fence.go checks
+// the sending actor.
 
 package troupe
 
@@ -10,8 +11,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 
 	"github.com/troupe-go/troupe/internal/cluster/frame"
 	"github.com/troupe-go/troupe/internal/cluster/metastore"
@@ -119,14 +118,13 @@ func (k *kind) admit(node string, roles []string, m erased, msg *frame.Message) 
 // forward messages, and those can name any sender. Otherwise a node may send only as itself, or as
 // an actor that it may host. If it could name any actor with a high epoch, it could get that
 // actor's real messages fenced (I2).
-func (cl *cluster) admitOrigin(k *kind, node string, roles []string, msg *frame.Message) error {
+func (k *kind) admitOrigin(node string, roles []string, from *kind, msg *frame.Message) error {
 	if msg.Hops > 1 {
 		if k.clustered && k.mayHost(roles) {
 			return nil
 		}
 		return fmt.Errorf("%w: node %q with roles %q may not forward a message to %s", ErrAccess, node, roles, k.name)
 	}
-	from := cl.byHash[msg.From.Kind]
 	if from == nil || !from.clustered || from.mayHost(roles) {
 		return nil
 	}
@@ -141,57 +139,6 @@ func admitTopic(topic string, roles []string) error {
 	return nil
 }
 
-// fenceTable refuses messages from superseded activations (I2). A sender is superseded in two
-// cases:
-//
-//   - This node has accepted a message with a newer epoch of the same actor, or a newer activation
-//     on this node has sent a message.
-//   - The directory has a newer epoch, and the session of the sending activation has ended. If that
-//     session is alive, the actor was handed over after it sent the message, which is then only
-//     delayed and still valid.
-type fenceTable struct {
-	mu      sync.Mutex
-	seen    map[Ref]uint64 // newest epoch accepted
-	version atomic.Uint64  // counts changes of seen
-	// delivering is read-locked from the last check of a one-way message until it is in its mailbox. Two connections
-	// can have messages of two activations, and the older ones must not be queued behind the newer ones.
-	delivering sync.RWMutex
-}
-
-// maxFences bounds the table. A full table is cleared, and the directory alone then decides about
-// senders without an entry.
-const maxFences = 1 << 16
-
-// check refuses a message for the kind to whose sending activation is superseded. It reports isLate instead
-// for a one-way message that was valid when it was sent, and that its receiver has to check (D14).
-func (f *fenceTable) check(cl *cluster, node string, to *kind, msg *frame.Message) (isLate bool, err error) {
-	if msg.From.Kind == 0 || msg.FromEpoch == 0 {
-		return false, nil
-	}
-	from := cl.refOf(msg.From)
-	k := cl.node.kindOf(from.Kind)
-	if k == nil || !k.clustered {
-		return false, nil
-	}
-	session := cl.sessionOf(node, msg)
-	// A claim has a greater epoch than its session.
-	held := session != 0 && session < msg.FromEpoch && cl.alive(session)
-	err = f.pass(cl, k, from, msg.FromEpoch, held)
-	if err == nil {
-		return false, nil
-	}
-	wasHandedOver := held && cl.newestEpoch(k, from) > msg.FromEpoch && cl.alive(session)
-	wasAccepted := msg.Hops > 1 // by the node that has forwarded it
-	if msg.Call == 0 && (wasHandedOver || wasAccepted) {
-		if to.clustered {
-			return true, nil
-		}
-		cl.warnOfOvertaken(from, to)
-	}
-	k.count(CountDropStale, 1)
-	return false, err
-}
-
 // checkVia refuses a message that was forwarded under a session that has ended (D4). Its sender may
 // know of that end, and may already be sending directly to the new owner.
 func (cl *cluster) checkVia(k *kind, msg *frame.Message) error {
@@ -202,83 +149,28 @@ func (cl *cluster) checkVia(k *kind, msg *frame.Message) error {
 	return fmt.Errorf("%w: forwarded under node lease %d, which has ended", ErrFenced, msg.Via)
 }
 
-// sessionOf returns the session under which a message left its sender's node. A forwarded message
-// carries that session in its header.
-func (cl *cluster) sessionOf(node string, msg *frame.Message) uint64 {
-	if msg.Hops > 1 {
-		return msg.FromSession
-	}
-	return cl.view.Load().session[node]
+// messageSender is the actor that has sent a received message. It is zero if there is none.
+type messageSender struct {
+	ref  Ref
+	kind *kind // nil if this node does not know it
+	// session is the session under which the message left the sender's node. A forwarded message carries it in its
+	// header.
+	session uint64
 }
 
-func (f *fenceTable) pass(cl *cluster, k *kind, ref Ref, epoch uint64, held bool) error {
-	newest := uint64(0)
-	if !held {
-		newest = cl.newestEpoch(k, ref)
+// senderOf returns the sender of a message that has arrived from a node.
+func (cl *cluster) senderOf(node string, msg *frame.Message) messageSender {
+	if msg.From.Kind == 0 {
+		return messageSender{}
 	}
-	f.mu.Lock()
-	seen := f.seen[ref]
-	if epoch >= newest {
-		f.noteLocked(ref, epoch)
+	s := messageSender{ref: Ref{ID: msg.From.ID, Name: msg.From.Name}, kind: cl.byHash[msg.From.Kind], session: msg.FromSession}
+	if s.kind != nil {
+		s.ref.Kind = s.kind.name
 	}
-	f.mu.Unlock()
-	f.awaitOlder(seen, epoch)
-	return checkFence(ref, epoch, max(newest, seen))
-}
-
-// awaitOlder waits for the deliveries in progress, if epoch has replaced the one that was seen. They never block.
-func (f *fenceTable) awaitOlder(seen, epoch uint64) {
-	if seen == 0 || epoch <= seen {
-		return
+	if msg.Hops <= 1 {
+		s.session = cl.view.Load().session[node]
 	}
-	f.delivering.Lock()
-	defer f.delivering.Unlock()
-}
-
-// deliver queues a one-way message that has passed check. version is that of the table before the check.
-func (f *fenceTable) deliver(c *cell, e envelope, version uint64) error {
-	f.delivering.RLock()
-	defer f.delivering.RUnlock()
-	if f.version.Load() != version && !e.meta.isLate {
-		f.mu.Lock()
-		seen := f.seen[e.meta.from]
-		f.mu.Unlock()
-		if err := checkFence(e.meta.from, e.meta.fromEpoch, seen); err != nil {
-			c.kind.node.kindOf(e.meta.from.Kind).count(CountDropStale, 1)
-			e.m.drop(e)
-			return err
-		}
-	}
-	return c.deliver(e)
-}
-
-// noteLocalSender records that an activation on this node sends its first one-way message. Local
-// actors receive its messages without a check, so they must not receive messages of an earlier
-// activation afterwards.
-func (f *fenceTable) noteLocalSender(ref Ref, epoch uint64) {
-	f.mu.Lock()
-	seen := f.seen[ref]
-	f.noteLocked(ref, epoch)
-	f.mu.Unlock()
-	f.awaitOlder(seen, epoch)
-}
-
-func (f *fenceTable) noteLocked(ref Ref, epoch uint64) {
-	if epoch <= f.seen[ref] {
-		return
-	}
-	if len(f.seen) >= maxFences || f.seen == nil {
-		f.seen = make(map[Ref]uint64)
-	}
-	f.seen[ref] = epoch
-	f.version.Add(1)
-}
-
-func checkFence(ref Ref, epoch, newest uint64) error {
-	if epoch >= newest {
-		return nil
-	}
-	return fmt.Errorf("%w: from %v with epoch %d, the newest is %d", ErrFenced, ref, epoch, newest)
+	return s
 }
 
 // checkReply refuses the reply of an activation that has lost its claim. The handler may have run, so the outcome

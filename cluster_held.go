@@ -111,7 +111,7 @@ func (c *cell) heldSize(e *envelope) int64 {
 	w := cl.buffer()
 	defer cl.done(w)
 	b, _ := e.m.encodeArgs(w.b[:0], *e) // the send reports an error
-	w.b = b[:0]
+	w.keep(b)
 	return heldOverhead + int64(len(b))
 }
 

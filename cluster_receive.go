@@ -204,14 +204,13 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 		}
 	}
 	s.snapshot(cl)
-	fences := cl.fences.version.Load()
 	e, c, err := cl.accept(from, &msg)
 	if err == nil {
 		s.begin(b, &msg, c, &e)
 		if slot != nil {
 			e.meta.remote.(*remoteReply).slot = slot
 		}
-		err = cl.receive(c, e, fences)
+		err = cl.receive(c, e)
 	}
 	if err == nil {
 		return nil
@@ -352,13 +351,14 @@ func (cl *cluster) accept(from transport.Link, msg *frame.Message) (envelope, *c
 		}
 	}
 	peer := from.Peer()
-	if err := cl.admitOrigin(k, peer.NodeID, peer.Granted, msg); err != nil {
+	sender := cl.senderOf(peer.NodeID, msg)
+	if err := k.admitOrigin(peer.NodeID, peer.Granted, sender.kind, msg); err != nil {
 		return envelope{}, nil, err
 	}
 	if err := k.admit(peer.NodeID, peer.Granted, m, msg); err != nil {
 		return envelope{}, nil, err
 	}
-	isLate, err := cl.fences.check(cl, peer.NodeID, k, msg)
+	isLate, err := cl.fences.check(cl, &sender, k, msg)
 	if err != nil {
 		return envelope{}, nil, err
 	}
@@ -380,7 +380,7 @@ func (cl *cluster) accept(from transport.Link, msg *frame.Message) (envelope, *c
 	if m == flushMethod && len(msg.Args) > 0 {
 		e.words[0] = askForRoom
 	}
-	e.meta = cl.metaOf(from, msg, c, isLate)
+	e.meta = cl.metaOf(from, &sender, msg, c, isLate)
 	if msg.Call == 0 && m.Info().Existing {
 		if args, bounces := wakeup.CutBounces(msg.Args); bounces > 0 {
 			e.meta, msg.Args = e.meta.withBounces(bounces), args // a streak must compare the count too
@@ -420,16 +420,14 @@ type incoming struct {
 
 // metaOf returns the meta of a received message. Consecutive one-way messages with equal metadata
 // share one.
-func (cl *cluster) metaOf(from transport.Link, msg *frame.Message, c *cell, isLate bool) *meta {
+func (cl *cluster) metaOf(from transport.Link, sender *messageSender, msg *frame.Message, c *cell, isLate bool) *meta {
 	head := meta{
 		toEpoch: msg.Epoch, hops: max(msg.Hops, 1), route: msg.Way, path: msg.Path,
 		trace: (*TraceContext)(msg.Trace), fromEpoch: msg.FromEpoch, client: msg.Client, isLate: isLate,
+		from: sender.ref, fromSession: sender.session,
 	}
 	if head.trace != nil {
 		head.queued = cl.node.now()
-	}
-	if msg.From.Kind != 0 {
-		head.from, head.fromSession = cl.refOf(msg.From), cl.sessionOf(from.Peer().NodeID, msg)
 	}
 	if msg.Call == 0 && len(msg.Chain) == 0 {
 		came := &c.extra().lastIncoming
@@ -474,9 +472,8 @@ func (cl *cluster) refOf(f frame.Ref) Ref {
 	return r
 }
 
-// receive puts a decoded message into a mailbox. It never blocks. fences is the version of the
-// fence table before the message was accepted.
-func (cl *cluster) receive(c *cell, e envelope, fences uint64) error {
+// receive puts a decoded message into a mailbox. It never blocks.
+func (cl *cluster) receive(c *cell, e envelope) error {
 	switch {
 	case e.wantsRoom():
 		return c.answerRoom(e)
@@ -496,7 +493,7 @@ func (cl *cluster) receive(c *cell, e envelope, fences uint64) error {
 	case c.kind.inline && e.meta.remote != nil && cl.deliverInline(c, &e):
 		return nil
 	case e.meta != nil && e.meta.remote == nil && e.meta.fromEpoch != 0:
-		return cl.fences.deliver(c, e, fences)
+		return cl.fences.deliver(c, e)
 	}
 	return c.deliver(e)
 }
@@ -744,16 +741,15 @@ type streak struct {
 // transport passes in one call, because each group may have to wake the actor's worker.
 const streakGroup = 128
 
-// streakView is the state that accept depends on, apart from the header.
+// streakView is the state that accept depends on, apart from the header and the fence table.
 type streakView struct {
 	session *metastore.Session
 	view    *view
 	applied uint64 // the log index, which covers claims and sessions
-	fences  uint64
 }
 
 func (cl *cluster) streakView() streakView {
-	return streakView{cl.session.Load(), cl.view.Load(), cl.meta.Applied(), cl.fences.version.Load()}
+	return streakView{cl.session.Load(), cl.view.Load(), cl.meta.Applied()}
 }
 
 // snapshot records the state on which the checks of the next message are based. It must be called
@@ -815,8 +811,12 @@ func (s *streak) flush(cl *cluster, from transport.Link, before [][]byte) {
 // deliver queues the first n taken messages. It reports false if they need the full checks.
 func (s *streak) deliver(cl *cluster, n int) bool {
 	if s.meta != nil && s.meta.fromEpoch != 0 {
-		cl.fences.delivering.RLock()
-		defer cl.fences.delivering.RUnlock()
+		fences := cl.fences.stripeOf(s.meta.from)
+		fences.delivering.RLock()
+		defer fences.delivering.RUnlock()
+		if fences.recheck(s.meta) != nil {
+			return false
+		}
 	}
 	if s.seen != cl.streakView() || cl.node.stopping.Load() {
 		return false

@@ -68,13 +68,33 @@ func (c *cell) sendForeign(ctx context.Context, node string, from *cell, e *enve
 
 // frameBuffer is where a frame is encoded before it is copied into a
 // connection's queue. It is pooled, so that a remote send allocates nothing.
-type frameBuffer struct{ b []byte }
+type frameBuffer struct {
+	b         []byte
+	smallUses int // consecutive frames that have needed only a small part of a large b
+}
 
 // headBytes is the allowance for a message's header, in addition to MaxMessageBytes.
 const headBytes = 4 << 10
 
-// maxSpareFrame is the largest buffer that is kept for the next frame.
-const maxSpareFrame = 64 << 10
+// A frameBuffer above smallFrame is freed after maxSmallUses, and one above maxSpareFrame at once.
+const (
+	smallFrame    = 64 << 10
+	maxSmallUses  = 100
+	maxSpareFrame = 2 << 20
+)
+
+// keep takes the buffer of an encoded frame for the next frame.
+func (w *frameBuffer) keep(frame []byte) {
+	if cap(frame) > smallFrame && len(frame) < cap(frame)/4 {
+		w.smallUses++
+	} else {
+		w.smallUses = 0
+	}
+	w.b = frame[:0]
+	if w.smallUses > maxSmallUses || cap(frame) > maxSpareFrame {
+		w.b = nil
+	}
+}
 
 func (cl *cluster) buffer() *frameBuffer {
 	if w, ok := cl.buffers.Get().(*frameBuffer); ok {
@@ -86,7 +106,7 @@ func (cl *cluster) buffer() *frameBuffer {
 // finish keeps the buffer b in w for reuse. It returns err, the error of the encoding, or else an
 // error if the frame is too large.
 func (cl *cluster) finish(w *frameBuffer, b []byte, err error) error {
-	w.b = b[:0]
+	w.keep(b)
 	if err == nil {
 		err = cl.checkSize(b)
 	}
@@ -101,11 +121,7 @@ func (cl *cluster) checkSize(b []byte) error {
 	return nil
 }
 
-func (cl *cluster) done(w *frameBuffer) {
-	if cap(w.b) <= maxSpareFrame {
-		cl.buffers.Put(w)
-	}
-}
+func (cl *cluster) done(w *frameBuffer) { cl.buffers.Put(w) }
 
 // orderKey keeps messages to one actor in order on a connection.
 func orderKey(kind uint32, id int64, name string) uint64 {
@@ -531,7 +547,7 @@ func (r *remoteReply) sendOnce(p *frame.Reply, m erased, result pointer, cause e
 type outgoing struct {
 	args  pointer // to an A
 	room  pointer // storage for arguments that were inline in the envelope
-	frame []byte
+	frame frameBuffer
 }
 
 // postHead caches the encoded header of the last one-way message that a remote cell sent on its
@@ -571,9 +587,7 @@ func (m *typeless) postOut(h *sending, e *envelope) (sent bool, err error) {
 	if o.args = nil; m.inline() {
 		wipe(o.room, m.argsSize, m.argsPtrs)
 	}
-	if cap(o.frame) <= maxSpareFrame {
-		m.out.Put(o)
-	}
+	m.out.Put(o)
 	return sent, err
 }
 
@@ -638,8 +652,8 @@ func (h *sending) postError(method string, err error) error {
 // post sends a one-way message to the owner of a remote cell. It is called on the turn, or with a
 // directRoute.
 func (m *typeless) post(c *cell, o *outgoing, head []byte, link *peerLink, how transport.Meta) error {
-	b, err := m.appendArgs(append(o.frame[:0], head...), o.args)
-	o.frame = b[:0]
+	b, err := m.appendArgs(append(o.frame.b, head...), o.args)
+	o.frame.keep(b)
 	if err != nil {
 		return err
 	}

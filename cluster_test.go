@@ -149,10 +149,33 @@ func TestFenceKnowsWhoSpokeHere(t *testing.T) {
 	c.stamp()
 	require.NoError(t, cl.fences.pass(cl, k, ref, 6, true), "the first message counts, not each")
 
-	checkedAt := cl.fences.version.Load()
 	require.NoError(t, cl.fences.pass(cl, k, ref, 7, true), "another connection is faster")
 	checked := envelope{m: flushMethod, meta: &meta{from: ref, fromEpoch: 6}}
-	require.ErrorIs(t, cl.fences.deliver(c, checked, checkedAt), ErrFenced, "it would be queued behind the newer message")
+	require.ErrorIs(t, cl.fences.deliver(c, checked), ErrFenced, "it would be queued behind the newer message")
+}
+
+func TestFenceTableIsBounded(t *testing.T) {
+	var s fenceStripe
+	for id := range int64(3 * maxStripeFences) {
+		require.Zero(t, s.note(ID("probe", id), 5))
+		require.EqualValues(t, 5, s.note(ID("probe", id), 4))
+		require.LessOrEqual(t, len(s.seen), maxStripeFences)
+	}
+	s.note(ID("probe", 3*maxStripeFences-1), 6)
+	require.Len(t, s.seen, maxStripeFences, "a known sender needs no space")
+}
+
+func TestFrameBufferShrinks(t *testing.T) {
+	var w frameBuffer
+	w.keep(make([]byte, 1<<20))
+	for range maxSmallUses {
+		w.keep(append(w.b, 1))
+	}
+	require.Equal(t, 1<<20, cap(w.b), "small frames between large ones")
+	w.keep(append(w.b, 1))
+	require.Zero(t, cap(w.b))
+	w.keep(make([]byte, maxSpareFrame+1))
+	require.Zero(t, cap(w.b))
 }
 
 func TestRelayBook(t *testing.T) {

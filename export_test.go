@@ -253,6 +253,19 @@ func Heard(n *Node, from Ref, epoch uint64) error {
 	return n.cluster.fences.pass(n.cluster, n.kindOf(from.Kind), from, epoch, true)
 }
 
+// LockFences takes all locks that the fence of a sender needs. It returns those of the others that need none of them.
+func LockFences(n *Node, sender Ref, others []Ref) (unrelated []Ref, unlock func()) {
+	fences := &n.cluster.fences
+	s := fences.stripeOf(sender)
+	s.mu.Lock()
+	s.delivering.Lock()
+	unrelated = slices.DeleteFunc(slices.Clone(others), func(other Ref) bool { return fences.stripeOf(other) == s })
+	return unrelated, func() {
+		s.delivering.Unlock()
+		s.mu.Unlock()
+	}
+}
+
 // HandOver moves an actor that is owned here to another node and waits until that
 // has ended.
 func HandOver(n *Node, ref Ref, to string) {

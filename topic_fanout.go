@@ -240,7 +240,7 @@ type fanIn struct {
 func (r *fanIn) receive(msg *frame.Message) error {
 	now := r.cl.streakView()
 	isChecked := r.kind != nil && r.kind.hash == msg.Kind && r.seen == now
-	if !isChecked {
+	if !isChecked || r.cl.fences.stripeOf(r.meta.from).recheck(r.meta) != nil {
 		if err := r.check(*msg, now); err != nil {
 			return err
 		}
@@ -253,7 +253,7 @@ func (r *fanIn) receive(msg *frame.Message) error {
 	head.toEpoch, head.route = msg.Epoch, msg.Way
 	e := r.shared
 	e.meta = c.incomingMeta(&head)
-	return r.cl.receive(c, e, now.fences)
+	return r.cl.receive(c, e)
 }
 
 func (r *fanIn) check(msg frame.Message, now streakView) error {

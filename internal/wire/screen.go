@@ -29,6 +29,7 @@ type screen struct {
 	typ reflect.Type
 	// always is true for a type that a screen cannot read.
 	always    bool
+	isTime    bool
 	kind      reflect.Kind
 	size      uintptr // of an element
 	key, elem *screen
@@ -48,9 +49,9 @@ func (all screens) of(t reflect.Type) *screen {
 	if s, seen := all[t]; seen {
 		return s
 	}
-	s := &screen{typ: t, kind: t.Kind()}
+	s := &screen{typ: t, kind: t.Kind(), isTime: t == timeType}
 	all[t] = s // a type that contains itself needs a screen for its depth
-	isNeeded := s.kind == reflect.String || t == timeType
+	isNeeded := s.kind == reflect.String || s.isTime
 	switch {
 	case isNeeded:
 	case s.kind == reflect.Struct:
@@ -139,7 +140,7 @@ func (s *screen) doubts(p unsafe.Pointer, depth int) bool {
 		inner := s.cases[wrapper.Type()]
 		return inner != nil && inner.doubts(wrapper.UnsafePointer(), depth)
 	}
-	if s.typ == timeType {
+	if s.isTime {
 		year := (*time.Time)(p).UTC().Year()
 		return year < 1 || year > 9999
 	}

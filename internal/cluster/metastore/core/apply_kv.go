@@ -58,7 +58,7 @@ func (s *State) forget(by *Session, floor uint64) {
 	})
 	next := *by
 	next.floor = floor
-	put(s.sessions, numKey(by.Epoch), &next)
+	s.putSession(&next)
 }
 
 func (s *State) kvApply(c KVWrite) Result {

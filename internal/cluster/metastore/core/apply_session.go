@@ -44,7 +44,7 @@ func (s *State) openSession(c OpenSession) Result {
 		Epoch: s.index, Node: c.Node, Incarnation: c.Incarnation, State: SessionLive,
 		TTL: c.TTL, Info: c.Info, proof: c.Proof,
 	}
-	put(s.sessions, numKey(v.Epoch), v)
+	s.putSession(v)
 	s.emit(Change{Type: ChangeSessionOpened, Session: v.Epoch, Epoch: v.Epoch, Node: v.Node})
 	s.touch(v)
 	return yes(v.Epoch)
@@ -79,7 +79,7 @@ func (s *State) renew(r Renewal) Outcome {
 	}
 	next := *v
 	next.RenewSeq, next.nonce = r.Seq, r.Nonce
-	put(s.sessions, numKey(v.Epoch), &next)
+	s.putSession(&next)
 	s.touch(&next)
 	return Outcome{Epoch: r.Session}
 }
@@ -137,7 +137,7 @@ func (s *State) updateInfo(c UpdateInfo) Result {
 }
 
 func (s *State) update(v *Session) {
-	put(s.sessions, numKey(v.Epoch), v)
+	s.putSession(v)
 	s.emit(Change{Type: ChangeSessionUpdated, Session: v.Epoch, Epoch: v.Epoch, Node: v.Node})
 }
 
@@ -152,9 +152,9 @@ func (s *State) kill(v *Session) {
 	if s.owned[v.Epoch] > 0 {
 		s.disturbed.Store(s.index)
 		s.deadHeld++
-		put(s.sessions, numKey(v.Epoch), &next)
+		s.putSession(&next)
 	} else {
-		remove(s.sessions, numKey(v.Epoch))
+		s.removeSession(v.Epoch)
 	}
 	s.emit(Change{Type: ChangeSessionDead, Session: v.Epoch, Epoch: v.Epoch, Node: v.Node})
 	s.touch(&next)

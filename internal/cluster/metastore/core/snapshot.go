@@ -234,7 +234,7 @@ func (s *State) restoreRecord(tag byte, r *reader) {
 		r.b = nil
 	case tagSession:
 		v := r.session()
-		put(s.sessions, numKey(v.Epoch), v)
+		s.putSession(v)
 	case tagActor, tagSlot:
 		t := s.actors
 		if tag == tagSlot {

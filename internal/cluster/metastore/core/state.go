@@ -58,6 +58,9 @@ type State struct {
 	answers  *table[reqKey, answer]
 	cursor   uint32 // next shard to sweep, over all owned tables in turn
 
+	// cached has most records of sessions again. A node looks one up for each message, which must take no lock.
+	cached [512]atomic.Pointer[Session]
+
 	// Derived from the tables, rebuilt by Restore.
 	owned    map[uint64]int      // records per session
 	deadHeld int                 // dead sessions that still own records
@@ -364,8 +367,25 @@ func (s *State) intern(kind string) (uint32, bool) {
 }
 
 func (s *State) session(epoch uint64) *Session {
+	if v := s.cacheEntry(epoch).Load(); v != nil && v.Epoch == epoch {
+		return v
+	}
 	v, _ := get(s.sessions, numKey(epoch))
 	return v
+}
+
+func (s *State) putSession(v *Session) {
+	put(s.sessions, numKey(v.Epoch), v)
+	s.cacheEntry(v.Epoch).Store(v)
+}
+
+func (s *State) removeSession(epoch uint64) {
+	s.cacheEntry(epoch).CompareAndSwap(s.session(epoch), nil)
+	remove(s.sessions, numKey(epoch))
+}
+
+func (s *State) cacheEntry(epoch uint64) *atomic.Pointer[Session] {
+	return &s.cached[epoch%uint64(len(s.cached))]
 }
 
 func (s *State) alive(epoch uint64) bool { return s.session(epoch).Alive() }
@@ -401,6 +421,6 @@ func (s *State) disown(session uint64) {
 	delete(s.owned, session)
 	if v := s.session(session); v != nil && v.State == SessionDead {
 		s.deadHeld--
-		remove(s.sessions, numKey(session))
+		s.removeSession(session)
 	}
 }
