@@ -23,7 +23,7 @@ import (
 	"github.com/troupe-go/troupe/internal/wakeup"
 )
 
-// claimQueue batches claims. Requests that arrive while claimInFlight batches are in flight form
+// claimQueue batches claims. Requests that arrive while batches are in flight form
 // the next batches. The queue has no limit, because the cells in it have accepted their messages.
 // Claims for calls have their own list, so that a burst of one-way messages does not make a login miss its deadline.
 type claimQueue struct {
@@ -32,6 +32,8 @@ type claimQueue struct {
 
 	mu               sync.Mutex
 	forCalls, others []claimRequest
+	inFlight         int // batches
+	lastSize         int // of the batch that has finished last
 }
 
 type claimRequest struct {
@@ -43,6 +45,20 @@ const (
 	claimBatch    = 256
 	claimInFlight = 4
 )
+
+// mayClaim reports whether a batch of the waiting claims may start. Each log entry costs all voters two writes to disk,
+// so few large batches finish sooner than many small ones. Only a full batch therefore joins two others, which is as
+// many as the metastore sends at once. The second waits until it is about as large as the last one that has finished,
+// whose callers may be about to send their next claims.
+func mayClaim(waiting, inFlight, lastSize int) bool {
+	switch {
+	case inFlight == 0:
+		return true
+	case waiting >= claimBatch:
+		return inFlight < claimInFlight
+	}
+	return inFlight == 1 && 4*waiting >= 3*lastSize
+}
 
 func (q *claimQueue) init(cl *cluster) {
 	q.cl, q.wake = cl, make(chan struct{}, 1)
@@ -69,24 +85,28 @@ func (q *claimQueue) signal() {
 }
 
 func (q *claimQueue) run() {
-	slots := make(chan struct{}, claimInFlight)
-	for q.cl.ctx.Err() == nil {
+	for {
 		select {
 		case <-q.cl.ctx.Done():
 			return
 		case <-q.wake:
 		}
-		slots <- struct{}{}
-		batch := q.take()
-		if len(batch) == 0 {
-			<-slots
-			continue
+		for batch := q.take(); len(batch) > 0 && q.cl.ctx.Err() == nil; batch = q.take() {
+			q.cl.wg.Go(func() {
+				q.claim(batch)
+				q.finish(len(batch))
+			})
 		}
-		q.cl.wg.Go(func() {
-			q.claim(batch)
-			<-slots
-		})
 	}
+}
+
+// finish is called when a batch is no longer in flight.
+func (q *claimQueue) finish(size int) {
+	q.mu.Lock()
+	q.lastSize = size
+	q.inFlight--
+	q.mu.Unlock()
+	q.signal()
 }
 
 // isCall reports whether a caller on any node waits for e.
@@ -94,15 +114,18 @@ func (e *envelope) isCall() bool {
 	return e.meta != nil && (e.meta.call != nil || e.meta.remote != nil)
 }
 
-// take removes the next batch. All its requests have the same session. It begins with the claims for calls, which
-// leave half of the batch to the others.
+// take removes the next batch, if that may start. All its requests have the same session. It begins with the claims
+// for calls, which leave half of the batch to the others.
 func (q *claimQueue) take() (batch []claimRequest) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	if !mayClaim(len(q.forCalls)+len(q.others), q.inFlight, q.lastSize) {
+		return nil
+	}
 	batch = moveClaims(batch, &q.forCalls, claimBatch-min(len(q.others), claimBatch/2))
 	batch = moveClaims(batch, &q.others, claimBatch)
-	if len(q.forCalls)+len(q.others) > 0 {
-		q.signal()
+	if len(batch) > 0 {
+		q.inFlight++
 	}
 	return batch
 }
@@ -128,40 +151,35 @@ func (q *claimQueue) claim(batch []claimRequest) {
 	s := batch[0].session
 	ctx, cancel := context.WithTimeout(q.cl.ctx, q.cl.node.cfg.CallTimeout)
 	defer cancel()
-	var ids []core.ID
-	slots := map[string][]uint32{}
+	ids, actors := make([]core.ID, 0, len(batch)), batch[:0]
+	slots := map[string][]claimRequest{}
 	for _, r := range batch {
-		if r.cell.kind.class == classStub {
-			slots[r.cell.kind.name] = append(slots[r.cell.kind.name], uint32(r.cell.key.ID))
+		if k := r.cell.kind; k.class == classStub {
+			slots[k.name] = append(slots[k.name], r)
 		} else {
-			ids = append(ids, r.cell.coreID())
+			ids, actors = append(ids, r.cell.coreID()), append(actors, r)
 		}
 	}
-	grants := make(map[core.ID]metastore.Grant, len(batch))
-	note := func(gs []metastore.Grant, asked []core.ID, err error) {
-		for i, id := range asked {
-			g := metastore.Grant{ID: id, Err: err}
-			if err == nil {
-				g = gs[i]
-			}
-			grants[id] = g
+	grants, err := s.Claim(ctx, ids...)
+	passGrants(actors, grants, err)
+	for kind, requests := range slots {
+		shards := make([]uint32, len(requests))
+		for i, r := range requests {
+			shards[i] = uint32(r.cell.key.ID)
 		}
+		grants, err := s.ClaimSlots(ctx, kind, shards...)
+		passGrants(requests, grants, err)
 	}
-	if len(ids) > 0 {
-		gs, err := s.Claim(ctx, ids...)
-		note(gs, ids, err)
-	}
-	for kind, shards := range slots {
-		asked := make([]core.ID, len(shards))
-		for i, shard := range shards {
-			asked[i] = core.ID{Kind: kind, Key: int64(shard)}
+}
+
+// passGrants passes to each cell its grant, or the error of the whole request.
+func passGrants(requests []claimRequest, grants []metastore.Grant, err error) {
+	for i, r := range requests {
+		g := &grants[i]
+		if err != nil {
+			*g = metastore.Grant{ID: g.ID, Err: err}
 		}
-		gs, err := s.ClaimSlots(ctx, kind, shards...)
-		note(gs, asked, err)
-	}
-	for _, r := range batch {
-		g := grants[r.cell.coreID()]
-		r.cell.pushSystem(func(c *cell) { c.claimed(s, g) })
+		r.cell.pushSystem(func(c *cell) { c.claimed(r.session, *g) })
 	}
 }
 

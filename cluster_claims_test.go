@@ -102,3 +102,20 @@ func TestClaimAheadOnANodeThatEnds(t *testing.T) {
 		})
 	}
 }
+
+func TestWhenABatchOfClaimsStarts(t *testing.T) {
+	for name, test := range map[string]struct {
+		waiting, inFlight, lastSize int
+		want                        bool
+	}{
+		"a single claim never waits for more":  {1, 0, 256, true},
+		"under light load, two are in flight":  {1, 1, 1, true},
+		"the second waits to grow":             {10, 1, 80, false},
+		"the second has grown":                 {60, 1, 80, true},
+		"a third would only wait in a queue":   {255, 2, 1, false},
+		"full batches keep the metastore busy": {256, 3, 256, true},
+		"their number is limited":              {10_000, 4, 256, false},
+	} {
+		require.Equal(t, test.want, troupe.MayClaim(test.waiting, test.inFlight, test.lastSize), name)
+	}
+}

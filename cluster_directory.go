@@ -469,7 +469,7 @@ func (c *cell) locate() {
 	c.state = waitsOwner
 	owner, ok := c.lookup()
 	switch {
-	case s.Gate() == core.GateFenced:
+	case !s.Live() && s.Gate() == core.GateFenced: // Gate is a system call
 		c.locateLater(ErrNoQuorum) // until there is a new session
 	case c.newestSeen() > max(cl.meta.Applied(), owner.Epoch):
 		c.locateLater(ErrNotOwner) // a sender knows a newer owner than this node's directory

@@ -266,6 +266,9 @@ func LockFences(n *Node, sender Ref, others []Ref) (unrelated []Ref, unlock func
 	}
 }
 
+// MayClaim is mayClaim.
+var MayClaim = mayClaim
+
 // HandOver moves an actor that is owned here to another node and waits until that
 // has ended.
 func HandOver(n *Node, ref Ref, to string) {
