@@ -4,25 +4,24 @@ package cases
 
 import (
 	"fmt"
-	"io"
-	"math"
 	"os"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/bench/cases/savina"
 	"github.com/troupe-go/troupe/bench/cases/savina/withtroupe"
 	"github.com/troupe-go/troupe/bench/compare"
 )
 
-// savinaCases are twelve workloads of the Savina suite, and the Skynet test. A sample is one run without a
+// savinaCases are 18 workloads of the Savina suite, and the Skynet test. A sample is one run without a
 // warm-up, because the creation of the actors is part of the work.
 func savinaCases(linked []Library) (all []compare.Case) {
 	for _, w := range savina.Workloads() {
 		c := compare.Case{
 			Name:  "savina/" + w.Name,
-			About: "a workload of the Savina suite, or Skynet, with default settings; compare wall_ms. snowflakes and strings are troupe with such keys",
+			About: "a workload of the Savina suite, or Skynet, with default settings; compare wall_ms. cluster is troupe as a cluster of one node; snowflakes and strings are troupe with such keys",
 			N:     int(w.Size), SmokeN: 10, Runs: 1, Long: true, Timeout: time.Minute,
 		}
 		add(&c, "savina", linked, func(lib Library) func(b *compare.B) func(n int) {
@@ -35,6 +34,7 @@ func savinaCases(linked []Library) (all []compare.Case) {
 			// GoAkt's time for a spawn grows with the number of earlier ones, so it does not finish in a minute.
 			c.Contenders = slices.DeleteFunc(c.Contenders, func(who compare.Contender) bool { return who.Name == "goakt" })
 		}
+		c.Contenders = append(c.Contenders, compare.Contender{Name: inCluster, New: savinaWork(w, clusterSavina)})
 		hasPopulation := slices.Contains([]string{"ring", "fjthroughput", "chameneos", "big", "buffer", "philosophers", "bank"}, w.Name)
 		if hasPopulation {
 			c.Contenders = append(c.Contenders,
@@ -47,7 +47,19 @@ func savinaCases(linked []Library) (all []compare.Case) {
 }
 
 func troupeSavina(keys func() withtroupe.Keys) func(*compare.B, string) savina.Run {
-	return func(b *compare.B, workload string) savina.Run { return withtroupe.Prepare(b, workload, keys()) }
+	return func(b *compare.B, workload string) savina.Run {
+		return withtroupe.Prepare(b, workload, troupe.Config{}, keys())
+	}
+}
+
+// inCluster is the contender that runs troupe as a cluster of one node.
+const inCluster = "cluster"
+
+// clusterSavina keeps the Raft log in memory, so that the first messages do not measure the disk.
+func clusterSavina(b *compare.B, workload string) savina.Run {
+	voters := voterList([]string{"n1"})
+	cluster := &troupe.ClusterConfig{Name: "bench", Listen: voters[0].Addr, Dev: true, Voter: true, Bootstrap: voters}
+	return withtroupe.Prepare(b, workload, troupe.Config{Name: voters[0].Name, Cluster: cluster}, withtroupe.Numbers())
 }
 
 func savinaWork(w savina.Workload, prepare func(*compare.B, string) savina.Run) func(b *compare.B) func(n int) {
@@ -77,33 +89,4 @@ func peakMegabytes() (peak float64, ok bool) {
 	var kilobytes float64
 	_, err = fmt.Sscan(line, &kilobytes)
 	return kilobytes / 1024, err == nil
-}
-
-// WriteSavinaSummary writes the geometric mean and the worst of the ratios to the fastest other framework. It
-// writes nothing if the results have no such ratio.
-func WriteSavinaSummary(w io.Writer, results []compare.Result) error {
-	speedups := compare.Speedups(results)
-	count, logSum, worst, worstCase := 0, 0.0, math.Inf(1), ""
-	for _, workload := range savina.Workloads() {
-		ratio := math.Inf(1)
-		for _, p := range peerPrograms {
-			if speedup, ok := speedups["savina/"+workload.Name][p.name]; ok {
-				ratio = min(ratio, speedup)
-			}
-		}
-		if math.IsInf(ratio, 1) {
-			continue
-		}
-		count++
-		logSum += math.Log(ratio)
-		if ratio < worst {
-			worst, worstCase = ratio, workload.Name
-		}
-	}
-	if count == 0 {
-		return nil
-	}
-	_, err := fmt.Fprintf(w, "\nsavina, fastest other framework / troupe: geometric mean %.2f of %d workloads, worst %.2f in %s\n",
-		math.Exp(logSum/float64(count)), count, worst, worstCase)
-	return err
 }

@@ -64,6 +64,12 @@ func Workloads() []Workload {
 		{"bank", 100_000, bankResult},                                                   // transfers
 		{"barber", 30_000, sumTo},                                                       // haircuts
 		{"skynet", 1_000_000, func(n int64) int64 { return sumTo(n - 1) }},              // leaves, a power of 10
+		{"dictionary", 15_000, dictionaryResult},                                        // requests per client
+		{"logmap", 25_000, logmapResult},                                                // terms per series
+		{"filterbank", 35_000, filterResult},                                            // samples
+		{"sieve", 80_000, sieveResult},                                                  // the limit
+		{"nqueens", 12, queensResult},                                                   // the side of the board
+		{"apsp", 14, pathsResult},                                                       // blocks on a side of the matrix
 	}
 }
 

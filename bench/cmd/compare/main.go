@@ -105,7 +105,7 @@ func run(ctx context.Context, w io.Writer, o options) error {
 		err = compare.WriteText(w, results)
 	}
 	if err == nil && !o.json && !o.Smoke {
-		err = cases.WriteSavinaSummary(w, results)
+		err = cases.WriteMeans(w, results)
 	}
 	if err == nil && o.Smoke {
 		err = ourFailures(results)

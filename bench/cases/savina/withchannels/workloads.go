@@ -12,6 +12,7 @@ func Prepare(workload string) savina.Run {
 		"pingpong": pingpong, "ring": ring, "counting": counting, "fjthroughput": fjthroughput, "fjcreate": fjcreate,
 		"fib": fib, "chameneos": chameneos, "big": big, "buffer": buffer, "philosophers": philosophers,
 		"bank": bank, "barber": barber, "skynet": skynet,
+		"dictionary": dictionary, "logmap": logmap, "filterbank": filterbank, "sieve": sieve, "nqueens": nqueens, "apsp": apsp,
 	}[workload]
 }
 

@@ -119,5 +119,6 @@ func workloads() map[string]func(s Scope, n int64) int64 {
 			s.Send(s.Spawn(&tree{width: 10}), &split{0, n})
 			return <-s.Results()
 		},
+		"dictionary": dictionary, "logmap": logmap, "filterbank": filterbank, "sieve": sieve, "nqueens": nqueens, "apsp": apsp,
 	}
 }

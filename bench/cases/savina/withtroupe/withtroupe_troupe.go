@@ -4,6 +4,7 @@ package withtroupe
 
 import (
 	"context"
+	"math"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/wire"
@@ -372,6 +373,112 @@ func bigInvokePong(ctx context.Context, self any, args *bigPongArgs, _ *wire.Emp
 	return err
 }
 
+// BlockRef is a typed reference to one actor of kind "block".
+type BlockRef struct {
+	troupe.Handle
+}
+
+// BlockAt returns a typed reference to the actor that ref identifies.
+func BlockAt(from troupe.Caller, ref troupe.Ref) BlockRef {
+	return BlockRef{troupe.HandleOf(from, ref)}
+}
+
+// BlockOf returns a reference to the block with the given id.
+func BlockOf(from troupe.Caller, id int64) BlockRef {
+	return BlockRef{troupe.HandleOf(from, troupe.ID("block", id))}
+}
+
+// BlockNamed returns a reference to the block with the given name.
+func BlockNamed(from troupe.Caller, name string) BlockRef {
+	return BlockRef{troupe.HandleNamed(from, "block", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r BlockRef) With(ctx context.Context) BlockRef {
+	return BlockRef{r.Handle.With(ctx)}
+}
+
+// Start calls the handler Block.Start and waits for its reply.
+func (r BlockRef) Start(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &blockStart, wire.Empty{})
+	return err
+}
+
+// SendStart sends a one-way message to Block.Start without waiting.
+func (r BlockRef) SendStart() error {
+	return troupe.Post(r.Handle, &blockStart, wire.Empty{})
+}
+
+// Take calls the handler Block.Take and waits for its reply.
+func (r BlockRef) Take(ctx context.Context, step int32, from int32, data []int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &blockTake, blockTakeArgs{Step: step, From: from, Data: data})
+	return err
+}
+
+// SendTake sends a one-way message to Block.Take without waiting.
+func (r BlockRef) SendTake(step int32, from int32, data []int32) error {
+	return troupe.Post(r.Handle, &blockTake, blockTakeArgs{Step: step, From: from, Data: data})
+}
+
+// blockHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type blockHandlers interface {
+	Start(ctx context.Context) error
+	Take(ctx context.Context, step int32, from int32, data []int32) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ blockHandlers = (*Block)(nil)
+
+// blockMethods lists the handlers in order of their numbers.
+var blockMethods = []troupe.AnyMethod{&blockStart, &blockTake}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Block) TroupeMethods() []troupe.AnyMethod { return blockMethods }
+
+var blockStart = troupe.Method[wire.Empty, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Start",
+		Number: 1,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      blockInvokeStart,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func blockInvokeStart(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	err = self.(blockHandlers).Start(ctx)
+	return err
+}
+
+type blockTakeArgs struct {
+	Step int32   `troupe:"1"`
+	From int32   `troupe:"2"`
+	Data []int32 `troupe:"3"`
+}
+
+var blockTake = troupe.Method[blockTakeArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Take",
+		Number:   2,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"step", "from", "data"},
+	},
+	Invoke:      blockInvokeTake,
+	AppendArgs:  blockTakeAppendArgs,
+	ParseArgs:   blockTakeParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func blockInvokeTake(ctx context.Context, self any, args *blockTakeArgs, _ *wire.Empty) (err error) {
+	err = self.(blockHandlers).Take(ctx, args.Step, args.From, args.Data)
+	return err
+}
+
 // BufferRef is a typed reference to one actor of kind "buffer".
 type BufferRef struct {
 	troupe.Handle
@@ -693,6 +800,227 @@ func chameneosInvokeLeave(ctx context.Context, self any, _ *wire.Empty, _ *wire.
 	return err
 }
 
+// ClientRef is a typed reference to one actor of kind "client".
+type ClientRef struct {
+	troupe.Handle
+}
+
+// ClientAt returns a typed reference to the actor that ref identifies.
+func ClientAt(from troupe.Caller, ref troupe.Ref) ClientRef {
+	return ClientRef{troupe.HandleOf(from, ref)}
+}
+
+// ClientOf returns a reference to the client with the given id.
+func ClientOf(from troupe.Caller, id int64) ClientRef {
+	return ClientRef{troupe.HandleOf(from, troupe.ID("client", id))}
+}
+
+// ClientNamed returns a reference to the client with the given name.
+func ClientNamed(from troupe.Caller, name string) ClientRef {
+	return ClientRef{troupe.HandleNamed(from, "client", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r ClientRef) With(ctx context.Context) ClientRef {
+	return ClientRef{r.Handle.With(ctx)}
+}
+
+// Run calls the handler Client.Run and waits for its reply.
+func (r ClientRef) Run(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &clientRun, wire.Empty{})
+	return err
+}
+
+// SendRun sends a one-way message to Client.Run without waiting.
+func (r ClientRef) SendRun() error {
+	return troupe.Post(r.Handle, &clientRun, wire.Empty{})
+}
+
+// clientHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type clientHandlers interface {
+	Run(ctx context.Context) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ clientHandlers = (*Client)(nil)
+
+// clientMethods lists the handlers in order of their numbers.
+var clientMethods = []troupe.AnyMethod{&clientRun}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Client) TroupeMethods() []troupe.AnyMethod { return clientMethods }
+
+var clientRun = troupe.Method[wire.Empty, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Run",
+		Number: 1,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      clientInvokeRun,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func clientInvokeRun(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	err = self.(clientHandlers).Run(ctx)
+	return err
+}
+
+// CombinerRef is a typed reference to one actor of kind "combiner".
+type CombinerRef struct {
+	troupe.Handle
+}
+
+// CombinerAt returns a typed reference to the actor that ref identifies.
+func CombinerAt(from troupe.Caller, ref troupe.Ref) CombinerRef {
+	return CombinerRef{troupe.HandleOf(from, ref)}
+}
+
+// CombinerOf returns a reference to the combiner with the given id.
+func CombinerOf(from troupe.Caller, id int64) CombinerRef {
+	return CombinerRef{troupe.HandleOf(from, troupe.ID("combiner", id))}
+}
+
+// CombinerNamed returns a reference to the combiner with the given name.
+func CombinerNamed(from troupe.Caller, name string) CombinerRef {
+	return CombinerRef{troupe.HandleNamed(from, "combiner", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r CombinerRef) With(ctx context.Context) CombinerRef {
+	return CombinerRef{r.Handle.With(ctx)}
+}
+
+// Take calls the handler Combiner.Take and waits for its reply.
+func (r CombinerRef) Take(ctx context.Context, row []int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &combinerTake, combinerTakeArgs{Row: row})
+	return err
+}
+
+// SendTake sends a one-way message to Combiner.Take without waiting.
+func (r CombinerRef) SendTake(row []int64) error {
+	return troupe.Post(r.Handle, &combinerTake, combinerTakeArgs{Row: row})
+}
+
+// combinerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type combinerHandlers interface {
+	Take(ctx context.Context, row []int64) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ combinerHandlers = (*Combiner)(nil)
+
+// combinerMethods lists the handlers in order of their numbers.
+var combinerMethods = []troupe.AnyMethod{&combinerTake}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Combiner) TroupeMethods() []troupe.AnyMethod { return combinerMethods }
+
+type combinerTakeArgs struct {
+	Row []int64 `troupe:"1"`
+}
+
+var combinerTake = troupe.Method[combinerTakeArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Take",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"row"},
+	},
+	Invoke:      combinerInvokeTake,
+	AppendArgs:  combinerTakeAppendArgs,
+	ParseArgs:   combinerTakeParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func combinerInvokeTake(ctx context.Context, self any, args *combinerTakeArgs, _ *wire.Empty) (err error) {
+	err = self.(combinerHandlers).Take(ctx, args.Row)
+	return err
+}
+
+// ComputerRef is a typed reference to one actor of kind "computer".
+type ComputerRef struct {
+	troupe.Handle
+}
+
+// ComputerAt returns a typed reference to the actor that ref identifies.
+func ComputerAt(from troupe.Caller, ref troupe.Ref) ComputerRef {
+	return ComputerRef{troupe.HandleOf(from, ref)}
+}
+
+// ComputerOf returns a reference to the computer with the given id.
+func ComputerOf(from troupe.Caller, id int64) ComputerRef {
+	return ComputerRef{troupe.HandleOf(from, troupe.ID("computer", id))}
+}
+
+// ComputerNamed returns a reference to the computer with the given name.
+func ComputerNamed(from troupe.Caller, name string) ComputerRef {
+	return ComputerRef{troupe.HandleNamed(from, "computer", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r ComputerRef) With(ctx context.Context) ComputerRef {
+	return ComputerRef{r.Handle.With(ctx)}
+}
+
+// Compute calls the handler Computer.Compute and waits for its reply.
+func (r ComputerRef) Compute(ctx context.Context, x float64) (float64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &computerCompute, computerComputeArgs{X: x})
+	return reply.R0, err
+}
+
+// SendCompute sends a one-way message to Computer.Compute without waiting.
+func (r ComputerRef) SendCompute(x float64) error {
+	return troupe.Post(r.Handle, &computerCompute, computerComputeArgs{X: x})
+}
+
+// computerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type computerHandlers interface {
+	Compute(ctx context.Context, x float64) (float64, error)
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ computerHandlers = (*Computer)(nil)
+
+// computerMethods lists the handlers in order of their numbers.
+var computerMethods = []troupe.AnyMethod{&computerCompute}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Computer) TroupeMethods() []troupe.AnyMethod { return computerMethods }
+
+type computerComputeArgs struct {
+	X float64 `troupe:"1"`
+}
+
+type computerComputeReply struct {
+	R0 float64 `troupe:"1"`
+}
+
+var computerCompute = troupe.Method[computerComputeArgs, computerComputeReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Compute",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"x"},
+	},
+	Invoke:      computerInvokeCompute,
+	AppendArgs:  computerComputeAppendArgs,
+	ParseArgs:   computerComputeParseArgs,
+	AppendReply: computerComputeAppendReply,
+	ParseReply:  computerComputeParseReply,
+}
+
+func computerInvokeCompute(ctx context.Context, self any, args *computerComputeArgs, reply *computerComputeReply) (err error) {
+	reply.R0, err = self.(computerHandlers).Compute(ctx, args.X)
+	return err
+}
+
 // ConsumerRef is a typed reference to one actor of kind "consumer".
 type ConsumerRef struct {
 	troupe.Handle
@@ -999,6 +1327,105 @@ func customerInvokeDone(ctx context.Context, self any, args *customerDoneArgs, _
 	return err
 }
 
+// FeederRef is a typed reference to one actor of kind "feeder".
+type FeederRef struct {
+	troupe.Handle
+}
+
+// FeederAt returns a typed reference to the actor that ref identifies.
+func FeederAt(from troupe.Caller, ref troupe.Ref) FeederRef {
+	return FeederRef{troupe.HandleOf(from, ref)}
+}
+
+// FeederOf returns a reference to the feeder with the given id.
+func FeederOf(from troupe.Caller, id int64) FeederRef {
+	return FeederRef{troupe.HandleOf(from, troupe.ID("feeder", id))}
+}
+
+// FeederNamed returns a reference to the feeder with the given name.
+func FeederNamed(from troupe.Caller, name string) FeederRef {
+	return FeederRef{troupe.HandleNamed(from, "feeder", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r FeederRef) With(ctx context.Context) FeederRef {
+	return FeederRef{r.Handle.With(ctx)}
+}
+
+// Terms calls the handler Feeder.Terms and waits for its reply.
+func (r FeederRef) Terms(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &feederTerms, wire.Empty{})
+	return err
+}
+
+// SendTerms sends a one-way message to Feeder.Terms without waiting.
+func (r FeederRef) SendTerms() error {
+	return troupe.Post(r.Handle, &feederTerms, wire.Empty{})
+}
+
+// OddNumbers calls the handler Feeder.OddNumbers and waits for its reply.
+func (r FeederRef) OddNumbers(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &feederOddNumbers, wire.Empty{})
+	return err
+}
+
+// SendOddNumbers sends a one-way message to Feeder.OddNumbers without waiting.
+func (r FeederRef) SendOddNumbers() error {
+	return troupe.Post(r.Handle, &feederOddNumbers, wire.Empty{})
+}
+
+// feederHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type feederHandlers interface {
+	Terms(ctx context.Context) error
+	OddNumbers(ctx context.Context) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ feederHandlers = (*Feeder)(nil)
+
+// feederMethods lists the handlers in order of their numbers.
+var feederMethods = []troupe.AnyMethod{&feederTerms, &feederOddNumbers}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Feeder) TroupeMethods() []troupe.AnyMethod { return feederMethods }
+
+var feederTerms = troupe.Method[wire.Empty, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Terms",
+		Number: 1,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      feederInvokeTerms,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func feederInvokeTerms(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	err = self.(feederHandlers).Terms(ctx)
+	return err
+}
+
+var feederOddNumbers = troupe.Method[wire.Empty, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "OddNumbers",
+		Number: 2,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      feederInvokeOddNumbers,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func feederInvokeOddNumbers(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	err = self.(feederHandlers).OddNumbers(ctx)
+	return err
+}
+
 // FibRef is a typed reference to one actor of kind "fib".
 type FibRef struct {
 	troupe.Handle
@@ -1095,6 +1522,308 @@ var fibPart = troupe.Method[fibPartArgs, wire.Empty]{
 
 func fibInvokePart(ctx context.Context, self any, args *fibPartArgs, _ *wire.Empty) (err error) {
 	err = self.(fibHandlers).Part(ctx, args.V)
+	return err
+}
+
+// FilterRef is a typed reference to one actor of kind "filter".
+type FilterRef struct {
+	troupe.Handle
+}
+
+// FilterAt returns a typed reference to the actor that ref identifies.
+func FilterAt(from troupe.Caller, ref troupe.Ref) FilterRef {
+	return FilterRef{troupe.HandleOf(from, ref)}
+}
+
+// FilterOf returns a reference to the filter with the given id.
+func FilterOf(from troupe.Caller, id int64) FilterRef {
+	return FilterRef{troupe.HandleOf(from, troupe.ID("filter", id))}
+}
+
+// FilterNamed returns a reference to the filter with the given name.
+func FilterNamed(from troupe.Caller, name string) FilterRef {
+	return FilterRef{troupe.HandleNamed(from, "filter", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r FilterRef) With(ctx context.Context) FilterRef {
+	return FilterRef{r.Handle.With(ctx)}
+}
+
+// Take calls the handler Filter.Take and waits for its reply.
+func (r FilterRef) Take(ctx context.Context, v int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &filterTake, filterTakeArgs{V: v})
+	return err
+}
+
+// SendTake sends a one-way message to Filter.Take without waiting.
+func (r FilterRef) SendTake(v int64) error {
+	return troupe.Post(r.Handle, &filterTake, filterTakeArgs{V: v})
+}
+
+// filterHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type filterHandlers interface {
+	Take(ctx context.Context, v int64) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ filterHandlers = (*Filter)(nil)
+
+// filterMethods lists the handlers in order of their numbers.
+var filterMethods = []troupe.AnyMethod{&filterTake}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Filter) TroupeMethods() []troupe.AnyMethod { return filterMethods }
+
+type filterTakeArgs struct {
+	V int64 `troupe:"1"`
+}
+
+var filterTake = troupe.Method[filterTakeArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Take",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"v"},
+	},
+	Invoke:      filterInvokeTake,
+	AppendArgs:  filterTakeAppendArgs,
+	ParseArgs:   filterTakeParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func filterInvokeTake(ctx context.Context, self any, args *filterTakeArgs, _ *wire.Empty) (err error) {
+	err = self.(filterHandlers).Take(ctx, args.V)
+	return err
+}
+
+// ForkRef is a typed reference to one actor of kind "fork".
+type ForkRef struct {
+	troupe.Handle
+}
+
+// ForkAt returns a typed reference to the actor that ref identifies.
+func ForkAt(from troupe.Caller, ref troupe.Ref) ForkRef {
+	return ForkRef{troupe.HandleOf(from, ref)}
+}
+
+// ForkOf returns a reference to the fork with the given id.
+func ForkOf(from troupe.Caller, id int64) ForkRef {
+	return ForkRef{troupe.HandleOf(from, troupe.ID("fork", id))}
+}
+
+// ForkNamed returns a reference to the fork with the given name.
+func ForkNamed(from troupe.Caller, name string) ForkRef {
+	return ForkRef{troupe.HandleNamed(from, "fork", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r ForkRef) With(ctx context.Context) ForkRef {
+	return ForkRef{r.Handle.With(ctx)}
+}
+
+// Take calls the handler Fork.Take and waits for its reply.
+func (r ForkRef) Take(ctx context.Context, v int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &forkTake, forkTakeArgs{V: v})
+	return err
+}
+
+// SendTake sends a one-way message to Fork.Take without waiting.
+func (r ForkRef) SendTake(v int64) error {
+	return troupe.Post(r.Handle, &forkTake, forkTakeArgs{V: v})
+}
+
+// forkHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type forkHandlers interface {
+	Take(ctx context.Context, v int64) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ forkHandlers = (*Fork)(nil)
+
+// forkMethods lists the handlers in order of their numbers.
+var forkMethods = []troupe.AnyMethod{&forkTake}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Fork) TroupeMethods() []troupe.AnyMethod { return forkMethods }
+
+type forkTakeArgs struct {
+	V int64 `troupe:"1"`
+}
+
+var forkTake = troupe.Method[forkTakeArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Take",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"v"},
+	},
+	Invoke:      forkInvokeTake,
+	AppendArgs:  forkTakeAppendArgs,
+	ParseArgs:   forkTakeParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func forkInvokeTake(ctx context.Context, self any, args *forkTakeArgs, _ *wire.Empty) (err error) {
+	err = self.(forkHandlers).Take(ctx, args.V)
+	return err
+}
+
+// IntegratorRef is a typed reference to one actor of kind "integrator".
+type IntegratorRef struct {
+	troupe.Handle
+}
+
+// IntegratorAt returns a typed reference to the actor that ref identifies.
+func IntegratorAt(from troupe.Caller, ref troupe.Ref) IntegratorRef {
+	return IntegratorRef{troupe.HandleOf(from, ref)}
+}
+
+// IntegratorOf returns a reference to the integrator with the given id.
+func IntegratorOf(from troupe.Caller, id int64) IntegratorRef {
+	return IntegratorRef{troupe.HandleOf(from, troupe.ID("integrator", id))}
+}
+
+// IntegratorNamed returns a reference to the integrator with the given name.
+func IntegratorNamed(from troupe.Caller, name string) IntegratorRef {
+	return IntegratorRef{troupe.HandleNamed(from, "integrator", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r IntegratorRef) With(ctx context.Context) IntegratorRef {
+	return IntegratorRef{r.Handle.With(ctx)}
+}
+
+// Take calls the handler Integrator.Take and waits for its reply.
+func (r IntegratorRef) Take(ctx context.Context, channel int64, v int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &integratorTake, integratorTakeArgs{Channel: channel, V: v})
+	return err
+}
+
+// SendTake sends a one-way message to Integrator.Take without waiting.
+func (r IntegratorRef) SendTake(channel int64, v int64) error {
+	return troupe.Post(r.Handle, &integratorTake, integratorTakeArgs{Channel: channel, V: v})
+}
+
+// integratorHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type integratorHandlers interface {
+	Take(ctx context.Context, channel int64, v int64) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ integratorHandlers = (*Integrator)(nil)
+
+// integratorMethods lists the handlers in order of their numbers.
+var integratorMethods = []troupe.AnyMethod{&integratorTake}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Integrator) TroupeMethods() []troupe.AnyMethod { return integratorMethods }
+
+type integratorTakeArgs struct {
+	Channel int64 `troupe:"1"`
+	V       int64 `troupe:"2"`
+}
+
+var integratorTake = troupe.Method[integratorTakeArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Take",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"channel", "v"},
+	},
+	Invoke:      integratorInvokeTake,
+	AppendArgs:  integratorTakeAppendArgs,
+	ParseArgs:   integratorTakeParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func integratorInvokeTake(ctx context.Context, self any, args *integratorTakeArgs, _ *wire.Empty) (err error) {
+	err = self.(integratorHandlers).Take(ctx, args.Channel, args.V)
+	return err
+}
+
+// KeeperRef is a typed reference to one actor of kind "keeper".
+type KeeperRef struct {
+	troupe.Handle
+}
+
+// KeeperAt returns a typed reference to the actor that ref identifies.
+func KeeperAt(from troupe.Caller, ref troupe.Ref) KeeperRef {
+	return KeeperRef{troupe.HandleOf(from, ref)}
+}
+
+// KeeperOf returns a reference to the keeper with the given id.
+func KeeperOf(from troupe.Caller, id int64) KeeperRef {
+	return KeeperRef{troupe.HandleOf(from, troupe.ID("keeper", id))}
+}
+
+// KeeperNamed returns a reference to the keeper with the given name.
+func KeeperNamed(from troupe.Caller, name string) KeeperRef {
+	return KeeperRef{troupe.HandleNamed(from, "keeper", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r KeeperRef) With(ctx context.Context) KeeperRef {
+	return KeeperRef{r.Handle.With(ctx)}
+}
+
+// Apply calls the handler Keeper.Apply and waits for its reply.
+func (r KeeperRef) Apply(ctx context.Context, op int64, key int64) (int64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &keeperApply, keeperApplyArgs{Op: op, Key: key})
+	return reply.R0, err
+}
+
+// SendApply sends a one-way message to Keeper.Apply without waiting.
+func (r KeeperRef) SendApply(op int64, key int64) error {
+	return troupe.Post(r.Handle, &keeperApply, keeperApplyArgs{Op: op, Key: key})
+}
+
+// keeperHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type keeperHandlers interface {
+	Apply(ctx context.Context, op int64, key int64) (int64, error)
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ keeperHandlers = (*Keeper)(nil)
+
+// keeperMethods lists the handlers in order of their numbers.
+var keeperMethods = []troupe.AnyMethod{&keeperApply}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Keeper) TroupeMethods() []troupe.AnyMethod { return keeperMethods }
+
+type keeperApplyArgs struct {
+	Op  int64 `troupe:"1"`
+	Key int64 `troupe:"2"`
+}
+
+type keeperApplyReply struct {
+	R0 int64 `troupe:"1"`
+}
+
+var keeperApply = troupe.Method[keeperApplyArgs, keeperApplyReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Apply",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"op", "key"},
+	},
+	Invoke:      keeperInvokeApply,
+	AppendArgs:  keeperApplyAppendArgs,
+	ParseArgs:   keeperApplyParseArgs,
+	AppendReply: keeperApplyAppendReply,
+	ParseReply:  keeperApplyParseReply,
+}
+
+func keeperInvokeApply(ctx context.Context, self any, args *keeperApplyArgs, reply *keeperApplyReply) (err error) {
+	reply.R0, err = self.(keeperHandlers).Apply(ctx, args.Op, args.Key)
 	return err
 }
 
@@ -1384,6 +2113,184 @@ var mallArrive = troupe.Method[mallArriveArgs, wire.Empty]{
 
 func mallInvokeArrive(ctx context.Context, self any, args *mallArriveArgs, _ *wire.Empty) (err error) {
 	err = self.(mallHandlers).Arrive(ctx, args.Who, args.Color)
+	return err
+}
+
+// MasterRef is a typed reference to one actor of kind "master".
+type MasterRef struct {
+	troupe.Handle
+}
+
+// MasterAt returns a typed reference to the actor that ref identifies.
+func MasterAt(from troupe.Caller, ref troupe.Ref) MasterRef {
+	return MasterRef{troupe.HandleOf(from, ref)}
+}
+
+// MasterOf returns a reference to the master with the given id.
+func MasterOf(from troupe.Caller, id int64) MasterRef {
+	return MasterRef{troupe.HandleOf(from, troupe.ID("master", id))}
+}
+
+// MasterNamed returns a reference to the master with the given name.
+func MasterNamed(from troupe.Caller, name string) MasterRef {
+	return MasterRef{troupe.HandleNamed(from, "master", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r MasterRef) With(ctx context.Context) MasterRef {
+	return MasterRef{r.Handle.With(ctx)}
+}
+
+// Add calls the handler Master.Add and waits for its reply.
+func (r MasterRef) Add(ctx context.Context, board []byte) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &masterAdd, masterAddArgs{Board: board})
+	return err
+}
+
+// SendAdd sends a one-way message to Master.Add without waiting.
+func (r MasterRef) SendAdd(board []byte) error {
+	return troupe.Post(r.Handle, &masterAdd, masterAddArgs{Board: board})
+}
+
+// Done calls the handler Master.Done and waits for its reply.
+func (r MasterRef) Done(ctx context.Context, solutions int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &masterDone, masterDoneArgs{Solutions: solutions})
+	return err
+}
+
+// SendDone sends a one-way message to Master.Done without waiting.
+func (r MasterRef) SendDone(solutions int64) error {
+	return troupe.Post(r.Handle, &masterDone, masterDoneArgs{Solutions: solutions})
+}
+
+// masterHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type masterHandlers interface {
+	Add(ctx context.Context, board []byte) error
+	Done(ctx context.Context, solutions int64) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ masterHandlers = (*Master)(nil)
+
+// masterMethods lists the handlers in order of their numbers.
+var masterMethods = []troupe.AnyMethod{&masterAdd, &masterDone}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Master) TroupeMethods() []troupe.AnyMethod { return masterMethods }
+
+type masterAddArgs struct {
+	Board []byte `troupe:"1"`
+}
+
+var masterAdd = troupe.Method[masterAddArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Add",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"board"},
+	},
+	Invoke:      masterInvokeAdd,
+	AppendArgs:  masterAddAppendArgs,
+	ParseArgs:   masterAddParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func masterInvokeAdd(ctx context.Context, self any, args *masterAddArgs, _ *wire.Empty) (err error) {
+	err = self.(masterHandlers).Add(ctx, args.Board)
+	return err
+}
+
+type masterDoneArgs struct {
+	Solutions int64 `troupe:"1"`
+}
+
+var masterDone = troupe.Method[masterDoneArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Done",
+		Number:   2,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"solutions"},
+	},
+	Invoke:      masterInvokeDone,
+	AppendArgs:  masterDoneAppendArgs,
+	ParseArgs:   masterDoneParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func masterInvokeDone(ctx context.Context, self any, args *masterDoneArgs, _ *wire.Empty) (err error) {
+	err = self.(masterHandlers).Done(ctx, args.Solutions)
+	return err
+}
+
+// PacerRef is a typed reference to one actor of kind "pacer".
+type PacerRef struct {
+	troupe.Handle
+}
+
+// PacerAt returns a typed reference to the actor that ref identifies.
+func PacerAt(from troupe.Caller, ref troupe.Ref) PacerRef {
+	return PacerRef{troupe.HandleOf(from, ref)}
+}
+
+// PacerOf returns a reference to the pacer with the given id.
+func PacerOf(from troupe.Caller, id int64) PacerRef {
+	return PacerRef{troupe.HandleOf(from, troupe.ID("pacer", id))}
+}
+
+// PacerNamed returns a reference to the pacer with the given name.
+func PacerNamed(from troupe.Caller, name string) PacerRef {
+	return PacerRef{troupe.HandleNamed(from, "pacer", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r PacerRef) With(ctx context.Context) PacerRef {
+	return PacerRef{r.Handle.With(ctx)}
+}
+
+// Next calls the handler Pacer.Next and waits for its reply.
+func (r PacerRef) Next(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &pacerNext, wire.Empty{})
+	return err
+}
+
+// SendNext sends a one-way message to Pacer.Next without waiting.
+func (r PacerRef) SendNext() error {
+	return troupe.Post(r.Handle, &pacerNext, wire.Empty{})
+}
+
+// pacerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type pacerHandlers interface {
+	Next(ctx context.Context) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ pacerHandlers = (*Pacer)(nil)
+
+// pacerMethods lists the handlers in order of their numbers.
+var pacerMethods = []troupe.AnyMethod{&pacerNext}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Pacer) TroupeMethods() []troupe.AnyMethod { return pacerMethods }
+
+var pacerNext = troupe.Method[wire.Empty, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Next",
+		Number: 1,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      pacerInvokeNext,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func pacerInvokeNext(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	err = self.(pacerHandlers).Next(ctx)
 	return err
 }
 
@@ -1822,6 +2729,248 @@ func senderInvokeStart(ctx context.Context, self any, args *senderStartArgs, _ *
 	return err
 }
 
+// SeriesRef is a typed reference to one actor of kind "series".
+type SeriesRef struct {
+	troupe.Handle
+}
+
+// SeriesAt returns a typed reference to the actor that ref identifies.
+func SeriesAt(from troupe.Caller, ref troupe.Ref) SeriesRef {
+	return SeriesRef{troupe.HandleOf(from, ref)}
+}
+
+// SeriesOf returns a reference to the series with the given id.
+func SeriesOf(from troupe.Caller, id int64) SeriesRef {
+	return SeriesRef{troupe.HandleOf(from, troupe.ID("series", id))}
+}
+
+// SeriesNamed returns a reference to the series with the given name.
+func SeriesNamed(from troupe.Caller, name string) SeriesRef {
+	return SeriesRef{troupe.HandleNamed(from, "series", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r SeriesRef) With(ctx context.Context) SeriesRef {
+	return SeriesRef{r.Handle.With(ctx)}
+}
+
+// Next calls the handler Series.Next and waits for its reply.
+func (r SeriesRef) Next(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &seriesNext, wire.Empty{})
+	return err
+}
+
+// SendNext sends a one-way message to Series.Next without waiting.
+func (r SeriesRef) SendNext() error {
+	return troupe.Post(r.Handle, &seriesNext, wire.Empty{})
+}
+
+// seriesHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type seriesHandlers interface {
+	Next(ctx context.Context) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ seriesHandlers = (*Series)(nil)
+
+// seriesMethods lists the handlers in order of their numbers.
+var seriesMethods = []troupe.AnyMethod{&seriesNext}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Series) TroupeMethods() []troupe.AnyMethod { return seriesMethods }
+
+var seriesNext = troupe.Method[wire.Empty, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Next",
+		Number: 1,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      seriesInvokeNext,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func seriesInvokeNext(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	err = self.(seriesHandlers).Next(ctx)
+	return err
+}
+
+// SieveRef is a typed reference to one actor of kind "sieve".
+type SieveRef struct {
+	troupe.Handle
+}
+
+// SieveAt returns a typed reference to the actor that ref identifies.
+func SieveAt(from troupe.Caller, ref troupe.Ref) SieveRef {
+	return SieveRef{troupe.HandleOf(from, ref)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r SieveRef) With(ctx context.Context) SieveRef {
+	return SieveRef{r.Handle.With(ctx)}
+}
+
+// Test calls the handler Sieve.Test and waits for its reply.
+func (r SieveRef) Test(ctx context.Context, v int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &sieveTest, sieveTestArgs{V: v})
+	return err
+}
+
+// SendTest sends a one-way message to Sieve.Test without waiting.
+func (r SieveRef) SendTest(v int64) error {
+	return troupe.Post(r.Handle, &sieveTest, sieveTestArgs{V: v})
+}
+
+// End calls the handler Sieve.End and waits for its reply.
+func (r SieveRef) End(ctx context.Context, sum int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &sieveEnd, sieveEndArgs{Sum: sum})
+	return err
+}
+
+// SendEnd sends a one-way message to Sieve.End without waiting.
+func (r SieveRef) SendEnd(sum int64) error {
+	return troupe.Post(r.Handle, &sieveEnd, sieveEndArgs{Sum: sum})
+}
+
+// sieveHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type sieveHandlers interface {
+	Test(ctx context.Context, v int64) error
+	End(ctx context.Context, sum int64) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ sieveHandlers = (*Sieve)(nil)
+
+// sieveMethods lists the handlers in order of their numbers.
+var sieveMethods = []troupe.AnyMethod{&sieveTest, &sieveEnd}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Sieve) TroupeMethods() []troupe.AnyMethod { return sieveMethods }
+
+type sieveTestArgs struct {
+	V int64 `troupe:"1"`
+}
+
+var sieveTest = troupe.Method[sieveTestArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Test",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"v"},
+	},
+	Invoke:      sieveInvokeTest,
+	AppendArgs:  sieveTestAppendArgs,
+	ParseArgs:   sieveTestParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func sieveInvokeTest(ctx context.Context, self any, args *sieveTestArgs, _ *wire.Empty) (err error) {
+	err = self.(sieveHandlers).Test(ctx, args.V)
+	return err
+}
+
+type sieveEndArgs struct {
+	Sum int64 `troupe:"1"`
+}
+
+var sieveEnd = troupe.Method[sieveEndArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "End",
+		Number:   2,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"sum"},
+	},
+	Invoke:      sieveInvokeEnd,
+	AppendArgs:  sieveEndAppendArgs,
+	ParseArgs:   sieveEndParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func sieveInvokeEnd(ctx context.Context, self any, args *sieveEndArgs, _ *wire.Empty) (err error) {
+	err = self.(sieveHandlers).End(ctx, args.Sum)
+	return err
+}
+
+// SinkRef is a typed reference to one actor of kind "sink".
+type SinkRef struct {
+	troupe.Handle
+}
+
+// SinkAt returns a typed reference to the actor that ref identifies.
+func SinkAt(from troupe.Caller, ref troupe.Ref) SinkRef {
+	return SinkRef{troupe.HandleOf(from, ref)}
+}
+
+// SinkOf returns a reference to the sink with the given id.
+func SinkOf(from troupe.Caller, id int64) SinkRef {
+	return SinkRef{troupe.HandleOf(from, troupe.ID("sink", id))}
+}
+
+// SinkNamed returns a reference to the sink with the given name.
+func SinkNamed(from troupe.Caller, name string) SinkRef {
+	return SinkRef{troupe.HandleNamed(from, "sink", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r SinkRef) With(ctx context.Context) SinkRef {
+	return SinkRef{r.Handle.With(ctx)}
+}
+
+// Take calls the handler Sink.Take and waits for its reply.
+func (r SinkRef) Take(ctx context.Context, v int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &sinkTake, sinkTakeArgs{V: v})
+	return err
+}
+
+// SendTake sends a one-way message to Sink.Take without waiting.
+func (r SinkRef) SendTake(v int64) error {
+	return troupe.Post(r.Handle, &sinkTake, sinkTakeArgs{V: v})
+}
+
+// sinkHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type sinkHandlers interface {
+	Take(ctx context.Context, v int64) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ sinkHandlers = (*Sink)(nil)
+
+// sinkMethods lists the handlers in order of their numbers.
+var sinkMethods = []troupe.AnyMethod{&sinkTake}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Sink) TroupeMethods() []troupe.AnyMethod { return sinkMethods }
+
+type sinkTakeArgs struct {
+	V int64 `troupe:"1"`
+}
+
+var sinkTake = troupe.Method[sinkTakeArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Take",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"v"},
+	},
+	Invoke:      sinkInvokeTake,
+	AppendArgs:  sinkTakeAppendArgs,
+	ParseArgs:   sinkTakeParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func sinkInvokeTake(ctx context.Context, self any, args *sinkTakeArgs, _ *wire.Empty) (err error) {
+	err = self.(sinkHandlers).Take(ctx, args.V)
+	return err
+}
+
 // SkyRef is a typed reference to one actor of kind "sky".
 type SkyRef struct {
 	troupe.Handle
@@ -1919,6 +3068,173 @@ var skyPart = troupe.Method[skyPartArgs, wire.Empty]{
 
 func skyInvokePart(ctx context.Context, self any, args *skyPartArgs, _ *wire.Empty) (err error) {
 	err = self.(skyHandlers).Part(ctx, args.V)
+	return err
+}
+
+// SolverRef is a typed reference to one actor of kind "solver".
+type SolverRef struct {
+	troupe.Handle
+}
+
+// SolverAt returns a typed reference to the actor that ref identifies.
+func SolverAt(from troupe.Caller, ref troupe.Ref) SolverRef {
+	return SolverRef{troupe.HandleOf(from, ref)}
+}
+
+// SolverAny returns a reference to a member of this node's pool, chosen
+// round-robin.
+func SolverAny(from troupe.Caller) SolverRef {
+	return SolverRef{troupe.Pick(from, "solver")}
+}
+
+// SolverFor returns a reference to the pool member that handles all
+// messages with this key.
+func SolverFor(from troupe.Caller, key int64) SolverRef {
+	return SolverRef{troupe.PickFor(from, "solver", key)}
+}
+
+// SolverForName is like SolverFor, with a string key.
+func SolverForName(from troupe.Caller, key string) SolverRef {
+	return SolverRef{troupe.PickForName(from, "solver", key)}
+}
+
+// SolverBroadcast sends to all actors of kind "solver": every shard of a
+// stub, or every member of this node's pool.
+type SolverBroadcast struct {
+	from troupe.Caller
+}
+
+// SolverAll returns a reference to all actors of the kind.
+func SolverAll(from troupe.Caller) SolverBroadcast {
+	return SolverBroadcast{from}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r SolverRef) With(ctx context.Context) SolverRef {
+	return SolverRef{r.Handle.With(ctx)}
+}
+
+// Solve calls the handler Solver.Solve and waits for its reply.
+func (r SolverRef) Solve(ctx context.Context, board []byte) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &solverSolve, solverSolveArgs{Board: board})
+	return err
+}
+
+// SendSolve sends a one-way message to Solver.Solve without waiting.
+func (r SolverRef) SendSolve(board []byte) error {
+	return troupe.Post(r.Handle, &solverSolve, solverSolveArgs{Board: board})
+}
+
+// SendSolve sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
+func (r SolverBroadcast) SendSolve(board []byte) error {
+	return troupe.Broadcast(r.from, "solver", &solverSolve, solverSolveArgs{Board: board})
+}
+
+// solverHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type solverHandlers interface {
+	Solve(ctx context.Context, board []byte) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ solverHandlers = (*Solver)(nil)
+
+// solverMethods lists the handlers in order of their numbers.
+var solverMethods = []troupe.AnyMethod{&solverSolve}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Solver) TroupeMethods() []troupe.AnyMethod { return solverMethods }
+
+type solverSolveArgs struct {
+	Board []byte `troupe:"1"`
+}
+
+var solverSolve = troupe.Method[solverSolveArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Solve",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"board"},
+	},
+	Invoke:      solverInvokeSolve,
+	AppendArgs:  solverSolveAppendArgs,
+	ParseArgs:   solverSolveParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func solverInvokeSolve(ctx context.Context, self any, args *solverSolveArgs, _ *wire.Empty) (err error) {
+	err = self.(solverHandlers).Solve(ctx, args.Board)
+	return err
+}
+
+// SourceRef is a typed reference to one actor of kind "source".
+type SourceRef struct {
+	troupe.Handle
+}
+
+// SourceAt returns a typed reference to the actor that ref identifies.
+func SourceAt(from troupe.Caller, ref troupe.Ref) SourceRef {
+	return SourceRef{troupe.HandleOf(from, ref)}
+}
+
+// SourceOf returns a reference to the source with the given id.
+func SourceOf(from troupe.Caller, id int64) SourceRef {
+	return SourceRef{troupe.HandleOf(from, troupe.ID("source", id))}
+}
+
+// SourceNamed returns a reference to the source with the given name.
+func SourceNamed(from troupe.Caller, name string) SourceRef {
+	return SourceRef{troupe.HandleNamed(from, "source", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r SourceRef) With(ctx context.Context) SourceRef {
+	return SourceRef{r.Handle.With(ctx)}
+}
+
+// Emit calls the handler Source.Emit and waits for its reply.
+func (r SourceRef) Emit(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &sourceEmit, wire.Empty{})
+	return err
+}
+
+// SendEmit sends a one-way message to Source.Emit without waiting.
+func (r SourceRef) SendEmit() error {
+	return troupe.Post(r.Handle, &sourceEmit, wire.Empty{})
+}
+
+// sourceHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type sourceHandlers interface {
+	Emit(ctx context.Context) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ sourceHandlers = (*Source)(nil)
+
+// sourceMethods lists the handlers in order of their numbers.
+var sourceMethods = []troupe.AnyMethod{&sourceEmit}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Source) TroupeMethods() []troupe.AnyMethod { return sourceMethods }
+
+var sourceEmit = troupe.Method[wire.Empty, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Emit",
+		Number: 1,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      sourceInvokeEmit,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func sourceInvokeEmit(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	err = self.(sourceHandlers).Emit(ctx)
 	return err
 }
 
@@ -2063,6 +3379,80 @@ var streetServed = troupe.Method[streetServedArgs, wire.Empty]{
 
 func streetInvokeServed(ctx context.Context, self any, args *streetServedArgs, _ *wire.Empty) (err error) {
 	err = self.(streetHandlers).Served(ctx, args.Number)
+	return err
+}
+
+// TaggerRef is a typed reference to one actor of kind "tagger".
+type TaggerRef struct {
+	troupe.Handle
+}
+
+// TaggerAt returns a typed reference to the actor that ref identifies.
+func TaggerAt(from troupe.Caller, ref troupe.Ref) TaggerRef {
+	return TaggerRef{troupe.HandleOf(from, ref)}
+}
+
+// TaggerOf returns a reference to the tagger with the given id.
+func TaggerOf(from troupe.Caller, id int64) TaggerRef {
+	return TaggerRef{troupe.HandleOf(from, troupe.ID("tagger", id))}
+}
+
+// TaggerNamed returns a reference to the tagger with the given name.
+func TaggerNamed(from troupe.Caller, name string) TaggerRef {
+	return TaggerRef{troupe.HandleNamed(from, "tagger", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r TaggerRef) With(ctx context.Context) TaggerRef {
+	return TaggerRef{r.Handle.With(ctx)}
+}
+
+// Take calls the handler Tagger.Take and waits for its reply.
+func (r TaggerRef) Take(ctx context.Context, v int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &taggerTake, taggerTakeArgs{V: v})
+	return err
+}
+
+// SendTake sends a one-way message to Tagger.Take without waiting.
+func (r TaggerRef) SendTake(v int64) error {
+	return troupe.Post(r.Handle, &taggerTake, taggerTakeArgs{V: v})
+}
+
+// taggerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type taggerHandlers interface {
+	Take(ctx context.Context, v int64) error
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ taggerHandlers = (*Tagger)(nil)
+
+// taggerMethods lists the handlers in order of their numbers.
+var taggerMethods = []troupe.AnyMethod{&taggerTake}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Tagger) TroupeMethods() []troupe.AnyMethod { return taggerMethods }
+
+type taggerTakeArgs struct {
+	V int64 `troupe:"1"`
+}
+
+var taggerTake = troupe.Method[taggerTakeArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Take",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"v"},
+	},
+	Invoke:      taggerInvokeTake,
+	AppendArgs:  taggerTakeAppendArgs,
+	ParseArgs:   taggerTakeParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func taggerInvokeTake(ctx context.Context, self any, args *taggerTakeArgs, _ *wire.Empty) (err error) {
+	err = self.(taggerHandlers).Take(ctx, args.V)
 	return err
 }
 
@@ -2627,6 +4017,48 @@ func bigPongParseArgs(b []byte, m *bigPongArgs) error {
 	return nil
 }
 
+func blockTakeAppendArgs(b []byte, m *blockTakeArgs) []byte {
+	if m.Step != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Step))
+	}
+	if m.From != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.From))
+	}
+	b = wire.PutNumbers(b, 0x1a, m.Data)
+	return b
+}
+
+func blockTakeParseArgs(b []byte, m *blockTakeArgs) error {
+	*m = blockTakeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Step
+			m.Step = int32(v)
+			if uint64(m.Step) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // From
+			m.From = int32(v)
+			if uint64(m.From) != v {
+				i = wire.BadRange
+			}
+		case 0x1a, 0x18: // Data
+			m.Data, i = wire.Numbers(m.Data, b, i, tag, v)
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("blockTakeArgs 1:Step 2:From 3:Data", tag, i)
+		}
+	}
+	return nil
+}
+
 func bufferOpenAppendArgs(b []byte, m *bufferOpenArgs) []byte {
 	if m.Each != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Each))
@@ -2810,6 +4242,88 @@ func chameneosChangeParseArgs(b []byte, m *chameneosChangeArgs) error {
 	return nil
 }
 
+func combinerTakeAppendArgs(b []byte, m *combinerTakeArgs) []byte {
+	b = wire.PutNumbers(b, 0xa, m.Row)
+	return b
+}
+
+func combinerTakeParseArgs(b []byte, m *combinerTakeArgs) error {
+	*m = combinerTakeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa, 0x8: // Row
+			m.Row, i = wire.Numbers(m.Row, b, i, tag, v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("combinerTakeArgs 1:Row", tag, i)
+		}
+	}
+	return nil
+}
+
+func computerComputeAppendArgs(b []byte, m *computerComputeArgs) []byte {
+	if v := math.Float64bits(m.X); v != 0 {
+		b = wire.PutFixed64(b, 0x9, v)
+	}
+	return b
+}
+
+func computerComputeParseArgs(b []byte, m *computerComputeArgs) error {
+	*m = computerComputeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x9: // X
+			m.X, i = wire.Float64At(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("computerComputeArgs 1:X", tag, i)
+		}
+	}
+	return nil
+}
+
+func computerComputeAppendReply(b []byte, m *computerComputeReply) []byte {
+	if v := math.Float64bits(m.R0); v != 0 {
+		b = wire.PutFixed64(b, 0x9, v)
+	}
+	return b
+}
+
+func computerComputeParseReply(b []byte, m *computerComputeReply) error {
+	*m = computerComputeReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x9: // R0
+			m.R0, i = wire.Float64At(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("computerComputeReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
 func consumerConsumeAppendArgs(b []byte, m *consumerConsumeArgs) []byte {
 	if m.Item != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Item))
@@ -2978,6 +4492,156 @@ func fibPartParseArgs(b []byte, m *fibPartArgs) error {
 	return nil
 }
 
+func filterTakeAppendArgs(b []byte, m *filterTakeArgs) []byte {
+	if m.V != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.V))
+	}
+	return b
+}
+
+func filterTakeParseArgs(b []byte, m *filterTakeArgs) error {
+	*m = filterTakeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // V
+			m.V = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("filterTakeArgs 1:V", tag, i)
+		}
+	}
+	return nil
+}
+
+func forkTakeAppendArgs(b []byte, m *forkTakeArgs) []byte {
+	if m.V != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.V))
+	}
+	return b
+}
+
+func forkTakeParseArgs(b []byte, m *forkTakeArgs) error {
+	*m = forkTakeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // V
+			m.V = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("forkTakeArgs 1:V", tag, i)
+		}
+	}
+	return nil
+}
+
+func integratorTakeAppendArgs(b []byte, m *integratorTakeArgs) []byte {
+	if m.Channel != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Channel))
+	}
+	if m.V != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.V))
+	}
+	return b
+}
+
+func integratorTakeParseArgs(b []byte, m *integratorTakeArgs) error {
+	*m = integratorTakeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Channel
+			m.Channel = int64(v)
+		case 0x10: // V
+			m.V = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("integratorTakeArgs 1:Channel 2:V", tag, i)
+		}
+	}
+	return nil
+}
+
+func keeperApplyAppendArgs(b []byte, m *keeperApplyArgs) []byte {
+	if m.Op != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Op))
+	}
+	if m.Key != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Key))
+	}
+	return b
+}
+
+func keeperApplyParseArgs(b []byte, m *keeperApplyArgs) error {
+	*m = keeperApplyArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Op
+			m.Op = int64(v)
+		case 0x10: // Key
+			m.Key = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("keeperApplyArgs 1:Op 2:Key", tag, i)
+		}
+	}
+	return nil
+}
+
+func keeperApplyAppendReply(b []byte, m *keeperApplyReply) []byte {
+	if m.R0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
+	}
+	return b
+}
+
+func keeperApplyParseReply(b []byte, m *keeperApplyReply) error {
+	*m = keeperApplyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("keeperApplyReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
 func linkPassAppendArgs(b []byte, m *linkPassArgs) []byte {
 	if m.Hops != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Hops))
@@ -3103,6 +4767,62 @@ func mallArriveParseArgs(b []byte, m *mallArriveArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("mallArriveArgs 1:Who 2:Color", tag, i)
+		}
+	}
+	return nil
+}
+
+func masterAddAppendArgs(b []byte, m *masterAddArgs) []byte {
+	if len(m.Board) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Board)
+	}
+	return b
+}
+
+func masterAddParseArgs(b []byte, m *masterAddArgs) error {
+	*m = masterAddArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Board
+			m.Board, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("masterAddArgs 1:Board", tag, i)
+		}
+	}
+	return nil
+}
+
+func masterDoneAppendArgs(b []byte, m *masterDoneArgs) []byte {
+	if m.Solutions != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Solutions))
+	}
+	return b
+}
+
+func masterDoneParseArgs(b []byte, m *masterDoneArgs) error {
+	*m = masterDoneArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Solutions
+			m.Solutions = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("masterDoneArgs 1:Solutions", tag, i)
 		}
 	}
 	return nil
@@ -3276,6 +4996,90 @@ func senderStartParseArgs(b []byte, m *senderStartArgs) error {
 	return nil
 }
 
+func sieveTestAppendArgs(b []byte, m *sieveTestArgs) []byte {
+	if m.V != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.V))
+	}
+	return b
+}
+
+func sieveTestParseArgs(b []byte, m *sieveTestArgs) error {
+	*m = sieveTestArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // V
+			m.V = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("sieveTestArgs 1:V", tag, i)
+		}
+	}
+	return nil
+}
+
+func sieveEndAppendArgs(b []byte, m *sieveEndArgs) []byte {
+	if m.Sum != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Sum))
+	}
+	return b
+}
+
+func sieveEndParseArgs(b []byte, m *sieveEndArgs) error {
+	*m = sieveEndArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Sum
+			m.Sum = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("sieveEndArgs 1:Sum", tag, i)
+		}
+	}
+	return nil
+}
+
+func sinkTakeAppendArgs(b []byte, m *sinkTakeArgs) []byte {
+	if m.V != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.V))
+	}
+	return b
+}
+
+func sinkTakeParseArgs(b []byte, m *sinkTakeArgs) error {
+	*m = sinkTakeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // V
+			m.V = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("sinkTakeArgs 1:V", tag, i)
+		}
+	}
+	return nil
+}
+
 func skySplitAppendArgs(b []byte, m *skySplitArgs) []byte {
 	if m.First != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.First))
@@ -3332,6 +5136,34 @@ func skyPartParseArgs(b []byte, m *skyPartArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("skyPartArgs 1:V", tag, i)
+		}
+	}
+	return nil
+}
+
+func solverSolveAppendArgs(b []byte, m *solverSolveArgs) []byte {
+	if len(m.Board) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Board)
+	}
+	return b
+}
+
+func solverSolveParseArgs(b []byte, m *solverSolveArgs) error {
+	*m = solverSolveArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Board
+			m.Board, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("solverSolveArgs 1:Board", tag, i)
 		}
 	}
 	return nil
@@ -3424,6 +5256,34 @@ func streetServedParseArgs(b []byte, m *streetServedArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("streetServedArgs 1:Number", tag, i)
+		}
+	}
+	return nil
+}
+
+func taggerTakeAppendArgs(b []byte, m *taggerTakeArgs) []byte {
+	if m.V != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.V))
+	}
+	return b
+}
+
+func taggerTakeParseArgs(b []byte, m *taggerTakeArgs) error {
+	*m = taggerTakeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // V
+			m.V = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("taggerTakeArgs 1:V", tag, i)
 		}
 	}
 	return nil

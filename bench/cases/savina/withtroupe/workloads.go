@@ -69,12 +69,13 @@ func report(a troupe.Caller, v int64) error {
 }
 
 // Prepare starts a node, which ends with the sample, and returns a workload.
-func Prepare(b *compare.B, workload string, keys Keys) savina.Run {
-	ctx, out := b.Context, savina.NewResults()
-	node, err := troupe.New(troupe.Config{})
+func Prepare(b *compare.B, workload string, config troupe.Config, keys Keys) savina.Run {
+	ctx, out, size := b.Context, savina.NewResults(), new(size)
+	node, err := troupe.New(config)
 	compare.Must(err)
 	troupe.Provide(node, out)
 	troupe.Provide(node, keys)
+	troupe.Provide(node, size)
 	compare.Must(node.Register(
 		troupe.Virtual[Pinger]("pinger"), troupe.Virtual[Ponger]("ponger"),
 		troupe.Virtual[Link]("link"),
@@ -91,10 +92,22 @@ func Prepare(b *compare.B, workload string, keys Keys) savina.Run {
 		troupe.Virtual[Street]("street"), troupe.Virtual[Lounge]("lounge"),
 		troupe.Virtual[Barber]("barber"), troupe.Local[Customer]("customer"),
 		troupe.Local[Sky]("sky"),
+		troupe.Virtual[Keeper]("keeper"), troupe.Virtual[Client]("client"),
+		troupe.Virtual[Feeder]("feeder"), troupe.Virtual[Series]("series"), troupe.Virtual[Computer]("computer"),
+		troupe.Virtual[Pacer]("pacer"), troupe.Virtual[Source]("source"), troupe.Virtual[Fork]("fork"),
+		troupe.Virtual[Filter]("filter"), troupe.Virtual[Tagger]("tagger"), troupe.Virtual[Integrator]("integrator"),
+		troupe.Virtual[Combiner]("combiner"), troupe.Virtual[Sink]("sink"),
+		troupe.Local[Sieve]("sieve"),
+		troupe.Virtual[Master]("master"), troupe.Pool[Solver]("solver", troupe.Size(savina.QueenWorkers)),
+		troupe.Virtual[Block]("block"),
 	))
 	compare.Must(node.Start(ctx))
 	b.Cleanup(func() { compare.Must(node.Stop(ctx)) })
-	return workloads(ctx, node, keys, out)[workload]
+	run := workloads(ctx, node, keys, out)[workload]
+	return func(n int64) int64 {
+		size.n = n
+		return run(n)
+	}
 }
 
 func workloads(ctx context.Context, node *troupe.Node, keys Keys, out savina.Results) map[string]savina.Run {
@@ -178,6 +191,34 @@ func workloads(ctx context.Context, node *troupe.Node, keys Keys, out savina.Res
 			compare.Must(err)
 			compare.Must(SkyAt(node, ref).SendSplit(0, n))
 			return <-out
+		},
+		"dictionary": func(int64) int64 {
+			for i := range int64(savina.Clients) {
+				compare.Must(ClientOf(node, i).SendRun())
+			}
+			return out.Sum(savina.Clients)
+		},
+		"logmap": func(int64) int64 {
+			compare.Must(FeederOf(node, 0).SendTerms())
+			return out.Sum(savina.Series)
+		},
+		"filterbank": func(int64) int64 {
+			compare.Must(PacerOf(node, 0).SendNext())
+			return <-out
+		},
+		"sieve": func(int64) int64 {
+			compare.Must(FeederOf(node, 0).SendOddNumbers())
+			return <-out
+		},
+		"nqueens": func(int64) int64 {
+			compare.Must(MasterOf(node, 0).SendAdd(nil))
+			return <-out
+		},
+		"apsp": func(side int64) int64 {
+			for i := range side * side {
+				compare.Must(BlockOf(node, i).SendStart())
+			}
+			return out.Sum(side * side)
 		},
 	}
 }
