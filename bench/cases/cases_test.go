@@ -22,16 +22,35 @@ func TestCasesRun(t *testing.T) {
 				continue
 			}
 			t.Run(c.Name+" "+who.Name, func(t *testing.T) {
-				var out bytes.Buffer
-				if err := compare.RunChild(&out, []compare.Case{c}, c.Name, who.Name, max(16, c.N/500), 2); err != nil {
-					t.Fatal(err)
-				}
-				var sample struct{ Error string }
-				if err := json.Unmarshal(out.Bytes(), &sample); err != nil || sample.Error != "" {
-					t.Errorf("got %v, %q", err, sample.Error)
-				}
+				runSample(t, c, who, max(16, c.N/500), 2)
 			})
 		}
+	}
+}
+
+// TestComparisonsRun does the same for the long cases that compare frameworks. They need no server, and most
+// of their time is spent waiting for the start of a cluster.
+func TestComparisonsRun(t *testing.T) {
+	for _, c := range append(savinaCases(Plain()), remoteCases(Plain())...) {
+		for _, who := range c.Contenders {
+			if who.New != nil {
+				t.Run(c.Name+" "+who.Name, func(t *testing.T) {
+					t.Parallel()
+					runSample(t, c, who, c.SmokeN, 1)
+				})
+			}
+		}
+	}
+}
+
+func runSample(t *testing.T, c compare.Case, who compare.Contender, n, runs int) {
+	var out bytes.Buffer
+	if err := compare.RunChild(&out, []compare.Case{c}, c.Name, who.Name, n, runs); err != nil {
+		t.Fatal(err)
+	}
+	var sample struct{ Error string }
+	if err := json.Unmarshal(out.Bytes(), &sample); err != nil || sample.Error != "" {
+		t.Errorf("got %v, %q", err, sample.Error)
 	}
 }
 

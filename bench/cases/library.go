@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/troupe-go/troupe/bench/cases/remote"
+	"github.com/troupe-go/troupe/bench/cases/remote/byhand"
 	"github.com/troupe-go/troupe/bench/cases/savina"
 	"github.com/troupe-go/troupe/bench/compare"
 )
@@ -36,8 +38,8 @@ type Library struct {
 	Spawn func(b *compare.B) func(n int)
 	// Savina starts the framework for one run of a workload of savina/*.
 	Savina func(b *compare.B, workload string) savina.Run
-	// Remote starts the other process of remote/* and connects to it.
-	Remote func(b *compare.B) Remote
+	// Remote starts one node of remote/*.
+	Remote remote.Contender
 	// Roles are the other processes, by name; see compare.B.Start.
 	Roles map[string]compare.Role
 }
@@ -56,10 +58,9 @@ var peerPrograms = []peer{
 	{name: "protoactor", variant: "default", program: "protoactor", groups: "mailbox send call pingpong spawn savina remote"},
 	{name: "protoactor", variant: "lockfree", program: "protoactor", groups: "mailbox send call pingpong"},
 	{name: "protoactor", variant: "bounded", program: "protoactor", groups: "mailbox send call pingpong"},
-	{name: "hollywood", program: "hollywood", groups: "mailbox send call pingpong spawn savina", spawnScale: 4},
-	{name: "ergo", program: "ergo", groups: "mailbox send call pingpong spawn savina", spawnScale: 2},
+	{name: "hollywood", program: "hollywood", groups: "mailbox send call pingpong spawn savina remote", spawnScale: 4},
+	{name: "ergo", program: "ergo", groups: "mailbox send call pingpong spawn savina remote", spawnScale: 2},
 	{name: "goakt", program: "goakt", groups: "mailbox send call pingpong spawn savina", spawnScale: 10},
-	{name: "nats", program: "nats", groups: "remote"},
 }
 
 // All returns every case in the order of the report. Libraries given here are
@@ -80,7 +81,7 @@ func All(linked ...Library) []compare.Case {
 func Plain() []Library {
 	return []Library{
 		troupeLibrary(), goroutineLibrary(), channel(100), channel(1024), linkedLibrary(), mutexLibrary(),
-		remoteInline(),
+		{Name: "byhand", Remote: byhand.Start},
 	}
 }
 
@@ -89,6 +90,9 @@ func Roles(linked ...Library) map[string]compare.Role {
 	roles := map[string]compare.Role{}
 	for _, lib := range linked {
 		maps.Copy(roles, lib.Roles)
+		if lib.Remote != nil {
+			roles[remoteRole(lib)] = lib.Remote.Role
+		}
 	}
 	return roles
 }

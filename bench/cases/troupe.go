@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/troupe-go/troupe"
+	remotetroupe "github.com/troupe-go/troupe/bench/cases/remote/withtroupe"
 	"github.com/troupe-go/troupe/bench/cases/savina/withtroupe"
 	"github.com/troupe-go/troupe/bench/compare"
 	"github.com/troupe-go/troupe/internal/core/mpsc"
@@ -18,7 +19,7 @@ func troupeLibrary() Library {
 	return Library{
 		Name: compare.Ours, Mailbox: troupeMailbox, Send: troupeSend,
 		Call: troupeCall("member"), PingPong: troupePingPong, Spawn: troupeSpawn, Savina: troupeSavina(withtroupe.Numbers),
-		Remote: troupeRemote("counter"), Roles: map[string]compare.Role{"troupe": troupeFar, "host": host},
+		Remote: remotetroupe.Start, Roles: map[string]compare.Role{"host": host},
 	}
 }
 

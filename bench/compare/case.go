@@ -77,9 +77,10 @@ type B struct {
 	// N is the number of operations that each run will perform.
 	N int
 
-	cleanup []func()
-	metrics map[string]float64
-	elapsed time.Duration // set by the work when it times a part of itself
+	cleanup    []func()
+	metrics    map[string]float64
+	elapsed    time.Duration // set by the work when it times a part of itself
+	operations int64         // set by the work when it chooses its own length
 }
 
 // Cleanup registers f to run after the last run, last registered first.
@@ -103,6 +104,9 @@ func Quantile(sorted []time.Duration, q float64) float64 {
 // Elapsed replaces the measured time of the run that calls it, for work of
 // which only a part is the question.
 func (b *B) Elapsed(d time.Duration) { b.elapsed = d }
+
+// Operations replaces n in the results of the run that calls it, for work that chooses its own length.
+func (b *B) Operations(count int64) { b.operations = count }
 
 // Must panics on an error of the preparation or the work. The panic ends the
 // sample's process, and its text is reported for the contender.

@@ -80,7 +80,7 @@ func measure(c Case, who Contender, n, runs int) (s sample) {
 	var before, after runtime.MemStats
 	for i := 0; i < maxRuns && more(i, runs, total); i++ {
 		runtime.GC()
-		b.elapsed = 0
+		b.elapsed, b.operations = 0, int64(n)
 		runtime.ReadMemStats(&before)
 		start := time.Now()
 		work(n)
@@ -90,9 +90,9 @@ func measure(c Case, who Contender, n, runs int) (s sample) {
 		if b.elapsed > 0 {
 			elapsed = b.elapsed
 		}
-		ns = append(ns, float64(elapsed.Nanoseconds())/float64(n))
-		allocs = append(allocs, float64(after.Mallocs-before.Mallocs)/float64(n))
-		bytes = append(bytes, float64(after.TotalAlloc-before.TotalAlloc)/float64(n))
+		ns = append(ns, float64(elapsed.Nanoseconds())/float64(b.operations))
+		allocs = append(allocs, float64(after.Mallocs-before.Mallocs)/float64(b.operations))
+		bytes = append(bytes, float64(after.TotalAlloc-before.TotalAlloc)/float64(b.operations))
 	}
 	for _, f := range slices.Backward(b.cleanup) {
 		f()

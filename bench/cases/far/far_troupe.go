@@ -47,32 +47,6 @@ func (r CounterRef) SendNext(value int64) error {
 	return troupe.Post(r.Handle, &counterNext, counterNextArgs{Value: value})
 }
 
-// Add calls the handler Counter.Add and waits for its reply.
-//
-// Add is the handler of one-way messages: their first 8 bytes are a number.
-func (r CounterRef) Add(ctx context.Context, payload []byte) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &counterAdd, counterAddArgs{Payload: payload})
-	return err
-}
-
-// SendAdd sends a one-way message to Counter.Add without waiting.
-func (r CounterRef) SendAdd(payload []byte) error {
-	return troupe.Post(r.Handle, &counterAdd, counterAddArgs{Payload: payload})
-}
-
-// Total calls the handler Counter.Total and waits for its reply.
-//
-// Total returns the sum and the number of what Add was told.
-func (r CounterRef) Total(ctx context.Context) (int64, int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &counterTotal, wire.Empty{})
-	return reply.Sum, reply.Count, err
-}
-
-// SendTotal sends a one-way message to Counter.Total without waiting.
-func (r CounterRef) SendTotal() error {
-	return troupe.Post(r.Handle, &counterTotal, wire.Empty{})
-}
-
 // Home calls the handler Counter.Home and waits for its reply.
 //
 // Home returns the name of the node that the actor lives on.
@@ -90,8 +64,6 @@ func (r CounterRef) SendHome() error {
 // an initialization cycle between the method variables and the handlers that use them.
 type counterHandlers interface {
 	Next(ctx context.Context, value int64) (int64, error)
-	Add(ctx context.Context, payload []byte) error
-	Total(ctx context.Context) (int64, int64, error)
 	Home(ctx context.Context) (string, error)
 }
 
@@ -99,7 +71,7 @@ type counterHandlers interface {
 var _ counterHandlers = (*Counter)(nil)
 
 // counterMethods lists the handlers in order of their numbers.
-var counterMethods = []troupe.AnyMethod{&counterNext, &counterAdd, &counterTotal, &counterHome}
+var counterMethods = []troupe.AnyMethod{&counterNext, &counterHome}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Counter) TroupeMethods() []troupe.AnyMethod { return counterMethods }
@@ -128,52 +100,6 @@ var counterNext = troupe.Method[counterNextArgs, counterNextReply]{
 
 func counterInvokeNext(ctx context.Context, self any, args *counterNextArgs, reply *counterNextReply) (err error) {
 	reply.R0, err = self.(counterHandlers).Next(ctx, args.Value)
-	return err
-}
-
-type counterAddArgs struct {
-	Payload []byte `troupe:"1"`
-}
-
-var counterAdd = troupe.Method[counterAddArgs, wire.Empty]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Add",
-		Number:   2,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"payload"},
-	},
-	Invoke:      counterInvokeAdd,
-	AppendArgs:  counterAddAppendArgs,
-	ParseArgs:   counterAddParseArgs,
-	AppendReply: wire.AppendEmpty,
-	ParseReply:  wire.ParseEmpty,
-}
-
-func counterInvokeAdd(ctx context.Context, self any, args *counterAddArgs, _ *wire.Empty) (err error) {
-	err = self.(counterHandlers).Add(ctx, args.Payload)
-	return err
-}
-
-type counterTotalReply struct {
-	Sum   int64 `troupe:"1"`
-	Count int64 `troupe:"2"`
-}
-
-var counterTotal = troupe.Method[wire.Empty, counterTotalReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Total",
-		Number: 3,
-		Access: troupe.AccessServer,
-	},
-	Invoke:      counterInvokeTotal,
-	AppendArgs:  wire.AppendEmpty,
-	ParseArgs:   wire.ParseEmpty,
-	AppendReply: counterTotalAppendReply,
-	ParseReply:  counterTotalParseReply,
-}
-
-func counterInvokeTotal(ctx context.Context, self any, _ *wire.Empty, reply *counterTotalReply) (err error) {
-	reply.Sum, reply.Count, err = self.(counterHandlers).Total(ctx)
 	return err
 }
 
@@ -250,67 +176,6 @@ func counterNextParseReply(b []byte, m *counterNextReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("counterNextReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func counterAddAppendArgs(b []byte, m *counterAddArgs) []byte {
-	if len(m.Payload) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Payload)
-	}
-	return b
-}
-
-func counterAddParseArgs(b []byte, m *counterAddArgs) error {
-	*m = counterAddArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Payload
-			m.Payload, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("counterAddArgs 1:Payload", tag, i)
-		}
-	}
-	return nil
-}
-
-func counterTotalAppendReply(b []byte, m *counterTotalReply) []byte {
-	if m.Sum != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Sum))
-	}
-	if m.Count != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Count))
-	}
-	return b
-}
-
-func counterTotalParseReply(b []byte, m *counterTotalReply) error {
-	*m = counterTotalReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Sum
-			m.Sum = int64(v)
-		case 0x10: // Count
-			m.Count = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("counterTotalReply 1:Sum 2:Count", tag, i)
 		}
 	}
 	return nil

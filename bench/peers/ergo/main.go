@@ -19,6 +19,7 @@ import (
 func main() {
 	cases.Serve(cases.Library{
 		Name: "ergo", Mailbox: mailbox, Send: send, Call: call, PingPong: pingPong, Spawn: spawn, Savina: prepareSavina,
+		Remote: startRemote,
 	})
 }
 

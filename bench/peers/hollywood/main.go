@@ -20,6 +20,7 @@ func main() {
 	slog.SetDefault(slog.New(slog.NewTextHandler(io.Discard, nil)))
 	cases.Serve(cases.Library{
 		Name: "hollywood", Mailbox: mailbox, Send: send, Call: call, PingPong: pingPong, Spawn: spawn, Savina: prepareSavina,
+		Remote: startRemote,
 	})
 }
 

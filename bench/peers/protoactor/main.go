@@ -29,7 +29,7 @@ func main() {
 		libraries = append(libraries, cases.Library{
 			Name: "protoactor", Variant: m.name,
 			Mailbox: p.mailbox, Send: p.send, Call: p.call, PingPong: p.pingPong, Spawn: p.spawn, Savina: prepareSavina,
-			Remote: p.remote, Roles: map[string]compare.Role{"protoactor": p.serveRemote},
+			Remote: startRemote,
 		})
 	}
 	cases.Serve(libraries...)
