@@ -4,6 +4,7 @@ package cases
 
 import (
 	"fmt"
+	"log/slog"
 	"os"
 	"slices"
 	"strings"
@@ -59,7 +60,8 @@ const inCluster = "cluster"
 func clusterSavina(b *compare.B, workload string) savina.Run {
 	voters := voterList([]string{"n1"})
 	cluster := &troupe.ClusterConfig{Name: "bench", Listen: voters[0].Addr, Dev: true, Voter: true, Bootstrap: voters}
-	return withtroupe.Prepare(b, workload, troupe.Config{Name: voters[0].Name, Cluster: cluster}, withtroupe.Numbers())
+	logger := slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))
+	return withtroupe.Prepare(b, workload, troupe.Config{Name: voters[0].Name, Cluster: cluster, Logger: logger}, withtroupe.Numbers())
 }
 
 func savinaWork(w savina.Workload, prepare func(*compare.B, string) savina.Run) func(b *compare.B) func(n int) {

@@ -148,3 +148,15 @@ func TestRotateKeepsAll(t *testing.T) {
 		t.Errorf("rotate: got %v", got)
 	}
 }
+
+func TestWorkMayChooseItsOwnLength(t *testing.T) {
+	s := measure(Case{}, Contender{New: func(b *B) func(n int) {
+		return func(int) {
+			b.Elapsed(time.Second)
+			b.Operations(1000)
+		}
+	}}, 5, 1)
+	if s.Error != "" || s.NsOp != 1e6 {
+		t.Errorf("got %+v, want 1 ms for each operation", s)
+	}
+}

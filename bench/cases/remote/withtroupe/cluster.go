@@ -7,6 +7,8 @@ package withtroupe
 
 import (
 	"context"
+	"log/slog"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -60,7 +62,8 @@ func startNode(b *compare.B, n *remote.Node) *troupe.Node {
 	for i := range remote.Nodes {
 		cluster.Bootstrap = append(cluster.Bootstrap, troupe.Server{Name: remote.Name(i), Addr: n.Addr(i)})
 	}
-	node, err := troupe.New(troupe.Config{Name: name, Cluster: cluster})
+	logger := slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))
+	node, err := troupe.New(troupe.Config{Name: name, Cluster: cluster, Logger: logger})
 	compare.Must(err)
 	troupe.Provide(node, n)
 	asSender, asReceiver := placeOn(func(int64) int { return 0 }), placeOn(n.NodeOf)
