@@ -177,8 +177,14 @@ type codec struct {
 	err  error
 }
 
+// compile does nothing after compileIn.
 func (p *codecPair) compile(args, reply reflect.Type) {
-	var cache wire.Cache
+	if p.reply.wire == nil {
+		p.compileIn(new(wire.Cache), args, reply)
+	}
+}
+
+func (p *codecPair) compileIn(cache *wire.Cache, args, reply reflect.Type) {
 	p.args.wire, p.args.err = cache.For(args)
 	p.reply.wire, p.reply.err = cache.For(reply)
 }

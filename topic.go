@@ -53,8 +53,9 @@ func Subscribe[M any](a ActorHolder, topic string, fn func(ctx context.Context, 
 			return nil
 		},
 	}
-	s.method = m.untyped().(*typeless)
 	n := c.kind.node
+	m.core.codecs.compileIn(&n.topics.codecs, reflect.TypeFor[topicArgs[M]](), reflect.TypeFor[struct{}]())
+	s.method = m.untyped().(*typeless)
 	if n.cluster != nil {
 		if err := n.cluster.topics.check(topic); err != nil {
 			return nil, err
@@ -174,6 +175,7 @@ func (s *subscription) cancel() {
 // topicTable holds the subscriptions of a node.
 type topicTable struct {
 	node   *Node
+	codecs wire.Cache // for the methods of all subscriptions
 	mu     sync.RWMutex
 	topics map[string]*topic
 }

@@ -79,7 +79,7 @@ func TestUnsubscribe(t *testing.T) {
 // TestTopicOfManySubscribers: what a subscription and its end cost does not grow with the
 // number of subscribers. Copies of their list would show in the bytes allocated.
 func TestTopicOfManySubscribers(t *testing.T) {
-	const each = 4 << 10 // bytes; a list of half of the subscribers takes 40 KB or more
+	const each = 2 << 10 // bytes; a list of half of the subscribers takes 40 KB or more
 	subscribers := 50_000
 	if !testlevel.IsLong() {
 		subscribers = 10_000
