@@ -418,8 +418,7 @@ type incoming struct {
 	reply remoteReply
 }
 
-// metaOf returns the meta of a received message. Consecutive one-way messages with equal metadata
-// share one.
+// metaOf returns the meta of a received message.
 func (cl *cluster) metaOf(from transport.Link, sender *messageSender, msg *frame.Message, c *cell, isLate bool) *meta {
 	head := meta{
 		toEpoch: msg.Epoch, hops: max(msg.Hops, 1), route: msg.Way, path: msg.Path,
@@ -430,14 +429,7 @@ func (cl *cluster) metaOf(from transport.Link, sender *messageSender, msg *frame
 		head.queued = cl.node.now()
 	}
 	if msg.Call == 0 && len(msg.Chain) == 0 {
-		came := &c.extra().lastIncoming
-		if last := came.Load(); last != nil && *last == head {
-			return last
-		}
-		m := new(meta)
-		*m = head
-		came.Store(m)
-		return m
+		return c.incomingMeta(&head)
 	}
 	in := &incoming{meta: head}
 	m := &in.meta
@@ -460,6 +452,18 @@ func (cl *cluster) metaOf(from transport.Link, sender *messageSender, msg *frame
 		}
 		m.chain = link
 	}
+	return m
+}
+
+// incomingMeta returns a meta that equals head. Consecutive one-way messages with equal metadata share one.
+func (c *cell) incomingMeta(head *meta) *meta {
+	came := &c.extra().lastIncoming
+	if last := came.Load(); last != nil && *last == *head {
+		return last
+	}
+	m := new(meta)
+	*m = *head
+	came.Store(m)
 	return m
 }
 

@@ -270,18 +270,6 @@ func (r *fanIn) check(msg frame.Message, now streakView) error {
 	return nil
 }
 
-// incomingMeta returns a meta that equals head. Consecutive one-way messages with equal metadata share one.
-func (c *cell) incomingMeta(head *meta) *meta {
-	came := &c.extra().lastIncoming
-	if last := came.Load(); last != nil && *last == *head {
-		return last
-	}
-	m := new(meta)
-	*m = *head
-	came.Store(m)
-	return m
-}
-
 // lostFanOut reports the messages of a frame that reaches none of its receivers.
 func (cl *cluster) lostFanOut(b []byte, reason error) {
 	f, err := frame.ParseFanOut(b)
