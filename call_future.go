@@ -78,7 +78,7 @@ func AskFrom[R any](ctx context.Context, from Caller, ref Ref, method string, ar
 	if err != nil {
 		f.end(&CallError{To: ref, Method: method, Err: err})
 	} else {
-		f.send(ctx, h, e, func(at pointer) { *result = *(*R)(at) })
+		f.send(ctx, HandleOf(from, ref), e, func(at pointer) { *result = *(*R)(at) })
 	}
 	return Future[R]{f, result}
 }
@@ -94,7 +94,7 @@ func InvokeAsync[T, A, R any](ctx context.Context, h Handle, m *Method[A, R], ar
 	}
 	*(*A)(at) = args
 	f, result := newFuture(h.from), new(T)
-	f.send(ctx, h.opened(), e, func(at pointer) { *result = *(*T)(at) })
+	f.send(ctx, h, e, func(at pointer) { *result = *(*T)(at) })
 	*out = Future[T]{f, result}
 }
 
@@ -133,13 +133,15 @@ type future struct {
 	firstTurn *sysMsg
 	notify    func()
 
-	handle sending // zero for WhenAll
+	handle Handle // zero for WhenAll
 	method erased
+	callee uint32 // the senderHash of handle
 
 	// These fields are set while the call is in flight. call is nil if a closing actor has not sent it.
 	call         *call
 	span         *span
 	store        func(results pointer)
+	received     sysMsg  // the entry of CallEnded
 	older, newer *future // see lifeExt.futures
 }
 
@@ -189,7 +191,7 @@ func (f *future) then(done func(context.Context)) {
 		})
 	}}
 	if f.method != nil {
-		turn.kind, turn.callee = callResult, senderHash(f.handle.ref)
+		turn.kind, turn.callee = callResult, f.callee
 	}
 	if !f.ended && f.firstTurn == nil && f.notify == nil {
 		f.firstTurn = turn // the usual case needs no further allocation
@@ -231,16 +233,19 @@ func joinFutures(owner *cell, parts []*future, collect func() error) *future {
 }
 
 // send begins the call, and takes ownership of e. store copies the results out of the reply.
-func (f *future) send(ctx context.Context, h sending, e envelope, store func(results pointer)) {
+func (f *future) send(ctx context.Context, to Handle, e envelope, store func(results pointer)) {
+	var h sending
+	to.open(&h)
 	if err := f.admit(ctx, &h); err != nil {
 		f.end(h.failed(e, err))
 		return
 	}
 	n, caller := h.node, h.from
+	f.handle, f.callee = to, senderHash(h.ref)
 	x := caller.extra()
 	if x.closing || n.stopping.Load() {
 		// The future fails in runLastTurns. If it failed now, a retry in its continuation would loop.
-		x.closing, f.handle, f.method = true, h, e.m
+		x.closing, f.method = true, e.m
 		e.m.drop(e)
 		caller.linkFuture(f)
 		return
@@ -251,7 +256,7 @@ func (f *future) send(ctx context.Context, h sending, e envelope, store func(res
 		return
 	}
 	from := n.inherit(ctx)
-	f.handle, f.method, f.store = h, e.m, store
+	f.method, f.store = e.m, store
 	f.call = n.beginCall(caller, from.deadline, f)
 	cl := f.call
 	cl.m, cl.target = e.m, target
@@ -291,7 +296,8 @@ func (f *future) admit(ctx context.Context, h *sending) error {
 
 // CallEnded implements pending.Listener. Any goroutine may call it.
 func (f *future) CallEnded() {
-	if !f.owner.cell.pushSystem(f.receive) {
+	f.received.run = f.receive
+	if !f.owner.cell.pushEntry(&f.received) {
 		_ = f.takeOutcome() // the actor is gone, but the call must be recycled
 	}
 }
@@ -302,14 +308,19 @@ func (f *future) receive(c *cell) {
 	c.unlinkFuture(f)
 	err := f.takeOutcome()
 	if err != nil {
-		err = f.handle.callFailed(f.method, err)
+		err = f.failure(err)
 	}
 	f.end(err)
 }
 
+func (f *future) failure(err error) error {
+	h := f.handle.opened()
+	return h.callFailed(f.method, err)
+}
+
 // takeOutcome stores the results, or returns the error. It uses the call table only if the call was not abandoned.
 func (f *future) takeOutcome() error {
-	n := f.handle.node
+	n := f.owner.Node()
 	r, err := n.outcome(f.call)
 	if err == nil {
 		f.store(f.method.resultsIn(r.at))
@@ -327,8 +338,8 @@ func (f *future) cancel(c *cell) {
 	switch {
 	case f.call == nil:
 		c.unlinkFuture(f)
-		f.end(f.handle.callFailed(f.method, &refusal{errCallerStops}))
-	case f.handle.node.calls.Abandon(&f.call.Call):
+		f.end(f.failure(&refusal{errCallerStops}))
+	case c.kind.node.calls.Abandon(&f.call.Call):
 		f.call.Err = errCallerStops
 		f.receive(c)
 	}

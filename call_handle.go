@@ -61,11 +61,11 @@ func (k *kind) initTemplates() {
 func HandleOf(from Caller, ref Ref) Handle {
 	n, sender := callerNode(from)
 	if n == nil {
-		return Handle{to: sendingOf(from, ref)}
+		return wholeHandle(sendingOf(from, ref))
 	}
 	k := n.kindOf(ref.Kind)
 	if k == nil {
-		return Handle{to: sendingOf(from, ref)}
+		return wholeHandle(sendingOf(from, ref))
 	}
 	var template int64
 	if takenWhileDraining(from, sender) {
@@ -81,7 +81,7 @@ func HandleOf(from Caller, ref Ref) Handle {
 		return Handle{c, sender, template}
 	}
 	if ref.Name != "" {
-		return Handle{to: sendingOf(from, ref)}
+		return wholeHandle(sendingOf(from, ref))
 	}
 	return Handle{&k.templates[template], sender, ref.ID}
 }
@@ -99,12 +99,12 @@ const maxForeignTemplates = 4096
 func (k *kind) foreignHandle(from Caller, ref Ref) Handle {
 	s := sendingOf(from, ref)
 	if ref.Name != "" {
-		return Handle{to: s}
+		return wholeHandle(s)
 	}
 	template, ok := k.foreignTemplates.Load(foreignTemplate{ref.Node, s.whileDraining})
 	if !ok {
 		if k.foreignTemplateCount.Add(1) > maxForeignTemplates {
-			return Handle{to: s}
+			return wholeHandle(s)
 		}
 		made := s
 		made.from, made.ref.ID = nil, 0
@@ -112,6 +112,9 @@ func (k *kind) foreignHandle(from Caller, ref Ref) Handle {
 	}
 	return Handle{template, s.from, ref.ID}
 }
+
+// wholeHandle returns the allocated form of a Handle.
+func wholeHandle(s sending) Handle { return Handle{to: s, from: s.from} }
 
 // open expands h into the zero *s.
 func (h Handle) open(s *sending) {
@@ -162,7 +165,7 @@ func (h Handle) Ref() Ref { return h.opened().ref }
 func (h Handle) With(ctx context.Context) Handle {
 	s := h.opened()
 	s.ctx = ctx
-	return Handle{to: s}
+	return wholeHandle(s)
 }
 
 // Post sends a one-way message. Generated Send methods call it. It returns once the message is

@@ -188,8 +188,9 @@ func (c *cell) dropUnsentFutures() {
 			continue
 		}
 		c.unlinkFuture(f)
-		f.handle.kind.count(CountDropStopped, 1)
-		c.kind.node.deadLetter(DeadLetter{To: f.handle.ref, Method: f.method.Info().Name, From: c.ref(), Reason: ErrStopped})
+		h := f.handle.opened()
+		h.kind.count(CountDropStopped, 1)
+		c.kind.node.deadLetter(DeadLetter{To: h.ref, Method: f.method.Info().Name, From: c.ref(), Reason: ErrStopped})
 		c.warnOfEndlessTurns()
 	}
 }
