@@ -61,7 +61,7 @@ func (k *kind) spawn(parent *cell, init initFunc) (*cell, error) {
 	k.registry.Add(&c.key)
 	t := n.turns.Get().(*runner)
 	defer n.putRunner(t)
-	c.turn = t
+	c.turn, t.callersWorker = t, parent.busyWorker()
 	if parent != nil && parent.turn != nil {
 		t.inline.chain = &chainLink{ref: parent.ref(), cell: parent, epoch: parent.epoch.Load()}
 		if m := parent.turn.meta; m != nil {

@@ -194,12 +194,29 @@ func Post[A, R any](h Handle, m *Method[A, R], args A) error {
 
 // post sends j.env, a message for m, and takes ownership of it.
 func (h Handle) post(m *typeless, j *job) error {
-	if c, ok := h.to.(*cell); ok && c.postNear(h.from, m, j) {
+	if c := h.cell(); c != nil && c.postNear(h.from, m, j) {
 		return nil
 	}
 	var s sending
 	h.open(&s)
 	return s.post(m, j)
+}
+
+// cell returns the target's cell, or nil. The cell may be gone.
+func (h Handle) cell() *cell {
+	if c, ok := h.to.(*cell); ok {
+		return c
+	}
+	return h.laterCell()
+}
+
+// laterCell finds a cell that was created after the handle, as by its first message.
+func (h Handle) laterCell() *cell {
+	template, ok := h.to.(*sending)
+	if !ok || template.ref.Node != "" {
+		return nil
+	}
+	return cellOf(template.kind.registry.Peek(h.id, ""))
 }
 
 // postNear is the fast path of a send to an actor on this node. It reports false if the message in j.env needs the

@@ -15,8 +15,8 @@ type rotated struct{ *typeless }
 
 // postRotated is postNear for the arguments at args. m.pointerAt must not be 0.
 func (h Handle) postRotated(m *typeless, args pointer) bool {
-	c, ok := h.to.(*cell)
-	if !ok {
+	c := h.cell()
+	if c == nil {
 		return false
 	}
 	var j job

@@ -217,7 +217,7 @@ func (c *cell) leaveTurn() {
 type runner struct {
 	job            // env is the message to handle, and cell is the running cell of a worker
 	worker pointer // see workerOf; nil unless a worker runs the turn and can run another cell next
-	// callersWorker is the busyWorker of the caller of an inline turn.
+	// callersWorker is the busyWorker of the actor on whose goroutine an inline turn or a Spawn runs.
 	callersWorker pointer
 
 	inline meta

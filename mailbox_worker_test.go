@@ -47,6 +47,13 @@ func (s slowStore) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.R
 	return s.Memory.Find(ctx, t, q)
 }
 
+type slowStarter struct{ troupe.Actor }
+
+func (*slowStarter) OnActivate(ctx context.Context) error {
+	sleep.For(ctx, blockTime)
+	return nil
+}
+
 type inlineRelay struct{ troupe.Actor }
 
 func (r *inlineRelay) Pass(ctx context.Context, script int64) error {
@@ -113,6 +120,11 @@ var blockingOperations = map[string]func(b *blockedTurn) error{
 	"call from an Inline callee": func(b *blockedTurn) error {
 		b.wake()
 		return troupe.CallFrom(b.ctx, b, troupe.ID("inline", 2), "Pass", nil, b.nap)
+	},
+	"Spawn": func(b *blockedTurn) error {
+		b.wake()
+		_, err := troupe.Spawn[slowStarter](b, "child", nil)
+		return err
 	},
 	"send that waits for space": func(b *blockedTurn) error {
 		err := b.fill(b.other("waiting", 2), 1)
@@ -206,6 +218,7 @@ func testBlockedTurn(t *testing.T, operation func(*blockedTurn) error, isOneWay 
 	c := troupetest.Start(t, troupetest.Config{Nodes: 2, Setup: func(_ int, n *troupe.Node) {
 		require.NoError(t, n.Register(
 			troupe.Virtual[txtest.Account]("account", byParity, troupe.MailboxLimit(2000)),
+			troupe.Local[slowStarter]("child"),
 			troupe.Virtual[inlineRelay]("inline", byParity, troupe.Inline()),
 			troupe.Virtual[txtest.Account]("waiting", byParity, troupe.MailboxLimit(1), troupe.OnFull(troupe.Wait))))
 		troupe.Provide(n, db)
