@@ -103,6 +103,33 @@ func TestKindsWithSimilarNames(t *testing.T) {
 	require.Nil(t, n.kindOf("a300-...z"))
 }
 
+// idleAtPush makes its receiver idle while route pushes the message, which is after it has tried to acquire the receiver.
+type idleAtPush struct {
+	*typeless
+	receiver *cell
+}
+
+func (m idleAtPush) payloadBytes(pointer, uint64) int64 {
+	m.receiver.tryIdle()
+	return 0
+}
+
+func TestCalleeThatGoesIdleDuringTheCallWaitsForNoTimer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, callee := startNode(t, Config{}, Virtual[probe]("probe"), Virtual[adder]("adder")), ID("adder", 1)
+		require.NoError(t, n.Call(bg, callee, "Add", nil, 1))
+		synctest.Wait()
+		c, start := n.kindOf("adder").find(callee), time.Now()
+		require.True(t, c.tryAcquire())
+		require.NoError(t, do(t, n, ID("probe", 1), func(ctx context.Context, p *probe) error {
+			h := sendingOf(p, callee)
+			_, err := h.call(ctx, &envelope{m: idleAtPush{&addMethod.core, c}})
+			return err
+		}))
+		require.Zero(t, time.Since(start))
+	})
+}
+
 // collector has one handler for each layout of arguments. It records them, and waits for its gate.
 type collector struct {
 	Actor
@@ -529,7 +556,7 @@ func TestWhereArgumentsLie(t *testing.T) {
 	for word, values := range [][]any{{oneString{}, ledArgs{}, struct{ P *int }{}}, {lateString{}}} {
 		for _, v := range values {
 			at, ok := onlyPointer(reflect.TypeOf(v))
-			require.Equal(t, strconv.IntSize == 64, ok && at == uintptr(word), "%T", v)
+			require.Equal(t, strconv.IntSize == 64, ok && at == uint32(word), "%T", v)
 		}
 	}
 	for _, v := range []any{struct{}{}, struct{ N int }{}, twoStrings{}, longArgs{}, struct{ V any }{}, struct{ S oneString }{}} {

@@ -101,11 +101,12 @@ type Method[A, R any] struct {
 // pointers. A generic function is compiled once for every handler of a game, so there are as few as possible.
 type typeless struct {
 	once sync.Once
+	// pointerAt is the index of the only word of A that is a pointer, if an envelope can hold A only as rotated.
+	// Otherwise it is 0.
+	pointerAt atomic.Uint32
 	// inlineAt is the offset of A in an envelope; see envelope.ptr and words. It is 0 if A does not fit, and
 	// until know has finished.
-	inlineAt atomic.Uintptr
-	// pointerAt is the index of the only word of A that is a pointer, if A fits into an envelope only as rotated. Otherwise it is 0.
-	pointerAt atomic.Uintptr
+	inlineAt  atomic.Uintptr
 	argsType  reflect.Type
 	replyType reflect.Type
 	argsSize  uintptr
@@ -590,11 +591,12 @@ func payloadBytes(fields []sizedField, p unsafe.Pointer) int64 {
 // onlyPointer returns the index of the word of the struct type t that is a pointer, if t can be stored in an envelope. The
 // struct must fit, have one string, slice, map or pointer, and hold no other pointer. This needs a 64-bit platform, where
 // a length has the size of an element of envelope.words.
-func onlyPointer(t reflect.Type) (word uintptr, ok bool) {
+func onlyPointer(t reflect.Type) (word uint32, ok bool) {
 	if unsafe.Sizeof(uintptr(0)) != 8 || t.Kind() != reflect.Struct || t.Size() > 8+inlineBytes {
 		return 0, false
 	}
-	for f := range t.Fields() {
+	for i := range t.NumField() {
+		f := t.Field(i)
 		if !hasPointers(f.Type) {
 			continue
 		}
@@ -603,7 +605,7 @@ func onlyPointer(t reflect.Type) (word uintptr, ok bool) {
 		if ok || !beginsWithPointer {
 			return 0, false
 		}
-		word, ok = f.Offset/8, true
+		word, ok = uint32(f.Offset/8), true
 	}
 	return word, ok
 }

@@ -22,15 +22,15 @@ func (h Handle) postRotated(m *typeless, args pointer) bool {
 	var j job
 	at, words := m.pointerAt.Load(), unsafe.Slice((*uint64)(args), m.argsSize/8)
 	j.env.m, j.env.ptr = rotated{m}, *(*pointer)(pointer(&words[at]))
-	for i := range uintptr(len(words) - 1) {
+	for i := range uint32(len(words) - 1) {
 		j.env.words[i] = words[wordAfter(at+i, words)]
 	}
 	return c.postNear(h.from, m, &j)
 }
 
 // wordAfter returns the index that follows i in a circle of words. i must be less than twice their number, minus 1.
-func wordAfter(i uintptr, words []uint64) uintptr {
-	if count := uintptr(len(words)); i+1 >= count {
+func wordAfter(i uint32, words []uint64) uint32 {
+	if count := uint32(len(words)); i+1 >= count {
 		return i + 1 - count
 	}
 	return i + 1
@@ -41,7 +41,7 @@ func (m rotated) unpack(e *envelope) {
 	args := m.newArgs()
 	at, words := m.pointerAt.Load(), unsafe.Slice((*uint64)(args), m.argsSize/8)
 	*(*pointer)(pointer(&words[at])) = e.ptr
-	for i := range uintptr(len(words) - 1) {
+	for i := range uint32(len(words) - 1) {
 		words[wordAfter(at+i, words)] = e.words[i]
 	}
 	e.m, e.ptr, e.words[0] = m.typeless, args, 0
