@@ -202,9 +202,12 @@ func TestBlockedTurnLeavesNoActorToTheTimer(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { testBlockedTurn(t, blockingOperations[name], true) })
 		})
 	}
+	t.Run("call of a Reentrant actor", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) { testBlockedTurn(t, blockingOperations["call"], false, troupe.Reentrant()) })
+	})
 }
 
-func testBlockedTurn(t *testing.T, operation func(*blockedTurn) error, isOneWay bool) {
+func testBlockedTurn(t *testing.T, operation func(*blockedTurn) error, isOneWay bool, options ...troupe.KindOption) {
 	db, err := orm.Open(t.Context(), slowStore{ormtest.NewMemory()}, orm.Config{
 		Logger: slog.New(slog.DiscardHandler),
 		Types:  []*orm.Type{orm.Document[txtest.Data]("account"), orm.Document[txtest.Side]("side")},
@@ -217,7 +220,7 @@ func testBlockedTurn(t *testing.T, operation func(*blockedTurn) error, isOneWay 
 	})
 	c := troupetest.Start(t, troupetest.Config{Nodes: 2, Setup: func(_ int, n *troupe.Node) {
 		require.NoError(t, n.Register(
-			troupe.Virtual[txtest.Account]("account", byParity, troupe.MailboxLimit(2000)),
+			troupe.Virtual[txtest.Account]("account", append(options, byParity, troupe.MailboxLimit(2000))...),
 			troupe.Local[slowStarter]("child"),
 			troupe.Virtual[inlineRelay]("inline", byParity, troupe.Inline()),
 			troupe.Virtual[txtest.Account]("waiting", byParity, troupe.MailboxLimit(1), troupe.OnFull(troupe.Wait))))
