@@ -228,7 +228,8 @@ func (c *cell) postNear(from *cell, m *typeless, j *job) bool {
 	k := c.kind
 	isHere := k.near || k.direct && c.where.Load() == whereHere
 	carriesContext := from.turnSpan() != nil || from.uncommitted() >= byFallback
-	if !isHere || carriesContext || k.node.draining.Load() {
+	mayOvertake := c.hasWaiters() && k.node.cluster != nil // K1
+	if !isHere || carriesContext || mayOvertake || k.node.draining.Load() {
 		return false
 	}
 	e := &j.env

@@ -362,8 +362,9 @@ func (b *mailbox) offer(e envelope) {
 // without a goroutine, because the connection's reader must go on serving other actors.
 //
 //   - K1: While the wait queue is not empty, push treats the mailbox as full, so a new message
-//     cannot overtake a waiting one from the same sender. The fast path of Post skips this check.
-//     That is safe because a local sender is blocked for as long as its earlier message waits.
+//     cannot overtake a waiting one from the same sender. On a standalone node, the fast path of Post
+//     skips this check, because a local sender is blocked for as long as its earlier message waits.
+//     In a cluster, the sender may have moved here after it sent that message.
 //   - K2: No message keeps waiting while the mailbox is empty. A new waiter first becomes visible
 //     in mailboxExt.waiters, and then retries if the mailbox is at most half full. The consumer
 //     checks for waiters while it pops, and again after it has gone idle. So one of the two sees

@@ -124,3 +124,70 @@ func TestSendToANeighborNeedsTheNodeLease(t *testing.T) {
 		require.Less(t, time.Duration(handled[len(handled)-1].Number), 3*time.Second, "a handler has run after the node lease")
 	})
 }
+
+// slowReader takes 1 ms for each message. A message of numbers takes no bytes of a mailbox.
+type slowReader struct {
+	troupe.Actor
+	read chan<- int64
+}
+
+type bareNumber struct{ Number int64 }
+
+var slowRead = &troupe.Method[bareNumber, CounterNone]{
+	MethodInfo: troupe.MethodInfo{Name: "Read", Number: 1},
+	Invoke: func(_ context.Context, self any, args *bareNumber, _ *CounterNone) error {
+		time.Sleep(time.Millisecond)
+		self.(*slowReader).read <- args.Number
+		return nil
+	},
+}
+
+func (r *slowReader) OnActivate(context.Context) error {
+	r.read, _ = troupe.Service[chan int64](r)
+	return nil
+}
+
+func (*slowReader) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMethod{slowRead} }
+
+func TestSenderThatMovesToItsReceiverStaysBehindItsWaitingMessages(t *testing.T) {
+	const fromAfar, fromNear = 800, 20
+	for _, kind := range []string{"virtual", "spawned"} {
+		t.Run(kind, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				read := make(chan int64, fromAfar+fromNear)
+				c := troupetest.Start(t, troupetest.Config{Setup: func(_ int, n *troupe.Node) {
+					limit, wait := troupe.MailboxLimit(20), troupe.OnFull(troupe.Wait)
+					require.NoError(t, n.Register(troupe.Virtual[nearActor]("sender", OnNode("n1")),
+						troupe.Virtual[slowReader]("virtual", OnNode("n0"), limit, wait), troupe.Local[slowReader]("spawned", limit, wait)))
+					troupe.Provide(n, read)
+				}})
+				sender, receiver, sent := troupe.ID("sender", 1), troupe.ID("virtual", 1), int64(0)
+				if kind == "spawned" {
+					var err error
+					receiver, err = troupe.Spawn[slowReader](c.Node(0), kind, nil)
+					require.NoError(t, err)
+				}
+				send := func(from *troupe.Node, count int) {
+					_, err := troupe.Invoke(bg, troupe.HandleOf(from, sender), neighborRun, func(a *nearActor) {
+						for range count {
+							assert.NoError(t, troupe.Post(troupe.HandleOf(a, receiver), slowRead, bareNumber{sent}))
+							sent++
+						}
+					})
+					require.NoError(t, err)
+				}
+				send(c.Node(1), fromAfar)
+				require.NoError(t, c.Node(1).Inspect().Move(bg, sender, "n0"))
+				time.Sleep(50 * time.Millisecond)
+				require.Less(t, len(read), fromAfar/2)
+				for range fromNear {
+					time.Sleep(1300 * time.Microsecond) // the mailbox has space at some of these times
+					send(c.Node(0), 1)
+				}
+				for want := range sent {
+					require.Equal(t, want, <-read)
+				}
+			})
+		})
+	}
+}
