@@ -44,6 +44,21 @@ func TestDraftsLeaveNoTrace(t *testing.T) {
 	w.mustGen("-check", "./inn")
 }
 
+func TestRegistrationReplacesNoDraft(t *testing.T) {
+	long(t)
+	t.Parallel()
+	w := newInn(t)
+	_, err := w.save("a", "// more", "type Till struct { Cash, Tips int64 }\nvar _ orm.Doc[Till]\n// more")
+	require.NoError(t, err)
+	out, err := w.save("a", "var _ orm.Doc[Till]", `var _ = orm.Document[Till]("till")`)
+	require.NoError(t, err)
+	require.NotContains(t, out, "drafts")
+
+	out, err = w.save("a", `("till")`, `("safe")`)
+	require.NoError(t, err)
+	require.Contains(t, out, "document till: version 1, field Till.Cash", "the stored documents have the former name")
+}
+
 func TestEndOfDrafts(t *testing.T) {
 	long(t)
 	t.Parallel()

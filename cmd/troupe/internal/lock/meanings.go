@@ -23,6 +23,7 @@ const (
 	kindClass      = "kind"
 	structClass    = "struct"
 	constantsClass = "constants of"
+	documentClass  = "document"
 	methodSlot     = "method number "
 	checksumText   = "the fields with checksum"
 	retiredText    = "a removed entry"
@@ -68,7 +69,7 @@ func (f *File) meanings() meanings {
 	}
 	for key, entry := range f.Documents {
 		for version, shape := range entry.Versions {
-			o, slot := owner{"document", key}, fmt.Sprint("version ", version)
+			o, slot := owner{documentClass, key}, fmt.Sprint("version ", version)
 			all.addMembers(o, slot+", field ", key, shape)
 			if version > 1 {
 				all.add(o, slot, fmt.Sprintf("%s %08x", checksumText, crc32.ChecksumIEEE(fmt.Append(nil, shape.Structs))), key)
@@ -88,8 +89,9 @@ func (f *File) meanings() meanings {
 func (f *File) ReplacedDrafts(protected, now *File) (texts []string) {
 	before, after := protected.meanings(), now.meanings()
 	for o, slots := range f.meanings() {
+		current := after[now.registered(o)]
 		for slot, m := range slots {
-			isReplaced := before[o][slot].text != m.text && after[o][slot].text != m.text
+			isReplaced := before[o][slot].text != m.text && current[slot].text != m.text
 			if isReplaced && m.text != retiredText && !strings.HasPrefix(m.text, checksumText) {
 				texts = append(texts, fmt.Sprintf("%s %s: %s (%s)", o.class, o.name, slot, m.text))
 			}
@@ -97,6 +99,20 @@ func (f *File) ReplacedDrafts(protected, now *File) (texts []string) {
 	}
 	slices.Sort(texts)
 	return texts
+}
+
+// registered returns the owner in f of a document type that had no name yet, and so its Go type as its key.
+// It returns any other owner unchanged.
+func (f *File) registered(o owner) owner {
+	if o.class != documentClass || f.Documents[o.name] != nil {
+		return o
+	}
+	for _, key := range slices.Sorted(maps.Keys(f.Documents)) {
+		if f.Documents[key].GoType == o.name {
+			return owner{documentClass, key}
+		}
+	}
+	return o
 }
 
 func (all meanings) addKind(f *File, kind string, storedBy map[string]string) {
