@@ -34,6 +34,9 @@ func BuildStarter(ctx context.Context, dir string) (program string, err error) {
 	return buildStarter(ctx, dir, root, filepath.Join(root, "chaos/deploys/testdata"))
 }
 
+// earlierPlayer gives the player of an earlier release's starter the fields that testdata uses.
+var earlierPlayer = strings.NewReplacer("p.doc", "p.Doc", "\tdoc ", "\tDoc ", "// of the next miner", "\nOutbox orm.Outbox")
+
 // buildStarter uses the starter and the library in root, which may be those of another commit, and the files in added.
 func buildStarter(ctx context.Context, dir, root, added string) (program string, err error) {
 	starter := filepath.Join(root, "cmd/troupe/internal/scaffold/_game")
@@ -44,13 +47,16 @@ func buildStarter(ctx context.Context, dir, root, added string) (program string,
 	}
 	for _, edit := range []struct{ file, old, new string }{
 		{"main.go", "cfg := assembly()", "cfg := withAdditions(assembly())"},
-		{"game/player.go", "type PlayerData struct {", "type PlayerData struct {\nLedger Ledger\nOutbox orm.Outbox"},
+		{"game/player.go", "type PlayerData struct {", "type PlayerData struct {\nLedger Ledger"},
 		{"game/game_troupe.go", "{ return playerMethods }", "{ return append(playerMethods, addedMethods...) }"},
 	} {
 		original, edited := filepath.Join(starter, edit.file), filepath.Join(dir, filepath.Base(edit.file))
 		text, err := os.ReadFile(original)
 		if err != nil {
 			return "", err
+		}
+		if strings.Contains(string(text), "p.doc.Load(") {
+			text = []byte(earlierPlayer.Replace(string(text)))
 		}
 		if strings.Count(string(text), edit.old) != 1 {
 			return "", fmt.Errorf("%s must contain %q exactly once; update the edit", original, edit.old)

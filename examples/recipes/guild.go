@@ -14,6 +14,14 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
+// The errors of guilds.
+var (
+	ErrNameTaken = &troupe.UserError{Code: 21, Text: "the name is taken"}
+	ErrInGuild   = &troupe.UserError{Code: 22, Text: "leave your guild first"}
+	ErrNotLeader = &troupe.UserError{Code: 23, Text: "you are not the leader"}
+	ErrLookAlike = &troupe.UserError{Code: 24, Text: "use ordinary letters"}
+)
+
 const maxMembers = 50
 
 const maxGuildName = 20 // characters

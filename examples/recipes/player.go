@@ -3,8 +3,8 @@
 // Package recipes has the code of the manual's recipes: items, daily reset, stamina and offline earnings, mail,
 // trading, friends, guilds and payments. It is meant to be copied, not imported.
 //
-// Copy each file that a guide names into the tutorial's game; see docs/start/using-the-guides.md. Do not copy
-// player.go: it stands in for that game's player, so that the recipes can be tested without a gateway.
+// Copy each file that a guide names into the tutorial's game; see docs/start/tutorial.md. Do not copy player.go
+// and errors.go: they stand in for that game's files, so that the recipes can be tested without a gateway.
 package recipes
 
 import (
@@ -16,9 +16,6 @@ import (
 )
 
 //go:generate go run github.com/troupe-go/troupe/cmd/troupe gen
-
-// ErrNotEnoughGold is the tutorial's error.
-var ErrNotEnoughGold = &troupe.UserError{Code: 1, Text: "not enough gold"}
 
 // Kinds returns the kinds to register on every node.
 func Kinds() []troupe.Kind {

@@ -5,7 +5,12 @@ package recipes
 import (
 	"context"
 	"time"
+
+	"github.com/troupe-go/troupe"
 )
+
+// ErrNoStamina refuses an action that costs more points than the player has.
+var ErrNoStamina = &troupe.UserError{Code: 20, Text: "not enough stamina"}
 
 const (
 	maxStamina   = 20

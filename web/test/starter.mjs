@@ -65,9 +65,11 @@ try {
       await page.click("#hire");
       await shows(page, "price", 15);
       await page.waitForFunction(() => Number(document.querySelector("#gold").textContent) > 0); // from the miner
+      const id = await page.getByText(/^Player ID: [1-9]\d*$/).textContent();
       await shoot(page, `starter-${device}`);
       await page.reload();
       await shows(page, "miners", 1);
+      await shows(page, "player", id);
 
       await submit(page, "register", { name, password, email });
       await shows(page, "name", name);

@@ -68,21 +68,21 @@ var placeOrder = &troupe.Method[order, receipt]{
 		if err != nil {
 			return err
 		}
-		ledger := &p.doc.Data.Ledger
+		ledger := &p.Doc.Data.Ledger
 		entry.ID = int64(id)
 		ledger.Orders = append(ledger.Orders, entry)
 		*r = receipt{Player: p.ID(), ID: entry.ID, PID: os.Getpid(), Mails: len(ledger.Mails), Reminders: len(ledger.Reminders)}
 		if !o.Save {
 			return nil
 		}
-		return p.doc.Save(ctx)
+		return p.Doc.Save(ctx)
 	},
 }
 
 var receiveMail = &troupe.Method[Entry, struct{}]{
 	MethodInfo: troupe.MethodInfo{Name: "ReceiveMail", Number: 101, Durable: true},
 	Invoke: func(_ context.Context, self any, e *Entry, _ *struct{}) error {
-		ledger := &self.(*Player).doc.Data.Ledger
+		ledger := &self.(*Player).Doc.Data.Ledger
 		ledger.Mails = append(ledger.Mails, *e)
 		return nil
 	},
@@ -91,7 +91,7 @@ var receiveMail = &troupe.Method[Entry, struct{}]{
 var receiveReminder = &troupe.Method[Entry, struct{}]{
 	MethodInfo: troupe.MethodInfo{Name: "ReceiveReminder", Number: 102, Durable: true},
 	Invoke: func(_ context.Context, self any, e *Entry, _ *struct{}) error {
-		ledger := &self.(*Player).doc.Data.Ledger
+		ledger := &self.(*Player).Doc.Data.Ledger
 		ledger.Reminders = append(ledger.Reminders, *e)
 		return nil
 	},
@@ -102,8 +102,8 @@ var digAndSave = &troupe.Method[struct{}, struct{}]{
 	MethodInfo: troupe.MethodInfo{Name: "DigAndSave", Number: 103, Access: troupe.AccessClient},
 	Invoke: func(ctx context.Context, self any, _, _ *struct{}) error {
 		p := self.(*Player)
-		p.doc.Data.Gold++
-		return p.doc.Save(ctx)
+		p.Doc.Data.Gold++
+		return p.Doc.Save(ctx)
 	},
 }
 

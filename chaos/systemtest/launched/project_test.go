@@ -57,13 +57,14 @@ func (p project) tool() string {
 	return tool
 }
 
-// build compiles all releases into one program; see testdata/release.go. The package game is the starter's,
-// unchanged. The package grown is the same game after a developer has copied the recipes into it.
+// build compiles all releases into one program; see testdata/release.go. The package game is the starter's, without
+// its Outbox, so that a deploy adds one. The package grown is the same game after a developer has copied the recipes into it.
 func build(t *testing.T) programs {
 	p := newProject(t)
 	p.write("main.go", p.replace(p.read(p.dir, "main.go"), "WithEnvironment(cfg)", "WithEnvironment(withRelease(cfg))"))
 	p.write("release.go", p.read("testdata", "release.go"))
 	p.addRecipes(filepath.Join(repository, "examples/recipes"))
+	p.write("game/player.go", p.replace(p.read(p.dir, "game/player.go"), "\tOutbox ", "\t// Outbox "))
 
 	built := programs{game: filepath.Join(p.dir, "mygame"), tool: p.tool()}
 	p.run(built.tool, "gen", "./grown")
@@ -79,19 +80,18 @@ func (p project) addRecipes(recipes string) {
 		p.write("grown/"+name+".go", p.replace(p.read(recipes, name+".go"), "\npackage recipes\n", "\npackage grown\n"))
 	}
 	const document, actor = "type PlayerData struct {", "type Player struct {"
-	original, grown := strings.ReplaceAll(p.read(p.dir, "game/player.go"), "p.doc", "p.Doc"), p.read(p.dir, "grown/player.go")
+	original, grown := p.read(p.dir, "game/player.go"), p.read(p.dir, "grown/player.go")
 	p.write("grown/player.go", p.replace(grown,
 		"import (", "import (\n\"github.com/troupe-go/troupe/gate\"\n\"github.com/troupe-go/troupe/gate/live\"",
-		document+p.between(grown, document, "\n\n"), "//troupe:live 1\n"+document+p.between(original, document, "\n}"),
-		"map[string]int64 // counts", "map[string]int64 `orm:\"history\"` // counts",
+		document+p.between(grown, document, "\tRequests"), "//troupe:live 1\n"+document+p.between(original, document, "\tRequests"),
+		"`live:\"owner\"` // counts", "`live:\"owner\" orm:\"history\"` // counts",
 		actor, actor+p.between(original, "orm.Doc[PlayerData]", "\n}"),
-		"return p.startDailyReset()", `d.Price = price(d.Miners)
-			if err := p.view.Show(p, &p.Doc, live.Owner(&p.client)); err != nil {
+		"return p.startDailyReset()", `if err := p.View.Show(p, &p.Doc, live.Owner(&p.Client)); err != nil {
 				return err
 			}
 			return p.startDailyReset()`,
 	)+"\n// Session"+p.between(original, "// Session", "// Erase")+
-		"\n// mine"+p.between(original, "// mine", "// price")+
+		"\nfunc (p *Player) startMining"+p.between(original, "func (p *Player) startMining", "// price")+
 		"\nfunc price"+p.between(original, "func price", "\n")+"\n")
 }
 

@@ -35,7 +35,7 @@ func main() {
 
 // assembly returns the game's server. The tests run it too.
 func assembly() server.Config {
-	return server.Config{
+	cfg := server.Config{
 		Name:      "mygame",
 		Kinds:     game.Kinds(),
 		Documents: game.Documents(),
@@ -50,4 +50,6 @@ func assembly() server.Config {
 			postgres.Part(postgres.Options{}), // opens postgres:// in DATABASE_URL or -db
 		},
 	}
+	// Append further parts to cfg.Parts here.
+	return cfg
 }

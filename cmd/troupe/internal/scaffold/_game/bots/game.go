@@ -51,12 +51,51 @@ func (r PlayerClient) SendHire() error {
 	return r.session.SendRoute(r.route, 3, nil)
 }
 
+// MyID calls the handler Player.MyID and waits for its reply.
+//
+// MyID returns the ID by which other players name this player.
+func (r PlayerClient) MyID(ctx context.Context) (int64, error) {
+	reply, err := client.Invoke(ctx, r.session, r.route, 5, wire.AppendEmpty, playerMyIDParseReply, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendMyID sends a one-way message to Player.MyID without waiting.
+func (r PlayerClient) SendMyID() error {
+	return r.session.SendRoute(r.route, 5, nil)
+}
+
+type playerMyIDReply struct {
+	R0 int64 `troupe:"1"`
+}
+
 // PlayerDataState is what clients see of PlayerData. Receive it with a live.Mirror[PlayerDataState].
 type PlayerDataState struct {
-	Gold   int64 `troupe:"1" live:"all"`
-	Miners int64 `troupe:"2" live:"all"`
-	Price  int64 `troupe:"3" live:"all"`
+	Gold   int64            `troupe:"1" live:"all"`
+	Miners int64            `troupe:"2" live:"all"`
+	Price  int64            `troupe:"3" live:"all"`
+	Name   string           `troupe:"4" live:"all"`
+	Items  map[string]int64 `troupe:"5" live:"all"`
 }
 
 // LiveView returns the number that identifies the view.
 func (*PlayerDataState) LiveView() int32 { return 1 }
+func playerMyIDParseReply(b []byte, m *playerMyIDReply) error {
+	*m = playerMyIDReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerMyIDReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}

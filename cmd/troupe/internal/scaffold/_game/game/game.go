@@ -10,10 +10,14 @@ import (
 
 // Kinds returns the actor types.
 func Kinds() []troupe.Kind {
-	return []troupe.Kind{troupe.Virtual[Player]("player")}
+	return []troupe.Kind{
+		troupe.Virtual[Player]("player"),
+	}
 }
 
 // Documents returns the types that are saved in the database.
 func Documents() []*orm.Type {
-	return []*orm.Type{orm.Document[PlayerData]("player")}
+	return []*orm.Type{
+		orm.Document[PlayerData]("player"),
+	}
 }

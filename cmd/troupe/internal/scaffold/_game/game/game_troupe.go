@@ -75,6 +75,19 @@ func (r PlayerRef) SendHire() error {
 	return troupe.Post(r.Handle, &playerHire, wire.Empty{})
 }
 
+// MyID calls the handler Player.MyID and waits for its reply.
+//
+// MyID returns the ID by which other players name this player.
+func (r PlayerRef) MyID(ctx context.Context) (int64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerMyID, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendMyID sends a one-way message to Player.MyID without waiting.
+func (r PlayerRef) SendMyID() error {
+	return troupe.Post(r.Handle, &playerMyID, wire.Empty{})
+}
+
 // Erase calls the handler Player.Erase and waits for its reply.
 //
 // Erase is called when the player's account is deleted. Also remove the player from other actors here.
@@ -94,6 +107,7 @@ type playerHandlers interface {
 	Session(ctx context.Context, e gate.SessionEvent) error
 	Dig(ctx context.Context) error
 	Hire(ctx context.Context) error
+	MyID(ctx context.Context) (int64, error)
 	Erase(ctx context.Context) error
 }
 
@@ -101,7 +115,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerDig, &playerHire, &playerErase}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerDig, &playerHire, &playerErase, &playerMyID}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -167,6 +181,28 @@ func playerInvokeHire(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empt
 	})
 }
 
+type playerMyIDReply struct {
+	R0 int64 `troupe:"1"`
+}
+
+var playerMyID = troupe.Method[wire.Empty, playerMyIDReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "MyID",
+		Number: 5,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeMyID,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: playerMyIDAppendReply,
+	ParseReply:  playerMyIDParseReply,
+}
+
+func playerInvokeMyID(ctx context.Context, self any, _ *wire.Empty, reply *playerMyIDReply) (err error) {
+	reply.R0, err = self.(playerHandlers).MyID(ctx)
+	return err
+}
+
 var playerErase = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Erase",
@@ -216,6 +252,34 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSessionArgs 1:E", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerMyIDAppendReply(b []byte, m *playerMyIDReply) []byte {
+	if m.R0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
+	}
+	return b
+}
+
+func playerMyIDParseReply(b []byte, m *playerMyIDReply) error {
+	*m = playerMyIDReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerMyIDReply 1:R0", tag, i)
 		}
 	}
 	return nil

@@ -13,42 +13,46 @@ import (
 )
 
 // PlayerData is a player's document. Changes are saved automatically, and fields with a live tag
-// are synchronized to the player's page.
+// are synchronized to the player's page. The directive numbers this type for clients.
 //
 //troupe:live 1
 type PlayerData struct {
 	Gold   int64 `live:"owner"`
 	Miners int64 `live:"owner"`
 	Price  int64 `live:"owner"` // of the next miner
-}
 
-// ErrNotEnoughGold reaches the client with its code and text.
-var ErrNotEnoughGold = &troupe.UserError{Code: 1, Text: "not enough gold"}
+	// The manual's guides use these fields.
+	Name     string           `live:"all"`
+	Items    map[string]int64 `live:"owner"` // counts by name
+	Requests []string         // the IDs of recent requests
+	Outbox   orm.Outbox       // for durable messages
+}
 
 // Player is the actor of one player. It handles one message at a time, so it needs no locks.
 type Player struct {
 	troupe.Actor
-	doc    orm.Doc[PlayerData]
-	client gate.Presence // the player's session
-	view   live.View     // synchronizes doc to that session
-	mining bool          // the timer of mine is set
+	Doc    orm.Doc[PlayerData]
+	Client gate.Presence // the player's session
+	View   live.View     // sends Doc to Client
+
+	mining bool // the timer of mine is set
 }
 
-// OnActivate runs before the first message, and again after a restart.
+// OnActivate runs before the first message, and again after a restart. It also runs for an ID
+// that no player has, so it leaves the document unchanged.
 func (p *Player) OnActivate(ctx context.Context) error {
-	if err := p.doc.Load(ctx, p); err != nil {
+	if err := p.Doc.Load(ctx, p); err != nil {
 		return err
 	}
-	p.doc.Data.Price = price(p.doc.Data.Miners)
-	return p.view.Show(p, &p.doc, live.Owner(&p.client))
+	return p.View.Show(p, &p.Doc, live.Owner(&p.Client))
 }
 
 // Session is called by the gateway when the client logs in, disconnects or reconnects.
-func (p *Player) Session(_ context.Context, e gate.SessionEvent) error {
-	err := p.client.Handle(p, e)
-	if p.client.Online() && !p.mining {
-		p.mining = true
-		p.After(time.Second, p.mine)
+func (p *Player) Session(ctx context.Context, e gate.SessionEvent) error {
+	err := p.Client.Handle(p, e)
+	if p.Client.Online() {
+		p.Doc.Data.Price = price(p.Doc.Data.Miners) // the first change stores a new player
+		p.startMining()
 	}
 	return err
 }
@@ -57,7 +61,7 @@ func (p *Player) Session(_ context.Context, e gate.SessionEvent) error {
 //
 //troupe:client
 func (p *Player) Dig(context.Context) error {
-	p.doc.Data.Gold++
+	p.Doc.Data.Gold++
 	return nil
 }
 
@@ -66,25 +70,40 @@ func (p *Player) Dig(context.Context) error {
 //troupe:client
 //troupe:atomic
 func (p *Player) Hire(context.Context) error {
-	d := &p.doc.Data
-	if d.Gold < d.Price {
+	d := &p.Doc.Data
+	if d.Gold < price(d.Miners) {
 		return ErrNotEnoughGold
 	}
-	d.Gold -= d.Price
+	d.Gold -= price(d.Miners)
 	d.Miners++
 	d.Price = price(d.Miners)
 	return nil
 }
 
+// MyID returns the ID by which other players name this player.
+//
+//troupe:client
+func (p *Player) MyID(context.Context) (int64, error) { return p.ID(), nil }
+
 // Erase is called when the player's account is deleted. Also remove the player from other actors here.
-func (p *Player) Erase(ctx context.Context) error { return p.doc.Delete(ctx) }
+func (p *Player) Erase(ctx context.Context) error {
+	return p.Doc.Delete(ctx)
+}
+
+func (p *Player) startMining() {
+	if !p.mining {
+		p.mining = true
+		p.After(time.Second, p.mine)
+	}
+}
 
 // mine earns 1 gold per miner every second. It ends when the player is offline, so that the actor
 // can leave memory.
 func (p *Player) mine(context.Context) {
-	if p.mining = p.client.Online(); p.mining {
-		p.doc.Data.Gold += p.doc.Data.Miners
-		p.After(time.Second, p.mine)
+	p.mining = false
+	if p.Client.Online() {
+		p.Doc.Data.Gold += p.Doc.Data.Miners
+		p.startMining()
 	}
 }
 

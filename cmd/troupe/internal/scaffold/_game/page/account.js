@@ -73,6 +73,8 @@ export function showAccount() {
     $("invitation").textContent = info ? "Playing as a guest. Register to keep your progress." : "Sign in";
     $("warning").hidden = !info;
     $("name").textContent = info?.name ?? (info?.providers.length ? `Signed in with ${info.providers.join(", ")}` : "");
+    const character = info?.characters[0];
+    $("player").textContent = character ? `Player ID: ${character.exactPlayer ?? character.player}` : "";
     if (info) showSettings(info);
     $("address").textContent = await describeAddress(info);
   }).catch(showProblem);

@@ -7,10 +7,10 @@ import { PlayerClient, PlayerDataView } from "./game.js";
 const $ = (id) => document.getElementById(id);
 
 const data = new PlayerDataView(); // mirrors PlayerData of the server
-const views = new Views(data);
+let views = new Views(data); // passes each push to its mirror
 let online = false;
 
-const player = new PlayerClient(new Client({
+const client = new Client({
   login: account.login,
   onPush: (push) => views.take(push),
   onState: ({ state, why }) => {
@@ -19,7 +19,8 @@ const player = new PlayerClient(new Client({
     if (state === "connected" || state === "ended") showAccount();
     draw();
   },
-}));
+});
+const player = new PlayerClient(client);
 
 function draw() {
   const { gold, miners, price } = data.state;
