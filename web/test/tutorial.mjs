@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Applies steps 2 to 5 of docs/start/tutorial.md to the game that `troupe new` writes, and plays it in a browser.
+// Applies steps 2, 3, 4 and 6 of docs/start/tutorial.md to the game that `troupe new` writes, and plays it in a browser.
 //
 //	node test/tutorial.mjs
 
@@ -21,22 +21,27 @@ const dir = await mkdtemp(resolve("../tmp/_tutorial-"));
 /** @type {(program: string, ...args: string[]) => unknown} */
 const run = (program, ...args) => execFileSync(program, args, { cwd: dir, stdio: "inherit" });
 
-/** @type {(text: string, replacement: string) => Promise<void>} */
-async function editMain(text, replacement) {
-  const file = join(dir, "main.go"), main = await readFile(file, "utf8");
-  assert.ok(main.includes(text), text);
-  await writeFile(file, main.replaceAll(text, replacement));
+/** @type {(name: string, change: (text: string) => string) => Promise<void>} */
+const edit = async (name, change) => writeFile(join(dir, name), change(await readFile(join(dir, name), "utf8")));
+
+/** Applies a diff block as internal/tests/patch does. @type {(text: string, diff: string) => string} */
+function patch(text, diff) {
+  for (const hunk of diff.split("@@\n")) {
+    const [before, after] = [/^\+.*\n|^./gm, /^-.*\n|^./gm].map((omitted) => hunk.replace(omitted, ""));
+    assert.ok(text.includes(before), before);
+    text = text.replace(before, () => after);
+  }
+  return text;
 }
 
 /** Builds the game with the manual's code, and returns the program. @type {() => Promise<string>} */
 async function buildGame() {
   await cp(join("..", starter), dir, { recursive: true });
-  await editMain(starter, `tmp/${basename(dir)}`);
-  const manual = await readFile("../docs/start/tutorial.md", "utf8"), steps = manual.split("\n## ").slice(2, 6).join("\n");
-  for (const [, name, code] of steps.matchAll(/(?:step \d, (\S+);[^\n]*\n```\w+|```sh)\n(.*?)```/gs)) {
-    if (name === "Parts") await editMain("[]server.Part{\n", `[]server.Part{\n${code}`);
-    else if (name) await writeFile(join(dir, name), code);
-    else run("bash", "-c", code);
+  await edit("main.go", (main) => main.replace(starter, `tmp/${basename(dir)}`));
+  const manual = await readFile("../docs/start/tutorial.md", "utf8");
+  for (const [, name, language, code] of manual.matchAll(/step [2346], ([^\s;]+)[^\n]*-->\n```(\w+)\n(.*?)```/gs)) {
+    if (language === "go") await writeFile(join(dir, name), code);
+    else await edit(name, (text) => (language === "diff" ? patch(text, code) : text + code));
   }
   run("go", "run", "../../cmd/troupe", "gen", "-ts", "page/game.ts", "./game");
   await build({ entryPoints: [join(dir, "page/game.ts")], outfile: join(dir, "page/game.js") });
@@ -56,24 +61,31 @@ try {
     await ann.waitForSelector("#status:empty", { state: "attached" });
     await ann.waitForSelector("#invitation");
   });
-  await step("a contest continues after a reload, and pays its winner", async () => {
-    for (const page of [ann, bob]) await page.click("text=Find an opponent");
-    await bob.waitForSelector("text=Dig! 0 : 0");
-    await bob.click("#dig");
-    await ann.reload();
-    for (let depth = 0; depth < 20; depth++) {
-      await ann.waitForSelector(`text=Dig! ${depth} : 1`);
-      await ann.click("#dig");
-    }
-    await ann.waitForSelector("text=You won!");
-    await bob.waitForSelector("text=You lost.");
-    await ann.waitForSelector("#gold:text-is('50')");
+  await step("a blast without gold shows its refusal", async () => {
+    await ann.click("text=Blast for 5 gold");
+    await ann.waitForSelector("#status:has-text('not enough gold')");
   });
-  await step("a donation moves gold, or shows its refusal", async () => {
-    for (const page of [ann, bob]) await page.click("text=Donate 5 gold");
+  await step("a shaft continues after a reload, and pays both players", async () => {
+    for (const page of [ann, bob]) {
+      await page.click("text=Join a shaft");
+      await page.waitForSelector("text=Depth 0 of 20");
+    }
+    await bob.click("text=Dig deeper");
+    await ann.reload();
+    for (let depth = 1; depth < 20; depth++) {
+      for (const page of [ann, bob]) await page.waitForSelector(`text=Depth ${depth} of 20`);
+      if (depth === 12) await Promise.all([shoot(ann, "tutorial-room-phone"), shoot(bob, "tutorial-room-desktop")]);
+      await ann.click("text=Dig deeper");
+    }
+    for (const page of [ann, bob]) await page.waitForSelector("#gold:text-is('50')");
+    await bob.waitForSelector("text=Join a shaft");
+  });
+  await step("a blast and a donation change the gold", async () => {
+    await bob.click("text=Blast for 5 gold");
+    await bob.waitForSelector("#gold:text-is('53')");
+    await ann.click("text=Donate 5 gold");
     await ann.waitForSelector("text=The castle has 5 gold");
     await ann.waitForSelector("#gold:text-is('45')");
-    await bob.waitForSelector("#status:has-text('not enough gold')");
     await shoot(ann, "tutorial-phone");
     await shoot(bob, "tutorial-desktop");
     assert.ok(await overflow(ann) <= 0);
