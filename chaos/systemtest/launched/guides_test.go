@@ -6,42 +6,54 @@ package launched
 
 import (
 	"fmt"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/tests/patch"
 )
 
 const manual = repository + "/docs/"
 
-// notPasted has the guides whose Go code is not an addition to the tutorial's game, as prefixes of their paths.
-// A single block is left out with <!-- not pasted: REASON --> on the line before it. So are whole programs, which doccheck compiles.
-var notPasted = map[string][]string{
-	"builds a game of its own": {
-		"rooms/", "world/", "gameplay/matchmaking", "players/connect", "data/persistence", "content/behavior-trees", "content/chart-",
+// otherGames has the guides whose Go code is not an addition to the tutorial's game, as prefixes of their paths.
+// A line below the title of such a guide names the key as its example game. A single block of another guide
+// is left out with <!-- not pasted: REASON --> on the line before it. So are whole programs, which doccheck compiles.
+var otherGames = map[string][]string{
+	"the starter": {
+		"players/accounts", "players/bots", "players/email", "players/import-players", "players/mobile", "players/providers",
+		"players/rate-limits", "players/read-state", "players/state-sync", "players/wechat",
 	},
-	"replaces code that room.Player or the starter has": {
-		"players/state-sync", "players/track-changes", "players/accounts", "players/custom-login", "players/email",
-		"players/providers", "players/wechat", "players/rate-limits", "actors/server",
-	},
-	"shows an API on actors or files of the reader's own": {
+	"a program of its own": {"actors/server", "content/behavior-trees", "data/persistence", "players/connect"},
+	"an imaginary RPG": {
 		"actors/background-work", "actors/codegen", "actors/compatibility", "actors/http", "actors/kinds", "actors/lifecycle",
-		"actors/locks", "actors/packages", "actors/parts", "actors/timers", "content/config-files", "content/existing-tables",
-		"content/tables", "data/external-programs", "data/protobuf", "players/import-players", "players/mobile",
+		"actors/locks", "actors/packages", "actors/parts", "actors/testing", "actors/timers", "content/chart-",
+		"content/config-files", "content/existing-tables", "content/tables", "data/external-programs", "data/migration", "data/protobuf",
+		"data/upgrades", "players/custom-login", "players/track-changes",
 	},
-	"changes stored fields":       {"data/migration", "data/upgrades"},
-	"has code of a test or a bot": {"actors/testing", "players/bots", "players/read-state"},
+	"a tug of war": {"rooms/first-room", "rooms/testing"},
+	"a table game": {
+		"gameplay/matchmaking", "rooms/changing", "rooms/joining", "rooms/leavers", "rooms/parties", "rooms/results",
+		"rooms/spectators", "rooms/stakes", "rooms/turns",
+	},
+	"a quiz":       {"rooms/lobby"},
+	"an arena":     {"rooms/events", "rooms/prediction", "rooms/real-time"},
+	"examples/mmo": {"world/"},
 }
 
 var (
-	tutorialFile = regexp.MustCompile("(?s)<!-- not compiled: step \\d+, (game/\\w+\\.go|Parts); [^\n]*-->\n```go\n(.*?)```")
+	tutorialFile = regexp.MustCompile("(?s)<!-- (?:not compiled: )?step [2-6], (game/\\w+\\.go|main\\.go) -->\n```(go|diff)\n(.*?)```")
 	goBlock      = regexp.MustCompile("(?ms)^(?:<!-- ([^\n]*) -->\n)?```go\n(.*?)^```$")
-	copiedFile   = regexp.MustCompile(`Copy \[\w+\.go\]\([./]+(examples/recipes/[\w/]+\.go)\)`)
+	copiedFile   = regexp.MustCompile(`(?:Copy|and) \[\w+\.go\]\([./]+(examples/recipes/[\w/]+\.go)\)`)
 	scriptBlock  = regexp.MustCompile("(?ms)^```[jt]s\n(.*?)^```$")
 	clientCall   = regexp.MustCompile(`\bplayer\.(\w+)\(`)
+	linkText     = regexp.MustCompile(`\[([^\]]*)\]\([^)]*\)`)
 	errorCode    = regexp.MustCompile(`(Err\w+) += &troupe\.UserError\{Code: (\d+)`)
 )
 
@@ -96,8 +108,10 @@ func TestGuidesExtendTheTutorial(t *testing.T) {
 func TestGuidesShareNames(t *testing.T) {
 	pages, err := filepath.Glob(manual + "guides/*/*.md")
 	require.NoError(t, err)
+	recipes, err := filepath.Glob(repository + "/examples/recipes/*.go")
+	require.NoError(t, err)
 	names := map[string]string{}
-	for _, page := range append(pages, manual+"start/tutorial.md", manual+"start/using-the-guides.md") {
+	for _, page := range slices.Concat(pages, recipes, []string{manual + "start/tutorial.md", filepath.Join(repository, starter, "game/errors.go")}) {
 		text := project{t: t}.read("", page)
 		assert.Empty(t, regexp.MustCompile(`\bp\.(doc|client)\b`).FindAllString(text, -1), "%s: write p.Doc and p.Client", page)
 		for _, m := range errorCode.FindAllStringSubmatch(text, -1) {
@@ -107,43 +121,84 @@ func TestGuidesShareNames(t *testing.T) {
 	}
 }
 
-// guidePages returns the pages to paste, relative to the manual.
-func guidePages(t *testing.T) []string {
-	files, err := filepath.Glob(manual + "guides/*/*.md")
-	require.NoError(t, err)
-	pages := []string{"start/using-the-guides.md", "operate/admin-tools.md"}
-	for _, file := range files {
-		if page := strings.TrimPrefix(file, manual); isPasted(page) {
-			pages = append(pages, page)
+func TestGuidesNameTheirGame(t *testing.T) {
+	for _, page := range allGuides(t) {
+		text := project{t: t}.read(manual, page)
+		if game := gameOf(page); game != "" && goBlock.MatchString(text) {
+			belowTitle := strings.Split(text, "\n\n")[1]
+			assert.Equal(t, "*The example game is "+game+".*", linkText.ReplaceAllString(belowTitle, "$1"), page)
+		} else {
+			assert.False(t, strings.Contains(text, "The example game is"), "%s extends the tutorial's game, or has no Go code", page)
 		}
 	}
-	return pages
 }
 
-func isPasted(page string) bool {
-	for _, prefixes := range notPasted {
-		for _, prefix := range prefixes {
-			if strings.HasPrefix(page, "guides/"+prefix) {
-				return false
+// TestGuidesNameWhatTheyNeed checks that a reader can follow one guide without the others, which are all pasted together.
+func TestGuidesNameWhatTheyNeed(t *testing.T) {
+	needs := map[string]*regexp.Regexp{ // by the end of a link
+		"/items.go)":      regexp.MustCompile(`\bGoods\b|\borEmpty\(|\bp\.(add|once|spend)\(`),
+		"#add-the-queue)": regexp.MustCompile(`\.(Durable|Remind)[A-Z]\w*\(|PublishDurable\(`),
+	}
+	p := project{t: t}
+	for _, page := range guidePages(t) {
+		text := p.read(manual, page)
+		code := strings.Join(goBlock.FindAllString(text, -1), "")
+		for _, m := range copiedFile.FindAllStringSubmatch(text, -1) {
+			code += p.read(repository, m[1])
+		}
+		for link, use := range needs {
+			if used := use.FindString(code); used != "" {
+				assert.True(t, strings.Contains(text, link), "%s uses %s, but has no link that ends in %s", page, used, link)
 			}
 		}
 	}
-	return true
+}
+
+// allGuides returns paths that are relative to the manual.
+func allGuides(t *testing.T) []string {
+	pages, err := fs.Glob(os.DirFS(manual), "guides/*/*.md")
+	require.NoError(t, err)
+	require.NotEmpty(t, pages)
+	return pages
+}
+
+// guidePages returns the pages to paste.
+func guidePages(t *testing.T) []string {
+	guides := slices.DeleteFunc(allGuides(t), func(page string) bool { return gameOf(page) != "" })
+	return append([]string{"operate/admin-tools.md"}, guides...)
+}
+
+// gameOf returns the key in otherGames, or "" for a page that extends the tutorial's game.
+func gameOf(page string) string {
+	for game, prefixes := range otherGames {
+		if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(page, "guides/"+prefix) }) {
+			return game
+		}
+	}
+	return ""
 }
 
 // followTutorial leaves the tutorial's game in r.game, and a copy of it in the package tutorial.
+// It omits the step on the cluster, because the tests need no SQLite.
 func (r *reader) followTutorial() {
-	var parts string
 	for _, m := range tutorialFile.FindAllStringSubmatch(r.read(manual, "start/tutorial.md"), -1) {
-		switch name, code := m[1], m[2]; {
-		case name != "Parts":
-			r.paste(name, code, "replaces")
-		case strings.HasPrefix(code, "game."): // the tests need no SQLite
-			parts += code
+		name, language, code := m[1], m[2], m[3]
+		if language == "diff" {
+			var err error
+			code, err = patch.Apply(r.read(r.dir, name), code)
+			require.NoError(r.t, err, name)
+		}
+		r.write(name, code)
+	}
+	files, err := fs.Glob(os.DirFS(r.dir), "game/*.go")
+	require.NoError(r.t, err)
+	for _, name := range files {
+		if name != "game/game_troupe.go" {
+			r.paste(name, r.read(r.dir, name), "")
+			r.remove(name)
 		}
 	}
-	r.write("main.go", r.replace(r.read(r.dir, "main.go"), "Parts: []server.Part{\n", "Parts: []server.Part{\n"+parts))
-	r.remove("game/game.go", "game_test.go")
+	r.remove("game_test.go")
 	r.writeGo("game/player.go", "game", r.game.code())
 	r.run(r.tool(), "gen", "./game")
 	for _, name := range []string{"player.go", "game_troupe.go"} {

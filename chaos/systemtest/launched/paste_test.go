@@ -20,7 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A source is a Go package into which a reader pastes code, by the rules of docs/start/using-the-guides.md.
+// A source is a Go package into which a reader pastes code, by the rules of "Follow the guides" in docs/start/tutorial.md.
 type source struct {
 	names        []string          // in the order of their first appearance
 	declarations map[string]string // with their comments

@@ -71,7 +71,6 @@ func TestPlay(t *testing.T) {
 				addGuides(&cfg)
 			} else {
 				cfg.Kinds, cfg.Documents = tutorial.Kinds(), tutorial.Documents()
-				cfg.Parts = tutorialParts(cfg.Parts)
 			}
 			return cfg
 		}})}
@@ -87,7 +86,7 @@ func TestPlay(t *testing.T) {
 		w.shop(ann)
 		w.socialize(ann, bob, dormant)
 		w.playInGuild(ann, bob)
-		w.compete(ann, bob)
+		w.digShaft(ann, bob)
 		w.stayAway(ann)
 		w.changeWinners(bob, dormant)
 
@@ -105,16 +104,6 @@ func TestPlay(t *testing.T) {
 		require.NoError(t, err)
 		require.False(t, found, "a client has created another player")
 	})
-}
-
-// tutorialParts replaces the matchmaker, whose tickets have a type of the package game.
-func tutorialParts(parts []server.Part) []server.Part {
-	for i, part := range parts {
-		if part.Name == tutorial.Matchmaker().Name {
-			parts[i] = tutorial.Matchmaker()
-		}
-	}
-	return parts
 }
 
 // savePlayer plays the tutorial's game with a new guest, and logs out.
@@ -241,16 +230,18 @@ func (w world) playInGuild(ann, bob *bot) {
 	require.Equal(w, []string{"Ann: Hello"}, bob.chat)
 }
 
-// compete lets ann win the tutorial's contest, which is a score on the leaderboard.
-func (w world) compete(ann, bob *bot) {
+// digShaft lets ann finish the tutorial's room, whose prize is a score on the leaderboard. Bob leaves early.
+func (w world) digShaft(ann, bob *bot) {
 	ctx := w.Context()
-	require.NoError(w, ann.Compete(ctx))
-	require.NoError(w, ann.Compete(ctx))
-	require.NoError(w, bob.Compete(ctx))
+	require.NoError(w, ann.JoinShaft(ctx))
+	require.NoError(w, ann.JoinShaft(ctx))
+	require.NoError(w, bob.JoinShaft(ctx))
 	require.True(w, ann.sees().At.Playing)
-	require.ErrorContains(w, ann.Compete(ctx), "already in a room")
+	require.Equal(w, ann.sees().At.Room, bob.sees().At.Room)
+	require.NoError(w, bob.Leave(ctx))
+	w.owns(bob, 10)
 	for range 20 {
-		require.NoError(w, bots.NewContestClient(ann.session).Dig(ctx))
+		require.NoError(w, bots.NewShaftClient(ann.session).Dig(ctx))
 	}
 	w.owns(ann, 650)
 	top, err := bob.TopTen(ctx)
