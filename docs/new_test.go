@@ -13,14 +13,12 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// newGameCommands returns the commands of "Creating a game": with a clone, and without one.
-func newGameCommands(t *testing.T) (inClone, installed string) {
+// newGameCommands returns the first commands of "Creating a game".
+func newGameCommands(t *testing.T) string {
 	t.Helper()
-	text, err := os.ReadFile("guides/actors/new-game.md")
-	require.NoError(t, err)
-	blocks := shellBlock.FindAllStringSubmatch(section(t, string(text), "Creating a game"), -1)
-	require.Len(t, blocks, 3) // the second starts troupe dev, as addFeature does
-	return blocks[0][1], blocks[2][1]
+	blocks := shellBlock.FindAllStringSubmatch(section(t, readPage(t, "guides/actors/new-game.md"), "Creating a game"), -1)
+	require.Len(t, blocks, 2) // the second starts troupe dev, as addFeature does
+	return blocks[0][1]
 }
 
 // requireVersion checks that the game requires the clone's head of every troupe module.
@@ -57,8 +55,7 @@ func (s *shell) addFeature(file, botFlags string) string {
 func TestNewFromClone(t *testing.T) {
 	s := newShell(t)
 	clone := s.dir
-	commands, _ := newGameCommands(t)
-	s.run(commands)
+	s.run(newGameCommands(t))
 	s.requireVersion(clone)
 	require.Empty(t, s.run(checkUpToDate), "the template is up to date")
 
@@ -71,8 +68,7 @@ func TestNewFromClone(t *testing.T) {
 // TestNewArena follows the README of the arena, and lets bots play a whole match.
 func TestNewArena(t *testing.T) {
 	s := newShell(t)
-	commands, _ := newGameCommands(t)
-	s.run(strings.Replace(commands, "troupe new", "troupe new -arena", 1))
+	s.run(strings.Replace(newGameCommands(t), "troupe new", "troupe new -arena", 1))
 	require.Empty(t, s.run(checkUpToDate), "the template is up to date")
 
 	printed := s.addFeature("game/arena.go", "-n 4 -for 5s -ranked")
@@ -86,13 +82,12 @@ func TestNewArena(t *testing.T) {
 func TestNewFromPackage(t *testing.T) {
 	s := newShell(t)
 	clone := s.dir
-	_, export, ok := strings.Cut(s.run("make package"), "\texport ")
-	require.True(t, ok)
-	s.env = append(s.env, strings.Fields(s.run("echo "+export))...)
+	blocks := shellBlock.FindAllStringSubmatch(section(t, readPage(t, "start/installation.md"), "Without a clone"), -1)
+	require.Len(t, blocks, 2)
+	s.env = append(s.env, strings.Fields(s.run("{\n"+blocks[0][1]+"} >&2\nenv | grep -E '^(GOPROXY|GONOSUMDB)='"))...)
 	s.env = append(s.env, "GOPATH="+t.TempDir(), "GOBIN=")
 	s.run("cd .. && go work init")
-	_, commands := newGameCommands(t)
-	printed := s.run(strings.Replace(commands, "mygame", `"Ann's Game"`, 1))
+	printed := s.run(strings.Replace(blocks[1][1], "mygame", `"Ann's Game"`, 1))
 	cd, _, ok := strings.Cut(printed[strings.Index(printed, "\t")+1:], "\n\tgo tool troupe dev\n")
 	require.True(t, ok, printed)
 	s.run(cd + "\ngo test ./...")
