@@ -55,6 +55,8 @@ var releasedCitations = map[string][]string{
 	"server.md":       {"server.Main"},
 	"transactions.md": {"in doubt"},
 	"tutorial.md":     {"troupe new"},
+
+	"start/using-the-guides.md": {"cfg.Parts"},
 }
 
 // TestReleasedCitations follows the site's redirect of each cited place, and the links at its target.
@@ -90,29 +92,42 @@ func TestReleasedCitations(t *testing.T) {
 	assert.Contains(t, anchors(readPage(t, "../gate/PROTOCOL.md")), "schemas")
 }
 
-// TestIndex checks that the site's navigation has every page.
+// TestIndex checks that each page is in its index, and that the user's index has no page of another index.
 func TestIndex(t *testing.T) {
+	lists := func(index, page string) bool {
+		return slices.Contains(linkedPages(path.Join("docs", index), readPage(t, index)), "docs/"+page)
+	}
 	err := fs.WalkDir(os.DirFS("."), ".", func(page string, _ fs.DirEntry, err error) error {
 		if err != nil || path.Ext(page) != ".md" {
 			return err
 		}
-		index := "README.md"
-		if strings.HasPrefix(page, "zh-CN/") {
-			index = "zh-CN/README.md"
-		}
-		if page != index && !slices.Contains(linkedPages(index, readPage(t, index)), page) {
-			t.Errorf("add %s to docs/%s", page, index)
+		index := indexOf(page)
+		assert.True(t, page == index || lists(index, page), "add %s to %s", page, path.Join("docs", index))
+		if index != "README.md" && page != index {
+			assert.False(t, lists("README.md", page), "remove %s from docs/README.md", page)
 		}
 		if strings.HasPrefix(page, "guides/") {
-			listed := linkedPages("zh-CN/README.md", readPage(t, "zh-CN/README.md"))
-			assert.True(t, slices.Contains(listed, page) || slices.Contains(listed, "zh-CN/"+page), "add %s to docs/zh-CN/README.md", page)
+			assert.True(t, lists("zh-CN/README.md", page) || lists("zh-CN/README.md", "zh-CN/"+page), "add %s to docs/zh-CN/README.md", page)
 		}
 		return nil
 	})
 	require.NoError(t, err)
 }
 
-// linkedPages returns the other Markdown files to which a text of a page links, relative to docs.
+// indexOf returns the page that must link to a page. Both are relative to docs.
+func indexOf(page string) string {
+	switch {
+	case strings.HasPrefix(page, "zh-CN/"):
+		return "zh-CN/README.md"
+	case strings.HasPrefix(page, "contributing/"):
+		return "../CONTRIBUTING.md"
+	case strings.HasPrefix(page, "reference/benchmarks/"):
+		return "reference/benchmarks.md"
+	}
+	return "README.md"
+}
+
+// linkedPages returns the other Markdown files to which a text of a page links. Their paths have the same base as the page's.
 func linkedPages(page, text string) (targets []string) {
 	for _, m := range linkTarget.FindAllStringSubmatch(text, -1) {
 		file, _, _ := strings.Cut(m[1], "#")

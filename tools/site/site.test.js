@@ -16,8 +16,9 @@ const base = "/troupe/";
 const manual = {
   "README.md": "# Home\n[step](docs/guides/guide.md#1-a-nodes-ormdoc) [中文](README.zh-CN.md#安装) [index](docs/README.md) [source](main.go) `{{.Name}}`\n",
   "README.zh-CN.md": "# 首页\n## 安装\n崩溃不会丢失排行榜和金币。\n",
+  "CONTRIBUTING.md": "# Contributing\n## Code\nText.\n## Designs\n- [Internals](docs/contributing/bans.md)\n",
   "CHANGELOG.md": "# Changelog\nA backup.\n",
-  "docs/README.md": "# Manual\r\n## Guides\r\n### Data\r\n- [A guide](guides/guide.md): text\r\n  - [Bans](guides/bans.md)\r\n",
+  "docs/README.md": "# Manual\r\n## Path\r\n1. [Changes](../CHANGELOG.md)\r\n## Guides\r\n### Data\r\n- [A guide](guides/guide.md): text\r\n  - [Bans](guides/bans.md)\r\n",
   "docs/guides/bans.md": `# Banning players\nThey cannot log in.\n~~~go\n${"x".repeat(80)}\n${"y".repeat(200)}\n~~~\n`,
   "docs/reference/bans.md": "# Banning players\nText.\n",
   "docs/contributing/bans.md": "# Banning players\nBan a player.\n",
@@ -130,9 +131,18 @@ test("the site works without another host", async (t) => {
     await page.locator("[lang=zh-CN] .VPSidebar").getByText("封禁玩家").waitFor();
   });
 
+  await t.test("contributors' pages have their own navigation", async () => {
+    const expected = { "docs/index.html": ["Path", "Changes", "Guides", "Data", "A guide", "Bans"], "docs/contributing/bans.html": ["Designs", "Internals"] };
+    for (const [address, entries] of Object.entries(expected)) {
+      await page.goto(site + address);
+      assert.deepEqual(await sidebar.locator(".text").allTextContents(), entries);
+    }
+  });
+
   await t.test("former addresses lead to the new pages", async () => {
     const moved = {
       "queue.html#dead-letters": "operate/queue.html#retry-or-discard-dead-letters",
+      "start/using-the-guides.html": "start/tutorial.html#follow-the-guides",
       "accounts.html#unknown": "index.html#accounts",
     };
     for (const [from, to] of Object.entries(moved)) {

@@ -14,12 +14,17 @@ export const chineseStart = hasChineseIndex ? "/docs/zh-CN/" : "/README.zh-CN";
 export function readSidebars(): DefaultTheme.SidebarMulti {
   const english = readSidebar("docs/README.md");
   const chinese = hasChineseIndex ? readSidebar(chineseIndex) : english;
-  return { "/docs/zh-CN/": chinese, "/README.zh-CN": chinese, "/": english };
+  const contributing = readSidebar("CONTRIBUTING.md");
+  return {
+    "/docs/zh-CN/": chinese, "/README.zh-CN": chinese,
+    "/docs/contributing/": contributing, "/CONTRIBUTING": contributing,
+    "/": english,
+  };
 }
 
 /**
  * The headings of an index are groups, and the link that begins a list item is an entry. Both can be nested.
- * All groups are collapsed, and VitePress opens those of the current page.
+ * A heading without entries is omitted. All groups are collapsed, and VitePress opens those of the current page.
  */
 function readSidebar(index: string): DefaultTheme.SidebarItem[] {
   const top: DefaultTheme.SidebarItem = {};
@@ -32,7 +37,7 @@ function readSidebar(index: string): DefaultTheme.SidebarItem[] {
     parent.collapsed = true;
     earlier.push(entry);
   }
-  return top.items ?? [];
+  return (top.items ?? []).filter((item) => item.items ?? item.link);
 }
 
 interface Entry {
@@ -46,7 +51,7 @@ const listDepth = 7;
 function parseEntry(index: string, line: string): Entry | undefined {
   const [, marks, heading] = line.match(/^(#{2,6}) (.+)/) ?? [];
   if (marks) return { depth: marks.length, item: { text: heading } };
-  const [, indent = "", text, link] = line.match(/^( *)- \[(.+?)\]\((.+?)\)/) ?? [];
+  const [, indent = "", text, link] = line.match(/^( *)(?:-|\d+\.) \[(.+?)\]\((.+?)\)/) ?? [];
   if (link) return { depth: listDepth + indent.length, item: { text, link: resolveLink(index, link) } };
   return undefined;
 }
