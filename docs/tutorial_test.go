@@ -145,7 +145,7 @@ func (s *shell) runCluster(commands string) {
 	http := []string{freeAddress(s.t), freeAddress(s.t), freeAddress(s.t)}
 	commands = strings.NewReplacer(
 		"127.0.0.1:7001", freeAddress(s.t), "127.0.0.1:7002", freeAddress(s.t), "127.0.0.1:7003", freeAddress(s.t),
-		"127.0.0.1:808$i", "${http[i]} -admin off -join-timeout 2m >n$i.log", "127.0.0.1:8081", http[0],
+		"127.0.0.1:808$i", "${http[i]} -admin off -join-timeout 2m", "127.0.0.1:8081", http[0],
 		"sleep 10", `for try in {1..600}; do sleep 0.2; [ "$(cat n?.log | grep -c HTTP:)" = 3 ] && break; done`,
 	).Replace(commands)
 	printed := s.run("exec 2>&1\nhttp=(- " + strings.Join(http, " ") + ")\ntrap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT\n" + commands)
