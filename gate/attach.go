@@ -50,12 +50,20 @@ type Framing struct {
 	//   - CodeNoRoute, CodeBadBody: the Router has no handler for the request, or cannot decode its body.
 	//   - CodeNotDone: the changes of an atomic handler are rolled back, or the request has missed RequestTimeout.
 	//   - CodeUnknown: the handler may have had its effect, or a part of it. The server logs the cause.
-	//     The gate discards a later reply to that request.
+	//     The gate discards a later reply to that request. A reply over MaxBodyBytes also has this code.
 	Failed func(b []byte, request Frame, status *StatusError) []byte
 	// Welcome appends the reply to the login, when the gate has accepted it. It precedes all other frames. Defaults to none.
 	Welcome func(b []byte) []byte
 	// Goodbye appends a last frame when the gate refuses or ends the session. Defaults to none.
 	Goodbye func(b []byte, why *Goodbye) []byte
+	// MaxBodyBytes is the largest Frame.Body that Encode can represent and the client accepts. Defaults to no limit.
+	// The gate logs a larger message, and keeps the connection: it drops a push, and passes the request of a reply to
+	// Failed, without its Body. The handler has then had its effect.
+	//
+	// The other functions that append may return that many bytes, headers included. The gate ends the connection instead
+	// of writing more. It therefore cuts the texts for Failed and Goodbye to 1/8 of the limit.
+	// The limit does not apply to the writes of a Dialog. Limits.FrameBytes limits the client's frames.
+	MaxBodyBytes int
 
 	// Pong appends the response to a frame that Decode has marked as a Heartbeat. Defaults to none. The response waits
 	// for no request and no actor, so Limits.InboxBytes alone limits the client's queued requests.
@@ -120,9 +128,9 @@ func newGoodbye(bye frame.Goodbye) *Goodbye {
 // Framing or a player without the handler. In each case the gate owns and closes conn. With Framing.Size, the caller
 // must not have read beyond its login dialog. A *net.TCPConn then needs no goroutine on Linux.
 //
-// The session ends with its connection. The client must send a frame in each Timeouts.Idle. TLS and the limits per IP
-// address are the caller's job, and Config.Authenticate is not called. The other limits and hooks apply. With package
-// account, the gate refuses a player whose account is banned or deleted, also if who has no Grant.
+// The session ends with its connection. The client must send a frame in each Timeouts.Idle, unless that is -1.
+// TLS and the limits per IP address are the caller's job, and Config.Authenticate is not called. The other limits and hooks
+// apply. With package account, the gate refuses a player whose account is banned or deleted, also if who has no Grant.
 func (g *Gate) Attach(ctx context.Context, conn net.Conn, who Identity, framing Framing) error {
 	target, err := g.frameTargetOf(who.Player.Kind)
 	if err == nil {
@@ -163,6 +171,8 @@ func (f *Framing) validate(target *frameTarget) error {
 		return fmt.Errorf("%w: Framing needs Size or Receive, either Decode or Parse, and either Encode or Append", ErrConfig)
 	case isTooShort(f.HeartbeatInterval) || isTooShort(f.RequestTimeout):
 		return fmt.Errorf("%w: Framing.HeartbeatInterval is %v and RequestTimeout is %v, want 0 or at least 1ms each", ErrConfig, f.HeartbeatInterval, f.RequestTimeout)
+	case f.MaxBodyBytes < 0:
+		return fmt.Errorf("%w: Framing.MaxBodyBytes is %d, want a positive number, or 0 for no limit", ErrConfig, f.MaxBodyBytes)
 	case f.Ping != nil && f.HeartbeatInterval == 0:
 		return fmt.Errorf("%w: Framing.Ping needs HeartbeatInterval", ErrConfig)
 	case needsAllFields && target.dropsFields:

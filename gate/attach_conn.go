@@ -31,7 +31,8 @@ type attachedConn struct {
 	written, closed signal
 	isClosing       atomic.Bool
 
-	executed uint64 // owned by the running request
+	executed   uint64      // owned by the running request
+	requestIDs *requestIDs // nil without Framing.MaxBodyBytes
 	// beforeKick has the frames of a session that was kicked during its login. It is constant after the login.
 	beforeKick []byte
 
@@ -46,6 +47,7 @@ type attachedConn struct {
 	// Owned by the writer.
 	position   streamPosition // of the last numbered message
 	broken     bool           // a message is missing, so only the goodbye may follow
+	isMuted    bool           // not even the goodbye may follow; see checkResult
 	unwritable bool           // a write has failed
 	responses  responseFilter
 }
@@ -59,6 +61,9 @@ func newAttachedConn(g *Gate, conn net.Conn, framing Framing, target *frameTarge
 	c.link = &link{g: g, conn: c, reader: frame.Reader{Src: c}}
 	if framing.Size != nil {
 		c.link.reader.Size = c.size
+	}
+	if framing.MaxBodyBytes > 0 {
+		c.requestIDs = new(requestIDs)
 	}
 	c.open(conn)
 	return c
@@ -226,6 +231,9 @@ func (c *attachedConn) writeBeforeKick() {
 // translate appends what the client gets for a frame of the session, and returns the frame's sequence number or 0.
 // The gate has encoded the frame, so it parses.
 func (c *attachedConn) translate(out []byte, kind frame.Kind, body []byte) (_ []byte, seq uint64) {
+	if c.isMuted {
+		return out, 0
+	}
 	switch kind {
 	case frame.KindPush:
 		push, _ := frame.ParsePush(body)
@@ -234,16 +242,16 @@ func (c *attachedConn) translate(out []byte, kind frame.Kind, body []byte) (_ []
 		seq, _ = binary.Uvarint(body)
 	case frame.KindWelcome:
 		if c.framing.Welcome != nil {
-			out = c.framing.Welcome(out)
+			out = c.checkResult("Welcome", c.framing.Welcome(out))
 		}
 	case frame.KindPing:
-		out = c.framing.Ping(out)
+		out = c.checkResult("Ping", c.framing.Ping(out))
 	case frame.KindPong:
 		heartbeat := envelope(body).frame(c.link.s.id)
 		heartbeat.Heartbeat = true
-		out = c.framing.Pong(out, heartbeat)
+		out = c.checkResult("Pong", c.framing.Pong(out, heartbeat))
 	case frame.KindLost:
-		c.endAtLoss()
+		c.endAtLoss(lostText)
 	case frame.KindGoodbye:
 		bye, _ := frame.ParseGoodbye(body)
 		out = c.appendGoodbye(out, bye)
@@ -255,24 +263,32 @@ func (c *attachedConn) appendMessage(out []byte, e envelope) []byte {
 	session := c.link.s.id
 	if at := e.position(); at.session == session {
 		if !at.follows(c.position) {
-			c.endAtLoss()
+			c.endAtLoss(lostText)
 		}
 		c.position = at
 	}
 	switch {
 	case c.broken, !c.responses.admit(e):
 	case c.responses.isOvertaken(e):
-		c.endAtLoss()
+		c.endAtLoss(lostText)
 	case !e.isFailure():
 		out = c.encode(out, e.frame(session))
 	case c.framing.Failed != nil:
 		request, status := e.failure(session)
-		out = c.framing.Failed(out, request, status)
+		out = c.appendFailure(out, request, *status)
 	}
 	return out
 }
 
+func (c *attachedConn) appendFailure(out []byte, request Frame, status StatusError) []byte {
+	status.Text = c.framing.fitText(status.Text)
+	return c.checkResult("Failed", c.framing.Failed(out, request, &status))
+}
+
 func (c *attachedConn) encode(out []byte, m Frame) []byte {
+	if c.framing.exceedsLimit(m.Body) {
+		return c.refuseMessage(out, m)
+	}
 	if c.framing.Encode == nil {
 		return c.framing.Append(out, m.ID, m.Body)
 	}
@@ -284,21 +300,28 @@ func controlFrame(kind frame.Kind, body []byte) []byte {
 	return frame.End(append(frame.Begin(make([]byte, 0, frame.HeaderBytes+1+len(body)), kind), body...), 0)
 }
 
-func (c *attachedConn) endAtLoss() {
+const lostText = "a message to the client was lost"
+
+func (c *attachedConn) endAtLoss(cause string) {
 	c.broken = true
-	c.link.s.end(frame.Goodbye{Reason: frame.ReasonReload, Text: "a message to the client was lost"})
+	c.link.s.end(frame.Goodbye{Reason: frame.ReasonReload, Text: cause})
 }
 
 // appendGoodbye also logs the reasons that indicate a fault, because the client may not show them.
 func (c *attachedConn) appendGoodbye(out []byte, bye frame.Goodbye) []byte {
 	g, s := c.link.g, c.link.s
-	isFault := bye.Reason == frame.ReasonProtocol || bye.Reason == frame.ReasonReload
+	isSilent := bye.Reason == frame.ReasonTimeout
+	isFault := isSilent || bye.Reason == frame.ReasonProtocol || bye.Reason == frame.ReasonReload
 	if isFault && s != nil {
-		reason := bye.Reason.String()
-		g.failures.Log(g.log, slog.LevelInfo, reason, "gate: attached connection closed", "player", s.who.Player, "reason", reason, "cause", quote(bye.Text))
+		reason, cause := bye.Reason.String(), bye.Text
+		if isSilent {
+			cause = "no frame within Timeouts.Idle, or an incomplete frame; for clients without a heartbeat, set Timeouts.Idle to -1"
+		}
+		g.failures.Log(g.log, slog.LevelInfo, reason, "gate: attached connection closed", "player", s.who.Player, "reason", reason, "cause", quote(cause))
 	}
 	if c.framing.Goodbye == nil || bye.Reason == frame.ReasonBye { // the client itself has ended the connection
 		return out
 	}
-	return c.framing.Goodbye(out, newGoodbye(bye))
+	bye.Text = c.framing.fitText(bye.Text)
+	return c.checkResult("Goodbye", c.framing.Goodbye(out, newGoodbye(bye)))
 }

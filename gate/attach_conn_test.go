@@ -13,6 +13,21 @@ func WithOverload(g *Gate, overloaded func() bool) (*Gate, error) {
 	return New(Config{Name: "overloaded", Keys: testKeys, Logger: quietLog(), Backend: g.cfg.Backend, overloaded: overloaded})
 }
 
+// LogBuffer is a log that tests outside the package can read.
+type LogBuffer = logBuffer
+
+func TestRequestIDsReportAForgottenRequest(t *testing.T) {
+	var r requestIDs
+	for n := range uint32(keptRequestIDs + 1) {
+		r.add(&Frame{Number: uint64(n + 1), ID: n + 101})
+	}
+	_, ok := r.find(1)
+	require.False(t, ok)
+	id, ok := r.find(2)
+	require.True(t, ok)
+	require.EqualValues(t, 102, id)
+}
+
 func TestAttachedResponseFilter(t *testing.T) {
 	ofGate := func(n uint64) envelope { return failureEnvelope(Frame{Number: n}, errInDoubt) }
 	ofPlayer := func(n uint64) envelope {

@@ -37,9 +37,10 @@ type requestState struct {
 	kickText string
 }
 
-// Dispatch runs the handler of a frame and pushes its reply. client is the player's Presence. Return the error
-// unchanged from the handler Frame, because the gate acts on it, and may send the frame again. A frame of a replaced
-// session reaches no handler, and neither does one with an unknown route or a malformed body; see Framing.Failed.
+// Dispatch runs the handler of a frame and pushes its reply. client is the player's Presence. Pass f unchanged, because
+// Dispatch checks its deadline. Return the error unchanged from the handler Frame, because the gate acts on it, and may send
+// the frame again. A frame of a replaced session reaches no handler, and neither does one with an unknown route or a
+// malformed body; see Framing.Failed.
 func (r *Router[P]) Dispatch(ctx context.Context, player P, client *Presence, f Frame) error {
 	if err := client.admitFrame(player, &f, r.types); err != nil {
 		return err

@@ -13,7 +13,10 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"net/url"
 	"runtime/debug"
+	"strings"
+	"syscall"
 	"time"
 
 	"github.com/troupe-go/troupe/internal/forwarded"
@@ -26,6 +29,10 @@ import (
 // The gate closes conn after Timeouts.Login, and when it stops. ctx ends then, or when the Dialog returns. At a gate of Part,
 // server.FromContext works with ctx. So does server.ClientAddr for a client of AttachListener or of an HTTP request.
 // A Dialog must not read beyond the login, unless its Framing has Receive.
+//
+// The gate logs a failure as a warning, at a bounded rate, unless the client has closed the connection. The text of an
+// error can contain a password, so the warning has only the error's type, and the level Debug has the text.
+// To name the cause in the warning, return a *Goodbye without secrets. The gate does not send it to the client.
 type Dialog func(ctx context.Context, conn net.Conn) (Identity, Framing, error)
 
 var errTooManyDialogs = errors.New("gate: too many connections are logging in; see Limits.Pending")
@@ -119,13 +126,53 @@ func (g *Gate) runDialog(ctx context.Context, conn net.Conn, dialog Dialog) (who
 	who, framing, err = g.callDialog(ctx, conn, dialog)
 	slotOf(conn).Heard()
 	if err != nil {
+		g.logFailedDialog(conn, err, errors.Is(ctx.Err(), context.DeadlineExceeded))
 		defer time.AfterFunc(max(g.cfg.Timeouts.Linger, time.Millisecond), cancel).Stop()
 		_, _ = io.CopyN(io.Discard, conn, discardBytes) // an earlier Close could reset the connection
 	}
 	if !keepOpen() && err == nil {
 		err = ctx.Err()
+		g.logFailedDialog(conn, err, errors.Is(err, context.DeadlineExceeded))
 	}
 	return who, framing, err
+}
+
+// logFailedDialog limits each cause separately, so that frequent refusals do not hide another failure.
+func (g *Gate) logFailedDialog(conn net.Conn, err error, isLate bool) {
+	var key, cause string
+	bye, isNamed := errors.AsType[*Goodbye](err)
+	switch {
+	case isLate:
+		key, cause = "late", "no login within Timeouts.Login; raise it for a login screen, or check the format that the Dialog expects"
+	case g.stopped.Load(), errors.Is(err, errInternal), hasClientLeft(conn, err): // callDialog has logged a panic
+		return
+	case isNamed:
+		key, cause = bye.Reason, quote(strings.TrimSuffix(bye.Reason+": "+bye.Text, ": "))
+	default:
+		key = fmt.Sprintf("%T", rootCause(err))
+		cause = "the Dialog has returned a " + key + "; the log level Debug shows its text"
+	}
+	g.failures.Log(g.log, slog.LevelWarn, "dialog "+key, "gate: login dialog failed", "remote", conn.RemoteAddr(), "cause", cause)
+}
+
+// hasClientLeft reports whether a dialog has failed because its client has closed the connection, as a health check does.
+func hasClientLeft(conn net.Conn, err error) bool {
+	if messages, ok := conn.(*messageConn); ok {
+		return messages.failure != nil && errors.Is(err, messages.failure) // each WebSocket library has its own errors
+	}
+	_, isOfService := errors.AsType[*url.Error](err) // the dialog's own HTTP request has failed
+	return !isOfService && (errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET))
+}
+
+// rootCause returns the first error that err wraps and that wraps no other.
+func rootCause(err error) error {
+	if joined, ok := err.(interface{ Unwrap() []error }); ok && len(joined.Unwrap()) > 0 {
+		return rootCause(joined.Unwrap()[0])
+	}
+	if inner := errors.Unwrap(err); inner != nil {
+		return rootCause(inner)
+	}
+	return err
 }
 
 // callDialog survives a panic of the dialog.
@@ -144,6 +191,7 @@ type messageConn struct {
 	net.Conn
 	receive func() ([]byte, error)
 	unread  []byte
+	failure error // of receive, during the Dialog
 }
 
 // Read returns bytes of one message.
@@ -151,6 +199,7 @@ func (c *messageConn) Read(p []byte) (n int, err error) {
 	for len(c.unread) == 0 {
 		c.unread, err = c.receive()
 		if err != nil {
+			c.failure = err
 			return 0, err
 		}
 	}

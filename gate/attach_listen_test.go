@@ -4,9 +4,14 @@ package gate_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net"
+	"net/url"
+	"strconv"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -14,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/transport/memory"
 )
 
@@ -69,6 +75,52 @@ func TestAttachedDialog(t *testing.T) {
 		require.Error(t, err)
 		c.expect("EOF")
 		require.Less(t, time.Since(begun), time.Minute)
+	})
+}
+
+func TestFailedDialogsAreLogged(t *testing.T) {
+	o := new(operator)
+	inStudio(t, oneNode, o.config(), func(t *testing.T, s *studio) {
+		failWith := func(err error) {
+			near, far := memory.Pipe()
+			require.NoError(t, near.Close())
+			require.ErrorIs(t, s.g.AttachConn(t.Context(), far, nil, func(context.Context, net.Conn) (gate.Identity, gate.Framing, error) {
+				return gate.Identity{}, gate.Framing{}, err
+			}), err)
+		}
+		failWith(io.EOF)
+		failWith(&net.OpError{Op: "read", Err: syscall.ECONNRESET})
+		require.Zero(t, o.count("login dialog failed"), "a health check")
+
+		for range 100 {
+			_, err := strconv.Atoi("hunter2")
+			failWith(errors.Join(fmt.Errorf("the login hunter2: %w", err), io.ErrClosedPipe))
+		}
+		require.Equal(t, loglimit.Burst, o.count("login dialog failed"))
+		require.Zero(t, o.count("hunter2"))
+
+		failWith(fmt.Errorf("hunter2: %w", &gate.Goodbye{Reason: "denied", Text: "old version"}))
+		require.Equal(t, 1, o.count("denied: old version"), "another cause has its own limit")
+		failWith(fmt.Errorf("hunter2: %w", json.Unmarshal([]byte("hunter2"), new(int))))
+		require.Equal(t, 1, o.count("*json.SyntaxError"))
+
+		_, err := s.dialog()
+		require.Error(t, err)
+		require.Equal(t, 1, o.count("no login within Timeouts.Login"))
+
+		time.Sleep(loglimit.Every)
+		failWith(&url.Error{Op: "Post", URL: "hunter2", Err: io.EOF}) // of the game's login service
+		require.Equal(t, 1, o.count("suppressed=95"))
+		require.Zero(t, o.count("hunter2"))
+		require.EqualValues(t, 106, o.Refusals.Load())
+	})
+}
+
+func TestIdleAttachedClientIsLogged(t *testing.T) {
+	o := new(operator)
+	inStudio(t, oneNode, o.config(), func(t *testing.T, s *studio) {
+		s.loginWithLines(lineFraming()).expect("bye timeout", "EOF")
+		require.Equal(t, 1, o.count("set Timeouts.Idle to -1"))
 	})
 }
 

@@ -70,6 +70,8 @@ var pomelo = gate.Framing{
 		return pomeloPacket(b, pomeloData, append(header, m.Body...))
 	},
 	Pong: func(b []byte, _ gate.Frame) []byte { return pomeloPacket(b, pomeloHeartbeat, nil) },
+
+	MaxBodyBytes: 1<<24 - 512, // leaves room for the flags, and the tag or the route
 }
 
 // A frame of due has its size, a byte that marks a heartbeat, a route and a tag.
@@ -100,12 +102,13 @@ var due = gate.Framing{
 	Pong: func(b []byte, _ gate.Frame) []byte {
 		return append(b, 0, 0, 0, 1, 0x80)
 	},
+	MaxBodyBytes:      5000,
 	HeartbeatInterval: 10 * time.Second,
 	RequestTimeout:    4 * time.Second, // the client waits 5 s
 }
 
 // A frame of Leaf has a size of 2 bytes. An ID and a protobuf body follow, or a JSON object whose only key is the name of its type.
-// The IDs count the registered types from 0 on.
+// The IDs count the registered types from 0 on. At most 4,096 bytes follow the size.
 var (
 	leafSize     = sizeAfter(2, func(b []byte) uint32 { return uint32(binary.BigEndian.Uint16(b)) })
 	leafProtobuf = gate.Framing{
@@ -116,6 +119,7 @@ var (
 		Encode: func(b []byte, m gate.Frame) []byte {
 			return append(binary.BigEndian.AppendUint32(b, uint32(2+len(m.Body))<<16|m.ID), m.Body...)
 		},
+		MaxBodyBytes: 4096 - 2,
 	}
 	leafJSON = gate.Framing{
 		Size: leafSize,
@@ -132,6 +136,7 @@ var (
 		Encode: func(b []byte, m gate.Frame) []byte {
 			return append(binary.BigEndian.AppendUint16(b, uint16(len(m.Body))), m.Body...)
 		},
+		MaxBodyBytes: 4096,
 	}
 	leafCodec = gate.Codec{Unmarshal: json.Unmarshal, Marshal: func(m any) ([]byte, error) {
 		return json.Marshal(map[string]any{reflect.TypeOf(m).Elem().Name(): m})
@@ -152,6 +157,7 @@ var (
 			b = binary.LittleEndian.AppendUint32(b, uint32(4+len(m.Body)))
 			return append(binary.LittleEndian.AppendUint32(b, m.ID), m.Body...)
 		},
+		MaxBodyBytes:      1<<20 - 8,
 		HeartbeatInterval: 10 * time.Second,
 	}
 	gonetIDs gate.MessageIDs = func(m proto.Message) (uint32, bool) {

@@ -169,6 +169,9 @@ func (s *session) executeFrame(f Frame, here *inlineCall) {
 	}
 	c.executed++
 	f.Number = c.executed
+	if c.requestIDs != nil {
+		c.requestIDs.add(&f)
+	}
 	start := time.Since(g.begun)
 	status := s.performFrame(&f, here != nil)
 	took := time.Since(g.begun) - start

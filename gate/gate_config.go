@@ -229,7 +229,8 @@ type Timeouts struct {
 	// Handshake bounds TLS and the WebSocket upgrade. Defaults to 5 s.
 	Handshake time.Duration
 	// Login is the time from the connection to a complete hello, and then for
-	// the auth hook and the backend. Defaults to 10 s.
+	// the auth hook and the backend. It also bounds a Dialog. Defaults to 10 s. For clients
+	// that connect before a person logs in, raise it together with Limits.Pending.
 	Login time.Duration
 	// Frame is the time from a frame's first byte to its last, or for each 16 KiB of a larger frame.
 	// Defaults to 10 s.
@@ -238,7 +239,8 @@ type Timeouts struct {
 	Heartbeat time.Duration
 	// Idle is the time without a frame after which the gate closes a connection. Defaults
 	// to five heartbeats, because browsers may run the timers of hidden pages only once a
-	// minute.
+	// minute. For attached clients without a heartbeat, set it to -1. Only TCP keep-alive
+	// or a failed write then finds a dead client, which takes minutes.
 	Idle time.Duration
 	// Write bounds one write to a client, or each 256 KiB of a larger one, and is the time
 	// in which a client that is behind has to catch up; see Limits.BurstBytes. Defaults to
