@@ -3,6 +3,7 @@ module github.com/troupe-go/troupe/examples/studio
 go 1.26.0
 
 require (
+	github.com/coder/websocket v1.8.17
 	github.com/stretchr/testify v1.12.1
 	github.com/troupe-go/troupe v0.0.0-20270104225016-523241fbfc25
 	github.com/troupe-go/troupe/console v0.0.0-20270104225016-523241fbfc25

@@ -13,7 +13,8 @@ import (
 )
 
 var framing = gate.Framing{
-	Size: protocol.Size,
+	Size:         protocol.Size,
+	MaxBodyBytes: protocol.MaxBodyBytes,
 	Decode: func(frame []byte) (gate.Frame, error) {
 		id, body := protocol.Parse(frame)
 		return gate.Frame{ID: id, Body: body}, nil

@@ -16,16 +16,19 @@ import (
 
 const loginBytes = 256
 
+// errTicket is a Goodbye, so that the gate logs its text.
+var errTicket = &gate.Goodbye{Reason: "denied", Text: "the first message is not a valid login ticket"}
+
 // Dialog reads the login without a buffer, so the following frames stay in conn.
 func Dialog(key protocol.Key) gate.Dialog {
 	return func(_ context.Context, conn net.Conn) (gate.Identity, gate.Framing, error) {
 		first, err := protocol.Read(conn, loginBytes)
 		ticket, _ := first.(*pb.Login)
 		if err == nil && !key.Accepts(ticket) {
-			err = errors.New("the first message is not a valid login ticket")
+			err = errTicket
 		}
 		if err != nil {
-			err = errors.Join(err, protocol.Write(conn, &pb.Closed{Reason: "denied", Text: err.Error()}))
+			err = errors.Join(err, protocol.Write(conn, &pb.Closed{Reason: errTicket.Reason, Text: errTicket.Text}))
 		}
 		return gate.Identity{Player: troupe.ID("player", ticket.GetPlayer())}, framing, err
 	}

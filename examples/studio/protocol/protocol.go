@@ -18,8 +18,9 @@ import (
 
 const (
 	headerBytes = 8
-	// MaxBytes limits a frame.
-	MaxBytes = 1 << 20
+	// MaxBytes limits a frame, and MaxBodyBytes its body.
+	MaxBytes     = 1 << 20
+	MaxBodyBytes = MaxBytes - headerBytes
 )
 
 // ErrFrame means that the peer does not speak this protocol.
@@ -52,7 +53,7 @@ func Size(start []byte) int {
 		return 0
 	}
 	body := binary.LittleEndian.Uint32(start)
-	if body > MaxBytes-headerBytes {
+	if body > MaxBodyBytes {
 		return -1
 	}
 	return headerBytes + int(body)
