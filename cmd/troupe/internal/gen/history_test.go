@@ -286,6 +286,29 @@ func TestActorOfADeletedFolderIsRenamed(t *testing.T) {
 	w.wantNumber("hotel", "Sleep", 4)
 }
 
+func TestRefusalNamesTheDeletedPackage(t *testing.T) {
+	long(t)
+	t.Parallel()
+	const source = `package %s
+import ("context"; "github.com/troupe-go/troupe"; "github.com/troupe-go/troupe/orm")
+type PlayerData struct{ %s int64 }
+type Player struct { troupe.Actor; doc orm.Doc[PlayerData] }
+func (p *Player) OnActivate(ctx context.Context) error { return p.doc.Load(ctx, p) }
+func (p *Player) Dig(context.Context) error { return nil }
+var Kind, Document = troupe.Virtual[Player]("player"), orm.Document[PlayerData]("player")
+`
+	w := newInn(t)
+	w.write("prototype/player.go", fmt.Sprintf(source, "prototype", "Gold"))
+	w.mustGen("./prototype")
+	w.commit()
+	w.git("rm", "-r", "prototype")
+	w.write("world/player.go", fmt.Sprintf(source, "world", "Level"))
+	const cited = "according to the lock file of package example.com/game/prototype, from which "
+	_ = w.refused(cited+"an uncommitted change has deleted", "./world")
+	w.commit()
+	w.override(w.refused(cited+"commit "+w.read(".git/refs/heads/main")[:7], "./world"))
+}
+
 func TestIgnoredConstantFreesItsValue(t *testing.T) {
 	long(t)
 	t.Parallel()

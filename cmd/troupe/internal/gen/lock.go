@@ -18,6 +18,7 @@ type unit struct {
 	pkg        *model.Package
 	old        *lock.File
 	origins    []string // the directories from which entries have moved into old
+	removal    string   // names the deletion, if entries of old come from a lock file that only git has
 	lost       lock.Losses
 	hasHistory bool // git has earlier versions of the lock file
 	isShallow  bool // lost comes from a shallow clone

@@ -199,10 +199,20 @@ func (m *module) followRemovals(u *unit) error {
 			if err != nil {
 				return err
 			}
+			u.removal = describeRemoval(from, edit)
 			break
 		}
 	}
 	return nil
+}
+
+// describeRemoval names the lock file from which edit has removed a kind.
+func describeRemoval(from *unit, edit lock.Edit) string {
+	change := "an uncommitted change"
+	if edit.Commit != "" {
+		change = "commit " + edit.Commit
+	}
+	return fmt.Sprintf("the lock file of package %s, from which %s has deleted a similar actor", from.pkg.Path, change)
 }
 
 // deletesFormerName reports whether edit deletes a lock file that has k under a name which the module no longer has.

@@ -75,13 +75,13 @@ func (u *unit) explain(o Options) (explanation, error) {
 			text = r.conflict.Error()
 			e.flags.Renumber = union(e.flags.Renumber, r.contested...)
 		case len(r.refusals) > 0:
-			text = fmt.Sprintf("this change may lose stored data, according to %s:", u.lockName())
+			text = fmt.Sprintf("this change may lose stored data, according to %s:", u.records())
 			for _, refusal := range r.refusals {
 				text += "\n\n" + refusal.Text
 				e.flags.AcceptLoss = union(e.flags.AcceptLoss, refusal.Key)
 			}
 		default:
-			text = fmt.Sprintf("incompatible with %s:\n\t%s", u.lockName(), strings.Join(r.incompatible, "\n\t"))
+			text = fmt.Sprintf("incompatible with %s:\n\t%s", u.records(), strings.Join(r.incompatible, "\n\t"))
 			e.flags.Accept = true
 		}
 		if e.flags.command() == before { // no flag overrides it
@@ -89,6 +89,17 @@ func (u *unit) explain(o Options) (explanation, error) {
 		}
 		e.texts = append(e.texts, u.pkg.Path+": "+text)
 	}
+}
+
+// records names the lock files that u is compared with.
+func (u *unit) records() string {
+	if u.removal == "" {
+		return u.lockName()
+	}
+	if _, err := os.Stat(u.lockName()); err != nil {
+		return u.removal
+	}
+	return u.lockName() + " and " + u.removal
 }
 
 // union returns a copy of list with the names that it lacks.
