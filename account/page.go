@@ -25,7 +25,8 @@ func (a *Accounts) adminHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /", http.FileServerFS(files))
 	for pattern, serve := range map[string]func(*http.Request) (any, error){
-		"POST /find": a.serveFind, "POST /act": a.serveAct, "GET /erased": a.serveErased, "POST /erase-again": a.serveEraseAgain,
+		"POST /find": a.serveFind, "GET /newest": a.serveNewest, "POST /act": a.serveAct,
+		"GET /erased": a.serveErased, "POST /erase-again": a.serveEraseAgain,
 	} {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			w.Header().Set("Cache-Control", "no-store")
@@ -74,6 +75,27 @@ func (a *Accounts) serveFind(r *http.Request) (any, error) {
 		find = a.search
 	}
 	found, err := find(ctx, body.Text)
+	if err != nil {
+		return nil, err
+	}
+	return a.listing(ctx, found)
+}
+
+func (a *Accounts) serveNewest(r *http.Request) (any, error) {
+	if _, err := a.server.Admin().Check(r, admin.Act{Right: admin.Read}); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
+	defer cancel()
+	found, err := a.newest(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return a.listing(ctx, found)
+}
+
+// listing returns the response of serveFind and serveNewest.
+func (a *Accounts) listing(ctx context.Context, found matches) (_ any, err error) {
 	profiles := make([]profile, len(found))
 	for i := 0; i < len(found) && err == nil; i++ {
 		profiles[i], err = a.profile(ctx, found[i])

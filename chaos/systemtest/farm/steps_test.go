@@ -232,6 +232,7 @@ func (o *operator) supportAccounts() {
 	id := o.request(http.MethodPost, o.playerURL()+"/account/register", credentials).gives(`"id":"?(\d+)`)
 	o.troupe("call player/" + id + " Begin 9900").succeeds()
 	o.troupe("account find Ros").eventually(id)
+	o.get("/accounts/newest").gives(`Rosa`)
 	o.get("/api/find?q=Rosa").gives(`player/` + id)
 	o.post("/api/find", `{"text": "Rosa"}`).gives(`player/` + id)
 	o.post("/api/names", `{"refs": ["player/`+id+`"]}`).gives(`Rosa`)
