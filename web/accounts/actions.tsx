@@ -6,17 +6,21 @@ import { quoted } from "../kit/ask";
 import { post, type Right } from "../kit/desk";
 import { moment, span } from "../kit/format";
 import { useAsk, type Place } from "../kit/screen";
+import { Into } from "../kit/slots";
 import { download, may, titleOf, type Account } from "./account";
 import { t } from "./words";
 
 /** operationRights in account/page_actions.go, in the order of the buttons. */
 const RIGHTS = {
-  ban: "change", unban: "change", signout: "change", reset: "operate", repair: "operate", export: "read", delete: "operate", undelete: "change", erase: "operate",
+  unban: "change", undelete: "change", reset: "operate", repair: "operate", export: "read", signout: "change", ban: "change", delete: "operate", erase: "operate",
 } satisfies Record<string, Right>;
 
 type Verb = keyof typeof RIGHTS;
 
 const DESTRUCTIVE = new Set<Verb>(["ban", "delete", "erase"]);
+
+/** These are in the menu of the player's page. The others give an owner access again, and stay with the account. */
+const IN_MENU = new Set<Verb>(["signout", "export", ...DESTRUCTIVE]);
 
 const HOUR = 3_600_000;
 
@@ -71,7 +75,8 @@ const deletionForm = (a: Account): Form => ({
 
 const FORMS: Partial<Record<Verb, (a: Account) => Form>> = { ban: banForm, repair: repairForm, delete: deletionForm, erase: deletionForm };
 
-export function Actions({ of: a, graceHours, place }: { of: Account; graceHours: number; place: Place }): JSX.Element {
+/** The children are the warnings about the account. */
+export function Actions({ of: a, graceHours, place, children }: { of: Account; graceHours: number; place: Place; children: ComponentChildren }): JSX.Element {
   const [dialogue, ask] = useAsk(place.about), [last, setLast] = useState<{ verb: Verb; token?: string }>();
   const open = (verb: Verb): void => {
     const form = FORMS[verb]?.(a);
@@ -88,10 +93,16 @@ export function Actions({ of: a, graceHours, place }: { of: Account; graceHours:
   };
   const hidden: Partial<Record<Verb, boolean>> = { unban: !a.ban, signout: a.devices.length === 0, delete: !!a.eraseAt, undelete: !a.eraseAt };
   const verbs = (Object.keys(RIGHTS) as Verb[]).filter((verb) => !hidden[verb] && may(place, RIGHTS[verb]));
+  const buttons = (inMenu: boolean): JSX.Element[] => verbs.filter((verb) => IN_MENU.has(verb) === inMenu)
+    .map((verb) => <button key={verb} class={DESTRUCTIVE.has(verb) ? "danger" : ""} onClick={() => open(verb)}>{t(verb)}…</button>);
+  const outcome = (inMenu: boolean): ComponentChildren => last && IN_MENU.has(last.verb) === inMenu && (
+    <p role="status" class="outcome">{last.token ? <>{t("token")}<code>{last.token}</code></> : `${t("done")} ${t(last.verb)}`}</p>
+  );
   return (
     <>{dialogue}
-      <p class="actions">{verbs.map((verb) => <button key={verb} class={DESTRUCTIVE.has(verb) ? "danger" : ""} onClick={() => open(verb)}>{t(verb)}…</button>)}</p>
-      {last && <p role="status" class="outcome">{last.token ? <>{t("token")}<code>{last.token}</code></> : `${t("done")} ${t(last.verb)}`}</p>}
+      <Into slot={place.slots?.notices}><div class="accounts">{children}{outcome(true)}</div></Into>
+      <p class="actions">{buttons(false)}<Into slot={place.slots?.menu}>{buttons(true)}</Into></p>
+      {outcome(false)}
     </>
   );
 }

@@ -4,7 +4,7 @@ import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { ACTED, post } from "../kit/desk";
 import { moment } from "../kit/format";
-import { Ref, Sign, Trouble, type Place } from "../kit/screen";
+import { Panel, Ref, Sign, Trouble, type Place } from "../kit/screen";
 import { titleOf, type Account, type Found } from "./account";
 import { Actions } from "./actions";
 import { t } from "./words";
@@ -31,6 +31,14 @@ function Facts({ of: a, player, place }: { of: Account; player: string; place: P
     </dl>
   );
 }
+
+const Warnings = ({ of: a }: { of: Account }): JSX.Element => (
+  <>
+    {a.ban && <p class="trouble ban"><Sign /><span><b class="bad">{t("banned")} {a.ban.until ? `${t("until")} ${moment(a.ban.until)}` : t("forever")}</b> <q>{a.ban.reason}</q>
+      {a.bannedBy && <> · {t("by")} <b>{a.bannedBy}</b> {a.bannedWhy && <q>{a.bannedWhy}</q>}</>}</span></p>}
+    {a.eraseAt && <p class="trouble deletion"><Sign /><span><b class="bad">{t("deletion")}</b> · {t("erasedOn")} {moment(a.eraseAt)}</span></p>}
+  </>
+);
 
 /** The account of a player. With `heading`, it is not part of the console's page of that player. */
 export function Profile({ player, heading, place }: { player: string; heading: boolean; place: Place }): JSX.Element {
@@ -62,11 +70,10 @@ export function Profile({ player, heading, place }: { player: string; heading: b
   return (
     <><Trouble why={trouble} />
       {heading && <h1><bdi>{titleOf(a)}</bdi> <small>{player}</small></h1>}
-      {a.ban && <p class="trouble ban"><Sign /><span><b class="bad">{t("banned")} {a.ban.until ? `${t("until")} ${moment(a.ban.until)}` : t("forever")}</b> <q>{a.ban.reason}</q>
-        {a.bannedBy && <> · {t("by")} <b>{a.bannedBy}</b> {a.bannedWhy && <q>{a.bannedWhy}</q>}</>}</span></p>}
-      {a.eraseAt && <p class="trouble deletion"><Sign /><span><b class="bad">{t("deletion")}</b> · {t("erasedOn")} {moment(a.eraseAt)}</span></p>}
-      <Facts of={a} player={player} place={place} />
-      <Actions of={a} graceHours={found.graceHours} place={place} />
+      <Panel title={t("account")}>
+        <Facts of={a} player={player} place={place} />
+        <Actions of={a} graceHours={found.graceHours} place={place}><Warnings of={a} /></Actions>
+      </Panel>
     </>
   );
 }

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: MIT
 
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import "./accounts.css";
 import { get, post } from "../kit/desk";
-import { screen, Table, Trouble, useAsk, type Place } from "../kit/screen";
+import { moment, zone } from "../kit/format";
+import { useName } from "../kit/names";
+import { useNickname } from "../kit/nickname";
+import { Panel, screen, Table, Trouble, useAsk, type Place } from "../kit/screen";
 import { styled } from "../kit/styled";
 import { download, may, titleOf, type Account, type Found } from "./account";
 import { Profile } from "./profile";
@@ -13,30 +16,48 @@ import { t } from "./words";
 /** maxMatches in account/search.go. */
 const MAX_MATCHES = 20;
 
-function Search({ place }: { place: Place }): JSX.Element {
-  const [text, setText] = useState(""), [found, setFound] = useState<Found>(), [trouble, setTrouble] = useState<Error>();
-  const find = (): Promise<void> => post<Found>(place.base + "find", { text, partial: true }).then(
-    (result) => { setFound(result); setTrouble(undefined); },
-    (why: Error) => { setFound(undefined); setTrouble(why); },
+/** An account without a name or address has the name under which the console shows its player. */
+function Row({ of: a, kind, place }: { of: Account; kind: string; place: Place }): JSX.Element {
+  const player = a.players[0]?.ref ?? `${kind}/${a.id}`, address = a.email ?? a.pendingEmail;
+  const lookUp = a.name ?? address ? undefined : place.actor(player);
+  const name = useName(player, lookUp), stored = useNickname(player, lookUp), nickname = name || stored;
+  const link = (place.base && place.actor(player)) || `#/${encodeURIComponent(`actor/${player}`)}`;
+  return (
+    <tr>
+      <td><a class="player" href={link}><bdi>{nickname || titleOf(a)}</bdi></a> {nickname && <span class="kind">{titleOf(a)}</span>}<small>{a.id}</small></td>
+      <td><code>{address}</code></td>
+      <td class="n">{a.created && moment(a.created)}<small class="bad">{a.eraseAt ? t("deletion") : a.ban && t("banned")}</small></td>
+    </tr>
   );
-  const link = (a: Account): string => {
-    const player = a.players[0]?.ref ?? `${found?.kind}/${a.id}`;
-    return (place.base && place.actor(player)) || `#/${encodeURIComponent(`actor/${player}`)}`;
+}
+
+/** Without a text, the search shows the newest accounts. */
+function Search({ place }: { place: Place }): JSX.Element {
+  const [text, setText] = useState(""), [query, setQuery] = useState({ text });
+  const [{ found, trouble, isSearch }, setResult] = useState<{ found?: Found; trouble?: Error; isSearch?: boolean }>({});
+  useEffect(() => {
+    let current = true;
+    const response = query.text ? post<Found>(`${place.base}find`, { ...query, partial: true }) : get<Found>(`${place.base}newest`);
+    response.then((result) => current && setResult({ found: result, isSearch: !!query.text }), (why: Error) => current && setResult({ trouble: why }));
+    return () => { current = false; };
+  }, [place.base, query]);
+  const type = (typed: string): void => {
+    setText(typed);
+    if (typed === "") setQuery({ text: "" });
   };
   return (
     <section class="results">
-      <form class="line" onSubmit={(e) => { e.preventDefault(); void find(); }}>
-        <label>{t("query")}<input type="search" value={text} maxLength={300} autocomplete="off" onInput={(e) => setText(e.currentTarget.value)} /></label>
+      <form class="line" onSubmit={(e) => { e.preventDefault(); setQuery({ text: text.trim() }); }}>
+        <label>{t("query")}<input type="search" value={text} maxLength={300} autocomplete="off" onInput={(e) => type(e.currentTarget.value)} /></label>
         <button class="main" disabled={text.trim() === ""}>{t("find")}</button>
       </form>
       <Trouble why={trouble} />
-      {found && (found.accounts.length === 0 ? <p class="empty">{t("none")}</p> : (
-        <Table head={[t("name"), t("email"), ""]}>{found.accounts.map((a) => (
-          <tr key={a.id}><td><a class="player" href={link(a)}>{titleOf(a)}</a><small>{a.id}</small></td><td><code>{a.email ?? a.pendingEmail}</code></td>
-            <td class="bad n">{a.eraseAt ? t("deletion") : a.ban && t("banned")}</td></tr>
-        ))}</Table>
-      ))}
-      {found && found.accounts.length >= MAX_MATCHES && <p class="empty">{t("more")}</p>}
+      {found && <Panel title={t(isSearch ? "matches" : "newest")} note={zone()}>
+        {found.accounts.length === 0 ? <p class="empty">{t(isSearch ? "none" : "noneYet")}</p> : (
+          <Table head={[t("name"), t("email"), `#${t("created")}`]}>{found.accounts.map((a) => <Row key={a.id} of={a} kind={found.kind} place={place} />)}</Table>
+        )}
+        {isSearch && found.accounts.length >= MAX_MATCHES && <p class="empty">{t("more")}</p>}
+      </Panel>}
     </section>
   );
 }

@@ -6,26 +6,23 @@ import { quoted } from "../kit/ask";
 import { get, post, type About } from "../kit/desk";
 import { clock, span, zone } from "../kit/format";
 import { useName } from "../kit/names";
+import { nicknameOf } from "../kit/nickname";
 import { Panel, Sign, Trouble, useAsk, useWatched, type Place } from "../kit/screen";
+import type { Slots } from "../kit/slots";
 import { say } from "../kit/text";
 import { AuditEntries } from "./audit";
-import { Call, SupportCalls } from "./call";
+import { Call, useSupportCalls } from "./call";
 import { FaultList } from "./faults";
 import { Messages, plain } from "./messages";
+import { More } from "./more";
 import type { Actor, Cluster } from "./types";
 import { Fields } from "./value";
 import { t } from "./words";
 
 const here = { base: "" };
 
-/** What the game calls the actor: a field Name, if a document has one. */
-function nameOf(actor: Actor | undefined): string {
-  for (const d of actor?.documents ?? []) {
-    const name = (d.data as { Name?: unknown } | null)?.Name;
-    if (typeof name === "string") return name;
-  }
-  return "";
-}
+/** Shows an element whose content belongs to another screen. */
+const Slot = ({ of }: { of: HTMLElement }): JSX.Element => <div class="slot" ref={(box) => { if (box && of.parentNode !== box) box.append(of); }} />;
 
 /** The field for a new value, which is read when somebody presses the button. */
 function NewValue({ value, into }: { value: unknown; into: { text: string } }): JSX.Element {
@@ -39,14 +36,15 @@ function Target({ nodes, into }: { nodes: string[]; into: { node: string } }): J
   return <label>{t("to")}<select value={node} onChange={(e) => setNode(into.node = e.currentTarget.value)}>{nodes.map((n) => <option key={n} value={n}>{n}</option>)}</select></label>;
 }
 
-interface Props { of: string; about: About; all: Cluster | undefined; place: Pick<Place, "actor">; account: JSX.Element | false; room: JSX.Element | false; boards: JSX.Element | false; history: JSX.Element | false }
+interface Props { of: string; about: About; all: Cluster | undefined; place: Pick<Place, "actor">; account: (slots: Slots) => JSX.Element | false; room: JSX.Element | false; boards: JSX.Element | false; history: JSX.Element | false }
 
 export function ActorScreen({ of, about, all, place, account, room, boards, history }: Props): JSX.Element {
   const [actor, trouble] = useWatched<Actor>(here, `api/actor/${encodeURIComponent(of)}`);
   const [dialogue, ask] = useAsk(about);
   const [calling, setCalling] = useState(false);
+  const [slots] = useState<Slots>(() => ({ notices: document.createElement("div"), menu: document.createElement("div") }));
   const [expanded, setExpanded] = useState<boolean>();
-  const name = useName(of, place.actor(of)) || nameOf(actor), title = `${name} ${of}`.trim();
+  const name = useName(of, place.actor(of)) || nicknameOf(actor), title = `${name} ${of}`.trim();
   const [stack, setStack] = useState("");
   const [problem, setProblem] = useState<Error>();
   useEffect(() => {
@@ -88,25 +86,34 @@ export function ActorScreen({ of, about, all, place, account, room, boards, hist
   const gameDocuments = documents.filter((d) => !isLibrary(d.field));
   const libraryDocuments = documents.filter((d) => library.some((field) => `${field}.`.startsWith(`${d.field}.`)));
   const technical = expanded ?? !actor?.player, supports = may("change") || about.support;
+  const calls = useSupportCalls(supports && actor && !actor.personal && actor.stored !== "missing" ? of : undefined, title, about, ask);
+  const stackButton = may("operate") && actor?.running && <button onClick={find}>{t("where")}</button>, isStuck = actor?.state === "busy";
   return (
     <div class="actor">{dialogue}
       <section class="who">
         <h1>{name ? <><bdi>{name}</bdi> <small>{of}</small></> : of}</h1>
         <Trouble why={trouble ?? problem} />
         {actor?.storedError && <Trouble why={new Error(`${t("unreadable")} ${actor.storedError}`)} />}
-        {actor?.state === "busy" && <p class="trouble"><Sign /><span>{t("blocked")}</span></p>}
-        {actor?.account && may("read") && account}
+        {isStuck && <p class="trouble"><Sign /><span>{t("blocked")}</span></p>}
+        <Slot of={slots.notices} />
         {actor?.stored === "missing" && <p>{t(actor.account ? "notPlayed" : "notStored")}</p>}
-        <p class="buttons">
+        <div class="buttons">
           {may("change") && <button onClick={() => setCalling(true)}>{t("call")}…</button>}
-          {supports && actor?.block && <button class="danger" onClick={block}>{ban}…</button>}
-          {may("operate") && actor?.running && <button onClick={find}>{t("where")}</button>}
-          {supports && actor && !actor.personal && actor.stored !== "missing" && <SupportCalls of={of} title={title} about={about} ask={ask} />}
-        </p>
+          {calls.usual}{isStuck && stackButton}
+          <More>
+            {!isStuck && stackButton}
+            {may("operate") && actor?.active && <button onClick={restart}>{t("restart")}…</button>}
+            {may("operate") && actor?.movable && others.length > 0 && <button onClick={move}>{t("move")}…</button>}
+            {calls.destructive}
+            {supports && actor?.block && <button class="danger" onClick={block}>{ban}…</button>}
+            <Slot of={slots.menu} />
+          </More>
+          {calls.status && <span role="status">{calls.status}</span>}
+        </div>
       </section>
       {calling && <Call of={of} about={about} close={() => setCalling(false)} />}
       {stack && <Panel title={t("where")}><pre class="stack">{stack}</pre></Panel>}
-      {may("read") && room}
+      {may("read") && (actor ? !actor.player : !!trouble) && room}
       {actor && <div>
         {gameDocuments.map((d) => (
           <Panel key={d.field} title={gameDocuments.length > 1 ? `${t("document")}: ${d.field}` : t("document")} note={zone()}>
@@ -118,7 +125,7 @@ export function ActorScreen({ of, about, all, place, account, room, boards, hist
         ))}</details>}
         {actor.documents.length === 0 && (actor.active || actor.personal) && <Panel title={t("document")}><p class="empty">{actor.personal ? t("personal") : t("noState")}</p></Panel>}
       </div>}
-      {may("read") && <>{boards}{history}<AuditEntries filter={{ actor: of }} place={place} /></>}
+      {may("read") && <>{actor?.player && room}{actor?.account && account(slots)}{boards}{history}<AuditEntries filter={{ actor: of }} place={place} /></>}
       {actor && <details class="technical" open={technical} onToggle={(e) => setExpanded(e.currentTarget.open)}>
         <summary>{t("technical")}</summary>
         <p>{actor.active ? <>{t("lives")} <b>{actor.node}</b>{actor.since && <> {say(`since ${clock(actor.since, true)}`, `，自 ${clock(actor.since, true)}`)}</>}</> : t(actor.stored === "found" ? "stored" : "inactive")}</p>
@@ -131,10 +138,6 @@ export function ActorScreen({ of, about, all, place, account, room, boards, hist
           </>}
           {actor.documents.map((d) => <div key={d.field}><dt>{d.field}</dt><dd><code>{d.type}</code></dd></div>)}
         </dl>
-        <p class="buttons">
-          {may("operate") && actor.active && <button onClick={restart}>{t("restart")}…</button>}
-          {may("operate") && actor.movable && others.length > 0 && <button onClick={move}>{t("move")}…</button>}
-        </p>
         {actor.faults.length > 0 && <Panel title={t("seen")}><FaultList faults={actor.faults} /></Panel>}
         {technical && actor.active && may("read") && <Messages of={of} place={place} />}
       </details>}

@@ -18,22 +18,28 @@ const callCommand = (actor: string, method: Method, args: string[]): string =>
 /** The support handlers of package room. Each ends a player's match. */
 const DESTRUCTIVE = new Set(["AbortRoom", "Leave"]);
 
-/** A button for each handler with //troupe:support. */
-export function SupportCalls({ of, title, about, ask }: { of: string; title: string; about: About; ask: (plan: Plan) => void }): JSX.Element {
+/** The buttons of the handlers with //troupe:support, and the outcome of the last call. */
+interface SupportCalls { usual: JSX.Element[]; destructive: JSX.Element[]; status: string }
+
+/** `actor` is undefined while the user may not call it. */
+export function useSupportCalls(actor: string | undefined, title: string, about: About, ask: (plan: Plan) => void): SupportCalls {
   const [methods, setMethods] = useState<Method[]>([]), [status, setStatus] = useState("");
-  useEffect(() => { methodsOf(of).then(setMethods, (why: Error) => setStatus(why.message)); }, [of]);
+  useEffect(() => { if (actor) methodsOf(actor).then(setMethods, (why: Error) => setStatus(why.message)); }, [actor]);
+  if (!actor) return { usual: [], destructive: [], status: "" };
   const call = (method: Method): void => {
     const args = method.args.map(() => "");
     ask({
-      title: `${method.name}: ${title}`, button: method.name, danger: DESTRUCTIVE.has(method.name), command: () => callCommand(of, method, args),
-      children: <Arguments actor={of} method={method} hasHistory={about.pages.includes("history")} into={args} />,
+      title: `${method.name}: ${title}`, button: method.name, danger: DESTRUCTIVE.has(method.name), command: () => callCommand(actor, method, args),
+      children: <Arguments actor={actor} method={method} hasHistory={about.pages.includes("history")} into={args} />,
       run: async (why) => {
-        const { result } = await post<{ result: unknown }>("api/call", { ref: of, method: method.name, args, why });
+        const { result } = await post<{ result: unknown }>("api/call", { ref: actor, method: method.name, args, why });
         setStatus(`${t("done")} ${method.name}${result === null ? "" : ` → ${plain(result)}`}`);
       },
     });
   };
-  return <>{methods.filter((m) => m.support).map((m) => <button key={m.name} class={DESTRUCTIVE.has(m.name) ? "danger" : ""} onClick={() => call(m)}>{m.name}…</button>)}{status && <span role="status">{status}</span>}</>;
+  const buttons = (isDestructive: boolean): JSX.Element[] => methods.filter((m) => m.support && DESTRUCTIVE.has(m.name) === isDestructive)
+    .map((m) => <button key={m.name} class={isDestructive ? "danger" : ""} onClick={() => call(m)}>{m.name}…</button>);
+  return { usual: buttons(false), destructive: buttons(true), status };
 }
 
 /** The form for a call: handlers, their parameters with types, and the same as a command. */

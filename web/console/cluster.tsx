@@ -89,19 +89,19 @@ function Nodes({ all, about }: { all: Cluster; about: About }): JSX.Element {
     run: async (why) => { await post("api/act", { do: "drain", node, why }); },
   });
   return (
-    <Panel title={t("nodes")} note={`${all.nodes.length} / ${all.nodes.length + all.silent.length}`}>{dialogue}
+    <Panel title={t("nodes")} note={`${all.nodes.length} / ${all.nodes.length + all.silent.length}`}>{dialogue}<div class="nodes">
       <Table head={[t("node"), t("build"), t("up"), ...(players ? ["#" + t("players")] : []), "#" + t("actors"), "#CPU", "#" + t("heap"), ...(saves ? ["#" + t("unsaved")] : []), ...(operates ? ["#"] : [])]}>
         {all.nodes.map((n) => (
-          <tr key={n.name}><td><b>{n.name}</b></td><td><code>{n.build || "–"}</code></td><td>{ago(n.started, new Date(n.at).getTime())}</td>
-            {players && <td class="n">{n.players < 0 ? "–" : count(n.players)}</td>}
-            <td class="n">{count(n.kinds.reduce((sum, k) => sum + k.active, 0))}</td>
-            <td class={"n " + (n.cpu >= 0.9 ? "bad" : "")}>{n.cpu < 0 ? "–" : `${(100 * n.cpu).toFixed(0)}%`}</td><td class="n">{bytes(n.heap)}</td>
-            {saves && <td class="n">{n.saving ? span(n.saving.oldest / 1e6) : "–"}</td>}
+          <tr key={n.name}><td><b>{n.name}</b></td><td data-label={t("build")}><code>{n.build || "–"}</code></td><td data-label={t("up")}>{ago(n.started, new Date(n.at).getTime())}</td>
+            {players && <td class="n" data-label={t("players")}>{n.players < 0 ? "–" : count(n.players)}</td>}
+            <td class="n" data-label={t("actors")}>{count(n.kinds.reduce((sum, k) => sum + k.active, 0))}</td>
+            <td class={"n " + (n.cpu >= 0.9 ? "bad" : "")} data-label="CPU">{n.cpu < 0 ? "–" : `${(100 * n.cpu).toFixed(0)}%`}</td><td class="n" data-label={t("heap")}>{bytes(n.heap)}</td>
+            {saves && <td class="n" data-label={t("unsaved")}>{n.saving ? span(n.saving.oldest / 1e6) : "–"}</td>}
             {operates && <td class="n"><a class="button plain" href={`api/profile/${encodeURIComponent(n.name)}`} download={`${n.name}.pb.gz`} title="go tool pprof">{t("profile")}</a><button class="plain danger" onClick={() => drain(n.name)}>{t("drain")}…</button></td>}</tr>
         ))}
         {all.silent.map((s) => <tr key={s.node}><td class="bad"><b>{s.node}</b></td><td colSpan={8} class="bad">{t("silent")}<small>{s.why}</small></td></tr>)}
       </Table>
-    </Panel>
+    </div></Panel>
   );
 }
 

@@ -9,6 +9,7 @@ import { get, type About } from "../kit/desk";
 import { clock, zone } from "../kit/format";
 import { useLook } from "../kit/look";
 import { Trouble, useWatched, type Mount, type Place } from "../kit/screen";
+import type { Slots } from "../kit/slots";
 import { say, type Lang } from "../kit/text";
 import { ActorScreen } from "./actor";
 import { AuditScreen } from "./audit";
@@ -32,7 +33,7 @@ const searchRooms = (text: string): void => { location.hash = `/page/${ROOMS}/${
 const parts = (): string[] => location.hash.replace(/^#\/?/, "").split("/").map(decodeURIComponent);
 
 /** A page of another package, which brings its own screen. */
-function Module({ name, path, about, lang }: { name: string; path: string; about: About; lang: Lang }): JSX.Element {
+function Module({ name, path, about, lang, slots }: { name: string; path: string; about: About; lang: Lang; slots?: Slots | undefined }): JSX.Element {
   const box = useRef<HTMLDivElement>(null), [trouble, setTrouble] = useState<Error>();
   useEffect(() => {
     const element = box.current;
@@ -42,7 +43,7 @@ function Module({ name, path, about, lang }: { name: string; path: string; about
     (import(new URL(`${name}/screen.js`, document.baseURI).href) as Promise<{ mount: Mount }>).then(({ mount }) => {
       if (gone || !element) return;
       leave = mount(element, {
-        ...links, about, lang, path, base: `${name}/`,
+        ...links, about, lang, path, slots, base: `${name}/`,
         go: (to) => { location.hash = `/page/${name}/${encodeURIComponent(to)}`; },
       });
     }, setTrouble);
@@ -50,7 +51,7 @@ function Module({ name, path, about, lang }: { name: string; path: string; about
       gone = true;
       leave?.();
     };
-  }, [name, path, about, lang]);
+  }, [name, path, about, lang, slots]);
   return <><Trouble why={trouble} /><div ref={box} /></>;
 }
 
@@ -79,8 +80,8 @@ function App(): JSX.Element {
     if (!about) return null;
     if (isStart) return <section class="start"><h1>{t("findPlayer")}</h1><p class="dim">{t("findNote")}</p><Search shortcut focused go={openActor} rooms={rooms} /></section>;
     if (screen === "actor") {
-      const part = (page: string): JSX.Element | false => about.pages.includes(page) && <Module name={page} path={`actor/${of}`} about={about} lang={lang} />;
-      return <ActorScreen key={of} of={of} about={about} all={all} place={links} account={part("accounts")} room={part(ROOMS)} boards={part("leaderboards")} history={part("history")} />;
+      const part = (page: string, slots?: Slots): JSX.Element | false => about.pages.includes(page) && <Module name={page} path={`actor/${of}`} about={about} lang={lang} slots={slots} />;
+      return <ActorScreen key={of} of={of} about={about} all={all} place={links} account={(slots) => part("accounts", slots)} room={part(ROOMS)} boards={part("leaderboards")} history={part("history")} />;
     }
     if (screen === "audit") return <AuditScreen place={links} />;
     if (screen === "faults") return <FaultsScreen place={links} />;

@@ -79,26 +79,42 @@ function columnsOf(entries: Entry[]): string[] {
   return names.length <= SHORT && entries.every(([, v]) => isRecord(v) && Object.keys(v).join() === names.join()) ? names : [];
 }
 
-/** One row for each value of a struct or a small map, also for those of nested ones. */
-function rowsOf(of: Record<string, unknown>, outer: Source): Props<unknown>[] {
+/** Reports whether a value is Go's zero value, or has only such values. */
+function isZero(of: unknown): boolean {
+  if (Array.isArray(of)) return of.length === 0;
+  return isRecord(of) ? Object.values(of).every(isZero) : !of || of === "0s";
+}
+
+/** A row of a document. The row of an empty struct has the rows of its fields folded into it. */
+interface Row extends Props<unknown> { folded?: Row[] }
+
+/** One row for each value of a struct or a small map, also for those of nested ones, if `only` accepts its path. */
+function rowsOf(of: Record<string, unknown>, outer: Source, only: (path: string[]) => boolean): Row[] {
   return Object.entries(of).flatMap(([key, value]) => {
-    const source = inside(outer, key);
-    if (!isRecord(value) || isOutbox(value)) return [{ of: value, source }];
+    const source = inside(outer, key), single = only(source.path) ? [{ of: value, source }] : [];
+    if (!isRecord(value) || isOutbox(value)) return single;
     const [entries, missing] = entriesOf(value), isTable = entries.length > 1 && columnsOf(entries).length > 0;
-    return entries.length === 0 || entries.length > SHORT || missing > 0 || isTable ? [{ of: value, source }] : rowsOf(value, source);
+    if (entries.length === 0 || entries.length > SHORT || missing > 0 || (isTable && !isZero(value))) return single;
+    const rows = rowsOf(value, source, only), isEmpty = isZero(value) && (rows.length > 1 || !!rows[0]?.folded);
+    return isEmpty ? [{ of: value, source, folded: rows.flatMap((row) => row.folded ?? row) }] : rows;
   });
 }
+
+/** The fields of an empty struct open on a click, so that they can be edited. */
+const Rows = ({ rows }: { rows: Row[] }): JSX.Element => (
+  <table class="fields"><tbody>{rows.map(({ of, source, folded }) => {
+    const field = fieldOf(source.path);
+    return (
+      <tr key={field}><th>{field}<Constant name={listed(keyNames(source.constants, source.path))} /></th>
+        <td>{folded ? <details class="zero"><summary>{t("allEmpty")}</summary><Rows rows={folded} /></details> : <Value of={of} source={source} />}</td></tr>
+    );
+  })}</tbody></table>
+);
 
 /** The rows of a document whose paths `only` accepts. */
 export function Fields({ of, source, only }: Props<unknown> & { only: (path: string[]) => boolean }): JSX.Element {
   const constants = useConstants(source.actor, "")?.documents[source.document];
-  if (!isRecord(of)) return <p><code>{plain(of)}</code></p>;
-  return (
-    <table class="fields"><tbody>{rowsOf(of, { ...source, constants }).filter((row) => only(row.source.path)).map((row) => {
-      const field = fieldOf(row.source.path);
-      return <tr key={field}><th>{field}<Constant name={listed(keyNames(constants, row.source.path))} /></th><td><Value {...row} /></td></tr>;
-    })}</tbody></table>
-  );
+  return isRecord(of) ? <Rows rows={rowsOf(of, { ...source, constants }, only)} /> : <p><code>{plain(of)}</code></p>;
 }
 
 function Scalar({ of, source: { constants, edit, path, seen } }: Props<unknown>): JSX.Element {

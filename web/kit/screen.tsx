@@ -5,6 +5,7 @@ import { useEffect, useState } from "preact/hooks";
 import { Ask, type Plan } from "./ask";
 import { watch, type About } from "./desk";
 import { useName } from "./names";
+import type { Slots } from "./slots";
 import { say, speak, type Lang } from "./text";
 
 /** What a screen is given by the page around it: its own, or the console. */
@@ -18,6 +19,8 @@ export interface Place {
   /** What follows the screen's name in the address of the console, and how to change it. */
   path: string;
   go(path: string): void;
+  /** Only the accounts' screen gets these, on the console's page of a player. */
+  slots?: Slots | undefined;
 }
 
 /** What screen.js exports as `mount`. It returns what takes the screen away. */

@@ -134,7 +134,7 @@ function List({ place }: { place: Place }): JSX.Element {
   );
 }
 
-/** The room on the console's page of a room or a player. That page has the button AbortRoom. */
+/** The room on the console's page of a room or a player. The menu of that page has AbortRoom, and a player's Leave. */
 function RoomOf({ actor, place }: { actor: string; place: Place }): JSX.Element {
   const [room, trouble] = useWatched<Room | null>(place, `show?${new URLSearchParams({ ref: actor })}`, 3000);
   const [dialog, ask] = useAsk(place.about);
@@ -144,6 +144,7 @@ function RoomOf({ actor, place }: { actor: string; place: Place }): JSX.Element 
     run: async (why) => { await post(`${place.base}remove`, { ref: room.ref, player, why }); },
   });
   const hasHouse = room.house.won !== "0" || room.house.paid !== "0", hasStakes = room.seats.some((s) => s.stake > 0);
+  const isRoomPage = actor.split("/")[0] === room.ref.split("/")[0], mayRemove = isRoomPage && mayChange(room, place);
   return (
     <div class="rooms">{dialog}<Panel title={t("room")} note={`${t("opened")} ${moment(room.opened)} ${zone()}`}>
       <p><Link to={room.ref} place={place} /> · {room.mode && <><bdi>{room.mode}</bdi> · </>}<State of={room} /></p>
@@ -153,7 +154,7 @@ function RoomOf({ actor, place }: { actor: string; place: Place }): JSX.Element 
       <Table head={[t("seat"), t("player"), t("state"), ...(hasStakes ? [t("stake")] : []), ""]}>
         {room.seats.map((s, i) => <tr key={i}>
           <td>{s.seat}</td><td><Player of={s} place={place} /></td><td>{statusOf(s)}</td>{hasStakes && <td>{amount(s.stake)}</td>}
-          <td class="n">{mayChange(room, place) && STATUSES[s.status] !== "gone" && <button class="danger" onClick={() => remove(s)}>{t("remove")}…</button>}</td>
+          <td class="n">{mayRemove && STATUSES[s.status] !== "gone" && <button class="danger" onClick={() => remove(s)}>{t("remove")}…</button>}</td>
         </tr>)}
       </Table>
     </Panel></div>

@@ -8,7 +8,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { desktop, open, overflow, phone, shoot, step, withServer } from "./browser.mjs";
+import { choose, desktop, open, overflow, phone, shoot, step, withServer } from "./browser.mjs";
 
 const data = await mkdtemp(join(tmpdir(), "accounts-"));
 const name = "<b>Zoë</b>", email = "a.rather.long.address.of.a.player@mail.test";
@@ -22,19 +22,28 @@ await withServer("../chaos/systemtest", ["./demo", "-http", "127.0.0.1:0", "-adm
     await on.click("main form.line button");
   };
   const act = async (button) => {
-    await page.click(`.accounts button:text-is("${button}…")`);
+    await choose(page, button);
     await page.click("dialog button.main");
     await page.waitForSelector("dialog", { state: "detached" });
   };
 
-  await step("find and ban", async () => {
+  await step("the list has the newest accounts first, and returns after a search", async () => {
+    const { account: guest } = await (await post("/account/guest", {})).json();
     await page.click("nav a:has-text('Accounts')");
+    await page.waitForSelector(`.results tbody tr:first-child:has-text("Guest"):has-text("${guest.id}") + tr:has-text("${email}")`);
+    await shoot(page, "accounts-newest");
+    await find(page, "Guest");
+    await page.waitForSelector("text=No account matches");
+    await page.fill("main form.line input", "");
+    await page.waitForSelector(`.results tr:has-text("${guest.id}")`);
+  });
+  await step("find and ban", async () => {
     await find(page, "zoey");
     await page.waitForSelector("text=No account matches");
     await find(page, " <B>ZOË</b>");
-    await page.click(".results a");
+    await page.click(".results tr:only-child a");
     await page.getByRole("heading", { name }).waitFor();
-    await page.click(".accounts button:text-is('Ban…')");
+    await choose(page, "Ban");
     await page.fill("dialog input[name=reason]", "<i>spam</i> in the chat");
     await page.selectOption("dialog select", "168");
     await shoot(page, "accounts-ban");
@@ -45,8 +54,11 @@ await withServer("../chaos/systemtest", ["./demo", "-http", "127.0.0.1:0", "-adm
   });
   await step("the page fits a phone, and works without the console", async () => {
     const small = await open(browser, `${url}accounts/`, "form.line", { ...phone, locale: "zh-CN" });
+    await small.waitForSelector(".results tr + tr");
+    assert.equal(await overflow(small), 0);
+    await shoot(small, "accounts-newest-phone");
     await find(small, `player/${account.id}`);
-    await small.click(".results a");
+    await small.click(".results tr:only-child a");
     await small.waitForSelector(".ban");
     assert.equal(await overflow(small), 0);
     await shoot(small, "accounts-phone");

@@ -156,8 +156,28 @@ try {
     await lookAtConsole("list");
     await row.locator("li:has-text('Bob') a").click();
     await shows(admin, ".actor .rooms a", room);
-    for (const name of ["AbortRoom…", "Leave…"]) await admin.waitForSelector(`.who button.danger:text-is("${name}")`);
+    await admin.waitForSelector(".accounts dl");
+    for (const name of ["AbortRoom…", "Leave…", "Ban…"]) await admin.waitForSelector(`.more button.danger:text-is("${name}")`, { state: "attached" });
+    assert.deepEqual((await admin.locator(".actor h2").allTextContents()).slice(0, 3), ["State", "Room", "Account"]);
+    assert.equal(await admin.locator("button.danger:visible, button:text-is('Remove…')").count(), 0);
     await lookAtConsole("player");
+
+    await admin.focus(".more > summary");
+    await admin.keyboard.press("Enter");
+    await lookAtConsole("menu");
+    const entries = await admin.locator(".more button:visible").allTextContents();
+    assert.equal(new Set(entries).size, entries.length);
+    for (let i = 0; i <= entries.indexOf("Ban…"); i++) await admin.keyboard.press("Tab");
+    await admin.keyboard.press("Enter");
+    await admin.waitForSelector("dialog [name=reason]");
+    await admin.keyboard.press("Escape");
+    await admin.waitForSelector(".more:not([open]) > summary:focus");
+    for (const leave of [() => admin.keyboard.press("Escape"), () => admin.click("h1")]) {
+      await admin.click(".more > summary");
+      await leave();
+      await admin.waitForSelector(".more:not([open])");
+    }
+
     await admin.waitForSelector(".library th:text-is('At.Playing')", { state: "attached" });
     assert.equal(await admin.locator(".fields th:visible", { hasText: "At." }).count(), 0);
     assert.equal(await admin.locator(".library button.edit").count(), 0);
@@ -165,7 +185,13 @@ try {
     await shows(admin, "h1", room);
     await shows(admin, ".actor .rooms bdi", "Ann <i>");
     await shows(admin, ".actor .rooms .bad", "paused");
+    await shows(admin, ".actor .rooms button", "Remove…");
     await lookAtConsole("room");
+    await admin.click("nav a:text-is('Accounts')");
+    await shows(admin, ".results a bdi", "Ann <i>");
+    await lookAtConsole("guests");
+    await admin.click(".results a:has-text('Ann <i>')");
+    await shows(admin, "h1 bdi", "Ann <i>");
     await admin.click("nav a:text-is('Rooms')");
     await row.getByRole("button", { name: "Abort…" }).click();
     await admin.click("dialog button.main");

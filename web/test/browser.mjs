@@ -46,6 +46,14 @@ export async function shoot(page, name) {
   if (process.env.SHOTS) await page.screenshot({ path: `${process.env.SHOTS}/${name}.png` });
 }
 
+/** Clicks an action on an actor's page, and first opens the menu if the action is there.
+ * @type {(page: import("playwright-core").Page, action: string) => Promise<void>} */
+export async function choose(page, action) {
+  const button = page.locator(`.actor button:text-is("${action}…")`);
+  if (await button.evaluate((element) => !!element.closest(".more"))) await page.click(".more > summary");
+  await button.click();
+}
+
 /** Returns how many pixels the page is wider than its window. */
 export const overflow = (page) => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
 

@@ -157,6 +157,13 @@ async function run(url, browser) {
       await shoot(phone, "console-phone-en-" + (screen.split("/")[0] || "cluster"));
     }
   });
+  await step("the table of nodes fits a phone without scrolling", async () => {
+    await phone.goto(url + "#/");
+    await phone.waitForSelector(".nodes button.danger");
+    assert.equal(await phone.locator(".nodes .scroll").evaluate((box) => box.scrollWidth - box.clientWidth), 0);
+    await phone.locator(".nodes").scrollIntoViewIfNeeded();
+    await shoot(phone, "console-phone-nodes");
+  });
   for (const page of [desk, phone]) {
     assert.notEqual(await page.title(), "harmed");
     // A refused call is an error in the browser's log, too.

@@ -11,7 +11,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { desktop, open, overflow, phone, shoot, step, withServer } from "./browser.mjs";
+import { choose, desktop, open, overflow, phone, shoot, step, withServer } from "./browser.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 
@@ -131,7 +131,7 @@ async function run(url, browser) {
     assert.equal(await useToken(), robin.id);
   });
   await ticket("a cheater", "SPEED", async () => {
-    await page.click("button:text-is('Ban…')");
+    await choose(page, "Ban");
     await page.fill("dialog [name=reason]", "<i>speed hack</i>");
     await page.selectOption("dialog select", "168");
     await confirm("ticket 4");
@@ -139,9 +139,11 @@ async function run(url, browser) {
     assert.match(await (await post("/login", { token: cheater.token })).text(), /banned until(?!.*ticket 4)/);
   });
   await step("a second ban warns that it replaces the first", async () => {
-    await page.click("button:text-is('Ban…')");
+    await choose(page, "Ban");
     await page.waitForSelector("dialog :text('replaces the current ban: until')");
     await shoot(page, "support-second-ban");
+    await page.keyboard.press("Escape");
+    await page.waitForSelector(".who .ban"); // above the game's state
   });
   await ticket("a compensation", "大海", async () => {
     await page.click("text=Compensate…");
@@ -154,7 +156,7 @@ async function run(url, browser) {
     await shoot(page, "support-player");
   });
   await ticket("a deletion request", "lark", async () => {
-    await page.click("text=Delete…");
+    await choose(page, "Delete");
     await page.locator("dialog .affected", { hasText: lark.name }).waitFor();
     await confirm("ticket 6");
     await page.waitForSelector(".deletion");
@@ -167,10 +169,10 @@ async function run(url, browser) {
     await page.click("dialog button:text-is('Cancel')");
   });
   await step("export, and erase now", async () => {
-    await page.click(".accounts button:text-is('Export…')");
+    await choose(page, "Export");
     const [file] = await Promise.all([page.waitForEvent("download"), confirm("ticket 6")]);
     assert.ok(JSON.parse(await readFile(await file.path(), "utf8")).history[lark.ref].length > 0);
-    await page.click("text=Erase now…");
+    await choose(page, "Erase now");
     await page.getByLabel("To confirm").fill(lark.id.slice(-4));
     await confirm("ticket 6");
     await page.waitForSelector("text=This player has no account");
@@ -194,6 +196,24 @@ async function run(url, browser) {
     await page.waitForSelector(".audit li:only-child:has-text('ticket 4')");
     await page.fill("[name=until]", "2020-01-01T00:00");
     await page.waitForSelector("text=No entries.");
+  });
+  await step("an empty struct takes one row, which opens for an edit", async () => {
+    const admin = await open(browser, url, ".search input", { ...desktop, extraHTTPHeaders: as("admin") });
+    const empty = { ID: 0, With: { Kind: "", ID: 0 }, Items: [], Until: null, Wait: "0s", Done: false };
+    await admin.route("**/api/actor/*", async (route) => {
+      const actor = await (await route.fetch()).json();
+      actor.documents[0].data = { Offer: empty, Full: { Gold: 0, Items: [0] }, Only: { Gold: 0 } };
+      await route.fulfill({ json: actor });
+    });
+    await admin.goto(`${url}#/actor/${encodeURIComponent(zoe.ref)}`);
+    await admin.waitForSelector(".zero");
+    assert.deepEqual(await admin.locator(".panel > .fields > tbody > tr > th").allTextContents(), ["Offer", "Full.Gold", "Full.Items", "Only.Gold"]);
+    await admin.click(".zero > summary");
+    await shoot(admin, "support-empty-struct");
+    await admin.getByLabel("Edit Offer.With.ID").click();
+    await admin.waitForSelector("dialog .term:has-text('.Offer.With.ID=0')");
+    await admin.unrouteAll({ behavior: "wait" });
+    await admin.context().close();
   });
   await step("an administrator edits nested values, and is offered only the steps for jobs", async () => {
     const admin = await open(browser, `${url}#/actor/${encodeURIComponent(zoe.ref)}`, ".fields", { ...desktop, extraHTTPHeaders: as("admin") });
@@ -240,7 +260,7 @@ async function run(url, browser) {
         await view.click("text=Reclaim…");
         await look("button", "dialog select");
         await view.click("dialog footer button[type=button]");
-        await view.click(".actions button:nth-child(5)");
+        await view.click(".actions button:last-child");
         await look("repair", "dialog .check");
         for (const [name, path, selector] of [["audit", "audit", ".audit .player"], ["trail", "page/history/item%2F7000", ".whereabouts .player"], ["accounts", "page/accounts", ".restore"]]) {
           await view.goto(`${url}#/${path}`);
