@@ -87,7 +87,7 @@ try {
   });
 
   await step("a typo in a new field needs no tag, and the page gets the new client", async () => {
-    const edits = [["// of the next miner", '\nLevle int64 `live:"owner"`'], ["Levle", "Level"]];
+    const edits = [["// for durable messages", '\nLevle int64 `live:"owner"`'], ["Levle", "Level"]];
     for (const [i, [from, to]] of edits.entries()) {
       await page.evaluate(() => { document.title = "outdated"; });
       await edit("game/player.go", from, to);

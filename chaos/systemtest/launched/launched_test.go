@@ -125,7 +125,7 @@ func (s *site) useParts(release string) {
 	}
 }
 
-// player has the stored fields that the test compares. The starter has the first three.
+// player has the stored fields that the test compares. The starter has the first four.
 type player struct {
 	Gold, Miners, Price int64
 	Items               map[string]int64
@@ -142,7 +142,7 @@ func (p *player) hire() {
 func starterFields(players map[int]*player) map[int]*player {
 	reduced := map[int]*player{}
 	for id, p := range players {
-		reduced[id] = &player{Gold: p.Gold, Miners: p.Miners, Price: p.Price}
+		reduced[id] = &player{Gold: p.Gold, Miners: p.Miners, Price: p.Price, Items: p.Items}
 	}
 	return reduced
 }

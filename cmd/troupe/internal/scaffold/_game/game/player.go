@@ -21,7 +21,7 @@ type PlayerData struct {
 	Miners int64 `live:"owner"`
 	Price  int64 `live:"owner"` // of the next miner
 
-	// The manual's guides use these fields.
+	// The manual's guides use these fields. Add yours below them: clients know a field by its position.
 	Name     string           `live:"all"`
 	Items    map[string]int64 `live:"owner"` // counts by name
 	Requests []string         // the IDs of recent requests
