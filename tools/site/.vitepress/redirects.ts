@@ -2,7 +2,7 @@
 
 // Pages for the former addresses that released programs print.
 
-import { writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import redirects from "../redirects.json";
 import { pageOf } from "./pages";
@@ -21,6 +21,8 @@ location.replace(targets[location.hash] ?? targets[""]);
 </script>
 <a href="${targets[""]}">This page has moved.</a>
 `;
-    writeFileSync(path.join(outDir, page.replace(/\.md$/, ".html")), html);
+    const file = path.join(outDir, page.replace(/\.md$/, ".html"));
+    mkdirSync(path.dirname(file), { recursive: true });
+    writeFileSync(file, html);
   }
 }
