@@ -15,8 +15,9 @@ import { Game } from "./site.mjs";
 const starter = "cmd/troupe/internal/scaffold/_game";
 
 // The game is built within the workspace. The underscore hides it from patterns such as ./...
-await mkdir("../tmp", { recursive: true });
-const dir = await mkdtemp(resolve("../tmp/_tutorial-"));
+// Outside of a folder "examples", the console would take its actors for the library's own.
+await mkdir("../tmp/examples", { recursive: true });
+const dir = await mkdtemp(resolve("../tmp/examples/_tutorial-"));
 
 /** @type {(program: string, ...args: string[]) => unknown} */
 const run = (program, ...args) => execFileSync(program, args, { cwd: dir, stdio: "inherit" });
@@ -37,13 +38,13 @@ function patch(text, diff) {
 /** Builds the game with the manual's code, and returns the program. @type {() => Promise<string>} */
 async function buildGame() {
   await cp(join("..", starter), dir, { recursive: true });
-  await edit("main.go", (main) => main.replace(starter, `tmp/${basename(dir)}`));
+  await edit("main.go", (main) => main.replace(starter, `tmp/examples/${basename(dir)}`));
   const manual = await readFile("../docs/start/tutorial.md", "utf8");
   for (const [, name, language, code] of manual.matchAll(/step [2346], ([^\s;]+)[^\n]*-->\n```(\w+)\n(.*?)```/gs)) {
     if (language === "go") await writeFile(join(dir, name), code);
     else await edit(name, (text) => (language === "diff" ? patch(text, code) : text + code));
   }
-  run("go", "run", "../../cmd/troupe", "gen", "-ts", "page/game.ts", "./game");
+  run("go", "run", "../../../cmd/troupe", "gen", "-ts", "page/game.ts", "./game");
   await build({ entryPoints: [join(dir, "page/game.ts")], outfile: join(dir, "page/game.js") });
   run("go", "build", "-ldflags=-s -w", "-o", "server", ".");
   return join(dir, "server");
@@ -53,7 +54,7 @@ async function buildGame() {
 let game;
 const browser = await launch();
 try {
-  game = new Game(await buildGame(), ["-data", join(dir, "data")]);
+  game = new Game(await buildGame(), ["-data", join(dir, "data"), "-admin", "127.0.0.1:0"]);
   const url = await game.url();
   const ann = await open(browser, url, "#dig:enabled", phone), bob = await open(browser, `${url}/?guest`, "#dig:enabled", desktop);
 
@@ -64,6 +65,19 @@ try {
   await step("a blast without gold shows its refusal", async () => {
     await ann.click("text=Blast for 5 gold");
     await ann.waitForSelector("#status:has-text('not enough gold')");
+  });
+  await step("the console activates a fund, and shows its gold", async () => {
+    const desk = await open(browser, await game.prints(/Console: +(\S+)\n/), ".search input", desktop);
+    await desk.fill(".search input", "fund/castle");
+    await desk.waitForSelector(".search li:has-text('fund/castle')");
+    await desk.keyboard.press("Enter");
+    await desk.click("button:text-is('Call…')");
+    await desk.selectOption(".call select", "Receive");
+    await desk.fill(".call input", "100");
+    await desk.click(".call form .main");
+    await desk.click("dialog .main");
+    await desk.waitForSelector(".fields td:has-text('100')");
+    await shoot(desk, "tutorial-console");
   });
   await step("a shaft continues after a reload, and pays both players", async () => {
     for (const page of [ann, bob]) {
@@ -84,7 +98,7 @@ try {
     await bob.click("text=Blast for 5 gold");
     await bob.waitForSelector("#gold:text-is('53')");
     await ann.click("text=Donate 5 gold");
-    await ann.waitForSelector("text=The castle has 5 gold");
+    await ann.waitForSelector("text=The castle has 105 gold");
     await ann.waitForSelector("#gold:text-is('45')");
     await shoot(ann, "tutorial-phone");
     await shoot(bob, "tutorial-desktop");
