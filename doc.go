@@ -41,7 +41,7 @@
 //	gold, err := PlayerOf(node, 42).Earn(ctx, 10) // a call, waits for the reply
 //	err = PlayerOf(node, 42).SendEarn(10)         // one-way
 //
-// Tools and tests can call by name, without generated code:
+// Prefer these references, which the compiler checks. Tools and tests can also call by name:
 //
 //	err = node.Call(ctx, troupe.ID("player", 42), "Earn", &gold, 10)
 //
@@ -52,8 +52,8 @@
 //   - Declaring actors: embed [Actor], and create a [Kind] with [Virtual] (one actor per key),
 //     [Stub] (a sharded service) or [Singleton].
 //   - Options of a kind: [Shards], [IdleAfter], [MaxActive], [Supervise], [PlaceBy].
-//   - Hosting actors: [Node]. Without package server, [New] creates one from a [Config], whose
-//     zero value is a standalone node without a port or a file.
+//   - Hosting actors: [Node]. Prefer package server, which creates it. Otherwise call [New] with a
+//     [Config], whose zero value is a standalone node without a port or a file.
 //   - Addresses: [ID] and [Name] return a [Ref]. A [Caller] is the sender of a message.
 //   - Errors: [UserError] for the game's own, and [CallError] for the outcome of a failed call.
 //   - Dependencies: [Provide], [Service].

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: MIT
 
+// No actor waits for a password hash. Due deletions are found by an indexed column instead of a
+// reminder, so accounts need no queue. The player's own handler deletes its documents, because only
+// their owner may write them.
+
 package account
 
 import (

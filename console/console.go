@@ -5,8 +5,10 @@
 // and recent errors. Operators can also call handlers, edit documents, move actors and drain
 // nodes. Each action is recorded in the audit log with a reason.
 //
-//	desk, err := admin.Join(node, admin.Config{...})
-//	desk.Mount("", console.Handler(desk, console.Config{Name: "mmo"})) // on each node
+//	cfg.Parts = append(cfg.Parts, console.Part(console.Config{}))
+//
+// A game needs only [Part], which serves the console at /admin/ on the server's admin address, and
+// [Config]. [Handler] is for a program without package server. Most other types are the data of the pages.
 //
 // Each node samples its actors continuously while the console is open, and otherwise for 1 s
 // in every 15. See docs/reference/console.md for the screens and the CLI.

@@ -4,9 +4,16 @@
 // nodes of the tree), and actors run it on their turns. A chart decides when something happens; Go
 // functions implement its conditions and actions. The guide is docs/guides/content/behavior-trees.md.
 //
-// [Open] loads and checks the charts. A run is one instance of a chart. A [Run] lives in memory,
-// and its owner steps (ticks) it, as for a monster. [Runs] are saved in a document of their actor
-// and step themselves, as for the quests of a player.
+//	run, err := flow.Begin[Wolf](charts, "wolf") // once for each monster
+//	status := run.Step(wolf, time.Now())         // at each tick
+//
+// Mark the conditions and actions with //troupe:chart, and "troupe gen" writes their [Palette]. Pass it
+// in a [Config] to [Part], which loads and checks the charts. Actors get the [Charts] with
+// [troupe.Service]. [Open] is for tests, and for programs without package server.
+//
+// A run is one instance of a chart. A [Run] from [Begin] lives in memory, and its owner steps (ticks)
+// it, as for a monster. [Runs] are saved in a document of their actor and step themselves, as for the
+// quests of a player.
 //
 // # Node types
 //

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: MIT
 
+// On Linux, an idle session of ServeTCP or ServeWebSocket needs no goroutine, with or
+// without TLS. Other sessions need one goroutine each. Writer and worker goroutines run
+// only while there is work. docs/reference/benchmarks/clients.md lists the memory per session.
+
 package gate
 
 import (

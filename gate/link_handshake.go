@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
 
+// Version 3 of the client protocol extends version 1, and version 4 extends version 2, because a C#
+// client with old generated code lacks list edits, and released gates reject a hello with a new field.
+
 package gate
 
 import (

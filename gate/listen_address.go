@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: MIT
 
 // How a gate applies the limits per IP address of package quota.
+//
+// Limits per address restrict connections that have not logged in, because many players can share an
+// address. The gate applies them and the PROXY protocol also to the server's HTTP listener, so that the
+// root module does not need go-proxyproto. It uses only that library's parser, whose listener would
+// hide the socket from the epoll reader.
 
 package gate
 

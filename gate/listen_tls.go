@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
 
+// Clients connect over TLS or on loopback. A nonce and a MAC on plain TCP would leave all traffic
+// readable, and every client would have to implement a custom security protocol.
+
 package gate
 
 import (

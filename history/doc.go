@@ -15,15 +15,10 @@
 //		Kind int32
 //	}
 //
-// [Part] adds expiry, the console's pages and the server side of "troupe history". [Read], [Trail],
-// [At], [All] and [Erase] use only the database. Any goroutine may call them, and they block.
+// [Part] adds expiry, the console's pages and the server side of "troupe history". Prefer those for
+// support work. In code, [Read] lists an actor's changes, [Trail] follows an item between owners, and [At]
+// returns an earlier state. These functions, [All] and [Erase] use only the database. Any goroutine may
+// call them, and they block.
 //
 // docs/guides/data/history.md is the guide.
-//
-// # Design
-//
-// Entries are inserts in the group of their document, keyed by the token of the load and a counter.
-// Each has checksums of all marked fields, so a reader detects a gap even in a field that no entry
-// touches. Members announce support in their terms, because a new protocol version would rule out a
-// rollback.
 package history

@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: MIT
 
+// Entries are inserts in the group of their document, keyed by the token of the load and a counter.
+// Each has checksums of all marked fields, so a reader detects a gap even in a field that no entry
+// touches. Members announce support in their terms, because a new protocol version would rule out a
+// rollback.
+
 package history
 
 import (

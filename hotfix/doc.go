@@ -3,10 +3,11 @@
 // Package hotfix replaces functions of a running game (hot patching). Clients stay connected, no
 // state is lost, and functions do not have to be registered in advance.
 //
-//	fixes, err := hotfix.Join(node, hotfix.Config{Keys: []ed25519.PublicKey{releaseKey}}) // before node.Start
-//	server.Mount("fixes", fixes.Handler()) // server is the result of admin.Join
+//	cfg.Parts = append(cfg.Parts, hotfix.Part(hotfix.Config{Keys: []ed25519.PublicKey{releaseKey}}))
 //
-// Then, in the game's repository, with the corrected source:
+// A game needs only [Part], [Config] and [ParseKey]. [Join] is for a program without package server.
+//
+// To apply a fix, run these commands in the game's repository, with the corrected source:
 //
 //	troupe fix build -for ./server -o wolves.fix
 //	troupe fix sign wolves.fix -key release.key -why "wolves heal players"

@@ -9,6 +9,10 @@
 //	err := jobs.Start(ctx, node, "outage-1224", PlayerOf(node, 0).StepCompensate(500),
 //		jobs.Over[PlayerData](orm.Where("Realm", orm.Eq, 7)))
 //
+// Add [Part] to the server, and mark the handler with //troupe:step. [Over], [Only] and [All] choose the
+// actors. [Try] runs the step on some of them and rolls it back, [Start] starts the job, and [Get] returns
+// its [Status]. [Join] is for a program without package server.
+//
 // # Guarantees
 //
 // The numbers are used in code and tests.
@@ -21,16 +25,4 @@
 //   - J4: starting the same name with the same content does nothing. Other content is refused.
 //   - J5: a trial rolls every step back.
 //   - J6: an actor that a job has activated is passivated afterward, unless it has handled another message.
-//
-// # Implementation
-//
-// A singleton keeps one document per job. A job advances in rounds: a round visits the pending actors
-// and reads the next page of keys. The singleton then saves the counters, the cursor and the new
-// pending actors together. After a crash it repeats one round, and the receipts refuse the repeats.
-//
-// A page of keys is saved before it is visited, because a step may change the filtered field. Jobs use
-// transactions and not durable messages, which report no outcome and would let a faulty handler block
-// a player's later messages. A visit has its own method number, which older nodes refuse; they would
-// ignore new fields of a transaction and commit without a receipt. Older nodes keep receipts as
-// unknown members, so jobs need no new protocol version.
 package jobs

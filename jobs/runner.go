@@ -1,5 +1,15 @@
 // SPDX-License-Identifier: MIT
 
+// A singleton keeps one document per job. A job advances in rounds: a round visits the pending actors
+// and reads the next page of keys. The singleton then saves the counters, the cursor and the new
+// pending actors together. After a crash it repeats one round, and the receipts refuse the repeats.
+//
+// A page of keys is saved before it is visited, because a step may change the filtered field. Jobs use
+// transactions and not durable messages, which report no outcome and would let a faulty handler block
+// a player's later messages. A visit has its own method number, which older nodes refuse; they would
+// ignore new fields of a transaction and commit without a receipt. Older nodes keep receipts as
+// unknown members, so jobs need no new protocol version.
+
 package jobs
 
 import (

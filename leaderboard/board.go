@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: MIT
 
+// One virtual actor owns each board, and is the only writer of its rows. A submission rewrites a head of a few
+// hundred bytes, without holding the actor's turn. Older records move into pages, which are merged in the
+// background, because a row for each entry would load too slowly. An index leads from a player to the seasons with
+// an entry. An idle board is not in memory: a singleton wakes it when a season ends or expires. documents.go has
+// the invariants.
+
 package leaderboard
 
 import (

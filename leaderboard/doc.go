@@ -12,13 +12,9 @@
 //	own, err := Weekly.Submit(ctx, p, leaderboard.Score{Player: p.Ref(), ID: match, Value: 30})
 //	top, err := Weekly.Top(ctx, p, 10)
 //
+// [Part] declares each [Board] with its [Rules]. [Board.Submit] records a [Score]. [Board.Top], [Board.Rank]
+// and [Board.Ranks] return a [Ranking], and [Board.Season] leads to an earlier season. A [Family] has one
+// board for each level or guild.
+//
 // All functions block. Their argument from is the calling actor, or the node outside of a turn.
-//
-// # Design
-//
-// One virtual actor owns each board, and is the only writer of its rows. A submission rewrites a head of a few
-// hundred bytes, without holding the actor's turn. Older records move into pages, which are merged in the
-// background, because a row for each entry would load too slowly. An index leads from a player to the seasons with
-// an entry. An idle board is not in memory: a singleton wakes it when a season ends or expires. documents.go has
-// the invariants.
 package leaderboard

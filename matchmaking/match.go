@@ -1,5 +1,17 @@
 // SPDX-License-Identifier: MIT
 
+// A queue only proposes groups. One actor per match then runs a two-phase commit:
+//
+//  1. It offers the match to all players. A player accepts by saving the offer, and then accepts no other.
+//  2. If all have accepted, it saves the match. This write is the decision.
+//  3. It calls Config.Begin until that succeeds, and saves the result.
+//  4. It notifies the players until all have saved the result, and deletes its document.
+//
+// A player that holds an offer asks for the result every second. A match without a document is
+// aborted. A singleton activates the matches that a crash has interrupted after step 2.
+//
+// A transaction could replace these steps, but it is limited to 16 actors and excludes a standalone MongoDB.
+
 package matchmaking
 
 import (

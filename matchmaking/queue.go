@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: MIT
 
+// The State is the only durable record of a search. A queue is a virtual actor without a document:
+// waiting players repeat their tickets every second, and the queue drops the tickets that are not
+// repeated. A queue that has moved or crashed therefore fills again by itself.
+
 package matchmaking
 
 import (

@@ -1,6 +1,20 @@
 // SPDX-License-Identifier: MIT
 
 // Partitions: which stream has a message, and how a node knows the number of partitions.
+//
+// After a raise, the messages of actors go to one of K partitions, by a hash of the receiver's key. A
+// partition is a copy of the design in queue.go: a stream with its parked stream, history, era and reader.
+// Events and the messages of programs, As and SendAgain stay in the main stream, for which a receiver
+// has a separate offset. No message is ever moved. The raises are listed in the main reader's document.
+//
+//   - M12: a raise gives each stream in use an end, and an actor's message beyond it is invalid. A node
+//     relies on a reading of the list for a limited time, and the ends are taken after that time. So no
+//     sender counts a message beyond an end as stored, and no reader delivers one.
+//   - M13: before a sender appends a message, it looks for that message up to the ends of the receiver's
+//     earlier streams. M8 applies if those have purged it.
+//   - M14: a partition delivers to a receiver only when that receiver has no message pending up to
+//     those ends. Other receivers do not wait.
+//   - M15: if the database is older than any stream, all streams are repaired before any sender goes on.
 
 package mq
 

@@ -1,5 +1,36 @@
 // SPDX-License-Identifier: MIT
 
+// The sender's outbox appends saved messages to the main stream. The reader, a singleton actor, reads
+// that stream and delivers each message on its receiver's turn. The invariants Q1 to Q6 are in
+// durable.go of package troupe. This package adds:
+//
+//   - M1: a message leaves its outbox only after the save that contains it has committed.
+//   - M2: an append names the sender's previous message, and the stream refuses it if the sender's
+//     last message is another one. The sender then looks that one up. So a lost response, a crash or
+//     a paused process never causes a second copy.
+//   - M3: the reader activates the senders whose stored outboxes have due messages, so a message
+//     does not depend on its sender staying in memory.
+//   - M6: the reader saves in its document the offsets at which its successor resumes.
+//   - M7: a message that cannot be delivered is kept as a dead letter.
+//   - M8: messages are purged after Config.Keep. A sender's message that is older than those purged,
+//     and not in the stream, is in doubt: it becomes a dead letter, never a second copy.
+//   - M9: a stream that is new, or has lost its end, begins an era, and offsets of an older era
+//     are smaller.
+//   - M10: a restored database is older than the stream. Before any sender continues, messages that
+//     were pending at the backup are made pending again, and those sent later become dead letters. An unread
+//     message that its sender does not know proves a restore, so a deleted sender keeps its outbox until the
+//     readers are beyond its messages. The history keeps what a repair removes, in case the backup was the wrong one.
+//   - M11: purging does not wait for any receiver. A pending message is copied to the parked stream,
+//     and the reader's index points there, before the main stream loses it.
+//   - M16: a sender that has not saved that a message is stored repeats it, and a stream that has lost its
+//     files cannot refuse it. So a new era records until when delivered messages were sent, and its reader
+//     dead-letters the actors' messages up to that time. A reader knows that time exactly, and saves it when
+//     it stops or loses the servers. After a crash, its successor takes the time of its own activation.
+//   - M17: a standalone node copies each message to its database before the message counts as stored or is
+//     delivered. A start without the queue's files restores them; see backup.go.
+//   - M18: such a node trusts only files that continue that copy. After a database restore, it restores the files
+//     instead of repairing them, and dead-letters their later messages. It sets the files of another game aside.
+
 package mq
 
 import (

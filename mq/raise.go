@@ -1,6 +1,20 @@
 // SPDX-License-Identifier: MIT
 
 // Raising the number of partitions, and keeping their readers active.
+//
+// A raise creates the streams and saves itself as under way, which stops the senders. Then the main reader,
+// or its successor, takes the ends and saves the raise as complete. These failures are possible:
+//
+//   - A crash before the first save leaves empty streams. The next raise uses or deletes them.
+//   - After a crash between the saves, senders wait, and the successor takes the ends again.
+//   - After the second save, M13 and M14 need no stored state, so a crash only repeats their queries.
+//   - A sender that crashes or stays inactive has its messages in its document, and M13 finds those that were stored.
+//   - A node that is paused, or whose queries are slow, may append beyond an end. That copy becomes a dead
+//     letter that cannot be retried (M12).
+//   - A stream that loses its files begins an era beyond its end (M9), and so has no valid message of an actor.
+//   - A database that is restored to before a raise leaves streams with only rolled-back messages. The next
+//     raise deletes them.
+//   - A version without partitions refuses the main stream and the partitions' deliveries, which wait.
 
 package mq
 

@@ -1,5 +1,14 @@
 // SPDX-License-Identifier: MIT
 
+// How a change reaches the database:
+//
+//	turn ends ──> owner is listed ──> (FlushEvery/2 later, on the actor's turn)
+//	              compare with shadow ──> encode ──> group ──> committer
+//	              many groups, one transaction ──> store ──> clean
+//
+// Change detection uses a plan that is compiled at startup, so any struct works without generated
+// code, and adjacent plain fields cost one memory comparison.
+
 package orm
 
 import (

@@ -1,5 +1,39 @@
 // SPDX-License-Identifier: MIT
 
+// The terms and invariants of persistence.
+//
+//   - The owner of a document is the activation that loaded it last.
+//   - A fence is the generation and epoch of an activation. A Token is a fence plus a sequence
+//     number. Every row stores a token.
+//   - The shadow is the copy of a document that is used to detect changes.
+//   - A group is the set of documents of one owner that are written together.
+//
+// Code and tests refer to these numbers.
+//
+//   - O1: A load installs the owner's fence in the row, either in the step that reads the row or in
+//     a second step that succeeds only if the row is unchanged. The second step follows shortly, or
+//     comes before the first write if no other owner can be writing. After that, no older owner can
+//     write the row. Earlier writes are never overwritten unseen, because the owner writes nothing
+//     until its fence is installed.
+//   - O2: A write carries a token (generation, epoch, seq). It is applied only over a smaller token
+//     of the same generation, epoch and load. The token of a row only increases. Every load opens a
+//     range of seq that its process has never used for that row, so two loads under one fence never
+//     share a token, even if a database crash has lost the first load.
+//   - O3: A write whose outcome is unknown is sent again with the same token and the same bytes. A
+//     row that already carries the token counts as saved.
+//   - O4: A document is clean only if the store has confirmed exactly the state in memory.
+//     Otherwise, including after an unknown outcome, it is dirty.
+//   - O5: Each owner has at most one write in flight. Its documents are written in one group, which
+//     is atomic if the store supports that.
+//   - O6: A deleted document keeps its token, so a stale owner cannot restore it.
+//   - O7: A value that cannot be stored unchanged is refused with the path of its field. It is
+//     never altered silently. Stored members that the type has no field for are written back.
+//   - O8: The exception to O2 and O6 is the purge of a ShortLived type. It removes a row that has had no
+//     document and the same token for a day. No write and no deferred fence creates a row of such a type, and
+//     a new row gets a fence and load number that the old row never had.
+//   - O9: An owner that ends without any document removes its rows that have never held one, if they still
+//     have its token. A load that may meet that removal writes its fence at once.
+
 package orm
 
 import (

@@ -13,10 +13,12 @@
 //	err = set.Apply(ctx, map[string][]byte{"items.csv": text}, "cheaper swords")
 //	err = set.Undo(ctx, "swords were free")
 //
-// Package table builds game tables on this package, whose guide is docs/guides/content/config-files.md.
+// Prefer package table for spreadsheets and package flow for charts, which both build on this package.
+// For your own files, docs/guides/content/config-files.md is the guide.
 //
-// Call [Join] with the same name on every node, before Node.Start. An actor gets its version with
-// one atomic load:
+// Call [Join] with the same name on every node, in the Setup of a server.Part or before Node.Start.
+// [Prepare] parses the files, for example with [DecodeJSON]. [Set.Apply] and [Set.Undo] change the version.
+// An actor gets its [Version] from [Set.For], with one atomic load:
 //
 //	if v := set.For(p.Ref()); v != nil { // nil: no version is applied, use the built-in files
 //		tables := v.Value.(*Tables) // the result of Prepare

@@ -21,13 +21,8 @@
 // [Part], so a program links only what it names. Tests run the same Config through
 // troupetest.Config.Server. The package reads environment variables only in [WithEnvironment].
 //
-// [Main] owns the process: flags, signals and the exit status. [Run] runs a server until its
-// context ends. [New], [Server.Start] and [Server.Stop] are the single steps. docs/guides/actors/server.md is the
-// guide.
-//
-// # Design
-//
-// A part is a struct of optional functions, so that it can gain fields without breaking parts.
-// Shutdown is the startup in reverse, and the same stack of cleanups undoes a failed startup. Parts
-// find each other by interface, so observe/prom and console import neither gate nor mq.
+// Prefer [Main], which owns the process: flags, signals and the exit status. In a program that has its own
+// main loop, [Run] runs a server until its context ends. [New], [Server.Start] and [Server.Stop] are the
+// single steps. [Route] adds an HTTP handler, and [Of] returns an actor's [Server].
+// docs/guides/actors/server.md is the guide.
 package server

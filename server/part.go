@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: MIT
 
+// A part is a struct of optional functions, so that it can gain fields without breaking parts.
+// Shutdown is the startup in reverse, and the same stack of cleanups undoes a failed startup. Parts
+// find each other by interface, so observe/prom and console import neither gate nor mq.
+
 package server
 
 import (

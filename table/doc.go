@@ -15,11 +15,15 @@
 //		Items table.Of[ItemID, Item] // the sheet Items, or the file Items.csv
 //	}
 //
-//	tables, err := table.Join[Tables](node, embedded)
+//	cfg.Parts = append(cfg.Parts, table.Part[Tables](embedded))
+//
+//	tables, _ := troupe.Service[*table.Set[Tables]](player)
 //	sword, ok := tables.For(player).Items.Get(7)
 //
-// [Load] runs the same checks without a node. This package reads CSV. Package table/xlsx converts
-// workbooks to CSV. docs/guides/content/tables.md is the guide.
+// A table is an [Of], or a [One] for a single row. [Part] provides the [Set], and [Set.For] returns an
+// actor's version. [Join] is for a program without package server. [Load] runs the same checks without a
+// node, as in a test. This package reads CSV. Package table/xlsx converts workbooks to CSV.
+// docs/guides/content/tables.md is the guide.
 //
 // # Fields
 //
@@ -66,12 +70,4 @@
 //
 // The struct of all tables may have the method Location() *time.Location, which is called on a zero
 // value. Without it, every time must have a UTC offset.
-//
-// # Design
-//
-// An unknown column is an error, because ignoring it would turn a misspelled optional column into
-// zeros. A heuristic, such as that for a row of types, refuses only new files: it must not invalidate
-// a stored version or stop a released program. GBK is decoded in the root module, so that the troupe
-// command accepts no file that Load refuses. Check and UnmarshalText are Go code, so that command asks
-// a server, or builds a program around the schema.
 package table

@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: MIT
 
+// An unknown column is an error, because ignoring it would turn a misspelled optional column into
+// zeros. A heuristic, such as that for a row of types, refuses only new files: it must not invalidate
+// a stored version or stop a released program. GBK is decoded in the root module, so that the troupe
+// command accepts no file that Load refuses. Check and UnmarshalText are Go code, so that command asks
+// a server, or builds a program around the schema.
+
 package table
 
 import (

@@ -1,6 +1,17 @@
 // SPDX-License-Identifier: MIT
 
-// Package transport carries frames and byte streams between the nodes of one cluster.
+// Package transport carries frames and byte streams between the nodes of one cluster. A node creates
+// its transport itself, so a game imports this package only to change its settings:
+//
+//	cfg.Cluster.Transport = func(c transport.Config) transport.Config { // cfg is a server.Config
+//		c.BatchDelay = time.Millisecond
+//		return c
+//	}
+//
+// [Config] has the limits and timeouts. [LoadCredentials] reads a node's certificate in a program without
+// package server. To reach another node, prefer a call of an actor to an [Endpoint] of your own.
+//
+// # Links and lanes
 //
 // A node has one Endpoint. A link to another node has three lanes. Each lane is one
 // bidirectional connection, opened on first use. Send puts a frame into the lane's bounded

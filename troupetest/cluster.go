@@ -14,7 +14,11 @@
 //		...
 //	})
 //
-// A Drill puts a game through restarts, moves, panics and rollbacks while a workload runs.
+// [Start] returns a [Cluster]. In its [Config], prefer Server, which runs the game's real configuration with
+// its database and parts, to Kinds. [Cluster.Crash], [Cluster.Isolate] and [Cluster.Restart] inject faults.
+// Package gate/gatetest adds clients.
+//
+// A [Drill] puts a game through restarts, moves, panics and rollbacks while a workload runs.
 package troupetest
 
 import (

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // Package wire holds the protobuf serialization primitives that the code from "troupe gen"
-// calls. Games do not use it directly.
+// calls; games do not import it.
 //
 // The encoding is proto3. docs/reference/serialization.md maps Go types to proto types. Actors without
 // generated code produce the same bytes by reflection. Three rules hold everywhere:

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 
 // Package editor is a web page on which designers edit, simulate, debug and apply charts (behavior
-// trees). Mount it on the admin server of each node, before Node.Start. The admin server checks the
-// permissions.
+// trees). docs/guides/content/chart-editor.md is the guide.
 //
-//	desk, err := admin.Join(node, admin.Config{Dev: true})
-//	desk.Mount("charts", editor.Handler(node, charts))
+//	cfg.Parts = append(cfg.Parts, flow.Part(charts), editor.Part()) // charts is a flow.Config
+//
+// A game needs only [Part], which serves the editor at /admin/charts/ on the server's admin address.
+// [Handler] is for a program without package server, and lists the permissions that users need.
 //
 // If admin.Config has neither Allow nor Dev, users on the node's own machine can view and simulate
 // charts, and no user can save. Charts are saved to flow.Config.Dir. Without a Dir, the page offers

@@ -7,7 +7,8 @@
 //		flowtest.Run(t, flow.Config{Palettes: []flow.Palette{game.ChartPalette()}, Files: content.Charts()})
 //	}
 //
-// A chart test is a file such as quest/wolves.try.json. [flow.Charts.Try] describes its format.
+// [Run] is the only function. A chart test is a file such as quest/wolves.try.json.
+// [flow.Charts.Try] describes its format.
 package flowtest
 
 import (

@@ -3,10 +3,19 @@
 // Package client is the Go client of a troupe gateway (package gate), for bots, tools and
 // tests.
 //
-// A Client reconnects automatically. It resumes its session, resends requests that the
+//	device := &client.Account{URL: "https://game.example"}
+//	session, err := client.Dial(ctx, client.Config{Login: device.Login})
+//	...
+//	err = bots.NewPlayerClient(session).Dig(ctx)
+//
+// [Dial] connects with a [Config], and an [Account] logs in to a server with package account. Prefer the
+// typed clients that "troupe gen -go" writes, such as PlayerClient, to [Client.Call] and [Client.Send].
+// A refused call returns a [StatusError]. Config.OnPush receives each [Push].
+//
+// A [Client] reconnects automatically. It resumes its session, resends requests that the
 // gate has not accepted, and discards duplicate frames, so that a call runs once and a
 // push arrives once. If the session has ended, the client logs in again and reports
-// Reload, unless the player has logged in elsewhere in the meantime.
+// [Reload], unless the player has logged in elsewhere in the meantime.
 //
 // A Client has one goroutine, and one more for each dial that is under way.
 package client

@@ -3,13 +3,19 @@
 // Package gatetest starts a gateway on each node of a troupetest cluster. Tests connect
 // real clients to it through in-memory pipes:
 //
-//	c := gatetest.Start(t, troupetest.Config{Kinds: kinds})
-//	player := bots.NewPlayerClient(c.Dial(troupe.ID("player", 7), client.Config{}))
-//	receipt, err := player.Buy(t.Context(), sword, 1)
+//	synctest.Test(t, func(t *testing.T) {
+//		c := gatetest.Start(t, troupetest.Config{Server: func(int) server.Config { return assembly() }})
+//		player := bots.NewPlayerClient(c.Dial(troupe.ID("player", 7), client.Config{}))
+//		receipt, err := player.Buy(t.Context(), sword, 1)
+//		...
+//	})
+//
+// [Start] returns a [Cluster], and [Cluster.Dial] connects a client. Prefer troupetest.Config.Server,
+// which runs the game's real configuration, to a list of kinds. docs/guides/actors/testing.md is the guide.
 //
 // "troupe gen -go" generates PlayerClient. In a testing/synctest bubble everything runs in
 // virtual time, so a test of a node crash with client reconnects and actor failover takes
-// milliseconds. Cluster.Link adds latency, packet loss and cuts.
+// milliseconds. [Cluster.Link] adds latency, packet loss and cuts.
 package gatetest
 
 import (

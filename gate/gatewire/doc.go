@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
 
-// Package gatewire has the codecs of the structs of package gate.
-// The code from "troupe gen" calls it. Games do not use it directly.
+// Package gatewire has the codecs of the structs of package gate, for the code from "troupe gen";
+// games do not import it.
 package gatewire

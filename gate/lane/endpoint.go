@@ -1,5 +1,19 @@
 // SPDX-License-Identifier: MIT
 
+// Invariants, cited by the tests:
+//
+//	LN1 The connection carries every byte. A lane only delivers bytes earlier.
+//	LN2 A byte is copied twice, and again if the receiver reports a gap.
+//	LN3 Bytes are copied only while there is loss.
+//	LN4 Copies stop when they wait in a queue, under lasting loss, or when the peer is silent.
+//	    They have a rate limit.
+//	LN5 Datagrams are encrypted and authenticated, and each is accepted at most once.
+//	LN6 An unverified address receives no more bytes than it has sent.
+//
+// A reliable UDP transport such as KCP or QUIC would still pay a round trip for each loss, and need its
+// own handshake and a fallback. Positions in a lane count from the connection's first byte, so the
+// offer need not be synchronized with either stream.
+
 package lane
 
 import (

@@ -21,11 +21,13 @@
 //		return p.view.Show(p, &p.doc, live.Owner(&p.client))
 //	}
 //
-// The number after //troupe:live identifies the view to clients. A View synchronizes an
-// orm.Doc, or a Value for state that is not persistent. A Space synchronizes many values
-// by area of interest. Clients keep a copy of the state, called a mirror: Go clients use
-// Mirror and SpaceMirror, and `troupe gen` generates classes for TypeScript (-ts) and C#
-// (-cs).
+// The number after //troupe:live identifies the view to clients. A [View] synchronizes an
+// orm.Doc, or a [Value] for state that is not persistent. [Owner] shows it to the player's own client.
+// A [Space] synchronizes many values by area of interest. A room of package gate/room has its view
+// already, so prefer that package for matches.
+//
+// Clients keep a copy of the state, called a mirror: Go clients use [Mirror] and [SpaceMirror], and
+// "troupe gen" generates classes for TypeScript (-ts) and C# (-cs).
 //
 // # Tags
 //

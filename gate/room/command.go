@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MIT
 
 // The commands of clients, which reach a room from the gate or through the player's actor.
+//
+// A client addresses its commands to its player, which adds the pass, so a client cannot activate a room.
+// The gateway asks the player for the room and the pass, and then sends the commands to the room itself.
 
 package room
 

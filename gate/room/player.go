@@ -97,7 +97,7 @@ type Player[D, T, R any] struct {
 	typed typedPlayer[T, R]
 }
 
-// playerFields is a playerCore without its methods; see "Typed layer" in the package comment.
+// playerFields is a playerCore without its methods; see typed.go.
 type playerFields playerCore
 
 func (p *Player[D, T, R]) core() *playerCore { return (*playerCore)(&p.playerFields) }

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: MIT
 
 // A player's seat, from its reservation to its result.
+//
+// A connected member sends a heartbeat every 3 s. It shows the room to the client, proves the
+// player's presence, and repairs every lost message. A player gives a seat up only for a result, or
+// after a call in which the room has written to the database and then denied the pass. That write
+// excludes a late save by an earlier activation.
 
 package room
 

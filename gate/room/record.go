@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
 
+// A room has two documents, which are saved together: the game's state, and the package's record of
+// the members. A party has only a record. A public room also has a listing.
+
 package room
 
 import (

@@ -32,7 +32,7 @@ type Room[S, T, R any] struct {
 	typed typedRules[T, R]
 }
 
-// roomFields is a roomCore without its methods; see "Typed layer" in the package comment.
+// roomFields is a roomCore without its methods; see typed.go.
 type roomFields roomCore
 
 func (r *Room[S, T, R]) core() *roomCore { return (*roomCore)(&r.roomFields) }

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: MIT
 
 // The delivery of what a room owes a player: its settlements, the notice that its result is held, and its result.
+//
+// The room saves each result in its record, and repeats it until the player confirms it. The player
+// applies a result only while it holds the pass, and drops the pass in the same save.
+//
+// Settlements take the same way, and are numbered. The player saves the last number with their effects.
 
 package room
 

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: MIT
 
 // The seats that players take in a running room: a hold, the player's payment, and then the seat.
+//
+// A player joins a running room in three steps. The room holds a place in memory, and draws the pass.
+// The player saves the pass with its stake. The room then turns the hold into a seat, and saves off its
+// turn while the player polls. A directory for each kind and mode chooses the room, but decides nothing.
 
 package room
 

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: MIT
 
 // The opening and the deletion of a room.
+//
+// A room opens in one turn. It asks each player to reserve a seat, and the player saves a random
+// pass. The room then saves its members with their passes. If the room does not open, the players
+// learn that by their heartbeats.
 
 package room
 

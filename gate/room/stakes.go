@@ -2,6 +2,10 @@
 
 // The amounts that players pay into a room. They are part of the record, and the game only moves
 // them, so a room can pay them out without the game's state or rules.
+//
+// A room whose rules or state are broken therefore runs on its record
+// alone: it pauses, lets its players leave, and pays them if it is aborted. If its kind is missing, an
+// actor of this package does that. The sums of the house go from the record to 16 shards of the books.
 
 package room
 

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: MIT
 
 // The adapters through which roomCore and playerCore use the game's types. Each game compiles them, so they have no logic.
+//
+// The compiler translates every method of a generic type again in each package that uses the type. The logic is
+// therefore in two plain structs, roomCore and playerCore. The methods of Room and Player only call them. The cores
+// reach the game's types through the interfaces in this file.
+//
+// Room and Player embed the fields of their cores, but not the methods. A promoted method would cost four wrappers
+// in each game. A named field would change the names by which the console and "troupe edit" address the room's documents.
 
 package room
 

@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: MIT
 
+// Each record has an indexed due time. An active room keeps it in the future, and an inactive room
+// has set it to its next deadline. A singleton activates the rooms that are overdue. It also records
+// the outages of the whole server. A monitor on each node fetches them, and notes the failures of single nodes.
+// A room stores those failures that concern it, and extends its deadlines by both lists.
+
 package room
 
 import (

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Package live replaces functions of the running program. It is the mechanism behind package
-// hotfix; applications should not use it directly.
+// Package live replaces functions of the running program for package hotfix; games do not import it.
 //
 // The new code comes from a plugin, which has its own functions and shares all data with the
 // program. The first five bytes of each old function are replaced by a jump to the new function. No

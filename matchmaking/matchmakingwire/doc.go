@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
 
-// Package matchmakingwire has the codecs of the structs of package matchmaking.
-// The code from "troupe gen" calls it. Games do not use it directly.
+// Package matchmakingwire has the codecs of the structs of package matchmaking, for the code from
+// "troupe gen"; games do not import it.
 package matchmakingwire

@@ -3,14 +3,16 @@
 // Package otel records troupe's work as OpenTelemetry spans: client requests, calls between
 // nodes, handlers, activations, saves, transactions and durable messages. See docs/operate/tracing.md.
 //
-//	tracer, err := otel.New(provider, otel.Options{Ratio: 0.01})
-//	node, err := troupe.New(troupe.Config{Tracer: tracer})
+//	cfg.Parts = append(cfg.Parts, otel.Part(provider, otel.Options{Ratio: 0.01}))
 //
 // provider is the game's own TracerProvider with its exporter. The package imports only the
 // OpenTelemetry API, and sets no global state.
 //
-// Sampling is decided before any span exists, because even an unsampled span of the SDK costs more
-// than a send.
+// Prefer [Part]; [New] is for a program without package server. [Options] sets the sampling,
+// [Tracer.Follow] traces one player, and [Logs] adds trace IDs to the log.
+//
+// Keep the provider's default sampler. This package samples before any span exists, because even an
+// unsampled span of the SDK costs more than a send.
 package otel
 
 import (

@@ -3,14 +3,14 @@
 // Package prom exports the metrics of nodes, databases, gates and queues to Prometheus.
 // docs/reference/monitoring.md lists them.
 //
-//	metrics := prom.New(prom.Options{})
-//	registry.MustRegister(metrics)
-//	node, err := troupe.New(troupe.Config{Metrics: metrics})
-//	registry.MustRegister(prom.Active(node))
+//	cfg.Parts = append(cfg.Parts, prom.Part(prom.Options{}))
+//
+// Prefer [Part], which serves all metrics and the game's own collectors at /metrics on the server's admin
+// address. A program without package server registers [New], [Active] and the other collectors itself.
 //
 // The names are troupe_turns_total{kind}, troupe_drops_total{kind,reason},
-// troupe_turn_seconds{kind} and so on. There is one series for each troupe.Counter and
-// troupe.Sample, whose documentation describes it.
+// troupe_turn_seconds{kind} and so on. There is one series for each [troupe.Counter] and
+// [troupe.Sample], whose documentation describes it.
 package prom
 
 import (

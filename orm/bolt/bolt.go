@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: MIT
 
-// Package bolt is the embedded document store: one file, no server, pure Go.
+// Package bolt is the embedded document store: one file, no server, pure Go. It is the default of
+// package server, so only a program without that package imports it:
 //
-// The file is locked while it is open, so only one Store in one process can use it. A load
-// therefore needs no disk write: its fence stays in memory until the document is first saved. If
-// the process crashes, all owners that the fence would have excluded end with it.
+//	store, err := bolt.Open("game.db", bolt.Options{})
+//	db, err := orm.Open(ctx, store, orm.Config{Types: documents})
+//
+// [Open] returns the [Store]. The file is locked while it is open, so only one Store in one process can
+// use it. A load therefore needs no disk write: its fence stays in memory until the document is first
+// saved. If the process crashes, all owners that the fence would have excluded end with it.
 //
 // Every Save is one transaction with one fsync.
 package bolt

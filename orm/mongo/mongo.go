@@ -2,6 +2,14 @@
 
 // Package mongo is the document store on MongoDB.
 //
+//	cfg.Parts = append(cfg.Parts, mongo.Part(mongo.Options{}))
+//
+// With [Part], the server accepts the flag -db mongodb://host:27017/game.
+// [Options] tunes the store. [Open] is for a program without package server.
+// docs/operate/mongodb.md is the guide.
+//
+// # Stored format
+//
 // The collection of a document type has one MongoDB document per key:
 //
 //	{_id: key, g: generation, e: epoch, s: seq, v: schema version,
@@ -10,7 +18,7 @@
 //	 ix_...: one field per indexed field, MinKey after a deletion}
 //
 // On a replica set, the documents of one owner are written in one transaction. A standalone server
-// has no transactions, so it can save them in part. See docs/operate/mongodb.md.
+// has no transactions, so it can save them in part.
 //
 // A new database on a sharded cluster has all types in one collection. Each document there also has
 // t, the name of its type, and the shard key h. Its _id is "type/key". See docs/operate/sharding.md.

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: MIT
 
 // Package mysql is the document store on MySQL and MariaDB.
+//
+//	cfg.Parts = append(cfg.Parts, mysql.Part(mysql.Options{}))
+//
+// With [Part], the server accepts the flag -db mysql://user:password@host:3306/game.
+// [Options] tunes the store. [Open] is for a program without package server.
+// docs/operate/databases.md is the guide.
 package mysql
 
 import (

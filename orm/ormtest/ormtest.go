@@ -1,15 +1,23 @@
 // SPDX-License-Identifier: MIT
 
-// Package ormtest provides an in-memory store for tests (Memory), and the conformance suite for
-// document stores. The suite tests the behavior that orm.DB relies on. Run it on your own store:
+// Package ormtest provides an in-memory store for a game's tests, and the conformance suite for
+// document stores.
+//
+//	c := troupetest.Start(t, troupetest.Config{Server: assembly, Store: ormtest.NewMemory()})
+//
+// Games need only [NewMemory]. The hooks of a [Memory] inject database faults.
+//
+// # Testing a store
+//
+// The suite tests the behavior that [orm.DB] relies on. Call [Run] with your own store:
 //
 //	func TestStore(t *testing.T) {
 //		ormtest.Run(t, func(t *testing.T) orm.Store { return open(t) })
 //	}
 //
-// RunOwners is a longer test of ownership changes than the one in Run. RunFaults, RunFailover and
-// RunCrashes are for stores on a server, RunKills and RunFull for in-process stores, and RunDeadlock
-// and RunLocked for databases with row locks.
+// [RunOwners] is a longer test of ownership changes than the one in Run. [RunFaults], [RunFailover] and
+// [RunCrashes] are for stores on a server, [RunKills] and [RunFull] for in-process stores, and [RunDeadlock]
+// and [RunLocked] for databases with row locks.
 package ormtest
 
 import (

@@ -2,9 +2,18 @@
 
 // Package postgres is the document store on PostgreSQL.
 //
-// A Save is one round trip: one UPDATE per table with array parameters, or one per row if there are few.
+//	cfg.Parts = append(cfg.Parts, postgres.Part(postgres.Options{}))
+//
+// With [Part], the server accepts the flag -db postgres://user:password@host:5432/game.
+// [Options] tunes the store. [Open] is for a program without package server.
+// docs/operate/databases.md is the guide.
+//
+// # Stored format
+//
 // Documents are stored as JSON in a text column; query them with data::jsonb. A jsonb column is not
 // used because it would reduce throughput by 1/3, reorder fields, and reject the NUL character.
+//
+// A Save is one round trip: one UPDATE per table with array parameters, or one per row if there are few.
 package postgres
 
 import (

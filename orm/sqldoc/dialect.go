@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Package sqldoc is the document store for databases that are accessed through database/sql. It
-// links no driver: packages orm/mysql and orm/sqlite each provide a driver and its Dialect. Package
+// Package sqldoc is the base of the document stores that use database/sql; games do not import it.
+// It links no driver: packages orm/mysql and orm/sqlite each provide a driver and its [Dialect]. Package
 // orm/postgres uses the SQL of this package, but calls its driver directly.
 //
 // Every document type has a table:

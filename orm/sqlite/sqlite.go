@@ -2,6 +2,12 @@
 
 // Package sqlite is the document store on SQLite, in pure Go: one file that can
 // be opened with any SQLite tool.
+//
+//	cfg.Parts = append(cfg.Parts, sqlite.Part(sqlite.Options{}))
+//
+// With [Part], the server accepts the flag -db sqlite://game.db.
+// [Options] tunes the store. [Open] is for a program without package server.
+// docs/reference/stores.md compares the stores.
 package sqlite
 
 import (

@@ -2,6 +2,13 @@
 
 // Package report has the results of package table: problems, differences between versions, and
 // client data. It has no dependencies, so that tools can use it without the actor runtime.
+//
+//	if problems, ok := errors.AsType[report.Errors](err); ok { // err is that of table.Load
+//		fmt.Println(problems[0].Cell, problems[0].Text)
+//	}
+//
+// Only a game's own tools need it. [Errors] lists each [Problem] with its cell. A [Report] is the result of
+// table.Check, and a [Client] that of table.Client.
 package report
 
 import (

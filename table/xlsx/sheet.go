@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: MIT
 
+// The conversion needs no schema. A cell without a usable value becomes a marker such as
+// #MERGED!A2:A4, which is an error only in data. The first line lists the number formats that hide
+// typed text. The package reads the XML itself, because the row iterator of excelize drops cells that
+// it cannot parse, and reports neither cell types nor broken XML.
+
 package xlsx
 
 import (

@@ -3,19 +3,15 @@
 // Package xlsx converts Excel workbooks to the CSV files that package table reads. A server needs
 // it only to accept uploaded workbooks:
 //
-//	tables, err := table.Join[Tables](node, embedded, table.Workbooks(xlsx.Convert))
+//	cfg.Parts = append(cfg.Parts, table.Part[Tables](embedded, table.Workbooks(xlsx.Convert)))
 //
-// The command troupe tables export writes the same files, to be committed and embedded.
+// [Convert] is the only function. For the files that a game commits and embeds, prefer the command
+// "troupe tables export", which writes the same CSV.
 //
 // The CSV has the raw value of each cell, not its display format, and the saved result of each
 // formula. It keeps the names of the workbook and the sheet, and the row numbers, so errors name the
 // original cell. Text that a spreadsheet would evaluate or convert gets a leading apostrophe, which
 // package table removes.
-//
-// The conversion needs no schema. A cell without a usable value becomes a marker such as
-// #MERGED!A2:A4, which is an error only in data. The first line lists the number formats that hide
-// typed text. The package reads the XML itself, because the row iterator of excelize drops cells that
-// it cannot parse, and reports neither cell types nor broken XML.
 package xlsx
 
 import (

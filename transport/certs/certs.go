@@ -4,6 +4,13 @@
 // certificates of its nodes. It is for tests and for clusters without their own certificate
 // service. Any other CA works too if it writes the identity URI of package transport into the
 // certificate.
+//
+//	ca, err := certs.NewCA("mygame", 10*365*24*time.Hour)
+//	certPEM, keyPEM, err := ca.Issue("n1", []string{"voter"}, 365*24*time.Hour)
+//
+// Prefer the server's commands "certs ca" and "certs issue", which write the files for the flag -certs. In
+// code, [NewCA] or [LoadCA] returns the [CA]. [CA.Issue] returns a certificate as PEM, and [CA.Credentials]
+// returns one for a node in the same process.
 package certs
 
 import (

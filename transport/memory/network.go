@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: MIT
 
-// Package memory is an in-process transport.Network with fault injection.
+// Package memory is an in-process [transport.Network] with fault injection, for tests.
 //
-// Endpoints on it run the same code as over TCP: handshake, queues, chunks and reconnects. Only
+//	c.Network().SetAll(memory.Faults{Delay: 40 * time.Millisecond}) // c is a troupetest.Cluster
+//
+// Prefer the [Network] of a troupetest cluster to one from [New]. [Faults] slows it down, and [Network.Cut]
+// and [Network.Partition] block it. [Pipe] is a single connection for a client.
+//
+// Endpoints on a Network run the same code as over TCP: handshake, queues, chunks and reconnects. Only
 // the bytes travel through memory, so a whole cluster fits in a test. Inside a testing/synctest
 // bubble, time is virtual.
 //

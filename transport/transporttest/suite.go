@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Package transporttest is the conformance suite of transport.Transport. Run
-// it against every implementation:
+// Package transporttest is the conformance suite for authors of a [transport.Transport]; games do not
+// import it. Call [Run] for each implementation:
 //
 //	func TestConformance(t *testing.T) {
 //		transporttest.Run(t, func(t *testing.T) transporttest.Fixture { ... })

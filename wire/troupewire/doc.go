@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
 
-// Package troupewire has the codecs of the structs of package troupe.
-// The code from "troupe gen" calls it. Games do not use it directly.
+// Package troupewire has the codecs of the structs of package troupe, for the code from "troupe gen";
+// games do not import it.
 package troupewire

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
 
-// Package roomwire has the handlers that games inherit from package room, and the codecs of its structs.
-// The code from "troupe gen" calls it. Games do not use it directly.
+// Package roomwire has the inherited handlers and the codecs of package room, for the code from
+// "troupe gen"; games do not import it.
 package roomwire

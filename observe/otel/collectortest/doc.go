@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
 
-// Package collectortest sends a game's trace to the OTLP receiver of the OpenTelemetry Collector.
+// Package collectortest tests package otel with the OpenTelemetry Collector; games do not import it.
 // It is a module of its own, because the Collector has many dependencies.
 package collectortest
