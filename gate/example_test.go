@@ -5,91 +5,61 @@ package gate_test
 import (
 	"context"
 	"fmt"
-	"log/slog"
-	"net"
-	"time"
+	"net/http"
+	"os"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/server"
 )
 
-// Greeter is a player's actor. `troupe gen` writes TroupeMethods from a method
-// marked //troupe:client; it is written out here.
+// Greeter is a player's actor.
 type Greeter struct {
 	troupe.Actor
 	client gate.Presence
 }
 
-type (
-	helloArgs   struct{ Name string }
-	helloReply  struct{ Text string }
-	sessionArgs struct{ Event gate.SessionEvent }
-)
+// Session is called by the gateway when the client logs in, disconnects or reconnects.
+func (g *Greeter) Session(_ context.Context, e gate.SessionEvent) error { return g.client.Handle(g, e) }
 
-// TroupeMethods lists the handlers.
-func (*Greeter) TroupeMethods() []troupe.AnyMethod { return greeterMethods }
-
-var greeterMethods = []troupe.AnyMethod{
-	&troupe.Method[helloArgs, helloReply]{
-		MethodInfo: troupe.MethodInfo{Name: "Hello", Number: 1, Access: troupe.AccessClient},
-		Invoke: func(_ context.Context, self any, a *helloArgs, r *helloReply) error {
-			g := self.(*Greeter)
-			r.Text = "hello " + a.Name
-			return g.client.Push(g, 1, []byte("somebody says hello"))
-		},
-	},
-	&troupe.Method[sessionArgs, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: gate.SessionMethod, Number: 2},
-		Invoke: func(_ context.Context, self any, a *sessionArgs, _ *struct{}) error {
-			g := self.(*Greeter)
-			return g.client.Handle(g, a.Event)
-		},
-	},
+// Notify pushes an event to the player's client. The game chooses the numbers of its events.
+func (g *Greeter) Notify(_ context.Context, text string) error {
+	return g.client.Push(g, 1, []byte(text))
 }
 
+// A client logs in, and its player's actor pushes an event to it.
 func Example() {
 	ctx := context.Background()
-	quiet := slog.New(slog.DiscardHandler)
-	node, err := troupe.New(troupe.Config{Name: "gate-1", Logger: quiet})
-	check(err)
-	check(node.Register(troupe.Virtual[Greeter]("player")))
-	cluster, err := gate.Join(node) // on every node that serves clients or pushes to them
-	check(err)
-	keys := gate.NewKeys()
-	g, err := cluster.NewGate(gate.Config{Keys: keys, Logger: quiet})
-	check(err)
-	check(node.Start(ctx))
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	check(err)
-	served := make(chan error)
-	go func() { served <- g.ServeTCP(listener) }()
-
-	pushed := make(chan string, 1)
-	bot, err := client.Dial(ctx, client.Config{
-		Login: func(context.Context) (client.Ticket, error) { // normally from gate.LoginHandler
-			token := keys.Sign(gate.Claims{Purpose: gate.PurposeLogin, Expires: time.Now().Add(time.Minute), Player: troupe.ID("player", 7)})
-			return client.Ticket{Addr: listener.Addr().String(), Token: token}, nil
-		},
-		OnPush: func(p client.Push) { pushed <- string(p.Data) },
+	dir, err := os.MkdirTemp("", "example")
+	panicOn(err)
+	defer os.RemoveAll(dir)
+	player := troupe.ID("player", 7)
+	login := func(context.Context, *http.Request) (gate.Identity, error) {
+		return gate.Identity{Player: player}, nil // a game checks credentials here, or uses package account
+	}
+	s, err := server.New(ctx, server.Config{ // a game calls server.Main instead
+		DataDir: dir, HTTP: "127.0.0.1:0", AdminHTTP: server.Off,
+		Kinds: []troupe.Kind{troupe.Virtual[Greeter]("player")},
+		Parts: []server.Part{gate.Part(gate.PartConfig{Authenticate: login})},
 	})
-	check(err)
-	reply, err := bot.Call(ctx, 1, []byte("\x0a\x03ann")) // protobuf: field 1 is "ann"
-	check(err)
-	fmt.Println(string(reply[2:]))
-	fmt.Println(<-pushed)
+	panicOn(err)
+	panicOn(s.Start(ctx))
+	defer func() { panicOn(s.Stop(ctx)) }()
 
-	check(bot.Close())
-	check(g.Drain(ctx)) // nobody is left
-	check(g.Stop(ctx))
-	check(<-served)
-	check(node.Stop(ctx))
-	// Output:
-	// hello ann
-	// somebody says hello
+	pushes := make(chan client.Push, 1)
+	device := &client.Account{URL: s.URL(), Token: "ignored by this login"}
+	session, err := client.Dial(ctx, client.Config{Login: device.Login, OnPush: func(p client.Push) { pushes <- p }})
+	panicOn(err)
+	defer session.Close()
+
+	panicOn(s.Node().Call(ctx, player, "Notify", nil, "the boss has appeared"))
+	push := <-pushes
+	fmt.Printf("event %d: %s\n", push.Event, push.Data)
+	// Output: event 1: the boss has appeared
 }
 
-func check(err error) {
+func panicOn(err error) {
 	if err != nil {
 		panic(err)
 	}
