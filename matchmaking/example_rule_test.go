@@ -10,6 +10,7 @@ import (
 
 // This rule pairs parties of equal size.
 func ExampleRule() {
+	type Ticket struct{}
 	type Party = matchmaking.Party[Ticket]
 	var mirror matchmaking.Rule[Ticket] = func(_ string, waiting []Party) (groups [][]Party) {
 		open := map[int]Party{}
