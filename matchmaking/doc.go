@@ -2,15 +2,16 @@
 
 // Package matchmaking groups waiting players into matches. docs/guides/gameplay/matchmaking.md is the guide.
 //
+//	rating := func(t Ticket) int { return t.Rating }
 //	cfg.Parts = append(cfg.Parts, matchmaking.Part(matchmaking.Config[Ticket]{
-//		Rule:  matchmaking.ByRating(Ticket.Rating, matchmaking.RatingRule{Size: 2, Spread: 100}),
+//		Rule:  matchmaking.ByRating(rating, matchmaking.RatingRule{Size: 2, Spread: 100}),
 //		Begin: room.Begin[Ticket]("duel"),
 //	}))
 //
 // The game adds a [Part], whose [Config] has a [Rule] and a function that begins a [Match]. Prefer
 // [ByRating] to a rule of your own. The package needs a database, but no message queue.
 //
-// Prefer to play the matches with package gate/room, whose Player.Search does the player's share. Without
+// Prefer to play the matches with package gate/room, whose players have the method Search. Without
 // that package, each player's actor has a [Seeker], and keeps a [State] in its document, as in the example.
 //
 // # Guarantees
