@@ -43,6 +43,9 @@ func (a *Accounts) signUp(ctx context.Context, provider string, init func(r *rec
 		issued = r.addDevice(provider)
 		return nil
 	})
+	if err == nil {
+		a.signUps.add(r)
+	}
 	return r, issued, err
 }
 

@@ -57,13 +57,14 @@ func TestNewestAccounts(t *testing.T) {
 		}
 		ids = append(ids, w.register("magpie").Account.ID)
 		slices.Reverse(ids)
-		time.Sleep(5 * time.Second) // the first scan of the search index reads all accounts
+		time.Sleep(15 * time.Second) // the nodes save their lists, and the first scan of the search index ends
 
 		for node := range w.Size() {
 			w.store.accountsFound.Store(0)
 			require.Equal(t, ids[:listed], newestOf(t, w.Server(node)))
 			require.EqualValues(t, listed, w.store.accountsFound.Load(), "records that were read")
 		}
+		require.Less(t, len(w.indexKeys(orm.Lt)), len(ids), "the list is trimmed")
 
 		require.Equal(t, 200, w.admin("POST", "act", fields{"do": "erase", "id": ids[0]}).Status)
 		time.Sleep(time.Minute)
@@ -72,6 +73,31 @@ func TestNewestAccounts(t *testing.T) {
 		w.store.down.Store(true)
 		require.Contains(t, w.admin("GET", "newest", nil).Error, "the database is down")
 		w.store.down.Store(false)
+	})
+}
+
+func TestNewestAccountsShareTheirWrites(t *testing.T) {
+	run(t, 1, account.Config{}, func(t *testing.T, w *world) {
+		time.Sleep(5 * time.Second)
+		for i := range 3 * listed {
+			w.from(i, "guest", fields{})
+		}
+		require.Empty(t, w.indexKeys(orm.Lt), "a sign-up does not wait for the list")
+		time.Sleep(5 * time.Second)
+		require.Len(t, w.indexKeys(orm.Lt), 2*listed)
+	})
+}
+
+func TestNewestAccountsAfterAnOutage(t *testing.T) {
+	run(t, 2, account.Config{}, func(t *testing.T, w *world) {
+		w.store.indexDown.Store(true)
+		id := w.from(0, "guest", fields{}).Account.ID
+		time.Sleep(time.Minute)
+		w.store.indexDown.Store(false)
+		time.Sleep(time.Minute)
+		for node := range w.Size() {
+			require.Equal(t, []int64{id}, newestOf(t, w.Server(node)))
+		}
 	})
 }
 
@@ -93,31 +119,51 @@ func storeReleased(t *testing.T, store orm.Store, id int64, mode orm.WriteMode, 
 	require.Equal(t, []orm.Outcome{orm.Saved}, outcomes)
 }
 
-func TestNewestAccountsOfAnOlderRelease(t *testing.T) {
-	store, err := bolt.Open(filepath.Join(t.TempDir(), "game.db"), bolt.Options{})
-	require.NoError(t, err)
-	require.NoError(t, store.Migrate(t.Context(), []*orm.Table{releasedTable}))
-	const first int64 = 1 << 52
-	ids := []int64{first + 4, first + 8, first + 2, first + 6} // newest first
-	for age, id := range ids {
-		storeReleased(t, store, id, orm.Insert, fmt.Sprintf(`{"Version":1,"ID":%d,"Created":"%d-01-01T00:00:00Z"}`, id, 2025-age))
+// A new index on the records would have to be built before the start, and a damaged record would prevent that.
+func TestNewestAccountsAfterAnUpgrade(t *testing.T) {
+	file, dir := filepath.Join(t.TempDir(), "game.db"), t.TempDir()
+	open := func() orm.Store {
+		store, err := bolt.Open(file, bolt.Options{})
+		require.NoError(t, err)
+		return store
 	}
-	cfg := testgame.Server(account.Config{})
-	cfg.Offline, cfg.DataDir, cfg.Store, cfg.Admin.Dev = true, t.TempDir(), store, true
-	s, err := server.New(t.Context(), cfg)
-	require.NoError(t, err)
-	defer func() { require.NoError(t, s.Stop(t.Context())) }()
-	require.Equal(t, ids, newestOf(t, s))
+	serve := func(store orm.Store, use func(s *server.Server)) {
+		cfg := testgame.Server(account.Config{})
+		cfg.HTTP, cfg.DataDir, cfg.Store, cfg.Admin.Dev = "127.0.0.1:0", dir, store, true
+		s, err := server.New(t.Context(), cfg)
+		require.NoError(t, err)
+		defer func() { require.NoError(t, s.Stop(t.Context())) }()
+		require.NoError(t, s.Start(t.Context()))
+		use(s)
+	}
+	store := open()
+	require.NoError(t, store.Migrate(t.Context(), []*orm.Table{releasedTable}))
+	storeReleased(t, store, 1<<52, orm.Insert, `{"Version":"damaged"}`)
+	var ids []int64
+	serve(store, func(s *server.Server) {
+		accounts, _ := server.Shared[*account.Accounts](s)
+		for range 3 {
+			login, err := accounts.Guest(t.Context(), account.Credentials{})
+			require.NoError(t, err)
+			ids = slices.Insert(ids, 0, login.Identity.Player.ID)
+		}
+		require.Equal(t, ids, newestOf(t, s), "before the list is saved")
+	})
 
-	storeReleased(t, store, ids[0], orm.Update, fmt.Sprintf(`{"Version":2,"ID":%d,"Erased":1}`, ids[0]))
-	storeReleased(t, store, ids[1], orm.Update, `{"Version":"damaged"}`)
-	require.Equal(t, ids[2:], newestOf(t, s))
+	store = open()
+	serve(store, func(s *server.Server) {
+		require.Equal(t, ids, newestOf(t, s), "the stop has saved the list")
+		storeReleased(t, store, ids[1], orm.Update, `{"Version":"damaged"}`)
+		require.Equal(t, []int64{ids[0], ids[2]}, newestOf(t, s))
+	})
 }
 
 func TestNewestAccountsNeedRead(t *testing.T) {
 	const token = "the token of an operator"
 	for right, want := range map[admin.Right]int{admin.Look: http.StatusForbidden, admin.Read: http.StatusOK} {
-		allow := func(s *server.Config) { s.Admin.Allow = admin.Token(admin.Holder{User: "operator", Token: token, Most: right}) }
+		allow := func(s *server.Config) {
+			s.Admin.Allow = admin.Token(admin.Holder{User: "operator", Token: token, Most: right})
+		}
 		runGame(t, 1, account.Config{}, allow, func(t *testing.T, w *world) {
 			request, response := httptest.NewRequest("GET", "http://localhost/accounts/newest", nil), httptest.NewRecorder()
 			request.Header.Set("Authorization", "Bearer "+token)

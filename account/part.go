@@ -42,6 +42,7 @@ type Accounts struct {
 	deliveries deliveryQueue
 	common     string // see readCommonPasswords
 	index      searchIndex
+	signUps    signUps
 	recent     recentRecords
 	findings   atomic.Pointer[[]admin.Finding]
 	// lastDue is when a sweep was last due, in nanoseconds since 1970.
@@ -53,6 +54,7 @@ type Accounts struct {
 // Part returns the server part "account". It needs the part "gate", and a store with transactions.
 func Part(cfg Config) server.Part {
 	a := &Accounts{cfg: cfg, deliveries: deliveryQueue{waiting: make(chan func(context.Context), maxWaiting)}}
+	a.signUps.changed = make(chan struct{}, 1)
 	// Gateway-only nodes serve the login too. An actor is needed only for a change, so it leaves soon.
 	open, idle := troupe.Callers("gate"), troupe.IdleAfter(time.Minute)
 	return server.Part{
@@ -143,6 +145,9 @@ func (routePlanner) PlannedRoutes() []string {
 
 func (a *Accounts) start(ctx context.Context, s *server.Server) error {
 	a.index.start(ctx, s)
+	if a.index.store != nil {
+		s.Go(a.saveNewestUntilStop)
+	}
 	if g, ok := server.Shared[*gate.Gate](s); ok {
 		handler := g.Guard(routes{a})
 		for _, pattern := range (routePlanner{}).PlannedRoutes() {

@@ -87,8 +87,8 @@ type record struct {
 	Version     int64
 	ID          int64
 	Name, Email string
-	Created     time.Time `orm:"index"`      // for the list of the newest accounts
-	Password    string    `troupe:",secret"` // a hash in the PHC string format
+	Created     time.Time
+	Password    string `troupe:",secret"` // a hash in the PHC string format
 	Links       []link
 	Characters  []Character
 	Devices     []token

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The search for accounts, the list of the newest ones, and the names of players in the console.
+// The search for accounts, and the names of players in the console.
 
 package account
 
@@ -12,12 +12,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/typed"
-	"github.com/troupe-go/troupe/orm"
 )
 
 const maxMatches = 20
@@ -83,23 +81,6 @@ func (a *Accounts) search(ctx context.Context, text string) (matches, error) {
 		account, failed := a.Get(ctx, ids[i])
 		if failed != nil || (searchable{account.Name, account.Email, account.PendingEmail}).contains(form) {
 			err = found.add(match{Account: account, Partial: true}, failed)
-		}
-	}
-	return found, err
-}
-
-// newest returns the accounts that were created last, newest first. It reads at most maxMatches records.
-func (a *Accounts) newest(ctx context.Context) (found matches, err error) {
-	isDated := orm.Where("Created", orm.Gt, time.Time{}) // an erasure removes the date
-	page, err := orm.Find[record](ctx, a.db, isDated, orm.OrderBy("Created"), orm.Descending(), orm.Limit(maxMatches))
-	if errors.Is(err, orm.ErrData) {
-		a.warn("account: list of the newest accounts omits a damaged record; check-documents lists it") // the error may quote a hash
-		err = nil
-	}
-	for _, item := range page.Items {
-		if r := &item.Data; r.Erased == 0 { // an erasure by an older node leaves the date in the index
-			r.clock = a.clock
-			found = append(found, match{Account: r.account(), Partial: true})
 		}
 	}
 	return found, err

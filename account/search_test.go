@@ -218,7 +218,7 @@ func TestInterruptedChangeIsIndexedWithoutScan(t *testing.T) {
 
 				require.Equal(t, []string{"jackdaw"}, w.search("ckd"))
 				require.NotContains(t, fmt.Sprint(w.searchKeys()), "pie")
-				require.Empty(t, w.indexKeys(orm.Lt))
+				require.NotContains(t, fmt.Sprint(w.indexKeys(orm.Lt)), "3change")
 				require.Less(t, w.store.accountsFound.Load(), int64(guests))
 			})
 		})

@@ -215,24 +215,32 @@ func (a *Accounts) begin(r *record, id int64) {
 // createGuest stores a new guest, and returns the token of its device. It needs no actor and no read before
 // the write, because an insert replaces nothing. The read after it shows whether the ID was free.
 func (a *Accounts) createGuest(ctx context.Context) (r *record, issued string, err error) {
-	db := private.Of(a.db)
-	if !db.CanInsert() {
+	if !private.Of(a.db).CanInsert() {
 		return a.signUp(ctx, "", func(*record) {})
 	}
 	r = &record{Version: 1, clock: a.clock}
 	a.begin(r, a.drawID(0))
 	issued = r.addDevice("")
 	if a.claimer != nil {
-		return r, issued, a.insertGuestInCluster(ctx, r, issued)
+		err = a.insertGuestInCluster(ctx, r, issued)
+	} else {
+		err = a.insertGuest(ctx, r, issued)
 	}
-	if err := db.Insert(ctx, troupe.ID(kindAccount, r.ID), r); err != nil {
-		return nil, "", err
+	if err == nil {
+		a.signUps.add(r)
+	}
+	return r, issued, err
+}
+
+func (a *Accounts) insertGuest(ctx context.Context, r *record, issued string) error {
+	if err := private.Of(a.db).Insert(ctx, troupe.ID(kindAccount, r.ID), r); err != nil {
+		return err
 	}
 	stored, err := a.readRecent(ctx, r.ID)
 	if err == nil && stored.device(issued) == nil {
-		err = errBusy // the ID is taken
+		return errBusy // the ID is taken
 	}
-	return r, issued, err
+	return err
 }
 
 // update changes an account that is not being erased. If edit calls revoke, update also ends sessions.

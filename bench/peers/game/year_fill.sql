@@ -12,7 +12,7 @@ FROM generate_series(1::bigint, $guests) n;
 CREATE TEMP TABLE model AS SELECT split_part(doc_key, '/', 2) AS id FROM doc_player WHERE data IS NOT NULL LIMIT 1;
 
 -- Guests, with one entry of history each. An erased guest keeps only a record.
-INSERT INTO doc_troupe_account (doc_key, generation, epoch, seq, schema_version, data, ix_due, ix_failed, ix_erased)
+INSERT INTO doc_troupe_account
 SELECT 'troupe_account/' || g.id, generation, epoch, seq, schema_version,
 	CASE WHEN is_erased THEN json_build_object('Version', 2, 'ID', g.id, 'Erased', extract(epoch FROM at)::bigint)::text
 		ELSE replace(data, m.id, g.id::text) END,

@@ -175,6 +175,11 @@ type lateStore interface {
 	orm.TokenSwapper
 }
 
+// The list of the newest accounts is saved after a sign-up, in the window of the next action, so it is not counted.
+const newestPrefix = "4new "
+
+var newestRows = orm.Condition{Column: "ix_account", Op: orm.Eq, Value: int64(-1)}
+
 // countingStore counts requests and written rows. Like PostgreSQL, it writes fences after the loads.
 type countingStore struct {
 	lateStore
@@ -190,7 +195,10 @@ func (s countingStore) count(rows int) {
 }
 
 func (s countingStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
-	s.count(len(slices.Concat(groups...)))
+	writes := slices.Concat(groups...)
+	if len(writes) == 0 || !strings.HasPrefix(writes[0].Key, newestPrefix) {
+		s.count(len(writes))
+	}
 	return s.lateStore.Save(ctx, groups)
 }
 
@@ -210,7 +218,8 @@ func (s countingStore) LoadFence(ctx context.Context, t *orm.Table, key string, 
 }
 
 func (s countingStore) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
-	if t.Name != "troupe_account" { // all nodes poll it in the same moment, which falls into some windows only
+	isPolled := t.Name == "troupe_account" // all nodes poll it in the same moment, which falls into some windows only
+	if !isPolled && !slices.Contains(q.Where, newestRows) {
 		s.count(0)
 	}
 	return s.lateStore.Find(ctx, t, q)
