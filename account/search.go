@@ -23,7 +23,7 @@ const maxMatches = 20
 // match is a result of a search.
 type match struct {
 	Account
-	// Partial reports that the text is only a part of the name or address.
+	// Partial reports that the account is not an exact match: the text is only a part of its name or address, or there is no text.
 	Partial bool `json:"partial,omitempty"`
 	// player is the character that the text names, or zero.
 	player troupe.Ref
