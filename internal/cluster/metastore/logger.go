@@ -28,6 +28,8 @@ type logBridge struct {
 	limiter loglimit.Limiter // without a quorum, raft logs every failed election
 	// hadLeader is set when this voter has led, or has lost a leader.
 	hadLeader atomic.Bool
+	// closing is set when Close begins. The node then needs no quorum.
+	closing atomic.Bool
 }
 
 type logLine struct {
@@ -68,6 +70,8 @@ func (b *logBridge) isRoutine(msg string, args []any) bool {
 		return true
 	case "failed to get log": // the entry is compacted, so the leader sends a snapshot
 		return slices.Contains(args, any(raft.ErrLogNotFound))
+	case "failed to contact quorum of nodes, stepping down": // the other voters have stopped first
+		return b.closing.Load()
 	case heartbeatTimeout:
 		return !losesLeader(msg, args)
 	case "Election timeout reached, restarting election": // the first voter waits for the others to start

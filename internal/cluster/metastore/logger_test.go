@@ -6,7 +6,10 @@ import (
 	"io"
 	"log/slog"
 	"reflect"
+	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
@@ -56,4 +59,19 @@ func TestFailedElectionIsAWarningOnlyAfterALeader(t *testing.T) {
 	require.Equal(t, slog.LevelInfo, levelOfFailure())
 	b.hclogger().Warn(heartbeatTimeout, "last-leader-addr", "n1:7000")
 	require.Equal(t, slog.LevelWarn, levelOfFailure())
+}
+
+func TestLostQuorumIsNoWarningDuringClose(t *testing.T) {
+	for staysOpen, want := range map[time.Duration]string{0: "INFO", 2 * time.Second: "WARN"} {
+		synctest.Test(t, func(t *testing.T) {
+			var log strings.Builder
+			c := newClusterOf(t, 2, Config{Logger: slog.New(slog.NewTextHandler(&log, nil))})
+			c.ready()
+			leader := c.leader("")
+			c.stop(map[string]string{"n1": "n2", "n2": "n1"}[leader])
+			time.Sleep(staysOpen)
+			c.stop(leader)
+			require.Contains(t, log.String(), "level="+want+` msg="failed to contact quorum`)
+		})
+	}
 }

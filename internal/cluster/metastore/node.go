@@ -365,6 +365,7 @@ func (n *Node) shutStream() {
 // leadership over first, for up to two election timeouts. With a hanging disk
 // Close waits for the disk.
 func (n *Node) Close() error {
+	n.bridge.closing.Store(true)
 	n.handOver()
 	n.life.Lock()
 	n.cancel()
