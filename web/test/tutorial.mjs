@@ -71,6 +71,7 @@ try {
     await desk.fill(".search input", "fund/castle");
     await desk.waitForSelector(".search li:has-text('fund/castle')");
     await desk.keyboard.press("Enter");
+    await desk.waitForSelector("text=nothing is saved under this key");
     await desk.click("button:text-is('Call…')");
     await desk.selectOption(".call select", "Receive");
     await desk.fill(".call input", "100");
