@@ -43,6 +43,10 @@ func TestTutorial(t *testing.T) {
 		if strings.Contains(step, "Stop `troupe dev`") {
 			r.stopDev()
 		}
+		if strings.Contains(step, "installation.md#installation") { // the test's clone has another address
+			configure := shellBlock.FindStringSubmatch(section(t, readPage(t, "start/installation.md"), "Installation"))
+			r.run("(cd ../troupe\n" + configure[1] + ")")
+		}
 		r.follow(i+1, step)
 	}
 	require.Empty(t, r.run(checkGame))
