@@ -207,7 +207,7 @@ func TestBlockedTurnLeavesNoActorToTheTimer(t *testing.T) {
 	})
 }
 
-func testBlockedTurn(t *testing.T, operation func(*blockedTurn) error, isOneWay bool, options ...troupe.KindOption) {
+func testBlockedTurn(t *testing.T, operation func(*blockedTurn) error, isOneWay bool, options ...troupe.Option) {
 	db, err := orm.Open(t.Context(), slowStore{ormtest.NewMemory()}, orm.Config{
 		Logger: slog.New(slog.DiscardHandler),
 		Types:  []*orm.Type{orm.Document[txtest.Data]("account"), orm.Document[txtest.Side]("side")},
