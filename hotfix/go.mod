@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270104225016-523241fbfc25
+	github.com/troupe-go/troupe v0.0.0-20270105081136-4d6739c7736c
 )
 
 require (

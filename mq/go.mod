@@ -6,7 +6,7 @@ require (
 	github.com/nats-io/nats-server/v2 v2.15.3
 	github.com/nats-io/nats.go v1.56.0
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270104225016-523241fbfc25
+	github.com/troupe-go/troupe v0.0.0-20270105081136-4d6739c7736c
 	go.uber.org/goleak v1.3.0
 )
 

@@ -26,8 +26,8 @@ require (
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270104225016-523241fbfc25
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270104225016-523241fbfc25
+	github.com/troupe-go/troupe v0.0.0-20270105081136-4d6739c7736c
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270105081136-4d6739c7736c
 	golang.org/x/mod v0.44.0
 	golang.org/x/sys v0.51.0
 )
