@@ -77,9 +77,7 @@ func (g *Gate) attachAccepted(accepted *meteredConn, mayUseTLS bool, dialog Dial
 	addr := ipOf(conn.RemoteAddr())
 	isKnown := addr.IsValid() && !g.ips.Quota.Off() && !g.clients.Proxies.Contains(addr)
 	ctx := forwarded.NewContext(context.Background(), forwarded.Client{Addr: addr, Known: isKnown})
-	if err := g.AttachConn(ctx, conn, nil, dialog); errors.Is(err, ErrConfig) {
-		g.failures.Log(g.log, slog.LevelWarn, "dialog", "gate: the result of a Dialog cannot be attached", "error", quote(err.Error()))
-	}
+	_ = g.AttachConn(ctx, conn, nil, dialog) // it logs failures
 }
 
 // AttachConn runs the dialog of one connection that was accepted elsewhere, and then calls Attach. It returns the error of
@@ -107,7 +105,11 @@ func (g *Gate) AttachConn(ctx context.Context, conn net.Conn, receive func() ([]
 	if messages != nil && framing.Receive == nil {
 		framing.Receive = messages.next
 	}
-	return g.Attach(ctx, conn, who, framing)
+	err = g.Attach(ctx, conn, who, framing)
+	if errors.Is(err, ErrConfig) {
+		g.failures.Log(g.log, slog.LevelWarn, "dialog", "gate: the result of a Dialog cannot be attached", "error", quote(err.Error()))
+	}
+	return err
 }
 
 // runDialog gives a client that the dialog refuses the time to read the response.

@@ -116,6 +116,22 @@ func TestFailedDialogsAreLogged(t *testing.T) {
 	})
 }
 
+// The handler of a WebSocket calls AttachConn itself, and has no use for its error.
+func TestUnusableResultOfDialogIsLogged(t *testing.T) {
+	o := new(operator)
+	inStudio(t, oneNode, o.config(), func(t *testing.T, s *studio) {
+		framing := lineFraming()
+		framing.MaxBodyBytes = -1
+		for range 100 {
+			_, far := memory.Pipe()
+			require.ErrorIs(t, s.g.AttachConn(t.Context(), far, nil, func(context.Context, net.Conn) (gate.Identity, gate.Framing, error) {
+				return gate.Identity{Player: hero1}, framing, nil
+			}), gate.ErrConfig)
+		}
+		require.Equal(t, loglimit.Burst, o.count("Framing.MaxBodyBytes is -1"))
+	})
+}
+
 func TestIdleAttachedClientIsLogged(t *testing.T) {
 	o := new(operator)
 	inStudio(t, oneNode, o.config(), func(t *testing.T, s *studio) {
