@@ -101,6 +101,25 @@ func TestNewestAccountsAfterAnOutage(t *testing.T) {
 	})
 }
 
+func TestNewestAccountsAfterAWrongClock(t *testing.T) {
+	run(t, 2, account.Config{}, func(t *testing.T, w *world) {
+		var rows orm.Group // as a node writes them while its clock is ahead
+		for range 2 * listed {
+			key := fmt.Sprintf("4new %019d %d", time.Now().Add(twoYears).UnixNano(), w.from(0, "guest", fields{}).Account.ID)
+			rows = append(rows, orm.Write{Table: searchTable, Key: key, Data: []byte("{}"), Index: []any{int64(-1)}, Mode: orm.Insert})
+		}
+		_, err := w.store.Save(t.Context(), []orm.Group{rows})
+		require.NoError(t, err)
+		time.Sleep(time.Minute)
+
+		id := w.from(1, "guest", fields{}).Account.ID
+		time.Sleep(time.Minute)
+		for node := range w.Size() {
+			require.Equal(t, id, newestOf(t, w.Server(node))[0])
+		}
+	})
+}
+
 // storeReleased stores a record with only the columns that release 3ea76194 knows.
 func storeReleased(t *testing.T, store orm.Store, id int64, mode orm.WriteMode, data string) {
 	t.Helper()

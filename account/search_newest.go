@@ -18,6 +18,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -53,13 +54,16 @@ func (s *signUps) signal() {
 	}
 }
 
-// mergedWith returns the newest of the own and the stored keys, oldest first.
-func (s *signUps) mergedWith(stored []string) []string {
+// mergedWith returns the newest of the own and the stored keys, oldest first. Keys from a clock that was ahead
+// count as the oldest, because they would otherwise keep all later accounts out of the list.
+func (s *signUps) mergedWith(stored []string, now time.Time) []string {
 	s.mu.Lock()
 	keys := slices.Concat(s.keys, stored)
 	s.mu.Unlock()
 	slices.Sort(keys)
-	return lastKeys(slices.Compact(keys))
+	keys = slices.Compact(keys)
+	future, _ := slices.BinarySearch(keys, fmt.Sprintf(newestFormat, now.Add(clustertime.Tolerance).UnixNano(), 0))
+	return lastKeys(slices.Concat(keys[future:], keys[:future]))
 }
 
 func lastKeys(keys []string) []string { return keys[max(0, len(keys)-keptNewest):] }
@@ -102,7 +106,7 @@ func (a *Accounts) saveNewest(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	wanted := a.signUps.mergedWith(stored)
+	wanted := a.signUps.mergedWith(stored, a.clock.Now())
 	older := except(stored, wanted)
 	older = older[:min(len(older), 2*keptNewest)] // many nodes may have written at once
 	return a.index.writeKeys(ctx, newestAccount, except(wanted, stored), older)
@@ -111,7 +115,7 @@ func (a *Accounts) saveNewest(ctx context.Context) error {
 // newest returns the accounts that have signed up last, newest first. It reads at most keptNewest records.
 func (a *Accounts) newest(ctx context.Context) (found matches, err error) {
 	stored, err := a.storedNewest(ctx)
-	keys := a.signUps.mergedWith(stored)
+	keys := a.signUps.mergedWith(stored, a.clock.Now())
 	for i := len(keys) - 1; i >= 0 && len(found) < maxMatches && err == nil; i-- {
 		account, failed := a.Get(ctx, accountOf(keys[i][strings.LastIndexByte(keys[i], ' ')+1:]))
 		if errors.Is(failed, orm.ErrData) {
