@@ -5,7 +5,8 @@ import { words } from "../kit/text";
 export const t = words(
   {
     query: "Part of a name or e-mail address, or an ID", find: "Find", more: "There may be more. Type more of the name.",
-    newest: "Newest accounts", matches: "Matches", noneYet: "No new accounts yet.",
+    newest: "Newest accounts", matches: "Matches",
+    noneYet: "No recent sign-ups. This list omits imported accounts, and those that an older version of troupe has created. The search finds them.",
     none: "No account matches. Empty the field to see the newest accounts, with guests. Nicknames, former names and the part after @ are not searched.",
     noAccount: "This player has no account. It was erased, or the ID is wrong.", mayNot: "Accounts need the permission read.",
     guest: "Guest", account: "Account", name: "Name", email: "E-mail", unconfirmed: "not confirmed", logins: "Logs in with", password: "Password", onlyDevice: "Only a device",
@@ -27,7 +28,8 @@ export const t = words(
   },
   {
     query: "名称或邮箱的一部分，或 ID", find: "查找", more: "可能还有更多结果，请输入更完整的名称。",
-    newest: "最新账号", matches: "匹配结果", noneYet: "还没有新账号。",
+    newest: "最新账号", matches: "匹配结果",
+    noneYet: "最近没有新注册的账号。此列表不含导入的账号，也不含旧版 troupe 创建的账号，这些账号可以通过搜索找到。",
     none: "没有匹配的账号。清空输入框可查看最新账号（含游客）。昵称、曾用名和 @ 之后的部分不在搜索范围内。",
     noAccount: "该玩家没有账号：账号已清除，或 ID 有误。", mayNot: "查看账号需要 read 权限。",
     guest: "游客", account: "账号", name: "名称", email: "邮箱", unconfirmed: "未验证", logins: "登录方式", password: "密码", onlyDevice: "仅限设备",

@@ -37,6 +37,11 @@ await withServer("../chaos/systemtest", ["./demo", "-http", "127.0.0.1:0", "-adm
     await page.fill("main form.line input", "");
     await page.waitForSelector(`.results tr:has-text("${guest.id}")`);
   });
+  await step("an empty list does not claim that the game has no accounts", async () => {
+    await page.route("**/newest", (route) => route.fulfill({ json: { kind: "player", accounts: [] } }), { times: 1 });
+    await page.reload();
+    await page.waitForSelector(".results .empty:has-text('older version of troupe')");
+  });
   await step("find and ban", async () => {
     await find(page, "zoey");
     await page.waitForSelector("text=No account matches");
