@@ -202,12 +202,9 @@ func TestBlockedTurnLeavesNoActorToTheTimer(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { testBlockedTurn(t, blockingOperations[name], true) })
 		})
 	}
-	t.Run("call of a Reentrant actor", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) { testBlockedTurn(t, blockingOperations["call"], false, troupe.Reentrant()) })
-	})
 }
 
-func testBlockedTurn(t *testing.T, operation func(*blockedTurn) error, isOneWay bool, options ...troupe.Option) {
+func testBlockedTurn(t *testing.T, operation func(*blockedTurn) error, isOneWay bool) {
 	db, err := orm.Open(t.Context(), slowStore{ormtest.NewMemory()}, orm.Config{
 		Logger: slog.New(slog.DiscardHandler),
 		Types:  []*orm.Type{orm.Document[txtest.Data]("account"), orm.Document[txtest.Side]("side")},
@@ -220,7 +217,7 @@ func testBlockedTurn(t *testing.T, operation func(*blockedTurn) error, isOneWay 
 	})
 	c := troupetest.Start(t, troupetest.Config{Nodes: 2, Setup: func(_ int, n *troupe.Node) {
 		require.NoError(t, n.Register(
-			troupe.Virtual[txtest.Account]("account", append(options, byParity, troupe.MailboxLimit(2000))...),
+			troupe.Virtual[txtest.Account]("account", byParity, troupe.MailboxLimit(2000)),
 			troupe.Local[slowStarter]("child"),
 			troupe.Virtual[inlineRelay]("inline", byParity, troupe.Inline()),
 			troupe.Virtual[txtest.Account]("waiting", byParity, troupe.MailboxLimit(1), troupe.OnFull(troupe.Wait))))
@@ -265,6 +262,43 @@ func testBlockedTurn(t *testing.T, operation func(*blockedTurn) error, isOneWay 
 		require.NoError(t, txtest.AccountOf(n, 0).Run(t.Context(), script))
 	}
 	turns.Wait()
+}
+
+// waker wakes the waker 1, and then makes a blocking call to the waker 2.
+type waker struct {
+	troupe.Actor
+	waited time.Duration
+}
+
+func (w *waker) WakeAndCall(ctx context.Context) error {
+	return errors.Join(
+		troupe.SendFrom(w, troupe.ID("waker", 1), "Wake", time.Now()),
+		troupe.CallFrom(ctx, w, troupe.ID("waker", 2), "Nap", nil))
+}
+
+func (w *waker) Wake(_ context.Context, sent time.Time) error {
+	w.waited = time.Since(sent)
+	return nil
+}
+
+func (w *waker) Nap(context.Context) (time.Duration, error) {
+	time.Sleep(blockTime)
+	return w.waited, nil
+}
+
+func TestBlockedReentrantCallerLeavesNoActorToTheTimer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := troupetest.Start(t, troupetest.Config{Nodes: 1, Kinds: func(int) []troupe.Kind {
+			return []troupe.Kind{troupe.Virtual[waker]("waker", troupe.Reentrant())}
+		}}).Node(0)
+		waited := time.Hour
+		for id := range int64(3) {
+			require.NoError(t, n.Call(t.Context(), troupe.ID("waker", id), "Wake", nil, time.Now().Add(-waited)))
+		}
+		require.NoError(t, n.Call(t.Context(), troupe.ID("waker", 0), "WakeAndCall", nil))
+		require.NoError(t, n.Call(t.Context(), troupe.ID("waker", 1), "Nap", &waited))
+		assert.Zero(t, waited, "the woken actor has waited")
+	})
 }
 
 // donor makes blocking calls to the donor 0.
