@@ -235,6 +235,10 @@ func (d *Driver[T]) fire(batch []Firing[T]) {
 	for busy := true; busy; {
 		busy = false
 		for i := range d.shards {
+			if d.followsPrecise(i, now) {
+				busy = true
+				continue
+			}
 			s := &d.shards[i]
 			s.mu.Lock()
 			fired, more := s.wheel.advance(now, batch[:0])
@@ -258,6 +262,19 @@ func (d *Driver[T]) fire(batch []Firing[T]) {
 	if delivered {
 		d.deliver(nil)
 	}
+}
+
+// followsPrecise reports whether a shard has to wait for the precise shard with the same keys, because that is a
+// coarse tick or more behind. Otherwise a slow timer would overtake an earlier precise timer after a pause.
+func (d *Driver[T]) followsPrecise(shard int, now time.Duration) bool {
+	if shard >= int(d.firstPrecise) {
+		return false
+	}
+	precise := &d.shards[shard+int(d.firstPrecise)]
+	precise.mu.Lock()
+	defer precise.mu.Unlock()
+	tick, ok := precise.wheel.nextTick()
+	return ok && tick <= int64((now-defaultWheelTick)/preciseTick)
 }
 
 // next returns how long the goroutine may sleep, and sets wakeAt accordingly.

@@ -98,3 +98,19 @@ func TestPreciseTimerArmedDuringTheRest(t *testing.T) {
 		}
 	})
 }
+
+// The blocked callback stands for a pause of the process, after which all timers are overdue.
+func TestSlowTimerDoesNotOvertakeAfterAPause(t *testing.T) {
+	const key, fastTimers = 1, 3 * wheelBatch
+	synctest.Test(t, func(t *testing.T) {
+		r := startWheelRecorder(0, 2)
+		defer r.Stop()
+		fired, firedEarlier := 0, make(chan int, 1)
+		r.Add(key, func() { time.Sleep(200 * time.Millisecond) }, 0, 0, Skip)
+		for range fastTimers {
+			r.AddPrecise(key, func() { fired++ }, 100*time.Millisecond, 0, Skip)
+		}
+		r.Add(key, func() { firedEarlier <- fired }, 110*time.Millisecond, 0, Skip)
+		require.Equal(t, fastTimers, <-firedEarlier)
+	})
+}
