@@ -507,7 +507,7 @@ func (t *tap) run(c *cell) {
 	}()
 	c.markInspected()
 	r, empty := c.turn, false
-	for n := 0; n < tapBatch && !empty && c.sys.Load() == nil && !c.extra().hasDelayedWork(); n++ {
+	for n := 0; n < tapBatch && !empty && c.mailboxIsNext(); n++ {
 		if !t.wanted(c) {
 			return
 		}
@@ -544,6 +544,12 @@ func (t *tap) run(c *cell) {
 		next.kind = timerTurn // the rounds handle the messages meanwhile; see tapIfWatched
 	}
 	c.pushOwned(next)
+}
+
+// mailboxIsNext reports whether nothing has to run before the mailbox. A message that was set aside precedes it (P1).
+func (c *cell) mailboxIsNext() bool {
+	x := c.extra()
+	return c.sys.Load() == nil && !x.hasDelayedWork() && len(x.again) == 0
 }
 
 // wrap makes the handler of e record the message.

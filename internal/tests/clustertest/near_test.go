@@ -108,6 +108,28 @@ func TestSendsToANeighborKeepTheirOrderAcrossAMove(t *testing.T) {
 	}
 }
 
+// The first message waits in the slot of the sender's worker while the tap begins.
+func TestSendsToANeighborKeepTheirOrderWhenATapBegins(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, log, receiver, onSender := startNeighbors(t)
+		sent := []numbered{{1, "first"}, {2, "second"}}
+		tapped := make(chan error, 1)
+		onSender(func(sender *nearActor) {
+			for _, message := range sent {
+				assert.NoError(t, troupe.Post(troupe.HandleOf(sender, receiver), neighborNote, message))
+			}
+			go func() {
+				_, err := c.Node(0).Inspect().Messages(bg, receiver, 0)
+				tapped <- err
+			}()
+			time.Sleep(time.Microsecond)
+		})
+		require.NoError(t, <-tapped)
+		time.Sleep(time.Second)
+		require.Equal(t, sent, log.all())
+	})
+}
+
 func TestSendToANeighborNeedsTheNodeLease(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, log, receiver, _ := startNeighbors(t)
