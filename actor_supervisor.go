@@ -4,6 +4,7 @@ package troupe
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe/internal/backoff"
@@ -127,7 +128,12 @@ func (c *cell) retry(t *runner, p *panicError) (again bool, err error) {
 		return false, p
 	}
 	// The retry runs before anything that was queued behind the message.
-	c.pushSystemOwned(func(c *cell) { c.redeliver(kept) })
+	if x := c.extra(); len(x.rest) > 0 { // resume goes on with these messages before the system lane
+		x.rest = slices.Insert(x.rest, 0, kept)
+	} else {
+		x.again = slices.Insert(x.again, 0, kept)
+		c.pushSystemOwned((*cell).resumeHanded)
+	}
 	return true, nil
 }
 

@@ -106,6 +106,59 @@ func TestPoisonMessages(t *testing.T) {
 	})
 }
 
+// In a cluster, the messages wait for the actor's claim outside the mailbox.
+func TestRetryPrecedesLaterMessages(t *testing.T) {
+	for _, directive := range []Directive{Restart, Resume} {
+		inBothModes(t, func(t *testing.T, cfg Config) {
+			n := startNode(t, cfg, Virtual[probe]("probe", Retries(2), Supervise(Supervision{Directive: directive, Backoff: time.Millisecond})))
+			ref, tries := ID("probe", 1), 0
+			require.NoError(t, n.Send(ref, "Run", func(_ context.Context, p *probe) error {
+				if tries++; tries < 3 { // the second restart has a backoff
+					panic("twice")
+				}
+				p.log = append(p.log, 1)
+				return nil
+			}))
+			require.NoError(t, n.Send(ref, "Note", 2))
+			var log []int64
+			require.NoError(t, n.Call(bg, ref, "Log", &log))
+			require.Equal(t, []int64{1, 2}, log)
+		})
+	}
+}
+
+// The first message waits in the slot of the sender's worker while the tap begins.
+func TestRetryPrecedesTheMessagesOfATap(t *testing.T) {
+	inBothModes(t, func(t *testing.T, cfg Config) {
+		n := startNode(t, cfg, Virtual[probe]("sender"), Virtual[doer]("doer", Retries(1)))
+		ref, handled, tapped := ID("doer", 1), make(chan string, 2), make(chan error, 1)
+		_, err := Invoke(bg, HandleOf(n, ref), &doMethod, doArgs{func() error { return nil }})
+		require.NoError(t, err)
+		synctest.Wait()
+		tries := 0
+		first := func() error {
+			if tries++; tries == 1 {
+				panic("once")
+			}
+			handled <- "first"
+			return nil
+		}
+		second := func() error { handled <- "second"; return nil }
+		require.NoError(t, do(t, n, ID("sender", 1), func(_ context.Context, p *probe) error {
+			h := HandleOf(p, ref)
+			err := errors.Join(Post(h, &doMethod, doArgs{first}), Post(h, &doMethod, doArgs{second}))
+			go func() {
+				_, err := n.Inspect().Messages(bg, ref, 0)
+				tapped <- err
+			}()
+			time.Sleep(time.Microsecond)
+			return err
+		}))
+		require.NoError(t, <-tapped)
+		require.Equal(t, []string{"first", "second"}, []string{<-handled, <-handled})
+	})
+}
+
 func TestEscalationAndWatch(t *testing.T) {
 	inBothModes(t, func(t *testing.T, cfg Config) {
 		ended := make(chan error, 4)
