@@ -52,7 +52,9 @@ func TestHomesOfTheLibrarysRows(t *testing.T) {
 				assert.Contains(t, want, home, "the home of %q in %s", row.Key, table)
 				found = append(found, home)
 			}
-			if strings.Contains(row.Key, account) {
+			if table == searchTable && strings.HasPrefix(row.Key, "4new ") {
+				assert.Equal(t, libraryHome, home, "one commit changes several rows of the list of the newest accounts")
+			} else if strings.Contains(row.Key, account) {
 				assert.Equal(t, account, home, "%q in %s belongs to the account", row.Key, table)
 			}
 		}
