@@ -175,7 +175,7 @@ func (f *fanOut) send(link *peerLink) {
 	if err == nil {
 		err = sendAs(link.Link, sendqueue.Options{Class: sendqueue.Topics, Barrier: true}, transport.Meta{}, b)
 	}
-	w.b = b[:0]
+	w.keep(b)
 	f.cl.done(w)
 	for _, m := range g.members {
 		f.isSent[m.index] = err == nil
