@@ -117,8 +117,9 @@ func TestTimerResolution(t *testing.T) {
 	}
 }
 
-// timerWakeups counts the wake-ups of the timer goroutine in 10 s, on a node with timers of that period at all phases.
-func timerWakeups(t *testing.T, cfg Config, timers int, period time.Duration) (count uint64) {
+// timerWakeups counts the wake-ups of the timer goroutine during span, on a node with timers of 1 s at all phases.
+func timerWakeups(t *testing.T, cfg Config, timers int, span time.Duration) (count uint64) {
+	const period = time.Second
 	synctest.Test(t, func(t *testing.T) {
 		n := startNode(t, cfg, Virtual[probe]("probe"))
 		require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error {
@@ -131,7 +132,7 @@ func timerWakeups(t *testing.T, cfg Config, timers int, period time.Duration) (c
 		}))
 		synctest.Wait()
 		before := driverOf(n.timers).Wakeups()
-		time.Sleep(10 * time.Second)
+		time.Sleep(span)
 		synctest.Wait()
 		count = driverOf(n.timers).Wakeups() - before
 	})
@@ -139,13 +140,14 @@ func timerWakeups(t *testing.T, cfg Config, timers int, period time.Duration) (c
 }
 
 // An explicit WheelTick has no precise wheels, so it shows what a node would cost without them.
-// Without timers of actors, a node wakes only for the sweep for idle actors.
 func TestSlowTimersKeepTheirWakeups(t *testing.T) {
-	for timers, most := range map[int]uint64{0: 2, 2000: 1000} {
-		plain := timerWakeups(t, Config{WheelTick: DefaultWheelTick}, timers, time.Second)
-		require.LessOrEqual(t, plain, most, "%d timers", timers)
-		require.Equal(t, plain, timerWakeups(t, Config{}, timers, time.Second), "%d timers", timers)
+	const beforeSweep = 9 * time.Second
+	for timers, want := range map[int]uint64{0: 0, 2000: 900} {
+		require.Equal(t, want, timerWakeups(t, Config{WheelTick: DefaultWheelTick}, timers, beforeSweep), "%d timers", timers)
+		require.Equal(t, want, timerWakeups(t, Config{}, timers, beforeSweep), "%d timers", timers)
 	}
+	// The sweep for idle actors starts its next timer. That takes a second wake-up if the goroutine already sleeps again.
+	require.LessOrEqual(t, timerWakeups(t, Config{}, 0, 10*time.Second), uint64(2))
 }
 
 // BenchmarkTickLateness runs one loop on an idle node. time.Ticker shows how much of the lateness is the runtime's.
