@@ -77,9 +77,9 @@ type Config struct {
 	// MaxMessageBytes caps the encoded arguments or results of one message.
 	// Defaults to DefaultMaxMessageBytes, 1 MiB.
 	MaxMessageBytes int
-	// WheelTick is the resolution of all timers, from 1 ms to 1 s. By default, Every and After
-	// have a resolution of 1 ms for a period or delay of up to 100 ms. Slower timers and Cron
-	// have DefaultWheelTick, 10 ms, so a fast timer can overtake them.
+	// WheelTick is the resolution of all timers, from 1 ms to 1 s. By default, it is
+	// DefaultWheelTick, 10 ms. But After has 1 ms for a delay of up to 100 ms, and so has Every
+	// for such a period that is not a multiple of 10 ms. These timers can overtake the others.
 	WheelTick time.Duration
 	// MaxParked is the number of idle worker goroutines that are kept for later messages. The
 	// others exit. Defaults to DefaultMaxParked, 256.

@@ -77,12 +77,17 @@ func TestTicksAreEven(t *testing.T) {
 					time.Sleep(1234 * time.Microsecond)
 					logs[rate] = startLoop(t, n, rate, loop, time.Second/time.Duration(rate))
 				}
-				time.Sleep(2*time.Second + time.Millisecond)
+				time.Sleep(2*time.Second + DefaultWheelTick)
 				for rate, log := range logs {
 					late := log.lateness()
 					require.GreaterOrEqual(t, len(late), 2*rate, "%d Hz", rate)
 					require.GreaterOrEqual(t, slices.Min(late), time.Duration(0), "%d Hz", rate)
-					require.Less(t, slices.Max(late), time.Millisecond, "%d Hz", rate)
+					require.Less(t, slices.Max(late)-slices.Min(late), time.Millisecond, "%d Hz", rate)
+					resolution := time.Millisecond
+					if name == "Every" && rate <= 20 { // the period is a multiple of the tick
+						resolution = DefaultWheelTick
+					}
+					require.Less(t, slices.Max(late), resolution, "%d Hz", rate)
 				}
 			})
 		})
@@ -117,9 +122,8 @@ func TestTimerResolution(t *testing.T) {
 	}
 }
 
-// timerWakeups counts the wake-ups of the timer goroutine during span, on a node with timers of 1 s at all phases.
-func timerWakeups(t *testing.T, cfg Config, timers int, span time.Duration) (count uint64) {
-	const period = time.Second
+// timerWakeups counts the wake-ups of the timer goroutine during span, on a node with timers of that period at all phases.
+func timerWakeups(t *testing.T, cfg Config, timers int, period, span time.Duration) (count uint64) {
 	synctest.Test(t, func(t *testing.T) {
 		n := startNode(t, cfg, Virtual[probe]("probe"))
 		require.NoError(t, do(t, n, ID("probe", 1), func(_ context.Context, p *probe) error {
@@ -143,11 +147,15 @@ func timerWakeups(t *testing.T, cfg Config, timers int, span time.Duration) (cou
 func TestSlowTimersKeepTheirWakeups(t *testing.T) {
 	const beforeSweep = 9 * time.Second
 	for timers, want := range map[int]uint64{0: 0, 2000: 900} {
-		require.Equal(t, want, timerWakeups(t, Config{WheelTick: DefaultWheelTick}, timers, beforeSweep), "%d timers", timers)
-		require.Equal(t, want, timerWakeups(t, Config{}, timers, beforeSweep), "%d timers", timers)
+		require.Equal(t, want, timerWakeups(t, Config{WheelTick: DefaultWheelTick}, timers, time.Second, beforeSweep), "%d timers", timers)
+		require.Equal(t, want, timerWakeups(t, Config{}, timers, time.Second, beforeSweep), "%d timers", timers)
 	}
 	// The sweep for idle actors starts its next timer. That takes a second wake-up if the goroutine already sleeps again.
-	require.LessOrEqual(t, timerWakeups(t, Config{}, 0, 10*time.Second), uint64(2))
+	require.LessOrEqual(t, timerWakeups(t, Config{}, 0, time.Second, 10*time.Second), uint64(2))
+}
+
+func TestLoopsAt20HzShareTheirWakeups(t *testing.T) {
+	require.EqualValues(t, 100, timerWakeups(t, Config{}, 200, 50*time.Millisecond, time.Second))
 }
 
 // BenchmarkTickLateness runs one loop on an idle node. time.Ticker shows how much of the lateness is the runtime's.
