@@ -61,11 +61,11 @@ func TestRewardsSurviveTheCrashOfThePlayersNode(t *testing.T) {
 	})
 }
 
-// seats returns how many of the running lines have a hero of each player.
-func (w *drillWorld) seats(from *troupe.Node) map[int64]int {
+// seats returns how many lines have a hero of each player. It leaves out lines that do not reply within timeout.
+func (w *drillWorld) seats(from *troupe.Node, timeout time.Duration) map[int64]int {
 	seats := map[int64]int{}
 	for key := range w.lines.Range { // a player opens another line while its zone's line is away
-		ctx, cancel := context.WithTimeout(w.t.Context(), time.Millisecond)
+		ctx, cancel := context.WithTimeout(w.t.Context(), timeout)
 		d, err := w.line(ctx, from, key.(string))
 		cancel()
 		if err != nil {
@@ -91,7 +91,8 @@ func TestCrashAfterATravelLeavesNoGhost(t *testing.T) {
 		require.NoError(w.t, ann.actor().Teleport(w.t.Context(), 2, 640, 400))
 		w.Crash(doomed)
 		for range failover / tickEvery {
-			require.Equal(w.t, 1, w.seats(witness)[ann.ref.ID])
+			// If the crashed node was the Raft leader, a line can pause until its node has renewed its lease.
+			require.Equal(w.t, 1, w.seats(witness, time.Second)[ann.ref.ID])
 			time.Sleep(tickEvery)
 		}
 		require.Equal(w.t, [2]float32{640, 400}, ann.own().Pos)
@@ -291,7 +292,7 @@ func playThroughFailures(t *testing.T, seed uint64) {
 	time.Sleep(failover)
 
 	var xp, gold, items int64
-	seats := w.seats(w.anyNode())
+	seats := w.seats(w.anyNode(), time.Millisecond)
 	for i, p := range players {
 		self := p.self()
 		xp, gold, items = xp+self.XP, gold+self.Gold-startGold, items+int64(count(self.Bag, jelly))
@@ -332,7 +333,7 @@ func (p *drillPlayer) roam(ctx context.Context) (journeys int) {
 func (w *drillWorld) watchSeats(ctx context.Context, from *troupe.Node) {
 	for ctx.Err() == nil {
 		time.Sleep(5*tickEvery + time.Millisecond)
-		for player, seats := range w.seats(from) {
+		for player, seats := range w.seats(from, time.Millisecond) {
 			if seats > 1 {
 				w.t.Errorf("player %d is in %d lines", player, seats)
 			}
