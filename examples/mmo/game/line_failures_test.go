@@ -91,7 +91,7 @@ func TestCrashAfterATravelLeavesNoGhost(t *testing.T) {
 		require.NoError(w.t, ann.actor().Teleport(w.t.Context(), 2, 640, 400))
 		w.Crash(doomed)
 		for range failover / tickEvery {
-			// If the crashed node was the Raft leader, a line can pause until its node has renewed its lease.
+			// A line on another node can pause briefly after the crash.
 			require.Equal(w.t, 1, w.seats(witness, time.Second)[ann.ref.ID])
 			time.Sleep(tickEvery)
 		}
