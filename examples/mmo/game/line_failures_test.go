@@ -91,7 +91,8 @@ func TestCrashAfterATravelLeavesNoGhost(t *testing.T) {
 		require.NoError(w.t, ann.actor().Teleport(w.t.Context(), 2, 640, 400))
 		w.Crash(doomed)
 		for range failover / tickEvery {
-			// A line on another node can pause briefly after the crash.
+			// If the crashed node led Raft, a slow election takes the other nodes into the last 1/5 of
+			// their 3 s leases. They then hold their actors' messages until a renewal succeeds.
 			require.Equal(w.t, 1, w.seats(witness, time.Second)[ann.ref.ID])
 			time.Sleep(tickEvery)
 		}
