@@ -56,6 +56,14 @@ func (c *cell) idleHere() bool {
 	return (!c.kind.clustered || c.where.Load() == whereHere) && asQueue(&c.queue).Idle()
 }
 
+// closesCycle reports whether the target c is already part of the chain, on this node or on another.
+func (h *sending) closesCycle(c *cell, chain *chainLink) bool {
+	if c.idleHere() {
+		return false
+	}
+	return c.waitsIn(chain) || h.kind.clustered && chain.contains(h.ref)
+}
+
 // maxCallDepth limits the length of a call chain. A longer chain indicates infinite recursion, and
 // the cost of checking a chain grows with its length.
 const maxCallDepth = 1000

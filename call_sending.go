@@ -189,11 +189,13 @@ func (h *sending) route(ctx context.Context, e *envelope) error {
 // node now, the message may be forwarded later. The next owner needs the sender's epoch to fence
 // the message after this node's lease has ended.
 func (h *sending) stamp(e *envelope) {
+	if h.from == nil || !h.from.kind.clustered {
+		return
+	}
 	switch {
-	case h.from == nil || !h.from.kind.clustered || e.meta != nil && e.meta.call != nil:
 	case e.meta == nil:
 		e.meta = h.from.stamp()
-	default:
+	case e.meta.call == nil:
 		own := h.from.stamp() // which also fences earlier activations
 		e.meta.from, e.meta.fromEpoch = own.from, own.fromEpoch
 	}
@@ -238,7 +240,8 @@ func (h *sending) ask(ctx context.Context, e *envelope, w *waiting) *call {
 		// If the actor is idle, the message bypasses its mailbox.
 		c := h.to
 		w.call = h.begin(e.m)
-		if (c.ext.Load() == nil || c.kind.inRow) && c.kind.everFits(e) && asQueue(&c.queue).TryAcquire() {
+		mayBypass := c.ext.Load() == nil || c.kind.inRow
+		if mayBypass && c.kind.everFits(e) && asQueue(&c.queue).TryAcquire() {
 			j := job{env: *e}
 			j.env.meta = &w.call.meta
 			c.startCall(&j)
@@ -265,7 +268,11 @@ func (h *sending) isSimpleCall(ctx context.Context) bool {
 		h.to = h.kind.peek(&h.ref)
 	}
 	c, k := h.to, h.kind
-	return c != nil && !h.node.monitor.Local.Active() && (k.plain || k.inRow && c.where.Load() == whereHere) && !k.inline && h.admit() == nil
+	if c == nil || k.inline || h.node.monitor.Local.Active() {
+		return false
+	}
+	isHere := k.plain || k.inRow && c.where.Load() == whereHere
+	return isHere && h.admit() == nil
 }
 
 // begin returns the record of a simple call.
@@ -284,7 +291,8 @@ func (h *sending) request(ctx context.Context, e *envelope, w *waiting) error {
 	}
 	n := h.node
 	from := n.inherit(ctx)
-	if h.from == nil && from.cell == nil && (n.monitor.Local.Active() || n.monitor.Peers.Load() > 0) && e.m.Info().Access != AccessSystem {
+	isExternal := h.from == nil && from.cell == nil
+	if isExternal && n.monitor.AnyLimiterActive() && e.m.Info().Access != AccessSystem {
 		if err := h.acquireSlots(ctx, w); err != nil {
 			return h.failed(*e, err)
 		}
@@ -315,7 +323,7 @@ func (h *sending) request(ctx context.Context, e *envelope, w *waiting) error {
 	if err != nil {
 		return h.failed(*e, err)
 	}
-	if chain != nil && !c.idleHere() && (c.waitsIn(chain) || h.kind.clustered && chain.contains(h.ref)) {
+	if chain != nil && h.closesCycle(c, chain) {
 		if !c.allowsCallBack() {
 			return h.failed(*e, &CycleError{Chain: append(chain.refs(), h.ref)})
 		}

@@ -223,15 +223,15 @@ func TestActorTopicFrameOfAnEarlierActivationIsFenced(t *testing.T) {
 
 // The subscribers of a global topic share its arguments. Those must outlast each handler, and each refusal.
 func TestGlobalTopicSharedArguments(t *testing.T) {
-	type letter struct{ From, Text string }
+	type note struct{ From, Text string }
 	kinds := func(int) []troupe.Kind { return tickerKinds(troupe.MailboxLimit(1)) }
 	inTopicWorld(t, troupetest.Config{Nodes: 2, Kinds: kinds}, func(t *testing.T, w topicWorld) {
 		const users, busy = 6, 2
-		sent := letter{"from", "text"}
+		sent := note{"from", "text"}
 		var received atomic.Int64
 		for id := range users {
 			w.run(id%2, userRef(int64(id)), func(a *ticker) error {
-				_, err := troupe.Subscribe(a, "letters", func(_ context.Context, got letter) {
+				_, err := troupe.Subscribe(a, "notes", func(_ context.Context, got note) {
 					if got == sent {
 						received.Add(1)
 					}
@@ -244,7 +244,7 @@ func TestGlobalTopicSharedArguments(t *testing.T) {
 		}
 		for range 2 {
 			time.Sleep(time.Second)
-			require.NoError(t, troupe.Publish(w.Node(0), "letters", sent))
+			require.NoError(t, troupe.Publish(w.Node(0), "notes", sent))
 		}
 		time.Sleep(5 * time.Second)
 		require.EqualValues(t, 2*users-busy, received.Load())
@@ -258,7 +258,7 @@ func TestActorTopicListChangesDuringPublish(t *testing.T) {
 		room := roomRef(0)
 		for id := range int64(6) {
 			w.call(userRef(id), "Join", room)
-			troupe.AddSubscriber(w.Node(0), room, string(ticks), troupe.Ref{Kind: "desk", Node: w.Name(0), ID: id})
+			troupe.AddSubscriber(w.Node(0), room, string(ticks), troupe.Ref{Kind: "missing", Node: w.Name(0), ID: id})
 		}
 		w.call(room, "Tick")
 		w.requireComplete(t)

@@ -83,7 +83,8 @@ func (r *recordConn) flush(wait bool) (isDone bool, err error) {
 	} else {
 		n, err = r.raw.tryWrite(r.sealed[r.sent:])
 	}
-	if r.sent += n; r.sent < len(r.sealed) {
+	r.sent += n
+	if r.sent < len(r.sealed) {
 		return false, err
 	}
 	r.pool.put(r.sealed)

@@ -31,13 +31,22 @@ func remoteCases(linked []Library) (all []compare.Case) {
 			}
 		})
 		c.Contenders = slices.DeleteFunc(c.Contenders, func(who compare.Contender) bool {
-			lacksVirtualActors := who.Name == "hollywood" || who.Name == "ergo"
-			lacksLargeMessages := who.Name == "ergo" // it closes a connection that carries a message above 64 KiB
-			return w.Shape == remote.Virtual && lacksVirtualActors || w.Payload == remote.WithBlob && lacksLargeMessages
+			return !canRun(who.Name, w)
 		})
 		all = append(all, c)
 	}
 	return all
+}
+
+// canRun reports whether a framework has the features that a workload needs.
+func canRun(framework string, w remote.Workload) bool {
+	switch framework {
+	case "hollywood":
+		return w.Shape != remote.Virtual
+	case "ergo": // it closes a connection that carries a message above 64 KiB
+		return w.Shape != remote.Virtual && w.Payload != remote.WithBlob
+	}
+	return true
 }
 
 // remoteWork warms the cluster up, and chooses the rounds of the measured run.

@@ -45,6 +45,9 @@ type Monitor struct {
 	wasAbove bool // whether the previous sample exceeded overloadAt
 }
 
+// AnyLimiterActive reports whether this node limits calls, to itself or to another node.
+func (m *Monitor) AnyLimiterActive() bool { return m.Local.Active() || m.Peers.Load() > 0 }
+
 // SetThresholds sets the latency above which the node is overloaded, and the latency above
 // which a sample counts towards Full. A negative overloadAt disables both. SetThresholds must
 // be called before any other method.
