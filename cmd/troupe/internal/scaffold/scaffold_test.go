@@ -99,6 +99,18 @@ func TestArenaSharesTheStarter(t *testing.T) {
 	}
 }
 
+// The arena is compiled and tested in its own folder, so it must not get further Go files from the starter.
+func TestArenaReplacesEachGoFile(t *testing.T) {
+	for name := range written(t, true) {
+		if filepath.Ext(name) != ".go" {
+			continue
+		}
+		if _, err := os.Stat(filepath.Join(arenaFolder, name)); err != nil {
+			t.Errorf("the arena gets the starter's %s: %v", name, err)
+		}
+	}
+}
+
 func TestArenaHasOnlyRules(t *testing.T) {
 	plumbing := regexp.MustCompile(`Renews|Viewer|Ended`)
 	for name, text := range written(t, true) {

@@ -36,9 +36,6 @@ type PlayerData struct {
 	LastPrize Prize      `live:"owner"`
 }
 
-// ErrBadName reaches the client with its code and text.
-var ErrBadName = &troupe.UserError{Code: 2, Text: "a name has 1 to 16 characters, and begins with a letter or a digit"}
-
 var validName = regexp.MustCompile(`^[\pL\pN]\PC{0,15}$`)
 
 // Player is the actor of one player. Clients can also call the methods Leave, CreateParty, JoinParty,
