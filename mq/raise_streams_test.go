@@ -24,10 +24,7 @@ type busyServer struct {
 
 func (w *world) makeBusy(delay time.Duration) *busyServer {
 	b := &busyServer{JetStream: w.stream().js, delay: delay, turn: make(chan struct{}, 1)}
-	w.queue.mu.Lock()
-	defer w.queue.mu.Unlock()
-	w.queue.site.js = b
-	clear(w.queue.streams[:])
+	w.replaceClient(b)
 	return b
 }
 

@@ -65,7 +65,7 @@ func (d *delivery) retain(ctx context.Context) {
 	if past.era != d.s.era {
 		*past = readLog{keep: q.cfg.Keep, era: d.s.era}
 	}
-	var failed, noHistory error
+	var failed, failedBefore, noHistory error
 	raiseCount, hasWarned := 0, false
 	for applied := time.Now(); sleep(ctx, nil, lookEvery); {
 		state, _, err := d.s.state(ctx)
@@ -89,7 +89,8 @@ func (d *delivery) retain(ctx context.Context) {
 				old.done, err = d.s.before(ctx, state, old.at.UnixNano())
 				ok = err == nil
 			}
-			if failed = d.purgeParked(ctx); ok {
+			failedBefore, failed = failed, d.purgeParked(ctx)
+			if ok {
 				forgotten := q.cfg.clock.Now().Add(past.keep/10 - time.Since(old.at))
 				p := purge{d: d, until: min(old.done, d.head.Load()), forgotten: forgotten, span: span{era: d.s.era, first: max(state.FirstSeq, 1)}}
 				failed, noHistory = errors.Join(p.run(ctx), failed), p.noHistory
@@ -99,11 +100,20 @@ func (d *delivery) retain(ctx context.Context) {
 			past.reached = time.Now() // a long purge is no outage
 		}
 		if ctx.Err() == nil {
-			q.problems.set(faultPurge.in(d.s.part), failed)
+			q.problems.set(faultPurge.in(d.s.part), lastingFailure(failedBefore, failed))
 			q.problems.set(faultHistory.in(d.s.part), noHistory)
 			q.problems.set(faultReceivers.in(d.s.part), d.failing())
 		}
 	}
+}
+
+// lastingFailure returns the error of the last purge, unless it is an outage and the purge before it
+// has succeeded. A server that restarts during a deploy causes such a single failure.
+func lastingFailure(previous, last error) error {
+	if previous == nil && isOutage(last) {
+		return nil
+	}
+	return last
 }
 
 // warnOfShortHistory logs a warning, and reports true, if the size limit of the history has dropped

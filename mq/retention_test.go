@@ -3,13 +3,16 @@
 package mq
 
 import (
+	"context"
 	"crypto/rand"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
@@ -106,6 +109,44 @@ func TestFullParkedStream(t *testing.T) {
 		time.Sleep(8 * time.Minute)
 		require.Len(t, w.saved()["b"], sent)
 		require.Empty(t, w.dead())
+	})
+}
+
+// lossyClient can lose the requests for the parked stream.
+type lossyClient struct {
+	jetstream.JetStream
+	isLosing atomic.Bool
+}
+
+func (c *lossyClient) Stream(ctx context.Context, name string) (jetstream.Stream, error) {
+	if c.isLosing.Load() && strings.HasSuffix(name, parkedSuffix) {
+		return nil, context.DeadlineExceeded
+	}
+	return c.JetStream.Stream(ctx, name)
+}
+
+// A server that restarts during a deploy can lose the requests of one purge.
+func TestOneLostPurgeIsNoProblem(t *testing.T) {
+	testlevel.Landing(t, "minutes of virtual time")
+	inVirtualTime(t, func(t *testing.T) {
+		const purgeEvery = 30 * time.Second
+		w := newWorld(t, Config{Keep: 10 * purgeEvery}).start()
+		client := &lossyClient{JetStream: w.stream().js}
+		w.replaceClient(client)
+		w.raise(2) // the readers of the new partitions use the client
+		time.Sleep(purgeEvery / 2)
+
+		for range 2 {
+			client.isLosing.Store(true)
+			time.Sleep(purgeEvery)
+			client.isLosing.Store(false)
+			time.Sleep(purgeEvery)
+		}
+		require.NotContains(t, w.log.String(), faultPurge.what)
+
+		client.isLosing.Store(true)
+		time.Sleep(2 * purgeEvery)
+		require.Equal(t, checkServer, w.problem(faultPurge).Remedy)
 	})
 }
 

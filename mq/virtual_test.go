@@ -15,6 +15,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
@@ -256,6 +257,14 @@ func (w *world) stream() *stream {
 	s, err := w.queue.open(ctx)
 	require.NoError(w.t, err)
 	return s
+}
+
+// replaceClient makes the streams that are opened from now on use js.
+func (w *world) replaceClient(js jetstream.JetStream) {
+	w.queue.mu.Lock()
+	defer w.queue.mu.Unlock()
+	w.queue.site.js = js
+	clear(w.queue.streams[:])
 }
 
 // raise raises the partitions.
