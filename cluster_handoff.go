@@ -203,6 +203,25 @@ func (h *handOff) wait(ctx context.Context, timeout time.Duration) {
 	}
 }
 
+// foundPassivated waits until c has the result of its hand-off, or until ctx ends. It reports whether the hand-off
+// has ended because the actor was passivated before, and its node is releasing the claim.
+func (h *handOff) foundPassivated(ctx context.Context, c *cell) bool {
+	result := make(chan bool, 1)
+	queued := c.pushSystem(func(c *cell) {
+		isReleasing := c.spare() || c.state == waitsClaimEnd
+		result <- isReleasing && !h.has(c)
+	})
+	if !queued {
+		return false
+	}
+	select {
+	case isPassivated := <-result:
+		return isPassivated
+	case <-ctx.Done():
+		return false
+	}
+}
+
 // beginHandOff runs on the turn.
 func (c *cell) beginHandOff(h *handOff, target uint64) {
 	x := c.extra()

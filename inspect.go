@@ -324,7 +324,8 @@ const movePatience = 5 * time.Second
 // Move hands a virtual actor on this node over to another node, as a graceful shutdown does:
 // the actor is saved, and its messages are forwarded. It returns when the actor has left. An actor
 // that is placed by hash stays on the other node until it is passivated or that node stops. Move fails with
-// ErrBadArguments if the kind cannot move, and with ErrNoHost if the other node does not host the kind.
+// ErrNoActor if the actor is not active here, with ErrBadArguments if the kind cannot move, and with ErrNoHost
+// if the other node does not host the kind.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Move(ctx context.Context, ref Ref, node string) error {
@@ -343,8 +344,9 @@ func (i Inspector) Move(ctx context.Context, ref Ref, node string) error {
 		return fmt.Errorf("%w: node %q does not host %s", ErrNoHost, node, k.name)
 	}
 	c := k.registry.get(ref.ID, ref.Name)
+	notActive := fmt.Errorf("%w: %v is not active on %s", ErrNoActor, ref, i.node.name)
 	if c == nil || c.where.Load() != whereHere {
-		return fmt.Errorf("%w: %v is not active on %s", ErrNoActor, ref, i.node.name)
+		return notActive
 	}
 	if node == i.node.name {
 		return nil
@@ -358,12 +360,8 @@ func (i Inspector) Move(ctx context.Context, ref Ref, node string) error {
 	cl.spawn(func() { h.run(run) })
 	if h.add(c, v.session[node]) {
 		h.wait(ctx, movePatience)
-		told := make(chan struct{}) // closed after the system entry that gives the cell the hand-over's result
-		if c.pushSystem(func(*cell) { close(told) }) {
-			select {
-			case <-told:
-			case <-ctx.Done():
-			}
+		if h.foundPassivated(ctx, c) {
+			return notActive
 		}
 	}
 	if c.where.Load() == whereHere {

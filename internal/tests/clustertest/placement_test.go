@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/testlevel"
+	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -158,4 +159,27 @@ func TestMovedActorOfAHashedKindStays(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		require.Equal(t, byHash, where(), "after a passivation")
 	})
+}
+
+// The node still has the claim of a passivated actor while its release is queued, and while it is in flight.
+func TestMoveOfAPassivatedActor(t *testing.T) {
+	for _, pause := range []time.Duration{0, 10 * time.Millisecond} {
+		t.Run(pause.String(), func(t *testing.T) {
+			InCluster(t, troupetest.Config{Voters: 1}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
+				ref := troupe.ID("notes", 1)
+				byHash, err := Where(c.Node(0), ref)
+				require.NoError(t, err)
+				home := slices.Index([]string{"n0", "n1", "n2"}, byHash)
+				other := 1 + home%2
+				require.NoError(t, c.Node(home).Inspect().Move(bg, ref, c.Name(other)))
+				_, err = Where(c.Node(other), ref) // activates the actor
+				require.NoError(t, err)
+
+				c.Network().Set(c.Name(other), "n0", memory.Faults{Delay: 20 * time.Millisecond})
+				require.NoError(t, c.Node(other).Inspect().Passivate(bg, ref))
+				time.Sleep(pause)
+				require.ErrorIs(t, c.Node(other).Inspect().Move(bg, ref, byHash), troupe.ErrNoActor)
+			})
+		})
+	}
 }
