@@ -57,6 +57,8 @@ type deadLetter struct {
 	proto    string // troupe.Letter.Proto
 	// repair is set by a repair, to the end of the message's stream.
 	repair uint64
+	// isRevived: a repair stores it in place of the reader, so later repairs treat it as the reader's.
+	isRevived bool
 }
 
 // maxReason bounds the error text of a dead letter, in bytes.
@@ -84,7 +86,8 @@ func (s *stream) addDeadLetter(ctx context.Context, d deadLetter) error {
 	}
 	id := s.part.idPrefix() + part(d.id)
 	ack, err := s.js.PublishMsg(publish, m, jetstream.WithMsgID(id))
-	for err == nil && ack.Duplicate && d.repair != 0 { // a repair has found no such dead letter, so it was deleted within Keep
+	isFromRepair := d.repair != 0 || d.isRevived
+	for err == nil && ack.Duplicate && isFromRepair { // a repair has found no such dead letter, so it was deleted within Keep
 		id = fmt.Sprint(id, "/", ack.Sequence)
 		ack, err = s.js.PublishMsg(publish, m, jetstream.WithMsgID(id))
 	}

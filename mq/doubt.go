@@ -105,12 +105,15 @@ func (r *reading) doubtMetadata(era uint64) map[string]uint64 {
 	return map[string]uint64{metaDoubt: until, metaForgotten: until}
 }
 
-// noteLoss marks a stream that has replaced a lost one, unless an earlier reader has done that.
+// noteLoss makes the doubt of a stream cover the reader's horizon. An earlier reader may have
+// marked the stream for another backup of the database, in which fewer messages were delivered.
 func (r *reading) noteLoss(s *stream) error {
-	if until, err := s.doubtUntil(r.ctx); err != nil || until != 0 {
+	metadata := r.doubtMetadata(s.era)
+	until, err := s.doubtUntil(r.ctx)
+	if err != nil || uint64(until) >= metadata[metaDoubt] {
 		return err
 	}
-	return s.note(r.ctx, r.doubtMetadata(s.era))
+	return s.note(r.ctx, metadata)
 }
 
 // doubtUntil returns the current value of metaDoubt, or 0.
@@ -134,8 +137,11 @@ func doubtOf(info *jetstream.StreamInfo) int64 {
 func (d *delivery) messageOf(r *record) postman.Letter {
 	l := d.s.messageOf(r)
 	_, l.Skip = d.dead[r.Seq]
-	if r.Number != 0 && d.doubtUntil != 0 && r.At <= d.doubtUntil {
+	if r.isInDoubt(d.doubtUntil) {
 		l.Doubt = reasonLostFiles
 	}
 	return l
 }
+
+// isInDoubt reports whether an earlier era may have delivered the message. until is the stream's metaDoubt.
+func (r *record) isInDoubt(until int64) bool { return r.Number != 0 && until != 0 && r.At <= until }

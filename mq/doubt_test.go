@@ -194,3 +194,85 @@ func TestOutageCausesNoDoubt(t *testing.T) {
 	require.NoError(t, err)
 	require.Empty(t, withoutLostList(dead))
 }
+
+// twoBackups is a stopped world with two backups of its database. Only in tuesday, b has processed
+// the message "2", which its sender still has.
+type twoBackups struct {
+	*restorable
+	monday, tuesday func()
+	// oldFiles is a copy of the queue's files from before both backups.
+	oldFiles string
+}
+
+func newTwoBackups(t *testing.T, partitions int) twoBackups {
+	w := twoBackups{restorable: newRestorable(t, Config{}, true), oldFiles: t.TempDir()}
+	w.raise(partitions).send("earlier", "b", "0")
+	time.Sleep(10 * time.Second)
+	w.stop()
+	require.NoError(t, os.CopyFS(w.oldFiles, os.DirFS(w.cfg.DataDir)))
+	w.open()
+	w.send("a", "b", "1")
+	time.Sleep(10 * time.Second)
+	w.stop()
+	w.open()
+	time.Sleep(10 * time.Second)
+	w.monday = w.backUp() // the reader is paused
+	w.send("a", "b", "2")
+	time.Sleep(100 * time.Millisecond)
+	box, _ := w.outbox("a")
+	require.Len(t, box.Out, 1, "the sender has not saved that the message is stored")
+	require.Equal(t, []string{"0", "1", "2"}, w.saved()["b"])
+	w.tuesday = w.backUp()
+	w.stop()
+	return w
+}
+
+// TestDoubtAfterWrongBackup: a new era gets its doubt from the wrong backup, and the right one has delivered more.
+func TestDoubtAfterWrongBackup(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
+	for _, files := range []string{"no", "old"} {
+		for _, partitions := range []int{1, 2} {
+			t.Run(fmt.Sprint(files, " files/", partitions), func(t *testing.T) {
+				inVirtualTime(t, func(t *testing.T) {
+					w := newTwoBackups(t, partitions)
+					w.cfg.DataDir = t.TempDir()
+					if files == "old" {
+						w.cfg.DataDir = w.oldFiles
+					}
+					w.monday()
+					time.Sleep(10 * time.Second)
+					w.tuesday()
+					time.Sleep(10 * time.Second)
+					w.send("a", "b", "3")
+					require.Equal(t, []string{"0", "1", "2", "3"}, w.settle("b"))
+					dead := withoutLostList(w.dead())
+					require.Len(t, dead, 1)
+					require.Contains(t, dead[0].Reason, "in doubt")
+				})
+			})
+		}
+	}
+}
+
+// TestRevivedMessageStaysInDoubt: the wrong backup removes a message before the reader has dead-lettered it.
+func TestRevivedMessageStaysInDoubt(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
+	inVirtualTime(t, func(t *testing.T) {
+		w := newTwoBackups(t, 1)
+		w.cfg.DataDir = t.TempDir()
+		w.tuesday()
+		w.faults.Store("b: failing", handlerFails)
+		w.send("other", "b", "failing")
+		time.Sleep(10 * time.Second) // the sender repeats "2", which waits behind the failing message
+		require.Empty(t, withoutLostList(w.dead()))
+		for range 2 {
+			w.monday()
+			time.Sleep(10 * time.Second)
+			require.NotContains(t, w.reasons(), reasonLostFiles, "a retry would deliver a message that this backup has not sent")
+			w.tuesday()
+			time.Sleep(10 * time.Second)
+			require.Contains(t, w.reasons(), reasonLostFiles)
+		}
+		require.Equal(t, []string{"0", "1", "2"}, w.settle("b"))
+	})
+}

@@ -21,10 +21,12 @@ import (
 func (r *reading) begin(s *stream) error {
 	data := r.state()
 	if s.era > data.Era {
-		if s.replacesLost(&data) {
+		if s.followsLoss(&data) {
 			if err := r.noteLoss(s); err != nil {
 				return err
 			}
+		}
+		if s.replacesLost(&data) {
 			if err := r.listLost(s, &data); err != nil {
 				return err
 			}
@@ -74,11 +76,14 @@ func (r *reading) begin(s *stream) error {
 	return errEra
 }
 
-// replacesLost reports whether the stream lacks the messages of the earlier era in which a reader has saved data.
-func (s *stream) replacesLost(data *ReaderData) bool {
+// followsLoss reports whether the stream may lack messages of the earlier era in which a reader has saved data.
+func (s *stream) followsLoss(data *ReaderData) bool {
 	isRestored := s.restoredFor == strconv.FormatUint(data.Era, 10) || s.restoredFor == "true"
-	return data.Era != 0 && data.Era < s.era && s.begin == 0 && !isRestored
+	return data.Era != 0 && data.Era < s.era && !isRestored
 }
+
+// replacesLost reports whether the stream lacks all messages of that era.
+func (s *stream) replacesLost(data *ReaderData) bool { return s.followsLoss(data) && s.begin == 0 }
 
 // hasLostEnd reports whether the stream lacks the last message that was read, and returns its newest state.
 // One of several servers may be behind, or cut off. So the stream counts as old only after lagLooks, and

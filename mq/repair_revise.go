@@ -229,9 +229,13 @@ func (p *repair) replayRemoved(ctx context.Context) error {
 }
 
 // sendRevived appends the revived messages as retries, because the parked stream has only purged messages. A retry
-// has a later offset, so its receiver cannot detect a repetition.
+// has a later offset, so its receiver cannot detect a repetition. A message in doubt (M16) becomes a dead letter instead.
 func (p *repair) sendRevived(ctx context.Context) error {
 	main, err := p.r.q.open(ctx)
+	if err != nil {
+		return err
+	}
+	doubtUntil, err := p.s.doubtUntil(ctx)
 	if err != nil {
 		return err
 	}
@@ -246,6 +250,14 @@ func (p *repair) sendRevived(ctx context.Context) error {
 			return err
 		}
 		if hasPassed(box, &l.Arrival) {
+			continue
+		}
+		if m.isInDoubt(doubtUntil) {
+			dead := deadLetterOf(&l, reasonLostFiles, 0)
+			dead.isRevived = true
+			if err := p.write(func() error { return p.r.q.addDeadLetter(ctx, p.s, dead) }); err != nil {
+				return err
+			}
 			continue
 		}
 		sender := fmt.Sprintf("restored.%d-%d-%d", p.s.part, p.s.era, m.Seq)
